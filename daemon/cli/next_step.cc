@@ -27,18 +27,17 @@ std::string wrapped_command(const std::string& command, const std::vector<GivenA
 
 }  // namespace
 
-std::string next_step(const model::Evaluation& evaluation, bool requests_failed, const ReusableArguments& arguments,
+std::string next_step(const results::Evaluation& evaluation, bool requests_failed, const ReusableArguments& arguments,
                       std::size_t width) {
   const auto suggest = [&](const std::string& command, std::string_view sentence) {
     auto given = arguments.at(command);
     if (command == "plan") given.push_back({"--out", "plan.yaml"});
     return "\n" + report::wrap(sentence, width) + wrapped_command(command, given, width);
   };
-  const auto can_plan = [](const model::CursorVerdict& cursor) {
-    return is_removable(cursor) && is_leftover(cursor.state);
-  };
-  if (std::ranges::any_of(evaluation.cursors, can_plan))
-    return suggest("plan", "Next, write a cleanup plan to review. This deletes nothing:");
+  bool can_plan = false;
+  // The plan skips a subscription that has only its last known state.
+  evaluation.for_each_subscription({.removable = true}, [&](const auto& one) { can_plan |= is_leftover(one.state); });
+  if (can_plan) return suggest("plan", "Next, write a cleanup plan to review. This deletes nothing:");
   if (requests_failed) return suggest("check", "Next, find out why the data is incomplete:");
   return suggest("serve", "Next, monitor the cluster to track how long subscriptions stay inactive:");
 }

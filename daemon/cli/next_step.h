@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "model/finding.h"
+#include "results/evaluation.h"
 
 namespace tidemark::daemon {
 
@@ -21,7 +21,7 @@ using ReusableArguments = std::map<std::string, std::vector<GivenArgument>>;
 
 // Returns a sentence and a shell command: `plan` if there are subscriptions to remove, otherwise `check` if requests
 // failed, otherwise `serve`. The command is broken between arguments to fit `width` columns; 0 means unlimited.
-std::string next_step(const model::Evaluation& evaluation, bool requests_failed, const ReusableArguments& arguments,
+std::string next_step(const results::Evaluation& evaluation, bool requests_failed, const ReusableArguments& arguments,
                       std::size_t width);
 
 }  // namespace tidemark::daemon

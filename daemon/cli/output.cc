@@ -45,9 +45,12 @@ std::string metrics(const PrintablePoll& printable) {
 
 void print_findings(const PrintablePoll& printable, const OutputArguments& output) {
   if (output.format == "json") {
-    std::cout << report::findings_json(printable.evaluation, printable.interrupted) << "\n";
+    auto json = report::findings_stream(printable.evaluation, report::HealthyCursors::kInclude, printable.interrupted);
+    for (auto piece = json.next_piece(); !piece.empty(); piece = json.next_piece()) std::cout << piece;
+    std::cout << "\n";
   } else if (output.format == "csv") {
-    std::cout << (printable.continuation ? "" : report::csv_header()) << report::csv_rows(printable.evaluation);
+    if (!printable.continuation) std::cout << report::csv_header();
+    report::write_csv_rows(std::cout, printable.evaluation);
   } else if (output.format == "prometheus") {
     std::cout << metrics(printable);
   } else {

@@ -5,17 +5,17 @@
 #include <vector>
 
 #include "daemon/cli/options.h"
-#include "model/finding.h"
 #include "model/snapshot.h"
 #include "report/metrics/cluster_metrics.h"
 #include "report/text/tables.h"
+#include "results/evaluation.h"
 
 namespace tidemark::daemon {
 
 // The results of one poll, prepared for printing.
 struct PrintablePoll {
   const model::Snapshot& snapshot;
-  const model::Evaluation& evaluation;
+  const results::Evaluation& evaluation;
   std::vector<std::string> problems;  // One message per failed request.
   bool partial = false;               // Part of the cluster could not be evaluated.
   bool continuation = false;  // True if an earlier poll has already been printed. The CSV header is then omitted.

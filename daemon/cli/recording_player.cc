@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "daemon/monitor/cluster_monitor.h"
 #include "daemon/monitor/from_settings.h"
 #include "detect/evaluate.h"
 #include "report/text/display_text.h"
@@ -75,7 +76,7 @@ class Player {
     end_poll();
     if (!current_poll_ms_) return no_polls_error();
     const auto& filter = options_.filter;
-    if (result_.snapshot->topics.empty() && !(filter.tenant + filter.ns + filter.topic).empty()) {
+    if (result_.evaluation.totals().topics.topics == 0 && !(filter.tenant + filter.ns + filter.topic).empty()) {
       const auto* text = ": no recorded topic matches --tenant, --namespace or --topic";
       return Error{Errc::kConfig, recording_.file + text};
     }
@@ -88,9 +89,10 @@ class Player {
     if (!current_poll_ms_) return;
     result_.snapshot = inventory_->end_poll();
     const auto& snapshot = *result_.snapshot;
-    has_cluster_data_ = has_cluster_data_ || snapshot.reached_ms != 0 || !snapshot.topics.empty() ||
+    has_cluster_data_ = has_cluster_data_ || snapshot.reached_ms != 0 || inventory_->topics().size() > 0 ||
                         !snapshot.bookies.empty() || !snapshot.namespaces.empty();
-    result_.evaluation = detect::evaluate(snapshot, history_, patterns_, thresholds_);
+    result_.evaluation = detect::evaluate(snapshot, inventory_->topics(), history_, patterns_, thresholds_,
+                                          {.detail = command_detail(options_.filter)});
     ++result_.polls;
     if (on_poll_) on_poll_(result_);
   }

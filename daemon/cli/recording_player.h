@@ -14,9 +14,9 @@
 #include "history/history.h"
 #include "inventory/inventory.h"
 #include "inventory/options.h"
-#include "model/finding.h"
 #include "model/snapshot.h"
 #include "recording/recording.h"
+#include "results/evaluation.h"
 #include "settings/settings.h"
 
 namespace tidemark::daemon {
@@ -24,7 +24,7 @@ namespace tidemark::daemon {
 // The result of the most recently replayed poll.
 struct ReplayResult {
   std::shared_ptr<const model::Snapshot> snapshot;
-  model::Evaluation evaluation;
+  results::Evaluation evaluation;
   std::size_t polls = 0;  // Number of polls evaluated so far.
   bool damaged = false;   // A recorded response could not be decoded. The error has been printed to stderr.
 

@@ -31,8 +31,8 @@ std::optional<std::string> discovery_error(const PollResult& result) {
 std::optional<Error> empty_scan_error(const inventory::Filter& filter, const PollResult& result) {
   const auto& snapshot = *result.snapshot;
   // A topic that is known only from the state file does not count as existing.
-  const auto exists = [](const auto& topic) { return topic->listed || topic->broker_stats_at_ms != 0; };
-  if (std::any_of(snapshot.topics.begin(), snapshot.topics.end(), exists)) return std::nullopt;
+  const auto& topics = result.evaluation->totals().topics;
+  if (topics.listed > 0 || topics.loaded > 0) return std::nullopt;
   if (const auto error = discovery_error(result)) return Error{Errc::kNetwork, "cannot list topics: " + *error};
   const auto unknown = [](const std::string& flag, const std::string& name) {
     return Error{Errc::kConfig, flag + ": '" + name + "' was not found in this cluster"};

@@ -11,7 +11,7 @@
 #include <iostream>
 #include <memory>
 #include <optional>
-#include <span>
+#include <ranges>
 #include <string>
 #include <vector>
 
@@ -22,7 +22,6 @@
 #include "daemon/commands/commands.h"
 #include "daemon/server/service.h"
 #include "report/overview.h"
-#include "report/overview_text.h"
 #include "report/text/display_text.h"
 #include "report/text/table_layout.h"
 #include "sim/clock.h"
@@ -171,16 +170,15 @@ class Demo {
 
   // Prints the totals, the worst subscriptions and the main trends, which together fit an 80x24 terminal.
   void print_summary() const {
-    const auto overview = report::overview_of(*evaluation_);
+    const report::Overview overview(*evaluation_);
     const auto width = terminal_options().width;
     const auto print = [&](std::string_view rule, std::string_view subject, const std::string& summary) {
       std::cout << fmt::format("{}: {}\n", rule, subject) << report::wrap(summary, width, 4);
     };
-    std::cout << "\n" << report::wrap(report::summary_text(overview), width) << "\n";
-    for (const auto& row : std::span(overview.rows).first(std::min<std::size_t>(overview.rows.size(), 2))) {
-      const auto& cursor = *row.subscription.worst;
-      print(model::name_of(cursor.state), cursor.topic.str() + " [" + cursor.cursor.str() + "]", row.reason);
-    }
+    std::cout << "\n" << report::wrap(overview.headline, width) << "\n";
+    for (const auto& one : overview.subscriptions | std::views::take(2))
+      print(model::name_of(one.state), fmt::format("{} [{}]", results::topic_of(one), one.cursor),
+            report::reason_text(one));
     for (const std::string_view rule :
          {"subscription_count_growth", "disk_growth_flat_traffic", "disk_full_forecast"}) {
       const auto found = std::ranges::find(evaluation_->findings, rule, &model::Finding::rule);
@@ -197,7 +195,7 @@ class Demo {
   boost::asio::steady_timer stop_timer_{io_};
   std::optional<sim::SimulatedCluster> cluster_;
   std::optional<Service> service_;
-  std::shared_ptr<const model::Evaluation> evaluation_;
+  std::shared_ptr<const results::Evaluation> evaluation_;
   std::string url_;
   bool serving_ = false;
 };

@@ -9,7 +9,6 @@
 #include "daemon/cli/output.h"
 #include "daemon/cli/single_scan.h"
 #include "daemon/commands/commands.h"
-#include "daemon/web/subscriptions.h"
 #include "report/explanation.h"
 #include "report/text/display_text.h"
 #include "report/text/table_layout.h"
@@ -24,16 +23,15 @@ std::string plan_command_of(const ReusableArguments& reusable) {
   return command;
 }
 
-void print_explanation(const web::FoundSubscription& found, const report::Explanation& explanation) {
+void print_explanation(const results::Subscription& found, const report::Explanation& explanation) {
   const auto width = terminal_options().width;
   const auto print_list = [&](const char* title, const std::vector<std::string>& sentences) {
     if (!sentences.empty()) std::cout << "\n" << title << "\n";
     for (const auto& sentence : sentences)
       std::cout << report::wrap(report::escape_unprintable(sentence), width, 4).replace(2, 1, "-");
   };
-  const auto& cursor = found.selected;
-  auto heading = fmt::format("{}: {} [{}]", model::name_of(cursor.state), cursor.topic.view(), cursor.cursor.view());
-  if (found.partitions.size() > 1) heading += fmt::format(", one of {} partitions", found.partitions.size());
+  const auto heading = fmt::format("{}: {} [{}]", model::name_of(found.state),
+                                   found.partitions.count > 1 ? results::topic_of(found) : found.topic, found.cursor);
   std::cout << report::escape_unprintable(heading) << "\n"
             << report::wrap(report::escape_unprintable(explanation.summary), width);
   print_list("Evidence:", explanation.evidence);
@@ -69,7 +67,7 @@ int run(const ExplainArguments& arguments) {
   drop_bookie_problems(*result);
   for (const auto& line : result->problem_lines())
     std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
-  const auto found = web::find_subscription(*result->evaluation, topic, arguments.subscription);
+  const auto found = result->evaluation->find_subscription(topic, arguments.subscription);
   if (!found) {
     result->problems.erase(kRestoreProblem);  // Only a failed broker request can hide a subscription.
     return fail(
@@ -77,9 +75,9 @@ int run(const ExplainArguments& arguments) {
               fmt::format("found no subscription '{}' on {}; list them with `pulsar-admin topics subscriptions`",
                           arguments.subscription, topic)});
   }
-  print_explanation(*found, report::explain(*result->evaluation, found->selected, plan_command_of(arguments.reusable)));
+  print_explanation(*found, report::explain(*result->evaluation, *found, plan_command_of(arguments.reusable)));
   if (!std::cout.flush()) return fail(Error{Errc::kIo, "cannot write to standard output"});
-  if (found->selected.state == model::State::kIdle && !has_history_source(*settings))
+  if (found->state == model::State::kIdle && !has_history_source(*settings))
     std::cerr << "tidemark: a broker restart resets the idle time. " << kHistoryHint << "\n";
   return kClean;
 }

@@ -20,7 +20,6 @@
 #include "daemon/cli/single_scan.h"
 #include "daemon/commands/commands.h"
 #include "daemon/monitor/from_settings.h"
-#include "report/logical.h"
 #include "report/text/display_text.h"
 
 namespace tidemark::daemon {
@@ -29,7 +28,7 @@ namespace {
 // The result of scanning a cluster or replaying a recording.
 struct PlanInput {
   std::shared_ptr<const model::Snapshot> snapshot;
-  std::shared_ptr<const model::Evaluation> evaluation;
+  std::shared_ptr<const results::Evaluation> evaluation;
 };
 
 Result<PlanInput> scan_cluster(const PlanArguments& command, const settings::Settings& settings,
@@ -54,7 +53,7 @@ Result<PlanInput> replay_recording(const PlanArguments& command, const settings:
                                    const inventory::Filter& filter) {
   auto played = play(command.from, settings, filter);
   if (!played) return played.error();
-  return PlanInput{played->snapshot, std::make_shared<const model::Evaluation>(std::move(played->evaluation))};
+  return PlanInput{played->snapshot, std::make_shared<const results::Evaluation>(std::move(played->evaluation))};
 }
 
 Result<cleanup::PlanOptions> plan_options(const PlanArguments& command, const settings::Settings& settings) {
@@ -97,14 +96,13 @@ Result<void> write(const std::string& text, const std::string& file) {
 
 std::string plan_summary(const cleanup::Plan& plan) {
   std::set<std::pair<std::string_view, std::string_view>> skipped;  // counts all partitions of a subscription as one
-  for (const auto& entry : plan.skipped) skipped.emplace(report::location_of(entry.topic).parent, entry.subscription);
+  for (const auto& entry : plan.skipped) skipped.emplace(model::without_partition(entry.topic), entry.subscription);
   return fmt::format("{} Skipped: {}.", cleanup::approval_text(plan.tally(true), plan.tally(false)), skipped.size());
 }
 
 // Returns a note that says how many idle subscriptions the cleanup plan omits, or an empty string if there are none.
-std::string idle_note(const model::Evaluation& evaluation, Duration abandoned_after, bool has_history) {
-  const auto idle = std::count_if(evaluation.cursors.begin(), evaluation.cursors.end(),
-                                  [](const auto& cursor) { return cursor.state == model::State::kIdle; });
+std::string idle_note(const results::Evaluation& evaluation, Duration abandoned_after, bool has_history) {
+  const auto idle = evaluation.totals().subscriptions.by_state[model::State::kIdle];
   if (idle == 0) return {};
   return fmt::format("tidemark: {} not included, because {} of inactivity is not proven{}\n",
                      counted(idle, "idle subscription"), format_duration(abandoned_after),

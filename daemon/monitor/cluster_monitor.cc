@@ -62,8 +62,7 @@ inventory::Options with_overrides(inventory::Options options, const MonitorOptio
   options.single_scan = overrides.single_scan;
   if (const auto& filter = overrides.filter; !filter.tenant.empty() || !filter.ns.empty() || !filter.topic.empty())
     options.filter = filter;
-  options.compact = overrides.compact;
-  if (!overrides.compact) options.memory = {};
+  if (!overrides.serving) options.memory = {};
   const auto scale = [&](Duration length) {
     return Duration{static_cast<std::int64_t>(static_cast<double>(length.count()) * overrides.time_scale)};
   };
@@ -127,6 +126,7 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
                                report::SelfMetrics& metrics, const MonitorOptions& options,
                                const Connection& connection, Clients clients, detect::Patterns patterns)
     : pool_(pool),
+      serving_(options.serving),
       address_(connection.seed.authority()),
       url_(connection.seed.url()),
       thresholds_(thresholds_of(settings)),
@@ -142,7 +142,7 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
       poller_(io, fetcher_, inventory_, observer_,
               {.time_budget = settings.poll.interval * 9 / 10,
                .time_scale = options.time_scale,
-               .worker = options.compact ? pool.get_executor() : asio::any_io_executor{}}) {
+               .worker = options.serving ? pool.get_executor() : asio::any_io_executor{}}) {
   if (!cluster.name.empty()) observer_.set_cluster(cluster.name);
   if (prometheus_)
     backfill_.emplace(*prometheus_, cluster.prometheus_selector, inventory_.options().filter, thresholds_);
@@ -185,15 +185,14 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> ClusterMonitor::backfill
   const auto has_data = [](const auto& broker) { return broker.reachable && (!broker.partial || broker.topics > 0); };
   if (!due || std::ranges::none_of(snapshot->brokers, has_data)) co_return snapshot;
   last_backfill_ms_ = snapshot->at_ms;
-  const auto with_topics = std::make_shared<model::Snapshot>(*snapshot);
-  if (inventory_.options().compact) {
-    const std::function<void()> job = [&] {
-      constexpr std::size_t kMaxTopics = 5000;
-      with_topics->topics = inventory_.topics().next_idle_topics(kMaxTopics);
-    };
-    co_await async::offload(pool_.get_executor(), job);
-  }
-  auto response = co_await backfill_->read(with_topics, inventory_.state().topology.pulsar_name(), deadline);
+  model::TopicViewList idle_topics;
+  const std::function<void()> job = [&] {
+    constexpr std::size_t kMaxTopics = 5000;  // the daemon continues with the others in later polls
+    idle_topics = inventory_.topics().next_idle_topics(serving_ ? kMaxTopics : SIZE_MAX);
+  };
+  co_await async::offload(pool_.get_executor(), job);
+  auto response =
+      co_await backfill_->read(snapshot, std::move(idle_topics), inventory_.state().topology.pulsar_name(), deadline);
   // A Prometheus that scrapes only Tidemark is a valid setup.
   const bool expected = response.no_metrics && exported_cursors_.value_or(0) > 0;
   backfill_error_ = is_reportable(response.problem) && !expected ? response.problem->text() : "";
@@ -215,24 +214,22 @@ asio::awaitable<void> ClusterMonitor::seed_inventory() {
   }
 }
 
-void ClusterMonitor::evaluate(const model::Snapshot& snapshot, PollResult& result) {
+void ClusterMonitor::evaluate(PollResult& result) {
   assert(polling_ && pool_.get_executor().running_in_this_thread());
-  if (inventory_.options().compact) {
-    const auto max_bytes = inventory_.options().memory.max_detail_bytes(inventory_.state().topics.objects());
-    auto selected = std::make_shared<model::Snapshot>(snapshot);
-    result.evaluation = std::make_shared<const model::Evaluation>(
-        detect::evaluate_compact(*selected, inventory_.topics(), history_, patterns_, thresholds_,
-                                 {previous_.snapshot.get(), previous_.evaluation.get()}, max_bytes));
-    result.snapshot = std::move(selected);
+  const detect::EvaluateOptions options{
+      .detail = serving_ ? detect::Detail::kFindings : command_detail(inventory_.options().filter),
+      .max_detail_bytes = inventory_.options().memory.max_detail_bytes(inventory_.state().topics.objects()),
+      .previous_snapshot = previous_.snapshot.get(),
+      .previous = previous_.evaluation.get()};
+  result.evaluation = std::make_shared<const results::Evaluation>(
+      detect::evaluate(*result.snapshot, inventory_.topics(), history_, patterns_, thresholds_, options));
+  if (serving_) {
     auto details = std::make_shared<PollDetails>(*details_, result, history_, inventory_.state());
     details->url = url_;
     details->silences = thresholds_.silences;
     result.details = details_ = std::move(details);
-    previous_ = result;
-  } else {
-    result.evaluation =
-        std::make_shared<const model::Evaluation>(detect::evaluate(snapshot, history_, patterns_, thresholds_));
   }
+  previous_ = result;
   history_.evict_expired(result.evaluation->at_ms);
 }
 
@@ -250,15 +247,14 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   result.access = inventory_.state().access.mode();
   add_bookies_problem(result.problems);
   if (inventory_.release_new_topic_count() > 0) restore_needed_ = true;
-  auto evaluated = result.snapshot;
   if (prometheus_) {
     const auto deadline = prometheus_->new_deadline();
     co_await restore(result.snapshot, deadline);
-    evaluated = co_await backfill(result.snapshot, deadline);
+    result.snapshot = co_await backfill(result.snapshot, deadline);
   }
   if (!backfill_error_.empty()) result.problems[kRestoreProblem] = backfill_error_;
   if (!restore_error_.empty()) result.problems[kRestoreProblem] = restore_error_;
-  const std::function<void()> job = [&] { evaluate(*evaluated, result); };
+  const std::function<void()> job = [&] { evaluate(result); };
   co_await async::offload(pool_.get_executor(), job);
   polling_ = false;
   if (history_.release_unrestored_count() > 0) restore_needed_ = true;

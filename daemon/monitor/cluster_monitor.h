@@ -18,10 +18,10 @@
 #include "detect/evaluate.h"
 #include "history/history.h"
 #include "inventory/inventory.h"
-#include "model/finding.h"
 #include "model/snapshot.h"
 #include "prometheus_reader/backfill_reader.h"
 #include "prometheus_reader/prometheus_history_client.h"
+#include "results/evaluation.h"
 
 namespace tidemark::daemon {
 
@@ -33,8 +33,8 @@ inline const collect::ProblemKey kRestoreProblem{"restore", pulsar::Endpoint::kO
 // are immutable and can be shared between threads.
 struct PollResult {
   std::shared_ptr<const model::Snapshot> snapshot;
-  std::shared_ptr<const model::Evaluation> evaluation;
-  std::shared_ptr<const PollDetails> details;  // Null unless MonitorOptions::compact is set.
+  std::shared_ptr<const results::Evaluation> evaluation;
+  std::shared_ptr<const PollDetails> details;  // Null unless MonitorOptions::serving is set.
   collect::Problems problems;
   inventory::AccessMode access = inventory::AccessMode::kDirect;
   Duration took{0};
@@ -49,8 +49,8 @@ struct PollResult {
 // ClusterMonitor options that are set by the subcommand, such as `scan` or `serve`, and not by the configuration.
 struct MonitorOptions {
   bool single_scan = false;
-  // Keeps full results only for topics with a finding, within memory.max_bytes. See detect::evaluate_compact().
-  bool compact = false;
+  // The results are served over HTTP, so memory.max_bytes applies and no step of a poll may block the I/O thread.
+  bool serving = false;
   inventory::Filter filter;
   collect::Observer* observer = nullptr;
   // If true, ClusterMonitor::create() fails when the token file is unreadable. If false, each poll tries to read it.
@@ -60,6 +60,11 @@ struct MonitorOptions {
   // The addresses of simulated bookies, keyed by the host:port under which they are reported.
   std::map<std::string, urls::Origin> bookies;
 };
+
+// The topics whose details a command needs. One that is limited to a topic can be asked about a healthy subscription.
+inline detect::Detail command_detail(const inventory::Filter& filter) {
+  return filter.topic.empty() ? detect::Detail::kUnhealthy : detect::Detail::kAll;
+}
 
 // Polls one cluster, updates its history and evaluates the rules. Use on the I/O thread only. Evaluation runs on a
 // worker thread, so the history must not be accessed during poll().
@@ -124,8 +129,8 @@ class ClusterMonitor {
                  const MonitorOptions& options, const Connection& connection, Clients clients,
                  detect::Patterns patterns);
 
-  // Evaluates `snapshot`, stores the outcome in `result` and evicts expired history. Runs on the worker thread.
-  void evaluate(const model::Snapshot& snapshot, PollResult& result);
+  // Evaluates `result.snapshot`, completes `result` and evicts expired history. Runs on the worker thread.
+  void evaluate(PollResult& result);
   void add_bookies_problem(collect::Problems& problems) const;
   // Restores the history of newly discovered cursors from the metrics that Tidemark exported to Prometheus earlier. The
   // restore.interval setting limits how often Prometheus is queried.
@@ -137,6 +142,7 @@ class ClusterMonitor {
       std::shared_ptr<const model::Snapshot> snapshot, prometheus_reader::Deadline deadline);
 
   boost::asio::thread_pool& pool_;
+  bool serving_;
   std::string address_;
   std::string url_;
   detect::Thresholds thresholds_;
@@ -144,7 +150,7 @@ class ClusterMonitor {
   detect::Patterns patterns_;
   history::History history_;
   bool polling_ = false;  // While true, the worker thread may be using the history and the inventory.
-  PollResult previous_;   // The last compact result, whose rows the next poll can reuse.
+  PollResult previous_;   // The last result, whose rows the next poll can reuse.
   std::shared_ptr<const PollDetails> details_ = std::make_shared<const PollDetails>();
   report::HistoryUsage history_use_;
   std::unique_ptr<http::Client> client_;

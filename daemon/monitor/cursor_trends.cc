@@ -13,30 +13,36 @@ constexpr Duration kTrendWindow = std::chrono::days{30};
 using CursorKey = std::pair<std::string_view, std::string_view>;
 CursorKey key_of(const model::CursorVerdict& verdict) { return {verdict.topic, verdict.cursor}; }
 
-bool has_finding(const model::CursorVerdict& verdict) {
-  return model::descriptor_of(counted_state(verdict)).is_finding;
-}
+bool has_finding(const model::CursorVerdict& verdict) { return is_finding(counted_state(verdict)); }
 
-CursorSample sample_of(const model::CursorVerdict& verdict, TimeMs now) {
-  return {now,
-          verdict.mark_delete,
-          verdict.last_confirmed,
-          verdict.backlog_entries.get(),
-          verdict.pinned_bytes.get(),
-          verdict.consumers};
+using Samples = CursorTrends::Samples;
+
+Samples::value_type sample_of(const model::CursorVerdict& verdict, TimeMs at_ms) {
+  model::CursorVerdict charted;
+  charted.mark_delete = verdict.mark_delete;
+  charted.last_confirmed = verdict.last_confirmed;
+  charted.backlog_entries = verdict.backlog_entries;
+  charted.pinned_bytes = verdict.pinned_bytes;
+  charted.consumers = verdict.consumers;
+  Samples::value_type sample{at_ms, {}};
+  sample.second = charted;
+  return sample;
 }
 
 // Returns the cursors to track, sorted by topic and cursor.
-std::vector<model::CursorVerdict> tracked_cursors(const model::Evaluation& evaluation) {
+std::vector<model::CursorVerdict> tracked_cursors(const results::Evaluation& evaluation) {
   constexpr auto kMax = CursorTrends::kMaxCursors;
   std::vector<const model::CursorVerdict*> ranked;
-  for (const auto& verdict : evaluation.cursors) {
-    if (verdict.kind != model::CursorKind::kReader) ranked.push_back(&verdict);
+  for (const auto& topic : evaluation.detailed_topics()) {
+    for (const auto& verdict : topic->cursors) {
+      if (verdict.kind != model::CursorKind::kReader) ranked.push_back(&verdict);
+    }
   }
   if (ranked.size() > kMax) {
-    // Ties are broken by position, so that every poll selects the same cursors.
+    // Ties are broken by name, so that every poll selects the same cursors.
     const auto ranks_higher = [](const auto* a, const auto* b) {
-      return std::tuple(has_finding(*a), a->pinned_bytes, b) > std::tuple(has_finding(*b), b->pinned_bytes, a);
+      return std::tuple(has_finding(*a), a->pinned_bytes, key_of(*b)) >
+             std::tuple(has_finding(*b), b->pinned_bytes, key_of(*a));
     };
     std::ranges::nth_element(ranked, ranked.begin() + kMax, ranks_higher);
     ranked.resize(kMax);
@@ -45,36 +51,35 @@ std::vector<model::CursorVerdict> tracked_cursors(const model::Evaluation& evalu
   tracked.reserve(ranked.size());
   for (const auto* verdict : ranked) tracked.push_back(*verdict);
   // A small cluster has room for the healthy topics too, so that a chart can show when a cursor stopped.
-  for (const auto& row : evaluation.rows) {
-    if (evaluation.rows.size() > kMax || tracked.size() == kMax) break;
-    if (row.expanded) continue;
-    for (auto& verdict : row.verdicts(evaluation.at_ms)) {
-      if (tracked.size() < kMax && verdict.kind != model::CursorKind::kReader) tracked.push_back(std::move(verdict));
-    }
+  results::CursorReader all(evaluation);
+  const bool is_small = evaluation.totals().topics.topics <= std::int64_t{kMax};
+  while (const auto* verdict = is_small && tracked.size() < kMax ? all.next() : nullptr) {
+    if (verdict->kind != model::CursorKind::kReader && evaluation.find_view(verdict->topic) == nullptr)
+      tracked.push_back(*verdict);
   }
   std::ranges::sort(tracked, {}, key_of);
   return tracked;
 }
 
-std::vector<CursorSample> saved_samples(const history::CursorHistory& history) {
-  std::vector<CursorSample> samples;
+Samples saved_samples(const history::CursorHistory& history) {
+  Samples samples;
   for (auto saved = history.pinned_bytes.newest(); saved; saved = history.pinned_bytes.before(saved->at - 1)) {
-    auto& sample = *samples.emplace(samples.begin());
-    sample.at_ms = saved->at;
-    sample.pinned_bytes = saved->value;
-    if (saved->at >= history.frozen_since_ms) sample.mark_delete = history.mark_delete;
+    model::CursorVerdict known;
+    known.pinned_bytes = saved->value;
+    if (saved->at >= history.frozen_since_ms) known.mark_delete = history.mark_delete;
+    samples.insert(samples.begin(), sample_of(known, saved->at));
   }
   return samples;
 }
 
 // Appends a sample. If there are too many, drops the one that leaves the smallest gap.
-void append(std::vector<CursorSample>& samples, const CursorSample& latest) {
+void append(Samples& samples, const Samples::value_type& latest) {
   std::erase_if(samples, [&](const auto& sample) {
-    return sample.at_ms >= latest.at_ms || latest.at_ms - sample.at_ms > kTrendWindow.count();
+    return sample.first >= latest.first || latest.first - sample.first > kTrendWindow.count();
   });
   samples.push_back(latest);
   if (samples.size() <= CursorTrends::kMaxSamples) return;
-  const auto gap_without = [](auto sample) { return std::next(sample)->at_ms - std::prev(sample)->at_ms; };
+  const auto gap_without = [](auto sample) { return std::next(sample)->first - std::prev(sample)->first; };
   auto dropped = samples.begin() + 1;
   for (auto sample = dropped; sample + 1 != samples.end(); ++sample) {
     if (gap_without(sample) < gap_without(dropped)) dropped = sample;
@@ -84,24 +89,23 @@ void append(std::vector<CursorSample>& samples, const CursorSample& latest) {
 
 }  // namespace
 
-CursorTrends::CursorTrends(const CursorTrends& previous, const model::Evaluation& evaluation,
+CursorTrends::CursorTrends(const CursorTrends& previous, const results::Evaluation& evaluation,
                            const history::History& history) {
   std::string saved_topic;
   std::optional<history::Topic> saved;
   for (const auto& verdict : tracked_cursors(evaluation)) {
-    std::vector<CursorSample> samples;
+    Samples samples;
     if (const auto* trend = previous.find(verdict)) {
-      samples = trend->samples.unpack();
+      samples = trend->samples;
     } else if (has_finding(verdict)) {
       if (verdict.topic != saved_topic) {
-        saved_topic = verdict.topic.str();
+        saved_topic = verdict.topic;
         saved = history.all_of(saved_topic);
       }
       if (const auto* cursor = saved ? saved->find(verdict.cursor) : nullptr) samples = saved_samples(*cursor);
     }
     if (verdict.state != model::State::kUnknown) append(samples, sample_of(verdict, evaluation.at_ms));
-    trends_.push_back({verdict.topic.str(), verdict.cursor.str(), {}});
-    trends_.back().samples = samples;
+    trends_.push_back({std::string(verdict.topic), std::string(verdict.cursor), std::move(samples)});
   }
 }
 
@@ -111,8 +115,8 @@ const CursorTrends::Trend* CursorTrends::find(const model::CursorVerdict& verdic
   return found != trends_.end() && trend_key(*found) == key_of(verdict) ? &*found : nullptr;
 }
 
-std::vector<CursorSample> CursorTrends::samples(const model::CursorVerdict& verdict, TimeMs now) const {
-  if (const auto* trend = find(verdict)) return trend->samples.unpack();
+Samples CursorTrends::samples(const model::CursorVerdict& verdict, TimeMs now) const {
+  if (const auto* trend = find(verdict)) return trend->samples;
   if (verdict.state == model::State::kUnknown) return {};
   return {sample_of(verdict, now)};
 }

@@ -29,11 +29,11 @@ std::vector<RecentError> with_errors_of(const PollResult& result, std::vector<Re
   return errors;
 }
 
-std::set<std::string> unread_among(const model::Snapshot& snapshot, const inventory::ClusterState& state) {
+std::set<std::string> unread_among(const results::Evaluation& evaluation, const inventory::ClusterState& state) {
   auto unread = state.list_check.uncounted(state.now);
   std::ranges::sort(unread);
   std::set<std::string> found;
-  for (const auto& topic : snapshot.topics) {
+  for (const auto& topic : evaluation.detailed_topics()) {
     const auto parent = model::without_partition(topic->name);
     if (std::binary_search(unread.begin(), unread.end(), parent)) found.emplace(parent);
   }
@@ -58,7 +58,7 @@ PollDetails::PollDetails(const PollDetails& previous, const PollResult& result, 
       errors(with_errors_of(result, previous.errors)),
       access_description(describe_access(state)),
       not_visible(access_limits(state)),
-      unread_partitioned_topics(unread_among(*result.snapshot, state)) {
+      unread_partitioned_topics(unread_among(*result.evaluation, state)) {
   series[detect::kPublished] = detect::points_in(history.series(), detect::kPublished);
   const auto copy_usage = [&](const std::string& name) {
     series[name] = points_with_latest(history.series().find(name));

@@ -26,7 +26,7 @@ Result<std::unique_ptr<ClusterSet>> ClusterSet::create(ServiceContext& context, 
   options.time_scale = context.options.time_scale;
   options.bookies = context.options.bookies;
   options.need_credentials = false;
-  options.compact = true;
+  options.serving = true;
   for (const auto& configured : set->settings_.clusters) {
     auto monitor =
         ClusterMonitor::create(context.io, context.worker, set->settings_, configured, context.metrics, options);

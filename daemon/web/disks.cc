@@ -25,7 +25,7 @@ void write_series(JsonWriter& json, std::string_view name, std::span<const histo
   json.end_array();
 }
 
-void write_forecast(JsonWriter& json, const model::Evaluation& evaluation, std::string_view bookie,
+void write_forecast(JsonWriter& json, const results::Evaluation& evaluation, std::string_view bookie,
                     std::string_view directory) {
   const auto forecast = std::ranges::find_if(
       evaluation.disks, [&](const auto& disk) { return disk.bookie == bookie && disk.dir == directory; });

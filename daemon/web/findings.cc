@@ -10,7 +10,6 @@
 #include "daemon/web/json_values.h"
 #include "detect/rules/registry.h"
 #include "report/explanation.h"
-#include "report/summaries.h"
 #include "report/text/json.h"
 
 namespace tidemark::daemon::web {
@@ -34,7 +33,7 @@ struct FindingFilter {
         topic(query.topic()),
         subscription(query.text("subscription")),
         cursor_states(query.flag("cursor_states", true)) {
-    if (!rule.empty() && !report::is_state(rule) && detect::find_rule(rule) == nullptr)
+    if (!rule.empty() && !model::state_named(rule) && detect::find_rule(rule) == nullptr)
       query.reject("rule", "must be the name of a rule or cursor state; see docs/reference/rules.md");
   }
 
@@ -43,8 +42,7 @@ struct FindingFilter {
            (rule.empty() || finding.rule == rule) && (ns.empty() || finding.ns == ns) &&
            (topic.empty() || finding.topic == topic ||
             (finding.topic && model::without_partition(*finding.topic) == topic)) &&
-           (subscription.empty() || finding.cursor == subscription) &&
-           (cursor_states || !report::is_state(finding.rule));
+           (subscription.empty() || finding.cursor == subscription) && (cursor_states || !finding.is_state());
   }
 
   std::optional<model::Severity> severity;

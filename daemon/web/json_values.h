@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "formats/json/json_writer.h"
-#include "model/finding.h"
+#include "results/groups.h"
 
 namespace tidemark::daemon::web {
 
@@ -52,7 +52,7 @@ inline void write_texts(JsonWriter& json, std::string_view name, const std::vect
 
 // Writes the members that name a cursor, its state and its owner.
 inline void write_identity(JsonWriter& json, const model::CursorVerdict& cursor) {
-  json.member("subscription", cursor.cursor.view());
+  json.member("subscription", cursor.cursor);
   json.member("kind", model::name_of(cursor.kind));
   json.member("state", model::name_of(counted_state(cursor)));
   json.member("severity", model::name_of(cursor.severity));
@@ -60,6 +60,29 @@ inline void write_identity(JsonWriter& json, const model::CursorVerdict& cursor)
   const auto protection = descriptor_of(cursor.protection).reason;
   json.member("protected", protection.empty() ? std::nullopt : std::optional(protection));
   json.member("owner", cursor.owner.get());
+}
+
+// Writes the members of the `Subscription` object of docs/reference/openapi.yaml. If it stands for a name group,
+// `members` counts the group's subscriptions.
+inline void write_subscription(JsonWriter& json, const results::Subscription& subscription, TimeMs now,
+                               const results::StateCounts* members = nullptr) {
+  const auto age = age_of(subscription, now);
+  json.member("topic", results::topic_of(subscription));
+  json.member("namespace", model::namespace_of(subscription.topic));
+  write_identity(json, subscription);
+  json.member("stale", subscription.stale || subscription.state == model::State::kUnknown);
+  json.member("origin", model::name_of(subscription.origin));
+  json.member("group", or_null(results::group_of(subscription)));
+  json.member("members", members != nullptr ? members->total() : 1);
+  json.member("members_in_state", members != nullptr ? (*members)[counted_state(subscription)] : 1);
+  json.member("partitions", subscription.partitions.count);
+  json.member("consumers", subscription.consumers);
+  json.member("age_seconds", age ? std::optional<std::int64_t>(age->count() / 1000) : std::nullopt);
+  json.member("age_is_lower_bound", subscription.evidence_kind == model::EvidenceKind::kBounded);
+  json.member("age_is_estimate", subscription.confirmed_since_ms.has_value());
+  json.member("backlog_entries", subscription.backlog_entries.get());
+  json.member("pinned_bytes", subscription.pinned_bytes.get());
+  json.member("reclaimable_bytes", subscription.reclaimable_bytes.get());
 }
 
 }  // namespace tidemark::daemon::web

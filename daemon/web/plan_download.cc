@@ -8,7 +8,6 @@
 
 #include "cleanup/plan_formats.h"
 #include "daemon/web/endpoints.h"
-#include "daemon/web/subscriptions.h"
 #include "formats/json/json_writer.h"
 
 namespace tidemark::daemon::web {
@@ -61,27 +60,7 @@ model::ProtectionSet read_included(Query& query) {
   return included;
 }
 
-// Returns the part of `evaluation` that describes the selected subscriptions. make_plan() indexes all that it is given.
-model::Evaluation selected_part(const model::Evaluation& evaluation, const NamePairs& selection) {
-  const std::set<std::pair<std::string_view, std::string_view>> names(selection.begin(), selection.end());
-  const auto is_selected = [&](std::string_view topic, std::string_view cursor) {
-    return names.contains({model::without_partition(topic), cursor});
-  };
-  model::Evaluation part;
-  part.at_ms = evaluation.at_ms;
-  std::string_view previous;
-  for (const auto& [topic, subscription] : names) {
-    if (std::exchange(previous, topic) == topic) continue;
-    for_each_partition(evaluation, topic, [&](const model::TopicRow&, Cursors cursors) {
-      std::ranges::copy_if(cursors, std::back_inserter(part.cursors),
-                           [&](const auto& cursor) { return is_selected(cursor.topic, cursor.cursor); });
-    });
-  }
-  std::ranges::copy_if(evaluation.findings, std::back_inserter(part.findings), [&](const model::Finding& finding) {
-    return finding.topic && finding.cursor && is_selected(*finding.topic, *finding.cursor);
-  });
-  return part;
-}
+const model::StateSet kLeftovers = model::StateSet::where(model::is_leftover);
 
 // Only the metadata of a partitioned topic shows that it is a shadow topic. `tidemark plan` reads it before it plans,
 // but the daemon may need several polls.
@@ -94,16 +73,16 @@ cleanup::TopicLookups lookups_of(const PollDetails& details) {
   return lookups;
 }
 
-std::string reason_to_skip(const model::Evaluation& evaluation, const NamePair& names) {
-  const auto found = find_subscription(evaluation, names.first, names.second);
+std::string reason_to_skip(const results::Evaluation& evaluation, const NamePair& names) {
+  const auto found = evaluation.find_subscription(names.first, names.second);
   if (!found) return "the last poll did not find this subscription; check the topic and subscription names";
-  if (found->selected.kind != model::CursorKind::kSubscription) return "the cursor is not a durable subscription";
-  if (found->merged.has_leftover_partition) return "the subscription does not match the other parameters";
-  return fmt::format("the state is {}, not abandoned or unused", model::name_of(found->merged.state()));
+  if (found->kind != model::CursorKind::kSubscription) return "the cursor is not a durable subscription";
+  if (found->partitions.states.intersects(kLeftovers)) return "the subscription does not match the other parameters";
+  return fmt::format("the state is {}, not abandoned or unused", model::name_of(counted_state(*found)));
 }
 
 // Adds the selected subscriptions that the plan does not mention to `plan.skipped`.
-void skip_unplanned(cleanup::Plan& plan, const model::Evaluation& evaluation, NamePairs selected) {
+void skip_unplanned(cleanup::Plan& plan, const results::Evaluation& evaluation, NamePairs selected) {
   for (const auto& removal : plan.removals) selected.erase({removal.topic, removal.subscription});
   for (const auto& entry : plan.skipped)
     selected.erase(NamePair(model::without_partition(entry.topic), entry.subscription));
@@ -125,7 +104,8 @@ http::ServerResponse plan_response(const cleanup::Plan& plan, const PlanFormat& 
 http::ServerResponse get_plan(const PollResult& poll, Query& query) {
   // An unset variable in a script must not widen the plan to the whole cluster.
   for (const auto* name : {"search", "state", "namespace", "topic", "owner", "group"}) query.reject_empty(name);
-  auto filter = SubscriptionFilter::read(query);
+  auto filter = query.subscription_filter();
+  filter.partition_states = kLeftovers;
   NamePairs subscriptions;
   for (const auto& [topic, name] : read_pairs(query, "select", "a topic and a subscription"))
     subscriptions.emplace(model::without_partition(topic), name);
@@ -140,19 +120,17 @@ http::ServerResponse get_plan(const PollResult& poll, Query& query) {
                           "`tidemark plan` with --set clusters.0.mode=cluster");
   }
 
-  NamePairs selection;
+  auto& selection = options.selection.emplace();
   auto empty_groups = groups;
   std::int64_t cursors = 0;
-  filter.skip_packed_rows = poll.evaluation->omitted.topics == 0;
-  for_each_subscription(*poll.evaluation, filter, [&](const Subscription& subscription) {
-    if (!subscription.has_leftover_partition) return;
-    NamePair names(subscription.topic(), subscription.worst.cursor.view());
-    const NamePair group(subscription.ns(), subscription.group());
+  poll.evaluation->for_each_subscription(filter, [&](const results::Subscription& subscription) {
+    NamePair names(results::topic_of(subscription), subscription.cursor);
+    const NamePair group(model::namespace_of(subscription.topic), results::group_of(subscription));
     const bool selected =
         (subscriptions.empty() && groups.empty()) || subscriptions.contains(names) || groups.contains(group);
     if (!selected) return;
     empty_groups.erase(group);
-    cursors += subscription.partitions;
+    cursors += subscription.partitions.count;
     if (cursors <= kMaxPlannedCursors) selection.insert(std::move(names));
   });
   if (cursors > kMaxPlannedCursors) {
@@ -163,7 +141,7 @@ http::ServerResponse get_plan(const PollResult& poll, Query& query) {
   options.url = poll.details->url;
   options.lookups = lookups_of(*poll.details);
   options.silences = detect::Silences::compile(poll.details->silences).value();  // validated with the configuration
-  auto plan = cleanup::make_plan(*poll.snapshot, selected_part(*poll.evaluation, selection), options);
+  auto plan = cleanup::make_plan(*poll.snapshot, *poll.evaluation, options);
   skip_unplanned(plan, *poll.evaluation, std::move(subscriptions));
   for (const auto& [ns, group] : empty_groups)
     plan.skipped.push_back({ns, group, "no abandoned or unused subscription of this name group matches"});

@@ -1,5 +1,6 @@
-// GET /api/v1/findings, /api/v1/cursors and /api/v1/what-if. Their documents are built outside the daemon, because the
-// commands print most of them too.
+// GET /api/v1/findings, /api/v1/cursors and /api/v1/what-if. The JSON is built in lib/, which the commands share.
+#include <array>
+#include <limits>
 #include <memory>
 #include <utility>
 
@@ -25,22 +26,24 @@ http::ServerResponse streamed_response(const PollResult& poll, formats::JsonStre
 }  // namespace
 
 http::ServerResponse get_findings(const PollResult& poll, Query& query) {
-  const auto parameters = query.remaining();
+  constexpr std::array<std::string_view, 1> kIncludes{"healthy"};
+  const auto healthy =
+      query.choice("include", kIncludes) ? report::HealthyCursors::kInclude : report::HealthyCursors::kOmit;
   if (const auto error = query.error()) return error_response(400, *error);
-  for (const auto& [name, value] : parameters) {
-    if (name != "include")
-      return error_response(400, "unknown parameter '" + name + "'; use /api/v1/cursors to filter");
-    if (value != "healthy") return error_response(400, "include must be 'healthy'");
-  }
-  const auto healthy = parameters.empty() ? report::HealthyCursors::kOmit : report::HealthyCursors::kInclude;
   return streamed_response(poll, report::findings_stream(*poll.evaluation, healthy));
 }
 
 http::ServerResponse get_cursors(const PollResult& poll, Query& query) {
-  const auto filter = report::parse_cursor_filter(query.remaining());
+  constexpr std::size_t kMaxCount = std::numeric_limits<std::int64_t>::max();
+  const results::Filter filter{.tenant = query.text("tenant"),
+                               .ns = query.ns(),
+                               .topic = query.topic(),
+                               .name = query.text("cursor"),
+                               .states = query.states()};
+  const auto limit = query.count("limit", kMaxLimit, kMaxCount);
+  const auto offset = query.count("offset", 0, kMaxCount);
   if (const auto error = query.error()) return error_response(400, *error);
-  if (!filter) return error_response(400, filter.error().text());
-  return streamed_response(poll, report::cursors_stream(*poll.evaluation, *filter));
+  return streamed_response(poll, report::cursors_stream(*poll.evaluation, filter, offset, limit));
 }
 
 http::ServerResponse get_what_if(const PollResult& poll, Query& query) {

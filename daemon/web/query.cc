@@ -73,13 +73,25 @@ std::string Query::ns() {
   return value;
 }
 
-std::vector<std::pair<std::string, std::string>> Query::remaining() {
-  std::vector<std::pair<std::string, std::string>> unread;
-  for (const auto& parameter : parameters_) {
-    if (std::ranges::find(known_, parameter.first) == known_.end())
-      unread.emplace_back(parameter.first, text(parameter.first));
+model::StateSet Query::states() {
+  model::StateSet states;
+  for (const auto& name : list("state")) {
+    const auto state = model::state_named(name);
+    if (state) states.add(*state);
+    if (!state) reject("state", "must be a comma-separated list of cursor states, such as abandoned,unused");
   }
-  return unread;
+  return states;
+}
+
+results::Filter Query::subscription_filter() {
+  results::Filter filter;
+  filter.search = text("search");
+  filter.states = states();
+  filter.ns = ns();
+  filter.topic = model::without_partition(topic());
+  filter.owner = text("owner");
+  filter.group = text("group");
+  return filter;
 }
 
 void Query::reject_empty(std::string_view name) {

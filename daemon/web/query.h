@@ -8,6 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "results/subscription.h"
+
 namespace tidemark::daemon::web {
 
 // Reads and validates the parameters of a request. Each accessor returns a default for an invalid value and remembers
@@ -29,8 +31,10 @@ class Query {
   // These read the parameters `topic` and `namespace`.
   std::string topic();
   std::string ns();
-  // Returns the names and values of the parameters that no accessor has read, including those with an empty value.
-  std::vector<std::pair<std::string, std::string>> remaining();
+  // Reads the parameter `state`, a list of cursor states.
+  model::StateSet states();
+  // Reads the parameters that select subscriptions: `search`, `state`, `namespace`, `topic`, `owner` and `group`.
+  results::Filter subscription_filter();
 
   // Records an error if parameter `name` is present with an empty value.
   void reject_empty(std::string_view name);

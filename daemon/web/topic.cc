@@ -8,10 +8,7 @@
 #include "cleanup/topic_trim.h"
 #include "daemon/web/endpoints.h"
 #include "daemon/web/json_values.h"
-#include "daemon/web/subscriptions.h"
-#include "model/lookup.h"
 #include "model/policies.h"
-#include "report/logical.h"
 #include "retention/pins.h"
 #include "retention/view.h"
 
@@ -20,6 +17,7 @@ namespace {
 
 constexpr std::size_t kMaxTopicCursors = 1000;
 
+using Cursors = std::span<const model::CursorVerdict>;
 using Names = std::set<std::string_view>;
 
 // Predicts which ledgers of a topic the broker deletes. The constructor's arguments must outlive it.
@@ -102,7 +100,7 @@ void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors curso
   std::vector<const model::CursorVerdict*> listed;
   for (const auto& cursor : cursors) listed.push_back(&cursor);
   std::ranges::sort(listed, {}, [](const auto* cursor) {
-    return std::tuple(!cursor->mark_delete, cursor->mark_delete, cursor->cursor.view());
+    return std::tuple(!cursor->mark_delete, cursor->mark_delete, cursor->cursor);
   });
   listed.resize(std::min(listed.size(), kMaxTopicCursors));
   json.member("total_cursors", static_cast<std::int64_t>(cursors.size()));
@@ -119,8 +117,8 @@ void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors curso
 }
 
 struct Partition {
-  const model::TopicRow* row = nullptr;
-  model::PinnedTotals pinned;
+  std::string_view name;
+  results::PinnedTotals pinned;
   cleanup::Freed freed;  // by removing the selected subscriptions
 };
 
@@ -128,18 +126,19 @@ struct Partition {
 std::vector<Partition> partitions_of(const PollResult& poll, std::string_view topic, const Names& selected,
                                      Names& missing) {
   std::vector<Partition> partitions;
-  for_each_partition(*poll.evaluation, topic, [&](const model::TopicRow& row, Cursors cursors) {
+  for (const auto name : poll.evaluation->partitions_of(topic)) {
+    const auto found = poll.evaluation->find_topic(name);
     std::vector<std::string_view> removed;
-    for (const auto& cursor : cursors) {
+    for (const auto& cursor : found->cursors) {
       if (cursor.kind == model::CursorKind::kReader || !selected.contains(cursor.cursor)) continue;
       removed.push_back(cursor.cursor);
       missing.erase(cursor.cursor);
     }
-    partitions.push_back({&row, model::PinnedTotals::of_topic(cursors), {}});
-    if (removed.empty()) return;
-    for (const auto& step : cleanup::freed_in_order(*poll.snapshot, row.name(), removed))
+    partitions.push_back({name, found->totals.pinned, {}});
+    if (removed.empty()) continue;
+    for (const auto& step : cleanup::freed_in_order(*poll.snapshot, found->view.get(), removed))
       partitions.back().freed += step;
-  });
+  }
   return partitions;
 }
 
@@ -153,19 +152,18 @@ void write_selection(JsonWriter& json, const Partition& shown, const std::vector
 }
 
 void write_partition(JsonWriter& json, const PollResult& poll, const Partition& shown, const Names& selected) {
-  const auto name = shown.row->name();
-  model::TopicSummary summary;
-  shown.row->read_summary(summary);
-  const auto cursors = model::verdicts_of(*poll.evaluation, name);
-  const auto* view = model::find_topic(*poll.snapshot, name);
+  const auto name = shown.name;
+  const auto topic = poll.evaluation->find_topic(name);
+  const auto& cursors = topic->cursors;
+  const auto* view = topic->view.get();
   if (view != nullptr && view->ledgers.empty()) view = nullptr;
   json.member("topic", name);
   json.member("parent", model::without_partition(name));
-  json.member("namespace", report::location_of(name).ns);
-  json.member("loaded", summary.loaded != model::Loaded::kUnknown ? std::optional(summary.loaded == model::Loaded::kYes)
-                                                                  : std::nullopt);
-  const auto& stored = summary.totals.stored;
-  json.member("stored_bytes", summary.totals.unknown_size == 0
+  json.member("namespace", model::namespace_of(name));
+  json.member("loaded", topic->loaded != model::Loaded::kUnknown ? std::optional(topic->loaded == model::Loaded::kYes)
+                                                                 : std::nullopt);
+  const auto& stored = topic->totals.topics.stored;
+  json.member("stored_bytes", topic->totals.topics.unknown_size == 0
                                   ? std::optional(std::reduce(stored.begin(), stored.end()))
                                   : std::nullopt);
   json.member("pinned_bytes", shown.pinned.pinned_bytes);
@@ -187,8 +185,8 @@ http::ServerResponse get_topic(const PollResult& poll, Query& query) {
   const Names selected(removed.begin(), removed.end());
   auto missing = selected;
   const auto parent = model::without_partition(topic);
-  const auto partitions = partitions_of(poll, parent, selected, missing);
-  auto shown = std::ranges::find(partitions, topic, [](const Partition& partition) { return partition.row->name(); });
+  const auto partitions = partitions_of(poll, topic, selected, missing);
+  auto shown = std::ranges::find(partitions, topic, &Partition::name);
   if (shown == partitions.end() && topic == parent) {
     shown = std::ranges::max_element(partitions, {}, [](const Partition& partition) {
       return std::tie(partition.pinned.reclaimable_bytes, partition.pinned.pinned_bytes);
@@ -202,9 +200,9 @@ http::ServerResponse get_topic(const PollResult& poll, Query& query) {
   json.begin_object();
   json.member("at_ms", poll.evaluation->at_ms);
   write_partition(json, poll, *shown, selected);
-  const auto listed = std::span(partitions).first(shown->row->name() == parent ? 0 : partitions.size());
+  const auto listed = std::span(partitions).first(shown->name == parent ? 0 : partitions.size());
   write_objects(json, "partitions", listed, [&](const Partition& partition) {
-    json.member("topic", partition.row->name());
+    json.member("topic", partition.name);
     json.member("pinned_bytes", partition.pinned.pinned_bytes);
     json.member("reclaimable_bytes", partition.pinned.reclaimable_bytes);
   });

@@ -130,7 +130,9 @@ paths:
           schema: {type: boolean, default: false}
         - name: sort
           in: query
-          description: "`state` orders by how bad the state is, and then by size. Unknown values count as the smallest."
+          description: |
+            `state` orders by how bad the state is, and then by size. `reclaimable` ranks the candidates for cleanup above
+            all other subscriptions. Unknown values count as the smallest.
           schema: {enum: [state, reclaimable, pinned, backlog, age, topic, subscription], default: state}
         - name: order
           in: query
@@ -151,7 +153,7 @@ paths:
                 properties:
                   at_ms: {type: integer}
                   total: {type: integer, description: The number of rows on all pages.}
-                  total_subscriptions: {type: integer, description: The same number before groups are collapsed.}
+                  total_subscriptions: {type: integer, description: "The number of matching subscriptions, without internal cursors."}
                   offset: {type: integer}
                   limit: {type: integer}
                   subscriptions: {type: array, items: {$ref: "#/components/schemas/Subscription"}}
@@ -484,7 +486,7 @@ paths:
         - $ref: "#/components/parameters/namespace"
         - $ref: "#/components/parameters/topic"
         - {name: cursor, in: query, schema: {type: string}}
-        - {name: state, in: query, schema: {$ref: "#/components/schemas/State"}}
+        - $ref: "#/components/parameters/states"
         - {name: limit, in: query, schema: {type: integer, minimum: 0, default: 1000}}
         - $ref: "#/components/parameters/offset"
       responses:
@@ -743,9 +745,9 @@ components:
     Subscription:
       description: |
         Sizes and counts are sums over the partitions, and the other values are those of the partition in the worst state.
-        A collapsed group has the sizes of its matching members, and the other values of the worst one. If only some
-        members on a topic match, the topic adds the largest of their `pinned_bytes`. `reclaimable_bytes` is null if only
-        some of the abandoned and unused members on a topic match, not counting silenced or protected ones.
+        A collapsed group has the sizes of its matching members, and the other values of the worst one. Members on the same
+        topic pin the same messages, which count once. The group's `reclaimable_bytes` is a lower bound on what removing its
+        abandoned and unused members frees, not counting silenced or protected ones.
       type: object
       properties:
         topic: {type: string, description: The name without `-partition-N`.}
@@ -771,8 +773,8 @@ components:
         pinned_bytes: *integer
         reclaimable_bytes:
           description: |
-            The storage freed by removing the subscription together with any that pin the same oldest ledger. Null unless
-            the subscription is abandoned or unused, and neither silenced nor protected.
+            The storage freed by removing the subscription together with any that pin the same oldest ledger. It is given
+            in every state, and does not mean that the subscription may be removed.
           type: [integer, "null"]
 
     SubscriptionDetails:
@@ -929,7 +931,7 @@ components:
         origin: {$ref: "#/components/schemas/Origin"}
         group: {type: string}
         owner: *text
-        exception: {type: [object, "null"], properties: {reason: {type: string}, until_ms: *integer}}
+        silence: {type: [object, "null"], properties: {reason: {type: string}, until_ms: *integer}}
         protection: {$ref: "#/components/schemas/Protection"}
         since_ms: *integer
         created_ms: *integer
@@ -1009,15 +1011,15 @@ components:
       properties:
         expire_seconds: {type: integer}
         subscriptions: {type: integer}
-        would_go: {type: integer, description: Subscriptions that would expire now or would have expired earlier.}
-        away_again: {type: integer, description: Subscriptions that resumed after the expiration time and are inactive again.}
-        protected_or_silenced: {type: integer, description: Subscriptions in `would_go` that are protected or silenced.}
-        with_rhythm: {type: integer, description: Subscriptions whose pauses are known.}
+        expiring: {type: integer, description: Subscriptions that would expire now or would have expired earlier.}
+        inactive_again: {type: integer, description: Subscriptions that resumed after the expiration time and are inactive again.}
+        protected_or_silenced: {type: integer, description: Subscriptions in `expiring` that are protected or silenced.}
+        with_known_pauses: {type: integer, description: Subscriptions whose pauses are known.}
         frees_bytes: {type: integer}
         frees_bookie_bytes: {type: integer}
         frees_offloaded_bytes: {type: integer}
-        all_told: {type: boolean, description: False if the sizes are lower bounds.}
-        hurt: {$ref: "#/components/schemas/Expired", description: Would have been deleted before their consumer returned.}
+        frees_complete: {type: boolean, description: False if the sizes are lower bounds.}
+        resumed: {$ref: "#/components/schemas/Expired", description: Would have been deleted before their consumer returned.}
         deleted: {$ref: "#/components/schemas/Expired", description: Would be deleted now.}
         at_risk: {$ref: "#/components/schemas/Expired", description: Their longest pause came close to the expiration time.}
         unloaded: {type: integer}
@@ -1028,14 +1030,14 @@ components:
       items:
         type: object
         properties:
-          topic: {type: string}
-          cursor: {type: string}
+          topic: {type: string, description: The name without `-partition-N`.}
+          subscription: {type: string}
           state: {$ref: "#/components/schemas/State"}
           pause_seconds: {type: integer}
           pinned_bytes: *integer
           frees_bytes: *integer
           frees_bookie_bytes: *integer
           frees_offloaded_bytes: *integer
-          away_again: {type: boolean}
-          exception: *text
+          inactive_again: {type: boolean}
+          silence: *text
           protection: {$ref: "#/components/schemas/Protection"}

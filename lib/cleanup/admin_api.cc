@@ -11,9 +11,7 @@
 #include <vector>
 
 #include "base/url.h"
-#include "model/lookup.h"
 #include "pulsar/cluster_responses.h"
-#include "report/logical.h"
 
 namespace tidemark::cleanup {
 namespace {
@@ -100,7 +98,7 @@ Result<void> read_protecting_policies(AdminApi& api, const std::string& topic, m
     if (!shadows->empty()) marks.all.emplace(topic, model::Protection::kShadowSource, "");
   }
   // Pulsar 3.0 takes 15 seconds to reject a request for the policies of a topic with a slash.
-  if (has_three_parts(report::location_of(topic).ns)) return {};
+  if (has_three_parts(model::namespace_of(topic))) return {};
   return read_topic_policy(api, topic, pulsar::Endpoint::kTopicInactivity, policies);
 }
 
@@ -127,7 +125,7 @@ Result<FunctionRegistry::Functions> FunctionRegistry::read(const std::string& ns
 Result<void> FunctionRegistry::mark(const std::string& topic, const std::string& subscription,
                                     model::ProtectionMarks& marks) {
   constexpr std::chrono::seconds kMaxAge{10};
-  for (const auto name : {model::function_namespace(subscription), report::location_of(topic).ns}) {
+  for (const auto name : {model::function_namespace(subscription), model::namespace_of(topic)}) {
     if (name.empty() || has_three_parts(name)) continue;
     const std::string ns(name);
     auto cached = by_namespace_.find(ns);
@@ -145,12 +143,12 @@ Result<void> FunctionRegistry::mark(const std::string& topic, const std::string&
   return {};
 }
 
-void look_up_topics(AdminApi& api, model::Snapshot& snapshot, const model::Evaluation& evaluation,
+void look_up_topics(AdminApi& api, model::Snapshot& snapshot, const results::Evaluation& evaluation,
                     PlanOptions& options) {
   auto draft_options = options;
   draft_options.require_metadata = false;  // The draft must include the topics that lack a lookup.
   const auto draft = make_plan(snapshot, evaluation, draft_options);
-  auto marks = std::make_shared<model::ProtectionMarks>(*snapshot.protection_marks);
+  auto& marks = snapshot.protection_marks;
   FunctionRegistry functions(api);
   auto& lookups = options.lookups;
   int timeouts_left = 3;  // a hung broker must not cost one timeout per topic
@@ -163,14 +161,13 @@ void look_up_topics(AdminApi& api, model::Snapshot& snapshot, const model::Evalu
   for (const auto& removal : draft.removals) {
     const auto& topic = removal.topic;
     if (std::ranges::none_of(removal.cursors, &PlannedCursor::unloaded) || lookups.contains(topic)) continue;
-    const auto done =
-        send([&] { return read_protecting_policies(api, topic, *marks, snapshot.topic_policies[topic]); });
+    const auto done = send([&] { return read_protecting_policies(api, topic, marks, snapshot.topic_policies[topic]); });
     lookups[topic] = done ? "" : done.error().text();
   }
   // tidemark-cleanup repeats the remaining checks, and reports their failures.
   std::map<std::string_view, model::Position> slowest;  // of each loaded partition
   for (const auto& removal : draft.removals) {
-    static_cast<void>(send([&] { return functions.mark(removal.topic, removal.subscription, *marks); }));
+    static_cast<void>(send([&] { return functions.mark(removal.topic, removal.subscription, marks); }));
     for (const auto& cursor : removal.cursors) {
       if (cursor.unloaded) continue;
       auto& position = slowest.try_emplace(cursor.topic, cursor.mark_delete).first->second;
@@ -179,13 +176,12 @@ void look_up_topics(AdminApi& api, model::Snapshot& snapshot, const model::Evalu
   }
   for (const auto& entry : slowest) {
     static_cast<void>(send([&]() -> Result<void> {
-      const auto delayed = sample_messages(api, *model::find_topic(snapshot, entry.first), entry.second, *marks);
+      const auto delayed = sample_messages(api, *evaluation.find_view(entry.first), entry.second, marks);
       if (!delayed) return delayed.error();
       if (*delayed) options.last_delayed.emplace(entry.first, **delayed);
       return {};
     }));
   }
-  snapshot.protection_marks = std::move(marks);
 }
 
 }  // namespace tidemark::cleanup

@@ -83,7 +83,7 @@ class FunctionRegistry {
 
 // Adds to `snapshot` and `options` the evidence that a scan does not read, for the subscriptions that make_plan() would
 // list.
-void look_up_topics(AdminApi& api, model::Snapshot& snapshot, const model::Evaluation& evaluation,
+void look_up_topics(AdminApi& api, model::Snapshot& snapshot, const results::Evaluation& evaluation,
                     PlanOptions& options);
 
 }  // namespace tidemark::cleanup

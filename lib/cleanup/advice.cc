@@ -9,8 +9,6 @@
 #include "base/units.h"
 #include "cleanup/admin_api.h"
 #include "model/policies.h"
-#include "report/logical.h"
-#include "retention/protection.h"
 
 namespace tidemark::cleanup {
 namespace {
@@ -38,32 +36,17 @@ std::string current_expiration(const model::Snapshot& snapshot, std::string_view
 }  // namespace
 
 std::vector<std::string> expiration_advice(const Plan& plan, const model::Snapshot& snapshot,
-                                           const model::Evaluation& evaluation, Duration minimum) {
+                                           const results::Evaluation& evaluation, Duration minimum) {
   std::map<std::string_view, NamespaceUsage> usage;
-  for (const auto& removal : plan.removals) usage.try_emplace(report::location_of(removal.topic).ns);
+  for (const auto& removal : plan.removals) usage.try_emplace(model::namespace_of(removal.topic));
   // Give no advice for three-part namespaces. Pulsar parses "persistent://a/b/c/d" as a V1 topic in the namespace
   // "a/b/c". That namespace usually does not exist, so an expiration time cannot be set on it.
   std::erase_if(usage, [](const auto& entry) { return has_three_parts(entry.first); });
   if (usage.empty()) return {};
-  for (const auto& pause : evaluation.pauses) {
-    const auto ns = usage.find(report::location_of(pause.topic).ns);
-    if (ns != usage.end()) ns->second.longest_pause = std::max(ns->second.longest_pause, pause.longest);
-  }
-  const auto keep = [&](std::string_view topic, std::string_view subscription) {
-    const auto ns = usage.find(report::location_of(topic).ns);
-    if (ns != usage.end() && ns->second.kept.empty()) ns->second.kept = fmt::format("{} [{}]", topic, subscription);
-  };
-  for (const auto& verdict : evaluation.cursors) {
-    const bool expires =
-        verdict.kind == model::CursorKind::kSubscription && verdict.protection != model::Protection::kReplicated;
-    if (expires && is_muted(verdict)) keep(verdict.topic, verdict.cursor);
-  }
-  const retention::Protections protections(snapshot);
-  for (const auto& topic : snapshot.topics) {
-    if (!usage.contains(topic->ns)) continue;
-    const auto found = protections.against_expiration(*topic);
-    for (std::size_t i = 0; i < found.size(); ++i) {
-      if (found[i] != model::Protection::kNone) keep(topic->name, topic->cursors[i].name);
+  for (auto& [name, ns] : usage) {
+    for (results::CursorReader cursors(evaluation, {.ns = std::string(name)}); const auto* cursor = cursors.next();) {
+      ns.longest_pause = std::max(ns.longest_pause, Duration{cursor->longest_pause_ms.value_or(0)});
+      if (ns.kept.empty() && must_not_expire(*cursor)) ns.kept = fmt::format("{} [{}]", cursor->topic, cursor->cursor);
     }
   }
 

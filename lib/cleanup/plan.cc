@@ -9,12 +9,11 @@
 #include "base/units.h"
 #include "cleanup/advice.h"
 #include "cleanup/risks.h"
+#include "detect/cursor/verdict.h"
 #include "history/cursor/advance_cause.h"
 #include "model/lookup.h"
 #include "model/names.h"
 #include "model/policies.h"
-#include "report/logical.h"
-#include "report/summaries.h"
 #include "retention/protection.h"
 
 namespace tidemark::cleanup {
@@ -64,9 +63,21 @@ bool has_fact(const model::CursorVerdict& verdict, std::string_view name) {
 
 class Planner {
  public:
-  Planner(const model::Snapshot& snapshot, const model::Evaluation& evaluation, const PlanOptions& options)
-      : snapshot_(snapshot), options_(options), disposable_(snapshot), summaries_(report::state_summaries(evaluation)) {
-    for (const auto& subscription : report::logical_subscriptions(evaluation)) add_candidate(subscription);
+  Planner(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const PlanOptions& options)
+      : snapshot_(snapshot), evaluation_(evaluation), options_(options), disposable_(evaluation) {
+    results::Filter filter{.name = options.released.value_or("")};
+    if (!options.released) filter.partition_states = model::StateSet::where(model::is_leftover);
+    evaluation.subscriptions_by_topic(filter, [&](std::span<const results::Subscription> subscriptions) {
+      std::vector<results::TopicPtr> partitions;
+      for (const auto& subscription : subscriptions) {
+        if (!is_selected(subscription)) continue;
+        if (partitions.empty()) {
+          for (const auto name : evaluation.partitions_of(subscription.topic))
+            partitions.push_back(evaluation.find_topic(name));
+        }
+        add_candidate(subscription, partitions);
+      }
+    });
   }
 
   // Fills `plan.removals` and `plan.skipped`.
@@ -74,10 +85,9 @@ class Planner {
     sort_largest_first();
     apply_protections();
     auto topics = by_topic();
-    for (const auto& [topic, removals] : topics)
-      check_last_subscription(*model::find_topic(snapshot_, topic), removals);
+    for (const auto& [topic, removals] : topics) check_last_subscription(*evaluation_.find_view(topic), removals);
     decide_approvals(topics);
-    for (auto& [topic, removals] : topics) describe_effects(*model::find_topic(snapshot_, topic), removals);
+    for (auto& [topic, removals] : topics) describe_effects(*evaluation_.find_view(topic), removals);
     for (auto& candidate : candidates_) {
       auto& removal = candidate.removal;
       if (candidate.skip_reason.empty()) {
@@ -92,28 +102,29 @@ class Planner {
   }
 
  private:
-  bool is_selected(const model::CursorVerdict& verdict) const {
-    if (options_.released) return verdict.cursor == *options_.released;
-    return verdict.kind == model::CursorKind::kSubscription && is_leftover(counted_state(verdict));
+  bool is_selected(const results::Subscription& subscription) const {
+    if (options_.released) return subscription.kind != model::CursorKind::kReader;
+    return subscription.kind == model::CursorKind::kSubscription &&
+           (!options_.selection || options_.selection->contains({std::string(results::topic_of(subscription)),
+                                                                 std::string(subscription.cursor)}));
   }
 
-  void add_candidate(const report::LogicalSubscription& subscription) {
-    if (std::ranges::none_of(subscription.partitions, [&](const auto* verdict) { return is_selected(*verdict); }))
-      return;
+  void add_candidate(const results::Subscription& subscription, const std::vector<results::TopicPtr>& partitions) {
     auto& candidate = candidates_.emplace_back();
     candidate.topic_reclaimable_bytes = subscription.topic_reclaimable_bytes.value_or(0);
     auto& removal = candidate.removal;
-    removal.topic = subscription.location.parent;
-    removal.subscription = subscription.worst->cursor.str();
-    removal.origin = subscription.worst->origin;
-    removal.group = subscription.worst->group;
-    if (!disposable_.contains(*subscription.worst)) candidate.add_risk(kMayReturnRisk);
-    for (const auto* verdict : subscription.partitions) {
-      if (is_selected(*verdict)) {
-        add_cursor(*verdict, candidate);
+    removal.topic = results::topic_of(subscription);
+    removal.subscription = subscription.cursor;
+    removal.origin = subscription.origin;
+    removal.group = subscription.group;
+    if (!disposable_.contains(subscription)) candidate.add_risk(kMayReturnRisk);
+    for (const auto& partition : partitions) {
+      const auto* verdict = partition->find(subscription.cursor);
+      if (verdict == nullptr) continue;
+      if (options_.released || is_leftover(counted_state(*verdict))) {
+        add_cursor(*verdict, partition->view.get(), candidate);
       } else {
-        candidate.skip(
-            fmt::format("the state on partition {} is {}", verdict->topic.str(), model::name_of(verdict->state)));
+        candidate.skip(fmt::format("the state on partition {} is {}", verdict->topic, model::name_of(verdict->state)));
       }
     }
     const auto inactive = format_duration(Duration{snapshot_.at_ms - removal.inactive_since_ms});
@@ -127,23 +138,22 @@ class Planner {
       candidate.skip(lookup->second);
   }
 
-  void add_cursor(const model::CursorVerdict& verdict, Candidate& candidate) const {
+  void add_cursor(const model::CursorVerdict& verdict, const model::TopicView* topic, Candidate& candidate) const {
     auto& removal = candidate.removal;
     if (verdict.owner) removal.owner = *verdict.owner;
     removal.inactive_since_ms = std::max(removal.inactive_since_ms, verdict.since_ms.value_or(snapshot_.at_ms));
     auto& planned = removal.cursors.emplace_back();
-    planned.topic = verdict.topic.str();
+    planned.topic = verdict.topic;
     planned.state = verdict.state;
     planned.mark_delete = verdict.mark_delete.value_or(model::Position{});
     planned.pinned_bytes = verdict.pinned_bytes;
     planned.moved_by_ttl = verdict.drain == model::Drain::kTtl;
-    const auto summary = summaries_.find({verdict.topic, verdict.cursor});
-    planned.evidence = summary != summaries_.end() ? summary->second : "No consumer is connected.";
+    planned.evidence =
+        is_finding(counted_state(verdict)) ? detect::finding_of(verdict).summary : "No consumer is connected.";
     // The daemon can remember such a protection from responses that it no longer has.
     if (descriptor_of(verdict.protection).mutes_finding) candidate.protections.insert(verdict.protection);
     if (verdict.silence) candidate.skip("silenced: " + verdict.silence->reason);
 
-    const auto* topic = model::find_topic(snapshot_, verdict.topic);
     const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
     if (cursor == nullptr || verdict.state == model::State::kUnknown)
       return candidate.skip("no recent broker response confirms that the subscription is still inactive");
@@ -179,7 +189,7 @@ class Planner {
     }
   }
 
-  // Every topic in the result is in the snapshot, because add_cursor() has rejected the others.
+  // Every topic in the result has a view, because add_cursor() has rejected the others.
   std::map<std::string_view, TopicRemovals> by_topic() {
     std::map<std::string_view, TopicRemovals> topics;
     for (auto& candidate : candidates_) {
@@ -192,7 +202,7 @@ class Planner {
   void apply_protections() {
     const retention::Protections protections(snapshot_, options_.include);
     for (const auto& [name, removals] : by_topic()) {
-      const auto& topic = *model::find_topic(snapshot_, name);
+      const auto& topic = *evaluation_.find_view(name);
       const auto leaving = subscriptions_of<std::set<std::string_view>>(removals);
       auto found = protections.classify(topic, [&](std::size_t i) { return leaving.contains(topic.cursors[i].name); });
       for (const auto& [candidate, planned] : removals) {
@@ -234,7 +244,8 @@ class Planner {
     std::set<const Candidate*> needed;
     for (auto& [topic, removals] : topics) {
       std::ranges::sort(removals, {}, [](const auto& entry) { return entry.second->mark_delete; });
-      const auto freed = freed_in_order(snapshot_, topic, subscriptions_of<std::vector<std::string_view>>(removals));
+      const auto freed = freed_in_order(snapshot_, evaluation_.find_view(topic),
+                                        subscriptions_of<std::vector<std::string_view>>(removals));
       Freed from_here;
       for (auto i = removals.size(); i-- > 0;) {
         from_here += freed[i];
@@ -279,7 +290,7 @@ class Planner {
 
   void describe_effects(const model::TopicView& topic, TopicRemovals& removals) const {
     std::ranges::stable_partition(removals, [](const auto& entry) { return entry.first->removal.approved; });
-    const auto freed = freed_in_order(snapshot_, topic.name, subscriptions_of<std::vector<std::string_view>>(removals));
+    const auto freed = freed_in_order(snapshot_, &topic, subscriptions_of<std::vector<std::string_view>>(removals));
     for (std::size_t i = 0; i < removals.size(); ++i) {
       const auto& [candidate, planned] = removals[i];
       planned->frees = freed[i];
@@ -290,9 +301,9 @@ class Planner {
   }
 
   const model::Snapshot& snapshot_;
+  const results::Evaluation& evaluation_;
   const PlanOptions& options_;
   DisposableNames disposable_;
-  report::Summaries summaries_;
   std::vector<Candidate> candidates_;
 };
 
@@ -320,7 +331,7 @@ std::string approval_text(const Tally& approved, const Tally& waiting) {
                      counted(waiting.subscriptions, "subscription"), to_text(waiting.frees));
 }
 
-Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluation, const PlanOptions& options) {
+Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const PlanOptions& options) {
   Plan plan;
   plan.created_ms = evaluation.at_ms + snapshot.clock_offset.count();
   plan.cluster = snapshot.defaults.cluster;
@@ -329,7 +340,7 @@ Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluat
   Planner(snapshot, evaluation, options).fill(plan);
   if (options.min_expiration) plan.advice = expiration_advice(plan, snapshot, evaluation, *options.min_expiration);
   for (const auto& finding : evaluation.findings) {
-    if (finding.rule == "stale_topic_metadata")
+    if (finding.rule == "stale_topic_metadata" && !options.selection)
       plan.advice.push_back("Stale topic metadata, not fixed by this plan: " + finding.subject + ": " +
                             finding.summary);
   }

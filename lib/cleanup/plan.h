@@ -15,8 +15,8 @@
 #include "cleanup/safeguards.h"
 #include "cleanup/topic_trim.h"
 #include "detect/naming/silences.h"
-#include "model/finding.h"
 #include "model/snapshot.h"
+#include "results/evaluation.h"
 
 namespace tidemark::cleanup {
 
@@ -97,9 +97,11 @@ using TopicLookups = std::map<std::string, std::string, std::less<>>;
 struct PlanOptions {
   std::string url;  // the cluster's web service URL, without credentials
   model::ProtectionSet include;
-  // If set, the plan covers only the subscription with this name, on any topic of the snapshot. Its owner has released
+  // If set, the plan covers only the subscription with this name, on any detailed topic. Its owner has released
   // it, so it needs no minimum age and no further approval.
   std::optional<std::string> released;
+  // If set, the plan covers only these subscriptions, each as a topic without "-partition-N" and a name.
+  std::optional<std::set<std::pair<std::string, std::string>>> selection;
   // The configured silences. Verdicts lack them in the state `ok`, which a released subscription can have.
   detect::Silences silences;
   TopicLookups lookups;
@@ -109,12 +111,12 @@ struct PlanOptions {
   // topics without an entry in `lookups`.
   bool require_metadata = true;
   // The shortest subscription expiration time to suggest, if above eight days. Leave it empty, for no suggestion, if
-  // the snapshot lacks some topics of a namespace: expiration could delete their protected subscriptions.
+  // the evaluation lacks some topics of a namespace: expiration could delete their protected subscriptions.
   std::optional<Duration> min_expiration;
 };
 
 // Plans the removal of the abandoned and unused subscriptions in `evaluation` that are neither protected nor silenced.
 // Approves those that have no risk; see risks.h.
-Plan make_plan(const model::Snapshot& snapshot, const model::Evaluation& evaluation, const PlanOptions& options);
+Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const PlanOptions& options);
 
 }  // namespace tidemark::cleanup

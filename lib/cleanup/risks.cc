@@ -5,7 +5,6 @@
 
 #include "detect/naming/generated.h"
 #include "history/cursor/advance_cause.h"
-#include "report/logical.h"
 
 namespace tidemark::cleanup {
 
@@ -15,16 +14,12 @@ bool DisposableNames::contains(const model::CursorVerdict& verdict) {
   if (verdict.origin == model::Origin::kNamed || !model::function_namespace(verdict.cursor).empty()) return false;
   const auto name = detect::find_generated(verdict.cursor);
   if (name.single_use.empty()) return false;
-  const auto [values, is_new] = by_namespace_.try_emplace(std::string(report::location_of(verdict.topic).ns));
-  const auto prefix = "persistent://" + values->first + "/";
-  // Topics are sorted by name, so the topics of a namespace are adjacent.
-  auto topic = std::ranges::partition_point(snapshot_.topics, [&](const auto& view) { return view->name < prefix; });
-  for (; is_new && topic != snapshot_.topics.end() && (*topic)->name.starts_with(prefix); ++topic) {
-    for (const auto& cursor : (*topic)->cursors) {
-      if (cursor.kind != model::CursorKind::kSubscription) continue;
-      auto other = detect::find_generated(cursor.name);
-      if (!other.single_use.empty()) values->second[other.group].insert(std::move(other.single_use));
-    }
+  const auto [values, is_new] = by_namespace_.try_emplace(std::string(model::namespace_of(verdict.topic)));
+  results::CursorReader cursors(evaluation_, {.ns = values->first});
+  while (const auto* cursor = is_new ? cursors.next() : nullptr) {
+    if (cursor->kind != model::CursorKind::kSubscription) continue;
+    auto other = detect::find_generated(cursor->cursor);
+    if (!other.single_use.empty()) values->second[other.group].insert(std::move(other.single_use));
   }
   return values->second[name.group].size() >= kMinValues;
 }

@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "model/finding.h"
 #include "model/snapshot.h"
+#include "results/evaluation.h"
 
 namespace tidemark::cleanup {
 
@@ -19,10 +19,10 @@ inline constexpr std::string_view kFreesNothingRisk =
 inline constexpr std::string_view kNeverAcknowledgedRisk =
     "It may never have acknowledged a message, so its purpose may be to retain data.";
 
-// Recognizes the subscription names that no client will use again. The snapshot must outlive it. Not thread-safe.
+// Recognizes the subscription names that no client will use again. The evaluation must outlive it. Not thread-safe.
 class DisposableNames {
  public:
-  explicit DisposableNames(const model::Snapshot& snapshot) : snapshot_(snapshot) {}
+  explicit DisposableNames(const results::Evaluation& evaluation) : evaluation_(evaluation) {}
 
   // True if the name has a part that a restart would not reuse, and the subscriptions of its namespace show at least
   // three different values of that part.
@@ -31,7 +31,7 @@ class DisposableNames {
  private:
   using Values = std::map<std::string, std::set<std::string>>;  // the single-use parts of each name group
 
-  const model::Snapshot& snapshot_;
+  const results::Evaluation& evaluation_;
   std::map<std::string, Values> by_namespace_;
 };
 

@@ -5,7 +5,6 @@
 #include <map>
 
 #include "base/units.h"
-#include "model/lookup.h"
 #include "retention/view.h"
 
 namespace tidemark::cleanup {
@@ -31,10 +30,9 @@ void write_members(formats::JsonWriter& json, const Freed& freed) {
   json.member("frees_offloaded_bytes", if_known(freed.offloaded_bytes));
 }
 
-std::vector<Freed> freed_in_order(const model::Snapshot& snapshot, std::string_view topic,
+std::vector<Freed> freed_in_order(const model::Snapshot& snapshot, const model::TopicView* view,
                                   const std::vector<std::string_view>& subscriptions) {
   std::vector<Freed> freed(subscriptions.size(), kUnknownSize);
-  const auto* view = model::find_topic(snapshot, topic);
   if (view == nullptr) return freed;
   retention::Topic trimmed;
   trimmed.behavior = retention::trim_behavior_of(snapshot.version);

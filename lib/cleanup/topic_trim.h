@@ -30,9 +30,9 @@ std::string to_text(const Freed& freed);
 // Writes the members `frees_bytes`, `frees_bookie_bytes` and `frees_offloaded_bytes`, which are null if unknown.
 void write_members(formats::JsonWriter& json, const Freed& freed);
 
-// Returns the bytes that each subscription frees when they are removed in order. All results are unknown if the topic,
-// one of the subscriptions, or the position of any durable cursor is unknown.
-std::vector<Freed> freed_in_order(const model::Snapshot& snapshot, std::string_view topic,
+// Returns the bytes that each subscription frees when they are removed in order. All results are unknown if `view` is
+// null, or if one of the subscriptions or the position of any durable cursor is unknown.
+std::vector<Freed> freed_in_order(const model::Snapshot& snapshot, const model::TopicView* view,
                                   const std::vector<std::string_view>& subscriptions);
 
 }  // namespace tidemark::cleanup

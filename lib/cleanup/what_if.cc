@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <map>
 #include <span>
 #include <string_view>
 #include <tuple>
@@ -15,101 +14,95 @@
 #include "detect/rules/policy/expiration.h"
 #include "formats/json/json_writer.h"
 #include "formats/text/escape.h"
-#include "model/lookup.h"
-#include "report/logical.h"
-#include "retention/protection.h"
 
 namespace tidemark::cleanup {
 namespace {
 
-using Key = std::pair<std::string_view, std::string_view>;  // topic and subscription
+// What the expiration policy does to a subscription. Brokers apply it to each partition separately.
+struct Outcome {
+  const results::Subscription* subscription = nullptr;
+  // The longest pause on the partitions that have each outcome; empty if none has.
+  std::optional<Duration> deleted = {};
+  std::optional<Duration> resumed = {};
+  std::optional<Duration> at_risk = {};
+  // Whether a partition would be affected if it were not replicated or unloaded.
+  bool replicated = false;
+  bool unloaded = false;
+  model::Protection protection = model::Protection::kNone;
+  Freed frees = {};
+};
 
-detect::Absence absence_of(const model::CursorVerdict& verdict, TimeMs now, std::optional<Duration> longest_pause) {
+// Adds one partition to `outcome`. Returns true if the cursor would expire now.
+bool add_partition(Outcome& outcome, const model::CursorVerdict& cursor, bool is_unloaded, TimeMs now,
+                   Duration expire) {
   detect::Absence absence;
-  if (report::is_consumerless(verdict.state) && verdict.consumers.value_or(0) == 0 && verdict.since_ms) {
-    absence.present = Duration{now - *verdict.since_ms};
+  if (is_consumerless(cursor.state) && cursor.consumers.value_or(0) == 0 && cursor.since_ms)
+    absence.present = Duration{now - *cursor.since_ms};
+  if (cursor.longest_pause_ms) absence.longest = Duration{*cursor.longest_pause_ms};
+  const auto expiry = detect::under_expiration(absence, expire);
+  if (expiry == detect::Expiry{} && !detect::may_expire_before_return(absence, expire)) return false;
+  if (cursor.replicated || (is_unloaded && !expiry.expired_in_pause)) {
+    (cursor.replicated ? outcome.replicated : outcome.unloaded) = true;
+    return false;
   }
-  absence.longest = longest_pause;
-  return absence;
+  for (const auto protection : {cursor.protection, cursor.expiration_protection}) {
+    if (outcome.protection == model::Protection::kNone) outcome.protection = protection;
+  }
+  if (expiry == detect::Expiry{}) outcome.at_risk = std::max(outcome.at_risk, absence.longest);
+  if (expiry.expired_in_pause) outcome.resumed = std::max(outcome.resumed, absence.longest);
+  if (!expiry.expires_now || is_unloaded) return false;
+  outcome.deleted = std::max(outcome.deleted, absence.present);
+  return true;
 }
 
-Expired expired_of(const model::CursorVerdict& verdict, model::Protection protection, Duration pause) {
-  Expired entry;
-  entry.topic = verdict.topic.str();
-  entry.subscription = verdict.cursor.str();
-  entry.state = verdict.state;
-  entry.pause = pause;
-  entry.pinned_bytes = verdict.pinned_bytes;
-  entry.protection = protection;
-  if (verdict.silence) entry.keep_reason = verdict.silence->reason;
-  return entry;
-}
-
-// `topic` may be null. `protections` has one element for each of its cursors.
-void add_subscription(WhatIf& result, std::span<const model::Protection> protections, const model::TopicView* topic,
-                      const model::CursorVerdict& verdict, const detect::Absence& absence) {
-  ++result.subscriptions;
-  if (absence.longest) ++result.with_known_pauses;
-  auto outcome = detect::under_expiration(absence, result.expire);
-  const bool at_risk = outcome == detect::Expiry{} && detect::may_expire_before_return(absence, result.expire);
-  if (outcome == detect::Expiry{} && !at_risk) return;
-  const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
-  if (cursor != nullptr && cursor->replicated) {
-    ++result.replicated;
-    return;
-  }
-  if (!outcome.expired_in_pause && topic != nullptr && topic->loaded == model::Loaded::kNo) {
-    ++result.unloaded;
-    return;
-  }
-  if (topic != nullptr && topic->loaded == model::Loaded::kNo) outcome.expires_now = false;
-  auto protection = verdict.protection;
-  if (protection == model::Protection::kNone && cursor != nullptr)
-    protection = protections[static_cast<std::size_t>(cursor - topic->cursors.data())];
-  if (at_risk) result.at_risk.push_back(expired_of(verdict, protection, *absence.longest));
-  if (outcome.expired_in_pause) result.resumed.push_back(expired_of(verdict, protection, *absence.longest));
-  if (outcome.expired_in_pause) result.resumed.back().inactive_again = outcome.expires_now;
-  if (outcome.expires_now) result.deleted.push_back(expired_of(verdict, protection, *absence.present));
-  if (outcome.expired_in_pause || outcome.expires_now) ++result.expiring;
-  if (outcome.expired_in_pause && outcome.expires_now) ++result.inactive_again;
-  if ((outcome.expired_in_pause || outcome.expires_now) && (verdict.silence || protection != model::Protection::kNone))
-    ++result.must_keep;
-}
-
-// Adds the subscriptions of a topic that has no view in the snapshot. Its row has the few values that are needed.
-void add_packed_topic(WhatIf& result, const retention::Protections& protections, const model::TopicRow& row,
-                      TimeMs now) {
-  model::TopicSummary summary;
-  row.read_summary(summary);
-  model::TopicView topic;
-  topic.name = row.name();
-  topic.loaded = summary.loaded;
-  auto& view = topic.cursors.emplace_back();
-  const auto verdicts = row.verdicts(now);
-  for (std::size_t i = 0; i < verdicts.size(); ++i) {
-    const auto& cursor = summary.cursors[i];
-    if (cursor.kind != model::CursorKind::kSubscription) continue;
-    view.name = cursor.name;
-    view.replicated = cursor.replicated;
-    view.consumers = verdicts[i].consumers;
-    const auto pause = cursor.longest_pause_ms != 0 ? std::optional(Duration{cursor.longest_pause_ms}) : std::nullopt;
-    add_subscription(result, protections.against_expiration(topic), &topic, verdicts[i],
-                     absence_of(verdicts[i], now, pause));
+// Fills in `outcomes`, which belong to one topic.
+void find_outcomes(const model::Snapshot& snapshot, const results::Evaluation& evaluation, Duration expire,
+                   std::vector<Outcome>& outcomes) {
+  for (const auto name : evaluation.partitions_of(outcomes.front().subscription->topic)) {
+    const auto partition = evaluation.find_topic(name);
+    std::vector<std::string_view> names;
+    std::vector<Outcome*> freeing;
+    for (auto& outcome : outcomes) {
+      const auto* cursor = partition->find(outcome.subscription->cursor);
+      if (cursor == nullptr) continue;
+      const bool expires =
+          add_partition(outcome, *cursor, partition->loaded == model::Loaded::kNo, evaluation.at_ms, expire);
+      if (!expires || outcome.protection != model::Protection::kNone) continue;
+      names.push_back(cursor->cursor);
+      freeing.push_back(&outcome);
+    }
+    if (names.empty()) continue;
+    const auto freed = freed_in_order(snapshot, partition->view.get(), names);
+    for (std::size_t i = 0; i < freed.size(); ++i) freeing[i]->frees += freed[i];
   }
 }
 
-// `deleted` are the entries of one topic.
-void add_freed_bytes(std::span<Expired> deleted, const model::Snapshot& snapshot, Freed& total) {
-  std::vector<std::string_view> names;
-  for (const auto& entry : deleted) {
-    if (entry.protection == model::Protection::kNone) names.push_back(entry.subscription);
+void add_outcome(WhatIf& result, const Outcome& outcome) {
+  const auto& subscription = *outcome.subscription;
+  const auto add_to = [&](std::vector<Expired>& list, Duration pause) -> Expired& {
+    auto& entry = list.emplace_back();
+    entry.topic = results::topic_of(subscription);
+    entry.subscription = subscription.cursor;
+    entry.state = subscription.state;
+    entry.pause = pause;
+    entry.pinned_bytes = subscription.pinned_bytes;
+    entry.protection = outcome.protection;
+    if (subscription.silence) entry.keep_reason = subscription.silence->reason;
+    return entry;
+  };
+  if (outcome.resumed) add_to(result.resumed, *outcome.resumed).inactive_again = outcome.deleted.has_value();
+  if (outcome.deleted) {
+    const auto frees = outcome.protection == model::Protection::kNone ? outcome.frees : Freed{};
+    result.frees += add_to(result.deleted, *outcome.deleted).frees = frees;
   }
-  if (names.empty()) return;
-  const auto freed = freed_in_order(snapshot, deleted.front().topic, names);
-  auto next = freed.begin();
-  for (auto& entry : deleted) {
-    if (entry.protection == model::Protection::kNone) entry.frees = *next++;
-    total += entry.frees;
+  if (outcome.resumed || outcome.deleted) {
+    ++result.expiring;
+    if (outcome.resumed && outcome.deleted) ++result.inactive_again;
+    if (subscription.silence || outcome.protection != model::Protection::kNone) ++result.must_keep;
+  } else if (outcome.at_risk) {
+    add_to(result.at_risk, *outcome.at_risk);
+  } else if (outcome.replicated || outcome.unloaded) {
+    ++(outcome.replicated ? result.replicated : result.unloaded);
   }
 }
 
@@ -152,13 +145,13 @@ void write(formats::JsonWriter& json, std::string_view name, const std::vector<E
   for (const auto& entry : expired) {
     json.begin_object();
     json.member("topic", entry.topic);
-    json.member("cursor", entry.subscription);
+    json.member("subscription", entry.subscription);
     json.member("state", model::name_of(entry.state));
     json.member("pause_seconds", entry.pause.count() / 1000);
     json.member("pinned_bytes", entry.pinned_bytes);
     write_members(json, entry.frees);
-    json.member("away_again", entry.inactive_again);
-    json.member("exception", entry.keep_reason);
+    json.member("inactive_again", entry.inactive_again);
+    json.member("silence", entry.keep_reason);
     const auto protection = descriptor_of(entry.protection).name;
     json.member("protection", protection.empty() ? std::nullopt : std::optional(protection));
     json.end_object();
@@ -175,41 +168,26 @@ Result<Duration> parse_expiration(std::string_view text) {
   return length;
 }
 
-WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluation, Duration expire,
+WhatIf what_if(const model::Snapshot& snapshot, const results::Evaluation& evaluation, Duration expire,
                std::size_t max_entries) {
   WhatIf result;
   result.expire = expire;
-  const retention::Protections protections(snapshot);
-  std::map<Key, std::optional<Duration>> pauses;
-  for (const auto& entry : evaluation.pauses) pauses[{entry.topic, entry.cursor}] = entry.longest;
-  std::vector<model::Protection> of_topic;  // empty until the current topic is classified
-  const auto add = [&](const model::CursorVerdict& verdict) {
-    if (verdict.kind != model::CursorKind::kSubscription) return;
-    const auto* topic = model::find_topic(snapshot, verdict.topic);
-    if (topic == nullptr && model::find_row(evaluation, verdict.topic) != nullptr) return;
-    const auto pause = pauses.find({verdict.topic, verdict.cursor});
-    if (topic != nullptr && of_topic.empty()) of_topic = protections.against_expiration(*topic);
-    add_subscription(result, of_topic, topic, verdict,
-                     absence_of(verdict, evaluation.at_ms, pause != pauses.end() ? pause->second : std::nullopt));
-  };
-  std::size_t finished = 0;  // entries of `deleted` that belong to earlier topics
-  const auto finish_topic = [&] {
-    add_freed_bytes(std::span(result.deleted).subspan(finished), snapshot, result.frees);
+  result.subscriptions = static_cast<std::size_t>(evaluation.totals().subscriptions.by_state.total());
+  const auto consumerless = model::StateSet::where(model::is_consumerless);
+  evaluation.subscriptions_by_topic({}, [&](std::span<const results::Subscription> subscriptions) {
+    std::vector<Outcome> outcomes;
+    for (const auto& subscription : subscriptions) {
+      if (subscription.kind != model::CursorKind::kSubscription) continue;
+      if (subscription.longest_pause_ms) ++result.with_known_pauses;
+      if (subscription.longest_pause_ms || subscription.partitions.states.intersects(consumerless))
+        outcomes.push_back({&subscription});
+    }
+    if (outcomes.empty()) return;
+    find_outcomes(snapshot, evaluation, expire, outcomes);
+    for (const auto& outcome : outcomes) add_outcome(result, outcome);
     const auto longest = std::max({result.resumed.size(), result.at_risk.size(), result.deleted.size()});
     if (longest / 2 > max_entries) sort_and_truncate(result, max_entries);
-    finished = result.deleted.size();
-    of_topic.clear();
-  };
-  const auto& cursors = evaluation.cursors;
-  for (std::size_t i = 0; i < cursors.size(); ++i) {
-    add(cursors[i]);
-    if (i + 1 == cursors.size() || cursors[i + 1].topic != cursors[i].topic) finish_topic();
-  }
-  for (const auto& row : evaluation.rows) {
-    if (row.expanded && model::find_topic(snapshot, row.name()) != nullptr) continue;
-    add_packed_topic(result, protections, row, evaluation.at_ms);
-    finish_topic();
-  }
+  });
   sort_and_truncate(result, max_entries);
   return result;
 }
@@ -241,13 +219,13 @@ std::string what_if_json(const WhatIf& result) {
   json.begin_object();
   json.member("expire_seconds", result.expire.count() / 1000);
   json.member("subscriptions", static_cast<std::int64_t>(result.subscriptions));
-  json.member("would_go", static_cast<std::int64_t>(result.expiring));
-  json.member("away_again", static_cast<std::int64_t>(result.inactive_again));
+  json.member("expiring", static_cast<std::int64_t>(result.expiring));
+  json.member("inactive_again", static_cast<std::int64_t>(result.inactive_again));
   json.member("protected_or_silenced", static_cast<std::int64_t>(result.must_keep));
-  json.member("with_rhythm", static_cast<std::int64_t>(result.with_known_pauses));
+  json.member("with_known_pauses", static_cast<std::int64_t>(result.with_known_pauses));
   write_members(json, {result.frees.bytes, result.frees.offloaded_bytes, true});
-  json.member("all_told", result.frees.known);
-  write(json, "hurt", result.resumed);
+  json.member("frees_complete", result.frees.known);
+  write(json, "resumed", result.resumed);
   write(json, "deleted", result.deleted);
   write(json, "at_risk", result.at_risk);
   json.member("unloaded", static_cast<std::int64_t>(result.unloaded));

@@ -11,13 +11,14 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "cleanup/topic_trim.h"
-#include "model/finding.h"
 #include "model/snapshot.h"
+#include "results/evaluation.h"
 
 namespace tidemark::cleanup {
 
+// A subscription that the policy affects on at least one partition.
 struct Expired {
-  std::string topic;
+  std::string topic;  // without "-partition-N"
   std::string subscription;
   model::State state = model::State::kUnknown;
   Duration pause{0};  // lower bound on the time without a consumer
@@ -57,7 +58,7 @@ struct WhatIf {
 Result<Duration> parse_expiration(std::string_view text);
 
 // Each list of the result keeps only its first `max_entries` entries, which bounds memory use. The totals count all.
-WhatIf what_if(const model::Snapshot& snapshot, const model::Evaluation& evaluation, Duration expire,
+WhatIf what_if(const model::Snapshot& snapshot, const results::Evaluation& evaluation, Duration expire,
                std::size_t max_entries = SIZE_MAX);
 
 // These functions render an expiration policy simulation as text, with unprintable characters escaped, or as JSON.

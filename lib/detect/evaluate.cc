@@ -7,8 +7,7 @@
 
 #include "detect/backfill.h"
 #include "detect/removed.h"
-#include "detect/results/detail_selector.h"
-#include "detect/results/summarize.h"
+#include "detect/row_reuse.h"
 #include "detect/rules/bookie/bookie_status.h"
 #include "detect/rules/bookie/garbage.h"
 #include "detect/rules/disk/disks.h"
@@ -16,6 +15,8 @@
 #include "detect/rules/registry.h"
 #include "detect/scope_filter.h"
 #include "detect/topic_evaluator.h"
+#include "detect/topic_totals.h"
+#include "results/builder.h"
 
 namespace tidemark::detect {
 namespace {
@@ -36,107 +37,93 @@ std::vector<model::DiskForecast> update_history(const model::Snapshot& snapshot,
   return forecasts;
 }
 
-// Evaluates the topics of one poll in name order, and adds a row for each to the evaluation.
+// Evaluates the topics of one poll in name order, and adds them to the evaluation.
 class TopicPass {
  public:
   TopicPass(const model::Snapshot& snapshot, model::TopicSource& topics, history::History& history,
-            const Patterns& patterns, const Thresholds& thresholds, model::Evaluation& out)
+            const Patterns& patterns, const Thresholds& thresholds, const EvaluateOptions& options,
+            results::Evaluation& out)
       : topics_(topics),
-        out_(out),
+        options_(options),
         context_{snapshot, thresholds, history.series(), out},
         walk_(history, snapshot, topics),
-        evaluator_(snapshot, history.series(), patterns, thresholds, out) {
-    out_.rows.reserve(topics.size());
-  }
+        evaluator_(snapshot, history.series(), patterns, thresholds, out),
+        reuse_(snapshot, options.previous_snapshot, history.options()),
+        builder_(out, options.previous, topics.size(), options.max_detail_bytes) {}
 
-  // Leaves the verdicts and findings of all topics in the evaluation.
-  void run() {
-    for (std::size_t i = 0; i < topics_.size(); ++i) {
-      const auto topic = topics_.view(i);
-      evaluate(topic, walk_.observe(*topic));
-      out_.rows.push_back({topic->name, summary_, {}, out_.at_ms, nullptr});
-      out_.rows.back().expanded = true;
-    }
-  }
-
-  // Packs the verdicts into the rows, and passes the topics with findings to `details`.
-  void run_compact(RowReuse reuse, TimeMs previous_ms, DetailSelector& details) {
+  void run() && {
     for (std::size_t i = 0; i < topics_.size(); ++i) {
       topics_.prefetch_after(i);
       const auto name = topics_.name(i);
-      const auto* before = reuse.previous_row(name);
+      const auto* before = builder_.start(name);
       const bool comparable =
-          before != nullptr && topics_.change(i) != model::TopicChange::kOther && reuse.has_same_context(name);
-      if (comparable && keep_verdicts(i, *before, reuse, previous_ms)) continue;
-      const auto topic = topics_.view(i);
-      const auto unpacked = walk_.observe(*topic);
-      const auto writes = context_.store.writes();
-      const bool has_finding = evaluate(topic, unpacked);
-      auto& row = out_.rows.emplace_back(name, summary_, out_.cursors, out_.at_ms, before);
-      if (has_finding) {
-        details.offer(topic, summary_.pinned);
-      } else if (comparable && row.has_same_result(*before) && context_.store.writes() == writes &&
-                 reuse.has_steady_cursors(*topic, out_.cursors, unpacked.topic)) {
-        const auto change = walk_.store_current();
-        row.steady = change != Change::kCursors && reuse.has_plain_traffic(*topic, row);
-        if (change == Change::kNone) row.valid_until_ms = reuse.valid_until(unpacked.topic.topic_level);
-      }
-      out_.cursors.clear();
-      out_.pauses.clear();
+          before != nullptr && topics_.change(i) != model::TopicChange::kOther && reuse_.has_same_context(name);
+      if (!comparable || !keep_verdicts(i, *before)) evaluate(i, comparable);
     }
+    std::move(builder_).finish(context_.snapshot);
   }
 
  private:
   using Change = history::PackedTopic::Change;
 
-  // Adds a row with the verdicts of the previous poll. Returns false if the topic must be evaluated instead.
-  bool keep_verdicts(std::size_t index, const model::TopicRow& before, const RowReuse& reuse, TimeMs previous_ms) {
+  // Adds the topic with the verdicts of the previous poll. Returns false if it must be evaluated instead.
+  bool keep_verdicts(std::size_t index, results::ReuseHints hints) {
     const auto name = topics_.name(index);
-    if (topics_.change(index) == model::TopicChange::kNone && out_.at_ms < before.valid_until_ms &&
+    const auto previous_ms = options_.previous_snapshot->at_ms;
+    if (topics_.change(index) == model::TopicChange::kNone && context_.snapshot.at_ms < hints.valid_until_ms &&
         walk_.repeat(name, previous_ms)) {
-      out_.rows.emplace_back(before).expanded = false;
-      ++out_.reused_rows;
+      builder_.repeat(nullptr, hints);
       return true;
     }
-    if (!before.steady) return false;
-    const auto& traffic = topics_.traffic_view(index);
-    if (traffic.total_bytes <= 0) return false;  // an empty topic changes TopicTotals::empty
-    const auto update = walk_.observe_traffic(name, traffic, previous_ms);
-    if (!update || reuse.has_unexplained_growth(update->history)) return false;
-    auto& row = out_.rows.emplace_back(before);
-    row.expanded = false;
-    row.traffic = traffic_of(traffic);
-    row.valid_until_ms = update->change == Change::kNone ? reuse.valid_until(update->history) : 0;
-    ++out_.traffic_rows;
+    if (!hints.steady) return false;
+    const auto& view = topics_.traffic_view(index);
+    if (view.total_bytes <= 0) return false;  // an empty topic changes TopicTotals::empty
+    const auto update = walk_.observe_traffic(name, view, previous_ms);
+    if (!update || reuse_.has_unexplained_growth(update->history)) return false;
+    const auto traffic = traffic_of(view);
+    hints.valid_until_ms = update->change == Change::kNone ? reuse_.valid_until(update->history) : 0;
+    builder_.repeat(&traffic, hints);
     return true;
   }
 
-  // Appends the topic's results to the evaluation and sets `summary_`. Returns the result of
-  // TopicEvaluator::run_rules().
-  bool evaluate(const std::shared_ptr<const model::TopicView>& topic, const history::History::OpenTopic& unpacked) {
-    const auto earlier_pauses = out_.pauses.size();
+  // `comparable` is true if at most the topic's traffic has changed since the previous poll.
+  void evaluate(std::size_t index, bool comparable) {
+    auto view = topics_.view(index);
+    const auto unpacked = walk_.observe(*view);
+    const auto writes = context_.store.writes();
     for (const auto* rule : all_rules()) {
-      if (rule->update_topic != nullptr) rule->update_topic(context_, *topic);
+      if (rule->update_topic != nullptr) rule->update_topic(context_, *view);
     }
-    evaluator_.update_history(topic, unpacked);
+    evaluator_.update_history(std::move(view), unpacked);
     const bool has_finding = evaluator_.run_rules(unpacked.topic);
-    evaluator_.commit(unpacked);
-    summarize(context_.snapshot, evaluator_.protections(), *topic, std::span(out_.cursors).last(topic->cursors.size()),
-              std::span(out_.pauses).subspan(earlier_pauses), summary_);
-    return has_finding;
+    auto findings = evaluator_.commit(unpacked);
+    auto& topic = evaluator_.result();
+    const bool unchanged = builder_.add(topic);
+    const auto is_unknown = [](const auto& verdict) { return verdict.state == model::State::kUnknown; };
+    if (has_finding || options_.detail == Detail::kAll ||
+        (options_.detail == Detail::kUnhealthy && std::ranges::any_of(topic.cursors, is_unknown))) {
+      builder_.keep_details(topic, std::move(findings));
+    } else if (comparable && unchanged && context_.store.writes() == writes &&
+               reuse_.has_steady_cursors(topic, unpacked.topic)) {
+      const auto change = walk_.store_current();
+      builder_.set_hints({change == Change::kNone ? reuse_.valid_until(unpacked.topic.topic_level) : 0,
+                          change != Change::kCursors && reuse_.has_plain_traffic(topic)});
+    }
+    topic.view.reset();  // lets the source reuse its memory
   }
 
   model::TopicSource& topics_;
-  model::Evaluation& out_;
+  const EvaluateOptions& options_;
   UpdateContext context_;
   history::History::Walk walk_;
   TopicEvaluator evaluator_;
-  model::TopicSummary summary_;
+  RowReuse reuse_;
+  results::Builder builder_;
 };
 
 // Stores the results that depend on all topics: which topics were deleted, the rules' state and the storage totals.
 void commit_totals(const model::Snapshot& snapshot, const Thresholds& thresholds, history::History& history,
-                   model::Evaluation& evaluation) {
+                   results::Evaluation& evaluation) {
   history.for_each_missing(snapshot.at_ms, [&](std::string_view topic, history::Topic& topic_history) {
     if (snapshot.scope.can_confirm_deletion(topic)) mark_removed(topic_history, snapshot.at_ms);
     add_removed(topic, topic_history, snapshot.at_ms, evaluation);
@@ -147,7 +134,7 @@ void commit_totals(const model::Snapshot& snapshot, const Thresholds& thresholds
   observe_stored(evaluation, thresholds, history.series());
 }
 
-void run_cluster_rules(const ClusterContext& context, model::Evaluation& evaluation) {
+void run_cluster_rules(const ClusterContext& context, results::Evaluation& evaluation) {
   std::vector<model::Finding> findings;
   for (const auto* rule : all_rules()) {
     RuleOutput out{*rule, findings, evaluation};
@@ -170,9 +157,14 @@ void sort_by_severity(std::vector<model::Finding>& findings) {
   findings = std::move(sorted);
 }
 
-void evaluate_cluster(const model::Snapshot& snapshot, history::History& history, const Thresholds& thresholds,
-                      model::Evaluation& evaluation) {
-  add_totals(snapshot, evaluation);
+}  // namespace
+
+results::Evaluation evaluate(const model::Snapshot& snapshot, model::TopicSource& topics, history::History& history,
+                             const Patterns& patterns, const Thresholds& thresholds, const EvaluateOptions& options) {
+  results::Evaluation evaluation;
+  evaluation.at_ms = snapshot.at_ms;
+  evaluation.disks = update_history(snapshot, thresholds, history);
+  TopicPass(snapshot, topics, history, patterns, thresholds, options, evaluation).run();
   commit_totals(snapshot, thresholds, history, evaluation);
   if (const auto trends = history.release_backfill().trends) {
     backfill_trends({snapshot, thresholds, history.series(), evaluation}, *trends);
@@ -181,36 +173,6 @@ void evaluate_cluster(const model::Snapshot& snapshot, history::History& history
   }
   run_cluster_rules({snapshot, evaluation, history, history.series(), thresholds}, evaluation);
   sort_by_severity(evaluation.findings);
-}
-
-}  // namespace
-
-model::Evaluation evaluate(const model::Snapshot& snapshot, history::History& history, const Patterns& patterns,
-                           const Thresholds& thresholds) {
-  model::Evaluation evaluation;
-  evaluation.at_ms = snapshot.at_ms;
-  evaluation.disks = update_history(snapshot, thresholds, history);
-  std::size_t cursors = 0;
-  for (const auto& topic : snapshot.topics) cursors += topic->cursors.size();
-  evaluation.cursors.reserve(cursors);
-  model::SnapshotTopics topics(snapshot);
-  TopicPass(snapshot, topics, history, patterns, thresholds, evaluation).run();
-  evaluate_cluster(snapshot, history, thresholds, evaluation);
-  return evaluation;
-}
-
-model::Evaluation evaluate_compact(model::Snapshot& snapshot, model::TopicSource& topics, history::History& history,
-                                   const Patterns& patterns, const Thresholds& thresholds, PreviousPoll previous,
-                                   std::size_t max_detail_bytes) {
-  model::Evaluation evaluation;
-  evaluation.at_ms = snapshot.at_ms;
-  evaluation.disks = update_history(snapshot, thresholds, history);
-  DetailSelector details(evaluation, max_detail_bytes);
-  const auto previous_ms = previous.snapshot != nullptr ? previous.snapshot->at_ms : 0;
-  TopicPass(snapshot, topics, history, patterns, thresholds, evaluation)
-      .run_compact({snapshot, previous, history.options()}, previous_ms, details);
-  snapshot.topics = details.finish();
-  evaluate_cluster(snapshot, history, thresholds, evaluation);
   return evaluation;
 }
 

@@ -83,11 +83,11 @@ void stop_reclaim_tracking(history::Topic& topic_history) {
   for (auto& [name, history] : topic_history.cursors) history.leftover.reset();
 }
 
-bool add_removed(std::string_view topic, const history::Topic& topic_history, TimeMs now, model::Evaluation& out) {
+bool add_removed(std::string_view topic, const history::Topic& topic_history, TimeMs now, results::Evaluation& out) {
   bool any = false;
   for (const auto& [name, history] : topic_history.cursors) {
     const bool shown = history.removed_ms && now - *history.removed_ms < kShowRemoved.count();
-    if (!shown || !history.evaluated || !model::descriptor_of(history.state).is_finding) continue;
+    if (!shown || !history.evaluated || !is_finding(history.state)) continue;
     any = true;
     model::RemovedCursor removed;
     removed.topic = topic;

@@ -12,7 +12,7 @@
 #include "detect/rules/rule.h"
 #include "history/encoding/topic_memory.h"
 #include "history/tombstone_evictor.h"
-#include "model/finding.h"
+#include "results/evaluation.h"
 
 namespace tidemark::detect {
 
@@ -40,7 +40,7 @@ void track_leftovers(const Leftovers& c, std::span<history::CursorHistory* const
 void stop_reclaim_tracking(history::Topic& topic_history);
 
 // Appends the recently deleted cursors that had a finding to `out.removed`. Returns false if there are none.
-bool add_removed(std::string_view topic, const history::Topic& topic_history, TimeMs now, model::Evaluation& out);
+bool add_removed(std::string_view topic, const history::Topic& topic_history, TimeMs now, results::Evaluation& out);
 
 // Marks all cursors of a deleted topic as removed and all of its ledgers as freed.
 void mark_removed(history::Topic& topic_history, TimeMs now);

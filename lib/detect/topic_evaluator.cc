@@ -14,6 +14,7 @@
 #include "detect/retained_findings.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/registry.h"
+#include "detect/topic_totals.h"
 #include "formats/text/escape.h"
 #include "model/lookup.h"
 #include "model/policies.h"
@@ -130,14 +131,6 @@ void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) 
   verdict.topic_reclaimable_bytes = history.leftover->topic_reclaimable_bytes;
 }
 
-void apply_protection(model::Finding& finding, model::Protection protection) {
-  if (protection == model::Protection::kNone) return;
-  const auto& descriptor = descriptor_of(protection);
-  if (descriptor.mutes_finding) finding.severity = model::Severity::kInfo;
-  finding.summary.append(" Protected: ").append(descriptor.reason).append(".");
-  finding.evidence.emplace_back("protection", descriptor.name);
-}
-
 void store_annotations(const history::SubscriptionAnnotations& annotations, history::CursorHistory& history) {
   history.annotations = annotations == history::SubscriptionAnnotations{} ? std::nullopt : std::optional(annotations);
 }
@@ -166,7 +159,7 @@ void store_verdict(const CursorContext& c, const model::CursorVerdict& verdict, 
 }  // namespace
 
 TopicEvaluator::TopicEvaluator(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
-                               const Patterns& patterns, const Thresholds& thresholds, model::Evaluation& out)
+                               const Patterns& patterns, const Thresholds& thresholds, results::Evaluation& out)
     : snapshot_(snapshot),
       store_(store),
       patterns_(patterns),
@@ -179,7 +172,10 @@ TopicEvaluator::TopicEvaluator(const model::Snapshot& snapshot, const history::T
 
 void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topic,
                                     const history::History::OpenTopic& unpacked) {
-  topic_ = std::move(topic);
+  topic_ = topic.get();
+  result_.view = std::move(topic);
+  result_.name = topic_->name;
+  result_.loaded = topic_->loaded;
   const auto ns = snapshot_.namespaces.find(topic_->ns);
   ns_properties_ = ns != snapshot_.namespaces.end() ? &ns->second.properties : nullptr;
   cursors_.clear();
@@ -203,57 +199,60 @@ void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topi
 }
 
 bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
-  const auto earlier_findings = out_.findings.size();
+  result_.cursors.clear();
   pending_.clear();
   leftovers_.clear();
   findings_.clear();
-  for (const auto& cursor : cursors_) classify(cursor, out_.cursors.emplace_back());
+  for (const auto& cursor : cursors_) classify(cursor, result_.cursors.emplace_back());
   fill_protections();
   if (slowest_) fill_reclaimable();
   const bool shadow = !slowest_ && protections_.is_shadow(*topic_);
-  for (auto& verdict : verdicts()) {
+  bool has_state_finding = false;
+  for (auto& verdict : result_.cursors) {
     verdict.on_shadow_topic = shadow;
-    const auto state = counted_state(verdict);
-    if (!model::descriptor_of(state).is_finding) continue;
+    if (!is_finding(counted_state(verdict))) continue;
     add_storage_evidence(verdict);
-    out_.findings.push_back(finding_of(verdict, *topic_, state));
-    apply_protection(out_.findings.back(), verdict.protection);
-    if (verdict.silence) apply_silence(out_.findings.back(), *verdict.silence);
+    has_state_finding = true;
   }
   const auto* trim = slowest_ ? &trim_ : nullptr;
-  const TopicContext context{snapshot_, *topic_, thresholds_, cursors_, verdicts(), trim, topic_history, store_};
+  const TopicContext context{snapshot_, *topic_, thresholds_, cursors_, result_.cursors, trim, topic_history, store_};
   for (const auto* rule : all_rules()) {
     RuleOutput output{*rule, findings_, out_};
     if (rule->check_topic != nullptr) rule->check_topic(context, output);
   }
   add_retained_findings(context, findings_, out_);
   const auto needs_topic = [&](const Rule* rule) { return rule->needs_topic != nullptr && rule->needs_topic(context); };
-  return !findings_.empty() || out_.findings.size() > earlier_findings ||
-         std::ranges::any_of(all_rules(), needs_topic) ||
-         std::ranges::any_of(verdicts(), &model::CursorVerdict::handed_over);
+  return !findings_.empty() || has_state_finding || std::ranges::any_of(all_rules(), needs_topic) ||
+         std::ranges::any_of(result_.cursors, &model::CursorVerdict::handed_over);
 }
 
-void TopicEvaluator::commit(const history::History::OpenTopic& unpacked) {
+std::vector<model::Finding> TopicEvaluator::commit(const history::History::OpenTopic& unpacked) {
   for (std::size_t i = 0; i < cursors_.size(); ++i) {
     auto* history = unpacked.cursors[i];
     if (history == nullptr) continue;
-    store_verdict(cursors_[i], verdicts()[i], pending_[i].severity, *history);
+    store_verdict(cursors_[i], result_.cursors[i], pending_[i].severity, *history);
     store_annotations(pending_[i].annotations, *history);
-    const auto protection = verdicts()[i].protection;
+    const auto protection = result_.cursors[i].protection;
     history->protection = descriptor_of(protection).mutes_finding ? protection : model::Protection::kNone;
   }
   if (slowest_)
-    track_leftovers({*topic_, trim_, leftovers_, cursors_, verdicts()}, unpacked.cursors, unpacked.topic.topic_level);
+    track_leftovers({*topic_, trim_, leftovers_, cursors_, result_.cursors}, unpacked.cursors,
+                    unpacked.topic.topic_level);
   const bool removed = add_removed(topic_->name, unpacked.topic, snapshot_.at_ms, out_);
   if (slowest_ && !removed && leftovers_.empty()) stop_reclaim_tracking(unpacked.topic);
   // Save the findings before applying silences. A saved finding is repeated while its topic cannot be read, and must
   // regain its severity when the silence ends.
   store_findings(*topic_, findings_, unpacked);
+  std::vector<model::Finding> findings;
+  for (const auto& verdict : result_.cursors) {
+    if (is_finding(counted_state(verdict))) findings.push_back(finding_of(verdict));
+  }
   for (auto& finding : findings_) {
     annotate(unpacked.topic, finding);
-    out_.findings.push_back(std::move(finding));
+    findings.push_back(std::move(finding));
   }
-  topic_.reset();
+  result_.totals.topics = totals_of(*topic_, result_.cursors);
+  return findings;
 }
 
 // Returns the subscription's `tidemark.keep` and `owner` properties. After Tidemark restarts, the values saved in
@@ -267,8 +266,8 @@ history::SubscriptionAnnotations TopicEvaluator::annotations_of(const model::Cur
 
 void TopicEvaluator::classify(const CursorContext& c, model::CursorVerdict& verdict) {
   const auto state = c.cursor.kind == model::CursorKind::kReader ? State::kOk : state_of(c);
-  verdict.topic = {topic_, topic_->name};
-  verdict.cursor = {topic_, c.cursor.name};
+  verdict.topic = topic_->name;
+  verdict.cursor = c.cursor.name;
   fill_verdict(c, state, verdict);
   escalate_replicator_stall(c, disk_full_ms_, verdict);
   if (state == State::kUnknown) {
@@ -279,8 +278,6 @@ void TopicEvaluator::classify(const CursorContext& c, model::CursorVerdict& verd
   }
   pending_.push_back({verdict.severity, annotations_of(c.cursor, &c.history)});
   annotate(c.cursor, pending_.back().annotations, verdict);
-  if (const auto pause = c.history.activity_gaps.longest_gap())
-    out_.pauses.push_back({verdict.topic, verdict.cursor, *pause});
 }
 
 // Adds to `verdict` the subscription's owner, the kind of client that created it and any matching silence. Name
@@ -292,7 +289,7 @@ void TopicEvaluator::annotate(const model::CursorView& cursor, const history::Su
   auto origin = patterns_.origins.of(cursor.name);
   verdict.origin = origin.origin;
   verdict.group = std::move(origin.group);
-  if (!model::descriptor_of(counted_state(verdict)).is_finding) return;
+  if (!is_finding(counted_state(verdict))) return;
   const Subject subject(topic_->name, cursor.name);
   if (!verdict.owner) verdict.owner = patterns_.owners.by_pattern(subject);
   verdict.silence = patterns_.silences.find(annotations.keep_reason, subject, snapshot_.at_ms);
@@ -309,7 +306,7 @@ void TopicEvaluator::annotate(const history::Topic& topic_history, model::Findin
   auto owner = annotations.owner.empty() ? patterns_.owners.by_pattern(subject) : annotations.owner;
   if (owner) finding.evidence.emplace_back("owner", std::move(*owner));
   const auto protection = cursor != nullptr
-                              ? verdicts()[static_cast<std::size_t>(cursor - topic_->cursors.data())].protection
+                              ? result_.cursors[static_cast<std::size_t>(cursor - topic_->cursors.data())].protection
                               : model::Protection::kNone;
   if (descriptor_of(protection).mutes_finding) apply_protection(finding, protection);
   if (const auto silence = patterns_.silences.find(annotations.keep_reason, subject, snapshot_.at_ms)) {
@@ -318,17 +315,17 @@ void TopicEvaluator::annotate(const history::Topic& topic_history, model::Findin
 }
 
 void TopicEvaluator::fill_protections() {
-  const auto is_inactive = [](const model::CursorVerdict& verdict) {
-    return is_leftover(counted_state(verdict)) || counted_state(verdict) == State::kIdle;
-  };
-  if (std::ranges::none_of(verdicts(), is_inactive)) return;
+  const auto against_expiration = protections_.against_expiration(*topic_);
+  for (std::size_t i = 0; i < cursors_.size(); ++i) result_.cursors[i].expiration_protection = against_expiration[i];
+  const auto is_inactive = [](const model::CursorVerdict& verdict) { return is_consumerless(counted_state(verdict)); };
+  if (std::ranges::none_of(result_.cursors, is_inactive)) return;
   for (std::size_t i = 0; i < cursors_.size(); ++i) {
-    if (is_inactive(verdicts()[i]) && cursors_[i].cursor.stats_at_ms == 0)
-      verdicts()[i].protection = cursors_[i].history.protection;
+    if (is_inactive(result_.cursors[i]) && cursors_[i].cursor.stats_at_ms == 0)
+      result_.cursors[i].protection = cursors_[i].history.protection;
   }
-  const auto found = protections_.classify(*topic_, [&](std::size_t i) { return is_removable(verdicts()[i]); });
+  const auto found = protections_.classify(*topic_, [&](std::size_t i) { return is_removable(result_.cursors[i]); });
   for (std::size_t i = 0; i < cursors_.size(); ++i) {
-    auto& verdict = verdicts()[i];
+    auto& verdict = result_.cursors[i];
     if (!is_inactive(verdict)) continue;
     if (!found[i].empty() && verdict.protection == model::Protection::kNone) verdict.protection = *found[i].begin();
     if (is_muted(verdict)) verdict.severity = model::Severity::kInfo;
@@ -336,7 +333,7 @@ void TopicEvaluator::fill_protections() {
 }
 
 void TopicEvaluator::fill_reclaimable() {
-  const auto verdict_at = [&](std::size_t i) -> model::CursorVerdict& { return verdicts()[trim_.cursor_of[i]]; };
+  const auto verdict_at = [&](std::size_t i) -> model::CursorVerdict& { return result_.cursors[trim_.cursor_of[i]]; };
   std::vector<std::size_t> removable;
   for (std::size_t i = 0; i < trim_.cursor_of.size(); ++i) {
     auto& verdict = verdict_at(i);
@@ -345,15 +342,15 @@ void TopicEvaluator::fill_reclaimable() {
     leftovers_.push_back(i);
     if (is_removable(verdict)) removable.push_back(i);
   }
-  const auto tie = tie_of(trim_, slowest_->cursors, verdicts());
+  const auto tie = tie_of(trim_, slowest_->cursors, result_.cursors);
   for (const auto i : slowest_->cursors) {
     auto& verdict = verdict_at(i);
     if (verdict.mark_delete) verdict.reclaimable_bytes = slowest_->bytes;
     verdict.tie = tie;
   }
   const auto together = retention::reclaimable_together(trim_.topic, removable);
-  for (auto& verdict : verdicts()) verdict.topic_reclaimable_bytes = together;
-  fill_offloaded(trim_, removable, verdicts());
+  for (auto& verdict : result_.cursors) verdict.topic_reclaimable_bytes = together;
+  fill_offloaded(trim_, removable, result_.cursors);
   if (removable.empty()) return;
   const auto copies = model::write_quorum_of(snapshot_, *topic_).value;
   if (!copies || *copies < 1) return;

@@ -10,23 +10,24 @@
 
 namespace tidemark::detect {
 
-// Evaluates the topics of one poll and appends the results to `out`. For each topic, call update_history(),
-// run_rules() and commit() in that order. The constructor arguments must outlive the evaluator. Not thread-safe.
+// Evaluates the topics of one poll, and adds measurements and deleted cursors to `out`. For each topic, call
+// update_history(), run_rules() and commit() in that order. The constructor arguments must outlive the evaluator. Not
+// thread-safe.
 class TopicEvaluator {
  public:
   TopicEvaluator(const model::Snapshot& snapshot, const history::TimeSeriesStore& store, const Patterns& patterns,
-                 const Thresholds& thresholds, model::Evaluation& out);
+                 const Thresholds& thresholds, results::Evaluation& out);
 
   // Step 1: makes `topic` the current topic and updates its history with values derived from its stats.
   void update_history(std::shared_ptr<const model::TopicView> topic, const history::History::OpenTopic& unpacked);
   // Step 2: determines each cursor's state, such as abandoned, and runs the per-topic rules. Does not change the
   // history. Returns true if the topic has a finding or a cluster-wide rule needs it.
   bool run_rules(const history::Topic& topic_history);
-  // Step 3: saves the cursor states and findings in the topic's history, then appends the findings to the poll's
-  // results.
-  void commit(const history::History::OpenTopic& unpacked);
+  // Step 3: saves the cursor states and findings in the topic's history. Returns the findings.
+  std::vector<model::Finding> commit(const history::History::OpenTopic& unpacked);
 
-  const retention::Protections& protections() const { return protections_; }
+  // The current topic with its verdicts and `totals.topics`. It is complete after commit().
+  results::Topic& result() { return result_; }
 
  private:
   // Per-cursor results of run_rules() that commit() saves in the cursor's history.
@@ -36,7 +37,6 @@ class TopicEvaluator {
     history::SubscriptionAnnotations annotations;
   };
 
-  std::span<model::CursorVerdict> verdicts() const { return std::span(out_.cursors).last(cursors_.size()); }
   history::SubscriptionAnnotations annotations_of(const model::CursorView& cursor,
                                                   const history::CursorHistory* history) const;
   void classify(const CursorContext& c, model::CursorVerdict& verdict);
@@ -50,20 +50,21 @@ class TopicEvaluator {
   const history::TimeSeriesStore& store_;
   const Patterns& patterns_;
   const Thresholds& thresholds_;
-  model::Evaluation& out_;
+  results::Evaluation& out_;
   retention::Protections protections_;
   std::optional<TimeMs> disk_full_ms_;
 
   // Data of the current topic. The buffers are reused to avoid allocations.
-  std::shared_ptr<const model::TopicView> topic_;
+  results::Topic result_;
+  const model::TopicView* topic_ = nullptr;  // `result_.view`
   const Properties* ns_properties_ = nullptr;
   std::vector<CursorContext> cursors_;
   std::vector<Pending> pending_;
   TrimView trim_;
   // The topic's slowest cursors. If any cursor position is unknown, this is empty and `trim_` must not be used.
   std::optional<retention::Slowest> slowest_;
-  std::vector<std::size_t> leftovers_;  // abandoned and unused cursors, as indices into `trim_.cursor_of`
-  std::vector<model::Finding> findings_;
+  std::vector<std::size_t> leftovers_;    // abandoned and unused cursors, as indices into `trim_.cursor_of`
+  std::vector<model::Finding> findings_;  // of the rules; commit() adds those of the cursor states
 };
 
 }  // namespace tidemark::detect

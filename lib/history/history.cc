@@ -45,11 +45,6 @@ void merge_into(std::vector<PackedTopic>& topics, std::vector<PackedTopic>& adde
 
 }  // namespace
 
-History::Walk::Walk(History& history, const model::Snapshot& snapshot) : history_(history), snapshot_(snapshot) {
-  model::SnapshotTopics topics(snapshot);
-  history_.exported_.retain_monitored(topics, snapshot.at_ms);
-}
-
 History::Walk::Walk(History& history, const model::Snapshot& snapshot, model::TopicSource& topics)
     : history_(history), snapshot_(snapshot) {
   history_.exported_.retain_monitored(topics, snapshot.at_ms);
@@ -198,7 +193,7 @@ void History::Walk::apply_exported(const model::TopicView& topic, const model::C
   }
   auto& [queried_ms, cursors] = of_topic->second;
   const auto& exports = cursors.at(cursor.name);
-  history.handed_over = !exports.empty() && model::descriptor_of(exports.front().state).is_finding;
+  history.handed_over = !exports.empty() && is_finding(exports.front().state);
   // Restoring a cursor's idle time requires its current position. Until that is read, restore only whether the cursor
   // was abandoned or unused.
   if (!history.mark_delete || !cursor.mark_delete) return restore_state(history, exports.front());
@@ -273,11 +268,6 @@ void History::shift(Duration by) {
     // Save the topic again: its last-seen time has shifted, even if its encoded history is unchanged.
     topic.mark(PackedTopic::Saved::kDirty);
   }
-}
-
-void History::observe(const model::Snapshot& snapshot) {
-  Walk walk(*this, snapshot);
-  for (const auto& topic : snapshot.topics) walk.observe(*topic);
 }
 
 History::Overflow History::release_overflow() {

@@ -55,8 +55,6 @@ class History {
   // from the History while a Walk exists.
   class Walk {
    public:
-    Walk(History& history, const model::Snapshot& snapshot);
-    // Use this constructor if `snapshot` does not hold the topics.
     Walk(History& history, const model::Snapshot& snapshot, model::TopicSource& topics);
     ~Walk();
     Walk(const Walk&) = delete;
@@ -123,9 +121,6 @@ class History {
     std::size_t evicted = 0;  // number of deleted cursors and topics whose history was dropped early
   };
   Overflow release_overflow();
-
-  // Updates the history of every topic in `snapshot`.
-  void observe(const model::Snapshot& snapshot);
 
   // These lookups return a copy, or nullopt if there is no history. Each call unpacks the whole topic.
   std::optional<Topic> all_of(std::string_view topic) const;

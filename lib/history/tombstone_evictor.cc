@@ -8,7 +8,7 @@ TombstoneEvictor::Rank TombstoneEvictor::rank_of(const CursorHistory& removed, T
   const auto at = removed.removed_ms.value_or(now);
   if (now - at >= kShowRemoved.count()) return {Rank::Priority::kNone, at};
   if (removed.leftover) return {Rank::Priority::kReclaim, at};
-  const bool finding = removed.evaluated && model::descriptor_of(removed.state).is_finding;
+  const bool finding = removed.evaluated && is_finding(removed.state);
   return {finding ? Rank::Priority::kFinding : Rank::Priority::kNone, at};
 }
 

@@ -36,7 +36,7 @@ Result<void> ingest_buffered_broker_stats(Inventory& inventory, const model::Exc
       kMaxTopicBytes, [&](auto topic) { inventory.ingest_loaded_topic(exchange.name, std::move(topic)); }, {},
       inventory.options().scope.sees_loaded_topics() ? pulsar::BrokerStatsContent::kStatistics
                                                      : pulsar::BrokerStatsContent::kNames);
-  if (inventory.options().compact)
+  if (inventory.options().skip_unchanged)
     reader.skip_unchanged(std::bind_front(&Inventory::ingest_unchanged_topic, &inventory, exchange.name));
   auto result = read_body(reader, exchange);
   auto error = result ? std::nullopt : std::optional(result.error());

@@ -41,8 +41,7 @@ struct Options : settings::Poll {
   Duration abandoned_after = settings::Detect{}.abandoned_after;
   Duration stuck_after = settings::Detect{}.stuck_after;
   MemoryBudget memory;
-  // If true, snapshots have no topics. Read them from Inventory::topics() instead.
-  bool compact = false;
+  bool skip_unchanged = true;        // does not decode a topic whose broker stats have the same hash as before
   model::MonitoringScope scope;      // the part of the cluster that this instance monitors
   bool single_scan = false;          // one-time scan: all requests go into one poll, without a time limit
   bool has_prometheus = false;       // restore.prometheus_url is set

@@ -18,9 +18,9 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
                                 state.access.is_per_topic() ? std::optional(2 * snapshot.interval) : std::nullopt};
   const bool clocks_changed = state.clocks.release_changed();
   state.views.reset(context);
-  auto marks = std::make_shared<model::ProtectionMarks>();
+  auto& marks = snapshot.protection_marks;
   for (const auto& [path, subscriptions] : state.function_subscriptions) {
-    for (const auto& name : subscriptions) marks->all.emplace("", model::Protection::kFunction, name);
+    for (const auto& name : subscriptions) marks.all.emplace("", model::Protection::kFunction, name);
   }
   auto found = snapshot.namespaces.end();
   const auto entries = state.topics.entries();
@@ -36,10 +36,8 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
     }
     if (!entry->evaluated_here) continue;
     state.views.add(*entry);
-    if (entry->may_need_protection) marks->add(*state.views.view(state.views.size() - 1));
-    if (!state.options.compact) snapshot.topics.push_back(state.views.view(state.views.size() - 1));
+    if (entry->may_need_protection) marks.add(*state.views.view(state.views.size() - 1));
   }
-  snapshot.protection_marks = std::move(marks);
   snapshot.deferred_inspections = state.topics.deferred_inspections();
   for (auto& [name, ns] : snapshot.namespaces) ns.untracked_topics = ns.deleted ? 0 : state.topics.rejected_in(name);
 }

@@ -1,8 +1,9 @@
 #pragma once
-// The results of evaluating one poll: a verdict for each cursor, findings and measurements. Times are epoch
+// The parts of a results::Evaluation: a verdict for each cursor, findings and measurements. Times are epoch
 // milliseconds. Byte counts are logical (one replica) unless stated otherwise. All types are plain values that may be
 // read from several threads.
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <map>
@@ -14,7 +15,6 @@
 
 #include "base/time.h"
 #include "model/compact/optional_int64.h"
-#include "model/compact/shared_name.h"
 #include "model/compact/shared_optional.h"
 #include "model/evidence.h"
 #include "model/names.h"
@@ -22,8 +22,6 @@
 #include "model/protection.h"
 #include "model/snapshot.h"
 #include "model/states.h"
-#include "model/topics/topic_row.h"
-#include "model/topics/totals.h"
 
 namespace tidemark::model {
 
@@ -50,14 +48,23 @@ struct Silence {
 struct Tie {
   static constexpr std::size_t kMaxNames = 100;
   // Names of the first kMaxNames slowest cursors.
-  std::vector<SharedName> cursors;
+  std::vector<std::string_view> cursors;
   std::size_t count = 0;
 };
 
-// The state of one cursor and the measurements that support it. An empty optional means the value is unknown.
+// The partitions that a results::Subscription was merged from.
+struct MergedPartitions {
+  std::int32_t count = 0;
+  std::int32_t in_state = 0;  // how many are in the subscription's state
+  StateSet states;            // the counted_state() of each
+};
+
+// The state of one cursor and the measurements that support it. An empty optional means the value is unknown. All
+// names point into the results::Evaluation that the verdict comes from.
 struct CursorVerdict {
-  SharedName topic;
-  SharedName cursor;
+  std::string_view topic;
+  std::string_view cursor;
+  MergedPartitions partitions;  // set only in a results::Subscription
   CursorKind kind = CursorKind::kSubscription;
   State state = State::kUnknown;
   std::optional<State> last_state;  // the last known state, set while `state` is unknown
@@ -65,6 +72,10 @@ struct CursorVerdict {
   Drain drain = Drain::kNone;
   Origin origin = Origin::kNamed;
   Protection protection = Protection::kNone;  // set only in the states abandoned, idle and unused
+  // The protection that subscription expiration would violate. Unlike `protection`, it is set in every state.
+  Protection expiration_protection = Protection::kNone;
+  Connection connection = Connection::kUnknown;
+  bool replicated = false;       // the broker reports the subscription as replicated
   bool on_shadow_topic = false;  // the pinned bytes belong to the source topic, so totals must not count them
   EvidenceKind evidence_kind = EvidenceKind::kBounded;
   bool stale = false;  // true if the cursor's values come from an earlier poll
@@ -76,7 +87,7 @@ struct CursorVerdict {
   // Group name shared by subscriptions with similar generated names. Empty if the cursor state is `ok`.
   std::string group;
   SharedOptional<std::string> owner;
-  SharedOptional<Silence> silence;  // set if the finding is silenced; named "exception" in JSON and CSV
+  SharedOptional<Silence> silence;  // set if the finding is silenced
   // Time of the cursor's last activity. If the exact time is unknown, this is the latest time that the evidence
   // suggests.
   OptionalInt64 since_ms;
@@ -86,6 +97,8 @@ struct CursorVerdict {
   OptionalInt64 created_ms;
   OptionalInt64 age_low_ms;
   OptionalInt64 age_high_ms;
+  // The longest recent inactivity after which a consumer returned. Set once that has happened twice.
+  OptionalInt64 longest_pause_ms;
   std::optional<Position> mark_delete;
   std::optional<Position> last_confirmed;
   OptionalInt64 backlog_entries;
@@ -119,6 +132,29 @@ inline bool is_muted(const CursorVerdict& verdict) {
   return verdict.silence || descriptor_of(verdict.protection).mutes_finding;
 }
 
+// True if subscription expiration could delete a subscription that is protected or silenced. Brokers never expire
+// replicated subscriptions.
+inline bool must_not_expire(const CursorVerdict& verdict) {
+  return verdict.kind == CursorKind::kSubscription && !verdict.replicated &&
+         (verdict.expiration_protection != Protection::kNone ||
+          (is_muted(verdict) && verdict.protection != Protection::kReplicated));
+}
+
+// Returns a lower bound on the time since the cursor's last activity, if one is known.
+inline std::optional<Duration> age_of(const CursorVerdict& verdict, TimeMs now) {
+  // age_low_ms is 0 for a cursor without backlog, so fall back to the time since its last activity.
+  if (verdict.age_low_ms.value_or(0) <= 0 && verdict.since_ms)
+    return Duration{std::max<TimeMs>(0, now - *verdict.since_ms)};
+  return verdict.age_low_ms ? std::optional(Duration{*verdict.age_low_ms}) : std::nullopt;
+}
+
+// Returns the other cursors that must also be deleted to free this cursor's bytes. Long lists are truncated.
+inline std::vector<std::string_view> tied_with(const CursorVerdict& verdict) {
+  auto others = verdict.tie ? verdict.tie->cursors : std::vector<std::string_view>();
+  std::erase(others, verdict.cursor);
+  return others;
+}
+
 // Returns the cursor's bytes in tiered storage, which are zero if nothing is offloaded.
 inline OffloadedBytes offloaded_of(const CursorVerdict& verdict) {
   return verdict.offloaded.value_or(OffloadedBytes{});
@@ -126,6 +162,9 @@ inline OffloadedBytes offloaded_of(const CursorVerdict& verdict) {
 
 // A problem reported by a rule or implied by a cursor state.
 struct Finding {
+  // True if `rule` is a cursor state, such as "abandoned".
+  bool is_state() const { return state_named(rule).has_value(); }
+
   std::string rule;  // name of the rule or cursor state that produced the finding
   Level level = Level::kCursor;
   Severity severity = Severity::kInfo;
@@ -166,13 +205,6 @@ struct RemovedCursor {
 
 // Bytes that no durable cursor needs, keyed by the reason why they are still stored. Keys must be string literals.
 using HeldBytes = std::map<std::string_view, std::int64_t>;
-
-// The longest recent period of inactivity after which a subscription became active again.
-struct Pause {
-  SharedName topic;
-  SharedName cursor;
-  Duration longest{0};
-};
 
 // The usage trend of one ledger or index directory. Usage values and slopes are fractions of the disk size (0 to 1).
 struct DiskForecast {
@@ -260,34 +292,6 @@ struct Measurements {
   std::map<std::string, HeldBytes> held_by_namespace;
   std::vector<DiskGrowth> growths;  // growing disks: the cluster total first, then each bookie
   std::vector<CountGrowth> counts;
-};
-
-// Findings that were left out because of memory.max_bytes. Their cursors still count toward all namespace totals.
-struct OmittedFindings {
-  std::int64_t topics = 0;
-  std::int64_t reclaimable_bytes = 0;
-  std::map<std::pair<std::string, Severity>, std::int64_t> by_rule;  // number of findings by rule name and severity
-};
-
-// The complete result of one poll.
-struct Evaluation : Measurements {
-  TimeMs at_ms = 0;
-  std::vector<TopicRow> rows;                                  // one row per monitored topic, sorted by name
-  std::map<std::string, NamespaceTotals, std::less<>> totals;  // for each namespace that has topics
-  OmittedFindings omitted;
-  std::size_t reused_rows = 0;   // number of unchanged topics that were not evaluated again
-  std::size_t traffic_rows = 0;  // number of topics for which only the traffic was updated
-  // The verdicts of the topics in Snapshot::topics and of their other partitions, ordered by topic and then by cursor.
-  // VerdictReader also reads those that exist only in `rows`.
-  std::vector<CursorVerdict> cursors;
-  std::vector<Finding> findings;       // all findings, highest severity first
-  std::vector<RemovedCursor> removed;  // cursors deleted within the last day
-  // The longest inactive period of each subscription that resumed at least twice, ordered by topic and cursor.
-  // Covers the topics in Snapshot::topics.
-  std::vector<Pause> pauses;
-  Coverage coverage;
-  std::map<std::string, Coverage> coverage_by_namespace;
-  std::vector<DiskForecast> disks;  // disk usage forecasts, sorted by bookie and then by directory
 };
 
 }  // namespace tidemark::model

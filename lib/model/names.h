@@ -23,6 +23,9 @@ struct TopicName {
 // Like Pulsar's TopicName, it reads a name with more slashes as V1: "persistent://a/b/c/d" is in the namespace "a/b/c".
 std::optional<TopicName> parse_topic(std::string_view text);
 
+// Returns the namespace of a topic as a view into its name, or an empty string if the name is invalid.
+inline std::string_view namespace_of(std::string_view topic) { return parse_topic(topic).value_or(TopicName{}).ns; }
+
 // Removes "-partition-N" from the end of a topic name, if present.
 std::string_view without_partition(std::string_view topic);
 

@@ -20,8 +20,8 @@
 #include "model/monitoring_scope.h"
 #include "model/names.h"
 #include "model/position.h"
+#include "model/protection_marks.h"
 #include "model/stored_ledgers.h"
-#include "model/topics/protection_marks.h"
 
 namespace tidemark::model {
 
@@ -335,6 +335,10 @@ struct Coverage {
   }
 };
 
+// Views that are sorted by topic name.
+using TopicViewList = std::vector<std::shared_ptr<const TopicView>>;
+
+// Everything but the topics, which are too large to hold at once. A TopicSource provides those.
 struct Snapshot {
   TimeMs at_ms = 0;       // start time of the poll that produced this snapshot
   TimeMs reached_ms = 0;  // start of the last poll in which any broker responded
@@ -343,10 +347,7 @@ struct Snapshot {
   std::string cluster;
   MonitoringScope scope;
   std::string version;  // Pulsar version, such as "4.0.7"; empty if unknown
-  // Topics sorted by name. The daemon keeps only those with a finding here; see detect::evaluate_compact().
-  std::vector<std::shared_ptr<const TopicView>> topics;
-  // Covers all monitored topics. May be null if `topics` is complete.
-  std::shared_ptr<const ProtectionMarks> protection_marks;
+  ProtectionMarks protection_marks;
   std::map<std::string, NamespaceView> namespaces;
   // Topic-level policies, keyed by topic name without "-partition-N".
   std::map<std::string, TopicPolicies, std::less<>> topic_policies;

@@ -57,6 +57,14 @@ int rank_of(State state) {
 
 }  // namespace
 
+StateSet StateSet::where(bool (*holds)(State)) {
+  StateSet states;
+  for (const auto& descriptor : kStates) {
+    if (holds(descriptor.state)) states.add(descriptor.state);
+  }
+  return states;
+}
+
 bool is_worse(State a, State b) { return rank_of(a) < rank_of(b); }
 
 }  // namespace tidemark::model

@@ -66,11 +66,30 @@ inline constexpr std::array<StateDescriptor, 11> kStates{{
 
 const StateDescriptor& descriptor_of(State state);
 inline std::string_view name_of(State state) { return descriptor_of(state).name; }
+inline bool is_finding(State state) { return descriptor_of(state).is_finding; }
 std::optional<State> state_named(std::string_view name);
 
 // True for the states of a subscription that has no consumer and has shown no activity for detect.abandoned_after, and
 // so is a candidate for deletion.
 constexpr bool is_leftover(State state) { return state == State::kAbandoned || state == State::kUnused; }
+
+// True for the states in which no consumer is connected.
+constexpr bool is_consumerless(State state) { return is_leftover(state) || state == State::kIdle; }
+
+struct StateSet {
+  std::uint16_t bits = 0;  // one bit for each State
+
+  // Returns the states for which `holds` is true.
+  static StateSet where(bool (*holds)(State));
+
+  void add(State state) { bits |= static_cast<std::uint16_t>(1U << static_cast<unsigned>(state)); }
+  bool contains(State state) const { return (bits & (1U << static_cast<unsigned>(state))) != 0; }
+  bool intersects(StateSet other) const { return (bits & other.bits) != 0; }
+  bool empty() const { return bits == 0; }
+};
+
+// Whether a subscription has a consumer. Across the partitions of a topic, the highest value applies.
+enum class Connection : std::uint8_t { kIdle, kUnknown, kConnected };
 
 // Orders states for display: states that are findings first, by severity, then `unknown`, then `ok`.
 bool is_worse(State a, State b);

@@ -43,6 +43,7 @@ BackfillReader::BackfillReader(PrometheusHistoryClient& client, std::string sele
 Duration BackfillReader::lookback() const { return std::max(kLookback, 2 * thresholds_.abandoned_after); }
 
 boost::asio::awaitable<BackfillReader::Response> BackfillReader::read(std::shared_ptr<const model::Snapshot> snapshot,
+                                                                      model::TopicViewList idle_topics,
                                                                       std::string cluster, Deadline deadline) {
   Response response;
   if (!labels_) {
@@ -64,11 +65,11 @@ boost::asio::awaitable<BackfillReader::Response> BackfillReader::read(std::share
     // The trend queries may use only half of the remaining time. The rest is for finding inactive subscriptions.
     const auto halfway = deadline - (deadline - std::chrono::steady_clock::now()) / 2;
     auto* trends = &response.backfill.trends.emplace();
-    const auto done = co_await read_trends(snapshot.get(), halfway, trends);
+    const auto done = co_await read_trends(snapshot.get(), &idle_topics, halfway, trends);
     trend_attempts_left_ = done ? 0 : trend_attempts_left_ - 1;
     if (!done) response.problem = done.error().at("growth and disk history is incomplete");
   }
-  const auto done = co_await read_inactivity(snapshot.get(), deadline, &response.backfill);
+  const auto done = co_await read_inactivity(snapshot.get(), &idle_topics, deadline, &response.backfill);
   if (!done)
     response.problem = response.problem ? done.error().at("growth and disk history is incomplete") : done.error();
   co_return response;
@@ -94,9 +95,10 @@ boost::asio::awaitable<Result<void>> BackfillReader::find_labels(std::string clu
   co_return Result<void>{};
 }
 
-boost::asio::awaitable<Result<void>> BackfillReader::read_trends(const model::Snapshot* snapshot, Deadline deadline,
+boost::asio::awaitable<Result<void>> BackfillReader::read_trends(const model::Snapshot* snapshot,
+                                                                 const model::TopicViewList* topics, Deadline deadline,
                                                                  history::TrendBackfill* trends) {
-  const auto queries = trend_queries(*labels_, *snapshot, filter_, thresholds_);
+  const auto queries = trend_queries(*labels_, *snapshot, *topics, filter_, thresholds_);
   for (const auto& trend : queries) {
     const auto result = co_await client_.query(trend.query, deadline);
     if (!result) co_return result.error();
@@ -105,10 +107,11 @@ boost::asio::awaitable<Result<void>> BackfillReader::read_trends(const model::Sn
   co_return Result<void>{};
 }
 
-// On a large cluster, each snapshot has only some of the idle topics, so a subscription that is missing from one
-// snapshot stays in `searched_`. It expires after a day, which bounds the size of that map.
-std::vector<IdleSubscription> BackfillReader::unsearched(const model::Snapshot& snapshot) {
-  auto idle = idle_subscriptions(snapshot, thresholds_.abandoned_after);
+// On a large cluster, each call gets only some of the idle topics, so a subscription that is missing from one
+// call stays in `searched_`. It expires after a day, which bounds the size of that map.
+std::vector<IdleSubscription> BackfillReader::unsearched(const model::Snapshot& snapshot,
+                                                         const model::TopicViewList& topics) {
+  auto idle = idle_subscriptions(snapshot, topics, thresholds_.abandoned_after);
   for (const auto& subscription : idle) {
     if (const auto found = searched_.find(hash_of(subscription.key)); found != searched_.end())
       found->second = snapshot.at_ms;
@@ -119,9 +122,10 @@ std::vector<IdleSubscription> BackfillReader::unsearched(const model::Snapshot& 
   return idle;
 }
 
-boost::asio::awaitable<Result<void>> BackfillReader::read_inactivity(const model::Snapshot* snapshot, Deadline deadline,
-                                                                     history::Backfill* backfill) {
-  const auto idle = unsearched(*snapshot);
+boost::asio::awaitable<Result<void>> BackfillReader::read_inactivity(const model::Snapshot* snapshot,
+                                                                     const model::TopicViewList* topics,
+                                                                     Deadline deadline, history::Backfill* backfill) {
+  const auto idle = unsearched(*snapshot, *topics);
   std::span<const IdleSubscription> remaining = idle;
   if (auto usable = require_subscription_metrics(*labels_); !usable && !idle.empty()) co_return usable;
   while (!remaining.empty()) {

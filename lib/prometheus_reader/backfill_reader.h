@@ -30,9 +30,10 @@ class BackfillReader {
     bool no_metrics = false;       // true if the problem is that Prometheus has no metrics of this cluster
   };
 
-  // Reads the history that is still missing for `snapshot`. `cluster` is the broker setting clusterName.
-  boost::asio::awaitable<Response> read(std::shared_ptr<const model::Snapshot> snapshot, std::string cluster,
-                                        Deadline deadline);
+  // Reads the history that is still missing for `snapshot` and for `idle_topics`, which may have subscriptions without
+  // a consumer. `cluster` is the broker setting clusterName.
+  boost::asio::awaitable<Response> read(std::shared_ptr<const model::Snapshot> snapshot,
+                                        model::TopicViewList idle_topics, std::string cluster, Deadline deadline);
 
   // Returns the labels of the cluster's metrics, or nullopt if none were found yet.
   const std::optional<ClusterLabels>& labels() const { return labels_; }
@@ -40,11 +41,12 @@ class BackfillReader {
  private:
   // The pointer arguments must outlive the coroutines.
   boost::asio::awaitable<Result<void>> find_labels(std::string cluster, TimeMs now, Deadline deadline);
-  boost::asio::awaitable<Result<void>> read_trends(const model::Snapshot* snapshot, Deadline deadline,
-                                                   history::TrendBackfill* trends);
-  boost::asio::awaitable<Result<void>> read_inactivity(const model::Snapshot* snapshot, Deadline deadline,
+  boost::asio::awaitable<Result<void>> read_trends(const model::Snapshot* snapshot, const model::TopicViewList* topics,
+                                                   Deadline deadline, history::TrendBackfill* trends);
+  boost::asio::awaitable<Result<void>> read_inactivity(const model::Snapshot* snapshot,
+                                                       const model::TopicViewList* topics, Deadline deadline,
                                                        history::Backfill* backfill);
-  std::vector<IdleSubscription> unsearched(const model::Snapshot& snapshot);
+  std::vector<IdleSubscription> unsearched(const model::Snapshot& snapshot, const model::TopicViewList& topics);
   Duration lookback() const;
 
   PrometheusHistoryClient& client_;

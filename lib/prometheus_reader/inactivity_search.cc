@@ -61,9 +61,10 @@ std::optional<CurrentState> current_state(const model::Snapshot& snapshot, const
 
 }  // namespace
 
-std::vector<IdleSubscription> idle_subscriptions(const model::Snapshot& snapshot, Duration abandoned_after) {
+std::vector<IdleSubscription> idle_subscriptions(const model::Snapshot& snapshot, const model::TopicViewList& topics,
+                                                 Duration abandoned_after) {
   std::vector<IdleSubscription> idle;
-  for (const auto& topic : snapshot.topics) {
+  for (const auto& topic : topics) {
     for (const auto& cursor : topic->cursors) {
       if (cursor.kind != model::CursorKind::kSubscription) continue;
       if (cursor.flow_ms && snapshot.at_ms - *cursor.flow_ms < abandoned_after.count()) continue;

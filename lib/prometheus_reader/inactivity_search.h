@@ -28,7 +28,8 @@ struct IdleSubscription {
 
 // Returns the subscriptions that may be abandoned: they have a known position and no consumer, and the broker reports
 // no consumer activity within `abandoned_after`. The largest backlog comes first.
-std::vector<IdleSubscription> idle_subscriptions(const model::Snapshot& snapshot, Duration abandoned_after);
+std::vector<IdleSubscription> idle_subscriptions(const model::Snapshot& snapshot, const model::TopicViewList& topics,
+                                                 Duration abandoned_after);
 
 class InactivitySearch {
  public:

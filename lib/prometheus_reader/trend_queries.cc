@@ -152,9 +152,9 @@ std::string consumer_counts(const ClusterLabels& labels, const std::string& matc
 }
 
 // Returns matchers for the topics that get their own count history, divided into groups that fit in a URL.
-std::vector<std::string> counted_topics(const model::Snapshot& snapshot) {
+std::vector<std::string> counted_topics(const model::TopicViewList& topics) {
   std::multimap<std::int64_t, std::string, std::greater<>> by_count;
-  for (const auto& topic : snapshot.topics) {
+  for (const auto& topic : topics) {
     const auto idle = std::ranges::count_if(topic->cursors, [](const auto& cursor) {
       return cursor.kind == model::CursorKind::kSubscription && cursor.consumers == 0;
     });
@@ -171,8 +171,9 @@ std::vector<std::string> counted_topics(const model::Snapshot& snapshot) {
   return groups;
 }
 
-void add_count_queries(const ClusterLabels& labels, const model::Snapshot& snapshot, const inventory::Filter& filter,
-                       Duration window, std::vector<TrendQuery>& queries) {
+void add_count_queries(const ClusterLabels& labels, const model::Snapshot& snapshot,
+                       const model::TopicViewList& idle_topics, const inventory::Filter& filter, Duration window,
+                       std::vector<TrendQuery>& queries) {
   using history::CountBackfill;
   const auto add = [&](const std::string& by, const std::string& consumers, CountBackfill TrendBackfill::* level) {
     // Query the connected subscriptions first, because their number can explain a growing number of idle ones.
@@ -202,7 +203,7 @@ void add_count_queries(const ClusterLabels& labels, const model::Snapshot& snaps
             ns, consumer_counts(labels, matcher)),
         &TrendBackfill::namespace_counts);
   }
-  for (const auto& topics : counted_topics(snapshot)) {
+  for (const auto& topics : counted_topics(idle_topics)) {
     add("topic,partition", fmt::format("max by (topic,partition,subscription) ({})", consumer_counts(labels, topics)),
         &TrendBackfill::topic_counts);
   }
@@ -211,7 +212,8 @@ void add_count_queries(const ClusterLabels& labels, const model::Snapshot& snaps
 }  // namespace
 
 std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::Snapshot& snapshot,
-                                      const inventory::Filter& filter, const detect::Thresholds& thresholds) {
+                                      const model::TopicViewList& idle_topics, const inventory::Filter& filter,
+                                      const detect::Thresholds& thresholds) {
   std::vector<TrendQuery> queries;
   const bool unfiltered = filter.tenant.empty() && filter.ns.empty() && filter.topic.empty();
   if (unfiltered && snapshot.scope.reports_cluster())
@@ -220,7 +222,7 @@ std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::
     add_storage_queries(labels, snapshot, thresholds.disk_window, queries);
   // A sidecar counts only the topics that its broker currently owns, for which there is no comparable history.
   if (snapshot.scope.mode == model::DeploymentMode::kCluster)
-    add_count_queries(labels, snapshot, filter, thresholds.growth_window, queries);
+    add_count_queries(labels, snapshot, idle_topics, filter, thresholds.growth_window, queries);
   return queries;
 }
 

@@ -21,7 +21,8 @@ struct TrendQuery {
 // Returns the queries for the part of the cluster that the snapshot's scope and `filter` select. Each returns at most
 // about 400 samples per disk, namespace or topic. `labels` and `snapshot` must outlive the result.
 std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::Snapshot& snapshot,
-                                      const inventory::Filter& filter, const detect::Thresholds& thresholds);
+                                      const model::TopicViewList& idle_topics, const inventory::Filter& filter,
+                                      const detect::Thresholds& thresholds);
 
 // Returns a copy of `snapshot` in which bookies that Tidemark cannot reach have their latest disk usage from `trends`.
 // This gives a scan through a proxy or port forward a disk forecast.

@@ -7,10 +7,9 @@
 #include <variant>
 
 #include "base/units.h"
+#include "detect/cursor/verdict.h"
 #include "detect/rules/registry.h"
-#include "report/logical.h"
-#include "report/overview_text.h"
-#include "report/summaries.h"
+#include "report/overview.h"
 #include "report/text/display_text.h"
 
 namespace tidemark::report {
@@ -55,16 +54,22 @@ bool has_fact(const model::Finding& finding, std::string_view name) {
   return std::ranges::count(finding.evidence, name, &model::Evidence::value_type::first) > 0;
 }
 
-bool is_silenced(const model::Finding& finding) { return has_fact(finding, "exception"); }
+bool is_silenced(const model::Finding& finding) { return has_fact(finding, "silence"); }
 
-// Writes the sentences about one cursor. The arguments must outlive it.
+// Writes the sentences about one subscription. The arguments must outlive it.
 class Explainer {
  public:
-  Explainer(const model::Evaluation& evaluation, const model::CursorVerdict& verdict)
+  Explainer(const results::Evaluation& evaluation, const model::CursorVerdict& verdict)
       : evaluation_(evaluation), verdict_(verdict), state_(counted_state(verdict)) {}
 
   Explanation explain(std::string_view plan_command) && {
-    out_.summary = model::descriptor_of(verdict_.state).description;
+    out_.summary = is_finding(state_) ? detect::finding_of(verdict_).summary
+                                      : std::string(model::descriptor_of(verdict_.state).description);
+    if (const auto& partitions = verdict_.partitions; partitions.count > 1) {
+      add("The subscription is in this state on {} of {} partitions. Consumers, backlog and sizes are totals. "
+          "Positions and times are those of {}.",
+          partitions.in_state, partitions.count, verdict_.topic.substr(results::topic_of(verdict_).size() + 1));
+    }
     if (verdict_.state != state_) add("The last confirmed state is {}.", model::name_of(state_));
     if (verdict_.stale) add("Some of these values come from an earlier poll.");
     add_consumers();
@@ -107,7 +112,7 @@ class Explainer {
   void add_position() {
     if (verdict_.mark_delete) {
       const auto since = fact<std::int64_t>("position_first_seen_ms");
-      const auto read = fact<std::int64_t>("position_document_ms");
+      const auto read = fact<std::int64_t>("position_read_ms");
       const Duration unchanged{since && read ? *read - *since : 0};
       add("The mark-delete position is {}{}.", model::to_string(*verdict_.mark_delete),
           unchanged.count() > 0 ? " and has not changed for at least " + format_duration(unchanged) : "");
@@ -115,7 +120,7 @@ class Explainer {
     if (const auto from = fact<std::string>("rewound_from")) add("A seek or reset moved it back from {}.", *from);
     if (verdict_.backlog_entries) add("The backlog has {}.", counted(*verdict_.backlog_entries, "entry", "entries"));
     const auto before = fact<std::int64_t>("backlog_entries_before");
-    if (const auto start = fact<std::int64_t>("window_start_ms"); start && before)
+    if (const auto start = fact<std::int64_t>("window_start_ms"); start && before && verdict_.partitions.count <= 1)
       add("It had {} {} ago.", counted(*before, "entry", "entries"), time_since(*start));
     if (verdict_.hole) {
       add("Entry {} is not acknowledged, although {}.", model::to_string(verdict_.hole->first),
@@ -152,7 +157,10 @@ class Explainer {
       add("It keeps {} from being deleted.", bytes_text(verdict_.pinned_bytes, offloaded.pinned));
     if (!is_removable(verdict_) || !verdict_.reclaimable_bytes) return;
     const auto freed = bytes_text(verdict_.reclaimable_bytes, offloaded.reclaimable);
-    if (verdict_.tie && *verdict_.reclaimable_bytes > 0) {
+    if (verdict_.tie && *verdict_.reclaimable_bytes > 0 && verdict_.partitions.count > 1) {
+      add("Removing it frees less than {}, because other cursors need the same ledger on at least one partition.",
+          freed);
+    } else if (verdict_.tie && *verdict_.reclaimable_bytes > 0) {
       add("Removing it frees nothing while {} the same ledger. Removing all of them frees {}.",
           counted(verdict_.tie->count - 1, "other cursor needs", "other cursors need"), freed);
     } else {
@@ -186,9 +194,9 @@ class Explainer {
       out_.remedy.emplace_back(
           "The plan command covers all abandoned and unused subscriptions of the topic. Only approved entries are "
           "removed.");
-      out_.commands = {
-          fmt::format("{} --topic {} --out plan.yaml", plan_command, shell_word(location_of(verdict_.topic).parent)),
-          "tidemark-cleanup plan.yaml"};
+      out_.commands = {fmt::format("{} --topic {} --out plan.yaml", plan_command,
+                                   shell_word(model::without_partition(verdict_.topic))),
+                       "tidemark-cleanup plan.yaml"};
     } else if (is_warning) {
       if (verdict_.kind == model::CursorKind::kSubscription)
         out_.remedy.emplace_back("Do not remove the subscription: it is in use, and its messages would be lost.");
@@ -198,17 +206,14 @@ class Explainer {
 
   void add_findings() {
     for (const auto& finding : evaluation_.findings) {
-      if (finding.cursor != verdict_.cursor.view() || finding.topic != verdict_.topic.view()) continue;
-      if (is_state(finding.rule)) {
-        out_.summary = finding.summary;
-        continue;
-      }
+      if (finding.cursor != verdict_.cursor || finding.topic != verdict_.topic) continue;
+      if (finding.is_state()) continue;
       add("{} (rule {})", finding.summary, finding.rule);
       if (!verdict_.silence && !is_silenced(finding)) other_remedies_.push_back(remedy_of(finding));
     }
   }
 
-  const model::Evaluation& evaluation_;
+  const results::Evaluation& evaluation_;
   const model::CursorVerdict& verdict_;
   State state_;
   std::vector<std::string_view> other_remedies_;  // of the findings that are not about the state
@@ -217,9 +222,9 @@ class Explainer {
 
 }  // namespace
 
-Explanation explain(const model::Evaluation& evaluation, const model::CursorVerdict& verdict,
+Explanation explain(const results::Evaluation& evaluation, const results::Subscription& subscription,
                     std::string_view plan_command) {
-  return Explainer(evaluation, verdict).explain(plan_command);
+  return Explainer(evaluation, subscription).explain(plan_command);
 }
 
 std::string_view remedy_of(const model::Finding& finding) {

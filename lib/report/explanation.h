@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "model/finding.h"
+#include "results/evaluation.h"
 
 namespace tidemark::report {
 
@@ -17,8 +17,8 @@ struct Explanation {
   std::vector<std::string> commands;  // shell commands for the remedy; none of them changes the cluster
 };
 
-// `verdict` must come from `evaluation`. `plan_command` is the start of a `tidemark plan` command for the cluster.
-Explanation explain(const model::Evaluation& evaluation, const model::CursorVerdict& verdict,
+// `subscription` must come from `evaluation`. `plan_command` is the start of a `tidemark plan` command for the cluster.
+Explanation explain(const results::Evaluation& evaluation, const results::Subscription& subscription,
                     std::string_view plan_command);
 
 // Returns what an operator should do about a finding.

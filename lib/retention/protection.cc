@@ -101,18 +101,10 @@ void protect_topic(const model::Snapshot& snapshot, const model::TopicView& topi
 
 }  // namespace
 
-Protections::Protections(const model::Snapshot& snapshot, model::ProtectionSet waived)
-    : snapshot_(snapshot), waived_(std::move(waived)), marks_(snapshot.protection_marks) {
-  if (marks_) return;
-  auto marks = std::make_shared<model::ProtectionMarks>();
-  for (const auto& topic : snapshot.topics) marks->add(*topic);
-  marks_ = std::move(marks);
-}
-
 model::ProtectionSet Protections::of_topic(const model::TopicView& topic) const {
   model::ProtectionSet found;
   for (const auto protection : {Protection::kShadow, Protection::kShadowSource, Protection::kDeadLetter}) {
-    if (marks_->contains(topic.name, protection)) found.insert(protection);
+    if (snapshot_.protection_marks.contains(topic.name, protection)) found.insert(protection);
   }
   if (has_dead_letter_name(topic.name)) found.insert(Protection::kDeadLetter);
   // Pulsar 5 terminates a topic when it migrates it to a scalable topic.
@@ -131,13 +123,13 @@ std::vector<model::ProtectionSet> Protections::classify(const model::TopicView& 
     const auto& cursor = topic.cursors[i];
     if (cursor.kind != CursorKind::kSubscription) continue;
     auto& found = protections[i] = shared;
-    if (marks_->contains(topic.name, Protection::kReplicated, cursor.name)) {
+    if (snapshot_.protection_marks.contains(topic.name, Protection::kReplicated, cursor.name)) {
       found.insert(Protection::kReplicated);
     } else if (geo_replicated && !has_consumer(topic, cursor) && !replicated_flag_is_reliable(topic, cursor)) {
       found.insert(Protection::kMaybeReplicated);
     }
-    if (marks_->contains("", Protection::kFunction, cursor.name) ||
-        marks_->contains(topic.name, Protection::kFunction, cursor.name))
+    if (snapshot_.protection_marks.contains("", Protection::kFunction, cursor.name) ||
+        snapshot_.protection_marks.contains(topic.name, Protection::kFunction, cursor.name))
       found.insert(Protection::kFunction);
     leaving[i] = is_candidate(i) && std::ranges::includes(waived_, found);
   }
@@ -156,12 +148,8 @@ std::vector<Protection> Protections::against_expiration(const model::TopicView& 
   return first;
 }
 
-bool Protections::expiration_is_unsafe(const model::TopicView& topic) const {
-  return std::ranges::any_of(against_expiration(topic), [](auto found) { return found != Protection::kNone; });
-}
-
 bool Protections::is_shadow(const model::TopicView& topic) const {
-  return marks_->contains(topic.name, Protection::kShadow);
+  return snapshot_.protection_marks.contains(topic.name, Protection::kShadow);
 }
 
 }  // namespace tidemark::retention

@@ -3,7 +3,7 @@
 
 #include <cstddef>
 #include <functional>
-#include <memory>
+#include <utility>
 #include <vector>
 
 #include "model/protection.h"
@@ -18,7 +18,8 @@ class Protections {
   using IsCandidate = std::function<bool(std::size_t)>;
 
   // The protections in `waived` are still reported, but their subscriptions are assumed to be removed.
-  explicit Protections(const model::Snapshot& snapshot, model::ProtectionSet waived = {});
+  explicit Protections(const model::Snapshot& snapshot, model::ProtectionSet waived = {})
+      : snapshot_(snapshot), waived_(std::move(waived)) {}
 
   // Returns the protections of each of the topic's cursors. Only candidates can have kReader and kTopicDeletion, which
   // are the effects of removing all candidates.
@@ -27,8 +28,6 @@ class Protections {
   // Returns, for each cursor, the protection that subscription expiration would violate. Replicated subscriptions get
   // kNone, because brokers never expire them.
   std::vector<model::Protection> against_expiration(const model::TopicView& topic) const;
-  // True if subscription expiration could delete a protected subscription of the topic.
-  bool expiration_is_unsafe(const model::TopicView& topic) const;
 
   // True for a shadow topic. It lists the ledgers of its source topic and has no storage of its own.
   bool is_shadow(const model::TopicView& topic) const;
@@ -38,7 +37,6 @@ class Protections {
 
   const model::Snapshot& snapshot_;
   model::ProtectionSet waived_;
-  std::shared_ptr<const model::ProtectionMarks> marks_;
 };
 
 }  // namespace tidemark::retention

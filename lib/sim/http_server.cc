@@ -12,7 +12,8 @@ namespace tidemark::sim {
 namespace asio = boost::asio;
 
 Result<std::unique_ptr<HttpServer>> HttpServer::listen(const asio::any_io_executor& executor,
-                                                       const std::string& address, std::uint16_t port, Handler handler) {
+                                                       const std::string& address, std::uint16_t port,
+                                                       Handler handler) {
   try {
     const asio::ip::tcp::endpoint endpoint(asio::ip::make_address(address), port);
     const auto state = std::make_shared<State>(State{{executor, endpoint}, std::move(handler)});

@@ -2,12 +2,13 @@
 // The synthetic cluster for benchmarks: 60-byte topic names and 5 cursors per topic. Of the cursors, 30% have a unique
 // name, 5% have acknowledgment holes, 10% advance in each poll and about `idle_percent` have no consumer.
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <string>
 
-#include "model/snapshot.h"
+#include "support/poll.h"
 
 namespace tidemark::bench {
 
@@ -57,12 +58,13 @@ inline model::TopicView topic_of(std::size_t topic, TimeMs now, std::size_t poll
   view.ledgers = model::Ledgers{{{101, 100, 1000, {}, false}, {102, 100, 1000, {}, false}, {103, 50, 500, {}, false}}};
   for (std::size_t c = 0; c < kCursorsPerTopic; ++c)
     view.cursors.push_back(cursor_of(topic, c, now, poll, idle_percent));
+  std::ranges::sort(view.cursors, {}, &model::CursorView::name);
   return view;
 }
 
-inline std::shared_ptr<const model::Snapshot> snapshot_of(std::size_t topics, std::size_t poll,
-                                                          std::size_t idle_percent) {
-  auto snapshot = std::make_shared<model::Snapshot>();
+inline std::shared_ptr<const testing::Poll> snapshot_of(std::size_t topics, std::size_t poll,
+                                                        std::size_t idle_percent) {
+  auto snapshot = std::make_shared<testing::Poll>();
   snapshot->at_ms = kStart + static_cast<TimeMs>(poll) * kInterval;
   snapshot->version = "4.0.7";
   for (std::size_t t = 0; t < topics; ++t)

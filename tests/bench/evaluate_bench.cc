@@ -32,7 +32,7 @@ struct Arguments {
 };
 
 // Copies and hashes the main inputs of the evaluation once.
-std::size_t copy_and_hash(const model::Snapshot& snapshot) {
+std::size_t copy_and_hash(const testing::Poll& snapshot) {
   std::size_t sum = 0;
   std::string copy;
   const auto add = [&](const auto& plain) { copy.append(reinterpret_cast<const char*>(&plain), sizeof plain); };
@@ -82,12 +82,13 @@ int main(int argc, char** argv) {
     auto start = std::chrono::steady_clock::now();
     hash += copy_and_hash(*snapshot);
     const auto copied = seconds_since(start);
+    testing::TopicList source(snapshot->topics);
     start = std::chrono::steady_clock::now();
-    const auto evaluation = detect::evaluate(*snapshot, history, patterns, thresholds);
+    const auto evaluation = detect::evaluate(*snapshot, source, history, patterns, thresholds, {});
     if (poll == 0) continue;  // The first poll creates the history and is not measured.
     evaluating += seconds_since(start);
     copying += copied;
-    evaluated += evaluation.cursors.size();
+    evaluated += static_cast<std::size_t>(evaluation.totals().cursors.total());
     findings += evaluation.findings.size();
   }
   const auto count = static_cast<double>(evaluated);

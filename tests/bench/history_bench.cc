@@ -34,7 +34,8 @@ double resident_bytes() {
 void poll_once(history::History& history, std::size_t topics, std::size_t poll) {
   static const detect::Patterns patterns(detect::OriginPatterns::compile({}).value());
   const auto snapshot = bench::snapshot_of(topics, poll, 5);
-  detect::evaluate(*snapshot, history, patterns, detect::Thresholds{});
+  testing::TopicList source(snapshot->topics);
+  detect::evaluate(*snapshot, source, history, patterns, detect::Thresholds{}, {});
   history.evict_expired(snapshot->at_ms);
 }
 

@@ -18,6 +18,7 @@
 #include <utility>
 
 #include "storage/state.h"
+#include "support/poll.h"
 
 namespace {
 
@@ -56,7 +57,7 @@ struct GeneratedTopic {
   std::size_t cursors = 0;
 };
 GeneratedTopic make_topic(std::size_t index, TimeMs now) {
-  model::Snapshot snapshot;
+  testing::Poll snapshot;
   auto topic = std::make_shared<model::TopicView>();
   topic->name = topic_name(index);
   topic->loaded = model::Loaded::kYes;
@@ -91,7 +92,7 @@ GeneratedTopic make_topic(std::size_t index, TimeMs now) {
       cursor.flow_ms = at - random_below(kDay);
     }
     snapshot.topics = {view};
-    history.observe(snapshot);
+    testing::observe_poll(history, snapshot);
   }
   GeneratedTopic generated;
   history.for_each_packed(

@@ -43,7 +43,7 @@ def test_killed_bookie_is_reported_as_unregistered(cluster):
             return [finding for finding in daemon.report().findings if finding["rule"] == "bookie_unregistered"]
         wait_until(found, "bookie_unregistered", 120)
         assert [finding["subject"] for finding in found()] == [name]
-        assert found()[0]["evidence"]["answers"] is False
+        assert found()[0]["evidence"]["reachable"] is False
         assert daemon.total("tidemark_bookie_state", bookie=name) == -1
         bookie.start()
         bookie.wait_ready()

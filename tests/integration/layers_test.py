@@ -11,7 +11,7 @@ LAYERS = [
     {"base"},
     {"async", "formats"},
     {"settings", "http", "model"},
-    {"pulsar", "bookie", "history", "retention", "sim"},
+    {"pulsar", "bookie", "history", "results", "retention", "sim"},
     {"inventory", "recording", "storage", "detect"},
     {"collect", "report"},
     {"prometheus_reader", "cleanup"},
@@ -65,7 +65,7 @@ def may_use(module, used):
 def declared_dependencies(cmake):
     cmake = re.sub(r"#.*", "", cmake)
     linked = re.findall(r"tidemark_(\w+)", " ".join(re.findall(r"target_link_libraries\(\S+([^)]*)", cmake)))
-    return set(" ".join(re.findall(r"DEPS([a-z\s]+)", cmake)).split()) | (set(linked) & ALL)
+    return set(" ".join(re.findall(r"DEPS([a-z_\s]+)", cmake)).split()) | (set(linked) & ALL)
 
 
 def source_violations(module, declared, path, text):
@@ -123,6 +123,11 @@ def test_module_follows_the_dependency_rules(folder):
 def test_violation_is_reported(module, cmake, source, expected):
     [violation] = violations(module, cmake, {"file.cc": source})
     assert expected in violation
+
+
+def test_packed_rows_are_private_to_results():
+    sources = [path for folder in ("lib", "daemon") for path in (ROOT / folder).rglob("*.[ch]*")]
+    assert {path.relative_to(ROOT).parts[1] for path in sources if "TopicRow" in path.read_text()} == {"results"}
 
 
 def test_only_the_command_line_parser_includes_cli11():

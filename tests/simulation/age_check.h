@@ -25,6 +25,7 @@
 #include "base/units.h"
 #include "model/finding.h"
 #include "model/snapshot.h"
+#include "results/evaluation.h"
 #include "sim/world.h"
 
 namespace tidemark::testing {
@@ -83,25 +84,19 @@ struct AgeReport {
   const model::CursorVerdict* verdict = nullptr;  // Optional, for messages. Points into the evaluation.
 };
 
-// Returns a report for every durable subscription in the snapshot.
-inline std::vector<AgeReport> age_reports(const model::Snapshot& snapshot, const model::Evaluation& evaluation) {
-  using model::State;
-  std::map<std::pair<std::string_view, std::string_view>, const model::CursorVerdict*> inactive;
-  for (const auto& verdict : evaluation.cursors) {
-    const auto state = verdict.state;
-    if (verdict.since_ms && (state == State::kAbandoned || state == State::kIdle || state == State::kUnused))
-      inactive[{verdict.topic.view(), verdict.cursor.view()}] = &verdict;
-  }
+// Returns a report for every durable subscription. The evaluation must have been made with detect::Detail::kAll.
+inline std::vector<AgeReport> age_reports(const results::Evaluation& evaluation) {
   std::vector<AgeReport> reports;
-  for (const auto& topic : snapshot.topics) {
-    const TimeMs inspected_at_ms = topic->internal_at_ms == topic->stats_at_ms ? topic->stats_at_ms : 0;
-    for (const auto& cursor : topic->cursors) {
+  for (const auto& result : evaluation.detailed_topics()) {
+    const auto& topic = *result->view;
+    const TimeMs inspected_at_ms = topic.internal_at_ms == topic.stats_at_ms ? topic.stats_at_ms : 0;
+    for (const auto& cursor : topic.cursors) {
       if (cursor.kind != model::CursorKind::kSubscription) continue;
-      AgeReport report{topic->name,     cursor.name,      cursor.consumers.value_or(0), cursor.consumers_at_ms,
-                       inspected_at_ms, topic->info_at_ms};
-      if (const auto found = inactive.find({topic->name, cursor.name}); found != inactive.end()) {
-        report.verdict = found->second;
-        report.confirmed_since_ms = report.verdict->confirmed_since_ms.value_or(*report.verdict->since_ms);
+      AgeReport report{topic.name,      cursor.name,     cursor.consumers.value_or(0), cursor.consumers_at_ms,
+                       inspected_at_ms, topic.info_at_ms};
+      if (const auto* verdict = result->find(cursor.name); verdict->since_ms && is_consumerless(verdict->state)) {
+        report.verdict = verdict;
+        report.confirmed_since_ms = verdict->confirmed_since_ms.value_or(*verdict->since_ms);
       }
       reports.push_back(std::move(report));
     }

@@ -32,7 +32,7 @@ const leakLink = (leak) => link(leakHref(leak), name(leak.members > 1 ? leak.gro
 
 /** One sentence about the largest leak. With `totalBytes`, it also gives the leak's share. */
 export function largestLeak({ subscriptions: [leak] }, totalBytes) {
-  if (!leak?.reclaimable_bytes) return null;
+  if (!leak?.reclaimable_bytes || (leak.members === 1 && keptBadge(leak))) return null;
   return notice(
     "warning",
     el(

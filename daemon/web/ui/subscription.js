@@ -93,6 +93,8 @@ export async function subscriptionPage({ api, params }) {
   ]);
   const { subscription: row, explanation, partitions } = details;
   const partitioned = details.partition !== row.topic;
+  // If the address names one partition, the explanation covers only that partition.
+  const partition = params.topic !== row.topic && format.shortTopic(details.partition);
   const removable = isRemovable(row);
   const ledgers = href("topic", { topic: details.partition, remove: removable ? row.subscription : null });
   return [
@@ -110,7 +112,7 @@ export async function subscriptionPage({ api, params }) {
       el("a.button", { href: ledgers }, "Show ledgers"),
       removable && planButton(api, "Cleanup plan…", { select: selectorOf(row.topic, row.subscription) }),
     ),
-    notice(stateTone(row), explanation.summary),
+    notice(stateTone(row), (partition ? `On ${partition}: ` : "") + explanation.summary),
     el(
       "div.stats",
       stat(
@@ -132,7 +134,7 @@ export async function subscriptionPage({ api, params }) {
       "div.columns",
       card(
         "Evidence",
-        partitioned && name(format.shortTopic(details.partition)),
+        partition && name(partition),
         sentences("ul", explanation.evidence),
       ),
       card(

@@ -228,7 +228,9 @@ export async function subscriptionsPage({ api, params, rerender }) {
                 sortable(params, "backlog", "Backlog", "number", (row) => format.shortNumber(row.backlog_entries)),
                 sortable(params, "pinned", "Pinned", "number", (row) => format.bytes(row.pinned_bytes)),
                 sortable(params, "reclaimable", "Reclaimable", "number.strong", (row) =>
-                  format.bytes(row.reclaimable_bytes),
+                  isGroup(row) || isRemovable(row)
+                    ? format.bytes(row.reclaimable_bytes)
+                    : muted(format.bytes(row.reclaimable_bytes)),
                 ),
               ],
               rows,

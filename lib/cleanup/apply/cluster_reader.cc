@@ -6,7 +6,6 @@
 
 #include "pulsar/cluster_responses.h"
 #include "pulsar/paths.h"
-#include "report/logical.h"
 
 namespace tidemark::cleanup {
 
@@ -67,7 +66,7 @@ Result<void> ClusterReader::compare_topics(const Plan& plan, bool name_matches) 
 
 Result<std::optional<pulsar::InternalInfo>> ClusterReader::metadata(const std::string& topic) {
   std::optional<pulsar::InternalInfo> absent;
-  const std::string ns(report::location_of(topic).ns);
+  const std::string ns(model::namespace_of(topic));
   // On Pulsar 4, internal-info loads a whole bundle unless __change_events is loaded first (see
   // inventory::NamespaceLoads). This request loads all its partitions, and fails harmlessly if it does not exist.
   if (prepared_namespaces_.insert(ns).second)

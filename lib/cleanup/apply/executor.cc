@@ -163,7 +163,7 @@ class Executor {
     auto order = removing_.removed;
     std::erase_if(order, [&](auto name) { return topic.find(cursor.topic, name) == nullptr; });
     order.push_back(subscription);
-    const auto frees = freed_in_order(snapshot, cursor.topic, order).back();
+    const auto frees = freed_in_order(snapshot, topic.partitions().at(cursor.topic).view.get(), order).back();
     return frees.known ? frees : cursor.frees;
   }
 
@@ -177,6 +177,7 @@ class Executor {
       if (current == nullptr) continue;
       metadata_only = metadata_only || current->stats_at_ms == 0;
       const auto before = topic.snapshot();
+      const auto view_before = topic.partitions().at(cursor.topic).view;
       const auto predicted = predict(before, topic, cursor, removal.subscription);
       if (!is_dry_run() && removal.approved) {
         auto outcome = unsubscribe(removal, cursor, topic);
@@ -189,7 +190,7 @@ class Executor {
       }
       ++removed;
       frees += predicted;
-      if (removal.approved) summary_.storage.add(before, cursor.topic, removal.subscription, predicted);
+      if (removal.approved) summary_.storage.add(before, *view_before, removal.subscription, predicted);
     }
     if (removed == 0) return {Outcome::kGone, {}};
     if (!removal.approved) return wait_for_approval(frees);

@@ -12,7 +12,6 @@
 #include "model/names.h"
 #include "pulsar/cluster_responses.h"
 #include "pulsar/paths.h"
-#include "report/logical.h"
 
 namespace tidemark::cleanup {
 namespace {
@@ -85,7 +84,7 @@ Result<LiveTopic> LiveTopic::read(ClusterReader& cluster, const std::vector<cons
 
 Result<void> LiveTopic::read_policies() {
   auto& api = cluster_->api();
-  const std::string ns(report::location_of(topic_).ns);
+  const std::string ns(model::namespace_of(topic_));
   const auto reply = api.get(pulsar::policies_path(ns));
   const bool exists = reply.status != 404 && reply.status != 412;
   // The namespace of a topic with a slash in its name usually does not exist. The topic then cannot have policies, and
@@ -139,12 +138,8 @@ const model::CursorView* LiveTopic::find(const std::string& partition, std::stri
 model::Snapshot LiveTopic::snapshot() const {
   auto result = policies_;
   result.at_ms = SystemClock{}.now();
-  auto marks = std::make_shared<model::ProtectionMarks>(marks_);
-  for (const auto& [name, partition] : partitions_) {
-    result.topics.push_back(partition.view);
-    marks->add(*partition.view);
-  }
-  result.protection_marks = std::move(marks);
+  result.protection_marks = marks_;
+  for (const auto& [name, partition] : partitions_) result.protection_marks.add(*partition.view);
   return result;
 }
 

@@ -41,7 +41,7 @@ class LiveTopic {
   const std::map<std::string, Partition>& partitions() const { return partitions_; }
   // Returns the subscription's cursor on a partition, or nullptr. refresh() invalidates it.
   const model::CursorView* find(const std::string& partition, std::string_view subscription) const;
-  // Returns the latest views of the partitions together with the policies that apply to them.
+  // Returns the policies and protection marks that apply to the partitions.
   model::Snapshot snapshot() const;
 
  private:

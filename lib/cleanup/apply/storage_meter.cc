@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "model/lookup.h"
 #include "retention/view.h"
 
 namespace tidemark::cleanup {
@@ -27,12 +26,11 @@ std::vector<model::Ledger> released_ledgers(const model::Snapshot& snapshot, con
 
 }  // namespace
 
-void StorageMeter::add(const model::Snapshot& before, const std::string& topic, const std::string& subscription,
+void StorageMeter::add(const model::Snapshot& before, const model::TopicView& topic, const std::string& subscription,
                        const Freed& frees) {
-  auto& known = topics_[topic];
+  auto& known = topics_[topic.name];
   known.predicted += frees;
-  for (const auto& ledger : released_ledgers(before, *model::find_topic(before, topic), subscription))
-    known.released[ledger.id] = ledger;
+  for (const auto& ledger : released_ledgers(before, topic, subscription)) known.released[ledger.id] = ledger;
 }
 
 bool StorageMeter::measure(ClusterReader& cluster) {

@@ -12,9 +12,9 @@ namespace tidemark::cleanup {
 // Compares the storage that removals should free with what the brokers delete. Not thread-safe.
 class StorageMeter {
  public:
-  // Records that `subscription` was removed from `topic`, which should free `frees`. `before` is the state before the
-  // removal.
-  void add(const model::Snapshot& before, const std::string& topic, const std::string& subscription,
+  // Records that `subscription` was removed from `topic`, which should free `frees`. `before` and `topic` are from
+  // before the removal.
+  void add(const model::Snapshot& before, const model::TopicView& topic, const std::string& subscription,
            const Freed& frees);
 
   // Checks which of the released ledgers the brokers have deleted. Returns true once that covers the prediction.

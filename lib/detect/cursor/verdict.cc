@@ -6,6 +6,7 @@
 
 #include "base/units.h"
 #include "detect/cursor/states.h"
+#include "detect/naming/silences.h"
 #include "history/cursor/advance_cause.h"
 
 namespace tidemark::detect {
@@ -104,7 +105,7 @@ model::Evidence facts_of(const CursorContext& c, const model::CursorVerdict& ver
   time("consumer_last_seen_ms", c.history.consumer_seen_ms);
   time("position_first_seen_ms",
        c.history.first_position_ms != 0 ? std::optional(c.history.frozen_since_ms) : std::nullopt);
-  time("position_document_ms", c.cursor.position_at_ms != 0 ? std::optional(c.cursor.position_at_ms) : std::nullopt);
+  time("position_read_ms", c.cursor.position_at_ms != 0 ? std::optional(c.cursor.position_at_ms) : std::nullopt);
   time("last_consumed_flow_ms", c.cursor.flow_ms);
   time("mark_delete_advanced_ms", c.cursor.mark_delete_advanced_ms);
   if (const auto gap = c.history.activity_gaps.longest_gap())
@@ -145,7 +146,8 @@ void add_lag_facts(const CursorContext& c, model::Evidence& facts) {
   facts.emplace_back("backlog_entries", c.cursor.backlog_entries.value_or(0));
   facts.emplace_back("backlog_entries_before", start->value);
   facts.emplace_back("published_since", c.topic.messages_in.value_or(0) - start->counter);
-  if (!c.cursor.consumer_list.empty()) facts.emplace_back("consumers_ask", states::has_available_permits(c.cursor));
+  if (!c.cursor.consumer_list.empty())
+    facts.emplace_back("has_available_permits", states::has_available_permits(c.cursor));
   facts.emplace_back("window_start_ms", start->at);
   facts.emplace_back("open_transactions", c.topic.open_transactions);
 }
@@ -174,7 +176,7 @@ std::string lagging_text(const model::CursorVerdict& verdict) {
   bool permits = true;
   for (const auto& [name, value] : verdict.evidence) {
     if (name == "published_since") published = value != model::Fact(std::int64_t{0});
-    if (name == "consumers_ask") permits = value == model::Fact(true);
+    if (name == "has_available_permits") permits = value == model::Fact(true);
   }
   const auto* cause = "Consumption is not keeping up with publishing";
   if (!published)
@@ -187,7 +189,8 @@ std::string lagging_text(const model::CursorVerdict& verdict) {
 std::string pinned_text(const model::CursorVerdict& verdict) {
   if (verdict.pinned_bytes) return format_stored_bytes(*verdict.pinned_bytes, offloaded_of(verdict).pinned);
   const auto most = std::ranges::find(verdict.evidence, kMaxPinnedBytes, &model::Evidence::value_type::first);
-  if (most == verdict.evidence.end()) return "an unknown amount of storage";
+  // The evidence of a merged subscription describes only one partition.
+  if (most == verdict.evidence.end() || verdict.partitions.count > 1) return "an unknown amount of storage";
   return fmt::format("up to {} and the topic's last ledger", format_bytes(std::get<std::int64_t>(most->second)));
 }
 
@@ -251,6 +254,10 @@ void fill_verdict(const CursorContext& c, State state, model::CursorVerdict& ver
   if (!outdated && !c.cursor.position_is_lower_bound) verdict.mark_delete = c.cursor.mark_delete;
   verdict.last_confirmed = c.topic.last_confirmed;
   verdict.consumers = c.topic.loaded == model::Loaded::kNo ? std::optional(0) : c.cursor.consumers;
+  if (c.consumers_fresh)
+    verdict.connection = verdict.consumers > 0 ? model::Connection::kConnected : model::Connection::kIdle;
+  verdict.replicated = c.cursor.replicated;
+  if (const auto pause = c.history.activity_gaps.longest_gap()) verdict.longest_pause_ms = pause->count();
   verdict.backlog_entries = c.cursor.backlog_entries;
   if (verdict.mark_delete) {
     verdict.pinned_entries = c.pin.entries;
@@ -307,20 +314,30 @@ void add_storage_evidence(model::CursorVerdict& verdict) {
   if (verdict.owner) verdict.evidence.emplace_back("owner", *verdict.owner);
 }
 
-model::Finding finding_of(const model::CursorVerdict& verdict, const model::TopicView& topic, State state) {
+void apply_protection(model::Finding& finding, model::Protection protection) {
+  if (protection == model::Protection::kNone) return;
+  const auto& descriptor = descriptor_of(protection);
+  if (descriptor.mutes_finding) finding.severity = model::Severity::kInfo;
+  finding.summary.append(" Protected: ").append(descriptor.reason).append(".");
+  finding.evidence.emplace_back("protection", descriptor.name);
+}
+
+model::Finding finding_of(const model::CursorVerdict& verdict) {
   model::Finding finding;
-  finding.rule = model::name_of(state);
+  finding.rule = model::name_of(counted_state(verdict));
   finding.level = model::Level::kCursor;
   finding.severity = verdict.severity;
-  finding.topic = topic.name;
-  finding.cursor = verdict.cursor.str();
-  finding.ns = topic.ns;
-  finding.subject = topic.name + " [" + *finding.cursor + "]";
+  finding.topic = verdict.topic;
+  finding.cursor = verdict.cursor;
+  finding.ns = model::namespace_of(verdict.topic);
+  finding.subject = fmt::format("{} [{}]", verdict.topic, verdict.cursor);
   finding.since_ms = verdict.since_ms;
   finding.summary = verdict.state == State::kUnknown
                         ? "Last known state; no current broker data is available to confirm it."
                         : summary_of(verdict);
   finding.evidence = verdict.evidence;
+  apply_protection(finding, verdict.protection);
+  if (verdict.silence) apply_silence(finding, *verdict.silence);
   return finding;
 }
 

@@ -18,8 +18,11 @@ void escalate_replicator_stall(const CursorContext& c, std::optional<TimeMs> dis
 // finding. Call before finding_of().
 void add_storage_evidence(model::CursorVerdict& verdict);
 
-// Builds the finding for a cursor, using the name of `state` as the rule name. If the cursor's state is `unknown`, pass
-// its last known state.
-model::Finding finding_of(const model::CursorVerdict& verdict, const model::TopicView& topic, model::State state);
+// Adds the reason for a protection to a finding, and lowers its severity if the protection mutes it.
+void apply_protection(model::Finding& finding, model::Protection protection);
+
+// Builds the finding of a cursor or a results::Subscription. Its counted_state() is the rule name, and must be a
+// finding.
+model::Finding finding_of(const model::CursorVerdict& verdict);
 
 }  // namespace tidemark::detect

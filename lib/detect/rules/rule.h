@@ -16,8 +16,8 @@
 #include "detect/rules/rule_state.h"
 #include "detect/thresholds.h"
 #include "history/history.h"
-#include "model/finding.h"
 #include "model/snapshot.h"
+#include "results/evaluation.h"
 #include "retention/reclaim.h"
 
 namespace tidemark::detect {
@@ -53,7 +53,7 @@ struct UpdateContext {
   const model::Snapshot& snapshot;
   const Thresholds& thresholds;
   history::TimeSeriesStore& store;
-  const model::Evaluation& evaluation;
+  const results::Evaluation& evaluation;
 };
 
 // Input of Rule::check_topic. `verdicts` holds each cursor's state, such as abandoned. `cursors` and `verdicts` follow
@@ -71,10 +71,10 @@ struct TopicContext {
 };
 
 // Input of Rule::check_cluster. `evaluation` holds the disk forecasts and the totals of all topics.
-// `snapshot.topics` may hold only the topics that have a finding or were selected by Rule::needs_topic.
+// Its detailed_topics() are those that have a finding or were selected by Rule::needs_topic.
 struct ClusterContext {
   const model::Snapshot& snapshot;
-  const model::Evaluation& evaluation;
+  const results::Evaluation& evaluation;
   const history::History& history;
   const history::TimeSeriesStore& store;
   const Thresholds& thresholds;
@@ -100,7 +100,7 @@ struct Rule {
   // silences to the findings. Per-topic callbacks are skipped for healthy topics while only their traffic
   // changes; see RowReuse.
   void (*check_topic)(const TopicContext&, RuleOutput&) = nullptr;
-  // Optional. Returns true if check_cluster must find the topic in the snapshot even if the topic has no finding.
+  // Optional. Returns true if check_cluster needs the view of the topic even if the topic has no finding.
   bool (*needs_topic)(const TopicContext&) = nullptr;
   // Called once per poll, after all topics.
   void (*check_cluster)(const ClusterContext&, RuleOutput&) = nullptr;

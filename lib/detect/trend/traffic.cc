@@ -28,11 +28,10 @@ bool is_outage(const model::Snapshot& snapshot) {
          std::count_if(snapshot.bookies.begin(), snapshot.bookies.end(), is_writable) < needed;
 }
 
-void observe_traffic(const model::Snapshot& snapshot, const model::Evaluation& evaluation, const Thresholds& thresholds,
-                     history::TimeSeriesStore& store) {
+void observe_traffic(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                     const Thresholds& thresholds, history::TimeSeriesStore& store) {
   if (is_outage(snapshot)) return;
-  model::TopicTotals all;
-  for (const auto& [ns, totals] : evaluation.totals) all += totals.topics;
+  const auto& all = evaluation.totals().topics;
   if (all.loaded == 0) return;
   store.add(kPublished, snapshot.at_ms, rounded(all.published_bytes_per_second), thresholds.disk_window);
   store.add(kDispatched, snapshot.at_ms, rounded(all.dispatched_bytes_per_second), thresholds.disk_window);

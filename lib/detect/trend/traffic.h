@@ -4,6 +4,7 @@
 #include "detect/thresholds.h"
 #include "history/series/time_series_store.h"
 #include "model/snapshot.h"
+#include "results/evaluation.h"
 
 namespace tidemark::detect {
 
@@ -19,7 +20,7 @@ inline constexpr const char* kPublished = "published";
 inline constexpr const char* kDispatched = "dispatched";
 
 // Records the publish and dispatch rates of this poll, except during an outage.
-void observe_traffic(const model::Snapshot& snapshot, const model::Evaluation& evaluation, const Thresholds& thresholds,
-                     history::TimeSeriesStore& store);
+void observe_traffic(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                     const Thresholds& thresholds, history::TimeSeriesStore& store);
 
 }  // namespace tidemark::detect

@@ -12,7 +12,7 @@
 #include "history/cursor/cursor_history.h"
 #include "model/position.h"
 #include "model/snapshot.h"
-#include "model/topics/topic_source.h"
+#include "model/topic_source.h"
 
 namespace tidemark::history {
 

@@ -49,14 +49,14 @@ std::shared_ptr<const model::TopicView> TopicViews::view(std::size_t index) {
   return last_view_;
 }
 
-std::vector<std::shared_ptr<const model::TopicView>> TopicViews::next_idle_topics(std::size_t count) {
+model::TopicViewList TopicViews::next_idle_topics(std::size_t count) {
   std::vector<const TopicCacheEntry*> idle;
   for (const auto* entry : entries_) {
     if (entry->is_candidate() || entry->broker_stats.at_ms != context_.now) idle.push_back(entry);
   }
   std::ranges::stable_sort(idle, std::greater{}, &TopicCacheEntry::backlog_bytes);
   if (next_idle_ >= idle.size() || idle.size() <= count) next_idle_ = 0;
-  std::vector<std::shared_ptr<const model::TopicView>> views;
+  model::TopicViewList views;
   while (next_idle_ < idle.size() && views.size() < count) views.push_back(assemble(*idle[next_idle_++], context_));
   std::ranges::sort(views, {}, &model::TopicView::name);
   return views;

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "inventory/topics/assemble.h"
-#include "model/topics/topic_source.h"
+#include "model/topic_source.h"
 
 namespace tidemark::inventory {
 
@@ -25,7 +25,7 @@ class TopicViews final : public model::TopicSource {
 
   // Returns the views of up to `count` topics that may have a subscription without consumers, sorted by name. The first
   // call returns the largest backlogs, and later calls continue with the remaining topics in rotation.
-  std::vector<std::shared_ptr<const model::TopicView>> next_idle_topics(std::size_t count);
+  model::TopicViewList next_idle_topics(std::size_t count);
 
  private:
   AssembleContext context_;

@@ -2,10 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
-#include <set>
 #include <tuple>
-
-#include "report/logical.h"
 
 namespace tidemark::report {
 namespace {
@@ -14,33 +11,13 @@ constexpr TimeMs kRetentionMs = Duration{std::chrono::hours{24}}.count();
 
 using Verdict = model::CursorVerdict;
 
-std::string key_of(const Verdict& verdict) { return verdict.topic.str() + '\0' + verdict.cursor.str(); }
-
 // Returns true if a cursor may get its own Prometheus series: it is durable and has a current or last known finding.
 bool is_candidate(const Verdict& verdict) {
-  return verdict.kind != model::CursorKind::kReader && model::descriptor_of(counted_state(verdict)).is_finding;
+  return verdict.kind != model::CursorKind::kReader && is_finding(counted_state(verdict));
 }
 
 bool by_name(const Verdict* a, const Verdict* b) {
   return std::tie(a->topic, a->cursor) < std::tie(b->topic, b->cursor);
-}
-
-// Returns the verdicts of the previously chosen cursors that have recovered and now exist only in packed form.
-std::vector<Verdict> unpack_recovered(const model::Evaluation& evaluation,
-                                      const std::unordered_map<std::string, TimeMs>& last_chosen, TimeMs now) {
-  std::set<const model::TopicRow*> rows;
-  for (const auto& [key, at] : last_chosen) {
-    const auto* row =
-        at != now ? model::find_row(evaluation, std::string_view(key).substr(0, key.find('\0'))) : nullptr;
-    if (row != nullptr && !row->expanded) rows.insert(row);
-  }
-  std::vector<Verdict> verdicts;
-  for (const auto* row : rows) {
-    for (auto& verdict : row->verdicts(evaluation.at_ms)) {
-      if (!is_candidate(verdict) && last_chosen.contains(key_of(verdict))) verdicts.push_back(std::move(verdict));
-    }
-  }
-  return verdicts;
 }
 
 // Keeps the `count` cursors with the largest weight. Ties are broken by name, so that every poll
@@ -59,40 +36,47 @@ void keep_largest(std::vector<const Verdict*>& cursors, std::size_t count, Weigh
 
 }  // namespace
 
-CardinalityLimiter::Selection CardinalityLimiter::select(const model::Evaluation& evaluation, std::size_t max,
+CardinalityLimiter::Selection CardinalityLimiter::select(const results::Evaluation& evaluation, std::size_t max,
                                                          TimeMs now) {
+  const auto of_topic = [this](const Verdict& verdict) -> auto& { return last_chosen_[std::string(verdict.topic)]; };
   std::vector<const Verdict*> worst;
-  for (const auto& verdict : evaluation.cursors) {
-    if (is_candidate(verdict)) worst.push_back(&verdict);
+  for (const auto& topic : evaluation.detailed_topics()) {
+    for (const auto& verdict : topic->cursors) {
+      if (is_candidate(verdict)) worst.push_back(&verdict);
+      if (verdict.handed_over) of_topic(verdict).emplace(verdict.cursor, now - 1);
+    }
   }
   Selection selection;
   selection.suppressed = worst.size();
   keep_largest(worst, max, [](const Verdict& verdict) {
     return std::tuple{verdict.topic_reclaimable_bytes.value_or(-1), verdict.pinned_bytes.value_or(-1)};
   });
-  for (const auto* verdict : worst) last_chosen_[key_of(*verdict)] = now;
+  for (const auto* verdict : worst) of_topic(*verdict)[std::string(verdict->cursor)] = now;
 
   // Cursors selected in the last 24 hours keep their Prometheus series, so that the series do not flap.
   std::vector<const Verdict*> kept;
-  std::unordered_map<std::string, TimeMs> remembered;
-  const auto remember = [&](const Verdict& verdict) {
-    if (verdict.handed_over) last_chosen_.try_emplace(key_of(verdict), now - 1);
-    const auto found = last_chosen_.find(key_of(verdict));
-    if (found == last_chosen_.end() || now - found->second >= kRetentionMs) return;
-    remembered.insert(*found);
-    if (found->second != now) kept.push_back(&verdict);
-  };
-  selection.unpacked = unpack_recovered(evaluation, last_chosen_, now);
-  std::ranges::for_each(evaluation.cursors, remember);
-  std::ranges::for_each(selection.unpacked, remember);
-  last_chosen_ = std::move(remembered);
-  keep_largest(kept, max, [this](const Verdict& verdict) { return last_chosen_.at(key_of(verdict)); });
+  std::map<std::string_view, results::TopicPtr> topics;
+  for (auto& [name, cursors] : last_chosen_) {
+    const auto topic = evaluation.find_topic(name);
+    std::erase_if(cursors, [&](const auto& entry) {
+      const auto* verdict = topic ? topic->find(entry.first) : nullptr;
+      // A finding without a view was omitted because of memory.max_bytes.
+      return verdict == nullptr || now - entry.second >= kRetentionMs || (is_candidate(*verdict) && !topic->view);
+    });
+    for (const auto& [cursor, chosen_ms] : cursors) {
+      if (chosen_ms != now) kept.push_back(topic->find(cursor));
+    }
+    if (topic) topics.emplace_hint(topics.end(), topic->name, topic);
+  }
+  std::erase_if(last_chosen_, [](const auto& entry) { return entry.second.empty(); });
+  keep_largest(kept, max, [&](const Verdict& verdict) { return of_topic(verdict).find(verdict.cursor)->second; });
 
   selection.cursors = std::move(worst);
   selection.cursors.insert(selection.cursors.end(), kept.begin(), kept.end());
   std::ranges::sort(selection.cursors, by_name);
   for (const auto* verdict : selection.cursors) {
     if (is_candidate(*verdict)) --selection.suppressed;
+    selection.topics.insert(topics.extract(verdict->topic));
   }
   return selection;
 }

@@ -3,12 +3,14 @@
 // to 24 more hours, as does a cursor whose finding was restored from Prometheus. Not thread-safe.
 
 #include <cstddef>
+#include <functional>
+#include <map>
 #include <string>
-#include <unordered_map>
+#include <string_view>
 #include <vector>
 
 #include "base/time.h"
-#include "model/finding.h"
+#include "results/evaluation.h"
 
 namespace tidemark::report {
 
@@ -19,18 +21,18 @@ class CardinalityLimiter {
     std::vector<const model::CursorVerdict*> cursors;
     // Number of cursors that have a finding but get no series of their own.
     std::size_t suppressed = 0;
-    // Owns the selected verdicts that had to be unpacked from Evaluation::rows.
-    std::vector<model::CursorVerdict> unpacked;
+    // The topics of `cursors` by name. They own the verdicts.
+    std::map<std::string_view, results::TopicPtr> topics;
   };
 
   // Selects the cursors that get their own Prometheus series: the `max` cursors with findings whose topics have the
   // most reclaimable bytes, plus up to `max` that were selected in the last 24 hours. The result points into
   // `evaluation`.
-  Selection select(const model::Evaluation& evaluation, std::size_t max, TimeMs now);
+  Selection select(const results::Evaluation& evaluation, std::size_t max, TimeMs now);
 
  private:
-  // When each cursor last qualified for its own Prometheus series.
-  std::unordered_map<std::string, TimeMs> last_chosen_;
+  // When each cursor last qualified for its own Prometheus series, by topic and cursor name.
+  std::map<std::string, std::map<std::string, TimeMs, std::less<>>, std::less<>> last_chosen_;
 };
 
 }  // namespace tidemark::report

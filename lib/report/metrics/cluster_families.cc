@@ -89,7 +89,9 @@ void broker_up(Samples& out, const MetricSource& source) {
   }
 }
 
-void stale_topics(Samples& out, const MetricSource& source) { out.add(source.cluster, source.sums.stale_topics); }
+void stale_topics(Samples& out, const MetricSource& source) {
+  out.add(source.cluster, source.evaluation->totals().pinned.stale_topics);
+}
 
 void memory_limited_topics(Samples& out, const MetricSource& source) {
   const auto omitted = source.evaluation->omitted.topics;

@@ -7,7 +7,6 @@
 #include <charconv>
 #include <cmath>
 #include <functional>
-#include <set>
 
 #include "formats/text/escape.h"
 #include "report/metrics/metric_families.h"
@@ -15,46 +14,35 @@
 namespace tidemark::report {
 namespace {
 
+// Selects the cursors and topics that get their own series. Topics with an exported cursor come first. Other topics
+// with findings are added up to the series limit.
 void select_cursors(MetricSource& source, CardinalityLimiter& limiter) {
   auto selection = limiter.select(*source.evaluation, source.limits.max_cursor_series, source.snapshot->at_ms);
   source.suppressed_cursors = selection.suppressed;
-  source.unpacked = std::move(selection.unpacked);
-  for (const auto* cursor : selection.cursors) {
-    const auto ns = source.namespace_labels(location_of(cursor->topic).ns);
-    source.cursors.emplace_back(cursor, ns.with("topic", cursor->topic).with("subscription", cursor->cursor));
-  }
-}
-
-// Selects the topics that get their own series. Topics with an exported cursor come first. Other topics with findings
-// are added up to the series limit.
-void select_topics(MetricSource& source) {
-  std::set<std::string_view> names;
-  for (const auto& [cursor, labels] : source.cursors) names.insert(cursor->topic);
+  const auto labels_of = [&](std::string_view topic) {
+    return source.namespace_labels(model::namespace_of(topic)).with("topic", topic);
+  };
+  for (const auto* cursor : selection.cursors)
+    source.cursors.emplace_back(cursor, labels_of(cursor->topic).with("subscription", cursor->cursor));
+  auto& topics = selection.topics;
   for (const auto& finding : source.evaluation->findings) {
-    if (names.size() >= source.limits.max_cursor_series) break;
-    if (finding.topic) names.insert(*finding.topic);
+    if (topics.size() >= source.limits.max_cursor_series) break;
+    if (!finding.topic || topics.contains(*finding.topic)) continue;
+    if (const auto topic = source.evaluation->find_topic(*finding.topic)) topics.emplace(topic->name, topic);
   }
-  for (const auto name : names) {
-    const auto labels = source.namespace_labels(location_of(name).ns).with("topic", name);
-    const auto known = std::ranges::lower_bound(source.sums.topics, name, {}, &TopicSum::topic);
-    if (known != source.sums.topics.end() && known->topic == name) {
-      source.topics.emplace_back(*known, labels);
-    } else if (const auto verdicts = model::verdicts_of(*source.evaluation, name); !verdicts.empty()) {
-      auto& sum = source.topics.emplace_back(sum_of_topic(verdicts), labels).first;
-      // The names must not point into `verdicts`.
-      sum.topic = name;
-      sum.location = location_of(name);
-    }
-  }
+  for (const auto& [name, topic] : topics) source.topics.emplace_back(topic, labels_of(name));
 }
 
 // Selects the subscription groups that get their own Prometheus series, preferring the most reclaimable bytes.
 void select_groups(MetricSource& source) {
-  std::vector<std::pair<GroupKey, GroupSum>> groups(source.sums.groups.begin(), source.sums.groups.end());
+  const results::Filter filter{.states = model::StateSet::where(model::is_consumerless), .detailed = true};
+  std::vector<std::pair<results::GroupKey, results::PinnedTotals>> groups;
+  for (const auto& [key, group] : results::find_groups(*source.evaluation, filter))
+    groups.emplace_back(key, group.pinned);
   std::ranges::stable_sort(groups, std::greater{}, [](const auto& group) { return group.second.reclaimable_bytes; });
   groups.resize(std::min(groups.size(), source.limits.max_cursor_series));
-  for (const auto& [key, sum] : groups)
-    source.groups[key] = source.namespace_labels(key.first).with("group", key.second);
+  for (const auto& [key, sizes] : groups)
+    source.groups[key] = {sizes, source.namespace_labels(key.first).with("group", key.second)};
 }
 
 MetricSource make_source(const ClusterPart& part, MetricLimits limits) {
@@ -64,10 +52,7 @@ MetricSource make_source(const ClusterPart& part, MetricLimits limits) {
   source.limits = limits;
   source.cluster = LabelSet{}.with("pulsar_cluster", part.snapshot->cluster);
   if (part.evaluation == nullptr) return source;
-  source.sums = sum_up(*part.evaluation);
-  source.subscriptions = logical_subscriptions(*part.evaluation);
   select_cursors(source, *part.limiter);
-  select_topics(source);
   select_groups(source);
   return source;
 }
@@ -146,7 +131,7 @@ std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, Metric
   return out;
 }
 
-std::string render_cluster_metrics(const model::Snapshot& snapshot, const model::Evaluation& evaluation,
+std::string render_cluster_metrics(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                                    MetricLimits limits, CardinalityLimiter& limiter) {
   return render_cluster_metrics({{&snapshot, &evaluation, &limiter}}, limits);
 }

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "model/finding.h"
 #include "model/snapshot.h"
 #include "report/metrics/cardinality_limiter.h"
+#include "results/evaluation.h"
 #include "settings/settings.h"
 
 namespace tidemark::report {
@@ -24,7 +24,7 @@ struct MetricLimits {
 struct ClusterPart {
   const model::Snapshot* snapshot = nullptr;
   // The findings of the last poll, or null if that poll is too old. If null, only metrics about its age are exported.
-  const model::Evaluation* evaluation = nullptr;
+  const results::Evaluation* evaluation = nullptr;
   // Remembers which cursors have their own Prometheus series, so pass the same object for every poll of a cluster.
   CardinalityLimiter* limiter = nullptr;
 };
@@ -36,7 +36,7 @@ std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, Metric
                                    std::size_t expected_bytes = 0);
 
 // Renders the metrics of a single cluster.
-std::string render_cluster_metrics(const model::Snapshot& snapshot, const model::Evaluation& evaluation,
+std::string render_cluster_metrics(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                                    MetricLimits limits, CardinalityLimiter& limiter);
 
 }  // namespace tidemark::report

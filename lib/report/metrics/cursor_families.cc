@@ -22,7 +22,7 @@ void mark_delete(Samples& out, const MetricSource& source) {
 }
 
 void topic_reclaimable(Samples& out, const MetricSource& source) {
-  for (const auto& [topic, labels] : source.topics) out.add(labels, topic.reclaimable_bytes);
+  for (const auto& [topic, labels] : source.topics) out.add(labels, topic->totals.pinned.reclaimable_bytes);
 }
 
 // Zero is not exported, so that clusters without tiered storage do not pay for these series.
@@ -35,8 +35,7 @@ void cursor_offloaded(Samples& out, const MetricSource& source) {
 }
 
 void group_offloaded(Samples& out, const MetricSource& source) {
-  for (const auto& [key, labels] : source.groups)
-    add_offloaded(out, labels, source.sums.groups.at(key).offloaded.reclaimable);
+  for (const auto& [key, group] : source.groups) add_offloaded(out, group.second, group.first.offloaded.reclaimable);
 }
 
 void cursor_age(Samples& out, const MetricSource& source) {
@@ -71,20 +70,21 @@ void state_since(Samples& out, const MetricSource& source) {
 }
 
 void group_reclaimable(Samples& out, const MetricSource& source) {
-  for (const auto& [key, labels] : source.groups) out.add(labels, source.sums.groups.at(key).reclaimable_bytes);
+  for (const auto& [key, group] : source.groups) out.add(group.second, group.first.reclaimable_bytes);
 }
 
-// Counts the abandoned and unused subscriptions that are not muted, per group of similar names. Groups beyond
-// metrics.max_cursor_series are counted without a `group` label, so that totals stay correct.
+// Counts the abandoned and unused subscriptions that are neither silenced nor muted by a protection, per group of
+// similar names. Groups beyond metrics.max_cursor_series are counted without a `group` label, so that totals stay
+// correct.
 void group_subscriptions(Samples& out, const MetricSource& source) {
-  std::map<std::tuple<GroupKey, std::string_view, model::State>, int> counts;
-  for (const auto& subscription : source.subscriptions) {
-    const auto& worst = *subscription.worst;
-    if (worst.kind != model::CursorKind::kSubscription || !is_leftover(subscription.state) || is_muted(worst)) continue;
-    GroupKey group{subscription.location.ns, worst.group};
+  std::map<std::tuple<results::GroupKey, std::string, model::State>, int> counts;
+  const results::Filter leftovers{.states = model::StateSet::where(model::is_leftover)};
+  source.evaluation->for_each_subscription(leftovers, [&](const results::Subscription& subscription) {
+    if (subscription.kind != model::CursorKind::kSubscription || is_muted(subscription)) return;
+    results::GroupKey group{model::namespace_of(subscription.topic), subscription.group};
     if (!source.groups.contains(group)) group.second = {};
-    ++counts[{group, worst.owner ? std::string_view(*worst.owner) : std::string_view{}, subscription.state}];
-  }
+    ++counts[{group, subscription.owner.value_or(""), counted_state(subscription)}];
+  });
   for (const auto& [key, count] : counts) {
     const auto& [group, owner, state] = key;
     const auto labels = source.namespace_labels(group.first).with("group", group.second);

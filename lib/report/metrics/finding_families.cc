@@ -19,15 +19,6 @@ std::string_view evidence_text(const model::Finding& finding, std::string_view n
   return {};
 }
 
-// Returns the cursor that a finding is about, or nullptr for a finding about another kind of object.
-const model::CursorVerdict* cursor_of(const model::Finding& finding, const model::Evaluation& evaluation) {
-  if (!finding.topic || !finding.cursor) return nullptr;
-  const auto key_of = [](const auto& cursor) { return std::pair{cursor.topic.view(), cursor.cursor.view()}; };
-  const std::pair<std::string_view, std::string_view> key{*finding.topic, *finding.cursor};
-  const auto found = std::ranges::lower_bound(evaluation.cursors, key, {}, key_of);
-  return found != evaluation.cursors.end() && key_of(*found) == key ? &*found : nullptr;
-}
-
 LabelSet object_labels(const model::Finding& finding, const MetricSource& source) {
   using model::Level;
   if (finding.level == Level::kTenant) return source.cluster.with("tenant", finding.tenant);
@@ -36,11 +27,12 @@ LabelSet object_labels(const model::Finding& finding, const MetricSource& source
   if (!finding.topic) return source.namespace_labels(finding.ns.value_or(""));
   std::string_view group;
   auto owner = evidence_text(finding, "owner");
-  if (const auto* cursor = cursor_of(finding, *source.evaluation)) {
-    group = cursor->group.empty() ? cursor->cursor.view() : std::string_view(cursor->group);
+  const auto topic = finding.cursor ? source.evaluation->find_topic(*finding.topic) : nullptr;
+  if (const auto* cursor = topic ? topic->find(*finding.cursor) : nullptr) {
+    group = cursor->group.empty() ? cursor->cursor : std::string_view(cursor->group);
     if (cursor->owner) owner = *cursor->owner;
   }
-  return source.namespace_labels(location_of(*finding.topic).ns)
+  return source.namespace_labels(model::namespace_of(*finding.topic))
       .with("topic", *finding.topic)
       .with("subscription", finding.cursor.value_or(""))
       .with("group", group)

@@ -13,9 +13,8 @@
 #include <vector>
 
 #include "base/time.h"
-#include "report/logical.h"
 #include "report/metrics/cluster_metrics.h"
-#include "report/sums.h"
+#include "results/groups.h"
 
 namespace tidemark::report {
 
@@ -44,21 +43,19 @@ struct Samples {
   }
 };
 
-// The input for computing one cluster's metrics: its last poll result (not owned) and totals derived from it.
+// The input for computing one cluster's metrics: its last poll result (not owned) and what it exports.
 struct MetricSource {
   const model::Snapshot* snapshot = nullptr;
-  const model::Evaluation* evaluation = nullptr;
+  const results::Evaluation* evaluation = nullptr;
   MetricLimits limits;
   LabelSet cluster;
-  Sums sums;
-  std::vector<LogicalSubscription> subscriptions;
 
   // The cursors, topics and subscription groups that get their own Prometheus series, with their labels.
+  // The verdicts belong to `topics`.
   std::vector<std::pair<const model::CursorVerdict*, LabelSet>> cursors;
-  std::vector<std::pair<TopicSum, LabelSet>> topics;
-  std::map<GroupKey, LabelSet> groups;
+  std::vector<std::pair<results::TopicPtr, LabelSet>> topics;
+  std::map<results::GroupKey, std::pair<results::PinnedTotals, LabelSet>> groups;
   std::size_t suppressed_cursors = 0;
-  std::vector<model::CursorVerdict> unpacked;  // owns the verdicts in `cursors` that the evaluation holds only packed
 
   // Returns the cluster, tenant and namespace labels for "tenant/namespace".
   LabelSet namespace_labels(std::string_view ns) const;

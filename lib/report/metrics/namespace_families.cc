@@ -9,51 +9,28 @@
 namespace tidemark::report {
 namespace {
 
-// Maps (namespace, cursor state name) to a count.
-using StateCounts = std::map<std::pair<std::string_view, std::string_view>, std::int64_t>;
-
-void add_state_counts(Samples& out, const MetricSource& source, const StateCounts& counts) {
-  for (const auto& [key, count] : counts) out.add(source.namespace_labels(key.first).with("state", key.second), count);
-}
-
-// Returns `field` for the subscriptions that exist only in packed form. A state is included if `present` is not zero.
-StateCounts packed_counts(const MetricSource& source, std::int64_t model::StateCount::* field,
-                          std::int64_t model::StateCount::* present) {
-  StateCounts counts;
-  for (const auto& [ns, totals] : source.evaluation->totals) {
-    for (const auto& state : model::kStates) {
-      const auto& count = totals.packed_states.at(static_cast<std::size_t>(state.state));
-      if (count.*present != 0) counts[{ns, state.name}] = count.*field;
-    }
+// Exports `counts` for the states that occur in `present`.
+void add_states(Samples& out, const LabelSet& labels, const results::StateCounts& counts,
+                const results::StateCounts& present) {
+  for (const auto& state : model::kStates) {
+    if (present[state.state] != 0) out.add(labels.with("state", state.name), counts[state.state]);
   }
-  return counts;
 }
 
-template <bool only_muted>
+template <auto field>
 void subscription_counts(Samples& out, const MetricSource& source) {
-  using Count = model::StateCount;
-  auto counts = packed_counts(source, only_muted ? &Count::muted : &Count::subscriptions, &Count::subscriptions);
-  for (const auto& subscription : source.subscriptions) {
-    if (subscription.worst->kind != model::CursorKind::kSubscription) continue;
-    const bool included = !only_muted || is_muted(*subscription.worst);
-    counts[{subscription.location.ns, model::name_of(subscription.state)}] += included ? 1 : 0;
-  }
-  add_state_counts(out, source, counts);
+  for (const auto& [ns, totals] : source.evaluation->namespaces())
+    add_states(out, source.namespace_labels(ns), totals.subscriptions.*field, totals.subscriptions.by_state);
 }
 
 void cursor_counts(Samples& out, const MetricSource& source) {
-  auto counts = packed_counts(source, &model::StateCount::cursors, &model::StateCount::cursors);
-  for (const auto& subscription : source.subscriptions) {
-    if (subscription.worst->kind != model::CursorKind::kSubscription) continue;
-    for (const auto* cursor : subscription.partitions)
-      ++counts[{subscription.location.ns, model::name_of(counted_state(*cursor))}];
-  }
-  add_state_counts(out, source, counts);
+  for (const auto& [ns, totals] : source.evaluation->namespaces())
+    add_states(out, source.namespace_labels(ns), totals.cursors, totals.cursors);
 }
 
 void topic_counts(Samples& out, const MetricSource& source) {
-  StateCounts counts;
-  for (const auto& [ns, totals] : source.evaluation->totals) {
+  std::map<std::pair<std::string_view, std::string_view>, std::int64_t> counts;  // by namespace and state
+  for (const auto& [ns, totals] : source.evaluation->namespaces()) {
     counts[{ns, "listed"}] = totals.topics.listed;
     counts[{ns, "loaded"}] = totals.topics.loaded;
     counts[{ns, "empty"}] = totals.topics.empty;
@@ -62,34 +39,38 @@ void topic_counts(Samples& out, const MetricSource& source) {
     if (const auto listed = ns.evaluated_elsewhere + ns.untracked_topics) counts[{name, "listed"}] += listed;
     if (const auto untracked = ns.untracked_topics + ns.oversized_topics) counts[{name, "untracked"}] = untracked;
   }
-  add_state_counts(out, source, counts);
+  for (const auto& [key, count] : counts) out.add(source.namespace_labels(key.first).with("state", key.second), count);
 }
 
 template <auto field>
 void topic_total(Samples& out, const MetricSource& source) {
-  for (const auto& [ns, totals] : source.evaluation->totals) out.add(source.namespace_labels(ns), totals.topics.*field);
+  for (const auto& [ns, totals] : source.evaluation->namespaces())
+    out.add(source.namespace_labels(ns), totals.topics.*field);
 }
 
 template <auto field>
 void per_namespace(Samples& out, const MetricSource& source) {
-  for (const auto& [ns, sum] : source.sums.namespaces) out.add(source.namespace_labels(ns), sum.*field);
+  for (const auto& [ns, totals] : source.evaluation->namespaces())
+    out.add(source.namespace_labels(ns), totals.pinned.*field);
 }
 
 template <auto part>
 void pinned_part(Samples& out, const MetricSource& source) {
-  for (const auto& [ns, sum] : source.sums.namespaces)
-    out.add(source.namespace_labels(ns), split_storage(sum.pinned_bytes, sum.offloaded.pinned).*part);
+  for (const auto& [ns, totals] : source.evaluation->namespaces())
+    out.add(source.namespace_labels(ns),
+            results::split_storage(totals.pinned.pinned_bytes, totals.pinned.offloaded.pinned).*part);
 }
 
 template <auto part>
 void reclaimable_part(Samples& out, const MetricSource& source) {
-  for (const auto& [ns, sum] : source.sums.namespaces)
-    out.add(source.namespace_labels(ns), split_storage(sum.reclaimable_bytes, sum.offloaded.reclaimable).*part);
+  for (const auto& [ns, totals] : source.evaluation->namespaces())
+    out.add(source.namespace_labels(ns),
+            results::split_storage(totals.pinned.reclaimable_bytes, totals.pinned.offloaded.reclaimable).*part);
 }
 
 void oldest_abandoned(Samples& out, const MetricSource& source) {
-  for (const auto& [ns, sum] : source.sums.namespaces)
-    out.add(source.namespace_labels(ns), seconds(sum.oldest_abandoned_ms));
+  for (const auto& [ns, totals] : source.evaluation->namespaces())
+    out.add(source.namespace_labels(ns), seconds(totals.pinned.oldest_abandoned_ms));
 }
 
 void subscription_growth(Samples& out, const MetricSource& source) {
@@ -114,17 +95,17 @@ void removed_bytes(Samples& out, const MetricSource& source) {
     if (const auto bytes = removed.*field) topics[removed.topic] = std::max(topics[removed.topic], *bytes);
   }
   std::map<std::string_view, std::int64_t> namespaces;
-  for (const auto& [topic, bytes] : topics) namespaces[location_of(topic).ns] += bytes;
+  for (const auto& [topic, bytes] : topics) namespaces[model::namespace_of(topic)] += bytes;
   for (const auto& [ns, bytes] : namespaces) out.add(source.namespace_labels(ns), bytes);
 }
 
 constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_subscriptions",
      "Subscriptions by state. A subscription on a partitioned topic counts once, in its worst state.",
-     subscription_counts<false>},
+     subscription_counts<&results::SubscriptionCounts::by_state>},
     {"tidemark_subscriptions_muted",
      "Subscriptions in tidemark_subscriptions that raise no alert because they are silenced or protected.",
-     subscription_counts<true>},
+     subscription_counts<&results::SubscriptionCounts::muted>},
     {"tidemark_subscription_cursors", "Subscriptions by state, counted once per partition.", cursor_counts},
     {"tidemark_subscription_growth_per_second",
      "Growth rate of the number of subscriptions without a consumer. Absent until a trend is established.",
@@ -132,24 +113,25 @@ constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_topics",
      "Topics and partitions that are listed, loaded, empty, or untracked because of memory.max_bytes.", topic_counts},
     {"tidemark_namespace_consumers", "Consumers connected to durable subscriptions, counted once per partition.",
-     topic_total<&model::TopicTotals::consumers>},
+     topic_total<&results::TopicTotals::consumers>},
     {"tidemark_namespace_publish_bytes_per_second",
      "Publish throughput, estimated from each topic's publish rate and average message size.",
-     topic_total<&model::TopicTotals::published_bytes_per_second>},
+     topic_total<&results::TopicTotals::published_bytes_per_second>},
     {"tidemark_namespace_pinned_bytes", "Bytes pinned by the slowest cursor of each topic in the namespace.",
-     per_namespace<&NamespaceSum::pinned_bytes>},
+     per_namespace<&results::PinnedTotals::pinned_bytes>},
     {"tidemark_namespace_pinned_bookie_bytes", "Part of tidemark_namespace_pinned_bytes that is on the bookies.",
-     pinned_part<&StorageSplit::bookie>},
+     pinned_part<&results::StorageSplit::bookie>},
     {"tidemark_namespace_pinned_offloaded_bytes", "Part of tidemark_namespace_pinned_bytes that is in tiered storage.",
-     pinned_part<&StorageSplit::offloaded>},
+     pinned_part<&results::StorageSplit::offloaded>},
     {"tidemark_namespace_reclaimable_bytes",
      "Bytes freed by deleting all abandoned and unused subscriptions of the namespace.",
-     per_namespace<&NamespaceSum::reclaimable_bytes>},
+     per_namespace<&results::PinnedTotals::reclaimable_bytes>},
     {"tidemark_namespace_reclaimable_bookie_bytes",
-     "Part of tidemark_namespace_reclaimable_bytes that is on the bookies.", reclaimable_part<&StorageSplit::bookie>},
+     "Part of tidemark_namespace_reclaimable_bytes that is on the bookies.",
+     reclaimable_part<&results::StorageSplit::bookie>},
     {"tidemark_namespace_reclaimable_offloaded_bytes",
      "Part of tidemark_namespace_reclaimable_bytes that is in tiered storage.",
-     reclaimable_part<&StorageSplit::offloaded>},
+     reclaimable_part<&results::StorageSplit::offloaded>},
     {"tidemark_namespace_held_bytes", "Bytes that are still stored although no durable cursor pins them.", held_bytes},
     {"tidemark_namespace_removed_reclaimable_bytes",
      "Bytes expected to be freed by the abandoned and unused subscriptions deleted in the last 24 hours.",

@@ -2,13 +2,11 @@
 
 #include <fmt/format.h>
 
-#include <map>
 #include <optional>
 #include <utility>
 
+#include "detect/cursor/verdict.h"
 #include "formats/text/utf8.h"
-#include "report/logical.h"
-#include "report/summaries.h"
 
 namespace tidemark::report {
 namespace {
@@ -20,7 +18,7 @@ constexpr std::string_view kHeader =
     "age_low_seconds,age_high_seconds,evidence,mark_delete_ledger_id,mark_delete_entry_id,last_confirmed_ledger_id,"
     "last_confirmed_entry_id,consumers,backlog_entries,pinned_entries,pinned_bytes,reclaimable_bytes,"
     "topic_reclaimable_bytes,reclaimable_shared_with_count,hole_first_ledger_id,hole_first_entry_id,hole_entries,"
-    "hole_holder,stale,summary,exception,exception_until_ms,pinned_bookie_bytes,pinned_offloaded_bytes,"
+    "hole_holder,stale,summary,silence,silence_until_ms,pinned_bookie_bytes,pinned_offloaded_bytes,"
     "reclaimable_bookie_bytes,reclaimable_offloaded_bytes,topic_reclaimable_bookie_bytes,"
     "topic_reclaimable_offloaded_bytes,protection,age_confirmed";
 
@@ -41,7 +39,7 @@ class Row {
   Row& number(const std::optional<Number>& value) {
     return raw(value ? fmt::format("{}", *value) : "");
   }
-  Row& split(const StorageSplit& bytes) { return number(bytes.bookie).number(bytes.offloaded); }
+  Row& split(const results::StorageSplit& bytes) { return number(bytes.bookie).number(bytes.offloaded); }
   Row& seconds(const std::optional<std::int64_t>& ms) {
     return raw(ms ? fmt::format("{}", static_cast<double>(*ms) / 1000) : "");
   }
@@ -55,14 +53,14 @@ class Row {
   bool first_ = true;
 };
 
-void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor, std::string_view summary) {
+void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor) {
   const auto& hole = cursor.hole;
   Row row(out);
   row.number(std::optional(at)).text(cursor.topic).text(cursor.cursor).raw(model::name_of(cursor.kind));
   row.raw(model::name_of(cursor.state)).raw(cursor.last_state ? model::name_of(*cursor.last_state) : "");
   row.number(cursor.state_since_ms.get()).raw(model::name_of(cursor.severity)).raw(model::name_of(cursor.drain));
   row.raw(model::name_of(cursor.origin))
-      .text(cursor.group.empty() ? cursor.cursor.view() : cursor.group)
+      .text(cursor.group.empty() ? cursor.cursor : cursor.group)
       .maybe_text(cursor.owner.get());
   row.number(cursor.since_ms.get())
       .number(cursor.created_ms.get())
@@ -76,13 +74,14 @@ void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor, 
   row.number(std::optional(cursor.tie ? cursor.tie->count - 1 : 0));
   row.position(hole ? std::optional(hole->first) : std::nullopt);
   row.number(hole ? std::optional(hole->entries) : std::nullopt).maybe_text(hole ? hole->holder : std::nullopt);
-  row.raw(cursor.stale ? "true" : "false").text(summary);
+  row.raw(cursor.stale ? "true" : "false")
+      .text(is_finding(counted_state(cursor)) ? detect::finding_of(cursor).summary : "");
   row.text(cursor.silence ? cursor.silence->reason : std::string_view{});
   row.number(cursor.silence ? cursor.silence->until_ms : std::nullopt);
   const auto offloaded = offloaded_of(cursor);
-  row.split(split_storage(cursor.pinned_bytes, offloaded.pinned));
-  row.split(split_storage(cursor.reclaimable_bytes, offloaded.reclaimable));
-  row.split(split_storage(cursor.topic_reclaimable_bytes, offloaded.topic_reclaimable));
+  row.split(results::split_storage(cursor.pinned_bytes, offloaded.pinned));
+  row.split(results::split_storage(cursor.reclaimable_bytes, offloaded.reclaimable));
+  row.split(results::split_storage(cursor.topic_reclaimable_bytes, offloaded.topic_reclaimable));
   row.raw(descriptor_of(cursor.protection).name).raw(cursor.confirmed_since_ms ? "false" : "true");
   out += kLineEnd;
 }
@@ -111,14 +110,12 @@ std::string csv_text(std::string_view text) {
 
 std::string csv_header() { return std::string(kHeader).append(kLineEnd); }
 
-std::string csv_rows(const model::Evaluation& evaluation) {
-  const auto summaries = state_summaries(evaluation);
-  std::string out;
-  for (const auto& cursor : evaluation.cursors) {
-    const auto summary = summaries.find({cursor.topic, cursor.cursor});
-    write_row(out, evaluation.at_ms, cursor, summary == summaries.end() ? std::string_view{} : summary->second);
+void write_csv_rows(std::ostream& out, const results::Evaluation& evaluation) {
+  results::CursorReader cursors(evaluation);
+  for (std::string line; const auto* cursor = cursors.next(); line.clear()) {
+    write_row(line, evaluation.at_ms, *cursor);
+    out << line;
   }
-  return out;
 }
 
 }  // namespace tidemark::report

@@ -6,18 +6,15 @@
 #include <type_traits>
 #include <variant>
 
-#include "base/text.h"
 #include "formats/json/json_writer.h"
-#include "model/names.h"
-#include "model/namespace_name.h"
-#include "model/topics/verdict_reader.h"
-#include "report/logical.h"
 
 namespace tidemark::report {
 namespace {
 
 using formats::JsonStream;
 using formats::JsonWriter;
+using results::split_storage;
+using results::StorageSplit;
 
 std::optional<double> seconds(std::optional<std::int64_t> ms) {
   if (!ms) return std::nullopt;
@@ -87,7 +84,7 @@ void write_bytes(JsonWriter& json, const model::CursorVerdict& cursor) {
 }
 
 void write_silence(JsonWriter& json, const model::SharedOptional<model::Silence>& silence) {
-  json.key("exception");
+  json.key("silence");
   if (!silence) {
     json.null();
     return;
@@ -100,8 +97,8 @@ void write_silence(JsonWriter& json, const model::SharedOptional<model::Silence>
 
 void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.begin_object();
-  json.member("topic", cursor.topic.view());
-  json.member("cursor", cursor.cursor.view());
+  json.member("topic", cursor.topic);
+  json.member("cursor", cursor.cursor);
   json.member("kind", model::name_of(cursor.kind));
   json.member("state", model::name_of(cursor.state));
   json.member("last_state", text_of(cursor.last_state));
@@ -109,7 +106,7 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.member("severity", model::name_of(cursor.severity));
   json.member("drain", model::name_of(cursor.drain));
   json.member("origin", model::name_of(cursor.origin));
-  json.member("group", cursor.group.empty() ? cursor.cursor.view() : cursor.group);
+  json.member("group", cursor.group.empty() ? cursor.cursor : cursor.group);
   json.member("owner", cursor.owner.get());
   write_silence(json, cursor.silence);
   const auto protection = descriptor_of(cursor.protection).name;
@@ -157,7 +154,7 @@ void write_unattributed(JsonWriter& json, const std::optional<model::Unattribute
 }
 
 // Adds the member `coverage` and ends the document.
-void end_with_coverage(JsonStream& stream, const model::Evaluation& evaluation) {
+void end_with_coverage(JsonStream& stream, const results::Evaluation& evaluation) {
   stream.add([&evaluation](JsonWriter& json) {
     json.key("coverage");
     json.begin_object();
@@ -214,26 +211,18 @@ void add_array(JsonStream& stream, const char* name, const std::vector<Item>& it
   stream.add(&JsonWriter::end_array);
 }
 
-// Adds the array `cursors` with the verdicts that `select` accepts. It is called once per verdict, in order.
-void add_cursors(JsonStream& stream, model::VerdictReader reader,
-                 std::function<bool(const model::CursorVerdict&)> select) {
+// Adds the array `cursors` with the verdicts of `reader`. `select` is called once for each, and can skip it.
+void add_cursors(JsonStream& stream, results::CursorReader reader, std::function<bool()> select) {
   begin_array(stream, "cursors");
   stream.add_loop([verdicts = std::move(reader), wanted = std::move(select)](JsonWriter& json) mutable {
     const auto* verdict = verdicts.next();
-    if (verdict != nullptr && wanted(*verdict)) write_cursor(json, *verdict);
+    if (verdict != nullptr && wanted()) write_cursor(json, *verdict);
     return verdict != nullptr;
   });
   stream.add(&JsonWriter::end_array);
 }
 
-bool read_count(std::string_view text, std::size_t& out) {
-  const auto number = parse_number<std::int64_t>(text);
-  if (!number || *number < 0) return false;
-  out = static_cast<std::size_t>(*number);
-  return true;
-}
-
-void write_omitted(JsonWriter& json, const model::OmittedFindings& omitted) {
+void write_omitted(JsonWriter& json, const results::OmittedFindings& omitted) {
   if (omitted.topics == 0) return;
   std::int64_t findings = 0;
   for (const auto& [rule, count] : omitted.by_rule) findings += count;
@@ -244,8 +233,6 @@ void write_omitted(JsonWriter& json, const model::OmittedFindings& omitted) {
   json.member("reclaimable_bytes", omitted.reclaimable_bytes);
   json.end_object();
 }
-
-Error bad_query(const std::string& text) { return {Errc::kConfig, text}; }
 
 }  // namespace
 
@@ -262,26 +249,17 @@ void write_finding_members(JsonWriter& json, const model::Finding& finding, std:
   write_evidence(json, "evidence", finding.evidence);
 }
 
-std::string findings_json(const model::Evaluation& evaluation, bool interrupted) {
-  return findings_stream(evaluation, HealthyCursors::kInclude, interrupted).rest();
-}
-
-JsonStream findings_stream(const model::Evaluation& evaluation, HealthyCursors healthy, bool interrupted) {
+JsonStream findings_stream(const results::Evaluation& evaluation, HealthyCursors healthy, bool interrupted) {
   JsonStream stream;
   stream.add([&evaluation, interrupted](JsonWriter& json) {
     json.begin_object();
     if (interrupted) json.member("partial", true);
     json.member("at_ms", evaluation.at_ms);
   });
-  const auto is_listed = [healthy](model::State state) {
-    return healthy == HealthyCursors::kInclude || state != model::State::kOk;
-  };
-  const auto has_listed = [is_listed, summary = model::TopicSummary()](const model::TopicRow& row) mutable {
-    row.read_summary(summary);
-    return std::ranges::any_of(summary.cursors, is_listed, &model::CursorSummary::state);
-  };
-  add_cursors(stream, model::VerdictReader(evaluation, has_listed),
-              [is_listed](const model::CursorVerdict& cursor) { return is_listed(counted_state(cursor)); });
+  results::Filter filter;
+  if (healthy == HealthyCursors::kOmit)
+    filter.states = model::StateSet::where([](model::State state) { return state != model::State::kOk; });
+  add_cursors(stream, results::CursorReader(evaluation, filter), [] { return true; });
   add_array(stream, "findings", evaluation.findings, write_finding);
   stream.add([&evaluation](JsonWriter& json) { write_omitted(json, evaluation.omitted); });
   add_array(stream, "removed", evaluation.removed, write_removed);
@@ -289,62 +267,22 @@ JsonStream findings_stream(const model::Evaluation& evaluation, HealthyCursors h
   return stream;
 }
 
-Result<CursorFilter> parse_cursor_filter(const std::vector<std::pair<std::string, std::string>>& query) {
-  CursorFilter filter;
-  for (const auto& [name, value] : query) {
-    if (name == "tenant") {
-      filter.tenant = value;
-    } else if (name == "namespace") {
-      if (!model::is_namespace_name(value)) return bad_query("namespace must have the form tenant/namespace");
-      filter.ns = value;
-    } else if (name == "topic") {
-      if (!model::parse_topic(value)) return bad_query("topic must have the form persistent://tenant/namespace/topic");
-      filter.topic = value;
-    } else if (name == "cursor") {
-      filter.cursor = value;
-    } else if (name == "state") {
-      filter.state = model::state_named(value);
-      if (!filter.state) return bad_query("state must be a cursor state, such as abandoned, idle or ok");
-    } else if (name == "limit" || name == "offset") {
-      auto& count = name == "limit" ? filter.limit : filter.offset;
-      if (!read_count(value, count)) return bad_query(name + " must be a non-negative integer");
-    } else {
-      return bad_query("unknown query parameter '" + name +
-                       "'; use tenant, namespace, topic, cursor, state, limit or offset");
-    }
-  }
-  return filter;
-}
-
-bool matches(const CursorFilter& filter, const model::CursorVerdict& verdict) {
-  const auto location = location_of(verdict.topic);
-  return (!filter.tenant || *filter.tenant == location.tenant) && (!filter.ns || *filter.ns == location.ns) &&
-         (!filter.topic || *filter.topic == verdict.topic || *filter.topic == location.parent) &&
-         (!filter.cursor || *filter.cursor == verdict.cursor) &&
-         (!filter.state || *filter.state == counted_state(verdict));
-}
-
-JsonStream cursors_stream(const model::Evaluation& evaluation, const CursorFilter& filter) {
+JsonStream cursors_stream(const results::Evaluation& evaluation, const results::Filter& filter, std::size_t offset,
+                          std::size_t limit) {
   JsonStream stream;
   stream.add([&evaluation](JsonWriter& json) {
     json.begin_object();
     json.member("at_ms", evaluation.at_ms);
   });
-  const auto may_match = [filter, summary = model::TopicSummary()](const model::TopicRow& row) mutable {
-    if (filter.topic && !row.name().starts_with(*filter.topic)) return false;
-    row.read_summary(summary);
-    return !filter.state || std::ranges::count(summary.cursors, *filter.state, &model::CursorSummary::state) > 0;
-  };
   const auto total = std::make_shared<std::size_t>(0);
-  add_cursors(stream, model::VerdictReader(evaluation, may_match), [filter, total](const model::CursorVerdict& cursor) {
-    if (!matches(filter, cursor)) return false;
+  add_cursors(stream, results::CursorReader(evaluation, filter), [=] {
     const auto index = (*total)++;
-    return index >= filter.offset && index - filter.offset < filter.limit;
+    return index >= offset && index - offset < limit;
   });
-  stream.add([filter, total](JsonWriter& json) {
+  stream.add([=](JsonWriter& json) {
     json.member("total", static_cast<std::int64_t>(*total));
-    json.member("offset", static_cast<std::int64_t>(filter.offset));
-    json.member("limit", static_cast<std::int64_t>(filter.limit));
+    json.member("offset", static_cast<std::int64_t>(offset));
+    json.member("limit", static_cast<std::int64_t>(limit));
   });
   end_with_coverage(stream, evaluation);
   return stream;

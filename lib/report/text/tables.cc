@@ -6,7 +6,6 @@
 
 #include "base/units.h"
 #include "report/overview.h"
-#include "report/overview_text.h"
 #include "report/text/display_text.h"
 #include "report/text/table_layout.h"
 
@@ -25,47 +24,47 @@ std::string topic_text(std::string_view topic, const TableOptions& options) {
   return std::string(topic);
 }
 
-std::string group_topics_text(const GroupRow& group, const TableOptions& options) {
-  constexpr std::size_t kTopicsShown = 5;
-  const auto shown = std::min(group.topics.size(), kTopicsShown);
-  std::string text = shown == 1 ? "Topic: " : "Topics, largest first: ";
-  for (std::size_t i = 0; i < shown; ++i) text += (i == 0 ? "" : ", ") + topic_text(group.topics[i], options);
-  if (group.topics.size() > shown) text += fmt::format(" and {} more", group.topics.size() - shown);
+std::string group_topics_text(const results::Group& group, const TableOptions& options) {
+  const auto& shown = group.largest_topics;
+  std::string text = shown.size() == 1 ? "Topic: " : "Topics, largest first: ";
+  for (std::size_t i = 0; i < shown.size(); ++i) text += (i == 0 ? "" : ", ") + topic_text(shown[i].second, options);
+  if (group.topics > shown.size()) text += fmt::format(" and {} more", group.topics - shown.size());
   return text;
 }
 
-TableRow row_of(const GroupRow& group, const TableOptions& options) {
+TableRow row_of(const results::Group& group, const TableOptions& options) {
+  const auto& worst = group.worst;
   TableRow row;
-  row.head = model::name_of(group.state);
+  row.head = model::name_of(counted_state(worst));
   row.severity = group.severity;
-  row.names = {std::string(group.group), std::string(group.ns)};
-  row.values = {std::to_string(group.members), age_text(group), bytes_text(group.pinned_bytes),
-                bytes_text(group.reclaimable_bytes), model::name_of(group.origin)};
-  if (group.counts.size() > 1 || group.topics.size() > 1 || group.silenced + group.protected_members > 0 ||
-      group.owner || group.offloaded.pinned > 0)
+  row.names = {worst.group, std::string(model::namespace_of(worst.topic))};
+  row.values = {std::to_string(group.members.total()), age_text(group), bytes_text(group.pinned.pinned_bytes),
+                bytes_text(group.pinned.reclaimable_bytes), model::name_of(worst.origin)};
+  if (group.members[counted_state(worst)] < group.members.total() || group.topics > 1 ||
+      group.silenced + group.protected_members > 0 || (group.has_one_owner && worst.owner) ||
+      group.pinned.offloaded.pinned > 0)
     row.notes = {members_text(group)};
   row.notes.push_back(group_topics_text(group, options));
   return row;
 }
 
-TableRow row_of(const SubscriptionRow& line, TimeMs now, const TableOptions& options) {
-  const auto& subscription = line.subscription;
-  const auto& worst = *subscription.worst;
-  const bool single = subscription.partitions.size() == 1;
+TableRow row_of(const results::Subscription& subscription, TimeMs now, const TableOptions& options) {
+  const bool single = subscription.partitions.count == 1;
   std::string position = "-";
   if (!single) {
-    position = counted(subscription.partitions.size(), "partition");
-  } else if (worst.mark_delete) {
-    position = model::to_string(*worst.mark_delete);
+    position = counted(subscription.partitions.count, "partition");
+  } else if (subscription.mark_delete) {
+    position = model::to_string(*subscription.mark_delete);
   }
   TableRow row;
   row.head = state_text(subscription);
-  row.severity = worst.severity;
-  row.names = {topic_text(single ? worst.topic.view() : subscription.location.parent, options), worst.cursor.str()};
-  row.values = {age_text(worst, now), position,
+  row.severity = subscription.severity;
+  row.names = {topic_text(single ? subscription.topic : results::topic_of(subscription), options),
+               std::string(subscription.cursor)};
+  row.values = {age_text(subscription, now), position,
                 subscription.backlog_entries ? std::to_string(*subscription.backlog_entries) : "-",
                 bytes_text(subscription.pinned_bytes), bytes_text(subscription.reclaimable_bytes)};
-  row.notes = {line.reason};
+  row.notes = {reason_text(subscription)};
   return row;
 }
 
@@ -111,29 +110,29 @@ TableRow row_of(const model::RemovedCursor& removed, const TableOptions& options
 
 }  // namespace
 
-std::string findings_table(const model::Evaluation& evaluation, const TableOptions& options) {
-  const auto overview = overview_of(evaluation);
+std::string findings_table(const results::Evaluation& evaluation, const TableOptions& options) {
+  const Overview overview(evaluation);
   std::string text = wrap(fmt::format("{}  {}{}", format_iso8601(evaluation.at_ms),
-                                      options.interrupted ? "PARTIAL: " : "", summary_text(overview)),
+                                      options.interrupted ? "PARTIAL: " : "", overview.headline),
                           options.width);
   text += section(
       "Groups of subscriptions with similar names",
       {"STATE", {"GROUP", "NAMESPACE"}, {"COUNT", "AGE", "PINNED", "RECLAIMABLE", "ORIGIN"}, {"ORIGIN", "PINNED"}},
-      overview.groups, options, [&](const GroupRow& group) { return row_of(group, options); });
+      overview.groups, options, [&](const results::Group& group) { return row_of(group, options); });
   text += section("Subscriptions",
                   {"STATE",
                    {"TOPIC", "SUBSCRIPTION"},
                    {"AGE", "MARK-DELETE", "BACKLOG", "PINNED", "RECLAIMABLE"},
                    {"MARK-DELETE", "BACKLOG", "PINNED"}},
-                  overview.rows, options,
-                  [&](const SubscriptionRow& row) { return row_of(row, evaluation.at_ms, options); });
+                  overview.subscriptions, options,
+                  [&](const results::Subscription& row) { return row_of(row, evaluation.at_ms, options); });
   text += section("Other findings", {"RULE", {"SUBJECT"}, {"SEVERITY"}}, overview.findings, options,
                   [&](const model::Finding* finding) { return row_of(*finding, options); });
   text += section(
       "Deleted in the last 24 hours",
       {"LAST STATE", {"TOPIC", "SUBSCRIPTION"}, {"EXPECTED", "FREED", "FROM OPEN LEDGER"}, {"FROM OPEN LEDGER"}},
       evaluation.removed, options, [&](const model::RemovedCursor& removed) { return row_of(removed, options); });
-  if (overview.groups.empty() && overview.rows.empty() && overview.findings.empty()) {
+  if (overview.groups.empty() && overview.subscriptions.empty() && overview.findings.empty()) {
     text += title(options.interrupted ? "No findings so far." : "No findings.", options);
   }
   // The coverage counts a topic as evaluated before it is inspected, which would overstate an interrupted scan.

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "model/finding.h"
+#include "results/evaluation.h"
 
 namespace tidemark::report {
 
@@ -18,6 +18,6 @@ struct TableOptions {
   bool interrupted = false;           // Marks the report as the partial result of an interrupted scan.
 };
 
-std::string findings_table(const model::Evaluation& evaluation, const TableOptions& options);
+std::string findings_table(const results::Evaluation& evaluation, const TableOptions& options);
 
 }  // namespace tidemark::report

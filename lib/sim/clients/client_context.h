@@ -78,7 +78,8 @@ struct ClientContext {
 };
 
 // Returns a client that calls `run` for as long as its topic exists.
-inline Client on_topic(SubscriptionSpec spec, std::uint64_t seed, const std::function<TimeMs(const ClientContext&)>& run) {
+inline Client on_topic(SubscriptionSpec spec, std::uint64_t seed,
+                       const std::function<TimeMs(const ClientContext&)>& run) {
   return [run, current = std::move(spec), random = Random(seed)](World& world) mutable {
     auto* topic = world.find(current.topic);
     return topic == nullptr ? kNever : run({world, *topic, current, random});

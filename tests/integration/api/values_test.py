@@ -110,7 +110,7 @@ def test_sorting(api):
     assert names(api, state="abandoned", sort="backlog") == names(api, state="abandoned", sort="pinned") == by_backlog
     assert names(api, state="abandoned", sort="backlog", order="asc") == by_backlog[::-1]
     assert names(api, state="abandoned", sort="age", order="asc")[0] == "gone"
-    assert names(api)[:8] == ["old", WEB[0], WEB[1], "gone", WEB[2], HOSTILE, "yearly", "hold"]
+    assert names(api)[:8] == ["old", WEB[0], WEB[1], "gone", WEB[2], HOSTILE, "hold", "yearly"]
 
 
 @pytest.mark.parametrize("sort", ["state", "reclaimable", "topic"])
@@ -144,8 +144,8 @@ def test_a_filtered_group_has_only_the_sizes_of_its_matching_members(serve):
         wait_until(lambda: group() == [(6, 4, pinned, 3 * 20000)], lambda: f"the sizes of the whole group, not {group()}")
         assert group(state="abandoned") == [(4, 4, pinned, 3 * 20000)]
         assert group(state="idle") == [(2, 2, 200 * 2 * 20, None)]
-        assert group(search="x2k") == [(2, 1, 200 * 2 * 180, None)]
-        assert group(search="gsd") == group(search="*G*sd") == [(3, 2, pinned, None)]
+        assert group(search="x2k") == [(2, 1, 200 * 2 * 180, 0)]  # the other members need the same ledger
+        assert group(search="gsd") == group(search="*G*sd") == [(3, 2, pinned, 20000)]  # only on topic c
         assert group(search="sd*gsd") == []
 
 

@@ -45,6 +45,8 @@ class Poller {
     return inventory_.end_poll();
   }
 
+  model::TopicSource& topics() { return inventory_.topics(); }
+
  private:
   void topology() {
     for (auto batch = inventory_.scheduler().topology_requests(); !batch.empty();
@@ -106,9 +108,13 @@ Result<std::string> poll_in_process(RecordedCluster& cluster, PollOptions pollin
   options.bookies = cluster.bookies();
   Poller poller(cluster, std::move(options), polling.chunk_bytes);
   history::History history(daemon::history_options_of(*settings));
-  model::Evaluation evaluation;
-  for (const auto at : cluster.polls()) evaluation = detect::evaluate(*poller.poll(at), history, *origins, limits);
-  return report::findings_json(evaluation);
+  results::Evaluation evaluation;
+  for (const auto at : cluster.polls()) {
+    const auto snapshot = poller.poll(at);
+    evaluation =
+        detect::evaluate(*snapshot, poller.topics(), history, *origins, limits, {.detail = detect::Detail::kAll});
+  }
+  return report::findings_stream(evaluation, report::HealthyCursors::kInclude).rest();
 }
 
 }  // namespace tidemark::cases

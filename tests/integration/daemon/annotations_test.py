@@ -49,16 +49,16 @@ class Annotations(unittest.TestCase):
     def assert_silenced(self, report):
         audit = cursor_in(report, "ledger-reader")
         self.assertEqual((audit["state"], audit["severity"], audit["owner"]), ("abandoned", "info", "team-audit"))
-        self.assertEqual(audit["exception"]["reason"], "read once a year")
-        self.assertGreater(audit["exception"]["until_ms"], report["at_ms"])
+        self.assertEqual(audit["silence"]["reason"], "read once a year")
+        self.assertGreater(audit["silence"]["until_ms"], report["at_ms"])
         self.assertGreater(audit["reclaimable_bytes"], 0)
         self.assertEqual(audit["topic_reclaimable_bytes"], 0)
         nightly = cursor_in(report, "nightly-load")
         self.assertEqual((nightly["state"], nightly["severity"], nightly["owner"]), ("abandoned", "info", "anna"))
-        self.assertEqual(nightly["exception"], {"reason": "by hand", "until_ms": None})
+        self.assertEqual(nightly["silence"], {"reason": "by hand", "until_ms": None})
         self.assertEqual((nightly["origin"], nightly["group"]), ("batch_job", "nightly-load"))
         findings = [finding for finding in report["findings"] if finding["rule"] == "abandoned"]
-        self.assertEqual({finding["cursor"]: (finding["severity"], finding["evidence"]["exception"]) for finding in findings},
+        self.assertEqual({finding["cursor"]: (finding["severity"], finding["evidence"]["silence"]) for finding in findings},
                          {"ledger-reader": ("info", "read once a year"), "nightly-load": ("info", "by hand")})
 
     def test_silenced_findings_are_shown_but_do_not_fail_a_scan(self):
@@ -76,9 +76,9 @@ class Annotations(unittest.TestCase):
         result = self.scan("", "--format", "json")
         self.assertEqual(result.code, 1, result)
         audit, nightly = cursor_in(result.json(), "ledger-reader"), cursor_in(result.json(), "nightly-load")
-        self.assertEqual((audit["severity"], audit["exception"], audit["owner"], audit["origin"]), ("warning", None, None, "named"))
+        self.assertEqual((audit["severity"], audit["silence"], audit["owner"], audit["origin"]), ("warning", None, None, "named"))
         self.assertGreater(audit["topic_reclaimable_bytes"], 0)
-        self.assertEqual((nightly["severity"], nightly["exception"]), ("warning", None))
+        self.assertEqual((nightly["severity"], nightly["silence"]), ("warning", None))
 
     def test_namespace_property_is_the_default_owner(self):
         self.broker.override(f"/admin/v2/namespaces/{NAMESPACE}", body=json.dumps({"properties": {"owner": "team-shop"}}))

@@ -183,7 +183,7 @@ def test_topic_with_unreadable_metadata_is_skipped(broker):
 def test_what_if_warns_about_protected_subscriptions(record):
     result = plan(record(load(DEAD_LETTERS)), "--what-if", "expire=5m")
     assert result["protected_or_silenced"] == 1
-    assert (result["deleted"][0]["protection"], result["deleted"][0]["exception"]) == ("dead_letter", None)
+    assert (result["deleted"][0]["protection"], result["deleted"][0]["silence"]) == ("dead_letter", None)
 
 
 @pytest.mark.parametrize("secret", ["hunter2", "86420975", 86420975])

@@ -160,7 +160,7 @@ class Api(WithDaemon):
     def test_what_if(self):
         status, text = self.daemon.get("/api/v1/what-if?expire=7d")
         result = json.loads(text)
-        self.assertEqual((status, [item["cursor"] for item in result["deleted"]]), (200, ["gone"]))
+        self.assertEqual((status, [item["subscription"] for item in result["deleted"]]), (200, ["gone"]))
         self.assertGreater(result["frees_bytes"], 0)
         status, text = self.daemon.get("/api/v1/what-if?expire=60d")
         self.assertEqual((status, json.loads(text)["deleted"]), (200, []))

@@ -65,7 +65,7 @@ def test_demo_fills_every_panel_and_matches_the_json_api(tmp_path):
                              [cursor for cursor in cursors if namespace_of(cursor) in names])
         assert view.values("namespace/Owners") == Counter(
             tuple(filter(None, (cursor["group"], namespace_of(cursor), cursor["owner"])))
-            for cursor in subscriptions(cursors, "abandoned", "unused") if not cursor["exception"] and cursor["protection"] != "replicated")
+            for cursor in subscriptions(cursors, "abandoned", "unused") if not cursor["silence"] and cursor["protection"] != "replicated")
         forecasts = [finding["evidence"] for finding in report["findings"] if finding["rule"] == "disk_full_forecast"]
         first_full = min(forecast["full_ms"] for forecast in forecasts) / 1000
         for dashboard in ("overview", "bookies"):

@@ -20,13 +20,13 @@ FACTS = {"*": (TEXT, INTEGER, NUMBER, BOOLEAN, NULL)}
 COUNTS = {"listed": (INTEGER,), "evaluated": (INTEGER,), "unknown": (INTEGER,)}
 HOLE = {"first": (TEXT,), "last": (TEXT,), "entries": (INTEGER,), "holes": (INTEGER,), "acked_entries_behind": (INTEGER,),
         "holder": (TEXT, NULL), "inconsistent_ranges": (BOOLEAN,)}
-EXCEPTION = {"reason": (TEXT,), "until_ms": (INTEGER, NULL)}
+SILENCE = {"reason": (TEXT,), "until_ms": (INTEGER, NULL)}
 SPLIT_BYTES = {f"{size}_{part}_bytes": (INTEGER, NULL)
                for size in ("pinned", "reclaimable", "topic_reclaimable") for part in ("bookie", "offloaded")}
 CURSOR = {
     "topic": (TEXT,), "cursor": (TEXT,), "kind": (KINDS,), "state": (STATES,), "last_state": (STATES, NULL),
     "state_since_ms": (INTEGER, NULL), "severity": (SEVERITIES,), "drain": ({"none", "ttl", "eviction"},),
-    "origin": (ORIGINS,), "group": (TEXT,), "owner": (TEXT, NULL), "exception": (EXCEPTION, NULL), "since_ms": (INTEGER, NULL),
+    "origin": (ORIGINS,), "group": (TEXT,), "owner": (TEXT, NULL), "silence": (SILENCE, NULL), "since_ms": (INTEGER, NULL),
     "created_ms": (INTEGER, NULL), "age_seconds": ({"low": (INTEGER, NUMBER, NULL), "high": (INTEGER, NUMBER, NULL)},),
     "protection": (PROTECTIONS, NULL), "age_confirmed": (BOOLEAN,),
     "evidence": ({"observed", "bounded"},), "mark_delete": (TEXT, NULL), "last_confirmed": (TEXT, NULL),

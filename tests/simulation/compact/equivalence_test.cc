@@ -57,9 +57,9 @@ class Simulation {
       if (random_.fraction() < 0.3) disturb(topics_[random_.next() % topics_.size()]);
       twins_.poll(cluster_, clock_.now() + skew_ms_);
       twins_.require_same_results();
-      reused += twins_.compact.evaluation.reused_rows;
-      traffic_only += twins_.compact.evaluation.traffic_rows;
-      with_findings += twins_.compact.snapshot.topics.size();
+      reused += twins_.compact.evaluation.reused_topics;
+      traffic_only += twins_.compact.evaluation.traffic_topics;
+      with_findings += twins_.compact.evaluation.detailed_topics().size();
     }
     // The comparison proves nothing unless all paths were taken often.
     CHECK(reused > static_cast<std::size_t>(polls) / 2);
@@ -266,10 +266,10 @@ TEST_CASE("a topic is evaluated again if its storage falls to zero or outgrows i
     twins.ingest({now, model::Target::kBroker, "broker", "/admin/v2/broker-stats/topics", 200, stats});
     twins.end_poll();
     twins.require_same_results();
-    traffic_only += twins.compact.evaluation.traffic_rows;
+    traffic_only += twins.compact.evaluation.traffic_topics;
   }
   CHECK(traffic_only >= 20);
-  CHECK(twins.compact.snapshot.topics.empty() != expect_finding);
+  CHECK(twins.compact.evaluation.detailed_topics().empty() != expect_finding);
 }
 
 TEST_CASE("compact evaluation equals full evaluation under faults") { Simulation(1, sim::Scenarios::none()).run(200); }

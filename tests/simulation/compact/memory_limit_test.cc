@@ -81,12 +81,12 @@ TEST_CASE("the largest leaks keep their findings, and totals include the others"
   CHECK(twins.compact.metrics().find(R"(effect="findings_omitted"} )" + std::to_string(omitted.topics)) !=
         std::string::npos);
 
-  const auto all = report::overview_of(twins.reference.evaluation);
-  const auto limited = report::overview_of(twins.compact.evaluation);
-  CHECK(limited.counts == all.counts);
-  CHECK(limited.pinned_bytes == all.pinned_bytes);
-  CHECK(limited.reclaimable_bytes == all.reclaimable_bytes);
-  CHECK(model::verdicts_of(twins.compact.evaluation, topic_name(kTopics - 1)).back().state == model::State::kAbandoned);
+  const auto& all = twins.reference.evaluation.totals();
+  const auto& limited = twins.compact.evaluation.totals();
+  CHECK(limited.subscriptions.by_state.values == all.subscriptions.by_state.values);
+  CHECK(limited.pinned.pinned_bytes == all.pinned.pinned_bytes);
+  CHECK(limited.pinned.reclaimable_bytes == all.pinned.reclaimable_bytes);
+  CHECK(twins.compact.evaluation.find_topic(topic_name(kTopics - 1))->cursors.back().state == model::State::kAbandoned);
 }
 
 TEST_CASE("only the largest backlogs are inspected if memory is short") {

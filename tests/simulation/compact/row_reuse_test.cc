@@ -1,5 +1,5 @@
 // Conditions of RowReuse that the simulated cluster does not produce.
-#include "detect/results/row_reuse.h"
+#include "detect/row_reuse.h"
 
 #include "support/catch.h"
 
@@ -10,36 +10,42 @@ using namespace tidemark;
 TEST_CASE("traffic is updated without evaluation only if the broker stats determine the totals") {
   model::Snapshot snapshot;
   snapshot.at_ms = 1'790'000'040'000;
-  model::TopicView topic;
+  const auto view = std::make_shared<model::TopicView>();
+  auto& topic = *view;
+  results::Topic result;
+  result.view = view;
   topic.total_bytes = 1000;
   topic.backlog_bytes = 0;
   auto& cursor = topic.cursors.emplace_back();
   cursor.rate_out = 5;
   cursor.backlog_at_ms = snapshot.at_ms;
-  model::TopicRow row("persistent://acme/shop/orders", {}, {}, snapshot.at_ms, nullptr);
-  row.traffic.acknowledged_bytes = 1000;
+  auto& acknowledged = result.totals.topics.stored[static_cast<std::size_t>(results::StorageCategory::kAcknowledged)];
+  acknowledged = 1000;
   const detect::RowReuse reuse(snapshot, {}, {});
-  REQUIRE(reuse.has_plain_traffic(topic, row));
+  REQUIRE(reuse.has_plain_traffic(result));
 
-  SECTION("some ledgers are offloaded") { row.traffic.acknowledged_bytes = 400; }
-  SECTION("the topic is a shadow topic") { row.traffic.acknowledged_bytes = 0; }
-  SECTION("the topic is empty") { topic.total_bytes = row.traffic.acknowledged_bytes = 0; }
+  SECTION("some ledgers are offloaded") { acknowledged = 400; }
+  SECTION("the topic is a shadow topic") { acknowledged = 0; }
+  SECTION("the topic is empty") { topic.total_bytes = acknowledged = 0; }
   SECTION("the backlog size is unknown") { topic.backlog_bytes.reset(); }
   SECTION("a cursor has a rate from older topic stats") { cursor.backlog_at_ms -= 60'000; }
-  CHECK_FALSE(reuse.has_plain_traffic(topic, row));
+  CHECK_FALSE(reuse.has_plain_traffic(result));
 }
 
 TEST_CASE("a topic is evaluated in every poll while its freed storage is measured") {
   model::Snapshot snapshot;
   snapshot.at_ms = 1'790'000'040'000;
-  model::TopicView topic;
+  const auto view = std::make_shared<model::TopicView>();
+  auto& topic = *view;
+  results::Topic result;
+  result.view = view;
   topic.loaded = model::Loaded::kYes;
   history::Topic history;
   const detect::RowReuse reuse(snapshot, {}, {});
-  REQUIRE(reuse.has_steady_cursors(topic, {}, history));
+  REQUIRE(reuse.has_steady_cursors(result, history));
 
   history.topic_level.reclaim.emplace();
-  CHECK_FALSE(reuse.has_steady_cursors(topic, {}, history));
+  CHECK_FALSE(reuse.has_steady_cursors(result, history));
 }
 
 }  // namespace row_reuse_test

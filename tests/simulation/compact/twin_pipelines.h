@@ -11,9 +11,10 @@
 #include "detect/evaluate.h"
 #include "inventory/inventory.h"
 #include "report/metrics/cluster_metrics.h"
-#include "report/overview.h"
 #include "report/text/json.h"
+#include "report/text/tables.h"
 #include "simulation/age_check.h"
+#include "support/build_evaluation.h"
 #include "support/catch.h"
 #include "support/faulty_cluster.h"
 
@@ -23,17 +24,27 @@ struct Pipeline {
   explicit Pipeline(const inventory::Options& options) : inventory(options) {}
 
   std::string metrics() { return report::render_cluster_metrics(snapshot, evaluation, {}, limiter); }
+  std::string table() const { return report::findings_table(evaluation, {}); }
   std::string what_if() const {
     return cleanup::what_if_json(cleanup::what_if(snapshot, evaluation, std::chrono::minutes{5}));
   }
 
   // Rows do not keep evidence, so it is compared only for cursors with a finding.
   std::string json() const {
-    auto copy = evaluation;
-    for (auto& cursor : copy.cursors) {
-      if (!model::descriptor_of(counted_state(cursor)).is_finding) cursor.evidence = {};
+    std::vector<model::CursorVerdict> cursors;
+    for (results::CursorReader reader(evaluation); const auto* cursor = reader.next();) {
+      cursors.push_back(*cursor);
+      if (!is_finding(counted_state(*cursor))) cursors.back().evidence = {};
     }
-    return report::findings_json(copy);
+    auto copy = build_evaluation(std::move(cursors));
+    static_cast<model::Measurements&>(copy) = evaluation;
+    copy.at_ms = evaluation.at_ms;
+    copy.findings = evaluation.findings;
+    copy.omitted = evaluation.omitted;
+    copy.removed = evaluation.removed;
+    copy.coverage = evaluation.coverage;
+    copy.coverage_by_namespace = evaluation.coverage_by_namespace;
+    return report::findings_stream(copy, report::HealthyCursors::kInclude).rest();
   }
 
   std::string packed_history() {
@@ -48,7 +59,7 @@ struct Pipeline {
   history::History history;
   report::CardinalityLimiter limiter;
   model::Snapshot snapshot;
-  model::Evaluation evaluation;
+  results::Evaluation evaluation;
 };
 
 class TwinPipelines {
@@ -68,11 +79,13 @@ class TwinPipelines {
 
   void end_poll() {
     reference.snapshot = *reference.inventory.end_poll();
-    reference.evaluation = detect::evaluate(reference.snapshot, reference.history, patterns_, thresholds);
+    reference.evaluation = detect::evaluate(reference.snapshot, reference.inventory.topics(), reference.history,
+                                            patterns_, thresholds, {.detail = detect::Detail::kAll});
     auto snapshot = *compact.inventory.end_poll();
-    compact.evaluation =
-        detect::evaluate_compact(snapshot, compact.inventory.topics(), compact.history, patterns_, thresholds,
-                                 {&compact.snapshot, &compact.evaluation}, max_detail_bytes);
+    compact.evaluation = detect::evaluate(snapshot, compact.inventory.topics(), compact.history, patterns_, thresholds,
+                                          {.max_detail_bytes = max_detail_bytes,
+                                           .previous_snapshot = &compact.snapshot,
+                                           .previous = &compact.evaluation});
     compact.snapshot = std::move(snapshot);
     for (auto* pipeline : {&reference, &compact}) pipeline->history.evict_expired(compact.snapshot.at_ms);
   }
@@ -107,7 +120,7 @@ class TwinPipelines {
     }
     end_poll();
     const AgeCheck::Poll finished{started_ms, Duration{now - started_ms}, cluster.faults().hits() > faults_before};
-    const auto reports = age_reports(reference.snapshot, reference.evaluation);
+    const auto reports = age_reports(reference.evaluation);
     for (const auto& violation : ages_.check(cluster.world(), reports, finished))
       FAIL_CHECK("poll at " << started_ms << ": " << violation.text());
   }
@@ -119,7 +132,7 @@ class TwinPipelines {
     require_same("what-if", reference.what_if(), compact.what_if());
     require_same("history", reference.packed_history(), compact.packed_history());
     REQUIRE(reference.history.series() == compact.history.series());
-    REQUIRE(report::overview_of(reference.evaluation).counts == report::overview_of(compact.evaluation).counts);
+    require_same("table", reference.table(), compact.table());
   }
 
   Pipeline reference;
@@ -129,7 +142,7 @@ class TwinPipelines {
 
  private:
   static inventory::Options variant(inventory::Options options, bool is_compact) {
-    options.compact = is_compact;
+    options.skip_unchanged = is_compact;
     if (!is_compact) options.memory = {};
     return options;
   }

@@ -9,7 +9,7 @@ def by_cursor(report):
     return {(item["topic"], item["cursor"]): item for item in report["cursors"]}
 
 
-CLASSIFICATION = ("kind", "state", "last_state", "severity", "drain", "evidence", "origin", "group", "exception")
+CLASSIFICATION = ("kind", "state", "last_state", "severity", "drain", "evidence", "origin", "group", "silence")
 # Fields that depend on when the topic was last inspected.
 MEASUREMENTS = ("since_ms", "mark_delete", "pinned_bytes", "reclaimable_bytes", "topic_reclaimable_bytes")
 
@@ -19,7 +19,7 @@ UNREAD_POLLS = 4
 
 def read_at(item):
     """Identifies when the position was read. Healthy cursors report no read time, so their position is used instead."""
-    return item["mark_delete"] if item["state"] == "ok" else item["evidence_facts"].get("position_document_ms")
+    return item["mark_delete"] if item["state"] == "ok" else item["evidence_facts"].get("position_read_ms")
 
 
 def overlap(item, other):
@@ -77,7 +77,7 @@ def is_topic_subject(subject):
 
 def newest_reading(cursors, topic):
     """Returns when a topic was last inspected. An inspection shows new and deleted cursors one poll before broker stats do."""
-    return max((item["evidence_facts"].get("position_document_ms", 0) for (name, _), item in cursors.items() if name == topic), default=0)
+    return max((item["evidence_facts"].get("position_read_ms", 0) for (name, _), item in cursors.items() if name == topic), default=0)
 
 
 def only_ttl_severity_differs(lines, pair):
@@ -211,7 +211,7 @@ class Comparison:
         daemon = None
         if not_read:
             daemon = self.backoff.daemon
-        elif polls < UNREAD_POLLS and pair[0]["kind"] != "reader" and not pair[1]["evidence_facts"].get("position_document_ms"):
+        elif polls < UNREAD_POLLS and pair[0]["kind"] != "reader" and not pair[1]["evidence_facts"].get("position_read_ms"):
             daemon = 1
         if daemon is not None:
             return unread_differences(self.last[daemon].get(cursor), pair[daemon]) or None

@@ -186,7 +186,8 @@ int run_daemon(TimeMs start, const daemon::ConfigArguments& arguments) {
   PollOutput output;
   auto cpu_before = cpu_us();
   options.on_poll = [&](const std::string&, const daemon::PollResult& result) {
-    output = {report::findings_json(*result.evaluation), result.snapshot->inspection_queue_length};
+    output = {report::findings_stream(*result.evaluation, report::HealthyCursors::kInclude).rest(),
+              result.snapshot->inspection_queue_length};
   };
   options.pause = [&](Duration) {
     print_poll(output, cpu_us() - cpu_before);

@@ -106,8 +106,8 @@ DirectSource::DirectSource(sim::World& world, Duration interval)
   }
 }
 
-std::shared_ptr<const model::Snapshot> DirectSource::poll(TimeMs at, const InjectedFaults& injected,
-                                                          FaultInjector& injector) {
+std::shared_ptr<const testing::Poll> DirectSource::poll(TimeMs at, const InjectedFaults& injected,
+                                                        FaultInjector& injector) {
   world_.advance_to(at);
   injected_ = injected;
   now_ = at + injected.skew.count();
@@ -137,7 +137,7 @@ std::shared_ptr<const model::Snapshot> DirectSource::poll(TimeMs at, const Injec
   }
   ++audit_;
 
-  auto snapshot = std::make_shared<model::Snapshot>();
+  auto snapshot = std::make_shared<testing::Poll>();
   snapshot->at_ms = now_;
   snapshot->reached_ms = reached_ms_;
   snapshot->interval = interval_;

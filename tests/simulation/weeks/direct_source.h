@@ -17,8 +17,8 @@ class DirectSource final : public SnapshotSource {
  public:
   // `world` must outlive the source. Each poll modifies the topics of earlier snapshots in place.
   DirectSource(sim::World& world, Duration interval);
-  std::shared_ptr<const model::Snapshot> poll(TimeMs at, const InjectedFaults& injected,
-                                              FaultInjector& injector) override;
+  std::shared_ptr<const testing::Poll> poll(TimeMs at, const InjectedFaults& injected,
+                                            FaultInjector& injector) override;
 
   // Returns the number of simulated topic requests that failed.
   std::int64_t failed_requests() const { return failed_requests_; }

@@ -39,14 +39,14 @@ void DiskSimulation::run(int days, const PollCallback& on_poll) {
     }
     ++polls_;
     const auto seen = source_->poll(at, injected, injector_);
-    model::Snapshot snapshot = *seen;
+    testing::Poll snapshot = *seen;
     add_policies(snapshot);
     add_bookies(snapshot);
     add_latencies(snapshot);
     if (leak_ == Leak::kMarkers && leak_started()) add_markers(snapshot);
-    const auto evaluation = detect::evaluate(snapshot, history_, patterns_, thresholds_);
+    const auto evaluation = testing::evaluate(snapshot, history_, patterns_, thresholds_);
     history_.evict_expired(snapshot.at_ms);
-    const auto reports = testing::age_reports(snapshot, evaluation);
+    const auto reports = testing::age_reports(evaluation);
     for (const auto& violation : ages_.check(world_, reports, {at, injected.skew, injected.fails_requests()}))
       age_violations_.emplace_back(at, violation.text());
     leaked_[snapshot.at_ms] = leaked_bytes();
@@ -74,7 +74,7 @@ std::int64_t DiskSimulation::leaked_bytes() const {
   return topic == nullptr ? sum : sum + world_.settings().write_quorum * topic->backlog_bytes();
 }
 
-void DiskSimulation::add_policies(model::Snapshot& snapshot) const {
+void DiskSimulation::add_policies(testing::Poll& snapshot) const {
   snapshot.namespaces[kQuotaNamespace].quota =
       model::BacklogQuota{kQuotaBytes, false, std::nullopt, false, true, false};
   const auto leaking = snapshot.namespaces.find(kLeakingNamespace);
@@ -92,7 +92,7 @@ void DiskSimulation::add_policies(model::Snapshot& snapshot) const {
 }
 
 // Adds the data that Tidemark would read from the bookies' metrics and admin API.
-void DiskSimulation::add_bookies(model::Snapshot& snapshot) {
+void DiskSimulation::add_bookies(testing::Poll& snapshot) {
   const auto& bookies = world_.bookies().list();
   for (std::size_t i = 0; i < bookies.size(); ++i) {
     auto view = view_of(bookies[i], snapshot.at_ms);
@@ -137,7 +137,7 @@ void DiskSimulation::advance_read_cache(std::size_t bookie, model::ReadCache& ca
 }
 
 // Sets admin API latencies. Healthy brokers have a single slow poll in one of every 25 hours.
-void DiskSimulation::add_latencies(model::Snapshot& snapshot) const {
+void DiskSimulation::add_latencies(testing::Poll& snapshot) const {
   const auto hour = snapshot.at_ms / kHourMs;
   const auto quarter = static_cast<std::uint64_t>(snapshot.at_ms % kHourMs / kPollInterval.count());
   for (std::size_t i = 0; i < snapshot.brokers.size(); ++i) {
@@ -152,7 +152,7 @@ void DiskSimulation::add_latencies(model::Snapshot& snapshot) const {
 }
 
 // Halves a topic's published bytes so that the rest of its growth looks like broker markers.
-void DiskSimulation::add_markers(model::Snapshot& snapshot) {
+void DiskSimulation::add_markers(testing::Poll& snapshot) {
   for (auto& topic : snapshot.topics) {
     if (topic->name != kBusyTopic) continue;
     auto marked = std::make_shared<model::TopicView>(*topic);

@@ -10,12 +10,12 @@
 #include <utility>
 #include <vector>
 
-#include "detect/evaluate.h"
 #include "direct_source.h"
 #include "disk_scenarios.h"
 #include "fault_injector.h"
 #include "history/history.h"
 #include "simulation/age_check.h"
+#include "support/evaluate.h"
 
 namespace tidemark::weeks {
 
@@ -26,7 +26,7 @@ class DiskSimulation {
   DiskSimulation(std::uint64_t seed, Leak leak);
 
   // Receives the time and the results of each poll.
-  using PollCallback = std::function<void(TimeMs at, const model::Evaluation& evaluation)>;
+  using PollCallback = std::function<void(TimeMs at, const results::Evaluation& evaluation)>;
   void run(int days, const PollCallback& on_poll);
 
   std::int64_t polls() const { return polls_; }
@@ -39,12 +39,12 @@ class DiskSimulation {
  private:
   bool leak_started() const;
   std::int64_t leaked_bytes() const;
-  void add_policies(model::Snapshot& snapshot) const;
-  void add_bookies(model::Snapshot& snapshot);
+  void add_policies(testing::Poll& snapshot) const;
+  void add_bookies(testing::Poll& snapshot);
   model::BookieView view_of(const sim::SimBookie& bookie, TimeMs now) const;
   void advance_read_cache(std::size_t bookie, model::ReadCache& cache) const;
-  void add_latencies(model::Snapshot& snapshot) const;
-  static void add_markers(model::Snapshot& snapshot);
+  void add_latencies(testing::Poll& snapshot) const;
+  static void add_markers(testing::Poll& snapshot);
 
   std::uint64_t seed_;
   Leak leak_;

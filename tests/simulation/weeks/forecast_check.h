@@ -16,7 +16,7 @@ namespace tidemark::weeks {
 class ForecastCheck {
  public:
   // Records one poll and returns its violations. `now` is the monitored time, excluding Tidemark outages.
-  std::vector<std::string> check(Duration now, const model::Evaluation& evaluation) {
+  std::vector<std::string> check(Duration now, const results::Evaluation& evaluation) {
     for (const auto& finding : evaluation.findings) {
       if (finding.rule == "disk_full_forecast" && finding.severity == model::Severity::kCritical)
         forecasts_[finding.subject].push_back(now);

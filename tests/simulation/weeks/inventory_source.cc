@@ -22,8 +22,8 @@ inventory::Options options_of(Duration interval) {
 InventorySource::InventorySource(test::FaultyCluster& cluster, sim::VirtualClock& clock, Duration interval)
     : cluster_(cluster), clock_(clock), inventory_(options_of(interval)) {}
 
-std::shared_ptr<const model::Snapshot> InventorySource::poll(TimeMs at, const InjectedFaults& injected,
-                                                             FaultInjector& injector) {
+std::shared_ptr<const testing::Poll> InventorySource::poll(TimeMs at, const InjectedFaults& injected,
+                                                           FaultInjector& injector) {
   clock_.set(at);
   cluster_.advance_to(at);
   now_ = at + injected.skew.count();
@@ -37,7 +37,7 @@ std::shared_ptr<const model::Snapshot> InventorySource::poll(TimeMs at, const In
   // Topic requests follow the broker stats with a delay, so the cluster may change in between.
   clock_.advance(std::chrono::seconds{45});
   inspect_topics();
-  return inventory_.end_poll();
+  return testing::end_poll(inventory_);
 }
 
 void InventorySource::set_faults(const InjectedFaults& injected) {

@@ -13,8 +13,8 @@ class InventorySource final : public SnapshotSource {
  public:
   // `cluster` and its `clock` must outlive the source. poll() advances the clock.
   InventorySource(test::FaultyCluster& cluster, sim::VirtualClock& clock, Duration interval);
-  std::shared_ptr<const model::Snapshot> poll(TimeMs at, const InjectedFaults& injected,
-                                              FaultInjector& injector) override;
+  std::shared_ptr<const testing::Poll> poll(TimeMs at, const InjectedFaults& injected,
+                                            FaultInjector& injector) override;
 
  private:
   void set_faults(const InjectedFaults& injected);

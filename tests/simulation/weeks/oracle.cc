@@ -25,10 +25,10 @@ constexpr Duration kFlapWindow = std::chrono::hours{2};
 constexpr std::size_t kMaxAppearances = 6;
 
 bool before(const model::CursorVerdict& verdict, const std::pair<std::string_view, std::string_view>& wanted) {
-  return std::pair{verdict.topic.view(), verdict.cursor.view()} < wanted;
+  return std::pair{verdict.topic, verdict.cursor} < wanted;
 }
 
-const model::CursorVerdict* verdict_of(const model::Evaluation& evaluation, const sim::GroundTruth& truth) {
+const model::CursorVerdict* verdict_of(const testing::Evaluated& evaluation, const sim::GroundTruth& truth) {
   const auto& list = evaluation.cursors;
   const auto at = std::lower_bound(
       list.begin(), list.end(), std::pair<std::string_view, std::string_view>(truth.topic, truth.subscription), before);
@@ -54,7 +54,7 @@ testing::AgeCheck::NoTraceCounts Oracle::no_trace_counts() const {
   return counts;
 }
 
-void Oracle::check(const model::Snapshot& snapshot, const model::Evaluation& evaluation,
+void Oracle::check(const testing::Poll& snapshot, const testing::Evaluated& evaluation,
                    const testing::AgeCheck::Poll& poll) {
   now_ = world_.now();
   poll_before_ms_ = std::exchange(poll_ms_, snapshot.at_ms);
@@ -66,7 +66,7 @@ void Oracle::check(const model::Snapshot& snapshot, const model::Evaluation& eva
 
   check_topics(snapshot);
   const auto truths = world_.ground_truth();
-  for (const auto& violation : ages_.check(world_, testing::age_reports(snapshot, evaluation), poll)) {
+  for (const auto& violation : ages_.check(world_, testing::age_reports(evaluation), poll)) {
     const auto truth = std::ranges::find_if(truths, [&](const auto& other) {
       return other.topic == violation.topic && other.subscription == violation.subscription;
     });
@@ -82,7 +82,7 @@ void Oracle::check(const model::Snapshot& snapshot, const model::Evaluation& eva
     if (fresh) at->second.runs_before = truth.runs;
     if (fresh || at->second.scenario != truth.scenario) ++scenarios_[truth.scenario].cursors;
     at->second.scenario = truth.scenario;
-    const auto* view = model::find_topic(snapshot, truth.topic);
+    const auto* view = testing::find_topic(snapshot, truth.topic);
     if (view == nullptr) continue;  // check_topics() reports missing topics.
     CursorCheck c{truth, *view, verdict_of(evaluation, truth), at->second};
     if (c.verdict != nullptr && c.verdict->state == State::kAbandoned) explained.insert(c.verdict);
@@ -91,21 +91,21 @@ void Oracle::check(const model::Snapshot& snapshot, const model::Evaluation& eva
   for (const auto& verdict : evaluation.cursors) {
     if (verdict.state != State::kAbandoned || explained.contains(&verdict)) continue;
     // Without fresh broker stats, Tidemark cannot know that the subscription was deleted.
-    const auto* view = model::find_topic(snapshot, verdict.topic);
+    const auto* view = testing::find_topic(snapshot, verdict.topic);
     if (view == nullptr || view->broker_stats_at_ms != poll_ms_) continue;
     sim::GroundTruth subject;
-    subject.topic = verdict.topic.str();
-    subject.subscription = verdict.cursor.str();
+    subject.topic = verdict.topic;
+    subject.subscription = verdict.cursor;
     CursorRecord record;
     CursorCheck c{subject, *view, &verdict, record};
     add_violation(c, "reported as abandoned but has no simulated client");
   }
 }
 
-void Oracle::check_topics(const model::Snapshot& snapshot) {
+void Oracle::check_topics(const testing::Poll& snapshot) {
   ++polls_;
   for (const auto* topic : world_.topics()) {
-    const bool present = model::find_topic(snapshot, topic->name()) != nullptr;
+    const bool present = testing::find_topic(snapshot, topic->name()) != nullptr;
     if (!present && polls_ <= kDiscoveryPolls && !present_.contains(topic->name())) continue;
     const bool was_present = std::exchange(present_.try_emplace(topic->name(), true).first->second, present);
     if (present || !was_present) continue;

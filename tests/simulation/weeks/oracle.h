@@ -25,6 +25,7 @@
 #include "sim/clients/client.h"
 #include "sim/world.h"
 #include "simulation/age_check.h"
+#include "support/evaluate.h"
 
 namespace tidemark::weeks {
 
@@ -41,7 +42,7 @@ class Oracle {
   Oracle(const sim::World& world, Duration interval, Duration abandoned_after);
 
   // Checks the results of one poll and appends any errors to violations().
-  void check(const model::Snapshot& snapshot, const model::Evaluation& evaluation, const testing::AgeCheck::Poll& poll);
+  void check(const testing::Poll& snapshot, const testing::Evaluated& evaluation, const testing::AgeCheck::Poll& poll);
   // Call when Tidemark restarts without history.
   void forget_history();
 
@@ -93,7 +94,7 @@ class Oracle {
     std::deque<TimeMs> at = {};
   };
 
-  void check_topics(const model::Snapshot& snapshot);
+  void check_topics(const testing::Poll& snapshot);
   void check_flapping(const model::Finding& finding);
   void check_cursor(CursorCheck& c);
   void check_false_positive(CursorCheck& c);

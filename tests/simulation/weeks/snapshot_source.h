@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "fault_injector.h"
-#include "model/snapshot.h"
+#include "support/poll.h"
 
 namespace tidemark::weeks {
 
@@ -13,8 +13,8 @@ class SnapshotSource {
   virtual ~SnapshotSource() = default;
 
   // Advances the cluster to the time `at` and returns its snapshot. `at` must increase with every call.
-  virtual std::shared_ptr<const model::Snapshot> poll(TimeMs at, const InjectedFaults& injected,
-                                                      FaultInjector& injector) = 0;
+  virtual std::shared_ptr<const testing::Poll> poll(TimeMs at, const InjectedFaults& injected,
+                                                    FaultInjector& injector) = 0;
 };
 
 }  // namespace tidemark::weeks

@@ -13,10 +13,10 @@
 
 #include "age_scenarios.h"
 #include "base/units.h"
-#include "detect/evaluate.h"
 #include "direct_source.h"
 #include "inventory_source.h"
 #include "oracle.h"
+#include "support/evaluate.h"
 #include "support/faulty_cluster.h"
 #include "support/rare_scenarios.h"
 
@@ -188,11 +188,11 @@ class Run {
     const TimeMs started_ms = due + injected.phase.count();
     auto snapshot = source_->poll(started_ms, injected, injector_);
     if (!options_.hidden_topic.empty()) {
-      auto copy = std::make_shared<model::Snapshot>(*snapshot);
+      auto copy = std::make_shared<testing::Poll>(*snapshot);
       std::erase_if(copy->topics, [&](const auto& topic) { return topic->name == options_.hidden_topic; });
       snapshot = copy;
     }
-    const auto evaluation = detect::evaluate(*snapshot, *history_, origins_, thresholds_);
+    const auto evaluation = testing::evaluate(*snapshot, *history_, origins_, thresholds_);
     history_->evict_expired(snapshot->at_ms);
     oracle_.check(*snapshot, evaluation, {started_ms, injected.skew, injected.fails_requests()});
     count_rules(evaluation);
@@ -201,14 +201,14 @@ class Run {
     max_bytes_ = std::max(max_bytes_, history_->bytes());
   }
 
-  void count_rules(const model::Evaluation& evaluation) {
+  void count_rules(const results::Evaluation& evaluation) {
     for (const auto& finding : evaluation.findings) {
       const auto name = finding.rule + ' ' + model::name_of(finding.severity);
       rules_[name].insert(finding.topic.value_or("") + ' ' + finding.subject);
     }
   }
 
-  void watch(const model::Snapshot& snapshot, const model::Evaluation& evaluation) {
+  void watch(const testing::Poll& snapshot, const testing::Evaluated& evaluation) {
     for (const auto& topic : snapshot.topics) {
       for (const auto& cursor : topic->cursors) {
         if (topic->name + ' ' + cursor.name != options_.watch) continue;

@@ -147,7 +147,7 @@ class Alerts {
 class Checker {
  public:
   // Fails on any warning before the time `until`, while the cluster is still healthy.
-  void expect_healthy(TimeMs at, const model::Evaluation& evaluation, TimeMs until) {
+  void expect_healthy(TimeMs at, const results::Evaluation& evaluation, TimeMs until) {
     for (const auto& finding : evaluation.findings) {
       if (finding.severity == model::Severity::kInfo || at >= until || !is_tested(finding.rule)) continue;
       const auto cause = cause_of(finding);
@@ -184,7 +184,7 @@ struct Report {
 void run_year(const Options& options, Checker& checker, Report& report) {
   DiskSimulation year(options.seed, Leak::kNone);
   TimeMs before = 0;
-  year.run(options.days, [&](TimeMs at, const model::Evaluation& evaluation) {
+  year.run(options.days, [&](TimeMs at, const results::Evaluation& evaluation) {
     checker.expect_healthy(at, evaluation, INT64_MAX);
     std::set<std::pair<std::string, std::string>> now;
     for (const auto& finding : evaluation.findings) {
@@ -234,7 +234,7 @@ void run_leak(const Options& options, const Scenario& scenario, Checker& checker
   std::optional<model::DiskGrowth> newest;
   ForecastCheck forecasts;
   TimeMs last = 0;
-  simulation.run(kLeakDay + scenario.days, [&](TimeMs at, const model::Evaluation& evaluation) {
+  simulation.run(kLeakDay + scenario.days, [&](TimeMs at, const results::Evaluation& evaluation) {
     checker.expect_healthy(at, evaluation, kLeakBegins);
     const auto before = std::exchange(last, at);
     if (!evaluation.growths.empty() && evaluation.growths.front().bookie.empty()) newest = evaluation.growths.front();

@@ -1,2 +1,2 @@
-tidemark_unit_test(cleanup DEPS cleanup)
+tidemark_unit_test(cleanup DEPS cleanup report)
 target_sources(cleanup_test PRIVATE ../report/samples.cc)

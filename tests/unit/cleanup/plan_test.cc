@@ -4,6 +4,7 @@
 
 #include "cleanup/plan_formats.h"
 #include "cleanup/risks.h"
+#include "support/build_evaluation.h"
 #include "support/catch.h"
 #include "unit/report/samples.h"
 
@@ -29,8 +30,9 @@ model::CursorVerdict leftover(const std::string& topic, const std::string& name,
 
 struct Cluster {
   PlanOptions options;
-  model::Snapshot snapshot;
-  model::Evaluation evaluation;
+  testing::Poll snapshot;
+  std::vector<model::CursorVerdict> verdicts;
+  std::vector<model::Finding> findings;
 
   // Adds a topic with three closed ledgers of 10 entries and 100 bytes each, and an empty open ledger.
   model::TopicView& topic(const std::string& name, std::vector<model::CursorVerdict> cursors) {
@@ -42,20 +44,24 @@ struct Cluster {
         {{1, 10, 100, 1000, false}, {2, 10, 100, 2000, false}, {3, 10, 100, 3000, false}, {4, 0, 0, {}, false}});
     for (auto& verdict : cursors) {
       model::CursorView cursor;
-      cursor.name = verdict.cursor.str();
+      cursor.name = verdict.cursor;
       cursor.kind = verdict.kind;
       cursor.mark_delete = verdict.mark_delete;
       view->cursors.push_back(std::move(cursor));
     }
     snapshot.topics.push_back(view);
-    for (auto& verdict : cursors) evaluation.cursors.push_back(std::move(verdict));
+    for (auto& verdict : cursors) verdicts.push_back(std::move(verdict));
     auto& ns = snapshot.namespaces["acme/orders"];
     ns.policies_known = true;
     ns.retention = model::Retention{0, 0};
     return *view;
   }
 
-  Plan plan() const { return make_plan(snapshot, evaluation, options); }
+  Plan plan() const {
+    auto evaluation = testing::build_evaluation(verdicts, snapshot);
+    evaluation.findings = findings;
+    return make_plan(snapshot.with_marks(), evaluation, options);
+  }
 };
 
 using Names = std::vector<std::string>;
@@ -123,7 +129,7 @@ TEST_CASE("only a group of three names that cannot come back is approved automat
 TEST_CASE("a risk withholds the approval of a disposable name") {
   Cluster cluster;
   auto& topic = add_leftovers(cluster, kPods);
-  auto& last = cluster.evaluation.cursors[2];
+  auto& last = cluster.verdicts[2];
   std::string risk;
   SECTION("unconfirmed age") {
     last.relies_on_estimate = true;
@@ -238,7 +244,7 @@ TEST_CASE("owners, groups and topics are sorted by reclaimable bytes") {
     candidate.topic_reclaimable_bytes = bytes;
     candidate.group = group;
     if (owner != nullptr) candidate.owner = std::string(owner);
-    cluster.topic(candidate.topic.str(), {candidate});
+    cluster.topic(std::string(candidate.topic), {candidate});
   };
   add("a", "1", "anna", "x", 10);
   add("b", "2", nullptr, "y", 50);
@@ -253,7 +259,7 @@ TEST_CASE("a released subscription is approved at any age, and the others keep t
   auto fast = leftover(kTopic, "fast", 0);
   fast.mark_delete = model::Position{2, 5};
   auto& topic = cluster.topic(kTopic, {fast, leftover(kTopic, "slow", 1)});
-  auto& slow = cluster.evaluation.cursors[1];
+  auto& slow = cluster.verdicts[1];
   slow.state = State::kIdle;
   cluster.options.released = "slow";
   REQUIRE(names_of(cluster.plan()) == Names{"slow"});
@@ -378,7 +384,7 @@ TEST_CASE("untrusted text cannot add lines to a plan, and names survive a round 
   cluster.topic(kTopic, {candidate, kept});
   cluster.snapshot.defaults.cluster = evil;
   cluster.options.min_expiration = Duration{1};
-  auto& finding = cluster.evaluation.findings.emplace_back();
+  auto& finding = cluster.findings.emplace_back();
   finding.rule = "stale_topic_metadata";
   finding.summary = evil;
   const auto plan = cluster.plan();
@@ -407,7 +413,7 @@ TEST_CASE("the recommended expiration time exceeds the longest observed pause") 
   cluster.options.min_expiration = std::chrono::minutes{5};
   CHECK(contains(plan_yaml(cluster.plan()), "-t 11520 'acme/orders'  # 8 days, in minutes"));
   // 1.5 times this pause rounds up to 11 days.
-  cluster.evaluation.pauses.push_back({gone.topic, gone.cursor, Duration{7LL * 86400000 + 1}});
+  cluster.verdicts[0].longest_pause_ms = 7 * report_samples::kDay + 1;
   CHECK(contains(plan_yaml(cluster.plan()), "-t 15840 'acme/orders'"));
 }
 

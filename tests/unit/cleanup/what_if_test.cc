@@ -1,5 +1,7 @@
 #include "cleanup/what_if.h"
 
+#include "retention/protection.h"
+#include "support/build_evaluation.h"
 #include "support/catch.h"
 #include "unit/report/samples.h"
 
@@ -15,8 +17,8 @@ namespace {
 const std::string kTopic = "persistent://acme/orders/events";
 
 struct Cluster {
-  model::Snapshot snapshot;
-  model::Evaluation evaluation;
+  testing::Poll snapshot;
+  std::vector<model::CursorVerdict> verdicts;
   std::shared_ptr<model::TopicView> topic = std::make_shared<model::TopicView>();
 
   Cluster() {
@@ -28,24 +30,44 @@ struct Cluster {
     auto& ns = snapshot.namespaces["acme/orders"];
     ns.policies_known = true;
     ns.retention = model::Retention{0, 0};
-    evaluation.at_ms = snapshot.at_ms = 100 * kDay;
+    snapshot.at_ms = 100 * kDay;
   }
 
   // Adds a subscription that has been inactive for `days` and is positioned at the start of `ledger`.
   void add(const std::string& name, State state, std::int64_t days, std::int64_t ledger = 1, int consumers = 0) {
-    auto verdict = report_samples::cursor(kTopic, name, state);
-    verdict.since_ms = evaluation.at_ms - days * kDay;
+    auto verdict = report_samples::cursor(topic->name, name, state);
+    verdict.since_ms = snapshot.at_ms - days * kDay;
     verdict.consumers = consumers;
-    evaluation.cursors.push_back(verdict);
+    verdicts.push_back(verdict);
     model::CursorView cursor;
     cursor.name = name;
     cursor.mark_delete = model::Position{ledger, -1};
     topic->cursors.push_back(cursor);
   }
   void pause(const std::string& name, std::int64_t days) {
-    evaluation.pauses.push_back({kTopic, name, Duration{days * kDay}});
+    std::ranges::find(verdicts, std::string_view(name), &model::CursorVerdict::cursor)->longest_pause_ms = days * kDay;
   }
-  WhatIf simulate(std::int64_t days) const { return what_if(snapshot, evaluation, Duration{days * kDay}); }
+
+  // Adds the topic and the verdicts of `other`.
+  void merge(const Cluster& other) {
+    snapshot.topics.push_back(other.topic);
+    verdicts.insert(verdicts.end(), other.verdicts.begin(), other.verdicts.end());
+  }
+
+  // Completes the verdicts from the topics as detect::evaluate() does, and runs the simulation.
+  WhatIf simulate(std::int64_t days, std::size_t max_entries = SIZE_MAX) const {
+    const auto marked = snapshot.with_marks();
+    auto complete = verdicts;
+    std::size_t next = 0;
+    for (const auto& view : snapshot.topics) {
+      const auto protections = retention::Protections(marked).against_expiration(*view);
+      for (std::size_t i = 0; i < protections.size(); ++i, ++next) {
+        complete.at(next).replicated = view->cursors[i].replicated;
+        complete.at(next).expiration_protection = protections[i];
+      }
+    }
+    return what_if(marked, testing::build_evaluation(complete, snapshot), Duration{days * kDay}, max_entries);
+  }
 };
 
 }  // namespace
@@ -111,18 +133,40 @@ TEST_CASE("limited lists keep their first entries and do not change the totals")
     one.topic->name += std::to_string(i);
     one.topic->ledgers = model::Ledgers({{1, 10, 100 + i * 7 % 20, 1000, false}, {2, 0, 0, {}, false}});
     one.add("gone", State::kAbandoned, 30);
-    one.evaluation.cursors[0].topic = one.topic->name;
-    all.snapshot.topics.push_back(one.topic);
-    all.evaluation.cursors.push_back(one.evaluation.cursors[0]);
+    all.merge(one);
   }
   auto expected = all.simulate(10);
   REQUIRE(expected.deleted.size() == 20);
   CHECK(expected.deleted[0].frees.bytes == 119);
   expected.deleted.resize(3);
   expected.omitted = 17;
-  const auto limited = what_if_json(what_if(all.snapshot, all.evaluation, Duration{10 * kDay}, 3));
+  const auto limited = what_if_json(all.simulate(10, 3));
   CHECK(limited == what_if_json(expected));
   CHECK(limited.ends_with(R"("omitted":17})"));
+}
+
+TEST_CASE("a subscription on a partitioned topic counts once, with the bytes of all partitions") {
+  Cluster all;
+  all.snapshot.topics.clear();
+  for (std::int64_t i = 0; i < 3; ++i) {
+    Cluster one;
+    one.topic->name += "-partition-" + std::to_string(i);
+    one.add("gone", State::kAbandoned, 30 + i);
+    one.add("monthly", State::kOk, 0, 3, 1);
+    one.pause("monthly", 20 + i);
+    all.merge(one);
+  }
+  const auto result = all.simulate(10);
+  CHECK((result.subscriptions == 2 && result.expiring == 2 && result.with_known_pauses == 1));
+  REQUIRE((result.deleted.size() == 1 && result.resumed.size() == 1));
+  CHECK(result.deleted[0].topic == kTopic);
+  CHECK(result.deleted[0].pause == Duration{32 * kDay});
+  CHECK(result.deleted[0].pinned_bytes == 3000);
+  CHECK(result.deleted[0].frees.bytes == 600);
+  CHECK(result.frees.bytes == 600);
+  CHECK(result.resumed[0].pause == Duration{22 * kDay});
+  // Brokers expire each partition separately.
+  CHECK(all.simulate(31).frees.bytes == 200);
 }
 
 // --what-if must agree with the expiration_at_risk rule.
@@ -142,7 +186,7 @@ TEST_CASE("a subscription whose longest pause is close to the expiration time is
 TEST_CASE("silenced subscriptions are marked in the result") {
   Cluster cluster;
   cluster.add("yearly", State::kAbandoned, 30);
-  cluster.evaluation.cursors[0].silence = model::Silence{"read once a year", {}};
+  cluster.verdicts[0].silence = model::Silence{"read once a year", {}};
   const auto result = cluster.simulate(7);
   REQUIRE(result.deleted.size() == 1);
   CHECK(result.deleted[0].keep_reason == "read once a year");
@@ -151,7 +195,7 @@ TEST_CASE("silenced subscriptions are marked in the result") {
   CHECK(text.find("Do not set this expiration time: it would delete 1 protected or silenced subscription.\n") !=
         std::string::npos);
   CHECK(text.find("; silenced: read once a year\n") != std::string::npos);
-  CHECK(what_if_json(result).find(R"("exception":"read once a year")") != std::string::npos);
+  CHECK(what_if_json(result).find(R"("silence":"read once a year")") != std::string::npos);
 }
 
 TEST_CASE("the text does not claim that deleting a protected subscription frees nothing") {
@@ -159,7 +203,7 @@ TEST_CASE("the text does not claim that deleting a protected subscription frees 
   cluster.add("inspector", State::kAbandoned, 30);
   CHECK(what_if_text(cluster.simulate(7)).find(", frees ") != std::string::npos);
   cluster.topic->name += "-DLQ";
-  cluster.evaluation.cursors[0].topic = report_samples::cursor(cluster.topic->name, "", State::kOk).topic;
+  cluster.verdicts[0].topic = cluster.topic->name;
   const auto text = what_if_text(cluster.simulate(7));
   CHECK(text.find("; protected: ") != std::string::npos);
   CHECK(text.find(", frees ") == std::string::npos);
@@ -177,11 +221,11 @@ TEST_CASE("cursors that are not reported as deleted") {
     CHECK(cluster.simulate(7).unloaded == 1);
   }
   SECTION("cursors that are not subscriptions") {
-    cluster.evaluation.cursors[0].kind = model::CursorKind::kReplicator;
+    cluster.verdicts[0].kind = model::CursorKind::kReplicator;
     CHECK(cluster.simulate(7).subscriptions == 0);
   }
-  SECTION("subscriptions with a connected consumer") { cluster.evaluation.cursors[0].consumers = 1; }
-  SECTION("subscriptions in the unknown state") { cluster.evaluation.cursors[0].state = State::kUnknown; }
+  SECTION("subscriptions with a connected consumer") { cluster.verdicts[0].consumers = 1; }
+  SECTION("subscriptions in the unknown state") { cluster.verdicts[0].state = State::kUnknown; }
   CHECK(cluster.simulate(7).deleted.empty());
 }
 
@@ -198,7 +242,7 @@ TEST_CASE("the what-if result is rendered as text and JSON") {
   CHECK(text.find('\x1b') == std::string::npos);
   const auto json = what_if_json(cluster.simulate(10));
   CHECK(json.starts_with(
-      R"({"expire_seconds":864000,"subscriptions":2,"would_go":2,"away_again":1,"protected_or_silenced":0,"with_rhythm":1,"frees_bytes":200,"frees_bookie_bytes":200,"frees_offloaded_bytes":0,"all_told":true,"hurt":[{"topic":"persistent://acme/orders/events","cursor":"monthly","state":"idle","pause_seconds":2678400,)"));
+      R"({"expire_seconds":864000,"subscriptions":2,"expiring":2,"inactive_again":1,"protected_or_silenced":0,"with_known_pauses":1,"frees_bytes":200,"frees_bookie_bytes":200,"frees_offloaded_bytes":0,"frees_complete":true,"resumed":[{"topic":"persistent://acme/orders/events","subscription":"monthly","state":"idle","pause_seconds":2678400,)"));
 }
 
 }  // namespace what_if_test

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "detect/evaluate.h"
+#include "support/evaluate.h"
 #include "unit/history/topics.h"
 
 namespace tidemark::testing {
@@ -28,10 +28,10 @@ struct Bench {
   std::vector<model::BookieView> bookies;
 
   // Evaluates a poll at `now`. If `fetched` is false, the topic keeps the data from the previous poll.
-  model::Evaluation poll(TimeMs now, model::Position position, int consumers = 0, bool fetched = true) {
+  Evaluated poll(TimeMs now, model::Position position, int consumers = 0, bool fetched = true) {
     at = now;
     if (fetched) seen.at(now, position, consumers);
-    model::Snapshot snapshot;
+    Poll snapshot;
     snapshot.at_ms = now;
     snapshot.interval = interval;
     snapshot.version = "4.0.7";
@@ -48,7 +48,7 @@ struct Bench {
     if (listed) topic->cursors = {seen.cursor};
     snapshot.topics = {topic};
     snapshot.bookies = bookies;
-    return detect::evaluate(snapshot, history, origins, thresholds);
+    return testing::evaluate(snapshot, history, origins, thresholds);
   }
 
   State state(TimeMs now, model::Position position, int consumers = 0) {
@@ -56,7 +56,7 @@ struct Bench {
   }
 };
 
-inline bool has_finding(const model::Evaluation& evaluation, const std::string& rule) {
+inline bool has_finding(const results::Evaluation& evaluation, const std::string& rule) {
   return std::any_of(evaluation.findings.begin(), evaluation.findings.end(),
                      [&](const auto& f) { return f.rule == rule; });
 }

@@ -14,6 +14,7 @@ model::CursorVerdict make_abandoned(Bench& bench) {
   auto found = bench.poll(kStart + 9 * kDay, {101, 19}).cursors.at(0);
   REQUIRE(found.state == State::kAbandoned);
   REQUIRE(found.topic_reclaimable_bytes == 2000);
+  found.topic = found.cursor = {};  // they point into the destroyed evaluation
   return found;
 }
 
@@ -448,11 +449,11 @@ TEST_CASE("deleting a topic frees all of its ledgers") {
   Bench bench;
   bench.poll(kStart, {101, 19});
   REQUIRE(bench.state(kStart + 9 * kDay, {101, 19}) == State::kAbandoned);
-  model::Snapshot empty;
+  testing::Poll empty;
   const auto gone = kStart + 9 * kDay + kMinute;
   for (const auto at : {gone, gone + kMinute}) {
     empty.at_ms = at;
-    const auto evaluation = detect::evaluate(empty, bench.history, bench.origins, bench.thresholds);
+    const auto evaluation = testing::evaluate(empty, bench.history, bench.origins, bench.thresholds);
     REQUIRE(evaluation.removed.size() == 1);
     CHECK(evaluation.removed.at(0).topic == "persistent://acme/shop/orders");
     CHECK(evaluation.removed.at(0).removed_ms == gone);
@@ -460,7 +461,7 @@ TEST_CASE("deleting a topic frees all of its ledgers") {
     CHECK(evaluation.removed.at(0).freed_bytes == 2500);
   }
   empty.at_ms = gone + kDay;
-  CHECK(detect::evaluate(empty, bench.history, bench.origins, bench.thresholds).removed.empty());
+  CHECK(testing::evaluate(empty, bench.history, bench.origins, bench.thresholds).removed.empty());
 }
 
 TEST_CASE("an unknown cursor retains its severity and drain") {

@@ -1,7 +1,7 @@
 // Tests for subscription owners and silences.
-#include "detect/evaluate.h"
 #include "detect/naming/silences.h"
 #include "support/catch.h"
+#include "support/evaluate.h"
 #include "unit/history/topics.h"
 
 namespace owners_and_silences_test {
@@ -38,8 +38,8 @@ struct Leftovers {
     cursors.push_back(cursor);
   }
 
-  model::Evaluation evaluate(TimeMs now = kNow) {
-    model::Snapshot snapshot;
+  testing::Evaluated evaluate(TimeMs now = kNow) {
+    testing::Poll snapshot;
     snapshot.at_ms = now;
     snapshot.version = "4.0.7";
     snapshot.namespaces["acme/shop"] = ns;
@@ -49,11 +49,11 @@ struct Leftovers {
     snapshot.topics = {topic};
     const auto patterns = detect::Patterns::compile(thresholds);
     REQUIRE(patterns.has_value());
-    return detect::evaluate(snapshot, history, *patterns, thresholds);
+    return testing::evaluate(snapshot, history, *patterns, thresholds);
   }
 };
 
-const model::Finding& finding_on(const model::Evaluation& evaluation, std::string_view cursor) {
+const model::Finding& finding_on(const results::Evaluation& evaluation, std::string_view cursor) {
   for (const auto& finding : evaluation.findings) {
     if (finding.cursor == cursor) return finding;
   }
@@ -143,10 +143,10 @@ TEST_CASE("a silence lowers the severity but keeps the state and byte counts") {
   const auto& finding = finding_on(evaluation, "slow");
   CHECK(finding.rule == "abandoned");
   CHECK(finding.severity == Severity::kInfo);
-  CHECK(text_in(finding.evidence, "exception") == "read once a year");
+  CHECK(text_in(finding.evidence, "silence") == "read once a year");
   CHECK(finding.summary.find(". Silenced until ") != std::string::npos);
   CHECK(finding_on(evaluation, "gone").severity == Severity::kWarning);
-  CHECK_FALSE(text_in(finding_on(evaluation, "gone").evidence, "exception"));
+  CHECK_FALSE(text_in(finding_on(evaluation, "gone").evidence, "silence"));
 }
 
 TEST_CASE("a finding retained during an outage stays silenced") {
@@ -218,7 +218,7 @@ TEST_CASE("owners and silences also apply to topic findings") {
   REQUIRE(evaluation.findings.size() == 1);
   CHECK(evaluation.findings[0].rule == "held_without_cursor");
   CHECK(text_in(evaluation.findings[0].evidence, "owner") == "team-shop");
-  CHECK(text_in(evaluation.findings[0].evidence, "exception") == "small");
+  CHECK(text_in(evaluation.findings[0].evidence, "silence") == "small");
 }
 
 TEST_CASE("a topic pattern also matches the topic's partitions") {

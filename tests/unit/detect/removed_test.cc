@@ -1,8 +1,8 @@
 #include <optional>
 #include <vector>
 
-#include "detect/evaluate.h"
 #include "support/catch.h"
+#include "support/evaluate.h"
 #include "unit/history/topics.h"
 
 namespace removed_test {
@@ -59,8 +59,8 @@ struct CleanUp {
     seen.topic.ledgers = model::Ledgers(list);
   }
 
-  model::Evaluation evaluate(bool listed = true) {
-    model::Snapshot snapshot;
+  testing::Evaluated evaluate(bool listed = true) {
+    testing::Poll snapshot;
     snapshot.at_ms = now;
     snapshot.version = "4.0.7";
     auto& ns = snapshot.namespaces["acme/shop"];
@@ -78,18 +78,18 @@ struct CleanUp {
     now += kMinute;
     const auto patterns = detect::Patterns::compile(thresholds);
     REQUIRE(patterns.has_value());
-    return detect::evaluate(snapshot, history, *patterns, thresholds);
+    return testing::evaluate(snapshot, history, *patterns, thresholds);
   }
 };
 
-const model::RemovedCursor& removal_of(const model::Evaluation& evaluation, std::string_view cursor) {
+const model::RemovedCursor& removal_of(const results::Evaluation& evaluation, std::string_view cursor) {
   for (const auto& removed : evaluation.removed) {
     if (removed.cursor == cursor) return removed;
   }
   throw std::runtime_error("cursor is not listed as removed: " + std::string(cursor));
 }
 
-void check(const model::Evaluation& evaluation, const std::string& cursor, std::int64_t due, std::int64_t freed) {
+void check(const results::Evaluation& evaluation, const std::string& cursor, std::int64_t due, std::int64_t freed) {
   INFO(cursor);
   const auto& removal = removal_of(evaluation, cursor);
   CHECK(removal.removed_reclaimable_bytes == due);

@@ -32,7 +32,7 @@ struct Dangling : TopicBench {
   static constexpr const char* kRule = "dangling_position";
 };
 
-std::vector<model::Finding> of_topic(const model::Evaluation& evaluation) {
+std::vector<model::Finding> of_topic(const results::Evaluation& evaluation) {
   return findings_of(evaluation, "held_without_cursor");
 }
 
@@ -119,7 +119,7 @@ TEST_CASE("findings based only on broker stats are not retained") {
   bench.snapshot.topics = {std::make_shared<model::TopicView>(bench.topic)};
   history::LastFinding grew{"growth_without_publishers", model::Severity::kInfo, kStart};
   {
-    history::History::Walk walk(bench.history, bench.snapshot);
+    auto walk = start_walk(bench.history, bench.snapshot);
     walk.observe(bench.topic).topic.topic_level.last_findings = {grew};
   }
   CHECK(findings_of(bench.poll_without_data(kStart + kDay), grew.rule).empty());

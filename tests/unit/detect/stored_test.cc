@@ -36,7 +36,7 @@ struct StoredBench {
     topic.name = "persistent://acme/shop/orders";
     topic.ns = kNs;
     topic.cursors.resize(evaluation.size());
-    model::Snapshot snapshot;
+    testing::Poll snapshot;
     snapshot.at_ms = 1'790'000'100'000;
     snapshot.topics = {std::make_shared<model::TopicView>(topic)};
     detect::observe_stored(testing::summarized(snapshot, evaluation), {}, store);

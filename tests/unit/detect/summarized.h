@@ -1,30 +1,29 @@
 #pragma once
 
-#include <span>
+#include <utility>
 #include <vector>
 
-#include "detect/results/summarize.h"
+#include "detect/cursor/cursor_context.h"
+#include "support/build_evaluation.h"
 
 namespace tidemark::testing {
 
-// Returns an evaluation with only the rows and totals of `snapshot`. `verdicts` has the order of the snapshot's
-// cursors; missing ones are unknown.
-inline model::Evaluation summarized(const model::Snapshot& snapshot, std::vector<model::CursorVerdict> verdicts = {}) {
-  model::Evaluation evaluation;
-  evaluation.at_ms = snapshot.at_ms;
-  const retention::Protections protections(snapshot);
-  model::TopicSummary summary;
-  std::size_t end = 0;
-  for (const auto& topic : snapshot.topics) {
-    end += topic->cursors.size();
-    if (verdicts.size() < end) verdicts.resize(end);
-    detect::summarize(snapshot, protections, *topic, std::span(verdicts).first(end).last(topic->cursors.size()), {},
-                      summary);
-    evaluation.rows.push_back({topic->name, summary, {}, snapshot.at_ms, nullptr});
-    evaluation.rows.back().expanded = true;
+// Returns an evaluation with only the totals of `poll`. `verdicts` has the order of the poll's cursors; missing ones
+// are unknown.
+inline results::Evaluation summarized(const Poll& poll, std::vector<model::CursorVerdict> verdicts = {}) {
+  std::size_t count = 0;
+  for (const auto& topic : poll.topics) {
+    for (const auto& cursor : topic->cursors) {
+      auto& verdict = count < verdicts.size() ? verdicts[count] : verdicts.emplace_back();
+      ++count;
+      verdict.topic = topic->name;
+      verdict.cursor = cursor.name;
+      if (detect::consumers_are_fresh(poll, *topic, cursor))
+        verdict.connection = cursor.consumers > 0 ? model::Connection::kConnected : model::Connection::kIdle;
+    }
   }
-  detect::add_totals(snapshot, evaluation);
-  return evaluation;
+  verdicts.resize(count);
+  return build_evaluation(std::move(verdicts), poll, all_packed);
 }
 
 }  // namespace tidemark::testing

@@ -7,6 +7,7 @@
 
 #include "history/history.h"
 #include "support/catch.h"
+#include "support/poll.h"
 #include "unit/history/topics.h"
 
 namespace bounds_test {
@@ -41,10 +42,10 @@ std::shared_ptr<model::TopicView> topic_of(const std::string& name, std::vector<
 
 // Simulates one evaluation that classifies every cursor as idle.
 void poll(history::History& history, TimeMs now, const std::vector<std::shared_ptr<model::TopicView>>& topics) {
-  model::Snapshot snapshot;
+  testing::Poll snapshot;
   snapshot.at_ms = now;
   {
-    history::History::Walk walk(history, snapshot);
+    auto walk = testing::start_walk(history, snapshot);
     for (const auto& topic : topics) {
       for (auto* cursor : walk.observe(*topic).cursors) {
         cursor->evaluated = true;
@@ -121,9 +122,9 @@ TEST_CASE("deleted cursors that track reclaimed bytes are evicted last") {
   history::History history(small(1 << 20, 100));
   const std::string topic(kTopic);
   auto view = topic_of(topic, {"leftover"}, kStart);
-  model::Snapshot snapshot;
+  testing::Poll snapshot;
   snapshot.at_ms = kStart;
-  history::History::Walk(history, snapshot).observe(*view).cursors[0]->leftover.emplace();
+  testing::start_walk(history, snapshot).observe(*view).cursors[0]->leftover.emplace();
   for (int i = 1; i < 200; ++i) {
     const auto now = kStart + i * kMinute;
     poll(history, now, {topic_of(topic, names("s" + std::to_string(i) + "-", 20), now)});
@@ -167,11 +168,11 @@ TEST_CASE("new cursors are untracked while the memory limit is reached") {
   CHECK(history.find(topic, "s101-0")->first_position_ms == kStart + kMinute);
   CHECK_FALSE(history.find(topic, "s159-0"));
 
-  model::Snapshot snapshot;
+  testing::Poll snapshot;
   snapshot.at_ms = now + kMinute;
   const auto view = topic_of(topic, listed, snapshot.at_ms);
   {
-    history::History::Walk walk(history, snapshot);
+    auto walk = testing::start_walk(history, snapshot);
     const auto seen = walk.observe(*view).cursors;
     REQUIRE(seen.size() == listed.size());
     CHECK(seen.back()->untracked);
@@ -206,9 +207,9 @@ TEST_CASE("deleted cursors are evicted for live ones unless they track reclaimed
   const std::string topic(kTopic);
   const auto view = topic_of(topic, {"leftover"}, kStart);
   {
-    model::Snapshot snapshot;
+    testing::Poll snapshot;
     snapshot.at_ms = kStart;
-    history::History::Walk(history, snapshot).observe(*view).cursors[0]->leftover.emplace();
+    testing::start_walk(history, snapshot).observe(*view).cursors[0]->leftover.emplace();
   }
   poll(history, kStart + kMinute, {topic_of(topic, names("first-", 400), kStart + kMinute)});
   CHECK(history.release_overflow().cursors > 0);

@@ -4,6 +4,7 @@
 #include "history/encoding/packing.h"
 #include "history/history.h"
 #include "support/catch.h"
+#include "support/poll.h"
 #include "unit/history/random_topic.h"
 #include "unit/history/topics.h"
 
@@ -54,10 +55,10 @@ TEST_CASE("all stored timestamps are shifted when the local clock jumps forward"
   for (const auto& [history, from] : {std::pair{&right, kStart}, std::pair{&set, kStart - kBehind}}) {
     RandomTopic generator(5);
     for (int poll = 0; poll < 50; ++poll) {
-      model::Snapshot snapshot;
+      testing::Poll snapshot;
       snapshot.at_ms = from + poll * kMinute;
       snapshot.topics = {generator.at(snapshot.at_ms)};
-      history->observe(snapshot);
+      testing::observe_poll(*history, snapshot);
       history->series().add("disk", snapshot.at_ms, poll, Duration{kDay});
     }
   }

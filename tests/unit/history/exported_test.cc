@@ -5,6 +5,7 @@
 #include "history/cursor/age.h"
 #include "history/history.h"
 #include "support/catch.h"
+#include "support/poll.h"
 #include "unit/history/topics.h"
 
 namespace exported_test {
@@ -27,8 +28,8 @@ history::LastActivity activity_of(const history::History& history, const OneCurs
   return history::last_activity(*history.find(seen.topic.name, "sub"), seen.topic, seen.cursor);
 }
 
-model::Snapshot snapshot_of(const OneCursor& seen, TimeMs now) {
-  model::Snapshot snapshot;
+testing::Poll snapshot_of(const OneCursor& seen, TimeMs now) {
+  testing::Poll snapshot;
   snapshot.at_ms = now;
   auto topic = std::make_shared<model::TopicView>(seen.topic);
   topic->cursors = {seen.cursor};
@@ -40,7 +41,7 @@ model::Snapshot snapshot_of(const OneCursor& seen, TimeMs now) {
 history::LastActivity after(const OneCursor& seen, std::vector<Exported> exports) {
   history::History history;
   history.expect(exports_of(std::move(exports), kStart));
-  history.observe(snapshot_of(seen, seen.cursor.position_at_ms));
+  testing::observe_poll(history, snapshot_of(seen, seen.cursor.position_at_ms));
   return activity_of(history, seen);
 }
 
@@ -161,13 +162,13 @@ TEST_CASE("observed activity overrides an exported age") {
 TEST_CASE("exports date an advance that happened while another instance monitored the topic") {
   history::History history;
   auto seen = idle_cursor().at(kStart, {101, 5}, 1);
-  history.observe(snapshot_of(seen, kStart));
+  testing::observe_poll(history, snapshot_of(seen, kStart));
   const auto back = kStart + 20 * kDay;
   const auto position = GENERATE(kPosition, model::Position{101, 10});
   history.expect(exports_of({{back - kMinute, position, {}, kStart + kDay}}, back));
   seen.at(back, kPosition).cursor.mark_delete.reset();  // broker stats arrive before the position
-  history.observe(snapshot_of(seen, back));
-  history.observe(snapshot_of(seen.at(back + kMinute, kPosition), back + kMinute));
+  testing::observe_poll(history, snapshot_of(seen, back));
+  testing::observe_poll(history, snapshot_of(seen.at(back + kMinute, kPosition), back + kMinute));
   CHECK(activity_of(history, seen).latest == (position == kPosition ? kStart + kDay : back + kMinute));
 }
 
@@ -180,17 +181,17 @@ TEST_CASE("an exported age is restored when the position arrives much later") {
 TEST_CASE("exports fetched before a topic moved to this instance are discarded") {
   history::History history;
   history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay}}, kStart));
-  model::Snapshot elsewhere;
+  testing::Poll elsewhere;
   elsewhere.at_ms = kStart;
-  history.observe(elsewhere);
+  testing::observe_poll(history, elsewhere);
   const auto activity_ms = kStart + 5 * kMinute;
   const auto seen = idle_cursor().at(activity_ms, kPosition);
-  history.observe(snapshot_of(seen, activity_ms));
+  testing::observe_poll(history, snapshot_of(seen, activity_ms));
   CHECK(activity_of(history, seen).latest == activity_ms);
   CHECK(history.release_unrestored_count() == 1);
   // A new query returns the other instance's last sample, which shows recent activity.
   history.expect(exports_of({{activity_ms, kPosition, {}, activity_ms - kMinute}}, activity_ms + kMinute));
-  history.observe(snapshot_of(seen, activity_ms + kMinute));
+  testing::observe_poll(history, snapshot_of(seen, activity_ms + kMinute));
   CHECK(activity_of(history, seen).latest == activity_ms - kMinute);
 }
 
@@ -199,7 +200,7 @@ TEST_CASE("an exported age stays queued only while its topic is monitored") {
   history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay}}, kStart));
   auto seen = idle_cursor();
   seen.cursor.mark_delete.reset();
-  const auto sample = [&](TimeMs now) { history.observe(snapshot_of(seen, now)); };
+  const auto sample = [&](TimeMs now) { testing::observe_poll(history, snapshot_of(seen, now)); };
   SECTION("the broker responds") {
     for (auto now = kStart; now < kStart + kHour; now += kMinute) sample(seen.topic.broker_stats_at_ms = now);
     seen.at(kStart + kHour, kPosition);
@@ -223,7 +224,7 @@ TEST_CASE("an exported age stays queued only while its topic is monitored") {
     auto topic = std::make_shared<model::TopicView>(seen.topic);
     topic->broker_stats_at_ms = kStart;
     without.topics = {topic};
-    history.observe(without);
+    testing::observe_poll(history, without);
     seen.at(kStart + kMinute, kPosition);
     sample(seen.topic.broker_stats_at_ms = kStart + kMinute);
     CHECK(activity_of(history, seen).latest == kStart + kMinute);
@@ -236,10 +237,10 @@ TEST_CASE("a later query does not replace queued exports") {
   seen.cursor.mark_delete.reset();
   for (const auto now : {kStart, kStart + kHour}) {
     history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay}}, now));
-    history.observe(snapshot_of(seen, seen.topic.broker_stats_at_ms = now));
+    testing::observe_poll(history, snapshot_of(seen, seen.topic.broker_stats_at_ms = now));
   }
   seen.at(kStart + kHour + kMinute, kPosition);
-  history.observe(snapshot_of(seen, kStart + kHour + kMinute));
+  testing::observe_poll(history, snapshot_of(seen, kStart + kHour + kMinute));
   CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
 }
 
@@ -249,10 +250,10 @@ TEST_CASE("exports fetched before a clock jump are discarded") {
   seen.cursor.mark_delete.reset();
   history.adjust_to_clock({kStart - 30 * kDay, Duration{30 * kDay}});
   history.expect(exports_of({{kStart - 30 * kDay, kPosition, {}, kStart - 31 * kDay}}, kStart - 30 * kDay));
-  history.observe(snapshot_of(seen, seen.topic.broker_stats_at_ms = kStart - 30 * kDay));
+  testing::observe_poll(history, snapshot_of(seen, seen.topic.broker_stats_at_ms = kStart - 30 * kDay));
   history.adjust_to_clock({kStart, Duration{0}});
   seen.at(kStart, kPosition);
-  history.observe(snapshot_of(seen, seen.topic.broker_stats_at_ms = kStart));
+  testing::observe_poll(history, snapshot_of(seen, seen.topic.broker_stats_at_ms = kStart));
   CHECK(activity_of(history, seen).latest == kStart);
 }
 
@@ -260,13 +261,13 @@ TEST_CASE("new cursors without consumers or exports are counted once") {
   history::History history;
   const auto seen = idle_cursor();
   const auto snapshot = snapshot_of(seen, kStart);
-  history.observe(snapshot);
+  testing::observe_poll(history, snapshot);
   CHECK(history.release_unrestored_count() == 1);
-  history.observe(snapshot);
+  testing::observe_poll(history, snapshot);
   CHECK(history.release_unrestored_count() == 0);
   // A later query still restores the age of a cursor whose position is already known.
   history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay}}, kStart + kMinute));
-  history.observe(snapshot);
+  testing::observe_poll(history, snapshot);
   CHECK(history.find(seen.topic.name, "sub")->confirmed_since_ms == kStart - 20 * kDay);
 }
 
@@ -276,7 +277,7 @@ TEST_CASE("an exported abandoned state is adopted before the position is read") 
   const auto state = GENERATE(model::State::kAbandoned, model::State::kIdle, model::State::kUnknown);
   history::History history;
   history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay, state, kStart - 12 * kDay}}, kStart));
-  history.observe(snapshot_of(seen, kStart));
+  testing::observe_poll(history, snapshot_of(seen, kStart));
   auto known = *history.find(seen.topic.name, "sub");
   CHECK(known.evaluated == (state == model::State::kAbandoned));
   if (known.evaluated) {
@@ -286,7 +287,7 @@ TEST_CASE("an exported abandoned state is adopted before the position is read") 
   }
   // The age is restored once the position is known.
   seen.at(kStart + kMinute, kPosition);
-  history.observe(snapshot_of(seen, kStart + kMinute));
+  testing::observe_poll(history, snapshot_of(seen, kStart + kMinute));
   CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
 }
 

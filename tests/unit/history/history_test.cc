@@ -2,6 +2,7 @@
 
 #include "history/cursor/age.h"
 #include "support/catch.h"
+#include "support/poll.h"
 #include "unit/history/topics.h"
 
 namespace history_test {
@@ -11,8 +12,8 @@ using namespace tidemark::testing;
 
 namespace {
 
-model::Snapshot snapshot_of(const OneCursor& seen, TimeMs now) {
-  model::Snapshot snapshot;
+testing::Poll snapshot_of(const OneCursor& seen, TimeMs now) {
+  testing::Poll snapshot;
   snapshot.at_ms = now;
   auto topic = std::make_shared<model::TopicView>(seen.topic);
   topic->cursors = {seen.cursor};
@@ -25,19 +26,19 @@ model::Snapshot snapshot_of(const OneCursor& seen, TimeMs now) {
 TEST_CASE("each cursor has its own history; readers have none") {
   history::History history;
   OneCursor seen;
-  history.observe(snapshot_of(seen.at(kStart, {101, 19}), kStart));
+  testing::observe_poll(history, snapshot_of(seen.at(kStart, {101, 19}), kStart));
   REQUIRE(history.find("persistent://acme/shop/orders", "sub").has_value());
   CHECK_FALSE(history.find("persistent://acme/shop/orders", "other").has_value());
   seen.cursor.name = "reader-1";
   seen.cursor.kind = model::CursorKind::kReader;
-  history.observe(snapshot_of(seen, kStart + kMinute));
+  testing::observe_poll(history, snapshot_of(seen, kStart + kMinute));
   CHECK(history.cursors() == 1);
 }
 
 TEST_CASE("a deleted topic is evicted after keep_removed") {
   history::History history;
   OneCursor seen;
-  history.observe(snapshot_of(seen.at(kStart, {101, 19}), kStart));
+  testing::observe_poll(history, snapshot_of(seen.at(kStart, {101, 19}), kStart));
   CHECK(history.bytes() > 0);
   history.evict_expired(kStart + 30 * kDay);
   CHECK(history.cursors() == 1);
@@ -49,8 +50,8 @@ TEST_CASE("a deleted topic is evicted after keep_removed") {
 TEST_CASE("a cursor keeps its history across a long monitoring gap") {
   history::History history;
   OneCursor seen;
-  history.observe(snapshot_of(seen.at(kStart, {101, 19}), kStart));
-  history.observe(snapshot_of(seen.at(kStart + 100 * kDay, {101, 19}), kStart + 100 * kDay));
+  testing::observe_poll(history, snapshot_of(seen.at(kStart, {101, 19}), kStart));
+  testing::observe_poll(history, snapshot_of(seen.at(kStart + 100 * kDay, {101, 19}), kStart + 100 * kDay));
   CHECK(history.find("persistent://acme/shop/orders", "sub")->frozen_since_ms == kStart);
 }
 
@@ -61,10 +62,11 @@ TEST_CASE("polls without a broker response count as a monitoring gap") {
   seen.topic.publishers = 0;
   seen.topic.broker_stats_at_ms = kStart;
   seen.at(kStart, {103, 49}).cursor.flow_ms = kStart - 20 * kDay;
-  for (auto now = kStart; now < back; now += kMinute) history.observe(snapshot_of(seen, now));
-  history.observe(snapshot_of(seen, seen.topic.broker_stats_at_ms = back));  // new broker stats, but old topic stats
-  seen.at(back + kMinute, {103, 49}).cursor.flow_ms.reset();                 // the topic was reloaded during the gap
-  history.observe(snapshot_of(seen, back + kMinute));
+  for (auto now = kStart; now < back; now += kMinute) testing::observe_poll(history, snapshot_of(seen, now));
+  testing::observe_poll(
+      history, snapshot_of(seen, seen.topic.broker_stats_at_ms = back));  // new broker stats, but old topic stats
+  seen.at(back + kMinute, {103, 49}).cursor.flow_ms.reset();              // the topic was reloaded during the gap
+  testing::observe_poll(history, snapshot_of(seen, back + kMinute));
   const auto known = history::last_activity(*history.find(seen.topic.name, "sub"), seen.topic, seen.cursor);
   CHECK(known.latest == (back == kStart + kHour ? back : kStart - 20 * kDay));
 }
@@ -76,7 +78,7 @@ TEST_CASE("idle time survives a long monitoring gap only if the cursor had a bac
   OneCursor seen;
   seen.cursor.cursor_ledger_last_entry = 5;  // prevents the topic load time from bounding the age
   const auto poll = [&](TimeMs now, int consumers) {
-    history.observe(snapshot_of(seen.at(now, {101, 19}, consumers), now));
+    testing::observe_poll(history, snapshot_of(seen.at(now, {101, 19}, consumers), now));
     const auto known = *history.find("persistent://acme/shop/orders", "sub");
     return history::last_activity(known, seen.topic, seen.cursor);
   };
@@ -85,7 +87,7 @@ TEST_CASE("idle time survives a long monitoring gap only if the cursor had a bac
   const auto left = kStart + kMinute;
   {
     const auto snapshot = snapshot_of(seen, left);
-    history::History::Walk walk(history, snapshot);
+    auto walk = testing::start_walk(history, snapshot);
     walk.observe(*snapshot.topics[0]).cursors[0]->pin_bytes = pinned;  // normally set by the evaluator
   }
   const auto back = poll(left + away, 0);
@@ -96,9 +98,9 @@ TEST_CASE("idle time survives a long monitoring gap only if the cursor had a bac
 TEST_CASE("a deleted cursor is evicted while its topic still exists") {
   history::History history;
   OneCursor seen;
-  history.observe(snapshot_of(seen.at(kStart, {101, 19}), kStart));
+  testing::observe_poll(history, snapshot_of(seen.at(kStart, {101, 19}), kStart));
   seen.cursor.name = "other";
-  const auto poll = [&](TimeMs now) { history.observe(snapshot_of(seen.at(now, {101, 19}), now)); };
+  const auto poll = [&](TimeMs now) { testing::observe_poll(history, snapshot_of(seen.at(now, {101, 19}), now)); };
   poll(kStart + kDay);
   poll(kStart + 31 * kDay);
   CHECK(history.find("persistent://acme/shop/orders", "sub")->removed_ms == kStart + kDay);
@@ -110,28 +112,28 @@ TEST_CASE("a deleted cursor is evicted while its topic still exists") {
 TEST_CASE("cursors are not marked deleted before the topic's first response") {
   history::History history;
   OneCursor seen;
-  history.observe(snapshot_of(seen.at(kStart, {101, 19}), kStart));
-  model::Snapshot blank;
+  testing::observe_poll(history, snapshot_of(seen.at(kStart, {101, 19}), kStart));
+  testing::Poll blank;
   blank.at_ms = kStart + kMinute;
   auto topic = std::make_shared<model::TopicView>();
   topic->name = seen.topic.name;
   blank.topics = {topic};
-  history.observe(blank);
+  testing::observe_poll(history, blank);
   CHECK_FALSE(history.find(seen.topic.name, "sub")->removed_ms.has_value());
   blank.at_ms += kMinute;
   topic->broker_stats_at_ms = blank.at_ms;
-  history.observe(blank);
+  testing::observe_poll(history, blank);
   CHECK(history.find(seen.topic.name, "sub")->removed_ms == blank.at_ms);
 }
 
 TEST_CASE("the history of an idle cursor does not grow over time") {
   history::History history;
   OneCursor seen;
-  history.observe(snapshot_of(seen.at(kStart, {101, 19}), kStart));
+  testing::observe_poll(history, snapshot_of(seen.at(kStart, {101, 19}), kStart));
   const auto bytes = history.bytes();
   for (int poll = 1; poll <= 1000; ++poll) {
     const auto now = kStart + poll * kMinute;
-    history.observe(snapshot_of(seen.at(now, {101, 19}), now));
+    testing::observe_poll(history, snapshot_of(seen.at(now, {101, 19}), now));
   }
   CHECK(history.bytes() <= bytes + 16);  // larger time deltas need slightly longer varints
 }

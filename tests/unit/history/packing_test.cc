@@ -6,6 +6,7 @@
 #include "history/cursor/age.h"
 #include "history/history.h"
 #include "support/catch.h"
+#include "support/poll.h"
 #include "unit/history/random_topic.h"
 
 namespace packing_test {
@@ -64,7 +65,7 @@ TEST_CASE("packing after every poll loses no history") {
       INFO("seed " << seed << " poll " << poll);
       plain.observe(*topic, now, history::DrainPolicies{3600, model::BacklogQuota{}, Duration{5 * kMinute}});
       {
-        history::History::Walk walk(history, snapshot);
+        auto walk = testing::start_walk(history, snapshot);
         const auto seen = walk.observe(*topic);
         for (std::size_t i = 0; i < seen.cursors.size(); ++i) {
           if (seen.cursors[i] == nullptr) continue;

@@ -6,6 +6,7 @@
 #include <random>
 #include <string>
 
+#include "support/poll.h"
 #include "unit/history/topics.h"
 
 namespace tidemark::testing {
@@ -80,8 +81,8 @@ class RandomTopic {
   std::map<std::string, model::CursorView> cursors_;
 };
 
-inline model::Snapshot snapshot_of(std::shared_ptr<const model::TopicView> topic, TimeMs now) {
-  model::Snapshot snapshot;
+inline Poll snapshot_of(std::shared_ptr<const model::TopicView> topic, TimeMs now) {
+  Poll snapshot;
   snapshot.at_ms = now;
   snapshot.namespaces["acme/shop"].policies_known = true;
   snapshot.namespaces["acme/shop"].ttl_seconds = 3600;

@@ -145,7 +145,7 @@ TEST_CASE("internal-info is read at once for a subscription that may have been c
       CHECK(inventory.ingest(from_broker(at, info->path, info_of(9))).has_value());
       minutes.push_back(minute);
     }
-    inventory.end_poll();
+    testing::end_poll(inventory);
   }
   CHECK(minutes == std::vector{0, 11});
 }
@@ -155,12 +155,12 @@ TEST_CASE("a topic missing from both the topic list and the broker stats is evic
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart, "[\"" + kOrders + "\",\"" + kOther + "\"]");
   feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {{"gone", 40, 0}}}, {kOther, {{"live", 0, 1}}}}));
-  CHECK(inventory.end_poll()->topics.size() == 2);
+  CHECK(testing::end_poll(inventory)->topics.size() == 2);
   const auto later = kStart + 10 * kMinute;
   inventory.begin_poll(later);
   feed_topology(inventory, later, "[\"" + kOther + "\"]");
   feed_broker_stats(inventory, later, broker_stats_of({{kOther, {{"live", 0, 1}}}}));
-  CHECK(inventory.end_poll()->topics.size() == 1);
+  CHECK(testing::end_poll(inventory)->topics.size() == 1);
 }
 
 TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
@@ -173,7 +173,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
                 .ingest(from_broker(kStart, pulsar::internal_stats_path(kOrders),
                                     internal_of("7:19", "2025-01-01T00:00:00Z")))
                 .has_value());
-    CHECK(inventory.end_poll()->triggered_topic_loads == 0);
+    CHECK(testing::end_poll(inventory)->triggered_topic_loads == 0);
   }
   // The two-second clock tolerance must not include loads from before the poll.
   SECTION("the topic was loaded just before the poll") {
@@ -182,7 +182,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
                 .ingest(from_broker(kStart, pulsar::internal_stats_path(kOrders),
                                     internal_of("7:19", "2025-01-01T23:59:59.500Z")))
                 .has_value());
-    CHECK(inventory.end_poll()->triggered_topic_loads == 0);
+    CHECK(testing::end_poll(inventory)->triggered_topic_loads == 0);
   }
   // In a long poll, a client can load the topic before Tidemark's request is sent.
   SECTION("the load counts only if it follows the request") {
@@ -194,7 +194,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
                 .ingest(from_broker(kStart, pulsar::internal_stats_path(kOrders),
                                     internal_of("7:19", "2025-01-02T00:00:30Z")))
                 .has_value());
-    CHECK(inventory.end_poll()->triggered_topic_loads == (caused_by_request ? 1 : 0));
+    CHECK(testing::end_poll(inventory)->triggered_topic_loads == (caused_by_request ? 1 : 0));
   }
   SECTION("a load counts once even if polls are one second apart") {
     const auto request = inventory::topic_request(pulsar::Endpoint::kStats, kBroker, kOrders);
@@ -207,7 +207,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
                   .ingest(from_broker(now, pulsar::internal_stats_path(kOrders),
                                       internal_of("7:19", "2025-01-02T00:00:00.500Z")))
                   .has_value());
-      CHECK(inventory.end_poll()->triggered_topic_loads == 1);
+      CHECK(testing::end_poll(inventory)->triggered_topic_loads == 1);
     }
   }
   SECTION("the topic was loaded during the poll") {
@@ -215,7 +215,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
                 .ingest(from_broker(kStart, pulsar::internal_stats_path(kOrders),
                                     internal_of("7:19", "2025-01-02T00:00:01Z")))
                 .has_value());
-    CHECK(inventory.end_poll()->triggered_topic_loads == 1);
+    CHECK(testing::end_poll(inventory)->triggered_topic_loads == 1);
   }
 }
 
@@ -233,7 +233,7 @@ TEST_CASE("an invalid response is retried in the next poll and then every ten mi
         R"({"numberOfEntries":70,"totalSize":17000,"ledgers":[],"cursors":{"gone":{"markDeletePosition":"3:9"}}})";
     CHECK(inventory.ingest(from_broker(now, pulsar::internal_stats_path(kOrders), half)).has_error());
     CHECK(inventory.ingest(from_broker(now, pulsar::stats_path(kOrders), stats_of({"gone", 40, 0}))).has_value());
-    CHECK_FALSE(inventory.end_poll()->topics.at(0)->cursors.at(0).mark_delete);
+    CHECK_FALSE(testing::end_poll(inventory)->topics.at(0)->cursors.at(0).mark_delete);
   };
   CHECK(inspected_at(kStart));
   respond_at(kStart);
@@ -253,7 +253,7 @@ TEST_CASE("replay uses the same refresh interval as live polling") {
     inventory.reconcile();
     CHECK(inventory.ingest(from_broker(kStart, pulsar::internal_stats_path(kOrders), internal_of("7:19"))).has_value());
     CHECK(inventory.ingest(from_broker(kStart, pulsar::stats_path(kOrders), stats_of({"gone", 40, 0}))).has_value());
-    return find(*inventory.end_poll(), kOrders)->refresh_interval;
+    return find(*testing::end_poll(inventory), kOrders)->refresh_interval;
   };
   CHECK(interval(true) == interval(false));
   CHECK(interval(true) == kHour * Duration{1});
@@ -270,13 +270,13 @@ TEST_CASE("after a rewind the topic is inspected until the cursor advances") {
       (void)inventory.ingest(from_broker(now, pulsar::internal_stats_path(kOrders), internal_of(mark_delete)));
       (void)inventory.ingest(from_broker(now, pulsar::stats_path(kOrders), stats_of({"sub", backlog, 1})));
     }
-    inventory.end_poll();
+    testing::end_poll(inventory);
     return requested;
   };
   CHECK(poll(kStart, 50, "7:99"));                // inspected as a healthy sample
   CHECK(poll(kStart + kMinute, 140, "7:9"));      // the backlog grew without publishes, which indicates a seek
   CHECK(poll(kStart + 2 * kMinute, 90, "7:59"));  // the same consumer acknowledges again
-  CHECK(inventory.end_poll()->topics.at(0)->cursors.at(0).mark_delete == model::Position{7, 59});
+  CHECK(testing::end_poll(inventory)->topics.at(0)->cursors.at(0).mark_delete == model::Position{7, 59});
 }
 
 TEST_CASE("a filter matches its tenant, namespace or topic, including partitions") {
@@ -326,13 +326,13 @@ TEST_CASE("topic views are rebuilt when the broker's system cursor names change"
   inventory::Inventory inventory(options());
   inventory.begin_poll(kStart);
   feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {{"auditor", 40, 0}}}}));
-  CHECK(find(*inventory.end_poll(), kOrders)->cursors.at(0).kind == model::CursorKind::kSubscription);
+  CHECK(find(*testing::end_poll(inventory), kOrders)->cursors.at(0).kind == model::CursorKind::kSubscription);
   inventory.begin_poll(kStart + kMinute);
   REQUIRE(inventory
               .ingest(from_broker(kStart + kMinute, pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration),
                                   R"({"additionalSystemCursorNames":"[auditor]"})"))
               .has_value());
-  CHECK(find(*inventory.end_poll(), kOrders)->cursors.at(0).kind == model::CursorKind::kSystem);
+  CHECK(find(*testing::end_poll(inventory), kOrders)->cursors.at(0).kind == model::CursorKind::kSystem);
 }
 
 TEST_CASE("a topic reported by two brokers belongs to the newer owner") {
@@ -354,7 +354,7 @@ TEST_CASE("a topic reported by two brokers belongs to the newer owner") {
     REQUIRE(inventory.ingest(from_broker(now, pulsar::brokers_path("c1"), brokers_list)).has_value());
     for (const auto& broker : brokers) list(broker);
     now += kMinute;
-    return *find(*inventory.end_poll(), kOrders);
+    return *find(*testing::end_poll(inventory), kOrders);
   };
   CHECK(poll({old_broker}).owner == old_broker);
   const auto both = GENERATE(std::vector<std::string>{"broker-0:8080", "broker-1:8080"},
@@ -437,7 +437,7 @@ TEST_CASE("a deleted namespace is dropped once no broker reports its topics") {
     feed_broker_stats(
         inventory, at,
         loaded ? R"({"acme/ci":{"0x0_0xf":{"persistent":{")" + topic + R"(":{"subscriptions":{}}}}}})" : "{}");
-    return inventory.end_poll();
+    return testing::end_poll(inventory);
   };
   auto snapshot = poll(kStart, false, true);
   CHECK(find(*snapshot, topic) != nullptr);
@@ -464,7 +464,7 @@ TEST_CASE("the backlog quota in topic stats applies until the namespace quota ch
       const auto stats = fmt::format(R"({{"backlogQuotaLimitSize":{},"subscriptions":{{}}}})", of_topic);
       REQUIRE(inventory.ingest(from_broker(at, pulsar::stats_path(kOrders), stats)).has_value());
     }
-    const auto snapshot = inventory.end_poll();
+    const auto snapshot = testing::end_poll(inventory);
     return model::quota_of(*snapshot, *find(*snapshot, kOrders)).limits.bytes;
   };
   CHECK(quota_at(kStart, 100, 0) == 100);

@@ -5,6 +5,7 @@
 #include "formats/text/base64.h"
 #include "inventory/inventory.h"
 #include "support/catch.h"
+#include "support/poll.h"
 #include "unit/inventory/responses.h"
 
 namespace ledger_scan_test {
@@ -77,7 +78,7 @@ struct Cluster {
     responses[pulsar::ledger_list_path(2)] = {200, "{ }"};
   }
 
-  std::shared_ptr<const model::Snapshot> poll(TimeMs at) {
+  std::shared_ptr<const testing::Poll> poll(TimeMs at) {
     requested.clear();
     inventory.begin_poll(at);
     for (auto requests = inventory.scheduler().topology_requests(); !requests.empty();
@@ -93,7 +94,7 @@ struct Cluster {
     for (auto request = inventory.scheduler().next_metadata_request(); request;
          request = inventory.scheduler().next_metadata_request())
       ingest(at, *request);
-    return inventory.end_poll();
+    return testing::end_poll(inventory);
   }
 
   bool was_requested(const std::string& path) const {

@@ -6,6 +6,7 @@
 
 #include "inventory/inventory.h"
 #include "support/catch.h"
+#include "support/poll.h"
 #include "unit/inventory/responses.h"
 
 namespace tidemark::testing {
@@ -83,7 +84,7 @@ inline std::set<std::string> inspected_topics(inventory::Inventory& inventory) {
   return topics;
 }
 
-inline const model::TopicView* find(const model::Snapshot& snapshot, const std::string& name) {
+inline const model::TopicView* find(const Poll& snapshot, const std::string& name) {
   for (const auto& topic : snapshot.topics) {
     if (topic->name == name) return topic.get();
   }

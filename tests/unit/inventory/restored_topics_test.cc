@@ -14,13 +14,13 @@ TEST_CASE("a restored topic exists until a topic list omits it") {
   inventory::Inventory inventory(options());
   inventory.restore_topic({kOrders, kStart - kMinute, 3, 50, {}});
   inventory.begin_poll(kStart);
-  const auto before = inventory.end_poll();  // a poll without any response
+  const auto before = testing::end_poll(inventory);  // a poll without any response
   REQUIRE(find(*before, kOrders) != nullptr);
   CHECK(find(*before, kOrders)->epoch == 3);
   CHECK(find(*before, kOrders)->loaded == model::Loaded::kUnknown);
   inventory.begin_poll(kStart + kMinute);
   REQUIRE(inventory.ingest(from_broker(kStart + kMinute, pulsar::topics_path("acme/shop"), "[]")).has_value());
-  CHECK(find(*inventory.end_poll(), kOrders) == nullptr);
+  CHECK(find(*testing::end_poll(inventory), kOrders) == nullptr);
 }
 
 TEST_CASE("a restored cursor exists until a response that should list it does not") {
@@ -31,7 +31,7 @@ TEST_CASE("a restored cursor exists until a response that should list it does no
     feed_topology(inventory, now, "[\"" + kOrders + "\"]");
     feed_broker_stats(inventory, now, body);
     std::vector<std::string> found;
-    const auto snapshot = inventory.end_poll();
+    const auto snapshot = testing::end_poll(inventory);
     REQUIRE(find(*snapshot, kOrders) != nullptr);
     for (const auto& cursor : find(*snapshot, kOrders)->cursors) found.push_back(cursor.name);
     return found;
@@ -47,7 +47,7 @@ TEST_CASE("a restored cursor exists until a response that should list it does no
   inventory.begin_poll(now);
   feed_broker_stats(inventory, now, broker_stats_of({{kOrders, {{"sub"}}}}));
   REQUIRE(inventory.ingest(from_broker(now, pulsar::internal_stats_path(kOrders), internal_of("7:19"))).has_value());
-  const auto snapshot = inventory.end_poll();
+  const auto snapshot = testing::end_poll(inventory);
   REQUIRE(find(*snapshot, kOrders)->cursors.size() == 1);
   CHECK(find(*snapshot, kOrders)->cursors[0].name == "sub");
 }
@@ -74,7 +74,7 @@ TEST_CASE("a restored unloaded topic keeps the size of its last ledger") {
   feed_topology(inventory, kStart, "[\"" + kOrders + "\"]");
   feed_broker_stats(inventory, kStart, broker_stats_of({{kOther, {{"sub"}}}}));
   REQUIRE(inventory.ingest(from_broker(kStart, pulsar::internal_info_path(kOrders), info_of(-1))).has_value());
-  const auto snapshot = inventory.end_poll();
+  const auto snapshot = testing::end_poll(inventory);
   REQUIRE(find(*snapshot, kOrders) != nullptr);
   CHECK(find(*snapshot, kOrders)->loaded == model::Loaded::kNo);
   CHECK(find(*snapshot, kOrders)->ledgers.find(8)->bytes == 500);
@@ -95,7 +95,7 @@ TEST_CASE("without topic lists, an unloaded topic is evicted when its metadata d
       const bool orders = pulsar::parse_path(request->path).topic == kOrders;
       (void)inventory.ingest(from_broker(now, request->path, info_of(-1), orders ? info_status : 200));
     }
-    const auto snapshot = inventory.end_poll();
+    const auto snapshot = testing::end_poll(inventory);
     CHECK(find(*snapshot, kOther) != nullptr);
     return find(*snapshot, kOrders) != nullptr;
   };

@@ -25,12 +25,12 @@ TEST_CASE("a sidecar skips discovery and evicts topics that leave its broker") {
   const auto requests = inventory.scheduler().topology_requests();
   REQUIRE(requests.size() == 1);
   CHECK(requests[0].path == pulsar::policies_path("acme/shop"));
-  CHECK(inventory.end_poll()->topics.size() == 2);
+  CHECK(testing::end_poll(inventory)->topics.size() == 2);
   for (int poll = 1; poll <= 4; ++poll) {
     const auto now = kStart + poll * kMinute;
     inventory.begin_poll(now);
     feed_broker_stats(inventory, now, broker_stats_of({{kOther, {{"live", 0, 1}}}}));
-    CHECK(inventory.end_poll()->topics.size() == (poll < 4 ? 2 : 1));
+    CHECK(testing::end_poll(inventory)->topics.size() == (poll < 4 ? 2 : 1));
   }
 }
 
@@ -65,7 +65,7 @@ TEST_CASE("each shard monitors its own namespaces, and shard 0 also reads all po
     std::vector<std::pair<std::string, std::vector<Sub>>> loaded;
     for (const auto& ns : all) loaded.push_back({"persistent://" + ns + "/x", {{"gone", 40, 0}}});
     feed_broker_stats(inventory, kStart, broker_stats_of(loaded));
-    const auto snapshot = inventory.end_poll();
+    const auto snapshot = testing::end_poll(inventory);
     CHECK(snapshot->topics.size() == listed.size());
     for (const auto& topic : snapshot->topics) {
       CHECK(listed.contains(topic->ns));
@@ -84,8 +84,8 @@ std::string names_of(const std::vector<std::string>& topics) {
 }
 
 // Runs one poll of a sidecar companion, in which the broker has the `loaded` topics.
-std::shared_ptr<const model::Snapshot> poll_companion(inventory::Inventory& inventory, TimeMs now,
-                                                      const std::vector<std::string>& loaded) {
+std::shared_ptr<const testing::Poll> poll_companion(inventory::Inventory& inventory, TimeMs now,
+                                                    const std::vector<std::string>& loaded) {
   inventory.begin_poll(now);
   feed_topology(inventory, now, "[\"" + kOrders + "\",\"" + kOther + "\"]");
   const auto requests = inventory.scheduler().broker_stats_requests();
@@ -98,7 +98,7 @@ std::shared_ptr<const model::Snapshot> poll_companion(inventory::Inventory& inve
        info = inventory.scheduler().next_metadata_request()) {
     REQUIRE(inventory.ingest(from_broker(now, info->path, info_of(-1))).has_value());
   }
-  return inventory.end_poll();
+  return testing::end_poll(inventory);
 }
 
 inventory::Options companion_options() {
@@ -154,7 +154,7 @@ TEST_CASE("a sidecar companion takes over no topics while a broker is failing") 
     inventory.begin_poll(now);
     REQUIRE(
         inventory.ingest(from_broker(now, pulsar::fixed_path(pulsar::Endpoint::kLoadedTopics), "", 503)).has_value());
-    CHECK(inventory.end_poll()->topics.empty());
+    CHECK(testing::end_poll(inventory)->topics.empty());
   }
 }
 

@@ -15,7 +15,7 @@ TEST_CASE("empty broker stats are not trusted at first") {
   feed_broker_stats(inventory, kStart, "{}");
   inventory.reconcile();
   CHECK_FALSE(inventory.scheduler().next_metadata_request());
-  auto snapshot = inventory.end_poll();
+  auto snapshot = testing::end_poll(inventory);
   CHECK(find(*snapshot, kOrders)->loaded == model::Loaded::kUnknown);
   CHECK(snapshot->brokers.at(0).partial);
   // Empty broker stats are trusted after two stats periods.
@@ -23,7 +23,7 @@ TEST_CASE("empty broker stats are not trusted at first") {
   feed_broker_stats(inventory, kStart + 2 * kMinute, "{}");
   inventory.reconcile();
   CHECK(inventory.scheduler().next_metadata_request());
-  CHECK_FALSE(inventory.end_poll()->brokers.at(0).partial);
+  CHECK_FALSE(testing::end_poll(inventory)->brokers.at(0).partial);
 }
 
 TEST_CASE("broker stats that lose most topics are treated as partial") {
@@ -36,7 +36,7 @@ TEST_CASE("broker stats that lose most topics are treated as partial") {
   topics.resize(3);
   inventory.begin_poll(kStart + kMinute);
   feed_broker_stats(inventory, kStart + kMinute, broker_stats_of(topics));
-  const auto snapshot = inventory.end_poll();
+  const auto snapshot = testing::end_poll(inventory);
   CHECK(snapshot->topics.size() == 10);
   CHECK(snapshot->brokers.at(0).partial);
   // Topic requests to the broker are paused.
@@ -51,10 +51,10 @@ TEST_CASE("an invalid topic in the broker stats does not prevent detecting unloa
     auto body = broker_stats_of({{kOther + "2", {{"live", 0, 1}}}, {unloaded, {{"live", 0, 1}}}});
     body.insert(body.rfind("}}}}"), damaged);
     feed_broker_stats(inventory, now, body);
-    return inventory.end_poll();
+    return testing::end_poll(inventory);
   };
   poll(kStart, kOther, ",\"" + kOrders + "\":{\"subscriptions\":{}}");
-  std::shared_ptr<const model::Snapshot> snapshot;
+  std::shared_ptr<const testing::Poll> snapshot;
   for (int minute = 1; minute < 4; ++minute) {
     snapshot = poll(kStart + minute * kMinute, kOther + "2", ",\"" + kOrders + "\":{}");
   }
@@ -70,7 +70,7 @@ TEST_CASE("a broker is degraded from its first failure until it recovers") {
     const auto now = kStart + minute * kMinute;
     inventory.begin_poll(now);
     feed_broker_stats(inventory, now, broker_stats_of({{kOrders, {{"live", 0, 1}}}}), status);
-    return inventory.end_poll()->brokers.at(0).degraded_since_ms;
+    return testing::end_poll(inventory)->brokers.at(0).degraded_since_ms;
   };
   CHECK(degraded_since(0, 200) == 0);
   CHECK(degraded_since(1, 0) == kStart + kMinute);
@@ -98,7 +98,7 @@ TEST_CASE("a full cache keeps its topics and counts the rejected ones") {
     std::vector<std::pair<std::string, std::vector<Sub>>> topics;
     for (const auto& topic : loaded) topics.push_back({topic, {{"gone", 40, 0}}});
     feed_broker_stats(inventory, now, broker_stats_of(topics));
-    return inventory.end_poll();
+    return testing::end_poll(inventory);
   };
   const std::vector<std::string> known{kOrders, kOther};
   const std::vector<std::string> many{kOrders + "-0", kOrders + "-1", kOrders + "-2", kOrders, kOther};
@@ -129,7 +129,7 @@ TEST_CASE("a topic keeps its previous state if its new subscriptions do not fit 
     inventory.begin_poll(now);
     feed_topology(inventory, now, "[\"" + kOrders + "\",\"" + kOther + "\"]");
     feed_broker_stats(inventory, now, broker_stats_of({{kOrders, subs}, {kOther, {{"live", 0, 1}}}}));
-    return inventory.end_poll();
+    return testing::end_poll(inventory);
   };
   CHECK(find(*poll(kStart, 1), kOrders)->cursors.size() == 2);
   const auto full = poll(kStart + kMinute, 4);
@@ -157,7 +157,7 @@ TEST_CASE("topics keep their state when a broker stats request fails") {
       {{"", 500}, {"", 401}, {"", 0}, {"not json", 200}, {R"({"acme/shop":{"0x0_0x1":{"persistent":{)", 200}}));
   inventory.begin_poll(kStart + kMinute);
   feed_broker_stats(inventory, kStart + kMinute, body, status);
-  const auto snapshot = inventory.end_poll();
+  const auto snapshot = testing::end_poll(inventory);
   REQUIRE(find(*snapshot, kOrders) != nullptr);
   CHECK(find(*snapshot, kOrders)->cursors.size() == 1);
   CHECK(snapshot->brokers.at(0).partial);
@@ -193,7 +193,7 @@ TEST_CASE("a topic with a slash in its name gets the policies of its three-part 
   }
   SECTION("no namespace is known") { ttl.reset(); }
   feed_broker_stats(inventory, kStart, broker_stats_of({{topic, {{"gone", 40, 0}}}}));
-  const auto snapshot = inventory.end_poll();
+  const auto snapshot = testing::end_poll(inventory);
   const auto* view = find(*snapshot, topic);
   REQUIRE(view != nullptr);
   CHECK(view->ns == ns);

@@ -1,5 +1,6 @@
 #include "report/metrics/cardinality_limiter.h"
 
+#include "support/build_evaluation.h"
 #include "support/catch.h"
 #include "unit/report/samples.h"
 
@@ -8,6 +9,7 @@ namespace cardinality_limiter_test {
 using namespace tidemark;
 using namespace tidemark::report;
 using model::State;
+using report_samples::evaluation_of;
 
 namespace {
 
@@ -29,53 +31,60 @@ std::string names(const CardinalityLimiter::Selection& selection) {
 
 TEST_CASE("the limiter selects the cursors with the most reclaimable bytes and counts the rest") {
   CardinalityLimiter limiter;
-  model::Evaluation evaluation;
+  std::vector<model::CursorVerdict> cursors;
   auto reader = cursor("r", 90);
   reader.kind = model::CursorKind::kReader;
-  evaluation.cursors = {
+  cursors = {
       cursor("a", 1), cursor("b", 30), cursor("c", 20), cursor("o", 99, State::kOk), cursor("u", 99, State::kUnknown),
       reader};
-  const auto selection = limiter.select(evaluation, 2, 0);
+  const auto selection = limiter.select(evaluation_of(cursors), 2, 0);
   CHECK(names(selection) == "bc");
   CHECK(selection.suppressed == 1);
-  CHECK(names(limiter.select(evaluation, 0, 100 * kHour)).empty());
+  CHECK(names(limiter.select(evaluation_of(cursors), 0, 100 * kHour)).empty());
 }
 
 TEST_CASE("a selected cursor keeps its series for a day after it recovers") {
   CardinalityLimiter limiter;
-  model::Evaluation evaluation;
-  evaluation.cursors = {cursor("a", 10), cursor("b", 5)};
-  CHECK(names(limiter.select(evaluation, 1, 0)) == "a");
+  std::vector<model::CursorVerdict> cursors;
+  cursors = {cursor("a", 10), cursor("b", 5)};
+  CHECK(names(limiter.select(evaluation_of(cursors), 1, 0)) == "a");
 
-  evaluation.cursors = {cursor("a", 10), cursor("b", 20)};
-  CHECK(names(limiter.select(evaluation, 1, kHour)) == "ab");
-  evaluation.cursors[0].state = State::kOk;
-  const auto later = limiter.select(evaluation, 1, 23 * kHour);
+  cursors = {cursor("a", 10), cursor("b", 20)};
+  CHECK(names(limiter.select(evaluation_of(cursors), 1, kHour)) == "ab");
+  cursors[0].state = State::kOk;
+  const auto later = limiter.select(evaluation_of(cursors), 1, 23 * kHour);
   CHECK(names(later) == "ab");
   CHECK(later.suppressed == 0);
-  CHECK(names(limiter.select(evaluation, 1, 24 * kHour)) == "b");
-  CHECK(names(limiter.select(evaluation, 1, 25 * kHour)) == "b");
+  CHECK(names(limiter.select(evaluation_of(cursors), 1, 24 * kHour)) == "b");
+  CHECK(names(limiter.select(evaluation_of(cursors), 1, 25 * kHour)) == "b");
+}
+
+TEST_CASE("a recovered cursor keeps its series although its topic is packed") {
+  CardinalityLimiter limiter;
+  CHECK(names(limiter.select(evaluation_of({cursor("a", 10)}), 1, 0)) == "a");
+  const auto recovered = testing::build_evaluation({cursor("a", 0, State::kOk)}, {}, testing::all_packed);
+  CHECK(names(limiter.select(recovered, 1, kHour)) == "a");
 }
 
 TEST_CASE("a cursor taken over from another instance keeps its series for a day") {
   CardinalityLimiter limiter;
-  model::Evaluation evaluation;
-  evaluation.cursors = {cursor("a", 0, State::kOk), cursor("b", 0, State::kOk)};
-  evaluation.cursors[0].handed_over = true;
-  CHECK(names(limiter.select(evaluation, 5, kHour)) == "a");
-  evaluation.cursors[0].handed_over = false;
-  CHECK(names(limiter.select(evaluation, 5, 24 * kHour)) == "a");
-  CHECK(names(limiter.select(evaluation, 5, 25 * kHour)).empty());
+  std::vector<model::CursorVerdict> cursors;
+  cursors = {cursor("a", 0, State::kOk), cursor("b", 0, State::kOk)};
+  cursors[0].handed_over = true;
+  CHECK(names(limiter.select(evaluation_of(cursors), 5, kHour)) == "a");
+  cursors[0].handed_over = false;
+  CHECK(names(limiter.select(evaluation_of(cursors), 5, 24 * kHour)) == "a");
+  CHECK(names(limiter.select(evaluation_of(cursors), 5, 25 * kHour)).empty());
 }
 
 TEST_CASE("previously selected cursors are limited and never displace a worse cursor") {
   CardinalityLimiter limiter;
-  model::Evaluation evaluation;
+  std::vector<model::CursorVerdict> cursors;
   // A different cursor has the most reclaimable bytes in each poll.
   for (int worst = 0; worst < 6; ++worst) {
-    evaluation.cursors.clear();
-    for (int i = 0; i < 6; ++i) evaluation.cursors.push_back(cursor(std::to_string(i), i == worst ? 100 : 1));
-    const auto chosen = names(limiter.select(evaluation, 1, worst * kHour));
+    cursors.clear();
+    for (int i = 0; i < 6; ++i) cursors.push_back(cursor(std::to_string(i), i == worst ? 100 : 1));
+    const auto chosen = names(limiter.select(evaluation_of(cursors), 1, worst * kHour));
     INFO(chosen);
     CHECK(chosen.find(std::to_string(worst)) != std::string::npos);
     CHECK(chosen.size() == (worst == 0 ? 1U : 2U));
@@ -85,13 +94,13 @@ TEST_CASE("previously selected cursors are limited and never displace a worse cu
 
 TEST_CASE("a deleted cursor loses its series immediately") {
   CardinalityLimiter limiter;
-  model::Evaluation evaluation;
-  evaluation.cursors = {cursor("a", 10)};
-  CHECK(names(limiter.select(evaluation, 1, 0)) == "a");
-  evaluation.cursors = {cursor("b", 10)};
-  CHECK(names(limiter.select(evaluation, 1, kHour)) == "b");
-  evaluation.cursors = {cursor("a", 1), cursor("b", 10)};
-  CHECK(names(limiter.select(evaluation, 1, 2 * kHour)) == "b");
+  std::vector<model::CursorVerdict> cursors;
+  cursors = {cursor("a", 10)};
+  CHECK(names(limiter.select(evaluation_of(cursors), 1, 0)) == "a");
+  cursors = {cursor("b", 10)};
+  CHECK(names(limiter.select(evaluation_of(cursors), 1, kHour)) == "b");
+  cursors = {cursor("a", 1), cursor("b", 10)};
+  CHECK(names(limiter.select(evaluation_of(cursors), 1, 2 * kHour)) == "b");
 }
 
 }  // namespace cardinality_limiter_test

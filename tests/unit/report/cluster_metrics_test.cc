@@ -25,8 +25,8 @@ using Labels = std::vector<std::pair<std::string, std::string>>;
 // The expected metrics of the sample cluster, worked out by hand.
 class ExpectedMetrics final : public prometheus::Collectable {
  public:
-  ExpectedMetrics(const model::Snapshot& snapshot, const model::Evaluation& evaluation) : cluster_(snapshot.cluster) {
-    for (const auto& verdict : evaluation.cursors) add_cursor(verdict);
+  ExpectedMetrics(const model::Snapshot& snapshot, const results::Evaluation& evaluation) : cluster_(snapshot.cluster) {
+    for (results::CursorReader cursors(evaluation); const auto* verdict = cursors.next();) add_cursor(*verdict);
     for (const auto& bookie : snapshot.bookies) add("bookie_up", {{"bookie", bookie.name}}, bookie.reachable ? 1 : 0);
     add_topics();
     add_namespaces();
@@ -59,8 +59,8 @@ class ExpectedMetrics final : public prometheus::Collectable {
     const auto topic = model::parse_topic(verdict.topic).value();
     const Labels labels{{"tenant", std::string(topic.tenant)},
                         {"pulsar_namespace", std::string(topic.ns)},
-                        {"topic", verdict.topic.str()},
-                        {"subscription", verdict.cursor.str()}};
+                        {"topic", std::string(verdict.topic)},
+                        {"subscription", std::string(verdict.cursor)}};
     const auto with = [&labels](const char* name, const std::string& value) {
       auto more = labels;
       more.emplace_back(name, value);
@@ -116,7 +116,7 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("namespace_reclaimable_bookie_bytes", orders, 5600);
     add("namespace_reclaimable_offloaded_bytes", orders, 0);
     add("subscription_growth_per_second", orders, 2.5 / 86400);
-    for (const auto& [ns, loaded_topics] : {std::pair{orders, 2}, {quiet, 0}}) {
+    for (const auto& [ns, loaded_topics] : {std::pair{orders, 2}, {jobs, 0}, {quiet, 0}}) {
       add("namespace_consumers", ns, 3 * loaded_topics);
       add("namespace_publish_bytes_per_second", ns, 1000 * loaded_topics);
     }
@@ -157,6 +157,7 @@ class ExpectedMetrics final : public prometheus::Collectable {
     }
     for (const auto& [state, count] : {std::pair{"listed", 1}, {"loaded", 0}, {"empty", 0}}) {
       add("topics", with(quiet, "state", state), count);
+      add("topics", with(jobs, "state", state), 0);
     }
   }
 
@@ -212,13 +213,13 @@ class ExpectedMetrics final : public prometheus::Collectable {
   std::map<std::string, prometheus::MetricFamily> families_;
 };
 
-std::string rendered(const model::Snapshot& snapshot, const model::Evaluation& evaluation, std::size_t max = 5000) {
+std::string rendered(const model::Snapshot& snapshot, const results::Evaluation& evaluation, std::size_t max = 5000) {
   CardinalityLimiter limiter;
   return render_cluster_metrics(snapshot, evaluation, {max}, limiter);
 }
 
-model::Evaluation sample_evaluation() {
-  auto evaluation = report_samples::evaluation();
+results::Evaluation sample_evaluation(const std::vector<model::CursorVerdict>& cursors = report_samples::cursors()) {
+  auto evaluation = report_samples::evaluation(cursors);
   model::Finding finding;
   finding.rule = "bookie_read_only";
   finding.level = model::Level::kBookie;
@@ -248,27 +249,26 @@ TEST_CASE("the sample cluster has exactly the expected series") {
 
 TEST_CASE("the last activity of an unknown cursor is exported only if it has a backlog") {
   const std::int64_t pinned = GENERATE(0, 500);
-  model::Evaluation evaluation;
-  auto& cursor = evaluation.cursors.emplace_back(
-      report_samples::cursor("persistent://acme/orders/a", "left", model::State::kUnknown));
+  auto cursor = report_samples::cursor("persistent://acme/orders/a", "left", model::State::kUnknown);
   cursor.last_state = pinned > 0 ? model::State::kAbandoned : model::State::kUnused;
   cursor.since_ms = kNow - 20 * kDay;
   cursor.pinned_bytes = pinned;
-  const MetricsText metrics(rendered(report_samples::snapshot(), evaluation));
+  const MetricsText metrics(rendered(report_samples::snapshot(), report_samples::evaluation_of({cursor})));
   CHECK(metrics.has("tidemark_cursor_last_activity_timestamp_seconds") == (pinned > 0));
 }
 
 TEST_CASE("control characters in names are escaped in label values") {
-  auto evaluation = sample_evaluation();
-  evaluation.cursors.front().cursor = std::string("nul\0", 4);
-  const auto text = rendered(report_samples::snapshot(), evaluation);
+  auto cursors = report_samples::cursors();
+  cursors.front().cursor = std::string_view("nul\0", 4);
+  const auto text = rendered(report_samples::snapshot(), sample_evaluation(cursors));
   CHECK(text.find("nul\\\\x00") != std::string::npos);
   for (const char c : text) REQUIRE((c == '\n' || static_cast<unsigned char>(c) >= ' '));
 }
 
 TEST_CASE("every family has a sample and no family uses a reserved label") {
-  auto evaluation = sample_evaluation();
-  for (auto& cursor : evaluation.cursors) cursor.offloaded = model::OffloadedBytes{1, 1, 1};
+  auto cursors = report_samples::cursors();
+  for (auto& cursor : cursors) cursor.offloaded = model::OffloadedBytes{1, 1, 1};
+  auto evaluation = sample_evaluation(cursors);
   for (auto& removed : evaluation.removed)
     removed.removed_reclaimable_offloaded_bytes = removed.freed_offloaded_bytes = 1;
   const auto text = rendered(report_samples::snapshot(), evaluation);
@@ -288,11 +288,11 @@ TEST_CASE("every family has a sample and no family uses a reserved label") {
 }
 
 TEST_CASE("silenced subscriptions keep their state but do not count as the oldest abandoned") {
-  auto evaluation = report_samples::evaluation();
-  for (auto& cursor : evaluation.cursors) {
+  auto cursors = report_samples::cursors();
+  for (auto& cursor : cursors) {
     if (cursor.cursor == "nightly" || cursor.cursor == "billing") cursor.silence = model::Silence{"kept", {}};
   }
-  const MetricsText metrics(rendered(report_samples::snapshot(), evaluation));
+  const MetricsText metrics(rendered(report_samples::snapshot(), report_samples::evaluation(cursors)));
   const auto of = [](const std::string& family, const std::string& ns) {
     const auto tenant = ns.substr(0, ns.find('/'));
     return family + R"({pulsar_cluster="prod \"eu\"",tenant=")" + tenant + R"(",pulsar_namespace=")" + ns + "\"";
@@ -339,12 +339,10 @@ TEST_CASE("cursor series are limited and suppressed cursors are counted") {
 }
 
 TEST_CASE("groups beyond the limit are counted without a group label, excluding silenced subscriptions") {
-  auto evaluation = report_samples::evaluation();
-  const auto of = [&evaluation](const std::string& name) {
-    return std::ranges::find_if(evaluation.cursors, [&](const auto& item) { return item.cursor == name; });
-  };
-  of("nightly")->silence = model::Silence{"read once a year", std::nullopt};
-  const MetricsText metrics(rendered(report_samples::snapshot(), evaluation, 1));
+  auto cursors = report_samples::cursors();
+  std::ranges::find(cursors, std::string_view("nightly"), &model::CursorVerdict::cursor)->silence =
+      model::Silence{"read once a year", std::nullopt};
+  const MetricsText metrics(rendered(report_samples::snapshot(), report_samples::evaluation(cursors), 1));
   const std::string ns = R"(tidemark_group_subscriptions{pulsar_cluster="prod \"eu\"",tenant="acme",)"
                          R"(pulsar_namespace="acme/orders",)";
   std::map<std::string, double> found;
@@ -395,12 +393,10 @@ TEST_CASE("the last activity is exported with the bounds that are known") {
   };
   for (const auto& row : rows) {
     INFO(row.description);
-    model::Evaluation evaluation;
-    evaluation.at_ms = kNow;
     auto cursor = report_samples::cursor("persistent://t/n/x", "s", model::State::kIdle);
     cursor.since_ms = row.since;
     cursor.age_high_ms = row.age_high;
-    evaluation.cursors = {cursor};
+    const auto evaluation = report_samples::evaluation_of({cursor});
     const MetricsText metrics(rendered(report_samples::snapshot(), evaluation));
     const auto value = [&metrics](const std::string& bound) -> std::optional<double> {
       for (const auto& [sample, entry_value] : metrics.samples) {

@@ -1,5 +1,7 @@
 #include "report/text/csv.h"
 
+#include <sstream>
+
 #include "support/catch.h"
 #include "unit/report/samples.h"
 
@@ -7,6 +9,16 @@ namespace csv_test {
 
 using namespace tidemark;
 using namespace tidemark::report;
+
+namespace {
+
+std::string csv_rows(const results::Evaluation& evaluation) {
+  std::ostringstream out;
+  write_csv_rows(out, evaluation);
+  return out.str();
+}
+
+}  // namespace
 
 // tests/integration/report also parses the output with Python's csv module.
 
@@ -44,8 +56,6 @@ TEST_CASE("CSV fields are quoted and protected against formula injection") {
 }
 
 TEST_CASE("CSV has one CRLF-terminated row per cursor") {
-  model::Evaluation evaluation;
-  evaluation.at_ms = report_samples::kNow;
   auto cursor = report_samples::cursor("persistent://t/n/x", "s", model::State::kAckHole);
   cursor.mark_delete = model::Position{101, -1};
   cursor.hole = model::Hole{{100, 15}, {100, 19}, 5, 1, 90, std::string("-consumer")};
@@ -53,25 +63,21 @@ TEST_CASE("CSV has one CRLF-terminated row per cursor") {
   cursor.created_ms = std::nullopt;
   cursor.offloaded = model::OffloadedBytes{.pinned = 600};
   cursor.silence = model::Silence{"kept, by law", 1767225600000};
-  evaluation.cursors.push_back(cursor);
-  model::Finding finding;
-  finding.rule = "ack_hole";
-  finding.topic = cursor.topic.str();
-  finding.cursor = cursor.cursor;
-  finding.summary = "5 entries, held";
-  evaluation.findings.push_back(finding);
+  const auto evaluation = report_samples::evaluation_of({cursor});
   CHECK(csv_rows(evaluation) ==
         "1736467200000,persistent://t/n/x,s,subscription,ack_hole,,1736380800000,warning,none,named,s,,1735689600000,,"
-        "777600,777601.5,observed,101,-1,107,3,0,42,42,1000,0,,2,100,15,5,'-consumer,false,\"5 entries, held\",\"kept, "
+        "777600,777601.5,observed,101,-1,107,3,0,42,42,1000,0,,2,100,15,5,'-consumer,false,"
+        "\"5 unacknowledged entries hold back 90 acknowledged entries. Cursor has not advanced for 9d and pins "
+        "1.0 kB (400 B on bookies, 600 B offloaded). Silenced until 2025-12-31: kept, by law\",\"kept, "
         "by law\",1767225600000,400,600,0,0,,,,true\r\n");
   CHECK(csv_rows({}).empty());
   const auto header = csv_header();
   CHECK(header.starts_with("at_ms,topic,cursor,kind,state,"));
   CHECK(
-      header.ends_with(",stale,summary,exception,exception_until_ms,pinned_bookie_bytes,pinned_offloaded_bytes,"
+      header.ends_with(",stale,summary,silence,silence_until_ms,pinned_bookie_bytes,pinned_offloaded_bytes,"
                        "reclaimable_bookie_bytes,reclaimable_offloaded_bytes,topic_reclaimable_bookie_bytes,"
                        "topic_reclaimable_offloaded_bytes,protection,age_confirmed\r\n"));
-  CHECK(std::ranges::count(header, ',') == std::ranges::count(csv_rows(evaluation), ',') - 2);
+  CHECK(std::ranges::count(header, ',') == std::ranges::count(csv_rows(evaluation), ',') - 3);
 }
 
 }  // namespace csv_test

@@ -19,7 +19,7 @@ model::Finding finding(Level level, std::string subject, std::string rule = "r",
 }
 
 report_samples::MetricsText render(std::vector<model::Finding> findings, report::MetricLimits limits = {}) {
-  model::Evaluation evaluation;
+  results::Evaluation evaluation;
   evaluation.findings = std::move(findings);
   report::CardinalityLimiter limiter;
   return report_samples::MetricsText(report::render_cluster_metrics({}, evaluation, limits, limiter));

@@ -13,6 +13,10 @@ using model::State;
 
 namespace {
 
+std::string findings_json(const results::Evaluation& evaluation) {
+  return findings_stream(evaluation, HealthyCursors::kInclude).rest();
+}
+
 rapidjson::Document parsed(const std::string& text) {
   rapidjson::Document document;
   document.Parse<rapidjson::kParseValidateEncodingFlag | rapidjson::kParseFullPrecisionFlag>(text.data(), text.size());
@@ -80,9 +84,9 @@ TEST_CASE("the JSON contains every field of a cursor") {
 TEST_CASE("unknown values are null instead of being omitted") {
   const auto document = parsed(findings_json(report_samples::evaluation()));
   const auto& blank = cursor_named(document, "blank");
-  for (const auto* name : {"last_state", "owner", "exception", "since_ms", "state_since_ms", "created_ms",
-                           "mark_delete", "last_confirmed", "consumers", "backlog_entries", "pinned_entries",
-                           "pinned_bytes", "reclaimable_bytes", "topic_reclaimable_bytes", "hole"}) {
+  for (const auto* name : {"last_state", "owner", "silence", "since_ms", "state_since_ms", "created_ms", "mark_delete",
+                           "last_confirmed", "consumers", "backlog_entries", "pinned_entries", "pinned_bytes",
+                           "reclaimable_bytes", "topic_reclaimable_bytes", "hole"}) {
     INFO(name);
     REQUIRE(blank.HasMember(name));
     CHECK(blank[name].IsNull());
@@ -96,13 +100,13 @@ TEST_CASE("unknown values are null instead of being omitted") {
 }
 
 TEST_CASE("the JSON contains the reason and expiry of a silence") {
-  auto evaluation = report_samples::evaluation();
-  evaluation.cursors.front().silence = model::Silence{"read once a year", 1767225600000};
-  const auto document = parsed(findings_json(evaluation));
-  CHECK(document["cursors"][0]["exception"]["reason"] == "read once a year");
-  CHECK(document["cursors"][0]["exception"]["until_ms"].GetInt64() == 1767225600000);
-  evaluation.cursors.front().silence = model::Silence{"read once a year", std::nullopt};
-  CHECK(parsed(findings_json(evaluation))["cursors"][0]["exception"]["until_ms"].IsNull());
+  auto cursors = report_samples::cursors();
+  cursors.front().silence = model::Silence{"read once a year", 1767225600000};
+  const auto document = parsed(findings_json(report_samples::evaluation(cursors)));
+  CHECK(document["cursors"][0]["silence"]["reason"] == "read once a year");
+  CHECK(document["cursors"][0]["silence"]["until_ms"].GetInt64() == 1767225600000);
+  cursors.front().silence = model::Silence{"read once a year", std::nullopt};
+  CHECK(parsed(findings_json(report_samples::evaluation(cursors)))["cursors"][0]["silence"]["until_ms"].IsNull());
 }
 
 TEST_CASE("hostile names are preserved, except that invalid UTF-8 is replaced") {
@@ -138,79 +142,48 @@ TEST_CASE("the JSON contains findings, evidence and coverage") {
 
 TEST_CASE("cursors are filtered and paged") {
   const auto evaluation = report_samples::evaluation();
-  CursorFilter filter;
-  filter.ns = "acme/orders";
-  filter.state = State::kAbandoned;
-  CHECK(names(cursors_stream(evaluation, filter).rest()) == "worker-1 worker-2 worker-3 billing spark-7");
-  filter.offset = 1;
-  filter.limit = 2;
-  const auto page = parsed(cursors_stream(evaluation, filter).rest());
+  const auto page_of = [&](const results::Filter& filter, std::size_t offset = 0, std::size_t limit = 1000) {
+    return cursors_stream(evaluation, filter, offset, limit).rest();
+  };
+  model::StateSet abandoned;
+  abandoned.add(State::kAbandoned);
+  const results::Filter filter{.ns = "acme/orders", .states = abandoned};
+  CHECK(names(page_of(filter)) == "worker-1 worker-2 worker-3 billing spark-7");
+  const auto page = parsed(page_of(filter, 1, 2));
   CHECK(page["total"].GetInt() == 5);
   CHECK(page["offset"].GetInt() == 1);
   CHECK(page["limit"].GetInt() == 2);
-  CHECK(names(cursors_stream(evaluation, filter).rest()) == "worker-2 worker-3");
-  filter.offset = 100;
-  CHECK(names(cursors_stream(evaluation, filter).rest()).empty());
+  CHECK(names(page_of(filter, 1, 2)) == "worker-2 worker-3");
+  CHECK(names(page_of(filter, 100, 2)).empty());
 
-  CursorFilter by_topic;
-  by_topic.topic = "persistent://acme/orders/events";
-  CHECK(names(cursors_stream(evaluation, by_topic).rest()) == "billing billing");
-  by_topic.topic = "persistent://acme/orders/events-partition-1";
-  CHECK(names(cursors_stream(evaluation, by_topic).rest()) == "billing");
-
-  CursorFilter by_tenant;
-  by_tenant.tenant = "beta";
-  by_tenant.state = State::kAbandoned;  // Matches the last known state of an unknown cursor.
-  CHECK(names(cursors_stream(evaluation, by_tenant).rest()) == "nightly");
-  CursorFilter by_name;
-  by_name.cursor = "spark-7";
-  CHECK(names(cursors_stream(evaluation, by_name).rest()) == "spark-7");
-}
-
-TEST_CASE("valid query parameters are parsed and invalid ones are rejected") {
-  const auto valid = parse_cursor_filter({{"tenant", "t"},
-                                          {"namespace", "t/n"},
-                                          {"topic", "persistent://t/n/x"},
-                                          {"cursor", "c"},
-                                          {"state", "idle"},
-                                          {"limit", "5"},
-                                          {"offset", "10"}});
-  REQUIRE(valid.has_value());
-  CHECK(valid->tenant == "t");
-  CHECK(valid->ns == "t/n");
-  CHECK(valid->topic == "persistent://t/n/x");
-  CHECK(valid->cursor == "c");
-  CHECK(valid->state == State::kIdle);
-  CHECK(valid->limit == 5);
-  CHECK(valid->offset == 10);
-  CHECK(parse_cursor_filter({})->limit == 1000);
-  using Query = std::vector<std::pair<std::string, std::string>>;
-  for (const auto& query : {Query{{"state", "broken"}}, Query{{"limit", "-1"}}, Query{{"limit", "1e3"}},
-                            Query{{"offset", ""}}, Query{{"offset", "99999999999999999999"}}, Query{{"namespace", "n"}},
-                            Query{{"topic", "x"}}, Query{{"tennant", "t"}}}) {
-    INFO(query[0].first << "=" << query[0].second);
-    CHECK(parse_cursor_filter(query).has_error());
-  }
+  CHECK(names(page_of({.topic = "persistent://acme/orders/events"})) == "billing billing");
+  CHECK(names(page_of({.topic = "persistent://acme/orders/events-partition-1"})) == "billing");
+  // Matches the last known state of an unknown cursor.
+  CHECK(names(page_of({.tenant = "beta", .states = abandoned})) == "nightly");
+  CHECK(names(page_of({.name = "spark-7"})) == "spark-7");
 }
 
 TEST_CASE("the findings stream omits cursors whose last known state is ok") {
-  model::Evaluation evaluation;
+  std::vector<model::CursorVerdict> cursors;
   const auto add = [&](const char* name, State state, std::optional<State> last_state) {
-    evaluation.cursors.push_back(report_samples::cursor("persistent://a/b/c", name, state));
-    evaluation.cursors.back().last_state = last_state;
+    cursors.push_back(report_samples::cursor("persistent://a/b/c", name, state));
+    cursors.back().last_state = last_state;
   };
   add("gone", State::kAbandoned, {});
   add("live", State::kOk, {});
   add("new", State::kUnknown, {});
   add("was-gone", State::kUnknown, State::kAbandoned);
   add("was-live", State::kUnknown, State::kOk);
+  const auto evaluation = report_samples::evaluation_of(cursors);
   CHECK(names(findings_stream(evaluation, HealthyCursors::kOmit).rest()) == "gone new was-gone");
   CHECK(names(findings_json(evaluation)) == "gone live new was-gone was-live");
 }
 
 TEST_CASE("a large document is produced in small pieces") {
-  auto evaluation = report_samples::evaluation();
-  evaluation.cursors.resize(1000, model::CursorVerdict(evaluation.cursors.at(0)));
+  std::vector<model::CursorVerdict> cursors;
+  for (int i = 0; i < 1000; ++i)
+    cursors.push_back(report_samples::cursor("persistent://a/b/c", std::to_string(i), State::kAbandoned));
+  auto evaluation = report_samples::evaluation(cursors);
   evaluation.findings.resize(1000, model::Finding(evaluation.findings.at(0)));
   evaluation.removed.resize(1000);
   for (int i = 0; i < 5000; ++i) evaluation.coverage_by_namespace["acme/" + std::to_string(i)] = {};

@@ -63,9 +63,10 @@ std::string row(const MetricsText& metrics, const std::string& name) {
 }
 
 TEST_CASE("docs/reference/metrics.md is current") {
-  auto evaluation = report_samples::evaluation();
+  auto cursors = report_samples::cursors();
   // The series for tiered storage exist only if something is offloaded.
-  for (auto& cursor : evaluation.cursors) cursor.offloaded = model::OffloadedBytes{1, 1, 1};
+  for (auto& cursor : cursors) cursor.offloaded = model::OffloadedBytes{1, 1, 1};
+  auto evaluation = report_samples::evaluation(cursors);
   for (auto& removed : evaluation.removed)
     removed.removed_reclaimable_offloaded_bytes = removed.freed_offloaded_bytes = 1;
   // These findings supply the tidemark_finding labels that the sample cluster lacks.

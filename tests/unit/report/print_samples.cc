@@ -1,6 +1,7 @@
 // Prints the sample cluster in the format named on the command line. tests/integration/report checks the output with
 // independent parsers.
 #include <iostream>
+#include <sstream>
 #include <string>
 
 #include "report/metrics/cluster_metrics.h"
@@ -12,14 +13,24 @@ using namespace tidemark;
 
 namespace {
 
+std::string findings_json(const results::Evaluation& evaluation) {
+  return report::findings_stream(evaluation, report::HealthyCursors::kInclude).rest();
+}
+
+std::string csv(const results::Evaluation& evaluation) {
+  std::ostringstream out;
+  report::write_csv_rows(out << report::csv_header(), evaluation);
+  return out.str();
+}
+
 std::string render(const std::string& format) {
   const auto evaluation = report_samples::evaluation();
   const auto snapshot = report_samples::snapshot();
   report::CardinalityLimiter limiter;
-  if (format == "findings") return report::findings_json(evaluation);
-  if (format == "cursors") return report::cursors_stream(evaluation, {}).rest();
-  if (format == "csv") return report::csv_header() + report::csv_rows(evaluation);
-  if (format == "empty") return report::findings_json({});
+  if (format == "findings") return findings_json(evaluation);
+  if (format == "cursors") return report::cursors_stream(evaluation, {}, 0, 1000).rest();
+  if (format == "csv") return csv(evaluation);
+  if (format == "empty") return findings_json({});
   if (format == "metrics")
     return report::render_cluster_metrics(snapshot, evaluation, {}, limiter) + report_samples::self_metrics();
   return {};

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "report/metrics/self_metrics.h"
-#include "unit/detect/summarized.h"
+#include "support/build_evaluation.h"
 
 namespace tidemark::report_samples {
 namespace {
@@ -17,7 +17,7 @@ const std::string kEvents = "persistent://acme/orders/events-partition-";
 const std::string kAudit = "persistent://acme/orders/audit";
 const std::string kOther = "persistent://acme/orders/other";
 
-void add_partitioned(model::Evaluation& out) {
+void add_partitioned(std::vector<CursorVerdict>& out) {
   auto stuck = cursor(kEvents + "0", "billing", State::kAbandoned);
   stuck.pinned_bytes = 5000;
   stuck.reclaimable_bytes = stuck.topic_reclaimable_bytes = 4000;
@@ -25,12 +25,12 @@ void add_partitioned(model::Evaluation& out) {
   auto moving = cursor(kEvents + "1", "billing", State::kOk);
   moving.pinned_bytes = 10;
   moving.topic_reclaimable_bytes = 0;
-  out.cursors.push_back(std::move(stuck));
-  out.cursors.push_back(std::move(moving));
+  out.push_back(std::move(stuck));
+  out.push_back(std::move(moving));
 }
 
 // On `audit`, two of three workers share the slowest position. On `other`, the slowest cursor is in another group.
-void add_groups(model::Evaluation& out) {
+void add_groups(std::vector<CursorVerdict>& out) {
   for (const auto* name : {"worker-1", "worker-2", "worker-3"}) {
     auto leftover = cursor(kAudit, name, State::kAbandoned);
     leftover.group = "worker-*";
@@ -38,12 +38,11 @@ void add_groups(model::Evaluation& out) {
     leftover.pinned_bytes = 3000;
     leftover.reclaimable_bytes = 100;
     leftover.topic_reclaimable_bytes = 900;
-    out.cursors.push_back(std::move(leftover));
+    out.push_back(std::move(leftover));
   }
-  auto& all = out.cursors;
-  all[all.size() - 3].tie = all[all.size() - 2].tie = tie({"worker-1", "worker-2"});
-  all.back().reclaimable_bytes = 0;
-  all.back().pinned_bytes = 1000;
+  out[out.size() - 3].tie = out[out.size() - 2].tie = tie({"worker-1", "worker-2"});
+  out.back().reclaimable_bytes = 0;
+  out.back().pinned_bytes = 1000;
 
   auto ahead = cursor(kOther, "worker-4", State::kUnused);
   ahead.group = "worker-*";
@@ -56,47 +55,47 @@ void add_groups(model::Evaluation& out) {
   slowest.pinned_bytes = 800;
   slowest.reclaimable_bytes = slowest.topic_reclaimable_bytes = 700;
   slowest.drain = model::Drain::kTtl;
-  out.cursors.push_back(std::move(ahead));
-  out.cursors.push_back(std::move(slowest));
+  out.push_back(std::move(ahead));
+  out.push_back(std::move(slowest));
 }
 
-void add_edge_cases(model::Evaluation& out) {
+void add_edge_cases(std::vector<CursorVerdict>& out) {
   auto hostile = cursor(hostile_topic(), hostile_name(), State::kIdle);
   hostile.evidence.emplace_back("note", hostile_name());
   hostile.group = hostile_name();
   hostile.hole = model::Hole{{100, 15}, {100, 19}, 5, 1, 90, std::nullopt};
-  out.cursors.push_back(std::move(hostile));
+  out.push_back(std::move(hostile));
 
   const std::string kept_topic = "persistent://beta/jobs/kept";
   auto kept = cursor(kept_topic, "nightly", State::kUnknown);
   kept.last_state = State::kAbandoned;
   kept.stale = true;
-  out.cursors.push_back(std::move(kept));
+  out.push_back(std::move(kept));
   CursorVerdict blank;
-  blank.topic = kept_topic;
+  blank.topic = testing::intern(kept_topic);
   blank.cursor = "blank";
-  out.cursors.push_back(std::move(blank));
+  out.push_back(std::move(blank));
   auto reader = cursor(kept_topic, "reader-1", State::kOk);
   reader.kind = model::CursorKind::kReader;
   reader.pinned_bytes = reader.reclaimable_bytes = 0;
-  out.cursors.push_back(std::move(reader));
+  out.push_back(std::move(reader));
   auto replicator = cursor(kept_topic, "pulsar.repl.eu", State::kRewound);
   replicator.kind = model::CursorKind::kReplicator;
   replicator.pinned_bytes = 50;
   replicator.evidence_kind = model::EvidenceKind::kBounded;
-  out.cursors.push_back(std::move(replicator));
+  out.push_back(std::move(replicator));
 }
 
 // Adds a finding for each unhealthy cursor, as detect::evaluate() does, and one topic finding.
-void add_findings(model::Evaluation& out) {
-  for (const auto& verdict : out.cursors) {
+void add_findings(const std::vector<CursorVerdict>& verdicts, results::Evaluation& out) {
+  for (const auto& verdict : verdicts) {
     const auto state = verdict.state == State::kUnknown ? verdict.last_state.value_or(State::kOk) : verdict.state;
     if (!model::descriptor_of(state).is_finding) continue;
     model::Finding finding;
     finding.rule = model::name_of(state);
     finding.severity = verdict.severity;
-    finding.topic = verdict.topic.str();
-    finding.cursor = verdict.cursor.str();
+    finding.topic = verdict.topic;
+    finding.cursor = verdict.cursor;
     finding.ns = "acme/orders";
     finding.subject = *finding.topic + " [" + *finding.cursor + "]";
     finding.since_ms = verdict.since_ms;
@@ -145,8 +144,8 @@ std::string hostile_topic() { return "persistent://beta/jobs/a<b>\"c\n\\d"; }
 
 model::CursorVerdict cursor(const std::string& topic, const std::string& name, State state) {
   model::CursorVerdict verdict;
-  verdict.topic = topic;
-  verdict.cursor = name;
+  verdict.topic = testing::intern(topic);
+  verdict.cursor = testing::intern(name);
   verdict.state = state;
   verdict.severity = model::descriptor_of(state).severity;
   verdict.group = name;
@@ -167,22 +166,29 @@ model::CursorVerdict cursor(const std::string& topic, const std::string& name, S
 
 std::shared_ptr<const model::Tie> tie(const std::vector<std::string>& names) {
   auto result = std::make_shared<model::Tie>();
-  result->cursors.assign(names.begin(), names.end());
+  for (const auto& name : names) result->cursors.push_back(testing::intern(name));
   result->count = names.size();
   return result;
 }
 
-model::Evaluation evaluation() {
-  model::Evaluation out;
-  out.totals = testing::summarized(snapshot()).totals;
-  out.at_ms = kNow;
+std::vector<CursorVerdict> cursors() {
+  std::vector<CursorVerdict> out;
   add_partitioned(out);
   add_groups(out);
   add_edge_cases(out);
-  std::ranges::stable_sort(out.cursors, [](const CursorVerdict& a, const CursorVerdict& b) {
-    return std::pair{a.topic, a.cursor} < std::pair{b.topic, b.cursor};
-  });
-  add_findings(out);
+  std::ranges::sort(out, {}, [](const CursorVerdict& verdict) { return std::pair{verdict.topic, verdict.cursor}; });
+  return out;
+}
+
+results::Evaluation evaluation_of(const std::vector<CursorVerdict>& verdicts) {
+  testing::Poll poll;
+  poll.at_ms = kNow;
+  return testing::build_evaluation(verdicts, poll);
+}
+
+results::Evaluation evaluation(const std::vector<CursorVerdict>& verdicts) {
+  auto out = testing::build_evaluation(verdicts, snapshot());
+  add_findings(verdicts, out);
   model::DiskForecast disk;
   disk.bookie = "bookie-0:8000";
   disk.dir = "/data/b";
@@ -214,8 +220,8 @@ model::Evaluation evaluation() {
   return out;
 }
 
-model::Snapshot snapshot() {
-  model::Snapshot out;
+testing::Poll snapshot() {
+  testing::Poll out;
   out.at_ms = out.reached_ms = kNow;
   out.cluster = "prod \"eu\"";
   out.version = "4.0.7";

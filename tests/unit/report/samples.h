@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "model/finding.h"
-#include "model/snapshot.h"
+#include "results/evaluation.h"
+#include "support/poll.h"
 
 namespace tidemark::report_samples {
 
@@ -24,8 +24,14 @@ model::CursorVerdict cursor(const std::string& topic, const std::string& name, m
 // Returns a set of cursors that free storage only if they are all deleted.
 std::shared_ptr<const model::Tie> tie(const std::vector<std::string>& names);
 
-model::Evaluation evaluation();
-model::Snapshot snapshot();
+// Returns the verdicts of the sample cluster, ordered by topic and cursor.
+std::vector<model::CursorVerdict> cursors();
+// Returns the sample cluster with these verdicts and their findings.
+results::Evaluation evaluation(const std::vector<model::CursorVerdict>& verdicts = cursors());
+testing::Poll snapshot();
+
+// Returns an evaluation at kNow that has nothing but these verdicts.
+results::Evaluation evaluation_of(const std::vector<model::CursorVerdict>& verdicts);
 
 // Returns serialized self metrics in which every family has a sample.
 std::string self_metrics();

@@ -1,6 +1,6 @@
 #include "report/text/tables.h"
 
-#include "report/overview_text.h"
+#include "report/overview.h"
 #include "report/text/display_text.h"
 #include "report/text/table_layout.h"
 #include "support/catch.h"
@@ -56,8 +56,8 @@ TEST_CASE("the table shows groups, subscriptions, other findings and coverage") 
     INFO(billing);
     CHECK(contains(billing, cell));
   }
-  CHECK(contains(text, "summary of billing; on 1 of 2 partitions; owner payments"));
-  CHECK(contains(text, "summary of spark-7; only message TTL advances the cursor"));
+  CHECK(contains(text, "no consumer is connected. Pins 5.0 kB; abandoned on 1 of 2 partitions; owner payments."));
+  CHECK(contains(text, "Pins 800 B; only message TTL advances the cursor."));
   CHECK(contains(line_with(text, {"nightly"}), "abandoned (last known)"));
   CHECK(contains(line_with(text, {"pulsar.repl.eu"}), ">= 9d"));
   CHECK(contains(line_with(text, {"spark-7", "101:-1"}), "101:-1"));
@@ -69,27 +69,28 @@ TEST_CASE("the table shows groups, subscriptions, other findings and coverage") 
 }
 
 TEST_CASE("silenced subscriptions are marked and listed last") {
-  auto evaluation = report_samples::evaluation();
-  for (auto& cursor : evaluation.cursors) {
+  auto cursors = report_samples::cursors();
+  for (auto& cursor : cursors) {
     if (cursor.cursor == "billing" || cursor.cursor == "worker-4") cursor.silence = model::Silence{"kept", {}};
   }
-  const auto text = findings_table(evaluation, {});
+  const auto text = findings_table(report_samples::evaluation(cursors), {});
   CHECK(contains(line_with(text, {"billing"}), "abandoned (silenced)"));
   CHECK(text.find("spark-7") < text.find("billing"));
   CHECK(contains(text, "3 abandoned, 1 unused on 2 topics; 1 silenced"));
 }
 
 TEST_CASE("a group shows an owner only if all members have the same owner") {
-  auto evaluation = report_samples::evaluation();
+  auto cursors = report_samples::cursors();
   model::CursorVerdict* last = nullptr;
-  for (auto& cursor : evaluation.cursors) {
+  for (auto& cursor : cursors) {
     if (cursor.group != "worker-*") continue;
     cursor.owner = std::string("team-a");
     last = &cursor;
   }
-  CHECK(contains(findings_table(evaluation, {}), "3 abandoned, 1 unused on 2 topics; owner team-a"));
+  CHECK(contains(findings_table(report_samples::evaluation(cursors), {}),
+                 "3 abandoned, 1 unused on 2 topics; owner team-a"));
   last->owner = std::string("team-b");
-  CHECK_FALSE(contains(findings_table(evaluation, {}), "owner team-a"));
+  CHECK_FALSE(contains(findings_table(report_samples::evaluation(cursors), {}), "owner team-a"));
 }
 
 TEST_CASE("no line is wider than the terminal") {
@@ -107,8 +108,8 @@ TEST_CASE("no line is wider than the terminal") {
 
 TEST_CASE("at 80 columns a row stays on one line and shortened names are repeated in full") {
   const std::string topic = "logistics/warehouse-europe/shipment-status-updates";
-  model::Evaluation evaluation;
-  evaluation.cursors.push_back(report_samples::cursor("persistent://" + topic, "billing", State::kAbandoned));
+  const auto evaluation =
+      report_samples::evaluation_of({report_samples::cursor("persistent://" + topic, "billing", State::kAbandoned)});
   TableOptions options;
   options.width = 80;
   const auto text = findings_table(evaluation, options);
@@ -140,13 +141,14 @@ TEST_CASE("the table for an empty cluster reports no findings") {
 }
 
 TEST_CASE("a truncated section shows the number of omitted rows") {
-  model::Evaluation evaluation;
+  std::vector<model::CursorVerdict> cursors;
   for (int i = 0; i < 30; ++i) {
     auto cursor =
         report_samples::cursor("persistent://t/n/x" + std::to_string(i), "s" + std::to_string(i), State::kIdle);
-    cursor.topic_reclaimable_bytes = i;
-    evaluation.cursors.push_back(cursor);
+    cursor.reclaimable_bytes = i;
+    cursors.push_back(cursor);
   }
+  const auto evaluation = report_samples::evaluation_of(cursors);
   TableOptions options;
   options.rows = 5;
   const auto text = findings_table(evaluation, options);
@@ -185,7 +187,7 @@ TEST_CASE("ages are formatted as exact values, bounds or ranges") {
     cursor.evidence_kind = row.kind;
     CHECK(age_text(cursor, kNow) == row.text);
   }
-  GroupRow group;
+  results::Group group;
   CHECK(age_text(group) == "-");
   group.min_age = Duration{8 * kDay + 7'200'000};
   group.max_age = Duration{41 * kDay + 7'200'000};

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "support/catch.h"
+#include "support/poll.h"
 
 namespace protection_test {
 
@@ -17,7 +18,7 @@ namespace {
 
 // A topic with three closed ledgers, and the candidate "old" in the first.
 struct Topic {
-  model::Snapshot snapshot;
+  testing::Poll snapshot;
   std::shared_ptr<model::TopicView> view = std::make_shared<model::TopicView>();
 
   Topic() {
@@ -42,9 +43,13 @@ struct Topic {
   }
 
   ProtectionSet of_old() const {
-    return retention::Protections(snapshot)
+    return retention::Protections(snapshot.with_marks())
         .classify(*view, [&](auto i) { return view->cursors[i].name.starts_with("old"); })
         .at(0);
+  }
+
+  Protection against_expiration() const {
+    return retention::Protections(snapshot.with_marks()).against_expiration(*view).at(0);
   }
 };
 
@@ -98,14 +103,14 @@ TEST_CASE("a terminated topic is protected from Pulsar 5 on") {
 
 TEST_CASE("expiration is unsafe for every dead-letter name that cleanup protects") {
   Topic topic;
-  CHECK_FALSE(retention::Protections(topic.snapshot).expiration_is_unsafe(*topic.view));
+  CHECK(topic.against_expiration() == Protection::kNone);
   for (const std::string name : {"orders-DLQ", "orders-dead-letter", "orders.dlq"}) {
     topic.view->name = "persistent://acme/shop/" + name;
     CHECK(topic.of_old() == ProtectionSet{Protection::kDeadLetter});
-    CHECK(retention::Protections(topic.snapshot).expiration_is_unsafe(*topic.view));
+    CHECK(topic.against_expiration() == Protection::kDeadLetter);
   }
   topic.view->cursors[0].replicated = true;  // never expires
-  CHECK_FALSE(retention::Protections(topic.snapshot).expiration_is_unsafe(*topic.view));
+  CHECK(topic.against_expiration() == Protection::kNone);
 }
 
 }  // namespace protection_test

@@ -14,6 +14,7 @@
 #include "storage/state.h"
 #include "storage/state_folder.h"
 #include "support/catch.h"
+#include "support/poll.h"
 #include "unit/storage/state_files.h"
 
 namespace state_disk_test {
@@ -26,7 +27,7 @@ TEST_CASE("exceeding the size limit leaves the file unchanged") {
   const Folder folder;
   const auto path = folder / "blue.state";
   history::History history;
-  history.observe(frozen(50, kStart));
+  testing::observe_poll(history, frozen(50, kStart));
   storage::StateFile file(options(path));
   REQUIRE(storage::save(file, history, kStart).has_value());
   const auto good = bytes_of(path);
@@ -34,7 +35,7 @@ TEST_CASE("exceeding the size limit leaves the file unchanged") {
   storage::StateFile limited(options(path, static_cast<std::int64_t>(good.size()) + 100));
   REQUIRE(storage::restore(limited, larger).has_value());
   Cluster cluster(1, 300);
-  larger.observe(cluster.poll(kStart + kMinute));
+  testing::observe_poll(larger, cluster.poll(kStart + kMinute));
   const auto written = storage::save(limited, larger, kStart + kMinute);
   REQUIRE_FALSE(written.has_value());
   CHECK(written.error().code() == Errc::kTooLarge);
@@ -49,10 +50,10 @@ TEST_CASE("a temporarily full disk loses no history") {
   Cluster cluster(4, 200);
   history::History history;
   storage::StateFile file(options(path));
-  history.observe(cluster.poll(kStart));
+  testing::observe_poll(history, cluster.poll(kStart));
   REQUIRE(storage::save(file, history, kStart).has_value());
   const auto good = bytes_of(path);
-  history.observe(cluster.poll(kStart + kMinute));
+  testing::observe_poll(history, cluster.poll(kStart + kMinute));
   {
     // Simulate a full disk with a file size limit, which also applies to root.
     struct rlimit before{};
@@ -67,7 +68,7 @@ TEST_CASE("a temporarily full disk loses no history") {
     CHECK(failed.error().text().starts_with(path + ": cannot be written: "));
   }
   CHECK(bytes_of(path) == good);
-  history.observe(cluster.poll(kStart + 2 * kMinute));
+  testing::observe_poll(history, cluster.poll(kStart + 2 * kMinute));
   REQUIRE(storage::save(file, history, kStart + 2 * kMinute).has_value());
   history::History again;
   storage::StateFile reader(options(path));
@@ -77,7 +78,7 @@ TEST_CASE("a temporarily full disk loses no history") {
 
 TEST_CASE("errors for an unwritable directory include the path") {
   history::History history;
-  history.observe(frozen(1, kStart));
+  testing::observe_poll(history, frozen(1, kStart));
   storage::StateFile file(options("/proc/tidemark/blue.state"));
   const auto written = storage::save(file, history, kStart);
   REQUIRE_FALSE(written.has_value());
@@ -94,7 +95,7 @@ TEST_CASE("the first successful write includes the polls that failed to save") {
   history::History history;
   storage::StateFile file(options(path));
   for (int poll = 0; poll < 4; ++poll) {
-    history.observe(cluster.poll(kStart + poll * kMinute));
+    testing::observe_poll(history, cluster.poll(kStart + poll * kMinute));
     if (poll == 3) fs::create_directory(folder / "later");
     CHECK(storage::save(file, history, kStart + poll * kMinute).has_value() == (poll == 3));
   }
@@ -114,7 +115,7 @@ TEST_CASE("a corrupt file is not replaced until it has been backed up") {
   REQUIRE(restored.has_value());
   CHECK(restored->problem.has_value());
   CHECK(restored->backup_path.empty());
-  history.observe(frozen(5, kStart));
+  testing::observe_poll(history, frozen(5, kStart));
   storage::StateFile next(options(path));  // simulates a configuration reload
   next.follow(file);
   for (auto* writer : {&file, &next}) {
@@ -133,7 +134,7 @@ TEST_CASE("renaming a cluster backs up an existing file with the new name") {
   write_bytes(path, "green's");
   history::History history;
   storage::StateFile blue(options(folder / "blue.state"));
-  history.observe(frozen(5, kStart));
+  testing::observe_poll(history, frozen(5, kStart));
   REQUIRE(storage::save(blue, history, kStart).has_value());
   CHECK(blue.release_backup_path().empty());
   storage::StateFile green(options(path));
@@ -224,10 +225,10 @@ TEST_CASE("a deleted state file is recreated") {
   const auto path = folder / "blue.state";
   history::History history;
   storage::StateFile file(options(path));
-  history.observe(frozen(5, kStart));
+  testing::observe_poll(history, frozen(5, kStart));
   REQUIRE(storage::save(file, history, kStart).has_value());
   fs::remove(path);
-  history.observe(frozen(5, kStart + kMinute));
+  testing::observe_poll(history, frozen(5, kStart + kMinute));
   REQUIRE(storage::save(file, history, kStart + kMinute).has_value());
   history::History again;
   storage::StateFile reader(options(path));
@@ -243,17 +244,17 @@ TEST_CASE("writing stops when another process has written the file") {
   history::History history;
   history::History other;
   storage::StateFile ours(options(path));
-  history.observe(cluster.poll(kStart));
+  testing::observe_poll(history, cluster.poll(kStart));
   REQUIRE(storage::save(ours, history, kStart).has_value());
   storage::StateFile theirs(options(path));
   REQUIRE(storage::restore(theirs, other).has_value());
   const bool recreate = GENERATE(false, true);
   if (recreate) fs::remove(path);
-  other.observe(cluster.poll(kStart + kMinute));
+  testing::observe_poll(other, cluster.poll(kStart + kMinute));
   REQUIRE(storage::save(theirs, other, kStart + kMinute).has_value());
   const auto good = bytes_of(path);
   storage::StateFile next(options(path));  // simulates a configuration reload
-  history.observe(cluster.poll(kStart + kMinute));
+  testing::observe_poll(history, cluster.poll(kStart + kMinute));
   for (auto* writer : {&ours, &next}) {
     const auto saved = storage::save(*writer, history, kStart + kMinute);
     REQUIRE_FALSE(saved.has_value());

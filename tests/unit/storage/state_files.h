@@ -17,6 +17,7 @@
 
 #include "storage/state.h"
 #include "support/catch.h"
+#include "support/poll.h"
 #include "unit/history/random_topic.h"
 
 namespace tidemark::testing {
@@ -81,8 +82,8 @@ class Cluster {
     for (int i = 0; i < topics; ++i) topics_.emplace_back(seed * 100 + static_cast<unsigned>(i));
   }
 
-  model::Snapshot poll(TimeMs now) {
-    model::Snapshot snapshot;
+  Poll poll(TimeMs now) {
+    Poll snapshot;
     snapshot.at_ms = now;
     for (std::size_t i = 0; i < topics_.size(); ++i) {
       if (rng_() % 10 == 0) continue;
@@ -98,8 +99,8 @@ class Cluster {
   std::vector<RandomTopic> topics_;
 };
 
-inline model::Snapshot frozen(int topics, TimeMs now) {
-  model::Snapshot snapshot;
+inline Poll frozen(int topics, TimeMs now) {
+  Poll snapshot;
   snapshot.at_ms = now;
   OneCursor seen;
   for (int i = 0; i < topics; ++i) {
@@ -125,7 +126,7 @@ struct Recorded {
     storage::StateFile file(options(path));
     for (int poll = 0; poll < polls; ++poll) {
       const auto now = kStart + poll * kMinute;
-      history.observe(cluster.poll(now));
+      observe_poll(history, cluster.poll(now));
       REQUIRE(storage::save(file, history, now).has_value());
       history::History copy;
       history.for_each_packed([&](history::PackedTopic& topic) {
@@ -160,7 +161,7 @@ inline storage::Restored check_recovery(const Recorded& recorded, bool write = t
   if (!write) return *restored;
   const auto now = kStart + 1000 * kMinute;
   Cluster cluster(8);
-  history.observe(cluster.poll(now));
+  observe_poll(history, cluster.poll(now));
   REQUIRE(storage::save(file, history, now).has_value());
   history::History again;
   storage::StateFile reader(options(recorded.path));

@@ -14,6 +14,7 @@
 #include <set>
 
 #include "support/catch.h"
+#include "support/poll.h"
 #include "unit/storage/state_files.h"
 
 namespace state_test {
@@ -38,9 +39,9 @@ TEST_CASE("history restored after restarts equals uninterrupted history") {
         history->series().add("a", now, poll / 7, Duration{kDay});
         if (poll % 3 == 1) history->series().add("b" + std::to_string(poll), now, poll, Duration{kDay});
       }
-      expected.observe(snapshot);
+      testing::observe_poll(expected, snapshot);
       expected.evict_expired(now);
-      other->observe(snapshot);
+      testing::observe_poll(*other, snapshot);
       other->evict_expired(now);
       REQUIRE(storage::save(*file, *other, now).has_value());
       if (poll % 3 != 0) continue;
@@ -63,7 +64,7 @@ TEST_CASE("unchanged topics are not written again") {
   history::History history;
   for (int poll = 0; poll < 20; ++poll) {
     const auto now = kStart + poll * kMinute;
-    history.observe(frozen(1000, now));
+    testing::observe_poll(history, frozen(1000, now));
     const auto before = file.bytes();
     REQUIRE(storage::save(file, history, now).has_value());
     // The history still changes during the first few polls.
@@ -84,7 +85,7 @@ TEST_CASE("the file is compacted when it has doubled in size") {
   std::int64_t max = 0;
   for (int poll = 0; poll < 12; ++poll) {
     const auto now = kStart + poll * kMinute;
-    history.observe(cluster.poll(now));
+    testing::observe_poll(history, cluster.poll(now));
     REQUIRE(storage::save(file, history, now).has_value());
     if (first == 0) first = file.bytes();
     max = std::max(max, file.bytes());
@@ -178,7 +179,7 @@ TEST_CASE("the clock sample is saved and a backward jump rewrites the file") {
   storage::StateFile file(options(folder / "blue.state"));
   const history::ClockSample clock{kStart + 10 * kDay, Duration{-10 * kDay}};  // the local clock is ten days ahead
   history.adjust_to_clock(clock);
-  history.observe(frozen(1, clock.at_ms));
+  testing::observe_poll(history, frozen(1, clock.at_ms));
   REQUIRE(storage::save(file, history, clock.at_ms).has_value());
 
   history::History again;
@@ -189,7 +190,7 @@ TEST_CASE("the clock sample is saved and a backward jump rewrites the file") {
   const auto now = kStart + kMinute;
   again.adjust_to_clock({now, Duration{0}});
   CHECK(again.release_clock_shift() == Duration{-10 * kDay});
-  again.observe(frozen(1, now));
+  testing::observe_poll(again, frozen(1, now));
   REQUIRE(storage::save(reader, again, now).has_value());
 
   history::History third;
@@ -237,7 +238,7 @@ TEST_CASE("last-seen times do not advance past a corrupt frame") {
   history::History history;
   storage::StateFile file(options(path));
   for (int poll = 0; poll < 3; ++poll) {
-    history.observe(frozen(3, kStart + poll * kMinute));
+    testing::observe_poll(history, frozen(3, kStart + poll * kMinute));
     REQUIRE(storage::save(file, history, kStart + poll * kMinute).has_value());
   }
   auto bytes = bytes_of(path);
@@ -288,11 +289,11 @@ void write_sample_file(const std::string& path) {
     topic->cursors.push_back(seen.at(now, {101, 19}).cursor);
     seen.cursor.name = "worker";
     topic->cursors.push_back(seen.at(now, {102, day}, day % 2).cursor);
-    model::Snapshot snapshot;
+    testing::Poll snapshot;
     snapshot.at_ms = now;
     snapshot.topics = {topic};
     {
-      history::History::Walk walk(history, snapshot);
+      auto walk = testing::start_walk(history, snapshot);
       const auto walked = walk.observe(*topic);
       walked.topic.topic_level.last_findings = {{"held_without_cursor", model::Severity::kInfo, 0}};
       auto& abandoned = *walked.cursors[0];

@@ -48,7 +48,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
                         {"usage_percent", fact_of(percent)},
                         {"writable_dirs", fact_of(writable)},
                         {"threshold_percent", usage_limit_of(bookie) * kPercent},
-                        {"answers", bookie.reachable}};
+                        {"reachable", bookie.reachable}};
     if (const auto index = index_usage_of(bookie))
       finding.evidence.emplace_back("index_usage_percent", *index * kPercent);
     if (bookie.writable_index_dirs)

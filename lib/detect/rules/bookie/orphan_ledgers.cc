@@ -124,9 +124,9 @@ void check(const ClusterContext& c, RuleOutput& out) {
                       {"cursor_gone", sums.cursor_deleted},
                       {"oldest_ms", sums.oldest_ms},
                       {"ledger_ids", format_ids(orphans)},
-                      {"largest_of", orphans.front()->ledger.topic},
-                      {"looked_ms", now->at_ms},
-                      {"looked_before_ms", before->at_ms}};
+                      {"largest_ledger_topic", orphans.front()->ledger.topic},
+                      {"scanned_ms", now->at_ms},
+                      {"scanned_before_ms", before->at_ms}};
 }
 
 }  // namespace

@@ -31,7 +31,7 @@ struct Removals {
   std::map<std::string_view, const model::RemovedCursor*> by_topic;
 };
 
-Removals pending_removals(const model::Evaluation& evaluation, TimeMs now) {
+Removals pending_removals(const results::Evaluation& evaluation, TimeMs now) {
   Removals removals;
   std::map<std::string_view, std::int64_t> counts;
   for (const auto& cursor : evaluation.removed) {

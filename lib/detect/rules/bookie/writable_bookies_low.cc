@@ -65,9 +65,10 @@ struct FailingTopics {
   std::string first;
 };
 
-FailingTopics failing_topics(const model::Snapshot& snapshot) {
+FailingTopics failing_topics(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
   FailingTopics failing;
-  for (const auto& topic : snapshot.topics) {
+  for (const auto& detailed : evaluation.detailed_topics()) {
+    const auto& topic = detailed->view;
     const bool fresh =
         snapshot.at_ms - topic->internal_at_ms <= (topic->refresh_interval + 2 * snapshot.interval).count();
     if (!topic->last_ledger_failed || !fresh || topic->loaded == model::Loaded::kNo) continue;
@@ -94,7 +95,7 @@ std::string summary_of(const Bookies& bookies, std::optional<std::int64_t> ensem
 
 void check(const ClusterContext& c, RuleOutput& out) {
   const auto bookies = count(c);
-  const auto failing = failing_topics(c.snapshot);
+  const auto failing = failing_topics(c.snapshot, c.evaluation);
   const auto [ensemble, too_large] = largest_ensemble(c.snapshot, bookies.all);
   // If fewer bookies are known than the default ensemble size, the bookie list must be incomplete.
   const bool countable = ensemble && bookies.all >= *ensemble;
@@ -110,8 +111,8 @@ void check(const ClusterContext& c, RuleOutput& out) {
                       {"writable", bookies.writable()},
                       {"read_only", bookies.read_only},
                       {"unregistered", bookies.unregistered},
-                      {"silent", bookies.unreachable},
-                      {"disks_will_be_full", bookies.filling},
+                      {"unreachable", bookies.unreachable},
+                      {"filling", bookies.filling},
                       {"ensemble_size", ensemble ? model::Fact(*ensemble) : model::Fact(nullptr)},
                       {"topics_without_ledger", failing.topics}};
   if (!too_large.empty()) finding.evidence.emplace_back("ensemble_too_large", too_large);

@@ -14,7 +14,6 @@
 #include "detect/rules/disk/stored.h"
 #include "detect/rules/disk/write_stop.h"
 #include "detect/rules/rule.h"
-#include "model/lookup.h"
 #include "model/policies.h"
 
 namespace tidemark::detect::rules::disk_full_forecast {
@@ -37,25 +36,18 @@ std::string_view only_group(std::span<const model::CursorVerdict> cursors) {
   return only;
 }
 
-std::int64_t physical_bytes(const ClusterContext& c, const model::CursorVerdict& verdict) {
-  const auto* topic = model::find_topic(c.snapshot, verdict.topic.view());
-  if (topic == nullptr) return 0;
-  const auto bytes = verdict.topic_reclaimable_bytes.value_or(0) - offloaded_of(verdict).topic_reclaimable;
+std::int64_t physical_bytes(const ClusterContext& c, const results::Topic& topic) {
+  const auto bytes = topic.totals.pinned.reclaimable_bytes.value_or(0) - topic.totals.pinned.offloaded.reclaimable;
   return std::max<std::int64_t>(0, bytes) *
-         std::max<std::int64_t>(1, model::write_quorum_of(c.snapshot, *topic).value.value_or(1));
+         std::max<std::int64_t>(1, model::write_quorum_of(c.snapshot, *topic.view).value.value_or(1));
 }
 
 // Returns the name pattern, such as "etl-*", whose abandoned and unused subscriptions would free the most disk space if
 // deleted.
 std::optional<Group> worst_group(const ClusterContext& c) {
   std::map<std::string_view, std::int64_t> groups;
-  const std::span<const model::CursorVerdict> all{c.evaluation.cursors};
-  for (std::size_t begin = 0; begin < all.size();) {
-    auto end = begin + 1;
-    while (end < all.size() && all[end].topic == all[begin].topic) ++end;
-    const auto group = only_group(all.subspan(begin, end - begin));
-    if (!group.empty()) groups[group] += physical_bytes(c, all[begin]);
-    begin = end;
+  for (const auto& topic : c.evaluation.detailed_topics()) {
+    if (const auto group = only_group(topic->cursors); !group.empty()) groups[group] += physical_bytes(c, *topic);
   }
   std::optional<Group> worst;
   for (const auto& [name, bytes] : groups) {
@@ -84,7 +76,7 @@ void add_facts(model::Finding& finding, const model::DiskForecast& forecast) {
                       {"full_earliest_ms", fact_of(forecast.full_earliest_ms)},
                       {"full_ms", fact_of(forecast.full_ms)},
                       {"full_latest_ms", fact_of(forecast.full_latest_ms)},
-                      {"watched_ms", forecast.to_ms - forecast.from_ms},
+                      {"observed_duration_ms", forecast.to_ms - forecast.from_ms},
                       {"retention_filling_percent", forecast.filling_share * kPercent}};
 }
 
@@ -123,7 +115,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     if (is_imminent(*forecast, now, c.store) && is_credible) finding.severity = model::Severity::kCritical;
     finding.since_ms = forecast->from_ms;
     add_facts(finding, *forecast);
-    finding.evidence.emplace_back("answers", bookie.reachable);
+    finding.evidence.emplace_back("reachable", bookie.reachable);
     const auto stop_ms = write_stop_ms(bookie, c.evaluation.disks);
     finding.evidence.emplace_back("writes_stop_ms", fact_of(stop_ms));
     finding.summary = summary_of(bookie, *forecast, stop_ms, now);

@@ -368,11 +368,13 @@ model::Fact rate_of(const std::optional<double>& rate) {
 }
 
 model::Evidence evidence_of(const DiskGrowth& growth) {
-  model::Evidence facts{
-      {"cause", std::string(name_of(growth.cause))},     {"usage_percent", growth.usage * kPercent},
-      {"growth_percent_points", growth.rise * kPercent}, {"percent_per_day", growth.per_day * kPercent},
-      {"watched_ms", growth.to_ms - growth.from_ms},     {"growth_physical_bytes", growth.bytes},
-      {"growth_is_estimated", growth.estimated}};
+  model::Evidence facts{{"cause", std::string(name_of(growth.cause))},
+                        {"usage_percent", growth.usage * kPercent},
+                        {"growth_percent_points", growth.rise * kPercent},
+                        {"percent_per_day", growth.per_day * kPercent},
+                        {"observed_duration_ms", growth.to_ms - growth.from_ms},
+                        {"growth_physical_bytes", growth.bytes},
+                        {"growth_is_estimated", growth.estimated}};
   std::int64_t attributed = 0;
   for (std::size_t i = 0; i < kShares.size(); ++i) {
     if (static_cast<GrowthCause>(i) != GrowthCause::kUnexplained) attributed += growth.by_cause.at(i);

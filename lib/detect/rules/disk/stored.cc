@@ -84,11 +84,11 @@ std::string category_series(StorageCategory category, std::string_view ns) {
   return std::string(kNames.at(static_cast<std::size_t>(category))).append(ns);
 }
 
-std::optional<model::StoredBytes> stored_bytes_of(const model::TopicView& topic,
-                                                  std::span<const model::CursorVerdict> cursors) {
+std::optional<results::StoredBytes> stored_bytes_of(const model::TopicView& topic,
+                                                    std::span<const model::CursorVerdict> cursors) {
   // A shadow topic reports the ledgers of its source topic.
   if (!topic.shadow_source.empty() || (!cursors.empty() && cursors.front().on_shadow_topic))
-    return model::StoredBytes{};
+    return results::StoredBytes{};
   const auto reported = total_of(topic);
   if (!reported) return std::nullopt;
   const auto* holder = holder_of(cursors);
@@ -97,16 +97,16 @@ std::optional<model::StoredBytes> stored_bytes_of(const model::TopicView& topic,
   const auto pinned = holder != nullptr ? holder->pinned_bytes.value_or(total) : total;
   // The oldest ledgers are offloaded first, so the backlog on bookies is capped at the size that is not offloaded.
   const auto backlog = std::clamp<std::int64_t>(topic.backlog_bytes.value_or(pinned), 0, total);
-  model::StoredBytes stored{};
+  results::StoredBytes stored{};
   stored.at(static_cast<std::size_t>(StorageCategory::kAcknowledged)) = total - backlog;
   stored.at(static_cast<std::size_t>(category)) = backlog;
   return stored;
 }
 
-void observe_stored(const model::Evaluation& evaluation, const Thresholds& thresholds,
+void observe_stored(const results::Evaluation& evaluation, const Thresholds& thresholds,
                     history::TimeSeriesStore& store) {
   constexpr std::int64_t kTopicsPerUnknown = 20;  // skip a namespace if more than 1 in 20 topics has an unknown size
-  for (const auto& [ns, totals] : evaluation.totals) {
+  for (const auto& [ns, totals] : evaluation.namespaces()) {
     if (totals.topics.unknown_size * kTopicsPerUnknown > totals.topics.topics) continue;
     const auto& stored = totals.topics.stored;
     store.add(total_series(ns), evaluation.at_ms, std::reduce(stored.begin(), stored.end()), thresholds.disk_window);

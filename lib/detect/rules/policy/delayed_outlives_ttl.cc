@@ -43,7 +43,7 @@ void check_cursor(const CursorContext& c, std::chrono::seconds ttl, RuleOutput& 
   }
   finding.evidence = {{"expired_undelivered", lost ? lost->messages : 0},
                       {"delayed", delayed},
-                      {"stands_since_ms", c.history.frozen_since_ms},
+                      {"position_unchanged_since_ms", c.history.frozen_since_ms},
                       {"ttl_seconds", ttl.count()}};
 }
 

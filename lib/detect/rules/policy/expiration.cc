@@ -14,9 +14,9 @@ bool may_expire_before_return(const Absence& absence, Duration limit) {
   return *absence.present <= latest && latest > limit;
 }
 
-bool expiration_is_unsafe(const model::Evaluation& evaluation, std::string_view ns) {
-  const auto totals = evaluation.totals.find(ns);
-  return totals != evaluation.totals.end() && totals->second.topics.unsafe_expiration > 0;
+bool expiration_is_unsafe(const results::Evaluation& evaluation, std::string_view ns) {
+  const auto totals = evaluation.namespaces().find(ns);
+  return totals != evaluation.namespaces().end() && totals->second.topics.unsafe_expiration > 0;
 }
 
 }  // namespace tidemark::detect

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/time.h"
-#include "model/finding.h"
+#include "results/evaluation.h"
 
 namespace tidemark::detect {
 
@@ -36,7 +36,7 @@ Duration latest_return(Duration longest);
 // Returns true if the consumer is still expected to return, but possibly after the subscription has expired.
 bool may_expire_before_return(const Absence& absence, Duration limit);
 
-// True if subscription expiration could delete a subscription in the namespace that is protected from cleanup.
-bool expiration_is_unsafe(const model::Evaluation& evaluation, std::string_view ns);
+// True if subscription expiration could delete a subscription in the namespace that is protected or silenced.
+bool expiration_is_unsafe(const results::Evaluation& evaluation, std::string_view ns);
 
 }  // namespace tidemark::detect

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -65,15 +66,12 @@ TimeMs seen_ms(const model::Snapshot& snapshot, const model::TopicView& topic, c
 }
 
 bool is_inactive(const model::CursorVerdict& verdict) {
-  const auto state = verdict.state;
-  const bool inactive =
-      state == model::State::kAbandoned || state == model::State::kIdle || state == model::State::kUnused;
-  return inactive && verdict.kind == model::CursorKind::kSubscription && verdict.since_ms && !verdict.silence &&
-         (!is_muted(verdict) || verdict.protection == model::Protection::kReplicated);
+  return is_consumerless(verdict.state) && verdict.kind == model::CursorKind::kSubscription && verdict.since_ms &&
+         !verdict.silence && (!is_muted(verdict) || verdict.protection == model::Protection::kReplicated);
 }
 
 struct Group {
-  std::int64_t subscriptions = 0;
+  std::set<std::pair<std::string_view, std::string_view>> subscriptions;  // topic without "-partition-N", and name
   // How often a subscription's topic was loaded since the subscription was last active; the maximum in this group.
   std::int64_t loads = 0;
   TimeMs inactive_since = 0;
@@ -82,9 +80,9 @@ struct Group {
 };
 
 void add_to_group(Group& group, const Survivor& survivor, const Cause& cause) {
-  ++group.subscriptions;
+  group.subscriptions.emplace(model::without_partition(survivor.topic.name), survivor.cursor.name);
   group.loads = std::max(group.loads, cause.loads);
-  if (group.subscriptions > 1 && group.inactive_since <= survivor.inactive_since) return;
+  if (!group.worst_topic.empty() && group.inactive_since <= survivor.inactive_since) return;
   group.inactive_since = survivor.inactive_since;
   group.worst_topic = survivor.topic.name;
   group.worst_cursor = survivor.cursor.name;
@@ -94,7 +92,7 @@ void add_to_group(Group& group, const Survivor& survivor, const Cause& cause) {
 using Groups = std::map<std::pair<std::string, std::string_view>, Group>;
 
 void collect_survivors(const ClusterContext& c, const model::TopicView& topic,
-                       std::span<const model::CursorVerdict> evaluation, Groups& groups) {
+                       std::span<const model::CursorVerdict> verdicts, Groups& groups) {
   const auto ns = c.snapshot.namespaces.find(topic.ns);
   if (ns == c.snapshot.namespaces.end()) return;
   const auto minutes = model::expiration_minutes_of(c.snapshot, ns->second).value.value_or(0);
@@ -102,10 +100,10 @@ void collect_survivors(const ClusterContext& c, const model::TopicView& topic,
   const Duration allowed = std::chrono::minutes{minutes} + check_interval(c.snapshot);
   // Deserialize the topic's history only if a subscription should have expired, which is rare.
   std::optional<history::Topic> topic_history;
-  for (std::size_t i = 0; i < evaluation.size(); ++i) {
+  for (std::size_t i = 0; i < verdicts.size(); ++i) {
     const auto& cursor = topic.cursors[i];
-    if (!is_inactive(evaluation[i])) continue;
-    const auto since = *evaluation[i].since_ms;
+    if (!is_inactive(verdicts[i])) continue;
+    const auto since = *verdicts[i].since_ms;
     if (seen_ms(c.snapshot, topic, cursor) - since <= allowed.count()) continue;
     if (!topic_history) topic_history = c.history.all_of(topic.name).value_or(history::Topic{});
     const Survivor survivor{topic, cursor, since, allowed};
@@ -115,7 +113,7 @@ void collect_survivors(const ClusterContext& c, const model::TopicView& topic,
 }
 
 std::string summary_of(std::string_view cause, const Group& group, std::int64_t minutes) {
-  const auto count = counted(group.subscriptions, "subscription");
+  const auto count = counted(group.subscriptions.size(), "subscription");
   const auto limit = format_duration(std::chrono::minutes{minutes});
   if (cause == "replicated")
     return fmt::format("{} did not expire after {} because replicated subscriptions never expire.", count, limit);
@@ -135,7 +133,7 @@ void report(const ClusterContext& c, const std::string& ns, std::string_view cau
   finding.summary = summary_of(cause, group, *expiration.value);
   finding.evidence = {{"cause", std::string(cause)},
                       {"reloads", group.loads},
-                      {"subscriptions", group.subscriptions},
+                      {"subscriptions", std::ssize(group.subscriptions)},
                       {"expiration_minutes", *expiration.value},
                       {"source", std::string(model::name_of(expiration.source))},
                       {"worst_topic", group.worst_topic},
@@ -144,14 +142,7 @@ void report(const ClusterContext& c, const std::string& ns, std::string_view cau
 
 void check(const ClusterContext& c, RuleOutput& out) {
   Groups groups;
-  std::size_t first = 0;
-  for (const auto& topic : c.snapshot.topics) {
-    if (topic->cursors.empty()) continue;
-    while (c.evaluation.cursors[first].topic != topic->name) ++first;  // skip partitions that have no view
-    const auto evaluation = std::span(c.evaluation.cursors).subspan(first, topic->cursors.size());
-    first += evaluation.size();
-    collect_survivors(c, *topic, evaluation, groups);
-  }
+  for (const auto& topic : c.evaluation.detailed_topics()) collect_survivors(c, *topic->view, topic->cursors, groups);
   for (const auto& [key, group] : groups) report(c, key.first, key.second, group, out);
 }
 

@@ -1,6 +1,5 @@
 #include <fmt/format.h>
 
-#include <map>
 #include <string>
 
 #include "base/units.h"
@@ -11,17 +10,11 @@
 namespace tidemark::detect::rules::expiration_unset {
 namespace {
 
-std::map<std::string, std::int64_t> count_abandoned(const model::Evaluation& evaluation) {
-  std::map<std::string, std::int64_t> counts;
-  for (const auto& verdict : evaluation.cursors) {
-    if (counted_state(verdict) != model::State::kAbandoned || !is_removable(verdict)) continue;
-    if (const auto name = model::parse_topic(verdict.topic)) ++counts[std::string(name->ns)];
-  }
-  return counts;
-}
-
 void check(const ClusterContext& c, RuleOutput& out) {
-  for (const auto& [name, count] : count_abandoned(c.evaluation)) {
+  for (const auto& [name, totals] : c.evaluation.namespaces()) {
+    const auto& counts = totals.subscriptions;
+    const std::int64_t count = counts.by_state[model::State::kAbandoned] - counts.muted[model::State::kAbandoned];
+    if (count == 0) continue;
     const auto ns = c.snapshot.namespaces.find(name);
     if (ns == c.snapshot.namespaces.end()) continue;
     const auto expiration = model::expiration_minutes_of(c.snapshot, ns->second);

@@ -98,7 +98,7 @@ void audit_defaults(const Audit& audit) {
 
 void check(const ClusterContext& c, RuleOutput& out) {
   std::set<std::string_view> used;
-  for (const auto& [name, totals] : c.evaluation.totals) used.insert(name);
+  for (const auto& [name, totals] : c.evaluation.namespaces()) used.insert(name);
   for (const auto& [name, ns] : c.snapshot.namespaces) {
     if (ns.evaluated_elsewhere > 0) used.insert(name);
   }

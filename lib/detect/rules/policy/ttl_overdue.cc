@@ -42,7 +42,7 @@ void check_cursor(const CursorContext& c, const history::TopicHistory& topic_his
                       {"oldest_source", std::string(oldest->source)},
                       {"ttl_seconds", ttl.count()},
                       {"expired", c.history.expiry->expired()},
-                      {"expired_stands_since_ms", c.history.expiry->unchanged_since_ms()},
+                      {"expired_unchanged_since_ms", c.history.expiry->unchanged_since_ms()},
                       {"connected", !c.consumerless()}};
 }
 

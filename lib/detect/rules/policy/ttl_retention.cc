@@ -135,7 +135,8 @@ bool has_overdue_data(const TopicContext& c) {
 
 void check(const ClusterContext& c, RuleOutput& out) {
   WorstByCause by_cause;
-  for (const auto& topic : c.snapshot.topics) {
+  for (const auto& detailed : c.evaluation.detailed_topics()) {
+    const auto& topic = detailed->view;
     const auto lifetime = lifetime_of(c.snapshot, *topic);
     if (!may_be_old(c.snapshot, *topic, lifetime)) continue;
     const auto topic_history = c.history.all_of(topic->name);

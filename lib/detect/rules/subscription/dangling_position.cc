@@ -23,7 +23,7 @@ void check(const TopicContext& c, RuleOutput& out) {
                     model::to_string(position), ledgers.list().front().id);
     finding.evidence = {{"mark_delete", model::to_string(position)},
                         {"first_ledger_id", ledgers.list().front().id},
-                        {"went_back_ms", *context.history.moved_back_ms}};
+                        {"moved_back_ms", *context.history.moved_back_ms}};
     if (context.pin.bytes) finding.evidence.emplace_back("pinned_bytes", *context.pin.bytes);
   }
 }

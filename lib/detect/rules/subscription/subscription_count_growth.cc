@@ -7,7 +7,6 @@
 #include <iterator>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,7 +27,7 @@ constexpr double kMinRise = 5;
 constexpr double kMinRelativeRise = 0.2;
 constexpr std::string_view kAllConnected = "connected";
 
-using Counts = model::ConnectionCounts;
+using Counts = results::ConnectionCounts;
 
 struct ClusterCounts {
   std::map<std::string_view, Counts> namespaces;
@@ -36,13 +35,13 @@ struct ClusterCounts {
   Counts cluster;
 };
 
-ClusterCounts count_all(const model::Evaluation& evaluation) {
+ClusterCounts count_all(const results::Evaluation& evaluation) {
   ClusterCounts all;
-  for (const auto& [ns, totals] : evaluation.totals) {
-    if (!totals.connections) continue;
-    all.namespaces[ns] = *totals.connections;
-    all.tenants[std::string_view(ns).substr(0, ns.find('/'))] += *totals.connections;
-    all.cluster += *totals.connections;
+  for (const auto& [ns, totals] : evaluation.namespaces()) {
+    if (totals.topics.system == totals.topics.topics) continue;
+    const auto& counts = all.namespaces[ns] = totals.subscriptions.by_connection;
+    all.tenants[std::string_view(ns).substr(0, ns.find('/'))] += counts;
+    all.cluster += counts;
   }
   return all;
 }
@@ -139,12 +138,13 @@ void update(const UpdateContext& c) {
   c.store.add(kAllConnected, c.snapshot.at_ms, all.cluster.connected, c.thresholds.growth_window);
   for (const auto& [name, counts] : all.tenants) record(c, model::Level::kTenant, name, counts);
   for (const auto& [name, counts] : all.namespaces) record(c, model::Level::kNamespace, name, counts);
-  std::set<const model::TopicRow*> with_series;
-  for (const auto name : SeriesTable{kIdleCount.name("topic")}.keys(c.store))
-    with_series.insert(model::find_row(c.evaluation, name));
-  for (const auto& row : c.evaluation.rows) {
-    const bool tracked = row.connections.idle >= kMinIdlePerTopic || with_series.contains(&row);
-    if (tracked && row.connections.unknown == 0) record(c, model::Level::kTopic, row.name(), row.connections);
+  auto topics = c.evaluation.connections_by_topic(kMinIdlePerTopic);
+  for (const auto name : SeriesTable{kIdleCount.name("topic")}.keys(c.store)) {
+    const auto topic = topics.contains(name) ? nullptr : c.evaluation.find_topic(name);
+    if (topic) topics.emplace(topic->name, topic->totals.subscriptions.by_connection);
+  }
+  for (const auto& [name, counts] : topics) {
+    if (counts.unknown == 0) record(c, model::Level::kTopic, name, counts);
   }
 }
 

@@ -145,7 +145,7 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   finding.evidence.emplace_back("reached_earliest_ms", fact_of(reached_at(kMillion - used, trend->per_day.high, now)));
   finding.evidence.emplace_back("reached_ms", at);
   finding.evidence.emplace_back("reached_latest_ms", fact_of(reached_at(kMillion - used, trend->per_day.low, now)));
-  finding.evidence.emplace_back("watched_ms", observed);
+  finding.evidence.emplace_back("observed_duration_ms", observed);
   finding.summary =
       fmt::format("Backlog is at {:.0f}% of the {} quota. Producers will be blocked or rejected in about {}.",
                   used / kMillion * 100, format_bytes(quota->bytes), format_duration(Duration{at - now}));

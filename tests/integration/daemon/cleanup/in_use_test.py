@@ -94,8 +94,8 @@ def test_scan_plan_preview_and_advice_agree(cleanup, broker, local, protection):
     plan = cleanup.plan(Topic(local, abandoned("parked")), Topic("other", abandoned("gone")))
     report = scan(broker.url).json()
     preview = run("plan", broker.url, "--what-if", "expire=7d", "--json", *options(FAST)).json()
-    for rows in (report["cursors"], preview["deleted"]):
-        assert {row["cursor"]: (row["protection"], row["exception"]) for row in rows} == {"parked": (protection, None), "gone": (None, None)}
+    for rows, name in ((report["cursors"], "cursor"), (preview["deleted"], "subscription")):
+        assert {row[name]: (row["protection"], row["silence"]) for row in rows} == {"parked": (protection, None), "gone": (None, None)}
     assert [entry["subscription"] for entry in plan["skipped"]] == (["parked"] if protection else [])
     assert ("expiration_unset" in {finding["rule"] for finding in report["findings"]}) == (not protection)
     assert ("set-subscription-expiration-time" in cleanup.file.read_text()) == (not protection)

@@ -173,22 +173,22 @@ class WhatIf(Case):
         self.assertEqual((result.code, result.err), (0, ""), result)
         return result
 
-    def test_lists_deleted_hurt_and_at_risk_subscriptions(self):
+    def test_lists_deleted_resumed_and_at_risk_subscriptions(self):
         response = self.what_if("7d", "--json").json()
-        self.assertEqual([(item["cursor"], item["pause_seconds"]) for item in response["hurt"]], [("monthly", 10 * DAY)], response)
-        self.assertEqual([(item["cursor"], item["frees_bytes"]) for item in response["deleted"]], [("gone", 20000), ("monthly", 0)], response)
-        self.assertEqual((response["frees_bytes"], response["would_go"], response["away_again"]), (20000, 2, 1))  # `monthly` is in a ledger that `live` still needs
-        self.assertEqual([item["cursor"] for item in response["at_risk"]], [], response)
+        self.assertEqual([(item["subscription"], item["pause_seconds"]) for item in response["resumed"]], [("monthly", 10 * DAY)], response)
+        self.assertEqual([(item["subscription"], item["frees_bytes"]) for item in response["deleted"]], [("gone", 20000), ("monthly", 0)], response)
+        self.assertEqual((response["frees_bytes"], response["expiring"], response["inactive_again"]), (20000, 2, 1))  # `monthly` is in a ledger that `live` still needs
+        self.assertEqual([item["subscription"] for item in response["at_risk"]], [], response)
         response = self.what_if("12d", "--json").json()
-        self.assertEqual([(item["cursor"], item["pause_seconds"]) for item in response["at_risk"]], [("monthly", 10 * DAY)], response)
-        self.assertEqual([[item["cursor"] for item in response[kind]] for kind in ("hurt", "deleted")], [[], ["gone"]], response)
-        self.assertEqual([self.what_if("60d", "--json").json()[kind] for kind in ("hurt", "deleted")], [[], []])
+        self.assertEqual([(item["subscription"], item["pause_seconds"]) for item in response["at_risk"]], [("monthly", 10 * DAY)], response)
+        self.assertEqual([[item["subscription"] for item in response[kind]] for kind in ("resumed", "deleted")], [[], ["gone"]], response)
+        self.assertEqual([self.what_if("60d", "--json").json()[kind] for kind in ("resumed", "deleted")], [[], []])
         text = self.what_if("7d").out
         self.assertIn("An expiration of 7d would have deleted 2 of 3 subscriptions: 2 now inactive, which frees 20.0 kB, and 1 that resumed later", text)
 
     def test_gaps_between_polls_do_not_count_as_consumer_inactivity(self):
         response = self.what_if("12h", "--json").json()
-        self.assertNotIn("live", [item["cursor"] for kind in ("hurt", "deleted") for item in response[kind]], response)
+        self.assertNotIn("live", [item["subscription"] for kind in ("resumed", "deleted") for item in response[kind]], response)
 
     def test_recommended_expiration_exceeds_the_longest_pause(self):
         text = run("plan", "--from", self.recording()).out

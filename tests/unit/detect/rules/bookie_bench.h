@@ -8,7 +8,7 @@
 
 namespace tidemark::testing {
 
-inline model::Evaluation evaluate_bookie(const model::BookieView& bookie) {
+inline Evaluated evaluate_bookie(const model::BookieView& bookie) {
   TopicBench bench;
   bench.snapshot.bookies = {bookie};
   return bench.poll(kStart);
@@ -50,7 +50,7 @@ struct BookieBench {
   model::BookieView& bookie() { return bench.snapshot.bookies.at(0); }
 
   // Evaluates a poll, then advances time by one garbage collection run.
-  model::Evaluation run() {
+  Evaluated run() {
     const auto evaluation = bench.poll(now);
     now += kRun;
     if (bookie().logs.collections) ++*bookie().logs.collections;

@@ -60,7 +60,7 @@ TEST_CASE("an unreachable bookie stays read-only") {
   view.reachable = false;
   const auto found = findings_of(evaluate_bookie(view), "bookie_read_only");
   REQUIRE(found.size() == 1);
-  CHECK(fact<bool>(found[0], "answers") == false);
+  CHECK(fact<bool>(found[0], "reachable") == false);
 }
 
 TEST_CASE("only bookie status 0 means read-only") {

@@ -7,7 +7,7 @@ using namespace tidemark::testing;
 
 namespace {
 
-bool blocked(const model::Evaluation& evaluation) { return !findings_of(evaluation, "deletion_blocked").empty(); }
+bool blocked(const results::Evaluation& evaluation) { return !findings_of(evaluation, "deletion_blocked").empty(); }
 
 // Returns a topic with no producer and one inactive subscription without backlog.
 TopicBench silent() {

@@ -58,7 +58,7 @@ struct DiskBench {
     return findings_of(evaluation, "disk_full_forecast");
   }
 
-  model::Evaluation evaluation;
+  testing::Evaluated evaluation;
 };
 
 double days_left(const model::Finding& finding, const char* key, TimeMs now) {
@@ -272,7 +272,7 @@ TEST_CASE("a disk forecast is extrapolated while the bookie is unreachable") {
     REQUIRE(found.size() == 1);
     CHECK(found[0].severity == row.severity);
     CHECK(is_near(days_left(found[0], "full_ms", bench.bench.snapshot.at_ms), row.left, 0.1));
-    CHECK(fact<bool>(found[0], "answers") == false);
+    CHECK(fact<bool>(found[0], "reachable") == false);
   }
   bench.bookie.status = -1;
   CHECK(evaluated(19.1).empty());

@@ -49,8 +49,8 @@ struct GrowthBench {
 
   history::History history;
   detect::Thresholds thresholds;
-  model::Snapshot snapshot;
-  model::Evaluation evaluation;
+  testing::Poll snapshot;
+  results::Evaluation evaluation;
 
   model::BookieView bookie(int number, double day) const {
     model::BookieView view;
@@ -333,6 +333,7 @@ TEST_CASE("implausible message rates are ignored") {
     GrowthBench bench;
     bench.sample(0);
     auto odd = std::make_shared<model::TopicView>(*bench.snapshot.topics.front());
+    odd->name += "-odd";
     odd->rate_in = odd->cursors.front().rate_out = rate;
     bench.snapshot.topics.push_back(odd);
     bench.snapshot.at_ms += kHour;

@@ -26,7 +26,7 @@ struct ExpirationBench : TopicBench {
 
   // Polls hourly and returns the last findings. Reloads the topic every `reload_every` hours, or never if it is 0.
   std::vector<model::Finding> poll_for(int hours, int reload_every = 0) {
-    model::Evaluation evaluation;
+    testing::Evaluated evaluation;
     for (int hour = 0; hour <= hours; ++hour) {
       const auto now = kStart + hour * kHour;
       if (reload_every != 0 && hour % reload_every == 0) load(now);
@@ -82,7 +82,7 @@ TEST_CASE("topic loads are counted from the subscription's last activity") {
   bench.cursor.consumers = 1;
   CHECK(bench.poll_for(10, 2).empty());
   bench.cursor.consumers = 0;
-  model::Evaluation evaluation;
+  testing::Evaluated evaluation;
   for (int hour = 11; hour <= 40; ++hour) {
     if (hour % 10 == 0) bench.load(kStart + hour * kHour);
     evaluation = bench.poll(kStart + hour * kHour);
@@ -108,6 +108,42 @@ TEST_CASE("unloaded topics and replicated subscriptions never expire, on any ver
     CHECK(fact<std::string>(found[0], "cause") == "replicated");
     CHECK(found[0].summary.ends_with("because replicated subscriptions never expire."));
   }
+}
+
+TEST_CASE("expiration_ineffective counts a subscription on a partitioned topic once") {
+  ExpirationBench bench("4.0.7");
+  bench.cursor.replicated = true;
+  Evaluated evaluation;
+  for (int hour = 0; hour <= 25; ++hour) evaluation = bench.poll_partitions(kStart + hour * kHour, 3);
+  const auto found = findings_of(evaluation, "expiration_ineffective");
+  REQUIRE(found.size() == 1);
+  CHECK(fact<std::int64_t>(found[0], "subscriptions") == 1);
+  CHECK(found[0].summary.starts_with("1 subscription did not expire"));
+}
+
+TEST_CASE("expiration_ineffective reads the right verdicts if only some partitions are detailed") {
+  const int inactive = GENERATE(0, 1, 2);
+  ExpirationBench bench("4.0.7");
+  bench.options.detail = detect::Detail::kFindings;
+  bench.thresholds = {};  // the open ledger of a healthy partition is then too small for a finding
+  bench.cursor.replicated = true;
+  const auto consume_others = [&](int partition, model::TopicView& view) {
+    if (partition == inactive) return;
+    view.ledgers = model::Ledgers{{view.ledgers.list().back()}};
+    view.cursors[0].consumers = 1;
+    view.cursors[0].mark_delete = model::Position{103, 49};
+    view.cursors[0].backlog_entries = 0;
+  };
+  Evaluated evaluation;
+  for (int hour = 0; hour <= 25; ++hour) evaluation = bench.poll_partitions(kStart + hour * kHour, 3, consume_others);
+  REQUIRE(evaluation.detailed_topics().size() == 1);
+  const auto found = findings_of(evaluation, "expiration_ineffective");
+  REQUIRE(found.size() == 1);
+  CHECK(fact<std::int64_t>(found[0], "subscriptions") == 1);
+  CHECK(fact<std::string>(found[0], "worst_topic") == bench.topic.name + "-partition-" + std::to_string(inactive));
+
+  bench.options.max_detail_bytes = 0;
+  CHECK(bench.poll_partitions(kStart + 26 * kHour, 3, consume_others).omitted.topics == 1);
 }
 
 }  // namespace expiration_ineffective_test

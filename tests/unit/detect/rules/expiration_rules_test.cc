@@ -42,7 +42,7 @@ TEST_CASE("expiration_unset and expiration_legacy_zero depend on policies and ve
     const auto early = bench.poll(kStart);
     CHECK(findings_of(early, "expiration_unset").empty());
     CHECK(findings_of(early, "expiration_legacy_zero").empty() != row.legacy);
-    model::Evaluation late;
+    testing::Evaluated late;
     for (int day = 1; day <= 9; ++day) late = bench.poll(kStart + day * kDay);
     REQUIRE(late.cursors.at(0).state == State::kAbandoned);
     const auto found = findings_of(late, "expiration_unset");
@@ -59,10 +59,25 @@ TEST_CASE("expiration_unset ignores silenced subscriptions") {
   bench.snapshot.interval = Duration{kDay};
   bench.snapshot.defaults.expiration_minutes = 0;
   bench.add("sub", {102, 9}).properties["tidemark.keep"] = "read once a year";
-  model::Evaluation late;
+  testing::Evaluated late;
   for (int day = 0; day <= 9; ++day) late = bench.poll(kStart + day * kDay);
   REQUIRE(late.cursors.at(0).state == State::kAbandoned);
   CHECK(findings_of(late, "expiration_unset").empty());
+}
+
+TEST_CASE("expiration_unset counts a subscription on a partitioned topic once") {
+  TopicBench bench;
+  bench.snapshot.interval = Duration{kDay};
+  bench.snapshot.defaults.expiration_minutes = 0;
+  bench.add("sub", {102, 9});
+  SECTION("with details") {}
+  SECTION("without details") { bench.options.max_detail_bytes = 0; }
+  Evaluated late;
+  for (int day = 0; day <= 9; ++day) late = bench.poll_partitions(kStart + day * kDay, 3);
+  REQUIRE(late.totals().cursors[State::kAbandoned] == 3);
+  const auto found = findings_of(late, "expiration_unset");
+  REQUIRE(found.size() == 1);
+  CHECK(fact<std::int64_t>(found[0], "abandoned") == 1);
 }
 
 }  // namespace expiration_rules_test

@@ -21,7 +21,7 @@ struct GrowthBench : TopicBench {
   }
 
   std::vector<model::Finding> poll_for(const std::vector<Sample>& samples) {
-    model::Evaluation evaluation;
+    testing::Evaluated evaluation;
     for (const auto& sample : samples) {
       topic.total_bytes = sample.total;
       topic.bytes_in = sample.published;

@@ -13,7 +13,7 @@ namespace {
 
 constexpr const char* kRule = "held_without_cursor";
 
-std::map<std::string, std::int64_t> held(const model::Evaluation& evaluation) {
+std::map<std::string, std::int64_t> held(const results::Evaluation& evaluation) {
   std::map<std::string, std::int64_t> causes;
   for (const auto& finding : findings_of(evaluation, kRule)) {
     causes[fact<std::string>(finding, "cause").value()] += fact<std::int64_t>(finding, "bytes").value();
@@ -23,7 +23,7 @@ std::map<std::string, std::int64_t> held(const model::Evaluation& evaluation) {
 
 using Held = std::map<std::string, std::int64_t>;
 
-Severity severity(const model::Evaluation& evaluation) { return findings_of(evaluation, kRule).at(0).severity; }
+Severity severity(const results::Evaluation& evaluation) { return findings_of(evaluation, kRule).at(0).severity; }
 
 }  // namespace
 

@@ -36,8 +36,8 @@ std::shared_ptr<const model::LedgerScanResult> pass(TimeMs at, std::vector<model
 constexpr TimeMs kFirst = kStart;
 constexpr TimeMs kSecond = kStart + kDay;
 
-model::Evaluation evaluated(std::shared_ptr<const model::LedgerScanResult> before,
-                            std::shared_ptr<const model::LedgerScanResult> now) {
+testing::Evaluated evaluated(std::shared_ptr<const model::LedgerScanResult> before,
+                             std::shared_ptr<const model::LedgerScanResult> now) {
   TopicBench bench;
   bench.snapshot.cluster = "west";
   bench.snapshot.ledgers_before = std::move(before);

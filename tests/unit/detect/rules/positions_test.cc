@@ -7,7 +7,7 @@ using namespace tidemark::testing;
 
 namespace {
 
-std::size_t count(const model::Evaluation& evaluation, const std::string& rule) {
+std::size_t count(const results::Evaluation& evaluation, const std::string& rule) {
   return findings_of(evaluation, rule).size();
 }
 
@@ -157,7 +157,7 @@ TEST_CASE("a cursor's owner and silence apply to its rule findings") {
   const auto found = findings_of(bench.poll(kStart), "counter_mismatch");
   REQUIRE(found.size() == 1);
   CHECK(fact<std::string>(found[0], "owner") == "anna");
-  CHECK(fact<std::string>(found[0], "exception"));
+  CHECK(fact<std::string>(found[0], "silence"));
 }
 
 }  // namespace positions_test

@@ -30,7 +30,7 @@ model::CursorView cursor(const std::string& name, int consumers, TimeMs now) {
 struct CountBench {
   history::TimeSeriesStore store{20000};
   detect::Thresholds thresholds;
-  model::Snapshot snapshot;
+  testing::Poll snapshot;
   int partitions = 0;
   const detect::Rule& rule = *detect::find_rule("subscription_count_growth");
 
@@ -46,7 +46,7 @@ struct CountBench {
   }
 
   std::vector<model::Finding> found() const {
-    model::Evaluation evaluation;
+    results::Evaluation evaluation;
     std::vector<model::Finding> found;
     const history::History history;
     detect::RuleOutput out{rule, found, evaluation};

@@ -1,12 +1,13 @@
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "detect/evaluate.h"
 #include "support/catch.h"
+#include "support/evaluate.h"
 #include "unit/history/topics.h"
 
 namespace tidemark::testing {
@@ -15,9 +16,10 @@ namespace tidemark::testing {
 struct TopicBench {
   history::History history;
   detect::Thresholds thresholds;
-  model::Snapshot snapshot;
+  Poll snapshot;
   model::NamespaceView ns;
   model::TopicView topic = OneCursor{}.topic;
+  detect::EvaluateOptions options{.detail = detect::Detail::kAll};
   bool broker_stats_only = false;
 
   TopicBench() {
@@ -44,8 +46,8 @@ struct TopicBench {
     return topic.cursors.back();
   }
 
-  // Evaluates a poll in which all data was fetched at `now`.
-  model::Evaluation poll(TimeMs now) {
+  // Returns `topic` with all data fetched at `now`.
+  std::shared_ptr<model::TopicView> fetch(TimeMs now) {
     auto view = std::make_shared<model::TopicView>(topic);
     if (view->loaded == model::Loaded::kNo) {
       view->absent_at_ms = view->info_at_ms = now;
@@ -62,21 +64,39 @@ struct TopicBench {
       topic.cursors[i].position_at_ms = cursor.position_at_ms = now;
       if (view->loaded != model::Loaded::kNo) topic.cursors[i].stats_at_ms = cursor.stats_at_ms = now;
     }
-    snapshot.topics = {view};
+    return view;
+  }
+
+  // Evaluates a poll in which all data was fetched at `now`.
+  Evaluated poll(TimeMs now) {
+    snapshot.topics = {fetch(now)};
+    snapshot.namespaces[topic.ns] = ns;
+    return poll_without_data(now);
+  }
+
+  // Like poll(), with `count` partitions that are copies of `topic`. `edit` may change each of them.
+  Evaluated poll_partitions(TimeMs now, int count, const std::function<void(int, model::TopicView&)>& edit = {}) {
+    snapshot.topics.clear();
+    for (int i = 0; i < count; ++i) {
+      const auto view = fetch(now);
+      view->name += "-partition-" + std::to_string(i);
+      if (edit) edit(i, *view);
+      snapshot.topics.push_back(view);
+    }
     snapshot.namespaces[topic.ns] = ns;
     return poll_without_data(now);
   }
 
   // Evaluates a poll in which every request failed, so the data is unchanged.
-  model::Evaluation poll_without_data(TimeMs now) {
+  Evaluated poll_without_data(TimeMs now) {
     snapshot.at_ms = now;
     const auto patterns = detect::Patterns::compile(thresholds);
     REQUIRE(patterns.has_value());
-    return detect::evaluate(snapshot, history, *patterns, thresholds);
+    return testing::evaluate(snapshot, history, *patterns, thresholds, options);
   }
 };
 
-inline std::vector<model::Finding> findings_of(const model::Evaluation& evaluation, const std::string& rule) {
+inline std::vector<model::Finding> findings_of(const results::Evaluation& evaluation, const std::string& rule) {
   std::vector<model::Finding> found;
   for (const auto& finding : evaluation.findings) {
     if (finding.rule == rule) found.push_back(finding);

@@ -132,7 +132,7 @@ struct FillingBench : TopicBench {
   FillingBench(const FillingBench&) = delete;
   FillingBench& operator=(const FillingBench&) = delete;
 
-  model::Evaluation with(double usage, TimeMs now) {
+  testing::Evaluated with(double usage, TimeMs now) {
     snapshot.bookies = {bookie(0, 1), bookie(1, 1), bookie(2, 1)};
     snapshot.bookies[0].dir_usage_ratio["_data"] = usage;
     return poll(now);
@@ -169,7 +169,7 @@ TEST_CASE("a filling disk still counts as filling during a quiet weekend", "[slo
       return bench.with(row.usage(day) / 100, kStart + std::llround((day - row.from) * kDay));
     };
     CHECK(findings_of(sample(row.from), "writable_bookies_low").size() == 1);
-    model::Evaluation evaluation;
+    testing::Evaluated evaluation;
     for (double day = row.from + 1.0 / 24; day <= row.until; day += 1.0 / 24) evaluation = sample(day);
     CHECK(findings_of(evaluation, "disk_full_forecast").empty());
     CHECK(findings_of(evaluation, "writable_bookies_low").empty() != row.warns);
@@ -183,7 +183,7 @@ TEST_CASE("writable_bookies_low warns if a required bookie is forecast to fill")
   const auto found = findings_of(evaluation, "writable_bookies_low");
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kWarning);
-  CHECK(fact<std::int64_t>(found[0], "disks_will_be_full") == 1);
+  CHECK(fact<std::int64_t>(found[0], "filling") == 1);
 }
 
 }  // namespace writable_bookies_low_test

@@ -1,17 +1,14 @@
-#include "detect/results/row_reuse.h"
+#include "detect/row_reuse.h"
 
 #include <algorithm>
 
-#include "base/prefetch.h"
 #include "detect/cursor/cursor_context.h"
 #include "model/names.h"
 
 namespace tidemark::detect {
 namespace {
 
-std::string_view namespace_of(std::string_view topic) {
-  return model::parse_topic(topic).value_or(model::TopicName{}).ns;
-}
+using model::namespace_of;
 
 // Clears the members that change regularly but cannot affect a healthy topic.
 model::NamespaceView policies_of(model::NamespaceView ns) {
@@ -28,17 +25,16 @@ bool is_caught_up(const model::CursorView& cursor) {
 
 }  // namespace
 
-RowReuse::RowReuse(const model::Snapshot& snapshot, PreviousPoll previous, const history::HistoryOptions& options)
+RowReuse::RowReuse(const model::Snapshot& snapshot, const model::Snapshot* before,
+                   const history::HistoryOptions& options)
     : snapshot_(snapshot), growth_window_(options.lag_window) {
-  if (previous.snapshot == nullptr) return;
-  const auto& before = *previous.snapshot;
-  remaining_rows_ = previous.evaluation->rows;
+  if (before == nullptr) return;
   // Reuse rows only after a short interval. After a longer one, every topic's history must record the gap.
-  const Duration elapsed{snapshot.at_ms - before.at_ms};
+  const Duration elapsed{snapshot.at_ms - before->at_ms};
   const bool continuous = elapsed.count() > 0 && elapsed <= std::min(2 * snapshot.interval, options.rhythm_merge);
-  same_cluster_ = continuous && snapshot.interval == before.interval && snapshot.version == before.version &&
-                  snapshot.defaults == before.defaults && snapshot.protection_marks && before.protection_marks;
-  if (same_cluster_) find_changed_namespaces(before);
+  same_cluster_ = continuous && snapshot.interval == before->interval && snapshot.version == before->version &&
+                  snapshot.defaults == before->defaults;
+  if (same_cluster_) find_changed_namespaces(*before);
 }
 
 void RowReuse::find_changed_namespaces(const model::Snapshot& before) {
@@ -53,47 +49,37 @@ void RowReuse::find_changed_namespaces(const model::Snapshot& before) {
       if (other == b.topic_policies.end() || other->second != policies)
         changed_namespaces_.emplace(namespace_of(topic));
     }
-    for (const auto& mark : a.protection_marks->all) {
-      if (!b.protection_marks->all.contains(mark)) changed_namespaces_.emplace(namespace_of(std::get<0>(mark)));
+    for (const auto& mark : a.protection_marks.all) {
+      if (!b.protection_marks.all.contains(mark)) changed_namespaces_.emplace(namespace_of(std::get<0>(mark)));
     }
   };
   add_differences(snapshot_, before);
   add_differences(before, snapshot_);
 }
 
-const model::TopicRow* RowReuse::previous_row(std::string_view topic) {
-  if (remaining_rows_.size() > kPrefetchDistance) remaining_rows_[kPrefetchDistance].prefetch();
-  while (!remaining_rows_.empty()) {
-    const auto& row = remaining_rows_.front();
-    const auto order = row.name().compare(topic);
-    if (order > 0) break;
-    remaining_rows_ = remaining_rows_.subspan(1);
-    if (order == 0) return &row;
-  }
-  return nullptr;
-}
-
 bool RowReuse::has_same_context(std::string_view topic) const {
   return same_cluster_ && (changed_namespaces_.empty() || !changed_namespaces_.contains(namespace_of(topic)));
 }
 
-bool RowReuse::has_steady_cursors(const model::TopicView& topic, std::span<const model::CursorVerdict> verdicts,
-                                  const history::Topic& history) const {
+bool RowReuse::has_steady_cursors(const results::Topic& topic, const history::Topic& history) const {
   const auto is_ok = [](const auto& verdict) { return verdict.state == model::State::kOk; };
   // Deleted and untracked cursors are counted against the history limits in every poll.
   const auto is_live = [](const auto& cursor) { return !cursor.second.removed_ms && !cursor.second.untracked; };
-  return has_only_broker_stats(snapshot_, topic) && std::ranges::all_of(verdicts, is_ok) &&
-         std::ranges::all_of(topic.cursors, is_caught_up) && std::ranges::all_of(history.cursors, is_live) &&
+  return has_only_broker_stats(snapshot_, *topic.view) && std::ranges::all_of(topic.cursors, is_ok) &&
+         std::ranges::all_of(topic.view->cursors, is_caught_up) && std::ranges::all_of(history.cursors, is_live) &&
          !history.topic_level.reclaim;
 }
 
-bool RowReuse::has_plain_traffic(const model::TopicView& topic, const model::TopicRow& row) const {
+bool RowReuse::has_plain_traffic(const results::Topic& result) const {
+  const auto& topic = *result.view;
   // A cursor that the broker stats do not list keeps the rate from its last topic stats.
   const auto has_old_rate = [&](const auto& cursor) {
     return cursor.rate_out != 0 && cursor.backlog_at_ms != snapshot_.at_ms;
   };
   // The acknowledged bytes of a shadow topic, or of a topic with offloaded ledgers, differ from its storage size.
-  return topic.total_bytes > 0 && topic.total_bytes == row.traffic.acknowledged_bytes && topic.backlog_bytes == 0 &&
+  const auto acknowledged =
+      result.totals.topics.stored[static_cast<std::size_t>(results::StorageCategory::kAcknowledged)];
+  return topic.total_bytes > 0 && topic.total_bytes == acknowledged && topic.backlog_bytes == 0 &&
          std::ranges::none_of(topic.cursors, has_old_rate);
 }
 

@@ -1,4 +1,4 @@
-#include "model/topics/protection_marks.h"
+#include "model/protection_marks.h"
 
 #include "model/names.h"
 #include "model/snapshot.h"

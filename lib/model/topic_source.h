@@ -34,19 +34,4 @@ class TopicSource {
   virtual void prefetch_after(std::size_t /*index*/) const {}
 };
 
-// Presents Snapshot::topics as a TopicSource. The snapshot must outlive it.
-class SnapshotTopics final : public TopicSource {
- public:
-  explicit SnapshotTopics(const Snapshot& snapshot) : snapshot_(snapshot) {}
-
-  std::size_t size() const override { return snapshot_.topics.size(); }
-  std::string_view name(std::size_t index) const override { return snapshot_.topics[index]->name; }
-  std::shared_ptr<const TopicView> view(std::size_t index) override { return snapshot_.topics[index]; }
-  TopicChange change(std::size_t /*index*/) const override { return TopicChange::kOther; }
-  const TopicView& traffic_view(std::size_t index) override { return *snapshot_.topics[index]; }
-
- private:
-  const Snapshot& snapshot_;
-};
-
 }  // namespace tidemark::model

@@ -1,11 +1,15 @@
-#include "model/topics/totals.h"
+#include "results/totals.h"
 
 #include <algorithm>
+#include <numeric>
 
-#include "model/finding.h"
-
-namespace tidemark::model {
+namespace tidemark::results {
 namespace {
+
+using model::Connection;
+using model::CursorKind;
+using model::CursorVerdict;
+using model::State;
 
 std::optional<TimeMs> earlier(std::optional<TimeMs> a, std::optional<TimeMs> b) {
   return a && b ? std::min(a, b) : std::max(a, b);
@@ -15,6 +19,7 @@ std::optional<TimeMs> earlier(std::optional<TimeMs> a, std::optional<TimeMs> b) 
 
 TopicTotals& TopicTotals::operator+=(const TopicTotals& other) {
   topics += other.topics;
+  system += other.system;
   listed += other.listed;
   loaded += other.loaded;
   empty += other.empty;
@@ -22,7 +27,6 @@ TopicTotals& TopicTotals::operator+=(const TopicTotals& other) {
   unknown_size += other.unknown_size;
   unsafe_expiration += other.unsafe_expiration;
   consumers += other.consumers;
-  published_messages_per_second += other.published_messages_per_second;
   published_bytes_per_second += other.published_bytes_per_second;
   dispatched_bytes_per_second += other.dispatched_bytes_per_second;
   for (std::size_t i = 0; i < stored.size(); ++i) stored[i] += other.stored[i];
@@ -81,4 +85,28 @@ ConnectionCounts& ConnectionCounts::operator+=(const ConnectionCounts& other) {
   return *this;
 }
 
-}  // namespace tidemark::model
+std::int64_t StateCounts::total() const { return std::reduce(values.begin(), values.end(), std::int64_t{0}); }
+
+StateCounts& StateCounts::operator+=(const StateCounts& other) {
+  for (std::size_t i = 0; i < values.size(); ++i) values[i] += other.values[i];
+  return *this;
+}
+
+void SubscriptionCounts::add(const CursorVerdict& subscription) {
+  if (subscription.kind != CursorKind::kSubscription) return;
+  ++by_state[counted_state(subscription)];
+  muted[counted_state(subscription)] += is_muted(subscription) ? 1 : 0;
+  by_connection.add(subscription.connection);
+}
+
+Totals& Totals::operator+=(const Totals& other) {
+  topics += other.topics;
+  pinned += other.pinned;
+  subscriptions.by_state += other.subscriptions.by_state;
+  subscriptions.muted += other.subscriptions.muted;
+  subscriptions.by_connection += other.subscriptions.by_connection;
+  cursors += other.cursors;
+  return *this;
+}
+
+}  // namespace tidemark::results

@@ -1,5 +1,5 @@
 #pragma once
-// Per-topic values that rules and metrics add up by namespace. Byte counts are logical (one replica).
+// The totals of a topic, a namespace or the cluster. Byte counts are logical (one replica).
 
 #include <array>
 #include <cstddef>
@@ -8,11 +8,9 @@
 #include <span>
 
 #include "base/time.h"
-#include "model/states.h"
+#include "model/finding.h"
 
-namespace tidemark::model {
-
-struct CursorVerdict;
+namespace tidemark::results {
 
 // Adds two optional values. The result is empty only if both are empty.
 inline std::optional<std::int64_t> plus(std::optional<std::int64_t> a, std::optional<std::int64_t> b) {
@@ -37,22 +35,38 @@ using StoredBytes = std::array<std::int64_t, kStorageCategories>;
 struct TopicTotals {
   // Numbers of topics.
   std::int64_t topics = 0;
+  std::int64_t system = 0;
   std::int64_t listed = 0;
   std::int64_t loaded = 0;
   std::int64_t empty = 0;
   std::int64_t evaluated = 0;          // topics that were read and have no cursor in the unknown state
   std::int64_t unknown_size = 0;       // topics that are missing from `stored`
-  std::int64_t unsafe_expiration = 0;  // topics on which subscription expiration could delete a protected subscription
+  std::int64_t unsafe_expiration = 0;  // topics with a subscription for which must_not_expire() holds
   StoredBytes stored{};
 
   // These count only loaded topics. Byte rates are estimated from the average message size.
   std::int64_t consumers = 0;
-  double published_messages_per_second = 0;
   double published_bytes_per_second = 0;
   double dispatched_bytes_per_second = 0;
 
   TopicTotals& operator+=(const TopicTotals& other);
 };
+
+// The members of TopicTotals that change in every poll while a healthy topic has traffic.
+struct TopicTraffic {
+  std::int64_t acknowledged_bytes = 0;  // see StorageCategory::kAcknowledged
+  double published_bytes_per_second = 0;
+  double dispatched_bytes_per_second = 0;
+};
+
+// A byte count split by where the data is stored. Both parts are empty if the total is unknown.
+struct StorageSplit {
+  std::optional<std::int64_t> bookie;
+  std::optional<std::int64_t> offloaded;
+};
+inline StorageSplit split_storage(std::optional<std::int64_t> total, std::int64_t offloaded) {
+  return total ? StorageSplit{*total - offloaded, offloaded} : StorageSplit{};
+}
 
 // The parts of a total's `pinned_bytes` and `reclaimable_bytes` that are in tiered storage.
 struct OffloadedSum {
@@ -77,41 +91,50 @@ struct PinnedTotals {
   std::size_t stale_topics = 0;               // topics with a durable cursor whose stats are out of date
 
   // Returns the values for the cursors of one topic. They pin the same messages, so their bytes are not added up.
-  static PinnedTotals of_topic(std::span<const CursorVerdict> cursors);
+  static PinnedTotals of_topic(std::span<const model::CursorVerdict> cursors);
   // Raises the pinned bytes to those of `cursor`. A shadow topic stores nothing, so it counts as 0.
-  void include_pinned(const CursorVerdict& cursor);
+  void include_pinned(const model::CursorVerdict& cursor);
   PinnedTotals& operator+=(const PinnedTotals& other);
 };
 
-// Whether a subscription has a consumer. Across the partitions of a topic, the highest value applies.
-enum class Connection : std::uint8_t { kIdle, kUnknown, kConnected };
-
-// Numbers of durable subscriptions by Connection.
+// Numbers of durable subscriptions by model::Connection.
 struct ConnectionCounts {
   std::int32_t idle = 0;
   std::int32_t connected = 0;
   std::int32_t unknown = 0;
 
-  void add(Connection connection);
+  void add(model::Connection connection);
   ConnectionCounts& operator+=(const ConnectionCounts& other);
 };
 
-// Numbers of durable subscriptions in one state.
-struct StateCount {
-  std::int64_t subscriptions = 0;  // a subscription on a partitioned topic counts once, in its worst state
-  std::int64_t muted = 0;          // the part of `subscriptions` for which is_muted() holds
-  std::int64_t cursors = 0;        // counts every partition
+// A number for each cursor state.
+struct StateCounts {
+  std::array<std::int32_t, model::kStates.size()> values{};
+
+  std::int32_t& operator[](model::State state) { return values[static_cast<std::size_t>(state)]; }
+  std::int32_t operator[](model::State state) const { return values[static_cast<std::size_t>(state)]; }
+  std::int64_t total() const;
+  StateCounts& operator+=(const StateCounts& other);
 };
 
-// Sums over all monitored topics of a namespace.
-struct NamespaceTotals {
+// Numbers of durable subscriptions, without readers and the broker's internal cursors. A subscription on a partitioned
+// topic counts once, in its worst state.
+struct SubscriptionCounts {
+  StateCounts by_state;
+  StateCounts muted;  // the part of `by_state` for which is_muted() holds
+  ConnectionCounts by_connection;
+
+  // Ignores a cursor that is not a durable subscription.
+  void add(const model::CursorVerdict& subscription);
+};
+
+struct Totals {
   TopicTotals topics;
-  // A subscription on a partitioned topic counts once. Empty if the namespace has only system topics.
-  std::optional<ConnectionCounts> connections;
+  PinnedTotals pinned;
+  SubscriptionCounts subscriptions;
+  StateCounts cursors;  // like `subscriptions.by_state`, but counts every partition
 
-  // The remaining members cover only the cursors that are not in Evaluation::cursors.
-  PinnedTotals packed_pinned;
-  std::array<StateCount, kStates.size()> packed_states{};  // indexed by State
+  Totals& operator+=(const Totals& other);
 };
 
-}  // namespace tidemark::model
+}  // namespace tidemark::results

@@ -1,0 +1,64 @@
+#include "detect/topic_totals.h"
+
+#include <algorithm>
+
+#include "detect/rules/disk/stored.h"
+#include "history/cursor/exported.h"
+
+namespace tidemark::detect {
+namespace {
+
+// Returns the mean message size since the topic was loaded, or nullopt if nothing was published.
+std::optional<double> bytes_per_message(const model::TopicView& topic) {
+  if (topic.messages_in.value_or(0) <= 0 || topic.bytes_in.value_or(0) <= 0) return std::nullopt;
+  return static_cast<double>(*topic.bytes_in) / static_cast<double>(*topic.messages_in);
+}
+
+// Converts messages per second to bytes per second. Returns 0 for negative or implausibly large rates.
+double bytes_of(double rate, double message_size) {
+  constexpr double kMaxRate = 1e15;
+  const auto bytes = rate * message_size;
+  return bytes > 0 && bytes < kMaxRate ? bytes : 0;
+}
+
+bool is_known_empty(const model::TopicView& topic) {
+  if (topic.total_bytes) return *topic.total_bytes == 0;
+  return !topic.ledgers.empty() &&
+         std::ranges::all_of(topic.ledgers.list(), [](const auto& ledger) { return ledger.bytes == 0; });
+}
+
+void add_traffic(const model::TopicView& topic, results::TopicTotals& totals) {
+  const auto message_size = bytes_per_message(topic).value_or(0);
+  totals.published_bytes_per_second = bytes_of(topic.rate_in, message_size);
+  for (const auto& cursor : topic.cursors) {
+    totals.dispatched_bytes_per_second += bytes_of(cursor.rate_out, message_size);
+    if (cursor.kind == model::CursorKind::kSubscription) totals.consumers += cursor.consumers.value_or(0);
+  }
+}
+
+}  // namespace
+
+results::TopicTotals totals_of(const model::TopicView& topic, std::span<const model::CursorVerdict> verdicts) {
+  results::TopicTotals totals;
+  totals.topics = 1;
+  totals.system = topic.system ? 1 : 0;
+  totals.listed = topic.listed ? 1 : 0;
+  totals.loaded = topic.loaded == model::Loaded::kYes ? 1 : 0;
+  totals.empty = is_known_empty(topic) ? 1 : 0;
+  const auto unknown = std::ranges::count(verdicts, model::State::kUnknown, &model::CursorVerdict::state);
+  totals.evaluated = history::newest_list(topic) != 0 && unknown == 0 ? 1 : 0;
+  totals.unsafe_expiration = std::ranges::any_of(verdicts, model::must_not_expire) ? 1 : 0;
+  const auto stored = stored_bytes_of(topic, verdicts);
+  totals.unknown_size = stored ? 0 : 1;
+  if (stored) totals.stored = *stored;
+  if (topic.loaded == model::Loaded::kYes) add_traffic(topic, totals);
+  return totals;
+}
+
+results::TopicTraffic traffic_of(const model::TopicView& topic) {
+  results::TopicTotals totals;
+  add_traffic(topic, totals);
+  return {topic.total_bytes.value_or(0), totals.published_bytes_per_second, totals.dispatched_bytes_per_second};
+}
+
+}  // namespace tidemark::detect

@@ -1,0 +1,27 @@
+#pragma once
+// Lets ByteWriter and Packed store a CursorVerdict. Its `evidence` and the content of its `tie` are lost.
+
+#include <memory>
+
+#include "model/compact/byte_codec.h"
+#include "model/finding.h"
+
+namespace tidemark::model {
+
+template <>
+struct CustomCodec<Evidence> {
+  static void write(ByteWriter& /*out*/, const Evidence& /*value*/) {}
+  static void read(ByteReader& /*in*/, Evidence& value) { value = {}; }
+};
+
+// A verdict that had a tie gets an empty one.
+template <>
+struct CustomCodec<std::shared_ptr<const Tie>> {
+  static void write(ByteWriter& out, const std::shared_ptr<const Tie>& tie) { out.write(tie != nullptr); }
+  static void read(ByteReader& in, std::shared_ptr<const Tie>& tie) {
+    static const auto kEmpty = std::make_shared<const Tie>();
+    tie = in.read<bool>() ? kEmpty : nullptr;
+  }
+};
+
+}  // namespace tidemark::model

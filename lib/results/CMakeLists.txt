@@ -1,0 +1,1 @@
+tidemark_library(results DEPS base model)

@@ -1,0 +1,165 @@
+#include "results/builder.h"
+
+#include <algorithm>
+#include <cassert>
+#include <iterator>
+#include <tuple>
+#include <utility>
+
+#include "base/prefetch.h"
+#include "results/packed/topic_row.h"
+
+namespace tidemark::results {
+namespace {
+
+// Estimated memory per object, including its strings, its evidence and the metrics that are built from it.
+constexpr std::size_t kBytesPerVerdict = sizeof(model::CursorVerdict) + 250;
+constexpr std::size_t kBytesPerLedger = sizeof(model::Ledger) + sizeof(model::LedgerSums);
+constexpr std::size_t kBytesPerFinding = sizeof(model::Finding) + 1300;
+
+std::size_t memory_of(const model::TopicView& topic) {
+  auto bytes = sizeof(Topic) + sizeof topic + 4 * topic.name.size() + topic.ledgers.list().size() * kBytesPerLedger;
+  for (const auto& cursor : topic.cursors) {
+    bytes += sizeof cursor + kBytesPerVerdict + 4 * cursor.name.size() + cursor.acked.size() * sizeof(model::AckRange) +
+             cursor.consumer_list.size() * sizeof(model::Consumer);
+  }
+  return bytes;
+}
+
+bool is_partition(const TopicRow& row) { return model::without_partition(row.name()).size() < row.name().size(); }
+
+}  // namespace
+
+Builder::Builder(Evaluation& out, const Evaluation* previous, std::size_t topics, std::size_t max_detail_bytes)
+    : out_(out),
+      rows_(std::make_shared<std::vector<TopicRow>>()),
+      previous_(previous),
+      max_detail_bytes_(max_detail_bytes) {
+  rows_->reserve(topics);
+}
+
+const ReuseHints* Builder::start(std::string_view name) {
+  assert(rows_->empty() || rows_->back().name() < name);
+  previous_row_ = nullptr;
+  const auto rows = previous_ != nullptr ? previous_->rows() : std::span<const TopicRow>();
+  if (next_previous_ + kPrefetchDistance < rows.size()) rows[next_previous_ + kPrefetchDistance].prefetch();
+  for (; next_previous_ < rows.size() && previous_row_ == nullptr; ++next_previous_) {
+    const auto order = rows[next_previous_].name().compare(name);
+    if (order > 0) break;
+    if (order == 0) previous_row_ = &rows[next_previous_];
+  }
+  return previous_row_ != nullptr ? &previous_row_->hints : nullptr;
+}
+
+void Builder::repeat(const TopicTraffic* traffic, ReuseHints hints) {
+  assert(previous_row_ != nullptr && !previous_row_->detailed);
+  auto& row = rows_->emplace_back(*previous_row_);
+  row.hints = hints;
+  if (traffic != nullptr) row.traffic = *traffic;
+  ++(traffic != nullptr ? out_.traffic_topics : out_.reused_topics);
+}
+
+bool Builder::add(Topic& topic) {
+  assert(std::ranges::is_sorted(topic.cursors, {}, &model::CursorVerdict::cursor));
+  auto& totals = topic.totals;
+  totals.pinned = PinnedTotals::of_topic(topic.cursors);
+  totals.subscriptions = {};
+  for (const auto& cursor : topic.cursors) totals.subscriptions.add(cursor);
+  totals.cursors = totals.subscriptions.by_state;
+  const auto& row = rows_->emplace_back(topic, out_.at_ms, previous_row_);
+  return previous_row_ != nullptr && row.has_same_result(*previous_row_);
+}
+
+void Builder::set_hints(ReuseHints hints) { rows_->back().hints = hints; }
+
+// Ties are broken by name, so that every poll selects the same topics.
+bool Builder::ranks_higher(const Details& a, const Details& b) {
+  const auto rank = [](const Details& details) {
+    const auto& pinned = details.topic->totals.pinned;
+    return std::tuple(details.critical, pinned.reclaimable_bytes.value_or(0),
+                      pinned.pinned_bytes.value_or(details.topic->view->backlog_bytes.value_or(0)));
+  };
+  return std::pair(rank(a), b.row) > std::pair(rank(b), a.row);
+}
+
+void Builder::keep_details(Topic topic, std::vector<model::Finding> findings) {
+  assert(topic.view && topic.name == rows_->back().name());
+  Details details;
+  details.row = rows_->size() - 1;
+  details.memory_bytes = memory_of(*topic.view) + findings.size() * kBytesPerFinding;
+  details.critical = std::ranges::count(findings, model::Severity::kCritical, &model::Finding::severity) > 0;
+  details.topic = std::make_shared<const Topic>(std::move(topic));
+  details.findings = std::move(findings);
+  // Reject a topic that exceeds the whole budget before it can evict other topics.
+  if (details.memory_bytes > max_detail_bytes_) return omit(details);
+  detail_bytes_ += details.memory_bytes;
+  details_.push_back(std::move(details));
+  std::ranges::push_heap(details_, ranks_higher);
+  while (detail_bytes_ > max_detail_bytes_) {
+    std::ranges::pop_heap(details_, ranks_higher);
+    detail_bytes_ -= details_.back().memory_bytes;
+    omit(details_.back());
+    details_.pop_back();
+  }
+}
+
+void Builder::omit(const Details& details) {
+  auto& omitted = out_.omitted;
+  ++omitted.topics;
+  omitted.reclaimable_bytes += details.topic->totals.pinned.reclaimable_bytes.value_or(0);
+  for (const auto& finding : details.findings) ++omitted.by_rule[{finding.rule, finding.severity}];
+}
+
+void Builder::add_up() {
+  std::string_view folder;
+  Totals* of_folder = nullptr;
+  // Parsing every name would be slow, and the topics of a namespace are mostly adjacent.
+  const auto namespace_totals = [&](std::string_view topic) -> Totals& {
+    const auto own = topic.substr(0, topic.rfind('/'));
+    if (std::exchange(folder, own) != own || of_folder == nullptr)
+      of_folder = &out_.namespaces_[std::string(model::namespace_of(topic))];
+    return *of_folder;
+  };
+  Totals totals;
+  bool has_partitions = false;
+  for (std::size_t i = 0; i < rows_->size(); ++i) {
+    if (i + kPrefetchDistance < rows_->size()) (*rows_)[i + kPrefetchDistance].prefetch();
+    const auto& row = (*rows_)[i];
+    row.read_totals(totals);
+    if (is_partition(row)) {
+      totals.subscriptions = {};  // counted below, once for all partitions
+      has_partitions = true;
+    }
+    namespace_totals(row.name()) += totals;
+  }
+  if (has_partitions) {
+    out_.merge_topics({}, is_partition, [&](std::span<const Subscription> subscriptions) {
+      auto& counts = namespace_totals(subscriptions.front().topic).subscriptions;
+      for (const auto& subscription : subscriptions) counts.add(subscription);
+    });
+  }
+  for (const auto& [name, ns] : out_.namespaces_) out_.totals_ += ns;
+}
+
+void Builder::finish(const model::Snapshot& snapshot) && {
+  std::ranges::sort(details_, {}, &Details::row);
+  for (auto& details : details_) {
+    (*rows_)[details.row].detailed = true;
+    out_.detailed_.push_back(std::move(details.topic));
+    auto findings = std::move(details.findings);  // freed at once, to lower the peak memory
+    std::ranges::move(findings, std::back_inserter(out_.findings));
+  }
+  out_.rows_ = rows_;
+  add_up();
+  const auto add_coverage = [&](const std::string& ns, std::int64_t topics, std::int64_t evaluated) {
+    const model::Coverage coverage{topics, evaluated, topics - evaluated};
+    out_.coverage += coverage;
+    out_.coverage_by_namespace[ns] += coverage;
+  };
+  for (const auto& [ns, totals] : out_.namespaces_) add_coverage(ns, totals.topics.topics, totals.topics.evaluated);
+  for (const auto& [name, ns] : snapshot.namespaces) {
+    if (ns.untracked_topics != 0) add_coverage(name, ns.untracked_topics, 0);
+  }
+}
+
+}  // namespace tidemark::results

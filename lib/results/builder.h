@@ -1,0 +1,66 @@
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <string_view>
+#include <vector>
+
+#include "results/evaluation.h"
+
+namespace tidemark::results {
+
+// What the evaluator remembers about a topic to skip it in the next poll. See detect::RowReuse.
+struct ReuseHints {
+  // Until this time, the topic need not be evaluated again unless its inputs change. 0 if it must be.
+  TimeMs valid_until_ms = 0;
+  bool steady = false;  // the verdicts stay the same while only the topic's traffic changes
+};
+
+// Stores the topics of one poll in an Evaluation, and adds them up. Topics must be added in name order. Not
+// thread-safe.
+class Builder {
+ public:
+  // `previous` is the result of the previous poll, or null. It and `out` must outlive the builder, and `out.at_ms` must
+  // be set. `max_detail_bytes` limits the memory of the detailed topics and their findings.
+  Builder(Evaluation& out, const Evaluation* previous, std::size_t topics, std::size_t max_detail_bytes);
+
+  // Makes `name` the current topic. Returns its hints from the previous poll, or nullptr if it is new.
+  const ReuseHints* start(std::string_view name);
+  // Adds the current topic with its result from the previous poll, and with new `traffic` unless that is null.
+  void repeat(const TopicTraffic* traffic, ReuseHints hints);
+  // Adds the current topic, and completes `topic.totals` from its cursors. Returns true if only its traffic differs
+  // from the previous poll.
+  bool add(Topic& topic);
+  // These two apply to the topic that was added last.
+  void set_hints(ReuseHints hints);
+  // Makes it a detailed topic. If memory runs out, topics with a critical finding are kept first, followed by those
+  // with the most reclaimable bytes. The others are counted in Evaluation::omitted.
+  void keep_details(Topic topic, std::vector<model::Finding> findings);
+
+  // Stores the topics, their findings, the totals and the coverage in the evaluation.
+  void finish(const model::Snapshot& snapshot) &&;
+
+ private:
+  struct Details {
+    std::size_t row = 0;  // index in `rows_`
+    TopicPtr topic;
+    std::vector<model::Finding> findings;
+    std::size_t memory_bytes = 0;
+    bool critical = false;
+  };
+
+  static bool ranks_higher(const Details& a, const Details& b);
+  void omit(const Details& details);
+  void add_up();
+
+  Evaluation& out_;
+  std::shared_ptr<std::vector<TopicRow>> rows_;
+  const Evaluation* previous_;
+  std::size_t next_previous_ = 0;           // index of the first row of `previous_` that start() has not passed
+  const TopicRow* previous_row_ = nullptr;  // of the current topic
+  std::size_t max_detail_bytes_;
+  std::size_t detail_bytes_ = 0;
+  std::vector<Details> details_;  // a heap with the lowest-ranking topic on top
+};
+
+}  // namespace tidemark::results

@@ -1,0 +1,165 @@
+#include "results/evaluation.h"
+
+#include <algorithm>
+
+#include "results/packed/topic_row.h"
+
+namespace tidemark::results {
+namespace {
+
+// Checks the conditions that need no verdicts. Every row with a matching cursor passes. A matching subscription has at
+// least one partition that passes.
+bool may_match(const Filter& filter, const TopicRow& row) {
+  static const auto kConsumerless = model::StateSet::where(model::is_consumerless);
+  const auto has_any = [&](model::StateSet states) { return states.empty() || states.intersects(row.states); };
+  const bool needs_consumerless = filter.removable || !filter.group.empty();
+  if (!has_any(filter.states) || (needs_consumerless && !has_any(kConsumerless)) || (filter.detailed && !row.detailed))
+    return false;
+  // The worst partition passes the checks above, but another one may be in `partition_states`.
+  if (filter.states.empty() && !needs_consumerless && !has_any(filter.partition_states)) return false;
+  const auto topic = row.name();
+  if (!filter.matches_topic(topic)) return false;
+  return (filter.name.empty() && filter.search.empty()) ||
+         std::ranges::any_of(row.cursor_names(), [&](auto cursor) { return filter.matches_names(topic, cursor); });
+}
+
+// Returns how the names of all matching topics start.
+std::string name_prefix(const Filter& filter) {
+  return filter.topic.empty() && !filter.ns.empty() ? "persistent://" + filter.ns + "/" : filter.topic;
+}
+
+// Returns the indices of all partitions of the topic in `rows[index]`, or only `index` if it is not partitioned.
+std::vector<std::size_t> partition_indices(std::span<const TopicRow> rows, std::size_t index) {
+  const auto name = rows[index].name();
+  const auto parent = model::without_partition(name);
+  if (parent.size() == name.size()) return {index};
+  // Other topics can sort between partitions: "a-partition-1-DLQ" follows "a-partition-1".
+  const auto prefix = name.substr(0, name.rfind('-') + 1);
+  while (index > 0 && rows[index - 1].name().starts_with(prefix)) --index;
+  std::vector<std::size_t> partitions;
+  for (; index < rows.size() && rows[index].name().starts_with(prefix); ++index) {
+    if (model::without_partition(rows[index].name()) == parent) partitions.push_back(index);
+  }
+  return partitions;
+}
+
+}  // namespace
+
+const model::CursorVerdict* Topic::find(std::string_view cursor) const {
+  const auto found = std::ranges::lower_bound(cursors, cursor, {}, &model::CursorVerdict::cursor);
+  return found != cursors.end() && found->cursor == cursor ? &*found : nullptr;
+}
+
+std::span<const TopicRow> Evaluation::rows(std::string_view prefix) const {
+  if (!rows_) return {};
+  if (prefix.empty()) return *rows_;
+  return std::ranges::equal_range(*rows_, prefix, {},
+                                  [&](const TopicRow& row) { return row.name().substr(0, prefix.size()); });
+}
+
+const TopicPtr* Evaluation::find_detailed(std::string_view name) const {
+  const auto found = std::ranges::lower_bound(detailed_, name, {}, &Topic::name);
+  return found != detailed_.end() && (*found)->name == name ? &*found : nullptr;
+}
+
+const Topic& Evaluation::read(const TopicRow& row, Topic& buffer) const {
+  if (row.detailed) return **find_detailed(row.name());
+  row.unpack(at_ms, buffer);
+  return buffer;
+}
+
+TopicPtr Evaluation::find_topic(std::string_view name) const {
+  if (const auto* detailed = find_detailed(name)) return *detailed;
+  const auto found = rows(name);
+  if (found.empty() || found.front().name() != name) return nullptr;
+  auto topic = std::make_shared<Topic>();
+  found.front().unpack(at_ms, *topic);
+  return topic;
+}
+
+const model::TopicView* Evaluation::find_view(std::string_view name) const {
+  const auto* detailed = find_detailed(name);
+  return detailed != nullptr ? (*detailed)->view.get() : nullptr;
+}
+
+std::vector<std::string_view> Evaluation::partitions_of(std::string_view topic) const {
+  const auto parent = model::without_partition(topic);
+  if (const auto own = rows(topic); parent == topic && !own.empty() && own.front().name() == topic)
+    return {own.front().name()};
+  std::vector<std::string_view> names;
+  for (const auto& row : rows(std::string(parent) + "-partition-")) {
+    if (model::without_partition(row.name()) == parent) names.push_back(row.name());
+  }
+  return names;
+}
+
+std::map<std::string_view, ConnectionCounts> Evaluation::connections_by_topic(std::int32_t min_idle) const {
+  std::map<std::string_view, ConnectionCounts> topics;
+  for (const auto& row : rows()) {
+    if (row.connections.idle >= min_idle) topics.emplace_hint(topics.end(), row.name(), row.connections);
+  }
+  return topics;
+}
+
+void Evaluation::merge_topics(const Filter& filter, const std::function<bool(const TopicRow&)>& wanted,
+                              const std::function<void(std::span<const Subscription>)>& visit) const {
+  const auto candidates = rows(name_prefix(filter));
+  std::vector<bool> merged(candidates.size());
+  Topic buffer;
+  std::vector<Subscription> subscriptions;
+  for (std::size_t i = 0; i < candidates.size(); ++i) {
+    if (merged[i] || !wanted(candidates[i])) continue;
+    std::map<std::string_view, PartitionMerger> mergers;
+    for (const auto partition : partition_indices(candidates, i)) {
+      merged[partition] = true;
+      if (!filter.matches_topic(candidates[partition].name())) continue;
+      for (const auto& cursor : read(candidates[partition], buffer).cursors) {
+        if (cursor.kind == model::CursorKind::kReader && filter.name.empty()) continue;
+        if (filter.matches_names(cursor.topic, cursor.cursor)) mergers[cursor.cursor].add(cursor);
+      }
+    }
+    subscriptions.clear();
+    for (auto& [name, merger] : mergers) {
+      if (filter.matches(merger.merged)) subscriptions.push_back(std::move(merger.merged));
+    }
+    if (!subscriptions.empty()) visit(subscriptions);
+  }
+}
+
+void Evaluation::subscriptions_by_topic(const Filter& filter,
+                                        const std::function<void(std::span<const Subscription>)>& visit) const {
+  merge_topics(filter, [&](const TopicRow& row) { return may_match(filter, row); }, visit);
+}
+
+void Evaluation::for_each_subscription(const Filter& filter,
+                                       const std::function<void(const Subscription&)>& visit) const {
+  subscriptions_by_topic(filter, [&](auto subscriptions) { std::ranges::for_each(subscriptions, std::cref(visit)); });
+}
+
+std::optional<Subscription> Evaluation::find_subscription(std::string_view topic, std::string_view name) const {
+  std::optional<Subscription> found;
+  if (topic.empty() || name.empty()) return found;
+  for_each_subscription({.topic = std::string(topic), .name = std::string(name)},
+                        [&](const auto& one) { found = one; });
+  return found;
+}
+
+CursorReader::CursorReader(const Evaluation& evaluation, Filter filter)
+    : evaluation_(evaluation), filter_(std::move(filter)) {
+  const auto rows = evaluation.rows(name_prefix(filter_));
+  next_row_ = rows.data();
+  end_row_ = rows.data() + rows.size();
+}
+
+const model::CursorVerdict* CursorReader::next() {
+  for (;; ++next_row_) {
+    while (!unread_.empty()) {
+      const auto& cursor = std::exchange(unread_, unread_.subspan(1)).front();
+      if (filter_.matches(cursor)) return &cursor;
+    }
+    if (next_row_ == end_row_) return nullptr;
+    if (may_match(filter_, *next_row_)) unread_ = evaluation_.read(*next_row_, *buffer_).cursors;
+  }
+}
+
+}  // namespace tidemark::results

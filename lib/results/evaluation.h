@@ -1,0 +1,123 @@
+#pragma once
+// The only way to read the outcome of a poll. Most topics are stored packed and are unpacked one at a time, so the
+// memory of a read does not depend on the size of the cluster.
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "model/finding.h"
+#include "results/subscription.h"
+#include "results/totals.h"
+
+namespace tidemark::results {
+
+class TopicRow;
+
+// The result for one partition or non-partitioned topic.
+struct Topic {
+  // Returns the verdict of the cursor with this name, or nullptr.
+  const model::CursorVerdict* find(std::string_view cursor) const;
+
+  std::string_view name;
+  model::Loaded loaded = model::Loaded::kUnknown;
+  Totals totals;
+  std::vector<model::CursorVerdict> cursors;  // sorted by name, like `view->cursors`
+  // Only the topics in Evaluation::detailed_topics() have a view, and only their verdicts have `evidence`.
+  std::shared_ptr<const model::TopicView> view;
+};
+using TopicPtr = std::shared_ptr<const Topic>;
+
+// Findings that were left out because of memory.max_bytes. Their cursors still count toward all totals.
+struct OmittedFindings {
+  std::int64_t topics = 0;
+  std::int64_t reclaimable_bytes = 0;
+  // The number of findings by rule name and severity.
+  std::map<std::pair<std::string, model::Severity>, std::int64_t> by_rule;
+};
+
+// The complete result of one poll. It is immutable once detect::evaluate() has returned it, so threads can share it.
+// The names in everything that it returns are valid as long as it, or a copy of it, exists.
+class Evaluation : public model::Measurements {
+ public:
+  const Totals& totals() const { return totals_; }
+  // The totals of each namespace that has topics.
+  const std::map<std::string, Totals, std::less<>>& namespaces() const { return namespaces_; }
+
+  // The topics that have a finding or that the caller of detect::evaluate() asked for, except those in `omitted`.
+  // Sorted by name.
+  std::span<const TopicPtr> detailed_topics() const { return detailed_; }
+  // Returns a partition or non-partitioned topic, or nullptr if it is not monitored.
+  TopicPtr find_topic(std::string_view name) const;
+  // Returns the view of one of the detailed_topics(), or nullptr.
+  const model::TopicView* find_view(std::string_view name) const;
+  // Returns the sorted names of the topic's partitions, or its own name if it is not partitioned. `topic` may name any
+  // one of the partitions.
+  std::vector<std::string_view> partitions_of(std::string_view topic) const;
+  // Returns the connection counts of the partitions and topics with at least `min_idle` idle subscriptions.
+  std::map<std::string_view, ConnectionCounts> connections_by_topic(std::int32_t min_idle) const;
+
+  // Visits the matching subscriptions and internal cursors, and readers only if `filter.name` is set. Each call of
+  // `visit` gets those of one topic, sorted by name, and at least one. They are valid only during the call.
+  void subscriptions_by_topic(const Filter& filter,
+                              const std::function<void(std::span<const Subscription>)>& visit) const;
+  void for_each_subscription(const Filter& filter, const std::function<void(const Subscription&)>& visit) const;
+  // If `topic` names a partition, the result covers only that partition. Returns nullopt if there is no such cursor.
+  std::optional<Subscription> find_subscription(std::string_view topic, std::string_view name) const;
+
+  TimeMs at_ms = 0;
+  std::vector<model::Finding> findings;  // highest severity first
+  OmittedFindings omitted;
+  std::vector<model::RemovedCursor> removed;  // cursors deleted within the last day
+  model::Coverage coverage;
+  std::map<std::string, model::Coverage> coverage_by_namespace;
+  std::vector<model::DiskForecast> disks;  // sorted by bookie and then by directory
+  std::size_t reused_topics = 0;           // unchanged topics that were not evaluated again
+  std::size_t traffic_topics = 0;          // topics for which only the traffic was updated
+
+ private:
+  friend class Builder;
+  friend class CursorReader;
+
+  // Returns the rows whose names start with `prefix`.
+  std::span<const TopicRow> rows(std::string_view prefix = {}) const;
+  const TopicPtr* find_detailed(std::string_view name) const;
+  // Returns the topic of `row`, which is `buffer` unless the topic is detailed.
+  const Topic& read(const TopicRow& row, Topic& buffer) const;
+  // Like subscriptions_by_topic(), for the topics that have a row for which `wanted` is true.
+  void merge_topics(const Filter& filter, const std::function<bool(const TopicRow&)>& wanted,
+                    const std::function<void(std::span<const Subscription>)>& visit) const;
+
+  std::shared_ptr<const std::vector<TopicRow>> rows_;  // one for each monitored topic, sorted by name
+  std::vector<TopicPtr> detailed_;
+  Totals totals_;
+  std::map<std::string, Totals, std::less<>> namespaces_;
+};
+
+// Reads the verdicts of the matching cursors, ordered by topic and cursor. Does not merge partitions. Not thread-safe.
+class CursorReader {
+ public:
+  // `evaluation` must outlive the reader.
+  explicit CursorReader(const Evaluation& evaluation, Filter filter = {});
+
+  // Returns the next verdict, which is valid until the next call, or nullptr after the last one.
+  const model::CursorVerdict* next();
+
+ private:
+  const Evaluation& evaluation_;
+  Filter filter_;
+  const TopicRow* next_row_ = nullptr;
+  const TopicRow* end_row_ = nullptr;
+  std::shared_ptr<Topic> buffer_ = std::make_shared<Topic>();  // on the heap, so that moving keeps `unread_` valid
+  std::span<const model::CursorVerdict> unread_;
+};
+
+}  // namespace tidemark::results

@@ -1,0 +1,123 @@
+#include "results/packed/topic_row.h"
+
+#include <array>
+#include <memory>
+#include <span>
+#include <utility>
+
+#include "model/compact/verdict_codec.h"
+
+namespace tidemark::results {
+namespace {
+
+using model::ByteReader;
+using model::ByteWriter;
+using model::CursorVerdict;
+
+// Converts between a verdict and its stored form, which does not change as time passes: a last activity of `now` is
+// swapped with 0, and a non-zero age with its start time. Applying the function twice restores the verdict.
+void swap_relative_times(CursorVerdict& verdict, TimeMs now) {
+  const auto is_zero_or_now = [now](model::OptionalInt64 value) { return value && (*value == 0 || *value == now); };
+  if (is_zero_or_now(verdict.since_ms)) verdict.since_ms = now - *verdict.since_ms;
+  for (auto* age : {&verdict.age_low_ms, &verdict.age_high_ms}) {
+    if (*age && !is_zero_or_now(*age)) *age = now - **age;
+  }
+}
+
+// An empty group is stored as the cursor name and the reverse, because an unhealthy cursor is usually its own group.
+void swap_own_group(CursorVerdict& verdict, std::string_view cursor) {
+  if (verdict.state == model::State::kOk) return;
+  if (verdict.group.empty() || verdict.group == cursor)
+    verdict.group = verdict.group.empty() ? cursor : std::string_view();
+}
+
+void swap_traffic(TopicTotals& totals, TopicTraffic& traffic) {
+  std::swap(totals.stored[static_cast<std::size_t>(StorageCategory::kAcknowledged)], traffic.acknowledged_bytes);
+  std::swap(totals.published_bytes_per_second, traffic.published_bytes_per_second);
+  std::swap(totals.dispatched_bytes_per_second, traffic.dispatched_bytes_per_second);
+}
+
+// Writes each verdict as a string of bytes. Healthy cursors of a topic usually have equal verdicts, so a verdict that
+// repeats the previous one is written as an empty string.
+void write_verdicts(std::span<const CursorVerdict> verdicts, TimeMs now, ByteWriter& out) {
+  thread_local std::array<ByteWriter, 2> encoded;
+  for (std::size_t i = 0; i < verdicts.size(); ++i) {
+    auto verdict = verdicts[i];
+    swap_relative_times(verdict, now);
+    swap_own_group(verdict, verdict.cursor);
+    verdict.topic = verdict.cursor = {};
+    auto& current = encoded[i % 2];
+    current.clear();
+    current.write(verdict);
+    const bool repeats = i > 0 && encoded[0].bytes() == encoded[1].bytes();
+    out.write(repeats ? std::string_view() : current.bytes());
+  }
+}
+
+}  // namespace
+
+// The bytes are the name, the totals, the load state, the cursor names and the verdicts.
+TopicRow::TopicRow(const Topic& topic, TimeMs now, const TopicRow* previous)
+    : connections(topic.totals.subscriptions.by_connection) {
+  auto totals = topic.totals;
+  swap_traffic(totals.topics, traffic);
+  thread_local ByteWriter out;
+  out.clear();
+  out.write(topic.name);
+  out.write(totals);
+  out.write(topic.loaded);
+  out.write(topic.cursors.size());
+  for (const auto& cursor : topic.cursors) {
+    out.write(cursor.cursor);
+    states.add(counted_state(cursor));
+  }
+  write_verdicts(topic.cursors, now, out);
+  const bool same = previous != nullptr && previous->bytes_.view() == out.bytes();
+  bytes_ = same ? previous->bytes_ : model::SharedBytes(out.bytes());
+}
+
+std::string_view TopicRow::name() const { return ByteReader(bytes_.view()).read<std::string_view>(); }
+
+std::vector<std::string_view> TopicRow::cursor_names() const {
+  ByteReader in(bytes_.view());
+  in.read<std::string_view>();
+  in.read<Totals>();
+  in.read<model::Loaded>();
+  return in.read<std::vector<std::string_view>>();
+}
+
+void TopicRow::read_totals(Totals& totals) const {
+  ByteReader in(bytes_.view());
+  in.read<std::string_view>();
+  in.read(totals);
+  auto copy = traffic;
+  swap_traffic(totals.topics, copy);
+}
+
+void TopicRow::unpack(TimeMs now, Topic& topic) const {
+  ByteReader in(bytes_.view());
+  in.read(topic.name);
+  in.read(topic.totals);
+  auto copy = traffic;
+  swap_traffic(topic.totals.topics, copy);
+  in.read(topic.loaded);
+  topic.cursors.resize(in.read<std::size_t>());
+  for (auto& verdict : topic.cursors) in.read(verdict.cursor);
+  std::string_view encoded;
+  std::shared_ptr<model::Tie> tie;  // all verdicts of a topic share one
+  for (auto& verdict : topic.cursors) {
+    if (const auto own = in.read<std::string_view>(); !own.empty()) encoded = own;
+    const auto name = verdict.cursor;
+    ByteReader(encoded).read(verdict);
+    verdict.topic = topic.name;
+    verdict.cursor = name;
+    swap_relative_times(verdict, now);
+    swap_own_group(verdict, name);
+    if (!verdict.tie) continue;
+    if (!tie) tie = std::make_shared<model::Tie>();
+    if (tie->count++ < model::Tie::kMaxNames) tie->cursors.push_back(name);
+    verdict.tie = tie;
+  }
+}
+
+}  // namespace tidemark::results

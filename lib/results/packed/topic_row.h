@@ -1,0 +1,44 @@
+#pragma once
+// Private to lib/results.
+
+#include <string_view>
+#include <vector>
+
+#include "model/compact/shared_bytes.h"
+#include "results/builder.h"
+
+namespace tidemark::results {
+
+// A Topic without its view and evidence, packed into about 70 bytes per cursor. Times are stored in a form that does
+// not depend on the poll time, so consecutive polls share the bytes while only `traffic` changes.
+class TopicRow {
+ public:
+  // `now` is the poll time. `previous` is the topic's row from the previous poll, or null.
+  TopicRow(const Topic& topic, TimeMs now, const TopicRow* previous);
+
+  // All returned names are valid as long as the row or a copy of it exists.
+  std::string_view name() const;
+  std::vector<std::string_view> cursor_names() const;
+  void read_totals(Totals& totals) const;
+  // Overwrites `topic`. `now` is Evaluation::at_ms.
+  void unpack(TimeMs now, Topic& topic) const;
+
+  // Ignores `traffic`.
+  bool has_same_result(const TopicRow& other) const { return bytes_.view() == other.bytes_.view(); }
+  // Prefetches the name and the totals.
+  void prefetch() const { bytes_.prefetch(kTypicalHeadBytes); }
+
+  TopicTraffic traffic;
+  ReuseHints hints;
+  // Copies of packed values, so that a search can skip the row without unpacking it.
+  ConnectionCounts connections;
+  model::StateSet states;  // the counted_state() of each cursor
+  bool detailed = false;   // the topic is in Evaluation::detailed_topics()
+
+ private:
+  static constexpr std::size_t kTypicalHeadBytes = 128;
+
+  model::SharedBytes bytes_;
+};
+
+}  // namespace tidemark::results

@@ -1,0 +1,99 @@
+#include "results/subscription.h"
+
+#include <algorithm>
+#include <ranges>
+#include <tuple>
+#include <utility>
+
+#include "results/totals.h"
+
+namespace tidemark::results {
+namespace {
+
+bool contains_ignoring_case(std::string_view text, std::string_view wanted) {
+  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c; };
+  for (const auto part : std::views::split(wanted, '*')) {
+    const auto found = std::ranges::search(text, part, {}, lower, lower);
+    if (found.size() != part.size()) return false;
+    text = {found.end(), text.end()};
+  }
+  return true;
+}
+
+void add_sums(Subscription& to, const model::CursorVerdict& other) {
+  using Verdict = model::CursorVerdict;
+  for (const auto member : {&Verdict::backlog_entries, &Verdict::pinned_entries, &Verdict::pinned_bytes,
+                            &Verdict::reclaimable_bytes, &Verdict::topic_reclaimable_bytes}) {
+    to.*member = plus(to.*member, other.*member);
+  }
+  if (other.consumers) to.consumers = to.consumers.value_or(0) + *other.consumers;
+  if (other.offloaded) {
+    const auto own = offloaded_of(to);
+    to.offloaded =
+        model::OffloadedBytes{own.pinned + other.offloaded->pinned, own.reclaimable + other.offloaded->reclaimable,
+                              own.topic_reclaimable + other.offloaded->topic_reclaimable};
+  }
+  to.connection = std::max(to.connection, other.connection);
+  to.longest_pause_ms = std::max(to.longest_pause_ms, other.longest_pause_ms);
+  if (!to.tie && other.reclaimable_bytes > 0) to.tie = other.tie;
+  to.stale = to.stale || other.stale;
+}
+
+}  // namespace
+
+std::string_view group_of(const Subscription& subscription) {
+  const bool grouped =
+      subscription.kind == model::CursorKind::kSubscription && is_consumerless(counted_state(subscription));
+  return grouped ? subscription.group : std::string_view();
+}
+
+std::weak_ordering compare_urgency(const Subscription& a, const Subscription& b) {
+  const auto needs_action = [](const Subscription& one) { return is_finding(counted_state(one)) && !is_muted(one); };
+  if (needs_action(a) != needs_action(b)) return needs_action(a) <=> needs_action(b);
+  if (counted_state(a) != counted_state(b))
+    return is_worse(counted_state(a), counted_state(b)) ? std::weak_ordering::greater : std::weak_ordering::less;
+  return std::tie(a.reclaimable_bytes, a.pinned_bytes) <=> std::tie(b.reclaimable_bytes, b.pinned_bytes);
+}
+
+void PartitionMerger::add(const model::CursorVerdict& partition) {
+  auto partitions = merged.partitions;
+  const auto state = counted_state(partition);
+  const auto merged_state = partitions.count > 0 ? counted_state(merged) : state;
+  const bool is_worst = state != merged_state ? is_worse(state, merged_state)
+                                              : std::pair(!is_muted(partition), partition.pinned_bytes) >
+                                                    std::pair(!is_muted(merged), worst_pinned_bytes);
+  if (partitions.count == 0 || is_worst) {
+    const auto earlier = std::exchange(merged, partition);
+    if (partitions.count > 0) add_sums(merged, earlier);
+    if (state != merged_state) partitions.in_state = 0;
+    worst_pinned_bytes = partition.pinned_bytes;
+  } else {
+    add_sums(merged, partition);
+  }
+  ++partitions.count;
+  partitions.in_state += state == counted_state(merged) ? 1 : 0;
+  partitions.states.add(state);
+  merged.partitions = partitions;
+}
+
+bool Filter::matches_topic(std::string_view topic_name) const {
+  if (!topic.empty() && topic_name != topic && model::without_partition(topic_name) != topic) return false;
+  if (tenant.empty() && ns.empty()) return true;
+  const auto parts = model::parse_topic(topic_name).value_or(model::TopicName{});
+  return (tenant.empty() || parts.tenant == tenant) && (ns.empty() || parts.ns == ns);
+}
+
+bool Filter::matches_names(std::string_view topic_name, std::string_view cursor) const {
+  return (name.empty() || cursor == name) && (search.empty() || contains_ignoring_case(cursor, search) ||
+                                              contains_ignoring_case(model::without_partition(topic_name), search));
+}
+
+bool Filter::matches(const model::CursorVerdict& verdict) const {
+  return (states.empty() || states.contains(counted_state(verdict))) &&
+         (partition_states.empty() || partition_states.intersects(verdict.partitions.states)) &&
+         (owner.empty() || verdict.owner == owner) && (group.empty() || group_of(verdict) == group) &&
+         (!removable || is_removable(verdict)) && matches_names(verdict.topic, verdict.cursor) &&
+         matches_topic(verdict.topic);
+}
+
+}  // namespace tidemark::results

@@ -1,0 +1,330 @@
+"""Every output reports the same subscription counts and bytes for one cluster.
+
+The expected values are calculated from CLUSTER, so the tests also fail if all outputs share a mistake.
+"""
+import csv
+import json
+import re
+import types
+import urllib.parse
+from collections import Counter, namedtuple
+
+import pytest
+import yaml
+
+from support.fake_broker import Broker, Subscription, Topic
+from support.program import Daemon, parse_metrics, run
+from support.waiting import wait_until
+
+ENTRY_BYTES, LEDGER_BYTES = 200, 20000  # the sizes in the fake broker
+SHOP, BOOKS = "acme/shop", "acme/books"
+GROUP, WEB = "web-*", ["web-6tqg7r5tvm-blgsd", "web-6tqg7r5tvm-x2k4p", "web-6tqg7r5tvm-zq9fd"]
+SILENCED, PROTECTED, READER, INTERNAL = "yearly", "parked", "reader-0123456789", "__compaction"
+SILENCE = "read once a year"
+IDLE_DAYS = {"abandoned": 30, "idle": 3, "ok": 0}  # worst state first
+
+
+def partitions(state, *backlogs):
+    return [(state, backlog) for backlog in backlogs]
+
+
+# The state and backlog of each subscription on each partition.
+CLUSTER = {
+    (SHOP, "events"): {"nightly": partitions("idle", 120, 130, 140), "live": partitions("ok", 3, 3, 3)},
+    (SHOP, "mixed"): {"audit": [("ok", 4), ("abandoned", 170), ("idle", 135)], "report": partitions("idle", 165, 50, 45),
+                      "live": partitions("ok", 3, 3, 3)},
+    (SHOP, "web"): {WEB[0]: [("abandoned", 180)], WEB[1]: [("abandoned", 145)], "live": [("ok", 3)]},
+    (SHOP, "clicks"): {WEB[2]: partitions("abandoned", 160, 175), "live": partitions("ok", 3, 3)},
+    (SHOP, "orders-billing-DLQ"): {PROTECTED: [("abandoned", 115)], "live": [("ok", 3)]},
+    (SHOP, "payments"): {"billing": [("ok", 0)]},
+    (BOOKS, "invoices"): {"export": partitions("abandoned", 110, 150, 60), "weekly": partitions("idle", 20, 30, 185),
+                          "live": partitions("ok", 3, 3, 3)},
+    (BOOKS, "tied"): {"left": [("abandoned", 125)], "right": [("abandoned", 125)], "live": [("ok", 3)]},
+    (SHOP, "journal"): {SILENCED: partitions("abandoned", 105, 190), "live": partitions("ok", 3, 3)},
+    (BOOKS, "prices"): {"quotes": [("abandoned", 155)], "live": [("ok", 3)], READER: [("ok", 0)], INTERNAL: [("ok", 0)]},
+    (BOOKS, "receipts"): {"billing": partitions("ok", 0, 0)},
+}
+
+Cursor = namedtuple("Cursor", "ns topic partition name state backlog")
+Row = namedtuple("Row", "state backlog pinned reclaimable")
+
+ALL_CURSORS = [Cursor(ns, f"persistent://{ns}/{local}", f"persistent://{ns}/{local}" + (f"-partition-{i}" if len(parts) > 1 else ""), name, *part)
+               for (ns, local), subscriptions in CLUSTER.items() for name, parts in subscriptions.items() for i, part in enumerate(parts)]
+CURSORS = [cursor for cursor in ALL_CURSORS if cursor.name not in (READER, INTERNAL)]
+
+
+def group_by(items, key):
+    groups = {}
+    for item in items:
+        groups.setdefault(key(item), []).append(item)
+    return groups
+
+
+def by_partition(cursors):
+    return group_by(cursors, lambda cursor: cursor.partition)
+
+
+def by_subscription(cursors):
+    return group_by(cursors, lambda cursor: (cursor.topic, cursor.name))
+
+
+def worst_state(cursors):
+    return min((cursor.state for cursor in cursors), key=list(IDLE_DAYS).index)
+
+
+def counts(cursors):
+    return Counter(map(worst_state, by_subscription(cursors).values()))
+
+
+def pinned(cursors):
+    return sum(ENTRY_BYTES * max(cursor.backlog for cursor in part) for part in by_partition(cursors).values())
+
+
+def freed(deleted):
+    """A partition frees its first ledger when all cursors in that ledger are deleted. A healthy cursor keeps the second ledger."""
+    slowest = by_partition(cursor for cursor in CURSORS if cursor.backlog > Topic.SIZE)
+    return sum(LEDGER_BYTES for part in slowest.values() if set(part) <= set(deleted))
+
+
+def removable(cursors):
+    return [cursor for cursor in cursors if cursor.state == "abandoned" and cursor.name not in (SILENCED, PROTECTED)]
+
+
+def reclaimable(cursors):
+    return freed(removable(cursors))
+
+
+def row_of(cursors):
+    """Returns the values of one cursor or subscription. Each cursor in a first ledger reports that ledger as reclaimable."""
+    return Row(worst_state(cursors), sum(cursor.backlog for cursor in cursors), pinned(cursors),
+               sum(LEDGER_BYTES for cursor in cursors if cursor.backlog > Topic.SIZE))
+
+
+SUBSCRIPTIONS = {key: row_of(cursors) for key, cursors in by_subscription(CURSORS).items()}
+FINDINGS = {key: row for key, row in SUBSCRIPTIONS.items() if row.state != "ok"}
+UNGROUPED = {key: row for key, row in FINDINGS.items() if key[1] not in WEB}
+NAMESPACES = group_by(CURSORS, lambda cursor: cursor.ns)
+MEMBERS = [cursor for cursor in CURSORS if cursor.name in WEB]
+# The sizes on a topic without findings are unknown until `serve` samples the topic, so the tests do not compare them.
+INSPECTED = [cursor for cursor in CURSORS if cursor.topic in {topic for topic, _ in FINDINGS}]
+
+
+def fake_topics():
+    for i, (partition, cursors) in enumerate(by_partition(ALL_CURSORS).items()):
+        subscriptions = [Subscription(cursor.name, consumers=int(cursor.state == "ok" and cursor.name != INTERNAL), backlog=cursor.backlog,
+                                      idle_days=IDLE_DAYS[cursor.state], extra_stats={"isDurable": cursor.name != READER}) for cursor in cursors]
+        yield Topic(partition.rpartition("/")[2], *subscriptions, first_ledger=10 * (i + 1), ns=cursors[0].ns)
+
+
+@pytest.fixture(scope="module")
+def cluster(tmp_path_factory):
+    silences = f"silences: [{{pattern: {SILENCED}, reason: {SILENCE}}}]\n"
+    recording = str(tmp_path_factory.mktemp("outputs") / "cluster.ndjson")
+    with Broker(list(fake_topics())) as broker, Daemon(broker.url, config=Daemon(broker.url).config_text(silences)) as daemon:
+        def command(name, *arguments):
+            result = run(name, *([recording] if name == "replay" else []), *arguments, "--config", str(daemon.config))
+            assert result.code in (0, 1), result
+            return result
+
+        def api(endpoint, **parameters):
+            status, text = daemon.get(f"/api/v1/{endpoint}?{urllib.parse.urlencode(parameters)}")
+            assert status == 200, text
+            return json.loads(text) if text.startswith("{") else text
+
+        def has_metadata():
+            dated = {(cursor["topic"], cursor["cursor"]) for cursor in api("cursors")["cursors"] if cursor["created_ms"]}
+            return dated >= {(cursor.partition, cursor.name) for cursor in CURSORS if cursor.state == "abandoned"}
+
+        command("record", "--out", recording)
+        daemon.wait_ready()
+        wait_until(has_metadata, "the metadata of all abandoned cursors")
+        daemon.wait_polls(2)
+        yield types.SimpleNamespace(daemon=daemon, run=command, api=api)
+
+
+def size(count):
+    return f"{count / 1000:.1f} kB" if count else "0 B"
+
+
+def pins(text):
+    return re.findall(r"Pins ([\d.]+ k?B)", text)
+
+
+def pick(item, *keys):
+    return tuple(item[key] for key in keys)
+
+
+def api_row(item):
+    return Row(*pick(item, "state", "backlog_entries", "pinned_bytes", "reclaimable_bytes"))
+
+
+@pytest.mark.parametrize("command", ["scan", "replay"])
+def test_table(cluster, command):
+    text = cluster.run(command).out
+    states = counts(CURSORS)
+    assert (f"{states['abandoned']} abandoned, {states['idle']} idle, {states['ok']} ok of {len(SUBSCRIPTIONS)} subscriptions; "
+            f"{size(pinned(CURSORS))} pinned, {size(reclaimable(CURSORS))} reclaimable.") in text
+    lines = text.splitlines()
+    rows = [(re.split(r"\s{2,}", line), below) for line, below in zip(lines, lines[1:]) if re.match("abandoned|idle", line)]
+    [(group, below), *rows] = rows
+    assert pick(group, 1, 2, 3, 5, 6) == (GROUP, SHOP, str(len(WEB)), size(pinned(MEMBERS)), size(reclaimable(MEMBERS)))
+    assert f"{len(WEB)} abandoned on 2 topics" in below
+    suffix = {SILENCED: " (silenced)", PROTECTED: " (protected)"}
+    assert sorted(pick(cells, 1, 2, 0, -3, -2, -1) for cells, _ in rows) == sorted(
+        (topic, name, row.state + suffix.get(name, ""), str(row.backlog), size(row.pinned), size(row.reclaimable))
+        for (topic, name), row in UNGROUPED.items())
+    assert {pick(cells, 1, 2): pins(below) for cells, below in rows} == {key: [size(row.pinned)] for key, row in UNGROUPED.items()}
+
+
+@pytest.mark.parametrize("source", ["scan", "replay", "csv", "findings", "cursors"])
+def test_cursors(cluster, source):
+    if source == "csv":
+        items = list(csv.DictReader(cluster.run("scan", "--format", "csv").out.splitlines()))
+    elif source in ("scan", "replay"):
+        items = cluster.run(source, "--format", "json").json()["cursors"]
+    else:
+        items = cluster.api(source, **({"include": "healthy"} if source == "findings" else {}))["cursors"]
+    assert sorted(pick(item, "topic", "cursor", "state") for item in items) == sorted(
+        (cursor.partition, cursor.name, cursor.state) for cursor in ALL_CURSORS)
+    actual = {pick(item, "topic", "cursor"): item for item in items}
+    for cursor in INSPECTED:
+        item = actual[cursor.partition, cursor.name]
+        numbers = pick(item, "backlog_entries", "pinned_bytes", "reclaimable_bytes", "topic_reclaimable_bytes")
+        assert tuple(map(int, numbers)) == (*row_of([cursor])[1:], reclaimable(by_partition(CURSORS)[cursor.partition])), cursor
+    assert {item["cursor"] for item in items if item["protection"]} == {PROTECTED}
+    assert {item["cursor"] for item in items if item["silence"]} == {SILENCED}
+
+
+@pytest.mark.parametrize("source", ["scan", "replay", "serve"])
+def test_findings(cluster, source):
+    findings = (cluster.api("findings") if source == "serve" else cluster.run(source, "--format", "json").json())["findings"]
+    assert sorted((*pick(item, "topic", "cursor", "rule"), pins(item["summary"])) for item in findings if item["cursor"]) == sorted(
+        (cursor.partition, cursor.name, cursor.state, [size(pinned([cursor]))]) for cursor in CURSORS if cursor.state != "ok")
+    [expiration] = [item for item in findings if item["rule"] == "expiration_unset"]  # SHOP has subscriptions to keep
+    assert expiration["namespace"] == BOOKS
+    assert f"has {counts(removable(NAMESPACES[BOOKS]))['abandoned']} abandoned subscriptions" in expiration["summary"]
+
+
+@pytest.mark.parametrize("source", ["scan", "replay", "serve"])
+def test_metrics(cluster, source):
+    samples = cluster.daemon.samples() if source == "serve" else parse_metrics(cluster.run(source, "--format", "prometheus").out)
+
+    def check(name, labels, expected):
+        """Compares the series that are not 0."""
+        actual = {pick(found, *labels): value for metric, found, value in samples if metric == f"tidemark_{name}" and value}
+        assert actual == {key: value for key, value in expected.items() if value}, name
+
+    def by_state(count):
+        return {(ns, state): value for ns, cursors in NAMESPACES.items() for state, value in count(cursors).items()}
+
+    ns = "pulsar_namespace"
+    check("subscriptions", [ns, "state"], by_state(counts))
+    check("subscriptions_muted", [ns, "state"], {(SHOP, "abandoned"): 2})
+    check("subscription_cursors", [ns, "state"], by_state(lambda cursors: Counter(cursor.state for cursor in cursors)))
+    check("namespace_pinned_bytes", [ns], {(name,): pinned(cursors) for name, cursors in NAMESPACES.items()})
+    check("namespace_reclaimable_bytes", [ns], {(name,): reclaimable(cursors) for name, cursors in NAMESPACES.items()})
+    check("topic_reclaimable_bytes", ["topic"], {(name,): reclaimable(cursors) for name, cursors in by_partition(CURSORS).items()})
+    groups = group_by(removable(CURSORS), lambda cursor: (cursor.ns, GROUP if cursor.name in WEB else cursor.name))
+    check("group_subscriptions", [ns, "group"], {key: len(by_subscription(cursors)) for key, cursors in groups.items()})
+    check("group_reclaimable_bytes", [ns, "group"], {key: freed(cursors) for key, cursors in groups.items()})
+    rows = {(cursor.partition, cursor.name): row_of([cursor]) for cursor in CURSORS if cursor.state != "ok"}
+    for name, field in ("backlog_entries", "backlog"), ("pinned_bytes", "pinned"), ("reclaimable_bytes", "reclaimable"):
+        check(f"cursor_{name}", ["topic", "subscription"], {key: getattr(row, field) for key, row in rows.items()})
+
+
+def test_api_overview(cluster):
+    overview = cluster.api("overview")
+    fields = "subscriptions", "pinned_bytes", "reclaimable_bytes"
+    assert pick(overview, *fields) == (counts(CURSORS), pinned(CURSORS), reclaimable(CURSORS))
+    assert {item["name"]: pick(item, *fields) for item in overview["namespaces"]} == {
+        ns: (counts(cursors), pinned(cursors), reclaimable(cursors)) for ns, cursors in NAMESPACES.items()}
+
+
+@pytest.mark.parametrize("collapse", ["false", "true"])
+def test_api_subscription_counts(cluster, collapse):
+    assert cluster.api("subscriptions", collapse=collapse)["total_subscriptions"] == len(SUBSCRIPTIONS)
+    assert {state: cluster.api("subscriptions", collapse=collapse, state=state)["total_subscriptions"] for state in IDLE_DAYS} == counts(CURSORS)
+
+
+def test_api_subscriptions(cluster):
+    actual = {pick(item, "topic", "subscription"): item for item in cluster.api("subscriptions")["subscriptions"] if item["kind"] == "subscription"}
+    assert {key: pick(item, "state", "partitions") for key, item in actual.items()} == {
+        key: (worst_state(cursors), len(cursors)) for key, cursors in by_subscription(CURSORS).items()}
+    assert {key: api_row(actual[key]) for key in by_subscription(INSPECTED)} == {key: SUBSCRIPTIONS[key] for key in by_subscription(INSPECTED)}
+
+
+def test_api_collapsed_subscriptions(cluster):
+    items = cluster.api("subscriptions", collapse="true", state="abandoned,idle")["subscriptions"]
+    assert [(item["group"], item["members"], api_row(item)) for item in items if item["members"] > 1] == [
+        (GROUP, len(WEB), Row("abandoned", sum(cursor.backlog for cursor in MEMBERS), pinned(MEMBERS), reclaimable(MEMBERS)))]
+    assert {pick(item, "topic", "subscription"): api_row(item) for item in items if item["members"] == 1} == UNGROUPED
+
+
+def test_api_subscription(cluster):
+    for (topic, name), row in FINDINGS.items():
+        response = cluster.api("subscription", topic=topic, subscription=name)
+        assert (api_row(response["subscription"]), pins(response["explanation"]["summary"])) == (row, [size(row.pinned)]), name
+        assert [pick(item, "topic", "state", "pinned_bytes") for item in response["partitions"]] == [
+            (cursor.partition, cursor.state, pinned([cursor])) for cursor in by_subscription(CURSORS)[topic, name]]
+    for cursor in removable(CURSORS):
+        response = cluster.api("subscription", topic=cursor.partition, subscription=cursor.name)
+        assert pins(response["explanation"]["summary"]) == [size(pinned([cursor]))], cursor
+
+
+def test_api_topic(cluster):
+    for topic, cursors in group_by(INSPECTED, lambda cursor: cursor.topic).items():
+        expected = [(partition, pinned(part), reclaimable(part)) for partition, part in by_partition(cursors).items()]
+        fields = "topic", "pinned_bytes", "reclaimable_bytes"
+        assert [pick(cluster.api("topic", topic=partition), *fields) for partition in by_partition(cursors)] == expected
+        if len(expected) > 1:
+            assert [pick(item, *fields) for item in cluster.api("topic", topic=topic)["partitions"]] == expected
+
+
+@pytest.mark.parametrize("local, name", [("invoices", "export"), ("invoices-partition-0", "export"), ("mixed", "audit"),
+                                         ("events", "nightly"), ("journal", SILENCED), ("tied", "left")])
+def test_explain(cluster, local, name):
+    cursors = [cursor for cursor in CURSORS if cursor.name == name and local in (cursor.topic.split("/")[-1], cursor.partition.split("/")[-1])]
+    text = cluster.run("explain", f"{cursors[0].ns}/{local}", name).out
+    assert (text.partition(":")[0], pins(text)) == (worst_state(cursors), [size(pinned(cursors))]), text
+
+
+@pytest.mark.parametrize("source", ["command", "serve"])
+def test_plan(cluster, source):
+    # The cluster's reclaimable bytes include the abandoned partition of "audit". The plan skips it, because another partition is in use.
+    planned = [cursor for cursor in removable(CURSORS) if cursor.name != "audit"]
+    document = cluster.api("plan", format="json") if source == "serve" else cluster.run("plan", "--json").json()
+    assert sorted(pick(item, "topic", "subscription", "pinned_bytes") for item in document["remove"]) == sorted(
+        (cursor.partition, cursor.name, pinned([cursor])) for cursor in planned)
+    assert sorted(pick(item, "topic", "subscription") for item in document["skipped"]) == sorted(
+        (cursor.partition, cursor.name) for cursor in CURSORS if cursor.state == "abandoned" and cursor not in planned)
+    assert {name: sum(item["frees_bytes"] for item in items) for name, items in group_by(document["remove"], lambda item: item["topic"]).items()} == {
+        name: freed(cursors) for name, cursors in by_partition(planned).items()}
+    assert pick(document, "approved_bytes", "unapproved_bytes") == (freed(MEMBERS), freed(planned) - freed(MEMBERS))
+    text = cluster.api("plan") if source == "serve" else cluster.run("plan").out
+    assert sorted(pick(item, "topic", "subscription") for item in yaml.safe_load(text)["remove"]) == sorted(by_subscription(planned))
+    assert (f"Approved: {len(WEB)} subscriptions, freeing {size(freed(MEMBERS))}. Waiting for approval: "
+            f"{len(by_subscription(planned)) - len(WEB)} subscriptions, freeing {size(freed(planned) - freed(MEMBERS))} more.") in text
+
+
+def test_plan_counts_the_subscriptions_that_it_leaves_out(cluster):
+    notes = cluster.run("plan").err
+    assert "Skipped: 3." in notes  # "audit", SILENCED and PROTECTED
+    assert f" {counts(CURSORS)['idle']} idle subscriptions not included" in notes
+
+
+def test_what_if(cluster):
+    # Expiration deletes silenced subscriptions too. The preview claims no bytes for a protected one.
+    expired = [cursor for cursor in CURSORS if cursor.state != "ok" and cursor.name != PROTECTED]
+    text = cluster.run("plan", "--what-if", "expire=2d").out
+    assert f"deleted {len(FINDINGS)} of {len(SUBSCRIPTIONS)} subscriptions: {len(FINDINGS)} now inactive, which frees {size(freed(expired))}," in text
+    assert "delete 2 protected or silenced subscriptions" in text
+    assert sorted(re.findall(r"^  (\S+) \[(\S+)\]: (\w+),.* pins ([\d.]+ kB)", text, re.M)) == sorted(
+        (*key, row.state, size(row.pinned)) for key, row in FINDINGS.items())
+    for preview in cluster.run("plan", "--what-if", "expire=2d", "--json").json(), cluster.api("what-if", expire="2d"):
+        assert pick(preview, "subscriptions", "expiring", "protected_or_silenced", "frees_bytes", "frees_complete") == (
+            len(SUBSCRIPTIONS), len(FINDINGS), 2, freed(expired), True)
+        assert sorted(pick(item, "topic", "subscription", "state", "pinned_bytes") for item in preview["deleted"]) == sorted(
+            (*key, row.state, row.pinned) for key, row in FINDINGS.items())
+        for topic, cursors in group_by(expired, lambda cursor: cursor.topic).items():
+            assert sum(item["frees_bytes"] for item in preview["deleted"] if item["topic"] == topic) == freed(cursors), topic
+        assert {item["subscription"]: item["silence"] for item in preview["deleted"] if item["silence"]} == {SILENCED: SILENCE}

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <vector>
+
+#include "detect/evaluate.h"
+#include "support/poll.h"
+
+namespace tidemark::testing {
+
+struct Evaluated : results::Evaluation {
+  // The verdicts of all cursors, in the order in which the poll lists them. Their names point into the evaluation.
+  std::vector<model::CursorVerdict> cursors;
+};
+
+// Calls detect::evaluate(). The topics and cursors of `poll` may be in any order.
+inline Evaluated evaluate(const Poll& poll, history::History& history, const detect::Patterns& patterns,
+                          const detect::Thresholds& thresholds,
+                          const detect::EvaluateOptions& options = {.detail = detect::Detail::kAll}) {
+  const auto views = sorted(poll.topics);
+  TopicList topics(views);
+  Evaluated result{detect::evaluate(poll.with_marks(), topics, history, patterns, thresholds, options), {}};
+  for (const auto& view : poll.topics) {
+    const auto topic = result.find_topic(view->name);
+    for (const auto& cursor : view->cursors) result.cursors.push_back(*topic->find(cursor.name));
+  }
+  return result;
+}
+
+}  // namespace tidemark::testing

@@ -1,0 +1,86 @@
+#pragma once
+// A poll with all of its topics in memory. Functions that need another module are templates, so that this header
+// depends only on lib/model.
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdlib>
+#include <memory>
+#include <string_view>
+
+#include "model/snapshot.h"
+#include "model/topic_source.h"
+
+namespace tidemark::testing {
+
+struct Poll : model::Snapshot {
+  // Returns the snapshot with the protection marks of `topics`.
+  model::Snapshot with_marks() const {
+    model::Snapshot snapshot = *this;
+    if (has_marks) return snapshot;
+    for (const auto& topic : topics) snapshot.protection_marks.add(*topic);
+    return snapshot;
+  }
+
+  model::TopicViewList topics;
+  bool has_marks = false;  // true if an inventory has collected `protection_marks`
+};
+
+// Reports every topic as changed. `topics` must outlive it.
+class TopicList final : public model::TopicSource {
+ public:
+  explicit TopicList(const model::TopicViewList& topics) : topics_(topics) {}
+
+  std::size_t size() const override { return topics_.size(); }
+  std::string_view name(std::size_t index) const override { return topics_[index]->name; }
+  std::shared_ptr<const model::TopicView> view(std::size_t index) override { return topics_[index]; }
+  model::TopicChange change(std::size_t /*index*/) const override { return model::TopicChange::kOther; }
+  const model::TopicView& traffic_view(std::size_t /*index*/) override { std::abort(); }
+
+ private:
+  const model::TopicViewList& topics_;
+};
+
+// Sorts the topics and their cursors by name, as an inventory does.
+inline model::TopicViewList sorted(model::TopicViewList topics) {
+  for (auto& topic : topics) {
+    if (std::ranges::is_sorted(topic->cursors, {}, &model::CursorView::name)) continue;
+    auto copy = std::make_shared<model::TopicView>(*topic);
+    std::ranges::stable_sort(copy->cursors, {}, &model::CursorView::name);
+    topic = copy;
+  }
+  if (!std::ranges::is_sorted(topics, {}, &model::TopicView::name))
+    std::ranges::sort(topics, {}, &model::TopicView::name);
+  return topics;
+}
+
+// Returns a topic of a poll whose topics are sorted, or nullptr.
+inline const model::TopicView* find_topic(const Poll& poll, std::string_view name) {
+  const auto found = std::ranges::lower_bound(poll.topics, name, std::less<>{}, &model::TopicView::name);
+  return found != poll.topics.end() && (*found)->name == name ? found->get() : nullptr;
+}
+
+// Ends the poll of an inventory::Inventory and builds the views of all topics.
+template <class Inventory>
+std::shared_ptr<const Poll> end_poll(Inventory& inventory) {
+  auto poll = std::make_shared<Poll>(Poll{*inventory.end_poll(), {}, true});
+  auto& topics = inventory.topics();
+  for (std::size_t i = 0; i < topics.size(); ++i) poll->topics.push_back(topics.view(i));
+  return poll;
+}
+
+// Starts a walk through a history::History. `poll` must outlive the walk.
+template <class History>
+typename History::Walk start_walk(History& history, const Poll& poll) {
+  TopicList topics(poll.topics);
+  return typename History::Walk(history, poll, topics);
+}
+
+// Adds every topic of `poll` to a history::History.
+template <class History>
+void observe_poll(History& history, const Poll& poll) {
+  auto walk = start_walk(history, poll);
+  for (const auto& topic : poll.topics) walk.observe(*topic);
+}
+
+}  // namespace tidemark::testing

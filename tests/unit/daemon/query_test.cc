@@ -1,0 +1,33 @@
+#include "daemon/web/query.h"
+
+#include "support/catch.h"
+
+namespace query_test {
+
+using namespace tidemark;
+using daemon::web::Query;
+
+TEST_CASE("valid query parameters are parsed") {
+  Query query("namespace=t%2Fn&topic=persistent://t/n/x&cursor=c&state=idle&limit=5");
+  CHECK(query.ns() == "t/n");
+  CHECK(query.topic() == "persistent://t/n/x");
+  CHECK(query.text("cursor") == "c");
+  CHECK(query.states().bits == model::StateSet::where([](auto state) { return state == model::State::kIdle; }).bits);
+  CHECK(query.count("limit", 1000, 1000) == 5);
+  CHECK(query.count("offset", 7, 1000) == 7);
+  CHECK_FALSE(query.error());
+}
+
+TEST_CASE("invalid query parameters are rejected") {
+  for (const auto* text : {"state=broken", "limit=-1", "limit=1e3", "limit=", "limit=99999999999999999999",
+                           "namespace=n", "topic=x", "tennant=t"}) {
+    INFO(text);
+    Query query(text);
+    query.subscription_filter();
+    query.count("limit", 1000, 1000);
+    query.reject_empty("limit");
+    CHECK(query.error());
+  }
+}
+
+}  // namespace query_test

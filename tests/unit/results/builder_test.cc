@@ -1,0 +1,136 @@
+#include "results/builder.h"
+
+#include <memory>
+
+#include "unit/results/verdicts.h"
+
+namespace builder_test {
+
+using namespace tidemark;
+using namespace tidemark::testing;
+using model::Severity;
+
+namespace {
+
+// Returns a topic with one abandoned subscription.
+results::Topic leak(const std::string& name, std::int64_t reclaimable) {
+  const auto view = std::make_shared<model::TopicView>();
+  view->name = topic_name(name);
+  results::Topic topic;
+  topic.view = view;
+  topic.name = view->name;
+  topic.totals.topics.topics = topic.totals.topics.evaluated = 1;
+  topic.cursors = {verdict(name, "s")};
+  topic.cursors[0].topic_reclaimable_bytes = reclaimable;
+  return topic;
+}
+
+// Five topics of equal size in memory. "b" and "d" free the same bytes, and only "e" has a critical finding.
+results::Evaluation with_budget(std::size_t max_detail_bytes) {
+  results::Evaluation evaluation;
+  results::Builder builder(evaluation, nullptr, 5, max_detail_bytes);
+  for (auto topic : {leak("a", 10), leak("b", 20), leak("c", 30), leak("d", 20), leak("e", 1)}) {
+    model::Finding finding;
+    finding.rule = "abandoned";
+    finding.severity = topic.name.ends_with('e') ? Severity::kCritical : Severity::kWarning;
+    finding.subject = topic.name.back();
+    builder.start(topic.name);
+    builder.add(topic);
+    builder.keep_details(topic, {finding});
+  }
+  std::move(builder).finish({});
+  return evaluation;
+}
+
+}  // namespace
+
+TEST_CASE("critical and large topics keep their details, and the totals include the others") {
+  std::vector<std::string> steps;
+  for (std::size_t budget = 0; budget < 50'000; budget += 500) {
+    const auto evaluation = with_budget(budget);
+    std::string kept;
+    std::int64_t kept_bytes = 0;
+    for (const auto& topic : evaluation.detailed_topics()) {
+      kept += topic->name.back();
+      kept_bytes += topic->totals.pinned.reclaimable_bytes.value();
+    }
+    if (!steps.empty() && steps.back() == kept) continue;
+    steps.push_back(kept);
+    std::string subjects;
+    for (const auto& finding : evaluation.findings) subjects += finding.subject;
+    CHECK(subjects == kept);
+    auto omitted = evaluation.omitted;
+    CHECK(omitted.topics == 5 - std::ssize(kept));
+    CHECK(omitted.reclaimable_bytes == 81 - kept_bytes);
+    CHECK(omitted.by_rule[{"abandoned", Severity::kCritical}] == (kept.empty() ? 1 : 0));
+    CHECK(omitted.by_rule[{"abandoned", Severity::kWarning}] == std::min<std::int64_t>(4, omitted.topics));
+    CHECK(evaluation.totals().pinned.reclaimable_bytes == 81);
+    CHECK(subscriptions_of(evaluation) == "a:s b:s c:s d:s e:s");
+  }
+  CHECK(steps == std::vector<std::string>{"", "e", "ce", "bce", "bcde", "abcde"});
+}
+
+TEST_CASE("a topic that exceeds the whole budget does not evict the others") {
+  results::Evaluation evaluation;
+  results::Builder builder(evaluation, nullptr, 2, 20'000);
+  for (auto topic : {leak("a", 1), leak("b", 1000)}) {
+    builder.start(topic.name);
+    builder.add(topic);
+    builder.keep_details(topic, std::vector<model::Finding>(topic.name.ends_with('b') ? 100 : 1));
+  }
+  std::move(builder).finish({});
+  CHECK(cursors_of(evaluation, {.detailed = true}) == "a:s");
+  CHECK(evaluation.omitted.topics == 1);
+}
+
+TEST_CASE("a repeated topic ages with the poll time and outlives the previous evaluation") {
+  auto previous = std::make_unique<results::Evaluation>();
+  previous->at_ms = kNow;
+  results::Builder first(*previous, nullptr, 5, SIZE_MAX);
+  for (auto topic : {leak("a", 1), leak("c", 1), leak("d", 1), leak("e", 1), leak("f", 1)}) {
+    topic.cursors[0].state = State::kOk;
+    topic.cursors[0].since_ms = kNow;
+    topic.cursors[0].age_high_ms = 500;
+    topic.totals.topics.published_bytes_per_second = 10;
+    CHECK(first.start(topic.name) == nullptr);
+    CHECK_FALSE(first.add(topic));
+    first.set_hints({kNow + kDay, true});
+  }
+  std::move(first).finish({});
+
+  results::Evaluation evaluation;
+  evaluation.at_ms = kNow + 1000;
+  results::Builder second(evaluation, previous.get(), 5, SIZE_MAX);
+  auto added = leak("b", 1);
+  CHECK(second.start(added.name) == nullptr);
+  CHECK_FALSE(second.add(added));
+  const auto* hints = second.start(topic_name("c"));
+  REQUIRE(hints != nullptr);
+  CHECK((hints->valid_until_ms == kNow + kDay && hints->steady));
+  second.repeat(nullptr, *hints);
+  const results::TopicTraffic traffic{7, 20, 30};
+  REQUIRE(second.start(topic_name("d")) != nullptr);
+  second.repeat(&traffic, {});
+  for (auto topic : {leak("e", 1), leak("f", 2)}) {
+    topic.cursors[0].state = State::kOk;
+    topic.cursors[0].since_ms = evaluation.at_ms;
+    topic.cursors[0].age_high_ms = 1500;
+    second.start(topic.name);
+    CHECK(second.add(topic) == topic.name.ends_with('e'));
+  }
+  model::Snapshot snapshot;
+  snapshot.namespaces["t/n"].untracked_topics = 3;
+  std::move(second).finish(snapshot);
+  previous.reset();
+
+  CHECK(subscriptions_of(evaluation) == "b:s c:s d:s e:s f:s");
+  CHECK((evaluation.reused_topics == 1 && evaluation.traffic_topics == 1));
+  const auto repeated = evaluation.find_subscription(topic_name("c"), "s").value();
+  CHECK((repeated.since_ms == evaluation.at_ms && repeated.age_high_ms == 1500));
+  const auto& totals = evaluation.totals().topics;
+  CHECK((totals.stored[0] == 7 && totals.published_bytes_per_second == 30 && totals.dispatched_bytes_per_second == 30));
+  CHECK((evaluation.coverage.listed == 8 && evaluation.coverage.evaluated == 5 && evaluation.coverage.unknown == 3));
+  CHECK(evaluation.coverage_by_namespace.at("t/n").listed == 8);
+}
+
+}  // namespace builder_test

@@ -1,0 +1,108 @@
+#include "results/subscription.h"
+
+#include <algorithm>
+
+#include "unit/results/verdicts.h"
+
+namespace subscription_test {
+
+using namespace tidemark;
+using namespace tidemark::testing;
+
+namespace {
+
+results::Subscription merge(const std::vector<CursorVerdict>& partitions) {
+  results::PartitionMerger merger;
+  for (const auto& partition : partitions) merger.add(partition);
+  return merger.merged;
+}
+
+}  // namespace
+
+TEST_CASE("states are ordered by severity") {
+  CHECK(is_worse(State::kAbandoned, State::kRewound));
+  CHECK(is_worse(State::kAbandoned, State::kIdle));
+  CHECK(is_worse(State::kIdle, State::kUnused));
+  CHECK(is_worse(State::kUnused, State::kUnknown));
+  CHECK(is_worse(State::kUnknown, State::kOk));
+  CHECK_FALSE(is_worse(State::kOk, State::kOk));
+}
+
+TEST_CASE("an unknown cursor is counted in its last known state") {
+  auto cursor = verdict("x", "s", State::kUnknown);
+  CHECK(counted_state(cursor) == State::kUnknown);
+  cursor.last_state = State::kAbandoned;
+  CHECK(counted_state(cursor) == State::kAbandoned);
+  cursor.state = State::kOk;
+  CHECK(counted_state(cursor) == State::kOk);
+}
+
+TEST_CASE("partitions merge into the worst state and the sums, in any order") {
+  std::vector partitions{verdict("x-partition-0", "s", State::kOk), verdict("x-partition-1", "s"),
+                         verdict("x-partition-2", "s"), verdict("x-partition-3", "s", State::kIdle)};
+  partitions[0].pinned_bytes = std::nullopt;
+  partitions[0].consumers = 2;
+  partitions[0].longest_pause_ms = 70;
+  partitions[1].pinned_bytes = 5;
+  partitions[1].longest_pause_ms = 30;
+  partitions[1].offloaded = model::OffloadedBytes{4, 2, 1};
+  partitions[2].pinned_bytes = 7;
+  partitions[3].pinned_bytes = 100;
+  partitions[3].consumers = 1;
+  partitions[3].stale = true;
+  partitions[3].offloaded = model::OffloadedBytes{40, 20, 10};
+  for (auto& partition : partitions) {
+    partition.backlog_entries = 10;
+    partition.pinned_entries = 20;
+    partition.reclaimable_bytes = 1;
+  }
+  do {
+    const auto merged = merge(partitions);
+    CHECK(merged.state == State::kAbandoned);
+    CHECK(merged.topic == topic_name("x-partition-2"));
+    CHECK(results::topic_of(merged) == topic_name("x"));
+    CHECK((merged.partitions.count == 4 && merged.partitions.in_state == 2));
+    CHECK(merged.partitions.states.bits == states({State::kOk, State::kAbandoned, State::kIdle}).bits);
+    CHECK(merged.pinned_bytes == 112);
+    CHECK((merged.backlog_entries == 40 && merged.pinned_entries == 80 && merged.reclaimable_bytes == 4));
+    CHECK_FALSE(merged.topic_reclaimable_bytes);
+    const auto offloaded = offloaded_of(merged);
+    CHECK((offloaded.pinned == 44 && offloaded.reclaimable == 22 && offloaded.topic_reclaimable == 11));
+    CHECK(merged.consumers == 3);
+    CHECK(merged.connection == model::Connection::kConnected);
+    CHECK(merged.longest_pause_ms == 70);
+    CHECK(merged.stale);
+  } while (std::ranges::next_permutation(partitions, {}, &CursorVerdict::topic).found);
+}
+
+TEST_CASE("a subscription is muted if all partitions in its worst state are muted") {
+  auto first = verdict("x-partition-0", "s");
+  auto second = verdict("x-partition-1", "s");
+  first.silence = model::Silence{"kept", {}};
+  first.pinned_bytes = 900;
+  second.pinned_bytes = 1;
+  CHECK_FALSE(is_muted(merge({first, second})));
+  CHECK_FALSE(is_muted(merge({second, first})));
+  SECTION("silenced") { second.silence = first.silence; }
+  SECTION("protected") { second.protection = model::Protection::kDeadLetter; }
+  SECTION("in a better state") { second.state = State::kIdle; }
+  for (const auto& merged : {merge({first, second}), merge({second, first})}) {
+    CHECK(merged.silence);
+    CHECK(merged.topic == first.topic);
+    CHECK(merged.pinned_bytes == 901);
+  }
+}
+
+TEST_CASE("urgency depends on muting, then on the state, and then on the size") {
+  std::vector ascending{verdict("x", "ok", State::kOk), verdict("x", "muted"),     verdict("x", "idle", State::kIdle),
+                        verdict("x", "small"),          verdict("x", "pins more"), verdict("x", "frees more")};
+  ascending[1].silence = model::Silence{"kept", {}};
+  ascending[4].pinned_bytes = 2000;
+  ascending[5].reclaimable_bytes = 1;
+  for (std::size_t a = 0; a < ascending.size(); ++a) {
+    for (std::size_t b = 0; b < ascending.size(); ++b)
+      CHECK((results::compare_urgency(ascending[a], ascending[b]) == (a <=> b)));
+  }
+}
+
+}  // namespace subscription_test
