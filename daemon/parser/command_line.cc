@@ -67,7 +67,7 @@ void add_config(CLI::App& command, ConfigArguments& common) {
       ->take_all();
   command.add_flag_callback(
       "--verbose,-v", [&common] { common.sets.emplace_back("log.level=debug"); },
-      "Log every request and state change to standard error");
+      "Log outgoing requests and state changes to standard error");
 }
 
 void add_filter(CLI::App& command, FilterArguments& filter) {

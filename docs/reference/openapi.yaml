@@ -745,6 +745,7 @@ components:
     Subscription:
       description: |
         Sizes and counts are sums over the partitions, and the other values are those of the partition in the worst state.
+        The subscription is silenced or protected if any partition is.
         A collapsed group has the sizes of its matching members, and the other values of the worst one. Members on the same
         topic pin the same messages, which count once. The group's `reclaimable_bytes` is a lower bound on what removing its
         abandoned and unused members frees, not counting silenced or protected ones.

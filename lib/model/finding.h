@@ -57,6 +57,7 @@ struct MergedPartitions {
   std::int32_t count = 0;
   std::int32_t in_state = 0;  // how many are in the subscription's state
   StateSet states;            // the counted_state() of each
+  bool unsized = false;       // the backlog or pinned bytes of one that is not `ok` are unknown
 };
 
 // The state of one cursor and the measurements that support it. An empty optional means the value is unknown. All
@@ -122,9 +123,21 @@ inline State counted_state(const CursorVerdict& verdict) {
   return verdict.state == State::kUnknown ? verdict.last_state.value_or(State::kUnknown) : verdict.state;
 }
 
-// True for an abandoned or unused subscription that is neither silenced nor protected.
+// True if the backlog and pinned bytes of a merged subscription leave out a partition.
+inline bool has_partial_sums(const CursorVerdict& verdict) {
+  return verdict.partitions.count > 1 && verdict.partitions.unsized;
+}
+
+// True if a merged subscription has a partition on which it is neither abandoned nor unused. A plan skips it then.
+inline bool is_partly_in_use(const CursorVerdict& verdict) {
+  static const auto kInUse = StateSet::where([](State state) { return !is_leftover(state); });
+  return verdict.partitions.states.intersects(kInUse);
+}
+
+// True for a subscription that is abandoned or unused on all partitions, and neither silenced nor protected.
 inline bool is_removable(const CursorVerdict& verdict) {
-  return is_leftover(counted_state(verdict)) && !verdict.silence && verdict.protection == Protection::kNone;
+  return is_leftover(counted_state(verdict)) && !is_partly_in_use(verdict) && !verdict.silence &&
+         verdict.protection == Protection::kNone;
 }
 
 // True if a silence or a protection lowers the cursor's finding to `info`, so that it raises no alert.

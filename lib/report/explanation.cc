@@ -95,6 +95,8 @@ class Explainer {
     return value != nullptr ? std::optional(*value) : std::nullopt;
   }
 
+  const char* at_least() const { return has_partial_sums(verdict_) ? "at least " : ""; }
+
   std::string time_since(TimeMs at) const {
     return format_duration(Duration{std::max<TimeMs>(0, evaluation_.at_ms - at)});
   }
@@ -118,7 +120,8 @@ class Explainer {
           unchanged.count() > 0 ? " and has not changed for at least " + format_duration(unchanged) : "");
     }
     if (const auto from = fact<std::string>("rewound_from")) add("A seek or reset moved it back from {}.", *from);
-    if (verdict_.backlog_entries) add("The backlog has {}.", counted(*verdict_.backlog_entries, "entry", "entries"));
+    if (verdict_.backlog_entries)
+      add("The backlog has {}{}.", at_least(), counted(*verdict_.backlog_entries, "entry", "entries"));
     const auto before = fact<std::int64_t>("backlog_entries_before");
     if (const auto start = fact<std::int64_t>("window_start_ms"); start && before && verdict_.partitions.count <= 1)
       add("It had {} {} ago.", counted(*before, "entry", "entries"), time_since(*start));
@@ -154,7 +157,7 @@ class Explainer {
   void add_storage() {
     const auto offloaded = offloaded_of(verdict_);
     if (verdict_.pinned_bytes.value_or(0) > 0)
-      add("It keeps {} from being deleted.", bytes_text(verdict_.pinned_bytes, offloaded.pinned));
+      add("It keeps {}{} from being deleted.", at_least(), bytes_text(verdict_.pinned_bytes, offloaded.pinned));
     if (!is_removable(verdict_) || !verdict_.reclaimable_bytes) return;
     const auto freed = bytes_text(verdict_.reclaimable_bytes, offloaded.reclaimable);
     if (verdict_.tie && *verdict_.reclaimable_bytes > 0 && verdict_.partitions.count > 1) {
@@ -188,6 +191,12 @@ class Explainer {
     const bool is_warning = model::descriptor_of(verdict_.state).severity != model::Severity::kInfo;
     if (verdict_.owner && (is_warning || is_consumerless(verdict_.state)))
       out_.remedy.push_back(fmt::format("Contact the owner, {}.", *verdict_.owner));
+    if (is_leftover(verdict_.state) && is_partly_in_use(verdict_)) {
+      out_.remedy.emplace_back(
+          "Do not remove the subscription: it is not abandoned on all partitions, so a plan skips it. Check that its "
+          "consumers subscribe to every partition.");
+      return;
+    }
     const bool needs_no_action = verdict_.state == State::kDelayed || verdict_.state == State::kRewound;
     if (!needs_no_action || other_remedies_.empty()) out_.remedy.emplace_back(remedy_of_state(verdict_.state));
     if (is_leftover(verdict_.state)) {

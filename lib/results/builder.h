@@ -11,7 +11,7 @@ namespace tidemark::results {
 
 // What the evaluator remembers about a topic to skip it in the next poll. See detect::RowReuse.
 struct ReuseHints {
-  // Until this time, the topic need not be evaluated again unless its inputs change. 0 if it must be.
+  // While the topic's inputs are unchanged, its result can be reused until this time. 0 means no reuse.
   TimeMs valid_until_ms = 0;
   bool steady = false;  // the verdicts stay the same while only the topic's traffic changes
 };
@@ -31,10 +31,11 @@ class Builder {
   // Adds the current topic, and completes `topic.totals` from its cursors. Returns true if only its traffic differs
   // from the previous poll.
   bool add(Topic& topic);
-  // These two apply to the topic that was added last.
+  // Stores the hints of the topic that was added last.
   void set_hints(ReuseHints hints);
-  // Makes it a detailed topic. If memory runs out, topics with a critical finding are kept first, followed by those
-  // with the most reclaimable bytes. The others are counted in Evaluation::omitted.
+  // Keeps the view, evidence and findings of the topic that was added last. If memory runs out, topics with a critical
+  // finding are kept first, followed by those with the most reclaimable bytes. The others are counted in
+  // Evaluation::omitted.
   void keep_details(Topic topic, std::vector<model::Finding> findings);
 
   // Stores the topics, their findings, the totals and the coverage in the evaluation.

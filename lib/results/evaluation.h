@@ -65,8 +65,8 @@ class Evaluation : public model::Measurements {
   // Returns the connection counts of the partitions and topics with at least `min_idle` idle subscriptions.
   std::map<std::string_view, ConnectionCounts> connections_by_topic(std::int32_t min_idle) const;
 
-  // Visits the matching subscriptions and internal cursors, and readers only if `filter.name` is set. Each call of
-  // `visit` gets those of one topic, sorted by name, and at least one. They are valid only during the call.
+  // Calls `visit` once for each topic that has matching subscriptions or internal cursors. They are sorted by name, and
+  // valid only during the call. Readers are left out unless `filter.name` asks for one.
   void subscriptions_by_topic(const Filter& filter,
                               const std::function<void(std::span<const Subscription>)>& visit) const;
   void for_each_subscription(const Filter& filter, const std::function<void(const Subscription&)>& visit) const;
@@ -90,7 +90,7 @@ class Evaluation : public model::Measurements {
   // Returns the rows whose names start with `prefix`.
   std::span<const TopicRow> rows(std::string_view prefix = {}) const;
   const TopicPtr* find_detailed(std::string_view name) const;
-  // Returns the topic of `row`, which is `buffer` unless the topic is detailed.
+  // Returns the stored topic if `row` is detailed. Otherwise unpacks the row into `buffer` and returns that.
   const Topic& read(const TopicRow& row, Topic& buffer) const;
   // Like subscriptions_by_topic(), for the topics that have a row for which `wanted` is true.
   void merge_topics(const Filter& filter, const std::function<bool(const TopicRow&)>& wanted,

@@ -28,8 +28,8 @@ struct Group {
 
   std::optional<Duration> min_age;
   std::optional<Duration> max_age;
-  bool bounded = false;    // the age of a member is only a lower bound
-  bool estimated = false;  // the age of a member is not confirmed
+  bool bounded = false;    // at least one member may be older than its reported age
+  bool estimated = false;  // the age of at least one member is an unconfirmed estimate
 
   std::optional<std::int64_t> backlog_entries;
   // Members on the same topic pin the same messages, so each topic counts once. `reclaimable_bytes` is a lower bound on
@@ -42,8 +42,9 @@ struct Group {
 
 using GroupKey = std::pair<std::string_view, std::string>;  // namespace and group name
 
-// Returns the groups of the subscriptions that match `filter`. A group may have a single member. `ungrouped`, if set,
-// receives the other matches, including those whose group would exceed `max_groups`. Thread-safe.
+// Returns the groups of the subscriptions that match `filter`. A group may have a single member. At most `max_groups`
+// groups are created. `ungrouped`, if set, is called for each matching subscription that is in none of them.
+// Thread-safe.
 std::map<GroupKey, Group> find_groups(const Evaluation& evaluation, const Filter& filter,
                                       const std::function<void(const Subscription&)>& ungrouped = {},
                                       std::size_t max_groups = SIZE_MAX);

@@ -20,7 +20,7 @@ bool contains_ignoring_case(std::string_view text, std::string_view wanted) {
   return true;
 }
 
-void add_sums(Subscription& to, const model::CursorVerdict& other) {
+void add_partition(Subscription& to, const model::CursorVerdict& other) {
   using Verdict = model::CursorVerdict;
   for (const auto member : {&Verdict::backlog_entries, &Verdict::pinned_entries, &Verdict::pinned_bytes,
                             &Verdict::reclaimable_bytes, &Verdict::topic_reclaimable_bytes}) {
@@ -36,6 +36,8 @@ void add_sums(Subscription& to, const model::CursorVerdict& other) {
   to.connection = std::max(to.connection, other.connection);
   to.longest_pause_ms = std::max(to.longest_pause_ms, other.longest_pause_ms);
   if (!to.tie && other.reclaimable_bytes > 0) to.tie = other.tie;
+  if (!to.silence) to.silence = other.silence;
+  if (to.protection == model::Protection::kNone) to.protection = other.protection;
   to.stale = to.stale || other.stale;
 }
 
@@ -60,19 +62,20 @@ void PartitionMerger::add(const model::CursorVerdict& partition) {
   const auto state = counted_state(partition);
   const auto merged_state = partitions.count > 0 ? counted_state(merged) : state;
   const bool is_worst = state != merged_state ? is_worse(state, merged_state)
-                                              : std::pair(!is_muted(partition), partition.pinned_bytes) >
-                                                    std::pair(!is_muted(merged), worst_pinned_bytes);
+                                              : std::pair(partition.severity, partition.pinned_bytes) >
+                                                    std::pair(merged.severity, worst_pinned_bytes);
   if (partitions.count == 0 || is_worst) {
     const auto earlier = std::exchange(merged, partition);
-    if (partitions.count > 0) add_sums(merged, earlier);
+    if (partitions.count > 0) add_partition(merged, earlier);
     if (state != merged_state) partitions.in_state = 0;
     worst_pinned_bytes = partition.pinned_bytes;
   } else {
-    add_sums(merged, partition);
+    add_partition(merged, partition);
   }
   ++partitions.count;
   partitions.in_state += state == counted_state(merged) ? 1 : 0;
   partitions.states.add(state);
+  if (state != model::State::kOk && (!partition.pinned_bytes || !partition.backlog_entries)) partitions.unsized = true;
   merged.partitions = partitions;
 }
 

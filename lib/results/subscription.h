@@ -10,8 +10,10 @@
 namespace tidemark::results {
 
 // A durable cursor, merged across the partitions of its topic. It is the verdict of the worst partition, whose name is
-// in `topic`, except that consumers, entries and bytes are sums over all partitions. Sums leave out unknown values.
-// It has a `tie` if any part of its reclaimable bytes depends on removing other cursors.
+// in `topic`, with these differences:
+//   - Consumers, entries and bytes are sums over all partitions. Sums leave out unknown values.
+//   - It has a `silence` or `protection` if any partition has one, because cleanup removes all partitions or none.
+//   - It has a `tie` if, on any partition, another cursor needs the ledgers that it would free.
 using Subscription = model::CursorVerdict;
 
 // Returns the name of the subscription's topic, without "-partition-N".
@@ -26,8 +28,8 @@ std::string_view group_of(const Subscription& subscription);
 // and then the larger size.
 std::weak_ordering compare_urgency(const Subscription& a, const Subscription& b);
 
-// Merges the cursors of one subscription. The worst partition is the one in the worst state, then one that is not
-// muted, and then the one that pins the most bytes.
+// Merges the cursors of one subscription. The partition with the worst state represents it. Among equal states, the
+// higher severity wins, and then the most pinned bytes.
 struct PartitionMerger {
   void add(const model::CursorVerdict& partition);
 
@@ -54,8 +56,7 @@ struct Filter {
   std::string owner = {};
   std::string group = {};  // see group_of()
   bool removable = false;  // see is_removable()
-  // Selects the topics that have a partition in Evaluation::detailed_topics(), so that memory.max_bytes limits their
-  // number.
+  // Skips the topics that are not in Evaluation::detailed_topics(). This bounds the memory of what a caller collects.
   bool detailed = false;
 };
 

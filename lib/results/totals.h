@@ -35,10 +35,10 @@ using StoredBytes = std::array<std::int64_t, kStorageCategories>;
 struct TopicTotals {
   // Numbers of topics.
   std::int64_t topics = 0;
-  std::int64_t system = 0;
-  std::int64_t listed = 0;
+  std::int64_t system = 0;  // topics that the broker creates, such as __change_events
+  std::int64_t listed = 0;  // topics that are in their namespace's topic list
   std::int64_t loaded = 0;
-  std::int64_t empty = 0;
+  std::int64_t empty = 0;              // topics that are known to store no data
   std::int64_t evaluated = 0;          // topics that were read and have no cursor in the unknown state
   std::int64_t unknown_size = 0;       // topics that are missing from `stored`
   std::int64_t unsafe_expiration = 0;  // topics with a subscription for which must_not_expire() holds
@@ -92,7 +92,8 @@ struct PinnedTotals {
 
   // Returns the values for the cursors of one topic. They pin the same messages, so their bytes are not added up.
   static PinnedTotals of_topic(std::span<const model::CursorVerdict> cursors);
-  // Raises the pinned bytes to those of `cursor`. A shadow topic stores nothing, so it counts as 0.
+  // Adds a cursor of the same topic, which matters only if it pins the most. A shadow topic stores nothing, so it
+  // counts as 0.
   void include_pinned(const model::CursorVerdict& cursor);
   PinnedTotals& operator+=(const PinnedTotals& other);
 };

@@ -187,7 +187,10 @@ std::string lagging_text(const model::CursorVerdict& verdict) {
 }
 
 std::string pinned_text(const model::CursorVerdict& verdict) {
-  if (verdict.pinned_bytes) return format_stored_bytes(*verdict.pinned_bytes, offloaded_of(verdict).pinned);
+  if (verdict.pinned_bytes) {
+    return (has_partial_sums(verdict) ? "at least " : "") +
+           format_stored_bytes(*verdict.pinned_bytes, offloaded_of(verdict).pinned);
+  }
   const auto most = std::ranges::find(verdict.evidence, kMaxPinnedBytes, &model::Evidence::value_type::first);
   // The evidence of a merged subscription describes only one partition.
   if (most == verdict.evidence.end() || verdict.partitions.count > 1) return "an unknown amount of storage";
@@ -196,13 +199,18 @@ std::string pinned_text(const model::CursorVerdict& verdict) {
 
 std::string summary_of(const model::CursorVerdict& verdict) {
   const auto pinned = pinned_text(verdict);
+  const auto& partitions = verdict.partitions;
+  const auto where = partitions.in_state < partitions.count
+                         ? fmt::format(" to {} of {} partitions", partitions.in_state, partitions.count)
+                         : "";
   switch (verdict.state) {
     case State::kAbandoned:
     case State::kIdle:
-      return fmt::format("Inactive for {}, and no consumer is connected. Pins {}.", last_active_text(verdict), pinned);
+      return fmt::format("Inactive for {}, and no consumer is connected{}. Pins {}.", last_active_text(verdict), where,
+                         pinned);
     case State::kUnused:
-      return fmt::format("Inactive{}, and no consumer is connected. {}",
-                         verdict.relies_on_estimate ? " (age unconfirmed)" : "",
+      return fmt::format("Inactive{}, and no consumer is connected{}. {}",
+                         verdict.relies_on_estimate ? " (age unconfirmed)" : "", where,
                          verdict.pinned_bytes ? "The backlog is empty, but new messages will be pinned."
                                               : "Pins at most the last ledger of the unloaded topic.");
     case State::kRewound:

@@ -61,9 +61,11 @@ TableRow row_of(const results::Subscription& subscription, TimeMs now, const Tab
   row.severity = subscription.severity;
   row.names = {topic_text(single ? subscription.topic : results::topic_of(subscription), options),
                std::string(subscription.cursor)};
+  const std::string bound = has_partial_sums(subscription) ? ">= " : "";
   row.values = {age_text(subscription, now), position,
-                subscription.backlog_entries ? std::to_string(*subscription.backlog_entries) : "-",
-                bytes_text(subscription.pinned_bytes), bytes_text(subscription.reclaimable_bytes)};
+                subscription.backlog_entries ? bound + std::to_string(*subscription.backlog_entries) : "-",
+                subscription.pinned_bytes ? bound + bytes_text(subscription.pinned_bytes) : "-",
+                bytes_text(subscription.reclaimable_bytes)};
   row.notes = {reason_text(subscription)};
   return row;
 }

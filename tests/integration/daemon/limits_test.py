@@ -48,15 +48,14 @@ class Limits(unittest.TestCase):
             wait_until(lambda: daemon.total("tidemark_history_untracked", kind="cursors") == 0, "all cursors are tracked")
 
     def test_topics_over_the_limit_are_counted_but_not_evaluated(self):
-        with Daemon(self.broker.url, **SMALLEST) as daemon:
+        with Daemon(self.broker.url, poll__topology_interval="1s", **SMALLEST) as daemon:
             before = daemon.wait_states(gone="abandoned")
             self.assertEqual(daemon.total("tidemark_topics", state="untracked"), 0)
-            added = [Topic(f"aa-{i}", *(Subscription(f"new-{j}") for j in range(19))) for i in range(OBJECTS // 20)]
+            added = [Topic(f"aa-{i}", Subscription("new", consumers=1)) for i in range(OBJECTS // 2)]
             self.broker.topics = default_topics() + added
             daemon.wait_total(0, "tidemark_topics", state="untracked")
-            daemon.wait_polls(2)
+            wait_until(lambda: daemon.total("tidemark_topics", state="listed") == len(self.broker.topics), "all topics are counted")
             untracked = daemon.total("tidemark_topics", state="untracked")
-            self.assertEqual(daemon.total("tidemark_topics", state="listed"), len(self.broker.topics))
             after = daemon.wait_states(gone="abandoned")
             known, evaluated = ({cursor["topic"] for cursor in report["cursors"]} for report in (before, after))
             self.assertLessEqual(known, evaluated)

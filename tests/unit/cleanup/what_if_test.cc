@@ -169,6 +169,22 @@ TEST_CASE("a subscription on a partitioned topic counts once, with the bytes of 
   CHECK(all.simulate(31).frees.bytes == 200);
 }
 
+TEST_CASE("a subscription that is silenced on one partition must not expire") {
+  const auto silenced = GENERATE(0, 1);
+  Cluster all;
+  all.snapshot.topics.clear();
+  for (int i = 0; i < 2; ++i) {
+    Cluster one;
+    one.topic->name += "-partition-" + std::to_string(i);
+    one.add("kept", State::kAbandoned, 30);
+    if (i == silenced) one.verdicts[0].silence = model::Silence{"needed", {}};
+    all.merge(one);
+  }
+  const auto result = all.simulate(10);
+  CHECK(result.must_keep == 1);
+  CHECK(result.deleted.at(0).keep_reason == "needed");
+}
+
 // --what-if must agree with the expiration_at_risk rule.
 TEST_CASE("a subscription whose longest pause is close to the expiration time is at risk") {
   Cluster cluster;

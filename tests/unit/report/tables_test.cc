@@ -56,7 +56,9 @@ TEST_CASE("the table shows groups, subscriptions, other findings and coverage") 
     INFO(billing);
     CHECK(contains(billing, cell));
   }
-  CHECK(contains(text, "no consumer is connected. Pins 5.0 kB; abandoned on 1 of 2 partitions; owner payments."));
+  CHECK(contains(
+      text,
+      "no consumer is connected to 1 of 2 partitions. Pins 5.0 kB; abandoned on 1 of 2 partitions; owner payments."));
   CHECK(contains(text, "Pins 800 B; only message TTL advances the cursor."));
   CHECK(contains(line_with(text, {"nightly"}), "abandoned (last known)"));
   CHECK(contains(line_with(text, {"pulsar.repl.eu"}), ">= 9d"));

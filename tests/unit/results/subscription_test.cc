@@ -75,22 +75,34 @@ TEST_CASE("partitions merge into the worst state and the sums, in any order") {
   } while (std::ranges::next_permutation(partitions, {}, &CursorVerdict::topic).found);
 }
 
-TEST_CASE("a subscription is muted if all partitions in its worst state are muted") {
-  auto first = verdict("x-partition-0", "s");
-  auto second = verdict("x-partition-1", "s");
-  first.silence = model::Silence{"kept", {}};
-  first.pinned_bytes = 900;
-  second.pinned_bytes = 1;
-  CHECK_FALSE(is_muted(merge({first, second})));
-  CHECK_FALSE(is_muted(merge({second, first})));
-  SECTION("silenced") { second.silence = first.silence; }
-  SECTION("protected") { second.protection = model::Protection::kDeadLetter; }
-  SECTION("in a better state") { second.state = State::kIdle; }
-  for (const auto& merged : {merge({first, second}), merge({second, first})}) {
-    CHECK(merged.silence);
-    CHECK(merged.topic == first.topic);
-    CHECK(merged.pinned_bytes == 901);
+TEST_CASE("a subscription is silenced or protected if any partition is") {
+  auto kept = verdict("x-partition-0", "s");
+  auto other = verdict("x-partition-1", "s");
+  other.pinned_bytes = GENERATE(1, 9000);
+  CHECK(is_removable(merge({kept, other})));
+  SECTION("silenced") { kept.silence = model::Silence{"kept", {}}; }
+  SECTION("protected") { kept.protection = model::Protection::kReader; }
+  for (const auto& merged : {merge({kept, other}), merge({other, kept})}) {
+    CHECK((merged.silence.has_value() == kept.silence.has_value() && merged.protection == kept.protection));
+    CHECK_FALSE(is_removable(merged));
   }
+}
+
+TEST_CASE("a subscription that is in use on one partition is not removable") {
+  const auto gone = verdict("x-partition-0", "s");
+  CHECK(is_removable(merge({gone, verdict("x-partition-1", "s", State::kUnused)})));
+  CHECK_FALSE(is_removable(merge({gone, verdict("x-partition-1", "s", State::kOk)})));
+}
+
+TEST_CASE("sums are lower bounds if an unhealthy partition has no size") {
+  auto sized = verdict("x-partition-0", "s");
+  sized.backlog_entries = 10;
+  auto other = sized;
+  CHECK_FALSE(has_partial_sums(merge({sized, other})));
+  other.pinned_bytes = std::nullopt;
+  CHECK(has_partial_sums(merge({sized, other})));
+  other.state = State::kOk;
+  CHECK_FALSE(has_partial_sums(merge({sized, other})));
 }
 
 TEST_CASE("urgency depends on muting, then on the state, and then on the size") {
