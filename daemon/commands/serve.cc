@@ -1,4 +1,6 @@
 // `tidemark serve` monitors clusters until it receives SIGTERM or SIGINT.
+#include <malloc.h>
+
 #include <boost/asio/io_context.hpp>
 #include <cstdio>
 #include <cstdlib>
@@ -14,6 +16,13 @@ int run(const ServeArguments& arguments) {
   if (!arguments.web_config_file.empty()) common.sets.push_back("web.config_file=" + arguments.web_config_file);
   auto settings = load_settings(common);
   if (!settings) return fail(settings.error());
+#ifdef __GLIBC__
+  // By default, glibc raises this threshold over time. The large buffers of each poll then fragment the heap.
+  mallopt(M_MMAP_THRESHOLD, 1 << 20);  // NOLINT(concurrency-mt-unsafe)
+  // With one heap for all threads, the inventory can reuse the memory that the evaluation thread has freed. This must
+  // be set before the other threads start.
+  mallopt(M_ARENA_MAX, 1);  // NOLINT(concurrency-mt-unsafe)
+#endif
   boost::asio::io_context io(1);
   const SystemClock clock;
   ServiceOptions options;

@@ -1,7 +1,6 @@
 #include "daemon/server/service.h"
 
 #include <fmt/format.h>
-#include <malloc.h>
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/use_awaitable.hpp>
@@ -50,11 +49,6 @@ Service::~Service() {
 }
 
 Result<void> Service::start() {
-#ifdef __GLIBC__
-  // By default, glibc raises this threshold over time. The large buffers of each poll then fragment the heap.
-  mallopt(M_MMAP_THRESHOLD, 1 << 20);  // NOLINT(concurrency-mt-unsafe)
-#endif
-
   if (auto opened = open_state_folder(); !opened) return opened;
   auto clusters = ClusterSet::create(context_, initial_settings_);
   if (!clusters) return clusters.error();
