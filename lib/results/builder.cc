@@ -28,6 +28,11 @@ std::size_t memory_of(const model::TopicView& topic) {
 
 bool is_partition(const TopicRow& row) { return model::without_partition(row.name()).size() < row.name().size(); }
 
+bool all_healthy_and_connected(const SubscriptionCounts& counts) {
+  return counts.by_state[model::State::kOk] == counts.by_state.total() &&
+         counts.by_connection.connected == counts.by_state.total() && counts.muted.total() == 0;
+}
+
 }  // namespace
 
 Builder::Builder(Evaluation& out, const Evaluation* previous, std::size_t topics, std::size_t max_detail_bytes)
@@ -110,6 +115,33 @@ void Builder::omit(const Details& details) {
   for (const auto& finding : details.findings) ++omitted.by_rule[{finding.rule, finding.severity}];
 }
 
+void Builder::add_partitioned_topic(std::span<const std::size_t> partitions, Totals& sum) const {
+  Totals totals;
+  Totals counts;  // only `subscriptions` is set
+  std::vector<std::string_view> names;
+  std::vector<std::string_view> previous_names;
+  bool alike = true;
+  for (const auto partition : partitions) {
+    (*rows_)[partition].read_totals(totals, &names);
+    counts.subscriptions = std::exchange(totals.subscriptions, {});
+    sum += totals;
+    alike = alike && all_healthy_and_connected(counts.subscriptions) &&
+            (partition == partitions.front() || names == previous_names);
+    names.swap(previous_names);
+  }
+  // If all partitions have the same healthy subscriptions, any one of them has the topic's counts. Merging is slower:
+  // it adds about 15% to a poll if half of all topics are partitions.
+  if (alike) {
+    sum += counts;
+    return;
+  }
+  const auto topic = model::without_partition((*rows_)[partitions.front()].name());
+  out_.for_each_subscription({.topic = std::string(topic)}, [&](const Subscription& subscription) {
+    // A non-partitioned topic can have the same name. It is added separately.
+    if (subscription.topic != topic) sum.subscriptions.add(subscription);
+  });
+}
+
 void Builder::add_up() {
   std::string_view folder;
   Totals* of_folder = nullptr;
@@ -120,23 +152,21 @@ void Builder::add_up() {
       of_folder = &out_.namespaces_[std::string(model::namespace_of(topic))];
     return *of_folder;
   };
+  const auto rows = out_.rows();
+  std::vector<bool> added(rows.size());
   Totals totals;
-  bool has_partitions = false;
-  for (std::size_t i = 0; i < rows_->size(); ++i) {
-    if (i + kPrefetchDistance < rows_->size()) (*rows_)[i + kPrefetchDistance].prefetch();
-    const auto& row = (*rows_)[i];
-    row.read_totals(totals);
-    if (is_partition(row)) {
-      totals.subscriptions = {};  // counted below, once for all partitions
-      has_partitions = true;
+  for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (i + kPrefetchDistance < rows.size()) rows[i + kPrefetchDistance].prefetch();
+    if (added[i]) continue;
+    auto& ns = namespace_totals(rows[i].name());
+    if (is_partition(rows[i])) {
+      const auto partitions = partition_indices(rows, i);
+      for (const auto partition : partitions) added[partition] = true;
+      add_partitioned_topic(partitions, ns);
+    } else {
+      rows[i].read_totals(totals);
+      ns += totals;
     }
-    namespace_totals(row.name()) += totals;
-  }
-  if (has_partitions) {
-    out_.merge_topics({}, is_partition, [&](std::span<const Subscription> subscriptions) {
-      auto& counts = namespace_totals(subscriptions.front().topic).subscriptions;
-      for (const auto& subscription : subscriptions) counts.add(subscription);
-    });
   }
   for (const auto& [name, ns] : out_.namespaces_) out_.totals_ += ns;
 }

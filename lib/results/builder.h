@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <memory>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -52,6 +53,8 @@ class Builder {
 
   static bool ranks_higher(const Details& a, const Details& b);
   void omit(const Details& details);
+  // `partitions` are indices in `rows_`.
+  void add_partitioned_topic(std::span<const std::size_t> partitions, Totals& sum) const;
   void add_up();
 
   Evaluation& out_;

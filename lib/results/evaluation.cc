@@ -19,28 +19,16 @@ bool may_match(const Filter& filter, const TopicRow& row) {
   if (filter.states.empty() && !needs_consumerless && !has_any(filter.partition_states)) return false;
   const auto topic = row.name();
   if (!filter.matches_topic(topic)) return false;
-  return (filter.name.empty() && filter.search.empty()) ||
-         std::ranges::any_of(row.cursor_names(), [&](auto cursor) { return filter.matches_names(topic, cursor); });
+  if (filter.name.empty() && filter.search.empty()) return true;
+  Totals totals;
+  std::vector<std::string_view> names;
+  row.read_totals(totals, &names);
+  return std::ranges::any_of(names, [&](auto cursor) { return filter.matches_names(topic, cursor); });
 }
 
 // Returns how the names of all matching topics start.
 std::string name_prefix(const Filter& filter) {
   return filter.topic.empty() && !filter.ns.empty() ? "persistent://" + filter.ns + "/" : filter.topic;
-}
-
-// Returns the indices of all partitions of the topic in `rows[index]`, or only `index` if it is not partitioned.
-std::vector<std::size_t> partition_indices(std::span<const TopicRow> rows, std::size_t index) {
-  const auto name = rows[index].name();
-  const auto parent = model::without_partition(name);
-  if (parent.size() == name.size()) return {index};
-  // Other topics can sort between partitions: "a-partition-1-DLQ" follows "a-partition-1".
-  const auto prefix = name.substr(0, name.rfind('-') + 1);
-  while (index > 0 && rows[index - 1].name().starts_with(prefix)) --index;
-  std::vector<std::size_t> partitions;
-  for (; index < rows.size() && rows[index].name().starts_with(prefix); ++index) {
-    if (model::without_partition(rows[index].name()) == parent) partitions.push_back(index);
-  }
-  return partitions;
 }
 
 }  // namespace
@@ -101,14 +89,14 @@ std::map<std::string_view, ConnectionCounts> Evaluation::connections_by_topic(st
   return topics;
 }
 
-void Evaluation::merge_topics(const Filter& filter, const std::function<bool(const TopicRow&)>& wanted,
-                              const std::function<void(std::span<const Subscription>)>& visit) const {
+void Evaluation::subscriptions_by_topic(const Filter& filter,
+                                        const std::function<void(std::span<const Subscription>)>& visit) const {
   const auto candidates = rows(name_prefix(filter));
   std::vector<bool> merged(candidates.size());
   Topic buffer;
   std::vector<Subscription> subscriptions;
   for (std::size_t i = 0; i < candidates.size(); ++i) {
-    if (merged[i] || !wanted(candidates[i])) continue;
+    if (merged[i] || !may_match(filter, candidates[i])) continue;
     std::map<std::string_view, PartitionMerger> mergers;
     for (const auto partition : partition_indices(candidates, i)) {
       merged[partition] = true;
@@ -124,11 +112,6 @@ void Evaluation::merge_topics(const Filter& filter, const std::function<bool(con
     }
     if (!subscriptions.empty()) visit(subscriptions);
   }
-}
-
-void Evaluation::subscriptions_by_topic(const Filter& filter,
-                                        const std::function<void(std::span<const Subscription>)>& visit) const {
-  merge_topics(filter, [&](const TopicRow& row) { return may_match(filter, row); }, visit);
 }
 
 void Evaluation::for_each_subscription(const Filter& filter,

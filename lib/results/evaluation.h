@@ -92,9 +92,6 @@ class Evaluation : public model::Measurements {
   const TopicPtr* find_detailed(std::string_view name) const;
   // Returns the stored topic if `row` is detailed. Otherwise unpacks the row into `buffer` and returns that.
   const Topic& read(const TopicRow& row, Topic& buffer) const;
-  // Like subscriptions_by_topic(), for the topics that have a row for which `wanted` is true.
-  void merge_topics(const Filter& filter, const std::function<bool(const TopicRow&)>& wanted,
-                    const std::function<void(std::span<const Subscription>)>& visit) const;
 
   std::shared_ptr<const std::vector<TopicRow>> rows_;  // one for each monitored topic, sorted by name
   std::vector<TopicPtr> detailed_;

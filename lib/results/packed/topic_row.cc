@@ -78,20 +78,15 @@ TopicRow::TopicRow(const Topic& topic, TimeMs now, const TopicRow* previous)
 
 std::string_view TopicRow::name() const { return ByteReader(bytes_.view()).read<std::string_view>(); }
 
-std::vector<std::string_view> TopicRow::cursor_names() const {
-  ByteReader in(bytes_.view());
-  in.read<std::string_view>();
-  in.read<Totals>();
-  in.read<model::Loaded>();
-  return in.read<std::vector<std::string_view>>();
-}
-
-void TopicRow::read_totals(Totals& totals) const {
+void TopicRow::read_totals(Totals& totals, std::vector<std::string_view>* cursor_names) const {
   ByteReader in(bytes_.view());
   in.read<std::string_view>();
   in.read(totals);
   auto copy = traffic;
   swap_traffic(totals.topics, copy);
+  if (cursor_names == nullptr) return;
+  in.read<model::Loaded>();
+  in.read(*cursor_names);
 }
 
 void TopicRow::unpack(TimeMs now, Topic& topic) const {
@@ -118,6 +113,20 @@ void TopicRow::unpack(TimeMs now, Topic& topic) const {
     if (tie->count++ < model::Tie::kMaxNames) tie->cursors.push_back(name);
     verdict.tie = tie;
   }
+}
+
+std::vector<std::size_t> partition_indices(std::span<const TopicRow> rows, std::size_t index) {
+  const auto name = rows[index].name();
+  const auto parent = model::without_partition(name);
+  if (parent.size() == name.size()) return {index};
+  // Other topics can sort between partitions: "a-partition-1-DLQ" follows "a-partition-1".
+  const auto prefix = name.substr(0, name.rfind('-') + 1);
+  while (index > 0 && rows[index - 1].name().starts_with(prefix)) --index;
+  std::vector<std::size_t> partitions;
+  for (; index < rows.size() && rows[index].name().starts_with(prefix); ++index) {
+    if (model::without_partition(rows[index].name()) == parent) partitions.push_back(index);
+  }
+  return partitions;
 }
 
 }  // namespace tidemark::results

@@ -1,6 +1,8 @@
 #pragma once
 // Private to lib/results.
 
+#include <cstddef>
+#include <span>
 #include <string_view>
 #include <vector>
 
@@ -18,8 +20,8 @@ class TopicRow {
 
   // All returned names are valid as long as the row or a copy of it exists.
   std::string_view name() const;
-  std::vector<std::string_view> cursor_names() const;
-  void read_totals(Totals& totals) const;
+  // Overwrites `totals`, and `cursor_names` unless it is null.
+  void read_totals(Totals& totals, std::vector<std::string_view>* cursor_names = nullptr) const;
   // Overwrites `topic`. `now` is Evaluation::at_ms.
   void unpack(TimeMs now, Topic& topic) const;
 
@@ -40,5 +42,9 @@ class TopicRow {
 
   model::SharedBytes bytes_;
 };
+
+// Returns the indices of all partitions of the topic in `rows[index]`, or only `index` if it is not partitioned.
+// `rows` must be sorted by name.
+std::vector<std::size_t> partition_indices(std::span<const TopicRow> rows, std::size_t index);
 
 }  // namespace tidemark::results

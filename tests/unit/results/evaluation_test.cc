@@ -142,6 +142,18 @@ TEST_CASE("every member of a filter selects subscriptions and cursors") {
   CHECK(subscriptions_of(evaluation, {.partition_states = ok, .removable = true}) == "");
 }
 
+TEST_CASE("a healthy subscription counts once, whichever partitions it is on") {
+  const auto count = [](const std::vector<std::pair<std::string, std::string>>& names) {
+    std::vector<CursorVerdict> cursors;
+    for (const auto& [topic, name] : names) cursors.push_back(verdict(topic, name, State::kOk));
+    return build(cursors, [](std::string_view) { return false; }).totals().subscriptions.by_state[State::kOk];
+  };
+  CHECK(count({{"x-partition-0", "a"}, {"x-partition-1", "a"}, {"x-partition-2", "a"}}) == 1);
+  CHECK(count({{"x-partition-0", "a"}, {"x-partition-1", "b"}, {"x-partition-2", "b"}}) == 2);
+  CHECK(count({{"x-partition-0", "a"}, {"x-partition-0-DLQ", "a"}, {"x-partition-1", "a"}}) == 2);
+  CHECK(count({{"x", "a"}, {"x-partition-0", "a"}, {"x-partition-1", "b"}}) == 3);
+}
+
 TEST_CASE("a filter for detailed topics includes their packed partitions") {
   const auto evaluation = build(interleaved(), [](auto topic) { return topic.ends_with("/a-partition-10"); });
   CHECK(subscriptions_of(evaluation, {.detailed = true}) == "a:only a:s");
