@@ -29,9 +29,7 @@ class Player {
     options_.seed = "recording";
     options_.interval = settings.poll.interval;
     options_.filter = std::move(filter);
-    if (!recording.report_all_held) return;
-    thresholds_.report_gauges = true;
-    thresholds_.held_min_bytes = 0;
+    if (recording.report_all_held) thresholds_.held_min_bytes = 0;
   }
 
   Result<void> head(const recording::RecordingHead& head) {

@@ -62,7 +62,7 @@ inline void write_identity(JsonWriter& json, const model::CursorVerdict& cursor)
   json.member("owner", cursor.owner.get());
 }
 
-// Writes the members of the `Subscription` object of docs/reference/openapi.yaml. If it stands for a name group,
+// Writes the fields of the `Subscription` object of docs/reference/openapi.yaml. If it stands for a name group,
 // `members` counts the group's subscriptions.
 inline void write_subscription(JsonWriter& json, const results::Subscription& subscription, TimeMs now,
                                const results::StateCounts* members = nullptr) {

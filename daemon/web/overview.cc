@@ -1,12 +1,12 @@
 // GET /api/v1/overview
 #include <algorithm>
-#include <array>
 #include <map>
 #include <vector>
 
 #include "daemon/web/disks.h"
 #include "daemon/web/endpoints.h"
 #include "daemon/web/json_values.h"
+#include "report/text/json.h"
 
 namespace tidemark::daemon::web {
 namespace {
@@ -55,15 +55,6 @@ void write_owners(JsonWriter& json, const results::Evaluation& evaluation) {
   });
 }
 
-void write_storage(JsonWriter& json, const results::Evaluation& evaluation) {
-  constexpr std::array<std::string_view, results::kStorageCategories> kCauses{"acknowledged", "pinned", "idle",
-                                                                              "lagging", "replication"};
-  const auto& all = evaluation.totals().topics;
-  write_object(json, "storage_by_cause", [&] {
-    for (std::size_t i = 0; i < kCauses.size(); ++i) json.member(kCauses.at(i), all.stored.at(i));
-  });
-}
-
 void write_finding_counts(JsonWriter& json, const results::Evaluation& evaluation) {
   using model::Severity;
   std::map<Severity, std::int64_t> by_severity{{Severity::kInfo, 0}, {Severity::kWarning, 0}, {Severity::kCritical, 0}};
@@ -94,7 +85,7 @@ http::ServerResponse get_overview(const PollResult& poll, Query& query) {
   json.member("reclaimable_offloaded_bytes", evaluation.totals().pinned.offloaded.reclaimable);
   write_namespaces(json, evaluation);
   write_owners(json, evaluation);
-  write_storage(json, evaluation);
+  report::write_storage(json, evaluation);
   write_finding_counts(json, evaluation);
   write_disk_trends(json, poll);
   json.end_object();

@@ -164,7 +164,7 @@ void write_partition(JsonWriter& json, const PollResult& poll, const Partition& 
                                                                  : std::nullopt);
   const auto& stored = topic->totals.topics.stored;
   json.member("stored_bytes", topic->totals.topics.unknown_size == 0
-                                  ? std::optional(std::reduce(stored.begin(), stored.end()))
+                                  ? std::optional(stored.total())
                                   : std::nullopt);
   json.member("pinned_bytes", shown.pinned.pinned_bytes);
   json.member("reclaimable_bytes", shown.pinned.reclaimable_bytes);

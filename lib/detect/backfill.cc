@@ -88,39 +88,37 @@ void backfill_cluster_usage(const UpdateContext& c, const history::TrendBackfill
 
 // Broker metrics do not show why a backlog existed, so it is divided in the proportions of the current backlog.
 void backfill_backlog(const UpdateContext& c, const std::string& ns, const Samples& backlog) {
-  using enum StorageCategory;
-  std::map<StorageCategory, double> current;
+  std::map<StorageCause, double> current;
   double total = 0;
-  for (const auto category : {kPinned, kIdle, kLagging, kReplication}) {
-    const auto bytes = static_cast<double>(current_value(c, category_series(category, ns)));
-    if (bytes > 0) current[category] = bytes;
+  for (const auto cause : kBacklogCauses) {
+    const auto bytes = static_cast<double>(current_value(c, backlog_series(cause, ns)));
+    if (bytes > 0) current[cause] = bytes;
     total += bytes;
   }
-  if (current.empty()) current[kIdle] = total = 1;
-  for (const auto& [category, bytes] : current) {
+  if (current.empty()) current[StorageCause::kIdle] = total = 1;
+  for (const auto& [cause, bytes] : current) {
     ValuesByTime share;
     add_weighted(share, backlog, bytes / total);
-    backfill_total(c, category_series(category, ns), samples_of(share), c.thresholds.disk_window);
+    backfill_total(c, backlog_series(cause, ns), samples_of(share), c.thresholds.disk_window);
   }
 }
 
 void backfill_stored(const UpdateContext& c, const std::string& ns, const history::TrendBackfill& trends) {
   const auto window = c.thresholds.disk_window;
-  const auto acknowledged_series = category_series(StorageCategory::kAcknowledged, ns);
   if (!trends.stored.contains(ns) || !trends.backlog.contains(ns)) {
     // A namespace without size history counts as constant, so that none of the disk growth is attributed to it.
     auto flat = trends.published;
     for (auto& sample : flat) sample.value = 0;
     if (c.store.find(total_series(ns)) == nullptr) return;
     backfill_total(c, total_series(ns), flat, window);
-    backfill_total(c, acknowledged_series, flat, window);
+    backfill_total(c, acknowledged_series(ns), flat, window);
     return backfill_backlog(c, ns, flat);
   }
   ValuesByTime acknowledged;
   add_weighted(acknowledged, trends.stored.at(ns), 1);
   add_weighted(acknowledged, trends.backlog.at(ns), -1);
   backfill_total(c, total_series(ns), trends.stored.at(ns), window);
-  backfill_total(c, acknowledged_series, samples_of(acknowledged), window);
+  backfill_total(c, acknowledged_series(ns), samples_of(acknowledged), window);
   backfill_backlog(c, ns, trends.backlog.at(ns));
 }
 

@@ -76,10 +76,9 @@ bool RowReuse::has_plain_traffic(const results::Topic& result) const {
   const auto has_old_rate = [&](const auto& cursor) {
     return cursor.rate_out != 0 && cursor.backlog_at_ms != snapshot_.at_ms;
   };
-  // The acknowledged bytes of a shadow topic, or of a topic with offloaded ledgers, differ from its storage size.
-  const auto acknowledged =
-      result.totals.topics.stored[static_cast<std::size_t>(results::StorageCategory::kAcknowledged)];
-  return topic.total_bytes > 0 && topic.total_bytes == acknowledged && topic.backlog_bytes == 0 &&
+  // The stored bytes of a shadow topic, or of a topic with offloaded ledgers, differ from its storage size.
+  const auto& stored = result.totals.topics.stored;
+  return topic.total_bytes > 0 && topic.total_bytes == stored[stored.largest_cause()] && topic.backlog_bytes == 0 &&
          std::ranges::none_of(topic.cursors, has_old_rate);
 }
 

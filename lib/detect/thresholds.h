@@ -24,8 +24,6 @@ struct SilencePattern {
 
 // The detect.* configuration keys, and the patterns that classify subscriptions.
 struct Thresholds : settings::Detect {
-  // Also report findings for storage held by open ledgers and retention, which is otherwise only exported as a metric.
-  bool report_gauges = false;
   std::vector<OriginPattern> origins;
   std::vector<settings::Owner> owners;
   std::vector<SilencePattern> silences;

@@ -14,6 +14,7 @@
 #include "detect/retained_findings.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/registry.h"
+#include "detect/storage/topic_storage.h"
 #include "detect/topic_totals.h"
 #include "formats/text/escape.h"
 #include "model/lookup.h"
@@ -221,6 +222,8 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
     if (rule->check_topic != nullptr) rule->check_topic(context, output);
   }
   add_retained_findings(context, findings_, out_);
+  result_.totals.topics = totals_of({snapshot_, *topic_, result_.cursors, slowest_ ? &trim_.topic : nullptr});
+  fill_storage_owners();
   const auto needs_topic = [&](const Rule* rule) { return rule->needs_topic != nullptr && rule->needs_topic(context); };
   return !findings_.empty() || has_state_finding || std::ranges::any_of(all_rules(), needs_topic) ||
          std::ranges::any_of(result_.cursors, &model::CursorVerdict::handed_over);
@@ -251,7 +254,6 @@ std::vector<model::Finding> TopicEvaluator::commit(const history::History::OpenT
     annotate(unpacked.topic, finding);
     findings.push_back(std::move(finding));
   }
-  result_.totals.topics = totals_of(*topic_, result_.cursors);
   return findings;
 }
 
@@ -332,6 +334,41 @@ void TopicEvaluator::fill_protections() {
   }
 }
 
+void TopicEvaluator::fill_storage_owners() {
+  const auto by_pattern = [&](std::string_view cursor) {
+    return patterns_.owners.empty() ? std::nullopt : patterns_.owners.by_pattern(Subject(topic_->name, cursor));
+  };
+  const auto& stored = result_.totals.topics.stored;
+  auto& owners = result_.owners;
+  owners = {};
+  if (stored.total() == 0) return;
+  auto of_topic = Owners::by_property(nullptr, ns_properties_);
+  if (!of_topic) of_topic = by_pattern({});
+  owners.acknowledged = of_topic.value_or("");
+  if (stored.total() == stored.acknowledged()) return;
+  const auto* slowest = slowest_cursor(result_.cursors);
+  if (slowest != nullptr) owners.backlog = slowest->owner ? *slowest->owner : by_pattern(slowest->cursor).value_or("");
+  if (owners.backlog.empty()) owners.backlog = owners.acknowledged;
+}
+
+// Sets what results::PinnedTotals needs to tell how much the idle subscriptions pin, and to leave out a subscription
+// that is in use on another partition.
+void TopicEvaluator::fill_inactive_bytes() {
+  std::vector<std::size_t> inactive;
+  for (std::size_t i = 0; i < trim_.cursor_of.size(); ++i) {
+    const auto& verdict = result_.cursors[trim_.cursor_of[i]];
+    if (is_consumerless(counted_state(verdict)) && !verdict.silence && verdict.protection == model::Protection::kNone)
+      inactive.push_back(i);
+  }
+  if (inactive.empty()) return;
+  const auto together = retention::reclaimable_together(trim_.topic, inactive);
+  for (const auto i : inactive) result_.cursors[trim_.cursor_of[i]].topic_inactive_bytes = together;
+  if (model::without_partition(topic_->name) == topic_->name) return;
+  const auto if_kept = retention::freed_by_slower_cursors(trim_.topic, inactive);
+  for (std::size_t i = 0; i < inactive.size(); ++i)
+    result_.cursors[trim_.cursor_of[inactive[i]]].freed_if_kept_bytes = if_kept[i];
+}
+
 void TopicEvaluator::fill_reclaimable() {
   const auto verdict_at = [&](std::size_t i) -> model::CursorVerdict& { return result_.cursors[trim_.cursor_of[i]]; };
   std::vector<std::size_t> removable;
@@ -351,6 +388,7 @@ void TopicEvaluator::fill_reclaimable() {
   const auto together = retention::reclaimable_together(trim_.topic, removable);
   for (auto& verdict : result_.cursors) verdict.topic_reclaimable_bytes = together;
   fill_offloaded(trim_, removable, result_.cursors);
+  fill_inactive_bytes();
   if (removable.empty()) return;
   const auto copies = model::write_quorum_of(snapshot_, *topic_).value;
   if (!copies || *copies < 1) return;

@@ -45,6 +45,8 @@ class TopicEvaluator {
   void annotate(const history::Topic& topic_history, model::Finding& finding) const;
   void fill_protections();
   void fill_reclaimable();
+  void fill_inactive_bytes();
+  void fill_storage_owners();
 
   const model::Snapshot& snapshot_;
   const history::TimeSeriesStore& store_;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "detect/rules/disk/stored.h"
 #include "history/cursor/exported.h"
 
 namespace tidemark::detect {
@@ -38,7 +37,9 @@ void add_traffic(const model::TopicView& topic, results::TopicTotals& totals) {
 
 }  // namespace
 
-results::TopicTotals totals_of(const model::TopicView& topic, std::span<const model::CursorVerdict> verdicts) {
+results::TopicTotals totals_of(const EvaluatedTopic& c) {
+  const auto& topic = c.topic;
+  const auto verdicts = c.verdicts;
   results::TopicTotals totals;
   totals.topics = 1;
   totals.system = topic.system ? 1 : 0;
@@ -48,9 +49,7 @@ results::TopicTotals totals_of(const model::TopicView& topic, std::span<const mo
   const auto unknown = std::ranges::count(verdicts, model::State::kUnknown, &model::CursorVerdict::state);
   totals.evaluated = history::newest_list(topic) != 0 && unknown == 0 ? 1 : 0;
   totals.unsafe_expiration = std::ranges::any_of(verdicts, model::must_not_expire) ? 1 : 0;
-  const auto stored = stored_bytes_of(topic, verdicts);
-  totals.unknown_size = stored ? 0 : 1;
-  if (stored) totals.stored = *stored;
+  add_storage(c, totals);
   if (topic.loaded == model::Loaded::kYes) add_traffic(topic, totals);
   return totals;
 }
@@ -58,7 +57,7 @@ results::TopicTotals totals_of(const model::TopicView& topic, std::span<const mo
 results::TopicTraffic traffic_of(const model::TopicView& topic) {
   results::TopicTotals totals;
   add_traffic(topic, totals);
-  return {topic.total_bytes.value_or(0), totals.published_bytes_per_second, totals.dispatched_bytes_per_second};
+  return {std::min(topic.total_bytes.value_or(0), kMaxTopicBytes), totals.published_bytes_per_second, totals.dispatched_bytes_per_second};
 }
 
 }  // namespace tidemark::detect

@@ -84,7 +84,11 @@ struct CursorVerdict {
   bool handed_over = false;
   // True if `since_ms` is an estimate, and its confirmed part is shorter than detect.abandoned_after.
   bool relies_on_estimate = false;
+  // True for an `idle` subscription whose backlog is older than detect.abandoned_after, with no known activity in that
+  // time. This is no proof of inactivity, so it never approves a removal.
+  bool suspect = false;
   std::optional<int> consumers;
+  std::shared_ptr<const ConsumerIdentity> last_consumer;  // null if no consumer was seen
   // Group name shared by subscriptions with similar generated names. Empty if the cursor state is `ok`.
   std::string group;
   SharedOptional<std::string> owner;
@@ -98,6 +102,9 @@ struct CursorVerdict {
   OptionalInt64 created_ms;
   OptionalInt64 age_low_ms;
   OptionalInt64 age_high_ms;
+  OptionalInt64 backlog_age_ms;  // a lower bound on the age of the oldest unacknowledged message
+  // When the byte counts below were measured. Set only if they come from an earlier poll and may have changed since.
+  OptionalInt64 measured_ms;
   // The longest recent inactivity after which a consumer returned. Set once that has happened twice.
   OptionalInt64 longest_pause_ms;
   std::optional<Position> mark_delete;
@@ -109,6 +116,10 @@ struct CursorVerdict {
   OptionalInt64 reclaimable_bytes;
   // Bytes freed by removing all of the topic's abandoned and unused cursors, except silenced and protected ones.
   OptionalInt64 topic_reclaimable_bytes;
+  // Like `topic_reclaimable_bytes`, but the idle cursors are removed too. Set only for the cursors that it covers.
+  OptionalInt64 topic_inactive_bytes;
+  // The most that removing other cursors frees while this one stays. Set for the same cursors, but only on partitions.
+  OptionalInt64 freed_if_kept_bytes;
   // Set if the topic has ledgers in tiered storage. The byte counts above include them.
   SharedOptional<OffloadedBytes> offloaded;
   // The topic's slowest cursors, if there are several and this cursor is one of them. Otherwise null.
@@ -216,9 +227,6 @@ struct RemovedCursor {
   std::optional<std::int64_t> freed_offloaded_bytes = {};
 };
 
-// Bytes that no durable cursor needs, keyed by the reason why they are still stored. Keys must be string literals.
-using HeldBytes = std::map<std::string_view, std::int64_t>;
-
 // The usage trend of one ledger or index directory. Usage values and slopes are fractions of the disk size (0 to 1).
 struct DiskForecast {
   std::string bookie;
@@ -302,7 +310,6 @@ struct UnattributedLedgers {
 struct Measurements {
   // Ledgers that may be orphans. Empty until a ledger scan has completed.
   std::optional<UnattributedLedgers> unattributed_ledgers;
-  std::map<std::string, HeldBytes> held_by_namespace;
   std::vector<DiskGrowth> growths;  // growing disks: the cluster total first, then each bookie
   std::vector<CountGrowth> counts;
 };

@@ -34,6 +34,8 @@ struct AckRange {
 // Limits the acknowledged ranges kept per cursor. The full list can take megabytes, and detection needs only its start.
 inline constexpr std::size_t kMaxAckRanges = 4096;
 
+struct ConsumerIdentity;
+
 struct Consumer {
   std::string name;
   std::int64_t available_permits = 0;
@@ -66,6 +68,7 @@ struct CursorView {
   std::string type;                          // subscription type; "None" until a consumer connects after a topic load
   // Consumer details from topic stats. The list is cleared when the consumers change.
   std::vector<Consumer> consumer_list;
+  std::shared_ptr<const ConsumerIdentity> consumer_identity;  // of one connected consumer; may be null
   std::optional<std::int64_t> backlog_entries;
   TimeMs backlog_at_ms = 0;
   std::optional<std::int64_t> delayed_entries;  // number of delayed entries; only topic stats report it
@@ -346,6 +349,7 @@ struct Snapshot {
   Duration interval{60000};
   std::string cluster;
   MonitoringScope scope;
+  bool filtered = false;  // the snapshot covers only one tenant, namespace or topic
   std::string version;  // Pulsar version, such as "4.0.7"; empty if unknown
   ProtectionMarks protection_marks;
   std::map<std::string, NamespaceView> namespaces;

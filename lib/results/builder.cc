@@ -33,6 +33,14 @@ bool all_healthy_and_connected(const SubscriptionCounts& counts) {
          counts.by_connection.connected == counts.by_state.total() && counts.muted.total() == 0;
 }
 
+// True if the subscription may be removable on one partition but not as a whole.
+bool differs_by_partition(const Subscription& subscription) {
+  static const auto kInactive = model::StateSet::where(model::is_consumerless);
+  const auto& partitions = subscription.partitions;
+  return partitions.states.intersects(kInactive) && (partitions.in_state < partitions.count || subscription.silence ||
+                                                     subscription.protection != model::Protection::kNone);
+}
+
 }  // namespace
 
 Builder::Builder(Evaluation& out, const Evaluation* previous, std::size_t topics, std::size_t max_detail_bytes)
@@ -115,31 +123,38 @@ void Builder::omit(const Details& details) {
   for (const auto& finding : details.findings) ++omitted.by_rule[{finding.rule, finding.severity}];
 }
 
-void Builder::add_partitioned_topic(std::span<const std::size_t> partitions, Totals& sum) const {
+void Builder::add_partitioned_topic(std::span<const std::size_t> partitions, Totals& sum) {
   Totals totals;
-  Totals counts;  // only `subscriptions` is set
+  Totals of_topic;
+  StorageOwners owners;
   std::vector<std::string_view> names;
   std::vector<std::string_view> previous_names;
   bool alike = true;
   for (const auto partition : partitions) {
-    (*rows_)[partition].read_totals(totals, &names);
-    counts.subscriptions = std::exchange(totals.subscriptions, {});
-    sum += totals;
-    alike = alike && all_healthy_and_connected(counts.subscriptions) &&
+    (*rows_)[partition].read_totals(totals, owners, &names);
+    storage_.add_owners(owners, totals.topics.stored);
+    of_topic += totals;
+    alike = alike && all_healthy_and_connected(totals.subscriptions) &&
             (partition == partitions.front() || names == previous_names);
     names.swap(previous_names);
   }
+  const auto topic = model::without_partition((*rows_)[partitions.front()].name());
+  storage_.add_topic(topic, of_topic.topics.stored);
   // If all partitions have the same healthy subscriptions, any one of them has the topic's counts. Merging is slower:
   // it adds about 15% to a poll if half of all topics are partitions.
-  if (alike) {
-    sum += counts;
-    return;
+  of_topic.subscriptions = alike ? totals.subscriptions : SubscriptionCounts{};
+  if (!alike) {
+    out_.subscriptions_by_topic({.topic = std::string(topic)}, [&](std::span<const Subscription> subscriptions) {
+      // A non-partitioned topic can have the same name. It is added separately.
+      if (subscriptions.front().topic == topic) return;
+      for (const auto& subscription : subscriptions) of_topic.subscriptions.add(subscription);
+      if (std::ranges::none_of(subscriptions, differs_by_partition)) return;
+      of_topic.pinned = {};
+      for (const auto partition : partitions)
+        of_topic.pinned += PinnedTotals::of_topic(out_.find_topic((*rows_)[partition].name())->cursors, subscriptions);
+    });
   }
-  const auto topic = model::without_partition((*rows_)[partitions.front()].name());
-  out_.for_each_subscription({.topic = std::string(topic)}, [&](const Subscription& subscription) {
-    // A non-partitioned topic can have the same name. It is added separately.
-    if (subscription.topic != topic) sum.subscriptions.add(subscription);
-  });
+  sum += of_topic;
 }
 
 void Builder::add_up() {
@@ -155,6 +170,7 @@ void Builder::add_up() {
   const auto rows = out_.rows();
   std::vector<bool> added(rows.size());
   Totals totals;
+  StorageOwners owners;
   for (std::size_t i = 0; i < rows.size(); ++i) {
     if (i + kPrefetchDistance < rows.size()) rows[i + kPrefetchDistance].prefetch();
     if (added[i]) continue;
@@ -164,7 +180,9 @@ void Builder::add_up() {
       for (const auto partition : partitions) added[partition] = true;
       add_partitioned_topic(partitions, ns);
     } else {
-      rows[i].read_totals(totals);
+      rows[i].read_totals(totals, owners);
+      storage_.add_owners(owners, totals.topics.stored);
+      storage_.add_topic(rows[i].name(), totals.topics.stored);
       ns += totals;
     }
   }
@@ -190,6 +208,7 @@ void Builder::finish(const model::Snapshot& snapshot) && {
   for (const auto& [name, ns] : snapshot.namespaces) {
     if (ns.untracked_topics != 0) add_coverage(name, ns.untracked_topics, 0);
   }
+  out_.storage = std::move(storage_).finish(out_);
 }
 
 }  // namespace tidemark::results

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "results/evaluation.h"
+#include "results/storage_ranking.h"
 
 namespace tidemark::results {
 
@@ -54,7 +55,7 @@ class Builder {
   static bool ranks_higher(const Details& a, const Details& b);
   void omit(const Details& details);
   // `partitions` are indices in `rows_`.
-  void add_partitioned_topic(std::span<const std::size_t> partitions, Totals& sum) const;
+  void add_partitioned_topic(std::span<const std::size_t> partitions, Totals& sum);
   void add_up();
 
   Evaluation& out_;
@@ -65,6 +66,7 @@ class Builder {
   std::size_t max_detail_bytes_;
   std::size_t detail_bytes_ = 0;
   std::vector<Details> details_;  // a heap with the lowest-ranking topic on top
+  StorageRanking storage_;
 };
 
 }  // namespace tidemark::results

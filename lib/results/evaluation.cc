@@ -22,7 +22,8 @@ bool may_match(const Filter& filter, const TopicRow& row) {
   if (filter.name.empty() && filter.search.empty()) return true;
   Totals totals;
   std::vector<std::string_view> names;
-  row.read_totals(totals, &names);
+  StorageOwners owners;
+  row.read_totals(totals, owners, &names);
   return std::ranges::any_of(names, [&](auto cursor) { return filter.matches_names(topic, cursor); });
 }
 

@@ -22,6 +22,12 @@ namespace tidemark::results {
 
 class TopicRow;
 
+// Who to ask about a topic's data. A name is empty if the owner is unknown.
+struct StorageOwners {
+  std::string backlog;       // the owner of the slowest cursor
+  std::string acknowledged;  // the owner of the topic
+};
+
 // The result for one partition or non-partitioned topic.
 struct Topic {
   // Returns the verdict of the cursor with this name, or nullptr.
@@ -30,6 +36,7 @@ struct Topic {
   std::string_view name;
   model::Loaded loaded = model::Loaded::kUnknown;
   Totals totals;
+  StorageOwners owners;
   std::vector<model::CursorVerdict> cursors;  // sorted by name, like `view->cursors`
   // Only the topics in Evaluation::detailed_topics() have a view, and only their verdicts have `evidence`.
   std::shared_ptr<const model::TopicView> view;
@@ -76,6 +83,7 @@ class Evaluation : public model::Measurements {
   TimeMs at_ms = 0;
   std::vector<model::Finding> findings;  // highest severity first
   OmittedFindings omitted;
+  Storage storage;
   std::vector<model::RemovedCursor> removed;  // cursors deleted within the last day
   model::Coverage coverage;
   std::map<std::string, model::Coverage> coverage_by_namespace;

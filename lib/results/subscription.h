@@ -56,7 +56,8 @@ struct Filter {
   std::string owner = {};
   std::string group = {};  // see group_of()
   bool removable = false;  // see is_removable()
-  // Skips the topics that are not in Evaluation::detailed_topics(). This bounds the memory of what a caller collects.
+  // Skips the topics that have no finding, or whose findings were omitted because of memory.max_bytes. This bounds the
+  // memory of what a caller collects. See Evaluation::detailed_topics().
   bool detailed = false;
 };
 

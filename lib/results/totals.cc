@@ -15,6 +15,12 @@ std::optional<TimeMs> earlier(std::optional<TimeMs> a, std::optional<TimeMs> b) 
   return a && b ? std::min(a, b) : std::max(a, b);
 }
 
+// True if the subscription has no consumer on any partition, and is neither silenced nor protected.
+bool could_be_removed(const CursorVerdict& subscription) {
+  return subscription.connection != Connection::kConnected && !subscription.silence &&
+         subscription.protection == model::Protection::kNone;
+}
+
 }  // namespace
 
 TopicTotals& TopicTotals::operator+=(const TopicTotals& other) {
@@ -25,11 +31,13 @@ TopicTotals& TopicTotals::operator+=(const TopicTotals& other) {
   empty += other.empty;
   evaluated += other.evaluated;
   unknown_size += other.unknown_size;
+  unknown_last_ledger += other.unknown_last_ledger;
   unsafe_expiration += other.unsafe_expiration;
   consumers += other.consumers;
   published_bytes_per_second += other.published_bytes_per_second;
   dispatched_bytes_per_second += other.dispatched_bytes_per_second;
-  for (std::size_t i = 0; i < stored.size(); ++i) stored[i] += other.stored[i];
+  stored += other.stored;
+  extra_copies_bytes += other.extra_copies_bytes;
   return *this;
 }
 
@@ -42,9 +50,13 @@ void PinnedTotals::include_pinned(const CursorVerdict& cursor) {
   offloaded.pinned = std::max(offloaded.pinned, offloaded_of(cursor).pinned);
 }
 
-PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors) {
+PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
+                                    std::span<const CursorVerdict> subscriptions) {
   PinnedTotals sum;
   bool has_leftovers = false;
+  std::int64_t inactive_bytes = 0;
+  auto max_reclaimable = INT64_MAX;
+  auto max_inactive = INT64_MAX;
   for (const auto& cursor : cursors) {
     if (cursor.kind == CursorKind::kReader) continue;
     if (cursor.stale) sum.stale_topics = 1;
@@ -52,12 +64,24 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors) {
     sum.include_pinned(cursor);
     sum.offloaded.reclaimable = std::max(sum.offloaded.reclaimable, offloaded_of(cursor).topic_reclaimable);
     sum.reclaimable_bytes = std::max(sum.reclaimable_bytes, cursor.topic_reclaimable_bytes.get());
-    if (!is_removable(cursor)) continue;
+    inactive_bytes = std::max(inactive_bytes, cursor.topic_inactive_bytes.value_or(0));
+    const auto merged = std::ranges::lower_bound(subscriptions, cursor.cursor, {}, &CursorVerdict::cursor);
+    const auto& subscription = merged != subscriptions.end() && merged->cursor == cursor.cursor ? *merged : cursor;
+    if (!is_removable(subscription)) {
+      const auto limit = cursor.freed_if_kept_bytes.value_or(INT64_MAX);
+      max_reclaimable = std::min(max_reclaimable, limit);
+      if (!could_be_removed(subscription)) max_inactive = std::min(max_inactive, limit);
+      continue;
+    }
     has_leftovers = true;
     if (counted_state(cursor) == State::kAbandoned)
       sum.oldest_abandoned_ms = earlier(sum.oldest_abandoned_ms, cursor.since_ms.get());
   }
   if (has_leftovers && !sum.reclaimable_bytes) sum.unsized_topics = 1;
+  if (sum.reclaimable_bytes > max_reclaimable) sum.reclaimable_bytes = max_reclaimable;
+  sum.offloaded.reclaimable = std::min(sum.offloaded.reclaimable, max_reclaimable);  // the oldest ledgers are offloaded
+  sum.idle_reclaimable_bytes =
+      std::max<std::int64_t>(0, std::min(inactive_bytes, max_inactive) - sum.reclaimable_bytes.value_or(0));
   return sum;
 }
 
@@ -65,6 +89,7 @@ PinnedTotals& PinnedTotals::operator+=(const PinnedTotals& other) {
   pinned_bytes = plus(pinned_bytes, other.pinned_bytes);
   reclaimable_bytes = plus(reclaimable_bytes, other.reclaimable_bytes);
   oldest_abandoned_ms = earlier(oldest_abandoned_ms, other.oldest_abandoned_ms);
+  idle_reclaimable_bytes += other.idle_reclaimable_bytes;
   offloaded.add(other.offloaded);
   pinned_complete = pinned_complete && other.pinned_complete;
   unsized_topics += other.unsized_topics;

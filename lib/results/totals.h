@@ -9,6 +9,7 @@
 
 #include "base/time.h"
 #include "model/finding.h"
+#include "results/storage.h"
 
 namespace tidemark::results {
 
@@ -17,19 +18,6 @@ inline std::optional<std::int64_t> plus(std::optional<std::int64_t> a, std::opti
   if (!a || !b) return a ? a : b;
   return *a + *b;
 }
-
-// Why a namespace's data is still stored. Every byte belongs to one category, and a topic's whole backlog belongs to
-// the category of its slowest cursor.
-enum class StorageCategory : std::uint8_t {
-  kAcknowledged,  // data that all cursors have acknowledged but that is not yet deleted
-  kPinned,        // backlog of abandoned or stuck cursors
-  kIdle,          // backlog of subscriptions that may resume
-  kLagging,       // backlog of active consumers
-  kReplication,   // backlog of geo-replication
-};
-inline constexpr std::size_t kStorageCategories = 5;
-
-using StoredBytes = std::array<std::int64_t, kStorageCategories>;
 
 // Sizes and rates of one topic, or their sums over several topics.
 struct TopicTotals {
@@ -41,8 +29,10 @@ struct TopicTotals {
   std::int64_t empty = 0;              // topics that are known to store no data
   std::int64_t evaluated = 0;          // topics that were read and have no cursor in the unknown state
   std::int64_t unknown_size = 0;       // topics that are missing from `stored`
+  std::int64_t unknown_last_ledger = 0;  // topics whose last ledger is missing from `stored`
   std::int64_t unsafe_expiration = 0;  // topics with a subscription for which must_not_expire() holds
-  StoredBytes stored{};
+  StoredBytes stored;
+  std::int64_t extra_copies_bytes = 0;  // the size of `stored` times (write quorum - 1)
 
   // These count only loaded topics. Byte rates are estimated from the average message size.
   std::int64_t consumers = 0;
@@ -54,7 +44,7 @@ struct TopicTotals {
 
 // The members of TopicTotals that change in every poll while a healthy topic has traffic.
 struct TopicTraffic {
-  std::int64_t acknowledged_bytes = 0;  // see StorageCategory::kAcknowledged
+  std::int64_t stored_bytes = 0;  // StoredBytes::total(), if all of it has one cause; otherwise 0
   double published_bytes_per_second = 0;
   double dispatched_bytes_per_second = 0;
 };
@@ -84,6 +74,8 @@ struct PinnedTotals {
   std::optional<std::int64_t> pinned_bytes;  // bytes pinned by the slowest cursor
   // Bytes freed by deleting the abandoned and unused subscriptions that are neither silenced nor protected.
   std::optional<std::int64_t> reclaimable_bytes;
+  // How many more bytes are freed by also deleting the idle subscriptions that are neither silenced nor protected.
+  std::int64_t idle_reclaimable_bytes = 0;
   OffloadedSum offloaded;
   std::optional<TimeMs> oldest_abandoned_ms;  // last activity of the oldest removable abandoned subscription
   bool pinned_complete = true;                // false if the pinned bytes of an unhealthy cursor are unknown
@@ -91,7 +83,10 @@ struct PinnedTotals {
   std::size_t stale_topics = 0;               // topics with a durable cursor whose stats are out of date
 
   // Returns the values for the cursors of one topic. They pin the same messages, so their bytes are not added up.
-  static PinnedTotals of_topic(std::span<const model::CursorVerdict> cursors);
+  // For a partition, `subscriptions` are the topic's merged subscriptions, sorted by name. A subscription that is in
+  // use or must be kept on another partition then frees nothing, as in a cleanup plan.
+  static PinnedTotals of_topic(std::span<const model::CursorVerdict> cursors,
+                               std::span<const model::CursorVerdict> subscriptions = {});
   // Adds a cursor of the same topic, which matters only if it pins the most. A shadow topic stores nothing, so it
   // counts as 0.
   void include_pinned(const model::CursorVerdict& cursor);

@@ -106,6 +106,7 @@ struct Poll {
   Compression compression = Compression::kNone;
   bool load_topics = false;
   bool skip_unloaded_namespaces = false;
+  bool remember_consumers = true;  // Keep the identity of each subscription's last consumer.
   double healthy_sample_ratio = 0.02;
   Duration ledger_list_interval{0};  // How often to list all BookKeeper ledgers to find orphaned ones; 0 means never.
 };

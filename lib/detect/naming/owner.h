@@ -28,6 +28,8 @@ class Owners {
   // Returns the owner assigned by the first matching pattern. Matching is expensive, so avoid calling this for healthy
   // cursors.
   std::optional<std::string> by_pattern(const Subject& subject) const;
+  // True if no pattern is configured.
+  bool empty() const { return patterns_.empty(); }
 
  private:
   std::vector<std::pair<CursorPattern, std::string>> patterns_;

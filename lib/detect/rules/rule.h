@@ -82,7 +82,7 @@ struct ClusterContext {
 
 struct RuleOutput;
 
-// A detection rule: its metadata and callbacks. Exactly one of `check_topic` and `check_cluster` must be set.
+// A detection rule: its metadata and callbacks. At least one of `check_topic` and `check_cluster` must be set.
 struct Rule {
   std::string_view name;
   // The kind of object that the rule reports on by default, such as a topic or a bookie.

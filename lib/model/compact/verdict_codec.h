@@ -14,6 +14,12 @@ struct CustomCodec<Evidence> {
   static void read(ByteReader& /*in*/, Evidence& value) { value = {}; }
 };
 
+template <>
+struct CustomCodec<std::shared_ptr<const ConsumerIdentity>> {
+  static void write(ByteWriter& /*out*/, const std::shared_ptr<const ConsumerIdentity>& /*value*/) {}
+  static void read(ByteReader& /*in*/, std::shared_ptr<const ConsumerIdentity>& value) { value = nullptr; }
+};
+
 // A verdict that had a tie gets an empty one.
 template <>
 struct CustomCodec<std::shared_ptr<const Tie>> {

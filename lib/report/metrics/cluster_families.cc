@@ -43,6 +43,14 @@ void disk_full_time(Samples& out, const MetricSource& source) {
   }
 }
 
+void disk_used(Samples& out, const MetricSource& source) {
+  const auto& disks = source.evaluation->storage.disks;
+  if (!disks) return;
+  out.add(source.cluster.with("part", "topics"), disks->topic_bytes);
+  out.add(source.cluster.with("part", "deleted"), disks->deleted_bytes);
+  out.add(source.cluster.with("part", "remainder"), disks->remainder_bytes);
+}
+
 // Returns the combined disk growth of all bookies, or nullptr if usage is not growing.
 const model::DiskGrowth* cluster_growth(const MetricSource& source) {
   const auto& growths = source.evaluation->growths;
@@ -116,6 +124,9 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_bookie_full_timestamp_seconds",
      "Earliest, expected and latest time when a growing ledger or index directory reaches its usage limit.",
      disk_full_time},
+    {"tidemark_disk_used_bytes",
+     "Used space of all ledger disks: all copies of topic data, deleted data that awaits compaction, and the remainder.",
+     disk_used},
     {"tidemark_disk_growth_bytes_per_second",
      "Disk growth of all bookies by cause, including replicas. Absent while usage is not growing.", growth_by_cause},
     {"tidemark_namespace_disk_growth_bytes_per_second",

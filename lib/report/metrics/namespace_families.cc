@@ -80,10 +80,34 @@ void subscription_growth(Samples& out, const MetricSource& source) {
   }
 }
 
-void held_bytes(Samples& out, const MetricSource& source) {
-  for (const auto& [ns, causes] : source.evaluation->held_by_namespace) {
-    for (const auto& [cause, bytes] : causes) out.add(source.namespace_labels(ns).with("cause", cause), bytes);
+void add_causes(Samples& out, const LabelSet& labels, const results::StoredBytes& stored) {
+  for (const auto& cause : results::kStorageCauses) {
+    if (stored[cause.cause] > 0) out.add(labels.with("cause", cause.name), stored[cause.cause]);
   }
+}
+
+void storage_by_namespace(Samples& out, const MetricSource& source) {
+  for (const auto& [ns, totals] : source.evaluation->namespaces())
+    add_causes(out, source.namespace_labels(ns), totals.topics.stored);
+}
+
+void storage_by_owner(Samples& out, const MetricSource& source) {
+  constexpr std::size_t kMaxOwners = 100;  // clients can choose their owner, so the number of series needs a limit
+  results::StoredBytes others;
+  std::size_t exported = 0;
+  for (const auto& owner : source.evaluation->storage.owners) {
+    if (!owner.name.empty() && ++exported <= kMaxOwners) {
+      add_causes(out, source.cluster.with("owner", owner.name), owner.stored);
+    } else {
+      others += owner.stored;
+    }
+  }
+  add_causes(out, source.cluster, others);
+}
+
+void unmeasured_topics(Samples& out, const MetricSource& source) {
+  for (const auto& [ns, totals] : source.evaluation->namespaces())
+    out.add(source.namespace_labels(ns), totals.topics.unknown_size + totals.topics.unknown_last_ledger);
 }
 
 // Exports the byte count `field` of deleted cursors, summed per namespace. Cursors of one topic retain the same
@@ -132,7 +156,17 @@ constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_namespace_reclaimable_offloaded_bytes",
      "Part of tidemark_namespace_reclaimable_bytes that is in tiered storage.",
      reclaimable_part<&results::StorageSplit::offloaded>},
-    {"tidemark_namespace_held_bytes", "Bytes that are still stored although no durable cursor pins them.", held_bytes},
+    {"tidemark_namespace_idle_reclaimable_bytes",
+     "Bytes freed in addition to tidemark_namespace_reclaimable_bytes by also deleting the idle subscriptions.",
+     per_namespace<&results::PinnedTotals::idle_reclaimable_bytes>},
+    {"tidemark_namespace_storage_bytes", "Topic data on the bookies by the reason why it is stored, counting one copy.",
+     storage_by_namespace},
+    {"tidemark_namespace_unmeasured_topics",
+     "Topics and partitions whose size is missing from tidemark_namespace_storage_bytes, entirely or in part.",
+     unmeasured_topics},
+    {"tidemark_owner_storage_bytes",
+     "Like tidemark_namespace_storage_bytes, for the 100 largest owners. All other data has no owner label.",
+     storage_by_owner},
     {"tidemark_namespace_removed_reclaimable_bytes",
      "Bytes expected to be freed by the abandoned and unused subscriptions deleted in the last 24 hours.",
      removed_bytes<&model::RemovedCursor::removed_reclaimable_bytes>},

@@ -234,7 +234,61 @@ void write_omitted(JsonWriter& json, const results::OmittedFindings& omitted) {
   json.end_object();
 }
 
+void write_stored(JsonWriter& json, const results::StoredBytes& stored) {
+  json.member("topic_bytes", stored.total());
+  json.key("by_cause");
+  json.begin_object();
+  for (const auto& cause : results::kStorageCauses) json.member(cause.name, stored[cause.cause]);
+  json.end_object();
+  json.member("estimated_bytes", stored.estimated);
+}
+
+void write_shares(JsonWriter& json, std::string_view name, const std::vector<results::StorageShare>& shares) {
+  json.key(name);
+  json.begin_array();
+  for (const auto& share : shares) {
+    json.begin_object();
+    json.member("name", share.name.empty() ? std::nullopt : std::optional<std::string_view>(share.name));
+    write_stored(json, share.stored);
+    json.end_object();
+  }
+  json.end_array();
+}
+
+void write_disk_use(JsonWriter& json, const std::optional<results::DiskUse>& disks) {
+  json.key("disks");
+  if (!disks) return json.null();
+  json.begin_object();
+  json.member("capacity_bytes", disks->capacity_bytes);
+  json.member("used_bytes", disks->used_bytes);
+  json.member("topic_bytes", disks->topic_bytes);
+  json.member("deleted_bytes", disks->deleted_bytes);
+  json.member("deleted_is_estimate", disks->deleted_is_estimate);
+  json.member("remainder_bytes", disks->remainder_bytes);
+  json.end_object();
+}
+
 }  // namespace
+
+void write_storage(JsonWriter& json, const results::Evaluation& evaluation) {
+  const auto& storage = evaluation.storage;
+  json.key("storage");
+  json.begin_object();
+  write_stored(json, storage.stored);
+  json.member("unmeasured_topics", storage.unmeasured_topics);
+  json.member("unmeasured_last_ledgers", storage.unmeasured_last_ledgers);
+  json.member("reclaimable_bytes", evaluation.totals().pinned.reclaimable_bytes);
+  json.member("idle_reclaimable_bytes", evaluation.totals().pinned.idle_reclaimable_bytes);
+  write_disk_use(json, storage.disks);
+  write_shares(json, "namespaces", storage.namespaces);
+  write_shares(json, "owners", storage.owners);
+  write_shares(json, "largest_topics", storage.largest_topics);
+  json.key("not_seen");
+  json.begin_array();
+  for (const auto& sentence : storage.not_seen) json.value(sentence);
+  json.end_array();
+  json.end_object();
+}
 
 void write_finding_members(JsonWriter& json, const model::Finding& finding, std::string_view cursor_key) {
   json.member("rule", finding.rule);
@@ -263,6 +317,7 @@ JsonStream findings_stream(const results::Evaluation& evaluation, HealthyCursors
   add_array(stream, "findings", evaluation.findings, write_finding);
   stream.add([&evaluation](JsonWriter& json) { write_omitted(json, evaluation.omitted); });
   add_array(stream, "removed", evaluation.removed, write_removed);
+  stream.add([&evaluation](JsonWriter& json) { write_storage(json, evaluation); });
   end_with_coverage(stream, evaluation);
   return stream;
 }

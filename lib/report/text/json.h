@@ -14,9 +14,12 @@ namespace tidemark::report {
 // Writes the fields of `finding` into the JSON object that is open. `cursor_key` names the field of the cursor's name.
 void write_finding_members(formats::JsonWriter& json, const model::Finding& finding, std::string_view cursor_key);
 
+// Writes the member `storage` into the JSON object that is open.
+void write_storage(formats::JsonWriter& json, const results::Evaluation& evaluation);
+
 enum class HealthyCursors { kOmit, kInclude };
 
-// Returns the complete evaluation as {at_ms, cursors, findings, removed, coverage}. The result of an `interrupted` scan
+// Returns the complete evaluation as {at_ms, cursors, findings, removed, storage, coverage}. The result of an `interrupted` scan
 // also has "partial": true. A cursor is healthy if its last known state is `ok`. `evaluation` must outlive the stream.
 formats::JsonStream findings_stream(const results::Evaluation& evaluation, HealthyCursors healthy,
                                     bool interrupted = false);

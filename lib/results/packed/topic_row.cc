@@ -31,10 +31,28 @@ void swap_own_group(CursorVerdict& verdict, std::string_view cursor) {
     verdict.group = verdict.group.empty() ? cursor : std::string_view();
 }
 
-void swap_traffic(TopicTotals& totals, TopicTraffic& traffic) {
-  std::swap(totals.stored[static_cast<std::size_t>(StorageCategory::kAcknowledged)], traffic.acknowledged_bytes);
-  std::swap(totals.published_bytes_per_second, traffic.published_bytes_per_second);
-  std::swap(totals.dispatched_bytes_per_second, traffic.dispatched_bytes_per_second);
+template <class Scale>
+void scale_stored(TopicTotals& totals, Scale scale) {
+  for (auto& bytes : totals.stored.by_cause) scale(bytes);
+  scale(totals.stored.estimated);
+  scale(totals.extra_copies_bytes);
+}
+
+// Moves the values that change with the traffic out of `totals`. If all stored bytes have the same cause, `totals` is
+// left with the values for a topic of one byte, which do not change as the topic grows.
+TopicTraffic take_traffic(TopicTotals& totals) {
+  const auto size = totals.stored.total();
+  const bool uniform = size > 0 && totals.stored[totals.stored.largest_cause()] == size &&
+                       totals.stored.estimated % size == 0 && totals.extra_copies_bytes % size == 0;
+  if (uniform) scale_stored(totals, [size](std::int64_t& bytes) { bytes /= size; });
+  return {uniform ? size : 0, std::exchange(totals.published_bytes_per_second, 0),
+          std::exchange(totals.dispatched_bytes_per_second, 0)};
+}
+
+void restore_traffic(const TopicTraffic& traffic, TopicTotals& totals) {
+  if (traffic.stored_bytes > 0) scale_stored(totals, [&](std::int64_t& bytes) { bytes *= traffic.stored_bytes; });
+  totals.published_bytes_per_second = traffic.published_bytes_per_second;
+  totals.dispatched_bytes_per_second = traffic.dispatched_bytes_per_second;
 }
 
 // Writes each verdict as a string of bytes. Healthy cursors of a topic usually have equal verdicts, so a verdict that
@@ -56,15 +74,16 @@ void write_verdicts(std::span<const CursorVerdict> verdicts, TimeMs now, ByteWri
 
 }  // namespace
 
-// The bytes are the name, the totals, the load state, the cursor names and the verdicts.
+// The bytes are the name, the totals, the owners, the load state, the cursor names and the verdicts.
 TopicRow::TopicRow(const Topic& topic, TimeMs now, const TopicRow* previous)
     : connections(topic.totals.subscriptions.by_connection) {
   auto totals = topic.totals;
-  swap_traffic(totals.topics, traffic);
+  traffic = take_traffic(totals.topics);
   thread_local ByteWriter out;
   out.clear();
   out.write(topic.name);
   out.write(totals);
+  out.write(topic.owners);
   out.write(topic.loaded);
   out.write(topic.cursors.size());
   for (const auto& cursor : topic.cursors) {
@@ -78,12 +97,12 @@ TopicRow::TopicRow(const Topic& topic, TimeMs now, const TopicRow* previous)
 
 std::string_view TopicRow::name() const { return ByteReader(bytes_.view()).read<std::string_view>(); }
 
-void TopicRow::read_totals(Totals& totals, std::vector<std::string_view>* cursor_names) const {
+void TopicRow::read_totals(Totals& totals, StorageOwners& owners, std::vector<std::string_view>* cursor_names) const {
   ByteReader in(bytes_.view());
   in.read<std::string_view>();
   in.read(totals);
-  auto copy = traffic;
-  swap_traffic(totals.topics, copy);
+  restore_traffic(traffic, totals.topics);
+  in.read(owners);
   if (cursor_names == nullptr) return;
   in.read<model::Loaded>();
   in.read(*cursor_names);
@@ -93,8 +112,8 @@ void TopicRow::unpack(TimeMs now, Topic& topic) const {
   ByteReader in(bytes_.view());
   in.read(topic.name);
   in.read(topic.totals);
-  auto copy = traffic;
-  swap_traffic(topic.totals.topics, copy);
+  restore_traffic(traffic, topic.totals.topics);
+  in.read(topic.owners);
   in.read(topic.loaded);
   topic.cursors.resize(in.read<std::size_t>());
   for (auto& verdict : topic.cursors) in.read(verdict.cursor);

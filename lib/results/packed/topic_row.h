@@ -12,7 +12,7 @@
 namespace tidemark::results {
 
 // A Topic without its view and evidence, packed into about 70 bytes per cursor. Times are stored in a form that does
-// not depend on the poll time, so consecutive polls share the bytes while only `traffic` changes.
+// not depend on the poll time, so a poll reuses the previous poll's buffer while only `traffic` changes.
 class TopicRow {
  public:
   // `now` is the poll time. `previous` is the topic's row from the previous poll, or null.
@@ -20,8 +20,8 @@ class TopicRow {
 
   // All returned names are valid as long as the row or a copy of it exists.
   std::string_view name() const;
-  // Overwrites `totals`, and `cursor_names` unless it is null.
-  void read_totals(Totals& totals, std::vector<std::string_view>* cursor_names = nullptr) const;
+  // Overwrites `totals` and `owners`, and `cursor_names` unless it is null.
+  void read_totals(Totals& totals, StorageOwners& owners, std::vector<std::string_view>* cursor_names = nullptr) const;
   // Overwrites `topic`. `now` is Evaluation::at_ms.
   void unpack(TimeMs now, Topic& topic) const;
 

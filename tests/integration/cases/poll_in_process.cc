@@ -99,7 +99,6 @@ Result<std::string> poll_in_process(RecordedCluster& cluster, PollOptions pollin
   auto settings = daemon::load_settings(polling.common, false);
   if (!settings) return settings.error();
   auto limits = daemon::thresholds_of(*settings);
-  limits.report_gauges = true;  // matches `tidemark replay`
   auto origins = detect::OriginPatterns::compile(limits.origins);
   if (!origins) return origins.error();
   auto options = daemon::inventory_options_of(*settings, settings->clusters.front(), {});

@@ -19,7 +19,7 @@ TEST_CASE("traffic is updated without evaluation only if the broker stats determ
   auto& cursor = topic.cursors.emplace_back();
   cursor.rate_out = 5;
   cursor.backlog_at_ms = snapshot.at_ms;
-  auto& acknowledged = result.totals.topics.stored[static_cast<std::size_t>(results::StorageCategory::kAcknowledged)];
+  auto& acknowledged = result.totals.topics.stored[results::StorageCause::kOpenLedger];
   acknowledged = 1000;
   const detect::RowReuse reuse(snapshot, {}, {});
   REQUIRE(reuse.has_plain_traffic(result));

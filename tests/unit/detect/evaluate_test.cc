@@ -374,11 +374,10 @@ TEST_CASE("reclaimable bytes are unknown if retention is unknown") {
   CHECK_FALSE(bench.poll(kStart, {101, 19}).cursors.at(0).reclaimable_bytes);
 }
 
-TEST_CASE("an unpinned open ledger is a finding only with report_gauges") {
+TEST_CASE("an unpinned open ledger is a finding from detect.held_min_bytes") {
   Bench bench;
-  bench.thresholds.held_min_bytes = 0;
   CHECK_FALSE(has_finding(bench.poll(kStart, {103, 49}, 1), "held_without_cursor"));
-  bench.thresholds.report_gauges = true;
+  bench.thresholds.held_min_bytes = 0;
   CHECK(has_finding(bench.poll(kStart + kMinute, {103, 49}, 1), "held_without_cursor"));
   CHECK_FALSE(has_finding(bench.poll(kStart + 2 * kMinute, {103, 48}, 1), "held_without_cursor"));
 }

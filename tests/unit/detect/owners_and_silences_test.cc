@@ -27,7 +27,6 @@ struct Leftovers {
     ns.policies_known = true;
     ns.retention = model::Retention{0, 0};
     ns.ttl_seconds = 0;
-    thresholds.report_gauges = true;
     thresholds.held_min_bytes = 0;
   }
 

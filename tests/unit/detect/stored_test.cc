@@ -11,7 +11,7 @@
 namespace stored_test {
 
 using namespace tidemark;
-using detect::StorageCategory;
+using detect::StorageCause;
 using model::State;
 
 namespace {
@@ -48,13 +48,12 @@ struct StoredBench {
   }
 
   // Returns the category to which the topic's backlog is assigned.
-  std::optional<StorageCategory> holder() {
+  std::optional<StorageCause> holder() {
     topic.total_bytes = topic.backlog_bytes = 100;
     observe();
-    std::optional<StorageCategory> found;
-    for (std::size_t i = 0; i < detect::kStorageCategories; ++i) {
-      const auto part = static_cast<StorageCategory>(i);
-      const auto bytes = last_value(detect::category_series(part, kNs));
+    std::optional<StorageCause> found;
+    for (const auto part : detect::kBacklogCauses) {
+      const auto bytes = last_value(detect::backlog_series(part, kNs));
       if (!bytes) continue;
       CHECK(bytes == 100);
       CHECK_FALSE(found.has_value());
@@ -78,32 +77,32 @@ TEST_CASE("a backlog is assigned to the category of the slowest cursor") {
   SECTION("positions take precedence over backlog sizes") {
     bench.cursor(State::kLagging, 50, kSecond);
     bench.cursor(State::kAckHole, 3, kFirst);
-    CHECK(bench.holder() == StorageCategory::kPinned);
+    CHECK(bench.holder() == StorageCause::kPinned);
   }
   SECTION("a restored position is used") {
     bench.cursor(State::kLagging, 50, kSecond);
     bench.kept(State::kAckHole, 3, kFirst);
-    CHECK(bench.holder() == StorageCategory::kPinned);
+    CHECK(bench.holder() == StorageCause::kPinned);
   }
   SECTION("a healthy cursor without a position does not outrank a stuck one") {
     bench.cursor(State::kOk, 70, {});
     bench.kept(State::kAckHole, 3, kFirst);
-    CHECK(bench.holder() == StorageCategory::kPinned);
+    CHECK(bench.holder() == StorageCause::kPinned);
   }
   SECTION("backlog sizes decide if no position is known") {
     bench.cursor(State::kOk, 3, {});
     bench.cursor(State::kUnknown, 50, {});
-    CHECK(bench.holder() == StorageCategory::kIdle);
+    CHECK(bench.holder() == StorageCause::kIdle);
   }
   SECTION("an unknown cursor can be the slowest") {
     bench.cursor(State::kLagging, 50, kSecond);
     bench.cursor(State::kUnknown, 90, {});
-    CHECK(bench.holder() == StorageCategory::kIdle);
+    CHECK(bench.holder() == StorageCause::kIdle);
   }
   SECTION("readers are ignored") {
     bench.cursor(State::kLagging, 50, kSecond);
     bench.cursor(State::kOk, 90, kFirst).kind = model::CursorKind::kReader;
-    CHECK(bench.holder() == StorageCategory::kLagging);
+    CHECK(bench.holder() == StorageCause::kLagging);
   }
 }
 
@@ -123,8 +122,8 @@ TEST_CASE("offloaded ledgers do not count as stored on bookies") {
     bench.topic.ledgers = model::Ledgers{{{7, 10, 70, {}, true}, {8, 10, 30, {}, false}}};
     bench.observe();
     CHECK(bench.last_value(detect::total_series(kNs)) == 30);
-    CHECK(bench.last_value(detect::category_series(StorageCategory::kPinned, kNs)) == row.pinned);
-    CHECK(bench.last_value(detect::category_series(StorageCategory::kAcknowledged, kNs)).value_or(0) == row.kept);
+    CHECK(bench.last_value(detect::backlog_series(StorageCause::kPinned, kNs)) == row.pinned);
+    CHECK(bench.last_value(detect::acknowledged_series(kNs)).value_or(0) == row.kept);
   }
 }
 
@@ -137,8 +136,8 @@ TEST_CASE("the size of an unloaded topic without stats comes from its ledger met
     bench.topic.loaded = model::Loaded::kNo;
     bench.observe();
     CHECK(bench.last_value(detect::total_series(kNs)) == 100);
-    CHECK(bench.last_value(detect::category_series(StorageCategory::kPinned, kNs)) == 60);
-    CHECK(bench.last_value(detect::category_series(StorageCategory::kAcknowledged, kNs)) == 40);
+    CHECK(bench.last_value(detect::backlog_series(StorageCause::kPinned, kNs)) == 60);
+    CHECK(bench.last_value(detect::acknowledged_series(kNs)) == 40);
   }
   SECTION("the load state is unknown") {
     bench.topic.loaded = model::Loaded::kUnknown;

@@ -215,7 +215,6 @@ results::Evaluation evaluation(const std::vector<CursorVerdict>& verdicts) {
       {"persistent://acme/orders/old", "b", State::kUnused, kNow - 5000, {}, 0, 0, 900, 600, 300, 40});
   out.removed.push_back({"persistent://acme/orders/other", "c", State::kAbandoned, kNow, {}, 9, 7, 9, 7, 0, 0});
   out.removed.push_back({"persistent://beta/jobs/x", "idle", State::kIdle, kNow, {}, 9, {}, {}, {}, {}, {}});
-  out.held_by_namespace = {{"acme/orders", {{"open_ledger", 2000}, {"retention", 300}}}, {"beta/jobs", {}}};
   out.coverage_by_namespace = {{"acme/orders", {5, 5, 0}}, {"beta/jobs", {2, 0, 2}}};
   return out;
 }

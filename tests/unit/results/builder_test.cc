@@ -128,7 +128,7 @@ TEST_CASE("a repeated topic ages with the poll time and outlives the previous ev
   const auto repeated = evaluation.find_subscription(topic_name("c"), "s").value();
   CHECK((repeated.since_ms == evaluation.at_ms && repeated.age_high_ms == 1500));
   const auto& totals = evaluation.totals().topics;
-  CHECK((totals.stored[0] == 7 && totals.published_bytes_per_second == 30 && totals.dispatched_bytes_per_second == 30));
+  CHECK((totals.stored.total() == 3 + 7 + 3 && totals.published_bytes_per_second == 30 && totals.dispatched_bytes_per_second == 30));
   CHECK((evaluation.coverage.listed == 8 && evaluation.coverage.evaluated == 5 && evaluation.coverage.unknown == 3));
   CHECK(evaluation.coverage_by_namespace.at("t/n").listed == 8);
 }

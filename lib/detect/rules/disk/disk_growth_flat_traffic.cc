@@ -106,10 +106,9 @@ class GrowthAnalyzer {
     return line_of(points);
   }
 
-  // Returns the growth of one storage category in logical bytes. The category counts as zero before its first sample.
-  std::int64_t category_growth(StorageCategory part, const Points& stored, const DiskGrowth& growth,
-                               const std::string& ns) const {
-    const auto points = points_of(category_series(part, ns), growth);
+  // Returns the growth of one part of `stored` in logical bytes. The part counts as zero before its first sample.
+  std::int64_t part_growth(const std::string& series, const Points& stored, const DiskGrowth& growth) const {
+    const auto points = points_of(series, growth);
     if (points.empty()) return 0;
     Points padded;
     for (const auto& point : stored) {
@@ -143,17 +142,17 @@ class GrowthAnalyzer {
     const auto copies = ns.write_quorum ? ns.write_quorum : snapshot_.defaults.write_quorum;
     const auto retention = model::retention_of(ns, snapshot_.defaults).value;
     if (!copies || *copies < 1 || !retention) return std::nullopt;
-    const auto rise = [&](StorageCategory part) { return *copies * category_growth(part, stored, growth, name); };
+    const auto rise = [&](StorageCause cause) { return *copies * part_growth(backlog_series(cause, name), stored, growth); };
     ByCause causes{};
-    const auto idle = rise(StorageCategory::kIdle);
+    const auto idle = rise(StorageCause::kIdle);
     // `idle_share` holds bytes until add_namespaces() converts it to a fraction.
     growth.idle_share += static_cast<double>(idle);
-    bytes_for(causes, GrowthCause::kPinned) = rise(StorageCategory::kPinned) + idle;
-    bytes_for(causes, GrowthCause::kLagging) = rise(StorageCategory::kLagging);
-    bytes_for(causes, GrowthCause::kReplication) = rise(StorageCategory::kReplication);
+    bytes_for(causes, GrowthCause::kPinned) = rise(StorageCause::kPinned) + idle;
+    bytes_for(causes, GrowthCause::kLagging) = rise(StorageCause::kLagging);
+    bytes_for(causes, GrowthCause::kReplication) = rise(StorageCause::kReplication);
     const bool keeps = fills || retention->minutes < 0 || retention->megabytes < 0;
     bytes_for(causes, keeps ? GrowthCause::kRetentionFilling : GrowthCause::kUnexplained) =
-        rise(StorageCategory::kAcknowledged);
+        *copies * part_growth(acknowledged_series(name), stored, growth);
     return causes;
   }
 

@@ -61,7 +61,7 @@ std::vector<TemporaryGrowth> temporary_growths(const model::Snapshot& snapshot, 
       if (ends > snapshot.at_ms) found.push_back({ends, static_cast<double>(bytes), name, acknowledged});
     };
     const auto stored = since(store, total_series(name), from);
-    const auto kept = since(store, category_series(StorageCategory::kAcknowledged, name), from);
+    const auto kept = since(store, acknowledged_series(name), from);
     const auto retained_growth = std::max<std::int64_t>(0, growth_of(kept));
     all += std::max<std::int64_t>(0, growth_of(stored));
     add(kept, retained_growth, true);

@@ -21,37 +21,30 @@ constexpr std::int64_t kMebibyte = 1048576;
 struct Cause {
   std::string_view name;
   Severity severity;
-  // True if this reason for keeping acknowledged data is normal, such as retention. By default it produces a metric but
-  // no finding.
-  bool expected;
   std::string_view text;
 };
 
-constexpr Cause kOpenLedger{"open_ledger", Severity::kInfo, true,
+constexpr Cause kOpenLedger{"open_ledger", Severity::kInfo,
                             "of acknowledged data remains in the open ledger until the next rollover."};
 constexpr Cause kRolloverOverdue{
-    "rollover_overdue", Severity::kWarning, false,
+    "rollover_overdue", Severity::kWarning,
     "of acknowledged data remains in an open ledger whose rollover is overdue. Unload the topic to close it."};
-constexpr Cause kRetention{"retention", Severity::kInfo, true, "of acknowledged data is kept by the retention policy."};
-constexpr Cause kBoundary{"boundary", Severity::kInfo, false,
+constexpr Cause kRetention{"retention", Severity::kInfo, "of acknowledged data is kept by the retention policy."};
+constexpr Cause kBoundary{"boundary", Severity::kInfo,
                           "remains until the next publish because a cursor is on the last entry of a closed ledger."};
-constexpr Cause kReader{"reader", Severity::kWarning, false,
+constexpr Cause kReader{"reader", Severity::kWarning,
                         "is pinned by a slow reader. On this Pulsar version, readers prevent ledger deletion."};
-constexpr Cause kUnloaded{"unloaded", Severity::kWarning, false,
+constexpr Cause kUnloaded{"unloaded", Severity::kWarning,
                           "of acknowledged data remains because brokers do not trim unloaded topics."};
-constexpr Cause kPendingTrim{"pending_trim", Severity::kInfo, false,
+constexpr Cause kPendingTrim{"pending_trim", Severity::kInfo,
                              "was released recently and will be deleted at the next retention check."};
 
-// Adds `bytes` to the namespace's total of acknowledged data still stored for `cause`. Also reports a finding, unless
-// the size is small or the cause is normal and not configured to be reported. `facts` adds evidence to the finding.
-// `offloaded` is the part of `bytes` that is in tiered storage.
+// Reports `bytes` of acknowledged data that are still stored for `cause`, unless that is below detect.held_min_bytes.
+// `facts` adds evidence to the finding. `offloaded` is the part of `bytes` that is in tiered storage.
 template <class Facts>
 void report(const TopicContext& c, const Cause& cause, std::int64_t bytes, Facts facts, RuleOutput& out,
             std::int64_t offloaded = 0) {
-  if (bytes <= 0) return;
-  out.measurements.held_by_namespace[c.topic.ns][cause.name] += bytes;
-  if (bytes < c.thresholds.held_min_bytes) return;
-  if (cause.expected && !c.thresholds.report_gauges) return;
+  if (bytes <= 0 || bytes < c.thresholds.held_min_bytes) return;
   auto& finding = out.add_topic(c.topic);
   finding.severity = cause.severity;
   finding.summary = fmt::format("{} {}", format_stored_bytes(bytes, offloaded), cause.text);
@@ -208,6 +201,32 @@ void check(const TopicContext& c, RuleOutput& out) {
   released(c, held, out);
 }
 
+// Reports a large partitioned topic that reaches detect.held_min_bytes only as a whole.
+void check_partitioned_topics(const ClusterContext& c, RuleOutput& out) {
+  for (const auto& topic : c.evaluation.storage.largest_topics) {
+    const auto partitions = c.evaluation.partitions_of(topic.name);
+    for (const auto& [cause, of_storage] : {std::pair(kRetention, results::StorageCause::kRetention),
+                                            std::pair(kOpenLedger, results::StorageCause::kOpenLedger)}) {
+      const auto is_large = [&](std::int64_t bytes) { return bytes > 0 && bytes >= c.thresholds.held_min_bytes; };
+      const auto bytes = topic.stored[of_storage];
+      if (partitions.size() < 2 || !is_large(bytes) || std::ranges::any_of(partitions, [&](auto partition) {
+            return is_large(c.evaluation.find_topic(partition)->totals.topics.stored[of_storage]);
+          }))
+        continue;
+      const bool estimated = topic.stored.estimated > 0;
+      auto& finding = out.add(topic.name);
+      finding.topic = topic.name;
+      finding.ns = model::namespace_of(topic.name);
+      finding.summary = fmt::format("On {} partitions, {}{} {}", partitions.size(), estimated ? "an estimated " : "",
+                                    format_bytes(bytes), cause.text);
+      finding.evidence = {{"cause", std::string(cause.name)},
+                          {"bytes", bytes},
+                          {"partitions", std::ssize(partitions)},
+                          {"estimated", estimated}};
+    }
+  }
+}
+
 }  // namespace
 
 extern constexpr Rule kRule{
@@ -220,6 +239,7 @@ extern constexpr Rule kRule{
         "Check `cause` in the evidence. Unload the topic if its rollover is overdue, load it if it is unloaded, or "
         "close the slow reader.",
     .check_topic = check,
+    .check_cluster = check_partitioned_topics,
 };
 
 }  // namespace tidemark::detect::rules::held_without_cursor

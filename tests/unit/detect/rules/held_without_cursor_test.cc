@@ -42,12 +42,6 @@ TEST_CASE("the open ledger waits for its rollover, and may be overdue") {
     bench.topic.cursors.at(0).mark_delete = model::Position{103, 48};
     CHECK(held(bench.poll(kStart + 16 * kMinute)).empty());
   }
-  SECTION("without report_gauges only an overdue ledger is a finding") {
-    bench.thresholds.report_gauges = false;
-    CHECK(held(bench.poll(kStart + 16 * kMinute)) == Held{{"rollover_overdue", 500}});
-    bench.snapshot.defaults.max_rollover_minutes = 1440;
-    CHECK(held(bench.poll(kStart + 17 * kMinute)).empty());
-  }
   SECTION("the size is below held_min_bytes") {
     bench.thresholds.held_min_bytes = 501;
     CHECK(held(bench.poll(kStart + 16 * kMinute)).empty());
@@ -83,8 +77,6 @@ TEST_CASE("retained bytes are reported with the policy source") {
   CHECK(fact<std::string>(findings_of(bench.poll(kStart + 2 * kMinute), kRule).at(0), "retention_source") == "broker");
   bench.snapshot.topic_policies[bench.topic.name].retention = model::Retention{-1, -1};
   CHECK(fact<std::string>(findings_of(bench.poll(kStart + 3 * kMinute), kRule).at(0), "retention_source") == "topic");
-  bench.thresholds.report_gauges = false;
-  CHECK(held(bench.poll(kStart + 4 * kMinute)).empty());
 }
 
 TEST_CASE("retention keeps the closed ledgers of a topic without cursors") {
@@ -155,13 +147,13 @@ TEST_CASE("on Pulsar 2.x a cursor on the last entry keeps a closed ledger") {
   }
 }
 
-TEST_CASE("held bytes are summed per namespace even without a finding") {
+TEST_CASE("held bytes count in the storage totals even without a finding") {
   TopicBench bench;
-  bench.thresholds.report_gauges = false;
+  bench.thresholds.held_min_bytes = 501;
   bench.add("sub", {103, 49});
   const auto evaluation = bench.poll(kStart);
   CHECK(held(evaluation).empty());
-  CHECK(evaluation.held_by_namespace.at("acme/shop") == model::HeldBytes{{"open_ledger", 500}});
+  CHECK(evaluation.storage.stored[results::StorageCause::kOpenLedger] == 500);
 }
 
 TEST_CASE("an unloaded topic keeps its acknowledged ledgers") {

@@ -23,7 +23,6 @@ struct TopicBench {
   bool broker_stats_only = false;
 
   TopicBench() {
-    thresholds.report_gauges = true;
     thresholds.held_min_bytes = 0;
     snapshot.version = "4.0.7";
     snapshot.interval = Duration{kMinute};

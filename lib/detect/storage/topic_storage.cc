@@ -1,0 +1,169 @@
+#include "detect/storage/topic_storage.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "detect/cursor/cursor_context.h"
+#include "model/policies.h"
+
+namespace tidemark::detect {
+namespace {
+
+using model::CursorVerdict;
+using model::State;
+using results::StorageCause;
+
+std::int64_t backlog_of(const CursorVerdict& verdict) {
+  return std::max(verdict.pinned_entries.value_or(0), verdict.backlog_entries.value_or(0));
+}
+
+StorageCause backlog_cause(const CursorVerdict& verdict) {
+  if (verdict.kind == model::CursorKind::kReplicator) return StorageCause::kReplication;
+  switch (counted_state(verdict)) {
+    case State::kIdle:
+    case State::kRewound:
+      return StorageCause::kIdle;
+    case State::kUnknown:
+      return verdict.consumers.value_or(0) > 0 ? StorageCause::kLagging : StorageCause::kIdle;
+    case State::kOk:
+    case State::kLagging:
+    case State::kDelayed:
+      return StorageCause::kLagging;
+    default:
+      return StorageCause::kPinned;
+  }
+}
+
+// `rank` is lowest for the slowest cursor. Among equals, a leak wins over a cursor that may still advance.
+template <class Rank>
+const CursorVerdict* slowest_by(std::span<const CursorVerdict> cursors, bool positioned, Rank rank) {
+  const auto key = [&](const CursorVerdict& cursor) { return std::pair(rank(cursor), backlog_cause(cursor)); };
+  const CursorVerdict* slowest = nullptr;
+  for (const auto& cursor : cursors) {
+    if (cursor.kind == model::CursorKind::kReader || cursor.mark_delete.has_value() != positioned) continue;
+    if (slowest == nullptr || key(cursor) < key(*slowest)) slowest = &cursor;
+  }
+  return slowest;
+}
+
+std::int64_t on_bookies(const model::LedgerSums& sums) { return sums.bytes - sums.offloaded_bytes; }
+
+// Without the ledger list, acknowledged data is assumed to be kept by retention if there is such a policy. Otherwise
+// the broker deletes closed ledgers within minutes, so the data is in a ledger that is still in use.
+StorageCause cause_by_policy(const EvaluatedTopic& c) {
+  const auto retention = model::retention_of(c.snapshot, c.topic).value;
+  if (!retention) return StorageCause::kUnknown;
+  return retention->minutes != 0 && retention->megabytes != 0 ? StorageCause::kRetention : StorageCause::kOpenLedger;
+}
+
+// The bytes on the bookies that follow a position, and those that precede it in the same ledger.
+struct AroundPosition {
+  std::int64_t backlog = 0;
+  std::int64_t acknowledged = 0;
+  bool in_last_ledger = true;
+};
+
+// Unlike retention::pinned(), this also has a result if the size of the last ledger is unknown: it counts as 0.
+AroundPosition around(const model::Ledgers& ledgers, const model::Position& mark_delete) {
+  const auto next = ledgers.normalise(mark_delete);
+  const auto* own = ledgers.find(next.ledger_id);
+  std::int64_t passed = 0;
+  if (own != nullptr && own->entries > 0 && own->bytes && !own->offloaded) {
+    const auto entries = std::clamp<std::int64_t>(next.entry_id + 1, 0, *own->entries);
+    passed = entries == *own->entries ? *own->bytes : *own->bytes / *own->entries * entries;
+  }
+  return {on_bookies(ledgers.sums_from(next.ledger_id)) - passed, passed, next.ledger_id >= ledgers.list().back().id};
+}
+
+// Hands out a topic's bytes to causes until none are left, so that the causes always add up to the topic's size.
+struct Divider {
+  void take(StorageCause cause, std::int64_t bytes, bool estimated = false) {
+    bytes = std::clamp<std::int64_t>(bytes, 0, left);
+    left -= bytes;
+    stored[cause] += bytes;
+    if (estimated && cause != StorageCause::kUnknown) stored.estimated += bytes;
+  }
+
+  std::int64_t left = 0;
+  results::StoredBytes stored;
+};
+
+// `slowest` describes the position of the slowest cursor, or the end of the topic if it has no cursor.
+void divide_by_ledgers(const EvaluatedTopic& c, const AroundPosition& slowest, Divider& bytes) {
+  const auto held = retention::unpinned(*c.trim);
+  const auto retained = held.retained - held.retained_offloaded;
+  const auto deletable = held.deletable - held.deletable_offloaded + held.boundary;
+  const auto closed = on_bookies(c.topic.ledgers.sums()) - slowest.backlog - slowest.acknowledged;
+  bytes.take(StorageCause::kRetention, retained);
+  bytes.take(cause_by_policy(c), closed - retained - deletable, true);  // their close time or the policy is unknown
+  // Deletable ledgers come last, because they are the ones that have gone if the topic has shrunk since.
+  const auto in_use = slowest.in_last_ledger ? StorageCause::kOpenLedger : StorageCause::kPartialLedger;
+  bytes.take(in_use, std::min(slowest.acknowledged, closed + slowest.acknowledged - retained - deletable));
+  bytes.take(StorageCause::kAwaitingTrim, deletable);
+}
+
+// True if the ledger list and the cursor positions are at least as new as the topic's size and backlog size.
+bool has_current_ledgers(const model::TopicView& topic) {
+  if (topic.loaded == model::Loaded::kNo || !topic.total_bytes) return true;
+  if (topic.internal_at_ms >= std::max(topic.broker_stats_at_ms, topic.stats_at_ms)) return true;
+  return topic.total_bytes == topic.ledgers.sums().bytes &&
+         std::ranges::none_of(topic.cursors, &model::CursorView::position_outdated);
+}
+
+results::StoredBytes divide(const EvaluatedTopic& c, std::int64_t total) {
+  const auto& ledgers = c.topic.ledgers;
+  const auto* holder = slowest_cursor(c.verdicts);
+  const bool inspected = !ledgers.empty() && !has_only_broker_stats(c.snapshot, c.topic);
+  std::optional<AroundPosition> slowest;
+  if (inspected && holder == nullptr) slowest = around(ledgers, {ledgers.list().back().id, INT64_MAX - 1});
+  if (inspected && holder != nullptr && holder->mark_delete) slowest = around(ledgers, *holder->mark_delete);
+  const bool exact = slowest && c.trim != nullptr && has_current_ledgers(c.topic);
+  auto backlog = c.topic.backlog_bytes;
+  if (slowest && (exact || !backlog)) backlog = slowest->backlog;
+
+  Divider bytes{total, {}};
+  // The oldest ledgers are offloaded first, so a backlog that is larger than `total` covers all of it.
+  bytes.take(holder != nullptr ? backlog_cause(*holder) : StorageCause::kLagging, backlog.value_or(0));
+  if (slowest && c.trim != nullptr) divide_by_ledgers(c, *slowest, bytes);
+  if (exact) {
+    bytes.take(StorageCause::kOpenLedger, bytes.left);  // written between the requests
+  } else {
+    // Without the broker's backlog size, a cursor whose position is unknown may need any of the remaining bytes.
+    bytes.take(c.topic.backlog_bytes ? cause_by_policy(c) : StorageCause::kUnknown, bytes.left, true);
+  }
+  return bytes.stored;
+}
+
+}  // namespace
+
+const CursorVerdict* slowest_cursor(std::span<const CursorVerdict> cursors) {
+  const auto* positioned = slowest_by(cursors, true, [](const auto& cursor) { return *cursor.mark_delete; });
+  const auto* other = slowest_by(cursors, false, [](const auto& cursor) { return -backlog_of(cursor); });
+  if (positioned == nullptr || other == nullptr) return positioned != nullptr ? positioned : other;
+  const bool healthy = counted_state(*other) == State::kOk && counted_state(*positioned) != State::kOk;
+  return !healthy && backlog_of(*other) > backlog_of(*positioned) ? other : positioned;
+}
+
+void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals) {
+  constexpr std::int64_t kMaxCopies = 16;
+  const auto& topic = c.topic;
+  // A shadow topic reports the ledgers of its source topic.
+  if (!topic.shadow_source.empty() || (!c.verdicts.empty() && c.verdicts.front().on_shadow_topic)) return;
+  if (!topic.total_bytes && topic.ledgers.empty()) {
+    totals.unknown_size = 1;
+    return;
+  }
+  // The metadata store has the sizes of all ledgers but the last, which only a broker that loads the topic learns.
+  const auto listed = topic.ledgers.sums();
+  const bool unloaded = topic.loaded == model::Loaded::kNo && !topic.ledgers.empty();
+  const bool by_metadata = !topic.total_bytes || (unloaded && (listed.known || listed.bytes > *topic.total_bytes));
+  totals.unknown_last_ledger = by_metadata && !listed.known ? 1 : 0;
+  const auto size = std::max<std::int64_t>(0, by_metadata ? listed.bytes : *topic.total_bytes);
+  const auto total = std::clamp<std::int64_t>(size - listed.offloaded_bytes, 0, kMaxTopicBytes);
+  totals.stored = divide(c, total);
+  const auto copies = model::write_quorum_of(c.snapshot, topic).value.value_or(1);
+  totals.extra_copies_bytes = total * (std::clamp<std::int64_t>(copies, 1, kMaxCopies) - 1);
+}
+
+}  // namespace tidemark::detect

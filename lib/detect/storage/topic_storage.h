@@ -1,0 +1,32 @@
+#pragma once
+// Divides the data of one topic by the reason why it is still on the bookies. The functions are thread-safe.
+
+#include <cstdint>
+#include <span>
+
+#include "model/snapshot.h"
+#include "results/totals.h"
+#include "retention/reclaim.h"
+
+namespace tidemark::detect {
+
+// A topic and the states of its cursors. It refers to data that must outlive it.
+struct EvaluatedTopic {
+  const model::Snapshot& snapshot;
+  const model::TopicView& topic;
+  std::span<const model::CursorVerdict> verdicts;  // in the order of `topic.cursors`
+  const retention::Topic* trim = nullptr;          // null if the position of any durable cursor is unknown
+};
+
+// A larger topic size is an error of the broker. It is clamped so that it cannot overflow the sums over all topics.
+inline constexpr std::int64_t kMaxTopicBytes = std::int64_t{1} << 50;
+
+// Returns the durable cursor that holds the topic's backlog, or nullptr if there is none. Cursors are compared by
+// position if known, otherwise by backlog. A healthy cursor without a position never outranks an unhealthy one with a
+// position.
+const model::CursorVerdict* slowest_cursor(std::span<const model::CursorVerdict> cursors);
+
+// Sets `stored`, `extra_copies_bytes`, `unknown_size` and `unknown_last_ledger` in `totals`.
+void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals);
+
+}  // namespace tidemark::detect

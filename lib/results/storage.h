@@ -1,0 +1,103 @@
+#pragma once
+// Where the space on the bookies' disks went. All types are plain values that may be read from several threads.
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace tidemark::results {
+
+// Why a topic's data is still on the bookies. Every byte has one cause. The first four divide the backlog, which
+// belongs entirely to the topic's slowest cursor. The others divide the data that all cursors have acknowledged.
+enum class StorageCause : std::uint8_t {
+  kPinned,
+  kIdle,
+  kLagging,
+  kReplication,
+  kRetention,
+  kOpenLedger,
+  kPartialLedger,
+  kAwaitingTrim,
+  kUnknown,
+};
+
+inline constexpr std::array kBacklogCauses{StorageCause::kPinned, StorageCause::kIdle, StorageCause::kLagging,
+                                           StorageCause::kReplication};
+
+struct StorageCauseDescriptor {
+  StorageCause cause;
+  std::string_view name;         // used in JSON and metric labels
+  std::string_view description;  // a phrase without a capital letter or a period
+};
+
+inline constexpr std::array<StorageCauseDescriptor, 9> kStorageCauses{{
+    {StorageCause::kPinned, "pinned", "backlog of abandoned or stuck cursors"},
+    {StorageCause::kIdle, "idle", "backlog of subscriptions without a consumer"},
+    {StorageCause::kLagging, "lagging", "backlog of connected consumers or internal cursors"},
+    {StorageCause::kReplication, "replication", "backlog of geo-replication"},
+    {StorageCause::kRetention, "retention", "acknowledged, kept by a retention policy"},
+    {StorageCause::kOpenLedger, "open_ledger", "acknowledged, waits for a ledger rollover"},
+    {StorageCause::kPartialLedger, "partial_ledger", "acknowledged, shares a ledger with a backlog"},
+    {StorageCause::kAwaitingTrim, "awaiting_trim", "acknowledged, not yet deleted by the broker"},
+    {StorageCause::kUnknown, "unknown", "the cursors or the policy could not be read"},
+}};
+
+inline const StorageCauseDescriptor& descriptor_of(StorageCause cause) {
+  return kStorageCauses.at(static_cast<std::size_t>(cause));
+}
+
+// Topic data on the bookies, counting one copy. Ledgers in tiered storage are left out.
+struct StoredBytes {
+  std::array<std::int64_t, kStorageCauses.size()> by_cause{};
+  // The part of total() whose cause is estimated from broker statistics and policies, without the topic's ledger list.
+  std::int64_t estimated = 0;
+
+  std::int64_t& operator[](StorageCause cause) { return by_cause[static_cast<std::size_t>(cause)]; }
+  std::int64_t operator[](StorageCause cause) const { return by_cause[static_cast<std::size_t>(cause)]; }
+  std::int64_t total() const;
+  // Returns the sum of all causes that are not a backlog.
+  std::int64_t acknowledged() const;
+  // Returns the cause with the most bytes. Among equals, returns the first.
+  StorageCause largest_cause() const;
+  StoredBytes& operator+=(const StoredBytes& other);
+};
+
+// The data of one topic, namespace or owner. A partitioned topic counts as one topic.
+struct StorageShare {
+  std::string name;
+  StoredBytes stored;
+};
+
+// The used space of all ledger disks, counting all copies. `used_bytes` is exactly the sum of the three parts.
+struct DiskUse {
+  std::int64_t capacity_bytes = 0;
+  std::int64_t used_bytes = 0;
+  std::int64_t topic_bytes = 0;  // each topic's data times its write quorum
+  // Deleted ledgers in entry logs that await compaction. Empty if the bookies report too little to tell.
+  std::optional<std::int64_t> deleted_bytes;
+  bool deleted_is_estimate = false;
+  // Everything else, such as indexes, journals, compacted ledgers and other files on the same disks. It is negative if
+  // the bookies have not yet written all topic data to their ledger disks.
+  std::int64_t remainder_bytes = 0;
+};
+
+struct Storage {
+  StoredBytes stored;  // of all monitored topics
+  // The number of topics and partitions whose size is unknown, and of those for which only the size of the last ledger
+  // is unknown. `stored` lacks these bytes.
+  std::int64_t unmeasured_topics = 0;
+  std::int64_t unmeasured_last_ledgers = 0;
+  // Largest first, and only those that store data. The owner with an empty name has all data without a known owner.
+  std::vector<StorageShare> namespaces;
+  std::vector<StorageShare> owners;
+  std::vector<StorageShare> largest_topics;
+  std::optional<DiskUse> disks;  // empty if they cannot be compared with the topics; `not_seen` then says why
+  // One sentence for each part of the storage that could not be measured, with the reason.
+  std::vector<std::string> not_seen;
+};
+
+}  // namespace tidemark::results
