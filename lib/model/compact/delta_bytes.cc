@@ -9,7 +9,8 @@
 namespace tidemark::model {
 namespace {
 
-// Longer strings are not compressed. They belong to topics with long backlogs, which are unpacked in every poll.
+// Strings over this size are not compressed. They belong to topics with long backlogs, which are read in every poll, so
+// decompressing them would cost too much CPU time.
 constexpr std::size_t kMaxCompressibleBytes = 4096;
 // Names, counters and timestamps drift, so a recent base gives shorter differences than an old one.
 constexpr std::uint32_t kMaxUsesOfBase = 32;

@@ -73,7 +73,7 @@ void group_reclaimable(Samples& out, const MetricSource& source) {
   for (const auto& [key, group] : source.groups) out.add(group.second, group.first.reclaimable_bytes);
 }
 
-// Counts the abandoned and unused subscriptions that are neither silenced nor muted by a protection, per group of
+// Counts the abandoned and unused subscriptions that raise an alert (see model::is_muted), per group of
 // similar names. Groups beyond metrics.max_cursor_series are counted without a `group` label, so that totals stay
 // correct.
 void group_subscriptions(Samples& out, const MetricSource& source) {
