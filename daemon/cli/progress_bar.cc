@@ -52,6 +52,13 @@ void ProgressBar::on_request_end(pulsar::Endpoint endpoint, const std::string& n
       pending_, [&](const auto& request) { return request.endpoint == endpoint && request.server == name; }));
 }
 
+void ProgressBar::on_waiting_for_stats(const std::string& broker, Duration limit) {
+  if (limit.count() <= 0) return;
+  std::cerr << fmt::format("{}tidemark: broker {} has not published its statistics yet; waiting up to {}\n",
+                           visible_ ? "\r\x1b[K" : "", report::escape_unprintable(broker),
+                           format_duration(std::chrono::ceil<std::chrono::seconds>(limit)));
+}
+
 void ProgressBar::on_progress(const std::string& queue, std::size_t completed, std::size_t remaining) {
   if (visible_) estimate_.update(queue, completed, remaining, steady_time());
 }

@@ -25,6 +25,7 @@ class ProgressBar : public collect::Observer {
 
   void on_request_start(pulsar::Endpoint endpoint, const std::string& name) override;
   void on_request_end(pulsar::Endpoint endpoint, const std::string& name) override;
+  void on_waiting_for_stats(const std::string& broker, Duration limit) override;
   void on_progress(const std::string& queue, std::size_t completed, std::size_t remaining) override;
 
  private:

@@ -39,6 +39,9 @@ class Observer {
   // and reads broker stats from one broker at a time.
   virtual bool is_recording() const { return false; }
 
+  // A one-time scan waits at most `limit` for the first stats of a broker that has just started.
+  virtual void on_waiting_for_stats(const std::string& /*broker*/, Duration /*limit*/) {}
+
   // Reports that a queue of per-topic requests completed `completed` more items and has `remaining` items left. The
   // queues run in parallel: one per broker, and one for metadata requests.
   virtual void on_progress(const std::string& /*queue*/, std::size_t /*completed*/, std::size_t /*remaining*/) {}

@@ -100,9 +100,7 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) 
   attempted_.clear();
   inventory_.begin_poll(at);
   co_await poll_topology();
-  auto requests = inventory_.scheduler().broker_stats_requests();
-  const auto concurrency = observer_.is_recording() ? 1 : std::ssize(requests);
-  co_await send_all(std::move(requests), concurrency);
+  co_await poll_broker_stats();
   const std::function<void()> reconcile = [this] { inventory_.reconcile(); };
   co_await async::offload(options_.worker, reconcile);
   apply_access_mode();
@@ -156,6 +154,47 @@ asio::awaitable<void> Poller::poll_topology() {
     if (requests.empty()) break;
     co_await send_all(std::move(requests), inventory_.options().requests_in_flight);
   }
+}
+
+asio::awaitable<void> Poller::poll_broker_stats() {
+  constexpr Duration kStatsUpdateTime = std::chrono::seconds{10};  // how long a broker may take to update its stats
+  const auto requests = inventory_.scheduler().broker_stats_requests();
+  co_await send_all(requests, observer_.is_recording() ? 1 : std::ssize(requests));
+  const auto& state = inventory_.state();
+  // A daemon sees the stats in a later poll. AccessMode::kRestarted needs none.
+  if (!state.options.single_scan || (state.options.has_prometheus && state.brokers.all_stats_empty())) co_return;
+  const auto deadline_ms = steady_ms() + (state.topology.stats_period() + kStatsUpdateTime).count();
+  for (const auto& request : requests) co_await wait_for_broker_stats(request, deadline_ms);
+}
+
+// A broker's stats are empty if it has no topics, but also for one stats period after it starts. Its list of loaded
+// topics is always current, and tells the two cases apart.
+asio::awaitable<void> Poller::wait_for_broker_stats(Request request, std::int64_t deadline_ms) {
+  constexpr Duration kRetryDelay = std::chrono::seconds{2};
+  const auto& brokers = inventory_.state().brokers;
+  if (request.endpoint != Endpoint::kBrokerStats || !brokers.has_empty_stats(request.name) || stopped_) co_return;
+  const auto loaded = co_await count_loaded_topics(request.name);
+  if (loaded == 0) inventory_.confirm_empty_stats(request.name);
+  if (loaded.value_or(0) == 0) co_return;
+  observer_.on_waiting_for_stats(request.name, Duration{deadline_ms - steady_ms()});
+  while (brokers.has_empty_stats(request.name) && steady_ms() < deadline_ms) {
+    co_await timers_.sleep_for(kRetryDelay);
+    if (stopped_) co_return;
+    co_await stream_broker_stats(request);
+  }
+}
+
+// Returns nullopt if the request fails. That is not reported, because the broker's empty stats already are.
+asio::awaitable<std::optional<std::int64_t>> Poller::count_loaded_topics(std::string broker) {
+  pulsar::BrokerStatsReader reader(
+      static_cast<std::size_t>(inventory_.options().max_response_bytes) / 8, [](pulsar::BrokerStatsTopic&&) {}, {},
+      pulsar::BrokerStatsContent::kNames);
+  Request request{
+      {Endpoint::kLoadedTopics}, model::Target::kBroker, broker, pulsar::fixed_path(Endpoint::kLoadedTopics)};
+  http::BodySink sink = [&](std::string_view chunk) { return reader.feed(chunk); };
+  const auto outcome = co_await fetch(std::move(request), std::move(sink));
+  if (outcome.error || !reader.finish()) co_return std::nullopt;
+  co_return reader.topics();
 }
 
 asio::awaitable<void> Poller::poll_bookies() {

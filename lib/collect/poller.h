@@ -70,6 +70,9 @@ class Poller {
   };
 
   boost::asio::awaitable<void> poll_topology();
+  boost::asio::awaitable<void> poll_broker_stats();
+  boost::asio::awaitable<void> wait_for_broker_stats(Request request, std::int64_t deadline_ms);
+  boost::asio::awaitable<std::optional<std::int64_t>> count_loaded_topics(std::string broker);
   boost::asio::awaitable<void> poll_bookies();
   boost::asio::awaitable<void> poll_topics();
   boost::asio::awaitable<void> send_preloads(Request next);

@@ -97,9 +97,23 @@ bool BrokerHealth::stats_complete() const {
 }
 
 bool BrokerHealth::all_stats_empty() const {
-  return std::ranges::all_of(brokers_, [](const auto& item) {
-    const auto& poll = item.second.poll;
-    return poll.finished && !poll.partial && poll.topics == 0;
+  return std::ranges::all_of(brokers_, [](const auto& item) { return item.second.poll.is_empty(); });
+}
+
+bool BrokerHealth::has_empty_stats(const std::string& broker) const {
+  const auto found = brokers_.find(broker);
+  return found != brokers_.end() && found->second.poll.is_empty();
+}
+
+void BrokerHealth::confirm_empty_stats(const std::string& broker) {
+  auto& poll = brokers_[broker].poll;
+  poll.trusted = poll.complete = true;
+  poll.problem.clear();
+}
+
+bool BrokerHealth::lacks_only_empty_stats() const {
+  return !brokers_.empty() && !stats_complete() && std::ranges::all_of(brokers_, [](const auto& item) {
+    return item.second.poll.complete || (item.second.poll.is_empty() && item.second.trusted_topics == 0);
   });
 }
 

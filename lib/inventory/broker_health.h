@@ -49,6 +49,13 @@ class BrokerHealth {
   bool stats_complete() const;
   // Whether every broker returned valid stats without a topic in this poll, as in the first minute after a restart.
   bool all_stats_empty() const;
+  // Whether this broker returned such stats in this poll.
+  bool has_empty_stats(const std::string& broker) const;
+  // Trusts the broker's empty stats at once. Call if another request shows that it has no topic loaded.
+  void confirm_empty_stats(const std::string& broker);
+  // Whether the stats are incomplete only because of brokers whose stats have always been empty. Such a broker either
+  // has no topics or has just started.
+  bool lacks_only_empty_stats() const;
   // Whether any broker stats request has finished. It may stay false when replaying recorded responses.
   bool has_stats() const { return has_stats_; }
   // Start of the last poll in which any broker was reachable, or 0.
@@ -68,6 +75,8 @@ class BrokerHealth {
     std::int64_t reloads = 0;
     int failures = 0;
     int successes = 0;
+
+    bool is_empty() const { return finished && !partial && topics == 0; }
   };
   struct Broker {
     PollStatus poll;

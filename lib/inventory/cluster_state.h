@@ -28,6 +28,12 @@ struct ClusterState {
   ClusterState(const ClusterState&) = delete;
   ClusterState& operator=(const ClusterState&) = delete;
 
+  // Whether only the stored metadata can tell that a topic is unloaded, because a broker's stats are empty for an
+  // unknown reason. A daemon waits until it can trust such stats, but a scan or a replay has no later poll.
+  bool infers_unloaded_topics() const {
+    return (options.single_scan || options.replay) && !access.is_per_topic() && brokers.lacks_only_empty_stats();
+  }
+
   const Options options;
   Topology topology{options};
   TopicCache topics{options, topology};

@@ -155,7 +155,8 @@ void Inventory::reconcile() {
   state_.topology.add_implicit_namespaces();
   ingester_.resolve_owners();
   state_.brokers.assess();
-  if (state_.brokers.stats_complete()) state_.topics.mark_missing();
+  if (state_.brokers.stats_complete() || state_.infers_unloaded_topics()) state_.topics.mark_missing();
+  if (scheduler_) ingester_.schedule_largest_topics();
   state_.topics.evict(state_.metadata_read_ms);
   state_.topics.limit_inspections();
   state_.new_topics += state_.topics.hand_over();

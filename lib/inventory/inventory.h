@@ -54,6 +54,8 @@ class Inventory {
   }
   void end_broker_stats(const model::Exchange& exchange, const std::optional<Error>& error,
                         const pulsar::SkippedTopics& skipped);
+  // See BrokerHealth::confirm_empty_stats().
+  void confirm_empty_stats(const std::string& broker) { state_.brokers.confirm_empty_stats(broker); }
   // Records the outcome of a live broker stats request. reconcile() selects the access mode from these outcomes.
   void on_broker_stats_result(int status, bool connect_failed) {
     state_.access.on_broker_stats(status, connect_failed);

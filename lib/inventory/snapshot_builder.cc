@@ -15,7 +15,8 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
                                 state.brokers.stats_complete(),
                                 state.brokers.has_stats() && !state.access.is_per_topic(),
                                 snapshot.defaults.cursor_names,
-                                state.access.is_per_topic() ? std::optional(2 * snapshot.interval) : std::nullopt};
+                                state.access.is_per_topic() ? std::optional(2 * snapshot.interval) : std::nullopt,
+                                state.infers_unloaded_topics()};
   const bool clocks_changed = state.clocks.release_changed();
   state.views.reset(context);
   auto& marks = snapshot.protection_marks;

@@ -78,7 +78,8 @@ bool may_be_delayed(const TopicCacheEntry& entry) { return entry.backlog_since_m
 InspectionReason current_reason(const TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals) {
   if (!entry.broker_stats.response) return InspectionReason::kUnconsumedBacklog;
   const bool needs_stats = not_draining(entry, now, intervals) || may_be_delayed(entry);
-  return needs_stats ? InspectionReason::kAnomaly : entry.broker_stats_reason;
+  const bool only_large = entry.among_largest && entry.broker_stats_reason == InspectionReason::kNone;
+  return needs_stats || only_large ? InspectionReason::kAnomaly : entry.broker_stats_reason;
 }
 
 }  // namespace

@@ -113,7 +113,9 @@ Loaded loaded_state(const TopicCacheEntry& entry, const TopicResponses& response
   if (std::max({entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms}) == context.now) return Loaded::kYes;
   if (!entry.missing_since_ms) return Loaded::kUnknown;
   if (responses.info != nullptr && entry.info.at_ms >= *entry.missing_since_ms && closed_gracefully(*responses.info)) {
-    return Loaded::kNo;
+    const bool may_be_loaded =
+        context.infers_unloaded && pulsar::infer_load_state(*responses.info) != pulsar::LoadHint::kUnloaded;
+    return may_be_loaded ? Loaded::kUnknown : Loaded::kNo;
   }
   // A topic that moves between brokers can be missing from all broker stats for one stats period.
   const bool long_missing = context.now - *entry.missing_since_ms >= context.stats_period.count();

@@ -166,6 +166,7 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
   update_backlog_floors(before, response, at);
   broker_stats_reason = inspection_reason(response);
   backlog_bytes = std::max<std::int64_t>(0, response.backlog_bytes);
+  storage_bytes = std::max<std::int64_t>(0, response.storage_bytes);
   // The fingerprint also covers fields that are not decoded, so it must not be part of the comparison.
   fingerprint = std::exchange(response.fingerprint, 0);
   response.name.clear();

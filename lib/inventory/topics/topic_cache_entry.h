@@ -110,12 +110,14 @@ struct TopicCacheEntry {
   bool changed = true;                // something other than the traffic has changed
   bool inspection_deferred = false;   // the topic is not inspected, because larger backlogs use up memory.max_bytes
   bool has_delayed_messages = false;  // some subscription had delayed messages in the latest stats
+  bool among_largest = false;         // see TopicIngester::schedule_largest_topics()
   bool may_need_protection = false;   // a response suggests that cleanup must skip the topic
 
   // Values derived from the latest broker stats, so that scheduling need not unpack them.
   InspectionReason broker_stats_reason = InspectionReason::kUnconsumedBacklog;
   std::uint64_t fingerprint = 0;          // hash of the topic's JSON
   std::int64_t backlog_bytes = 0;         // never negative
+  std::int64_t storage_bytes = 0;         // never negative
   model::OptionalInt64 backlog_since_ms;  // the earliest time in `backlog_floors`
 
   TimeMs listed_ms = 0;       // last poll in which a topic list contained the topic

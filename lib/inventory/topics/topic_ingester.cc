@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "inventory/topics/name_lookup.h"
+#include "model/names.h"
 
 namespace tidemark::inventory {
 namespace {
@@ -84,6 +85,31 @@ void TopicIngester::resolve_owners() {
   // If the current owner no longer reports the topic, the topic has moved back to its previous owner.
   for (auto& [entry, broker, topic] : std::exchange(from_previous_owners_, {})) {
     if (entry->broker_stats.at_ms != state_.now) apply_summary(*entry, broker, std::move(topic));
+  }
+}
+
+void TopicIngester::schedule_largest_topics() {
+  constexpr double kMinShare = 0.02;
+  constexpr double kMinBytes = 1 << 20;
+  const auto entries = state_.topics.entries();
+  const auto is_loaded = [&](const auto* entry) { return entry->broker_stats.at_ms == state_.now; };
+  const auto acknowledged = [&](const auto* entry) {
+    return is_loaded(entry) ? std::max(0.0, static_cast<double>(entry->storage_bytes - entry->backlog_bytes)) : 0;
+  };
+  double total = 0;
+  for (const auto* entry : entries) total += is_loaded(entry) ? static_cast<double>(entry->storage_bytes) : 0;
+  const auto threshold = std::max(kMinBytes, kMinShare * total);
+  for (auto begin = entries.begin(), end = begin; begin != entries.end(); begin = end) {
+    const auto topic = model::without_partition((*begin)->name);
+    double sum = acknowledged(*end++);
+    while (topic != (*begin)->name && end != entries.end() && model::without_partition((*end)->name) == topic)
+      sum += acknowledged(*end++);
+    const auto* largest = sum >= threshold ? *std::ranges::max_element(begin, end, {}, acknowledged) : nullptr;
+    for (auto* entry : std::ranges::subrange(begin, end)) {
+      const bool large = entry == largest || acknowledged(entry) >= threshold;
+      if (is_loaded(entry) && std::exchange(entry->among_largest, large) != large)
+        schedule_after_broker_stats(*entry, /*force=*/false, state_.now, intervals_);
+    }
   }
 }
 

@@ -22,6 +22,10 @@ class TopicIngester {
   // Call after all broker stats of a poll are ingested. Decides which broker owns each topic that moved but is still
   // reported by its previous broker.
   void resolve_owners();
+  // Call after resolve_owners(). Schedules the inspection of the topics whose acknowledged data is at least 2% of all
+  // loaded data, because only the ledger list and the topic's own policy tell why that data is kept. If the partitions
+  // of a topic reach that share only together, the largest one is inspected.
+  void schedule_largest_topics();
 
   // Ingests a stats, internalStats or internal-info response with any status. Fails if the body is invalid.
   Result<void> ingest(const model::Exchange& exchange, const pulsar::Route& route);
