@@ -1,6 +1,7 @@
 #include "daemon/cli/next_step.h"
 
 #include <algorithm>
+#include <optional>
 #include <string_view>
 
 #include "report/text/display_text.h"
@@ -29,17 +30,34 @@ std::string wrapped_command(const std::string& command, const std::vector<GivenA
 
 std::string next_step(const results::Evaluation& evaluation, bool requests_failed, const ReusableArguments& arguments,
                       std::size_t width) {
-  const auto suggest = [&](const std::string& command, std::string_view sentence) {
+  const auto suggest = [&](const std::string& command, std::string_view sentence,
+                           const std::vector<GivenArgument>& more = {}) {
     auto given = arguments.at(command);
-    if (command == "plan") given.push_back({"--out", "plan.yaml"});
+    // The topic and the subscription of `explain` precede the URL.
+    given.insert(command == "explain" ? given.begin() : given.end(), more.begin(), more.end());
     return "\n" + report::wrap(sentence, width) + wrapped_command(command, given, width);
   };
   bool can_plan = false;
-  // The plan skips a subscription that has only its last known state.
-  evaluation.for_each_subscription({.removable = true}, [&](const auto& one) { can_plan |= is_leftover(one.state); });
-  if (can_plan) return suggest("plan", "Next, write a cleanup plan to review. This deletes nothing:");
+  std::optional<results::Subscription> largest;
+  evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& one) {
+    // The plan skips a subscription that has only its last known state.
+    can_plan = can_plan || (is_removable(one) && is_leftover(one.state));
+    if (!is_muted(one) && one.pinned_bytes.value_or(0) > (largest ? *largest->pinned_bytes : 0)) largest = one;
+  });
+  if (can_plan)
+    return suggest("plan", "Next, write a cleanup plan to review. This deletes nothing:", {{"--out", "plan.yaml"}});
+  if (largest) {
+    const std::string_view sentence =
+        largest->state != model::State::kIdle
+            ? "Next, look at the subscription that pins the most:"
+            : "To confirm inactivity, add --prometheus URL, lower --abandoned-after, or keep `tidemark serve --state "
+              "DIR` running. Next, look at the largest subscription:";
+    return suggest("explain", sentence,
+                   {{"", std::string(results::topic_of(*largest))}, {"", std::string(largest->cursor)}});
+  }
   if (requests_failed) return suggest("check", "Next, find out why the data is incomplete:");
-  return suggest("serve", "Next, monitor the cluster to track how long subscriptions stay inactive:");
+  return suggest("serve",
+                 "Next, monitor the cluster to track how long subscriptions stay inactive:", {{"--state", "state"}});
 }
 
 }  // namespace tidemark::daemon

@@ -37,12 +37,13 @@ struct OutputArguments {
   std::string format = "table";
   std::string fail_on = "warning";
   bool strict = false;
+  bool all = false;  // The table lists everything, instead of what fits on one screen.
 };
 
 struct Recording {
   std::string file;
   std::optional<TimeMs> until;  // The replay ignores polls recorded after this time.
-  // If true, storage that no cursor retains (finding held_without_cursor) is reported regardless of its size and cause.
+  // If true, storage that no cursor retains (finding held_without_cursor) is reported regardless of its size.
   bool report_all_held = false;
 };
 

@@ -23,17 +23,20 @@ report::TableOptions terminal_options() {
   report::TableOptions options;
   if (isatty(STDOUT_FILENO) == 0) return options;
   options.width = terminal_width(STDOUT_FILENO);
-  options.color = std::getenv("NO_COLOR") == nullptr;
+  const char* no_color = std::getenv("NO_COLOR");
+  options.color = no_color == nullptr || *no_color == '\0';  // see https://no-color.org
   return options;
 }
 
 namespace {
 
-std::string table(const PrintablePoll& printable) {
+std::string table(const PrintablePoll& printable, bool all) {
   auto options = terminal_options();
+  options.all = all;
   options.problems = printable.problems;
   options.interrupted = printable.interrupted;
-  return (printable.continuation ? "\n" : "") + report::findings_table(printable.evaluation, options);
+  return (printable.continuation ? "\n" : "") +
+         report::findings_table(printable.snapshot, printable.evaluation, options);
 }
 
 std::string metrics(const PrintablePoll& printable) {
@@ -54,7 +57,7 @@ void print_findings(const PrintablePoll& printable, const OutputArguments& outpu
   } else if (output.format == "prometheus") {
     std::cout << metrics(printable);
   } else {
-    std::cout << table(printable);
+    std::cout << table(printable, output.all);
   }
   std::cout << std::flush;
 }

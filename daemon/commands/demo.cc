@@ -170,15 +170,19 @@ class Demo {
 
   // Prints the totals, the worst subscriptions and the main trends, which together fit an 80x24 terminal.
   void print_summary() const {
-    const report::Overview overview(*evaluation_);
     const auto width = terminal_options().width;
     const auto print = [&](std::string_view rule, std::string_view subject, const std::string& summary) {
       std::cout << fmt::format("{}: {}\n", rule, subject) << report::wrap(summary, width, 4);
     };
-    std::cout << "\n" << report::wrap(overview.headline, width) << "\n";
-    for (const auto& one : overview.subscriptions | std::views::take(2))
+    const auto headline = report::subscriptions_text(*evaluation_) + " " + report::headline(*evaluation_);
+    std::cout << "\n" << report::wrap(headline, width) << "\n";
+    const auto largest = report::largest_first(*evaluation_);
+    const auto is_single = [](const results::Group& group) { return group.members.total() == 1; };
+    for (const auto& group : largest | std::views::filter(is_single) | std::views::take(2)) {
+      const auto& one = group.worst;
       print(model::name_of(one.state), fmt::format("{} [{}]", results::topic_of(one), one.cursor),
-            report::reason_text(one));
+            report::reason_text(one, evaluation_->at_ms));
+    }
     for (const std::string_view rule :
          {"subscription_count_growth", "disk_growth_flat_traffic", "disk_full_forecast"}) {
       const auto found = std::ranges::find(evaluation_->findings, rule, &model::Finding::rule);

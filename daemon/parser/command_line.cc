@@ -94,6 +94,7 @@ void add_output(CLI::App& command, OutputArguments& output) {
   command
       .add_option("--fail-on", output.fail_on, "Exit with 1 if a finding has at least this severity (default: warning)")
       ->check(CLI::IsMember({"info", "warning", "critical", "never"}));
+  command.add_flag("--all", output.all, "List everything in the table, instead of what fits on one screen");
   command.add_flag("--strict", output.strict, "Exit with 4 if part of the cluster could not be evaluated");
 }
 

@@ -1,8 +1,10 @@
 #include "report/overview.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <chrono>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -17,8 +19,11 @@ constexpr std::size_t kNamesShown = 3;
 
 // Formats a duration with its largest unit only, such as "8d".
 std::string coarse(Duration length) {
-  const auto text = format_duration(length);
-  return text.substr(0, text.find(' '));
+  using namespace std::chrono_literals;
+  for (const Duration unit : {Duration{24h}, Duration{1h}, Duration{1min}, Duration{1s}}) {
+    if (length >= unit) return format_duration(length - length % unit);
+  }
+  return format_duration(length);
 }
 
 // Lists the states that occur, worst first.
@@ -43,48 +48,56 @@ std::string names_text(const std::vector<Name>& names, std::size_t count) {
   return text;
 }
 
-// `internal` counts the broker's internal cursors that have a finding.
-std::string headline_of(const results::Totals& totals, const results::StateCounts& internal) {
-  const auto& counts = totals.subscriptions.by_state;
-  auto text = counts.total() == 0
-                  ? std::string("No subscriptions seen")
-                  : fmt::format("{} of {}", counts_text(counts), counted(counts.total(), "subscription"));
-  if (internal.total() > 0) text += "; internal cursors: " + counts_text(internal);
-  if (counts.total() == 0 && internal.total() == 0) return text + ".";
+}  // namespace
+
+std::vector<results::Group> largest_first(const results::Evaluation& evaluation) {
+  std::vector<results::Group> groups;
+  const auto add_single = [&](const results::Subscription& subscription) {
+    auto& single = groups.emplace_back();
+    single.worst = subscription;
+    single.members[counted_state(subscription)] = 1;
+    single.severity = subscription.severity;
+    single.pinned.pinned_bytes = subscription.pinned_bytes;
+    single.pinned.reclaimable_bytes = subscription.reclaimable_bytes;
+  };
+  for (auto& [key, group] : results::find_groups(evaluation, results::with_findings(), add_single)) {
+    if (group.members.total() == 1) add_single(group.worst);
+    if (group.members.total() > 1) groups.push_back(std::move(group));
+  }
+  const auto size = [](const results::Group& group) {
+    return std::tuple(group.pinned.pinned_bytes, group.pinned.reclaimable_bytes, group.severity, group.members.total());
+  };
+  std::ranges::sort(groups, [&](const auto& a, const auto& b) {
+    if (size(a) != size(b)) return size(a) > size(b);
+    return std::tie(a.worst.topic, a.worst.cursor) < std::tie(b.worst.topic, b.worst.cursor);
+  });
+  return groups;
+}
+
+std::string headline(const results::Evaluation& evaluation) {
+  const auto& totals = evaluation.totals();
   const auto& pinned = totals.pinned;
-  const auto* qualifier = pinned.pinned_complete ? "" : "at least ";
-  if (pinned.pinned_bytes)
-    text += fmt::format("; {}{} pinned", qualifier, bytes_text(pinned.pinned_bytes, pinned.offloaded.pinned));
-  if (pinned.reclaimable_bytes)
-    text += ", " + bytes_text(pinned.reclaimable_bytes, pinned.offloaded.reclaimable) + " reclaimable";
+  auto text = format_stored_bytes(pinned.reclaimable_bytes.value_or(0), pinned.offloaded.reclaimable);
+  text += " confirmed reclaimable";
   if (pinned.unsized_topics > 0)
-    text += fmt::format("; reclaimable bytes unknown for {}", counted(pinned.unsized_topics, "topic"));
+    text += fmt::format(", and an unknown amount on {}", counted(pinned.unsized_topics, "topic"));
+  if (pinned.idle_reclaimable_bytes > 0) {
+    text += fmt::format("; {}{} more if the idle subscriptions are removed", pinned.pinned_complete ? "" : "at least ",
+                        format_bytes(pinned.idle_reclaimable_bytes));
+  }
   return text + ".";
 }
 
-}  // namespace
-
-Overview::Overview(const results::Evaluation& evaluation) {
+std::string subscriptions_text(const results::Evaluation& evaluation) {
   results::StateCounts internal;
-  const auto add = [&](const results::Subscription& subscription) {
-    if (subscription.kind != model::CursorKind::kSubscription) ++internal[counted_state(subscription)];
-    subscriptions.push_back(subscription);
-  };
-  for (auto& [key, group] : results::find_groups(evaluation, results::with_findings(), add)) {
-    if (group.members.total() == 1) add(group.worst);
-    if (group.members.total() > 1) groups.push_back(std::move(group));
-  }
-  std::ranges::stable_sort(groups, std::greater{}, [](const results::Group& group) {
-    return std::tuple(group.pinned.reclaimable_bytes, group.pinned.pinned_bytes, group.members.total());
+  evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& one) {
+    if (one.kind != model::CursorKind::kSubscription) ++internal[counted_state(one)];
   });
-  std::ranges::sort(subscriptions, [](const auto& a, const auto& b) {
-    const auto order = results::compare_urgency(a, b);
-    return std::is_neq(order) ? std::is_gt(order) : std::tie(a.topic, a.cursor) < std::tie(b.topic, b.cursor);
-  });
-  for (const auto& finding : evaluation.findings) {
-    if (!finding.is_state()) findings.push_back(&finding);
-  }
-  headline = headline_of(evaluation.totals(), internal);
+  const auto& counts = evaluation.totals().subscriptions.by_state;
+  std::string text = evaluation.coverage.unknown == 0 ? "No subscriptions seen" : "No subscription could be evaluated";
+  if (counts.total() > 0) text = fmt::format("{} of {}", counts_text(counts), counted(counts.total(), "subscription"));
+  if (internal.total() > 0) text += "; internal cursors: " + counts_text(internal);
+  return text + ".";
 }
 
 std::string age_text(const model::CursorVerdict& verdict, TimeMs now) {
@@ -114,8 +127,8 @@ std::string state_text(const results::Subscription& subscription) {
   std::string text{model::name_of(counted_state(subscription))};
   if (subscription.state == model::State::kUnknown) text += " (last known)";
   if (subscription.protection != model::Protection::kNone) return text + " (protected)";
-  if (subscription.silence) text += " (silenced)";
-  return text;
+  if (subscription.silence) return text + " (silenced)";
+  return subscription.suspect ? text + " (suspect)" : text;
 }
 
 std::string coverage_text(const results::Evaluation& evaluation) {
@@ -134,23 +147,36 @@ std::string coverage_text(const results::Evaluation& evaluation) {
   return names.empty() ? text + "." : fmt::format("{} ({}).", text, names_text(names, names.size()));
 }
 
-std::string reason_text(const results::Subscription& subscription) {
-  auto text = detect::finding_of(subscription).summary;
-  const bool is_sentence = text.ends_with('.');
-  if (is_sentence) text.pop_back();
-  if (subscription.drain == model::Drain::kTtl) text += "; only message TTL advances the cursor";
-  if (subscription.drain == model::Drain::kEviction) text += "; only backlog quota eviction advances the cursor";
-  if (offloaded_of(subscription).reclaimable > 0)
-    text += "; reclaimable " + bytes_text(subscription.reclaimable_bytes, offloaded_of(subscription).reclaimable);
+std::vector<std::string> details_of(const results::Subscription& subscription, TimeMs now) {
+  constexpr Duration kOldSize = std::chrono::minutes{2};
+  std::vector<std::string> details;
+  if (subscription.drain == model::Drain::kTtl) details.emplace_back("only message TTL advances the cursor");
+  if (subscription.drain == model::Drain::kEviction)
+    details.emplace_back("only backlog quota eviction advances the cursor");
+  if (offloaded_of(subscription).reclaimable > 0) {
+    details.push_back("reclaimable " +
+                      bytes_text(subscription.reclaimable_bytes, offloaded_of(subscription).reclaimable));
+  }
   if (subscription.tie && subscription.protection == model::Protection::kNone) {
-    text += "; the oldest ledger is also needed by " + names_text(tied_with(subscription), subscription.tie->count - 1);
+    details.push_back("the oldest ledger is also needed by " +
+                      names_text(tied_with(subscription), subscription.tie->count - 1));
   }
   if (const auto& partitions = subscription.partitions; partitions.count > 1) {
-    text += fmt::format("; {} on {} of {} partitions", model::name_of(counted_state(subscription)), partitions.in_state,
-                        partitions.count);
+    details.push_back(fmt::format("{} on {} of {} partitions", model::name_of(counted_state(subscription)),
+                                  partitions.in_state, partitions.count));
   }
-  if (subscription.owner) text += "; owner " + *subscription.owner;
-  return is_sentence ? text + "." : text;
+  if (const Duration age{now - subscription.measured_ms.value_or(now)}; age >= kOldSize)
+    details.push_back(fmt::format("sizes measured {} ago", coarse(age)));
+  if (subscription.owner) details.push_back("owner " + *subscription.owner);
+  return details;
+}
+
+std::string reason_text(const results::Subscription& subscription, TimeMs now) {
+  auto parts = details_of(subscription, now);
+  auto summary = detect::finding_of(subscription).summary;
+  if (summary.ends_with('.')) summary.pop_back();
+  parts.insert(parts.begin(), std::move(summary));
+  return fmt::format("{}.", fmt::join(parts, "; "));
 }
 
 std::string members_text(const results::Group& group) {

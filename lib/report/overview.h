@@ -11,16 +11,15 @@
 
 namespace tidemark::report {
 
-// It points into an Evaluation, which must outlive it.
-struct Overview {
-  explicit Overview(const results::Evaluation& evaluation);
+// Returns the name groups and the other subscriptions that have a finding, those that pin the most bytes first. A
+// subscription that is in no group is a group with one member. The result points into `evaluation`.
+std::vector<results::Group> largest_first(const results::Evaluation& evaluation);
 
-  std::vector<results::Group> groups;                // those with several members, largest first
-  std::vector<results::Subscription> subscriptions;  // the others that have a finding, most urgent first
-  std::vector<const model::Finding*> findings;       // those that are not a cursor state
-  // Such as "3 abandoned, 97 ok of 100 subscriptions; 1.2 GB pinned, 800.0 MB reclaimable."
-  std::string headline;
-};
+// Such as "800.0 MB reclaimable; 74.0 MB more if the idle subscriptions are removed."
+std::string headline(const results::Evaluation& evaluation);
+
+// Such as "3 abandoned, 97 ok of 100 subscriptions."
+std::string subscriptions_text(const results::Evaluation& evaluation);
 
 // Formats a cursor's age as "8d 2h", as ">= 8d 2h" for a lower bound, or as "-" if it is unknown.
 std::string age_text(const model::CursorVerdict& verdict, TimeMs now);
@@ -30,14 +29,16 @@ std::string age_text(const results::Group& group);
 // Returns "-" for an unknown size.
 std::string bytes_text(std::optional<std::int64_t> bytes, std::int64_t offloaded = 0);
 
-// Returns the state name, followed by "(last known)", "(protected)" or "(silenced)" where that applies.
+// Returns the state name, followed by "(last known)", "(protected)", "(silenced)" or "(suspect)" where that applies.
 std::string state_text(const results::Subscription& subscription);
 
 // Describes the coverage, such as "Evaluated 98 of 100 topics and partitions; 2 unknown (public/default 2)."
 std::string coverage_text(const results::Evaluation& evaluation);
 
-// Explains the state of a subscription that has a finding, with the details that matter for cleanup.
-std::string reason_text(const results::Subscription& subscription);
+// Returns the details of a subscription that matter for cleanup, such as "owner team-a".
+std::vector<std::string> details_of(const results::Subscription& subscription, TimeMs now);
+// Explains the state of a subscription that has a finding, followed by its details_of().
+std::string reason_text(const results::Subscription& subscription, TimeMs now);
 
 // Describes the members of a group, such as "140 abandoned, 3 idle on 12 topics; 2 silenced; owner team-a".
 std::string members_text(const results::Group& group);

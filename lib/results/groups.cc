@@ -15,6 +15,7 @@ void add_member(Group& group, const Subscription& member, TimeMs now) {
   group.protected_members += member.protection != model::Protection::kNone ? 1U : 0U;
   group.severity = std::max(group.severity, member.severity);
   group.backlog_entries = plus(group.backlog_entries, member.backlog_entries);
+  group.backlog_age_ms = std::max(group.backlog_age_ms, member.backlog_age_ms.get());
   group.bounded = group.bounded || member.evidence_kind == model::EvidenceKind::kBounded;
   group.estimated = group.estimated || member.confirmed_since_ms;
   if (const auto age = age_of(member, now)) {
@@ -23,17 +24,18 @@ void add_member(Group& group, const Subscription& member, TimeMs now) {
   }
 }
 
-// Returns what the cursors with these names pin on one partition, and what deleting the removable ones frees.
+// Returns what these subscriptions pin on one partition, and what deleting the removable ones frees.
 // `all_removable` is the number of removable cursors of the partition.
-PinnedTotals sizes_on(const Topic& partition, std::span<const std::string_view> names, std::ptrdiff_t all_removable) {
+PinnedTotals sizes_on(const Topic& partition, std::span<const Subscription* const> members,
+                      std::ptrdiff_t all_removable) {
   PinnedTotals sizes;
   std::ptrdiff_t removable = 0;
   std::size_t tied = 0;
-  for (const auto name : names) {
-    const auto* cursor = partition.find(name);
+  for (const auto* member : members) {
+    const auto* cursor = partition.find(member->cursor);
     if (cursor == nullptr) continue;
     sizes.include_pinned(*cursor);
-    if (!is_removable(*cursor)) continue;
+    if (!is_removable(*member)) continue;
     ++removable;
     // Only the slowest cursors have reclaimable bytes, and only if all of them are deleted.
     const bool frees = !cursor->tie || ++tied == cursor->tie->count;
@@ -49,7 +51,7 @@ PinnedTotals sizes_on(const Topic& partition, std::span<const std::string_view> 
 
 // The members of a group on one topic.
 struct MembersOnTopic {
-  std::vector<std::string_view> names;
+  std::vector<const Subscription*> subscriptions;
   PinnedTotals sizes;
 };
 
@@ -57,7 +59,7 @@ void add_topic(const Evaluation& evaluation, std::string_view topic, std::map<Gr
   for (const auto name : evaluation.partitions_of(topic)) {
     const auto partition = evaluation.find_topic(name);
     const auto removable = std::ranges::count_if(partition->cursors, model::is_removable);
-    for (auto& [group, members] : groups) members.sizes += sizes_on(*partition, members.names, removable);
+    for (auto& [group, members] : groups) members.sizes += sizes_on(*partition, members.subscriptions, removable);
   }
   for (const auto& [group, members] : groups) {
     group->pinned += members.sizes;
@@ -88,7 +90,7 @@ std::map<GroupKey, Group> find_groups(const Evaluation& evaluation, const Filter
     for (const auto& subscription : subscriptions) {
       if (auto* group = find_group(subscription)) {
         add_member(*group, subscription, evaluation.at_ms);
-        on_topic[group].names.push_back(subscription.cursor);
+        on_topic[group].subscriptions.push_back(&subscription);
       } else if (ungrouped) {
         ungrouped(subscription);
       }

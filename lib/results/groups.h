@@ -32,6 +32,7 @@ struct Group {
   bool estimated = false;  // the age of at least one member is an unconfirmed estimate
 
   std::optional<std::int64_t> backlog_entries;
+  std::optional<std::int64_t> backlog_age_ms;  // of the member with the oldest backlog
   // Members on the same topic pin the same messages, so each topic counts once. `reclaimable_bytes` is a lower bound on
   // what deleting the removable members frees.
   PinnedTotals pinned;

@@ -1,150 +1,265 @@
 #include "report/text/tables.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
+#include <tuple>
+#include <utility>
+#include <variant>
 
 #include "base/units.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
+#include "report/text/storage_text.h"
 #include "report/text/table_layout.h"
 
 namespace tidemark::report {
 namespace {
+
+constexpr std::size_t kScreenLines = 36;  // The caller adds about four lines for the next command.
+constexpr std::size_t kMaxRows = 12;      // of one section, unless everything is listed
+
+// A table with a title. Only the first rows may be present.
+struct Section {
+  std::string name;
+  TableHeader header;
+  std::size_t total_rows = 0;
+  std::size_t min_rows = 1;  // shown even if the report is then longer than a screen
+  std::vector<TableRow> rows = {};
+};
+
+template <class Items, class MakeRow>
+Section with_rows(Section section, const Items& items, const TableOptions& options, MakeRow make_row) {
+  section.total_rows = items.size();
+  for (std::size_t i = 0; i < items.size() && (options.all || i < kMaxRows); ++i)
+    section.rows.push_back(make_row(items[i]));
+  return section;
+}
+
+std::string text_of(const Section& section, const TableOptions& options) {
+  if (section.rows.empty()) return {};
+  auto name = section.name;
+  if (section.rows.size() < section.total_rows)
+    name += fmt::format(": {} of {} rows; --all lists everything", section.rows.size(), section.total_rows);
+  return title(name, options) + lay_out(section.header, section.rows, options.width, options.color);
+}
+
+std::string backlog_age_text(std::optional<std::int64_t> ms) {
+  return ms > 0 ? ">= " + format_duration(Duration{*ms}) : "-";
+}
+
+std::string group_topics_text(const results::Group& group, const TableOptions& options) {
+  std::vector<std::string> names;
+  for (const auto& [bytes, topic] : group.largest_topics) {
+    if (options.all || names.empty()) names.push_back(short_topic_name(topic, options));
+  }
+  const auto more = group.topics - names.size();
+  return fmt::format("{}{}", fmt::join(names, ", "), more > 0 ? fmt::format(" and {} more", more) : "");
+}
+
+TableRow group_row(const results::Group& group, const TableOptions& options) {
+  const auto& worst = group.worst;
+  TableRow row;
+  row.head = model::name_of(counted_state(worst));
+  row.head += worst.suspect ? " (suspect)" : "";
+  row.severity = group.severity;
+  row.names = {group_topics_text(group, options), worst.group};
+  row.values = {age_text(group), group.backlog_entries ? std::to_string(*group.backlog_entries) : "-",
+                backlog_age_text(group.backlog_age_ms), bytes_text(group.pinned.pinned_bytes),
+                bytes_text(group.pinned.reclaimable_bytes)};
+  row.notes = {members_text(group)};
+  return row;
+}
+
+TableRow subscription_row(const results::Subscription& subscription, TimeMs now, const TableOptions& options) {
+  const auto topic = subscription.partitions.count == 1 ? subscription.topic : results::topic_of(subscription);
+  TableRow row;
+  row.head = state_text(subscription);
+  row.severity = subscription.severity;
+  row.names = {short_topic_name(topic, options), std::string(subscription.cursor)};
+  const std::string bound = has_partial_sums(subscription) ? ">= " : "";
+  row.values = {age_text(subscription, now),
+                subscription.backlog_entries ? bound + std::to_string(*subscription.backlog_entries) : "-",
+                backlog_age_text(subscription.backlog_age_ms),
+                subscription.pinned_bytes ? bound + bytes_text(subscription.pinned_bytes) : "-",
+                bytes_text(subscription.reclaimable_bytes)};
+  // For most subscriptions without a consumer, the summary would only repeat the columns.
+  const bool plain = is_consumerless(subscription.state) && !is_muted(subscription) &&
+                     subscription.protection == model::Protection::kNone && offloaded_of(subscription).pinned == 0;
+  row.notes = {plain && !options.all ? fmt::to_string(fmt::join(details_of(subscription, now), "; "))
+                                     : reason_text(subscription, now)};
+  return row;
+}
+
+Section subscriptions_section(const results::Evaluation& evaluation, const TableOptions& options) {
+  // Below this width the topic goes into the note, which leaves room for the subscription and all sizes.
+  constexpr std::size_t kWidthForTopicColumn = 120;
+  const bool narrow = options.width > 0 && options.width < kWidthForTopicColumn;
+  TableHeader header{
+      "STATE", {"TOPIC", "SUBSCRIPTION"}, {"AGE", "BACKLOG", "BACKLOG AGE", "PINNED", "RECLAIMABLE"}, {"BACKLOG"}};
+  if (narrow) header.names = {"SUBSCRIPTION"};
+  const auto make_row = [&](const results::Group& group) {
+    auto row = group.members.total() > 1 ? group_row(group, options)
+                                         : subscription_row(group.worst, evaluation.at_ms, options);
+    if (narrow) {
+      row.notes[0] = row.names[0] + (row.notes[0].empty() ? "" : ": ") + row.notes[0];
+      row.names.erase(row.names.begin());
+    }
+    return row;
+  };
+  return with_rows({"Subscriptions", header, 0, 2}, largest_first(evaluation), options, make_row);
+}
+
+template <class Value>
+Value fact_of(const model::Finding& finding, std::string_view name) {
+  const auto fact = std::ranges::find(finding.evidence, name, &model::Evidence::value_type::first);
+  const auto* value = fact != finding.evidence.end() ? std::get_if<Value>(&fact->second) : nullptr;
+  return value != nullptr ? *value : Value{};
+}
+
+// Findings with the same rule, severity and cause. The one about the most bytes stands for all of them.
+struct Repeats {
+  const model::Finding* largest = nullptr;
+  std::size_t others = 0;
+};
+
+std::vector<Repeats> other_findings(const results::Evaluation& evaluation, bool merge) {
+  std::vector<Repeats> list;
+  std::map<std::tuple<std::string_view, model::Severity, std::string>, std::size_t> index;
+  const auto bytes_of = [](const model::Finding& finding) { return fact_of<std::int64_t>(finding, "bytes"); };
+  for (const auto& finding : evaluation.findings) {
+    if (finding.is_state()) continue;
+    const auto [found, is_new] =
+        index.try_emplace({finding.rule, finding.severity, fact_of<std::string>(finding, "cause")}, list.size());
+    if (is_new || !merge) {
+      list.push_back({&finding});
+      continue;
+    }
+    auto& repeats = list[found->second];
+    ++repeats.others;
+    if (bytes_of(finding) > bytes_of(*repeats.largest)) repeats.largest = &finding;
+  }
+  // Among findings of equal severity, those about a bookie matter most when a disk is filling.
+  std::ranges::stable_sort(list, std::greater{}, [&](const Repeats& repeats) {
+    const auto& finding = *repeats.largest;
+    return std::tuple(finding.severity, finding.level == model::Level::kBookie, bytes_of(finding));
+  });
+  return list;
+}
+
+Section findings_section(const results::Evaluation& evaluation, const TableOptions& options) {
+  const auto findings = other_findings(evaluation, !options.all);
+  const auto urgent = std::ranges::count_if(
+      findings, [](const Repeats& repeats) { return repeats.largest->severity > model::Severity::kInfo; });
+  const auto make_row = [&](const Repeats& repeats) {
+    const auto& finding = *repeats.largest;
+    auto subject = short_topic_name(finding.subject, options);
+    if (repeats.others > 0) subject += fmt::format(" (and {} more)", repeats.others);
+    return TableRow{finding.rule, finding.severity, {subject}, {model::name_of(finding.severity)}, {finding.summary}};
+  };
+  const auto min_rows = static_cast<std::size_t>(std::clamp<std::ptrdiff_t>(urgent, 1, 2));
+  return with_rows({"Other findings", {"RULE", {"SUBJECT"}, {"SEVERITY"}}, 0, min_rows}, findings, options, make_row);
+}
+
+Section removed_section(const results::Evaluation& evaluation, const TableOptions& options) {
+  const auto make_row = [&](const model::RemovedCursor& removed) {
+    TableRow row;
+    row.head = model::name_of(removed.state);
+    row.names = {short_topic_name(removed.topic, options), removed.cursor};
+    row.values = {bytes_text(removed.removed_reclaimable_bytes), bytes_text(removed.freed_bytes),
+                  bytes_text(removed.freed_open_bytes)};
+    if (const auto offloaded = removed.removed_reclaimable_offloaded_bytes.value_or(0); offloaded > 0) {
+      row.notes.emplace_back() =
+          fmt::format("Expected {}; freed {}.", bytes_text(removed.removed_reclaimable_bytes, offloaded),
+                      bytes_text(removed.freed_bytes, removed.freed_offloaded_bytes.value_or(0)));
+    }
+    return row;
+  };
+  const TableHeader header{
+      "LAST STATE", {"TOPIC", "SUBSCRIPTION"}, {"EXPECTED", "FREED", "FROM OPEN LEDGER"}, {"FROM OPEN LEDGER"}};
+  return with_rows({"Deleted in the last 24 hours", header}, evaluation.removed, options, make_row);
+}
+
+std::size_t lines_in(const std::string& text) { return static_cast<std::size_t>(std::ranges::count(text, '\n')); }
+
+// Drops rows until the sections fit into `max_lines`. The section with the most rows above its minimum loses one first.
+std::string fit(std::vector<Section> sections, std::size_t max_lines, const TableOptions& options) {
+  const auto spare_rows = [](const Section& section) {
+    return section.rows.size() - std::min(section.rows.size(), section.min_rows);
+  };
+  while (true) {
+    std::string text;
+    for (const auto& section : sections) text += text_of(section, options);
+    const auto longest = std::ranges::max_element(sections.rbegin(), sections.rend(), {}, spare_rows);
+    if (options.all || lines_in(text) <= max_lines || spare_rows(*longest) == 0) return text;
+    longest->rows.pop_back();
+  }
+}
+
+// Returns a sentence that says what the report lacks, or an empty string if it is complete.
+std::string gaps_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                      const TableOptions& options) {
+  if (options.interrupted) return "PARTIAL: the scan was interrupted.";
+  std::vector<std::string> gaps;
+  if (const auto& coverage = evaluation.coverage; coverage.unknown > 0)
+    gaps.push_back(fmt::format("{} of {} not evaluated", coverage.unknown, counted(coverage.listed, "topic")));
+  if (const auto brokers = std::ranges::count_if(snapshot.brokers, &model::BrokerView::partial))
+    gaps.push_back(fmt::format("no complete statistics from {}", counted(brokers, "broker")));
+  const auto lacks_usage = [](const auto& bookie) { return !bookie.reachable || bookie.dir_usage_ratio.empty(); };
+  if (const auto bookies = std::ranges::count_if(snapshot.bookies, lacks_usage)) {
+    gaps.push_back(fmt::format("no disk usage from {}", counted(bookies, "bookie")));
+  } else if (snapshot.bookies.empty() && snapshot.scope.reports_cluster()) {
+    gaps.emplace_back("no bookie disk was checked");
+  }
+  if (gaps.empty() && !options.problems.empty()) gaps.emplace_back("some requests failed");
+  return gaps.empty() ? "" : fmt::format("Incomplete: {}.", fmt::join(gaps, "; "));
+}
+
+std::string footer(const results::Evaluation& evaluation, const TableOptions& options) {
+  constexpr std::size_t kMaxProblems = 2;
+  // The coverage counts a topic as evaluated before it is inspected, which would overstate an interrupted scan.
+  const auto coverage = options.interrupted ? "The scan was interrupted, so these results are partial. Abandoned "
+                                              "subscriptions that it did not reach are missing or shown as idle."
+                                            : coverage_text(evaluation);
+  auto text = "\n" + wrap(escape_unprintable(coverage), options.width);
+  const auto& problems = options.problems;
+  const auto shown = options.all || problems.size() <= kMaxProblems + 1 ? problems.size() : kMaxProblems;
+  for (std::size_t i = 0; i < shown; ++i)
+    text += wrap("Incomplete data: " + escape_unprintable(problems[i]), options.width);
+  if (shown < problems.size())
+    text +=
+        wrap(fmt::format("... and {} more errors; --all lists everything.", problems.size() - shown), options.width);
+  return text;
+}
+
+}  // namespace
 
 std::string title(const std::string& text, const TableOptions& options) {
   const auto line = wrap(text, options.width);
   return "\n" + (options.color ? "\x1b[1m" + line.substr(0, line.size() - 1) + "\x1b[0m\n" : line);
 }
 
-// Drops "persistent://" on a terminal to save space. pulsar-admin accepts the short form too.
-std::string topic_text(std::string_view topic, const TableOptions& options) {
+std::string short_topic_name(std::string_view topic, const TableOptions& options) {
   constexpr std::string_view kScheme = "persistent://";
   if (options.width > 0 && topic.starts_with(kScheme)) topic.remove_prefix(kScheme.size());
   return std::string(topic);
 }
 
-std::string group_topics_text(const results::Group& group, const TableOptions& options) {
-  const auto& shown = group.largest_topics;
-  std::string text = shown.size() == 1 ? "Topic: " : "Topics, largest first: ";
-  for (std::size_t i = 0; i < shown.size(); ++i) text += (i == 0 ? "" : ", ") + topic_text(shown[i].second, options);
-  if (group.topics > shown.size()) text += fmt::format(" and {} more", group.topics - shown.size());
-  return text;
-}
-
-TableRow row_of(const results::Group& group, const TableOptions& options) {
-  const auto& worst = group.worst;
-  TableRow row;
-  row.head = model::name_of(counted_state(worst));
-  row.severity = group.severity;
-  row.names = {worst.group, std::string(model::namespace_of(worst.topic))};
-  row.values = {std::to_string(group.members.total()), age_text(group), bytes_text(group.pinned.pinned_bytes),
-                bytes_text(group.pinned.reclaimable_bytes), model::name_of(worst.origin)};
-  if (group.members[counted_state(worst)] < group.members.total() || group.topics > 1 ||
-      group.silenced + group.protected_members > 0 || (group.has_one_owner && worst.owner) ||
-      group.pinned.offloaded.pinned > 0)
-    row.notes = {members_text(group)};
-  row.notes.push_back(group_topics_text(group, options));
-  return row;
-}
-
-TableRow row_of(const results::Subscription& subscription, TimeMs now, const TableOptions& options) {
-  const bool single = subscription.partitions.count == 1;
-  std::string position = "-";
-  if (!single) {
-    position = counted(subscription.partitions.count, "partition");
-  } else if (subscription.mark_delete) {
-    position = model::to_string(*subscription.mark_delete);
-  }
-  TableRow row;
-  row.head = state_text(subscription);
-  row.severity = subscription.severity;
-  row.names = {topic_text(single ? subscription.topic : results::topic_of(subscription), options),
-               std::string(subscription.cursor)};
-  const std::string bound = has_partial_sums(subscription) ? ">= " : "";
-  row.values = {age_text(subscription, now), position,
-                subscription.backlog_entries ? bound + std::to_string(*subscription.backlog_entries) : "-",
-                subscription.pinned_bytes ? bound + bytes_text(subscription.pinned_bytes) : "-",
-                bytes_text(subscription.reclaimable_bytes)};
-  row.notes = {reason_text(subscription)};
-  return row;
-}
-
-TableRow row_of(const model::Finding& finding, const TableOptions& options) {
-  TableRow row;
-  row.head = finding.rule;
-  row.severity = finding.severity;
-  row.names = {topic_text(finding.subject, options)};
-  row.values = {model::name_of(finding.severity)};
-  row.notes = {finding.summary};
-  return row;
-}
-
-// Renders the first `options.rows` items as a table with a title. Returns an empty string if there are no items.
-template <class Items, class MakeRow>
-std::string section(const std::string& name, const TableHeader& header, const Items& items, const TableOptions& options,
-                    MakeRow make_row) {
-  if (items.empty()) return {};
-  std::vector<TableRow> rows;
-  for (std::size_t i = 0; i < std::min(items.size(), options.rows); ++i) rows.push_back(make_row(items[i]));
-  auto text = title(name, options) + lay_out(header, std::move(rows), options.width, options.color);
-  if (items.size() > options.rows) {
-    text +=
-        wrap(fmt::format("... and {} more; the JSON report lists all.", items.size() - options.rows), options.width);
-  }
-  return text;
-}
-
-TableRow row_of(const model::RemovedCursor& removed, const TableOptions& options) {
-  TableRow row;
-  row.head = model::name_of(removed.state);
-  row.severity = model::Severity::kInfo;
-  row.names = {topic_text(removed.topic, options), removed.cursor};
-  row.values = {bytes_text(removed.removed_reclaimable_bytes), bytes_text(removed.freed_bytes),
-                bytes_text(removed.freed_open_bytes)};
-  if (const auto offloaded = removed.removed_reclaimable_offloaded_bytes.value_or(0); offloaded > 0) {
-    row.notes.emplace_back() =
-        fmt::format("Expected {}; freed {}.", bytes_text(removed.removed_reclaimable_bytes, offloaded),
-                    bytes_text(removed.freed_bytes, removed.freed_offloaded_bytes.value_or(0)));
-  }
-  return row;
-}
-
-}  // namespace
-
-std::string findings_table(const results::Evaluation& evaluation, const TableOptions& options) {
-  const Overview overview(evaluation);
-  std::string text = wrap(fmt::format("{}  {}{}", format_iso8601(evaluation.at_ms),
-                                      options.interrupted ? "PARTIAL: " : "", overview.headline),
-                          options.width);
-  text += section(
-      "Groups of subscriptions with similar names",
-      {"STATE", {"GROUP", "NAMESPACE"}, {"COUNT", "AGE", "PINNED", "RECLAIMABLE", "ORIGIN"}, {"ORIGIN", "PINNED"}},
-      overview.groups, options, [&](const results::Group& group) { return row_of(group, options); });
-  text += section("Subscriptions",
-                  {"STATE",
-                   {"TOPIC", "SUBSCRIPTION"},
-                   {"AGE", "MARK-DELETE", "BACKLOG", "PINNED", "RECLAIMABLE"},
-                   {"MARK-DELETE", "BACKLOG", "PINNED"}},
-                  overview.subscriptions, options,
-                  [&](const results::Subscription& row) { return row_of(row, evaluation.at_ms, options); });
-  text += section("Other findings", {"RULE", {"SUBJECT"}, {"SEVERITY"}}, overview.findings, options,
-                  [&](const model::Finding* finding) { return row_of(*finding, options); });
-  text += section(
-      "Deleted in the last 24 hours",
-      {"LAST STATE", {"TOPIC", "SUBSCRIPTION"}, {"EXPECTED", "FREED", "FROM OPEN LEDGER"}, {"FROM OPEN LEDGER"}},
-      evaluation.removed, options, [&](const model::RemovedCursor& removed) { return row_of(removed, options); });
-  if (overview.groups.empty() && overview.subscriptions.empty() && overview.findings.empty()) {
-    text += title(options.interrupted ? "No findings so far." : "No findings.", options);
-  }
-  // The coverage counts a topic as evaluated before it is inspected, which would overstate an interrupted scan.
-  const auto coverage = options.interrupted ? "The scan was interrupted, so these results are partial. Abandoned "
-                                              "subscriptions that it did not reach are missing or shown as idle."
-                                            : coverage_text(evaluation);
-  text += "\n" + wrap(escape_unprintable(coverage), options.width);
-  for (const auto& problem : options.problems)
-    text += wrap("Incomplete data: " + escape_unprintable(problem), options.width);
-  return text;
+std::string findings_table(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                           const TableOptions& options) {
+  const auto gaps = gaps_text(snapshot, evaluation, options);
+  auto top = title(headline(evaluation) + (gaps.empty() ? "" : " " + gaps), options).substr(1);
+  top += wrap(fmt::format("{}  {}", format_iso8601(evaluation.at_ms), subscriptions_text(evaluation)), options.width);
+  top += disks_text(snapshot, evaluation, options) + storage_text(evaluation.storage, options);
+  const auto bottom = footer(evaluation, options);
+  std::vector sections{subscriptions_section(evaluation, options), findings_section(evaluation, options),
+                       removed_section(evaluation, options)};
+  const bool has_findings = !sections[0].rows.empty() || !sections[1].rows.empty();
+  auto middle = fit(std::move(sections), kScreenLines - std::min(kScreenLines, lines_in(top + bottom)), options);
+  if (!has_findings) middle += title(gaps.empty() ? "No findings." : "No findings in the data that was read.", options);
+  return top + middle + bottom;
 }
 
 }  // namespace tidemark::report

@@ -1,11 +1,13 @@
 #pragma once
-// The terminal report: a summary, subscription groups, subscriptions, other findings and coverage. Names are untrusted
-// input and are escaped.
+// The terminal report: a headline, the disks, storage by cause, subscriptions, other findings and coverage. Names are
+// untrusted input and are escaped. The functions are thread-safe.
 
 #include <cstddef>
 #include <string>
+#include <string_view>
 #include <vector>
 
+#include "model/snapshot.h"
 #include "results/evaluation.h"
 
 namespace tidemark::report {
@@ -13,11 +15,18 @@ namespace tidemark::report {
 struct TableOptions {
   std::size_t width = 0;  // Terminal width; 0 means unlimited.
   bool color = false;
-  std::size_t rows = 20;              // Maximum number of rows per section.
+  bool all = false;                   // Lists everything, instead of what fits on one screen.
   std::vector<std::string> problems;  // Polling errors, shown at the end of the report.
   bool interrupted = false;           // Marks the report as the partial result of an interrupted scan.
 };
 
-std::string findings_table(const results::Evaluation& evaluation, const TableOptions& options);
+std::string findings_table(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                           const TableOptions& options);
+
+// Returns an empty line and the heading of a section. `text` must be escaped.
+std::string title(const std::string& text, const TableOptions& options);
+
+// Drops "persistent://" on a terminal to save space. pulsar-admin accepts the short form too.
+std::string short_topic_name(std::string_view topic, const TableOptions& options);
 
 }  // namespace tidemark::report

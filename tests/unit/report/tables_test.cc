@@ -36,10 +36,14 @@ std::string line_with(const std::string& text, const std::vector<std::string>& w
 
 bool contains(const std::string& text, const std::string& words) { return text.find(words) != std::string::npos; }
 
+std::string table_of(const results::Evaluation& evaluation, const TableOptions& options = {.all = true}) {
+  return findings_table(report_samples::snapshot(), evaluation, options);
+}
+
 }  // namespace
 
 TEST_CASE("the table shows groups, subscriptions, other findings and coverage") {
-  const auto text = findings_table(report_samples::evaluation(), {});
+  const auto text = table_of(report_samples::evaluation());
   CHECK(contains(text,
                  "6 abandoned, 1 idle, 1 unused, 1 unknown of 9 subscriptions; internal cursors: 1 rewound; at "
                  "least 10.8 kB pinned, 5.6 kB reclaimable; "
@@ -75,7 +79,7 @@ TEST_CASE("silenced subscriptions are marked and listed last") {
   for (auto& cursor : cursors) {
     if (cursor.cursor == "billing" || cursor.cursor == "worker-4") cursor.silence = model::Silence{"kept", {}};
   }
-  const auto text = findings_table(report_samples::evaluation(cursors), {});
+  const auto text = table_of(report_samples::evaluation(cursors), {});
   CHECK(contains(line_with(text, {"billing"}), "abandoned (silenced)"));
   CHECK(text.find("spark-7") < text.find("billing"));
   CHECK(contains(text, "3 abandoned, 1 unused on 2 topics; 1 silenced"));
@@ -89,10 +93,9 @@ TEST_CASE("a group shows an owner only if all members have the same owner") {
     cursor.owner = std::string("team-a");
     last = &cursor;
   }
-  CHECK(contains(findings_table(report_samples::evaluation(cursors), {}),
-                 "3 abandoned, 1 unused on 2 topics; owner team-a"));
+  CHECK(contains(table_of(report_samples::evaluation(cursors), {}), "3 abandoned, 1 unused on 2 topics; owner team-a"));
   last->owner = std::string("team-b");
-  CHECK_FALSE(contains(findings_table(report_samples::evaluation(cursors), {}), "owner team-a"));
+  CHECK_FALSE(contains(table_of(report_samples::evaluation(cursors), {}), "owner team-a"));
 }
 
 TEST_CASE("no line is wider than the terminal") {
@@ -100,7 +103,7 @@ TEST_CASE("no line is wider than the terminal") {
   options.problems = {"broker-1:8080: timed out"};
   for (std::size_t width = 10; width <= 200; width += width < 40 ? 3 : 10) {
     options.width = width;
-    for (const auto& line : lines_of(findings_table(report_samples::evaluation(), options))) {
+    for (const auto& line : lines_of(table_of(report_samples::evaluation(), options))) {
       INFO(width << ": " << line);
       CHECK(columns(line) <= width);
       CHECK(escape_unprintable(line) == line);
@@ -114,20 +117,20 @@ TEST_CASE("at 80 columns a row stays on one line and shortened names are repeate
       report_samples::evaluation_of({report_samples::cursor("persistent://" + topic, "billing", State::kAbandoned)});
   TableOptions options;
   options.width = 80;
-  const auto text = findings_table(evaluation, options);
+  const auto text = table_of(evaluation, options);
   CHECK_FALSE(contains(line_with(text, {"STATE", "TOPIC", "AGE", "RECLAIMABLE"}), "MARK-DELETE"));
   CHECK(contains(text, "TOPIC: " + topic));
   options.width = 160;
-  CHECK(contains(findings_table(evaluation, options), "MARK-DELETE"));
-  CHECK_FALSE(contains(findings_table(evaluation, options), "TOPIC: "));
+  CHECK(contains(table_of(evaluation, options), "MARK-DELETE"));
+  CHECK_FALSE(contains(table_of(evaluation, options), "TOPIC: "));
 }
 
 TEST_CASE("color adds only escape sequences to the text") {
   TableOptions options;
   options.width = 120;
-  const auto plain = findings_table(report_samples::evaluation(), options);
+  const auto plain = table_of(report_samples::evaluation(), options);
   options.color = true;
-  auto colored = findings_table(report_samples::evaluation(), options);
+  auto colored = table_of(report_samples::evaluation(), options);
   CHECK(contains(colored, "\x1b[33mabandoned"));
   for (auto at = colored.find('\x1b'); at != std::string::npos; at = colored.find('\x1b')) {
     colored.erase(at, colored.find('m', at) - at + 1);
@@ -136,7 +139,7 @@ TEST_CASE("color adds only escape sequences to the text") {
 }
 
 TEST_CASE("the table for an empty cluster reports no findings") {
-  const auto text = findings_table({}, {});
+  const auto text = table_of({}, {});
   CHECK(contains(text, "No subscriptions seen."));
   CHECK(contains(text, "No findings."));
   CHECK(contains(text, "Evaluated 0 of 0 topics and partitions; 0 unknown."));
@@ -153,7 +156,7 @@ TEST_CASE("a truncated section shows the number of omitted rows") {
   const auto evaluation = report_samples::evaluation_of(cursors);
   TableOptions options;
   options.rows = 5;
-  const auto text = findings_table(evaluation, options);
+  const auto text = table_of(evaluation, options);
   CHECK(contains(text, "... and 25 more; the JSON report lists all."));
   CHECK(contains(text, " s29 "));
   CHECK_FALSE(contains(text, " s24 "));
@@ -162,7 +165,7 @@ TEST_CASE("a truncated section shows the number of omitted rows") {
 TEST_CASE("the table lists polling errors") {
   TableOptions options;
   options.problems = {"broker-1:8080: timed out"};
-  CHECK(contains(findings_table({}, options), "Incomplete data: broker-1:8080: timed out"));
+  CHECK(contains(table_of({}, options), "Incomplete data: broker-1:8080: timed out"));
 }
 
 TEST_CASE("ages are formatted as exact values, bounds or ranges") {
