@@ -15,6 +15,8 @@ namespace tidemark::daemon {
 struct ServeArguments {
   ConfigArguments common;
   bool enable_reload = false;
+  std::string listen;
+  std::string state_path;
   std::string web_config_file;
 };
 int run(const ServeArguments& arguments);

@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "base/log.h"
 #include "daemon/cli/options.h"
 #include "daemon/commands/commands.h"
 #include "daemon/server/service.h"
@@ -13,6 +14,8 @@ namespace tidemark::daemon {
 
 int run(const ServeArguments& arguments) {
   auto common = arguments.common;
+  if (!arguments.listen.empty()) common.sets.push_back("listen=" + arguments.listen);
+  if (!arguments.state_path.empty()) common.sets.push_back("state.path=" + arguments.state_path);
   if (!arguments.web_config_file.empty()) common.sets.push_back("web.config_file=" + arguments.web_config_file);
   auto settings = load_settings(common);
   if (!settings) return fail(settings.error());
@@ -28,8 +31,11 @@ int run(const ServeArguments& arguments) {
   ServiceOptions options;
   options.reload = [common] { return load_settings(common); };
   options.enable_http_reload = arguments.enable_reload;
+  const bool keeps_state = !settings->state.path.empty();
   Service service(io, clock, std::move(*settings), std::move(options));
   if (auto started = service.start(); !started) return fail_input(started.error());
+  if (!keeps_state)
+    log::warning("state", "History is not saved and will be lost on restart. Pass --state DIR or set state.path.");
   io.run();
   // Service shutdown has already waited for the state files to be written. Exit without running destructors, which
   // could block on a running rule evaluation or a hung disk.

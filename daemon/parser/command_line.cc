@@ -107,6 +107,9 @@ void add_options(CLI::App& command, ServeArguments& serve) {
   add_url(command, serve.common);
   add_abandoned_after(command, serve.common);
   add_tenant(command, serve.common.tenant);
+  add_text(command, "--listen", "IP:PORT", serve.listen,
+           "Address of the web UI, metrics and API (default: 0.0.0.0:10920)");
+  add_text(command, "--state", "DIR", serve.state_path, "Directory in which history is saved across restarts");
   command.add_flag("--enable-reload", serve.enable_reload, "Allow reloads with POST /-/reload");
   add_text(command, "--web.config.file", "FILE", serve.web_config_file,
            "Prometheus web configuration file that enables TLS or authentication");
@@ -236,8 +239,10 @@ void add_examples(CLI::App& app) {
 
 The largest backlogs are inspected first. Ctrl-C prints the results so far.)");
   add(app.get_subcommand("serve"), R"(
-  tidemark serve http://localhost:8080
-  tidemark serve --config tidemark.yml)");
+  tidemark serve http://localhost:8080 --state state
+  tidemark serve --config tidemark.yml --listen 127.0.0.1:10920
+
+The web UI is at http://localhost:10920/, and the metrics are at /metrics.)");
   add(app.get_subcommand("explain"), R"(
   tidemark explain shop/orders/created billing http://localhost:8080
   tidemark explain shop/orders/created billing --config tidemark.yml
@@ -300,7 +305,7 @@ int run_command_line(int argc, const char* const* argv) {
   app.set_version_flag("--version", "tidemark " TIDEMARK_VERSION);
   app.require_subcommand(1);
   int status = kClean;
-  add_command<ServeArguments>(app, status, "serve", "Monitor clusters and export findings to Prometheus");
+  add_command<ServeArguments>(app, status, "serve", "Monitor clusters, with a web UI and Prometheus metrics");
   add_command<ScanArguments>(app, status, "scan", "Scan a cluster once and print the findings");
   add_command<ExplainArguments>(app, status, "explain", "Explain the state of a subscription and what to do");
   add_command<PlanArguments>(app, status, "plan", "Write a cleanup plan for review; tidemark-cleanup applies it");

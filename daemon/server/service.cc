@@ -100,7 +100,9 @@ Result<void> Service::listen() {
     probe_server_ = std::move(*probes);
     log::info("serve", fmt::format("Health probes enabled. port={}", probe_server_->port()));
   }
-  log::info("serve", fmt::format("HTTP server listening on {}, port {}", host, server_->port()));
+  const bool tls = web_config_ && web_config_->policy()->tls_context() != nullptr;
+  const urls::Origin origin(tls, host == "0.0.0.0" || host == "::" ? "localhost" : host, server_->port());
+  log::info("serve", fmt::format("HTTP server listening on {}, port {}. url={}/", host, server_->port(), origin.url()));
   if (context_.options.on_listening) context_.options.on_listening(server_->port());
   return {};
 }

@@ -201,7 +201,8 @@ class Daemon:
         return (self.folder.path / "stdout").read_text(errors="replace")
 
     def log_lines(self, text):
-        return [line for line in self.log_text().splitlines() if text in line]
+        """Leaves out the warning that every daemon without a state directory logs at startup."""
+        return [line for line in self.log_text().splitlines() if text in line and "History is not saved" not in line]
 
     def request(self, path, method="GET", headers=None):
         """Returns (status, headers with lower-case names, body bytes)."""

@@ -1,6 +1,7 @@
 """The HTTP endpoints of `tidemark serve`: health, metrics and findings. tests/integration/api covers those of the web UI."""
 import gzip
 import json
+import re
 import shutil
 import socket
 import subprocess
@@ -8,7 +9,7 @@ import unittest
 import urllib.parse
 
 from support.fake_broker import Broker
-from support.program import Daemon, families, parse_metrics, run
+from support.program import ROOT, Daemon, Folder, families, parse_metrics, run
 from support.waiting import wait_until
 
 
@@ -49,6 +50,32 @@ class Health(unittest.TestCase):
         self.assertEqual(result.out, "")
         self.assertEqual(len(result.err.splitlines()), 1, result)
         self.assertIn(f"127.0.0.1:{port}: address in use", result.err)
+
+
+class Options(unittest.TestCase):
+    def test_listen_and_state_override_the_configuration(self):
+        with Broker() as broker, Folder() as folder:
+            with Daemon(broker.url, arguments=("--listen", "0.0.0.0:0", "--state", str(folder.path / "state"))) as daemon:
+                daemon.wait_ready()
+                self.assertIn(f"listening on 0.0.0.0, port {daemon.port}. url=http://localhost:{daemon.port}/\n", daemon.log_text())
+                self.assertNotIn("History is not saved", daemon.log_text())
+            self.assertTrue(any(file.stat().st_size for file in (folder.path / "state").iterdir()))
+
+    def test_warning_without_state(self):
+        with Broker() as broker, Daemon(broker.url) as daemon:
+            daemon.wait_ready()
+            self.assertRegex(daemon.log_text(), r" warning .*History is not saved.*--state DIR")
+
+    def test_invalid_listen_address(self):
+        result = run("serve", "http://127.0.0.1:1", "--listen", "10920")
+        self.assertEqual(result.code, 2, result)
+        self.assertIn("use IP:PORT", result.err)
+
+    def test_help_names_the_web_ui_and_the_default_address(self):
+        text = run("serve", "--help").out
+        default = re.search(r"^\| `listen` \| `(.*?)`", (ROOT / "docs/reference/configuration.md").read_text(), re.M)[1]
+        self.assertIn(default, text)
+        self.assertIn("web UI", text)
 
 
 class Metrics(WithDaemon):
