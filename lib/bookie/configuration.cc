@@ -23,6 +23,12 @@ void set_switch(Configuration& self, const Scalar& value) {
   self.*Member = as_flag(value);
 }
 
+void set_max_log_bytes(Configuration& self, const Scalar& value) {
+  const auto text = value.as_text();
+  const auto bytes = text ? parse_number<std::int64_t>(*text) : value.as_integer();
+  self.max_log_bytes = bytes > 0 ? bytes : std::nullopt;
+}
+
 const Shape<Configuration>& configuration_shape() {
   static const auto shape = [] {
     Shape<Configuration> fields;
@@ -30,7 +36,8 @@ const Shape<Configuration>& configuration_shape() {
         .set<set_ratio<&Configuration::disk_usage_warn_threshold>>("diskUsageWarnThreshold")
         .set<set_switch<&Configuration::forced_when_full>>("isForceGCAllowWhenNoSpace")
         .set<set_switch<&Configuration::read_only_on_any_disk>>("readOnlyModeOnAnyDiskFullEnabled")
-        .set<set_switch<&Configuration::read_only_mode>>("readOnlyModeEnabled");
+        .set<set_switch<&Configuration::read_only_mode>>("readOnlyModeEnabled")
+        .set<set_max_log_bytes>("logSizeLimit");
     return fields;
   }();
   return shape;

@@ -2,6 +2,7 @@
 // Decodes GET /api/v1/config/server_config of the bookie admin API. The response lists only explicitly set keys. It is
 // the only source of the disk usage at which a bookie stops accepting writes.
 
+#include <cstdint>
 #include <optional>
 #include <string_view>
 
@@ -16,6 +17,7 @@ struct Configuration {
   std::optional<bool> forced_when_full;             // isForceGCAllowWhenNoSpace: compact even on a full disk
   std::optional<bool> read_only_on_any_disk;        // readOnlyModeOnAnyDiskFullEnabled
   std::optional<bool> read_only_mode;               // readOnlyModeEnabled
+  std::optional<std::int64_t> max_log_bytes;        // logSizeLimit: the size at which an entry log is closed
 };
 
 // Decodes a bookie's configuration. Fails with kMalformed or kTruncated for invalid JSON. Thread-safe.

@@ -35,6 +35,7 @@ struct Sums {
   Sum added;
   Sum recovered;
   Sum total;
+  Sum logs;
   Sum reclaimed;
   Sum collections;
   Sum hits;
@@ -56,6 +57,8 @@ constexpr std::array kSummed{
     Summed{"bookie_BOOKIE_ADD_ENTRY_count", true, &Sums::added},
     Summed{"bookie_BOOKIE_RECOVERY_ADD_ENTRY_count", true, &Sums::recovered},
     Summed{"bookie_ENTRY_LOG_SPACE_BYTES", false, &Sums::total},
+    Summed{"bookie_ACTIVE_ENTRY_LOG_TOTAL", false, &Sums::logs},
+    Summed{"bookie_ACTIVE_ENTRY_LOG_COUNT", false, &Sums::logs},  // metric name before BookKeeper 4.16
     Summed{"bookie_RECLAIMED_DELETION_SPACE_BYTES", false, &Sums::reclaimed},
     Summed{"bookie_RECLAIMED_COMPACTION_SPACE_BYTES", false, &Sums::reclaimed},
     Summed{"bookie_THREAD_RUNTIME_count", true, &Sums::collections},
@@ -98,7 +101,8 @@ class MetricsDecoder {
     auto& view = metrics_.view;
     if (sums_.collected) view.live_bytes = sums_.live.known();
     view.recovered_bytes = recovered_bytes();
-    view.logs = {sums_.total.known(), sums_.reclaimed.known(), sums_.collections.known()};
+    view.logs = {sums_.total.known(), sums_.reclaimed.known(), sums_.collections.known(), sums_.logs.known(),
+                 sums_.written.known()};
     view.read_cache = {sums_.hits.known(), sums_.misses.known(), sums_.fills.known(), sums_.entries.known()};
     view.reachable = true;
     return std::move(metrics_);

@@ -186,6 +186,7 @@ Result<void> Bookies::ingest_configuration(Bookie& bookie, const model::Exchange
   bookie.view.when_full = {decoded->read_only_on_any_disk, decoded->read_only_mode};
   bookie.view.compaction.suspends_at = decoded->disk_usage_warn_threshold;
   bookie.view.compaction.forced_when_full = decoded->forced_when_full;
+  bookie.view.compaction.max_log_bytes = decoded->max_log_bytes;
   return {};
 }
 

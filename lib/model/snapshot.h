@@ -275,6 +275,8 @@ struct EntryLogs {
   std::optional<std::int64_t> total_bytes;      // entry log size including deleted data (BookKeeper 4.18 and later)
   std::optional<std::int64_t> reclaimed_bytes;  // bytes reclaimed since the bookie started
   std::optional<std::int64_t> collections;      // garbage collection runs since the bookie started
+  std::optional<std::int64_t> count;            // number of entry logs
+  std::optional<std::int64_t> written_bytes;    // bytes added since the bookie started, also to open entry logs
 };
 
 // Read-ahead cache counters since the bookie started. Up to BookKeeper 4.14, hits include write cache hits.
@@ -289,8 +291,9 @@ struct ReadCache {
 struct Compaction {
   std::optional<bool> major_suspended;
   std::optional<bool> minor_suspended;
-  std::optional<bool> forced_when_full;  // bookie setting isForceGCAllowWhenNoSpace
-  std::optional<double> suspends_at;     // disk usage ratio (0 to 1) above which major compaction is suspended
+  std::optional<bool> forced_when_full;       // bookie setting isForceGCAllowWhenNoSpace
+  std::optional<double> suspends_at;          // disk usage ratio (0 to 1) above which major compaction is suspended
+  std::optional<std::int64_t> max_log_bytes;  // bookie setting logSizeLimit
 };
 
 // Bookie settings that decide the effect of a full disk. A field is empty unless the bookie reports it as set.
@@ -350,7 +353,7 @@ struct Snapshot {
   std::string cluster;
   MonitoringScope scope;
   bool filtered = false;  // the snapshot covers only one tenant, namespace or topic
-  std::string version;  // Pulsar version, such as "4.0.7"; empty if unknown
+  std::string version;    // Pulsar version, such as "4.0.7"; empty if unknown
   ProtectionMarks protection_marks;
   std::map<std::string, NamespaceView> namespaces;
   // Topic-level policies, keyed by topic name without "-partition-N".

@@ -29,4 +29,12 @@ TEST_CASE("the compaction settings of a bookie are decoded") {
   CHECK_FALSE(decode_configuration("{}").value().disk_usage_warn_threshold);
 }
 
+TEST_CASE("the entry log size limit is decoded and validated") {
+  CHECK(decode_configuration(R"({"logSizeLimit":"8388608"})").value().max_log_bytes == 8388608);
+  for (const auto* none : {"{}", R"({"logSizeLimit":"0"})", R"({"logSizeLimit":"1GiB"})"}) {
+    INFO(none);
+    CHECK_FALSE(decode_configuration(none).value().max_log_bytes);
+  }
+}
+
 }  // namespace configuration_test

@@ -169,6 +169,8 @@ TEST_CASE("garbage collection and read cache metrics are decoded for each BookKe
   CHECK(running.live_bytes == 35511010);
   CHECK(running.logs.reclaimed_bytes == 0);
   CHECK(running.logs.collections == 16);
+  CHECK(running.logs.written_bytes == 36084475);
+  CHECK(running.logs.count > 0);
   CHECK_FALSE(running.logs.total_bytes);
   CHECK(running.read_cache.hits == 0);
   CHECK(running.read_cache.entries == 0);
@@ -178,6 +180,7 @@ TEST_CASE("garbage collection and read cache metrics are decoded for each BookKe
   CHECK(newest.logs.collections == 9);
   const auto oldest = decode_metrics(sample("2.8.2")).value().view;
   CHECK(oldest.logs.collections == 2);
+  CHECK(oldest.logs.count == 0);
   CHECK(oldest.logs.reclaimed_bytes == 0);
   CHECK(oldest.read_cache.hits == 0);
   CHECK(oldest.read_cache.misses == 0);
