@@ -65,9 +65,7 @@ PollDetails::PollDetails(const PollDetails& previous, const PollResult& result, 
   };
   copy_usage(detect::kAllDisks);
   for (const auto& bookie : result.snapshot->bookies) {
-    for (const auto* directories : {&bookie.dir_usage_ratio, &bookie.index_usage_ratio}) {
-      for (const auto& [directory, ratio] : *directories) copy_usage(detect::disk_series(bookie.name, directory));
-    }
+    for (const auto& [dir, ratio] : detect::all_directories(bookie)) copy_usage(detect::disk_series(bookie.name, dir));
   }
 }
 

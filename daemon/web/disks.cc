@@ -56,8 +56,7 @@ void write_bookie(JsonWriter& json, const PollResult& poll, const model::BookieV
   json.member("live_bytes", bookie.live_bytes);
   json.member("limit_ratio", detect::usage_limit_of(bookie));
   json.member("writes_stop_ms", detect::write_stop_ms(bookie, poll.evaluation->disks));
-  auto disks = bookie.dir_usage_ratio;
-  disks.insert(bookie.index_usage_ratio.begin(), bookie.index_usage_ratio.end());
+  const auto disks = detect::all_directories(bookie);
   write_objects(json, "disks", disks, [&](const auto& disk) {
     const bool index = disk.first.starts_with(model::kIndexDirPrefix);
     json.member("directory", disk.first.substr(index ? model::kIndexDirPrefix.size() : 0));

@@ -392,8 +392,23 @@ groups:
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_growth_flat_traffic
           ui_url: https://tidemark.example.com/#/?cluster={{ urlquery $labels.pulsar_cluster }}
 
+      # Needs no history. A disk that has a forecast raises one of the next two alerts instead.
+      - alert: TidemarkDiskNearLimit
+        expr: object:tidemark_finding:recent{rule="disk_full_forecast", severity="warning", cause="near_limit"}
+        for: 5m
+        keep_firing_for: 1h # Lasts until TidemarkDiskFullForecast fires, and covers a bookie restart.
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            A disk of bookie {{ $labels.bookie }} in cluster {{ $labels.pulsar_cluster }} is nearly full.
+          description: >-
+            A ledger or index disk is close to its usage limit, at which the bookie becomes read-only or fails.
+          runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
+          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
+
       - alert: TidemarkDiskFullForecast
-        expr: object:tidemark_finding:recent{rule="disk_full_forecast", severity="warning"}
+        expr: object:tidemark_finding:recent{rule="disk_full_forecast", severity="warning", cause=""}
         for: 30m
         keep_firing_for: 4d # Lower weekend traffic can interrupt the trend.
         labels:

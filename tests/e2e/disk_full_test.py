@@ -4,10 +4,9 @@ By default BookKeeper suspends compaction on a full disk, so deleted ledgers kee
 recovers without intervention.
 """
 import contextlib
-import json
-import re
+import shlex
+import subprocess
 import time
-import urllib.request
 
 import pytest
 
@@ -141,7 +140,7 @@ def test_full_bookie_stays_read_only_until_the_suggested_remedy_is_applied(versi
         assert (evidence["major_compaction_suspended"], evidence["minor_compaction_suspended"], evidence["isForceGCAllowWhenNoSpace"]) == (True, True, False)
         assert evidence["garbage_bytes"] > 0.5 * evidence["stored_bytes"] > 0, evidence
         assert "bookie_read_only" in bookie_log.latest
-        apply_remedy(cluster.bookies[0], evidence["remedy"])
+        subprocess.run(shlex.split(evidence["command"]), check=True, timeout=60)
         bookie_log.wait_resolved("reclaim_stuck", 120)
         check_recovery(daemon, bookie_log)
 
@@ -153,16 +152,8 @@ def test_full_bookie_recovers_with_forced_garbage_collection(version):
         assert "reclaim_stuck" not in bookie_log.first
 
 
-def apply_remedy(bookie, remedy):
-    """Sends the HTTP request that a finding gives as its remedy."""
-    method, path, body = re.search(r"([A-Z]+) (/\S+) with [a-z ]*(\{[^}]*\})", remedy).groups()
-    json.loads(body)
-    with urllib.request.urlopen(urllib.request.Request(bookie.url + path, body.encode(), method=method), timeout=60) as response:
-        response.read()
-
-
 def check_forecast(daemon, bookie_log):
-    forecast = bookie_log.wait_for("disk_full_forecast", 120)
+    forecast = bookie_log.wait_for("disk_full_forecast", 120, lambda evidence: "full_ms" in evidence)
     evidence = forecast["evidence"]
     assert bookie_log.poll() and "bookie_read_only" not in bookie_log.first
     assert evidence["full_earliest_ms"] <= evidence["full_ms"] <= evidence["full_latest_ms"]

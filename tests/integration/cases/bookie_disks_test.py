@@ -55,7 +55,16 @@ def test_forecast_names_the_first_full_disk_and_its_effect(tmp_path, ledgers, in
 
 
 def test_nearly_full_disks_that_do_not_grow_have_no_forecast(tmp_path):
-    assert "disk_full_forecast" not in findings(tmp_path, [(93, 0), (30, 2)], [(94, 0), STEADY], {ANY_DISK: "true"})
+    found = findings(tmp_path, [(93, 0), (30, 2)], [(94, 0), STEADY], {ANY_DISK: "true"})
+    finding = found["disk_full_forecast"]
+    assert (finding["severity"], finding["summary"]) == ("warning", "The index disk d0 is 94.0% full, and its limit is 95%.")
+    assert finding["evidence"]["cause"] == "near_limit" and "full_ms" not in finding["evidence"]
+    assert "writable_bookies_low" not in found
+
+
+def test_forecast_also_names_another_disk_that_is_near_its_limit(tmp_path):
+    summary = findings(tmp_path, [(94, 0)], [FULL_IN_48H], {})["disk_full_forecast"]["summary"]
+    assert summary.startswith("The index disk d0 is 87.0% full and growing") and summary.endswith(" Disk is 94.0% full.")
 
 
 @pytest.mark.parametrize("usages, writable, stuck", [

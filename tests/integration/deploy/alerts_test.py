@@ -52,6 +52,7 @@ FAULT_ALERTS = {
     "TidemarkTopicsLoaded": ("discard", {}),
     "TidemarkBookiesUnreadable": ("platform", {}),
     "TidemarkDiskFullSoon": ("pager", {}),
+    "TidemarkDiskNearLimit": ("platform", {}),
     "TidemarkExpirationAtRisk": ("platform", {"subscription": "forecast"}),
 }
 
@@ -121,6 +122,16 @@ def test_read_only_bookie_inhibits_only_its_own_forecast(stack):
     assert not stack.alerts("TidemarkDiskFullForecast", bookie=bookie, injected="true")
     set_read_only(stack, bookie, False)
     stack.wait_resolved("TidemarkBookieReadOnly", bookie=bookie)
+
+
+def test_disk_near_its_limit_is_not_notified_beside_another_disk_alert(stack):
+    labels = {"severity": "warning", "pulsar_cluster": "injected", "injected": "true"}
+    others = ["TidemarkBookieReadOnly", "TidemarkDiskFullSoon", "TidemarkDiskFullForecast", "TidemarkReclaimStuck"]
+    alerts = [*((name, name) for name in others), *(("TidemarkDiskNearLimit", bookie) for bookie in (*others, "alone"))]
+    request(f"http://{stack.addresses['alertmanager']}/api/v2/alerts", "POST",
+            [{"labels": labels | {"alertname": name, "bookie": bookie}} for name, bookie in alerts])
+    stack.wait_firing("platform", "TidemarkDiskNearLimit", bookie="alone")
+    assert {alert["labels"]["bookie"] for alert in stack.alerts("TidemarkDiskNearLimit", injected="true")} == {"alone"}
 
 
 def test_findings_for_generated_names_share_one_notification(stack):

@@ -121,6 +121,8 @@ class FaultyCluster(contextlib.ExitStack):
         self.unreadable = self.enter_context(Broker([]))  # A bookie without a metrics endpoint.
         self.read_only = self.enter_context(Broker([]))  # Gives shard 0 a finding that exceeds its series limit.
         self.read_only.override("/metrics", content_type="text/plain", body="bookie_SERVER_STATUS 0\n")
+        self.nearly_full = self.enter_context(Broker([]))  # A bookie whose disk does not grow.
+        self.nearly_full.override("/metrics", content_type="text/plain", body="bookie_SERVER_STATUS 1\nbookie_ledger_dir__data_usage 93\n")
         self.fills_since = time.time()
         self.orphan_ledgers = {"7": ledger_metadata(f"{NAMESPACE}/persistent/orders")}
         self.bookie.override("/metrics", content_type="text/plain", pieces=lambda _: [self.metrics().encode()])
@@ -139,7 +141,9 @@ class FaultyCluster(contextlib.ExitStack):
         self.faulty.topics = [repaired(topic) for topic in self.faulty.topics]
         self.faulty.loaded = None
         self.fills_since = None
-        self.unreadable.override("/metrics", content_type="text/plain", body=self.metrics())
+        self.nearly_full.clear_overrides()
+        for bookie in (self.unreadable, self.nearly_full):
+            bookie.override("/metrics", content_type="text/plain", body=self.metrics())
 
     def configure_shard(self, shard, **sections):
         """Writes the configuration of one of the two shards that monitor `healthy`, and returns its path."""
@@ -156,6 +160,7 @@ class FaultyCluster(contextlib.ExitStack):
         return {
             "faulty": ["serve", self.faulty.url, *overrides(
                 clusters__0__bookies__urls__0=self.bookie.url, clusters__0__bookies__urls__1=self.unreadable.url,
+                clusters__0__bookies__urls__2=self.nearly_full.url,
                 poll__interval="300ms", poll__topology_interval="1s", poll__topic_requests_per_second=1000,
                 detect__abandoned_after="1m", detect__rhythm_merge="1s", detect__disk_window="2m", detect__disk_min_history="15s", detect__held_min_bytes=1)],
             "shard-0": ["serve", "--config", self.configure_shard(0, memory={"max_bytes": "41MiB"}, metrics={"max_finding_series": 0})],

@@ -43,6 +43,7 @@ FINDING_ALERTS = {
     "TidemarkDelayedOutlivesTtl": ("delayed_outlives_ttl", "warning", CURSOR, 1, 15),
     "TidemarkTtlRetention": ("ttl_retention", "info", NAMESPACE | {"cause": "acknowledged"}, 60, 20),
     "TidemarkDiskGrowthFlatTraffic": ("disk_growth_flat_traffic", "warning", BOOKIE, 30, 7 * DAY + 5),
+    "TidemarkDiskNearLimit": ("disk_full_forecast", "warning", BOOKIE | {"cause": "near_limit"}, 5, 65),
     "TidemarkDiskFullForecast": ("disk_full_forecast", "warning", BOOKIE, 30, 4 * DAY + 5),
     "TidemarkDiskFullSoon": ("disk_full_forecast", "critical", BOOKIE, 10, 365),
     "TidemarkReclaimStuck": ("reclaim_stuck", "warning", BOOKIE, 15, 20),
@@ -100,6 +101,10 @@ SCENARIOS = {
     "unused or briefly abandoned group": ("TidemarkSubscriptionAbandoned", GROUP, [], range(30), [
         series("tidemark_group_subscriptions", "3x7 stale", state="abandoned", **GROUP),
         series("tidemark_group_subscriptions", "3x30", state="unused", **GROUP)]),
+    "near its limit without a forecast": ("TidemarkDiskFullForecast", BOOKIE, [], [30, 60], [
+        series("tidemark_finding", "1x60", rule="disk_full_forecast", severity="warning", cause="near_limit", **BOOKIE)]),
+    "forecast to fill": ("TidemarkDiskNearLimit", BOOKIE, [], [30, 60], [
+        series("tidemark_finding", "1x60", rule="disk_full_forecast", severity=severity, **BOOKIE) for severity in ("warning", "critical")]),
     "bookie starts": ("TidemarkBookieUnregistered", BOOKIE, [], range(10), [
         series("tidemark_finding", "1x1 stale", rule="bookie_unregistered", severity="critical", **BOOKIE)]),
     "target is down in a job shared with other programs": ("TidemarkDown", TARGET, [17], [10, 15, 38], [

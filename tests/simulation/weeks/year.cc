@@ -241,6 +241,7 @@ void run_leak(const Options& options, const Scenario& scenario, Checker& checker
     if (at < kLeakBegins) return;
     for (const auto& line : forecasts.check(monitored, evaluation)) checker.fail(at, scenario.name, line);
     for (const auto& finding : evaluation.findings) {
+      if (cause_of(finding) == "near_limit") continue;  // It has the rule name of a forecast, but does not replace one.
       for (std::size_t i = 0; i < alerts.size(); ++i) {
         if (!matches(finding, scenario.expected[i])) continue;
         alerts[i].record(finding, at, before);

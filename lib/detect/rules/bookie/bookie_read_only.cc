@@ -1,6 +1,7 @@
 // An unreachable bookie keeps its last status, so the finding stays until the bookie reports that it is writable.
 #include <fmt/format.h>
 
+#include "detect/rules/bookie/garbage.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/rule.h"
@@ -39,7 +40,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
   for (const auto& bookie : c.snapshot.bookies) {
     if (bookie.status != kReadOnly) continue;
     auto& finding = out.add_bookie_status(bookie);
-    finding.summary = summary_of(bookie);
+    finding.summary = summary_of(bookie) + compaction_hint(bookie, c.store);
     auto percent = usage_of(bookie);
     if (percent) *percent *= kPercent;
     std::optional<std::int64_t> writable;
@@ -65,7 +66,8 @@ extern constexpr Rule kRule{
     .inputs = kBookieMetrics,
     .description = "A bookie is read-only.",
     .remedy =
-        "Free or add disk space. If `stuck` is true in the evidence, make the bookie writable again or restart it.",
+        "Free or add disk space, and force a compaction after deleting data. If `stuck` is true in the evidence, make "
+        "the bookie writable again or restart it.",
     .check_cluster = check,
 };
 

@@ -29,8 +29,54 @@ bool is_nearly_full(const model::BookieView& bookie) {
   return bookie.status == kReadOnly || usage_of(bookie).value_or(0) >= suspends_at(bookie);
 }
 
+// Returns the used space of the ledger disks as of the bookie's last response.
+std::optional<double> used_bytes_of(const model::BookieView& bookie) {
+  if (!bookie.capacity_bytes || bookie.dir_usage_ratio.empty()) return std::nullopt;
+  double sum = 0;
+  for (const auto& [dir, ratio] : bookie.dir_usage_ratio) sum += ratio;
+  return sum / static_cast<double>(bookie.dir_usage_ratio.size()) * static_cast<double>(*bookie.capacity_bytes);
+}
+
+bool is_most_of_used_space(const model::BookieView& bookie, double bytes) {
+  const auto used = used_bytes_of(bookie);
+  return used && 2 * bytes >= *used;
+}
+
+// Returns the size that the closed entry logs have if all of them are full.
+double max_logs_bytes(const model::BookieView& bookie) {
+  constexpr std::int64_t kDefaultLogBytes = 1LL << 30;  // default of BookKeeper's logSizeLimit
+  return static_cast<double>(bookie.logs.count.value_or(0)) *
+         static_cast<double>(bookie.compaction.max_log_bytes.value_or(kDefaultLogBytes));
+}
+
+// Estimates the size of the closed entry logs from one sample. The used disk space is only an upper bound, because it
+// includes indexes, other files and the data written since the last garbage collection.
+std::optional<std::int64_t> estimate_logs_bytes(const model::BookieView& bookie, std::int64_t live_bytes) {
+  const auto& logs = bookie.logs;
+  if (!logs.count || !logs.written_bytes || !logs.reclaimed_bytes) return std::nullopt;
+  const auto used = used_bytes_of(bookie);
+  const auto max = max_logs_bytes(bookie);
+  // The counters start at zero after a restart, so use them only if they account for the live data. The margin allows
+  // for entry headers, which they leave out.
+  const auto kept = static_cast<double>(*logs.written_bytes - *logs.reclaimed_bytes);
+  if (kept >= 0.9 * static_cast<double>(live_bytes)) {
+    const auto closed = static_cast<double>(*logs.count);
+    const auto open = static_cast<double>(std::max<std::size_t>(1, bookie.dir_usage_ratio.size()));
+    return rounded(std::min({kept * closed / (closed + open), max, used.value_or(max)}));
+  }
+  // Otherwise assume full entry logs if that agrees with the used space. A nearly full bookie closes its logs early.
+  if (!is_nearly_full(bookie) && is_most_of_used_space(bookie, max) && max <= *used) return rounded(max);
+  return std::nullopt;
+}
+
+std::string compaction_command(const model::BookieView& bookie) {
+  return R"(curl -X PUT -d '{"forceMajor":true,"forceMinor":true}' http://)" + bookie.name + "/api/v1/bookie/gc";
+}
+
 struct GarbageState : RuleState {
-  std::int64_t stored_bytes = 0;  // lower bound for the size of the entry logs
+  // Lower bound for the size of the entry logs. When the live data shrinks, this size stays until the bookie reports
+  // reclaimed space or its disk usage drops.
+  std::int64_t stored_bytes = 0;
   // The bookie's reclaimed-bytes counter at the last poll.
   std::optional<std::int64_t> reclaimed_bytes;
   std::optional<std::int64_t> usage;  // mean usage of the ledger directories, in millionths
@@ -40,9 +86,11 @@ struct GarbageState : RuleState {
   Timestamp since;
   std::optional<std::int64_t> reclaimed_at_start;
   std::optional<std::int64_t> collections_at_start;
+  std::int64_t predates_monitoring = 0;  // 1 if Garbage::predates_monitoring is true
 
   auto fields() {
-    return std::tie(stored_bytes, reclaimed_bytes, usage, dirs, since, reclaimed_at_start, collections_at_start);
+    return std::tie(stored_bytes, reclaimed_bytes, usage, dirs, since, reclaimed_at_start, collections_at_start,
+                    predates_monitoring);
   }
 };
 constexpr StateTable<GarbageState> kGarbage{"garbage"};
@@ -64,20 +112,31 @@ void update_stored_bytes(const model::BookieView& bookie, GarbageState& state) {
   state.reclaimed_bytes = bookie.logs.reclaimed_bytes;
 }
 
+std::optional<DeletedBytes> deleted_bytes(const model::BookieView& bookie, const GarbageState& state) {
+  if (!bookie.live_bytes) return std::nullopt;
+  const auto live = *bookie.live_bytes;
+  if (bookie.logs.total_bytes) return DeletedBytes{std::max(live, *bookie.logs.total_bytes) - live, false};
+  const auto estimate = estimate_logs_bytes(bookie, live);
+  if (!estimate && state.stored_bytes <= live) return std::nullopt;
+  return DeletedBytes{std::max({live, estimate.value_or(0), state.stored_bytes}) - live, true};
+}
+
 // Tracks how long a bookie's entry logs have been at least half garbage. The timer restarts when the bookie restarts or
 // reclaims 10% of the garbage. Less does not count, because a bookie reclaims a little even with compaction suspended.
 void update_timer(const model::BookieView& bookie, TimeMs now, GarbageState& state) {
   constexpr std::int64_t kDefaultMinBytes = 1LL << 30;
   const auto min_bytes = bookie.capacity_bytes ? *bookie.capacity_bytes / 20 : kDefaultMinBytes;
-  const auto garbage = state.stored_bytes - bookie.live_bytes.value_or(0);
+  const auto garbage = deleted_bytes(bookie, state).value_or(DeletedBytes{}).bytes;
   const bool restarted = bookie.logs.collections < state.collections_at_start;
   const bool progressed = 10 * counter_increase(state.reclaimed_at_start, *bookie.logs.reclaimed_bytes) >= garbage;
-  if (!bookie.live_bytes || 2 * garbage < state.stored_bytes || garbage < min_bytes) {
+  if (!bookie.live_bytes || garbage < *bookie.live_bytes || garbage < min_bytes) {
     state.since = {};
   } else if (state.since.ms == 0 || restarted || progressed) {
     state.since = {now};
     state.reclaimed_at_start = bookie.logs.reclaimed_bytes;
     state.collections_at_start = bookie.logs.collections;
+    state.predates_monitoring =
+        state.updated_ms == 0 && is_most_of_used_space(bookie, static_cast<double>(garbage)) ? 1 : 0;
   }
 }
 
@@ -93,15 +152,34 @@ void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& 
   }
 }
 
+std::optional<DeletedBytes> deleted_bytes_of(const model::BookieView& bookie, const history::TimeSeriesStore& store) {
+  return deleted_bytes(bookie, kGarbage.load(store, bookie.name));
+}
+
+std::string compaction_hint(const model::BookieView& bookie, const history::TimeSeriesStore& store) {
+  const auto used = used_bytes_of(bookie);
+  if (!used || !bookie.live_bytes || usage_of(bookie) < suspends_at(bookie)) return {};
+  const auto deleted = deleted_bytes_of(bookie, store);
+  if (deleted && is_most_of_used_space(bookie, static_cast<double>(deleted->bytes)))
+    return " Most of the used space is deleted data that awaits compaction.";
+  // The estimate misses data that was written before the bookie's last restart.
+  const auto max_deleted = std::min(max_logs_bytes(bookie), *used) - static_cast<double>(*bookie.live_bytes);
+  if (bookie.logs.total_bytes || !is_most_of_used_space(bookie, max_deleted)) return {};
+  return fmt::format(
+      " Live data was only {} at the last garbage collection. If the rest is deleted data, force a compaction: {}",
+      format_bytes(*bookie.live_bytes), compaction_command(bookie));
+}
+
 std::vector<Garbage> find_garbage(const ClusterContext& c) {
   std::vector<Garbage> found;
   for (const auto& bookie : c.snapshot.bookies) {
     const auto state = kGarbage.load(c.store, bookie.name);
-    if (state.since.ms == 0 || !bookie.live_bytes || !bookie.logs.reclaimed_bytes) continue;
+    const auto deleted = deleted_bytes(bookie, state);
+    if (state.since.ms == 0 || !deleted || !bookie.logs.reclaimed_bytes) continue;
     // Time during which the bookie is unreachable does not count toward the age of its garbage, because the bookie may
     // be reclaiming space.
     const auto since_ms = state.since.ms + c.snapshot.at_ms - state.updated_ms;
-    found.push_back({bookie, *bookie.live_bytes, state.stored_bytes, since_ms, {}});
+    found.push_back({bookie, *bookie.live_bytes, *deleted, since_ms, {}, state.predates_monitoring != 0});
     if (bookie.logs.collections && state.collections_at_start)
       found.back().collections = *bookie.logs.collections - *state.collections_at_start;
   }
@@ -126,23 +204,27 @@ bool is_reclaim_stuck(const Garbage& garbage, TimeMs now) {
   const auto suspended = is_suspended(bookie);
   if (!is_nearly_full(bookie) || suspended == false) return false;
   const Duration elapsed{now - garbage.since_ms};
-  if (elapsed >= kMaxWait) return true;
+  if (garbage.predates_monitoring || elapsed >= kMaxWait) return true;
   return had_two_gc_runs(garbage, now) && (suspended || elapsed >= kMinorCompaction);
 }
 
 model::Finding& add_garbage_finding(const Garbage& garbage, std::string_view explanation, RuleOutput& out) {
   const auto& bookie = garbage.bookie;
   auto& finding = out.add(bookie.name);
-  finding.summary = fmt::format("Deleted data takes up {} of at least {} in entry logs. {}",
-                                format_bytes(garbage.stored_bytes - garbage.live_bytes),
-                                format_bytes(garbage.stored_bytes), explanation);
+  const auto stored = garbage.live_bytes + garbage.deleted.bytes;
+  finding.summary =
+      fmt::format("Deleted data takes up {}{} of {} in entry logs. {}", garbage.deleted.estimated ? "about " : "",
+                  format_bytes(garbage.deleted.bytes), format_bytes(stored), explanation);
+  if (is_nearly_full(bookie)) finding.summary += " Force a compaction: " + compaction_command(bookie);
   finding.since_ms = garbage.since_ms;
   auto percent = usage_of(bookie);
   if (percent) *percent *= kPercent;
   finding.evidence = {{"usage_percent", fact_of(percent)},
                       {"live_bytes", garbage.live_bytes},
-                      {"stored_bytes", garbage.stored_bytes},
-                      {"garbage_bytes", garbage.stored_bytes - garbage.live_bytes},
+                      {"stored_bytes", stored},
+                      {"garbage_bytes", garbage.deleted.bytes},
+                      {"estimated", garbage.deleted.estimated},
+                      {"command", compaction_command(bookie)},
                       {"garbage_collections", fact_of(garbage.collections)},
                       {"major_compaction_suspended", fact_of(bookie.compaction.major_suspended)},
                       {"minor_compaction_suspended", fact_of(bookie.compaction.minor_suspended)},

@@ -20,7 +20,8 @@ void pending_on_bookie(const Garbage& garbage, TimeMs now, RuleOutput& out) {
     add_garbage_finding(garbage, explanation, out).evidence.emplace_back("cause", cause);
   };
   if (is_suspended(garbage.bookie) == true) return report("suspended", "Compaction is suspended.");
-  if (had_two_gc_runs(garbage, now)) return report("garbage", "The space is waiting for compaction.");
+  if (garbage.predates_monitoring || had_two_gc_runs(garbage, now))
+    return report("garbage", "The space is waiting for compaction.");
   report("reclaiming", "Garbage collection is in progress.");
 }
 

@@ -1,5 +1,3 @@
-#include <string_view>
-
 #include "detect/rules/bookie/garbage.h"
 #include "detect/rules/rule.h"
 
@@ -12,7 +10,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     const auto* explanation = is_suspended(garbage.bookie)
                                   ? "No space is being reclaimed because compaction is suspended."
                                   : "No space is being reclaimed. The full disk has probably suspended compaction.";
-    add_garbage_finding(garbage, explanation, out).evidence.emplace_back("remedy", out.rule.remedy);
+    add_garbage_finding(garbage, explanation, out);
   }
 }
 

@@ -6,9 +6,11 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/rounded.h"
 #include "base/units.h"
+#include "detect/rules/bookie/garbage.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/disk/stored.h"
@@ -18,6 +20,31 @@
 
 namespace tidemark::detect::rules::disk_full_forecast {
 namespace {
+
+// A disk is near its limit from kNearLimit below it, which by default is also where BookKeeper suspends major
+// compaction. It must then fall to kRecovered below the limit, so that usage around the threshold does not flap.
+constexpr double kNearLimit = 0.05;
+constexpr double kRecovered = 0.07;
+
+struct State : RuleState {
+  Timestamp near_limit_since;
+
+  auto fields() { return std::tie(near_limit_since); }
+};
+constexpr StateTable<State> kState{"disk_near_limit"};
+
+// Returns the name and usage of the bookie's fullest ledger or index directory, or nullopt if none is known.
+std::optional<std::pair<std::string_view, double>> fullest_directory(const model::BookieView& bookie) {
+  const auto dirs = all_directories(bookie);
+  if (dirs.empty()) return std::nullopt;
+  return *std::ranges::max_element(dirs, {}, [](const auto& dir) { return dir.second; });
+}
+
+std::string disk_name(const model::BookieView& bookie, std::string_view dir) {
+  if (dir.starts_with(model::kIndexDirPrefix))
+    return fmt::format("The index disk {}", dir.substr(model::kIndexDirPrefix.size()));
+  return bookie.dir_usage_ratio.size() > 1 ? fmt::format("Ledger disk {}", dir) : "Disk";
+}
 
 struct Group {
   std::string_view name;
@@ -84,10 +111,8 @@ void add_facts(model::Finding& finding, const model::DiskForecast& forecast) {
 std::string summary_of(const model::BookieView& bookie, const model::DiskForecast& forecast,
                        std::optional<TimeMs> stop_ms, TimeMs now) {
   const auto when = [&](TimeMs at) { return at > now ? "in " + format_duration(Duration{at - now}) : "by now"; };
-  std::string disk = bookie.dir_usage_ratio.size() > 1 ? "Ledger disk " + forecast.dir : "Disk";
-  if (is_index(forecast)) disk = "The index disk " + forecast.dir.substr(model::kIndexDirPrefix.size());
-  const auto growth = fmt::format("{} is {:.1f}% full and growing {:.2f}% per day.", disk, forecast.usage * kPercent,
-                                  forecast.per_day * kPercent);
+  const auto growth = fmt::format("{} is {:.1f}% full and growing {:.2f}% per day.", disk_name(bookie, forecast.dir),
+                                  forecast.usage * kPercent, forecast.per_day * kPercent);
   const auto* effect = bookie.when_full.read_only.value_or(true) ? "becomes read-only" : "shuts down";
   const auto limit = forecast.limit * kPercent;
   if (stop_ms == forecast.full_ms)
@@ -99,31 +124,71 @@ std::string summary_of(const model::BookieView& bookie, const model::DiskForecas
                      growth, reaches);
 }
 
-void check(const ClusterContext& c, RuleOutput& out) {
+void add_forecast(const ClusterContext& c, const model::BookieView& bookie, const model::DiskForecast& forecast,
+                  const std::optional<Group>& worst, model::Finding& finding) {
   const auto now = c.snapshot.at_ms;
-  const auto within_horizon = [](const auto& forecast) { return is_within_horizon(forecast); };
-  if (std::none_of(c.evaluation.disks.begin(), c.evaluation.disks.end(), within_horizon)) return;
-  const auto worst = worst_group(c);
+  // A bookie that is still unreachable after its disk was forecast to fill may have been decommissioned, so do not
+  // raise its finding to critical.
+  const bool is_credible = bookie.reachable || *forecast.full_ms > now;
+  if (is_imminent(forecast, now, c.store) && is_credible) finding.severity = model::Severity::kCritical;
+  finding.since_ms = forecast.from_ms;
+  add_facts(finding, forecast);
+  const auto stop_ms = write_stop_ms(bookie, c.evaluation.disks);
+  finding.evidence.emplace_back("writes_stop_ms", fact_of(stop_ms));
+  finding.summary = summary_of(bookie, forecast, stop_ms, now);
+  if (!worst) return;
+  finding.evidence.emplace_back("worst_group", std::string(worst->name));
+  finding.evidence.emplace_back("worst_group_physical_bytes", worst->bytes);
+  finding.evidence.emplace_back("full_without_worst_group_ms", fact_of(full_without(c, bookie, forecast, *worst)));
+}
+
+void add_near_limit(const ClusterContext& c, const model::BookieView& bookie, std::string_view dir, double usage,
+                    model::Finding& finding) {
+  const auto limit = usage_limit_of(bookie);
+  const auto is_this_disk = [&](const auto& disk) { return disk.bookie == bookie.name && disk.dir == dir; };
+  finding.summary = fmt::format("{} is {:.1f}% full, and its limit is {:.0f}%.", disk_name(bookie, dir),
+                                usage * kPercent, limit * kPercent);
+  if (std::ranges::none_of(c.evaluation.disks, is_this_disk))
+    finding.summary += " There is not enough history for a forecast.";
+  finding.evidence = {{"cause", std::string_view("near_limit")},
+                      {"directory", std::string(dir)},
+                      {"usage_percent", usage * kPercent},
+                      {"limit_percent", limit * kPercent}};
+}
+
+void update(const UpdateContext& c) {
   for (const auto& bookie : c.snapshot.bookies) {
-    if (bookie.status == kReadOnly) continue;
+    auto state = kState.load(c.store, bookie.name);
+    const auto margin = state.near_limit_since.ms != 0 ? kRecovered : kNearLimit;
+    if (const auto fullest = fullest_directory(bookie))
+      state.near_limit_since.track(fullest->second >= usage_limit_of(bookie) - margin, c.snapshot.at_ms);
+    kState.save(c.store, bookie.name, c.snapshot.at_ms, state);
+  }
+}
+
+// A bookie gets at most one finding. A forecast takes precedence, because it says when the disk will be full.
+void check(const ClusterContext& c, RuleOutput& out) {
+  const auto worst = std::ranges::any_of(c.evaluation.disks, is_within_horizon) ? worst_group(c) : std::nullopt;
+  for (const auto& bookie : c.snapshot.bookies) {
+    if (bookie.status == kReadOnly || bookie.status == kUnregistered) continue;  // these have their own rules
     const auto* forecast = forecast_of(bookie, c.evaluation.disks);
-    if (forecast == nullptr) continue;
+    const auto fullest = fullest_directory(bookie);
+    const auto since_ms = kState.load(c.store, bookie.name).near_limit_since.ms;
+    // The state is missing if the history is full, which must not hide a full disk.
+    const bool is_near_limit = fullest && (since_ms != 0 || fullest->second >= usage_limit_of(bookie) - kNearLimit);
+    if (forecast == nullptr && !is_near_limit) continue;
     auto& finding = out.add(bookie.name);
-    // A bookie that is still unreachable after its disk was forecast to fill may have been decommissioned, so do not
-    // raise its finding to critical.
-    const bool is_credible = bookie.reachable || *forecast->full_ms > now;
-    if (is_imminent(*forecast, now, c.store) && is_credible) finding.severity = model::Severity::kCritical;
-    finding.since_ms = forecast->from_ms;
-    add_facts(finding, *forecast);
-    finding.evidence.emplace_back("reachable", bookie.reachable);
-    const auto stop_ms = write_stop_ms(bookie, c.evaluation.disks);
-    finding.evidence.emplace_back("writes_stop_ms", fact_of(stop_ms));
-    finding.summary = summary_of(bookie, *forecast, stop_ms, now);
-    if (worst) {
-      finding.evidence.emplace_back("worst_group", std::string(worst->name));
-      finding.evidence.emplace_back("worst_group_physical_bytes", worst->bytes);
-      finding.evidence.emplace_back("full_without_worst_group_ms", fact_of(full_without(c, bookie, *forecast, *worst)));
+    if (forecast != nullptr) {
+      add_forecast(c, bookie, *forecast, worst, finding);
+      if (is_near_limit && fullest->first != forecast->dir)
+        finding.summary +=
+            fmt::format(" {} is {:.1f}% full.", disk_name(bookie, fullest->first), fullest->second * kPercent);
+    } else {
+      add_near_limit(c, bookie, fullest->first, fullest->second, finding);
+      if (since_ms != 0) finding.since_ms = since_ms;
     }
+    finding.summary += compaction_hint(bookie, c.store);
+    finding.evidence.emplace_back("reachable", bookie.reachable);
   }
 }
 
@@ -134,8 +199,10 @@ extern constexpr Rule kRule{
     .level = model::Level::kBookie,
     .severity = model::Severity::kWarning,
     .inputs = kBookieMetrics,
-    .description = "A bookie's ledger or index disk will be full at its current growth rate.",
+    .description =
+        "A bookie's ledger or index disk is near its usage limit, or will reach it at its current growth rate.",
     .remedy = "Remove the subscriptions that pin the most storage, reduce retention or add capacity.",
+    .update = update,
     .check_cluster = check,
 };
 

@@ -33,13 +33,6 @@ constexpr SeriesTable kLastImminent{"disk_imminent"};
 
 using PointSpan = std::span<const history::Point>;
 
-// Returns the name and usage of each ledger directory, followed by the index directories.
-std::vector<std::pair<std::string_view, double>> all_directories(const model::BookieView& bookie) {
-  std::vector<std::pair<std::string_view, double>> dirs(bookie.dir_usage_ratio.begin(), bookie.dir_usage_ratio.end());
-  for (const auto& [dir, ratio] : bookie.index_usage_ratio) dirs.emplace_back(dir, ratio);
-  return dirs;
-}
-
 std::optional<double> fullest(const std::map<std::string, double>& dirs) {
   std::optional<double> max;
   for (const auto& [dir, ratio] : dirs) max = std::max(max.value_or(0), ratio);
@@ -181,6 +174,12 @@ bool choose_trend(model::DiskForecast& forecast, PointSpan points, const Forecas
 }
 
 }  // namespace
+
+std::vector<std::pair<std::string_view, double>> all_directories(const model::BookieView& bookie) {
+  std::vector<std::pair<std::string_view, double>> dirs(bookie.dir_usage_ratio.begin(), bookie.dir_usage_ratio.end());
+  for (const auto& [dir, ratio] : bookie.index_usage_ratio) dirs.emplace_back(dir, ratio);
+  return dirs;
+}
 
 std::string disk_series(std::string_view bookie, std::string_view dir) {
   return "disk " + std::string(bookie) + " " + std::string(dir);

@@ -6,6 +6,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "detect/rules/rule_state.h"
@@ -29,6 +30,8 @@ inline constexpr SeriesTable kRecoveredBytes{"recovered"};
 // Returns the total increase of a kRecoveredBytes series, ignoring counter resets.
 std::int64_t copied_bytes(std::span<const history::Point> points);
 
+// Returns the name and usage of each ledger directory, followed by the index directories. The names refer to `bookie`.
+std::vector<std::pair<std::string_view, double>> all_directories(const model::BookieView& bookie);
 // Returns the usage above which a directory counts as full, or BookKeeper's default if it is not reported.
 double usage_limit_of(const model::BookieView& bookie);
 // Returns the usage of the bookie's fullest ledger directory, or nullopt if it is unknown.

@@ -40,6 +40,26 @@ class Bookies(unittest.TestCase):
                     self.assertEqual(self.warnings(daemon), logged)
                     self.assertIn("Request recovered", daemon.log_text())
 
+    def test_one_scan_tells_deleted_data_from_other_files(self):
+        """The 90 entry logs fill the 1 GB disk if each has 10 MB, but not if each has 1 MB. Only the admin API tells."""
+        self.bookie.override("/metrics", content_type="text/plain", body=(
+            "bookie_SERVER_STATUS 1\nbookie_ledger_dir__a_usage 93\nbookie_ACTIVE_ENTRY_LOG_SPACE_BYTES 2000000\n"
+            "bookie_ACTIVE_ENTRY_LOG_TOTAL 90\nbookie_WRITE_BYTES 910000000\nbookie_RECLAIMED_DELETION_SPACE_BYTES 0\n"))
+        self.bookie.override("/api/v1/bookie/info", body=json.dumps({"freeSpace": 70_000_000, "totalSpace": 1_000_000_000}))
+        self.bookie.override("/api/v1/bookie/gc/suspend_compaction", body=json.dumps({"isMajorGcSuspended": "true", "isMinorGcSuspended": "false"}))
+
+        def findings(log_bytes):
+            self.bookie.override("/api/v1/config/server_config", body=json.dumps({"logSizeLimit": str(log_bytes)}))
+            result = run("scan", self.broker.url, "--format", "json", "--set", f"clusters.0.bookies.metrics_port={self.port}")
+            return {finding["rule"]: finding for finding in result.json()["findings"] if finding["level"] == "bookie"}
+        stuck = findings(10_000_000)["reclaim_stuck"]
+        self.assertEqual(stuck["evidence"]["garbage_bytes"], 898_000_000)
+        self.assertIn("compaction is suspended", stuck["summary"])
+        self.assertTrue(stuck["summary"].endswith(f"{self.bookie.url}/api/v1/bookie/gc"), stuck)
+        found = findings(1_000_000)
+        self.assertNotIn("reclaim_stuck", found)
+        self.assertNotIn("compaction", found["disk_full_forecast"]["summary"])
+
     def test_hanging_bookie_does_not_block_topic_requests(self):
         self.bookie.override(".*", hang=True)
         with Daemon(self.broker.url, url_settings=self.discovery["configured"], poll__interval="1s", poll__request_timeout="1s") as daemon:

@@ -4,7 +4,7 @@
 
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/disk/stored.h"
-#include "unit/detect/rules/topic_bench.h"
+#include "unit/detect/rules/bookie_bench.h"
 #include "unit/detect/summarized.h"
 
 namespace disk_full_forecast_test {
@@ -17,6 +17,8 @@ namespace {
 using Usage = std::function<double(double day)>;  // disk usage in percent
 
 constexpr std::int64_t kGiB = 1LL << 30;
+
+bool is_near_limit(const model::Finding& finding) { return cause({finding}) == "near_limit"; }
 
 // Fixture with one bookie and one topic. It records a sample every 30 minutes and evaluates only the last poll.
 struct DiskBench {
@@ -50,12 +52,15 @@ struct DiskBench {
     detect::observe_stored(testing::summarized(bench.snapshot, cursors), bench.thresholds, bench.history.series());
   }
 
+  // Returns the forecasts, without the findings for disks that are only near their limit.
   std::vector<model::Finding> after(double days, const Usage& usage) {
     constexpr double kStep = 1.0 / 48;
     double day = 0;
     for (; day < days; day += kStep) sample(day, usage(day));
     evaluation = bench.poll(bench.snapshot.at_ms + 1);
-    return findings_of(evaluation, "disk_full_forecast");
+    auto found = findings_of(evaluation, "disk_full_forecast");
+    std::erase_if(found, is_near_limit);
+    return found;
   }
 
   testing::Evaluated evaluation;
@@ -407,6 +412,58 @@ TEST_CASE("a critical disk forecast stays critical for 12 hours unless much more
   CHECK(severity(5.1, 3.5) == model::Severity::kWarning);
   CHECK(severity(5.4, 1.5) == model::Severity::kCritical);
   CHECK(severity(5.6, 1.5) == model::Severity::kWarning);
+}
+
+TEST_CASE("a disk near its limit is reported from one sample") {
+  struct Row {
+    void (*change)(model::BookieView&);
+    std::string summary;  // empty for no finding
+  };
+  const std::string unknown = " There is not enough history for a forecast.";
+  const std::vector<Row> rows{
+      {[](auto&) {}, "Disk is 92.0% full, and its limit is 95%." + unknown},
+      {[](auto& b) { b.dir_usage_ratio["_a"] = 0.899; }, ""},
+      {[](auto& b) { b.usage_threshold = 0.98; }, ""},
+      {[](auto& b) { b.dir_usage_ratio["_a"] = 0.76, b.usage_threshold = 0.8; },
+       "Disk is 76.0% full, and its limit is 80%." + unknown},
+      {[](auto& b) { b.dir_usage_ratio["_b"] = 0.97; },
+       "Ledger disk _b is 97.0% full, and its limit is 95%." + unknown},
+      {[](auto& b) { b.dir_usage_ratio["_a"] = 0.3, b.index_usage_ratio["index:_i"] = 0.91; },
+       "The index disk _i is 91.0% full, and its limit is 95%." + unknown},
+      {[](auto& b) { b.dir_usage_ratio.clear(); }, ""},
+      {[](auto& b) { b.status = 0; }, ""},
+      {[](auto& b) { b.status = -1; }, ""},
+  };
+  for (const auto& row : rows) {
+    BookieBench bench;
+    row.change(bench.bookie());
+    const auto found = bench.after(1, "disk_full_forecast");
+    CHECK((found.empty() ? "" : found[0].summary) == row.summary);
+    for (const auto& finding : found) CHECK((is_near_limit(finding) && finding.severity == model::Severity::kWarning));
+  }
+}
+
+TEST_CASE("usage that crosses the near-limit threshold repeatedly is one finding") {
+  BookieBench bench;
+  const auto since_at = [&](double usage) {
+    bench.bookie().dir_usage_ratio["_a"] = usage;
+    const auto found = bench.after(1, "disk_full_forecast");
+    return found.empty() ? 0 : found[0].since_ms.value_or(-1);
+  };
+  CHECK(since_at(0.89) == 0);
+  for (const auto usage : {0.901, 0.899, 0.902, 0.881}) CHECK(since_at(usage) == kStart + kRun);
+  CHECK(since_at(0.879) == 0);
+  CHECK(since_at(0.89) == 0);
+}
+
+TEST_CASE("a disk near its limit has one finding, with a forecast if it is filling") {
+  const double per_day = GENERATE(0.0, 3.0);
+  DiskBench bench;
+  (void)bench.after(14, [&](double day) { return 92 + per_day * (day - 14); });
+  const auto found = findings_of(bench.evaluation, "disk_full_forecast");
+  REQUIRE(found.size() == 1);
+  CHECK(is_near_limit(found[0]) == (per_day == 0));
+  CHECK(found[0].summary.find("not enough history") == std::string::npos);
 }
 
 }  // namespace disk_full_forecast_test

@@ -14,19 +14,21 @@ TEST_CASE("reclaim_stuck fires if a full disk of garbage is not reclaimed") {
   const auto found = full.after(1, "reclaim_stuck");
   REQUIRE(found.size() == 1);
   const auto& finding = found.front();
+  const std::string command =
+      R"(curl -X PUT -d '{"forceMajor":true,"forceMinor":true}' http://bookie-1:8000/api/v1/bookie/gc)";
   CHECK(finding.level == model::Level::kBookie);
   CHECK(finding.severity == model::Severity::kWarning);
   CHECK(finding.subject == "bookie-1:8000");
   CHECK(finding.since_ms == kStart + 3 * kRun);
   CHECK(finding.summary ==
-        "Deleted data takes up 79.9 GB of at least 80.0 GB in entry logs. No space is being reclaimed because "
-        "compaction is suspended.");
+        "Deleted data takes up about 79.9 GB of 80.0 GB in entry logs. No space is being reclaimed because "
+        "compaction is suspended. Force a compaction: " +
+            command);
   CHECK(fact<std::int64_t>(finding, "live_bytes") == kGb / 10);
   CHECK(fact<std::int64_t>(finding, "stored_bytes") == 80 * kGb);
   CHECK(fact<std::int64_t>(finding, "garbage_collections") == 2);
   CHECK(fact<bool>(finding, "major_compaction_suspended") == true);
-  CHECK(fact<std::string_view>(finding, "remedy").value_or("").find(R"({"forceMajor":true,"forceMinor":true})") !=
-        std::string::npos);
+  CHECK(fact<std::string>(finding, "command") == command);
   CHECK(findings_of(full.run(), "reclaim_pending").empty());
 
   full.bookie().logs.reclaimed_bytes = 79 * kGb;
@@ -155,10 +157,20 @@ TEST_CASE("a reported entry log size replaces the estimate") {
   BookieBench bench;
   bench.free();
   bench.bookie().logs.total_bytes = 90 * kGb;
-  CHECK(bench.after(2, "reclaim_stuck").empty());
   const auto found = bench.after(1, "reclaim_stuck");
   REQUIRE(found.size() == 1);
   CHECK(fact<std::int64_t>(found.front(), "stored_bytes") == 90 * kGb);
+  CHECK(fact<bool>(found.front(), "estimated") == false);
+}
+
+TEST_CASE("a reclaim_stuck finding from the first poll lasts until the bookie reclaims space") {
+  BookieBench bench;
+  bench.free();
+  bench.bookie().logs.total_bytes = 90 * kGb;
+  for (int i = 0; i < 3; ++i) CHECK(bench.after(1, "reclaim_stuck").size() == 1);
+  bench.bookie().logs.total_bytes = 70 * kGb;
+  bench.bookie().logs.reclaimed_bytes = 20 * kGb;
+  CHECK(bench.after(1, "reclaim_stuck").empty());
 }
 
 }  // namespace reclaim_stuck_test
