@@ -691,7 +691,7 @@ components:
             cause: {enum: [pinned, garbage, unexplained, lagging, replication, retention_filling, re_replication]}
             bytes_by_cause: {$ref: "#/components/schemas/Counts"}
         first_read_only:
-          description: A bookie that is read-only, or else the one whose writes are forecast to stop first.
+          description: A bookie that is read-only, or else the one whose writes are forecast to stop first. Also null while there is not enough history.
           oneOf: [{$ref: "#/components/schemas/Bookie"}, {type: "null"}]
         namespaces:
           description: Up to 1,000 namespaces, those with the most reclaimable bytes first.
@@ -720,7 +720,7 @@ components:
         capacity_bytes: *integer
         live_bytes: *integer
         limit_ratio: {type: number, description: The usage above which a disk counts as full.}
-        writes_stop_ms: {type: [integer, "null"], description: When the bookie is forecast to become read-only.}
+        writes_stop_ms: {type: [integer, "null"], description: When the bookie is forecast to become read-only. Null means unknown if a disk has no `forecast`.}
         disks:
           type: array
           items:
@@ -731,7 +731,7 @@ components:
               usage_ratio: {type: number}
               history: {$ref: "#/components/schemas/Series"}
               forecast:
-                description: Null until `detect.disk_min_history` has been observed.
+                description: Null until `detect.disk_min_history` has been observed. It is then unknown whether the disk is filling.
                 type: [object, "null"]
                 properties:
                   from_ms: {type: integer}

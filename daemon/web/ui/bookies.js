@@ -9,6 +9,7 @@ import { href } from "./route.js";
 
 const isStopped = (bookie) => bookie.status === "read_only" || bookie.status === "unregistered";
 const stopTime = (bookie) => (isStopped(bookie) ? 0 : (bookie.writes_stop_ms ?? Number.MAX_VALUE));
+const highestUsage = (bookie) => Math.max(0, ...bookie.disks.map((disk) => disk.usage_ratio));
 const fullTime = (disk) => (disk.forecast?.within_horizon && disk.forecast.full_ms) || Number.MAX_VALUE;
 
 /** Returns the disk that is forecast to fill first, or else the fullest one. Undefined if the bookie has no known disk. */
@@ -17,6 +18,7 @@ export const diskToWatch = (bookie) =>
 
 export function readOnlyIn(bookie, nowMs) {
   if (bookie.status === "read_only" || (bookie.writes_stop_ms <= nowMs && bookie.writes_stop_ms != null)) return "Now";
+  if (bookie.writes_stop_ms == null && bookie.disks.some((disk) => !disk.forecast)) return "Unknown";
   return format.duration(bookie.writes_stop_ms && bookie.writes_stop_ms - nowMs);
 }
 
@@ -47,6 +49,7 @@ function forecastText({ forecast, usage_ratio: usage }, bookie) {
 }
 
 function bookieTable(bookies, shown, findingsOf, nowMs) {
+  const isFilling = (bookie) => findingsOf(bookie).some((finding) => finding.rule === "disk_full_forecast");
   const perDisk = (cell) => (bookie) => bookie.disks.map((disk) => el("div", cell(disk, bookie)));
   return table(
     "Bookies",
@@ -70,7 +73,7 @@ function bookieTable(bookies, shown, findingsOf, nowMs) {
         kind: "number",
         cell: perDisk((disk, bookie) => [
           format.percent(disk.usage_ratio),
-          meter(disk.usage_ratio, urgencyTone(bookie, nowMs) || "info"),
+          meter(disk.usage_ratio, urgencyTone(bookie, nowMs) || (isFilling(bookie) ? "warning" : "info")),
         ]),
       },
       {
@@ -120,7 +123,7 @@ export async function bookiesPage({ api, params }) {
       ),
     ];
   }
-  bookies.sort((a, b) => stopTime(a) - stopTime(b));
+  bookies.sort((a, b) => stopTime(a) - stopTime(b) || highestUsage(b) - highestUsage(a));
   const shown = bookies.find((bookie) => bookie.name === params.bookie) ?? bookies[0];
   const findingsOf = (bookie) => findings.filter((finding) => finding.subject === bookie.name);
   const writable = bookies.filter((bookie) => bookie.status === "writable").length;
@@ -140,6 +143,10 @@ export async function bookiesPage({ api, params }) {
       usageChart(shown, nowMs),
       findingList(findingsOf(shown)),
     ),
-    card("All bookies", "The first to become read-only is at the top.", bookieTable(bookies, shown, findingsOf, nowMs)),
+    card(
+      "All bookies",
+      "Sorted by the forecast time until read-only, and then by usage.",
+      bookieTable(bookies, shown, findingsOf, nowMs),
+    ),
   ];
 }
