@@ -113,6 +113,13 @@ class Process:
             kill_group(self._process)
             self._process = None
 
+    def restart(self):
+        """Shuts the process down cleanly, so that it leaves ZooKeeper at once, and waits until it is ready again."""
+        self._process.terminate()
+        self._process.wait(START_DEADLINE)
+        self.kill()
+        start_all([self])
+
     def _has_started(self):
         if self._process.poll() is not None:
             raise RuntimeError(f"{self.name} exited with {self._process.returncode} during startup")
@@ -275,6 +282,11 @@ class Cluster:
     def bookie_settings(self):
         """Returns the Tidemark settings needed to scrape the bookies."""
         return {"clusters.0.bookies.metrics_port": self.bookie_http_port}
+
+    def bookie_files(self):
+        """Returns the allocated bytes of every file on the bookies' tmpfs disks, by path."""
+        disks = pathlib.Path(f"/proc/{self._disks.pid}/root{self.folder}/disks")
+        return {path: 512 * path.stat().st_blocks for path in disks.glob("*/ledgers/**/*") if path.is_file()}
 
     def _processes(self):
         return [*self.brokers, *self.bookies, *filter(None, (self.proxy, self.zookeeper, self._disks))]
