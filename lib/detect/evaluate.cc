@@ -14,6 +14,7 @@
 #include "detect/rules/disk/stored.h"
 #include "detect/rules/registry.h"
 #include "detect/scope_filter.h"
+#include "detect/storage/cluster_storage.h"
 #include "detect/topic_evaluator.h"
 #include "detect/topic_totals.h"
 #include "results/builder.h"
@@ -166,6 +167,7 @@ results::Evaluation evaluate(const model::Snapshot& snapshot, model::TopicSource
   evaluation.disks = update_history(snapshot, thresholds, history);
   TopicPass(snapshot, topics, history, patterns, thresholds, options, evaluation).run();
   commit_totals(snapshot, thresholds, history, evaluation);
+  account_for_disks(snapshot, history.series(), evaluation);
   if (const auto trends = history.release_backfill().trends) {
     backfill_trends({snapshot, thresholds, history.series(), evaluation}, *trends);
     evaluation.disks = forecast_disks(snapshot, history.series(), thresholds);

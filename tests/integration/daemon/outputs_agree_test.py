@@ -21,6 +21,7 @@ SHOP, BOOKS = "acme/shop", "acme/books"
 GROUP, WEB = "web-*", ["web-6tqg7r5tvm-blgsd", "web-6tqg7r5tvm-x2k4p", "web-6tqg7r5tvm-zq9fd"]
 SILENCED, PROTECTED, READER, INTERNAL = "yearly", "parked", "reader-0123456789", "__compaction"
 SILENCE = "read once a year"
+KEPT = SILENCED, PROTECTED, "audit"  # "audit" is in use on one partition
 IDLE_DAYS = {"abandoned": 30, "idle": 3, "ok": 0}  # worst state first
 
 
@@ -82,12 +83,13 @@ def pinned(cursors):
 
 def freed(deleted):
     """A partition frees its first ledger when all cursors in that ledger are deleted. A healthy cursor keeps the second ledger."""
+    deleted = set(deleted)
     slowest = by_partition(cursor for cursor in CURSORS if cursor.backlog > Topic.SIZE)
-    return sum(LEDGER_BYTES for part in slowest.values() if set(part) <= set(deleted))
+    return sum(LEDGER_BYTES for part in slowest.values() if set(part) <= deleted)
 
 
 def removable(cursors):
-    return [cursor for cursor in cursors if cursor.state == "abandoned" and cursor.name not in (SILENCED, PROTECTED)]
+    return [cursor for cursor in cursors if cursor.state == "abandoned" and cursor.name not in KEPT]
 
 
 def reclaimable(cursors):
@@ -105,6 +107,7 @@ FINDINGS = {key: row for key, row in SUBSCRIPTIONS.items() if row.state != "ok"}
 UNGROUPED = {key: row for key, row in FINDINGS.items() if key[1] not in WEB}
 NAMESPACES = group_by(CURSORS, lambda cursor: cursor.ns)
 MEMBERS = [cursor for cursor in CURSORS if cursor.name in WEB]
+IDLE_BYTES = freed(cursor for cursor in CURSORS if cursor.state != "ok" and cursor.name not in KEPT) - reclaimable(CURSORS)
 # The sizes on a topic without findings are unknown until `serve` samples the topic, so the tests do not compare them.
 INSPECTED = [cursor for cursor in CURSORS if cursor.topic in {topic for topic, _ in FINDINGS}]
 
@@ -160,20 +163,43 @@ def api_row(item):
 
 @pytest.mark.parametrize("command", ["scan", "replay"])
 def test_table(cluster, command):
-    text = cluster.run(command).out
+    text = cluster.run(command, "--all").out
     states = counts(CURSORS)
-    assert (f"{states['abandoned']} abandoned, {states['idle']} idle, {states['ok']} ok of {len(SUBSCRIPTIONS)} subscriptions; "
-            f"{size(pinned(CURSORS))} pinned, {size(reclaimable(CURSORS))} reclaimable.") in text
-    lines = text.splitlines()
+    assert text.startswith(f"{size(reclaimable(CURSORS))} confirmed reclaimable; {size(IDLE_BYTES)} more if the idle subscriptions are removed.")
+    assert f"{states['abandoned']} abandoned, {states['idle']} idle, {states['ok']} ok of {len(SUBSCRIPTIONS)} subscriptions." in text
+    storage, _, subscriptions = text.partition("\nSubscriptions\n")
+    causes = cluster.run(command, "--format", "json").json()["storage"]["by_cause"]
+    assert dict(re.findall(r"^(\w+)  .*  ([\d.]+ k?B) +\S+%$", storage, re.M)) == {cause: size(count) for cause, count in causes.items() if count}
+    lines = subscriptions.splitlines()
     rows = [(re.split(r"\s{2,}", line), below) for line, below in zip(lines, lines[1:]) if re.match("abandoned|idle", line)]
-    [(group, below), *rows] = rows
-    assert pick(group, 1, 2, 3, 5, 6) == (GROUP, SHOP, str(len(WEB)), size(pinned(MEMBERS)), size(reclaimable(MEMBERS)))
+    sizes = [float(cells[-2].split()[0]) for cells, _ in rows]
+    assert sizes == sorted(sizes, reverse=True)
+    [(group, below)] = [row for row in rows if row[0][2] == GROUP]
+    rows.remove((group, below))
+    assert pick(group, -2, -1) == (size(pinned(MEMBERS)), size(reclaimable(MEMBERS)))
     assert f"{len(WEB)} abandoned on 2 topics" in below
     suffix = {SILENCED: " (silenced)", PROTECTED: " (protected)"}
-    assert sorted(pick(cells, 1, 2, 0, -3, -2, -1) for cells, _ in rows) == sorted(
+    assert sorted(pick(cells, 1, 2, 0, -4, -2, -1) for cells, _ in rows) == sorted(
         (topic, name, row.state + suffix.get(name, ""), str(row.backlog), size(row.pinned), size(row.reclaimable))
         for (topic, name), row in UNGROUPED.items())
     assert {pick(cells, 1, 2): pins(below) for cells, below in rows} == {key: [size(row.pinned)] for key, row in UNGROUPED.items()}
+
+
+@pytest.mark.parametrize("source", ["scan", "replay", "serve"])
+def test_storage(cluster, source):
+    storage = (cluster.api("overview") if source == "serve" else cluster.run(source, "--format", "json").json())["storage"]
+    slowest = [max(part, key=lambda cursor: cursor.backlog) for part in by_partition(CURSORS).values()]
+    causes = {"pinned": "abandoned", "idle": "idle", "lagging": "ok"}
+    backlogs = {cause: pinned(cursor for cursor in slowest if cursor.state == state) for cause, state in causes.items()}
+    assert {cause: storage["by_cause"][cause] for cause in causes} == backlogs
+    assert storage["topic_bytes"] == sum(storage["by_cause"].values()) == 2 * LEDGER_BYTES * len(slowest)
+    assert pick(storage, "reclaimable_bytes", "idle_reclaimable_bytes") == (reclaimable(CURSORS), IDLE_BYTES)
+    for shares in "namespaces", "owners", "largest_topics":
+        assert sum((Counter(share["by_cause"]) for share in storage[shares]), Counter()) == +Counter(storage["by_cause"]), shares
+    samples = cluster.daemon.samples() if source == "serve" else parse_metrics(cluster.run(source, "--format", "prometheus").out)
+    for name in "tidemark_namespace_storage_bytes", "tidemark_owner_storage_bytes":
+        exported = sum((Counter({labels["cause"]: value}) for metric, labels, value in samples if metric == name), Counter())
+        assert (exported.total(), {cause: exported[cause] for cause in causes}) == (storage["topic_bytes"], backlogs), name
 
 
 @pytest.mark.parametrize("source", ["scan", "replay", "csv", "findings", "cursors"])
@@ -290,8 +316,7 @@ def test_explain(cluster, local, name):
 
 @pytest.mark.parametrize("source", ["command", "serve"])
 def test_plan(cluster, source):
-    # The cluster's reclaimable bytes include the abandoned partition of "audit". The plan skips it, because another partition is in use.
-    planned = [cursor for cursor in removable(CURSORS) if cursor.name != "audit"]
+    planned = removable(CURSORS)
     document = cluster.api("plan", format="json") if source == "serve" else cluster.run("plan", "--json").json()
     assert sorted(pick(item, "topic", "subscription", "pinned_bytes") for item in document["remove"]) == sorted(
         (cursor.partition, cursor.name, pinned([cursor])) for cursor in planned)

@@ -130,19 +130,13 @@ TEST_CASE("offloaded ledgers do not count as stored on bookies") {
 TEST_CASE("the size of an unloaded topic without stats comes from its ledger metadata") {
   StoredBench bench;
   bench.kept(State::kAbandoned, 50, kFirst);
-  bench.evaluation[0].pinned_bytes = 60;
   bench.topic.ledgers = model::Ledgers{{{7, 10, 30, {}, false}, {8, 10, 70, {}, false}}};
-  SECTION("unloaded") {
-    bench.topic.loaded = model::Loaded::kNo;
+  SECTION("all ledger sizes are known") {
+    bench.topic.loaded = GENERATE(model::Loaded::kNo, model::Loaded::kUnknown);
     bench.observe();
     CHECK(bench.last_value(detect::total_series(kNs)) == 100);
-    CHECK(bench.last_value(detect::backlog_series(StorageCause::kPinned, kNs)) == 60);
-    CHECK(bench.last_value(detect::acknowledged_series(kNs)) == 40);
-  }
-  SECTION("the load state is unknown") {
-    bench.topic.loaded = model::Loaded::kUnknown;
-    bench.observe();
-    CHECK_FALSE(bench.last_value(detect::total_series(kNs)).has_value());
+    CHECK(bench.last_value(detect::backlog_series(StorageCause::kPinned, kNs)) == 88);
+    CHECK(bench.last_value(detect::acknowledged_series(kNs)) == 12);
   }
   SECTION("the last ledger's size is not known") {
     bench.topic.loaded = model::Loaded::kNo;

@@ -12,6 +12,8 @@ using model::Severity;
 
 namespace {
 
+constexpr auto kRetention = results::StorageCause::kRetention;
+
 // Returns a topic with one abandoned subscription.
 results::Topic leak(const std::string& name, std::int64_t reclaimable) {
   const auto view = std::make_shared<model::TopicView>();
@@ -92,6 +94,8 @@ TEST_CASE("a repeated topic ages with the poll time and outlives the previous ev
     topic.cursors[0].since_ms = kNow;
     topic.cursors[0].age_high_ms = 500;
     topic.totals.topics.published_bytes_per_second = 10;
+    topic.totals.topics.stored[kRetention] = topic.totals.topics.stored.estimated = 3;
+    topic.totals.topics.extra_copies_bytes = 6;
     CHECK(first.start(topic.name) == nullptr);
     CHECK_FALSE(first.add(topic));
     first.set_hints({kNow + kDay, true});
@@ -115,6 +119,8 @@ TEST_CASE("a repeated topic ages with the poll time and outlives the previous ev
     topic.cursors[0].state = State::kOk;
     topic.cursors[0].since_ms = evaluation.at_ms;
     topic.cursors[0].age_high_ms = 1500;
+    topic.totals.topics.stored[kRetention] = topic.totals.topics.stored.estimated = 50;
+    topic.totals.topics.extra_copies_bytes = 100;
     second.start(topic.name);
     CHECK(second.add(topic) == topic.name.ends_with('e'));
   }
@@ -128,7 +134,10 @@ TEST_CASE("a repeated topic ages with the poll time and outlives the previous ev
   const auto repeated = evaluation.find_subscription(topic_name("c"), "s").value();
   CHECK((repeated.since_ms == evaluation.at_ms && repeated.age_high_ms == 1500));
   const auto& totals = evaluation.totals().topics;
-  CHECK((totals.stored.total() == 3 + 7 + 3 && totals.published_bytes_per_second == 30 && totals.dispatched_bytes_per_second == 30));
+  const auto stored = 3 + 7 + 50 + 50;
+  CHECK((totals.stored[kRetention] == stored && totals.stored.estimated == stored));
+  CHECK(totals.extra_copies_bytes == 2 * stored);
+  CHECK((totals.published_bytes_per_second == 30 && totals.dispatched_bytes_per_second == 30));
   CHECK((evaluation.coverage.listed == 8 && evaluation.coverage.evaluated == 5 && evaluation.coverage.unknown == 3));
   CHECK(evaluation.coverage_by_namespace.at("t/n").listed == 8);
 }

@@ -1,0 +1,85 @@
+#include "detect/storage/cluster_storage.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+#include <string>
+
+#include "base/rounded.h"
+#include "base/units.h"
+#include "detect/rules/bookie/garbage.h"
+#include "detect/rules/disk/disks.h"
+
+namespace tidemark::detect {
+namespace {
+
+void add_unseen_topics(const model::Snapshot& snapshot, results::Storage& storage) {
+  auto& not_seen = storage.not_seen;
+  if (const auto brokers = std::ranges::count_if(snapshot.brokers, &model::BrokerView::partial)) {
+    not_seen.push_back(fmt::format("Topic sizes may be missing or outdated: the statistics of {} of {} are incomplete.",
+                                   brokers, counted(snapshot.brokers.size(), "broker")));
+  }
+  if (storage.unmeasured_topics > 0)
+    not_seen.push_back(fmt::format("The size of {} could not be read.", counted(storage.unmeasured_topics, "topic")));
+  if (storage.unmeasured_last_ledgers > 0) {
+    not_seen.push_back(fmt::format("The last ledger of {} is not counted: only a loaded topic reports its size.",
+                                   counted(storage.unmeasured_last_ledgers, "unloaded topic")));
+  }
+}
+
+// Returns why the disks cannot be compared with the topics, or nullopt if they can.
+std::optional<std::string> why_not_comparable(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+  if (snapshot.filtered || snapshot.scope != model::MonitoringScope{})
+    return "these results cover only part of the cluster's topics";
+  if (snapshot.bookies.empty()) return "no bookie was found; set clusters[].bookies.urls";
+  for (const auto& bookie : snapshot.bookies) {
+    if (!bookie.reachable) return fmt::format("the metrics of bookie {} could not be read", bookie.name);
+    if (!mean_usage(bookie)) return fmt::format("bookie {} reports no disk usage", bookie.name);
+    if (bookie.capacity_bytes.value_or(0) <= 0)
+      return fmt::format("bookie {} reports no disk size; that needs httpServerEnabled=true", bookie.name);
+  }
+  for (const auto& share : evaluation.storage.namespaces) {
+    const auto ns = snapshot.namespaces.find(share.name);
+    const bool known = ns != snapshot.namespaces.end() && ns->second.policies_known &&
+                       (ns->second.write_quorum || snapshot.defaults.write_quorum);
+    if (!known) return fmt::format("the write quorum of namespace {} could not be read", share.name);
+  }
+  return std::nullopt;
+}
+
+results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
+                          const results::TopicTotals& topics, std::vector<std::string>& not_seen) {
+  results::DiskUse disks;
+  disks.capacity_bytes = capacity_of(snapshot);
+  disks.used_bytes = rounded(cluster_usage(snapshot).value_or(0) * static_cast<double>(disks.capacity_bytes));
+  disks.topic_bytes = topics.stored.total() + topics.extra_copies_bytes;
+  std::size_t silent = 0;
+  for (const auto& bookie : snapshot.bookies) {
+    const auto deleted = deleted_bytes_of(bookie, store);
+    silent += deleted ? 0U : 1U;
+    if (deleted) disks.deleted_bytes = disks.deleted_bytes.value_or(0) + deleted->bytes;
+    disks.deleted_is_estimate = disks.deleted_is_estimate || !deleted || deleted->estimated;
+  }
+  if (silent > 0) {
+    not_seen.push_back(fmt::format("Deleted data on {} of {} is part of the remainder: they do not report its size.",
+                                   silent, counted(snapshot.bookies.size(), "bookie")));
+  }
+  disks.remainder_bytes = disks.used_bytes - disks.topic_bytes - disks.deleted_bytes.value_or(0);
+  return disks;
+}
+
+}  // namespace
+
+void account_for_disks(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
+                       results::Evaluation& evaluation) {
+  auto& storage = evaluation.storage;
+  add_unseen_topics(snapshot, storage);
+  if (const auto reason = why_not_comparable(snapshot, evaluation)) {
+    storage.not_seen.push_back(fmt::format("Used disk space is not broken down: {}.", *reason));
+  } else {
+    storage.disks = disk_use(snapshot, store, evaluation.totals().topics, storage.not_seen);
+  }
+}
+
+}  // namespace tidemark::detect

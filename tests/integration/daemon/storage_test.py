@@ -1,0 +1,99 @@
+"""A first scan accounts for the storage of loaded and unloaded topics, and its table fits on one screen."""
+import os
+import pty
+import re
+import subprocess
+import termios
+
+from support.fake_broker import BROKER_STATS, LOADED_TOPICS, Broker, Subscription, Topic, topic_path
+from support.program import BINARY, FAST, options, run, scan, states
+
+MIB = 1 << 20
+
+
+class Consumed(Topic):
+    """A healthy topic whose broker stats report `size` bytes."""
+
+    def __init__(self, local, size):
+        super().__init__(local, Subscription("live", consumers=1))
+        self.size = size
+
+    def broker_stats(self):
+        return {**super().broker_stats(), "storageSize": self.size}
+
+
+def unloaded_leak():
+    return Topic("orders", Subscription("gone", backlog=120, idle_days=30), parked=True)
+
+
+def on_terminal(*arguments, **environment):
+    """Returns the standard output of tidemark on a terminal with 80 columns."""
+    reader, writer = pty.openpty()
+    termios.tcsetwinsize(writer, (24, 80))
+    inherited = {name: value for name, value in os.environ.items() if name != "NO_COLOR"}
+    with subprocess.Popen([BINARY, *arguments], stdout=writer, stderr=subprocess.DEVNULL, env={**inherited, **environment}):
+        os.close(writer)
+        output = b""
+        try:
+            while chunk := os.read(reader, 65536):
+                output += chunk
+        except OSError:  # Linux reports the end of a terminal's output as an error
+            pass
+    os.close(reader)
+    return output.decode().replace("\r\n", "\n")
+
+
+def test_only_the_largest_healthy_topics_are_inspected():
+    topics = [Consumed("large", 500 * MIB), Consumed("small", 5 * MIB),
+              *(Consumed(f"wide-partition-{i}", (9 if i == 3 else 8) * MIB) for i in range(10))]
+    with Broker(topics) as broker:
+        scan(broker.url)
+        assert [topic.local for topic in topics if broker.requests_to(topic_path(topic.local, "internalStats"))] == ["large", "wide-partition-3"]
+
+
+def test_a_broker_without_topics_does_not_hide_unloaded_leaks():
+    with Broker([unloaded_leak()]) as broker:
+        broker.loaded = []
+        result = scan(broker.url, "--strict", "--fail-on", "never")
+        assert result.code == 0, result
+        assert states(result.json()) == {("orders", "gone"): "abandoned"}
+        storage = result.json()["storage"]
+        assert (storage["by_cause"]["pinned"], storage["topic_bytes"], storage["unmeasured_last_ledgers"]) == (24000, 40000, 1)
+        assert not broker.requests_to(topic_path("orders", "(stats|internalStats)"))
+
+
+def test_unconfirmed_empty_stats_rely_on_the_metadata(tmp_path):
+    recording = str(tmp_path / "cluster.ndjson")
+    with Broker([unloaded_leak(), Topic("busy", Subscription("live", backlog=120), first_ledger=20)]) as broker:
+        broker.loaded = []
+        broker.override(LOADED_TOPICS, status=500, body="")
+        run("record", broker.url, "--out", recording)
+        for result in scan(broker.url), run("replay", recording, "--format", "json"):
+            assert states(result.json()) == {("orders", "gone"): "abandoned", ("busy", "live"): "unknown"}
+        headline = run("scan", broker.url).out.splitlines()[0]
+        assert "Incomplete: 1 of 2 topics not evaluated; no complete statistics from 1 broker" in headline
+
+
+def test_a_scan_waits_for_the_stats_of_a_restarted_broker():
+    with Broker() as broker:
+        broker.override(BROKER_STATS, body="{}", times=1)
+        result = scan(broker.url)
+        assert "has not published its statistics yet" in result.err
+        assert states(result.json()) == {("orders", "gone"): "abandoned", ("orders", "live"): "ok", ("payments", "billing"): "ok"}
+
+
+def test_the_table_fits_on_one_screen():
+    names = [f"export-{first}{second}" for first in "ghijk" for second in "mnopqr"]
+    topics = [Topic(f"topic-{name}", Subscription(name, backlog=110 + i, idle_days=1), ns=f"acme/{name}") for i, name in enumerate(names)]
+    with Broker(topics) as broker:
+        arguments = ["scan", broker.url, *options(FAST)]
+        text = on_terminal(*arguments, NO_COLOR="1")
+        lines = text.splitlines()
+        assert len(lines) <= 43 and max(map(len, lines)) <= 80, text  # the options make the next command longer than usual
+        assert text.startswith("0 B confirmed reclaimable; 1.2 MB more if the idle subscriptions are removed."), text
+        assert re.search(rf"RECLAIMABLE\nidle +{names[-1]} .* 27.8 kB +40.0 kB\n", text), text
+        assert re.search(r"policy_audit .*\(and 30 more\)", text), text
+        assert f"tidemark explain persistent://acme/{names[-1]}/topic-{names[-1]} {names[-1]}" in text
+        assert "\x1b" not in text and "\x1b[1m" in on_terminal(*arguments)
+        everything = run(*arguments, "--all").out
+        assert all(f" {name} " in everything for name in names) and "more)" not in everything
