@@ -356,9 +356,7 @@ void TopicEvaluator::fill_storage_owners() {
 void TopicEvaluator::fill_inactive_bytes() {
   std::vector<std::size_t> inactive;
   for (std::size_t i = 0; i < trim_.cursor_of.size(); ++i) {
-    const auto& verdict = result_.cursors[trim_.cursor_of[i]];
-    if (is_consumerless(counted_state(verdict)) && !verdict.silence && verdict.protection == model::Protection::kNone)
-      inactive.push_back(i);
+    if (results::could_be_removed(result_.cursors[trim_.cursor_of[i]])) inactive.push_back(i);
   }
   if (inactive.empty()) return;
   const auto together = retention::reclaimable_together(trim_.topic, inactive);

@@ -128,7 +128,7 @@ std::string state_text(const results::Subscription& subscription) {
   if (subscription.state == model::State::kUnknown) text += " (last known)";
   if (subscription.protection != model::Protection::kNone) return text + " (protected)";
   if (subscription.silence) return text + " (silenced)";
-  return subscription.suspect ? text + " (suspect)" : text;
+  return subscription.suspect ? text + kSuspectMark : text;
 }
 
 std::string coverage_text(const results::Evaluation& evaluation) {
@@ -185,6 +185,8 @@ std::string members_text(const results::Group& group) {
   if (sizes.offloaded.pinned > 0) text += "; pinned " + bytes_text(sizes.pinned_bytes, sizes.offloaded.pinned);
   if (sizes.offloaded.reclaimable > 0)
     text += "; reclaimable " + bytes_text(sizes.reclaimable_bytes, sizes.offloaded.reclaimable);
+  if (sizes.reclaimable_bytes && sizes.idle_reclaimable_bytes > 0)
+    text += fmt::format("; {} confirmed reclaimable", format_bytes(*sizes.reclaimable_bytes));
   if (group.silenced > 0) text += fmt::format("; {} silenced", group.silenced);
   if (group.protected_members > 0) text += fmt::format("; {} protected", group.protected_members);
   if (group.has_one_owner && group.worst.owner) text += "; owner " + *group.worst.owner;

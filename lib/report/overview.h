@@ -29,6 +29,8 @@ std::string age_text(const results::Group& group);
 // Returns "-" for an unknown size.
 std::string bytes_text(std::optional<std::int64_t> bytes, std::int64_t offloaded = 0);
 
+inline constexpr const char* kSuspectMark = " (suspect)";
+
 // Returns the state name, followed by "(last known)", "(protected)", "(silenced)" or "(suspect)" where that applies.
 std::string state_text(const results::Subscription& subscription);
 

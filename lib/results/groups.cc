@@ -24,26 +24,39 @@ void add_member(Group& group, const Subscription& member, TimeMs now) {
   }
 }
 
-// Returns what these subscriptions pin on one partition, and what deleting the removable ones frees.
-// `all_removable` is the number of removable cursors of the partition.
-PinnedTotals sizes_on(const Topic& partition, std::span<const Subscription* const> members,
-                      std::ptrdiff_t all_removable) {
-  PinnedTotals sizes;
-  std::ptrdiff_t removable = 0;
+using Members = std::span<const Subscription* const>;
+using IsDeleted = bool (*)(const model::CursorVerdict&);
+
+// Returns a lower bound on the bytes that one partition frees if the `members` that satisfy `is_deleted` are deleted.
+// `by_all` is what it frees if all `all_count` such cursors are deleted.
+std::optional<std::int64_t> freed_on(const Topic& partition, Members members, IsDeleted is_deleted,
+                                     std::ptrdiff_t all_count, std::optional<std::int64_t> by_all) {
+  std::optional<std::int64_t> freed;
+  std::ptrdiff_t deleted = 0;
   std::size_t tied = 0;
   for (const auto* member : members) {
     const auto* cursor = partition.find(member->cursor);
-    if (cursor == nullptr) continue;
-    sizes.include_pinned(*cursor);
-    if (!is_removable(*member)) continue;
-    ++removable;
+    if (cursor == nullptr || !is_deleted(*member) || !is_deleted(*cursor)) continue;
+    ++deleted;
     // Only the slowest cursors have reclaimable bytes, and only if all of them are deleted.
     const bool frees = !cursor->tie || ++tied == cursor->tie->count;
-    if (cursor->reclaimable_bytes)
-      sizes.reclaimable_bytes = std::max(sizes.reclaimable_bytes.value_or(0), frees ? *cursor->reclaimable_bytes : 0);
+    if (cursor->reclaimable_bytes) freed = std::max(freed.value_or(0), frees ? *cursor->reclaimable_bytes : 0);
+  }
+  return deleted > 0 && deleted == all_count ? by_all : freed;
+}
+
+// Returns what the members pin on one partition, and what deleting them frees. `removable` and `inactive` are the
+// numbers of the partition's cursors for which is_removable() and could_be_removed() hold.
+PinnedTotals sizes_on(const Topic& partition, Members members, std::ptrdiff_t removable, std::ptrdiff_t inactive) {
+  PinnedTotals sizes;
+  for (const auto* member : members) {
+    if (const auto* cursor = partition.find(member->cursor)) sizes.include_pinned(*cursor);
   }
   const auto& whole = partition.totals.pinned;
-  if (removable > 0 && removable == all_removable) sizes.reclaimable_bytes = whole.reclaimable_bytes;
+  sizes.reclaimable_bytes = freed_on(partition, members, model::is_removable, removable, whole.reclaimable_bytes);
+  const auto with_idle = freed_on(partition, members, could_be_removed, inactive,
+                                  whole.reclaimable_bytes.value_or(0) + whole.idle_reclaimable_bytes);
+  sizes.idle_reclaimable_bytes = std::max<std::int64_t>(0, with_idle.value_or(0) - sizes.reclaimable_bytes.value_or(0));
   // Brokers both offload and delete the oldest ledgers first.
   sizes.offloaded.reclaimable = std::min(sizes.reclaimable_bytes.value_or(0), whole.offloaded.reclaimable);
   return sizes;
@@ -59,7 +72,9 @@ void add_topic(const Evaluation& evaluation, std::string_view topic, std::map<Gr
   for (const auto name : evaluation.partitions_of(topic)) {
     const auto partition = evaluation.find_topic(name);
     const auto removable = std::ranges::count_if(partition->cursors, model::is_removable);
-    for (auto& [group, members] : groups) members.sizes += sizes_on(*partition, members.subscriptions, removable);
+    const auto inactive = std::ranges::count_if(partition->cursors, could_be_removed);
+    for (auto& [group, members] : groups)
+      members.sizes += sizes_on(*partition, members.subscriptions, removable, inactive);
   }
   for (const auto& [group, members] : groups) {
     group->pinned += members.sizes;

@@ -37,7 +37,7 @@ struct StorageCauseDescriptor {
 inline constexpr std::array<StorageCauseDescriptor, 9> kStorageCauses{{
     {StorageCause::kPinned, "pinned", "backlog of abandoned or stuck cursors"},
     {StorageCause::kIdle, "idle", "backlog of subscriptions without a consumer"},
-    {StorageCause::kLagging, "lagging", "backlog of connected consumers or internal cursors"},
+    {StorageCause::kLagging, "lagging", "backlog of consumers or internal cursors"},
     {StorageCause::kReplication, "replication", "backlog of geo-replication"},
     {StorageCause::kRetention, "retention", "acknowledged, kept by a retention policy"},
     {StorageCause::kOpenLedger, "open_ledger", "acknowledged, waits for a ledger rollover"},

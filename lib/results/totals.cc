@@ -15,13 +15,12 @@ std::optional<TimeMs> earlier(std::optional<TimeMs> a, std::optional<TimeMs> b) 
   return a && b ? std::min(a, b) : std::max(a, b);
 }
 
-// True if the subscription has no consumer on any partition, and is neither silenced nor protected.
-bool could_be_removed(const CursorVerdict& subscription) {
-  return subscription.connection != Connection::kConnected && !subscription.silence &&
-         subscription.protection == model::Protection::kNone;
-}
-
 }  // namespace
+
+bool could_be_removed(const CursorVerdict& subscription) {
+  return is_consumerless(counted_state(subscription)) && subscription.connection != Connection::kConnected &&
+         !subscription.silence && subscription.protection == model::Protection::kNone;
+}
 
 TopicTotals& TopicTotals::operator+=(const TopicTotals& other) {
   topics += other.topics;

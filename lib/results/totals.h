@@ -19,6 +19,9 @@ inline std::optional<std::int64_t> plus(std::optional<std::int64_t> a, std::opti
   return *a + *b;
 }
 
+// Like model::is_removable(), but also true for an idle subscription that has no consumer on any partition.
+bool could_be_removed(const model::CursorVerdict& subscription);
+
 // Sizes and rates of one topic, or their sums over several topics.
 struct TopicTotals {
   // Numbers of topics.
@@ -26,11 +29,11 @@ struct TopicTotals {
   std::int64_t system = 0;  // topics that the broker creates, such as __change_events
   std::int64_t listed = 0;  // topics that are in their namespace's topic list
   std::int64_t loaded = 0;
-  std::int64_t empty = 0;              // topics that are known to store no data
-  std::int64_t evaluated = 0;          // topics that were read and have no cursor in the unknown state
-  std::int64_t unknown_size = 0;       // topics that are missing from `stored`
+  std::int64_t empty = 0;                // topics that are known to store no data
+  std::int64_t evaluated = 0;            // topics that were read and have no cursor in the unknown state
+  std::int64_t unknown_size = 0;         // topics that are missing from `stored`
   std::int64_t unknown_last_ledger = 0;  // topics whose last ledger is missing from `stored`
-  std::int64_t unsafe_expiration = 0;  // topics with a subscription for which must_not_expire() holds
+  std::int64_t unsafe_expiration = 0;    // topics with a subscription for which must_not_expire() holds
   StoredBytes stored;
   std::int64_t extra_copies_bytes = 0;  // the size of `stored` times (write quorum - 1)
 

@@ -65,20 +65,29 @@ std::string causes_table(const results::StoredBytes& stored, const TableOptions&
   auto causes = results::kStorageCauses;
   std::ranges::stable_sort(causes, std::greater{}, [&](const auto& cause) { return stored[cause.cause]; });
   std::vector<TableRow> rows;
-  for (const auto& [cause, name, description] : causes) {
-    if (stored[cause] == 0) break;
-    const auto severity = cause == results::StorageCause::kPinned ? model::Severity::kWarning : model::Severity::kInfo;
+  auto left = stored.total();
+  const auto add_row = [&](std::string_view name, std::string_view meaning, std::int64_t bytes, bool leak) {
     rows.push_back({std::string(name),
-                    severity,
-                    {std::string(description)},
-                    {format_bytes(stored[cause]), share_text(stored[cause], stored.total())},
+                    leak ? model::Severity::kWarning : model::Severity::kInfo,
+                    {std::string(meaning)},
+                    {format_bytes(bytes), share_text(bytes, stored.total())},
                     {}});
+    left -= bytes;
+  };
+  for (const auto& [cause, name, description] : causes) {
+    if (left == 0) break;
+    if (!options.all && left < stored.total() / 100 && stored[cause] < left) {
+      add_row("(others)", "--all lists them", left, false);
+    } else {
+      add_row(name, description, stored[cause], cause == results::StorageCause::kPinned);
+    }
   }
   return lay_out({"CAUSE", {"MEANING"}, {"SIZE", "SHARE"}, {"SHARE"}}, std::move(rows), options.width, options.color);
 }
 
-// Lists the first shares in one sentence, or with `options.all` each on its own line.
-std::string shares_text(std::string_view noun, const std::vector<StorageShare>& shares, const TableOptions& options) {
+// Lists the first shares in about `max_lines` lines. With `options.all`, lists each share on its own line.
+std::string shares_text(std::string_view noun, const std::vector<StorageShare>& shares, std::size_t max_lines,
+                        const TableOptions& options) {
   constexpr std::size_t kShown = 3;
   auto text = fmt::format("Largest {}:", noun);
   std::string lines;
@@ -88,7 +97,7 @@ std::string shares_text(std::string_view noun, const std::vector<StorageShare>& 
                                   format_bytes(stored.total()), descriptor_of(stored.largest_cause()).name);
     if (options.all) {
       lines += wrap(escape_unprintable(item), options.width, 2);
-    } else if (i == 0 || options.width == 0 || columns(text + item) + 2 <= options.width) {
+    } else if (i == 0 || options.width == 0 || columns(text + item) + 2 <= max_lines * options.width) {
       text += (i == 0 ? " " : ", ") + item;
     } else {
       break;
@@ -115,10 +124,10 @@ std::string storage_text(const results::Storage& storage, const TableOptions& op
     if (stored.estimated > 0)
       heading += fmt::format("; the cause of {} is an estimate", format_bytes(stored.estimated));
     text = title(heading, options) + causes_table(stored, options);
-    if (storage.namespaces.size() > 1) text += shares_text("namespaces", storage.namespaces, options);
-    text += shares_text("topics", storage.largest_topics, options);
+    if (storage.namespaces.size() > 1) text += shares_text("namespaces", storage.namespaces, 1, options);
+    text += shares_text("topics", storage.largest_topics, 2, options);
     if (std::ranges::any_of(storage.owners, [](const auto& owner) { return !owner.name.empty(); }))
-      text += shares_text("owners", storage.owners, options);
+      text += shares_text("owners", storage.owners, 1, options);
   } else if (!storage.not_seen.empty()) {
     text = "\n";
   }

@@ -43,7 +43,10 @@ std::string text_of(const Section& section, const TableOptions& options) {
   auto name = section.name;
   if (section.rows.size() < section.total_rows)
     name += fmt::format(": {} of {} rows; --all lists everything", section.rows.size(), section.total_rows);
-  return title(name, options) + lay_out(section.header, section.rows, options.width, options.color);
+  auto text = title(name, options) + lay_out(section.header, section.rows, options.width, options.color);
+  if (std::ranges::any_of(section.rows, [](const auto& row) { return row.head.ends_with(kSuspectMark); }))
+    text += wrap("A suspect has an old backlog and no known activity, but may still be needed.", options.width);
+  return text;
 }
 
 std::string backlog_age_text(std::optional<std::int64_t> ms) {
@@ -63,12 +66,13 @@ TableRow group_row(const results::Group& group, const TableOptions& options) {
   const auto& worst = group.worst;
   TableRow row;
   row.head = model::name_of(counted_state(worst));
-  row.head += worst.suspect ? " (suspect)" : "";
+  row.head += worst.suspect ? kSuspectMark : "";
   row.severity = group.severity;
   row.names = {group_topics_text(group, options), worst.group};
+  auto frees = group.pinned.reclaimable_bytes;
+  if (group.pinned.idle_reclaimable_bytes > 0) frees = frees.value_or(0) + group.pinned.idle_reclaimable_bytes;
   row.values = {age_text(group), group.backlog_entries ? std::to_string(*group.backlog_entries) : "-",
-                backlog_age_text(group.backlog_age_ms), bytes_text(group.pinned.pinned_bytes),
-                bytes_text(group.pinned.reclaimable_bytes)};
+                backlog_age_text(group.backlog_age_ms), bytes_text(group.pinned.pinned_bytes), bytes_text(frees)};
   row.notes = {members_text(group)};
   return row;
 }
@@ -159,7 +163,7 @@ Section findings_section(const results::Evaluation& evaluation, const TableOptio
     if (repeats.others > 0) subject += fmt::format(" (and {} more)", repeats.others);
     return TableRow{finding.rule, finding.severity, {subject}, {model::name_of(finding.severity)}, {finding.summary}};
   };
-  const auto min_rows = static_cast<std::size_t>(std::clamp<std::ptrdiff_t>(urgent, 1, 2));
+  const auto min_rows = static_cast<std::size_t>(std::clamp<std::ptrdiff_t>(urgent, 1, 4));
   return with_rows({"Other findings", {"RULE", {"SUBJECT"}, {"SEVERITY"}}, 0, min_rows}, findings, options, make_row);
 }
 
