@@ -70,7 +70,21 @@ paths:
                 reclaimable_bytes: 640000000000
                 reclaimable_offloaded_bytes: 0
                 subscriptions: {abandoned: 41, idle: 7, ok: 230}
-                storage_by_cause: {acknowledged: 88000000000, pinned: 850000000000, idle: 50000000000, lagging: 12000000000, replication: 0}
+                storage:
+                  topic_bytes: 1000000000000
+                  by_cause: &causes {pinned: 850000000000, idle: 50000000000, lagging: 12000000000, replication: 0, retention: 80000000000,
+                                     open_ledger: 7000000000, partial_ledger: 1000000000, awaiting_trim: 0, unknown: 0}
+                  estimated_bytes: 0
+                  unmeasured_topics: 0
+                  unmeasured_last_ledgers: 0
+                  reclaimable_bytes: 640000000000
+                  idle_reclaimable_bytes: 48000000000
+                  disks: {capacity_bytes: 4000000000000, used_bytes: 2240000000000, topic_bytes: 2000000000000,
+                          deleted_bytes: 210000000000, deleted_is_estimate: false, remainder_bytes: 30000000000}
+                  namespaces: [{name: shop/orders, topic_bytes: 1000000000000, by_cause: *causes, estimated_bytes: 0}]
+                  owners: [{name: team-checkout, topic_bytes: 1000000000000, by_cause: *causes, estimated_bytes: 0}]
+                  largest_topics: [{name: "persistent://shop/orders/created", topic_bytes: 1000000000000, by_cause: *causes, estimated_bytes: 0}]
+                  not_seen: []
                 findings_by_severity: {critical: 0, warning: 44, info: 9}
                 findings_by_rule:
                   - {rule: abandoned, severity: warning, count: 41}
@@ -473,6 +487,7 @@ paths:
                     type: object
                     properties: {topics: {type: integer}, findings: {type: integer}, reclaimable_bytes: {type: integer}}
                   removed: {type: array, items: {$ref: "#/components/schemas/RemovedCursor"}}
+                  storage: {$ref: "#/components/schemas/Storage"}
                   coverage: {$ref: "#/components/schemas/Coverage"}
         "400": {$ref: "#/components/responses/BadRequest"}
         "503": {$ref: "#/components/responses/NotReady"}
@@ -661,15 +676,7 @@ components:
         reclaimable_bytes: *integer
         reclaimable_offloaded_bytes: {type: integer}
         subscriptions: {$ref: "#/components/schemas/StateCounts"}
-        storage_by_cause:
-          description: Bytes on the bookies. A topic's whole backlog counts toward the cause of its slowest cursor.
-          type: object
-          properties:
-            acknowledged: {type: integer, description: Acknowledged data that is not yet deleted.}
-            pinned: {type: integer, description: Backlog of abandoned or stuck cursors.}
-            idle: {type: integer, description: Backlog of subscriptions that may resume.}
-            lagging: {type: integer, description: Backlog of active consumers.}
-            replication: {type: integer, description: Backlog of geo-replication.}
+        storage: {$ref: "#/components/schemas/Storage"}
         findings_by_severity:
           type: object
           properties: {critical: {type: integer}, warning: {type: integer}, info: {type: integer}}
@@ -709,6 +716,55 @@ components:
           items:
             type: object
             properties: {name: {type: string}, subscriptions: {$ref: "#/components/schemas/StateCounts"}}
+
+    Storage:
+      description: Where the space on the bookies went. Only `disks` counts all copies, and only the reclaimable sizes include tiered storage.
+      type: object
+      properties:
+        topic_bytes: {type: integer, description: The data of all monitored topics.}
+        by_cause: {$ref: "#/components/schemas/StorageByCause"}
+        estimated_bytes: {type: integer, description: The part of `topic_bytes` whose cause is estimated without the topic's ledger list.}
+        unmeasured_topics: {type: integer, description: Topics and partitions that are missing from `topic_bytes`.}
+        unmeasured_last_ledgers: {type: integer, description: Topics and partitions whose last ledger is missing from `topic_bytes`.}
+        reclaimable_bytes: {type: [integer, "null"], description: Freed by removing the abandoned and unused subscriptions.}
+        idle_reclaimable_bytes: {type: integer, description: Freed in addition by also removing the idle subscriptions.}
+        disks:
+          description: The sums over all ledger disks. Null if they cannot be compared with the topics; `not_seen` then says why.
+          type: [object, "null"]
+          properties:
+            capacity_bytes: {type: integer}
+            used_bytes: {type: integer, description: "The sum of `topic_bytes`, `deleted_bytes` and `remainder_bytes`."}
+            topic_bytes: {type: integer, description: Each topic's data times its write quorum.}
+            deleted_bytes: {type: [integer, "null"], description: "Deleted data that awaits compaction. If null, it is part of the remainder."}
+            deleted_is_estimate: {type: boolean}
+            remainder_bytes: {type: integer, description: "Everything else, such as indexes and journals. It can be negative."}
+        namespaces: {$ref: "#/components/schemas/StorageShares"}
+        owners: {$ref: "#/components/schemas/StorageShares"}
+        largest_topics: {$ref: "#/components/schemas/StorageShares"}
+        not_seen: {type: array, items: {type: string}, description: One sentence for each part that could not be measured.}
+    StorageByCause:
+      description: The values add up to `topic_bytes`. A topic's whole backlog counts toward the cause of its slowest cursor.
+      type: object
+      properties:
+        pinned: {type: integer, description: Backlog of abandoned or stuck cursors.}
+        idle: {type: integer, description: Backlog of subscriptions without a consumer.}
+        lagging: {type: integer, description: Backlog of connected consumers.}
+        replication: {type: integer, description: Backlog of geo-replication.}
+        retention: {type: integer, description: Acknowledged data that a retention policy keeps.}
+        open_ledger: {type: integer, description: Acknowledged data that waits for a ledger rollover.}
+        partial_ledger: {type: integer, description: Acknowledged data that shares a ledger with a backlog.}
+        awaiting_trim: {type: integer, description: Acknowledged data that the broker has not deleted yet.}
+        unknown: {type: integer, description: Data of topics whose cursors or policy could not be read.}
+    StorageShares:
+      description: The namespaces, owners or topics that store data, largest first.
+      type: array
+      items:
+        type: object
+        properties:
+          name: {type: [string, "null"], description: Null for the data without a known owner.}
+          topic_bytes: {type: integer}
+          by_cause: {$ref: "#/components/schemas/StorageByCause"}
+          estimated_bytes: {type: integer}
 
     Bookie:
       type: object
