@@ -60,8 +60,7 @@ def test_page_fits_a_phone(browser, demo, page):
 def test_overview_leads_to_a_plan_for_the_largest_leak(browser, demo):
     browser.open(demo)
     overview = api(demo, "overview")
-    assert size_in(browser.wait_text(".stat", "Reclaimable storage")) == pytest.approx(overview["reclaimable_bytes"], rel=0.02)
-    assert f" {overview['subscriptions']['abandoned']} of " in browser.wait_text(".stat", "Abandoned subscriptions")
+    assert size_in(browser.wait_text(".stat", "Confirmed reclaimable")) == pytest.approx(overview["reclaimable_bytes"], rel=0.02)
     assert re.search(r"in \d+d", browser.wait_text(".stat", "First bookie read-only"))
     assert {"Forecast", "All ledger disks", "Publish rate (right axis)"} <= set(browser.texts(".legend > span"))
     assert "dashboard-trial in shop/clicks, owned by team-clicks" in browser.wait_text(".notice", "largest leak")
@@ -75,6 +74,28 @@ def test_overview_leads_to_a_plan_for_the_largest_leak(browser, demo):
     assert planned(path) == {(LEAK["topic"], LEAK["subscription"])}
     dry_run = run_cleanup(str(path))
     assert dry_run.code == 0 and LEAK["subscription"] in dry_run.out, dry_run
+
+
+def test_overview_accounts_for_the_used_disk_space(browser, demo):
+    def sizes(title):
+        rows = browser.run("""const card = [...document.querySelectorAll(".card")].find((e) => e.querySelector("h2").innerText === arguments[0]);
+                              return [...card.querySelectorAll("li strong")].map((e) => e.innerText);""", title)
+        return [size_in(text.replace("\xa0", " ")) * (-1 if text.startswith("-") else 1) for text in rows]
+
+    def close_to(expected):
+        """The demo keeps publishing between the two requests."""
+        return pytest.approx(expected, rel=0.05, abs=20e6)
+
+    browser.open(demo)
+    storage = api(demo, "overview")["storage"]
+    fullest = max(api(demo, "bookies")["bookies"], key=lambda bookie: max(disk["usage_ratio"] for disk in bookie["disks"]))
+    assert re.fullmatch(rf"Fullest disk [\d.]+% Limit 95%, on {fullest['name']}", browser.texts("#page .stat")[0])
+    assert sizes("Used disk space") == close_to([storage["disks"][part] for part in ("topic_bytes", "deleted_bytes", "remainder_bytes")])
+    assert sizes("Topic data by cause") == close_to(sorted(filter(None, storage["by_cause"].values()), reverse=True))
+    for title, key in {"Largest namespaces": "namespaces", "Largest owners": "owners", "Largest topics": "largest_topics"}.items():
+        assert sizes(title) == close_to([share["topic_bytes"] for share in storage[key][:6]])
+    assert "Abandoned or stuck cursors" in browser.wait_text(".sizes li", "team-clicks")
+    assert "Largest idle subscriptions" not in browser.texts("h2")
 
 
 def test_search_and_filters_are_in_the_url(browser, demo):

@@ -119,13 +119,36 @@ def test_read_only_bookie_comes_first(browser, broker, show, axe_violations):
         for bookie, status, percent in (writable, 1, 61), (full, 0, 96):
             bookie.override("/metrics", body=f"bookie_SERVER_STATUS {status}\nbookie_ledger_dir__data_usage {percent}\n", content_type="text/plain")
         show(broker.url, url_settings=f"    bookies: {{urls: ['{writable.url}', '{full.url}']}}")
-        browser.wait_text(".stat.critical", f"Read-only {full.authority} is 96% full")
+        browser.wait_text(".stat.critical", f"Read-only {full.authority}")
+        browser.wait_text(".stat.critical", f"Fullest disk 96% Limit 95%, on {full.authority}")
         browser.click(".stat", "Read-only")
         browser.wait_text(".findings", "bookie_read_only")
         browser.wait_text(".page-heading", "1 of 2 are writable")
         assert "Reached" in browser.wait_text("tbody tr:first-child", f"{full.authority} read-only")
         assert "Reached" not in browser.wait_text("tbody tr:last-child", f"{writable.authority} writable")
         assert axe_violations() == []
+
+
+def test_first_day_shows_the_fullest_disk_and_the_idle_subscriptions(browser, broker, show, axe_violations):
+    broker.topics = [Topic("small", Subscription("hourly", backlog=20), first_ledger=10),
+                     Topic("large", Subscription("nightly", backlog=190), first_ledger=20)]
+    with Broker([]) as bookie:
+        bookie.override("/metrics", body="bookie_SERVER_STATUS 1\nbookie_ledger_dir__data_usage 93.5\n", content_type="text/plain")
+        daemon = show(broker.url, url_settings=f"    bookies: {{urls: ['{bookie.url}']}}")
+        storage = json.loads(daemon.get("/api/v1/overview")[1])["storage"]
+        assert browser.texts(".stat")[:3] == [f"Fullest disk 93.5% Limit 95%, on {bookie.authority}",
+                                             "Disk forecast Unknown Not enough history",
+                                             "Confirmed reclaimable 0 B Idle subscriptions would free 40.0 kB more"]
+        assert storage["not_seen"] and browser.texts(".sentences li") == [text.replace("`", "") for text in storage["not_seen"]]
+        assert "Largest leaks" not in browser.texts("h2")
+        rows = browser.texts("[aria-label='Largest idle subscriptions'] tbody tr")
+        assert [row.split()[0] for row in rows] == ["nightly", "hourly"] and rows[0].endswith("38.0 kB")
+        browser.wait_text(".sizes li", "Idle subscriptions 42.0 kB")
+        assert axe_violations() == []
+        browser.emulate(width=390)
+        assert browser.run("return document.documentElement.scrollWidth") <= 390
+        browser.click("td a", "nightly")
+        browser.wait_text("h1", "nightly")
 
 
 def test_plan_shows_its_risks_and_warnings_above_the_download(browser, broker, show, axe_violations):
@@ -175,7 +198,7 @@ def test_waits_for_the_first_poll(browser, broker, show, axe_violations):
 def test_healthy_cluster_shows_empty_states(browser, broker, show, axe_violations):
     broker.topics = [Topic("payments", Subscription("billing", consumers=2, backlog=1))]
     show(broker.url)
-    browser.wait_text(".empty", "No abandoned subscriptions")
+    browser.wait_text(".empty", "No confirmed leaks")
     browser.wait_text(".stat", "No bookie metrics")
     assert not browser.all(".notice") and axe_violations() == []
     browser.click("nav a", "Bookies")

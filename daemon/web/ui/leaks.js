@@ -1,5 +1,6 @@
-// The abandoned and unused subscriptions with the most reclaimable storage. A name group counts as one leak.
+// The largest leaks, or the largest idle subscriptions. A leak is an abandoned or unused subscription, or a name group.
 import {
+  badge,
   card,
   empty,
   inactiveFor,
@@ -20,13 +21,17 @@ import { planButton } from "./plan.js";
 import { href } from "./route.js";
 
 const FILTER = { state: "abandoned,unused", sort: "reclaimable" };
+export const IDLE = { state: "idle", sort: "pinned" };
 
-export const loadLeaks = (api, limit) => api.get("subscriptions", { ...FILTER, collapse: true, limit });
+export const loadLeaks = (api, limit, filter = FILTER) =>
+  api.get("subscriptions", { ...filter, collapse: true, limit });
 
 export const leaksHref = (params) => href("subscriptions", { ...FILTER, ...params });
 
-const leakHref = ({ members, namespace, group, topic, subscription }) =>
-  members > 1 ? leaksHref({ namespace, group }) : href("subscription", { topic, subscription });
+const leakHref = ({ members, state, namespace, group, topic, subscription }) =>
+  members > 1
+    ? leaksHref({ ...(state === "idle" && IDLE), namespace, group })
+    : href("subscription", { topic, subscription });
 
 const leakLink = (leak) => link(leakHref(leak), name(leak.members > 1 ? leak.group : leak.subscription));
 
@@ -53,24 +58,25 @@ export function largestLeak({ subscriptions: [leak] }, totalBytes) {
   );
 }
 
+const backlogAge = ({ backlog_age_seconds: seconds, suspect }) => [
+  suspect && [badge("warning", "suspect"), " "],
+  seconds == null ? format.UNKNOWN : `≥\u00a0${format.duration(seconds * 1000)}`,
+];
+
+/** Lists a response of loadLeaks(). Idle subscriptions get no cleanup plan, because they may still be needed. */
 export function leakCard(api, { subscriptions: leaks, total_subscriptions: total }) {
-  const title = "Largest leaks";
   if (!leaks.length)
-    return card(
-      title,
-      null,
-      empty("No abandoned subscriptions", "No subscription has been inactive for detect.abandoned_after."),
-    );
+    return card("Largest leaks", null, empty("No confirmed leaks", "No subscription is known to be abandoned."));
+  const isIdle = leaks[0].state === "idle";
+  const title = isIdle ? "Largest idle subscriptions" : "Largest leaks";
+  const bytes = (leak) => (isIdle ? leak.pinned_bytes : leak.reclaimable_bytes);
   const size = (leak) =>
-    keptBadge(leak) || [
-      format.bytes(leak.reclaimable_bytes),
-      meter(leak.reclaimable_bytes / leaks[0].reclaimable_bytes, "warning"),
-    ];
+    keptBadge(leak) || [format.bytes(bytes(leak)), meter(bytes(leak) / bytes(leaks[0]), isIdle ? "idle" : "warning")];
   return card(
     title,
     [
-      link(leaksHref(), total > 1 ? `Show all ${format.number(total)}` : "Show all"),
-      planButton(api, "Cleanup plan…", {}),
+      link(leaksHref(isIdle && IDLE), total > 1 ? `Show all ${format.number(total)}` : "Show all"),
+      isIdle ? "They may still be needed." : planButton(api, "Cleanup plan…", {}),
     ],
     table(
       title,
@@ -86,7 +92,8 @@ export function leakCard(api, { subscriptions: leaks, total_subscriptions: total
         },
         { title: "Owner", kind: "quiet", cell: (leak) => ownerLink(leak.owner) },
         { title: "Inactive for", kind: "number", cell: inactiveFor },
-        { title: "Reclaimable", kind: "number", cell: size },
+        { title: "Backlog age", kind: "number", cell: backlogAge },
+        { title: isIdle ? "Pinned" : "Reclaimable", kind: "number", cell: size },
       ],
       leaks,
     ),

@@ -1,22 +1,14 @@
-// The overview: how much storage leaks, how urgent it is, and where to start.
+// The overview: how full the disks are, where the space went, and where to start.
 import { diskToWatch, readOnlyIn, urgencyTone } from "./bookies.js";
 import { forecastSeries, limitSeries, timeChart, USAGE_AXIS } from "./charts.js";
-import { badge, card, empty, link, meter, muted, name, stat, sum, swatch, table } from "./components.js";
+import { card, empty, name, stat } from "./components.js";
 import { el } from "./dom.js";
 import * as format from "./format.js";
-import { largestLeak, leakCard, leaksHref, loadLeaks } from "./leaks.js";
+import { IDLE, largestLeak, leakCard, leaksHref, loadLeaks } from "./leaks.js";
 import { href } from "./route.js";
+import { causeCard, diskUseCard, shareCards } from "./storage.js";
 
-const TABLE_ROWS = 7;
-
-// [field of storage_by_cause, label, tone, states of the cursors that cause it]
-const CAUSES = [
-  ["pinned", "Abandoned or stuck cursors", "warning", "abandoned,ack_hole,unacked_blocked,stalled"],
-  ["idle", "Idle subscriptions", "idle", "idle"],
-  ["lagging", "Backlog of active consumers", "info"],
-  ["replication", "Geo-replication backlog", "offloaded"],
-  ["acknowledged", "Acknowledged, not yet deleted", "retained"],
-];
+const TABLE_ROWS = 6;
 
 const GROWTH_CAUSES = {
   pinned: "the backlog of inactive or stuck cursors",
@@ -28,45 +20,52 @@ const GROWTH_CAUSES = {
   re_replication: "ledgers copied from other bookies",
 };
 
-function readOnlyStat({ first_read_only: bookie, disk_usage_ratio: usage, at_ms: nowMs }) {
-  const label = "First bookie read-only in";
-  const target = href("bookies");
-  if (!bookie)
-    return stat(label, "No forecast", usage.length ? "No disk is forecast to fill up" : "No bookie metrics yet", {
-      target,
-    });
-  const note = [
-    name(bookie.name),
-    bookie.disks.length > 0 && ` is ${format.percent(diskToWatch(bookie).usage_ratio, 0)} full`,
-  ];
-  const options = { tone: urgencyTone(bookie, nowMs), target };
-  if (bookie.status === "read_only") return stat("A bookie rejects writes", "Read-only", note, options);
-  return stat(label, readOnlyIn(bookie, nowMs), note, options);
+function fullestDiskStat(disks, nowMs) {
+  const [disk] = disks.toSorted((a, b) => b.usage_ratio - a.usage_ratio);
+  if (!disk) return stat("Fullest disk", "Unknown", "No bookie metrics", { target: href("bookies") });
+  const { bookie } = disk;
+  return stat(
+    "Fullest disk",
+    format.percent(disk.usage_ratio),
+    [`Limit ${format.percent(bookie.limit_ratio)}, on `, name(bookie.name), !bookie.reachable && " (not responding)"],
+    { tone: urgencyTone(bookie, nowMs), target: href("bookies", { bookie: bookie.name }) },
+  );
 }
 
-function stats(overview) {
-  const { reclaimable_offloaded_bytes: offloaded, findings_by_severity: findings, subscriptions } = overview;
-  const abandoned = subscriptions.abandoned ?? 0;
+/** Returns the value and note for a cluster in which no bookie has a time at which it becomes read-only. */
+function withoutForecast(bookies, disks) {
+  if (!bookies.length || bookies.some((bookie) => !bookie.reachable || !bookie.disks.length))
+    return ["Unknown", "Bookie metrics are missing"];
+  if (disks.some((disk) => !disk.forecast)) return ["Unknown", "Not enough history"];
+  if (disks.some((disk) => disk.forecast.grows)) return ["Growing", "No time can be forecast yet"];
+  return ["Not growing", "No disk has a rising trend"];
+}
+
+function forecastStat({ first_read_only: bookie, at_ms: nowMs }, bookies, disks) {
+  if (!bookie) return stat("Disk forecast", ...withoutForecast(bookies, disks), { target: href("bookies") });
+  const options = { tone: urgencyTone(bookie, nowMs), target: href("bookies") };
+  if (bookie.status === "read_only") return stat("A bookie rejects writes", "Read-only", name(bookie.name), options);
+  return stat("First bookie read-only in", readOnlyIn(bookie, nowMs), name(bookie.name), options);
+}
+
+function stats(overview, bookies) {
+  const { reclaimable_offloaded_bytes: offloaded, findings_by_severity: findings, subscriptions, storage } = overview;
+  const { reclaimable_bytes: confirmed, idle_reclaimable_bytes: idle } = storage;
+  const disks = bookies.flatMap((bookie) => bookie.disks.map((disk) => ({ ...disk, bookie })));
   return el(
     "div.stats",
+    fullestDiskStat(disks, overview.at_ms),
+    forecastStat(overview, bookies, disks),
     stat(
-      "Reclaimable storage",
-      format.bytes(overview.reclaimable_bytes),
+      "Confirmed reclaimable",
+      format.bytes(confirmed),
       [
-        // Whole ledgers are freed, so more can be reclaimable than is pinned.
-        overview.reclaimable_bytes <= overview.pinned_bytes ? "of " : "counting whole ledgers; ",
-        `${overview.pinned_complete ? "" : "at least "}${format.bytes(overview.pinned_bytes)} pinned`,
-        offloaded > 0 && `; ${format.bytes(offloaded)} is offloaded`,
-      ],
-      { target: leaksHref() },
+        offloaded > 0 && `${format.bytes(offloaded)} of it is offloaded`,
+        idle > 0 && `Idle subscriptions would free ${format.bytes(idle)} more`,
+        subscriptions.unknown > 0 && `${format.count(subscriptions.unknown, "subscription")} could not be evaluated`,
+      ].map((line) => line && el("div", line)),
+      { target: leaksHref(!confirmed && { state: "abandoned,unused,idle" }) },
     ),
-    stat(
-      "Abandoned subscriptions",
-      format.number(abandoned),
-      `of ${format.count(sum(Object.values(subscriptions)), "subscription")}`,
-      { target: href("subscriptions", { state: "abandoned" }) },
-    ),
-    readOnlyStat(overview),
     stat(
       "Critical findings",
       format.number(findings.critical),
@@ -80,7 +79,7 @@ function stats(overview) {
 const roundUp = (value) =>
   [1, 2.5, 5, 10].map((factor) => factor * 10 ** Math.floor(Math.log10(value))).find((round) => round >= value);
 
-function diskCard(overview) {
+function trendCard(overview) {
   const {
     first_read_only: bookie,
     disk_growth: growth,
@@ -125,53 +124,23 @@ function diskCard(overview) {
   );
 }
 
-function causeCard(storage) {
-  const total = sum(Object.values(storage));
-  if (!total) return card("Storage by cause", null, empty("No stored data", "The monitored topics are empty."));
-  return card(
-    "Storage by cause",
-    `${format.bytes(total)}, counting each message once`,
-    el(
-      "ul.causes",
-      CAUSES.map(([key, label, tone, state]) =>
-        el(
-          "li",
-          el("span", swatch(tone), state ? link(href("subscriptions", { state, sort: "pinned" }), label) : label),
-          el("span", el("strong", format.bytes(storage[key])), muted(format.percent(storage[key] / total, 0))),
-          meter(storage[key] / total, tone),
-        ),
-      ),
-    ),
-  );
-}
-
-function findingCard(rules) {
-  if (!rules.length) return card("Findings by severity", null, empty("No findings", "No rule reports a problem."));
-  const sorted = ["critical", "warning", "info"].flatMap((severity) =>
-    rules.filter((rule) => rule.severity === severity).sort((a, b) => b.count - a.count),
-  );
-  return card(
-    "Findings by severity",
-    link(href("findings"), `Show all ${format.number(sum(rules.map(({ count }) => count)))}`),
-    table(
-      "Findings by severity",
-      [
-        { title: "Severity", cell: ({ severity }) => badge(severity, severity) },
-        { title: "Rule", cell: ({ rule, severity }) => link(href("findings", { rule, severity }), rule) },
-        { title: "Count", kind: "number", cell: ({ count }) => format.number(count) },
-      ],
-      sorted.slice(0, TABLE_ROWS),
-    ),
-  );
-}
-
 export async function overviewPage({ api }) {
-  const [overview, leaks] = await Promise.all([api.get("overview"), loadLeaks(api, TABLE_ROWS)]);
+  const [overview, { bookies }, leaks] = await Promise.all([
+    api.get("overview"),
+    api.get("bookies"),
+    loadLeaks(api, TABLE_ROWS),
+  ]);
+  const { storage, subscriptions } = overview;
+  // Confirming a leak takes days. Until then, the idle subscriptions are the only candidates.
+  const showsIdle = subscriptions.idle > 0 && storage.idle_reclaimable_bytes >= (storage.reclaimable_bytes ?? 0);
   return [
     el("h1.visually-hidden", "Overview"),
-    largestLeak(leaks, overview.reclaimable_bytes),
-    stats(overview),
-    el("div.columns.two-to-one", diskCard(overview), causeCard(overview.storage_by_cause)),
-    el("div.columns.two-to-one", leakCard(api, leaks), findingCard(overview.findings_by_rule)),
+    stats(overview, bookies),
+    largestLeak(leaks, storage.reclaimable_bytes),
+    el("div.columns", diskUseCard(storage), causeCard(storage)),
+    (leaks.total > 0 || !showsIdle) && leakCard(api, leaks),
+    showsIdle && leakCard(api, await loadLeaks(api, TABLE_ROWS, IDLE)),
+    storage.topic_bytes > 0 && el("div.columns.three", shareCards(storage, TABLE_ROWS)),
+    trendCard(overview),
   ];
 }

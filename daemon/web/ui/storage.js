@@ -1,0 +1,103 @@
+// The cards that account for the used disk space. They show the `storage` object of the API.
+import { card, empty, link, muted, name, namespaceLink, prose, swatch, topicLink } from "./components.js";
+import { el } from "./dom.js";
+import * as format from "./format.js";
+import { href } from "./route.js";
+
+// [field of by_cause, label, tone, states of the cursors that cause it]
+const CAUSES = [
+  ["pinned", "Abandoned or stuck cursors", "warning", "abandoned,ack_hole,unacked_blocked,stalled"],
+  ["idle", "Idle subscriptions", "idle", "idle"],
+  ["lagging", "Backlog of connected consumers", "info"],
+  ["replication", "Geo-replication backlog", "offloaded"],
+  ["retention", "Kept by a retention policy", "retained"],
+  ["open_ledger", "Acknowledged, in open ledgers", "open-ledger"],
+  ["partial_ledger", "Acknowledged, shares a ledger with a backlog", "partial-ledger"],
+  ["awaiting_trim", "Acknowledged, not yet deleted", "awaiting-trim"],
+  ["unknown", "Unknown cause", "neutral.striped"],
+];
+
+/** Returns the causes that hold data, largest first. */
+const causesOf = ({ by_cause: sizes }) =>
+  CAUSES.map(([key, label, tone, state]) => ({ label, tone, state, bytes: sizes[key] }))
+    .filter(({ bytes }) => bytes > 0)
+    .sort((a, b) => b.bytes - a.bytes);
+
+/** A size and its share of `total`, above a bar with one segment for each of `parts`. A null size is unknown. */
+function sizeRow(title, bytes, total, parts, note) {
+  const segment = (part) =>
+    el(`span.${part.tone}`, {
+      title: `${part.label}: ${format.bytes(part.bytes)}`,
+      style: { width: format.percent(Math.max(part.bytes / total, 0)) },
+    });
+  return el(
+    "li",
+    el("span", title),
+    el("span", el("strong", format.bytes(bytes)), muted(bytes > 0 && total > 0 && format.percent(bytes / total, 0))),
+    el("span.meter", parts.map(segment)),
+    note && el("small", note),
+  );
+}
+
+const estimateNote = ({ estimated_bytes: bytes }) => bytes > 0 && `; the cause of ${format.bytes(bytes)} is estimated`;
+
+function diskParts({ used_bytes: used, topic_bytes: topics, deleted_bytes: deleted, ...disks }) {
+  const row = (label, bytes, note) => sizeRow(label, bytes, used, [{ label, tone: "neutral", bytes }], note);
+  const deletedLabel = disks.deleted_is_estimate ? "Deleted data (estimated)" : "Deleted data";
+  const remainderNote =
+    disks.remainder_bytes < 0
+      ? "Negative, for example while writes are not yet flushed"
+      : "Indexes, journals and other files";
+  return [
+    row("Topic data, all copies", topics, "Each topic's data times its write quorum"),
+    row(deletedLabel, deleted, deleted == null ? "Unknown, so it is part of the remainder" : "Awaits compaction"),
+    row("Remainder", disks.remainder_bytes, remainderNote),
+  ];
+}
+
+export function diskUseCard({ disks, not_seen: notSeen }) {
+  const sentences = notSeen.map((sentence) => el("li", prose(sentence)));
+  return card(
+    "Used disk space",
+    disks && `${format.bytes(disks.used_bytes)} of ${format.bytes(disks.capacity_bytes)} on all ledger disks`,
+    disks && el("ul.sizes", diskParts(disks)),
+    sentences.length > 0 && [el("h3", "Not measured"), el("ul.sentences", sentences)],
+  );
+}
+
+export function causeCard(storage) {
+  const total = storage.topic_bytes;
+  const isComplete = !storage.unmeasured_topics && !storage.unmeasured_last_ledgers;
+  const row = (cause) => {
+    const { label, tone, state, bytes } = cause;
+    const title = state ? link(href("subscriptions", { state, sort: "pinned" }), label) : label;
+    return sizeRow([swatch(tone), title], bytes, total, [cause]);
+  };
+  return card(
+    "Topic data by cause",
+    total > 0 && [isComplete ? "" : "At least ", format.bytes(total), " in one copy", estimateNote(storage)],
+    total > 0
+      ? el("ul.sizes", causesOf(storage).map(row))
+      : empty("No topic data measured", isComplete ? "" : "The size of some topics is unknown."),
+  );
+}
+
+/** Returns one card each for the largest namespaces, owners and topics. */
+export function shareCards(storage, rows) {
+  function shareCard(title, shares, showName) {
+    const row = (share) => {
+      const causes = causesOf(share);
+      const largest = `${causes[0].label}: ${format.percent(causes[0].bytes / share.topic_bytes, 0)}`;
+      return sizeRow(showName(share.name), share.topic_bytes, storage.topic_bytes, causes, [
+        largest,
+        estimateNote(share),
+      ]);
+    };
+    return card(title, null, el("ul.sizes", shares.slice(0, rows).map(row)));
+  }
+  return [
+    shareCard("Largest namespaces", storage.namespaces, namespaceLink),
+    shareCard("Largest owners", storage.owners, (owner) => (owner == null ? muted("Unknown owner") : name(owner))),
+    shareCard("Largest topics", storage.largest_topics, topicLink),
+  ];
+}
