@@ -16,6 +16,7 @@ BY_NAMESPACE = "pulsar_namespace"
 BY_CURSOR = "topic, subscription"
 BY_GROUP = "pulsar_namespace, group"
 BY_DIRECTORY = "bookie, dir"
+STORAGE_CAUSES = ("pinned", "idle", "lagging", "replication", "retention", "open_ledger", "partial_ledger", "awaiting_trim", "unknown")
 
 
 def cluster(metric, *matchers):
@@ -86,6 +87,33 @@ def reclaimable_storage():
                       "Includes tiered storage. Replicas are not counted.", total("namespace_reclaimable_bytes"), "bytes")
 
 
+def idle_storage():
+    return stat_panel("Idle subscriptions would free", "Storage freed in addition to the reclaimable storage by also deleting the idle "
+                      "subscriptions. They have no consumer, but are not confirmed as abandoned and may still be needed.",
+                      total("namespace_idle_reclaimable_bytes"), "bytes")
+
+
+def topic_data_by_cause():
+    return graph_panel("Topic data by cause", "Why data is still on the bookies, counting one copy. A topic's whole backlog belongs to its "
+                       "slowest cursor. For topics that were not inspected, the cause is estimated from broker statistics and policies.",
+                       Query("{{cause}}", total("namespace_storage_bytes", "cause"), "bytes"), stacked=True)
+
+
+def storage_table(title, description, label, column, select):
+    """Has one row for each value of `label`, and one column for each cause. `select` turns label matchers into a selector."""
+    def summed(*matchers):
+        return aggregate("sum", select(*matchers), label)
+
+    # A cause without data has no series.
+    causes = [Query(cause, summed(f'cause="{cause}"') + f" or 0 * {summed()}", "bytes") for cause in STORAGE_CAUSES]
+    return table_panel(title, description, {label: column}, Query("Total", summed(), "bytes"), *causes)
+
+
+def fullest_disk():
+    return stat_panel("Fullest disk", "Highest disk usage of any ledger or index directory.",
+                      f"max({cluster('bookie_dir_usage_ratio')})", "percentunit", "green", {0.8: "orange", 0.9: "red"})
+
+
 def abandoned_subscriptions():
     return stat_panel("Abandoned subscriptions", "Subscriptions that pin storage and have been inactive for detect.abandoned_after, "
                       "including silenced and protected ones. A subscription on a partitioned topic counts once.",
@@ -96,7 +124,8 @@ def time_until_first_full_disk():
     expected = seconds_until_full("expected")
     full = f"({cluster('bookie_dir_usage_ratio')} >= {cluster('bookie_dir_usage_limit_ratio')}) * 0"
     return stat_panel("First disk full in", "Expected time until a ledger or index disk reaches its usage limit, or 0 if one has reached "
-                      "it or a bookie is read-only. A forecast needs detect.disk_min_history of data and a growing disk.",
+                      "it or a bookie is read-only. A forecast needs detect.disk_min_history of data and a growing disk, so a disk "
+                      "without a forecast may still be filling.",
                       f"min({cluster('bookie_state')} == 0\nor {full}\nor {expected})",
                       "dtdurations", "red", {DAY: "orange", 14 * DAY: "green"}).no_value("No forecast")
 
@@ -127,9 +156,27 @@ def overview():
     to_bookies = [link("Show bookies", "tidemark-bookies")]
     cursor_age = aggregate("max", selected("cursor_age_seconds"), BY_NAMESPACE)
     return build_dashboard(
-        "Overview", "Abandoned Pulsar subscriptions and the storage that they pin.", VARIABLES,
-        [reclaimable_storage().data_links(to_namespace), abandoned_subscriptions().data_links(to_namespace),
+        "Overview", "Where the bookies' disk space went, and the subscriptions that pin it.", VARIABLES,
+        [fullest_disk().data_links(to_bookies),
+         stat_panel("Limit of the fullest disk", "Usage at which the fullest disk counts as full.",
+                    f"min({cluster('bookie_dir_usage_limit_ratio')} and on ({BY_DIRECTORY}) topk(1, {cluster('bookie_dir_usage_ratio')}))",
+                    "percentunit"),
          time_until_first_full_disk().data_links(to_bookies), data_age().data_links([link("Show Tidemark health", "tidemark-health", "")])],
+        [reclaimable_storage().data_links(to_namespace), idle_storage().data_links(to_namespace),
+         abandoned_subscriptions().data_links(to_namespace),
+         stat_panel("Unmeasured topics", "Topics and partitions whose size is unknown. The storage panels lack their data.",
+                    total("namespace_unmeasured_topics"), "locale", steps={1: "orange"})],
+        "Where the disk space went",
+        [graph_panel("Used disk space", "All ledger disks of the cluster: topic data times its write quorum, deleted data that awaits "
+                     "compaction, and the remainder. Deleted data may be an estimate. Empty if the disks cannot be compared with the "
+                     "topics; the web UI then gives the reason.",
+                     Query("{{part}}", highest("disk_used_bytes", "part"), "bytes"), stacked=True),
+         topic_data_by_cause()],
+        [storage_table("Topic data by namespace", "One copy of each namespace's data on the bookies, by cause.", BY_NAMESPACE, "Namespace",
+                       lambda *matchers: selected("namespace_storage_bytes", *matchers))],
+        [storage_table("Topic data by owner", "One copy of each owner's data on the bookies, by cause. The owner is empty if it is unknown. "
+                       "This panel always shows the whole cluster.", "owner", "Owner",
+                       lambda *matchers: cluster("owner_storage_bytes", *matchers))],
         "Signs of a subscription leak",
         [graph_panel("Oldest cursor age", "Longest confirmed inactivity of any cursor with a finding, for the top ten namespaces. "
                      "A line that keeps rising indicates a backlog that is not being consumed.",
@@ -141,7 +188,7 @@ def overview():
                      Query("Reclaimable", total("namespace_reclaimable_bytes", BY_NAMESPACE), "bytes"),
                      Query("On bookies", total("namespace_reclaimable_bookie_bytes", BY_NAMESPACE), "bytes"),
                      Query("Offloaded", total("namespace_reclaimable_offloaded_bytes", BY_NAMESPACE), "bytes"),
-                     Query("Pinned", total("namespace_pinned_bytes", BY_NAMESPACE), "bytes"),
+                     Query("Idle would free", total("namespace_idle_reclaimable_bytes", BY_NAMESPACE), "bytes"),
                      Query("Abandoned", ABANDONED), Query("Oldest cursor", cursor_age, "s")),
          graph_panel("Reclaimable storage by namespace", "The ten namespaces in which a cleanup would free the most storage.",
                      Query("{{pulsar_namespace}}", f"topk(10, {total('namespace_reclaimable_bytes', BY_NAMESPACE)} > 0)", "bytes"))])
@@ -153,11 +200,10 @@ def namespace():
 
     return build_dashboard(
         "Namespace", "Subscriptions, groups, owners and cleanup results of the selected namespaces.", VARIABLES,
-        [reclaimable_storage(), abandoned_subscriptions(),
-         stat_panel("Pinned storage", "Storage pinned by the slowest cursor of each topic, including active cursors.",
-                    total("namespace_pinned_bytes"), "bytes"),
+        [reclaimable_storage(), idle_storage(), abandoned_subscriptions(),
          stat_panel("Oldest abandoned subscription", "Time since the last activity of the oldest abandoned subscription that is neither silenced nor protected.",
                     f"time() - min({selected('oldest_abandoned_timestamp_seconds')})", "dtdurations")],
+        [topic_data_by_cause()],
         "Subscriptions",
         [table_panel("Subscriptions by age and bytes", "Cursors with a current or recent finding, one row per partition, up to "
                      "metrics.max_cursor_series. Do not add up the rows: cursors on one topic can pin the same bytes.",
@@ -191,9 +237,7 @@ def namespace():
                      Query("Pinned on bookies", total("namespace_pinned_bookie_bytes"), "bytes"),
                      Query("Pinned in tiered storage", total("namespace_pinned_offloaded_bytes"), "bytes"),
                      Query("Reclaimable on bookies", total("namespace_reclaimable_bookie_bytes"), "bytes"),
-                     Query("Reclaimable in tiered storage", total("namespace_reclaimable_offloaded_bytes"), "bytes")),
-         graph_panel("Storage held for other reasons", "Storage that no durable cursor pins, by cause. Deleting subscriptions does not free it.",
-                     Query("{{cause}}", total("namespace_held_bytes", "cause"), "bytes"), stacked=True)])
+                     Query("Reclaimable in tiered storage", total("namespace_reclaimable_offloaded_bytes"), "bytes"))])
 
 
 def bookies():
@@ -204,9 +248,7 @@ def bookies():
     growth_note = "Includes replicas. Empty while disk usage is not growing, and with shards or sidecars."
     return build_dashboard(
         "Bookies", "Bookie disk usage, its forecast and the causes of its growth.", VARIABLES,
-        [time_until_first_full_disk(),
-         stat_panel("Fullest disk", "Highest disk usage of any ledger or index directory.", f"max({usage})", "percentunit",
-                    "green", {0.8: "orange", 0.9: "red"}),
+        [fullest_disk(), time_until_first_full_disk(),
          stat_panel("Bookies not writable", "Bookies that are read-only or unregistered.", f"sum({state} != bool 1)",
                     color="green", steps={1: "red"}),
          stat_panel("Bookies not responding", "Bookies whose metrics could not be read. Other panels show their last known values.",

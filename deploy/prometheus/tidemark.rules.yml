@@ -28,8 +28,8 @@ groups:
         expr: sum by (pulsar_cluster, tenant, pulsar_namespace) (tidemark_namespace_pinned_bytes)
       - record: namespace:tidemark_namespace_reclaimable_bytes:sum
         expr: sum by (pulsar_cluster, tenant, pulsar_namespace) (tidemark_namespace_reclaimable_bytes)
-      - record: namespace:tidemark_namespace_held_bytes:sum
-        expr: sum by (pulsar_cluster, tenant, pulsar_namespace, cause) (tidemark_namespace_held_bytes)
+      - record: namespace:tidemark_namespace_storage_bytes:sum
+        expr: sum by (pulsar_cluster, tenant, pulsar_namespace, cause) (tidemark_namespace_storage_bytes)
       - record: namespace:tidemark_oldest_abandoned_timestamp_seconds:min
         expr: min by (pulsar_cluster, tenant, pulsar_namespace) (tidemark_oldest_abandoned_timestamp_seconds)
       - record: namespace:tidemark_subscription_growth_per_second:sum

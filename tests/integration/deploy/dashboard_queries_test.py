@@ -31,6 +31,18 @@ def assert_headlines(view, cursors):
         assert view.value(f"{dashboard}/Abandoned subscriptions") == len(subscriptions(cursors, "abandoned"))
 
 
+def assert_storage(view, storage):
+    for dashboard in ("overview", "namespace"):
+        assert view.values(f"{dashboard}/Topic data by cause") == {(cause,): size for cause, size in storage["by_cause"].items() if size}
+        assert view.value(f"{dashboard}/Idle subscriptions would free") == storage["idle_reclaimable_bytes"]
+    assert view.value("overview/Unmeasured topics") == storage["unmeasured_topics"]
+    for panel, shares in (("overview/Topic data by namespace", storage["namespaces"]), ("overview/Topic data by owner", storage["owners"])):
+        sizes = {tuple(filter(None, [share["name"]])): {"Total": share["topic_bytes"], **share["by_cause"]} for share in shares}
+        titles = PANELS[panel]["transformations"][-1]["options"]["renameByName"]
+        shown = {titles[f"Value #{target['refId']}"]: view.values(panel, index) for index, target in enumerate(PANELS[panel]["targets"])}
+        assert shown == {title: {name: row[title] for name, row in sizes.items()} for title in ("Total", *storage["by_cause"])}
+
+
 def test_demo_fills_every_panel_and_matches_the_json_api(tmp_path):
     def every_query_has_data():
         empty = []
@@ -59,6 +71,10 @@ def test_demo_fills_every_panel_and_matches_the_json_api(tmp_path):
         cursors = report["cursors"]
         assert subscriptions(cursors, "abandoned")
         assert_headlines(view, cursors)
+        assert_storage(view, report["storage"])
+        disks = report["storage"]["disks"]
+        assert view.values("overview/Used disk space") == {
+            ("topics",): disks["topic_bytes"], ("deleted",): disks["deleted_bytes"], ("remainder",): disks["remainder_bytes"]}
         assert_headlines(View(prometheus, "demo", tenant="iot"), [cursor for cursor in cursors if namespace_of(cursor).startswith("iot/")])
         for names in (["shop/clicks", "iot/gps"], ["shop/core"]):  # shop/core is healthy and must show 0.
             assert_headlines(View(prometheus, "demo", namespace=f"({'|'.join(names)})"),
@@ -70,7 +86,8 @@ def test_demo_fills_every_panel_and_matches_the_json_api(tmp_path):
         first_full = min(forecast["full_ms"] for forecast in forecasts) / 1000
         for dashboard in ("overview", "bookies"):
             assert view.value(f"{dashboard}/First disk full in") == pytest.approx(first_full - time.time(), abs=5)
-        assert view.value("bookies/Fullest disk") == pytest.approx(max(forecast["usage_percent"] for forecast in forecasts) / 100)
+            assert view.value(f"{dashboard}/Fullest disk") == pytest.approx(max(forecast["usage_percent"] for forecast in forecasts) / 100)
+        assert view.value("overview/Limit of the fullest disk") == pytest.approx(0.95)
         for index, field in enumerate(("removed_reclaimable_bytes", "freed_bytes")):
             assert view.value("namespace/Effect of a cleanup", index) == sum(removed[field] for removed in report["removed"]) > 0
 
@@ -95,6 +112,7 @@ def test_shards_and_sidecars_show_the_same_totals_as_one_daemon(tmp_path, serve)
         single, shards, sidecars, limited = (View(prometheus, name) for name in ("single", "shards", "sidecars", "limited"))
         for view, instances in ((single, 1), (shards, 2), (sidecars, 3), (limited, 1)):
             assert_headlines(view, cursors)
+            assert_storage(view, daemons[0].findings()["storage"])
             assert sum(view.values("namespace/Owners").values()) == 19  # One subscription is silenced.
             assert view.value("health/Instances polling") == instances
             assert view.value("health/Brokers not responding") == 0
