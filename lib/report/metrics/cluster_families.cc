@@ -3,6 +3,7 @@
 #include <array>
 #include <string>
 
+#include "detect/rules/disk/disks.h"
 #include "report/metrics/metric_families.h"
 
 namespace tidemark::report {
@@ -20,13 +21,16 @@ LabelSet disk_labels(const MetricSource& source, std::string_view bookie, std::s
 
 void disk_usage(Samples& out, const MetricSource& source) {
   for (const auto& bookie : source.snapshot->bookies) {
-    for (const auto& [dir, ratio] : bookie.dir_usage_ratio) out.add(disk_labels(source, bookie.name, dir), ratio);
-    for (const auto& [dir, ratio] : bookie.index_usage_ratio) out.add(disk_labels(source, bookie.name, dir), ratio);
+    for (const auto& [dir, ratio] : detect::all_directories(bookie))
+      out.add(disk_labels(source, bookie.name, dir), ratio);
   }
 }
 
 void disk_limit(Samples& out, const MetricSource& source) {
-  for (const auto& disk : source.evaluation->disks) out.add(disk_labels(source, disk.bookie, disk.dir), disk.limit);
+  for (const auto& bookie : source.snapshot->bookies) {
+    for (const auto& [dir, ratio] : detect::all_directories(bookie))
+      out.add(disk_labels(source, bookie.name, dir), detect::usage_limit_of(bookie));
+  }
 }
 
 void disk_slope(Samples& out, const MetricSource& source) {
@@ -117,15 +121,15 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_bookie_dir_usage_ratio",
      "Disk usage of a ledger or index directory, from 0 to 1. Index directories have the prefix index: in dir.",
      disk_usage},
-    {"tidemark_bookie_dir_usage_limit_ratio",
-     "Disk usage at which a directory counts as full. Absent until detect.disk_min_history has passed.", disk_limit},
+    {"tidemark_bookie_dir_usage_limit_ratio", "Disk usage at which a directory counts as full.", disk_limit},
     {"tidemark_bookie_dir_usage_slope_per_second",
      "Trend of tidemark_bookie_dir_usage_ratio. Absent until detect.disk_min_history has passed.", disk_slope},
     {"tidemark_bookie_full_timestamp_seconds",
      "Earliest, expected and latest time when a growing ledger or index directory reaches its usage limit.",
      disk_full_time},
     {"tidemark_disk_used_bytes",
-     "Used space of all ledger disks: all copies of topic data, deleted data that awaits compaction, and the remainder.",
+     "Used space of all ledger disks: all copies of topic data, deleted data that awaits compaction, and the "
+     "remainder.",
      disk_used},
     {"tidemark_disk_growth_bytes_per_second",
      "Disk growth of all bookies by cause, including replicas. Absent while usage is not growing.", growth_by_cause},

@@ -179,6 +179,7 @@ class ExpectedMetrics final : public prometheus::Collectable {
       return labels;
     };
     add("bookie_dir_usage_slope_per_second", disk, 0.025 / 86400);
+    add("bookie_dir_usage_limit_ratio", {{"bookie", "bookie-0:8000"}, {"dir", "/data/a"}}, 0.95);
     add("bookie_dir_usage_limit_ratio", disk, 0.95);
     add("bookie_full_timestamp_seconds", full("earliest"), static_cast<double>(kNow + 4 * kDay) / 1000);
     add("bookie_full_timestamp_seconds", full("expected"), static_cast<double>(kNow + 5 * kDay) / 1000);

@@ -90,6 +90,12 @@ class Bookies(unittest.TestCase):
                     self.assertEqual(len(usage), 1, usage)
                     self.assertIn('dir="_a"', usage[0])
 
+    def test_usage_limit_is_exported_without_history(self):
+        self.bookie.override("/metrics", body=METRICS, content_type="text/plain")
+        with Daemon(self.broker.url, url_settings=self.discovery["configured"]) as daemon:
+            daemon.wait_total(0, "tidemark_bookie_dir_usage_ratio")
+            self.assertEqual(daemon.total("tidemark_bookie_dir_usage_limit_ratio"), 0.95)
+
     def test_endless_response(self):
         def endless(broker):
             while not broker.closing.is_set():
