@@ -164,7 +164,7 @@ def overview():
          time_until_first_full_disk().data_links(to_bookies), data_age().data_links([link("Show Tidemark health", "tidemark-health", "")])],
         [reclaimable_storage().data_links(to_namespace), idle_storage().data_links(to_namespace),
          abandoned_subscriptions().data_links(to_namespace),
-         stat_panel("Unmeasured topics", "Topics and partitions whose size is unknown. The storage panels lack their data.",
+         stat_panel("Unmeasured topics", "Topics and partitions whose size is entirely or partly unknown, so that the storage panels are too low.",
                     total("namespace_unmeasured_topics"), "locale", steps={1: "orange"})],
         "Where the disk space went",
         [graph_panel("Used disk space", "All ledger disks of the cluster: topic data times its write quorum, deleted data that awaits "
@@ -174,8 +174,8 @@ def overview():
          topic_data_by_cause()],
         [storage_table("Topic data by namespace", "One copy of each namespace's data on the bookies, by cause.", BY_NAMESPACE, "Namespace",
                        lambda *matchers: selected("namespace_storage_bytes", *matchers))],
-        [storage_table("Topic data by owner", "One copy of each owner's data on the bookies, by cause. The owner is empty if it is unknown. "
-                       "This panel always shows the whole cluster.", "owner", "Owner",
+        [storage_table("Topic data by owner", "One copy of each owner's data on the bookies, by cause. The row without an owner has the unknown owners "
+                       "and those beyond the 100 largest. This panel always shows the whole cluster.", "owner", "Owner",
                        lambda *matchers: cluster("owner_storage_bytes", *matchers))],
         "Signs of a subscription leak",
         [graph_panel("Oldest cursor age", "Longest confirmed inactivity of any cursor with a finding, for the top ten namespaces. "

@@ -35,7 +35,7 @@ def assert_storage(view, storage):
     for dashboard in ("overview", "namespace"):
         assert view.values(f"{dashboard}/Topic data by cause") == {(cause,): size for cause, size in storage["by_cause"].items() if size}
         assert view.value(f"{dashboard}/Idle subscriptions would free") == storage["idle_reclaimable_bytes"]
-    assert view.value("overview/Unmeasured topics") == storage["unmeasured_topics"]
+    assert view.value("overview/Unmeasured topics") == storage["unmeasured_topics"] + storage["unmeasured_last_ledgers"]
     for panel, shares in (("overview/Topic data by namespace", storage["namespaces"]), ("overview/Topic data by owner", storage["owners"])):
         sizes = {tuple(filter(None, [share["name"]])): {"Total": share["topic_bytes"], **share["by_cause"]} for share in shares}
         titles = PANELS[panel]["transformations"][-1]["options"]["renameByName"]
