@@ -138,11 +138,13 @@ def test_first_day_shows_the_fullest_disk_and_the_idle_subscriptions(browser, br
         storage = json.loads(daemon.get("/api/v1/overview")[1])["storage"]
         assert browser.texts(".stat")[:3] == [f"Fullest disk 93.5% Limit 95%, on {bookie.authority}",
                                              "Disk forecast Unknown Not enough history",
-                                             "Confirmed reclaimable 0 B Idle subscriptions would free 40.0 kB more"]
+                                             "Confirmed reclaimable 0 B Idle subscriptions would free 60.0 kB more"]
+        browser.wait_text(".stat:is(.warning, .critical)", "Fullest disk")
         assert storage["not_seen"] and browser.texts(".sentences li") == [text.replace("`", "") for text in storage["not_seen"]]
         assert "Largest leaks" not in browser.texts("h2")
         rows = browser.texts("[aria-label='Largest idle subscriptions'] tbody tr")
-        assert [row.split()[0] for row in rows] == ["nightly", "hourly"] and rows[0].endswith("38.0 kB")
+        assert [row.partition(" acme/")[0] for row in rows] == ["nightly 38.0 kB", "hourly 4.0 kB"]
+        browser.wait_text(".empty", "Not enough history")
         browser.wait_text(".sizes li", "Idle subscriptions 42.0 kB")
         assert axe_violations() == []
         browser.emulate(width=390)

@@ -85,6 +85,7 @@ export function leakCard(api, { subscriptions: leaks, total_subscriptions: total
           title: "Subscription",
           cell: (leak) => [leakLink(leak), leak.members > 1 && muted(` ×${format.number(leak.members)}`)],
         },
+        { title: isIdle ? "Pinned" : "Reclaimable", kind: "number", cell: size },
         {
           title: "Topic",
           kind: "quiet",
@@ -93,7 +94,6 @@ export function leakCard(api, { subscriptions: leaks, total_subscriptions: total
         { title: "Owner", kind: "quiet", cell: (leak) => ownerLink(leak.owner) },
         { title: "Inactive for", kind: "number", cell: inactiveFor },
         { title: "Backlog age", kind: "number", cell: backlogAge },
-        { title: isIdle ? "Pinned" : "Reclaimable", kind: "number", cell: size },
       ],
       leaks,
     ),

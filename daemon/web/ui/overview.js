@@ -20,15 +20,16 @@ const GROWTH_CAUSES = {
   re_replication: "ledgers copied from other bookies",
 };
 
-function fullestDiskStat(disks, nowMs) {
+function fullestDiskStat(disks, diskFindings, nowMs) {
   const [disk] = disks.toSorted((a, b) => b.usage_ratio - a.usage_ratio);
   if (!disk) return stat("Fullest disk", "Unknown", "No bookie metrics", { target: href("bookies") });
   const { bookie } = disk;
+  const finding = diskFindings.find(({ subject }) => subject === bookie.name);
   return stat(
     "Fullest disk",
     format.percent(disk.usage_ratio),
     [`Limit ${format.percent(bookie.limit_ratio)}, on `, name(bookie.name), !bookie.reachable && " (not responding)"],
-    { tone: urgencyTone(bookie, nowMs), target: href("bookies", { bookie: bookie.name }) },
+    { tone: urgencyTone(bookie, nowMs) || finding?.severity, target: href("bookies", { bookie: bookie.name }) },
   );
 }
 
@@ -48,13 +49,13 @@ function forecastStat({ first_read_only: bookie, at_ms: nowMs }, bookies, disks)
   return stat("First bookie read-only in", readOnlyIn(bookie, nowMs), name(bookie.name), options);
 }
 
-function stats(overview, bookies) {
+function stats(overview, bookies, diskFindings) {
   const { reclaimable_offloaded_bytes: offloaded, findings_by_severity: findings, subscriptions, storage } = overview;
   const { reclaimable_bytes: confirmed, idle_reclaimable_bytes: idle } = storage;
   const disks = bookies.flatMap((bookie) => bookie.disks.map((disk) => ({ ...disk, bookie })));
   return el(
     "div.stats",
-    fullestDiskStat(disks, overview.at_ms),
+    fullestDiskStat(disks, diskFindings, overview.at_ms),
     forecastStat(overview, bookies, disks),
     stat(
       "Confirmed reclaimable",
@@ -87,13 +88,14 @@ function trendCard(overview) {
     published_bytes_per_second: published,
   } = overview;
   const title = "Disk usage and publish rate";
-  if (usage.length < 2 && published.length < 2) {
+  // A line over a few minutes is always flat, which would suggest that the disks are not filling.
+  if (![usage, published].some((points) => points.at(-1)?.[0] - points[0]?.[0] >= format.HOUR_MS)) {
     return card(
       title,
       null,
       empty(
-        "No history yet",
-        "The chart fills in while Tidemark runs.",
+        "Not enough history",
+        "The chart appears after about an hour.",
         !usage.length && " Disk usage needs access to the bookies' metrics.",
       ),
     );
@@ -125,9 +127,10 @@ function trendCard(overview) {
 }
 
 export async function overviewPage({ api }) {
-  const [overview, { bookies }, leaks] = await Promise.all([
+  const [overview, { bookies }, { findings: diskFindings }, leaks] = await Promise.all([
     api.get("overview"),
     api.get("bookies"),
+    api.get("findings/search", { rule: "disk_full_forecast" }),
     loadLeaks(api, TABLE_ROWS),
   ]);
   const { storage, subscriptions } = overview;
@@ -135,7 +138,7 @@ export async function overviewPage({ api }) {
   const showsIdle = subscriptions.idle > 0 && storage.idle_reclaimable_bytes >= (storage.reclaimable_bytes ?? 0);
   return [
     el("h1.visually-hidden", "Overview"),
-    stats(overview, bookies),
+    stats(overview, bookies, diskFindings),
     largestLeak(leaks, storage.reclaimable_bytes),
     el("div.columns", diskUseCard(storage), causeCard(storage)),
     (leaks.total > 0 || !showsIdle) && leakCard(api, leaks),

@@ -47,7 +47,7 @@ function diskParts({ used_bytes: used, topic_bytes: topics, deleted_bytes: delet
   const remainderNote =
     disks.remainder_bytes < 0
       ? "Negative, for example while writes are not yet flushed"
-      : "Indexes, journals and other files";
+      : "Everything else, such as indexes, journals and other files";
   return [
     row("Topic data, all copies", topics, "Each topic's data times its write quorum"),
     row(deletedLabel, deleted, deleted == null ? "Unknown, so it is part of the remainder" : "Awaits compaction"),

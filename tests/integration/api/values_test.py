@@ -72,8 +72,8 @@ def test_overview(api):
     overview = api.get("overview")
     assert overview["subscriptions"] == {"abandoned": 7, "idle": 1, "ok": 3}
     assert overview["reclaimable_bytes"] == 20000 + 40000 + 2 * 20000
-    assert overview["storage_by_cause"]["pinned"] == 200 * (120 + 180 + 110 + 190 + 130 + 140)
-    assert sum(overview["storage_by_cause"].values()) == 8 * 40000
+    assert overview["storage"]["by_cause"]["pinned"] == 200 * (120 + 180 + 110 + 190 + 130 + 140)
+    assert sum(overview["storage"]["by_cause"].values()) == overview["storage"]["topic_bytes"] == 8 * 40000
     assert [pick(ns, "name", "subscriptions") for ns in overview["namespaces"]] == [
         ("acme/shop", {"abandoned": 6, "ok": 2}), ("acme/books", {"abandoned": 1, "idle": 1, "ok": 1})]
     assert overview["owners"] == [{"name": "team-web", "subscriptions": {"abandoned": 3}}]
