@@ -166,7 +166,7 @@ def test_group_shows_how_many_members_are_in_its_state(browser, demo):
 
 
 def test_labels_say_what_is_measured(browser, demo):
-    for page, selector, text in [(DEMO_PAGES["overview"], ".card", "B, counting each message once"),
+    for page, selector, text in [(DEMO_PAGES["overview"], ".card", "B in one copy"),
                                  (DEMO_PAGES["bookies"], "th", "Reaches usage limit"),
                                  (DEMO_PAGES["topic"], ".legend", "Pinned, not reclaimable")]:
         browser.open(demo + page)
