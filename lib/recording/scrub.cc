@@ -14,10 +14,10 @@ namespace tidemark::recording {
 namespace {
 
 // JSON fields whose values are emptied before a response is recorded. The authorization fields appear when a server
-// echoes the request headers.
-constexpr std::array<std::string_view, 11> kSensitiveFields{
+// echoes the request headers. `appId` is a consumer's role.
+constexpr std::array<std::string_view, 12> kSensitiveFields{
     "address",       "clientAddress", "proxyAddress", "clientHost",    "connectedSinceHost", "password",
-    "authorization", "Authorization", "metadata",     "auth_policies", "authPolicies"};
+    "authorization", "Authorization", "metadata",     "auth_policies", "authPolicies",       "appId"};
 
 // Objects whose keys are names chosen by users. A subscription named "metadata" is not a sensitive field.
 constexpr std::array<std::string_view, 3> kNameMaps{"subscriptions", "cursors", "replication"};
