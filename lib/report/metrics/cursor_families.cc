@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <set>
 #include <tuple>
 
 #include "report/metrics/metric_families.h"
@@ -77,13 +78,18 @@ void group_reclaimable(Samples& out, const MetricSource& source) {
 // similar names. Groups beyond metrics.max_cursor_series are counted without a `group` label, so that totals stay
 // correct.
 void group_subscriptions(Samples& out, const MetricSource& source) {
+  // Clients can choose their owner, through a subscription property or consumer metadata.
+  constexpr std::size_t kMaxOwners = 1000;
+  std::set<std::string> owners;
   std::map<std::tuple<results::GroupKey, std::string, model::State>, int> counts;
   const results::Filter leftovers{.states = model::StateSet::where(model::is_leftover)};
   source.evaluation->for_each_subscription(leftovers, [&](const results::Subscription& subscription) {
     if (subscription.kind != model::CursorKind::kSubscription || is_muted(subscription)) return;
     results::GroupKey group{model::namespace_of(subscription.topic), subscription.group};
     if (!source.groups.contains(group)) group.second = {};
-    ++counts[{group, subscription.owner.value_or(""), counted_state(subscription)}];
+    const auto owner = subscription.owner.value_or("");
+    if (owners.size() < kMaxOwners) owners.insert(owner);
+    ++counts[{group, owners.contains(owner) ? owner : "", counted_state(subscription)}];
   });
   for (const auto& [key, count] : counts) {
     const auto& [group, owner, state] = key;
