@@ -90,6 +90,8 @@ poll:
   load_topics: false
   # Skips namespaces without a loaded topic. Reading one makes Pulsar 4 load its __change_events topic.
   skip_unloaded_namespaces: false
+  # Keeps the identity of each subscription's last consumer. false also erases the saved ones.
+  remember_consumers: true
   # Fraction of topic_requests_per_second used to inspect apparently healthy topics in rotation.
   healthy_sample_ratio: 0.02
 
@@ -120,8 +122,10 @@ origins:
   - {pattern: '^etl-\d{8}', origin: batch_job}
 
 # Assigns an owner if neither the subscription nor its namespace has an "owner" property. The first match wins.
+# A pattern can also match the last consumer.
 owners:
   - {pattern: '^persistent://shop/orders/', owner: team-orders}
+  - {pattern: '^name=billing-', owner: team-billing}
 
 # Lowers matching findings to severity info and excludes them from reclaimable storage.
 silences:

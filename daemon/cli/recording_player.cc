@@ -28,6 +28,7 @@ class Player {
     options_.replay = true;
     options_.seed = "recording";
     options_.interval = settings.poll.interval;
+    options_.remember_consumers = settings.poll.remember_consumers;
     options_.filter = std::move(filter);
     if (recording.report_all_held) thresholds_.held_min_bytes = 0;
   }

@@ -102,6 +102,7 @@ history::HistoryOptions history_options_of(const settings::Settings& settings) {
   history::HistoryOptions options;
   options.rhythm_merge = settings.detect.rhythm_merge;
   options.lag_window = settings.detect.lag_window;
+  options.remember_consumers = settings.poll.remember_consumers;
   options.max_bytes = budget.max_history_bytes();
   options.max_removed = budget.max_removed();
   options.max_series = budget.max_series();

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "formats/json/json_writer.h"
+#include "model/consumer_identity.h"
 #include "results/groups.h"
 
 namespace tidemark::daemon::web {
@@ -70,6 +71,7 @@ inline void write_subscription(JsonWriter& json, const results::Subscription& su
   json.member("topic", results::topic_of(subscription));
   json.member("namespace", model::namespace_of(subscription.topic));
   write_identity(json, subscription);
+  model::write_last_consumer(json, subscription.last_consumer);
   json.member("stale", subscription.stale || subscription.state == model::State::kUnknown);
   json.member("origin", model::name_of(subscription.origin));
   json.member("group", or_null(results::group_of(subscription)));

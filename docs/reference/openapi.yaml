@@ -189,6 +189,13 @@ paths:
                     silenced: null
                     protected: null
                     owner: team-checkout
+                    last_consumer:
+                      name: checkout-1
+                      address: /10.20.3.7:41822
+                      client_version: Pulsar-Java-v4.0.7
+                      role: null
+                      metadata: {team: team-checkout}
+                      seen_ms: 1766016000000
                     origin: per_instance
                     group: checkout-*
                     members: 1
@@ -263,6 +270,7 @@ paths:
                     approved: true
                     state: abandoned
                     owner: team-checkout
+                    last_consumer: null
                     group: checkout-*
                     mark_delete: "1041:77"
                     pinned_bytes: 175000000000
@@ -621,6 +629,18 @@ components:
     Freed:
       type: object
       properties: {frees_bytes: *integer, frees_bookie_bytes: *integer, frees_offloaded_bytes: *integer}
+    LastConsumer:
+      description: |
+        The consumer that was seen last, on any partition. It is null if Tidemark saw none, if the subscription is `ok` and has
+        a consumer, or if `poll.remember_consumers` is false. Clients choose the name and the metadata.
+      type: [object, "null"]
+      properties:
+        name: *text
+        address: *text
+        client_version: *text
+        role: *text
+        metadata: {type: object, additionalProperties: {type: string}, description: Without keys that suggest a secret.}
+        seen_ms: {type: integer, description: The last poll that saw it connected.}
     TopicCounts:
       type: object
       properties: {listed: {type: integer}, evaluated: {type: integer}, unknown: {type: integer}}
@@ -817,6 +837,7 @@ components:
         silenced: {type: [string, "null"], description: The reason of the silence that matches the subscription.}
         protected: {type: [string, "null"], description: Why cleanup must keep the subscription.}
         owner: *text
+        last_consumer: {$ref: "#/components/schemas/LastConsumer"}
         origin: {$ref: "#/components/schemas/Origin"}
         group: {type: [string, "null"], description: "The name group, if the subscription is abandoned, unused or idle."}
         members: {type: integer, description: "The number of subscriptions in a collapsed group, otherwise 1."}
@@ -950,6 +971,7 @@ components:
               approved: {type: boolean, description: "`tidemark-cleanup` removes only approved entries."}
               state: {$ref: "#/components/schemas/State"}
               owner: *text
+              last_consumer: {$ref: "#/components/schemas/LastConsumer"}
               group: {type: string}
               mark_delete: *position
               pinned_bytes: *integer
@@ -988,6 +1010,7 @@ components:
         origin: {$ref: "#/components/schemas/Origin"}
         group: {type: string}
         owner: *text
+        last_consumer: {$ref: "#/components/schemas/LastConsumer"}
         silence: {type: [object, "null"], properties: {reason: {type: string}, until_ms: *integer}}
         protection: {$ref: "#/components/schemas/Protection"}
         since_ms: *integer

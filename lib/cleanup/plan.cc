@@ -115,6 +115,12 @@ class Planner {
     auto& removal = candidate.removal;
     removal.topic = results::topic_of(subscription);
     removal.subscription = subscription.cursor;
+    removal.owner = subscription.owner.value_or("");
+    if (subscription.last_consumer) {
+      auto consumer = *subscription.last_consumer;
+      consumer.seen_ms += snapshot_.clock_offset.count();
+      removal.last_consumer = std::make_shared<model::ConsumerIdentity>(std::move(consumer));
+    }
     removal.origin = subscription.origin;
     removal.group = subscription.group;
     if (!disposable_.contains(subscription)) candidate.add_risk(kMayReturnRisk);
@@ -140,7 +146,6 @@ class Planner {
 
   void add_cursor(const model::CursorVerdict& verdict, const model::TopicView* topic, Candidate& candidate) const {
     auto& removal = candidate.removal;
-    if (verdict.owner) removal.owner = *verdict.owner;
     removal.inactive_since_ms = std::max(removal.inactive_since_ms, verdict.since_ms.value_or(snapshot_.at_ms));
     auto& planned = removal.cursors.emplace_back();
     planned.topic = verdict.topic;
@@ -308,6 +313,12 @@ class Planner {
 };
 
 }  // namespace
+
+std::string PlannedRemoval::last_consumer_text() const {
+  if (!last_consumer) return {};
+  return fmt::format("Last consumer: {}, seen on {}.", to_string(*last_consumer),
+                     format_iso8601(last_consumer->seen_ms).substr(0, 10));
+}
 
 Freed PlannedRemoval::frees() const {
   Freed total;

@@ -15,6 +15,7 @@
 #include "cleanup/safeguards.h"
 #include "cleanup/topic_trim.h"
 #include "detect/naming/silences.h"
+#include "model/consumer_identity.h"
 #include "model/snapshot.h"
 #include "results/evaluation.h"
 
@@ -51,7 +52,8 @@ struct PlannedRemoval {
   std::vector<PlannedCursor> cursors;  // never empty
 
   // The remaining members are only displayed.
-  std::string owner;  // empty if unknown
+  std::string owner;                                             // empty if unknown
+  std::shared_ptr<const model::ConsumerIdentity> last_consumer;  // null if unknown
   model::Origin origin = model::Origin::kNamed;
   std::string group;
   std::string evidence;
@@ -60,6 +62,8 @@ struct PlannedRemoval {
   std::set<std::string> warnings;
 
   Freed frees() const;
+  // Returns a sentence about the last consumer, not escaped, or "" if it is unknown.
+  std::string last_consumer_text() const;
 };
 
 // An abandoned or unused subscription that the plan does not remove. Each partition has its own entry.

@@ -359,7 +359,9 @@ asio::awaitable<void> Poller::stream_broker_stats(Request request) {
   inventory_.begin_broker_stats(request.name);
   pulsar::BrokerStatsReader reader(
       static_cast<std::size_t>(inventory_.options().max_response_bytes) / 8,
-      [&](pulsar::BrokerStatsTopic&& topic) { inventory_.ingest_loaded_topic(request.name, std::move(topic)); },
+      [&](pulsar::BrokerStatsTopic&& topic) {
+        inventory_.ingest_loaded_topic(request.name, std::move(topic), reader.topic_json());
+      },
       [this](std::span<const std::string> path, std::string_view object, const std::string& topic) {
         if (observer_.is_recording() && inventory_.options().filter.matches_topic(topic))
           observer_.on_broker_stats_topic(path, object);

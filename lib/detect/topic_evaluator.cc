@@ -278,6 +278,9 @@ void TopicEvaluator::classify(const CursorContext& c, model::CursorVerdict& verd
     verdict.state_since_ms =
         c.history.evaluated && c.history.state == state ? c.history.state_since_ms : snapshot_.at_ms;
   }
+  // Most subscriptions are healthy and connected. A copy of their consumers in the results would cost too much memory.
+  if (counted_state(verdict) != State::kOk || verdict.consumers == 0)
+    verdict.last_consumer = c.history.last_consumer_identity();
   pending_.push_back({verdict.severity, annotations_of(c.cursor, &c.history)});
   annotate(c.cursor, pending_.back().annotations, verdict);
 }
@@ -293,7 +296,7 @@ void TopicEvaluator::annotate(const model::CursorView& cursor, const history::Su
   verdict.group = std::move(origin.group);
   if (!is_finding(counted_state(verdict))) return;
   const Subject subject(topic_->name, cursor.name);
-  if (!verdict.owner) verdict.owner = patterns_.owners.by_pattern(subject);
+  if (!verdict.owner) verdict.owner = patterns_.owners.by_pattern(subject, verdict.last_consumer.get());
   verdict.silence = patterns_.silences.find(annotations.keep_reason, subject, snapshot_.at_ms);
   if (verdict.silence) verdict.severity = model::Severity::kInfo;
 }
@@ -303,9 +306,10 @@ void TopicEvaluator::annotate(const history::Topic& topic_history, model::Findin
   const Subject subject(topic_->name, finding.cursor.value_or(""));
   static const model::CursorView kNoCursor;
   const auto* cursor = finding.cursor ? model::find_cursor(*topic_, *finding.cursor) : nullptr;
-  const auto annotations = cursor != nullptr ? annotations_of(*cursor, topic_history.find(cursor->name))
-                                             : annotations_of(kNoCursor, nullptr);
-  auto owner = annotations.owner.empty() ? patterns_.owners.by_pattern(subject) : annotations.owner;
+  const auto* history = cursor != nullptr ? topic_history.find(cursor->name) : nullptr;
+  const auto annotations = annotations_of(cursor != nullptr ? *cursor : kNoCursor, history);
+  const auto consumer = history != nullptr ? history->last_consumer_identity() : nullptr;
+  auto owner = annotations.owner.empty() ? patterns_.owners.by_pattern(subject, consumer.get()) : annotations.owner;
   if (owner) finding.evidence.emplace_back("owner", std::move(*owner));
   const auto protection = cursor != nullptr
                               ? result_.cursors[static_cast<std::size_t>(cursor - topic_->cursors.data())].protection

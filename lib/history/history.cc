@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "history/cursor/age.h"
+#include "model/consumer_identity.h"
 #include "model/policies.h"
 
 namespace tidemark::history {
@@ -48,6 +49,8 @@ void merge_into(std::vector<PackedTopic>& topics, std::vector<PackedTopic>& adde
 History::Walk::Walk(History& history, const model::Snapshot& snapshot, model::TopicSource& topics)
     : history_(history), snapshot_(snapshot) {
   history_.exported_.retain_monitored(topics, snapshot.at_ms);
+  if (!history_.options_.remember_consumers && std::exchange(history_.may_have_consumers_, false))
+    history_.erase_consumers();
 }
 
 PackedTopic* History::Walk::seek(std::string_view topic) {
@@ -216,6 +219,13 @@ void History::Walk::apply_backfill(const model::TopicView& topic, const model::C
   history.inactivity = found;
 }
 
+void History::Walk::update_last_consumer(const model::CursorView& cursor, CursorHistory& history) const {
+  if (!cursor.consumer_identity) return;
+  // Consumers must not use up the memory that detection needs for new cursors.
+  const bool has_room = history_.bytes_ < history_.options_.max_bytes / 2;
+  history.remember_consumer(has_room ? *cursor.consumer_identity : model::ConsumerIdentity{});
+}
+
 History::OpenTopic History::Walk::observe(const model::TopicView& topic) {
   store_current();
   open(topic);
@@ -235,6 +245,7 @@ History::OpenTopic History::Walk::observe(const model::TopicView& topic) {
     if (history.seen_ms != 0 && (had_gap || snapshot_.at_ms - history.seen_ms > max_gap))
       history.record_monitoring_gap(snapshot_.at_ms);
     history.observe(topic, topic.cursors[i], history_.options_, snapshot_.at_ms, drains);
+    update_last_consumer(topic.cursors[i], history);
     keep_bounds(history, topic, topic.cursors[i]);
     apply_exported(topic, topic.cursors[i], had_position, history);
     apply_backfill(topic, topic.cursors[i], history);
@@ -267,6 +278,15 @@ void History::shift(Duration by) {
     repack(topic, open);
     // Save the topic again: its last-seen time has shifted, even if its encoded history is unchanged.
     topic.mark(PackedTopic::Saved::kDirty);
+  }
+}
+
+void History::erase_consumers() {
+  Topic open;
+  for (auto& topic : topics_) {
+    topic.unpack(open);
+    for (auto& [name, cursor] : open.cursors) erased_consumers_ |= !std::exchange(cursor.last_consumer, {}).empty();
+    repack(topic, open);
   }
 }
 

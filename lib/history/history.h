@@ -32,6 +32,7 @@ class History {
   void set_options(HistoryOptions options) {
     options_ = options;
     series_.limit(options.max_series);
+    may_have_consumers_ = true;
   }
 
   const HistoryOptions& options() const { return options_; }
@@ -89,6 +90,7 @@ class History {
     void add_missing(const model::TopicView& topic);
     void enforce_memory_limit(const model::TopicView& topic);
     void mark_removed(const model::TopicView& topic);
+    void update_last_consumer(const model::CursorView& cursor, CursorHistory& history) const;
     void apply_backfill(const model::TopicView& topic, const model::CursorView& cursor, CursorHistory& history) const;
     void apply_exported(const model::TopicView& topic, const model::CursorView& cursor, bool had_position,
                         CursorHistory& history);
@@ -111,6 +113,9 @@ class History {
   Backfill release_backfill() { return std::exchange(backfill_, {}); }
   // Returns and resets the number of new cursors that have no consumer and no values restored from Prometheus.
   std::size_t release_unrestored_count() { return std::exchange(unrestored_, 0); }
+
+  // Returns true, once, after last consumers were erased because of HistoryOptions::remember_consumers.
+  bool release_erased_consumers() { return std::exchange(erased_consumers_, false); }
 
   // Counts of objects dropped because of history limits since the last release_overflow() call.
   struct Overflow {
@@ -155,6 +160,7 @@ class History {
   void count(const PackedTopic& topic, int sign);
   std::size_t available_bytes() const { return options_.max_bytes > bytes_ ? options_.max_bytes - bytes_ : 0; }
   void shift(Duration by);
+  void erase_consumers();
   void drop_cursors(std::vector<std::pair<std::string, CursorHistory>>& cursors, TimeMs now);
   bool should_evict(const PackedTopic& topic, TimeMs now);
 
@@ -166,7 +172,9 @@ class History {
   Backfill backfill_;
   std::size_t unrestored_ = 0;
   Overflow overflow_;
-  bool memory_full_ = false;  // the memory limit rejected a topic or cursor in this poll
+  bool memory_full_ = false;        // the memory limit rejected a topic or cursor in this poll
+  bool may_have_consumers_ = true;  // false once erase_consumers() has run
+  bool erased_consumers_ = false;
   TombstoneEvictor evictor_;
   TimeSeriesStore series_;
   std::size_t cursors_ = 0;

@@ -33,7 +33,8 @@ Result<void> ingest_buffered_broker_stats(Inventory& inventory, const model::Exc
   constexpr std::size_t kMaxTopicBytes = std::size_t{64} << 20;
   inventory.begin_broker_stats(exchange.name);
   pulsar::BrokerStatsReader reader(
-      kMaxTopicBytes, [&](auto topic) { inventory.ingest_loaded_topic(exchange.name, std::move(topic)); }, {},
+      kMaxTopicBytes,
+      [&](auto topic) { inventory.ingest_loaded_topic(exchange.name, std::move(topic), reader.topic_json()); }, {},
       inventory.options().scope.sees_loaded_topics() ? pulsar::BrokerStatsContent::kStatistics
                                                      : pulsar::BrokerStatsContent::kNames);
   if (inventory.options().skip_unchanged)

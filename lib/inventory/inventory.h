@@ -45,8 +45,8 @@ class Inventory {
   // Call these methods to ingest a broker stats response one topic at a time. `skipped` describes topics that were
   // invalid or too large.
   void begin_broker_stats(const std::string& broker) { state_.brokers.begin_stats(broker); }
-  void ingest_loaded_topic(const std::string& broker, pulsar::BrokerStatsTopic&& topic) {
-    ingester_.ingest_summary(broker, std::move(topic));
+  void ingest_loaded_topic(const std::string& broker, pulsar::BrokerStatsTopic&& topic, std::string_view json) {
+    ingester_.ingest_summary(broker, std::move(topic), json);
   }
   // Ingests a topic without decoding it if its JSON has the same hash as in the last poll. Otherwise returns false.
   bool ingest_unchanged_topic(const std::string& broker, std::string_view topic, std::uint64_t fingerprint) {

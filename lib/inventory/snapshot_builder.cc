@@ -37,7 +37,7 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
     }
     if (!entry->evaluated_here) continue;
     state.views.add(*entry);
-    if (entry->may_need_protection) marks.add(*state.views.view(state.views.size() - 1));
+    if (entry->may_need_protection) marks.add(*state.views.peek(state.views.size() - 1));
   }
   snapshot.deferred_inspections = state.topics.deferred_inspections();
   for (auto& [name, ns] : snapshot.namespaces) ns.untracked_topics = ns.deleted ? 0 : state.topics.rejected_in(name);

@@ -1,7 +1,11 @@
 #pragma once
+// Identifies the client that used a subscription. Clients choose these strings, so escape them for display. The
+// functions are thread-safe.
 
 #include <map>
+#include <memory>
 #include <string>
+#include <string_view>
 
 #include "base/time.h"
 
@@ -18,5 +22,38 @@ struct ConsumerIdentity {
 
   bool operator==(const ConsumerIdentity&) const = default;
 };
+
+// Returns the form in which an identity is stored, without `seen_ms`, or "" if nothing was reported. It has less than
+// 1 KiB: each string is cut at 100 bytes, and metadata beyond 512 bytes is dropped. So is metadata whose key suggests a
+// secret. The parts that clients have in common come first. The layout is part of the state file format.
+std::string encode_consumer(const ConsumerIdentity& consumer);
+// Reverses encode_consumer(). Accepts any input.
+ConsumerIdentity decode_consumer(std::string_view encoded);
+
+// Returns the `owner` metadata value, or else the `team` value, or else "".
+std::string owner_in_metadata(const ConsumerIdentity& consumer);
+
+// Returns one line, such as "worker-1 (address /10.0.0.7:41000, client Pulsar-Java-v4.0.7, team=search)".
+std::string to_string(const ConsumerIdentity& consumer);
+
+// Writes the member `last_consumer` of the JSON outputs to a formats::JsonWriter.
+void write_last_consumer(auto& json, const std::shared_ptr<const ConsumerIdentity>& consumer) {
+  const auto text = [&](std::string_view key, const std::string& value) {
+    value.empty() ? json.member(key, nullptr) : json.member(key, value);
+  };
+  json.key("last_consumer");
+  if (!consumer) return json.null();
+  json.begin_object();
+  text("name", consumer->name);
+  text("address", consumer->address);
+  text("client_version", consumer->client_version);
+  text("role", consumer->role);
+  json.key("metadata");
+  json.begin_object();
+  for (const auto& [key, value] : consumer->metadata) json.member(key, value);
+  json.end_object();
+  json.member("seen_ms", consumer->seen_ms);
+  json.end_object();
+}
 
 }  // namespace tidemark::model

@@ -110,6 +110,7 @@ bool BrokerStatsReader::try_ingest_fast(std::span<const std::string> path, std::
 void BrokerStatsReader::note_accepted(std::span<const std::string> path, std::string_view item,
                                       const std::string& name) {
   since_topic_ = 0;
+  topic_json_ = item;
   if (raw_ && content_ == BrokerStatsContent::kStatistics) raw_(path, item, name);
   ++topics_;
 }

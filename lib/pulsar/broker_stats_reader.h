@@ -52,6 +52,9 @@ class BrokerStatsReader {
   // Returns the topics skipped as malformed or too large. Empty until finish() has seen a complete response.
   SkippedTopics skipped() const { return complete_ ? SkippedTopics{rejected(), skipped_names_} : SkippedTopics{}; }
 
+  // The JSON object of the topic that Sink has received. Valid only during that call.
+  std::string_view topic_json() const { return topic_json_; }
+
   std::int64_t topics() const { return topics_; }
   std::int64_t rejected() const { return rejected_ + splitter_.skipped_items(); }
 
@@ -68,6 +71,7 @@ class BrokerStatsReader {
   Sink sink_;
   RawSink raw_;
   UnchangedFilter unchanged_;
+  std::string_view topic_json_;
   std::int64_t topics_ = 0;
   std::int64_t rejected_ = 0;
   std::vector<std::string> skipped_names_;

@@ -9,6 +9,7 @@
 #include "base/units.h"
 #include "detect/cursor/verdict.h"
 #include "detect/rules/registry.h"
+#include "model/consumer_identity.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
 
@@ -73,6 +74,9 @@ class Explainer {
     if (verdict_.state != state_) add("The last confirmed state is {}.", model::name_of(state_));
     if (verdict_.stale) add("Some of these values come from an earlier poll.");
     add_consumers();
+    if (const auto& last = verdict_.last_consumer)
+      add("The last known consumer is {}, seen {}.", to_string(*last),
+          last->seen_ms < evaluation_.at_ms ? time_since(last->seen_ms) + " ago" : "in this poll");
     add_position();
     add_activity();
     add_storage();
@@ -107,7 +111,7 @@ class Explainer {
     if (verdict_.kind != model::CursorKind::kSubscription || !verdict_.consumers) return;
     if (*verdict_.consumers > 0)
       return add("{} connected.", counted(*verdict_.consumers, "consumer is", "consumers are"));
-    const auto seen = fact<std::int64_t>("consumer_last_seen_ms");
+    const auto seen = verdict_.last_consumer ? std::nullopt : fact<std::int64_t>("consumer_last_seen_ms");
     add("No consumer is connected.{}", seen ? " Tidemark last saw one " + time_since(*seen) + " ago." : "");
   }
 

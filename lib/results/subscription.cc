@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "model/consumer_identity.h"
 #include "results/totals.h"
 
 namespace tidemark::results {
@@ -36,6 +37,10 @@ void add_partition(Subscription& to, const model::CursorVerdict& other) {
   to.connection = std::max(to.connection, other.connection);
   to.longest_pause_ms = std::max(to.longest_pause_ms, other.longest_pause_ms);
   if (!to.tie && other.reclaimable_bytes > 0) to.tie = other.tie;
+  const auto seen_ms = [](const Verdict& one) { return one.last_consumer ? one.last_consumer->seen_ms : 0; };
+  // The owner can come from the consumer, so the two must be taken from the same partition.
+  if (other.owner && (!to.owner || seen_ms(other) > seen_ms(to))) to.owner = other.owner;
+  if (seen_ms(other) > seen_ms(to)) to.last_consumer = other.last_consumer;
   if (!to.silence) to.silence = other.silence;
   if (to.protection == model::Protection::kNone) to.protection = other.protection;
   to.stale = to.stale || other.stale;

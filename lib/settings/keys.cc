@@ -98,6 +98,7 @@ std::vector<Key> poll_rows() {
       row("poll.compression", in(&Poll::compression), kCompression, "Compression of broker stats; `gzip` (Pulsar 3.0 or later) saves bandwidth but costs broker CPU."),
       row("poll.load_topics", in(&Poll::load_topics), Flag{}, "Load unloaded topics to get exact stats, which writes metadata and resets their last-activity timestamps."),
       row("poll.skip_unloaded_namespaces", in(&Poll::skip_unloaded_namespaces), Flag{}, "Report namespaces without a loaded topic as unknown, because reading them makes Pulsar 4 load their `__change_events` topic."),
+      row("poll.remember_consumers", in(&Poll::remember_consumers), Flag{}, "Keep the name, address, client version, role and metadata of each subscription's last consumer; `false` also erases the saved ones."),
       row("poll.healthy_sample_ratio", in(&Poll::healthy_sample_ratio), Real{0, 1}, "Fraction of `poll.topic_requests_per_second` used to inspect apparently healthy topics in rotation."),
       row("poll.ledger_list_interval", in(&Poll::ledger_list_interval), DurationRange{0s, 24h * 30}, "How often to list all ledgers for `orphan_ledgers` (`0s` disables it); listing can exhaust a small bookie's memory."),
   };
@@ -120,7 +121,7 @@ std::vector<Key> other_rows() {
       row("detect.held_min_bytes", at(&Settings::detect, &Detect::held_min_bytes), Size{0, 1LL << 60}, "Minimum size at which to report topic storage that no cursor pins."),
       row("origins[].pattern", at(&Settings::origins, &Origin::pattern), Text{is_regex, true}, "RE2 pattern searched for in subscription names; the first match wins and overrides the built-in patterns."),
       row("origins[].origin", at(&Settings::origins, &Origin::origin), one_of({"per_instance", "batch_job", "test_or_dev", "function_or_sink", "reader_like", "named"}), "Kind of client that creates the matching subscriptions."),
-      row("owners[].pattern", at(&Settings::owners, &Owner::pattern), Text{is_regex, true}, "RE2 pattern searched for in `persistent://tenant/namespace/topic [subscription]`; the first match wins."),
+      row("owners[].pattern", at(&Settings::owners, &Owner::pattern), Text{is_regex, true}, "RE2 pattern searched for in `persistent://tenant/namespace/topic [subscription]` and in each field of the last consumer, such as `role=billing`; the first match wins."),
       row("owners[].owner", at(&Settings::owners, &Owner::owner), Text{is_any_text, true}, "Team or person to contact, unless the subscription or namespace has an `owner` property."),
       row("silences[].pattern", at(&Settings::silences, &Silence::pattern), Text{is_regex, true}, "RE2 pattern searched for in `persistent://tenant/namespace/topic [subscription]`; matching findings get severity `info`."),
       row("silences[].until", at(&Settings::silences, &Silence::until), Text{is_date}, "Last day of the silence (YYYY-MM-DD, UTC); if omitted, it never expires."),

@@ -159,6 +159,7 @@ Result<void> pack(StateFile& file, history::History& history, TimeMs at) {
       });
     };
   };
+  if (history.release_erased_consumers()) file.schedule_rewrite();
   auto packed = file.pack(at, history.topics(), fill(false), fill(true));
   if (packed) history.for_each_packed([at](history::PackedTopic& topic) { topic.mark(as_of(topic, at)); });
   return packed;

@@ -80,6 +80,8 @@ class StateFile {
   // Encodes the poll at time `at` into the write buffer. The records come from `changes` when appending to the file,
   // and from `all` when rewriting it. Returns kTooLarge if the file would exceed max_bytes.
   Result<void> pack(TimeMs at, std::uint64_t topics, const Fill& changes, const Fill& all);
+  // Makes the next pack() replace the file, which removes all outdated records from the disk.
+  void schedule_rewrite() { needs_rewrite_ = true; }
   // Writes the buffer to disk. On failure, returns kIo and keeps the data for the next call.
   Result<void> flush();
 

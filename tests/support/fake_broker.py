@@ -57,14 +57,16 @@ class Subscription:
         self.name, self.consumers, self.backlog, self.idle_days = name, consumers, backlog, idle_days
         self.properties, self.extra_stats, self.extra_cursor = properties or {}, extra_stats or {}, extra_cursor or {}
         self.connected = time.time() - 60
+        self.client = {}  # replaces fields of each consumer
 
     def consumer_list(self):
         return [{"address": "/192.0.2.77:40000", "consumerName": f"client-{i}", "availablePermits": 900, "unackedMessages": 0,
                  "blockedConsumerOnUnackedMsgs": False, "msgRateOut": 1.0, "connectedSince": iso(self.connected),
-                 "clientVersion": "Pulsar-CPP-v4.2.0", "metadata": {"host": "secret-host"}} for i in range(self.consumers)]
+                 "clientVersion": "Pulsar-CPP-v4.2.0", "metadata": {"host": "secret-host"}, **self.client} for i in range(self.consumers)]
 
     def broker_stats(self):
-        return {"consumers": self.consumer_list(), "msgBacklog": self.backlog, "msgRateExpired": 0.0,
+        consumers = [{key: value for key, value in consumer.items() if key != "appId"} for consumer in self.consumer_list()]  # as in Pulsar
+        return {"consumers": consumers, "msgBacklog": self.backlog, "msgRateExpired": 0.0,
                 "msgRateOut": float(self.consumers), "numberOfEntriesSinceFirstNotAckedMessage": self.backlog + 1,
                 "totalNonContiguousDeletedMessagesRange": 0, "type": "Exclusive"}
 

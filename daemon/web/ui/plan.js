@@ -116,6 +116,7 @@ async function preview(api, filter) {
       "To remove",
       removed.sort((a, b) => b.frees_bytes - a.frees_bytes),
       { title: "Owner", cell: (entry) => (entry.owner ? name(entry.owner) : muted("Unknown")) },
+      { title: "Last consumer", cell: ({ last_consumer: last }) => (last?.name ? name(last.name) : muted("Unknown")) },
       { title: "Approved", cell: (entry) => (entry.approved ? "Yes" : "No") },
       { title: "Frees", kind: "number", cell: (entry) => format.bytes(entry.frees_bytes) },
     ),

@@ -25,6 +25,7 @@ class CursorPattern {
   static Result<CursorPattern> compile(const std::string& text);
 
   bool matches(const Subject& subject) const;
+  bool found_in(std::string_view text) const { return pattern_.found_in(text); }
   const std::string& text() const { return text_; }
 
  private:

@@ -1,6 +1,6 @@
 #pragma once
-// Finds the owner of a cursor or topic from subscription properties, namespace properties or configured patterns, in
-// that order.
+// Finds the owner of a cursor or topic from subscription properties, namespace properties, configured patterns or the
+// metadata of the last consumer, in that order.
 
 #include <map>
 #include <optional>
@@ -25,9 +25,10 @@ class Owners {
   // Returns the first non-empty `owner` property. Either argument may be null.
   static std::optional<std::string> by_property(const Properties* subscription, const Properties* ns);
 
-  // Returns the owner assigned by the first matching pattern. Matching is expensive, so avoid calling this for healthy
-  // cursors.
-  std::optional<std::string> by_pattern(const Subject& subject) const;
+  // Returns the owner assigned by the first pattern that matches `subject` or a field of `consumer`, or else the owner
+  // in the consumer's metadata. `consumer` may be null. Matching is expensive, so avoid it for healthy cursors.
+  std::optional<std::string> by_pattern(const Subject& subject,
+                                        const model::ConsumerIdentity* consumer = nullptr) const;
   // True if no pattern is configured.
   bool empty() const { return patterns_.empty(); }
 

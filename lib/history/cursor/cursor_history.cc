@@ -4,6 +4,8 @@
 #include <cstdlib>
 #include <utility>
 
+#include "model/consumer_identity.h"
+
 namespace tidemark::history {
 namespace {
 
@@ -53,6 +55,31 @@ std::optional<Duration> ActivityGaps::longest_gap() const {
   return *std::max_element(gaps_.begin(), gaps_.begin() + static_cast<std::ptrdiff_t>(count_));
 }
 
+std::shared_ptr<const model::ConsumerIdentity> CursorHistory::last_consumer_identity() const {
+  if (last_consumer.empty()) return nullptr;
+  auto consumer = std::make_shared<model::ConsumerIdentity>(model::decode_consumer(last_consumer));
+  consumer->seen_ms = last_consumer_seen_ms();
+  return consumer;
+}
+
+void CursorHistory::remember_consumer(model::ConsumerIdentity consumer) {
+  // Broker stats have no role, so keep the one from earlier topic stats.
+  const auto known = model::decode_consumer(last_consumer);
+  if (consumer.role.empty() && consumer.name == known.name && consumer.address == known.address)
+    consumer.role = known.role;
+  last_consumer = model::encode_consumer(consumer);
+  // Broker stats can still list a consumer after the topic stats have shown that it disconnected.
+  last_consumer_ms = consumer_seen_ms == consumers_ms ? 0 : seen_ms;
+}
+
+// The creation time is read only while there is no consumer, so the new subscription may already have had one.
+void CursorHistory::reset_for_new_subscription(TimeMs created_ms) {
+  auto old = std::exchange(*this, {});
+  if (old.last_consumer.empty() || old.last_consumer_seen_ms() < created_ms) return;
+  last_consumer_ms = old.last_consumer_seen_ms();
+  last_consumer = std::move(old.last_consumer);
+}
+
 void CursorHistory::clear_bounds() {
   no_activity_since_ms.reset();
   confirmed_since_ms.reset();
@@ -80,7 +107,8 @@ void CursorHistory::record_monitoring_gap(TimeMs now) {
 
 void CursorHistory::observe(const model::TopicView& topic, const model::CursorView& cursor,
                             const HistoryOptions& options, TimeMs now, const DrainPolicies& drains) {
-  if (identity && cursor.metadata_created_ms && identity != cursor.metadata_created_ms) *this = CursorHistory{};
+  if (identity && cursor.metadata_created_ms && identity != cursor.metadata_created_ms)
+    reset_for_new_subscription(*cursor.metadata_created_ms);
   if (cursor.metadata_created_ms) identity = cursor.metadata_created_ms;
   upgrade_protection(*this);
   const bool first = seen_ms == 0;

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "base/time.h"
@@ -69,6 +70,7 @@ struct HistoryOptions {
   Duration rhythm_merge{3600000};  // pauses in a cursor's activity up to this length are ignored
   Duration lag_window = settings::Detect{}.lag_window;
   Duration keep_removed{30LL * 24 * 3600000};
+  bool remember_consumers = true;  // if false, the saved CursorHistory::last_consumer values are erased
 
   // Memory limit for topic and cursor history. New topics and cursors are not tracked while it is reached.
   std::size_t max_bytes = std::size_t{1} << 30;
@@ -192,6 +194,10 @@ struct CursorHistory {
   TimeMs doubted_until_ms = 0;
   TimeMs unobserved_until_ms = 0;  // the end of the last period in which polling could have missed a consumer
 
+  // The last consumer, in the form of model::encode_consumer(); empty if unknown.
+  std::string last_consumer;
+  TimeMs last_consumer_ms = 0;  // when it was last seen, if `consumer_seen_ms` does not show that
+
   // Time range of the cursor's last activity according to broker timestamps or Prometheus. New activity clears it.
   std::optional<TimeMs> no_activity_since_ms;  // no timestamp shows activity after this time
   std::optional<TimeMs> confirmed_since_ms;    // the cursor has not been active after this time
@@ -248,6 +254,11 @@ struct CursorHistory {
   // number of entries published between the checks. If the cursor moved, the error must instead be steady and exceed
   // `in_flight`, the number of entries that can arrive or be acknowledged between the two requests of one check.
   void compare_counter(const CounterCheck& check, double in_flight = 0);
+
+  // Returns the last consumer with the time when it was last seen, or null if it is unknown.
+  std::shared_ptr<const model::ConsumerIdentity> last_consumer_identity() const;
+  // Stores `consumer` as the last consumer. Call after observe().
+  void remember_consumer(model::ConsumerIdentity consumer);
 
   // Call after a period without polls, during which a consumer may have connected unnoticed. This restarts the idle
   // time, unless the cursor had a backlog that was not only delayed messages. A consumer would probably have
@@ -334,6 +345,8 @@ struct CursorHistory {
     archive.time(unobserved_until_ms);
     archive.time(doubted_until_ms);
     archive.enumeration(protection, model::Protection::kMaybeReplicated);
+    archive.similar_text(last_consumer);
+    archive.time(last_consumer_ms);
   }
 
  private:
@@ -356,6 +369,8 @@ struct CursorHistory {
   std::int64_t cursor_ledger_last_entry_ = -1;
   bool persisting_ = false;  // the cursor state was Open, in which the broker persists every advance
 
+  TimeMs last_consumer_seen_ms() const { return std::max(last_consumer_ms, consumer_seen_ms.value_or(0)); }
+  void reset_for_new_subscription(TimeMs created_ms);
   void clear_bounds();
   void record_activity(Interval when, const HistoryOptions& options);
 };

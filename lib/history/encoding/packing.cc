@@ -30,6 +30,7 @@ void put_text(std::string_view text, std::string& out) {
 void Packer::start(TimeMs poll_ms) {
   poll_ms_ = poll_ms;
   last_time_ = kTimeBase;
+  last_text_ = {};
 }
 
 void Packer::begin() {
@@ -62,6 +63,14 @@ void Packer::next_text(std::string_view text) {
   reserve();
 }
 
+void Packer::similar_text(const std::string& value) {
+  if (!presence(!value.empty())) return;
+  const auto shared = static_cast<std::size_t>(std::ranges::mismatch(value, last_text_).in1 - value.begin());
+  varint(shared);
+  last_text_ = value;
+  next_text(last_text_.substr(shared));
+}
+
 void Packer::next_position(const model::Position& value) {
   signed_number(wrapping_add(value.ledger_id, -1, last_position_.ledger_id));
   signed_number(wrapping_add(value.entry_id, -1, last_position_.entry_id));
@@ -89,6 +98,15 @@ std::string_view Unpacker::text() {
   const std::string_view text(at_, size);
   at_ += size;
   return text;
+}
+
+void Unpacker::similar_text(std::string& value) {
+  if (!presence()) return;
+  const auto shared = varint();
+  if (shared > last_text_.size()) return fail();
+  const auto suffix = text();
+  value.reserve(shared + suffix.size());
+  last_text_ = value.assign(last_text_.substr(0, shared)).append(suffix);
 }
 
 std::string_view Unpacker::rest() {

@@ -105,6 +105,9 @@ class Packer {
   void position(const std::optional<model::Position>& value) {
     if (presence(value.has_value())) next_position(*value);
   }
+  // Writes `value` unless it is empty. The prefix that it shares with the previous such text is not repeated, so that
+  // text must still exist.
+  void similar_text(const std::string& value);
   // Makes the encoding of all later timestamps independent of the earlier ones.
   void restart_times() {
     presence(true);
@@ -169,6 +172,7 @@ class Packer {
   TimeMs poll_ms_ = 0;
   TimeMs last_time_ = 0;  // the next timestamp is encoded as its difference from this one
   model::Position last_position_;
+  std::string_view last_text_;
   std::vector<char> body_;
   char* at_ = nullptr;  // write position in body_
 };
@@ -227,6 +231,7 @@ class Unpacker {
   void position(std::optional<model::Position>& value) {
     if (presence()) value = next_position();
   }
+  void similar_text(std::string& value);
   void restart_times() {
     if (presence()) last_time_ = kTimeBase;
   }
@@ -308,6 +313,7 @@ class Unpacker {
   TimeMs last_time_ = 0;
   Duration shift_{0};
   model::Position last_position_;
+  std::string_view last_text_;
   bool failed_ = false;
 };
 

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "inventory/topics/name_lookup.h"
+#include "model/consumer_identity.h"
 
 namespace tidemark::inventory {
 namespace {
@@ -65,6 +66,11 @@ class CursorMerger {
     if (responses_.stats != nullptr) absent_from_stats(*responses_.stats);
     if (responses_.internal != nullptr) absent_from_internal(*responses_.internal);
     if (responses_.info != nullptr) absent_from_info(*responses_.info);
+    for (const auto& [name, encoded] : topic_.new_consumers.unpack()) {
+      if (const auto found = entries_.find(name); found != entries_.end())
+        found->second.view.consumer_identity =
+            std::make_shared<model::ConsumerIdentity>(model::decode_consumer(encoded));
+    }
     views.clear();
     views.reserve(entries_.size());
     for (auto& [name, entry] : entries_) {

@@ -64,6 +64,13 @@ bool differs_only_in_traffic(pulsar::BrokerStatsTopic& before, const pulsar::Bro
   return before == now;
 }
 
+// A consumer that replaces the longest-connected one has a later connection time.
+bool lists_same_consumers(const pulsar::BrokerStatsTopic& before, const pulsar::BrokerStatsTopic& now) {
+  return std::ranges::equal(before.subscriptions, now.subscriptions, [](const auto& a, const auto& b) {
+    return a.consumers == b.consumers && a.connected_ms == b.connected_ms && a.name == b.name;
+  });
+}
+
 // Whether any of the cursors is a subscription. Broker stats do not list other cursors.
 bool any_subscription(const std::vector<std::string>& cursors, bool system) {
   return std::any_of(cursors.begin(), cursors.end(), [&](const auto& name) {
@@ -135,7 +142,7 @@ void TopicCacheEntry::update_backlog_floors(const pulsar::BrokerStatsTopic* befo
 }
 
 bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, const std::string& broker, TimeMs at,
-                                          Duration age) {
+                                          Duration age, std::string_view json) {
   bool inspect = false;
   sort_by_name(response.subscriptions);
   const auto is_listed = [&](const auto& cursor) { return find_named(response.subscriptions, cursor) != nullptr; };
@@ -163,6 +170,8 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
     mutable_rare().cleanup_seen_ms = at;
   }
   if (before == nullptr && response.messages_in < restored.unpack().messages_in) count_load(0, at);
+  if (!json.empty() && (before == nullptr || !lists_same_consumers(*before, response)))
+    new_consumers = pulsar::decode_consumers(json);
   update_backlog_floors(before, response, at);
   broker_stats_reason = inspection_reason(response);
   backlog_bytes = std::max<std::int64_t>(0, response.backlog_bytes);

@@ -16,6 +16,7 @@
 #include "model/compact/packed.h"
 #include "model/snapshot.h"
 #include "pulsar/broker_stats.h"
+#include "pulsar/consumers.h"
 #include "pulsar/internal_info.h"
 #include "pulsar/internal_stats.h"
 #include "pulsar/load_state.h"
@@ -138,6 +139,8 @@ struct TopicCacheEntry {
   // The low point of each subscription's backlog, to detect backlogs that do not shrink. Either empty or in the same
   // order as the subscriptions in `broker_stats`.
   model::Packed<std::vector<BacklogFloor>> backlog_floors;
+  // Consumers that were read since the topic was last evaluated. Only the history keeps them after that.
+  model::Packed<pulsar::EncodedConsumers> new_consumers;
 
   // The first call of mutable_rare() allocates. Until then, rare() returns default values.
   const RareTopicState& rare() const { return rare_ ? *rare_ : kNoRareState; }
@@ -166,9 +169,9 @@ struct TopicCacheEntry {
   // Call after ingest_stats(). `clock_offset` is the broker's clock minus the local clock.
   void schedule_creation_times(Duration clock_offset);
   // Stores the topic's broker stats, which can be up to `age` old. Returns true if the topic's stats and internalStats
-  // should be requested immediately.
+  // should be requested immediately. If the consumers have changed, they are read from `json` unless it is empty.
   bool ingest_broker_stats(pulsar::BrokerStatsTopic response, const std::string& broker, TimeMs at,
-                           Duration age = Duration{60000});
+                           Duration age = Duration{60000}, std::string_view json = {});
   // Records that `broker` reported the stored broker stats again.
   void confirm_broker_stats(const std::string& broker, TimeMs at);
   // Records that `broker` has the topic loaded, without storing statistics.

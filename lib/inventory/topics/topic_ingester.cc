@@ -45,15 +45,15 @@ bool has_durable_consumer(const pulsar::TopicStats& stats) {
 
 }  // namespace
 
-void TopicIngester::ingest_summary(const std::string& broker, pulsar::BrokerStatsTopic&& topic) {
+void TopicIngester::ingest_summary(const std::string& broker, pulsar::BrokerStatsTopic&& topic, std::string_view json) {
   state_.brokers.count_topic(broker);
   state_.namespace_loads.on_loaded(topic.name);
   auto* entry = state_.topics.admit(topic.name, TopicCache::Source::kBrokerStats);
   if (entry == nullptr) return;
   if (!state_.options.scope.sees_loaded_topics()) return entry->mark_loaded(broker, state_.now);
   if (!entry->may_be_stale_owner(broker, state_.previous_poll_ms))
-    return apply_summary(*entry, broker, std::move(topic));
-  from_previous_owners_.push_back({entry, broker, std::move(topic)});
+    return apply_summary(*entry, broker, std::move(topic), json);
+  from_previous_owners_.push_back({entry, broker, std::move(topic), std::string(json)});
 }
 
 // Request an unhealthy topic's stats again after a long monitoring gap. It may have been consumed and reloaded
@@ -83,8 +83,8 @@ bool TopicIngester::ingest_unchanged(const std::string& broker, std::string_view
 
 void TopicIngester::resolve_owners() {
   // If the current owner no longer reports the topic, the topic has moved back to its previous owner.
-  for (auto& [entry, broker, topic] : std::exchange(from_previous_owners_, {})) {
-    if (entry->broker_stats.at_ms != state_.now) apply_summary(*entry, broker, std::move(topic));
+  for (auto& [entry, broker, topic, json] : std::exchange(from_previous_owners_, {})) {
+    if (entry->broker_stats.at_ms != state_.now) apply_summary(*entry, broker, std::move(topic), json);
   }
 }
 
@@ -113,13 +113,16 @@ void TopicIngester::schedule_largest_topics() {
   }
 }
 
-void TopicIngester::apply_summary(TopicCacheEntry& entry, const std::string& broker, pulsar::BrokerStatsTopic&& topic) {
+void TopicIngester::apply_summary(TopicCacheEntry& entry, const std::string& broker, pulsar::BrokerStatsTopic&& topic,
+                                  std::string_view json) {
   const auto now = state_.now;
   if (!state_.topics.reserve(entry, topic.subscriptions.size())) return entry.mark_loaded(broker, now);
   const auto epoch = entry.epoch;
   const bool is_new = !entry.broker_stats.response && entry.restored.unpack().seen_ms == 0;
   const bool after_gap = is_after_gap(entry);
-  const bool changed = entry.ingest_broker_stats(std::move(topic), broker, now, state_.topology.stats_period());
+  // A one-time scan saves nothing, and does not show the consumers of subscriptions that have caught up.
+  if (!state_.options.remember_consumers || (state_.options.single_scan && topic.backlog_bytes <= 0)) json = {};
+  const bool changed = entry.ingest_broker_stats(std::move(topic), broker, now, state_.topology.stats_period(), json);
   if (state_.options.replay) return;
   if (entry.epoch != epoch) state_.brokers.count_reload(broker);
   schedule_after_broker_stats(entry, changed || after_gap, now, intervals_);
@@ -156,6 +159,12 @@ Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Ex
   if (entry.stats.at_ms != state_.now) schedule_after_inspection(entry, state_.now, intervals_);
   if (!stats) return stats.error();
   if (pulsar::requests_earliest_time(exchange.path)) entry.mutable_rare().backlog_age_read_ms = state_.now;
+  if (state_.options.remember_consumers && has_durable_consumer(*stats)) {
+    // Keep the consumers that only the broker stats list. They have just disconnected.
+    auto consumers = pulsar::decode_consumers(exchange.body);
+    consumers.merge(entry.new_consumers.unpack());
+    entry.new_consumers = consumers;
+  }
   entry.ingest_stats(std::move(*stats), state_.now);
   entry.load_hint = pulsar::LoadHint::kLoaded;
   entry.schedule_creation_times(state_.clocks.of(exchange.name));

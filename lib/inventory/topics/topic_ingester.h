@@ -15,8 +15,8 @@ class TopicIngester {
   explicit TopicIngester(ClusterState& state)
       : state_(state), intervals_(state.options.abandoned_after, state.options.stuck_after) {}
 
-  // Ingests one topic from the broker stats of `broker`.
-  void ingest_summary(const std::string& broker, pulsar::BrokerStatsTopic&& topic);
+  // Ingests one topic from the broker stats of `broker`. `json` is the text that it was decoded from.
+  void ingest_summary(const std::string& broker, pulsar::BrokerStatsTopic&& topic, std::string_view json);
   // Ingests a topic without decoding it, if its stored broker stats have this fingerprint. Otherwise returns false.
   bool ingest_unchanged(const std::string& broker, std::string_view topic, std::uint64_t fingerprint);
   // Call after all broker stats of a poll are ingested. Decides which broker owns each topic that moved but is still
@@ -35,9 +35,11 @@ class TopicIngester {
     TopicCacheEntry* entry;
     std::string broker;
     pulsar::BrokerStatsTopic topic;
+    std::string json;
   };
 
-  void apply_summary(TopicCacheEntry& entry, const std::string& broker, pulsar::BrokerStatsTopic&& topic);
+  void apply_summary(TopicCacheEntry& entry, const std::string& broker, pulsar::BrokerStatsTopic&& topic,
+                     std::string_view json);
   bool is_after_gap(const TopicCacheEntry& entry) const;
   Result<void> ingest_stats(TopicCacheEntry& entry, const model::Exchange& exchange);
   Result<void> ingest_internal(TopicCacheEntry& entry, const model::Exchange& exchange);

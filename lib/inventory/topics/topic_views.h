@@ -18,7 +18,10 @@ class TopicViews final : public model::TopicSource {
 
   std::size_t size() const override { return entries_.size(); }
   std::string_view name(std::size_t index) const override { return entries_[index]->name; }
+  // Hands over the consumers that were read since the last call. Later views have no CursorView::consumer_identity.
   std::shared_ptr<const model::TopicView> view(std::size_t index) override;
+  // Like view(), but changes nothing.
+  std::shared_ptr<const model::TopicView> peek(std::size_t index);
   model::TopicChange change(std::size_t index) const override { return changes_[index]; }
   const model::TopicView& traffic_view(std::size_t index) override;
   void prefetch_after(std::size_t index) const override;
@@ -29,7 +32,7 @@ class TopicViews final : public model::TopicSource {
 
  private:
   AssembleContext context_;
-  std::vector<const TopicCacheEntry*> entries_;
+  std::vector<TopicCacheEntry*> entries_;
   std::vector<model::TopicChange> changes_;
   std::size_t next_idle_ = 0;
   TopicResponses responses_;

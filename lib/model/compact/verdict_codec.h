@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "model/compact/byte_codec.h"
+#include "model/consumer_identity.h"
 #include "model/finding.h"
 
 namespace tidemark::model {
@@ -16,8 +17,13 @@ struct CustomCodec<Evidence> {
 
 template <>
 struct CustomCodec<std::shared_ptr<const ConsumerIdentity>> {
-  static void write(ByteWriter& /*out*/, const std::shared_ptr<const ConsumerIdentity>& /*value*/) {}
-  static void read(ByteReader& /*in*/, std::shared_ptr<const ConsumerIdentity>& value) { value = nullptr; }
+  static void write(ByteWriter& out, const std::shared_ptr<const ConsumerIdentity>& value) {
+    out.write(value != nullptr);
+    if (value) out.write(*value);
+  }
+  static void read(ByteReader& in, std::shared_ptr<const ConsumerIdentity>& value) {
+    value = in.read<bool>() ? std::make_shared<const ConsumerIdentity>(in.read<ConsumerIdentity>()) : nullptr;
+  }
 };
 
 // A verdict that had a tie gets an empty one.

@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "formats/json/json_writer.h"
+#include "model/consumer_identity.h"
 
 namespace tidemark::report {
 namespace {
@@ -108,6 +109,7 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.member("origin", model::name_of(cursor.origin));
   json.member("group", cursor.group.empty() ? cursor.cursor : cursor.group);
   json.member("owner", cursor.owner.get());
+  model::write_last_consumer(json, cursor.last_consumer);
   write_silence(json, cursor.silence);
   const auto protection = descriptor_of(cursor.protection).name;
   json.member("protection", protection.empty() ? std::nullopt : std::optional(protection));

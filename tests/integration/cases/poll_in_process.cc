@@ -68,7 +68,7 @@ class Poller {
     if (exchange.status != 200) return send(request);
     inventory_.begin_broker_stats(request.name);
     pulsar::BrokerStatsReader reader(kMaxTopicBytes, [&](pulsar::BrokerStatsTopic topic) {
-      inventory_.ingest_loaded_topic(request.name, std::move(topic));
+      inventory_.ingest_loaded_topic(request.name, std::move(topic), reader.topic_json());
     });
     const std::string_view body = exchange.body;
     const auto step = chunk_bytes_ == 0 ? std::max<std::size_t>(1, body.size()) : chunk_bytes_;

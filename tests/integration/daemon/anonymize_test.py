@@ -97,6 +97,8 @@ def name_parts(name):
 
 def renamed(value, forward, key=""):
     """Returns a JSON report with its names replaced through `forward`, without the fields that cannot be compared."""
+    if key == "last_consumer" and value:  # only a replacement for its name remains
+        value = {name: value[name] for name in ("name", "seen_ms")}
     if isinstance(value, dict):
         return {name: renamed(item, forward, name) for name, item in value.items() if name not in ORIGIN | {"summary", "subject"}}
     if isinstance(value, list):

@@ -13,6 +13,7 @@
 #include <map>
 #include <set>
 
+#include "model/consumer_identity.h"
 #include "support/catch.h"
 #include "support/poll.h"
 #include "unit/storage/state_files.h"
@@ -273,6 +274,10 @@ TEST_CASE("a file with a newer format is backed up and reported") {
 
 namespace {
 
+model::ConsumerIdentity sample_consumer() {
+  return {"worker-1", "/10.0.0.7:41000", "Pulsar-Java-v4.0.7", "etl", {{"team", "search"}}, kStart + 3 * kDay};
+}
+
 // Writes the contents of the files in tests/data/state: one abandoned cursor and one that is active daily.
 void write_sample_file(const std::string& path) {
   history::History history;
@@ -289,6 +294,8 @@ void write_sample_file(const std::string& path) {
     topic->cursors.push_back(seen.at(now, {101, 19}).cursor);
     seen.cursor.name = "worker";
     topic->cursors.push_back(seen.at(now, {102, day}, day % 2).cursor);
+    if (day == 1)
+      topic->cursors.back().consumer_identity = std::make_shared<model::ConsumerIdentity>(sample_consumer());
     testing::Poll snapshot;
     snapshot.at_ms = now;
     snapshot.topics = {topic};
@@ -347,6 +354,8 @@ TEST_CASE("files of all formats are read") {
     CHECK_FALSE(abandoned.activity.has_value());
     const auto& worker = *topic->find("worker");
     CHECK(worker.consumer_seen_ms == kStart + 3 * kDay);
+    REQUIRE((worker.last_consumer_identity() != nullptr) == (format >= 7));
+    if (format >= 7) CHECK(*worker.last_consumer_identity() == sample_consumer());
     CHECK(worker.activity->latest == kStart + 3 * kDay);
     CHECK(worker.mark_delete == model::Position{102, 3});
     CHECK(worker.activity_gaps.longest_gap() == Duration{kDay});

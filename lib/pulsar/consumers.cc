@@ -1,0 +1,57 @@
+#include "pulsar/consumers.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "model/consumer_identity.h"
+#include "pulsar/fields.h"
+
+namespace tidemark::pulsar {
+namespace {
+
+struct ListedConsumer : model::ConsumerIdentity {
+  std::optional<TimeMs> connected_ms;
+};
+
+struct SubscriptionConsumers {
+  std::string name;
+  std::vector<ListedConsumer> consumers;
+};
+
+struct TopicConsumers {
+  std::vector<SubscriptionConsumers> subscriptions;
+};
+
+const formats::Shape<TopicConsumers>& topic_consumers_shape() {
+  using C = ListedConsumer;
+  using S = SubscriptionConsumers;
+  static const auto consumer = formats::Shape<C>()
+                                   .value<&C::name>("consumerName")
+                                   .value<&C::address>("address")
+                                   .value<&C::client_version>("clientVersion")
+                                   .value<&C::role>("appId")
+                                   .texts<&C::metadata>("metadata")
+                                   .set<set_iso<&C::connected_ms, C>>("connectedSince");
+  static const auto subscription = formats::Shape<S>().list<&S::consumers>("consumers", consumer);
+  static const auto topic =
+      formats::Shape<TopicConsumers>().named<&TopicConsumers::subscriptions, &S::name>("subscriptions", subscription);
+  return topic;
+}
+
+}  // namespace
+
+EncodedConsumers decode_consumers(std::string_view json) {
+  TopicConsumers topic;
+  if (!try_read_shape_fast(json, topic_consumers_shape(), topic)) {
+    topic = {};
+    if (read_shape("consumers", json, topic_consumers_shape(), topic).has_error()) return {};
+  }
+  EncodedConsumers encoded;
+  for (const auto& [name, consumers] : topic.subscriptions) {
+    const auto first = std::ranges::min_element(consumers, {}, &ListedConsumer::connected_ms);
+    if (first != consumers.end()) encoded[name] = model::encode_consumer(*first);
+  }
+  return encoded;
+}
+
+}  // namespace tidemark::pulsar

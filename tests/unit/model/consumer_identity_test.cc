@@ -1,0 +1,48 @@
+#include "model/consumer_identity.h"
+
+#include "support/catch.h"
+
+namespace consumer_identity_test {
+
+using namespace tidemark::model;
+
+namespace {
+
+ConsumerIdentity stored(const ConsumerIdentity& consumer) { return decode_consumer(encode_consumer(consumer)); }
+
+}  // namespace
+
+TEST_CASE("a consumer is stored with all its fields") {
+  const ConsumerIdentity consumer{"worker-1", "/10.0.0.7:41000", "Java-4", "etl", {{"empty", ""}, {"team", "search"}}};
+  CHECK(stored(consumer) == consumer);
+  CHECK(to_string(consumer) == "worker-1 (address /10.0.0.7:41000, client Java-4, role etl, team=search)");
+  CHECK(encode_consumer({}).empty());
+  const auto encoded = encode_consumer(consumer);
+  CHECK(decode_consumer(encoded.substr(0, 3)).client_version == "Jav");
+}
+
+TEST_CASE("consumer metadata whose key suggests a secret is dropped") {
+  ConsumerIdentity consumer;
+  for (const auto* key : {"PASSWORD", "apiKey", "x-auth-token", "db.secret", "Credentials", "app"})
+    consumer.metadata[key] = "value";
+  CHECK(stored(consumer).metadata == std::map<std::string, std::string>{{"app", "value"}});
+}
+
+TEST_CASE("a stored consumer is small and keeps its owner") {
+  const std::string huge(100000, 'x');
+  ConsumerIdentity consumer{std::string(99, 'x') + "\xC3\xA9", huge, huge, huge, {{"team", "search"}}};
+  for (int i = 0; i < 1000; ++i) consumer.metadata[std::to_string(i)] = "";
+  CHECK(encode_consumer(consumer).size() < 1024);
+  CHECK(stored(consumer).name == std::string(99, 'x'));
+  CHECK(owner_in_metadata(stored(consumer)) == "search");
+  consumer.metadata["owner"] = "anna";
+  CHECK(owner_in_metadata(stored(consumer)) == "anna");
+}
+
+TEST_CASE("a client cannot move text into another field of a consumer") {
+  using namespace std::string_literals;
+  const auto consumer = stored({"name", "address", "v1\0admin"s, "", {{"", "a"}, {"\0b"s, "c"}}});
+  CHECK(consumer == ConsumerIdentity{"name", "address", "v1", "", {}});
+}
+
+}  // namespace consumer_identity_test
