@@ -27,6 +27,7 @@ struct SimConsumer {
   std::string name;
   std::string address;
   std::string client_version = "Pulsar-Java-v4.0.7";
+  std::string team = {};  // the consumer's only metadata; empty if it has none
   AckMode ack_mode = AckMode::kAll;
   std::int64_t entries_per_minute = 0;
   std::int64_t receiver_queue = 1000;

@@ -46,8 +46,9 @@ struct ClientContext {
     const auto block = random.between(0, 31);
     const auto host = random.between(1, 254);
     const auto address = fmt::format("/10.{}.{}.{}:{}", subnet, block, host, random.between(32'768, 60'999));
-    topic.connect(spec.subscription,
-                  {.name = name, .address = address, .ack_mode = mode, .entries_per_minute = per_minute}, at);
+    topic.connect(
+        spec.subscription,
+        {.name = name, .address = address, .team = spec.team, .ack_mode = mode, .entries_per_minute = per_minute}, at);
     truth().next_run_ms.reset();
   }
 

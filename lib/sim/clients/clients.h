@@ -12,6 +12,7 @@ struct SubscriptionSpec {
   std::string subscription = {};
   std::string scenario = {};  // Label of the simulated workload that uses the subscription.
   SubscriptionType type = SubscriptionType::kExclusive;
+  std::string team = {};  // See SimConsumer::team.
 };
 
 struct OneShotPlan {

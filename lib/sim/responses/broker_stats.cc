@@ -53,7 +53,10 @@ void write_bulk_consumer(JavaJson& json, const Topic& topic, const SimSubscripti
   json.member("messageAckRate",
               static_cast<double>(subscription.acked_in_period) / topic.seconds_in_period() / sharing);
   json.member("clientVersion", consumer.client_version);
-  json.empty_object("metadata");
+  json.key("metadata");
+  json.begin_object();
+  if (!consumer.team.empty()) json.member("team", consumer.team);
+  json.end_object();
   json.end_object();
 }
 

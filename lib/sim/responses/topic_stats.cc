@@ -58,7 +58,10 @@ void write_consumer(JavaJson& json, const Topic& topic, const SimSubscription& s
   json.member("lastAckedTimestamp", consumer.acked_ms);
   json.member("lastConsumedTimestamp", consumer.consumed_ms);
   json.member("lastConsumedFlowTimestamp", consumer.flow_ms);
-  json.empty_object("metadata");
+  json.key("metadata");
+  json.begin_object();
+  if (!consumer.team.empty()) json.member("team", consumer.team);
+  json.end_object();
   json.member("lastAckedTime", java_time(consumer.acked_ms));
   json.member("lastConsumedTime", java_time(consumer.consumed_ms));
   json.end_object();

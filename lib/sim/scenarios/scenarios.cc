@@ -125,7 +125,8 @@ class CommonScenarios : private ScenarioBuilder {
   void archive(int i) {
     const auto name = busy_topic("analytics/archive", "year-" + std::to_string(2018 + i), random_rate(20, 60), false);
     const OneShotPlan plan{.at = world_.now() + kDay / 4, .duration = hours{6}, .entries_per_minute = 30};
-    add(one_shot_consumer({name, "loader", "archive"}, plan, random_.next()));
+    add(one_shot_consumer({.topic = name, .subscription = "loader", .scenario = "archive", .team = "team-archive"},
+                          plan, random_.next()));
     add(stop_publishers(name, day(10 + 7 * (i % 8)), hours{30}));
   }
 
@@ -146,12 +147,14 @@ class CommonScenarios : private ScenarioBuilder {
     add(one_shot_consumer({name, "ci-build", "ci_job"}, plan, random_.next()));
   }
 
-  // Sets one day of retention on iot/ingest, and an owner property on every namespace except shop/dev.
+  // Sets one day of retention on iot/ingest, and an owner property on most namespaces. In analytics/archive, only
+  // the consumers' metadata names the owner.
   void policies() {
     for (const auto& [ns, unused] : world_.namespaces()) {
       auto& policy = world_.ns(ns);
       if (ns == "iot/ingest") policy.retention = RetentionPolicy{1440, -1};
-      if (ns != "shop/dev") policy.properties["owner"] = "team-" + ns.substr(ns.find('/') + 1);
+      if (ns != "shop/dev" && ns != "analytics/archive")
+        policy.properties["owner"] = "team-" + ns.substr(ns.find('/') + 1);
     }
   }
 

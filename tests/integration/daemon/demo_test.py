@@ -41,6 +41,8 @@ def test_serves_current_findings_until_interrupted(tidemark, open_output, argume
                 report = json.load(response)
             assert report["at_ms"] / 1000 == pytest.approx(time.time(), abs=DEADLINE)
             assert {"abandoned", "disk_full_forecast"} <= {finding["rule"] for finding in report["findings"]}
+            leak = next(cursor for cursor in report["cursors"] if cursor["cursor"] == "loader")  # its namespace has no owner
+            assert (leak["state"], leak["owner"], leak["last_consumer"]["metadata"]) == ("abandoned", "team-archive", {"team": "team-archive"})
             process.send_signal(signal.SIGINT)
             assert process.wait(DEADLINE) == 0
     finally:
