@@ -37,7 +37,7 @@ void review_removals(cleanup::Plan& plan, std::istream& in, std::ostream& out) {
     print(fmt::format("[{}/{}] {} [{}]{}", ++number, total, removal.topic, removal.subscription,
                       removal.owner.empty() ? "" : ", owner " + removal.owner));
     print(fmt::format("    {} Frees {}.", removal.evidence, to_text(removal.frees())));
-    if (removal.last_consumer) print("    " + removal.last_consumer_text());
+    if (!removal.last_consumer_text.empty()) print("    Last consumer: " + removal.last_consumer_text);
     for (const auto& risk : removal.risks) print("    Risk: " + risk);
     for (const auto& warning : removal.warnings) print("    Warning: " + warning);
     out << "Approve? [y/N/q] " << std::flush;

@@ -119,6 +119,7 @@ class Planner {
     if (subscription.last_consumer) {
       auto consumer = *subscription.last_consumer;
       consumer.seen_ms += snapshot_.clock_offset.count();
+      removal.last_consumer_text = to_string(consumer) + ", seen " + format_iso8601(consumer.seen_ms);
       removal.last_consumer = std::make_shared<model::ConsumerIdentity>(std::move(consumer));
     }
     removal.origin = subscription.origin;
@@ -313,12 +314,6 @@ class Planner {
 };
 
 }  // namespace
-
-std::string PlannedRemoval::last_consumer_text() const {
-  if (!last_consumer) return {};
-  return fmt::format("Last consumer: {}, seen on {}.", to_string(*last_consumer),
-                     format_iso8601(last_consumer->seen_ms).substr(0, 10));
-}
 
 Freed PlannedRemoval::frees() const {
   Freed total;

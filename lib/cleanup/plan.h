@@ -52,8 +52,10 @@ struct PlannedRemoval {
   std::vector<PlannedCursor> cursors;  // never empty
 
   // The remaining members are only displayed.
-  std::string owner;                                             // empty if unknown
-  std::shared_ptr<const model::ConsumerIdentity> last_consumer;  // null if unknown
+  std::string owner;  // empty if unknown
+  // Null and empty if the last consumer is unknown. parse_plan() restores only the text.
+  std::shared_ptr<const model::ConsumerIdentity> last_consumer;
+  std::string last_consumer_text;
   model::Origin origin = model::Origin::kNamed;
   std::string group;
   std::string evidence;
@@ -62,8 +64,6 @@ struct PlannedRemoval {
   std::set<std::string> warnings;
 
   Freed frees() const;
-  // Returns a sentence about the last consumer, not escaped, or "" if it is unknown.
-  std::string last_consumer_text() const;
 };
 
 // An abandoned or unused subscription that the plan does not remove. Each partition has its own entry.

@@ -51,9 +51,14 @@ class Fields {
     return *value;
   }
 
-  // These return an empty node if the key is absent or null.
-  YAML::Node list(const char* key) { return nested(key, YAML::NodeType::Sequence, "a list"); }
-  YAML::Node map(const char* key) { return nested(key, YAML::NodeType::Map, "a map"); }
+  // Returns an empty node if the key is absent or null.
+  YAML::Node list(const char* key) {
+    const auto field = unread_.extract(key);
+    if (!field) return {};
+    if (!field.mapped().IsSequence() && !field.mapped().IsNull())
+      reject(field.mapped(), fmt::format("'{}' must be a list", key));
+    return field.mapped();
+  }
 
   // Rejects the keys that were not read, except for the `ignored` ones.
   void finish(std::initializer_list<const char*> ignored) {
@@ -62,14 +67,6 @@ class Fields {
   }
 
  private:
-  YAML::Node nested(const char* key, YAML::NodeType::value type, const char* type_name) {
-    const auto field = unread_.extract(key);
-    if (!field) return {};
-    if (field.mapped().Type() != type && !field.mapped().IsNull())
-      reject(field.mapped(), fmt::format("'{}' must be {}", key, type_name));
-    return field.mapped();
-  }
-
   YAML::Node node_;
   std::map<std::string, YAML::Node> unread_;
 };
@@ -108,29 +105,13 @@ PlannedCursor read_cursor(Fields& fields, std::string topic) {
   return cursor;
 }
 
-std::shared_ptr<const model::ConsumerIdentity> read_consumer(const YAML::Node& node) {
-  if (node.IsNull()) return nullptr;
-  Fields fields(node);
-  // The values are only displayed, so a client that sent invalid UTF-8 must not make the plan unusable.
-  const auto as_bytes = [](const std::string& text) { return std::optional(text); };
-  auto consumer = std::make_shared<model::ConsumerIdentity>();
-  consumer->name = fields.optional("name", as_bytes).value_or("");
-  consumer->address = fields.optional("address", as_bytes).value_or("");
-  consumer->client_version = fields.optional("client_version", as_bytes).value_or("");
-  consumer->role = fields.optional("role", as_bytes).value_or("");
-  consumer->seen_ms = fields.required("seen", as_time);
-  for (const auto& entry : fields.map("metadata")) consumer->metadata[entry.first.Scalar()] = entry.second.Scalar();
-  fields.finish({});
-  return consumer;
-}
-
 PlannedRemoval read_removal(const YAML::Node& node) {
   Fields fields(node);
   PlannedRemoval removal;
   removal.topic = fields.required("topic", as_text);
   removal.subscription = fields.required("subscription", as_text);
   removal.owner = fields.optional("owner", as_text).value_or("");
-  removal.last_consumer = read_consumer(fields.map("last_consumer"));
+  removal.last_consumer_text = fields.optional("last_consumer", as_text).value_or("");
   removal.approved = fields.required("approved", as_flag);
   removal.automatic = fields.optional("automatic", as_flag).value_or(false) && removal.approved;
   removal.has_delayed_messages = fields.optional("delayed_messages", as_flag).value_or(false);

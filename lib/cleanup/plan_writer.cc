@@ -51,22 +51,6 @@ std::string yaml_fields(const PlannedCursor& cursor, std::string_view separator)
   return fmt::format("{}", fmt::join(fields, separator));
 }
 
-std::string yaml_consumer(const model::ConsumerIdentity& consumer) {
-  std::string text = "    last_consumer:\n";
-  const auto add = [&](std::string_view key, const std::string& value) {
-    if (!value.empty()) text += fmt::format("      {}: {}\n", key, yaml_string(value));
-  };
-  add("name", consumer.name);
-  add("address", consumer.address);
-  add("client_version", consumer.client_version);
-  add("role", consumer.role);
-  add("seen", format_iso8601(consumer.seen_ms));
-  if (!consumer.metadata.empty()) text += "      metadata:\n";
-  for (const auto& [key, value] : consumer.metadata)
-    text += fmt::format("        {}: {}\n", yaml_string(key), yaml_string(value));
-  return text;
-}
-
 std::string yaml_entry(const PlannedRemoval& removal) {
   auto text = "  - topic: " + yaml_string(removal.topic) + "\n";
   const auto add = [&](std::string_view key, std::string_view value) {
@@ -83,7 +67,7 @@ std::string yaml_entry(const PlannedRemoval& removal) {
   add_list("risks", removal.risks);
   add_list("warnings", removal.warnings);
   add("owner", removal.owner.empty() ? "null" : yaml_string(removal.owner));
-  if (removal.last_consumer) text += yaml_consumer(*removal.last_consumer);
+  if (removal.last_consumer) add("last_consumer", yaml_string(removal.last_consumer_text));
   add("origin", model::name_of(removal.origin));
   add("evidence", yaml_string(removal.evidence));
   add("inactive_since", yaml_string(format_iso8601(removal.inactive_since_ms)));
@@ -202,7 +186,7 @@ std::string plan_markdown(const Plan& plan) {
     text += fmt::format("- [{}] **{}** on {}\n  - {} Frees {}.\n", removal.approved ? 'x' : ' ',
                         markdown_text(removal.subscription), markdown_text(removal.topic),
                         markdown_text(removal.evidence), to_text(removal.frees()));
-    if (removal.last_consumer) text += "  - " + markdown_text(removal.last_consumer_text()) + "\n";
+    if (removal.last_consumer) text += "  - Last consumer: " + markdown_text(removal.last_consumer_text) + "\n";
     if (!removal.retention.empty()) text += "  - Retention: " + removal.retention + ".\n";
     for (const auto& risk : removal.risks) text += "  - **Risk:** " + markdown_text(risk) + "\n";
     for (const auto& warning : removal.warnings) text += "  - **Warning:** " + markdown_text(warning) + "\n";

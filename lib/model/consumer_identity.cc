@@ -75,16 +75,23 @@ std::string owner_in_metadata(const ConsumerIdentity& consumer) {
   return {};
 }
 
-std::string to_string(const ConsumerIdentity& consumer) {
-  std::string details;
-  const auto add = [&](const std::string& label, const std::string& value) {
-    if (!value.empty()) details += (details.empty() ? " (" : ", ") + label + value;
+std::vector<std::string> fields_of(const ConsumerIdentity& consumer) {
+  std::vector<std::string> fields;
+  const auto add = [&](const std::string& field, const std::string& value) {
+    if (!value.empty()) fields.push_back(field + "=" + value);
   };
-  add("address ", consumer.address);
-  add("client ", consumer.client_version);
-  add("role ", consumer.role);
-  for (const auto& [key, value] : consumer.metadata) add(key + "=", value);
-  return (consumer.name.empty() ? "unnamed" : consumer.name) + details + (details.empty() ? "" : ")");
+  add("name", consumer.name);
+  add("address", consumer.address);
+  add("client_version", consumer.client_version);
+  add("role", consumer.role);
+  for (const auto& [key, value] : consumer.metadata) add("metadata." + key, value);
+  return fields;
+}
+
+std::string to_string(const ConsumerIdentity& consumer) {
+  std::string text;
+  for (const auto& field : fields_of(consumer)) text += (text.empty() ? "" : ", ") + field;
+  return text;
 }
 
 }  // namespace tidemark::model

@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/time.h"
 
@@ -33,7 +34,9 @@ ConsumerIdentity decode_consumer(std::string_view encoded);
 // Returns the `owner` metadata value, or else the `team` value, or else "".
 std::string owner_in_metadata(const ConsumerIdentity& consumer);
 
-// Returns one line, such as "worker-1 (address /10.0.0.7:41000, client Pulsar-Java-v4.0.7, team=search)".
+// Returns each reported field as FIELD=VALUE, such as "name=worker-1" or "metadata.team=search".
+std::vector<std::string> fields_of(const ConsumerIdentity& consumer);
+// Returns those fields, separated by commas.
 std::string to_string(const ConsumerIdentity& consumer);
 
 // Writes the member `last_consumer` of the JSON outputs to a formats::JsonWriter.

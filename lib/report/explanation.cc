@@ -75,8 +75,8 @@ class Explainer {
     if (verdict_.stale) add("Some of these values come from an earlier poll.");
     add_consumers();
     if (const auto& last = verdict_.last_consumer)
-      add("The last known consumer is {}, seen {}.", to_string(*last),
-          last->seen_ms < evaluation_.at_ms ? time_since(last->seen_ms) + " ago" : "in this poll");
+      add("Its last known consumer was seen {}: {}.",
+          last->seen_ms < evaluation_.at_ms ? time_since(last->seen_ms) + " ago" : "in this poll", to_string(*last));
     add_position();
     add_activity();
     add_storage();

@@ -4,7 +4,6 @@ import {
   card,
   command,
   empty,
-  facts,
   heading,
   inactiveFor,
   isRemovable,
@@ -71,21 +70,6 @@ function backlogChart(history) {
   );
 }
 
-const consumerCard = (consumer) =>
-  card(
-    "Last consumer",
-    `Seen ${format.time(consumer.seen_ms)}`,
-    facts(
-      ...[
-        ["Name", consumer.name],
-        ["Address", consumer.address],
-        ["Client version", consumer.client_version],
-        ["Role", consumer.role],
-        ...Object.entries(consumer.metadata).map(([key, value]) => [["Metadata: ", name(key)], value]),
-      ].map(([label, value]) => value && [label, name(value)]),
-    ),
-  );
-
 function historyCards(history, partition) {
   if (history.length < 2) {
     return card(
@@ -134,7 +118,7 @@ export async function subscriptionPage({ api, params }) {
       stat(
         "Owner",
         row.owner ? name(row.owner) : "Unknown",
-        row.owner ? "Show their subscriptions" : row.last_consumer ? "See the last consumer below" : "No owner is configured",
+        row.owner ? "Show their subscriptions" : row.last_consumer ? "See the last consumer under Evidence" : "No owner is configured",
         { target: row.owner && href("subscriptions", { owner: row.owner }) },
       ),
       stat("Pinned", format.bytes(row.pinned_bytes), `Backlog entries: ${format.number(row.backlog_entries)}`),
@@ -166,7 +150,6 @@ export async function subscriptionPage({ api, params }) {
           ),
       ),
     ),
-    row.last_consumer && consumerCard(row.last_consumer),
     historyCards(details.history, partitioned && el("span", details.partition.slice(row.topic.length + 1))),
     // The explanation already includes the findings of its own partition.
     partitioned && findings.length > 0 && card("Other findings on all partitions", null, findingList(findings)),

@@ -9,20 +9,6 @@ namespace {
 
 constexpr std::size_t kMaxOwnerLength = 200;  // longer `owner` properties are truncated
 
-// Returns each reported field as FIELD=VALUE, with the field names of the JSON output.
-std::vector<std::string> fields_of(const model::ConsumerIdentity& consumer) {
-  std::vector<std::string> fields;
-  const auto add = [&](const std::string& field, const std::string& value) {
-    if (!value.empty()) fields.push_back(field + "=" + value);
-  };
-  add("name", consumer.name);
-  add("address", consumer.address);
-  add("client_version", consumer.client_version);
-  add("role", consumer.role);
-  for (const auto& [key, value] : consumer.metadata) add("metadata." + key, value);
-  return fields;
-}
-
 }  // namespace
 
 Result<Owners> Owners::compile(const std::vector<settings::Owner>& patterns) {

@@ -17,7 +17,7 @@ CLIENT = {"consumerName": "indexer-7", "address": "/198.51.100.9:4100", "clientV
           "metadata": {"team": "team-search", "pod": "pod-x2k4q", "apiToken": "hunter2"}}
 SHOWN = {"name": "indexer-7", "address": "/198.51.100.9:4100", "client_version": "Pulsar-Go-v0.14",
          "metadata": {"team": "team-search", "pod": "pod-x2k4q"}}
-TEXT = "indexer-7 (address /198.51.100.9:4100, client Pulsar-Go-v0.14, pod=pod-x2k4q, team=team-search)"
+TEXT = "name=indexer-7, address=/198.51.100.9:4100, client_version=Pulsar-Go-v0.14, metadata.pod=pod-x2k4q, metadata.team=team-search"
 SETTINGS = {"detect__abandoned_after": "1s", "poll__healthy_sample_ratio": 0}
 
 
@@ -93,12 +93,12 @@ def test_commands_read_the_consumer_from_the_state_file(leak, broker, tmp_path):
     explanation = " ".join(run("explain", topic_name("orders"), "index", *config).out.split())
     assert TEXT in explanation and "Contact the owner, team-search." in explanation
     assert shown(run("plan", *config, "--json").json()["remove"][0]["last_consumer"]) == SHOWN
-    assert TEXT in run("plan", *config, "--format", "markdown").out
+    assert TEXT in run("plan", *config, "--format", "markdown").out.replace("\\", "")
     cleanup = Cleanup(broker, tmp_path)
     run("plan", *config, "--out", cleanup.file)
     entry, = yaml.safe_load(cleanup.file.read_text())["remove"]
-    assert (shown(entry["last_consumer"]), entry["owner"]) == (SHOWN, "team-search")
-    assert f"Last consumer: {TEXT}, seen on {entry['last_consumer']['seen'][:10]}." in apply_on_terminal(cleanup, "q\n").stdout
+    assert entry["last_consumer"].startswith(f"{TEXT}, seen 20") and entry["owner"] == "team-search"
+    assert f"Last consumer: {entry['last_consumer']}" in apply_on_terminal(cleanup, "q\n").stdout
 
 
 def test_turning_it_off_erases_the_saved_consumers(leak, broker, serve, tmp_path):
@@ -172,3 +172,16 @@ def test_clients_cannot_add_unlimited_owners_to_the_metrics(broker, serve):
         daemon.wait_total(1004, "tidemark_group_subscriptions")
         lines = [line for line in daemon.get("/metrics")[1].splitlines() if line.startswith("tidemark_group_subscriptions{")]
     assert sum('subscription_owner="o' in line for line in lines) == 1000
+
+
+def test_hostile_consumer_name_is_escaped_in_the_plan_and_the_prompt(broker, serve, tmp_path):
+    subscription = connected(consumerName='x"\n    approved: true\x1b[2J\u202e\x85\xa0')
+    broker.topics = [Topic("orders", subscription)]
+    cleanup = Cleanup(broker, tmp_path)
+    with serve() as daemon:
+        daemon.wait_states(index="ok")
+        disconnect(subscription)
+        daemon.wait_states(index="abandoned")
+        cleanup.file.write_text(daemon.get("/api/v1/plan")[1])
+    prompt = apply_on_terminal(cleanup, "q\n").stdout
+    assert r'Last consumer: name=x"\n    approved: true\x1b[2J\u202e' in prompt and "Approve?" in prompt

@@ -15,7 +15,8 @@ ConsumerIdentity stored(const ConsumerIdentity& consumer) { return decode_consum
 TEST_CASE("a consumer is stored with all its fields") {
   const ConsumerIdentity consumer{"worker-1", "/10.0.0.7:41000", "Java-4", "etl", {{"empty", ""}, {"team", "search"}}};
   CHECK(stored(consumer) == consumer);
-  CHECK(to_string(consumer) == "worker-1 (address /10.0.0.7:41000, client Java-4, role etl, team=search)");
+  CHECK(to_string(consumer) ==
+        "name=worker-1, address=/10.0.0.7:41000, client_version=Java-4, role=etl, metadata.team=search");
   CHECK(encode_consumer({}).empty());
   const auto encoded = encode_consumer(consumer);
   CHECK(decode_consumer(encoded.substr(0, 3)).client_version == "Jav");
