@@ -49,17 +49,24 @@ std::vector<std::string> consumerless_cursors(const TopicCacheEntry& entry, bool
   return names;
 }
 
-// Whether the age of a subscription without consumers depends on when its oldest unacknowledged message was published,
-// because the close time of that message's ledger is unknown or after `cutoff_ms`. Times are on the broker's clock.
-bool lacks_backlog_age(const TopicCacheEntry& entry, TimeMs cutoff_ms) {
+// Whether a subscription's state depends on when its oldest unacknowledged message was published, because the close
+// time of that message's ledger is unknown or too recent. `now` is on the broker's clock.
+bool lacks_backlog_age(const TopicCacheEntry& entry, TimeMs now, const Options& options) {
   const TopicResponses responses(entry);
   const auto ledgers = known_ledgers(entry, responses, model::Loaded::kYes);
   return std::ranges::any_of(responses.stats->subscriptions, [&](const auto& item) {
     const auto* cursor = find_named(responses.internal->cursors, item.name);
-    if (!item.durable || !item.consumers.empty() || cursor == nullptr || !cursor->mark_delete) return false;
+    if (!item.durable || cursor == nullptr || !cursor->mark_delete) return false;
     if (model::kind_of_cursor(item.name, entry.system, {}) != model::CursorKind::kSubscription) return false;
     const auto* ledger = ledgers.of_next_entry(*cursor->mark_delete);
     if (ledger == nullptr) return false;
+    const auto cutoff_ms = now - (item.consumers.empty() ? options.abandoned_after : options.stuck_after).count();
+    if (!item.consumers.empty()) {
+      // The consumers may be receiving messages without acknowledging them.
+      const auto connected_long = [&](const auto& consumer) { return consumer.connected_ms <= cutoff_ms; };
+      return item.messages_out > 0 && item.mark_delete_advanced_ms <= cutoff_ms &&
+             ledger->closed_ms.value_or(now) > cutoff_ms && std::ranges::any_of(item.consumers, connected_long);
+    }
     return !ledger->closed_ms ||
            (ledger->closed_ms > cutoff_ms && std::max(item.flow_ms, item.mark_delete_advanced_ms) <= cutoff_ms);
   });
@@ -121,7 +128,7 @@ void PolicyRequests::queue_backlog_age(TopicCacheEntry& entry, pulsar::Endpoint 
   const auto now = state_.now;
   const bool inspected = entry.stats.at_ms == now && entry.internal.at_ms == now && entry.info.response;
   if (!inspected || entry.rare().backlog_age_read_ms == now || !state_.topology.reports_backlog_age()) return;
-  if (!lacks_backlog_age(entry, now + (state_.clocks.of(broker) - state_.options.abandoned_after).count())) return;
+  if (!lacks_backlog_age(entry, now + state_.clocks.of(broker).count(), state_.options)) return;
   entry.mutable_rare().backlog_age_read_ms = now;
   const bool from_owner = after == pulsar::Endpoint::kStats;
   add({pulsar::topic_route(pulsar::Endpoint::kStats, entry.name), model::Target::kBroker,

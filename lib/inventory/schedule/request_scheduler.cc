@@ -153,7 +153,7 @@ void RequestScheduler::queue_ledger_references() {
 
 // The TTL rules need the age of every backlog. The broker must read entries from the bookies to report it, so it is
 // requested at most once a day. PolicyRequests::queue_backlog_age() requests it to decide whether a subscription is
-// abandoned.
+// abandoned or does not acknowledge.
 bool RequestScheduler::ttl_needs_backlog_age(const TopicCacheEntry& entry) const {
   const auto read_ms = entry.rare().backlog_age_read_ms;
   if (read_ms != 0 && Duration{state_.now - read_ms} < std::chrono::days{1}) return false;

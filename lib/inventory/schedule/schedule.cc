@@ -1,6 +1,7 @@
 #include "inventory/schedule/schedule.h"
 
 #include <algorithm>
+#include <ranges>
 
 namespace tidemark::inventory {
 namespace {
@@ -72,12 +73,32 @@ bool not_draining(const TopicCacheEntry& entry, TimeMs now, const RefreshInterva
   return entry.backlog_since_ms && now - *entry.backlog_since_ms >= intervals.anomaly.count();
 }
 
+// Whether a subscription's backlog exceeds what its consumers receive in `intervals.anomaly`. Unlike not_draining(),
+// this needs only one poll to find consumers that keep receiving messages without acknowledging them.
+bool exceeds_dispatch(const TopicCacheEntry& entry, const RefreshIntervals& intervals) {
+  if (!entry.backlog_since_ms) return false;
+  const auto topic = entry.broker_stats.response.unpack();
+  const auto largest =
+      std::ranges::max(topic.subscriptions | std::views::transform(&pulsar::BrokerStatsSubscription::backlog_entries));
+  // An entry can be a batch of messages. Only the largest backlog has a size in bytes, which gives a better count.
+  const auto bytes_per_message =
+      static_cast<double>(topic.bytes_in) / static_cast<double>(std::max<std::int64_t>(1, topic.messages_in));
+  const auto largest_messages =
+      bytes_per_message > 0 ? static_cast<double>(topic.backlog_bytes) / bytes_per_message : 0;
+  return std::ranges::any_of(topic.subscriptions, [&](const auto& item) {
+    const auto messages =
+        std::max(static_cast<double>(item.backlog_entries), item.backlog_entries == largest ? largest_messages : 0);
+    return item.consumers > 0 && messages > item.rate_out * std::chrono::duration<double>(intervals.anomaly).count();
+  });
+}
+
 // Whether a backlog may consist of delayed messages. Only the per-topic stats count those.
 bool may_be_delayed(const TopicCacheEntry& entry) { return entry.backlog_since_ms && entry.has_delayed_messages; }
 
 InspectionReason current_reason(const TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals) {
   if (!entry.broker_stats.response) return InspectionReason::kUnconsumedBacklog;
-  const bool needs_stats = not_draining(entry, now, intervals) || may_be_delayed(entry);
+  const bool needs_stats =
+      not_draining(entry, now, intervals) || may_be_delayed(entry) || exceeds_dispatch(entry, intervals);
   const bool only_large = entry.among_largest && entry.broker_stats_reason == InspectionReason::kNone;
   return needs_stats || only_large ? InspectionReason::kAnomaly : entry.broker_stats_reason;
 }

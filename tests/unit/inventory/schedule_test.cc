@@ -208,6 +208,27 @@ TEST_CASE("a backlog that does not shrink despite consumers triggers an inspecti
   }
 }
 
+TEST_CASE("a backlog of more than ten minutes of dispatch is inspected in the first poll") {
+  auto topic = topic_with(600, 1);
+  topic.messages_in = 100'000;
+  topic.bytes_in = 1'000'000;
+  const auto reason_of = [](const pulsar::BrokerStatsTopic& stats) {
+    inventory::TopicCacheEntry entry;
+    entry.ingest_broker_stats(stats, "broker-0:8080", kStart);
+    inventory::schedule_after_broker_stats(entry, false, kStart, kIntervals);
+    return entry.schedule.reason;
+  };
+  CHECK(reason_of(topic) == InspectionReason::kNone);
+  SECTION("single messages") { topic.subscriptions[0].backlog_entries = 601; }
+  SECTION("batches") {
+    topic.backlog_bytes = 6010;
+    auto with_leak = topic;
+    with_leak.subscriptions.push_back({"left", pulsar::SubscriptionType::kNone, 0, {}, 601, 0, 0, false, 0});
+    CHECK(reason_of(with_leak) == InspectionReason::kUnconsumedBacklog);
+  }
+  CHECK(reason_of(topic) == InspectionReason::kAnomaly);
+}
+
 TEST_CASE("a backlog with delayed messages is inspected like an anomaly") {
   inventory::TopicCacheEntry entry;
   const bool restarted = GENERATE(false, true);
