@@ -110,6 +110,19 @@ std::optional<Trend> trend_reaching_quota(std::span<const history::Point> points
   return std::ranges::max(slopes, {}, [](const Trend& candidate) { return candidate.per_day.middle; });
 }
 
+// Names the cursor with the largest backlog, which is the backlog that a size quota limits. It can be an internal
+// cursor that the topic's statistics do not list.
+void add_largest_backlog(const TopicContext& c, model::Finding& finding) {
+  const auto pinned = [](const model::CursorVerdict& verdict) { return verdict.pinned_bytes.value_or(0); };
+  const auto largest = std::ranges::max_element(c.verdicts, {}, pinned);
+  if (largest == c.verdicts.end() || pinned(*largest) == 0) return;
+  const auto others = std::ranges::count(c.verdicts, pinned(*largest), pinned) - 1;
+  finding.summary += fmt::format(" The backlog belongs to the {} {}{}.",
+                                 largest->kind == model::CursorKind::kSubscription ? "subscription" : "internal cursor",
+                                 largest->cursor, others > 0 ? " and " + counted(others, "other cursor") : "");
+  finding.evidence.emplace_back("subscription", std::string(largest->cursor));
+}
+
 void check_size_quota(const TopicContext& c, RuleOutput& out) {
   const auto now = c.snapshot.at_ms;
   if (c.topic.backlog_bytes.value_or(0) <= 0) return;
@@ -135,7 +148,7 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   if (reached) {
     finding.summary = fmt::format("Backlog has reached the quota of {}. Producers are blocked or rejected.",
                                   format_bytes(quota->bytes));
-    return;
+    return add_largest_backlog(c, finding);
   }
   const auto observed = trend->to_ms - trend->from_ms;
   finding.since_ms = trend->from_ms;
@@ -149,6 +162,7 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   finding.summary =
       fmt::format("Backlog is at {:.0f}% of the {} quota. Producers will be blocked or rejected in about {}.",
                   used / kMillion * 100, format_bytes(quota->bytes), format_duration(Duration{at - now}));
+  add_largest_backlog(c, finding);
 }
 
 // Reports a backlog age quota that is reached or will be soon. A cursor that has not moved for N hours is forecast N
@@ -201,7 +215,9 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .inputs = kBrokerStats | kPolicies | kBrokerConfiguration,
     .description = "A backlog has reached, or will reach, a quota that blocks or rejects producers.",
-    .remedy = "Consume or remove the oldest backlog, or raise the quota.",
+    .remedy =
+        "Consume or remove the oldest backlog, or raise the quota. If pulsar.dedup holds it, set a deduplication "
+        "snapshot interval.",
     .update_topic = update,
     .check_topic = check,
 };
