@@ -126,10 +126,10 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            Subscription {{ $labels.subscription }} on {{ $labels.topic }} is blocked by unacknowledged messages.
+            Subscription {{ $labels.subscription }} on {{ $labels.topic }} is not acknowledging the messages that it receives.
           description: >-
-            Consumers have reached the limit of unacknowledged messages. The broker has stopped delivering to them,
-            and the backlog grows.
+            The backlog grows. If the consumers reach the limit of unacknowledged messages, the broker also stops
+            delivering to them.
           pinned_storage: *pinned_storage
           runbook_url: https://runbooks.example.com/tidemark/stuck.md#unacked_blocked
           ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
@@ -640,9 +640,10 @@ groups:
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarkbookiesunreadable
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
-      # TidemarkSubscriptionAbandoned does not use tidemark_finding, so the limit does not affect it.
+      # TidemarkSubscriptionAbandoned does not use tidemark_finding, so the limit does not affect it. Idle findings have
+      # no alert, even as suspects.
       - alert: TidemarkFindingsOverflow
-        expr: sum by (pulsar_cluster, rule) (last_over_time(tidemark_findings_overflow{rule!="abandoned", severity!="info"}[5m])) > 0
+        expr: sum by (pulsar_cluster, rule) (last_over_time(tidemark_findings_overflow{rule!~"abandoned|idle", severity!="info"}[5m])) > 0
         for: 15m
         keep_firing_for: 10m
         labels:

@@ -115,6 +115,7 @@ void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) 
   const auto& history = c.history;
   verdict.last_state = history.state;
   verdict.severity = history.severity;
+  verdict.suspect = history.state == State::kIdle && history.severity == model::Severity::kWarning;
   verdict.drain = history.drain;
   verdict.state_since_ms = history.state_since_ms;
   // After Tidemark restarts, report the saved mark-delete position until a new one is read. Omit it if the topic was
@@ -127,6 +128,7 @@ void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) 
     verdict.offloaded =
         history.leftover ? history.offloaded : model::OffloadedBytes{.pinned = history.offloaded.pinned};
   verdict.stale = true;
+  if (history.pin_bytes && history.position_ms != 0) verdict.measured_ms = history.position_ms;
   if (!history.leftover) return;
   verdict.reclaimable_bytes = history.leftover->reclaimable_bytes;
   verdict.topic_reclaimable_bytes = history.leftover->topic_reclaimable_bytes;
@@ -183,7 +185,8 @@ void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topi
   for (std::size_t i = 0; i < topic_->cursors.size(); ++i) {
     auto* history = unpacked.cursors[i];
     cursors_.push_back(make_cursor_context(snapshot_, *topic_, topic_->cursors[i],
-                                           history != nullptr ? *history : kNoHistory, thresholds_));
+                                           history != nullptr ? *history : kNoHistory, unpacked.topic.topic_level,
+                                           thresholds_));
     if (history == nullptr) continue;
     record_backlog_counter(cursors_.back(), *history);
     store_annotations(annotations_of(topic_->cursors[i], history), *history);
@@ -334,7 +337,9 @@ void TopicEvaluator::fill_protections() {
     auto& verdict = result_.cursors[i];
     if (!is_inactive(verdict)) continue;
     if (!found[i].empty() && verdict.protection == model::Protection::kNone) verdict.protection = *found[i].begin();
-    if (is_muted(verdict)) verdict.severity = model::Severity::kInfo;
+    if (!is_muted(verdict)) continue;
+    verdict.severity = model::Severity::kInfo;
+    verdict.suspect = false;
   }
 }
 

@@ -36,6 +36,8 @@ void add_partition(Subscription& to, const model::CursorVerdict& other) {
   }
   to.connection = std::max(to.connection, other.connection);
   to.longest_pause_ms = std::max(to.longest_pause_ms, other.longest_pause_ms);
+  to.backlog_age_ms = std::max(to.backlog_age_ms, other.backlog_age_ms);
+  if (other.measured_ms && (!to.measured_ms || other.measured_ms < to.measured_ms)) to.measured_ms = other.measured_ms;
   if (!to.tie && other.reclaimable_bytes > 0) to.tie = other.tie;
   const auto seen_ms = [](const Verdict& one) { return one.last_consumer ? one.last_consumer->seen_ms : 0; };
   // The owner can come from the consumer, so the two must be taken from the same partition.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "detect/cursor/hole.h"
+#include "detect/cursor/message_age.h"
 
 namespace tidemark::detect {
 namespace {
@@ -95,7 +96,7 @@ std::optional<bool> CursorContext::has_backlog() const {
 
 CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::TopicView& topic,
                                   const model::CursorView& cursor, const history::CursorHistory& history,
-                                  const Thresholds& thresholds) {
+                                  const history::TopicHistory& topic_history, const Thresholds& thresholds) {
   CursorContext context{snapshot, topic, cursor, history, thresholds, snapshot.at_ms, {}, {}, {}, {}};
   context.activity = history::last_activity(history, topic, cursor);
   if (cursor.mark_delete && !cursor.position_is_lower_bound) {
@@ -112,6 +113,7 @@ CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::
   context.topic_fresh = topic_is_fresh(snapshot, topic);
   context.details_fresh = fresh(cursor.stats_at_ms, snapshot.at_ms, topic.refresh_interval + 2 * snapshot.interval);
   context.position_fresh = position_is_fresh(snapshot, topic, cursor);
+  context.oldest = earliest_sign_of_backlog(context, topic_history);
   return context;
 }
 

@@ -2,16 +2,25 @@
 // The data needed to classify one cursor: its latest statistics, its history and values derived from them.
 
 #include <optional>
+#include <string_view>
 
 #include "base/time.h"
 #include "detect/thresholds.h"
 #include "history/cursor/age.h"
 #include "history/cursor/cursor_history.h"
+#include "history/topic/topic_history.h"
 #include "model/finding.h"
 #include "model/snapshot.h"
 #include "retention/pins.h"
 
 namespace tidemark::detect {
+
+// Evidence of a message's age: it was published at or before `at` and was last seen at `seen_ms`.
+struct Oldest {
+  TimeMs at = 0;
+  std::string_view source;
+  TimeMs seen_ms = 0;
+};
 
 // Holds references: must not outlive the snapshot, history and thresholds it was built from.
 struct CursorContext {
@@ -37,6 +46,8 @@ struct CursorContext {
   bool details_fresh = false;
   // True if the mark-delete position is exact, recent and not contradicted by newer broker stats.
   bool position_fresh = false;
+  // The oldest unacknowledged message. Empty if there is no backlog, the position is outdated, or nothing dates it.
+  std::optional<Oldest> oldest = {};
 
   bool consumerless() const { return consumers_fresh && cursor.consumers.value_or(0) == 0; }
   // True if nothing shows activity within the last `length`.
@@ -65,6 +76,6 @@ bool has_only_broker_stats(const model::Snapshot& snapshot, const model::TopicVi
 
 CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::TopicView& topic,
                                   const model::CursorView& cursor, const history::CursorHistory& history,
-                                  const Thresholds& thresholds);
+                                  const history::TopicHistory& topic_history, const Thresholds& thresholds);
 
 }  // namespace tidemark::detect

@@ -1,5 +1,7 @@
 #include "detect/cursor/message_age.h"
 
+#include <algorithm>
+
 #include "model/policies.h"
 
 namespace tidemark::detect {
@@ -22,6 +24,16 @@ std::optional<Oldest> by_broker(const CursorContext& c) {
   if (!same_position && reported->at != c.now) return std::nullopt;
   return Oldest{reported->publish_ms, "earliestMsgPublishTimeInBacklog",
                 same_position ? position_valid_ms(c) : reported->at};
+}
+
+// Returns the time of the earliest sample that shows a backlog above `error` at the cursor's current position.
+std::optional<TimeMs> first_seen_ms(const CursorContext& c, const history::SampleWindow& samples, std::int64_t error) {
+  const auto frozen = c.frozen_since();
+  std::optional<TimeMs> first;
+  for (auto sample = samples.newest(); frozen && sample && sample->at >= *frozen && sample->value > error;
+       sample = samples.before(sample->at - 1))
+    first = sample->at;
+  return first;
 }
 
 // Returns an upper bound on when the last consumer disconnected, or nullopt if no consumer was ever seen.
@@ -50,6 +62,33 @@ std::optional<Oldest> oldest_unacknowledged(const CursorContext& c, const histor
   auto closed = ledger != nullptr ? closed_by(c.topic, topic_history, *ledger) : std::nullopt;
   if (closed) closed->seen_ms = position_valid_ms(c);
   return closed;
+}
+
+std::optional<Oldest> earliest_sign_of_backlog(const CursorContext& c, const history::TopicHistory& topic_history) {
+  auto oldest = oldest_unacknowledged(c, topic_history);
+  if (!c.position_fresh || c.pins != true) return oldest;
+  const auto not_after = [&](std::optional<TimeMs> at, std::string_view source) {
+    if (at && (!oldest || *at < oldest->at)) oldest = Oldest{*at, source, position_valid_ms(c)};
+  };
+  const bool unloaded = c.topic.loaded == model::Loaded::kNo;
+  // Pulsar 2.x reports no close times, but every ledger except the last was closed when the last one was created.
+  if (c.topic.ledgers.normalise(*c.cursor.mark_delete).ledger_id < c.topic.ledgers.list().back().id)
+    not_after(unloaded ? c.topic.modified_ms : c.topic.last_ledger_created_ms, "last ledger change");
+  not_after(history::backlog_start(c.topic, c.cursor).latest,
+            unloaded ? "modificationDate" : "earliestMsgPublishTimeInBacklog");
+  not_after(first_seen_ms(c, c.history.pinned_bytes, 0), history::kObserved);
+  not_after(first_seen_ms(c, c.history.backlog, std::max<std::int64_t>(0, c.history.counter_error)),
+            history::kObserved);
+  return oldest;
+}
+
+Duration backlog_age(const CursorContext& c, model::State state) {
+  if (!c.oldest) return Duration{0};
+  // A healthy cursor is rarely inspected, and has probably consumed the message since.
+  if (state == model::State::kOk && c.now - c.oldest->seen_ms > 2 * c.snapshot.interval.count()) return Duration{0};
+  const bool drained = c.history.expiry || c.history.eviction_moved_ms;
+  const auto until = is_consumerless(state) && !drained ? c.now : c.oldest->seen_ms;
+  return Duration{std::max<TimeMs>(0, until - c.oldest->at)};
 }
 
 Duration expiry_grace(const CursorContext& c, std::chrono::seconds ttl, TimeMs until) {

@@ -2,22 +2,22 @@
 // Estimates the age of the oldest message in a cursor's backlog.
 
 #include <optional>
-#include <string_view>
 
 #include "detect/cursor/cursor_context.h"
 #include "history/topic/topic_history.h"
 
 namespace tidemark::detect {
 
-// Evidence of a message's age: it was published at or before `at` and was last seen at `seen_ms`.
-struct Oldest {
-  TimeMs at = 0;
-  std::string_view source;
-  TimeMs seen_ms = 0;
-};
-
-// Returns nullopt if there is no backlog, the position is outdated, or no timestamp is available.
+// Dates the message by the times that the broker's TTL and quota checks use. Returns nullopt if there is no backlog,
+// the position is outdated, or no timestamp is available.
 std::optional<Oldest> oldest_unacknowledged(const CursorContext& c, const history::TopicHistory& topic_history);
+
+// Like oldest_unacknowledged(), but also uses every other sign that the message existed earlier.
+std::optional<Oldest> earliest_sign_of_backlog(const CursorContext& c, const history::TopicHistory& topic_history);
+
+// Returns a lower bound on the age of the oldest unacknowledged message, which is 0 if nothing dates it. For a cursor
+// that can advance unnoticed, this is the age when its position was read.
+Duration backlog_age(const CursorContext& c, model::State state);
 
 // Returns an upper bound on the ledger's close time, from its metadata or from history. Empty for the last ledger.
 std::optional<Oldest> closed_by(const model::TopicView& topic, const history::TopicHistory& topic_history,

@@ -18,12 +18,24 @@ bool had_backlog_for(const CursorContext& c, Duration length) {
   return start && c.cursor.position_at_ms >= start->at;
 }
 
+// The broker does not report when a replicator disconnected. If it already was disconnected when Tidemark first read
+// its position, use the time for which it has replicated nothing. A topic load disconnects it briefly, so count only
+// the time since the load.
+bool was_stopped_before_first_poll(const CursorContext& c, Duration length) {
+  if (!c.position_fresh || c.history.disconnected_since_ms > c.history.first_position_ms) return false;
+  const auto limit = c.cursor.position_at_ms - length.count();
+  const bool old_backlog = c.oldest && c.oldest->at <= limit && c.topic.epoch_started_ms.value_or(c.now) <= limit;
+  return old_backlog || c.stationary_for(length);
+}
+
 bool replicator_stalled(const CursorContext& c) {
   if (c.cursor.backlog_entries.value_or(0) <= 0 || !c.backlog_fresh) return false;
+  const auto length = std::min(kReplicatorStallTime, c.thresholds.stuck_after);
   const auto disconnected = c.history.disconnected_since_ms;
-  if (disconnected && c.now - *disconnected >= kReplicatorStallTime.count()) return true;
+  if (disconnected && (c.now - *disconnected >= length.count() || was_stopped_before_first_poll(c, length)))
+    return true;
   const bool grew = c.history.backlog_at_stop && *c.cursor.backlog_entries > *c.history.backlog_at_stop;
-  return grew && c.position_fresh && c.stationary_for(kReplicatorStallTime) && had_backlog_for(c, kReplicatorStallTime);
+  return grew && c.position_fresh && c.stationary_for(length) && had_backlog_for(c, length);
 }
 
 bool stuck_for_long(const CursorContext& c) {

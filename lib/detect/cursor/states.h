@@ -17,6 +17,17 @@ bool is_ack_hole(const CursorContext& c);
 bool is_stalled(const CursorContext& c);
 bool is_lagging(const CursorContext& c);
 
+// For an `idle` subscription, true if its backlog is older than detect.abandoned_after and no activity is known in that
+// time. Activity that left no trace is possible, so this is weaker than is_abandoned().
+bool is_suspect(const CursorContext& c);
+
+// True if unacknowledged messages keep the broker from sending more to the subscription's consumers.
+bool delivery_is_blocked(const CursorContext& c);
+
+// Returns since when connected consumers have acknowledged nothing although the subscription had a backlog. Returns
+// nullopt unless they have received some of it.
+std::optional<TimeMs> unacknowledged_since(const CursorContext& c);
+
 // True if a consumer that is eligible for dispatch has available permits. Failover standby consumers are ignored.
 bool has_available_permits(const model::CursorView& cursor);
 

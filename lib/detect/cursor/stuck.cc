@@ -32,11 +32,48 @@ bool has_long_transaction(const CursorContext& c) {
          (c.topic.ended_transactions == 0 || waits_for_transaction(c, c.thresholds.stuck_after));
 }
 
+// The broker counts unacknowledged messages only for Shared and Key_Shared subscriptions. Other types read only the
+// entries that they dispatch, so their read position shows the same.
+bool has_delivered_backlog(const CursorContext& c) {
+  const auto& cursor = c.cursor;
+  if (cursor.type == "Shared" || cursor.type == "Key_Shared") return cursor.unacked_messages > 0;
+  return cursor.messages_out > 0 && cursor.read_position &&
+         model::entries_between(c.topic.ledgers, model::with_bounded_entry(*cursor.mark_delete), true,
+                                model::with_bounded_entry(*cursor.read_position)) > 1;
+}
+
+bool acknowledges_nothing(const CursorContext& c) {
+  const auto since = unacknowledged_since(c);
+  // A restart of the consumer does not end the state. An acknowledgment does.
+  const bool continues =
+      c.history.state == model::State::kUnackedBlocked && c.history.frozen_since_ms <= c.history.state_since_ms;
+  return since && (continues || c.cursor.position_at_ms - *since >= c.thresholds.stuck_after.count()) && !is_stalled(c);
+}
+
 }  // namespace
 
-bool is_unacked_blocked(const CursorContext& c) {
+bool delivery_is_blocked(const CursorContext& c) {
   const bool flagged = c.cursor.blocked_on_unacked && c.cursor.unacked_messages > 0;
-  return can_be_stuck(c) && (flagged || (c.details_fresh && consumers_are_blocked(c.cursor)));
+  return flagged || (c.details_fresh && consumers_are_blocked(c.cursor));
+}
+
+std::optional<TimeMs> unacknowledged_since(const CursorContext& c) {
+  const auto& cursor = c.cursor;
+  if (cursor.kind != model::CursorKind::kSubscription || cursor.consumers.value_or(0) == 0 || !c.details_fresh ||
+      !c.position_fresh || !c.oldest || !has_delivered_backlog(c))
+    return std::nullopt;
+  // A hole consists of acknowledgments, and a transaction can hold some. A delayed message is old when it is delivered.
+  if (c.hole || has_long_transaction(c) || c.history.delayed_entries > 0) return std::nullopt;
+  // The backlog is sampled only while a consumer is connected, which also covers one that keeps reconnecting.
+  auto connected = cursor.connected_since_ms.value_or(c.now);
+  if (const auto sample = c.history.backlog.oldest()) connected = std::min(connected, sample->at);
+  const bool seen_to_move = c.history.frozen_since_ms != c.history.first_position_ms;
+  const auto moved = cursor.mark_delete_advanced_ms.value_or(seen_to_move ? c.history.frozen_since_ms : 0);
+  return std::max({connected, moved, c.oldest->at});
+}
+
+bool is_unacked_blocked(const CursorContext& c) {
+  return (can_be_stuck(c) && delivery_is_blocked(c)) || acknowledges_nothing(c);
 }
 
 bool is_ack_hole(const CursorContext& c) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/units.h"
+#include "detect/cursor/message_age.h"
 #include "detect/cursor/states.h"
 #include "detect/naming/silences.h"
 #include "history/cursor/advance_cause.h"
@@ -52,6 +53,11 @@ model::EvidenceKind evidence_kind(const CursorContext& c) {
 // For a stuck cursor, the age is the time since the mark-delete position last moved.
 void fill_position_age(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.since_ms = c.frozen_since();
+  const auto unacknowledged = verdict.state != State::kStalled ? states::unacknowledged_since(c) : std::nullopt;
+  if (unacknowledged && *unacknowledged < verdict.since_ms.value_or(c.now)) {
+    verdict.since_ms = unacknowledged;
+    verdict.evidence_kind = model::EvidenceKind::kBounded;
+  }
   if (verdict.since_ms) verdict.age_low_ms = std::max<std::int64_t>(0, c.now - *verdict.since_ms);
   const auto moved = c.cursor.mark_delete_advanced_ms ? c.cursor.mark_delete_advanced_ms : c.cursor.created_ms;
   if (moved) verdict.age_high_ms = std::max<std::int64_t>(verdict.age_low_ms.value_or(0), c.now - *moved);
@@ -83,6 +89,15 @@ void fill_age(const CursorContext& c, model::CursorVerdict& verdict) {
     verdict.age_high_ms = std::max<std::int64_t>(verdict.age_low_ms.value_or(0), c.now - *c.activity.earliest);
 }
 
+// Sizes come from the topic's last inspection. Returns its time if it is older than a poll interval, unless the latest
+// statistics show that the sizes still apply.
+std::optional<TimeMs> outdated_measurement_ms(const CursorContext& c) {
+  const auto at = c.topic.internal_at_ms;
+  if (c.topic.loaded == model::Loaded::kNo || at == 0 || c.now - at <= c.snapshot.interval.count()) return std::nullopt;
+  const bool unchanged = c.consumerless() && c.position_fresh && c.topic.total_bytes == c.topic.ledgers.sums().bytes;
+  return unchanged ? std::nullopt : std::optional(at);
+}
+
 // Returns the name of the consumer with the most unacknowledged messages, if any.
 std::optional<std::string> holder_of(const model::CursorView& cursor) {
   const model::Consumer* largest = nullptr;
@@ -108,6 +123,9 @@ model::Evidence facts_of(const CursorContext& c, const model::CursorVerdict& ver
   time("position_read_ms", c.cursor.position_at_ms != 0 ? std::optional(c.cursor.position_at_ms) : std::nullopt);
   time("last_consumed_flow_ms", c.cursor.flow_ms);
   time("mark_delete_advanced_ms", c.cursor.mark_delete_advanced_ms);
+  if (verdict.state == State::kIdle)
+    facts.emplace_back("abandoned_after_seconds", c.thresholds.abandoned_after.count() / 1000);
+  if (verdict.state == State::kUnackedBlocked) facts.emplace_back("delivery_blocked", states::delivery_is_blocked(c));
   if (const auto gap = c.history.activity_gaps.longest_gap())
     facts.emplace_back("longest_pause_seconds", gap->count() / 1000);
   if (c.history.recovered_from) facts.emplace_back("recovered_from", model::to_string(*c.history.recovered_from));
@@ -171,15 +189,15 @@ std::string last_active_text(const model::CursorVerdict& verdict) {
   return "at most " + format_duration(Duration{*verdict.age_high_ms});
 }
 
+bool has_evidence(const model::CursorVerdict& verdict, std::string_view name, const model::Fact& value) {
+  return std::ranges::any_of(verdict.evidence,
+                             [&](const auto& fact) { return fact.first == name && fact.second == value; });
+}
+
 std::string lagging_text(const model::CursorVerdict& verdict) {
-  bool published = true;
-  bool permits = true;
-  for (const auto& [name, value] : verdict.evidence) {
-    if (name == "published_since") published = value != model::Fact(std::int64_t{0});
-    if (name == "has_available_permits") permits = value == model::Fact(true);
-  }
+  const bool permits = !has_evidence(verdict, "has_available_permits", false);
   const auto* cause = "Consumption is not keeping up with publishing";
-  if (!published)
+  if (has_evidence(verdict, "published_since", std::int64_t{0}))
     cause = permits ? "Backlog is not being consumed although publishing has stopped"
                     : "Consumers have no available permits and publishing has stopped";
   return fmt::format("{}. The backlog of {} is not shrinking.", cause,
@@ -206,6 +224,12 @@ std::string summary_of(const model::CursorVerdict& verdict) {
   switch (verdict.state) {
     case State::kAbandoned:
     case State::kIdle:
+      if (verdict.suspect) {
+        return fmt::format(
+            "Suspect: the backlog is at least {} old, and no consumer is connected{}. Inactivity is not proven. Pins "
+            "{}.",
+            format_duration(Duration{verdict.backlog_age_ms.value_or(0)}), where, pinned);
+      }
       return fmt::format("Inactive for {}, and no consumer is connected{}. Pins {}.", last_active_text(verdict), where,
                          pinned);
     case State::kUnused:
@@ -218,9 +242,11 @@ std::string summary_of(const model::CursorVerdict& verdict) {
     case State::kDelayed:
       return fmt::format("Backlog consists of delayed messages that are not yet due. Pins {}.", pinned);
     case State::kUnackedBlocked:
-      return fmt::format(
-          "Consumers are blocked by unacknowledged messages. Cursor has not advanced for {} and pins {}.",
-          age_text(verdict), pinned);
+      return fmt::format("{}. Cursor has not advanced for {} and pins {}.",
+                         has_evidence(verdict, "delivery_blocked", false)
+                             ? "Consumers have received messages but do not acknowledge them"
+                             : "Consumers are blocked by unacknowledged messages",
+                         age_text(verdict), pinned);
     case State::kAckHole:
       return fmt::format(
           "{} back {}. Cursor has not advanced for {} and pins {}.",
@@ -229,16 +255,18 @@ std::string summary_of(const model::CursorVerdict& verdict) {
           counted(verdict.hole ? verdict.hole->acked_entries_behind : 0, "acknowledged entry", "acknowledged entries"),
           age_text(verdict), pinned);
     case State::kStalled:
-      if (std::ranges::count(verdict.evidence, model::Fact(kOpenTransaction), &model::Evidence::value_type::second) >
-          0) {
+      if (has_evidence(verdict, "cause", kOpenTransaction)) {
         return fmt::format(
             "An open transaction blocks dispatch until it is committed or aborted. Cursor has not advanced for {} and "
             "pins {}.",
             age_text(verdict), pinned);
       }
       return fmt::format(
-          "Cursor has a backlog but has not advanced for {}. Pins {}.{}", age_text(verdict), pinned,
-          verdict.severity == model::Severity::kCritical ? " Bookie disks are forecast to fill up." : "");
+          "{}. Pins {}.{}",
+          has_evidence(verdict, "connected", false)
+              ? "Replicator has a backlog and is disconnected from the remote cluster"
+              : "Cursor has a backlog but has not advanced for " + age_text(verdict),
+          pinned, verdict.severity == model::Severity::kCritical ? " Bookie disks are forecast to fill up." : "");
     case State::kLagging:
       return lagging_text(verdict);
     case State::kUnknown:
@@ -270,6 +298,7 @@ void fill_verdict(const CursorContext& c, State state, model::CursorVerdict& ver
   if (verdict.mark_delete) {
     verdict.pinned_entries = c.pin.entries;
     verdict.pinned_bytes = c.pin.bytes;
+    if (c.pin.bytes) verdict.measured_ms = outdated_measurement_ms(c);
     if (c.pin.offloaded_bytes > 0 && c.cursor.kind != model::CursorKind::kReader)
       verdict.offloaded = model::OffloadedBytes{.pinned = c.pin.offloaded_bytes};
   }
@@ -283,6 +312,10 @@ void fill_verdict(const CursorContext& c, State state, model::CursorVerdict& ver
     verdict.severity = model::Severity::kInfo;
   }
   fill_age(c, verdict);
+  if (verdict.backlog_entries > 0 || (verdict.mark_delete && c.pins == true))
+    verdict.backlog_age_ms = backlog_age(c, state).count();
+  verdict.suspect = state == State::kIdle && states::is_suspect(c);
+  if (verdict.suspect) verdict.severity = model::Severity::kWarning;
   if (verdict.mark_delete && c.hole) {
     auto hole = *c.hole;
     hole.holder = holder_of(c.cursor);

@@ -65,26 +65,6 @@ bool was_written_at_close(const model::TopicView& topic, const model::CursorView
          cursor.modified_ms >= topic.modified_ms;
 }
 
-// When the cursor's oldest unacknowledged message reached the broker. Both bounds are empty without a known backlog.
-struct BacklogStart {
-  std::optional<TimeMs> earliest;
-  std::optional<TimeMs> latest;
-};
-
-BacklogStart backlog_start(const model::TopicView& topic, const model::CursorView& cursor) {
-  const bool has_position = cursor.mark_delete && !cursor.position_is_lower_bound;
-  const auto* ledger = has_position ? topic.ledgers.of_next_entry(*cursor.mark_delete) : nullptr;
-  if (ledger == nullptr) return {};
-  BacklogStart start{previous_ledger_close(topic.ledgers, {ledger->id, 0}), ledger->closed_ms};
-  if (topic.ledger_open && ledger == &topic.ledgers.list().back() && !start.earliest)
-    start.earliest = topic.last_ledger_created_ms;
-  // The producer sets the publish time, so it counts only within the lifetime of the ledger.
-  auto published = cursor.stats_at_ms >= cursor.position_at_ms ? cursor.earliest_publish_ms : std::nullopt;
-  if (topic.loaded == model::Loaded::kNo && was_written_at_close(topic, cursor)) published = cursor.modified_ms;
-  if (published && (!start.latest || published < start.latest)) start.latest = std::max(published, start.earliest);
-  return start;
-}
-
 model::Position last_dispatched(const model::CursorView& cursor) {
   return {cursor.read_position->ledger_id, model::with_bounded_entry(*cursor.read_position).entry_id - 1};
 }
@@ -206,6 +186,20 @@ LastActivity bounds_without_polls(const CursorHistory& history, const model::Top
 }
 
 }  // namespace
+
+BacklogStart backlog_start(const model::TopicView& topic, const model::CursorView& cursor) {
+  const bool has_position = cursor.mark_delete && !cursor.position_is_lower_bound;
+  const auto* ledger = has_position ? topic.ledgers.of_next_entry(*cursor.mark_delete) : nullptr;
+  if (ledger == nullptr) return {};
+  BacklogStart start{previous_ledger_close(topic.ledgers, {ledger->id, 0}), ledger->closed_ms};
+  if (topic.ledger_open && ledger == &topic.ledgers.list().back() && !start.earliest)
+    start.earliest = topic.last_ledger_created_ms;
+  // The producer sets the publish time, so it counts only within the lifetime of the ledger.
+  auto published = cursor.stats_at_ms >= cursor.position_at_ms ? cursor.earliest_publish_ms : std::nullopt;
+  if (topic.loaded == model::Loaded::kNo && was_written_at_close(topic, cursor)) published = cursor.modified_ms;
+  if (published && (!start.latest || published < start.latest)) start.latest = std::max(published, start.earliest);
+  return start;
+}
 
 void keep_bounds(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor) {
   const auto bounds = bounds_from_responses(history, topic, cursor);

@@ -26,6 +26,15 @@ struct LastActivity {
   std::optional<TimeMs> confirmed;
 };
 
+// When the cursor's oldest unacknowledged message reached the broker. Both bounds are empty without a known backlog.
+struct BacklogStart {
+  std::optional<TimeMs> earliest;
+  std::optional<TimeMs> latest;
+};
+
+// Dates the start of the backlog from the current responses alone, as of when the cursor's position was read.
+BacklogStart backlog_start(const model::TopicView& topic, const model::CursorView& cursor);
+
 // Returns the earliest and latest possible time of the cursor's last activity, using both its history and current admin
 // API responses.
 LastActivity last_activity(const CursorHistory& history, const model::TopicView& topic,

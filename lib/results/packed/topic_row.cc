@@ -19,7 +19,7 @@ using model::CursorVerdict;
 void swap_relative_times(CursorVerdict& verdict, TimeMs now) {
   const auto is_zero_or_now = [now](model::OptionalInt64 value) { return value && (*value == 0 || *value == now); };
   if (is_zero_or_now(verdict.since_ms)) verdict.since_ms = now - *verdict.since_ms;
-  for (auto* age : {&verdict.age_low_ms, &verdict.age_high_ms}) {
+  for (auto* age : {&verdict.age_low_ms, &verdict.age_high_ms, &verdict.backlog_age_ms}) {
     if (*age && !is_zero_or_now(*age)) *age = now - **age;
   }
 }

@@ -56,6 +56,76 @@ def test_aborted_transactions_do_not_hide_a_hole(replay):
     assert cursor(report, "indexer")["hole"]["inconsistent_ranges"] is False
 
 
+def summaries(report, rule):
+    return [finding["summary"] for finding in report["findings"] if finding["rule"] == rule]
+
+
+def flink(consumer=(), **subscription):
+    def edit(stats, _):
+        stats["subscriptions"]["dev-message-sub"].update(subscription)
+        stats["subscriptions"]["dev-message-sub"]["consumers"][0].update(consumer)
+    return edit
+
+
+def only_open_ledger(body, _):
+    body["ledgers"] = body["ledgers"][:1]
+    body["lastConfirmedEntry"] = "245:89"
+    body["cursors"]["dev-message-sub"]["readPosition"] = "245:90"
+
+
+OPEN_LEDGER = {"internalStats": only_open_ledger, "internal-info": lambda info, _: info.update(ledgers=[{"ledgerId": 245}])}
+
+
+@pytest.mark.parametrize("edits, state", [
+    ({}, "unacked_blocked"),
+    ({"stats": flink({"unackedMessages": 90}, type="Shared", unackedMessages=90)}, "unacked_blocked"),
+    ({"stats": flink(msgRateOut=3)}, "unacked_blocked"),
+    ({"stats": flink(earliestMsgPublishTimeInBacklog=1798285644000), **OPEN_LEDGER}, "unacked_blocked"),
+    ({"stats": flink(earliestMsgPublishTimeInBacklog=1798285740000), **OPEN_LEDGER}, "ok"),
+    ({"stats": flink({"connectedSince": "2026-12-26T11:48:50Z"})}, "ok"),
+    ({"stats": flink(lastMarkDeleteAdvancedTimestamp=1798285730000)}, "ok"),
+    ({"stats": flink(type="Shared", unackedMessages=1, msgDelayed=89)}, "ok"),
+    ({"stats": lambda stats, _: stats.update(ongoingTxnCount=1)}, "ok"),
+    ({"internalStats": lambda body, _: body["cursors"]["dev-message-sub"].update(readPosition="245:0")}, "ok"),
+], ids=["exclusive", "shared", "still receiving", "open ledger", "new messages", "just connected", "slow", "delayed", "transaction",
+        "nothing delivered"])
+def test_consumer_that_never_acknowledges(replay, edits, state):
+    report = replay("13a-flink", **edits)
+    assert cursor(report, "dev-message-sub")["state"] == state
+    assert all("do not acknowledge them. Cursor has not advanced for at least 1m" in text for text in summaries(report, "unacked_blocked"))
+
+
+def replicator(**changes):
+    return lambda body, _: body["cursors"]["pulsar.repl.west"].update(changes)
+
+
+def reload_topic(body, _):
+    for row in body["cursors"].values():
+        row["lastLedgerSwitchTimestamp"] = "2026-12-26T11:59:00Z"
+
+
+def on_events(edit):
+    return lambda body, poll: edit(body, poll) if "app" in body.get("cursors", body.get("subscriptions")) else None
+
+
+@pytest.mark.parametrize("edits, stalled", [
+    ({}, True),
+    ({"internalStats": replicator(state="Open", cursorLedger=27, cursorLedgerLastEntry=3, markDeletePosition="8:5")}, True),
+    ({"internalStats": reload_topic}, False),
+    ({"stats": lambda stats, _: stats["replication"]["west"].update(connected=True)}, False),
+], ids=["never connected", "connected earlier", "just loaded", "connected"])
+def test_disconnected_replicator(replay, edits, stalled):
+    report = replay("14a-replicator", **{path: on_events(edit) for path, edit in edits.items()})
+    assert ["disconnected" in text for text in summaries(report, "stalled")] == [True] * stalled
+
+
+def test_quota_finding_names_the_slowest_cursor(replay):
+    def swap(body, _):
+        body["cursors"]["app"]["markDeletePosition"], body["cursors"]["pulsar.dedup"]["markDeletePosition"] = "0:-1", "5:3"
+    assert summaries(replay("17a-quota"), "quota_forecast")[0].endswith("belongs to the internal cursor pulsar.dedup.")
+    assert summaries(replay("17a-quota", internalStats=swap), "quota_forecast")[0].endswith("belongs to the subscription app.")
+
+
 def test_wrong_counter_does_not_hide_real_lag(replay):
     report = replay("04-phantom", internalStats=lambda body, poll: body["cursors"]["sub-phantom"].update(markDeletePosition=f"546:{poll}"))
     assert cursor(report, "sub-phantom")["state"] == "lagging"

@@ -136,7 +136,7 @@ SCENARIOS = {
         series("tidemark_bookie_up", with_gaps(0) + " 1x15 0x50", **BOOKIE), series("tidemark_bookie_state", "1x97 -1x50", **BOOKIE)]),
     "too many findings": ("TidemarkFindingsOverflow", CLUSTER | {"rule": "lagging"}, [15, 71], [14, 100], [
         series("tidemark_findings_overflow", with_gaps(count), rule=rule, severity=severity) for rule, severity, count in
-        [("lagging", "warning", 9), ("stalled", "warning", 0), ("idle", "info", 9), ("abandoned", "warning", 9)]]),
+        [("lagging", "warning", 9), ("stalled", "warning", 0), ("delayed", "info", 9), ("idle", "warning", 9), ("abandoned", "warning", 9)]]),
     "history limit": ("TidemarkHistoryFull", INSTANCE | {"kind": "cursors"}, [60, 71], [59, 100], [
         series("tidemark_history_untracked", with_gaps(7) + " 0x30", kind="cursors")]),
     "topic limit": ("TidemarkHistoryFull", INSTANCE, [60, 71], [59, 105], [

@@ -140,13 +140,13 @@ TEST_CASE("a subscription is stalled if nothing is dispatched despite available 
     cursor.messages_out = 21;
     CHECK(later().state == State::kOk);
   }
-  SECTION("the read position advanced") {
+  SECTION("the read position advanced, but nothing is acknowledged") {
     cursor.read_position = model::Position{101, 21};
-    CHECK(later().state == State::kOk);
+    CHECK(later().state == State::kUnackedBlocked);
   }
-  SECTION("nothing is left to send") {
+  SECTION("everything is sent, but nothing is acknowledged") {
     cursor.read_position = model::Position{103, 50};
-    CHECK(later().state == State::kOk);
+    CHECK(later().state == State::kUnackedBlocked);
   }
   SECTION("the whole backlog is delayed") {
     cursor.delayed_entries = 230;
@@ -194,6 +194,21 @@ TEST_CASE("a subscription is stalled if nothing is dispatched despite available 
     cursor.backlog_entries = 0;
     CHECK(bench.poll(kStart + 51 * kMinute, {101, 19}, 1, false).cursors.at(0).state == State::kOk);
   }
+}
+
+TEST_CASE("a consumer that keeps receiving without acknowledging is not reported as lagging") {
+  auto bench = unsent();
+  auto& cursor = bench.seen.cursor;
+  const auto state_at = [&](int minute, model::Position position) {
+    const auto now = kStart + minute * kMinute;
+    cursor.connected_since_ms = now;  // the job restarts all the time
+    cursor.read_position = model::Position{103, minute % 50};
+    cursor.messages_out = cursor.backlog_entries = 230 + minute;
+    return bench.state(now, position, 1);
+  };
+  for (int minute = 0; minute < 30; ++minute) CHECK(state_at(minute, {101, 19}) == State::kOk);
+  for (int minute = 30; minute < 90; ++minute) CHECK(state_at(minute, {101, 19}) == State::kUnackedBlocked);
+  CHECK(state_at(90, {101, 20}) == State::kLagging);
 }
 
 TEST_CASE("consumer details stay valid until their refresh is overdue") {

@@ -59,7 +59,8 @@ std::optional<OverdueData> oldest_unacknowledged_of(const auto& c, const model::
     if (cursor.kind != model::CursorKind::kSubscription) continue;
     const auto* known = topic_history.find(cursor.name);
     if (known == nullptr) continue;
-    const auto context = make_cursor_context(c.snapshot, topic, cursor, *known, c.thresholds);
+    const auto context =
+        make_cursor_context(c.snapshot, topic, cursor, *known, topic_history.topic_level, c.thresholds);
     const auto oldest = oldest_unacknowledged(context, topic_history.topic_level);
     if (!oldest) continue;
     const auto allowed = *lifetime.unacknowledged + expiry_grace(context, lifetime.ttl, oldest->seen_ms);
