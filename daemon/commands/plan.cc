@@ -105,7 +105,7 @@ std::string idle_note(const results::Evaluation& evaluation, Duration abandoned_
   const auto idle = evaluation.totals().subscriptions.by_state[model::State::kIdle];
   if (idle == 0) return {};
   return fmt::format("tidemark: {} not included, because {} of inactivity is not proven{}\n",
-                     counted(idle, "idle subscription"), format_duration(abandoned_after),
+                     counted(idle, "idle subscription"), report::duration_words(abandoned_after),
                      has_history ? "" : fmt::format(". {}", kHistoryHint));
 }
 

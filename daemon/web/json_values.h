@@ -57,6 +57,7 @@ inline void write_identity(JsonWriter& json, const model::CursorVerdict& cursor)
   json.member("kind", model::name_of(cursor.kind));
   json.member("state", model::name_of(counted_state(cursor)));
   json.member("severity", model::name_of(cursor.severity));
+  json.member("suspect", cursor.suspect);
   json.member("silenced", cursor.silence ? std::optional(cursor.silence->reason) : std::nullopt);
   const auto protection = descriptor_of(cursor.protection).reason;
   json.member("protected", protection.empty() ? std::nullopt : std::optional(protection));
@@ -83,6 +84,10 @@ inline void write_subscription(JsonWriter& json, const results::Subscription& su
   json.member("age_is_lower_bound", subscription.evidence_kind == model::EvidenceKind::kBounded);
   json.member("age_is_estimate", subscription.confirmed_since_ms.has_value());
   json.member("backlog_entries", subscription.backlog_entries.get());
+  const auto& backlog_age = subscription.backlog_age_ms;
+  json.member("backlog_age_seconds", backlog_age ? std::optional(*backlog_age / 1000) : std::nullopt);
+  const auto& measured = subscription.measured_ms;
+  json.member("size_age_seconds", measured ? std::optional((now - *measured) / 1000) : std::nullopt);
   json.member("pinned_bytes", subscription.pinned_bytes.get());
   json.member("reclaimable_bytes", subscription.reclaimable_bytes.get());
 }

@@ -18,9 +18,9 @@ using results::Subscription;
 constexpr std::size_t kMaxRankedRows = 10000;
 constexpr std::size_t kMaxGroups = 10000;
 
-enum class SortKey { kState, kReclaimable, kPinned, kBacklog, kAge, kTopic, kSubscription };
-constexpr std::array<std::string_view, 7> kSortKeys{"state", "reclaimable", "pinned",      "backlog",
-                                                    "age",   "topic",       "subscription"};
+enum class SortKey { kState, kReclaimable, kPinned, kBacklog, kBacklogAge, kAge, kTopic, kSubscription };
+constexpr std::array<std::string_view, 8> kSortKeys{"state",       "reclaimable", "pinned", "backlog",
+                                                    "backlog_age", "age",         "topic",  "subscription"};
 
 // A subscription, or the most urgent member of a name group with the sizes of the whole group.
 struct Row {
@@ -55,6 +55,8 @@ struct RowOrder {
         return a.pinned_bytes <=> b.pinned_bytes;
       case SortKey::kBacklog:
         return a.backlog_entries <=> b.backlog_entries;
+      case SortKey::kBacklogAge:
+        return a.backlog_age_ms <=> b.backlog_age_ms;
       case SortKey::kAge:
         return age_of(a, now) <=> age_of(b, now);
       case SortKey::kTopic:

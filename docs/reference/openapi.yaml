@@ -147,7 +147,7 @@ paths:
           description: |
             `state` orders by how bad the state is, and then by size. `reclaimable` ranks the candidates for cleanup above
             all other subscriptions. Unknown values count as the smallest.
-          schema: {enum: [state, reclaimable, pinned, backlog, age, topic, subscription], default: state}
+          schema: {enum: [state, reclaimable, pinned, backlog, backlog_age, age, topic, subscription], default: state}
         - name: order
           in: query
           description: The default is `asc` for `topic` and `subscription`, and otherwise `desc`.
@@ -186,6 +186,7 @@ paths:
                     state: abandoned
                     severity: warning
                     stale: false
+                    suspect: false
                     silenced: null
                     protected: null
                     owner: team-checkout
@@ -206,6 +207,8 @@ paths:
                     age_is_lower_bound: false
                     age_is_estimate: false
                     backlog_entries: 18400000
+                    backlog_age_seconds: 1209000
+                    size_age_seconds: null
                     pinned_bytes: 700000000000
                     reclaimable_bytes: 32000000000
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -274,6 +277,7 @@ paths:
                     group: checkout-*
                     mark_delete: "1041:77"
                     pinned_bytes: 175000000000
+                    backlog_age_seconds: 1209000
                     frees_bytes: 8000000000
                     frees_bookie_bytes: 8000000000
                     frees_offloaded_bytes: 0
@@ -334,6 +338,7 @@ paths:
                     kind: subscription
                     state: abandoned
                     severity: warning
+                    suspect: false
                     silenced: null
                     protected: null
                     owner: team-checkout
@@ -834,6 +839,7 @@ components:
         state: {$ref: "#/components/schemas/State", description: The last known state.}
         severity: {$ref: "#/components/schemas/Severity"}
         stale: {type: boolean}
+        suspect: &suspect {type: boolean, description: "The subscription is `idle`, its backlog is old, and no recent activity is known."}
         silenced: {type: [string, "null"], description: The reason of the silence that matches the subscription.}
         protected: {type: [string, "null"], description: Why cleanup must keep the subscription.}
         owner: *text
@@ -848,6 +854,8 @@ components:
         age_is_lower_bound: {type: boolean}
         age_is_estimate: {type: boolean, description: Part or all of the age is unconfirmed.}
         backlog_entries: *integer
+        backlog_age_seconds: {type: [integer, "null"], description: A lower bound on the age of the oldest unacknowledged message on any partition.}
+        size_age_seconds: {type: [integer, "null"], description: The time since the sizes were measured. Null if they are current.}
         pinned_bytes: *integer
         reclaimable_bytes:
           description: |
@@ -940,6 +948,7 @@ components:
               kind: {$ref: "#/components/schemas/Kind"}
               state: {$ref: "#/components/schemas/State"}
               severity: {$ref: "#/components/schemas/Severity"}
+              suspect: *suspect
               silenced: *text
               protected: *text
               owner: *text
@@ -975,6 +984,7 @@ components:
               group: {type: string}
               mark_delete: *position
               pinned_bytes: *integer
+              backlog_age_seconds: *integer
               frees_bytes: *integer
               frees_bookie_bytes: *integer
               frees_offloaded_bytes: *integer
@@ -1017,6 +1027,9 @@ components:
         created_ms: *integer
         age_seconds: {type: object, properties: {low: {type: [number, "null"]}, high: {type: [number, "null"]}}}
         age_confirmed: {type: boolean, description: False if any part of the age is an estimate.}
+        backlog_age_seconds: {type: [number, "null"], description: A lower bound on the age of the oldest unacknowledged message.}
+        suspect: *suspect
+        measured_ms: {type: [integer, "null"], description: When the sizes were measured. Null if they are current.}
         evidence: {enum: [observed, bounded]}
         mark_delete: *position
         last_confirmed: *position

@@ -153,6 +153,7 @@ class Planner {
     planned.state = verdict.state;
     planned.mark_delete = verdict.mark_delete.value_or(model::Position{});
     planned.pinned_bytes = verdict.pinned_bytes;
+    if (verdict.backlog_age_ms) planned.backlog_age_seconds = *verdict.backlog_age_ms / 1000;
     planned.moved_by_ttl = verdict.drain == model::Drain::kTtl;
     planned.evidence =
         is_finding(counted_state(verdict)) ? detect::finding_of(verdict).summary : "No consumer is connected.";

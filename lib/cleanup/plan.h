@@ -36,7 +36,8 @@ struct PlannedCursor {
   model::State state = model::State::kAbandoned;
   std::string evidence;  // summary of the finding, not escaped
   std::optional<std::int64_t> pinned_bytes;
-  bool last_subscription = false;  // this removal leaves the topic without subscriptions
+  std::optional<std::int64_t> backlog_age_seconds;  // a lower bound; it has no effect on the approval
+  bool last_subscription = false;                   // this removal leaves the topic without subscriptions
   // Whether the broker then deletes the topic once it is inactive. Empty if unknown.
   std::optional<bool> topic_deleted = false;
 };

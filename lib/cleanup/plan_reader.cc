@@ -134,7 +134,7 @@ PlannedRemoval read_removal(const YAML::Node& node) {
     if (model::parse_topic(cursor.topic)->parent != removal.topic)
       reject(node, "'topic' must not name a single partition");
   }
-  fields.finish({"origin", "retention", "frees_bookie_bytes"});
+  fields.finish({"origin", "backlog_age_seconds", "retention", "frees_bookie_bytes"});
   return removal;
 }
 

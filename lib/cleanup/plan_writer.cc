@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
 #include <set>
 #include <string_view>
 #include <vector>
@@ -31,6 +32,10 @@ std::string yaml_string(std::string_view text) {
 
 std::string markdown_text(std::string_view text) {
   return with_backslashes(formats::escape_name(text), "\\`*_[]<>&~|#$");
+}
+
+std::optional<std::int64_t> oldest_backlog_seconds(const PlannedRemoval& removal) {
+  return std::ranges::max_element(removal.cursors, {}, &PlannedCursor::backlog_age_seconds)->backlog_age_seconds;
 }
 
 std::string yaml_fields(const PlannedCursor& cursor, std::string_view separator) {
@@ -71,6 +76,7 @@ std::string yaml_entry(const PlannedRemoval& removal) {
   add("origin", model::name_of(removal.origin));
   add("evidence", yaml_string(removal.evidence));
   add("inactive_since", yaml_string(format_iso8601(removal.inactive_since_ms)));
+  if (const auto age = oldest_backlog_seconds(removal)) add("backlog_age_seconds", std::to_string(*age));
   if (!removal.retention.empty()) add("retention", yaml_string(removal.retention));
   std::string partitions;
   for (const auto& cursor : removal.cursors) {
@@ -97,6 +103,7 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
   json.member("group", removal.group);
   json.member("mark_delete", model::to_string(cursor.mark_delete));
   json.member("pinned_bytes", cursor.pinned_bytes);
+  json.member("backlog_age_seconds", cursor.backlog_age_seconds);
   write_members(json, cursor.frees);
   json.member("retention", or_null(removal.retention));
   json.member("last_subscription", cursor.last_subscription);
@@ -187,6 +194,8 @@ std::string plan_markdown(const Plan& plan) {
                         markdown_text(removal.subscription), markdown_text(removal.topic),
                         markdown_text(removal.evidence), to_text(removal.frees()));
     if (removal.last_consumer) text += "  - Last consumer: " + markdown_text(removal.last_consumer_text) + "\n";
+    if (const auto age = oldest_backlog_seconds(removal); age > 0)
+      text += "  - The oldest unread message is at least " + format_duration(std::chrono::seconds{*age}) + " old.\n";
     if (!removal.retention.empty()) text += "  - Retention: " + removal.retention + ".\n";
     for (const auto& risk : removal.risks) text += "  - **Risk:** " + markdown_text(risk) + "\n";
     for (const auto& warning : removal.warnings) text += "  - **Warning:** " + markdown_text(warning) + "\n";

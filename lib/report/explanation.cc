@@ -18,18 +18,30 @@ namespace {
 
 using model::State;
 
-std::string_view remedy_of_state(State state) {
+template <class T>
+std::optional<T> fact_in(const model::Evidence& evidence, std::string_view name) {
+  const auto found = std::ranges::find(evidence, name, &model::Evidence::value_type::first);
+  const auto* value = found != evidence.end() ? std::get_if<T>(&found->second) : nullptr;
+  return value != nullptr ? std::optional(*value) : std::nullopt;
+}
+
+std::string remedy_of_state(State state, const model::Evidence& evidence) {
   switch (state) {
     case State::kAbandoned:
     case State::kUnused:
       return "Remove the subscription if it is no longer needed; its unread messages cannot be recovered. To keep it, "
              "set its tidemark.keep property or add a silence.";
-    case State::kIdle:
-      return "Check whether the consumer is meant to be running. The subscription becomes a cleanup candidate after "
-             "detect.abandoned_after.";
+    case State::kIdle: {
+      const auto seconds = fact_in<std::int64_t>(evidence, "abandoned_after_seconds");
+      return "Check whether the consumer is meant to be running." +
+             (seconds ? fmt::format(" The subscription becomes a cleanup candidate after {} of inactivity.",
+                                    duration_words(std::chrono::seconds{*seconds}))
+                      : "");
+    }
     case State::kUnackedBlocked:
-      return "Restart the blocked consumer so that its messages are redelivered, and find out why it does not "
-             "acknowledge them.";
+      return "Make the client acknowledge the messages that it receives. A Flink job does that only at a checkpoint, "
+             "so "
+             "enable checkpointing. If the consumer hangs, restart it so that its messages are redelivered.";
     case State::kAckHole:
       return "Restart the consumer that holds the unacknowledged message. Make the client acknowledge or negatively "
              "acknowledge every message.";
@@ -82,7 +94,7 @@ class Explainer {
     add_storage();
     add_findings();
     add_remedy(plan_command);
-    for (const auto remedy : other_remedies_) out_.remedy.emplace_back(remedy);
+    for (const auto& remedy : other_remedies_) out_.remedy.emplace_back(remedy);
     return std::move(out_);
   }
 
@@ -94,9 +106,7 @@ class Explainer {
 
   template <class T>
   std::optional<T> fact(std::string_view name) const {
-    const auto found = std::ranges::find(verdict_.evidence, name, &model::Evidence::value_type::first);
-    const auto* value = found != verdict_.evidence.end() ? std::get_if<T>(&found->second) : nullptr;
-    return value != nullptr ? std::optional(*value) : std::nullopt;
+    return fact_in<T>(verdict_.evidence, name);
   }
 
   const char* at_least() const { return has_partial_sums(verdict_) ? "at least " : ""; }
@@ -129,6 +139,8 @@ class Explainer {
     const auto before = fact<std::int64_t>("backlog_entries_before");
     if (const auto start = fact<std::int64_t>("window_start_ms"); start && before && verdict_.partitions.count <= 1)
       add("It had {} {} ago.", counted(*before, "entry", "entries"), time_since(*start));
+    if (verdict_.backlog_age_ms >= 1000)
+      add("The oldest unacknowledged message is at least {} old.", format_duration(Duration{*verdict_.backlog_age_ms}));
     if (verdict_.hole) {
       add("Entry {} is not acknowledged, although {}.", model::to_string(verdict_.hole->first),
           counted(verdict_.hole->acked_entries_behind, "later entry is", "later entries are"));
@@ -162,6 +174,8 @@ class Explainer {
     const auto offloaded = offloaded_of(verdict_);
     if (verdict_.pinned_bytes.value_or(0) > 0)
       add("It keeps {}{} from being deleted.", at_least(), bytes_text(verdict_.pinned_bytes, offloaded.pinned));
+    if (verdict_.measured_ms)
+      add("Its sizes were measured {} ago and may have changed.", time_since(*verdict_.measured_ms));
     if (!is_removable(verdict_) || !verdict_.reclaimable_bytes) return;
     const auto freed = bytes_text(verdict_.reclaimable_bytes, offloaded.reclaimable);
     if (verdict_.tie && *verdict_.reclaimable_bytes > 0 && verdict_.partitions.count > 1) {
@@ -202,7 +216,8 @@ class Explainer {
       return;
     }
     const bool needs_no_action = verdict_.state == State::kDelayed || verdict_.state == State::kRewound;
-    if (!needs_no_action || other_remedies_.empty()) out_.remedy.emplace_back(remedy_of_state(verdict_.state));
+    if (!needs_no_action || other_remedies_.empty())
+      out_.remedy.emplace_back(remedy_of_state(verdict_.state, verdict_.evidence));
     if (is_leftover(verdict_.state)) {
       out_.remedy.emplace_back(
           "The plan command covers all abandoned and unused subscriptions of the topic. Only approved entries are "
@@ -229,7 +244,7 @@ class Explainer {
   const results::Evaluation& evaluation_;
   const model::CursorVerdict& verdict_;
   State state_;
-  std::vector<std::string_view> other_remedies_;  // of the findings that are not about the state
+  std::vector<std::string> other_remedies_;  // of the findings that are not about the state
   Explanation out_;
 };
 
@@ -240,12 +255,12 @@ Explanation explain(const results::Evaluation& evaluation, const results::Subscr
   return Explainer(evaluation, subscription).explain(plan_command);
 }
 
-std::string_view remedy_of(const model::Finding& finding) {
+std::string remedy_of(const model::Finding& finding) {
   if (is_silenced(finding)) return "No action is needed, because the finding is silenced.";
   if (has_fact(finding, "protection")) return "Keep the subscription while the reason for its protection applies.";
-  if (const auto state = model::state_named(finding.rule)) return remedy_of_state(*state);
+  if (const auto state = model::state_named(finding.rule)) return remedy_of_state(*state, finding.evidence);
   const auto* found = detect::find_rule(finding.rule);
-  return found != nullptr ? found->remedy : std::string_view();
+  return std::string(found != nullptr ? found->remedy : std::string_view());
 }
 
 }  // namespace tidemark::report

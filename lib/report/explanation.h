@@ -22,6 +22,6 @@ Explanation explain(const results::Evaluation& evaluation, const results::Subscr
                     std::string_view plan_command);
 
 // Returns what an operator should do about a finding.
-std::string_view remedy_of(const model::Finding& finding);
+std::string remedy_of(const model::Finding& finding);
 
 }  // namespace tidemark::report

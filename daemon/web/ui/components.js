@@ -45,6 +45,7 @@ export const stateBadges = (cursor) =>
     badge(stateTone(cursor), cursor.state),
     cursor.members_in_state < cursor.members &&
       muted(`${format.number(cursor.members_in_state)}\u00a0of\u00a0${format.number(cursor.members)}`),
+    cursor.suspect && badge("warning", "suspect", "The backlog is old and no recent use is known. Inactivity is not proven."),
     cursor.stale && badge("neutral", "stale", "This is the last confirmed state."),
     keptBadge(cursor),
   );
@@ -61,6 +62,12 @@ export const inactiveFor = (row) =>
     ? format.UNKNOWN
     : (row.age_is_estimate ? "~\u00a0" : row.age_is_lower_bound ? "≥\u00a0" : "") +
       format.duration(row.age_seconds * 1000);
+
+export const backlogAge = (row) =>
+  row.backlog_age_seconds ? `≥\u00a0${format.duration(row.backlog_age_seconds * 1000)}` : format.UNKNOWN;
+
+/** Says how old a subscription's sizes are. Returns false if they are current. */
+export const sizeAge = (row) => row.size_age_seconds != null && `${format.duration(row.size_age_seconds * 1000)}\u00a0ago`;
 
 export const heading = (title, subtitle, ...actions) =>
   el(

@@ -1,6 +1,7 @@
 // One subscription: its state, the evidence, the remedy and its history.
 import { timeChart } from "./charts.js";
 import {
+  backlogAge,
   card,
   command,
   empty,
@@ -11,6 +12,7 @@ import {
   name,
   notice,
   prose,
+  sizeAge,
   stat,
   stateBadges,
   stateTone,
@@ -30,7 +32,7 @@ const sentences = (tag, lines) =>
   );
 
 /** Plots a "ledger:entry" position as its ledger ID plus a fraction, so that progress within a ledger is visible. */
-function positionChart(history) {
+function positionChart(history, measuredMs) {
   const parse = (position) => position.split(":").map(Number);
   const entries = new Map();
   for (const position of history.flatMap((sample) => [sample.mark_delete, sample.last_confirmed]).filter(Boolean)) {
@@ -48,7 +50,8 @@ function positionChart(history) {
     "The mark-delete position and the end of the topic over time",
     [
       { label: "Mark-delete position", tone: "warning", points: points("mark_delete") },
-      { label: "End of the topic", tone: "info", points: points("last_confirmed") },
+      // Later samples repeat the last inspection, and would suggest that publishing has stopped.
+      { label: "End of the topic", tone: "info", points: points("last_confirmed").filter(([at]) => at <= measuredMs) },
     ],
     { y: { format: String, precision: 0, beginAtZero: false, grace: "5%" } },
   );
@@ -70,7 +73,7 @@ function backlogChart(history) {
   );
 }
 
-function historyCards(history, partition) {
+function historyCards(history, measuredMs, partition) {
   if (history.length < 2) {
     return card(
       "History",
@@ -80,7 +83,7 @@ function historyCards(history, partition) {
   }
   return el(
     "div.columns",
-    card("Position", ["Ledger ID", partition], positionChart(history)),
+    card("Position", ["Ledger ID", partition], positionChart(history, measuredMs)),
     card("Backlog", partition, backlogChart(history)),
   );
 }
@@ -121,9 +124,14 @@ export async function subscriptionPage({ api, params }) {
         row.owner ? "Show their subscriptions" : row.last_consumer ? "See the last consumer under Evidence" : "No owner is configured",
         { target: row.owner && href("subscriptions", { owner: row.owner }) },
       ),
-      stat("Pinned", format.bytes(row.pinned_bytes), `Backlog entries: ${format.number(row.backlog_entries)}`),
       stat(
-        "Reclaimable",
+        sizeAge(row) ? `Pinned ${sizeAge(row)}` : "Pinned",
+        format.bytes(row.pinned_bytes),
+        `Backlog entries: ${format.number(row.backlog_entries)}` +
+          (row.backlog_age_seconds ? `, age ${backlogAge(row)}` : ""),
+      ),
+      stat(
+        sizeAge(row) ? `Reclaimable ${sizeAge(row)}` : "Reclaimable",
         format.bytes(row.reclaimable_bytes),
         removable ? "Show which ledgers" : "Not a candidate for removal",
         { target: removable && ledgers },
@@ -150,7 +158,11 @@ export async function subscriptionPage({ api, params }) {
           ),
       ),
     ),
-    historyCards(details.history, partitioned && el("span", details.partition.slice(row.topic.length + 1))),
+    historyCards(
+      details.history,
+      details.at_ms - (row.size_age_seconds ?? 0) * 1000,
+      partitioned && el("span", details.partition.slice(row.topic.length + 1)),
+    ),
     // The explanation already includes the findings of its own partition.
     partitioned && findings.length > 0 && card("Other findings on all partitions", null, findingList(findings)),
     partitions.length > 1 &&

@@ -1,5 +1,6 @@
 // The subscription list. The server filters, sorts and paginates it.
 import {
+  backlogAge,
   empty,
   filterChips,
   filterSelect,
@@ -14,6 +15,7 @@ import {
   PAGE_SIZE,
   pager,
   pastLastPage,
+  sizeAge,
   stateBadges,
   subscriptionLink,
   table,
@@ -226,7 +228,11 @@ export async function subscriptionsPage({ api, params, rerender }) {
                 { title: "Owner", kind: "quiet", cell: (row) => ownerLink(row.owner) },
                 sortable(params, "age", "Inactive for", "number", inactiveFor),
                 sortable(params, "backlog", "Backlog", "number", (row) => format.shortNumber(row.backlog_entries)),
-                sortable(params, "pinned", "Pinned", "number", (row) => format.bytes(row.pinned_bytes)),
+                sortable(params, "backlog_age", "Backlog age", "number", backlogAge),
+                sortable(params, "pinned", "Pinned", "number", (row) => [
+                  format.bytes(row.pinned_bytes),
+                  sizeAge(row) && el("div.muted", { title: "When the sizes were measured" }, sizeAge(row)),
+                ]),
                 sortable(params, "reclaimable", "Reclaimable", "number.strong", (row) =>
                   isGroup(row) || isRemovable(row)
                     ? format.bytes(row.reclaimable_bytes)

@@ -39,8 +39,9 @@ void group_offloaded(Samples& out, const MetricSource& source) {
   for (const auto& [key, group] : source.groups) add_offloaded(out, group.second, group.first.offloaded.reclaimable);
 }
 
+template <auto field>
 void cursor_age(Samples& out, const MetricSource& source) {
-  for (const auto& [cursor, labels] : source.cursors) out.add(labels, seconds(cursor->age_low_ms.get()));
+  for (const auto& [cursor, labels] : source.cursors) out.add(labels, seconds((cursor->*field).get()));
 }
 
 // Exports each cursor's last activity time. Other Tidemark instances read it back from Prometheus, so it is converted
@@ -100,7 +101,11 @@ void group_subscriptions(Samples& out, const MetricSource& source) {
 
 constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_cursor_age_seconds",
-     "Proven lower bound on how long the cursor has been inactive. 0 if the cursor has no backlog.", cursor_age},
+     "Proven lower bound on how long the cursor has been inactive. 0 if the cursor has no backlog.",
+     cursor_age<&model::CursorVerdict::age_low_ms>},
+    {"tidemark_cursor_backlog_age_seconds",
+     "Lower bound on the age of the cursor's oldest unacknowledged message. Absent if the cursor has no backlog.",
+     cursor_age<&model::CursorVerdict::backlog_age_ms>},
     {"tidemark_cursor_last_activity_timestamp_seconds",
      "Earliest and latest possible time of the cursor's last activity, on the brokers' clock.", last_activity},
     {"tidemark_cursor_state_since_timestamp_seconds", "Time when the cursor was first seen in its current state.",

@@ -121,11 +121,14 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.member("high", seconds(cursor.age_high_ms));
   json.end_object();
   json.member("age_confirmed", !cursor.confirmed_since_ms);
+  json.member("backlog_age_seconds", seconds(cursor.backlog_age_ms));
+  json.member("suspect", cursor.suspect);
   json.member("evidence", model::name_of(cursor.evidence_kind));
   json.member("mark_delete", text_of(cursor.mark_delete));
   json.member("last_confirmed", text_of(cursor.last_confirmed));
   json.member("consumers", cursor.consumers);
   write_bytes(json, cursor);
+  json.member("measured_ms", cursor.measured_ms.get());
   write_hole(json, cursor.hole);
   json.member("stale", cursor.stale);
   write_evidence(json, "evidence_facts", cursor.evidence);

@@ -29,6 +29,7 @@ CURSOR = {
     "origin": (ORIGINS,), "group": (TEXT,), "owner": (TEXT, NULL), "silence": (SILENCE, NULL), "since_ms": (INTEGER, NULL),
     "created_ms": (INTEGER, NULL), "age_seconds": ({"low": (INTEGER, NUMBER, NULL), "high": (INTEGER, NUMBER, NULL)},),
     "protection": (PROTECTIONS, NULL), "age_confirmed": (BOOLEAN,),
+    "backlog_age_seconds": (INTEGER, NUMBER, NULL), "suspect": (BOOLEAN,), "measured_ms": (INTEGER, NULL),
     "evidence": ({"observed", "bounded"},), "mark_delete": (TEXT, NULL), "last_confirmed": (TEXT, NULL),
     "consumers": (INTEGER, NULL), "backlog_entries": (INTEGER, NULL), "pinned_entries": (INTEGER, NULL),
     "pinned_bytes": (INTEGER, NULL), "reclaimable_bytes": (INTEGER, NULL), "topic_reclaimable_bytes": (INTEGER, NULL),
@@ -118,10 +119,11 @@ def test_csv_matches_json(render):
             assert unescape(row[name]) == text(cursor[name]), (name, row[name], cursor[name])
         for name in ("kind", "state", "last_state", "state_since_ms", "severity", "drain", "origin", "since_ms", "created_ms", "evidence",
                      "consumers", "backlog_entries", "pinned_entries", "pinned_bytes", "reclaimable_bytes", "topic_reclaimable_bytes", "stale",
-                     "protection", "age_confirmed", *SPLIT_BYTES):
+                     "protection", "age_confirmed", "suspect", "measured_ms", *SPLIT_BYTES):
             assert row[name] == text(cursor[name]), (name, row[name], cursor[name])
         for name in ("low", "high"):
             assert float(row[f"age_{name}_seconds"] or -1) == (-1 if cursor["age_seconds"][name] is None else cursor["age_seconds"][name]), row
+        assert (float(row["backlog_age_seconds"]) if row["backlog_age_seconds"] else None) == cursor["backlog_age_seconds"], row
         for name in ("mark_delete", "last_confirmed"):
             assert [row[f"{name}_ledger_id"], row[f"{name}_entry_id"]] == position(cursor, name), row
         assert row["reclaimable_shared_with_count"] == str(len(cursor["reclaimable_shared_with"])), row

@@ -72,6 +72,7 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("cursor_state_since_timestamp_seconds", with("state", std::string(model::name_of(state))),
         static_cast<double>(kNow - kDay) / 1000);
     add("cursor_age_seconds", labels, 777600);
+    add("cursor_backlog_age_seconds", labels, 864000);
     auto finding = with("group", verdict.group);
     if (verdict.owner) finding.emplace_back("subscription_owner", *verdict.owner);
     finding.emplace_back("rule", model::name_of(state));

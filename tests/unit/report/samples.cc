@@ -154,6 +154,7 @@ model::CursorVerdict cursor(const std::string& topic, const std::string& name, S
   verdict.state_since_ms = kNow - kDay;
   verdict.age_low_ms = 9 * kDay;
   verdict.age_high_ms = 9 * kDay + 1500;
+  verdict.backlog_age_ms = 10 * kDay;
   verdict.mark_delete = model::Position{101, -1};
   verdict.last_confirmed = model::Position{107, 3};
   verdict.consumers = 0;
