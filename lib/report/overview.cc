@@ -11,6 +11,7 @@
 
 #include "base/units.h"
 #include "detect/cursor/verdict.h"
+#include "model/consumer_identity.h"
 
 namespace tidemark::report {
 namespace {
@@ -167,7 +168,11 @@ std::vector<std::string> details_of(const results::Subscription& subscription, T
   }
   if (const Duration age{now - subscription.measured_ms.value_or(now)}; age >= kOldSize)
     details.push_back(fmt::format("sizes measured {} ago", coarse(age)));
-  if (subscription.owner) details.push_back("owner " + *subscription.owner);
+  if (subscription.owner) {
+    details.push_back("owner " + *subscription.owner);
+  } else if (const auto& consumer = subscription.last_consumer) {
+    details.push_back(fmt::format("last consumer {} at {}", consumer->name, consumer->address));
+  }
   return details;
 }
 
