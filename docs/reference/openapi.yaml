@@ -773,7 +773,7 @@ components:
       properties:
         pinned: {type: integer, description: Backlog of abandoned or stuck cursors.}
         idle: {type: integer, description: Backlog of subscriptions without a consumer.}
-        lagging: {type: integer, description: Backlog of connected consumers.}
+        lagging: {type: integer, description: Backlog of connected consumers or internal cursors.}
         replication: {type: integer, description: Backlog of geo-replication.}
         retention: {type: integer, description: Acknowledged data that a retention policy keeps.}
         open_ledger: {type: integer, description: Acknowledged data that waits for a ledger rollover.}

@@ -130,8 +130,10 @@ def test_read_only_bookie_comes_first(browser, broker, show, axe_violations):
 
 
 def test_first_day_shows_the_fullest_disk_and_the_idle_subscriptions(browser, broker, show, axe_violations):
+    """After a broker restart, the activity timestamps are 0 and only the age of a backlog is known."""
+    restarted = {clock: 0 for clock in Subscription("any").stats() if clock.startswith("last")}
     broker.topics = [Topic("small", Subscription("hourly", backlog=20), first_ledger=10),
-                     Topic("large", Subscription("nightly", backlog=190), first_ledger=20)]
+                     Topic("large", Subscription("nightly", backlog=190, extra_stats=restarted), first_ledger=20)]
     with Broker([]) as bookie:
         bookie.override("/metrics", body="bookie_SERVER_STATUS 1\nbookie_ledger_dir__data_usage 93.5\n", content_type="text/plain")
         daemon = show(broker.url, url_settings=f"    bookies: {{urls: ['{bookie.url}']}}")
@@ -144,6 +146,7 @@ def test_first_day_shows_the_fullest_disk_and_the_idle_subscriptions(browser, br
         assert "Largest leaks" not in browser.texts("h2")
         rows = browser.texts("[aria-label='Largest idle subscriptions'] tbody tr")
         assert [row.partition(" acme/")[0] for row in rows] == ["nightly 38.0 kB", "hourly 4.0 kB"]
+        assert re.search(r"suspect ≥ 3\dd", rows[0]) and "suspect" not in rows[1]
         browser.wait_text(".empty", "Not enough history")
         browser.wait_text(".sizes li", "Idle subscriptions 42.0 kB")
         assert axe_violations() == []

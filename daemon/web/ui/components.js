@@ -38,6 +38,10 @@ export const keptBadge = (cursor) =>
     ? badge("neutral", "protected", cursor.protected)
     : cursor.silenced != null && badge("neutral", "silenced", cursor.silenced);
 
+export const suspectBadge = (cursor) =>
+  cursor.suspect &&
+  badge("warning", "suspect", "The backlog is old and no recent use is known. Inactivity is not proven.");
+
 /** Shows the state of a subscription or cursor, and whether it is stale, protected or silenced. */
 export const stateBadges = (cursor) =>
   el(
@@ -45,7 +49,7 @@ export const stateBadges = (cursor) =>
     badge(stateTone(cursor), cursor.state),
     cursor.members_in_state < cursor.members &&
       muted(`${format.number(cursor.members_in_state)}\u00a0of\u00a0${format.number(cursor.members)}`),
-    cursor.suspect && badge("warning", "suspect", "The backlog is old and no recent use is known. Inactivity is not proven."),
+    suspectBadge(cursor),
     cursor.stale && badge("neutral", "stale", "This is the last confirmed state."),
     keptBadge(cursor),
   );
@@ -67,7 +71,8 @@ export const backlogAge = (row) =>
   row.backlog_age_seconds ? `≥\u00a0${format.duration(row.backlog_age_seconds * 1000)}` : format.UNKNOWN;
 
 /** Says how old a subscription's sizes are. Returns false if they are current. */
-export const sizeAge = (row) => row.size_age_seconds != null && `${format.duration(row.size_age_seconds * 1000)}\u00a0ago`;
+export const sizeAge = (row) =>
+  row.size_age_seconds != null && `${format.duration(row.size_age_seconds * 1000)}\u00a0ago`;
 
 export const heading = (title, subtitle, ...actions) =>
   el(

@@ -1,6 +1,6 @@
 // The largest leaks, or the largest idle subscriptions. A leak is an abandoned or unused subscription, or a name group.
 import {
-  badge,
+  backlogAge,
   card,
   empty,
   inactiveFor,
@@ -12,6 +12,8 @@ import {
   namespaceLink,
   notice,
   ownerLink,
+  sizeAge,
+  suspectBadge,
   table,
   topicLink,
 } from "./components.js";
@@ -58,11 +60,6 @@ export function largestLeak({ subscriptions: [leak] }, totalBytes) {
   );
 }
 
-const backlogAge = ({ backlog_age_seconds: seconds, suspect }) => [
-  suspect && [badge("warning", "suspect"), " "],
-  seconds == null ? format.UNKNOWN : `≥\u00a0${format.duration(seconds * 1000)}`,
-];
-
 /** Lists a response of loadLeaks(). Idle subscriptions get no cleanup plan, because they may still be needed. */
 export function leakCard(api, { subscriptions: leaks, total_subscriptions: total }) {
   if (!leaks.length)
@@ -71,7 +68,11 @@ export function leakCard(api, { subscriptions: leaks, total_subscriptions: total
   const title = isIdle ? "Largest idle subscriptions" : "Largest leaks";
   const bytes = (leak) => (isIdle ? leak.pinned_bytes : leak.reclaimable_bytes);
   const size = (leak) =>
-    keptBadge(leak) || [format.bytes(bytes(leak)), meter(bytes(leak) / bytes(leaks[0]), isIdle ? "idle" : "warning")];
+    keptBadge(leak) || [
+      sizeAge(leak) && muted(`${sizeAge(leak)}: `),
+      format.bytes(bytes(leak)),
+      meter(bytes(leak) / bytes(leaks[0]), isIdle ? "idle" : "warning"),
+    ];
   return card(
     title,
     [
@@ -93,7 +94,7 @@ export function leakCard(api, { subscriptions: leaks, total_subscriptions: total
         },
         { title: "Owner", kind: "quiet", cell: (leak) => ownerLink(leak.owner) },
         { title: "Inactive for", kind: "number", cell: inactiveFor },
-        { title: "Backlog age", kind: "number", cell: backlogAge },
+        { title: "Backlog age", kind: "number", cell: (leak) => [suspectBadge(leak), " ", backlogAge(leak)] },
       ],
       leaks,
     ),

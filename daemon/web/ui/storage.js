@@ -8,7 +8,7 @@ import { href } from "./route.js";
 const CAUSES = [
   ["pinned", "Abandoned or stuck cursors", "warning", "abandoned,ack_hole,unacked_blocked,stalled"],
   ["idle", "Idle subscriptions", "idle", "idle"],
-  ["lagging", "Backlog of connected consumers", "info"],
+  ["lagging", "Backlog of consumers or internal cursors", "info"],
   ["replication", "Geo-replication backlog", "offloaded"],
   ["retention", "Kept by a retention policy", "retained"],
   ["open_ledger", "Acknowledged, in open ledgers", "open-ledger"],
