@@ -1,0 +1,67 @@
+"""One scan without history finds suspects and consumers that never acknowledge."""
+import json
+import time
+
+from support.fake_broker import DAY, STARTED, Broker, Subscription, Topic, iso, topic_name, topic_path
+from support.program import FAST, options, run, scan, states
+
+NO_TIMESTAMPS = dict.fromkeys(("lastConsumedFlowTimestamp", "lastMarkDeleteAdvancedTimestamp"), 0)
+
+
+def after_restart():
+    """Returns a topic that was just loaded. Its subscription's backlog is at least 38 days old."""
+    reopened = {"state": "NoLedger", "cursorLedger": -1, "cursorLedgerLastEntry": -1, "lastLedgerSwitchTimestamp": iso(time.time() - 60)}
+    return Topic("orders", Subscription("gone", backlog=120, extra_stats=NO_TIMESTAMPS, extra_cursor=reopened))
+
+
+def explain(broker, subscription):
+    return " ".join(run("explain", topic_name("orders"), subscription, broker.url, *options(FAST)).out.split())
+
+
+def test_a_suspect_is_a_warning_but_is_not_planned():
+    with Broker([after_restart()]) as broker:
+        result = scan(broker.url)
+        [cursor] = result.json()["cursors"]
+        assert (result.code, cursor["state"], cursor["suspect"], cursor["severity"]) == (1, "idle", True, "warning")
+        assert 38 * DAY - 2 <= cursor["backlog_age_seconds"] <= 38 * DAY + time.time() - STARTED + 2
+        assert run("plan", broker.url, "--format", "json", *options(FAST)).json()["remove"] == []
+        text = explain(broker, "gone")
+        assert "The oldest unacknowledged message is at least 3" in text and "after 8 days of inactivity" in text, text
+
+
+def test_the_plan_has_the_backlog_age():
+    with Broker([Topic("orders", Subscription("gone", backlog=120, idle_days=30))]) as broker:
+        [entry] = run("plan", broker.url, "--format", "json", *options(FAST)).json()["remove"]
+        assert entry["backlog_age_seconds"] // 1000 in range(38 * DAY // 1000 - 1, 38 * DAY // 1000 + 10)
+
+
+class Receiving(Subscription):
+    """A consumer that connected an hour ago, still receives a message every 20 seconds, and has acknowledged none."""
+
+    def __init__(self):
+        super().__init__("job", consumers=1, backlog=180, extra_cursor={"readPosition": "11:100"},
+                         extra_stats={"lastMarkDeleteAdvancedTimestamp": 0, "msgOutCounter": 180, "msgRateOut": 0.05})
+        self.connected = time.time() - 3600
+
+    def broker_stats(self):
+        return {**super().broker_stats(), "msgRateOut": 0.05}
+
+
+def test_a_default_scan_finds_a_consumer_that_never_acknowledges():
+    with Broker([Topic("orders", Receiving())]) as broker:
+        assert states(scan(broker.url).json()) == {("orders", "job"): "unacked_blocked"}
+        text = explain(broker, "job")
+        assert "enable checkpointing" in text and "Add consumers" not in text, text
+
+
+def test_the_publish_time_is_requested_if_no_close_time_dates_the_backlog():
+    topic = Topic("orders", Receiving())
+    topic.extra_info = {"ledgers": [{"ledgerId": ledger} for ledger in topic.ids]}
+    internal = {**topic.internal_stats(), "lastLedgerCreatedTimestamp": iso(time.time() - 5)}
+    dated = topic.stats()
+    dated["subscriptions"]["job"]["earliestMsgPublishTimeInBacklog"] = int(time.time() - 3500) * 1000
+    with Broker([topic]) as broker:
+        broker.override(topic_path("orders", "internalStats"), body=json.dumps(internal))
+        assert states(scan(broker.url).json()) == {("orders", "job"): "ok"}
+        broker.override(topic_path("orders", "stats"), query="getEarliestTimeInBacklog=true", body=json.dumps(dated))
+        assert states(scan(broker.url).json()) == {("orders", "job"): "unacked_blocked"}
