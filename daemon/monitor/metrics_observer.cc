@@ -65,6 +65,10 @@ void MetricsObserver::on_broker_stats_end() {
   if (next_ != nullptr) next_->on_broker_stats_end();
 }
 
+void MetricsObserver::on_waiting_for_stats(const std::string& broker, Duration limit) {
+  if (next_ != nullptr) next_->on_waiting_for_stats(broker, limit);
+}
+
 void MetricsObserver::on_progress(const std::string& queue, std::size_t completed, std::size_t remaining) {
   if (next_ != nullptr) next_->on_progress(queue, completed, remaining);
 }

@@ -33,6 +33,7 @@ class MetricsObserver final : public collect::Observer {
   void on_broker_stats_topic(std::span<const std::string> path, std::string_view object) override;
   void on_broker_stats_end() override;
   bool is_recording() const override { return next_ != nullptr && next_->is_recording(); }
+  void on_waiting_for_stats(const std::string& broker, Duration limit) override;
   void on_progress(const std::string& queue, std::size_t completed, std::size_t remaining) override;
 
  private:

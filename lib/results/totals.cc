@@ -67,7 +67,8 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
     const auto merged = std::ranges::lower_bound(subscriptions, cursor.cursor, {}, &CursorVerdict::cursor);
     const auto& subscription = merged != subscriptions.end() && merged->cursor == cursor.cursor ? *merged : cursor;
     if (!is_removable(subscription)) {
-      const auto limit = cursor.freed_if_kept_bytes.value_or(INT64_MAX);
+      // The topic's sizes already leave out a cursor that is not removable on this partition either.
+      const auto limit = cursor.freed_if_kept_bytes.value_or(is_removable(cursor) ? 0 : INT64_MAX);
       max_reclaimable = std::min(max_reclaimable, limit);
       if (!could_be_removed(subscription)) max_inactive = std::min(max_inactive, limit);
       continue;

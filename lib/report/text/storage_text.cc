@@ -25,7 +25,8 @@ std::string trend_text(const model::BookieView& bookie, const results::Evaluatio
     const Duration left{std::max<TimeMs>(0, *forecast->full_ms - evaluation.at_ms)};
     return "The limit is forecast to be reached in " + format_duration(left) + ".";
   }
-  const bool has_trend = std::ranges::count(evaluation.disks, bookie.name, &model::DiskForecast::bookie) > 0;
+  const auto trends = std::ranges::count(evaluation.disks, bookie.name, &model::DiskForecast::bookie);
+  const bool has_trend = trends >= std::ssize(detect::all_directories(bookie));
   return has_trend ? "It is not forecast to fill up." : "There is not enough history for a forecast.";
 }
 
@@ -85,8 +86,8 @@ std::string causes_table(const results::StoredBytes& stored, const TableOptions&
   return lay_out({"CAUSE", {"MEANING"}, {"SIZE", "SHARE"}, {"SHARE"}}, std::move(rows), options.width, options.color);
 }
 
-// Lists the first shares in about `max_lines` lines. With `options.all`, lists each share on its own line.
-std::string shares_text(std::string_view noun, const std::vector<StorageShare>& shares, std::size_t max_lines,
+// Lists the first shares in `max_lines` lines. With `options.all`, lists each share on its own line.
+std::string shares_text(std::string_view noun, const std::vector<StorageShare>& shares, int max_lines,
                         const TableOptions& options) {
   constexpr std::size_t kShown = 3;
   auto text = fmt::format("Largest {}:", noun);
@@ -97,11 +98,11 @@ std::string shares_text(std::string_view noun, const std::vector<StorageShare>& 
                                   format_bytes(stored.total()), descriptor_of(stored.largest_cause()).name);
     if (options.all) {
       lines += wrap(escape_unprintable(item), options.width, 2);
-    } else if (i == 0 || options.width == 0 || columns(text + item) + 2 <= max_lines * options.width) {
-      text += (i == 0 ? " " : ", ") + item;
-    } else {
-      break;
+      continue;
     }
+    auto longer = text + (i == 0 ? " " : ", ") + item;
+    if (i > 0 && std::ranges::count(paragraph(longer, options), '\n') > max_lines) break;
+    text = std::move(longer);
   }
   return paragraph(text, options) + lines;
 }

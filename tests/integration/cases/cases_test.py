@@ -43,9 +43,6 @@ def relax(expected, output, mode):
                    if cursor["state"] == "ok" and all(cursor[field] is None for field in POSITION_FIELDS)}
     cursors, findings, absent = (expected.get(name, []) for name in ("cursors", "findings", "absent_findings"))
     exempt, exempt_if_uninspected = set(), POSITION_FIELDS
-    if mode == "http":  # the daemon exports these two causes as metrics, not as findings
-        findings = [row for row in findings
-                    if not (row.get("rule") == "held_without_cursor" and {"open_ledger", "retention"} & set(row.get("mentions", [])))]
     if mode == "unsampled":  # ages and rewinds need a position that was sampled while the cursor was healthy
         exempt = {"age_seconds"}
         exempt_if_uninspected = exempt | POSITION_FIELDS | RECLAIM_FIELDS

@@ -100,7 +100,7 @@ def renamed(value, forward, key=""):
     if key == "last_consumer" and value:  # only a replacement for its name remains
         value = {name: value[name] for name in ("name", "seen_ms")}
     if isinstance(value, dict):
-        return {name: renamed(item, forward, name) for name, item in value.items() if name not in ORIGIN | {"summary", "subject"}}
+        return {name: renamed(item, forward, name) for name, item in value.items() if name not in ORIGIN | {"summary", "subject", "not_seen"}}
     if isinstance(value, list):
         return [renamed(item, forward, key) for item in value]
     if key in ("names", "cursors"):  # a comma-separated list, sorted by name
@@ -114,7 +114,8 @@ def in_order(report):
         cursor["reclaimable_shared_with"].sort()
     for part in ("cursors", "removed"):
         report[part].sort(key=lambda item: (item["topic"], item["cursor"]))
-    report["findings"].sort(key=lambda item: json.dumps(item, sort_keys=True))
+    for items in (report["findings"], *(report["storage"][part] for part in ("namespaces", "owners", "largest_topics"))):
+        items.sort(key=lambda item: json.dumps(item, sort_keys=True))
     namespaces = report["coverage"]["by_namespace"]
     report["coverage"]["by_namespace"] = dict(sorted(namespaces.items()))
     return report
@@ -158,6 +159,7 @@ class Anonymize(unittest.TestCase):
                 forward = self.anonymized(recording).forward
                 # Findings can contain a replicator's cluster name without the prefix.
                 forward |= {name.removeprefix("pulsar.repl."): new.removeprefix("pulsar.repl.") for name, new in forward.items() if name.startswith("pulsar.repl.")}
+                forward |= {name.partition("-partition-")[0]: new.partition("-partition-")[0] for name, new in forward.items()}
                 result, original = polls(recording)
                 other_result, other = polls(self.file)
                 self.assertEqual(result.code, other_result.code, other_result)

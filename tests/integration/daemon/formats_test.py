@@ -65,7 +65,8 @@ class Prometheus(unittest.TestCase):
         with Broker() as broker:
             result = run("scan", broker.url, "--format", "prometheus", "--fail-on", "never", *options(FAST))
             self.assertEqual((result.code, result.err), (0, ""), result)
-            with Daemon(broker.url, detect__abandoned_after="5d") as daemon:
+            # Sampling a healthy topic would replace its estimated storage cause.
+            with Daemon(broker.url, detect__abandoned_after="5d", poll__healthy_sample_ratio=0) as daemon:
                 daemon.wait_states(gone="abandoned", live="ok", billing="ok")
                 served = daemon.samples()
         scanned = parse_metrics(result.out)
@@ -123,7 +124,7 @@ class Replay(unittest.TestCase):
         result = run("replay", RECORDING, "--each", *SHORT)
         heads = re.findall(r"(?m)^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z  ", result.out)
         self.assertEqual(len(heads), len(self.times), result)
-        self.assertEqual(result.out.count("\n\n" + heads[1]), 1, result)
+        self.assertRegex(result.out, r"\n\n.* confirmed reclaimable.*\n" + heads[1])
 
     def test_each_is_rejected_for_the_prometheus_format(self):
         self.assert_rejected(run("replay", RECORDING, "--each", "--format", "prometheus"), "--each", "prometheus", "--until")

@@ -96,6 +96,11 @@ def reclaimable(cursors):
     return freed(removable(cursors))
 
 
+def reclaimable_on_partition(cursors):
+    """Unlike the totals, a partition's own value does not depend on the other partitions."""
+    return freed(cursor for cursor in cursors if cursor.state == "abandoned" and cursor.name not in (SILENCED, PROTECTED))
+
+
 def row_of(cursors):
     """Returns the values of one cursor or subscription. Each cursor in a first ledger reports that ledger as reclaimable."""
     return Row(worst_state(cursors), sum(cursor.backlog for cursor in cursors), pinned(cursors),
@@ -216,7 +221,7 @@ def test_cursors(cluster, source):
     for cursor in INSPECTED:
         item = actual[cursor.partition, cursor.name]
         numbers = pick(item, "backlog_entries", "pinned_bytes", "reclaimable_bytes", "topic_reclaimable_bytes")
-        assert tuple(map(int, numbers)) == (*row_of([cursor])[1:], reclaimable(by_partition(CURSORS)[cursor.partition])), cursor
+        assert tuple(map(int, numbers)) == (*row_of([cursor])[1:], reclaimable_on_partition(by_partition(CURSORS)[cursor.partition])), cursor
     assert {item["cursor"] for item in items if item["protection"]} == {PROTECTED}
     assert {item["cursor"] for item in items if item["silence"]} == {SILENCED}
 
@@ -249,10 +254,11 @@ def test_metrics(cluster, source):
     check("subscription_cursors", [ns, "state"], by_state(lambda cursors: Counter(cursor.state for cursor in cursors)))
     check("namespace_pinned_bytes", [ns], {(name,): pinned(cursors) for name, cursors in NAMESPACES.items()})
     check("namespace_reclaimable_bytes", [ns], {(name,): reclaimable(cursors) for name, cursors in NAMESPACES.items()})
-    check("topic_reclaimable_bytes", ["topic"], {(name,): reclaimable(cursors) for name, cursors in by_partition(CURSORS).items()})
-    groups = group_by(removable(CURSORS), lambda cursor: (cursor.ns, GROUP if cursor.name in WEB else cursor.name))
+    check("topic_reclaimable_bytes", ["topic"], {(name,): reclaimable_on_partition(cursors) for name, cursors in by_partition(CURSORS).items()})
+    alerting = [cursor for cursor in CURSORS if cursor.state == "abandoned" and cursor.name not in (SILENCED, PROTECTED)]
+    groups = group_by(alerting, lambda cursor: (cursor.ns, GROUP if cursor.name in WEB else cursor.name))
     check("group_subscriptions", [ns, "group"], {key: len(by_subscription(cursors)) for key, cursors in groups.items()})
-    check("group_reclaimable_bytes", [ns, "group"], {key: freed(cursors) for key, cursors in groups.items()})
+    check("group_reclaimable_bytes", [ns, "group"], {key: reclaimable(cursors) for key, cursors in groups.items()})
     rows = {(cursor.partition, cursor.name): row_of([cursor]) for cursor in CURSORS if cursor.state != "ok"}
     for name, field in ("backlog_entries", "backlog"), ("pinned_bytes", "pinned"), ("reclaimable_bytes", "reclaimable"):
         check(f"cursor_{name}", ["topic", "subscription"], {key: getattr(row, field) for key, row in rows.items()})
@@ -299,7 +305,7 @@ def test_api_subscription(cluster):
 
 def test_api_topic(cluster):
     for topic, cursors in group_by(INSPECTED, lambda cursor: cursor.topic).items():
-        expected = [(partition, pinned(part), reclaimable(part)) for partition, part in by_partition(cursors).items()]
+        expected = [(partition, pinned(part), reclaimable_on_partition(part)) for partition, part in by_partition(cursors).items()]
         fields = "topic", "pinned_bytes", "reclaimable_bytes"
         assert [pick(cluster.api("topic", topic=partition), *fields) for partition in by_partition(cursors)] == expected
         if len(expected) > 1:

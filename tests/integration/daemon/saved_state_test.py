@@ -40,7 +40,7 @@ class StateIsUsed(SavedState):
     def test_plan_uses_saved_ages(self):
         without_state = run("plan", self.broker.url, *options(FAST))
         self.assertIn("Approved: 0 subscriptions, freeing 0 B. Waiting for approval: 0 subscriptions,", without_state.err)
-        self.assertIn("1 idle subscription not included, because 8d of inactivity is not proven. For more history, pass --prometheus", without_state.err)
+        self.assertIn("1 idle subscription not included, because 8 days of inactivity is not proven. For more history, pass --prometheus", without_state.err)
         result = self.run_command("plan")
         self.assertEqual((result.code, len(result.err.splitlines())), (0, 2), result)
         self.assertRegex(result.err, rf"tidemark: {self.file}: using the history that the daemon saved \S+( \S+)? ago\n")

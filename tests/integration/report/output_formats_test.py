@@ -21,6 +21,7 @@ COUNTS = {"listed": (INTEGER,), "evaluated": (INTEGER,), "unknown": (INTEGER,)}
 HOLE = {"first": (TEXT,), "last": (TEXT,), "entries": (INTEGER,), "holes": (INTEGER,), "acked_entries_behind": (INTEGER,),
         "holder": (TEXT, NULL), "inconsistent_ranges": (BOOLEAN,)}
 SILENCE = {"reason": (TEXT,), "until_ms": (INTEGER, NULL)}
+CONSUMER = {**{field: (TEXT, NULL) for field in ("name", "address", "client_version", "role")}, "metadata": ({"*": (TEXT,)},), "seen_ms": (INTEGER,)}
 SPLIT_BYTES = {f"{size}_{part}_bytes": (INTEGER, NULL)
                for size in ("pinned", "reclaimable", "topic_reclaimable") for part in ("bookie", "offloaded")}
 CURSOR = {
@@ -29,7 +30,7 @@ CURSOR = {
     "origin": (ORIGINS,), "group": (TEXT,), "owner": (TEXT, NULL), "silence": (SILENCE, NULL), "since_ms": (INTEGER, NULL),
     "created_ms": (INTEGER, NULL), "age_seconds": ({"low": (INTEGER, NUMBER, NULL), "high": (INTEGER, NUMBER, NULL)},),
     "protection": (PROTECTIONS, NULL), "age_confirmed": (BOOLEAN,),
-    "backlog_age_seconds": (INTEGER, NUMBER, NULL), "suspect": (BOOLEAN,), "measured_ms": (INTEGER, NULL),
+    "backlog_age_seconds": (INTEGER, NUMBER, NULL), "suspect": (BOOLEAN,), "measured_ms": (INTEGER, NULL), "last_consumer": (CONSUMER, NULL),
     "evidence": ({"observed", "bounded"},), "mark_delete": (TEXT, NULL), "last_confirmed": (TEXT, NULL),
     "consumers": (INTEGER, NULL), "backlog_entries": (INTEGER, NULL), "pinned_entries": (INTEGER, NULL),
     "pinned_bytes": (INTEGER, NULL), "reclaimable_bytes": (INTEGER, NULL), "topic_reclaimable_bytes": (INTEGER, NULL),
@@ -43,7 +44,15 @@ REMOVED = {"topic": (TEXT,), "cursor": (TEXT,), "state": (STATES,), "removed_ms"
            "pinned_bytes": (INTEGER, NULL), "reclaimable_bytes": (INTEGER, NULL), "topic_reclaimable_bytes": (INTEGER, NULL),
            "removed_reclaimable_bytes": (INTEGER, NULL), "freed_bytes": (INTEGER, NULL), "freed_open_bytes": (INTEGER, NULL),
            **{f"{size}_{part}_bytes": (INTEGER, NULL) for size in ("removed_reclaimable", "freed") for part in ("bookie", "offloaded")}}
-FINDINGS = {"at_ms": (INTEGER,), "cursors": ([CURSOR],), "findings": ([FINDING],), "removed": ([REMOVED],), "coverage": (COVERAGE,)}
+CAUSES = "pinned", "idle", "lagging", "replication", "retention", "open_ledger", "partial_ledger", "awaiting_trim", "unknown"
+STORED = {"topic_bytes": (INTEGER,), "by_cause": ({cause: (INTEGER,) for cause in CAUSES},), "estimated_bytes": (INTEGER,)}
+DISKS = {**{f"{part}_bytes": (INTEGER,) for part in ("capacity", "used", "topic", "remainder")},
+         "deleted_bytes": (INTEGER, NULL), "deleted_is_estimate": (BOOLEAN,)}
+STORAGE = {**STORED, "unmeasured_topics": (INTEGER,), "unmeasured_last_ledgers": (INTEGER,), "reclaimable_bytes": (INTEGER, NULL),
+           "idle_reclaimable_bytes": (INTEGER,), "disks": (DISKS, NULL), "not_seen": ([TEXT],),
+           **{shares: ([{"name": (TEXT, NULL), **STORED}],) for shares in ("namespaces", "owners", "largest_topics")}}
+FINDINGS = {"at_ms": (INTEGER,), "cursors": ([CURSOR],), "findings": ([FINDING],), "removed": ([REMOVED],), "storage": (STORAGE,),
+            "coverage": (COVERAGE,)}
 CURSORS = {"at_ms": (INTEGER,), "cursors": ([CURSOR],), "total": (INTEGER,), "offset": (INTEGER,), "limit": (INTEGER,),
            "coverage": (COVERAGE,)}
 

@@ -181,7 +181,7 @@ TEST_CASE("malformed JSON stays malformed and the text after the error is droppe
 }
 
 // Fails when a field is added to a decoder but not to the anonymizer's allowlist.
-TEST_CASE("anonymized recordings keep every field that a decoder reads") {
+TEST_CASE("anonymized recordings keep every field that a decoder reads, except for a consumer's identity") {
   std::set<std::string> members;
   const std::regex reading(R"re(>\(\s*"(\w+)")re");
   for (const auto& entry : std::filesystem::directory_iterator(TIDEMARK_SOURCE_DIR "/lib/pulsar")) {
@@ -192,6 +192,7 @@ TEST_CASE("anonymized recordings keep every field that a decoder reads") {
     for (std::sregex_iterator at(source.begin(), source.end(), reading), end; at != end; ++at) members.insert((*at)[1]);
   }
   REQUIRE(members.size() > 60);
+  for (const auto* identity : {"address", "appId", "clientVersion", "metadata"}) members.erase(identity);
   for (const auto& member : members) {
     INFO(member);
     const auto quoted = "\"" + member + "\"";

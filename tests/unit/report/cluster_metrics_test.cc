@@ -113,8 +113,8 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("namespace_pinned_bytes", jobs, 2000);
     add("namespace_pinned_bookie_bytes", jobs, 2000);
     add("namespace_pinned_offloaded_bytes", jobs, 0);
-    add("namespace_reclaimable_bytes", orders, 5600);
-    add("namespace_reclaimable_bookie_bytes", orders, 5600);
+    add("namespace_reclaimable_bytes", orders, 1600);
+    add("namespace_reclaimable_bookie_bytes", orders, 1600);
     add("namespace_reclaimable_offloaded_bytes", orders, 0);
     add("subscription_growth_per_second", orders, 2.5 / 86400);
     for (const auto& [ns, loaded_topics] : {std::pair{orders, 2}, {jobs, 0}, {quiet, 0}}) {
@@ -127,13 +127,18 @@ class ExpectedMetrics final : public prometheus::Collectable {
       add("subscription_cursors", with(jobs, "state", state), 1);
     const auto partition = with(orders, "topic", "persistent://acme/orders/events-partition-1");
     add("finding", with(with(partition, "rule", "held_without_cursor"), "severity", "info"), 1);
-    add("namespace_held_bytes", with(orders, "cause", "open_ledger"), 2000);
-    add("namespace_held_bytes", with(orders, "cause", "retention"), 300);
+    add("namespace_storage_bytes", with(orders, "cause", "unknown"), 5000);
+    add("owner_storage_bytes", {{"cause", "unknown"}}, 5000);
+    for (const auto& [ns, unmeasured] : {std::pair{orders, 2}, {jobs, 2}, {quiet, 1}}) {
+      add("namespace_unmeasured_topics", ns, unmeasured);
+      add("namespace_idle_reclaimable_bytes", ns, 0);
+    }
+    for (const auto& [part, bytes] : {std::pair{"topics", 10000}, {"deleted", 4000}, {"remainder", 1000}})
+      add("disk_used_bytes", {{"part", part}}, bytes);
     add("namespace_removed_reclaimable_bytes", orders, 807);
     add("namespace_removed_freed_bytes", orders, 500);
     add("oldest_abandoned_timestamp_seconds", orders, static_cast<double>(kNow - 9 * kDay) / 1000);
     add("oldest_abandoned_timestamp_seconds", jobs, static_cast<double>(kNow - 9 * kDay) / 1000);
-    add("group_reclaimable_bytes", with(orders, "group", "billing"), 4000);
     add("group_reclaimable_bytes", with(orders, "group", "worker-*"), 900);
     add("group_reclaimable_bytes", with(orders, "group", "spark-*"), 700);
     const auto group = [&](const Labels& ns, const char* name, const char* state, int count) {
@@ -351,10 +356,10 @@ TEST_CASE("groups beyond the limit are counted without a group label, excluding 
   for (const auto& [series, value] : metrics.samples) {
     if (series.starts_with("tidemark_group_subscriptions{")) found[series] = value;
   }
-  CHECK(found ==
-        std::map<std::string, double>{{ns + R"(group="billing",subscription_owner="payments",state="abandoned"})", 1},
-                                      {ns + R"(state="abandoned"})", 4},
-                                      {ns + R"(state="unused"})", 1}});
+  CHECK(found == std::map<std::string, double>{{ns + R"(group="worker-*",state="abandoned"})", 3},
+                                               {ns + R"(group="worker-*",state="unused"})", 1},
+                                               {ns + R"(subscription_owner="payments",state="abandoned"})", 1},
+                                               {ns + R"(state="abandoned"})", 1}});
 }
 
 TEST_CASE("each family appears once when several clusters are rendered") {

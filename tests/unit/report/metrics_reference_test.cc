@@ -42,7 +42,7 @@ Sidecars count a subscription on a partitioned topic once per broker in `tidemar
 `tidemark_group_subscriptions`. The sum of `tidemark_subscription_cursors` is the same in every mode. While a topic
 moves between brokers, two sidecars report it for a few polls.
 
-The two disk growth metrics are exported only by an instance that monitors the whole cluster.
+`tidemark_disk_used_bytes` and the two disk growth metrics are exported only by an instance that monitors the whole cluster.
 )";
 
 std::string heading(std::string_view title) {
@@ -69,6 +69,7 @@ TEST_CASE("docs/reference/metrics.md is current") {
   auto evaluation = report_samples::evaluation(cursors);
   for (auto& removed : evaluation.removed)
     removed.removed_reclaimable_offloaded_bytes = removed.freed_offloaded_bytes = 1;
+  evaluation.storage.owners.front().name = "payments";
   // These findings supply the tidemark_finding labels that the sample cluster lacks.
   for (const auto level : {model::Level::kBookie, model::Level::kBroker}) {
     auto& finding = evaluation.findings.emplace_back();

@@ -36,7 +36,8 @@ std::string line_with(const std::string& text, const std::vector<std::string>& w
 
 bool contains(const std::string& text, const std::string& words) { return text.find(words) != std::string::npos; }
 
-std::string table_of(const results::Evaluation& evaluation, const TableOptions& options = {.all = true}) {
+std::string table_of(const results::Evaluation& evaluation,
+                     const TableOptions& options = {.all = true, .problems = {}}) {
   return findings_table(report_samples::snapshot(), evaluation, options);
 }
 
@@ -44,19 +45,19 @@ std::string table_of(const results::Evaluation& evaluation, const TableOptions& 
 
 TEST_CASE("the table shows groups, subscriptions, other findings and coverage") {
   const auto text = table_of(report_samples::evaluation());
-  CHECK(contains(text,
-                 "6 abandoned, 1 idle, 1 unused, 1 unknown of 9 subscriptions; internal cursors: 1 rewound; at "
-                 "least 10.8 kB pinned, 5.6 kB reclaimable; "
-                 "reclaimable bytes unknown for 1 topic."));
+  CHECK(
+      text.starts_with("1.6 kB confirmed reclaimable, and an unknown amount on 1 topic. Incomplete: 2 of 7 topics not "
+                       "evaluated; no complete statistics from 1 broker; no disk usage from 1 bookie.\n"));
+  CHECK(contains(text, "6 abandoned, 1 idle, 1 unused, 1 unknown of 9 subscriptions; internal cursors: 1 rewound."));
   const auto group = line_with(text, {"worker-*", "acme/orders"});
-  for (const auto* cell : {"abandoned", " 4 ", " 9d ", "3.0 kB", "900 B", "per_instance"}) {
+  for (const auto* cell : {"abandoned", " 9d ", "3.0 kB", "900 B"}) {
     INFO(group);
     CHECK(contains(group, cell));
   }
   CHECK(contains(text, "3 abandoned, 1 unused on 2 topics"));
   CHECK_FALSE(contains(text, "worker-1"));  // Group members have no rows of their own.
   const auto billing = line_with(text, {"persistent://acme/orders/events ", "billing"});
-  for (const auto* cell : {"abandoned", " 9d ", "2 partitions", " 84 ", "5.0 kB", "4.0 kB"}) {
+  for (const auto* cell : {"abandoned", " 9d ", " 84 ", "5.0 kB", "4.0 kB"}) {
     INFO(billing);
     CHECK(contains(billing, cell));
   }
@@ -66,7 +67,12 @@ TEST_CASE("the table shows groups, subscriptions, other findings and coverage") 
   CHECK(contains(text, "Pins 800 B; only message TTL advances the cursor."));
   CHECK(contains(line_with(text, {"nightly"}), "abandoned (last known)"));
   CHECK(contains(line_with(text, {"pulsar.repl.eu"}), ">= 9d"));
-  CHECK(contains(line_with(text, {"spark-7", "101:-1"}), "101:-1"));
+  std::size_t previous = 0;
+  for (const auto* part :
+       {"Fullest disk", "Topic data", "billing", "worker-*", "spark-7", "Other findings", "Evaluated"}) {
+    INFO(part);
+    CHECK(std::exchange(previous, text.find(part)) < text.find(part));
+  }
   CHECK(contains(line_with(text, {"held_without_cursor"}), "persistent://acme/orders/events-partition-1"));
   CHECK(contains(text, "2.0 GB in the open ledger"));
   CHECK(contains(text, "Evaluated 5 of 7 topics and partitions; 2 unknown (beta/jobs 2)."));
@@ -74,14 +80,13 @@ TEST_CASE("the table shows groups, subscriptions, other findings and coverage") 
   CHECK_FALSE(contains(text, "reader-1"));
 }
 
-TEST_CASE("silenced subscriptions are marked and listed last") {
+TEST_CASE("silenced subscriptions are marked") {
   auto cursors = report_samples::cursors();
   for (auto& cursor : cursors) {
     if (cursor.cursor == "billing" || cursor.cursor == "worker-4") cursor.silence = model::Silence{"kept", {}};
   }
   const auto text = table_of(report_samples::evaluation(cursors), {});
   CHECK(contains(line_with(text, {"billing"}), "abandoned (silenced)"));
-  CHECK(text.find("spark-7") < text.find("billing"));
   CHECK(contains(text, "3 abandoned, 1 unused on 2 topics; 1 silenced"));
 }
 
@@ -111,18 +116,33 @@ TEST_CASE("no line is wider than the terminal") {
   }
 }
 
-TEST_CASE("at 80 columns a row stays on one line and shortened names are repeated in full") {
+TEST_CASE("at 80 columns a row keeps its sizes and its backlog age") {
   const std::string topic = "logistics/warehouse-europe/shipment-status-updates";
-  const auto evaluation =
-      report_samples::evaluation_of({report_samples::cursor("persistent://" + topic, "billing", State::kAbandoned)});
+  auto cursor = report_samples::cursor("persistent://" + topic, "billing", State::kIdle);
+  cursor.suspect = true;
+  cursor.backlog_age_ms = 30 * report_samples::kDay;
+  cursor.measured_ms = report_samples::kNow - 17 * 60'000;
   TableOptions options;
   options.width = 80;
-  const auto text = table_of(evaluation, options);
-  CHECK_FALSE(contains(line_with(text, {"STATE", "TOPIC", "AGE", "RECLAIMABLE"}), "MARK-DELETE"));
-  CHECK(contains(text, "TOPIC: " + topic));
-  options.width = 160;
-  CHECK(contains(table_of(evaluation, options), "MARK-DELETE"));
-  CHECK_FALSE(contains(table_of(evaluation, options), "TOPIC: "));
+  const auto text = table_of(report_samples::evaluation_of({cursor}), options);
+  line_with(text, {"idle (suspect)", "billing", " 9d ", ">= 30d", "1.0 kB", "0 B"});
+  CHECK(contains(text, topic + ": sizes measured 17m"));
+  CHECK(contains(text, "may still be needed"));
+}
+
+TEST_CASE("the fullest disk is never called safe without a forecast") {
+  auto snapshot = report_samples::snapshot();
+  auto evaluation = report_samples::evaluation();
+  const auto disk_line = [&] { return line_with(findings_table(snapshot, evaluation, {}), {"Fullest disk"}); };
+  evaluation.disks[0].to_ms = report_samples::kNow;
+  CHECK(
+      contains(disk_line(), "81.2% on bookie-0:8000, with a limit of 95%. The limit is forecast to be reached in 5d."));
+  evaluation.disks[0].full_ms.reset();
+  CHECK(contains(disk_line(), "not enough history"));  // for the other directory
+  snapshot.bookies[0].dir_usage_ratio.erase("/data/a");
+  CHECK(contains(disk_line(), "It is not forecast to fill up."));
+  snapshot.bookies[0].index_usage_ratio = {{"index:/data/c", 0.9}};
+  CHECK(contains(disk_line(), "90.0% on bookie-0:8000 (index)"));
 }
 
 TEST_CASE("color adds only escape sequences to the text") {
@@ -141,7 +161,7 @@ TEST_CASE("color adds only escape sequences to the text") {
 TEST_CASE("the table for an empty cluster reports no findings") {
   const auto text = table_of({}, {});
   CHECK(contains(text, "No subscriptions seen."));
-  CHECK(contains(text, "No findings."));
+  CHECK(contains(text, "No findings in the data that was read."));
   CHECK(contains(text, "Evaluated 0 of 0 topics and partitions; 0 unknown."));
 }
 
@@ -154,12 +174,31 @@ TEST_CASE("a truncated section shows the number of omitted rows") {
     cursors.push_back(cursor);
   }
   const auto evaluation = report_samples::evaluation_of(cursors);
-  TableOptions options;
-  options.rows = 5;
-  const auto text = table_of(evaluation, options);
-  CHECK(contains(text, "... and 25 more; the JSON report lists all."));
+  const auto text = table_of(evaluation, {});
+  CHECK(contains(text, "Subscriptions: 12 of 30 rows; --all lists everything"));
   CHECK(contains(text, " s29 "));
-  CHECK_FALSE(contains(text, " s24 "));
+  CHECK_FALSE(contains(text, " s17 "));
+  CHECK(contains(table_of(evaluation), " s0 "));
+}
+
+TEST_CASE("findings with the same cause are merged into the largest, and no warning is dropped for them") {
+  results::Evaluation evaluation;
+  const auto add = [&](const std::string& rule, const std::string& cause, std::int64_t bytes) -> model::Finding& {
+    auto& finding = evaluation.findings.emplace_back();
+    finding.rule = rule;
+    finding.subject = "topic-" + std::to_string(bytes);
+    finding.evidence = {{"cause", cause}, {"bytes", bytes}};
+    return finding;
+  };
+  for (const auto bytes : {1, 9, 2}) add("held_without_cursor", "retention", bytes);
+  add("held_without_cursor", "open_ledger", 5);
+  for (int i = 0; i < 3; ++i) add("urgent_" + std::to_string(i), "", 0).severity = model::Severity::kWarning;
+  auto text = table_of(evaluation, {});
+  CHECK(text.find("topic-9 (and 2 more)") < text.find("topic-5 "));
+  CHECK((contains(text, "topic-5 ") && !contains(text, "topic-1 ") && contains(table_of(evaluation), "topic-1 ")));
+  evaluation.storage.not_seen.assign(40, "This line leaves no room.");
+  text = table_of(evaluation, {});
+  CHECK((contains(text, "urgent_2") && !contains(text, "held_without_cursor")));
 }
 
 TEST_CASE("the table lists polling errors") {

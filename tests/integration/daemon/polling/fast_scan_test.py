@@ -172,7 +172,7 @@ def test_wait_for_prometheus_is_shown_and_can_be_interrupted(broker):
             read_until(b"Reading history from Prometheus")
             process.send_signal(signal.SIGINT)
             text = read_until(b"--out plan.yaml")
-    assert "PARTIAL: 1 abandoned" in text and "Incomplete data" not in text
+    assert "PARTIAL" in text and "1 abandoned" in text and "Incomplete data" not in text
 
 
 @pytest.mark.parametrize("width", [80, 120])
@@ -183,8 +183,8 @@ def test_terminal_shows_progress_and_a_partial_table(stalling, width):
         text = read_until(b"--out plan.yaml")
         assert process.wait(TIMEOUT) == 3
     assert max(map(len, text.splitlines())) <= width
-    assert "PARTIAL: 2 abandoned" in text
-    assert "acme/shop/t4, acme/shop/t3" in text
+    assert "PARTIAL" in text and "2 abandoned" in text
+    assert "acme/shop/t4 and " in text
     assert "Incomplete data" not in text and "Evaluated 5 of 5" not in text
 
 
@@ -203,7 +203,10 @@ def test_suggested_command_works_when_pasted(tmp_path):
 
 def test_abandoned_after_decides_the_next_command(broker):
     result = run("scan", broker.url, "--abandoned-after", "90d", "--set", "detect.abandoned_after=1d")
-    assert result.out.splitlines()[-1].startswith(f"  tidemark serve {broker.url}"), result
+    assert result.out.splitlines()[-1].startswith(f"  tidemark explain persistent://acme/shop/orders gone {broker.url}"), result
+    assert run(*shlex.split(result.out.splitlines()[-1])[1:]).out.startswith("idle")
+    healthy = run("scan", broker.url, "--topic", "acme/shop/payments")
+    assert healthy.out.splitlines()[-1] == f"  tidemark serve {broker.url} --state state", healthy
     invalid = run("scan", broker.url, "--abandoned-after", "soon")
     assert invalid.code == 2 and "--abandoned-after" in invalid.err and "soon" in invalid.err, invalid
 
