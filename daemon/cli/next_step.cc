@@ -47,9 +47,11 @@ std::string next_step(const results::Evaluation& evaluation, bool requests_faile
   if (can_plan)
     return suggest("plan", "Next, write a cleanup plan to review. This deletes nothing:", {{"--out", "plan.yaml"}});
   if (largest) {
+    // With a critical finding, such as a full disk, there is no time to wait for more history.
+    const bool urgent = !evaluation.findings.empty() && evaluation.findings[0].severity == model::Severity::kCritical;
     const std::string_view sentence =
-        largest->state != model::State::kIdle
-            ? "Next, look at the subscription that pins the most:"
+        largest->state != model::State::kIdle || urgent
+            ? "Next, see what to do about the subscription that pins the most:"
             : "To confirm inactivity, add --prometheus URL, lower --abandoned-after, or keep `tidemark serve --state "
               "DIR` running. Next, look at the largest subscription:";
     return suggest("explain", sentence,

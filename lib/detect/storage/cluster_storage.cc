@@ -62,8 +62,9 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
     disks.deleted_is_estimate = disks.deleted_is_estimate || !deleted || deleted->estimated;
   }
   if (silent > 0) {
-    not_seen.push_back(fmt::format("Deleted data could not be measured on {} of {}; it counts as remainder.", silent,
-                                   counted(snapshot.bookies.size(), "bookie")));
+    not_seen.push_back(fmt::format(
+        "The remainder includes any deleted data on {} of {}, because no garbage collection has measured it yet.",
+        silent, counted(snapshot.bookies.size(), "bookie")));
   }
   disks.remainder_bytes = disks.used_bytes - disks.topic_bytes - disks.deleted_bytes.value_or(0);
   return disks;

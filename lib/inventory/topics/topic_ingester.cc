@@ -90,6 +90,7 @@ void TopicIngester::resolve_owners() {
 
 void TopicIngester::schedule_largest_topics() {
   constexpr double kMinShare = 0.02;
+  constexpr double kMinPartitionShare = 0.005;
   constexpr double kMinBytes = 1 << 20;
   const auto entries = state_.topics.entries();
   const auto is_loaded = [&](const auto* entry) { return entry->broker_stats.at_ms == state_.now; };
@@ -106,7 +107,7 @@ void TopicIngester::schedule_largest_topics() {
       sum += acknowledged(*end++);
     const auto* largest = sum >= threshold ? *std::ranges::max_element(begin, end, {}, acknowledged) : nullptr;
     for (auto* entry : std::ranges::subrange(begin, end)) {
-      const bool large = entry == largest || acknowledged(entry) >= threshold;
+      const bool large = entry == largest || (largest != nullptr && acknowledged(entry) >= kMinPartitionShare * total);
       if (is_loaded(entry) && std::exchange(entry->among_largest, large) != large)
         schedule_after_broker_stats(*entry, /*force=*/false, state_.now, intervals_);
     }

@@ -23,8 +23,8 @@ class TopicIngester {
   // reported by its previous broker.
   void resolve_owners();
   // Call after resolve_owners(). Schedules the inspection of the topics whose acknowledged data is at least 2% of all
-  // loaded data, because only the ledger list and the topic's own policy tell why that data is kept. If the partitions
-  // of a topic reach that share only together, the largest one is inspected.
+  // loaded data, because only the ledger list and the topic's own policy tell why that data is kept. Of such a topic's
+  // partitions, those with at least 0.5% are inspected, and always the largest. That makes at most 250 inspections.
   void schedule_largest_topics();
 
   // Ingests a stats, internalStats or internal-info response with any status. Fails if the body is invalid.

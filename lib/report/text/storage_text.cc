@@ -37,10 +37,14 @@ std::string fullest_disk_text(const model::Snapshot& snapshot, const results::Ev
   const auto fullest = std::ranges::max_element(snapshot.bookies, {}, usage);
   if (fullest == snapshot.bookies.end() || !usage(*fullest)) return {};
   const bool read_only = fullest->status == 0;
-  return fmt::format("Fullest disk: {:.1f}% on {}{}, with a limit of {:g}%. {}", 100 * *usage(*fullest), fullest->name,
-                     usage(*fullest) > detect::usage_of(*fullest) ? " (index)" : "",
+  const bool has_finding = std::ranges::any_of(evaluation.findings, [&](const model::Finding& finding) {
+    return finding.subject == fullest->name && finding.severity > model::Severity::kInfo;
+  });
+  return fmt::format("Fullest disk: {:.1f}% on {}{}, with a limit of {:g}%. {}{}", 100 * *usage(*fullest),
+                     fullest->name, usage(*fullest) > detect::usage_of(*fullest) ? " (index)" : "",
                      100 * detect::usage_limit_of(*fullest),
-                     read_only ? "The bookie is read-only." : trend_text(*fullest, evaluation));
+                     read_only ? "The bookie is read-only." : trend_text(*fullest, evaluation),
+                     has_finding ? " See docs/disk-full.md." : "");
 }
 
 std::string disk_use_text(const results::DiskUse& disks) {

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 #include <utility>
 #include <variant>
@@ -21,29 +22,39 @@ namespace {
 constexpr std::size_t kScreenLines = 36;  // The caller adds about four lines for the next command.
 constexpr std::size_t kMaxRows = 12;      // of one section, unless everything is listed
 
-// A table with a title. Only the first rows may be present.
+// Decides which rows are left out if the report is longer than a screen.
+enum class Priority { kLow, kNormal, kAlways };
+
+// A table with a title. `rows` may be only some of the `total_rows`.
 struct Section {
   std::string name;
   TableHeader header;
   std::size_t total_rows = 0;
-  std::size_t min_rows = 1;  // shown even if the report is then longer than a screen
   std::vector<TableRow> rows = {};
+  std::vector<Priority> priorities = {};  // one for each row
 };
 
-template <class Items, class MakeRow>
-Section with_rows(Section section, const Items& items, const TableOptions& options, MakeRow make_row) {
+// `priority_of` is called once for each item, in order.
+template <class Items, class PriorityOf, class MakeRow>
+Section with_rows(Section section, const Items& items, const TableOptions& options, PriorityOf priority_of,
+                  MakeRow make_row) {
   section.total_rows = items.size();
-  for (std::size_t i = 0; i < items.size() && (options.all || i < kMaxRows); ++i)
-    section.rows.push_back(make_row(items[i]));
+  for (const auto& item : items) {
+    const auto priority = priority_of(item);
+    if (!options.all && section.rows.size() >= kMaxRows && priority != Priority::kAlways) continue;
+    section.rows.push_back(make_row(item));
+    section.priorities.push_back(priority);
+  }
   return section;
 }
 
 std::string text_of(const Section& section, const TableOptions& options) {
-  if (section.rows.empty()) return {};
+  if (section.total_rows == 0) return {};
   auto name = section.name;
   if (section.rows.size() < section.total_rows)
-    name += fmt::format(": {} of {} rows; --all lists everything", section.rows.size(), section.total_rows);
-  auto text = title(name, options) + lay_out(section.header, section.rows, options.width, options.color);
+    name += fmt::format(": {} of {} shown; --all lists everything", section.rows.size(), section.total_rows);
+  auto text = title(name, options);
+  if (!section.rows.empty()) text += lay_out(section.header, section.rows, options.width, options.color);
   if (std::ranges::any_of(section.rows, [](const auto& row) { return row.head.ends_with(kSuspectMark); }))
     text += wrap("A suspect has an old backlog and no known activity, but may still be needed.", options.width);
   return text;
@@ -108,12 +119,19 @@ Section subscriptions_section(const results::Evaluation& evaluation, const Table
     auto row = group.members.total() > 1 ? group_row(group, options)
                                          : subscription_row(group.worst, evaluation.at_ms, options);
     if (narrow) {
-      row.notes[0] = row.names[0] + (row.notes[0].empty() ? "" : ": ") + row.notes[0];
+      row.notes[0] = "on " + row.names[0] + (row.notes[0].empty() ? "" : ": ") + row.notes[0];
       row.names.erase(row.names.begin());
     }
     return row;
   };
-  return with_rows({"Subscriptions", header, 0, 2}, largest_first(evaluation), options, make_row);
+  // Always show the largest row, and the largest one of each kind of warning. A stuck consumer can still be small.
+  std::set<std::pair<model::State, model::CursorKind>> shown;
+  const auto priority_of = [&, is_first = true](const results::Group& group) mutable {
+    const bool new_warning =
+        group.severity > model::Severity::kInfo && shown.emplace(counted_state(group.worst), group.worst.kind).second;
+    return std::exchange(is_first, false) || new_warning ? Priority::kAlways : Priority::kNormal;
+  };
+  return with_rows({"Subscriptions", header}, largest_first(evaluation), options, priority_of, make_row);
 }
 
 template <class Value>
@@ -154,17 +172,19 @@ std::vector<Repeats> other_findings(const results::Evaluation& evaluation, bool 
 }
 
 Section findings_section(const results::Evaluation& evaluation, const TableOptions& options) {
-  const auto findings = other_findings(evaluation, !options.all);
-  const auto urgent = std::ranges::count_if(
-      findings, [](const Repeats& repeats) { return repeats.largest->severity > model::Severity::kInfo; });
+  constexpr int kAlwaysShown = 4;  // of the warnings and critical findings
+  const auto priority_of = [count = 0](const Repeats& repeats) mutable {
+    if (repeats.largest->severity == model::Severity::kInfo) return Priority::kLow;
+    return ++count <= kAlwaysShown ? Priority::kAlways : Priority::kNormal;
+  };
   const auto make_row = [&](const Repeats& repeats) {
     const auto& finding = *repeats.largest;
     auto subject = short_topic_name(finding.subject, options);
     if (repeats.others > 0) subject += fmt::format(" (and {} more)", repeats.others);
     return TableRow{finding.rule, finding.severity, {subject}, {model::name_of(finding.severity)}, {finding.summary}};
   };
-  const auto min_rows = static_cast<std::size_t>(std::clamp<std::ptrdiff_t>(urgent, 1, 4));
-  return with_rows({"Other findings", {"RULE", {"SUBJECT"}, {"SEVERITY"}}, 0, min_rows}, findings, options, make_row);
+  return with_rows({"Other findings", {"RULE", {"SUBJECT"}, {"SEVERITY"}}}, other_findings(evaluation, !options.all),
+                   options, priority_of, make_row);
 }
 
 Section removed_section(const results::Evaluation& evaluation, const TableOptions& options) {
@@ -183,22 +203,29 @@ Section removed_section(const results::Evaluation& evaluation, const TableOption
   };
   const TableHeader header{
       "LAST STATE", {"TOPIC", "SUBSCRIPTION"}, {"EXPECTED", "FREED", "FROM OPEN LEDGER"}, {"FROM OPEN LEDGER"}};
-  return with_rows({"Deleted in the last 24 hours", header}, evaluation.removed, options, make_row);
+  const auto priority_of = [](const model::RemovedCursor&) { return Priority::kNormal; };
+  return with_rows({"Deleted in the last 24 hours", header}, evaluation.removed, options, priority_of, make_row);
 }
 
 std::size_t lines_in(const std::string& text) { return static_cast<std::size_t>(std::ranges::count(text, '\n')); }
 
-// Drops rows until the sections fit into `max_lines`. The section with the most rows above its minimum loses one first.
+// Drops the last row with this priority from the section that has the most of them. Returns false if there is none.
+bool drop_row(std::vector<Section>& sections, Priority priority) {
+  const auto count = [&](const Section& section) { return std::ranges::count(section.priorities, priority); };
+  auto& section = *std::ranges::max_element(sections.rbegin(), sections.rend(), {}, count);
+  if (count(section) == 0) return false;
+  const auto last = std::find(section.priorities.rbegin(), section.priorities.rend(), priority).base() - 1;
+  section.rows.erase(section.rows.begin() + (last - section.priorities.begin()));
+  section.priorities.erase(last);
+  return true;
+}
+
 std::string fit(std::vector<Section> sections, std::size_t max_lines, const TableOptions& options) {
-  const auto spare_rows = [](const Section& section) {
-    return section.rows.size() - std::min(section.rows.size(), section.min_rows);
-  };
   while (true) {
     std::string text;
     for (const auto& section : sections) text += text_of(section, options);
-    const auto longest = std::ranges::max_element(sections.rbegin(), sections.rend(), {}, spare_rows);
-    if (options.all || lines_in(text) <= max_lines || spare_rows(*longest) == 0) return text;
-    longest->rows.pop_back();
+    if (options.all || lines_in(text) <= max_lines) return text;
+    if (!drop_row(sections, Priority::kLow) && !drop_row(sections, Priority::kNormal)) return text;
   }
 }
 

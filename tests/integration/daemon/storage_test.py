@@ -45,10 +45,12 @@ def on_terminal(*arguments, **environment):
 
 def test_only_the_largest_healthy_topics_are_inspected():
     topics = [Consumed("large", 500 * MIB), Consumed("small", 5 * MIB),
-              *(Consumed(f"wide-partition-{i}", (9 if i == 3 else 8) * MIB) for i in range(10))]
+              *(Consumed(f"narrow-partition-{i}", size * MIB) for i, size in enumerate([8, 1, 7])),
+              *(Consumed(f"wide-partition-{i}", (2 if i == 3 else 1) * MIB) for i in range(20))]
     with Broker(topics) as broker:
         scan(broker.url)
-        assert [topic.local for topic in topics if broker.requests_to(topic_path(topic.local, "internalStats"))] == ["large", "wide-partition-3"]
+        assert [topic.local for topic in topics if broker.requests_to(topic_path(topic.local, "internalStats"))] == [
+            "large", "narrow-partition-0", "narrow-partition-2", "wide-partition-3"]
 
 
 def test_a_broker_without_topics_does_not_hide_unloaded_leaks():

@@ -126,7 +126,7 @@ TEST_CASE("at 80 columns a row keeps its sizes and its backlog age") {
   options.width = 80;
   const auto text = table_of(report_samples::evaluation_of({cursor}), options);
   line_with(text, {"idle (suspect)", "billing", " 9d ", ">= 30d", "1.0 kB", "0 B"});
-  CHECK(contains(text, topic + ": sizes measured 17m"));
+  CHECK(contains(text, "on " + topic + ": sizes measured"));
   CHECK(contains(text, "may still be needed"));
 }
 
@@ -165,7 +165,7 @@ TEST_CASE("the table for an empty cluster reports no findings") {
   CHECK(contains(text, "Evaluated 0 of 0 topics and partitions; 0 unknown."));
 }
 
-TEST_CASE("a truncated section shows the number of omitted rows") {
+TEST_CASE("a truncated section keeps the largest rows and each kind of warning") {
   std::vector<model::CursorVerdict> cursors;
   for (int i = 0; i < 30; ++i) {
     auto cursor =
@@ -173,9 +173,12 @@ TEST_CASE("a truncated section shows the number of omitted rows") {
     cursor.reclaimable_bytes = i;
     cursors.push_back(cursor);
   }
+  cursors[1].state = State::kStalled;
+  cursors[1].severity = model::Severity::kWarning;
   const auto evaluation = report_samples::evaluation_of(cursors);
   const auto text = table_of(evaluation, {});
-  CHECK(contains(text, "Subscriptions: 12 of 30 rows; --all lists everything"));
+  CHECK(contains(text, " s1 "));  // the only warning
+  CHECK(contains(text, "Subscriptions: 13 of 30 shown; --all lists everything"));
   CHECK(contains(text, " s29 "));
   CHECK_FALSE(contains(text, " s17 "));
   CHECK(contains(table_of(evaluation), " s0 "));

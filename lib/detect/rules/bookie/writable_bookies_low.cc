@@ -79,7 +79,8 @@ FailingTopics failing_topics(const model::Snapshot& snapshot, const results::Eva
 
 std::string summary_of(const Bookies& bookies, std::optional<std::int64_t> ensemble, const FailingTopics& failing) {
   if (failing.topics > 0)
-    return fmt::format("{} cannot create a ledger, including {}.", counted(failing.topics, "topic"), failing.first);
+    return fmt::format("{} cannot create a ledger{} {}.", counted(failing.topics, "topic"),
+                       failing.topics > 1 ? ", including" : ":", failing.first);
   const auto all = counted(bookies.all, "bookie");
   if (bookies.writable() < *ensemble) {
     return fmt::format("Only {} of {} can accept writes, but the ensemble size is {}.", bookies.writable(), all,
