@@ -49,14 +49,16 @@ std::optional<std::string> why_not_comparable(const model::Snapshot& snapshot, c
 }
 
 results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
-                          const results::TopicTotals& topics, std::vector<std::string>& not_seen) {
+                          const results::Evaluation& evaluation, std::vector<std::string>& not_seen) {
+  const auto& topics = evaluation.totals().topics;
+  const auto uncounted = uncounted_live_bytes(snapshot, evaluation);
   results::DiskUse disks;
   disks.capacity_bytes = capacity_of(snapshot);
   disks.used_bytes = rounded(cluster_usage(snapshot).value_or(0) * static_cast<double>(disks.capacity_bytes));
   disks.topic_bytes = topics.stored.total() + topics.extra_copies_bytes;
   std::size_t silent = 0;
   for (const auto& bookie : snapshot.bookies) {
-    const auto deleted = deleted_bytes_of(bookie, store);
+    const auto deleted = deleted_bytes_of(bookie, store, uncounted);
     silent += deleted ? 0U : 1U;
     if (deleted) disks.deleted_bytes = disks.deleted_bytes.value_or(0) + deleted->bytes;
     disks.deleted_is_estimate = disks.deleted_is_estimate || !deleted || deleted->estimated;
@@ -79,7 +81,7 @@ void account_for_disks(const model::Snapshot& snapshot, const history::TimeSerie
   if (const auto reason = why_not_comparable(snapshot, evaluation)) {
     storage.not_seen.push_back(fmt::format("Used disk space is not broken down: {}.", *reason));
   } else {
-    storage.disks = disk_use(snapshot, store, evaluation.totals().topics, storage.not_seen);
+    storage.disks = disk_use(snapshot, store, evaluation, storage.not_seen);
   }
 }
 

@@ -186,6 +186,20 @@ TEST_CASE("used disk space is topic data times the write quorum, deleted data an
   }
 }
 
+TEST_CASE("data written since the last garbage collection is not taken for deleted data") {
+  Bench bench;
+  bench.ns.write_quorum = 1;
+  bench.topic.total_bytes = 80'000;
+  auto& bookie = bench.add_bookie(0.93);
+  bookie.live_bytes = 2000;
+  bookie.logs.count = 9;
+  bookie.logs.written_bytes = 80'000;
+  bookie.logs.reclaimed_bytes = 0;
+  const auto evaluation = bench.poll(kStart);
+  CHECK(evaluation.storage.disks.value().deleted_bytes == 0);
+  for (const auto& finding : evaluation.findings) CHECK(finding.summary.find("compaction") == std::string::npos);
+}
+
 TEST_CASE("disks are not compared with topics if either is incomplete") {
   Bench bench;
   bench.ns.write_quorum = 2;

@@ -40,7 +40,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
   for (const auto& bookie : c.snapshot.bookies) {
     if (bookie.status != kReadOnly) continue;
     auto& finding = out.add_bookie_status(bookie);
-    finding.summary = summary_of(bookie) + compaction_hint(bookie, c.store);
+    finding.summary = summary_of(bookie) + compaction_hint(bookie, c);
     auto percent = usage_of(bookie);
     if (percent) *percent *= kPercent;
     std::optional<std::int64_t> writable;

@@ -112,13 +112,14 @@ void update_stored_bytes(const model::BookieView& bookie, GarbageState& state) {
   state.reclaimed_bytes = bookie.logs.reclaimed_bytes;
 }
 
-std::optional<DeletedBytes> deleted_bytes(const model::BookieView& bookie, const GarbageState& state) {
+std::optional<DeletedBytes> deleted_bytes(const model::BookieView& bookie, const GarbageState& state,
+                                          std::int64_t uncounted = 0) {
   if (!bookie.live_bytes) return std::nullopt;
   const auto live = *bookie.live_bytes;
   if (bookie.logs.total_bytes) return DeletedBytes{std::max(live, *bookie.logs.total_bytes) - live, false};
   const auto estimate = estimate_logs_bytes(bookie, live);
   if (!estimate && state.stored_bytes <= live) return std::nullopt;
-  return DeletedBytes{std::max({live, estimate.value_or(0), state.stored_bytes}) - live, true};
+  return DeletedBytes{std::max({live, estimate.value_or(0) - uncounted, state.stored_bytes}) - live, true};
 }
 
 // Tracks how long a bookie's entry logs have been at least half garbage. The timer restarts when the bookie restarts or
@@ -152,18 +153,28 @@ void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& 
   }
 }
 
-std::optional<DeletedBytes> deleted_bytes_of(const model::BookieView& bookie, const history::TimeSeriesStore& store) {
-  return deleted_bytes(bookie, kGarbage.load(store, bookie.name));
+std::int64_t uncounted_live_bytes(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+  const auto& topics = evaluation.totals().topics;
+  auto bytes = topics.stored.total() + topics.extra_copies_bytes;
+  for (const auto& bookie : snapshot.bookies) bytes -= std::min(bytes, bookie.live_bytes.value_or(0));
+  return bytes / std::max<std::int64_t>(1, std::ssize(snapshot.bookies));
 }
 
-std::string compaction_hint(const model::BookieView& bookie, const history::TimeSeriesStore& store) {
+std::optional<DeletedBytes> deleted_bytes_of(const model::BookieView& bookie, const history::TimeSeriesStore& store,
+                                             std::int64_t uncounted) {
+  return deleted_bytes(bookie, kGarbage.load(store, bookie.name), uncounted);
+}
+
+std::string compaction_hint(const model::BookieView& bookie, const ClusterContext& c) {
   const auto used = used_bytes_of(bookie);
   if (!used || !bookie.live_bytes || usage_of(bookie) < suspends_at(bookie)) return {};
-  const auto deleted = deleted_bytes_of(bookie, store);
+  const auto uncounted = uncounted_live_bytes(c.snapshot, c.evaluation);
+  const auto deleted = deleted_bytes_of(bookie, c.store, uncounted);
   if (deleted && is_most_of_used_space(bookie, static_cast<double>(deleted->bytes)))
     return " Most of the used space is deleted data that awaits compaction.";
   // The estimate misses data that was written before the bookie's last restart.
-  const auto max_deleted = std::min(max_logs_bytes(bookie), *used) - static_cast<double>(*bookie.live_bytes);
+  const auto max_deleted =
+      std::min(max_logs_bytes(bookie), *used) - static_cast<double>(*bookie.live_bytes + uncounted);
   if (bookie.logs.total_bytes || !is_most_of_used_space(bookie, max_deleted)) return {};
   return fmt::format(
       " Live data was only {} at the last garbage collection. If the rest is deleted data, force a compaction: {}",
@@ -172,10 +183,14 @@ std::string compaction_hint(const model::BookieView& bookie, const history::Time
 
 std::vector<Garbage> find_garbage(const ClusterContext& c) {
   std::vector<Garbage> found;
+  const auto uncounted = uncounted_live_bytes(c.snapshot, c.evaluation);
   for (const auto& bookie : c.snapshot.bookies) {
     const auto state = kGarbage.load(c.store, bookie.name);
-    const auto deleted = deleted_bytes(bookie, state);
+    const auto deleted = deleted_bytes(bookie, state, uncounted);
     if (state.since.ms == 0 || !deleted || !bookie.logs.reclaimed_bytes) continue;
+    // The timer is updated before the topics are known, so it can count new data as garbage.
+    const auto new_bytes = deleted_bytes(bookie, state)->bytes - deleted->bytes;
+    if (new_bytes > 0 && deleted->bytes < *bookie.live_bytes + new_bytes) continue;
     // Time during which the bookie is unreachable does not count toward the age of its garbage, because the bookie may
     // be reclaiming space.
     const auto since_ms = state.since.ms + c.snapshot.at_ms - state.updated_ms;

@@ -187,7 +187,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
       add_near_limit(c, bookie, fullest->first, fullest->second, finding);
       if (since_ms != 0) finding.since_ms = since_ms;
     }
-    finding.summary += compaction_hint(bookie, c.store);
+    finding.summary += compaction_hint(bookie, c);
     finding.evidence.emplace_back("reachable", bookie.reachable);
   }
 }

@@ -61,7 +61,8 @@ TEST_CASE("one poll tells deleted data from other uses of a full disk") {
     const auto deleted = detect::deleted_bytes_of(bench.bookie(), store);
     CHECK((deleted ? deleted->bytes : -kGb) == row.deleted_gb * kGb);
     if (deleted) CHECK(deleted->estimated != bench.bookie().logs.total_bytes.has_value());
-    const auto hint = detect::compaction_hint(bench.bookie(), store);
+    const history::History history;
+    const auto hint = detect::compaction_hint(bench.bookie(), {{}, {}, history, store, {}});
     CHECK((row.hint.empty() ? hint : hint.substr(0, row.hint.size())) == row.hint);
   }
 }
