@@ -18,6 +18,9 @@ bool suggests_secret(std::string key) {
   return std::ranges::any_of(kWords, [&](const char* word) { return key.find(word) != std::string::npos; });
 }
 
+// True for a URL that may have a user name or password, such as "postgres://user:password@host".
+bool has_credentials(const std::string& value) { return value.find('@', value.find("://")) != std::string::npos; }
+
 // Appends `text` and a terminating zero byte. A long text is cut between two UTF-8 characters.
 void append_field(std::string_view text, std::string& out) {
   auto size = std::min({text.size(), text.find('\0'), kMaxConsumerTextBytes});
@@ -42,7 +45,8 @@ std::string encode_consumer(const ConsumerIdentity& consumer) {
   // The keys that name the owner come first, so that the limit never drops them.
   for (const bool names_owner : {true, false}) {
     for (const auto& [key, value] : consumer.metadata) {
-      if ((std::ranges::count(kOwnerKeys, key) > 0) != names_owner || suggests_secret(key)) continue;
+      if ((std::ranges::count(kOwnerKeys, key) > 0) != names_owner || suggests_secret(key) || has_credentials(value))
+        continue;
       const auto start = out.size();
       append_field(key, out);
       append_field(value, out);

@@ -26,6 +26,7 @@ TEST_CASE("consumer metadata whose key suggests a secret is dropped") {
   ConsumerIdentity consumer;
   for (const auto* key : {"PASSWORD", "apiKey", "x-auth-token", "db.secret", "Credentials", "app"})
     consumer.metadata[key] = "value";
+  consumer.metadata["db.url"] = "postgres://user:word@db/orders";
   CHECK(stored(consumer).metadata == std::map<std::string, std::string>{{"app", "value"}});
 }
 
