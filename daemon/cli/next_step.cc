@@ -4,6 +4,7 @@
 #include <optional>
 #include <string_view>
 
+#include "report/overview.h"
 #include "report/text/display_text.h"
 #include "report/text/table_layout.h"
 
@@ -37,13 +38,21 @@ std::string next_step(const results::Evaluation& evaluation, bool requests_faile
     given.insert(command == "explain" ? given.begin() : given.end(), more.begin(), more.end());
     return "\n" + report::wrap(sentence, width) + wrapped_command(command, given, width);
   };
+  for (const auto& finding : evaluation.findings) {
+    const auto fact = std::ranges::find(finding.evidence, "command", &model::Evidence::value_type::first);
+    if (finding.rule != "reclaim_stuck" || fact == finding.evidence.end()) continue;
+    // The command is never wrapped, so that it can be pasted.
+    return "\n" + report::wrap("Next, force a compaction to free the deleted data:", width) + "  " +
+           report::escape_unprintable(std::get<std::string>(fact->second)) + "\n";
+  }
   bool can_plan = false;
+  // The plan skips a subscription that has only its last known state.
+  evaluation.for_each_subscription({.removable = true}, [&](const auto& one) { can_plan |= is_leftover(one.state); });
   std::optional<results::Subscription> largest;
-  evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& one) {
-    // The plan skips a subscription that has only its last known state.
-    can_plan = can_plan || (is_removable(one) && is_leftover(one.state));
-    if (!is_muted(one) && one.pinned_bytes.value_or(0) > (largest ? *largest->pinned_bytes : 0)) largest = one;
-  });
+  for (const auto& group : can_plan ? std::vector<results::Group>() : report::largest_first(evaluation)) {
+    const bool pins = group.pinned.pinned_bytes > 0 || group.worst.reclaimable_bytes > 0;
+    if (!largest && pins && !is_muted(group.worst)) largest = group.worst;
+  }
   if (can_plan)
     return suggest("plan", "Next, write a cleanup plan to review. This deletes nothing:", {{"--out", "plan.yaml"}});
   if (largest) {
@@ -58,8 +67,7 @@ std::string next_step(const results::Evaluation& evaluation, bool requests_faile
                    {{"", std::string(results::topic_of(*largest))}, {"", std::string(largest->cursor)}});
   }
   if (requests_failed) return suggest("check", "Next, find out why the data is incomplete:");
-  return suggest("serve",
-                 "Next, monitor the cluster to track how long subscriptions stay inactive:", {{"--state", "state"}});
+  return suggest("serve", "See docs/disk-full.md for each cause. Next, monitor the cluster:", {{"--state", "state"}});
 }
 
 }  // namespace tidemark::daemon

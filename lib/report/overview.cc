@@ -11,6 +11,7 @@
 
 #include "base/units.h"
 #include "detect/cursor/verdict.h"
+#include "detect/storage/topic_storage.h"
 #include "model/consumer_identity.h"
 
 namespace tidemark::report {
@@ -49,6 +50,22 @@ std::string names_text(const std::vector<Name>& names, std::size_t count) {
   return text;
 }
 
+// Returns a lower bound on what the subscription pins. An unloaded partition has no pinned bytes, because the size of
+// its last ledger is unknown. Its storage totals still have the rest of its slowest cursor's backlog.
+std::int64_t known_pinned_bytes(const results::Evaluation& evaluation, const results::Subscription& subscription) {
+  std::int64_t sum = 0;
+  for (const auto name : evaluation.partitions_of(subscription.topic)) {
+    const auto topic = evaluation.find_topic(name);
+    const auto* cursor = topic->find(subscription.cursor);
+    if (cursor == nullptr) continue;
+    const auto& stored = topic->totals.topics.stored;
+    const auto* slowest = detect::slowest_cursor(topic->cursors);
+    const bool holds_backlog = cursor->mark_delete && slowest != nullptr && slowest->mark_delete == cursor->mark_delete;
+    sum += cursor->pinned_bytes.value_or(holds_backlog ? stored.total() - stored.acknowledged() : 0);
+  }
+  return sum;
+}
+
 }  // namespace
 
 std::vector<results::Group> largest_first(const results::Evaluation& evaluation) {
@@ -60,13 +77,19 @@ std::vector<results::Group> largest_first(const results::Evaluation& evaluation)
     single.severity = subscription.severity;
     single.pinned.pinned_bytes = subscription.pinned_bytes;
     single.pinned.reclaimable_bytes = subscription.reclaimable_bytes;
+    single.pinned.pinned_complete = subscription.pinned_bytes && !has_partial_sums(subscription);
+    if (single.pinned.pinned_complete) return;
+    if (const auto known = known_pinned_bytes(evaluation, subscription); known > subscription.pinned_bytes.value_or(0))
+      single.pinned.pinned_bytes = known;
   };
   for (auto& [key, group] : results::find_groups(evaluation, results::with_findings(), add_single)) {
     if (group.members.total() == 1) add_single(group.worst);
     if (group.members.total() > 1) groups.push_back(std::move(group));
   }
   const auto size = [](const results::Group& group) {
-    return std::tuple(group.pinned.pinned_bytes, group.pinned.reclaimable_bytes, group.severity, group.members.total());
+    // On unloaded topics, the reclaimable bytes can be known although the pinned bytes are not.
+    const auto frees = group.pinned.reclaimable_bytes.value_or(0) + group.pinned.idle_reclaimable_bytes;
+    return std::tuple(group.pinned.pinned_bytes.value_or(frees), frees, group.severity, group.members.total());
   };
   std::ranges::sort(groups, [&](const auto& a, const auto& b) {
     if (size(a) != size(b)) return size(a) > size(b);

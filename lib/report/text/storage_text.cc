@@ -52,13 +52,14 @@ std::string disk_use_text(const results::DiskUse& disks) {
       fmt::format("All disks: {} of {} used. {} is topic data with all its copies", format_bytes(disks.used_bytes),
                   format_bytes(disks.capacity_bytes), format_bytes(disks.topic_bytes));
   if (disks.deleted_bytes) {
-    text += fmt::format(", {}{} is deleted data that awaits compaction", disks.deleted_is_estimate ? "about " : "",
-                        format_bytes(*disks.deleted_bytes));
+    text += fmt::format(", {}{} awaited compaction at the last garbage collection",
+                        disks.deleted_is_estimate ? "about " : "", format_bytes(*disks.deleted_bytes));
   }
   if (disks.remainder_bytes < 0)
-    return text + fmt::format(". That is {} more than the disks hold.", format_bytes(-disks.remainder_bytes));
-  return text +
-         fmt::format(", and {} is a remainder, such as indexes and other files.", format_bytes(disks.remainder_bytes));
+    return text + fmt::format(". These figures exceed the used space by {}, so some copies are overcounted.",
+                              format_bytes(-disks.remainder_bytes));
+  return text + fmt::format(", and {} is a remainder, such as indexes and newly deleted data.",
+                            format_bytes(disks.remainder_bytes));
 }
 
 std::string share_text(std::int64_t bytes, std::int64_t total) {

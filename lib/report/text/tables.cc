@@ -88,7 +88,9 @@ TableRow group_row(const results::Group& group, const TableOptions& options) {
   return row;
 }
 
-TableRow subscription_row(const results::Subscription& subscription, TimeMs now, const TableOptions& options) {
+TableRow subscription_row(const results::Group& single, TimeMs now, const TableOptions& options) {
+  const auto& subscription = single.worst;
+  const auto& pinned = single.pinned.pinned_bytes;
   const auto topic = subscription.partitions.count == 1 ? subscription.topic : results::topic_of(subscription);
   TableRow row;
   row.head = state_text(subscription);
@@ -98,7 +100,7 @@ TableRow subscription_row(const results::Subscription& subscription, TimeMs now,
   row.values = {age_text(subscription, now),
                 subscription.backlog_entries ? bound + std::to_string(*subscription.backlog_entries) : "-",
                 backlog_age_text(subscription.backlog_age_ms),
-                subscription.pinned_bytes ? bound + bytes_text(subscription.pinned_bytes) : "-",
+                (pinned && !single.pinned.pinned_complete ? ">= " : "") + bytes_text(pinned),
                 bytes_text(subscription.reclaimable_bytes)};
   // For most subscriptions without a consumer, the summary would only repeat the columns.
   const bool plain = is_consumerless(subscription.state) && !is_muted(subscription) &&
@@ -116,8 +118,8 @@ Section subscriptions_section(const results::Evaluation& evaluation, const Table
       "STATE", {"TOPIC", "SUBSCRIPTION"}, {"AGE", "BACKLOG", "BACKLOG AGE", "PINNED", "RECLAIMABLE"}, {"BACKLOG"}};
   if (narrow) header.names = {"SUBSCRIPTION"};
   const auto make_row = [&](const results::Group& group) {
-    auto row = group.members.total() > 1 ? group_row(group, options)
-                                         : subscription_row(group.worst, evaluation.at_ms, options);
+    auto row =
+        group.members.total() > 1 ? group_row(group, options) : subscription_row(group, evaluation.at_ms, options);
     if (narrow) {
       row.notes[0] = "on " + row.names[0] + (row.notes[0].empty() ? "" : ": ") + row.notes[0];
       row.names.erase(row.names.begin());

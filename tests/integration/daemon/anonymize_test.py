@@ -100,7 +100,7 @@ def renamed(value, forward, key=""):
     if key == "last_consumer" and value:  # only a replacement for its name remains
         value = {name: value[name] for name in ("name", "seen_ms")}
     if isinstance(value, dict):
-        return {name: renamed(item, forward, name) for name, item in value.items() if name not in ORIGIN | {"summary", "subject", "not_seen"}}
+        return {name: renamed(item, forward, name) for name, item in value.items() if name not in ORIGIN | {"summary", "subject", "not_seen", "command"}}
     if isinstance(value, list):
         return [renamed(item, forward, key) for item in value]
     if key in ("names", "cursors"):  # a comma-separated list, sorted by name

@@ -64,6 +64,16 @@ def test_a_broker_without_topics_does_not_hide_unloaded_leaks():
         assert not broker.requests_to(topic_path("orders", "(stats|internalStats)"))
 
 
+def test_an_unloaded_leak_is_ranked_by_its_closed_ledgers():
+    topics = [Topic("large", Subscription("export", backlog=190, idle_days=1), parked=True),
+              Topic("small", Subscription("report", backlog=20, idle_days=1), first_ledger=20)]
+    with Broker(topics) as broker:
+        broker.loaded = ["small"]
+        text = run("scan", broker.url, "--abandoned-after", "90d").out
+        assert re.search(r"RECLAIMABLE\n.* export .* >= 38.0 kB", text), text
+        assert "tidemark explain persistent://acme/shop/large export" in text
+
+
 def test_unconfirmed_empty_stats_rely_on_the_metadata(tmp_path):
     recording = str(tmp_path / "cluster.ndjson")
     with Broker([unloaded_leak(), Topic("busy", Subscription("live", backlog=120), first_ledger=20)]) as broker:

@@ -153,10 +153,12 @@ class Empty(WithBroker):
 
     def test_empty_from_the_start(self):
         self.broker.override(BROKER_STATS, body="{}")
+        self.broker.stats_seconds = 1  # the scan waits for one stats period
         result = scan(self.broker.url, "--strict")
         self.assertEqual(result.code, 4, result)
-        self.assertEqual(len(result.err.splitlines()), 1, result)
-        self.assertIn(self.broker.authority, result.err)
+        waiting, problem = result.err.splitlines()
+        self.assertIn("has not published its statistics yet", waiting)
+        self.assertIn(self.broker.authority, problem)
 
     def test_one_unloaded_topic_does_not_mark_the_broker_partial(self):
         with Daemon(self.broker.url) as daemon:
