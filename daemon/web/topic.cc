@@ -163,9 +163,7 @@ void write_partition(JsonWriter& json, const PollResult& poll, const Partition& 
   json.member("loaded", topic->loaded != model::Loaded::kUnknown ? std::optional(topic->loaded == model::Loaded::kYes)
                                                                  : std::nullopt);
   const auto& stored = topic->totals.topics.stored;
-  json.member("stored_bytes", topic->totals.topics.unknown_size == 0
-                                  ? std::optional(stored.total())
-                                  : std::nullopt);
+  json.member("stored_bytes", topic->totals.topics.unknown_size == 0 ? std::optional(stored.total()) : std::nullopt);
   json.member("pinned_bytes", shown.pinned.pinned_bytes);
   json.member("reclaimable_bytes", shown.pinned.reclaimable_bytes);
   json.member("last_confirmed", text_of(cursors.empty() ? std::nullopt : cursors.front().last_confirmed));

@@ -57,7 +57,8 @@ results::TopicTotals totals_of(const EvaluatedTopic& c) {
 results::TopicTraffic traffic_of(const model::TopicView& topic) {
   results::TopicTotals totals;
   add_traffic(topic, totals);
-  return {std::min(topic.total_bytes.value_or(0), kMaxTopicBytes), totals.published_bytes_per_second, totals.dispatched_bytes_per_second};
+  return {std::min(topic.total_bytes.value_or(0), kMaxTopicBytes), totals.published_bytes_per_second,
+          totals.dispatched_bytes_per_second};
 }
 
 }  // namespace tidemark::detect

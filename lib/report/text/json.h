@@ -19,8 +19,9 @@ void write_storage(formats::JsonWriter& json, const results::Evaluation& evaluat
 
 enum class HealthyCursors { kOmit, kInclude };
 
-// Returns the complete evaluation as {at_ms, cursors, findings, removed, storage, coverage}. The result of an `interrupted` scan
-// also has "partial": true. A cursor is healthy if its last known state is `ok`. `evaluation` must outlive the stream.
+// Returns the complete evaluation as {at_ms, cursors, findings, removed, storage, coverage}. The result of an
+// `interrupted` scan also has "partial": true. A cursor is healthy if its last known state is `ok`. `evaluation` must
+// outlive the stream.
 formats::JsonStream findings_stream(const results::Evaluation& evaluation, HealthyCursors healthy,
                                     bool interrupted = false);
 

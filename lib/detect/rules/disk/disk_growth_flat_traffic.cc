@@ -142,7 +142,9 @@ class GrowthAnalyzer {
     const auto copies = ns.write_quorum ? ns.write_quorum : snapshot_.defaults.write_quorum;
     const auto retention = model::retention_of(ns, snapshot_.defaults).value;
     if (!copies || *copies < 1 || !retention) return std::nullopt;
-    const auto rise = [&](StorageCause cause) { return *copies * part_growth(backlog_series(cause, name), stored, growth); };
+    const auto rise = [&](StorageCause cause) {
+      return *copies * part_growth(backlog_series(cause, name), stored, growth);
+    };
     ByCause causes{};
     const auto idle = rise(StorageCause::kIdle);
     // `idle_share` holds bytes until add_namespaces() converts it to a fraction.

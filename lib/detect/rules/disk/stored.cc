@@ -10,7 +10,8 @@ std::string acknowledged_series(std::string_view ns) { return "kept " + std::str
 
 std::string backlog_series(StorageCause cause, std::string_view ns) {
   // State files contain these names.
-  constexpr std::array<std::string_view, kBacklogCauses.size()> kNames{"pinned ", "paused ", "lagging ", "replication "};
+  constexpr std::array<std::string_view, kBacklogCauses.size()> kNames{"pinned ", "paused ", "lagging ",
+                                                                       "replication "};
   return std::string(kNames.at(static_cast<std::size_t>(cause))).append(ns);
 }
 
