@@ -256,6 +256,9 @@ def test_plan_equals_that_of_the_command(cluster, include):
     expected, actual = result.json(), cluster.api.get("plan", format="json", include=include)
     for entry in expected["remove"] + actual["remove"]:
         del entry["reason"]  # contains the age
+    # The two plans are made at different times, but the backlogs are weeks old.
+    expected_ages, ages = ([entry.pop("backlog_age_seconds") for entry in plan["remove"]] for plan in (expected, actual))
+    assert ages == pytest.approx(expected_ages, rel=0.001)
     assert actual == expected
     assert {entry["subscription"] for entry in actual["skipped"]} == ({"yearly"} if include else {"yearly", "hold"})
 
