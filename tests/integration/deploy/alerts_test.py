@@ -193,11 +193,13 @@ def test_unresponsive_brokers_make_the_snapshot_stale(stack, clusters):
 
 
 def test_faults_fire_and_resolve_after_repair(stack, clusters):
-    for name, (receiver, labels) in FAULT_ALERTS.items():
+    # The filling bookie also passes the limit, but Alertmanager inhibits that alert and then does not report its end.
+    alerts = {**FAULT_ALERTS, "TidemarkDiskNearLimit": ("platform", {"bookie": clusters.nearly_full.authority})}
+    for name, (receiver, labels) in alerts.items():
         stack.wait_delivered(receiver, name, pulsar_cluster="faulty", **labels)
     clusters.repair()
-    for name in FAULT_ALERTS:
-        stack.wait_resolved(name, pulsar_cluster="faulty")
+    for name, (_, labels) in alerts.items():
+        stack.wait_resolved(name, pulsar_cluster="faulty", **labels)
 
 
 @pytest.mark.parametrize("name", DEMO_ALERTS)
