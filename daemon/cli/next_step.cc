@@ -39,11 +39,11 @@ std::string next_step(const results::Evaluation& evaluation, bool requests_faile
     return "\n" + report::wrap(sentence, width) + wrapped_command(command, given, width);
   };
   for (const auto& finding : evaluation.findings) {
-    const auto fact = std::ranges::find(finding.evidence, "command", &model::Evidence::value_type::first);
-    if (finding.rule != "reclaim_stuck" || fact == finding.evidence.end()) continue;
+    const auto command = finding.evidence.get<std::string>("command");
+    if (finding.rule != "reclaim_stuck" || !command) continue;
     // The command is never wrapped, so that it can be pasted.
     return "\n" + report::wrap("Next, force a compaction to free the deleted data:", width) + "  " +
-           report::escape_unprintable(std::get<std::string>(fact->second)) + "\n";
+           report::escape_unprintable(*command) + "\n";
   }
   bool can_plan = false;
   // The plan skips a subscription that has only its last known state.
@@ -67,7 +67,9 @@ std::string next_step(const results::Evaluation& evaluation, bool requests_faile
                    {{"", std::string(results::topic_of(*largest))}, {"", std::string(largest->cursor)}});
   }
   if (requests_failed) return suggest("check", "Next, find out why the data is incomplete:");
-  return suggest("serve", "See docs/disk-full.md for each cause. Next, monitor the cluster:", {{"--state", "state"}});
+  std::vector<GivenArgument> state;
+  if (std::ranges::count(arguments.at("serve"), "--state", &GivenArgument::name) == 0) state = {{"--state", "state"}};
+  return suggest("serve", "See docs/disk-full.md for each cause. Next, monitor the cluster:", state);
 }
 
 }  // namespace tidemark::daemon

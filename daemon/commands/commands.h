@@ -16,7 +16,6 @@ struct ServeArguments {
   ConfigArguments common;
   bool enable_reload = false;
   std::string listen;
-  std::string state_path;
   std::string web_config_file;
 };
 int run(const ServeArguments& arguments);

@@ -15,7 +15,6 @@ namespace tidemark::daemon {
 int run(const ServeArguments& arguments) {
   auto common = arguments.common;
   if (!arguments.listen.empty()) common.sets.push_back("listen=" + arguments.listen);
-  if (!arguments.state_path.empty()) common.sets.push_back("state.path=" + arguments.state_path);
   if (!arguments.web_config_file.empty()) common.sets.push_back("web.config_file=" + arguments.web_config_file);
   auto settings = load_settings(common);
   if (!settings) return fail(settings.error());

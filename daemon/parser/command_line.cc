@@ -73,7 +73,8 @@ void add_config(CLI::App& command, ConfigArguments& common) {
 void add_filter(CLI::App& command, FilterArguments& filter) {
   add_tenant(command, filter.tenant);
   add_text(command, "--namespace", "TENANT/NS", filter.ns, "Include only this namespace");
-  add_text(command, "--topic", "TOPIC", filter.topic, "Include only this topic and its partitions");
+  add_text(command, "--topic", "TOPIC", filter.topic,
+           "Include only this topic; write a scalable one as topic://TENANT/NS/NAME");
 }
 
 // Must be added after --set, because CLI11 stores options in the order of their definition.
@@ -86,6 +87,12 @@ void add_abandoned_after(CLI::App& command, ConfigArguments& common) {
   command
       .add_option_function<std::string>("--abandoned-after", store, "Inactivity that counts as abandoned (default: 8d)")
       ->type_name("TIME");
+}
+
+CLI::Option* add_state(CLI::App& command, ConfigArguments& common,
+                       const char* help = "Use the history that `tidemark serve` saves in this directory") {
+  const auto store = [&common](const std::string& path) { common.sets.push_back("state.path=" + path); };
+  return command.add_option_function<std::string>("--state", store, help)->type_name("DIR");
 }
 
 void add_output(CLI::App& command, OutputArguments& output) {
@@ -109,7 +116,7 @@ void add_options(CLI::App& command, ServeArguments& serve) {
   add_tenant(command, serve.common.tenant);
   add_text(command, "--listen", "IP:PORT", serve.listen,
            "Address of the web UI, metrics and API (default: 0.0.0.0:10920)");
-  add_text(command, "--state", "DIR", serve.state_path, "Directory in which history is saved across restarts");
+  add_state(command, serve.common, "Directory in which history is saved across restarts");
   command.add_flag("--enable-reload", serve.enable_reload, "Allow reloads with POST /-/reload");
   add_text(command, "--web.config.file", "FILE", serve.web_config_file,
            "Prometheus web configuration file that enables TLS or authentication");
@@ -119,6 +126,7 @@ void add_options(CLI::App& command, ServeArguments& serve) {
 void add_options(CLI::App& command, ScanArguments& scan) {
   add_cluster(command, scan.common);
   add_prometheus(command, scan.common);
+  add_state(command, scan.common);
   add_filter(command, scan.filter);
   add_abandoned_after(command, scan.common);
   add_output(command, scan.output);
@@ -130,6 +138,7 @@ void add_options(CLI::App& command, ExplainArguments& explain) {
   command.add_option("subscription", explain.subscription, "Name of the subscription")->type_name("NAME")->required();
   add_cluster(command, explain.common);
   add_prometheus(command, explain.common);
+  add_state(command, explain.common);
   add_abandoned_after(command, explain.common);
 }
 
@@ -146,6 +155,7 @@ void add_options(CLI::App& command, PlanArguments& plan) {
   add_text(command, "--from", "FILE", plan.from.file, "Read a recording instead of a cluster")->excludes("--cluster");
   add_until(command, plan.from)->needs("--from");
   add_prometheus(command, plan.common)->excludes("--from");
+  add_state(command, plan.common)->excludes("--from");
   command
       .add_option("--include", plan.include, "Also list these protected kinds, for approval: dead-letter, replicated")
       ->type_name("KIND,...")
@@ -247,7 +257,7 @@ The web UI is at http://localhost:10920/, and the metrics are at /metrics.)");
   tidemark explain shop/orders/created billing http://localhost:8080
   tidemark explain shop/orders/created billing --config tidemark.yml
 
-With the daemon's configuration, explain uses the history in its state file.)");
+With --state or the daemon's configuration, explain uses the daemon's history.)");
   add(app.get_subcommand("plan"), R"(
   tidemark plan http://localhost:8080 --abandoned-after 30d --out plan.yaml
   tidemark plan http://localhost:8080 --topic shop/orders/payments --subscription old-export --out plan.yaml

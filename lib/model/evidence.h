@@ -1,9 +1,11 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <initializer_list>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -30,6 +32,15 @@ class Evidence {
   const_iterator end() const { return begin() + size(); }
   std::size_t size() const { return facts_ ? facts_->size() : 0; }
   bool empty() const { return size() == 0; }
+
+  // Returns the value with this name, or nullopt if there is none of type T.
+  template <class T>
+  std::optional<T> get(std::string_view name) const {
+    const auto* found = std::ranges::find(*this, name, &value_type::first);
+    const auto* value = found != end() ? std::get_if<T>(&found->second) : nullptr;
+    return value != nullptr ? std::optional(*value) : std::nullopt;
+  }
+  bool contains(std::string_view name) const { return std::ranges::count(*this, name, &value_type::first) > 0; }
 
   void push_back(value_type fact) { mutable_facts().push_back(std::move(fact)); }
   void emplace_back(std::string_view name, Fact fact) { mutable_facts().emplace_back(name, std::move(fact)); }
