@@ -176,8 +176,10 @@ Result<inventory::Filter> parse_filter(const FilterArguments& text) {
   if (filter.topic.empty()) return filter;
   if (filter.topic.find("://") == std::string::npos) filter.topic = "persistent://" + filter.topic;
   const auto name = model::parse_topic(filter.topic);
-  if (!name || !name->persistent) {
-    return Error{Errc::kConfig, "--topic: '" + text.topic + "' must have the form persistent://tenant/namespace/topic"};
+  if (!name || (name->domain != model::Domain::kPersistent && name->domain != model::Domain::kScalable)) {
+    return Error{Errc::kConfig,
+                 "--topic: '" + text.topic +
+                     "' must have the form persistent://tenant/namespace/topic, or topic://... if it is scalable"};
   }
   if (!filter.tenant.empty() && filter.tenant != name->tenant) {
     return contradiction("--tenant", filter.tenant, "--topic", text.topic);

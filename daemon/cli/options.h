@@ -43,7 +43,7 @@ struct OutputArguments {
 struct Recording {
   std::string file;
   std::optional<TimeMs> until;  // The replay ignores polls recorded after this time.
-  // If true, storage that no cursor retains (finding held_without_cursor) is reported regardless of its size.
+  // If true, storage that no cursor pins (finding held_without_cursor) is reported regardless of its size.
   bool report_all_held = false;
 };
 

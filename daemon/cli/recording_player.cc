@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "daemon/monitor/access_text.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "daemon/monitor/from_settings.h"
 #include "detect/evaluate.h"
@@ -38,6 +39,8 @@ class Player {
     inventory_ = std::make_unique<inventory::Inventory>(options_);
     model::Exchange version{0, model::Target::kBroker, "recording", "/admin/v2/brokers/version", 200, head.version};
     (void)inventory_->ingest(version);
+    if (const auto warning = version_warning(inventory_->state().topology.version()))
+      std::cerr << "tidemark: " << *warning << "\n";
     return {};
   }
 
@@ -75,7 +78,7 @@ class Player {
     end_poll();
     if (!current_poll_ms_) return no_polls_error();
     const auto& filter = options_.filter;
-    if (result_.evaluation.totals().topics.topics == 0 && !(filter.tenant + filter.ns + filter.topic).empty()) {
+    if (result_.evaluation.coverage.listed == 0 && !(filter.tenant + filter.ns + filter.topic).empty()) {
       const auto* text = ": no recorded topic matches --tenant, --namespace or --topic";
       return Error{Errc::kConfig, recording_.file + text};
     }

@@ -37,6 +37,7 @@ std::optional<Error> empty_scan_error(const inventory::Filter& filter, const Pol
   const auto unknown = [](const std::string& flag, const std::string& name) {
     return Error{Errc::kConfig, flag + ": '" + name + "' was not found in this cluster"};
   };
+  if (result.evaluation->coverage.listed > topics.topics) return std::nullopt;  // it has only topics of an unknown kind
   if (!filter.topic.empty()) return unknown("--topic", filter.topic);
   const auto has_namespace = [&](auto&& matches) {
     return std::any_of(snapshot.namespaces.begin(), snapshot.namespaces.end(),

@@ -17,6 +17,7 @@
 #include "daemon/monitor/access_text.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "daemon/server/web_config_watcher.h"
+#include "report/text/display_text.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -31,7 +32,7 @@ struct EndpointInfo {
 };
 
 // The admin API endpoints to report on, in output order.
-constexpr std::array<EndpointInfo, 15> kEndpoints{{
+constexpr std::array<EndpointInfo, 18> kEndpoints{{
     {Endpoint::kVersion, "broker version", "the newest Pulsar version is assumed"},
     {Endpoint::kRuntimeConfiguration, "broker configuration",
      "the default retention, TTL and subscription expiration are unknown"},
@@ -44,6 +45,9 @@ constexpr std::array<EndpointInfo, 15> kEndpoints{{
     {Endpoint::kPolicies, "namespace policies", "retention is unknown, so reclaimable bytes are not reported"},
     {Endpoint::kTopics, "topic list", "unloaded topics are not found"},
     {Endpoint::kPartitionedTopics, "list of partitioned topics", "the stale_topic_metadata rule cannot run"},
+    {Endpoint::kScalableTopics, "list of scalable topics", "unloaded scalable topics are not found"},
+    {Endpoint::kSegmentLayout, "scalable topic layout", "no subscription of a scalable topic can be removed"},
+    {Endpoint::kSegmentStats, "segment stats", "the subscriptions of scalable topics are unknown"},
     {Endpoint::kPartitions, "partitioned topic metadata",
      "missing partitions with the highest indexes are not detected"},
     {Endpoint::kInternalInfo, "topic internal info",
@@ -185,6 +189,8 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
   if (result.reached()) {
     std::cout << "  " << describe_access(state) << "\n";
     for (const auto& limit : access_limits(state)) std::cout << "  cannot see: " << limit << "\n";
+    for (const auto& gap : result.snapshot->not_seen) std::cout << "  " << report::escape_unprintable(gap) << "\n";
+    if (const auto warning = version_warning(result.snapshot->version)) std::cout << "  " << *warning << "\n";
   }
   int failures = 0;
   // If no request succeeded, all failures have one cause, such as a wrong CA. The broker's line below reports it.
@@ -192,6 +198,10 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
   const bool uses_broker_stats = running->inventory().options().scope.sees_loaded_topics();
   const auto unused_endpoint = uses_broker_stats ? Endpoint::kLoadedTopics : Endpoint::kBrokerStats;
   for (const auto& info : kEndpoints) {
+    // Before Pulsar 5, or with scalable topics disabled, their endpoints do not exist.
+    const auto* responses = check.observer.find(info.endpoint);
+    const bool optional = info.endpoint >= Endpoint::kScalableTopics && info.endpoint <= Endpoint::kSegmentStats;
+    if (optional && (responses == nullptr || responses->status == 404)) continue;
     if (lists_endpoints && info.endpoint != unused_endpoint && !state.access.lacks(info.endpoint))
       print_endpoint(info, check.observer, failures);
   }

@@ -55,8 +55,9 @@ int run(const ExplainArguments& arguments) {
   const auto topic = model::full_topic_name(arguments.topic);
   const auto filter = parse_filter({"", "", std::string(model::without_partition(topic))});
   if (!filter)
-    return fail(
-        Error{Errc::kConfig, "'" + arguments.topic + "' is not a persistent topic; use TENANT/NAMESPACE/TOPIC"});
+    return fail(Error{Errc::kConfig,
+                      "'" + arguments.topic +
+                          "' is not a persistent topic; use TENANT/NAMESPACE/TOPIC, or topic://... if it is scalable"});
   auto result = scan_once(*settings, *cluster, *filter);
   if (!result) {
     // The scan reports a missing topic as an error in --topic, an option that this command does not have.
@@ -67,7 +68,11 @@ int run(const ExplainArguments& arguments) {
   drop_bookie_problems(*result);
   for (const auto& line : result->problem_lines())
     std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
-  const auto found = result->evaluation->find_subscription(topic, arguments.subscription);
+  auto found = result->evaluation->find_subscription(topic, arguments.subscription);
+  // The scan includes the scalable topic only if the given topic has been migrated to it.
+  if (!found) found = result->evaluation->find_subscription(model::scalable_name_of(topic), arguments.subscription);
+  for (const auto& line : result->snapshot->not_seen)
+    std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
   if (!found) {
     result->problems.erase(kRestoreProblem);  // Only a failed broker request can hide a subscription.
     return fail(

@@ -46,6 +46,8 @@ Result<PlanInput> scan_cluster(const PlanArguments& command, const settings::Set
   drop_bookie_problems(*result);
   for (const auto& line : result->problem_lines())
     std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
+  for (const auto& line : result->snapshot->not_seen)
+    std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
   return PlanInput{result->snapshot, result->evaluation};
 }
 

@@ -33,8 +33,19 @@ std::vector<std::string> access_limits(const inventory::ClusterState& state) {
   return limits;
 }
 
+std::optional<std::string> version_warning(std::string_view version) {
+  constexpr model::Version kNewestTested{5, 0, 0};
+  const auto parsed = model::parse_version(version);
+  if (!parsed || model::Version{parsed->major, parsed->minor, 0} <= kNewestTested) return std::nullopt;
+  return fmt::format(
+      "Pulsar {} is newer than {}.{}, the newest tested version. Results may be incomplete; check for a "
+      "newer Tidemark.",
+      version, kNewestTested.major, kNewestTested.minor);
+}
+
 std::vector<std::string> access_notices(const inventory::ClusterState& state) {
   std::vector<std::string> notices;
+  if (const auto warning = version_warning(state.topology.version())) notices.push_back(*warning);
   if (state.access.is_per_topic())
     notices.push_back(describe_access(state) + "; `tidemark check` lists what it cannot see");
   // An admin API request can make a broker load an unloaded topic. Report such loads unless the user asked for them.

@@ -1,7 +1,9 @@
 #pragma once
 // Explains the access mode and the side effects of polling to the operator.
 
+#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "inventory/cluster_state.h"
@@ -16,5 +18,8 @@ std::vector<std::string> access_limits(const inventory::ClusterState& state);
 
 // The lines that a one-time command prints about per-topic access and about the topics that it loaded.
 std::vector<std::string> access_notices(const inventory::ClusterState& state);
+
+// Returns a warning if the major and minor Pulsar version are newer than those that the tests run on.
+std::optional<std::string> version_warning(std::string_view version);
 
 }  // namespace tidemark::daemon

@@ -9,6 +9,7 @@
 #include "base/log.h"
 #include "base/units.h"
 #include "collect/one_line.h"
+#include "daemon/monitor/access_text.h"
 
 namespace tidemark::daemon {
 
@@ -68,6 +69,13 @@ void PollLog::log_access(const PollResult& result) {
     log::info("poll", fmt::format("Selected access mode; `tidemark check` explains it. cluster={} mode={}", cluster_,
                                   name_of(access_)));
   }
+  const auto& not_seen = result.snapshot->not_seen;
+  // The sentences contain counts, so log them only when a kind of gap is added.
+  if (std::exchange(gaps_, not_seen.size()) < not_seen.size()) {
+    for (const auto& gap : not_seen) log::warning("poll", collect::one_line(gap) + " cluster=" + cluster_);
+  }
+  if (const auto warning = version_warning(result.snapshot->version); warning && !std::exchange(version_logged_, true))
+    log::warning("poll", *warning + " cluster=" + cluster_);
   const auto loads = result.snapshot->triggered_topic_loads;
   if (const auto added = loads - std::exchange(topic_loads_, loads); added > 0)
     log::info("poll", fmt::format("Requests caused topic loads. cluster={} topics={}", cluster_, added));

@@ -88,6 +88,7 @@ inline void write_subscription(JsonWriter& json, const results::Subscription& su
   json.member("backlog_age_seconds", backlog_age ? std::optional(*backlog_age / 1000) : std::nullopt);
   const auto& measured = subscription.measured_ms;
   json.member("size_age_seconds", measured ? std::optional((now - *measured) / 1000) : std::nullopt);
+  json.member("sizes_estimated", has_estimated_sizes(subscription));
   json.member("pinned_bytes", subscription.pinned_bytes.get());
   json.member("reclaimable_bytes", subscription.reclaimable_bytes.get());
 }

@@ -209,6 +209,7 @@ paths:
                     backlog_entries: 18400000
                     backlog_age_seconds: 1209000
                     size_age_seconds: null
+                    sizes_estimated: false
                     pinned_bytes: 700000000000
                     reclaimable_bytes: 32000000000
         "400": {$ref: "#/components/responses/BadRequest"}
@@ -855,6 +856,7 @@ components:
         age_is_estimate: {type: boolean, description: Part or all of the age is unconfirmed.}
         backlog_entries: *integer
         backlog_age_seconds: {type: [integer, "null"], description: A lower bound on the age of the oldest unacknowledged message on any partition.}
+        sizes_estimated: &estimated {type: boolean, description: "The pinned and reclaimable bytes are estimates, as on a scalable topic."}
         size_age_seconds: {type: [integer, "null"], description: The time since the sizes were measured. Null if they are current.}
         pinned_bytes: *integer
         reclaimable_bytes:
@@ -1029,6 +1031,7 @@ components:
         age_confirmed: {type: boolean, description: False if any part of the age is an estimate.}
         backlog_age_seconds: {type: [number, "null"], description: A lower bound on the age of the oldest unacknowledged message.}
         suspect: *suspect
+        sizes_estimated: *estimated
         measured_ms: {type: [integer, "null"], description: When the sizes were measured. Null if they are current.}
         evidence: {enum: [observed, bounded]}
         mark_delete: *position

@@ -22,7 +22,9 @@ bool has_no_policies(const Reply& reply) { return reply.status == 404 || reply.s
 
 bool reads_topic(const pulsar::FunctionConfig& function, std::string_view topic) {
   return std::ranges::any_of(function.inputs, [&](const auto& input) {
-    return input.is_pattern || model::without_partition(model::full_topic_name(input.topic)) == topic;
+    // A function keeps its configuration when its input topic is migrated, so the domain does not count.
+    return input.is_pattern ||
+           model::scalable_name_of(model::full_topic_name(input.topic)) == model::scalable_name_of(topic);
   });
 }
 

@@ -46,6 +46,11 @@ Names subscriptions_of(const TopicRemovals& removals) {
   return names;
 }
 
+// A sort key. On a scalable topic all positions are equal, so the size decides.
+std::pair<model::Position, std::int64_t> slowest_first(const PlannedCursor& cursor) {
+  return {cursor.mark_delete, cursor.segments.empty() ? 0 : -cursor.pinned_bytes.value_or(0)};
+}
+
 std::string retention_text(const model::Policy<model::Retention>& policy) {
   if (!policy.value) return "unknown";
   if (*policy.value == model::Retention{})
@@ -57,8 +62,7 @@ std::string retention_text(const model::Policy<model::Retention>& policy) {
 }
 
 bool has_fact(const model::CursorVerdict& verdict, std::string_view name) {
-  const auto found = std::ranges::find(verdict.evidence, name, &model::Evidence::value_type::first);
-  return found != verdict.evidence.end() && found->second != model::Fact(std::int64_t{0});
+  return verdict.evidence.get<std::int64_t>(name).value_or(0) != 0;
 }
 
 class Planner {
@@ -165,6 +169,8 @@ class Planner {
     if (cursor == nullptr || verdict.state == model::State::kUnknown)
       return candidate.skip("no recent broker response confirms that the subscription is still inactive");
     check(verdict, *topic, *cursor, candidate);
+    planned.segments = cursor->segments;
+    if (topic->scalable) candidate.add_risk(kScalableTopicRisk);
     planned.acked_entries = history::individually_acked_entries(topic->ledgers, *cursor);
     planned.position_ms = cursor->position_at_ms + snapshot_.clock_offset.count();
     candidate.age_confirmed = candidate.age_confirmed && !verdict.relies_on_estimate;
@@ -183,12 +189,15 @@ class Planner {
     candidate.skip(silence_objection(options_.silences, topic, cursor, snapshot_.at_ms));
     if (cursor.position_is_lower_bound)
       candidate.skip("the topic was not closed cleanly; load it with `pulsar-admin topics stats`, then plan again");
-    if (verdict.stale || !verdict.mark_delete) candidate.skip("the current mark-delete position is unknown");
+    if (topic.has_unseen_segments)
+      candidate.skip("not all segments of the topic were read; to load them, plan with --set poll.load_topics=true");
+    if (verdict.stale || (!verdict.mark_delete && cursor.segments.empty()))
+      candidate.skip("the current mark-delete position is unknown");
     if (!is_addressable(verdict.topic, verdict.cursor))
       candidate.skip("the topic or subscription name cannot be used safely in a URL");
     if (options_.require_metadata && topic.info_at_ms == 0)
       candidate.skip("the topic's internal-info could not be read, so it may be a shadow topic");
-    if (options_.require_metadata && topic.loaded == model::Loaded::kNo &&
+    if (options_.require_metadata && topic.loaded == model::Loaded::kNo && !topic.scalable &&
         !options_.lookups.contains(model::without_partition(topic.name))) {
       candidate.skip(
           "the topic is unloaded and may be the source of a shadow topic; to check that, run `tidemark plan` "
@@ -250,7 +259,7 @@ class Planner {
   std::set<const Candidate*> freeing_storage(std::map<std::string_view, TopicRemovals> topics) const {
     std::set<const Candidate*> needed;
     for (auto& [topic, removals] : topics) {
-      std::ranges::sort(removals, {}, [](const auto& entry) { return entry.second->mark_delete; });
+      std::ranges::sort(removals, {}, [](const auto& entry) { return slowest_first(*entry.second); });
       const auto freed = freed_in_order(snapshot_, evaluation_.find_view(topic),
                                         subscriptions_of<std::vector<std::string_view>>(removals));
       Freed from_here;
@@ -291,7 +300,7 @@ class Planner {
       return std::tuple(-of_owner[removal.owner], std::string_view(removal.owner),
                         -of_group[removal.owner][removal.group], std::string_view(removal.group),
                         -candidate.topic_reclaimable_bytes, std::string_view(removal.topic),
-                        removal.cursors.front().mark_delete, std::string_view(removal.subscription));
+                        slowest_first(removal.cursors.front()), std::string_view(removal.subscription));
     });
   }
 

@@ -25,6 +25,8 @@ namespace tidemark::cleanup {
 struct PlannedCursor {
   std::string topic;
   model::Position mark_delete;
+  // On a scalable topic, these replace the position, and `topic_created_ms` is that of the newest segment.
+  std::vector<model::SegmentCursor> segments;
   std::optional<TimeMs> topic_created_ms;  // tells the topic from one of the same name in another cluster
   bool unloaded = false;
   bool moved_by_ttl = false;       // message expiry keeps advancing the position
@@ -40,6 +42,11 @@ struct PlannedCursor {
   bool last_subscription = false;                   // this removal leaves the topic without subscriptions
   // Whether the broker then deletes the topic once it is inactive. Empty if unknown.
   std::optional<bool> topic_deleted = false;
+
+  // Returns "ledger:entry", or nullopt on a scalable topic.
+  std::optional<std::string> position_text() const {
+    return segments.empty() ? std::optional(model::to_string(mark_delete)) : std::nullopt;
+  }
 };
 
 // A subscription that is removed from all partitions of a topic, or from none.

@@ -90,10 +90,27 @@ std::optional<TimeMs> as_time(const std::string& text) {
   return time >= 0 && time < kYear10000 ? time : std::nullopt;
 }
 
+std::vector<model::SegmentCursor> read_segments(const YAML::Node& list) {
+  std::vector<model::SegmentCursor> segments;
+  for (const auto& entry : list) {
+    Fields fields(entry);
+    segments.push_back({.segment = fields.required("segment", as_count),
+                        .backlog_entries = fields.required("backlog_entries", as_count),
+                        .had_consumer = fields.required("had_consumer", as_flag)});
+    fields.finish({});
+  }
+  std::ranges::sort(segments, {}, &model::SegmentCursor::segment);
+  return segments;
+}
+
 PlannedCursor read_cursor(Fields& fields, std::string topic) {
   PlannedCursor cursor;
   cursor.topic = std::move(topic);
-  cursor.mark_delete = fields.required("position", model::parse_position);
+  if (model::is_scalable(cursor.topic)) {
+    cursor.segments = read_segments(fields.list("segments"));
+  } else {
+    cursor.mark_delete = fields.required("position", model::parse_position);
+  }
   const auto bytes = fields.optional("frees_bytes", as_count);
   const auto offloaded = fields.optional("frees_offloaded_bytes", as_count).value_or(0);
   cursor.frees = bytes ? Freed{*bytes, std::min(offloaded, *bytes), true} : kUnknownSize;
@@ -131,6 +148,8 @@ PlannedRemoval read_removal(const YAML::Node& node) {
   }
   for (const auto& cursor : removal.cursors) {
     if (!is_addressable(cursor.topic, removal.subscription)) reject(node, "the topic or subscription name is invalid");
+    if (model::is_scalable(cursor.topic) && (cursor.segments.empty() || cursor.topic != removal.topic))
+      reject(node, "a scalable topic needs 'segments', and has no 'partitions'");
     if (model::parse_topic(cursor.topic)->parent != removal.topic)
       reject(node, "'topic' must not name a single partition");
   }

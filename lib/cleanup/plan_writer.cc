@@ -39,8 +39,9 @@ std::optional<std::int64_t> oldest_backlog_seconds(const PlannedRemoval& removal
 }
 
 std::string yaml_fields(const PlannedCursor& cursor, std::string_view separator) {
-  std::vector<std::string> fields{"position: " + yaml_string(model::to_string(cursor.mark_delete)),
-                                  "frees_bytes: " + (cursor.frees.known ? std::to_string(cursor.frees.bytes) : "null")};
+  std::vector<std::string> fields;
+  if (const auto position = cursor.position_text()) fields.push_back("position: " + yaml_string(*position));
+  fields.push_back("frees_bytes: " + (cursor.frees.known ? std::to_string(cursor.frees.bytes) : "null"));
   if (cursor.frees.offloaded_bytes > 0) {
     fields.push_back(fmt::format("frees_bookie_bytes: {}", cursor.frees.bytes - cursor.frees.offloaded_bytes));
     fields.push_back(fmt::format("frees_offloaded_bytes: {}", cursor.frees.offloaded_bytes));
@@ -52,6 +53,11 @@ std::string yaml_fields(const PlannedCursor& cursor, std::string_view separator)
   if (cursor.moved_by_ttl) {
     fields.emplace_back("moved_by_ttl: true");
     fields.push_back("position_read: " + yaml_string(format_iso8601(cursor.position_ms)));
+  }
+  if (!cursor.segments.empty()) fields.emplace_back("segments:");
+  for (const auto& own : cursor.segments) {
+    fields.push_back(fmt::format("  - {{segment: {}, backlog_entries: {}, had_consumer: {}}}", own.segment,
+                                 own.backlog_entries, own.had_consumer));
   }
   return fmt::format("{}", fmt::join(fields, separator));
 }
@@ -101,7 +107,7 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
   json.member("owner", or_null(removal.owner));
   model::write_last_consumer(json, removal.last_consumer);
   json.member("group", removal.group);
-  json.member("mark_delete", model::to_string(cursor.mark_delete));
+  json.member("mark_delete", cursor.position_text());
   json.member("pinned_bytes", cursor.pinned_bytes);
   json.member("backlog_age_seconds", cursor.backlog_age_seconds);
   write_members(json, cursor.frees);

@@ -26,6 +26,7 @@ bool DisposableNames::contains(const model::CursorVerdict& verdict) {
 
 bool may_never_have_acknowledged(const model::Snapshot& snapshot, const model::TopicView& topic,
                                  const model::CursorView& cursor) {
+  if (topic.scalable) return std::ranges::none_of(cursor.segments, &model::SegmentCursor::had_consumer);
   if (cursor.acked_ranges > 0) return false;
   if (cursor.mark_delete_advanced_ms) return history::last_advance_was_expiry(cursor);
   // A topic load resets the time of the last advance, so look at the position instead. If it is inside a ledger that

@@ -18,6 +18,9 @@ inline constexpr std::string_view kFreesNothingRisk =
     "Removing it frees nothing. It may belong to an application that is scaled to zero.";
 inline constexpr std::string_view kNeverAcknowledgedRisk =
     "It may never have acknowledged a message, so its purpose may be to retain data.";
+inline constexpr std::string_view kScalableTopicRisk =
+    "A scalable topic reports no activity times, subscription properties or delayed messages, so none were checked. "
+    "The freed size is an estimate.";
 
 // Recognizes the subscription names that no client will use again. The evaluation must outlive it. Not thread-safe.
 class DisposableNames {

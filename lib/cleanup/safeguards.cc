@@ -47,11 +47,15 @@ bool is_addressable(std::string_view topic, std::string_view subscription) {
   }
   const auto name = model::parse_topic(topic);
   const auto path = std::string(topic) + "/";
-  return name && name->persistent && path.find("/./") == std::string::npos && path.find("/../") == std::string::npos;
+  // The broker passes a scalable subscription's name on to its segments in URLs of its own.
+  const bool supported = model::is_scalable(topic) ? subscription != "." && subscription != ".."
+                                                   : name && name->domain == model::Domain::kPersistent;
+  return name && supported && path.find("/./") == std::string::npos && path.find("/../") == std::string::npos;
 }
 
 std::optional<EmptiedTopic> emptied_topic(const model::Snapshot& snapshot, const model::TopicView& topic,
                                           const std::set<std::string_view>& removed) {
+  if (topic.scalable) return std::nullopt;  // brokers do not delete an inactive scalable topic
   const auto stays = [&](const model::CursorView& cursor) {
     return cursor.kind == model::CursorKind::kSubscription && !removed.contains(cursor.name);
   };

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <limits>
 #include <map>
+#include <numeric>
 
 #include "base/units.h"
+#include "retention/segments.h"
 #include "retention/view.h"
 
 namespace tidemark::cleanup {
@@ -37,7 +39,12 @@ std::vector<Freed> freed_in_order(const model::Snapshot& snapshot, const model::
   retention::Topic trimmed;
   trimmed.behavior = retention::trim_behavior_of(snapshot.version);
   std::vector<std::size_t> cursor_of;
-  if (!retention::fill_topic(snapshot, *view, trimmed, cursor_of)) return freed;
+  if (view->scalable) {
+    cursor_of.resize(view->cursors.size());
+    std::iota(cursor_of.begin(), cursor_of.end(), 0);
+  } else if (!retention::fill_topic(snapshot, *view, trimmed, cursor_of)) {
+    return freed;
+  }
   std::map<std::string_view, std::size_t> index;
   for (std::size_t i = 0; i < cursor_of.size(); ++i) index[view->cursors[cursor_of[i]].name] = i;
   std::vector<std::size_t> order;
@@ -46,8 +53,10 @@ std::vector<Freed> freed_in_order(const model::Snapshot& snapshot, const model::
     if (at == index.end()) return freed;
     order.push_back(at->second);
   }
-  const auto total = retention::freed_in_order(trimmed, order);
-  const auto offloaded = retention::freed_in_order(retention::offloaded_part(trimmed), order);
+  const auto total = view->scalable ? retention::freed_from_segments(snapshot, *view, order)
+                                    : retention::freed_in_order(trimmed, order);
+  const auto offloaded = view->scalable ? decltype(total)(order.size())
+                                        : retention::freed_in_order(retention::offloaded_part(trimmed), order);
   for (std::size_t i = 0; i < order.size(); ++i) {
     if (total[i]) freed[i] = {*total[i], offloaded[i].value_or(0), true};
   }

@@ -34,12 +34,8 @@ bool is_decode_error(const Error& error) {
 
 bool is_metadata(Endpoint endpoint) {
   return endpoint == Endpoint::kInternalInfo || endpoint == Endpoint::kSchemaMetadata ||
-         endpoint == Endpoint::kPartitions;
-}
-
-bool is_topic_policy(Endpoint endpoint) {
-  return endpoint == Endpoint::kTopicRetention || endpoint == Endpoint::kTopicTtl ||
-         endpoint == Endpoint::kTopicInactivity;
+         endpoint == Endpoint::kPartitions || endpoint == Endpoint::kSegmentLayout ||
+         endpoint == Endpoint::kSegmentStats;
 }
 
 // In the per-topic access modes, internal-info is sent together with the topic's other requests.
@@ -58,6 +54,8 @@ bool is_expected(const inventory::Request& request, int status) {
   const auto endpoint = request.endpoint;
   if (is_topic_policy(endpoint)) return status == 200 || inventory::means_no_topic_policy(status);
   if (endpoint == Endpoint::kFunctions) return status == 200 || pulsar::means_no_function_worker(status);
+  // A broker with scalableTopicsEnabled=false does not have this endpoint.
+  if (endpoint == Endpoint::kScalableTopics) return status == 200 || status == 404;
   if (normalized_status(endpoint, status) != 404) return status == 200;
   if (request.target == model::Target::kBookie) return endpoint != Endpoint::kBookieMetrics;
   return endpoint == Endpoint::kStats || endpoint == Endpoint::kInternalStats || is_metadata(endpoint);

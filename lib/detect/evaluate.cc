@@ -91,9 +91,10 @@ class TopicPass {
   void evaluate(std::size_t index, bool comparable) {
     auto view = topics_.view(index);
     const auto unpacked = walk_.observe(*view);
+    if (!view->segment_of.empty()) return;  // it is evaluated as a part of the scalable topic, which needs its history
     const auto writes = context_.store.writes();
     for (const auto* rule : all_rules()) {
-      if (rule->update_topic != nullptr) rule->update_topic(context_, *view);
+      if (rule->update_topic != nullptr && !view->scalable) rule->update_topic(context_, *view);
     }
     evaluator_.update_history(std::move(view), unpacked);
     const bool has_finding = evaluator_.run_rules(unpacked.topic);

@@ -20,6 +20,7 @@
 #include "model/lookup.h"
 #include "model/policies.h"
 #include "retention/reclaim.h"
+#include "retention/segments.h"
 #include "retention/view.h"
 
 namespace tidemark::detect {
@@ -86,15 +87,23 @@ void record_backlog_counter(const CursorContext& c, history::CursorHistory& hist
   history.compare_counter({at, *cursor.backlog_entries - (*c.pin.entries - acked), *c.pin.entries, acked}, in_flight);
 }
 
-std::shared_ptr<const model::Tie> tie_of(const TrimView& trim, const std::vector<std::size_t>& tied,
+// `tied` holds indices into `verdicts`.
+std::shared_ptr<const model::Tie> tie_of(const std::vector<std::size_t>& tied,
                                          std::span<const model::CursorVerdict> verdicts) {
   if (tied.size() < 2) return nullptr;
   auto tie = std::make_shared<model::Tie>();
   tie->count = tied.size();
   for (const auto i : tied) {
-    if (tie->cursors.size() < model::Tie::kMaxNames) tie->cursors.push_back(verdicts[trim.cursor_of[i]].cursor);
+    if (tie->cursors.size() < model::Tie::kMaxNames) tie->cursors.push_back(verdicts[i].cursor);
   }
   return tie;
+}
+
+// True if removing the slowest cursors frees nothing only because of the retention policy.
+bool is_kept_by_retention(retention::Topic topic) {
+  if (topic.retention == model::Retention{} || retention::slowest(topic).bytes != 0) return false;
+  topic.retention = model::Retention{};
+  return retention::slowest(topic).bytes > 0;
 }
 
 // Adds to the verdicts of a topic how much of their reclaimable bytes is in tiered storage.
@@ -140,7 +149,7 @@ void store_annotations(const history::SubscriptionAnnotations& annotations, hist
 
 void store_verdict(const CursorContext& c, const model::CursorVerdict& verdict, model::Severity severity,
                    history::CursorHistory& history) {
-  if (c.position_fresh && c.pin.bytes) {
+  if (c.pins_fresh && c.pin.bytes) {
     history.pin_bytes = c.pin.bytes;
     history.offloaded.pinned = c.pin.offloaded_bytes;
     history.pinned_bytes.add({c.snapshot.at_ms, *c.pin.bytes}, c.thresholds.abandoned_after);
@@ -210,6 +219,7 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
   for (const auto& cursor : cursors_) classify(cursor, result_.cursors.emplace_back());
   fill_protections();
   if (slowest_) fill_reclaimable();
+  if (topic_->scalable) estimate_reclaimable();
   const bool shadow = !slowest_ && protections_.is_shadow(*topic_);
   bool has_state_finding = false;
   for (auto& verdict : result_.cursors) {
@@ -220,7 +230,8 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
   }
   const auto* trim = slowest_ ? &trim_ : nullptr;
   const TopicContext context{snapshot_, *topic_, thresholds_, cursors_, result_.cursors, trim, topic_history, store_};
-  for (const auto* rule : all_rules()) {
+  // A topic rule is about one managed ledger and its limits, such as a quota. A scalable topic consists of several.
+  for (const auto* rule : topic_->scalable ? std::span<const Rule* const>() : all_rules()) {
     RuleOutput output{*rule, findings_, out_};
     if (rule->check_topic != nullptr) rule->check_topic(context, output);
   }
@@ -376,6 +387,42 @@ void TopicEvaluator::fill_inactive_bytes() {
     result_.cursors[trim_.cursor_of[inactive[i]]].freed_if_kept_bytes = if_kept[i];
 }
 
+// Does for a scalable topic what fill_reclaimable() does from ledgers and positions.
+void TopicEvaluator::estimate_reclaimable() {
+  auto& verdicts = result_.cursors;
+  const auto select = [&](const auto& predicate) {
+    std::vector<std::size_t> selected;
+    for (std::size_t i = 0; i < verdicts.size(); ++i) {
+      if (verdicts[i].kind != model::CursorKind::kReader && predicate(verdicts[i])) selected.push_back(i);
+    }
+    return selected;
+  };
+  const auto freed_by = [&](const std::vector<std::size_t>& removed) -> std::optional<std::int64_t> {
+    std::int64_t sum = 0;
+    for (const auto& step : retention::freed_from_segments(snapshot_, *topic_, removed)) {
+      if (!step) return std::nullopt;
+      sum += *step;
+    }
+    return sum;
+  };
+  const auto sized = select([](const auto& verdict) { return verdict.pinned_bytes.has_value(); });
+  if (sized.empty()) return;
+  const auto most = *std::ranges::max(verdicts, {}, &model::CursorVerdict::pinned_bytes).pinned_bytes;
+  const auto slowest = select([&](const auto& verdict) { return verdict.pinned_bytes == most; });
+  const auto inactive = select(results::could_be_removed);
+  const auto tie = tie_of(slowest, verdicts);
+  const auto by_slowest = freed_by(slowest);
+  const auto by_inactive = freed_by(inactive);
+  const auto by_removable = freed_by(select(model::is_removable));
+  for (auto& verdict : verdicts) verdict.topic_reclaimable_bytes = by_removable;
+  for (const auto i : sized) verdicts[i].reclaimable_bytes = 0;
+  for (const auto i : inactive) verdicts[i].topic_inactive_bytes = by_inactive;
+  for (const auto i : slowest) {
+    verdicts[i].reclaimable_bytes = by_slowest;
+    verdicts[i].tie = tie;
+  }
+}
+
 void TopicEvaluator::fill_reclaimable() {
   const auto verdict_at = [&](std::size_t i) -> model::CursorVerdict& { return result_.cursors[trim_.cursor_of[i]]; };
   std::vector<std::size_t> removable;
@@ -386,10 +433,15 @@ void TopicEvaluator::fill_reclaimable() {
     leftovers_.push_back(i);
     if (is_removable(verdict)) removable.push_back(i);
   }
-  const auto tie = tie_of(trim_, slowest_->cursors, result_.cursors);
-  for (const auto i : slowest_->cursors) {
-    auto& verdict = verdict_at(i);
+  auto slowest = slowest_->cursors;
+  for (auto& i : slowest) i = trim_.cursor_of[i];
+  const auto tie = tie_of(slowest, result_.cursors);
+  const auto is_inactive = [&](std::size_t i) { return is_consumerless(result_.cursors[i].state); };
+  const bool retained = std::ranges::any_of(slowest, is_inactive) && is_kept_by_retention(trim_.topic);
+  for (const auto i : slowest) {
+    auto& verdict = result_.cursors[i];
     if (verdict.mark_delete) verdict.reclaimable_bytes = slowest_->bytes;
+    if (retained && is_inactive(i)) verdict.evidence.emplace_back("kept_by_retention", true);
     verdict.tie = tie;
   }
   const auto together = retention::reclaimable_together(trim_.topic, removable);

@@ -46,6 +46,7 @@ class TopicEvaluator {
   void fill_protections();
   void fill_reclaimable();
   void fill_inactive_bytes();
+  void estimate_reclaimable();
   void fill_storage_owners();
 
   const model::Snapshot& snapshot_;

@@ -47,7 +47,7 @@ results::TopicTotals totals_of(const EvaluatedTopic& c) {
   totals.loaded = topic.loaded == model::Loaded::kYes ? 1 : 0;
   totals.empty = is_known_empty(topic) ? 1 : 0;
   const auto unknown = std::ranges::count(verdicts, model::State::kUnknown, &model::CursorVerdict::state);
-  totals.evaluated = history::newest_list(topic) != 0 && unknown == 0 ? 1 : 0;
+  totals.evaluated = history::newest_list(topic) != 0 && unknown == 0 && !topic.has_unseen_segments ? 1 : 0;
   totals.unsafe_expiration = std::ranges::any_of(verdicts, model::must_not_expire) ? 1 : 0;
   add_storage(c, totals);
   if (topic.loaded == model::Loaded::kYes) add_traffic(topic, totals);

@@ -199,7 +199,8 @@ void History::Walk::apply_exported(const model::TopicView& topic, const model::C
   history.handed_over = !exports.empty() && is_finding(exports.front().state);
   // Restoring a cursor's idle time requires its current position. Until that is read, restore only whether the cursor
   // was abandoned or unused.
-  if (!history.mark_delete || !cursor.mark_delete) return restore_state(history, exports.front());
+  const bool positioned = history.mark_delete && cursor.mark_delete;
+  if (!positioned && cursor.segments.empty()) return restore_state(history, exports.front());
   restore_activity(history, topic, cursor, exports, queried_ms);
   cursors.erase(cursor.name);
   if (cursors.empty()) topics.erase(of_topic);
@@ -249,6 +250,10 @@ History::OpenTopic History::Walk::observe(const model::TopicView& topic) {
     keep_bounds(history, topic, topic.cursors[i]);
     apply_exported(topic, topic.cursors[i], had_position, history);
     apply_backfill(topic, topic.cursors[i], history);
+    if (topic.scalable) legacy_.apply(topic, topic.cursors[i], history);
+    if (topic.segment_of.empty()) continue;
+    legacy_.add(topic, topic.cursors[i], history);
+    history.evaluated = false;  // its deletion is reported for the scalable topic
   }
   mark_removed(topic);
   return {open_, seen_};

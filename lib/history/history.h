@@ -16,6 +16,7 @@
 #include "history/clock.h"
 #include "history/cursor/cursor_history.h"
 #include "history/cursor/exported.h"
+#include "history/cursor/legacy_cursors.h"
 #include "history/encoding/topic_memory.h"
 #include "history/series/time_series_store.h"
 #include "history/tombstone_evictor.h"
@@ -102,6 +103,7 @@ class History {
     PackedTopic* current_ = nullptr;  // encoded history of the topic being updated; null if it is not stored
     Topic open_;
     std::vector<CursorHistory*> seen_;
+    LegacyCursors legacy_;
   };
 
   // Queues cursor activity times read back from Prometheus. They are applied once the cursor's position is known.

@@ -13,6 +13,7 @@
 #include "inventory/clock_offset.h"
 #include "inventory/ledgers/ledger_scan.h"
 #include "inventory/options.h"
+#include "inventory/scalable/scalable_topics.h"
 #include "inventory/topics/list_check.h"
 #include "inventory/topics/topic_cache.h"
 #include "inventory/topics/topic_policy_cache.h"
@@ -37,7 +38,8 @@ struct ClusterState {
   const Options options;
   Topology topology{options};
   TopicCache topics{options, topology};
-  TopicViews views;
+  ScalableTopics scalable{options, topics};
+  TopicViews views{scalable};
   LedgerScan ledger_scan{options};
   AccessDetector access{options, topology};
   SweepTimer sweep_timer;
@@ -49,6 +51,9 @@ struct ClusterState {
   TopicPolicyCache topic_policies;
   // The default subscription names of registered functions and sinks, by the request path that listed them.
   std::map<std::string, std::vector<std::string>> function_subscriptions;
+  // The topics in this poll's broker stats that have an unknown kind of name, counted by namespace, and one of them.
+  std::map<std::string, std::int64_t> unanalyzed_topics;
+  std::string unanalyzed_example;
 
   TimeMs now = 0;  // start of the current poll
   TimeMs previous_poll_ms = 0;

@@ -75,6 +75,8 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
       return with_names([&](auto names) { topology.ingest_namespaces(route.tenant, std::move(names)); });
     case Endpoint::kPartitionedTopics:
       return with_names([&](const auto& names) { state.list_check.ingest_partitioned(route.ns, names, state.now); });
+    case Endpoint::kScalableTopics:
+      return state.scalable.ingest(exchange, route);
     case Endpoint::kBookies:
       return if_decoded(pulsar::decode_bookies(exchange.body), [&](auto names) {
         state.bookies.expect(names);
@@ -130,6 +132,11 @@ Inventory::Inventory(Options options) : state_(std::move(options)) {
   if (!state_.options.replay) scheduler_.emplace(state_);
 }
 
+void Inventory::restore_topic(RestoredTopic topic) {
+  if (model::is_scalable(topic.name)) return state_.scalable.restore(std::move(topic));
+  state_.topics.restore(std::move(topic));
+}
+
 void Inventory::restore_bookie(const std::string& name, int status, TimeMs since_ms) {
   state_.topology.restore_bookie(name);
   state_.bookies.restore(name, status, since_ms);
@@ -142,6 +149,8 @@ void Inventory::begin_poll(TimeMs now) {
   state_.brokers.begin_poll(now);
   state_.namespace_loads.begin_poll(now);
   state_.topics.begin_poll(now);
+  state_.scalable.begin_poll(now);
+  state_.unanalyzed_topics.clear();
   state_.bookies.begin_poll(now);
   state_.ledger_scan.begin_poll(now);
 }
@@ -158,6 +167,7 @@ void Inventory::reconcile() {
   state_.brokers.assess();
   if (state_.brokers.stats_complete() || state_.infers_unloaded_topics()) state_.topics.mark_missing();
   if (scheduler_) ingester_.schedule_largest_topics();
+  state_.scalable.update(state_.access.is_per_topic());
   state_.topics.evict(state_.metadata_read_ms);
   state_.topics.limit_inspections();
   state_.new_topics += state_.topics.hand_over();
@@ -193,6 +203,7 @@ Result<void> Inventory::ingest(const model::Exchange& exchange, const pulsar::Ro
   if (route.endpoint == Endpoint::kTopics) return ingest_buffered_topic_list(*this, exchange, route);
   if (is_streamed(route.endpoint)) return ingest_buffered_broker_stats(*this, exchange);
   state_.brokers.record_timing(exchange, /*streamed=*/false);
+  if (pulsar::is_topic_policy(route.endpoint)) return state_.topic_policies.ingest(exchange, route);
   switch (route.endpoint) {
     case Endpoint::kStats:
     case Endpoint::kInternalStats:
@@ -212,12 +223,9 @@ Result<void> Inventory::ingest(const model::Exchange& exchange, const pulsar::Ro
       });
     case Endpoint::kSchemaMetadata:
       return state_.ledger_scan.ingest_schema(route.topic, exchange);
-    case Endpoint::kTopicRetention:
-    case Endpoint::kTopicTtl:
-    case Endpoint::kTopicInactivity:
-    case Endpoint::kTopicQuotas:
-    case Endpoint::kTopicCompaction:
-      return state_.topic_policies.ingest(exchange, route);
+    case Endpoint::kSegmentLayout:
+    case Endpoint::kSegmentStats:
+      return state_.scalable.ingest(exchange, route);
     default: {
       auto result = ingest_topology(state_, exchange, route);
       state_.topology.on_result(exchange, route, result.has_value());

@@ -26,7 +26,7 @@ class Inventory {
 
   // Call these before the first poll to restore saved state. Restored topics and bookies are assumed to exist until a
   // response shows otherwise.
-  void restore_topic(RestoredTopic topic) { state_.topics.restore(std::move(topic)); }
+  void restore_topic(RestoredTopic topic);
   void restore_bookie(const std::string& name, int status, TimeMs since_ms);
 
   void begin_poll(TimeMs now);

@@ -21,6 +21,7 @@ struct Filter {
   std::string tenant_name() const;
   bool matches_tenant(const std::string& name) const;
   bool matches_namespace(const std::string& name) const;
+  // Also true for the names under which `topic` can have data before or after a migration to a scalable topic.
   bool matches_topic(const std::string& name) const;
 };
 

@@ -1,12 +1,34 @@
 #include "inventory/snapshot_builder.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cassert>
 
+#include "base/units.h"
 #include "inventory/topics/assemble.h"
 
 namespace tidemark::inventory {
 namespace {
+
+void describe_unseen_topics(const ClusterState& state, const std::vector<std::string_view>& scalable,
+                            model::Snapshot& snapshot) {
+  snapshot.unanalyzed_topics = state.unanalyzed_topics;
+  std::int64_t unanalyzed = 0;
+  for (const auto& [ns, count] : state.unanalyzed_topics) unanalyzed += count;
+  if (unanalyzed > 0) {
+    snapshot.not_seen.push_back(
+        fmt::format("This version of Tidemark cannot analyze {} of an unknown kind, such as {}.",
+                    counted(unanalyzed, "topic"), state.unanalyzed_example));
+  }
+  const auto is_unseen = [&](auto name) { return state.scalable.has_unseen_segments(name); };
+  if (const auto example = std::ranges::find_if(scalable, is_unseen); example != scalable.end()) {
+    snapshot.not_seen.push_back(fmt::format(
+        "No broker reported all segments of {}, such as {}. Pulsar describes a segment only while it is loaded.{}",
+        counted(std::count_if(example, scalable.end(), is_unseen), "scalable topic"), *example,
+        state.options.load_topics ? "" : " To load and read them, add --set poll.load_topics=true."));
+  }
+}
 
 void add_topics(ClusterState& state, model::Snapshot& snapshot) {
   const AssembleContext context{state.now,
@@ -18,7 +40,10 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
                                 state.access.is_per_topic() ? std::optional(2 * snapshot.interval) : std::nullopt,
                                 state.infers_unloaded_topics()};
   const bool clocks_changed = state.clocks.release_changed();
-  state.views.reset(context);
+  auto scalable = state.scalable.finish_poll();
+  describe_unseen_topics(state, scalable, snapshot);
+  state.views.reset(context, std::move(scalable));
+  const bool only_scalable = model::is_scalable(state.options.filter.topic);
   auto& marks = snapshot.protection_marks;
   for (const auto& [path, subscriptions] : state.function_subscriptions) {
     for (const auto& name : subscriptions) marks.all.emplace("", model::Protection::kFunction, name);
@@ -27,7 +52,9 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
   const auto entries = state.topics.entries();
   assert(std::ranges::is_sorted(entries, {}, &TopicCacheEntry::name));
   for (auto* entry : entries) {
-    if (clocks_changed) entry->changed = true;
+    const bool is_segment = !state.scalable.topic_of_legacy(entry->name).empty();
+    if (only_scalable && !is_segment) continue;
+    if (clocks_changed || is_segment) entry->changed = true;
     if (found == snapshot.namespaces.end() || entry->ns != found->first) found = snapshot.namespaces.find(entry->ns);
     if (found != snapshot.namespaces.end()) {
       auto& ns = found->second;
@@ -36,8 +63,8 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
       if (entry->evaluated_here && entry->oversized) ++ns.oversized_topics;
     }
     if (!entry->evaluated_here) continue;
-    state.views.add(*entry);
-    if (entry->may_need_protection) marks.add(*state.views.peek(state.views.size() - 1));
+    const auto index = state.views.add(*entry);
+    if (entry->may_need_protection) marks.add(*state.views.peek(index));
   }
   snapshot.deferred_inspections = state.topics.deferred_inspections();
   for (auto& [name, ns] : snapshot.namespaces) ns.untracked_topics = ns.deleted ? 0 : state.topics.rejected_in(name);

@@ -34,9 +34,12 @@ bool Filter::matches_namespace(const std::string& name) const {
 }
 
 bool Filter::matches_topic(const std::string& name) const {
-  if (!topic.empty()) return name == topic || model::without_partition(name) == topic;
-  const auto parsed = model::parse_topic(name);
-  return parsed && ((tenant.empty() && ns.empty()) || matches_namespace(std::string(parsed->ns)));
+  if (topic.empty())
+    return (tenant.empty() && ns.empty()) || matches_namespace(std::string(model::without_domain(name)));
+  if (name == topic || model::without_partition(name) == topic) return true;
+  if (!model::is_scalable(topic) && name.starts_with("persistent://")) return false;
+  const auto segment = model::parse_segment(name);
+  return (segment ? segment->topic : model::scalable_name_of(name)) == model::scalable_name_of(topic);
 }
 
 Topology::Topology(const Options& options) : options_(options), brokers_{options.seed} {
@@ -103,7 +106,10 @@ void Topology::add_namespace_requests(std::vector<Request>& requests, const std:
   // The instance that reports cluster-wide findings needs every namespace policy to find the largest ensemble size.
   const bool owned = scope.owns_namespace(ns);
   if (owned || scope.reports_cluster()) add_request(requests, {Endpoint::kPolicies, {}, ns}, pulsar::policies_path(ns));
-  if (owned && scope.discovers()) add_request(requests, {Endpoint::kTopics, {}, ns}, pulsar::topics_path(ns));
+  if (!owned || !scope.discovers()) return;
+  add_request(requests, {Endpoint::kTopics, {}, ns}, pulsar::topics_path(ns));
+  if (has_scalable_topics())
+    add_request(requests, {Endpoint::kScalableTopics, {}, ns}, pulsar::scalable_topics_path(ns));
 }
 
 void Topology::add_partitioned_requests(std::vector<Request>& requests) {

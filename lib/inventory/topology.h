@@ -74,6 +74,7 @@ class Topology {
   const std::string& version() const { return version_; }
   // Whether the brokers support getEarliestTimeInBacklog, which Pulsar 2.10 added.
   bool reports_backlog_age() const { return model::parse_version(version_) >= model::Version{2, 10, 0}; }
+  bool has_scalable_topics() const { return model::parse_version(version_) >= model::Version{5, 0, 0}; }
   // The cluster label for metrics: the configured name, else the name that Pulsar reports, else "host:port". Once a
   // name is known, pin_label() freezes it so that time series keep their labels.
   std::string cluster() const;

@@ -139,6 +139,9 @@ inline bool has_partial_sums(const CursorVerdict& verdict) {
   return verdict.partitions.count > 1 && verdict.partitions.unsized;
 }
 
+// True if the pinned and reclaimable bytes are estimates, because the topic's segments report no ledgers.
+inline bool has_estimated_sizes(const CursorVerdict& verdict) { return is_scalable(verdict.topic); }
+
 // True if a merged subscription has a partition on which it is neither abandoned nor unused. A plan skips it then.
 inline bool is_partly_in_use(const CursorVerdict& verdict) {
   static const auto kInUse = StateSet::where([](State state) { return !is_leftover(state); });

@@ -1,6 +1,7 @@
 #include "model/names.h"
 
 #include <algorithm>
+#include <array>
 
 #include "base/text.h"
 #include "base/url.h"
@@ -9,7 +10,9 @@ namespace tidemark::model {
 namespace {
 
 constexpr std::string_view kPersistent = "persistent://";
-constexpr std::string_view kNonPersistent = "non-persistent://";
+constexpr std::string_view kSegment = "segment://";
+// In the order of Domain.
+constexpr std::array<std::string_view, 4> kDomains{kPersistent, "non-persistent://", kScalablePrefix, kSegment};
 constexpr std::string_view kPartition = "-partition-";
 
 void split_partition(std::string_view text, TopicName& name) {
@@ -29,27 +32,41 @@ void split_partition(std::string_view text, TopicName& name) {
 }  // namespace
 
 std::optional<TopicName> parse_topic(std::string_view text) {
+  const auto domain = std::ranges::find_if(kDomains, [text](auto prefix) { return text.starts_with(prefix); });
+  if (domain == kDomains.end()) return std::nullopt;
   TopicName name;
-  std::size_t start = 0;
-  if (text.starts_with(kPersistent)) {
-    start = kPersistent.size();
-  } else if (text.starts_with(kNonPersistent)) {
-    start = kNonPersistent.size();
-    name.persistent = false;
-  } else {
-    return std::nullopt;
-  }
+  name.domain = static_cast<Domain>(domain - kDomains.begin());
+  const auto start = domain->size();
   const auto tenant_end = text.find('/', start);
   if (tenant_end == std::string_view::npos || tenant_end == start) return std::nullopt;
   auto ns_end = text.find('/', tenant_end + 1);
   if (ns_end == std::string_view::npos || ns_end == tenant_end + 1 || ns_end + 1 == text.size()) return std::nullopt;
-  const auto v1_end = text.find('/', ns_end + 1);
+  const auto v1_end = name.domain < Domain::kScalable ? text.find('/', ns_end + 1) : std::string_view::npos;
   if (v1_end != std::string_view::npos && v1_end > ns_end + 1 && v1_end + 1 < text.size()) ns_end = v1_end;
   name.tenant = text.substr(start, tenant_end - start);
   name.ns = text.substr(start, ns_end - start);
   name.local = text.substr(ns_end + 1);
   split_partition(text, name);
   return name;
+}
+
+std::string_view without_domain(std::string_view topic) {
+  const auto end = topic.find("://");
+  return end == std::string_view::npos ? topic : topic.substr(end + 3);
+}
+
+std::string scalable_name_of(std::string_view topic) {
+  return std::string(kScalablePrefix).append(without_domain(without_partition(topic)));
+}
+
+std::optional<SegmentName> parse_segment(std::string_view text) {
+  if (!text.starts_with(kSegment)) return std::nullopt;
+  const auto id = parse_number<std::int64_t>(text.substr(text.rfind('-') + 1));
+  // The broker percent-encodes the topic's name in a segment's name, but leaves a plus sign as it is.
+  std::string topic(kScalablePrefix);
+  for (const char c : without_domain(text.substr(0, text.rfind('/')))) topic += c == '+' ? "%2B" : std::string(1, c);
+  if (!id || !parse_topic(topic)) return std::nullopt;
+  return SegmentName{urls::form_decode(topic), *id};
 }
 
 std::string_view without_partition(std::string_view topic) {
@@ -70,7 +87,9 @@ bool is_excluded_namespace(std::string_view ns) {
   return ns.starts_with("pulsar/") && ns.find(':') != std::string_view::npos;
 }
 
-bool is_excluded_topic(const TopicName& name) { return !name.persistent || is_excluded_namespace(name.ns); }
+bool is_excluded_topic(const TopicName& name) {
+  return name.domain == Domain::kNonPersistent || is_excluded_namespace(name.ns);
+}
 
 std::string full_topic_name(std::string_view name) {
   if (parse_topic(name)) return std::string(name);

@@ -9,9 +9,12 @@
 
 namespace tidemark::model {
 
+// The part of a topic name before "://". Pulsar 5 added scalable topics ("topic") and their segments.
+enum class Domain : std::uint8_t { kPersistent, kNonPersistent, kScalable, kSegment };
+
 // The parts of a topic name, as views into the parsed string.
 struct TopicName {
-  bool persistent = true;
+  Domain domain = Domain::kPersistent;
   std::string_view tenant;
   std::string_view ns;      // "tenant/namespace", or "tenant/cluster/namespace" for a V1 name
   std::string_view local;   // topic name after the namespace, including any "-partition-N"
@@ -19,12 +22,28 @@ struct TopicName {
   std::optional<int> partition;
 };
 
-// Parses "persistent://tenant/namespace/topic". Returns nullopt if invalid. `text` must outlive the result.
+// Parses "persistent://tenant/namespace/topic", or a name in another Domain. Returns nullopt if the name is invalid or
+// its domain is unknown. `text` must outlive the result.
 // Like Pulsar's TopicName, it reads a name with more slashes as V1: "persistent://a/b/c/d" is in the namespace "a/b/c".
 std::optional<TopicName> parse_topic(std::string_view text);
 
 // Returns the namespace of a topic as a view into its name, or an empty string if the name is invalid.
 inline std::string_view namespace_of(std::string_view topic) { return parse_topic(topic).value_or(TopicName{}).ns; }
+
+inline constexpr std::string_view kScalablePrefix = "topic://";
+inline bool is_scalable(std::string_view topic) { return topic.starts_with(kScalablePrefix); }
+
+// Returns "tenant/namespace/topic" for a name in any domain, even an unknown one.
+std::string_view without_domain(std::string_view topic);
+// Returns the name that a classic topic or its partitions have after a migration to a scalable topic.
+std::string scalable_name_of(std::string_view topic);
+
+struct SegmentName {
+  std::string topic;  // the scalable topic
+  std::int64_t id = 0;
+};
+// Parses "segment://tenant/namespace/topic/0000-7fff-ID". Returns nullopt for any other name.
+std::optional<SegmentName> parse_segment(std::string_view text);
 
 // Removes "-partition-N" from the end of a topic name, if present.
 std::string_view without_partition(std::string_view topic);

@@ -21,8 +21,7 @@ const NamespaceView& namespace_of(const Snapshot& snapshot, const TopicView& top
 const TopicPolicies& topic_policies_of(const Snapshot& snapshot, const TopicView& topic) {
   static const TopicPolicies kNone;
   if (snapshot.topic_policies.empty()) return kNone;
-  const auto name = parse_topic(topic.name);
-  const auto at = snapshot.topic_policies.find(name ? name->parent : std::string_view(topic.name));
+  const auto at = snapshot.topic_policies.find(without_partition(topic.classic_name()));
   return at != snapshot.topic_policies.end() ? at->second : kNone;
 }
 
@@ -109,7 +108,7 @@ Policy<std::int64_t> compaction_threshold_of(const Snapshot& snapshot, const Top
 
 Policy<std::int64_t> write_quorum_of(const Snapshot& snapshot, const TopicView& topic) {
   const auto& ns = namespace_of(snapshot, topic);
-  return first_of({}, ns, ns.write_quorum, snapshot.defaults.write_quorum);
+  return first_of(topic_policies_of(snapshot, topic).write_quorum, ns, ns.write_quorum, snapshot.defaults.write_quorum);
 }
 
 Policy<InactiveTopicPolicy> inactive_topic_policy_of(const Snapshot& snapshot, const TopicView& topic) {

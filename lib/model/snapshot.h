@@ -21,6 +21,7 @@
 #include "model/names.h"
 #include "model/position.h"
 #include "model/protection_marks.h"
+#include "model/segments.h"
 #include "model/stored_ledgers.h"
 
 namespace tidemark::model {
@@ -78,6 +79,10 @@ struct CursorView {
   double rate_out = 0;          // dispatch rate in messages per second
   std::string active_consumer;  // name of the active consumer of an Exclusive or Failover subscription
   bool replicated = false;
+  bool has_expired = false;  // the TTL has expired some of its messages since the topic was loaded
+
+  // Only on a scalable topic: the subscription's cursors on the segments that were seen, sorted by segment.
+  std::vector<SegmentCursor> segments;
 
   // Activity timestamps that the broker keeps in memory. A topic reload resets them.
   std::optional<TimeMs> flow_ms;
@@ -135,6 +140,7 @@ struct TopicPolicies {
   std::optional<std::int64_t> compaction_threshold_bytes;
   std::optional<BacklogQuota> quota;
   std::optional<InactiveTopicPolicy> inactive_topics;
+  std::optional<std::int64_t> write_quorum;
   bool retention_unknown = false;  // the request for the retention policy is pending or has failed
 
   bool operator==(const TopicPolicies&) const = default;
@@ -197,7 +203,17 @@ struct TopicView {
   bool dead_letter_producer = false;       // a client's dead-letter producer is connected
   bool terminated = false;                 // the topic accepts no more messages
 
+  // A scalable topic is one view for all its segments. It has no ledgers, and its cursors have no positions.
+  bool scalable = false;
+  bool has_unseen_segments = false;  // its sizes and backlogs are lower bounds, and it may have more subscriptions
+  std::string migrated_from;         // the classic topic that still holds its oldest segments; empty if there is none
+  // Set for that classic topic and its partitions: the name of the scalable topic, whose view includes this one.
+  std::string segment_of;
+
   std::vector<CursorView> cursors;
+
+  // The name under which the topic's policies and protection marks are stored. It may be that of a partition.
+  const std::string& classic_name() const { return migrated_from.empty() ? name : migrated_from; }
 };
 
 struct NamespaceView {
@@ -358,6 +374,9 @@ struct Snapshot {
   std::map<std::string, NamespaceView> namespaces;
   // Topic-level policies, keyed by topic name without "-partition-N".
   std::map<std::string, TopicPolicies, std::less<>> topic_policies;
+  // Topics in the broker stats that Tidemark cannot analyze, such as those of an unknown domain, counted by namespace.
+  std::map<std::string, std::int64_t> unanalyzed_topics;
+  std::vector<std::string> not_seen;  // one sentence for each kind of topic that could not be read, with the reason
   BrokerDefaults defaults;
   std::vector<BrokerView> brokers;
   std::vector<BookieView> bookies;

@@ -110,7 +110,7 @@ TrendQuery disk_query(const ClusterLabels& labels, const model::Snapshot& snapsh
 // Selects a topic metric once per topic, even if several replicas scraped it or the topic has just moved. With
 // exposeTopicLevelMetricsInPrometheus=false, each broker exports a namespace total instead.
 std::string per_topic(const ClusterLabels& labels, std::string_view metric) {
-  return fmt::format(R"((max by ({0},topic,partition) ({1}{{{2},topic=~"persistent://.+"}}) or )"
+  return fmt::format(R"((max by ({0},topic,partition) ({1}{{{2},topic=~"(persistent|segment)://.+"}}) or )"
                      R"(max by ({0},instance) ({1}{{{2},topic=""}})))",
                      labels.namespace_label, metric, labels.matchers);
 }
@@ -196,11 +196,11 @@ void add_count_queries(const ClusterLabels& labels, const model::Snapshot& snaps
     for (const auto& [name, policies] : snapshot.namespaces) names.insert(name);
     auto matcher = ns + "=~" + promql_any_of(names);
     if (!fits_in_url(matcher)) matcher = ns + R"(!="")";
-    // A subscription to a partitioned topic counts once, and is connected if any partition has a consumer.
+    // A subscription counts once for all partitions or segments, and is connected if any of them has a consumer.
     add(ns,
-        fmt::format(
-            R"(max by ({},parent,subscription) (label_replace({},"parent","$1","topic","(.+?)(-partition-[0-9]+)?")))",
-            ns, consumer_counts(labels, matcher)),
+        fmt::format(R"(max by ({},parent,subscription) (label_replace({},"parent","$1$2","topic",)"
+                    R"re("segment(://.+)/[^/]+|(?:persistent)?(.+?)(?:-partition-[0-9]+)?")))re",
+                    ns, consumer_counts(labels, matcher)),
         &TrendBackfill::namespace_counts);
   }
   for (const auto& topics : counted_topics(idle_topics)) {

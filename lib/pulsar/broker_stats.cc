@@ -38,6 +38,8 @@ void or_blocked(BrokerStatsSubscription& self, const Scalar& value) {
   self.blocked_on_unacked = value.as_bool().value_or(false) || self.blocked_on_unacked;
 }
 
+void set_expired(BrokerStatsSubscription& self, const Scalar& value) { self.has_expired = value.as_real() > 0; }
+
 void earliest_connected(BrokerStatsSubscription& self, const Scalar& value) {
   const auto text = value.as_text();
   const auto at = text ? parse_iso8601(*text) : std::nullopt;
@@ -59,6 +61,7 @@ const Shape<BrokerStatsSubscription>& bulk_subscription_shape() {
         .value<&S::acked_ranges>("totalNonContiguousDeletedMessagesRange")
         .value<&S::unacked_messages>("unackedMessages")
         .set<or_blocked>("blockedSubscriptionOnUnackedMsgs")
+        .set<set_expired>("msgRateExpired")
         .value<&S::rate_out>("msgRateOut");
     return fields;
   }();
@@ -126,7 +129,7 @@ formats::MemberSplitter split_broker_stats(std::size_t max_topic_bytes, formats:
   return {kTopicDepth,
           max_topic_bytes,
           std::move(sink),
-          {.key_prefixes = {"persistent://", "non-persistent://"}, .name_map_member = "subscriptions"}};
+          {.key_prefixes = {"persistent://", "non-persistent://", "segment://"}, .name_map_member = "subscriptions"}};
 }
 
 formats::MemberSplitter split_loaded_topics(formats::MemberSplitter::Sink sink) {

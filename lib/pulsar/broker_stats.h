@@ -31,6 +31,7 @@ struct BrokerStatsSubscription {
   std::int64_t acked_ranges = 0;  // totalNonContiguousDeletedMessagesRange in the response
   std::int64_t unacked_messages = 0;
   bool blocked_on_unacked = false;  // true if the subscription or any of its consumers is blocked
+  bool has_expired = false;  // msgRateExpired, which keeps its value from the last expiry until the topic is unloaded
   double rate_out = 0;
 
   bool operator==(const BrokerStatsSubscription&) const = default;
@@ -60,6 +61,7 @@ struct SkippedTopics {
 };
 
 // Decodes one topic. `raw_name` is its JSON-escaped key and `object` its JSON object. Errors name the topic.
+// The response of Endpoint::kSegmentStats has the same form, but no publish counters.
 Result<BrokerStatsTopic> decode_broker_stats_topic(std::string_view raw_name, std::string_view object);
 
 // Decodes one topic with simdjson. Returns nullopt if the topic is malformed or unusual, for example if a rate is NaN.

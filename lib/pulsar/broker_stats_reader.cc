@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/units.h"
+#include "model/names.h"
 
 namespace tidemark::pulsar {
 
@@ -78,8 +79,10 @@ Result<void> BrokerStatsReader::ingest(std::span<const std::string> path, std::s
   // lost if an earlier part of the response was malformed.
   if (path.back().starts_with("non-persistent://")) return {};
   if (try_ingest_fast(path, item)) return {};
-  auto topic = content_ == BrokerStatsContent::kNames ? decode_broker_stats_name(path.back())
-                                                      : decode_broker_stats_topic(path.back(), item);
+  // A topic of an unknown domain can have any statistics. Pass on its name, so that it is counted and recorded.
+  const bool unknown = path.back().find("://") != std::string::npos && !model::parse_topic(path.back());
+  auto topic = content_ == BrokerStatsContent::kNames || unknown ? decode_broker_stats_name(path.back())
+                                                                 : decode_broker_stats_topic(path.back(), item);
   if (!topic) {
     ++rejected_;
     note_skipped(path.back());

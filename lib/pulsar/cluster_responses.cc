@@ -291,6 +291,12 @@ Result<void> decode_topic_policy(Endpoint endpoint, std::string_view body, model
     if (none) return {};
     return read_shape(name_of(endpoint), body, inactive_topic_shape(), policies.inactive_topics.emplace());
   }
+  if (endpoint == Endpoint::kTopicPersistence) {
+    using P = model::TopicPolicies;
+    static const auto shape = Shape<P>().value<&P::write_quorum>("bookkeeperWriteQuorum");
+    policies.write_quorum.reset();
+    return none ? Result<void>{} : read_shape(name_of(endpoint), body, shape, policies);
+  }
   policies.quota.reset();
   if (none) return {};
   QuotaMap quotas;

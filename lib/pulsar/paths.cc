@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/text.h"
 #include "base/url.h"
 #include "model/names.h"
 
@@ -57,7 +58,7 @@ std::string path_under(std::string_view topic, std::string_view kind, std::strin
   const auto slash = rest.find('/');
   for (const auto part : {name->tenant, rest.substr(0, slash), rest.substr(slash + 1)})
     path.append("/").append(encode(part));
-  return path.append("/").append(resource);
+  return resource.empty() ? path : path.append("/").append(resource);
 }
 
 using Parts = std::vector<std::string_view>;
@@ -92,6 +93,9 @@ constexpr auto kEndpoints = std::to_array<EndpointNames>({
     {Endpoint::kPolicies, "policies"},
     {Endpoint::kTopics, "topics"},
     {Endpoint::kPartitionedTopics, "partitioned_topics"},
+    {Endpoint::kScalableTopics, "scalable_topics"},
+    {Endpoint::kSegmentLayout, "segment_layout"},
+    {Endpoint::kSegmentStats, "segment_stats"},
     {Endpoint::kBrokerStats, "broker_stats", "/admin/v2/broker-stats/topics"},
     {Endpoint::kLoadedTopics, "loaded_topics", "/admin/v2/broker-stats/bookieops"},
     {Endpoint::kStats, "stats", {}, "stats"},
@@ -103,6 +107,7 @@ constexpr auto kEndpoints = std::to_array<EndpointNames>({
     {Endpoint::kTopicRetention, "topic_retention", {}, "retention"},
     {Endpoint::kTopicTtl, "topic_ttl", {}, "messageTTL"},
     {Endpoint::kTopicInactivity, "topic_inactivity", {}, "inactiveTopicPolicies"},
+    {Endpoint::kTopicPersistence, "topic_persistence", {}, "persistence"},
     {Endpoint::kTopicQuotas, "topic_quotas", {}, "backlogQuotaMap"},
     {Endpoint::kTopicCompaction, "topic_compaction", {}, "compactionThreshold"},
     {Endpoint::kBookies, "bookies", "/admin/v2/bookies/all"},
@@ -152,9 +157,21 @@ Route parse_schemas(const Parts& parts) {
   return route;
 }
 
+// Parses "scalable/<tenant>/<namespace>[/<topic>[/segments/<ID>/stats]]".
+Route parse_scalable(const Parts& parts) {
+  if (parts.size() < 3) return {};
+  if (parts.size() == 3) return in_namespace(Endpoint::kScalableTopics, parts, 3);
+  auto route = topic_route(Endpoint::kSegmentLayout, std::string(model::kScalablePrefix) + join(parts, 1, 4));
+  if (parts.size() == 4 || route.topic.empty()) return route;
+  const bool is_stats = parts.size() == 7 && parts[4] == "segments" && parts[6] == "stats";
+  const auto segment = is_stats ? parse_number<std::int64_t>(parts[5]) : std::nullopt;
+  return segment ? Route{Endpoint::kSegmentStats, route.tenant, route.ns, route.topic, *segment} : Route{};
+}
+
 Route parse_v2(const Parts& parts) {
   const auto kind = parts[0];
   if (kind == "persistent" || kind == "non-persistent") return parse_domain(parts, 2);
+  if (kind == "scalable") return parse_scalable(parts);
   if (kind == "brokers") return parse_brokers(parts);
   if (kind == "namespaces") {
     if (parts.size() == 2) return {Endpoint::kNamespaces, model::decode_cursor_name(parts[1])};
@@ -208,6 +225,10 @@ std::string topics_path(std::string_view ns) { return namespace_path("persistent
 std::string partitioned_topics_path(std::string_view ns) {
   return namespace_path("persistent", ns) + "/partitioned?includeSystemTopic=true";
 }
+std::string scalable_topics_path(std::string_view ns) { return namespace_path("scalable", ns); }
+std::string segment_stats_path(std::string_view topic, std::int64_t segment) {
+  return topic_resource_path(topic, "segments/" + std::to_string(segment) + "/stats");
+}
 std::string stats_path(std::string_view topic) { return topic_path(topic, Endpoint::kStats); }
 std::string stats_with_earliest_path(std::string_view topic) {
   return topic_path(topic, Endpoint::kStats).append("?").append(kEarliest);
@@ -232,6 +253,7 @@ std::string functions_path(std::string_view ns, bool sinks) {
 bool requests_sinks(std::string_view functions_path) { return functions_path.starts_with(kSinks); }
 std::string schema_metadata_path(std::string_view topic) { return path_under(topic, "schemas", "metadata"); }
 std::string topic_resource_path(std::string_view topic, std::string_view resource) {
+  if (model::is_scalable(topic)) return path_under(topic, "scalable", resource);
   return path_under(topic, topic.starts_with("non-") ? "non-persistent" : "persistent", resource);
 }
 std::string ledger_list_path() { return std::string(kLedgerList) + "?print_metadata=true&decode_meta=true"; }

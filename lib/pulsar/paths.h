@@ -2,6 +2,7 @@
 // Builds and parses the paths of all broker and bookie requests. Endpoints that modify the cluster are deliberately
 // absent. Builders that take a topic return an empty string for an invalid name. All functions are thread-safe.
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,6 +19,9 @@ enum class Endpoint {
   kPolicies,           // policies of a namespace
   kTopics,             // topics of a namespace
   kPartitionedTopics,  // partitioned topics of a namespace
+  kScalableTopics,     // scalable topics of a namespace (Pulsar 5)
+  kSegmentLayout,      // segments of a scalable topic
+  kSegmentStats,       // statistics of one segment; the request loads it
   kBrokerStats,
   kLoadedTopics,  // pending BookKeeper operations per topic; a cheap list of the topics that a broker has loaded
   kStats,
@@ -26,10 +30,11 @@ enum class Endpoint {
   kPartitions,      // partition count of a topic
   kSchemaMetadata,  // schema ledgers of a topic; Pulsar 4.0+
   kFunctions,       // functions or sinks of a namespace
-  // The next five are topic-level policies. Quotas and compaction thresholds are only read from recordings.
+  // The next six are topic-level policies. Quotas and compaction thresholds are only read from recordings.
   kTopicRetention,
   kTopicTtl,
   kTopicInactivity,
+  kTopicPersistence,
   kTopicQuotas,
   kTopicCompaction,
   kBookies,
@@ -51,7 +56,13 @@ struct Route {
   std::string tenant = {};
   std::string ns = {};
   std::string topic = {};
+  std::int64_t segment = 0;  // for kSegmentStats
 };
+
+// True for the endpoints of topic-level policies.
+inline bool is_topic_policy(Endpoint endpoint) {
+  return endpoint >= Endpoint::kTopicRetention && endpoint <= Endpoint::kTopicCompaction;
+}
 
 // Returns the route of a request about `topic`. Its endpoint is kOther if the name is invalid.
 Route topic_route(Endpoint endpoint, std::string_view topic);
@@ -68,6 +79,9 @@ std::string policies_path(std::string_view ns);
 // Path that lists a namespace's topics, including system topics.
 std::string topics_path(std::string_view ns);
 std::string partitioned_topics_path(std::string_view ns);
+std::string scalable_topics_path(std::string_view ns);
+std::string segment_stats_path(std::string_view topic, std::int64_t segment);
+// Path of topic stats. The request loads the topic, or all segments of a scalable topic.
 std::string stats_path(std::string_view topic);
 // Path of topic stats with getEarliestTimeInBacklog=true (Pulsar 2.10+). The broker reads one entry per subscription.
 std::string stats_with_earliest_path(std::string_view topic);

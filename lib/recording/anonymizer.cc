@@ -76,6 +76,8 @@ std::string Anonymizer::path(std::string_view path) {
   const auto route = pulsar::parse_path(path);
   const auto topic = [&] { return names_.replace(NameKind::kTopic, route.topic); };
   const auto ns = [&] { return names_.replace(NameKind::kNamespace, route.ns); };
+  if (is_topic_policy(route.endpoint))
+    return pulsar::topic_path(topic(), route.endpoint, pulsar::policy_query_of(path));
   switch (route.endpoint) {
     case Endpoint::kBrokers: {
       constexpr std::string_view kBrokers = "/brokers/";
@@ -92,12 +94,10 @@ std::string Anonymizer::path(std::string_view path) {
       return pulsar::topics_path(ns());
     case Endpoint::kPartitionedTopics:
       return pulsar::partitioned_topics_path(ns());
-    case Endpoint::kTopicRetention:
-    case Endpoint::kTopicTtl:
-    case Endpoint::kTopicInactivity:
-    case Endpoint::kTopicQuotas:
-    case Endpoint::kTopicCompaction:
-      return pulsar::topic_path(topic(), route.endpoint, pulsar::policy_query_of(path));
+    case Endpoint::kScalableTopics:
+      return pulsar::scalable_topics_path(ns());
+    case Endpoint::kSegmentStats:
+      return pulsar::segment_stats_path(topic(), route.segment);
     case Endpoint::kFunctions:  // the namespace must still match the names of the functions' subscriptions
       return pulsar::functions_path(names_.replace(NameKind::kCursor, route.ns), pulsar::requests_sinks(path));
     case Endpoint::kLedgerList: {

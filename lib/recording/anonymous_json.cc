@@ -48,7 +48,9 @@ FieldRule rule_for_key(Shape shape, std::string_view key) {
     case Shape::kBundles:
       return is_bundle(key) ? map_of(Shape::kDomains) : kDropped;
     case Shape::kDomains:
-      return is_domain(key) ? map_of(Shape::kTopics) : kDropped;
+      return map_of(Shape::kTopics);
+    case Shape::kSegments:
+      return parse_number<std::int64_t>(key) ? map_of(Shape::kMembers) : kDropped;
     default:
       return map_of(Shape::kMembers);
   }
@@ -66,6 +68,7 @@ FieldRule rule_for_response(Endpoint endpoint) {
       return named(NameKind::kNamespace);
     case Endpoint::kTopics:
     case Endpoint::kPartitionedTopics:
+    case Endpoint::kScalableTopics:
       return named(NameKind::kTopic);
     case Endpoint::kFunctions:
       return named(NameKind::kCursor);
@@ -79,6 +82,8 @@ FieldRule rule_for_response(Endpoint endpoint) {
     case Endpoint::kInternalStats:
     case Endpoint::kInternalInfo:
     case Endpoint::kPartitions:
+    case Endpoint::kSegmentLayout:
+    case Endpoint::kSegmentStats:
     case Endpoint::kSchemaMetadata:
     case Endpoint::kBookies:
     case Endpoint::kBookieInfo:
@@ -86,6 +91,7 @@ FieldRule rule_for_response(Endpoint endpoint) {
     case Endpoint::kTopicRetention:
     case Endpoint::kTopicTtl:
     case Endpoint::kTopicInactivity:
+    case Endpoint::kTopicPersistence:
     case Endpoint::kTopicQuotas:
     case Endpoint::kTopicCompaction:
       return map_of(Shape::kMembers);
@@ -123,6 +129,7 @@ class Renamer final : public formats::SaxHandler {
     const auto kind = kind_of_keys(shape);
     rule_ = rule_for_key(shape, name);
     key_ = kind ? names_.replace(*kind, name) : std::string(name);
+    if (shape == Shape::kDomains && !is_domain(name)) key_ = "unknown";
     return true;
   }
   bool integer(std::int64_t v) override { return put(v); }

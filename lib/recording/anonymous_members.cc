@@ -9,12 +9,13 @@ namespace tidemark::recording {
 namespace {
 
 // Fields whose string values or object keys are names that must be replaced.
-constexpr std::array<std::pair<std::string_view, FieldRule>, 14> kNamed{{
+constexpr std::array<std::pair<std::string_view, FieldRule>, 16> kNamed{{
     {"activeConsumerName", named(NameKind::kConsumer)},
     {"allowed_clusters", named(NameKind::kCluster)},
     {"bookieId", named(NameKind::kHost)},
     {"consumerName", named(NameKind::kConsumer)},
     {"cursors", map_of(Shape::kEncodedCursors)},
+    {"legacyTopicName", named(NameKind::kTopic)},
     {"oldestBacklogMessageSubscriptionName", named(NameKind::kCursor)},
     {"ownerBroker", named(NameKind::kHost)},
     {"partitions", map_of(Shape::kTopics)},
@@ -22,6 +23,7 @@ constexpr std::array<std::pair<std::string_view, FieldRule>, 14> kNamed{{
     {"properties", map_of(Shape::kProperties)},
     {"replication", map_of(Shape::kClusters)},
     {"replication_clusters", named(NameKind::kCluster)},
+    {"segments", map_of(Shape::kSegments)},
     {"subscriptionProperties", map_of(Shape::kProperties)},
     {"subscriptions", map_of(Shape::kCursors)},
 }};
@@ -34,7 +36,7 @@ constexpr std::string_view kCopied =
     "boundaries bundles bytesInCount bytesInCounter bytesOutCount bytesOutCounter bytesOutInternalCounter "
     "chunkedMessageRate committedTxnCount compactedLedger CompactedTopicLedger compaction compaction_threshold "
     "connected connectedSince "
-    "consumers creationDate currentLedgerEntries currentLedgerSize cursorLedger cursorLedgerLastEntry "
+    "consumers createdAtMs creationDate currentLedgerEntries currentLedgerSize cursorLedger cursorLedgerLastEntry "
     "cursorsLedgerId deduplicationEnabled deduplicationSnapshotIntervalSeconds deduplicationStatus "
     "delayedMessageIndexSizeInBytes delayedTrackerMemoryUsage delayed_delivery_policies deleteWhileInactive deleted "
     "destination_storage dispatchThrottledBytesEventsByBrokerLimit dispatchThrottledBytesEventsBySubscriptionLimit "
@@ -66,7 +68,7 @@ constexpr std::string_view kCopied =
     "pendingAddEntriesCount pendingReadOps persistence policy producerCount producerId publishRateLimitedTimes "
     "publishers readPosition replicated replicationBacklog replicationDelayInSeconds retentionSizeInMB "
     "retentionTimeInMinutes retention_policies schemaLedgers schema_compatibility_strategy "
-    "schema_validation_enforced size state storageSize subscriptionHavePendingRead "
+    "schema_validation_enforced sealedAtMs segmentId size state storageSize subscriptionHavePendingRead "
     "subscriptionHavePendingReplayRead subscription_auth_mode subscription_expiration_time_minutes "
     "subscription_types_enabled supportsPartialProducer systemTopicBytesInCounter terminatedPosition tickTime "
     "timestamp to topicCreationTimeStamp totalMsgExpired totalNonContiguousDeletedMessagesRange totalSize totalSpace "

@@ -16,6 +16,7 @@ enum class Shape {
   kBundles,
   kDomains,
   kTopics,
+  kSegments,
   kCursors,
   kEncodedCursors,
   kClusters,

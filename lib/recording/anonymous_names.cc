@@ -113,7 +113,13 @@ std::string AnonymousNames::local_part(std::string_view name) {
 }
 
 std::string AnonymousNames::topic(std::string_view name) {
+  if (const auto segment = model::parse_segment(name)) {
+    return std::string("segment://").append(model::without_domain(topic(segment->topic))) + "/-" +
+           std::to_string(segment->id);
+  }
   const auto parsed = model::parse_topic(name);
+  // A replay must still see that the domain is unknown.
+  if (!parsed && name.find("://") != std::string_view::npos) return "unknown://" + numbered("topic", name);
   if (!parsed) return numbered("topic", name);
   const auto domain = name.substr(0, name.find("://") + 3);
   // Replacement names are numbered in call order. Use two statements, because C++ leaves operand order unspecified.

@@ -31,7 +31,8 @@ bool is_list(pulsar::Endpoint endpoint) {
   using pulsar::Endpoint;
   return endpoint == Endpoint::kClusters || endpoint == Endpoint::kBrokers || endpoint == Endpoint::kTenants ||
          endpoint == Endpoint::kNamespaces || endpoint == Endpoint::kTopics ||
-         endpoint == Endpoint::kPartitionedTopics || endpoint == Endpoint::kFunctions;
+         endpoint == Endpoint::kPartitionedTopics || endpoint == Endpoint::kScalableTopics ||
+         endpoint == Endpoint::kFunctions;
 }
 
 // SAX handler that copies a JSON document without its sensitive values, such as client addresses and passwords.

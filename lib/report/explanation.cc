@@ -18,13 +18,6 @@ namespace {
 
 using model::State;
 
-template <class T>
-std::optional<T> fact_in(const model::Evidence& evidence, std::string_view name) {
-  const auto found = std::ranges::find(evidence, name, &model::Evidence::value_type::first);
-  const auto* value = found != evidence.end() ? std::get_if<T>(&found->second) : nullptr;
-  return value != nullptr ? std::optional(*value) : std::nullopt;
-}
-
 std::string remedy_of_state(State state, const model::Evidence& evidence) {
   switch (state) {
     case State::kAbandoned:
@@ -32,7 +25,7 @@ std::string remedy_of_state(State state, const model::Evidence& evidence) {
       return "Remove the subscription if it is no longer needed; its unread messages cannot be recovered. To keep it, "
              "set its tidemark.keep property or add a silence.";
     case State::kIdle: {
-      const auto seconds = fact_in<std::int64_t>(evidence, "abandoned_after_seconds");
+      const auto seconds = evidence.get<std::int64_t>("abandoned_after_seconds");
       return "Check whether the consumer is meant to be running." +
              (seconds ? fmt::format(" The subscription becomes a cleanup candidate after {} of inactivity.",
                                     duration_words(std::chrono::seconds{*seconds}))
@@ -63,11 +56,7 @@ std::string remedy_of_state(State state, const model::Evidence& evidence) {
   return {};
 }
 
-bool has_fact(const model::Finding& finding, std::string_view name) {
-  return std::ranges::count(finding.evidence, name, &model::Evidence::value_type::first) > 0;
-}
-
-bool is_silenced(const model::Finding& finding) { return has_fact(finding, "silence"); }
+bool is_silenced(const model::Finding& finding) { return finding.evidence.contains("silence"); }
 
 // Writes the sentences about one subscription. The arguments must outlive it.
 class Explainer {
@@ -106,7 +95,7 @@ class Explainer {
 
   template <class T>
   std::optional<T> fact(std::string_view name) const {
-    return fact_in<T>(verdict_.evidence, name);
+    return verdict_.evidence.get<T>(name);
   }
 
   const char* at_least() const { return has_partial_sums(verdict_) ? "at least " : ""; }
@@ -174,6 +163,11 @@ class Explainer {
     const auto offloaded = offloaded_of(verdict_);
     if (verdict_.pinned_bytes.value_or(0) > 0)
       add("It keeps {}{} from being deleted.", at_least(), bytes_text(verdict_.pinned_bytes, offloaded.pinned));
+    if (has_estimated_sizes(verdict_))
+      add("Its sizes are estimates, because the segments of a scalable topic report no ledgers or positions.");
+    if (fact<bool>("kept_by_retention"))
+      add("The retention policy would keep its backlog after a removal. To free that storage, lower the retention "
+          "too.");
     if (verdict_.measured_ms)
       add("Its sizes were measured {} ago and may have changed.", time_since(*verdict_.measured_ms));
     if (!is_removable(verdict_) || !verdict_.reclaimable_bytes) return;
@@ -218,6 +212,8 @@ class Explainer {
     const bool needs_no_action = verdict_.state == State::kDelayed || verdict_.state == State::kRewound;
     if (!needs_no_action || other_remedies_.empty())
       out_.remedy.emplace_back(remedy_of_state(verdict_.state, verdict_.evidence));
+    if (is_leftover(verdict_.state) && model::is_scalable(verdict_.topic))
+      out_.remedy.emplace_back("On a scalable topic, use a silence: Pulsar does not report subscription properties.");
     if (is_leftover(verdict_.state)) {
       out_.remedy.emplace_back(
           "The plan command covers all abandoned and unused subscriptions of the topic. Only approved entries are "
@@ -228,7 +224,8 @@ class Explainer {
     } else if (is_warning) {
       if (verdict_.kind == model::CursorKind::kSubscription)
         out_.remedy.emplace_back("Do not remove the subscription: it is in use, and its messages would be lost.");
-      out_.commands = {"pulsar-admin topics stats " + shell_word(verdict_.topic)};
+      out_.commands = {fmt::format("pulsar-admin {}topics stats {}",
+                                   model::is_scalable(verdict_.topic) ? "scalable-" : "", shell_word(verdict_.topic))};
     }
   }
 
@@ -257,7 +254,8 @@ Explanation explain(const results::Evaluation& evaluation, const results::Subscr
 
 std::string remedy_of(const model::Finding& finding) {
   if (is_silenced(finding)) return "No action is needed, because the finding is silenced.";
-  if (has_fact(finding, "protection")) return "Keep the subscription while the reason for its protection applies.";
+  if (finding.evidence.contains("protection"))
+    return "Keep the subscription while the reason for its protection applies.";
   if (const auto state = model::state_named(finding.rule)) return remedy_of_state(*state, finding.evidence);
   const auto* found = detect::find_rule(finding.rule);
   return std::string(found != nullptr ? found->remedy : std::string_view());

@@ -11,7 +11,6 @@
 
 #include "base/units.h"
 #include "detect/cursor/verdict.h"
-#include "detect/storage/topic_storage.h"
 #include "model/consumer_identity.h"
 
 namespace tidemark::report {
@@ -50,18 +49,12 @@ std::string names_text(const std::vector<Name>& names, std::size_t count) {
   return text;
 }
 
-// Returns a lower bound on what the subscription pins. An unloaded partition has no pinned bytes, because the size of
-// its last ledger is unknown. Its storage totals still have the rest of its slowest cursor's backlog.
+// Returns a lower bound on what the subscription pins on all its partitions.
 std::int64_t known_pinned_bytes(const results::Evaluation& evaluation, const results::Subscription& subscription) {
   std::int64_t sum = 0;
   for (const auto name : evaluation.partitions_of(subscription.topic)) {
     const auto topic = evaluation.find_topic(name);
-    const auto* cursor = topic->find(subscription.cursor);
-    if (cursor == nullptr) continue;
-    const auto& stored = topic->totals.topics.stored;
-    const auto* slowest = detect::slowest_cursor(topic->cursors);
-    const bool holds_backlog = cursor->mark_delete && slowest != nullptr && slowest->mark_delete == cursor->mark_delete;
-    sum += cursor->pinned_bytes.value_or(holds_backlog ? stored.total() - stored.acknowledged() : 0);
+    if (const auto* cursor = topic->find(subscription.cursor)) sum += detect::known_pinned_bytes(*cursor);
   }
   return sum;
 }
@@ -130,6 +123,7 @@ std::string age_text(const model::CursorVerdict& verdict, TimeMs now) {
   // Showing a cursor's age as ">= 0s" would say nothing, so show its upper bound instead.
   const bool unproven = age->count() <= 0 && verdict.age_high_ms.value_or(0) > 0;
   if (unproven) return "<= " + format_duration(Duration{*verdict.age_high_ms});
+  if (age->count() <= 0 && verdict.state == model::State::kIdle) return "-";
   if (verdict.confirmed_since_ms) return "~ " + format_duration(*age);
   return (verdict.evidence_kind == model::EvidenceKind::kBounded ? ">= " : "") + format_duration(*age);
 }
@@ -181,6 +175,8 @@ std::vector<std::string> details_of(const results::Subscription& subscription, T
     details.push_back("reclaimable " +
                       bytes_text(subscription.reclaimable_bytes, offloaded_of(subscription).reclaimable));
   }
+  if (subscription.evidence.contains("kept_by_retention"))
+    details.emplace_back("the retention policy would keep its backlog after a removal");
   if (subscription.tie && subscription.protection == model::Protection::kNone) {
     details.push_back("the oldest ledger is also needed by " +
                       names_text(tied_with(subscription), subscription.tie->count - 1));

@@ -208,6 +208,7 @@ void Builder::finish(const model::Snapshot& snapshot) && {
   for (const auto& [name, ns] : snapshot.namespaces) {
     if (ns.untracked_topics != 0) add_coverage(name, ns.untracked_topics, 0);
   }
+  for (const auto& [name, topics] : snapshot.unanalyzed_topics) add_coverage(name, topics, 0);
   out_.storage = std::move(storage_).finish(out_);
 }
 

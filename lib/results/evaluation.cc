@@ -27,11 +27,6 @@ bool may_match(const Filter& filter, const TopicRow& row) {
   return std::ranges::any_of(names, [&](auto cursor) { return filter.matches_names(topic, cursor); });
 }
 
-// Returns how the names of all matching topics start.
-std::string name_prefix(const Filter& filter) {
-  return filter.topic.empty() && !filter.ns.empty() ? "persistent://" + filter.ns + "/" : filter.topic;
-}
-
 }  // namespace
 
 const model::CursorVerdict* Topic::find(std::string_view cursor) const {
@@ -44,6 +39,11 @@ std::span<const TopicRow> Evaluation::rows(std::string_view prefix) const {
   if (prefix.empty()) return *rows_;
   return std::ranges::equal_range(*rows_, prefix, {},
                                   [&](const TopicRow& row) { return row.name().substr(0, prefix.size()); });
+}
+
+std::array<std::span<const TopicRow>, 2> Evaluation::candidates(const Filter& filter) const {
+  if (!filter.topic.empty() || filter.ns.empty()) return {rows(filter.topic), {}};
+  return {rows("persistent://" + filter.ns + "/"), rows(std::string(model::kScalablePrefix) + filter.ns + "/")};
 }
 
 const TopicPtr* Evaluation::find_detailed(std::string_view name) const {
@@ -92,7 +92,11 @@ std::map<std::string_view, ConnectionCounts> Evaluation::connections_by_topic(st
 
 void Evaluation::subscriptions_by_topic(const Filter& filter,
                                         const std::function<void(std::span<const Subscription>)>& visit) const {
-  const auto candidates = rows(name_prefix(filter));
+  for (const auto part : candidates(filter)) merge_partitions(part, filter, visit);
+}
+
+void Evaluation::merge_partitions(std::span<const TopicRow> candidates, const Filter& filter,
+                                  const std::function<void(std::span<const Subscription>)>& visit) const {
   std::vector<bool> merged(candidates.size());
   Topic buffer;
   std::vector<Subscription> subscriptions;
@@ -129,20 +133,18 @@ std::optional<Subscription> Evaluation::find_subscription(std::string_view topic
 }
 
 CursorReader::CursorReader(const Evaluation& evaluation, Filter filter)
-    : evaluation_(evaluation), filter_(std::move(filter)) {
-  const auto rows = evaluation.rows(name_prefix(filter_));
-  next_row_ = rows.data();
-  end_row_ = rows.data() + rows.size();
-}
+    : evaluation_(evaluation), filter_(std::move(filter)), rows_(evaluation.candidates(filter_)) {}
 
 const model::CursorVerdict* CursorReader::next() {
-  for (;; ++next_row_) {
+  while (true) {
     while (!unread_.empty()) {
       const auto& cursor = std::exchange(unread_, unread_.subspan(1)).front();
       if (filter_.matches(cursor)) return &cursor;
     }
-    if (next_row_ == end_row_) return nullptr;
-    if (may_match(filter_, *next_row_)) unread_ = evaluation_.read(*next_row_, *buffer_).cursors;
+    auto& rows = rows_[0].empty() ? rows_[1] : rows_[0];
+    if (rows.empty()) return nullptr;
+    const auto& row = std::exchange(rows, rows.subspan(1)).front();
+    if (may_match(filter_, row)) unread_ = evaluation_.read(row, *buffer_).cursors;
   }
 }
 

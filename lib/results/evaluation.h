@@ -2,6 +2,7 @@
 // The only way to read the outcome of a poll. Most topics are stored packed and are unpacked one at a time, so the
 // memory of a read does not depend on the size of the cluster.
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -97,6 +98,10 @@ class Evaluation : public model::Measurements {
 
   // Returns the rows whose names start with `prefix`.
   std::span<const TopicRow> rows(std::string_view prefix = {}) const;
+  // Returns the rows that can match the topic or namespace of `filter`. A namespace has classic and scalable topics.
+  std::array<std::span<const TopicRow>, 2> candidates(const Filter& filter) const;
+  void merge_partitions(std::span<const TopicRow> candidates, const Filter& filter,
+                        const std::function<void(std::span<const Subscription>)>& visit) const;
   const TopicPtr* find_detailed(std::string_view name) const;
   // Returns the stored topic if `row` is detailed. Otherwise unpacks the row into `buffer` and returns that.
   const Topic& read(const TopicRow& row, Topic& buffer) const;
@@ -119,8 +124,7 @@ class CursorReader {
  private:
   const Evaluation& evaluation_;
   Filter filter_;
-  const TopicRow* next_row_ = nullptr;
-  const TopicRow* end_row_ = nullptr;
+  std::array<std::span<const TopicRow>, 2> rows_;              // not read yet
   std::shared_ptr<Topic> buffer_ = std::make_shared<Topic>();  // on the heap, so that moving keeps `unread_` valid
   std::span<const model::CursorVerdict> unread_;
 };

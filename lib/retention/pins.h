@@ -20,6 +20,9 @@ struct Pin {
 // ledger in that range is unknown. `ledgers` must include the open ledger with its current size.
 Pin pinned(const model::Ledgers& ledgers, const model::Position& mark_delete);
 
+// Like pinned(), but counts a ledger of unknown size as empty, so that the result is a lower bound and never empty.
+Pin pinned_at_least(const model::Ledgers& ledgers, const model::Position& mark_delete);
+
 // Returns whether any entry follows the mark-delete position, or nullopt if that depends on an unknown entry count.
 std::optional<bool> pins_entries(const model::Ledgers& ledgers, const model::Position& mark_delete);
 

@@ -26,6 +26,7 @@ bool has_dead_letter_name(std::string_view topic) {
 }
 
 bool is_geo_replicated(const model::Snapshot& snapshot, const model::TopicView& topic) {
+  if (topic.scalable) return false;  // Pulsar 5.0 does not replicate scalable topics
   const auto ns = snapshot.namespaces.find(topic.ns);
   if (ns != snapshot.namespaces.end() && ns->second.replication_clusters.size() > 1) return true;
   return std::ranges::count(topic.cursors, CursorKind::kReplicator, &model::CursorView::kind) > 0;
@@ -78,6 +79,16 @@ void protect_readers(const model::Snapshot& snapshot, const model::TopicView& vi
   }
 }
 
+// Without positions, any subscription with a backlog may be keeping the messages that a reader has not read yet.
+void protect_segment_readers(const model::TopicView& topic, const std::vector<bool>& leaving,
+                             std::vector<model::ProtectionSet>& protections) {
+  const auto is_reading = [](const auto& one) { return one.kind == CursorKind::kReader && one.backlog_entries > 0; };
+  if (std::ranges::none_of(topic.cursors, is_reading)) return;
+  for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
+    if (leaving[i] && topic.cursors[i].backlog_entries > 0) protections[i].insert(Protection::kReader);
+  }
+}
+
 // In the mode delete_when_subscriptions_caught_up, only a backlog or a producer keeps a topic
 // (PersistentTopic.isActive).
 void protect_topic(const model::Snapshot& snapshot, const model::TopicView& topic, const std::vector<bool>& leaving,
@@ -104,10 +115,10 @@ void protect_topic(const model::Snapshot& snapshot, const model::TopicView& topi
 model::ProtectionSet Protections::of_topic(const model::TopicView& topic) const {
   model::ProtectionSet found;
   for (const auto protection : {Protection::kShadow, Protection::kShadowSource, Protection::kDeadLetter}) {
-    if (snapshot_.protection_marks.contains(topic.name, protection)) found.insert(protection);
+    if (snapshot_.protection_marks.contains(topic.classic_name(), protection)) found.insert(protection);
   }
   if (has_dead_letter_name(topic.name)) found.insert(Protection::kDeadLetter);
-  // Pulsar 5 terminates a topic when it migrates it to a scalable topic.
+  // Pulsar 5 terminates a topic when it migrates it. This applies only while no layout names the topic as a segment.
   if (topic.terminated && model::parse_version(snapshot_.version).value_or(model::Version{5, 0, 0}).major >= 5)
     found.insert(Protection::kMigrated);
   return found;
@@ -123,7 +134,7 @@ std::vector<model::ProtectionSet> Protections::classify(const model::TopicView& 
     const auto& cursor = topic.cursors[i];
     if (cursor.kind != CursorKind::kSubscription) continue;
     auto& found = protections[i] = shared;
-    if (snapshot_.protection_marks.contains(topic.name, Protection::kReplicated, cursor.name)) {
+    if (snapshot_.protection_marks.contains(topic.classic_name(), Protection::kReplicated, cursor.name)) {
       found.insert(Protection::kReplicated);
     } else if (geo_replicated && !has_consumer(topic, cursor) && !replicated_flag_is_reliable(topic, cursor)) {
       found.insert(Protection::kMaybeReplicated);
@@ -133,7 +144,9 @@ std::vector<model::ProtectionSet> Protections::classify(const model::TopicView& 
       found.insert(Protection::kFunction);
     leaving[i] = is_candidate(i) && std::ranges::includes(waived_, found);
   }
-  if (std::ranges::count(leaving, true) > 0) {
+  if (topic.scalable) {
+    protect_segment_readers(topic, leaving, protections);
+  } else if (std::ranges::count(leaving, true) > 0) {
     protect_readers(snapshot_, topic, leaving, protections);
     protect_topic(snapshot_, topic, leaving, protections);
   }

@@ -15,7 +15,7 @@
 namespace tidemark::storage {
 
 // State file format version. Increment it whenever the record encoding changes; see docs/state.md.
-constexpr std::uint32_t kStateFormat = 7;
+constexpr std::uint32_t kStateFormat = 8;
 
 // Metadata of a frame, which is one compressed block of records in the state file. Stored before the records.
 struct FrameInfo {

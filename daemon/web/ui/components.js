@@ -70,6 +70,9 @@ export const inactiveFor = (row) =>
 export const backlogAge = (row) =>
   row.backlog_age_seconds ? `≥\u00a0${format.duration(row.backlog_age_seconds * 1000)}` : format.UNKNOWN;
 
+/** Formats one of a subscription's sizes, with a tilde if it is an estimate. */
+export const size = (row, bytes) => (row.sizes_estimated && bytes ? "~\u00a0" : "") + format.bytes(bytes);
+
 /** Says how old a subscription's sizes are. Returns false if they are current. */
 export const sizeAge = (row) =>
   row.size_age_seconds != null && `${format.duration(row.size_age_seconds * 1000)}\u00a0ago`;

@@ -12,6 +12,7 @@ import {
   name,
   notice,
   prose,
+  size,
   sizeAge,
   stat,
   stateBadges,
@@ -126,13 +127,13 @@ export async function subscriptionPage({ api, params }) {
       ),
       stat(
         sizeAge(row) ? `Pinned ${sizeAge(row)}` : "Pinned",
-        format.bytes(row.pinned_bytes),
+        size(row, row.pinned_bytes),
         `Backlog entries: ${format.number(row.backlog_entries)}` +
           (row.backlog_age_seconds ? `, age ${backlogAge(row)}` : ""),
       ),
       stat(
         sizeAge(row) ? `Reclaimable ${sizeAge(row)}` : "Reclaimable",
-        format.bytes(row.reclaimable_bytes),
+        size(row, row.reclaimable_bytes),
         removable ? "Show which ledgers" : "Not a candidate for removal",
         { target: removable && ledgers },
       ),

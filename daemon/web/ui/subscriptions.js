@@ -15,6 +15,7 @@ import {
   PAGE_SIZE,
   pager,
   pastLastPage,
+  size,
   sizeAge,
   stateBadges,
   subscriptionLink,
@@ -230,13 +231,13 @@ export async function subscriptionsPage({ api, params, rerender }) {
                 sortable(params, "backlog", "Backlog", "number", (row) => format.shortNumber(row.backlog_entries)),
                 sortable(params, "backlog_age", "Backlog age", "number", backlogAge),
                 sortable(params, "pinned", "Pinned", "number", (row) => [
-                  format.bytes(row.pinned_bytes),
+                  size(row, row.pinned_bytes),
                   sizeAge(row) && el("div.muted", { title: "When the sizes were measured" }, sizeAge(row)),
                 ]),
                 sortable(params, "reclaimable", "Reclaimable", "number.strong", (row) =>
                   isGroup(row) || isRemovable(row)
-                    ? format.bytes(row.reclaimable_bytes)
-                    : muted(format.bytes(row.reclaimable_bytes)),
+                    ? size(row, row.reclaimable_bytes)
+                    : muted(size(row, row.reclaimable_bytes)),
                 ),
               ],
               rows,

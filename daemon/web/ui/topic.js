@@ -155,7 +155,8 @@ function selectionSummary(api, topic, remove, select) {
 }
 
 /** Says why the page has no ledger bar. */
-function missingBarText({ ledgers, cursors }, findings) {
+function missingBarText({ topic, ledgers, cursors }, findings) {
+  if (topic.startsWith("topic://")) return "Pulsar reports no ledgers for a scalable topic, so these sizes are estimates.";
   if (ledgers) return "The topic's ledgers are empty, or their sizes are unknown.";
   return !findings.length && cursors.every((cursor) => cursor.state === "ok")
     ? "This topic has no finding, so its ledgers are not shown. Tidemark keeps them only for topics with a finding, to save memory."

@@ -47,7 +47,7 @@ Result<void> AuditLog::write(std::string_view event, const PlannedRemoval& remov
   json.member("url", url_);
   json.member("topic", cursor.topic);
   json.member("subscription", removal.subscription);
-  json.member("position", model::to_string(cursor.mark_delete));
+  json.member("position", cursor.position_text());
   if (!reason.empty()) json.member("reason", reason);
   json.end_object();
   if (std::fputs((json.take() + "\n").c_str(), file_.get()) == EOF || std::fflush(file_.get()) != 0)

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "pulsar/cluster_responses.h"
@@ -48,20 +49,42 @@ Result<void> ClusterReader::compare_topics(const Plan& plan, bool name_matches) 
                       "credentials."};
       continue;
     }
-    const auto stored = metadata(cursor.topic);
+    const auto stored = creation_times(cursor.topic);
     if (!stored) {
       constexpr int kMaxFailures = 3;  // one damaged topic must not block the plan
       doubt = stored.error();
       if (++failures == kMaxFailures) break;
     }
-    if (!stored || !*stored) continue;
-    if ((*stored)->created_ms == cursor.topic_created_ms) return {};
+    if (!stored || stored->empty()) continue;
+    if (std::ranges::count(*stored, cursor.topic_created_ms) > 0) return {};
     doubt = Error{Errc::kConfig,
                   "the plan was written for another cluster: " + cursor.topic +
                       " has a different creation time here. Pass the right --url or --config, or write a new plan."};
   }
   if (doubt) return *doubt;
   return {};
+}
+
+// Returns the creation time of a classic topic or of each segment, or nothing if the topic does not exist.
+Result<std::vector<std::optional<TimeMs>>> ClusterReader::creation_times(const std::string& topic) {
+  std::vector<std::optional<TimeMs>> times;
+  if (model::is_scalable(topic)) {
+    const auto layout = segments(topic);
+    if (!layout) return layout.error();
+    for (const auto& segment : *layout) times.push_back(segment.created_ms);
+    return times;
+  }
+  const auto stored = metadata(topic);
+  if (!stored) return stored.error();
+  if (*stored) times.push_back((*stored)->created_ms);
+  return times;
+}
+
+Result<std::vector<pulsar::Segment>> ClusterReader::segments(const std::string& topic) {
+  const auto reply = api_.get(pulsar::topic_path(topic, pulsar::Endpoint::kSegmentLayout));
+  if (reply.status == 404) return std::vector<pulsar::Segment>();
+  if (!reply.ok()) return reply.error;
+  return pulsar::decode_segment_layout(reply.body);
 }
 
 Result<std::optional<pulsar::InternalInfo>> ClusterReader::metadata(const std::string& topic) {

@@ -4,12 +4,14 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 #include "cleanup/admin_api.h"
 #include "cleanup/plan.h"
 #include "model/snapshot.h"
 #include "pulsar/internal_info.h"
+#include "pulsar/segment_layout.h"
 
 namespace tidemark::cleanup {
 
@@ -25,6 +27,8 @@ class ClusterReader {
 
   // Returns the topic's internal-info, or nullopt if the topic does not exist.
   Result<std::optional<pulsar::InternalInfo>> metadata(const std::string& topic);
+  // Returns the segments of a scalable topic, or none if it does not exist.
+  Result<std::vector<pulsar::Segment>> segments(const std::string& topic);
 
   // A snapshot without topics that holds the broker's version and settings, as far as the credentials can read them.
   const model::Snapshot& settings() const { return settings_; }
@@ -33,6 +37,7 @@ class ClusterReader {
 
  private:
   Result<void> compare_topics(const Plan& plan, bool name_matches);
+  Result<std::vector<std::optional<TimeMs>>> creation_times(const std::string& topic);
 
   AdminApi& api_;
   FunctionRegistry functions_;

@@ -40,7 +40,9 @@ Outcome failure(const Error& error) { return {Outcome::kFailed, error.text()}; }
 std::string subscription_path(const std::string& topic, const std::string& subscription) {
   std::string once;
   for (const char c : urls::percent_encode(subscription)) once += c == '.' ? "%2E" : std::string(1, c);
-  return pulsar::topic_resource_path(topic, "subscription/" + urls::percent_encode(once));
+  // On a scalable topic, this removes the cursors of all segments. Removing only some would lose messages silently.
+  return pulsar::topic_resource_path(
+      topic, (model::is_scalable(topic) ? "subscriptions/" : "subscription/") + urls::percent_encode(once));
 }
 
 // Groups the removals by topic, in the order in which the topics first appear. Within a topic, the automatically
@@ -175,7 +177,7 @@ class Executor {
     for (const auto& cursor : removal.cursors) {
       const auto* current = topic.find(cursor.topic, removal.subscription);
       if (current == nullptr) continue;
-      metadata_only = metadata_only || current->stats_at_ms == 0;
+      metadata_only = metadata_only || !current->consumers;
       const auto before = topic.snapshot();
       const auto view_before = topic.partitions().at(cursor.topic).view;
       const auto predicted = predict(before, topic, cursor, removal.subscription);
@@ -214,6 +216,8 @@ class Executor {
       return {Outcome::kSkipped, "the broker refused (HTTP 412), which means that a consumer has just connected"};
     // A request that timed out may still have succeeded, so the topic's state decides.
     const auto read = topic.refresh(cursor.topic);
+    if (!read && model::is_scalable(cursor.topic))  // its endpoint also returns 204 if it has removed nothing
+      return failure(read.error().at("cannot confirm the removal"));
     if (read ? topic.find(cursor.topic, removal.subscription) == nullptr : reply.ok()) return {Outcome::kRemoved, {}};
     return {Outcome::kFailed,
             reply.ok() ? "the broker accepted the removal, but the subscription exists" : reply.error.text()};

@@ -7,6 +7,7 @@
 #include <thread>
 #include <utility>
 
+#include "inventory/scalable/merge_segments.h"
 #include "inventory/topics/assemble.h"
 #include "model/lookup.h"
 #include "model/names.h"
@@ -45,6 +46,24 @@ std::shared_ptr<const model::TopicView> merged_view(const std::string& name, con
   return inventory::assemble(entry, context);
 }
 
+// A legacy segment is read as a classic topic, whose statistics also have activity times and properties.
+Result<std::shared_ptr<const model::TopicView>> read_segment(AdminApi& api, const std::string& topic,
+                                                             const pulsar::Segment& segment) {
+  inventory::AssembleContext context;
+  context.now = SystemClock{}.now();
+  inventory::TopicCacheEntry entry;
+  const auto decode = [](std::string_view body) { return pulsar::decode_broker_stats_topic("segment", body); };
+  auto summary = api.read(pulsar::segment_stats_path(topic, segment.id), decode);
+  if (!summary) return summary.error();
+  entry.ingest_broker_stats(std::move(*summary), {}, context.now);
+  if (!segment.legacy_topic.empty()) {
+    auto stats = api.read(pulsar::stats_path(segment.legacy_topic), pulsar::decode_topic_stats);
+    if (!stats) return stats.error();
+    entry.ingest_stats(std::move(*stats), context.now);
+  }
+  return inventory::assemble(entry, context);
+}
+
 }  // namespace
 
 Result<LiveTopic> LiveTopic::read(ClusterReader& cluster, const std::vector<const PlannedRemoval*>& removals,
@@ -57,7 +76,10 @@ Result<LiveTopic> LiveTopic::read(ClusterReader& cluster, const std::vector<cons
     live.subscriptions_.insert(removal->subscription);
     for (const auto& cursor : removal->cursors) names.insert(cursor.topic);
   }
-  if (names != std::set{topic}) {
+  if (model::is_scalable(topic)) {
+    if (const auto done = live.refresh_segments(); !done) return done.error();
+    names.clear();
+  } else if (names != std::set{topic}) {
     // The plan may have been edited, and partitions may have been added since it was written.
     const auto reply = cluster.api().get(pulsar::partitions_path(topic));
     if (reply.status != 404) {
@@ -96,13 +118,44 @@ Result<void> LiveTopic::read_policies() {
     if (!inherited) return inherited.error();
     policies_.namespaces[ns] = std::move(*inherited);
   }
-  auto& own = policies_.topic_policies[topic_];
+  // Pulsar has no endpoint for the policies of a scalable topic, only for those of the topic it was migrated from.
+  const auto& view = *partitions_.begin()->second.view;
+  if (view.scalable && view.migrated_from.empty()) return {};
+  const auto& name = view.scalable ? view.migrated_from : topic_;
+  auto& own = policies_.topic_policies[name];
   // A failure to read the retention is not an error, because it affects only the predicted size.
-  own.retention_unknown = !read_topic_policy(api, topic_, pulsar::Endpoint::kTopicRetention, own);
-  return read_protecting_policies(api, topic_, marks_, own);
+  own.retention_unknown = !read_topic_policy(api, name, pulsar::Endpoint::kTopicRetention, own);
+  return read_protecting_policies(api, name, marks_, own);
+}
+
+Result<void> LiveTopic::refresh_segments() {
+  auto layout = cluster_->segments(topic_);
+  if (!layout) return layout.error();
+  std::vector<inventory::SegmentView> parts;
+  for (const auto& segment : *layout) {
+    auto view = read_segment(cluster_->api(), topic_, segment);
+    if (!view) return view.error();
+    parts.push_back({segment, std::move(*view)});
+  }
+  auto view = inventory::merge_segments(topic_, parts);
+  // Read all consumers again, last and in one request. The broker's removal does not stop for a connected stream
+  // consumer: it deletes the cursors on every segment that this consumer is not reading at that moment.
+  const auto stats = parts.empty() ? pulsar::TopicStats{}
+                                   : cluster_->api().read(pulsar::stats_path(topic_), pulsar::decode_topic_stats);
+  if (!stats) return stats.error();
+  for (auto& cursor : view.cursors) {
+    const auto found = std::ranges::find(stats->subscriptions, cursor.name, &pulsar::StatsSubscription::name);
+    if (found != stats->subscriptions.end())
+      cursor.consumers = std::max(cursor.consumers.value_or(0), static_cast<int>(found->consumers.size()));
+  }
+  auto& partition = partitions_[topic_];
+  partition.view = std::make_shared<const model::TopicView>(std::move(view));
+  partition.segments = std::move(*layout);
+  return {};
 }
 
 Result<void> LiveTopic::refresh(const std::string& name) {
+  if (model::is_scalable(name)) return refresh_segments();
   auto& partition = partitions_.at(name);
   const auto internal = read_internal_stats(cluster_->api(), name);
   if (!internal) return internal.error();

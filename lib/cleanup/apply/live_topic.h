@@ -25,10 +25,12 @@ class LiveTopic {
     std::shared_ptr<const model::TopicView> view;
     bool sampled = false;                         // whether sample_messages() has run
     std::optional<model::Position> last_delayed;  // the newest of those messages that is not yet due
+    std::vector<pulsar::Segment> segments;        // of a scalable topic, which has no `stored` metadata
   };
 
-  // Reads the policies and metadata of the topic that all `removals` belong to, without loading it. `cluster` must
-  // outlive the result. Unless `needs_messages` is set, a failure to read a message is ignored.
+  // Reads the policies and metadata of the topic that all `removals` belong to. This loads only a scalable topic,
+  // whose metadata does not list its subscriptions. `cluster` must outlive the result. Unless `needs_messages` is set,
+  // a failure to read a message is ignored.
   static Result<LiveTopic> read(ClusterReader& cluster, const std::vector<const PlannedRemoval*>& removals,
                                 bool needs_messages);
 
@@ -47,6 +49,7 @@ class LiveTopic {
  private:
   explicit LiveTopic(ClusterReader& cluster) : cluster_(&cluster), policies_(cluster.settings()) {}
   Result<void> read_policies();
+  Result<void> refresh_segments();
 
   ClusterReader* cluster_;
   std::string topic_;                    // without "-partition-N"

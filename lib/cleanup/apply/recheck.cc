@@ -29,6 +29,17 @@ bool has_moved(const PlannedCursor& planned, const LiveTopic::Partition& partiti
   return ledgers.normalise(now) != ledgers.normalise(planned.mark_delete);
 }
 
+std::string change_of_segments(const PlannedCursor& planned, const LiveTopic::Partition& partition,
+                               const model::CursorView& cursor) {
+  if (std::ranges::count(partition.segments, planned.topic_created_ms, &pulsar::Segment::created_ms) == 0)
+    return "the topic's segments have been replaced; write a new plan";
+  const auto progress = progress_between(planned.segments, cursor.segments);
+  if (progress == model::SegmentProgress::kClient) return "its backlog has shrunk, or a consumer has connected";
+  if (progress == model::SegmentProgress::kExpiry && !planned.moved_by_ttl)
+    return "the TTL has shrunk its backlog, which would hide a consumer; write a new plan";
+  return {};
+}
+
 // Describes how the cursor differs from the plan, or returns an empty string.
 std::string change_since(TimeMs inactive_ms, const PlannedCursor& planned, const LiveTopic::Partition& partition,
                          const model::CursorView& cursor) {
@@ -36,6 +47,7 @@ std::string change_since(TimeMs inactive_ms, const PlannedCursor& planned, const
     return fmt::format("it is a {} cursor", model::name_of(cursor.kind));
   if (cursor.consumers > 0) return counted(*cursor.consumers, "consumer is", "consumers are") + " connected";
   if (cursor.flow_ms > inactive_ms) return "a consumer was connected at " + format_iso8601(*cursor.flow_ms);
+  if (partition.view->scalable) return change_of_segments(planned, partition, cursor);
   if (planned.topic_created_ms && planned.topic_created_ms != partition.stored.created_ms)
     return "the topic was deleted and created again";
   if (cursor.created_ms > inactive_ms) return "the subscription was deleted and created again";

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "pulsar/topic_stats.h"
 #include "retention/view.h"
 
 namespace tidemark::cleanup {
@@ -30,12 +31,19 @@ void StorageMeter::add(const model::Snapshot& before, const model::TopicView& to
                        const Freed& frees) {
   auto& known = topics_[topic.name];
   known.predicted += frees;
+  if (topic.scalable && !known.size_before) known.size_before = topic.total_bytes;
   for (const auto& ledger : released_ledgers(before, topic, subscription)) known.released[ledger.id] = ledger;
 }
 
 bool StorageMeter::measure(ClusterReader& cluster) {
   bool complete = true;
   for (auto& [name, topic] : topics_) {
+    if (topic.size_before) {
+      const auto stats = cluster.api().read(pulsar::stats_path(name), pulsar::decode_topic_stats);
+      topic.freed = stats ? Freed{std::max<std::int64_t>(0, *topic.size_before - stats->storage_bytes)} : kUnknownSize;
+      if (topic.freed.bytes >= topic.predicted.bytes) topic.size_before.reset();
+      complete = complete && !topic.size_before;
+    }
     if (topic.released.empty()) continue;
     const auto stored = cluster.metadata(name);
     topic.freed = stored ? Freed{} : kUnknownSize;

@@ -26,6 +26,8 @@ class StorageMeter {
  private:
   struct Topic {
     std::map<std::int64_t, model::Ledger> released;  // closed ledgers that only the removed subscriptions needed, by ID
+    // A scalable topic lists no ledgers. Its size before the removals is kept instead, until the prediction is met.
+    std::optional<std::int64_t> size_before;
     Freed predicted;
     Freed freed;
   };

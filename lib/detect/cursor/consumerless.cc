@@ -15,7 +15,7 @@ std::optional<TimeMs> last_known_use(const CursorContext& c) {
   const auto& cursor = c.cursor;
   auto used = c.activity.earliest;
   if (c.history.activity) used = std::max(used, std::optional(c.history.activity->latest));
-  // An entry after the position was acknowledged. That entry was published after the ledger before it was closed.
+  // An individually acknowledged entry was published, and therefore used, after the ledger before it was closed.
   if (!cursor.acked.empty())
     used = std::max(used, history::previous_ledger_close(c.topic.ledgers, cursor.acked.back().through));
   // An admin reset sets no timestamp, but it writes to the cursor ledger. A rollover writes only entry 0.
@@ -29,7 +29,7 @@ std::optional<TimeMs> last_known_use(const CursorContext& c) {
 
 bool is_abandoned(const CursorContext& c) {
   if (c.is_leftover_of_unknown_size()) return c.cursor.position_is_lower_bound || c.has_backlog() == true;
-  return candidate(c) && c.position_fresh && c.pins == true && c.inactive_for(c.thresholds.abandoned_after) &&
+  return candidate(c) && c.pins_fresh && c.pins == true && c.inactive_for(c.thresholds.abandoned_after) &&
          !c.within_usual_gap();
 }
 
@@ -43,7 +43,7 @@ bool is_suspect(const CursorContext& c) {
 
 bool is_unused(const CursorContext& c) {
   if (c.is_leftover_of_unknown_size()) return true;
-  return candidate(c) && c.position_fresh && c.pins == false && c.inactive_for(c.thresholds.abandoned_after) &&
+  return candidate(c) && c.pins_fresh && c.pins == false && c.inactive_for(c.thresholds.abandoned_after) &&
          !c.within_usual_gap();
 }
 

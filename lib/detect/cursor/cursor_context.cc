@@ -37,6 +37,15 @@ bool position_is_fresh(const model::Snapshot& snapshot, const model::TopicView& 
   return fresh(cursor.position_at_ms, snapshot.at_ms, topic.refresh_interval + 2 * snapshot.interval);
 }
 
+void pin_by_segments(CursorContext& c) {
+  // A segment that was not seen may hold a backlog.
+  if (c.cursor.backlog_entries == 0 && c.topic.has_unseen_segments) return;
+  c.pin = {c.cursor.backlog_entries, 0};
+  for (const auto& own : c.cursor.segments) *c.pin.bytes += std::min(own.backlog_bytes, INT64_MAX / 2 - *c.pin.bytes);
+  c.pins = c.cursor.backlog_entries > 0;
+  c.pins_fresh = c.backlog_fresh;
+}
+
 }  // namespace
 
 bool consumers_are_fresh(const model::Snapshot& snapshot, const model::TopicView& topic,
@@ -89,7 +98,7 @@ bool CursorContext::within_usual_gap() const {
 }
 
 std::optional<bool> CursorContext::has_backlog() const {
-  if (position_fresh && pins) return pins;
+  if (pins_fresh && pins) return pins;
   if (cursor.backlog_entries) return *cursor.backlog_entries > 0;
   return std::nullopt;
 }
@@ -113,6 +122,8 @@ CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::
   context.topic_fresh = topic_is_fresh(snapshot, topic);
   context.details_fresh = fresh(cursor.stats_at_ms, snapshot.at_ms, topic.refresh_interval + 2 * snapshot.interval);
   context.position_fresh = position_is_fresh(snapshot, topic, cursor);
+  context.pins_fresh = context.position_fresh;
+  if (!cursor.segments.empty()) pin_by_segments(context);
   context.oldest = earliest_sign_of_backlog(context, topic_history);
   return context;
 }

@@ -46,6 +46,8 @@ struct CursorContext {
   bool details_fresh = false;
   // True if the mark-delete position is exact, recent and not contradicted by newer broker stats.
   bool position_fresh = false;
+  // True if `pins` is recent: the position is fresh, or the topic is scalable and its backlog counts are.
+  bool pins_fresh = false;
   // The oldest unacknowledged message. Empty if there is no backlog, the position is outdated, or nothing dates it.
   std::optional<Oldest> oldest = {};
 

@@ -10,6 +10,7 @@ namespace {
 // Returns the latest time at which the position is known to be valid. A position read after the topic was unloaded is
 // still valid now.
 TimeMs position_valid_ms(const CursorContext& c) {
+  if (c.topic.scalable) return c.cursor.backlog_at_ms;
   const bool frozen = c.topic.loaded == model::Loaded::kNo && c.topic.read_since_absent;
   return frozen ? c.now : c.cursor.position_at_ms;
 }
@@ -66,17 +67,21 @@ std::optional<Oldest> oldest_unacknowledged(const CursorContext& c, const histor
 
 std::optional<Oldest> earliest_sign_of_backlog(const CursorContext& c, const history::TopicHistory& topic_history) {
   auto oldest = oldest_unacknowledged(c, topic_history);
-  if (!c.position_fresh || c.pins != true) return oldest;
+  if (!c.pins_fresh || c.pins != true) return oldest;
   const auto not_after = [&](std::optional<TimeMs> at, std::string_view source) {
     if (at && (!oldest || *at < oldest->at)) oldest = Oldest{*at, source, position_valid_ms(c)};
   };
+  not_after(first_seen_ms(c, c.history.pinned_bytes, 0), history::kObserved);
+  for (const auto& own : c.cursor.segments) {
+    if (own.backlog_entries > 0 && own.published_by_ms != 0) not_after(own.published_by_ms, "segment seal time");
+  }
+  if (!c.position_fresh) return oldest;
   const bool unloaded = c.topic.loaded == model::Loaded::kNo;
   // Pulsar 2.x reports no close times, but every ledger except the last was closed when the last one was created.
   if (c.topic.ledgers.normalise(*c.cursor.mark_delete).ledger_id < c.topic.ledgers.list().back().id)
     not_after(unloaded ? c.topic.modified_ms : c.topic.last_ledger_created_ms, "last ledger change");
   not_after(history::backlog_start(c.topic, c.cursor).latest,
             unloaded ? "modificationDate" : "earliestMsgPublishTimeInBacklog");
-  not_after(first_seen_ms(c, c.history.pinned_bytes, 0), history::kObserved);
   not_after(first_seen_ms(c, c.history.backlog, std::max<std::int64_t>(0, c.history.counter_error)),
             history::kObserved);
   return oldest;

@@ -35,6 +35,7 @@ bool last_state_is_unconfirmed(const CursorContext& c) {
 }  // namespace
 
 bool is_unknown(const CursorContext& c) {
+  if (c.topic.scalable) return !c.consumers_fresh || (c.consumerless() && !c.pins_fresh);
   if (c.topic.loaded == model::Loaded::kNo) {
     if (c.is_leftover_of_unknown_size()) return false;
     // An unloaded topic does not report the size of its last ledger. If only that ledger follows the cursor, the

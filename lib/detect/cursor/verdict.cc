@@ -17,7 +17,9 @@ using model::State;
 
 constexpr std::size_t kTypicalEvidenceSize = 10;
 constexpr std::string_view kOpenTransaction = "open_transaction";
-constexpr std::string_view kMaxPinnedBytes = "max_pinned_bytes";  // without an unloaded topic's last ledger
+// Both leave out an unloaded topic's last ledger.
+constexpr std::string_view kMaxPinnedBytes = "max_pinned_bytes";
+constexpr std::string_view kMinPinnedBytes = "min_pinned_bytes";
 
 bool is_recent(const CursorContext& c, std::optional<TimeMs> at) {
   return at && c.now - *at < c.thresholds.abandoned_after.count();
@@ -134,6 +136,8 @@ model::Evidence facts_of(const CursorContext& c, const model::CursorVerdict& ver
   if (c.topic.loaded == model::Loaded::kNo) facts.emplace_back("topic_loaded", false);
   if (c.cursor.position_is_lower_bound && c.cursor.mark_delete)
     facts.emplace_back(kMaxPinnedBytes, c.topic.ledgers.sums_from(c.cursor.mark_delete->ledger_id).bytes);
+  if (verdict.mark_delete && !verdict.pinned_bytes && c.topic.loaded == model::Loaded::kNo)
+    facts.emplace_back(kMinPinnedBytes, *retention::pinned_at_least(c.topic.ledgers, *verdict.mark_delete).bytes);
   return facts;
 }
 
@@ -181,23 +185,19 @@ std::string age_text(const model::CursorVerdict& verdict) {
   return verdict.evidence_kind == model::EvidenceKind::kObserved ? length : "at least " + length;
 }
 
-// Formats the time since the cursor was last active. That time is known only as a range; if the range starts at zero,
-// the text is "at most <upper bound>".
-std::string last_active_text(const model::CursorVerdict& verdict) {
-  const bool proven = verdict.age_low_ms.value_or(1) > 0;
-  if (proven || verdict.age_high_ms.value_or(0) <= 0) return age_text(verdict);
-  return "at most " + format_duration(Duration{*verdict.age_high_ms});
-}
-
-bool has_evidence(const model::CursorVerdict& verdict, std::string_view name, const model::Fact& value) {
-  return std::ranges::any_of(verdict.evidence,
-                             [&](const auto& fact) { return fact.first == name && fact.second == value; });
+// The time since the last activity is known only as a range, which can start at zero and have no end.
+std::string inactivity_text(const model::CursorVerdict& verdict, std::string_view where) {
+  const bool proven = verdict.age_low_ms > 0;
+  if (!proven && verdict.age_high_ms.value_or(0) <= 0)
+    return fmt::format("No consumer is connected{}. The time of the last activity is unknown.", where);
+  return fmt::format("Inactive for {}, and no consumer is connected{}.",
+                     proven ? age_text(verdict) : "at most " + format_duration(Duration{*verdict.age_high_ms}), where);
 }
 
 std::string lagging_text(const model::CursorVerdict& verdict) {
-  const bool permits = !has_evidence(verdict, "has_available_permits", false);
+  const bool permits = verdict.evidence.get<bool>("has_available_permits") != false;
   const auto* cause = "Consumption is not keeping up with publishing";
-  if (has_evidence(verdict, "published_since", std::int64_t{0}))
+  if (verdict.evidence.get<std::int64_t>("published_since") == 0)
     cause = permits ? "Backlog is not being consumed although publishing has stopped"
                     : "Consumers have no available permits and publishing has stopped";
   return fmt::format("{}. The backlog of {} is not shrinking.", cause,
@@ -206,13 +206,14 @@ std::string lagging_text(const model::CursorVerdict& verdict) {
 
 std::string pinned_text(const model::CursorVerdict& verdict) {
   if (verdict.pinned_bytes) {
-    return (has_partial_sums(verdict) ? "at least " : "") +
+    return std::string(has_partial_sums(verdict) ? "at least " : "") + (has_estimated_sizes(verdict) ? "about " : "") +
            format_stored_bytes(*verdict.pinned_bytes, offloaded_of(verdict).pinned);
   }
-  const auto most = std::ranges::find(verdict.evidence, kMaxPinnedBytes, &model::Evidence::value_type::first);
-  // The evidence of a merged subscription describes only one partition.
-  if (most == verdict.evidence.end() || verdict.partitions.count > 1) return "an unknown amount of storage";
-  return fmt::format("up to {} and the topic's last ledger", format_bytes(std::get<std::int64_t>(most->second)));
+  // For a merged subscription, the evidence describes only one partition.
+  if (const auto least = known_pinned_bytes(verdict); least > 0) return "at least " + format_bytes(least);
+  const auto most = verdict.evidence.get<std::int64_t>(kMaxPinnedBytes);
+  if (!most || verdict.partitions.count > 1) return "an unknown amount of storage";
+  return fmt::format("up to {} and the topic's last ledger", format_bytes(*most));
 }
 
 std::string summary_of(const model::CursorVerdict& verdict) {
@@ -230,8 +231,7 @@ std::string summary_of(const model::CursorVerdict& verdict) {
             "{}.",
             format_duration(Duration{verdict.backlog_age_ms.value_or(0)}), where, pinned);
       }
-      return fmt::format("Inactive for {}, and no consumer is connected{}. Pins {}.", last_active_text(verdict), where,
-                         pinned);
+      return fmt::format("{} Pins {}.", inactivity_text(verdict, where), pinned);
     case State::kUnused:
       return fmt::format("Inactive{}, and no consumer is connected{}. {}",
                          verdict.relies_on_estimate ? " (age unconfirmed)" : "", where,
@@ -243,7 +243,7 @@ std::string summary_of(const model::CursorVerdict& verdict) {
       return fmt::format("Backlog consists of delayed messages that are not yet due. Pins {}.", pinned);
     case State::kUnackedBlocked:
       return fmt::format("{}. Cursor has not advanced for {} and pins {}.",
-                         has_evidence(verdict, "delivery_blocked", false)
+                         verdict.evidence.get<bool>("delivery_blocked") == false
                              ? "Consumers have received messages but do not acknowledge them"
                              : "Consumers are blocked by unacknowledged messages",
                          age_text(verdict), pinned);
@@ -255,7 +255,7 @@ std::string summary_of(const model::CursorVerdict& verdict) {
           counted(verdict.hole ? verdict.hole->acked_entries_behind : 0, "acknowledged entry", "acknowledged entries"),
           age_text(verdict), pinned);
     case State::kStalled:
-      if (has_evidence(verdict, "cause", kOpenTransaction)) {
+      if (verdict.evidence.get<std::string_view>("cause") == kOpenTransaction) {
         return fmt::format(
             "An open transaction blocks dispatch until it is committed or aborted. Cursor has not advanced for {} and "
             "pins {}.",
@@ -263,7 +263,7 @@ std::string summary_of(const model::CursorVerdict& verdict) {
       }
       return fmt::format(
           "{}. Pins {}.{}",
-          has_evidence(verdict, "connected", false)
+          verdict.evidence.get<bool>("connected") == false
               ? "Replicator has a backlog and is disconnected from the remote cluster"
               : "Cursor has a backlog but has not advanced for " + age_text(verdict),
           pinned, verdict.severity == model::Severity::kCritical ? " Bookie disks are forecast to fill up." : "");
@@ -295,7 +295,7 @@ void fill_verdict(const CursorContext& c, State state, model::CursorVerdict& ver
   verdict.replicated = c.cursor.replicated;
   if (const auto pause = c.history.activity_gaps.longest_gap()) verdict.longest_pause_ms = pause->count();
   verdict.backlog_entries = c.cursor.backlog_entries;
-  if (verdict.mark_delete) {
+  if (verdict.mark_delete || c.topic.scalable) {
     verdict.pinned_entries = c.pin.entries;
     verdict.pinned_bytes = c.pin.bytes;
     if (c.pin.bytes) verdict.measured_ms = outdated_measurement_ms(c);
@@ -328,6 +328,10 @@ void fill_verdict(const CursorContext& c, State state, model::CursorVerdict& ver
   if (const auto holder = holder_of(c.cursor); held && holder) verdict.evidence.emplace_back("holder", *holder);
   if (c.cursor.kind == model::CursorKind::kReader)
     verdict.pinned_bytes = verdict.pinned_entries = verdict.reclaimable_bytes = 0;
+}
+
+std::int64_t known_pinned_bytes(const model::CursorVerdict& verdict) {
+  return verdict.pinned_bytes.value_or(verdict.evidence.get<std::int64_t>(kMinPinnedBytes).value_or(0));
 }
 
 void escalate_replicator_stall(const CursorContext& c, std::optional<TimeMs> disk_full_ms,

@@ -22,6 +22,7 @@ void add_unseen_topics(const model::Snapshot& snapshot, results::Storage& storag
   }
   if (storage.unmeasured_topics > 0)
     not_seen.push_back(fmt::format("The size of {} could not be read.", counted(storage.unmeasured_topics, "topic")));
+  not_seen.insert(not_seen.end(), snapshot.not_seen.begin(), snapshot.not_seen.end());
   if (storage.unmeasured_last_ledgers > 0) {
     not_seen.push_back(fmt::format("The last ledger of {} is not counted: only a loaded topic reports its size.",
                                    counted(storage.unmeasured_last_ledgers, "unloaded topic")));

@@ -64,16 +64,11 @@ struct AroundPosition {
   bool in_last_ledger = true;
 };
 
-// Unlike retention::pinned(), this also has a result if the size of the last ledger is unknown: it counts as 0.
 AroundPosition around(const model::Ledgers& ledgers, const model::Position& mark_delete) {
-  const auto next = ledgers.normalise(mark_delete);
-  const auto* own = ledgers.find(next.ledger_id);
-  std::int64_t passed = 0;
-  if (own != nullptr && own->entries > 0 && own->bytes && !own->offloaded) {
-    const auto entries = std::clamp<std::int64_t>(next.entry_id + 1, 0, *own->entries);
-    passed = entries == *own->entries ? *own->bytes : *own->bytes / *own->entries * entries;
-  }
-  return {on_bookies(ledgers.sums_from(next.ledger_id)) - passed, passed, next.ledger_id >= ledgers.list().back().id};
+  const auto ledger = ledgers.normalise(mark_delete).ledger_id;
+  const auto pin = retention::pinned_at_least(ledgers, mark_delete);
+  const auto backlog = *pin.bytes - pin.offloaded_bytes;
+  return {backlog, on_bookies(ledgers.sums_from(ledger)) - backlog, ledger >= ledgers.list().back().id};
 }
 
 // Hands out a topic's bytes to causes until none are left, so that the causes always add up to the topic's size.
@@ -124,7 +119,8 @@ results::StoredBytes divide(const EvaluatedTopic& c, std::int64_t total) {
 
   Divider bytes{total, {}};
   // The oldest ledgers are offloaded first, so a backlog that is larger than `total` covers all of it.
-  bytes.take(holder != nullptr ? backlog_cause(*holder) : StorageCause::kLagging, backlog.value_or(0));
+  bytes.take(holder != nullptr ? backlog_cause(*holder) : StorageCause::kLagging, backlog.value_or(0),
+             c.topic.scalable);
   if (slowest && c.trim != nullptr) divide_by_ledgers(c, *slowest, bytes);
   if (exact) {
     bytes.take(StorageCause::kOpenLedger, bytes.left);  // written between the requests
@@ -150,10 +146,9 @@ void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals) {
   const auto& topic = c.topic;
   // A shadow topic reports the ledgers of its source topic.
   if (!topic.shadow_source.empty() || (!c.verdicts.empty() && c.verdicts.front().on_shadow_topic)) return;
-  if (!topic.total_bytes && topic.ledgers.empty()) {
-    totals.unknown_size = 1;
-    return;
-  }
+  const bool unmeasured = !topic.total_bytes && topic.ledgers.empty();
+  totals.unknown_size = unmeasured || topic.has_unseen_segments ? 1 : 0;
+  if (unmeasured) return;
   // The metadata store has the sizes of all ledgers but the last, which only a broker that loads the topic learns.
   const auto listed = topic.ledgers.sums();
   const bool unloaded = topic.loaded == model::Loaded::kNo && !topic.ledgers.empty();

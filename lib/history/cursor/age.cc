@@ -132,6 +132,7 @@ struct ResponseBounds : LastActivity {
 ResponseBounds bounds_from_responses(const CursorHistory& history, const model::TopicView& topic,
                                      const model::CursorView& cursor) {
   ResponseBounds bounds;
+  if (topic.scalable) return bounds;  // the timestamps of a legacy segment say nothing about the other segments
   bound_by_ledgers(bounds, topic, cursor);
   if (topic.loaded == model::Loaded::kNo) {
     if (was_written_at_close(topic, cursor)) not_after(bounds, *cursor.modified_ms, "modificationDate");

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <iterator>
 #include <utility>
 
 #include "model/consumer_identity.h"
@@ -68,7 +69,7 @@ void CursorHistory::remember_consumer(model::ConsumerIdentity consumer) {
   if (consumer.role.empty() && consumer.name == known.name && consumer.address == known.address)
     consumer.role = known.role;
   last_consumer = model::encode_consumer(consumer);
-  // Broker stats can still list a consumer after the topic stats have shown that it disconnected.
+  // Broker stats lag, so they can list a consumer that the topic stats show as gone. It then gets its own time.
   last_consumer_ms = consumer_seen_ms == consumers_ms ? 0 : seen_ms;
 }
 
@@ -102,7 +103,7 @@ void CursorHistory::record_monitoring_gap(TimeMs now) {
   activity.reset();
   clear_bounds();
   activity_at_ms = was_active;
-  if (mark_delete) first_position_ms = now;
+  if (mark_delete || !segments.empty()) first_position_ms = now;
 }
 
 void CursorHistory::observe(const model::TopicView& topic, const model::CursorView& cursor,
@@ -120,6 +121,7 @@ void CursorHistory::observe(const model::TopicView& topic, const model::CursorVi
   if (was_written_in_place(topic, cursor)) record_activity({persistence_ms_, cursor.position_at_ms}, options);
   observe_persistence(topic, cursor);
   observe_position(topic, cursor, options, drains);
+  observe_segments(topic, cursor, options);
   observe_consumers(cursor, options);
   observe_clocks(topic, cursor, options);
   observe_backlog(topic, cursor, options);
@@ -286,6 +288,25 @@ void CursorHistory::observe_position(const model::TopicView& topic, const model:
   // changes over the same period.
   expired_total = cursor.expired_total.value_or(0);
   at_end = model::at_end_of_ledger(topic.ledgers, *mark_delete);
+}
+
+void CursorHistory::observe_segments(const model::TopicView& topic, const model::CursorView& cursor,
+                                     const HistoryOptions& options) {
+  using model::SegmentProgress;
+  if (cursor.segments.empty() || cursor.backlog_at_ms <= position_ms) return;
+  const auto before_ms = std::exchange(position_ms, cursor.backlog_at_ms);
+  const auto progress = before_ms != 0 ? progress_between(segments, cursor.segments) : SegmentProgress::kNone;
+  if (before_ms == 0) first_position_ms = position_ms;
+  if (before_ms == 0 || progress != SegmentProgress::kNone || cursor.consumers > 0) frozen_since_ms = position_ms;
+  if (progress == SegmentProgress::kClient) record_activity({before_ms, position_ms}, options);
+  if (progress == SegmentProgress::kExpiry) expiry_moved_ms = position_ms;
+  // A consumer that comes and goes between two polls leaves no trace without a backlog, or if the TTL shrinks it too.
+  if (cursor.backlog_entries == 0 || progress == SegmentProgress::kExpiry) unobserved_until_ms = position_ms;
+  auto earlier = std::exchange(segments, {});
+  if (!topic.has_unseen_segments) earlier.clear();
+  constexpr auto kId = &model::SegmentCursor::segment;
+  std::ranges::set_union(cursor.segments, earlier, std::back_inserter(segments), {}, kId, kId);
+  for (auto& item : segments) item = {item.segment, item.backlog_entries, item.messages_in, item.had_consumer};
 }
 
 // Samples the backlog to detect consumers that fall behind. Discards the samples if the subscription has no consumers.

@@ -173,6 +173,9 @@ struct CursorHistory {
   std::uint64_t position_epoch = 0;           // topic reload count when the position was last read
   std::optional<std::int64_t> acked_entries;  // individually acknowledged entries when the position was last read
 
+  // On a scalable topic, these take the place of the position. Only what progress_between() needs is kept.
+  std::vector<model::SegmentCursor> segments;
+
   // Backward moves of the mark-delete position. These fields are cleared when the cursor advances.
   std::optional<TimeMs> moved_back_ms;            // when the cursor last moved backwards
   std::optional<TimeMs> rewound_ms;               // last seek or reset
@@ -347,6 +350,12 @@ struct CursorHistory {
     archive.enumeration(protection, model::Protection::kMaybeReplicated);
     archive.similar_text(last_consumer);
     archive.time(last_consumer_ms);
+    archive.list(segments, [](Archive& nested, model::SegmentCursor& item, const model::SegmentCursor& before) {
+      nested.next_to(item.segment, before.segment);
+      nested.next_to(item.backlog_entries, 0);
+      nested.next_to(item.messages_in, 0);
+      nested.next_enum(item.had_consumer, true);
+    });
   }
 
  private:
@@ -357,6 +366,7 @@ struct CursorHistory {
                         const DrainPolicies& drains);
   void moved_forward(const model::TopicView& topic, const model::CursorView& cursor, std::int64_t entries,
                      TimeMs before_ms, const HistoryOptions& options, const DrainPolicies& drains);
+  void observe_segments(const model::TopicView& topic, const model::CursorView& cursor, const HistoryOptions& options);
   void observe_unloaded(const model::TopicView& topic);
   bool was_written_in_place(const model::TopicView& topic, const model::CursorView& cursor) const;
   void observe_persistence(const model::TopicView& topic, const model::CursorView& cursor);

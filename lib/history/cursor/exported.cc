@@ -81,6 +81,9 @@ void restore_state(CursorHistory& history, const Exported& newest) {
 
 void restore_activity(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor,
                       std::span<const Exported> newest_first, TimeMs queried_ms) {
+  // Without a position, nothing confirms that a scalable topic's subscription has stayed idle since it was exported.
+  if (topic.scalable && !history.activity && newest_first.front().at + kExportGap.count() >= queried_ms)
+    history.no_activity_since_ms = newest_first.front().latest;
   if (!history.mark_delete) return;
   auto known = last_activity(history, topic, cursor);
   // The cursor is known to have been idle since this time. Prometheus samples may move it earlier.

@@ -97,7 +97,8 @@ void PolicyRequests::begin_poll() {
 
 void PolicyRequests::forget(const std::string& topic) {
   state_.topic_policies.erase(topic);
-  for (const auto purpose : {Purpose::kRetention, Purpose::kTtl, Purpose::kInactivity, Purpose::kRetry})
+  for (const auto purpose :
+       {Purpose::kRetention, Purpose::kTtl, Purpose::kInactivity, Purpose::kPersistence, Purpose::kRetry})
     requested_ms_.erase(key_of(topic, purpose));
 }
 
@@ -189,6 +190,9 @@ void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& 
   };
   if (!consumerless.empty() && (!loaded || entry.stats.response.unpack().publishers == 0))
     queue(Endpoint::kTopicInactivity, Purpose::kInactivity);
+  // The write quorum affects only the share of the disks that topic data accounts for, so small topics do not matter.
+  constexpr std::int64_t kLargeTopicBytes = 100'000'000;
+  if (entry.storage_bytes >= kLargeTopicBytes) queue(Endpoint::kTopicPersistence, Purpose::kPersistence);
   if (has_closed_data(entry, loaded)) {
     state_.topic_policies.expect_retention(topic);
     queue(Endpoint::kTopicRetention, Purpose::kRetention);

@@ -33,7 +33,7 @@ class PolicyRequests {
   std::optional<Request> take_for_any_broker();
 
  private:
-  enum class Purpose : std::uint8_t { kRetention, kTtl, kInactivity, kRetry };
+  enum class Purpose : std::uint8_t { kRetention, kTtl, kInactivity, kPersistence, kRetry };
 
   // Returns a key for `requested_ms_`. `topic` is a name without "-partition-N". The key is a hash, because the name
   // would take eight times the memory. A collision only postpones a request until the topic's next inspection.

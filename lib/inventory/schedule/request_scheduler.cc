@@ -228,6 +228,7 @@ std::vector<Request> RequestScheduler::inspection_of(const TopicCacheEntry& entr
 
 std::optional<Request> RequestScheduler::next_metadata_request() {
   if (auto policy = policies_.take_for_any_broker()) return policy;
+  if (auto request = state_.scalable.next_request()) return request;
   const auto pop = [&](auto& queue, Endpoint endpoint, std::string_view topic) {
     auto request = topic_request(endpoint, state_.options.seed, topic);
     queue.pop_front();

@@ -41,7 +41,7 @@ class RequestScheduler {
   // The internalStats and stats requests for the broker's next topic, to be sent in that order. Empty if no topic is
   // queued or requests to the broker are paused.
   std::vector<Request> next_inspection(const std::string& broker);
-  // The next internal-info, schema or partition count request. Any broker can serve these.
+  // The next internal-info, schema, partition count or scalable topic request. Any broker can serve these.
   std::optional<Request> next_metadata_request();
   // The servers to pass to next_inspection(): all brokers, or only the configured URL in the per-topic access modes.
   std::vector<std::string> inspection_servers() const;
@@ -55,7 +55,8 @@ class RequestScheduler {
   std::size_t inspection_queue_length() const;
   std::size_t inspection_queue_length(const std::string& broker) const;
   std::size_t metadata_queue_length() const {
-    return infos_.size() + ledger_scan_infos_.size() + schemas_.size() + partitions_.size();
+    return infos_.size() + ledger_scan_infos_.size() + schemas_.size() + partitions_.size() +
+           state_.scalable.queue_length();
   }
 
  private:

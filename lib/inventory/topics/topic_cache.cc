@@ -12,10 +12,16 @@ void TopicCache::begin_poll(TimeMs now) {
   for (auto& [ns, rejected] : rejected_) rejected.in_broker_stats = 0;
 }
 
+bool TopicCache::is_supported(std::string_view topic) {
+  const auto name = model::parse_topic(topic);
+  return name && (name->domain == model::Domain::kPersistent || model::parse_segment(topic));
+}
+
 TopicCacheEntry* TopicCache::admit(const std::string& topic, Source source) {
   if (auto* found = find(topic)) return found;
   const auto name = model::parse_topic(topic);
-  if (!name || model::is_excluded_topic(*name) || !options_.filter.matches_topic(topic)) return nullptr;
+  if (!is_supported(topic) || model::is_excluded_topic(*name) || !options_.filter.matches_topic(topic)) return nullptr;
+  if (name->domain == model::Domain::kSegment && !options_.scope.discovers()) return nullptr;
   if (!options_.scope.owns_namespace(name->ns)) return nullptr;
   const std::string ns{name->ns};
   topology_.add_active_namespace(ns);
@@ -62,7 +68,7 @@ void TopicCache::end_list(const std::string& ns, bool complete) {
 }
 
 void TopicCache::mark_missing() {
-  for (auto* entry : entries()) {
+  for (auto* entry : entries_.sorted()) {
     if (entry->broker_stats.at_ms == now_ || entry->rare().seen_loaded_ms == now_) continue;
     if (!entry->missing_since_ms) entry->missing_since_ms = now_;
     entry->mutable_rare().missing_ms = now_;
@@ -79,6 +85,8 @@ bool TopicCache::hand_over_elapsed(TimeMs since_ms) const {
 bool TopicCache::should_evict(const TopicCacheEntry& entry, TimeMs metadata_read_ms) const {
   constexpr Duration kMaxUnconfirmed = std::chrono::days{30};
   if (entry.broker_stats.at_ms == now_) return false;
+  // No topic list contains a segment. ScalableTopics marks the ones that it still needs as listed.
+  if (entry.name.starts_with("segment://")) return entry.listed_ms != now_;
   const auto& missing_since = entry.missing_since_ms;
   if (!options_.scope.discovers()) return missing_since && hand_over_elapsed(*missing_since);
   const auto seen_ms = std::max({entry.listed_ms, entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms,
@@ -153,7 +161,7 @@ std::size_t TopicCache::hand_over() {
 
 std::span<TopicCacheEntry* const> TopicCache::with_prefix(std::string_view prefix) {
   const auto start_of_name = [&](const auto* entry) { return std::string_view(entry->name).substr(0, prefix.size()); };
-  return std::ranges::equal_range(entries(), prefix, {}, start_of_name);
+  return std::ranges::equal_range(entries_.sorted(), prefix, {}, start_of_name);
 }
 
 std::vector<TopicCacheEntry*> TopicCache::with_partitions(const std::string& topic) {

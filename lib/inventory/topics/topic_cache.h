@@ -29,6 +29,8 @@ class TopicCache {
 
   void begin_poll(TimeMs now);
 
+  // Whether the name is that of a classic persistent topic or of a segment, the two kinds that the cache stores.
+  static bool is_supported(std::string_view topic);
   // Finds a topic in the cache or adds it. Returns nullptr if the topic is not monitored or the cache is full.
   TopicCacheEntry* admit(const std::string& topic, Source source = Source::kOther);
   // Reserves cache capacity for a topic's subscriptions. If they do not fit, marks the topic as oversized and returns
@@ -61,8 +63,10 @@ class TopicCache {
   TopicCacheEntry* find_reported(const std::string& broker, std::string_view topic) {
     return entries_.find_reported(broker, topic);
   }  // see TopicTable
-  // All entries in name order. The span is valid until a topic is added or evicted.
-  std::span<TopicCacheEntry* const> entries() { return entries_.sorted(); }
+  // The classic topics, and the segments of scalable topics, in name order. A span is valid until a topic is added or
+  // evicted. No request of a classic topic works for a segment.
+  std::span<TopicCacheEntry* const> entries() { return with_prefix("persistent://"); }
+  std::span<TopicCacheEntry* const> segments() { return with_prefix("segment://"); }
   std::span<TopicCacheEntry* const> in_namespace(const std::string& ns) {
     return with_prefix("persistent://" + ns + '/');
   }

@@ -49,11 +49,21 @@ void TopicIngester::ingest_summary(const std::string& broker, pulsar::BrokerStat
   state_.brokers.count_topic(broker);
   state_.namespace_loads.on_loaded(topic.name);
   auto* entry = state_.topics.admit(topic.name, TopicCache::Source::kBrokerStats);
-  if (entry == nullptr) return;
+  if (entry == nullptr) return count_if_unanalyzed(topic.name);
   if (!state_.options.scope.sees_loaded_topics()) return entry->mark_loaded(broker, state_.now);
   if (!entry->may_be_stale_owner(broker, state_.previous_poll_ms))
     return apply_summary(*entry, broker, std::move(topic), json);
   from_previous_owners_.push_back({entry, broker, std::move(topic), std::string(json)});
+}
+
+void TopicIngester::count_if_unanalyzed(const std::string& topic) {
+  const auto& options = state_.options;
+  if (TopicCache::is_supported(topic) || !options.scope.sees_loaded_topics() || !options.filter.matches_topic(topic))
+    return;
+  const std::string ns(model::namespace_of(model::scalable_name_of(topic)));
+  if (!options.scope.owns_namespace(ns)) return;
+  ++state_.unanalyzed_topics[ns];
+  state_.unanalyzed_example = topic;
 }
 
 // Request an unhealthy topic's stats again after a long monitoring gap. It may have been consumed and reloaded
@@ -180,6 +190,9 @@ Result<void> TopicIngester::ingest_internal(TopicCacheEntry& entry, const model:
   if (!per_topic) state_.brokers.count_success(exchange.name);
   entry.may_need_protection |=
       !pulsar::shadow_topics(*internal, state_.topology.defaults().cursor_names.replicator_prefix).empty();
+  // A migration to a scalable topic terminates the topic. A sidecar lists no topics, so it has no other sign of that.
+  if (internal->state == "Terminated" && !state_.options.scope.discovers() && state_.topology.has_scalable_topics())
+    state_.scalable.expect(model::scalable_name_of(entry.name));
   entry.ingest_internal(std::move(*internal), state_.now);
   if (state_.options.replay || (!per_topic && entry.broker_stats.at_ms != state_.now)) return {};
 

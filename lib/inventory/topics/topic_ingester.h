@@ -40,6 +40,7 @@ class TopicIngester {
 
   void apply_summary(TopicCacheEntry& entry, const std::string& broker, pulsar::BrokerStatsTopic&& topic,
                      std::string_view json);
+  void count_if_unanalyzed(const std::string& topic);
   bool is_after_gap(const TopicCacheEntry& entry) const;
   Result<void> ingest_stats(TopicCacheEntry& entry, const model::Exchange& exchange);
   Result<void> ingest_internal(TopicCacheEntry& entry, const model::Exchange& exchange);

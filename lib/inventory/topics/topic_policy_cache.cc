@@ -7,14 +7,11 @@
 namespace tidemark::inventory {
 namespace {
 
-bool sets_no_policy(const model::TopicPolicies& own) {
-  return !own.retention && !own.ttl_seconds && !own.compaction_threshold_bytes && !own.quota && !own.inactive_topics;
-}
-
 void fill_unset_policies(model::TopicPolicies& own, const model::TopicPolicies& other) {
   if (!own.retention) own.retention = other.retention;
   if (!own.ttl_seconds) own.ttl_seconds = other.ttl_seconds;
   if (!own.compaction_threshold_bytes) own.compaction_threshold_bytes = other.compaction_threshold_bytes;
+  if (!own.write_quorum) own.write_quorum = other.write_quorum;
   if (!own.quota) own.quota = other.quota;
   if (!own.inactive_topics) own.inactive_topics = other.inactive_topics;
 }
@@ -70,10 +67,12 @@ TopicPolicyCache::Policies TopicPolicyCache::resolve(const Topology& topology) {
     if (own.ttl_seconds == model::ttl_seconds_of(ns->second, topology.defaults()).value) own.ttl_seconds.reset();
     if (own.inactive_topics == model::inactive_topic_policy_of(ns->second, topology.defaults()).value)
       own.inactive_topics.reset();
+    if (own.write_quorum == (ns->second.write_quorum ? ns->second.write_quorum : topology.defaults().write_quorum))
+      own.write_quorum.reset();
   }
   Policies merged;
   for (auto* policies : {&local_, &applied_, &global_}) {
-    std::erase_if(*policies, [](const auto& item) { return sets_no_policy(item.second); });
+    std::erase_if(*policies, [](const auto& item) { return item.second == model::TopicPolicies{}; });
     for (const auto& [topic, own] : *policies) fill_unset_policies(merged[topic], own);
   }
   for (const auto& [topic, read] : retention_read_) {

@@ -7,24 +7,26 @@
 
 namespace tidemark::inventory {
 
-void TopicViews::reset(AssembleContext context) {
+void TopicViews::reset(AssembleContext context, std::vector<std::string_view> scalable_names) {
+  scalable_names_ = std::move(scalable_names);
   context_ = std::move(context);
   entries_.clear();
   changes_.clear();
   last_view_.reset();  // another thread may be reading it by now
 }
 
-void TopicViews::add(TopicCacheEntry& entry) {
+std::size_t TopicViews::add(TopicCacheEntry& entry) {
   entries_.push_back(&entry);
   auto change = entry.traffic_changed ? model::TopicChange::kTraffic : model::TopicChange::kNone;
   if (entry.changed || entry.broker_stats.at_ms != context_.now) change = model::TopicChange::kOther;
   changes_.push_back(change);
   entry.changed = entry.traffic_changed = false;
+  return entries_.size() - 1;
 }
 
 void TopicViews::prefetch_after(std::size_t index) const {
   // An entry must be in the CPU cache before the memory that it points to can be prefetched.
-  if (index + 2 * kPrefetchDistance >= size()) return;
+  if (index + 2 * kPrefetchDistance >= entries_.size()) return;
   const auto needs_only_name = [this](std::size_t at) { return changes_[at] == model::TopicChange::kNone; };
   const auto near = index + kPrefetchDistance;
   const auto far = near + kPrefetchDistance;
@@ -40,6 +42,7 @@ const model::TopicView& TopicViews::traffic_view(std::size_t index) {
 }
 
 std::shared_ptr<const model::TopicView> TopicViews::view(std::size_t index) {
+  if (index >= entries_.size()) return scalable_.view(name(index), context_);
   auto result = peek(index);
   entries_[index]->new_consumers.reset();
   return result;
@@ -49,6 +52,7 @@ std::shared_ptr<const model::TopicView> TopicViews::peek(std::size_t index) {
   if (last_view_.use_count() != 1) last_view_ = std::make_shared<model::TopicView>();
   responses_.unpack(*entries_[index]);
   assemble_into(*last_view_, *entries_[index], responses_, context_);
+  last_view_->segment_of = scalable_.topic_of_legacy(last_view_->name);
   // The caller may keep the view, so it must not inherit the capacity of a much larger topic.
   auto& cursors = last_view_->cursors;
   if (cursors.capacity() > 2 * cursors.size() + 2) cursors.shrink_to_fit();

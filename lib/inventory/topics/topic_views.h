@@ -3,6 +3,7 @@
 #include <memory>
 #include <vector>
 
+#include "inventory/scalable/scalable_topics.h"
 #include "inventory/topics/assemble.h"
 #include "model/topic_source.h"
 
@@ -12,17 +13,25 @@ namespace tidemark::inventory {
 // next poll begins.
 class TopicViews final : public model::TopicSource {
  public:
-  void reset(AssembleContext context);
-  // Appends a topic and clears its change flags. Topics must be added in name order.
-  void add(TopicCacheEntry& entry);
+  // `scalable` must outlive the views.
+  explicit TopicViews(ScalableTopics& scalable) : scalable_(scalable) {}
 
-  std::size_t size() const override { return entries_.size(); }
-  std::string_view name(std::size_t index) const override { return entries_[index]->name; }
+  // `scalable_names` is the result of ScalableTopics::finish_poll(). These names sort after all classic topics.
+  void reset(AssembleContext context, std::vector<std::string_view> scalable_names);
+  // Appends a classic topic and clears its change flags. Topics must be added in name order. Returns its index.
+  std::size_t add(TopicCacheEntry& entry);
+
+  std::size_t size() const override { return entries_.size() + scalable_names_.size(); }
+  std::string_view name(std::size_t index) const override {
+    return index < entries_.size() ? entries_[index]->name : scalable_names_[index - entries_.size()];
+  }
   // Hands over the consumers that were read since the last call. Later views have no CursorView::consumer_identity.
   std::shared_ptr<const model::TopicView> view(std::size_t index) override;
-  // Like view(), but changes nothing.
+  // Like view(), but changes nothing. Only for a classic topic.
   std::shared_ptr<const model::TopicView> peek(std::size_t index);
-  model::TopicChange change(std::size_t index) const override { return changes_[index]; }
+  model::TopicChange change(std::size_t index) const override {
+    return index < changes_.size() ? changes_[index] : model::TopicChange::kOther;
+  }
   const model::TopicView& traffic_view(std::size_t index) override;
   void prefetch_after(std::size_t index) const override;
 
@@ -31,6 +40,8 @@ class TopicViews final : public model::TopicSource {
   model::TopicViewList next_idle_topics(std::size_t count);
 
  private:
+  ScalableTopics& scalable_;
+  std::vector<std::string_view> scalable_names_;
   AssembleContext context_;
   std::vector<TopicCacheEntry*> entries_;
   std::vector<model::TopicChange> changes_;

@@ -128,6 +128,7 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.member("last_confirmed", text_of(cursor.last_confirmed));
   json.member("consumers", cursor.consumers);
   write_bytes(json, cursor);
+  json.member("sizes_estimated", has_estimated_sizes(cursor));
   json.member("measured_ms", cursor.measured_ms.get());
   write_hole(json, cursor.hole);
   json.member("stale", cursor.stale);

@@ -128,7 +128,7 @@ std::string storage_text(const results::Storage& storage, const TableOptions& op
   if (stored.total() > 0) {
     auto heading = fmt::format("Topic data: {} in one copy", format_bytes(stored.total()));
     if (stored.estimated > 0)
-      heading += fmt::format("; the cause of {} is an estimate", format_bytes(stored.estimated));
+      heading += fmt::format("; for {} of it, the cause is estimated", format_bytes(stored.estimated));
     text = title(heading, options) + causes_table(stored, options);
     if (storage.namespaces.size() > 1) text += shares_text("namespaces", storage.namespaces, 1, options);
     text += shares_text("topics", storage.largest_topics, 2, options);

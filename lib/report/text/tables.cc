@@ -97,11 +97,12 @@ TableRow subscription_row(const results::Group& single, TimeMs now, const TableO
   row.severity = subscription.severity;
   row.names = {short_topic_name(topic, options), std::string(subscription.cursor)};
   const std::string bound = has_partial_sums(subscription) ? ">= " : "";
+  const std::string about = has_estimated_sizes(subscription) && pinned ? "~ " : "";
   row.values = {age_text(subscription, now),
                 subscription.backlog_entries ? bound + std::to_string(*subscription.backlog_entries) : "-",
                 backlog_age_text(subscription.backlog_age_ms),
-                (pinned && !single.pinned.pinned_complete ? ">= " : "") + bytes_text(pinned),
-                bytes_text(subscription.reclaimable_bytes)};
+                (pinned && !single.pinned.pinned_complete ? ">= " : about) + bytes_text(pinned),
+                (subscription.reclaimable_bytes > 0 ? about : "") + bytes_text(subscription.reclaimable_bytes)};
   // For most subscriptions without a consumer, the summary would only repeat the columns.
   const bool plain = is_consumerless(subscription.state) && !is_muted(subscription) &&
                      subscription.protection == model::Protection::kNone && offloaded_of(subscription).pinned == 0;
@@ -136,14 +137,8 @@ Section subscriptions_section(const results::Evaluation& evaluation, const Table
   return with_rows({"Subscriptions", header}, largest_first(evaluation), options, priority_of, make_row);
 }
 
-template <class Value>
-Value fact_of(const model::Finding& finding, std::string_view name) {
-  const auto fact = std::ranges::find(finding.evidence, name, &model::Evidence::value_type::first);
-  const auto* value = fact != finding.evidence.end() ? std::get_if<Value>(&fact->second) : nullptr;
-  return value != nullptr ? *value : Value{};
-}
-
-// Findings with the same rule, severity and cause. The one about the most bytes stands for all of them.
+// Findings with the same rule, severity and cause. The one about the most bytes or the fullest disk stands for all of
+// them.
 struct Repeats {
   const model::Finding* largest = nullptr;
   std::size_t others = 0;
@@ -152,23 +147,25 @@ struct Repeats {
 std::vector<Repeats> other_findings(const results::Evaluation& evaluation, bool merge) {
   std::vector<Repeats> list;
   std::map<std::tuple<std::string_view, model::Severity, std::string>, std::size_t> index;
-  const auto bytes_of = [](const model::Finding& finding) { return fact_of<std::int64_t>(finding, "bytes"); };
+  const auto size_of = [](const model::Finding& finding) {
+    return std::pair(finding.evidence.get<std::int64_t>("bytes"), finding.evidence.get<double>("usage_percent"));
+  };
   for (const auto& finding : evaluation.findings) {
     if (finding.is_state()) continue;
-    const auto [found, is_new] =
-        index.try_emplace({finding.rule, finding.severity, fact_of<std::string>(finding, "cause")}, list.size());
+    const auto [found, is_new] = index.try_emplace(
+        {finding.rule, finding.severity, finding.evidence.get<std::string>("cause").value_or("")}, list.size());
     if (is_new || !merge) {
       list.push_back({&finding});
       continue;
     }
     auto& repeats = list[found->second];
     ++repeats.others;
-    if (bytes_of(finding) > bytes_of(*repeats.largest)) repeats.largest = &finding;
+    if (size_of(finding) > size_of(*repeats.largest)) repeats.largest = &finding;
   }
   // Among findings of equal severity, those about a bookie matter most when a disk is filling.
   std::ranges::stable_sort(list, std::greater{}, [&](const Repeats& repeats) {
     const auto& finding = *repeats.largest;
-    return std::tuple(finding.severity, finding.level == model::Level::kBookie, bytes_of(finding));
+    return std::tuple(finding.severity, finding.level == model::Level::kBookie, size_of(finding));
   });
   return list;
 }

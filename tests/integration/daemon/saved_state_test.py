@@ -109,5 +109,5 @@ class StateIsNotModified(SavedState):
 
     def test_a_newer_format(self):
         def newer(good):
-            return good[:16] + bytes([good[16] ^ 8]) + good[17:26] + bytes([good[26] ^ 8]) + good[27:]
+            return good[:16] + bytes([good[16] ^ 64]) + good[17:26] + bytes([good[26] ^ 64]) + good[27:]
         self.check_corrupted(self.write(newer), "has format version", NO_HISTORY)

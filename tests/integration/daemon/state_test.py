@@ -230,7 +230,7 @@ class StorageErrors(State):
         self.damaged(lambda good: b"", "is truncated")
 
     def test_a_newer_version(self):
-        name = self.damaged(lambda good: good[:16] + bytes([good[16] ^ 8]) + good[17:24] + bytes([good[24], good[25], good[26] ^ 8, good[27]]) + good[28:],
+        name = self.damaged(lambda good: good[:16] + bytes([good[16] ^ 64]) + good[17:24] + bytes([good[24], good[25], good[26] ^ 64, good[27]]) + good[28:],
                             "has format version", "and older")
         self.assertTrue(name.startswith(FILE + ".newer-2"), name)
 

@@ -31,6 +31,7 @@ CURSOR = {
     "created_ms": (INTEGER, NULL), "age_seconds": ({"low": (INTEGER, NUMBER, NULL), "high": (INTEGER, NUMBER, NULL)},),
     "protection": (PROTECTIONS, NULL), "age_confirmed": (BOOLEAN,),
     "backlog_age_seconds": (INTEGER, NUMBER, NULL), "suspect": (BOOLEAN,), "measured_ms": (INTEGER, NULL), "last_consumer": (CONSUMER, NULL),
+    "sizes_estimated": (BOOLEAN,),
     "evidence": ({"observed", "bounded"},), "mark_delete": (TEXT, NULL), "last_confirmed": (TEXT, NULL),
     "consumers": (INTEGER, NULL), "backlog_entries": (INTEGER, NULL), "pinned_entries": (INTEGER, NULL),
     "pinned_bytes": (INTEGER, NULL), "reclaimable_bytes": (INTEGER, NULL), "topic_reclaimable_bytes": (INTEGER, NULL),

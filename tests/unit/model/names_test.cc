@@ -23,7 +23,7 @@ TEST_CASE("topic names are parsed into their parts") {
   CHECK(parse_topic("persistent://acme/shop/x-partition-0")->partition == 0);
   CHECK(parse_topic("persistent://acme/shop/x-partition-0-partition-1")->parent ==
         "persistent://acme/shop/x-partition-0");
-  CHECK_FALSE(parse_topic("non-persistent://acme/shop/x")->persistent);
+  CHECK(parse_topic("non-persistent://acme/shop/x")->domain == Domain::kNonPersistent);
   for (const auto* text : {"", "orders", "persistent://", "persistent://a/b", "persistent://a//c", "http://a/b/c"}) {
     INFO(text);
     CHECK_FALSE(parse_topic(text));

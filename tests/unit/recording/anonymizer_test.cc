@@ -145,7 +145,7 @@ TEST_CASE("anonymized responses keep only allowlisted fields") {
        R"({"version":0,"partitions":{"persistent://tenant-1/namespace-1/topic-1-partition-0":{"cursors":{"sub-1":{"version":1}}}}})"},
       {Endpoint::kBrokerStats,
        R"({"a/b":{"0x0_0x1":{"persistent":{"persistent://a/b/c":{"storageSize":1}},"acme":{"x":1}},"acme":{"persistent":{}}}})",
-       R"({"tenant-1/namespace-1":{"0x0_0x1":{"persistent":{"persistent://tenant-1/namespace-1/topic-1":{"storageSize":1}}}}})"},
+       R"({"tenant-1/namespace-1":{"0x0_0x1":{"persistent":{"persistent://tenant-1/namespace-1/topic-1":{"storageSize":1}},"unknown":{"topic-2":1}}}})"},
       {Endpoint::kStats, "7", "7"},
       {Endpoint::kTopics, R"({"reason":"acme"})", "{}"},
   };

@@ -1,0 +1,32 @@
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "history/cursor/age.h"
+
+namespace tidemark::history {
+
+// Passes the history of a migrated topic's subscriptions on to the scalable topic, so that a subscription that was
+// abandoned before the migration keeps its age and its last consumer. Use one instance per poll. Not thread-safe.
+class LegacyCursors {
+ public:
+  // Call for each cursor of a view with TopicView::segment_of, after its history has been updated.
+  void add(const model::TopicView& segment, const model::CursorView& cursor, const CursorHistory& history);
+  // Call for each cursor of a scalable topic, after add() for its legacy segments.
+  void apply(const model::TopicView& topic, const model::CursorView& cursor, CursorHistory& history) const;
+
+ private:
+  struct Merged {
+    std::size_t segments = 0;
+    LastActivity activity;
+    std::shared_ptr<const model::ConsumerIdentity> consumer;
+  };
+
+  std::map<std::pair<std::string, std::string>, Merged> cursors_;  // by scalable topic and subscription
+};
+
+}  // namespace tidemark::history

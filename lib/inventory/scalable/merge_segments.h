@@ -1,0 +1,25 @@
+#pragma once
+
+#include <memory>
+#include <span>
+#include <string>
+
+#include "model/snapshot.h"
+#include "pulsar/segment_layout.h"
+
+namespace tidemark::inventory {
+
+// What is known about one segment of a scalable topic. Times are on the local clock.
+struct SegmentView {
+  pulsar::Segment segment;
+  std::shared_ptr<const model::TopicView> view = {};  // null if no response has described the segment
+  // Without a view: when all brokers last confirmed that they have not loaded the segment, or 0.
+  TimeMs absent_at_ms = 0;
+};
+
+// Merges the segments, which must be sorted by ID, into the view of the scalable topic `name`. Each subscription
+// becomes one cursor. It has a consumer if it has one on any segment. That it has none is only as recent as the oldest
+// information about any segment. Thread-safe.
+model::TopicView merge_segments(const std::string& name, std::span<const SegmentView> segments);
+
+}  // namespace tidemark::inventory

@@ -1,0 +1,238 @@
+#include "inventory/scalable/scalable_topics.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/url.h"
+#include "model/lookup.h"
+#include "pulsar/cluster_responses.h"
+
+namespace tidemark::inventory {
+namespace {
+
+using pulsar::Endpoint;
+
+// A change of the layout also changes the broker stats, so this interval is only a safeguard.
+constexpr Duration kLayoutInterval = std::chrono::hours{1};
+
+bool has_segment(const std::vector<pulsar::Segment>& layout, std::int64_t id) {
+  return std::ranges::binary_search(layout, id, {}, &pulsar::Segment::id);
+}
+
+TimeMs statistics_ms(const TopicCacheEntry* entry) {
+  return entry != nullptr ? std::max(entry->broker_stats.at_ms, entry->stats.at_ms) : 0;
+}
+
+}  // namespace
+
+ScalableTopics::Topic* ScalableTopics::admit(const std::string& name) {
+  if (const auto found = topics_.find(name); found != topics_.end()) return &found->second;
+  const auto ns = model::namespace_of(name);
+  const bool monitored = model::is_scalable(name) && !ns.empty() && !model::is_excluded_namespace(ns) &&
+                         options_.scope.owns_namespace(ns) && options_.filter.matches_topic(name);
+  return monitored && topics_.size() < options_.memory.max_objects() ? &topics_[name] : nullptr;
+}
+
+void ScalableTopics::restore(RestoredTopic saved) {
+  if (auto* topic = admit(saved.name)) topic->restored_cursors = std::move(saved.cursors);
+}
+
+bool ScalableTopics::is_reported(const TopicCacheEntry* entry) const {
+  return entry != nullptr && std::max(entry->broker_stats.at_ms, entry->rare().seen_loaded_ms) == now_;
+}
+
+// Returns nullptr if nothing is known about the segment. A legacy segment is normally read as a classic topic.
+TopicCacheEntry* ScalableTopics::entry_of(const Topic& topic, const pulsar::Segment& segment) const {
+  const auto name = topic.entries.find(segment.id);
+  auto* own = name != topic.entries.end() ? cache_.find(name->second) : nullptr;
+  auto* classic = segment.legacy_topic.empty() ? nullptr : cache_.find(segment.legacy_topic);
+  if (statistics_ms(own) > statistics_ms(classic)) return own;
+  return classic != nullptr && (statistics_ms(classic) != 0 || classic->info.response) ? classic : nullptr;
+}
+
+// Returns the segments of the layout, and those that the brokers have reported since it was read.
+std::vector<pulsar::Segment> ScalableTopics::segments_of(const Topic& topic) const {
+  auto segments = topic.layout.unpack();
+  for (const auto& [id, entry] : topic.entries) {
+    const auto at = std::ranges::lower_bound(segments, id, {}, &pulsar::Segment::id);
+    if (at == segments.end() || at->id != id) segments.insert(at, {.id = id});
+  }
+  return segments;
+}
+
+void ScalableTopics::link_segments() {
+  for (const auto* entry : cache_.segments()) {
+    if (!is_reported(entry)) continue;
+    const auto segment = model::parse_segment(entry->name).value();  // checked by TopicCache::admit()
+    if (auto* topic = admit(segment.topic)) topic->entries[segment.id] = entry->name;
+  }
+}
+
+void ScalableTopics::update(bool per_topic) {
+  per_topic_ = per_topic;
+  requests_.clear();
+  link_segments();
+  const auto is_expired = [&](const Topic& topic) { return Duration{now_ - topic.layout_ms} >= kLayoutInterval; };
+  std::erase_if(topics_, [&](const auto& item) {
+    return item.second.absent && item.second.entries.empty() && is_expired(item.second);
+  });
+  for (auto& [name, topic] : topics_) {
+    const auto layout = topic.layout.unpack();
+    std::erase_if(topic.entries, [&](const auto& item) { return cache_.find(item.second) == nullptr; });
+    for (const auto& [id, entry_name] : topic.entries) {
+      auto& entry = *cache_.find(entry_name);
+      entry.listed_ms = now_;  // keeps it in the cache
+      // A split or merge adds a segment. A segment that leaves the broker stats may have been deleted.
+      topic.layout_due |= !has_segment(layout, id) || entry.missing_since_ms > topic.layout_ms;
+    }
+    for (const auto& segment : layout) {
+      const auto* classic = segment.legacy_topic.empty() ? nullptr : cache_.find(segment.legacy_topic);
+      topic.layout_due |= classic != nullptr && classic->missing_since_ms > topic.layout_ms;
+    }
+    // Without broker stats, nothing else would show a split.
+    if (topic.layout_due || is_expired(topic) || (per_topic && options_.load_topics && !topic.absent)) {
+      requests_.push_back(topic_request(Endpoint::kSegmentLayout, options_.seed, name));
+    } else {
+      queue_segment_stats(name, topic);
+    }
+  }
+}
+
+void ScalableTopics::queue_segment_stats(const std::string& name, const Topic& topic) {
+  if (!options_.scope.discovers() || (options_.scope.sees_loaded_topics() && !options_.load_topics)) return;
+  for (const auto& segment : segments_of(topic)) {
+    const auto linked = topic.entries.find(segment.id);
+    const bool loaded = is_reported(cache_.find(segment.legacy_topic)) ||
+                        (linked != topic.entries.end() && is_reported(cache_.find(linked->second)));
+    const auto read_ms = statistics_ms(entry_of(topic, segment));
+    if (read_ms == now_ || !(loaded || (options_.load_topics && (per_topic_ || read_ms == 0)))) continue;
+    auto& request = requests_.emplace_back(topic_request(Endpoint::kSegmentStats, options_.seed, name));
+    request.segment = segment.id;
+    request.path = pulsar::segment_stats_path(name, segment.id);
+  }
+}
+
+std::optional<Request> ScalableTopics::next_request() {
+  if (requests_.empty()) return std::nullopt;
+  auto request = std::move(requests_.front());
+  requests_.pop_front();
+  return request;
+}
+
+Result<void> ScalableTopics::ingest(const model::Exchange& exchange, const pulsar::Route& route) {
+  if (route.endpoint == Endpoint::kScalableTopics) return ingest_list(exchange, route.ns);
+  auto* topic = admit(route.topic);
+  if (topic == nullptr) return {};
+  if (route.endpoint == Endpoint::kSegmentLayout) return ingest_layout(exchange, route.topic, *topic);
+  topic->layout_due |= exchange.status == 404;
+  return exchange.status == 200 ? ingest_stats(exchange, route, *topic) : Result<void>{};
+}
+
+Result<void> ScalableTopics::ingest_list(const model::Exchange& exchange, const std::string& ns) {
+  if (exchange.status != 200) return {};
+  auto names = pulsar::decode_string_list(exchange.body);
+  if (!names) return names.error();
+  for (const auto& name : *names) admit(name);
+  std::ranges::sort(*names);
+  const auto prefix = fmt::format("{}{}/", model::kScalablePrefix, ns);
+  for (auto it = topics_.lower_bound(prefix); it != topics_.end() && it->first.starts_with(prefix); ++it)
+    it->second.layout_due |= std::ranges::binary_search(*names, it->first) == it->second.absent;
+  return {};
+}
+
+Result<void> ScalableTopics::ingest_layout(const model::Exchange& exchange, const std::string& name, Topic& topic) {
+  // A topic without a layout still uses storage while a broker reports one of its segments.
+  const auto is_loaded = [&](const auto& item) { return is_reported(cache_.find(item.second)); };
+  const bool has_loaded_segment = std::ranges::any_of(topic.entries, is_loaded);
+  if (has_loaded_segment) topic.absent = false;
+  if (exchange.status != 200 && (exchange.status != 404 || has_loaded_segment)) return {};
+  const auto layout =
+      exchange.status == 200 ? pulsar::decode_segment_layout(exchange.body) : std::vector<pulsar::Segment>();
+  if (!layout) return layout.error();
+  topic.layout = *layout;
+  topic.layout_ms = now_;
+  topic.layout_due = false;
+  topic.absent = layout->empty();
+  std::erase_if(topic.entries, [&](const auto& item) { return !has_segment(*layout, item.first); });
+  queue_segment_stats(name, topic);
+  return {};
+}
+
+Result<void> ScalableTopics::ingest_stats(const model::Exchange& exchange, const pulsar::Route& route, Topic& topic) {
+  auto stats = pulsar::decode_broker_stats_topic("segment", exchange.body);
+  if (!stats) return stats.error();
+  // Broker stats may never name this segment, so the hash range in its name is left out.
+  const auto [name, is_new] = topic.entries.try_emplace(
+      route.segment, fmt::format("segment://{}/{}/-{}", route.ns,
+                                 urls::percent_encode(model::parse_topic(route.topic)->local), route.segment));
+  auto* entry = cache_.admit(name->second);
+  if (entry == nullptr || !cache_.reserve(*entry, stats->subscriptions.size())) return {};
+  const auto json = options_.remember_consumers ? std::string_view(exchange.body) : std::string_view();
+  entry->ingest_broker_stats(std::move(*stats), entry->owner.empty() ? exchange.name : entry->owner.str(), now_,
+                             Duration{0}, json);
+  return {};
+}
+
+std::vector<std::string_view> ScalableTopics::finish_poll() {
+  legacy_.clear();
+  std::vector<std::string_view> names;
+  for (const auto& [name, topic] : topics_) {
+    bool selected = options_.filter.topic.empty() || options_.filter.topic == name;
+    for (const auto& segment : topic.layout.unpack()) {
+      if (segment.legacy_topic.empty()) continue;
+      legacy_[segment.legacy_topic] = name;
+      selected = true;  // a filter that names the classic topic selects what it has become
+    }
+    if (selected && !topic.absent && options_.scope.discovers()) names.push_back(name);
+  }
+  return names;
+}
+
+std::string_view ScalableTopics::topic_of_legacy(std::string_view classic) const {
+  const auto found = legacy_.find(classic);
+  return found != legacy_.end() ? found->second : std::string_view();
+}
+
+bool ScalableTopics::has_unseen_segments(std::string_view name) const {
+  const auto& topic = topics_.find(name)->second;
+  const auto is_unseen = [&](const auto& segment) { return statistics_ms(entry_of(topic, segment)) == 0; };
+  return !topic.layout || std::ranges::any_of(segments_of(topic), is_unseen);
+}
+
+std::shared_ptr<const model::TopicView> ScalableTopics::view(std::string_view name, const AssembleContext& context) {
+  auto& [key, topic] = *topics_.find(name);
+  const auto offset_ms = context.clocks != nullptr ? context.clocks->value().count() : 0;
+  std::optional<TimeMs> newest_created_ms;
+  std::vector<SegmentView> parts;
+  for (auto& segment : segments_of(topic)) {
+    newest_created_ms = std::max(newest_created_ms, segment.created_ms);
+    if (segment.sealed_ms) *segment.sealed_ms -= offset_ms;
+    auto& part = parts.emplace_back(SegmentView{segment});
+    if (auto* entry = entry_of(topic, segment)) {
+      part.view = assemble(*entry, context);
+      entry->new_consumers.reset();
+      continue;
+    }
+    // A new segment takes up to one stats period to appear in the broker stats.
+    const bool settled = segment.created_ms && Duration{now_ + offset_ms - *segment.created_ms} > context.stats_period;
+    const bool loaded = topic.entries.contains(segment.id) || is_reported(cache_.find(segment.legacy_topic));
+    if (context.broker_stats_complete && settled && !loaded) part.absent_at_ms = now_;
+  }
+  // Without the layout, only complete broker stats show that no other segment has a consumer.
+  if (!topic.layout && !parts.empty())
+    parts.push_back({{.id = INT64_MAX}, nullptr, context.broker_stats_complete ? now_ : 0});
+  auto view = merge_segments(key, parts);
+  view.has_unseen_segments = view.has_unseen_segments || parts.empty();
+  view.listed = static_cast<bool>(topic.layout);
+  view.info_at_ms = topic.layout ? topic.layout_ms : 0;
+  view.metadata_created_ms = newest_created_ms;
+  if (!view.has_unseen_segments) topic.restored_cursors.clear();
+  std::erase_if(topic.restored_cursors, [&](const auto& cursor) { return model::find_cursor(view, cursor); });
+  for (const auto& cursor : topic.restored_cursors) view.cursors.emplace_back().name = cursor;
+  std::ranges::sort(view.cursors, {}, &model::CursorView::name);
+  return std::make_shared<const model::TopicView>(std::move(view));
+}
+
+}  // namespace tidemark::inventory

@@ -1,0 +1,84 @@
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "inventory/scalable/merge_segments.h"
+#include "inventory/schedule/request.h"
+#include "inventory/topics/assemble.h"
+#include "inventory/topics/topic_cache.h"
+
+namespace tidemark::inventory {
+
+// Presents each scalable topic (Pulsar 5) as one topic, so that its subscriptions keep their history when segments are
+// split or merged. The statistics of the segments arrive in the broker stats and are stored in the TopicCache. This
+// class adds each topic's layout, which tells whether all segments were seen and which classic topics are among them.
+//
+// A sidecar sees only some segments of a topic, so it leaves scalable topics to the companion. The companion has no
+// broker stats, and requests the statistics of each loaded segment instead.
+class ScalableTopics {
+ public:
+  // The arguments must outlive this object.
+  ScalableTopics(const Options& options, TopicCache& cache) : options_(options), cache_(cache) {}
+
+  void begin_poll(TimeMs now) { now_ = now; }
+  // Adds a topic that may exist. Its layout then shows whether it does.
+  void expect(const std::string& name) { admit(name); }
+  bool may_exist(const std::string& name) const { return topics_.contains(name) && !topics_.at(name).absent; }
+  void restore(RestoredTopic saved);
+  // Ingests a response of kScalableTopics, kSegmentLayout or kSegmentStats, with any status. Fails if it is invalid.
+  Result<void> ingest(const model::Exchange& exchange, const pulsar::Route& route);
+  // Call after the broker stats of a poll, and before TopicCache::evict(). Assigns the segments to their topics, and
+  // queues the requests of this poll. `per_topic` is AccessDetector::is_per_topic().
+  void update(bool per_topic);
+
+  // Any broker can serve these requests. Only Options::load_topics makes them load a segment.
+  std::optional<Request> next_request();
+  std::size_t queue_length() const { return requests_.size(); }
+
+  // Call after the last response of a poll. Returns the names of the topics to evaluate, in order. They are valid until
+  // the next update().
+  std::vector<std::string_view> finish_poll();
+  // Returns the scalable topic that a classic topic or partition is a segment of, or an empty string.
+  std::string_view topic_of_legacy(std::string_view classic) const;
+  // These functions take a name from finish_poll().
+  bool has_unseen_segments(std::string_view name) const;
+  // Hands over the consumers that were read since the last call; see TopicViews::view().
+  std::shared_ptr<const model::TopicView> view(std::string_view name, const AssembleContext& context);
+
+ private:
+  struct Topic {
+    std::map<std::int64_t, std::string> entries;  // the name in the TopicCache of each segment that has been seen
+    model::Packed<std::vector<pulsar::Segment>> layout;
+    TimeMs layout_ms = 0;  // when a broker last returned the layout, or said that the topic does not exist
+    bool layout_due = true;
+    bool absent = false;
+    std::vector<std::string> restored_cursors;  // until all segments have been seen
+  };
+
+  Topic* admit(const std::string& name);
+  bool is_reported(const TopicCacheEntry* entry) const;
+  TopicCacheEntry* entry_of(const Topic& topic, const pulsar::Segment& segment) const;
+  std::vector<pulsar::Segment> segments_of(const Topic& topic) const;
+  void link_segments();
+  void queue_segment_stats(const std::string& name, const Topic& topic);
+  Result<void> ingest_list(const model::Exchange& exchange, const std::string& ns);
+  Result<void> ingest_layout(const model::Exchange& exchange, const std::string& name, Topic& topic);
+  Result<void> ingest_stats(const model::Exchange& exchange, const pulsar::Route& route, Topic& topic);
+
+  const Options& options_;
+  TopicCache& cache_;
+  TimeMs now_ = 0;
+  bool per_topic_ = false;
+  std::map<std::string, Topic, std::less<>> topics_;
+  std::map<std::string, std::string, std::less<>> legacy_;  // see topic_of_legacy()
+  std::deque<Request> requests_;
+};
+
+}  // namespace tidemark::inventory

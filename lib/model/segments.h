@@ -1,0 +1,33 @@
+#pragma once
+// A subscription on the segments of a scalable topic. Pulsar reports neither positions nor activity times for a
+// segment, so only the changes of its statistics show that a subscription was used. Thread-safe.
+
+#include <cstdint>
+#include <span>
+
+#include "base/time.h"
+
+namespace tidemark::model {
+
+// A subscription's cursor on one segment.
+struct SegmentCursor {
+  std::int64_t segment = 0;  // the segment's ID
+  std::int64_t backlog_entries = 0;
+  std::int64_t messages_in = 0;  // published to the segment since it was loaded; 0 if unknown
+  bool had_consumer = false;     // a consumer has connected since the segment was loaded
+  // progress_between() reads the following members only from the later statistics.
+  bool has_expired = false;        // the TTL has expired some of its messages since the segment was loaded
+  std::int64_t backlog_bytes = 0;  // an estimate
+  TimeMs published_by_ms = 0;      // the oldest backlog message is no newer than this; 0 if unknown
+
+  bool operator==(const SegmentCursor&) const = default;
+};
+
+enum class SegmentProgress : std::uint8_t { kNone, kExpiry, kClient };
+
+// Returns what has moved a subscription between two reads of its cursors, which must be sorted by segment. A split or
+// merge is no progress, and neither is a segment that the broker has deleted. A consumer that acknowledges fewer
+// messages than are published in the meantime can go unnoticed.
+SegmentProgress progress_between(std::span<const SegmentCursor> before, std::span<const SegmentCursor> after);
+
+}  // namespace tidemark::model

@@ -1,0 +1,36 @@
+#include "pulsar/segment_layout.h"
+
+#include <algorithm>
+
+#include "pulsar/fields.h"
+
+namespace tidemark::pulsar {
+namespace {
+
+struct ListedSegment : Segment {
+  std::string key;
+};
+
+struct Layout {
+  std::vector<ListedSegment> segments;
+};
+
+}  // namespace
+
+Result<std::vector<Segment>> decode_segment_layout(std::string_view body) {
+  using S = ListedSegment;
+  static const auto segment = formats::Shape<S>()
+                                  .value<&S::id>("segmentId")
+                                  .set<set_ms<&S::created_ms, S>>("createdAtMs")
+                                  .set<set_ms<&S::sealed_ms, S>>("sealedAtMs")
+                                  .value<&S::legacy_topic>("legacyTopicName");
+  static const auto shape = formats::Shape<Layout>().named<&Layout::segments, &S::key>("segments", segment);
+  Layout layout;
+  if (const auto done = read_shape("segment layout", body, shape, layout); !done) return done.error();
+  if (layout.segments.empty()) return Error{Errc::kMalformed, "segment layout: no segment is listed"};
+  std::vector<Segment> segments(layout.segments.begin(), layout.segments.end());
+  std::ranges::sort(segments, {}, &Segment::id);
+  return segments;
+}
+
+}  // namespace tidemark::pulsar

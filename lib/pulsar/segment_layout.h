@@ -1,0 +1,26 @@
+#pragma once
+// Decodes GET /admin/v2/scalable/{tenant}/{namespace}/{topic}, the stored layout of a scalable topic (Pulsar 5). The
+// request loads no segment. Times are on the broker's clock.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+#include "base/time.h"
+
+namespace tidemark::pulsar {
+
+struct Segment {
+  std::int64_t id = 0;
+  std::optional<TimeMs> created_ms = {};
+  std::optional<TimeMs> sealed_ms = {};  // when a split, merge or migration ended its writes
+  std::string legacy_topic = {};         // the classic topic or partition that this segment is, after a migration
+};
+
+// Returns the segments sorted by ID. Fails with kMalformed or kTruncated, also if there is no segment. Thread-safe.
+Result<std::vector<Segment>> decode_segment_layout(std::string_view body);
+
+}  // namespace tidemark::pulsar
