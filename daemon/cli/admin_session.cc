@@ -1,10 +1,12 @@
 #include "daemon/cli/admin_session.h"
 
 #include <boost/asio/co_spawn.hpp>
-#include <exception>
+#include <boost/asio/use_future.hpp>
+#include <future>
 #include <utility>
 
 #include "daemon/monitor/from_settings.h"
+#include "pulsar/cluster_responses.h"
 
 namespace tidemark::daemon {
 
@@ -19,29 +21,55 @@ Result<std::unique_ptr<AdminSession>> AdminSession::create(const settings::Setti
   session->client_ = std::move(*client);
   session->fetcher_.emplace(*session->client_, connection->credentials, connection->seed, connection->bookies,
                             settings.poll);
-  session->fetcher_->follow_owner_redirects(true);
+  // Follow no redirect to another host before read_broker_list() has run.
+  session->fetcher_->route_through_seed(true, /*has_broker_list=*/true);
   return session;
 }
 
+// run_blocking() would replace the caller's signal handlers, which let a removal finish after Ctrl-C.
+template <class T>
+T AdminSession::run(boost::asio::awaitable<T> work) {
+  auto result = boost::asio::co_spawn(io_, std::move(work), boost::asio::use_future);
+  io_.restart();
+  while (result.wait_for(Duration{0}) != std::future_status::ready) io_.run_one();
+  return result.get();
+}
+
+void AdminSession::read_broker_list() {
+  const auto body_of = [&](const std::string& path) { return send_once(http::Method::kGet, path).body; };
+  const auto defaults =
+      pulsar::decode_runtime_configuration(body_of(pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration)));
+  auto cluster = defaults ? defaults->cluster : "";
+  if (cluster.empty()) {
+    const auto clusters = pulsar::decode_string_list(body_of(pulsar::fixed_path(pulsar::Endpoint::kClusters)));
+    if (clusters && clusters->size() == 1) cluster = clusters->front();
+  }
+  const auto brokers = pulsar::decode_string_list(cluster.empty() ? "" : body_of(pulsar::brokers_path(cluster)));
+  if (brokers) run(fetcher_->update_brokers(cluster, *brokers));
+  has_broker_list_ = has_broker_list_ || brokers;
+  fetcher_->route_through_seed(true, has_broker_list_);
+}
+
 cleanup::Reply AdminSession::send(http::Method method, const std::string& path) {
+  auto reply = send_once(method, path);
+  // The redirect may lead to a broker that is not known yet. The server did nothing else, so a DELETE can be repeated.
+  const bool redirect_rejected = reply.status == 0 && reply.error.code() == Errc::kHttpStatus;
+  if (!redirect_rejected) return reply;
+  read_broker_list();
+  return send_once(method, path);
+}
+
+cleanup::Reply AdminSession::send_once(http::Method method, const std::string& path) {
   const inventory::Request request{pulsar::parse_path(path), model::Target::kBroker, seed_.authority(), path};
   cleanup::Reply reply;
-  // run_blocking() would replace the caller's signal handlers, which let a removal finish after Ctrl-C.
-  std::optional<Result<http::Head>> head;
-  boost::asio::co_spawn(io_, fetcher_->stream(request, collect::append_to(reply.body), method),
-                        [&head](const std::exception_ptr& bug, Result<http::Head> result) {
-                          if (bug) std::rethrow_exception(bug);
-                          head = std::move(result);
-                        });
-  io_.restart();
-  while (!head) io_.run_one();
-  if (!*head) {
-    reply.error = head->error();
+  const auto head = run(fetcher_->stream(request, collect::append_to(reply.body), method));
+  if (!head) {
+    reply.error = head.error();
     return reply;
   }
-  reply.status = (*head)->status;
-  reply.message_headers = (*head)->extension_headers;
-  if (!reply.ok()) reply.error = fetcher_->status_error(request, **head, method);
+  reply.status = head->status;
+  reply.message_headers = head->extension_headers;
+  if (!reply.ok()) reply.error = fetcher_->status_error(request, *head, method);
   return reply;
 }
 

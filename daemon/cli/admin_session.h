@@ -27,7 +27,13 @@ class AdminSession final : public cleanup::AdminApi {
   std::string url() const { return seed_.url(); }
 
  private:
+  template <class T>
+  T run(boost::asio::awaitable<T> work);
+  void read_broker_list();
+  cleanup::Reply send_once(http::Method method, const std::string& path);
+
   boost::asio::io_context io_{1};
+  bool has_broker_list_ = false;
   urls::Origin seed_;
   std::unique_ptr<http::Client> client_;
   std::optional<collect::Fetcher> fetcher_;

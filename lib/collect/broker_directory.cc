@@ -33,6 +33,12 @@ bool BrokerDirectory::contains(const urls::Origin& origin) const {
   return origin == seed_ || std::any_of(brokers_.begin(), brokers_.end(), matches);
 }
 
+bool BrokerDirectory::may_be_tls_port(const urls::Origin& origin) const {
+  return origin.tls && std::ranges::any_of(brokers_, [&](const auto& item) {
+           return item.second.origin.host == origin.host && item.second.origin.port == item.second.id_port;
+         });
+}
+
 bool BrokerDirectory::needs_lookup() const {
   return std::any_of(brokers_.begin(), brokers_.end(), [](const auto& item) { return item.second.needs_lookup; });
 }

@@ -37,6 +37,8 @@ class BrokerDirectory {
 
   // True if `origin` is the configured cluster URL, or has the host and port of a known broker.
   bool contains(const urls::Origin& origin) const;
+  // True if `origin` uses HTTPS on the host of a known broker whose TLS port has not been discovered.
+  bool may_be_tls_port(const urls::Origin& origin) const;
 
  private:
   struct Broker {

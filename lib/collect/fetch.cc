@@ -16,15 +16,14 @@ constexpr std::size_t kMaxStreamedBytes = std::size_t{1} << 40;
 
 bool is_redirect(int status) { return status == 301 || status == 302 || status == 307 || status == 308; }
 
-// Recognizes Pulsar's redirect to the owner of a topic, as opposed to one to a login page or another cluster.
-bool is_owner_redirect(const inventory::Request& request, const urls::Url& target) {
+// Pulsar's redirect to the owner of a topic keeps the path, unlike one to a login page. It may change the query and
+// the encoding of names.
+bool keeps_path(const inventory::Request& request, const urls::Url& target) {
   const auto to = pulsar::parse_path(target.path);
-  // The broker can encode the topic name differently.
   const auto decoded = [](std::string_view path) { return urls::form_decode(path.substr(0, path.find('?'))); };
-  const bool same_path = decoded(request.path) == decoded(target.path);
-  const bool same_route = !request.topic.empty() && request.topic == to.topic && request.endpoint == to.endpoint;
-  return request.target == model::Target::kBroker && (same_path || same_route) &&
-         target.path.find("authoritative=", target.path.find('?')) != std::string::npos;
+  const bool same_route = !request.topic.empty() && request.topic == to.topic && request.endpoint == to.endpoint &&
+                          request.segment == to.segment;
+  return request.target == model::Target::kBroker && (decoded(request.path) == decoded(target.path) || same_route);
 }
 
 std::string url_without_query(const urls::Origin& origin, const inventory::Request& request) {
@@ -87,8 +86,11 @@ Result<urls::Url> Fetcher::redirect_target(const inventory::Request& request, co
     return Error{Errc::kHttpStatus, "redirect to " + url->origin.url() + " not followed: " + reason};
   };
   if (from.tls && !url->origin.tls) return reject("it would downgrade HTTPS to HTTP");
-  if (!brokers_.contains(url->origin) && !(follow_owners_ && is_owner_redirect(request, *url)))
-    return reject("not a broker of this cluster");
+  if (!brokers_.contains(url->origin)) {
+    const bool may_be_broker = unlisted_owners_ || brokers_.may_be_tls_port(url->origin);
+    if (!may_be_broker) return reject("not a broker of this cluster");
+    if (!keeps_path(request, *url)) return reject("it changes the path, which a redirect to a topic's owner does not");
+  }
   if (request.endpoint == pulsar::Endpoint::kBrokerStats && url->origin != from)
     return reject("it would return the stats of another broker");
   return url;
@@ -166,7 +168,7 @@ asio::awaitable<Result<http::Head>> Fetcher::send_to_owner(inventory::Request re
   }
 }
 
-// Returns a redirect response only if it points to an unreachable owner; see follow_owner_redirects().
+// Returns a redirect response only if it points to an unreachable owner; see route_through_seed().
 asio::awaitable<Result<http::Head>> Fetcher::follow_redirects(inventory::Request request, http::GetOptions options,
                                                               http::BodySink sink) {
   urls::Url url(origin_of(request), request.path);
@@ -192,7 +194,7 @@ asio::awaitable<Result<http::Head>> Fetcher::follow_redirects(inventory::Request
     auto target = redirect_target(request, url.origin, head->location);
     if (!target) co_return target.error().at(name_of(options.method) + " " + url_without_query(url.origin, request));
     url = std::move(*target);
-    if (!follow_owners_ || url.origin == origin_of(request)) continue;
+    if (!through_seed_ || url.origin == origin_of(request)) continue;
     redirect = *head;
     redirect->reason = unreachable_.reason(url.origin);
     if (!redirect->reason.empty()) co_return *redirect;

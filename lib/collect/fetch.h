@@ -20,8 +20,10 @@ namespace tidemark::collect {
 // Returns a sink that appends to `body`, which must outlive the request.
 http::BodySink append_to(std::string& body);
 
-// Sends requests to brokers and bookies. Only brokers receive credentials. Redirects are followed only to brokers of
-// the cluster, and never from HTTPS to HTTP. I/O thread only.
+// Sends requests to brokers and bookies. Only brokers receive credentials. I/O thread only.
+//
+// This is the redirect policy of both programs; see SECURITY.md. A redirect is never followed from HTTPS to HTTP. If
+// the broker list is readable, it is followed only to a listed broker. Otherwise it must keep the path.
 class Fetcher {
  public:
   // `client` must outlive the fetcher. `seed` is the configured URL. `bookies` maps "host:port" to configured URLs.
@@ -31,10 +33,14 @@ class Fetcher {
   // Sets the broker IDs of the Pulsar cluster and discovers their TLS ports if needed. Calls must not overlap.
   boost::asio::awaitable<void> update_brokers(std::string cluster, std::vector<std::string> brokers);
 
-  // Enable this if brokers cannot be listed or reached. A redirect to a topic's owner is then followed even if that
-  // broker is not listed. If the owner is unreachable, the request is repeated at the original URL until a load
-  // balancer selects the owner. If that fails too, the result is HTTP 307 with the connection error in Head::reason.
-  void follow_owner_redirects(bool enabled) { follow_owners_ = enabled; }
+  // Enable this if requests go to the configured URL instead of a topic's owner. `has_broker_list` is whether
+  // update_brokers() got the cluster's own list. If the owner that a redirect names is unreachable, the request is
+  // repeated at the original URL until a load balancer selects the owner. If that fails too, the result is HTTP 307
+  // with the connection error in Head::reason.
+  void route_through_seed(bool enabled, bool has_broker_list) {
+    through_seed_ = enabled;
+    unlisted_owners_ = enabled && !has_broker_list;
+  }
   // Whether an attempt to connect to the request's server has just failed.
   bool is_unreachable(const inventory::Request& request) const {
     return !unreachable_.reason(origin_of(request)).empty();
@@ -71,7 +77,8 @@ class Fetcher {
   BrokerDirectory brokers_;
   std::map<std::string, urls::Origin> bookies_;
   settings::Poll options_;
-  bool follow_owners_ = false;
+  bool through_seed_ = false;
+  bool unlisted_owners_ = false;
   UnreachableBrokers unreachable_;  // brokers that accept no connection at their advertised address
   // Unreachable brokers that the load balancer behind the configured URL never selected, even after many retries.
   UnreachableBrokers not_selected_;

@@ -116,7 +116,7 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) 
 // Drops the errors that led to a per-topic access mode, because they are normal in that mode.
 void Poller::apply_access_mode() {
   const auto& state = inventory_.state();
-  fetcher_.follow_owner_redirects(state.access.is_per_topic());
+  fetcher_.route_through_seed(state.access.is_per_topic(), state.topology.has_broker_list());
   if (!state.access.is_per_topic()) return;
   const auto is_normal = [&](const auto& problem) {
     const auto& [server, endpoint] = problem.first;

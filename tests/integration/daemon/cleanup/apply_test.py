@@ -314,7 +314,20 @@ def test_token_goes_only_to_brokers(cleanup, broker):
             broker.override(path, **fault)
             out += cleanup.apply(*credentials, failed=1)
         assert other.requests == []
-        broker.override(path, status=307, body="", location=f"{other.url}{path}?authoritative=false")
+        broker.brokers = [broker.authority, other.authority]
+        broker.override(path, status=307, body="", location=f"{other.url}{path}")
         out += cleanup.apply(*credentials, removed=1)
         assert other.removed == [("orders", "gone")]
     assert "Secret" not in out + cleanup.file.read_text() + cleanup.log.read_text()
+
+
+@pytest.mark.parametrize("broker_list, suffix, followed", [("readable", "?authoritative=false", False), ("denied", "", True), ("denied", "/x", False)])
+def test_redirect_to_an_unlisted_host_is_followed_only_without_a_broker_list(broker, cleanup, broker_list, suffix, followed):
+    cleanup.plan()
+    if broker_list == "denied":
+        broker.override("/admin/v2/brokers/(fake|configuration/runtime)", status=403, body="")
+    path = topic_path("orders", "subscription/gone")
+    with Broker(broker.topics) as other:
+        broker.override(path, status=307, body="", location=other.url + path + suffix)
+        cleanup.apply(removed=int(followed), failed=int(not followed))
+        assert bool(other.requests) == followed

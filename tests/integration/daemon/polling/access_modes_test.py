@@ -34,10 +34,10 @@ def restrict(broker, mode):
     return ["--tenant", "acme"]
 
 
-def redirect(broker, topic, owner, query="?authoritative=false", **fault):
+def redirect(broker, topic, owner, suffix="?authoritative=false", **fault):
     for endpoint in ("stats", "internalStats"):
         path = topic_path(topic, endpoint)
-        broker.override(path, status=307, body="", location=owner + path + query, **fault)
+        broker.override(path, status=307, body="", location=owner + path + suffix, **fault)
 
 
 @pytest.mark.parametrize("mode", ["direct", "proxy", "tenant-admin"])
@@ -77,13 +77,22 @@ def test_tenant_admin_must_name_the_right_tenant(broker, arguments, advice):
     assert (result.code, result.out, len(result.err.splitlines())) == (3, "", 1) and advice in result.err, result
 
 
-@pytest.mark.parametrize("query, state", [("?authoritative=false", "abandoned"), ("?login=1", "unknown")])
-def test_tenant_admin_follows_only_redirects_to_a_topic_owner(broker, query, state):
+@pytest.mark.parametrize("suffix, state", [("", "abandoned"), ("?authoritative=false", "abandoned"), ("/login", "unknown")])
+def test_tenant_admin_follows_only_redirects_that_keep_the_path(broker, suffix, state):
     restrict(broker, "tenant-admin")
     with Broker() as other:
-        redirect(broker, "orders", other.url, query)
+        redirect(broker, "orders", other.url, suffix)
         assert states(scan(broker.url, "--namespace", "acme/shop").json())["orders", "gone"] == state
         assert bool(other.requests) == (state == "abandoned")
+
+
+@pytest.mark.parametrize("mode", ["direct", "proxy"])
+def test_redirect_to_a_host_that_is_not_in_the_broker_list_is_not_followed(broker, mode):
+    restrict(broker, mode)
+    with Broker() as stranger:
+        redirect(broker, "orders", stranger.url)
+        result = scan(broker.url)
+        assert "not a broker of this cluster" in result.err and stranger.requests == [], result
 
 
 def test_load_balancer_is_retried_until_it_selects_the_owner(broker):
