@@ -1,11 +1,12 @@
 """A first scan accounts for the storage of loaded and unloaded topics, and its table fits on one screen."""
+import json
 import os
 import pty
 import re
 import subprocess
 import termios
 
-from support.fake_broker import BROKER_STATS, LOADED_TOPICS, Broker, Subscription, Topic, topic_path
+from support.fake_broker import BROKER_STATS, LOADED_TOPICS, TOPOLOGY, Broker, Subscription, Topic, topic_path
 from support.program import BINARY, FAST, options, run, scan, states
 
 MIB = 1 << 20
@@ -72,6 +73,48 @@ def test_an_unloaded_leak_is_ranked_by_its_closed_ledgers():
         text = run("scan", broker.url, "--abandoned-after", "90d").out
         assert re.search(r"RECLAIMABLE\n.* export .* >= 38.0 kB", text), text
         assert "tidemark explain persistent://acme/shop/large export" in text
+
+
+def test_a_leak_that_retention_would_keep_says_so():
+    topic = Topic("orders", Subscription("gone", backlog=120, idle_days=30))
+    with Broker([topic]) as broker:
+        for minutes, kept in ((0, False), (-1, True)):
+            topic.policies["retention"] = {"retentionTimeInMinutes": minutes, "retentionSizeInMB": minutes}
+            for text in (run("scan", broker.url).out, run("explain", topic.name, "gone", broker.url).out):
+                assert ("retention policy would keep its backlog" in " ".join(text.split())) == kept, text
+
+
+def fill(bookie, percent):
+    """Makes a fake broker respond like a bookie with a disk of 10 GB."""
+    bookie.clear_overrides()
+    bookie.override("/metrics", content_type="text/plain", body=f"bookie_SERVER_STATUS 1\nbookie_ledger_dir__a_usage {percent}\n")
+    bookie.override("/api/v1/bookie/info", body=json.dumps({"freeSpace": (100 - percent) * 10**8, "totalSpace": 10**10}))
+
+
+def test_the_write_quorum_of_a_large_topic_counts():
+    class Large(Consumed):
+        def stats(self):
+            return {**super().stats(), "storageSize": self.size}
+
+        def internal_stats(self):
+            return {**super().internal_stats(), "totalSize": self.size}
+
+    with Broker([Large("large", 500 * MIB)]) as broker, Broker([]) as bookie:
+        fill(bookie, 50)
+        broker.override(TOPOLOGY["policies"], body=json.dumps({"persistence": {"bookkeeperEnsemble": 2, "bookkeeperWriteQuorum": 2}}))
+        for copies in (1, 3):
+            broker.override(topic_path("large", "persistence"), body=json.dumps({"bookkeeperEnsemble": 3, "bookkeeperWriteQuorum": copies}))
+            storage = scan(broker.url, clusters__0__bookies__urls__0=bookie.url).json()["storage"]
+            assert storage["disks"]["topic_bytes"] == copies * storage["topic_bytes"] == copies * 500 * MIB
+
+
+def test_merged_disk_findings_show_the_fullest_bookie():
+    with Broker() as broker, Broker([]) as first, Broker([]) as second:
+        for fullest, other in ((first, second), (second, first)):
+            fill(fullest, 93)
+            fill(other, 92)
+            text = run("scan", broker.url, *options({"clusters.0.bookies.urls.0": first.url, "clusters.0.bookies.urls.1": second.url})).out
+            assert re.search(rf"disk_full_forecast +{fullest.authority} ", text), text
 
 
 def test_unconfirmed_empty_stats_rely_on_the_metadata(tmp_path):
