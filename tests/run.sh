@@ -27,8 +27,8 @@ Added by --all:
   ui           the web UI in headless Chromium, with accessibility checks and 100,000 topics (needs npm)
   tutorial     the commands of docs/tutorial.md, on the real broker of deploy/demo.sh --pulsar
   versions     all real-broker tests on every supported Pulsar version
-  cluster      a real cluster with several brokers and bookies
-  tls          a real two-broker cluster with TLS and JWT
+  cluster      a real cluster with several brokers and bookies, on Pulsar 4.0 and 5.0
+  tls          a real two-broker cluster with TLS and JWT, on Pulsar 4.0 and 5.0
   oauth2       a real broker with a real OpenID Connect server (needs npm)
   prometheus   history from a real Prometheus that scrapes a real broker
   kubernetes   the Helm chart on a real kube-apiserver (needs micromamba, or the tools on PATH)

@@ -7,14 +7,15 @@ from e2e.infra import monitor
 from e2e.infra.client import Admin, get
 from e2e.infra.load_guard import LoadGuard, fingerprint
 from e2e.infra.network import only_route_to
-from support.program import Report, options, run
+from e2e.infra.plan import Plan
+from support.program import Report, options, run, run_cleanup
 from support.waiting import wait_until
 
 pytestmark = pytest.mark.tls
 
 
 @pytest.fixture
-def connect(secure_cluster, proxy, tmp_path):
+def connect(secure_cluster, request, tmp_path):
     """A context manager that yields (URL, settings) for a route and a role. Only the direct route can reach the brokers."""
     @contextlib.contextmanager
     def connected(route, role):
@@ -22,7 +23,7 @@ def connect(secure_cluster, proxy, tmp_path):
         (tmp_path / "token").write_text(getattr(secure_cluster.tokens, role))
         settings = {"clusters.0.auth.token_file": tmp_path / "token", "clusters.0.tls.ca_file": secure_cluster.certificate.path,
                     "poll.topic_requests_per_second": 100}
-        targets = {"proxy": [proxy.tls_url], "load_balancer": brokers, "port_forward": brokers[:1]}.get(route)
+        targets = [request.getfixturevalue("proxy").tls_url] if route == "proxy" else {"load_balancer": brokers, "port_forward": brokers[:1]}.get(route)
         with only_route_to(*targets) if targets else contextlib.nullcontext(brokers[0]) as url:
             assert (get(f"{secure_cluster.brokers[0].url}/admin/v2/clusters", secure_cluster.token) is None) == bool(targets)
             yield url, settings
@@ -86,6 +87,22 @@ def test_unloaded_namespace_stays_unloaded(secure_cluster, secure_topics, connec
     assert {Report(result.json()).state(topic, "idle") for topic in topics} == {"abandoned"} and "load 1 topic," in result.err, result
     wait_until(lambda: f"persistent://{namespace}/__change_events" in secure_cluster.loaded_topics(), "new broker stats")
     assert not secure_cluster.loaded_topics() & set(topics)
+
+
+@pytest.mark.parametrize("role", ["admin", "tenant_admin"])
+@pytest.mark.parametrize("route", ["direct", "load_balancer"])
+def test_cleanup_removes_the_subscriptions_on_both_brokers(secure_cluster, connect, tmp_path, route, role):
+    namespace, file = f"acme/{route}-{role}", tmp_path / "plan.yaml"
+    topics = sum(secure_cluster.spread_topics(namespace, "idle", 150), [])
+    with connect(route, role) as (url, settings):
+        def plan_all():
+            run("plan", url, "--namespace", namespace, "--abandoned-after", "1s", "--out", file, *options(settings))
+            return len(Plan(file).entries) == len(topics)
+        wait_until(plan_all, lambda: f"all subscriptions are planned: {Plan(file)}", 60, every=1)
+        Plan(file).approve_all()
+        result = run_cleanup(file, "--url", url, "--apply", "--yes", "--wait", "0s", *options(settings))
+    assert result.code == 0 and "8 of 8 removed" in result.out, result
+    assert [Admin(secure_cluster.brokers[0]).subscriptions(topic) for topic in topics] == [[]] * 8
 
 
 def test_topics_of_a_crashed_broker_are_loaded_once_and_counted(secure_cluster, secure_topics, connect):
