@@ -192,7 +192,8 @@ groups:
           summary: >-
             Replicator {{ $labels.subscription }} on {{ $labels.topic }} targets a cluster that was removed from replication.
           description: >-
-            Its cursor was not deleted and retains every new message. Clients cannot unsubscribe it.
+            Its cursor retains every new message. Confirm that no topic policy replicates to that cluster, then unload and
+            load the topic so that the broker deletes the cursor.
           pinned_storage: *pinned_storage
           runbook_url: https://runbooks.example.com/tidemark/replication.md#leftover_replicator
           ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
@@ -356,7 +357,7 @@ groups:
           summary: >-
             Delayed messages for {{ $labels.subscription }} on {{ $labels.topic }} may expire before delivery.
           description: >-
-            Raise the message TTL above the longest delivery delay.
+            Raise the TTL above the longest delivery delay.
             {{ if printf `tidemark_finding{rule="delayed_outlives_ttl",severity="critical",pulsar_cluster=%q,topic=%q,subscription=%q}` $labels.pulsar_cluster $labels.topic $labels.subscription | query -}}
             Some messages have already been lost.{{ else }}No loss has been detected yet.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/ttl.md#delayed_outlives_ttl

@@ -39,8 +39,9 @@ std::string remedy_of_state(State state, const model::Evidence& evidence) {
       return "Restart the consumer that holds the unacknowledged message. Make the client acknowledge or negatively "
              "acknowledge every message.";
     case State::kStalled:
-      return "Search the broker log for the topic name. For a replicator, check the connection to the remote cluster. "
-             "For a subscription, check for open transactions and dispatch rate limits.";
+      return "Search the broker log for the topic name. For a replicator, restore the connection to the remote "
+             "cluster, unless that cluster was removed from replication. For a subscription, check for open "
+             "transactions and dispatch rate limits.";
     case State::kLagging:
       return "Add consumers or speed up message processing. If the consumers have available permits, check the "
              "dispatch rate limits.";

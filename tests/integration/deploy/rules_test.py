@@ -199,7 +199,7 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
         text("TidemarkStalled", stalled, cursor_page, summary="Cursor billing on persistent://shop/eu/orders has a backlog but is not advancing.",
              pinned_storage="5MiB"),
         text("TidemarkDelayedOutlivesTtl", delayed, cursor_page, summary="Delayed messages for billing on persistent://shop/eu/orders may expire before delivery.",
-             description="Raise the message TTL above the longest delivery delay. Some messages have already been lost."),
+             description="Raise the TTL above the longest delivery delay. Some messages have already been lost."),
         text("TidemarkDiskFullForecast", disk, "bookies?cluster=prod&bookie=bookie-0%3A8000",
              summary="Bookie bookie-0:8000 in cluster prod is forecast to run out of disk space.",
              description="When a ledger or index disk is full, the bookie becomes read-only or fails. Estimated time left: 2d 0h 0m 0s."),
@@ -245,6 +245,15 @@ def test_every_alert_links_to_a_complete_runbook_entry():
         _, link = rule["annotations"]["runbook_url"].split(RUNBOOK_BASE)
         assert alert in entries[link]
         assert f"[`{alert}`]({link}) | {rule['labels']['severity']}" in (RUNBOOKS / "README.md").read_text()
+
+
+@pytest.mark.parametrize("alert", ["TidemarkLeftoverReplicator", "TidemarkDelayedOutlivesTtl"])
+def test_alert_and_runbook_give_the_remedy_of_the_web_ui(alert):
+    annotations = ALERTS[alert]["annotations"]
+    page, rule = annotations["runbook_url"].removeprefix(RUNBOOK_BASE).split("#")
+    remedy = re.search(rf"### `{rule}`.*?- Remedy: (.*?)\n", (ROOT / "docs/reference/rules.md").read_text(), re.S)[1]
+    assert remedy in annotations["description"]
+    assert remedy in " ".join((RUNBOOKS / page).read_text().split())
 
 
 def test_alerts_link_to_documented_pages_of_the_web_ui():

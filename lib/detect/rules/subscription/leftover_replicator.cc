@@ -55,7 +55,9 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .inputs = kInternalStats | kPolicies,
     .description = "A replicator cursor remains for a cluster that the namespace no longer replicates to.",
-    .remedy = "Confirm that no topic policy replicates to that cluster, then delete the cursor.",
+    .remedy =
+        "Confirm that no topic policy replicates to that cluster, then unload and load the topic so that the broker "
+        "deletes the cursor.",
     .check_topic = check,
 };
 
