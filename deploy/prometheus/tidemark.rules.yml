@@ -3,6 +3,8 @@
 # Every runbook_url starts with the same placeholder. Replace it with the address where you publish docs/runbooks:
 #   sed 's|https://runbooks.example.com/tidemark|https://YOUR-HOST/docs/runbooks|' tidemark.rules.yml
 # Likewise, replace https://tidemark.example.com in every ui_url with the address of Tidemark's web UI.
+#
+# Annotations use the units of the web UI: the pipelines around `humanize` print "20.7 GB" and "6d 3h".
 groups:
   # Totals across shards and sidecars. While a topic moves between brokers, two sidecars report it for a few polls.
   - name: tidemark-totals
@@ -77,11 +79,11 @@ groups:
           description: >-
             The backlog uses storage, and no consumer activity has been seen for detect.abandoned_after (8 days by default).
             {{- with printf `sum(tidemark_group_reclaimable_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q})` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
-            Unsubscribing would free {{ . | first | value | humanize1024 }}B.{{ end }}
+            Unsubscribing would free {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B.{{ end }}
             {{- with printf `sum(tidemark_group_reclaimable_offloaded_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q})` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
-            Of that, {{ . | first | value | humanize1024 }}B is in tiered storage.{{ end }}
+            Of that, {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B is in tiered storage.{{ end }}
             {{- with printf `topk(1, tidemark_topic_reclaimable_bytes{pulsar_cluster=%q,pulsar_namespace=%q} > 0)` $labels.pulsar_cluster $labels.pulsar_namespace | query }}
-            Worst topic in the namespace: {{ . | first | label "topic" }} ({{ . | first | value | humanize1024 }}B).{{ end }}
+            Worst topic in the namespace: {{ . | first | label "topic" }} ({{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B).{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/abandoned.md#abandoned
           ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&group={{ urlquery $labels.group }}&state=abandoned
 
@@ -114,7 +116,7 @@ groups:
             message onward.
           pinned_storage: &pinned_storage >-
             {{ with printf `max(tidemark_cursor_pinned_bytes{pulsar_cluster=%q,topic=%q,subscription=%q})`
-            $labels.pulsar_cluster $labels.topic $labels.subscription | query }}{{ . | first | value | humanize1024 }}B{{ else }}unknown{{ end }}
+            $labels.pulsar_cluster $labels.topic $labels.subscription | query }}{{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B{{ else }}unknown{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/stuck.md#ack_hole
           ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
 
@@ -420,7 +422,7 @@ groups:
           description: >-
             When a ledger or index disk is full, the bookie becomes read-only or fails.
             {{- with printf `min(tidemark_bookie_full_timestamp_seconds{bound="expected",pulsar_cluster=%q,bookie=%q}) - time() > 0` $labels.pulsar_cluster $labels.bookie | query }}
-            Estimated time left: {{ . | first | value | humanizeDuration }}.{{ end }}
+            Estimated time left: {{ . | first | value | humanizeDuration | reReplaceAll "^([^ ]+ [^ ]+) .*" "$1" }}.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
@@ -436,7 +438,7 @@ groups:
           description: >-
             When a ledger or index disk is full, the bookie becomes read-only or fails.
             {{- with printf `min(tidemark_bookie_full_timestamp_seconds{bound="expected",pulsar_cluster=%q,bookie=%q}) - time() > 0` $labels.pulsar_cluster $labels.bookie | query }}
-            Estimated time left: {{ . | first | value | humanizeDuration }}.{{ end }}
+            Estimated time left: {{ . | first | value | humanizeDuration | reReplaceAll "^([^ ]+ [^ ]+) .*" "$1" }}.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 

@@ -195,14 +195,14 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
     ], [
         text("TidemarkSubscriptionAbandoned", GROUP, group_page, summary="143 abandoned subscriptions named pod-* in shop/eu.",
              description="The backlog uses storage, and no consumer activity has been seen for detect.abandoned_after (8 days by default). "
-                         "Unsubscribing would free 3MiB. Worst topic in the namespace: persistent://shop/eu/orders (2MiB)."),
+                         "Unsubscribing would free 3.15 MB. Worst topic in the namespace: persistent://shop/eu/orders (2.1 MB)."),
         text("TidemarkStalled", stalled, cursor_page, summary="Cursor billing on persistent://shop/eu/orders has a backlog but is not advancing.",
-             pinned_storage="5MiB"),
+             pinned_storage="5.24 MB"),
         text("TidemarkDelayedOutlivesTtl", delayed, cursor_page, summary="Delayed messages for billing on persistent://shop/eu/orders may expire before delivery.",
              description="Raise the TTL above the longest delivery delay. Some messages have already been lost."),
         text("TidemarkDiskFullForecast", disk, "bookies?cluster=prod&bookie=bookie-0%3A8000",
              summary="Bookie bookie-0:8000 in cluster prod is forecast to run out of disk space.",
-             description="When a ledger or index disk is full, the bookie becomes read-only or fails. Estimated time left: 2d 0h 0m 0s."),
+             description="When a ledger or index disk is full, the bookie becomes read-only or fails. Estimated time left: 2d 0h."),
     ])
     # Without the byte metrics, the sentences about cost are omitted.
     check(tmp_path, [series("tidemark_group_subscriptions", "1x30", state="abandoned", **GROUP)], [
