@@ -6,12 +6,11 @@ route:
   group_interval: 10m
   repeat_interval: 1d
   routes:
-    # Critical alerts threaten writes. They page, and also follow the tenant routes.
+    # Writes are at risk or messages are being lost.
     - matchers: ['severity="critical"']
       receiver: pager
       group_wait: 10s
       repeat_interval: 4h
-      continue: true
     - matchers: ['severity="info"']
       receiver: discard
     # Alerts about a subscription, topic or namespace go to the tenant's team. Subscriptions with the same name, or with

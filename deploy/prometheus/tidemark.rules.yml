@@ -63,6 +63,42 @@ groups:
             last_over_time(tidemark_finding[5m])
           )
 
+      # Bytes that each subscription name, or group of generated names, pins in a namespace. The cursors of one topic pin
+      # the same bytes, so only the largest counts. A cursor without a finding series counts under its own name.
+      - record: group:tidemark_cursor_pinned_bytes:sum
+        expr: |
+          sum without (topic) (
+            max by (pulsar_cluster, tenant, pulsar_namespace, topic, group, subscription_owner) (
+              object:tidemark_finding:recent * on (pulsar_cluster, topic, subscription) group_left ()
+                max by (pulsar_cluster, topic, subscription) (last_over_time(tidemark_cursor_pinned_bytes[5m]))
+              or on (pulsar_cluster, topic, subscription)
+              label_replace(last_over_time(tidemark_cursor_pinned_bytes[5m]), "group", "$1", "subscription", "(.+)")
+            )
+          )
+
+      # The largest group in the namespace whose backlogs use the most space on the bookies. The namespace is chosen
+      # first, because pinned bytes include tiered storage.
+      - record: cluster:tidemark_cursor_pinned_bytes:largest
+        expr: |
+          topk by (pulsar_cluster) (1,
+            group:tidemark_cursor_pinned_bytes:sum > 0
+            and on (pulsar_cluster, pulsar_namespace) topk by (pulsar_cluster) (1,
+              sum by (pulsar_cluster, pulsar_namespace) (
+                last_over_time(tidemark_namespace_storage_bytes{cause=~"pinned|idle|lagging|replication"}[5m])
+              )
+            )
+          )
+
+      # The largest use of disk space: one namespace and cause, unless deleted or unknown data exceeds all topic data.
+      - record: cluster:tidemark_disk_used_bytes:largest
+        expr: |
+          max by (pulsar_cluster, part) (
+            topk by (pulsar_cluster) (1, last_over_time(tidemark_disk_used_bytes[5m]))
+            unless last_over_time(tidemark_disk_used_bytes{part="topics"}[5m])
+          )
+          or on (pulsar_cluster)
+          topk by (pulsar_cluster) (1, sum by (pulsar_cluster, pulsar_namespace, cause) (last_over_time(tidemark_namespace_storage_bytes[5m])))
+
       # One alert per subscription name and namespace. Generated names, such as worker-1 and worker-2, share an alert.
       - alert: TidemarkSubscriptionAbandoned
         expr: |
@@ -164,22 +200,6 @@ groups:
           description: >-
             Replication, compaction, deduplication or message dispatch has stopped. The topic retains every new
             message until the cursor advances.
-          pinned_storage: *pinned_storage
-          runbook_url: https://runbooks.example.com/tidemark/stuck.md#stalled
-          ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
-
-      - alert: TidemarkReplicationFillsDisk
-        expr: object:tidemark_finding:recent{rule="stalled", severity="critical"}
-        for: 15m
-        keep_firing_for: 6h # Matches TidemarkDiskFullSoon.
-        labels:
-          severity: critical
-        annotations:
-          summary: >-
-            Replicator {{ $labels.subscription }} on {{ $labels.topic }} is stalled while bookie disks fill up.
-          description: >-
-            Messages are retained until they reach the remote cluster, and a bookie is forecast to become read-only.
-            Deleting subscriptions will not free this backlog.
           pinned_storage: *pinned_storage
           runbook_url: https://runbooks.example.com/tidemark/stuck.md#stalled
           ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
@@ -360,8 +380,20 @@ groups:
             Delayed messages for {{ $labels.subscription }} on {{ $labels.topic }} may expire before delivery.
           description: >-
             Raise the TTL above the longest delivery delay.
-            {{ if printf `tidemark_finding{rule="delayed_outlives_ttl",severity="critical",pulsar_cluster=%q,topic=%q,subscription=%q}` $labels.pulsar_cluster $labels.topic $labels.subscription | query -}}
-            Some messages have already been lost.{{ else }}No loss has been detected yet.{{ end }}
+          runbook_url: https://runbooks.example.com/tidemark/ttl.md#delayed_outlives_ttl
+          ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
+
+      - alert: TidemarkDelayedMessagesLost
+        expr: object:tidemark_finding:recent{rule="delayed_outlives_ttl", severity="critical"}
+        for: 1m
+        keep_firing_for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            Delayed messages for {{ $labels.subscription }} on {{ $labels.topic }} expired before delivery.
+          description: >-
+            The expired messages cannot be recovered. Raise the TTL above the longest delivery delay.
           runbook_url: https://runbooks.example.com/tidemark/ttl.md#delayed_outlives_ttl
           ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
 
@@ -392,6 +424,16 @@ groups:
           description: >-
             The cause is pinned backlog, uncompacted garbage or unreferenced ledgers. If the growth continues,
             bookies become read-only.
+          largest_disk_use: &largest_disk_use >-
+            {{ with printf `cluster:tidemark_disk_used_bytes:largest{pulsar_cluster=%q}` $labels.pulsar_cluster | query -}}
+            {{ $use := first . }}{{ value $use | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B of
+            {{ if eq (label "part" $use) "deleted" }}deleted data that awaits compaction.
+            {{- else if label "part" $use }}data that belongs to no known topic.
+            {{- else }}topic data in {{ label "pulsar_namespace" $use }} (cause: {{ label "cause" $use }}).{{ end }}
+            {{- else }}Unknown.{{ end }}
+            {{- with printf `cluster:tidemark_cursor_pinned_bytes:largest{pulsar_cluster=%q}` $labels.pulsar_cluster | query }}
+            Largest backlog: {{ . | first | label "group" }} in {{ . | first | label "pulsar_namespace" }}
+            ({{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B).{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_growth_flat_traffic
           ui_url: https://tidemark.example.com/#/?cluster={{ urlquery $labels.pulsar_cluster }}
 
@@ -407,6 +449,7 @@ groups:
             A disk of bookie {{ $labels.bookie }} in cluster {{ $labels.pulsar_cluster }} is nearly full.
           description: >-
             A ledger or index disk is close to its usage limit, at which the bookie becomes read-only or fails.
+          largest_disk_use: *largest_disk_use
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
@@ -423,8 +466,38 @@ groups:
             When a ledger or index disk is full, the bookie becomes read-only or fails.
             {{- with printf `min(tidemark_bookie_full_timestamp_seconds{bound="expected",pulsar_cluster=%q,bookie=%q}) - time() > 0` $labels.pulsar_cluster $labels.bookie | query }}
             Estimated time left: {{ . | first | value | humanizeDuration | reReplaceAll "^([^ ]+ [^ ]+) .*" "$1" }}.{{ end }}
+          largest_disk_use: *largest_disk_use
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
+
+      # Pages earlier than TidemarkDiskFullSoon, because removing a backlog needs its owner's consent and then a compaction.
+      # The 30-minute window keeps two backlogs of similar size from resetting each other's `for`.
+      - alert: TidemarkBacklogFillsDisk
+        expr: |
+          last_over_time(cluster:tidemark_cursor_pinned_bytes:largest[30m])
+            > on (pulsar_cluster) group_left () 0.1 * sum by (pulsar_cluster) (last_over_time(tidemark_namespace_storage_bytes[5m]))
+          and on (pulsar_cluster)
+          sum by (pulsar_cluster) (last_over_time(tidemark_disk_growth_bytes_per_second{cause=~"pinned|lagging|replication"}[5m]))
+            > 0.5 * sum by (pulsar_cluster) (last_over_time(tidemark_disk_growth_bytes_per_second[5m]))
+          and on (pulsar_cluster) (
+            min by (pulsar_cluster, bookie) (last_over_time(tidemark_bookie_full_timestamp_seconds{bound="earliest"}[5m]))
+              - on (pulsar_cluster) group_left () max by (pulsar_cluster) (last_over_time(tidemark_snapshot_timestamp_seconds[5m])) < 10 * 86400
+            and on (pulsar_cluster, bookie) object:tidemark_finding:recent{rule="disk_full_forecast", cause=""}
+          )
+        for: 15m
+        keep_firing_for: 3h
+        labels:
+          severity: critical
+        annotations:
+          summary: >-
+            Backlogs are filling the disks of cluster {{ $labels.pulsar_cluster }}. The largest is {{ $labels.group }} in
+            {{ $labels.pulsar_namespace }}, which pins {{ $value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B.
+          description: >-
+            Backlogs cause most of the disk growth. When a disk is full, its bookie becomes read-only or fails.
+            {{- with printf `bottomk(1, tidemark_bookie_full_timestamp_seconds{bound="expected",pulsar_cluster=%q}) - time() > 0` $labels.pulsar_cluster | query }}
+            Estimated time left on {{ . | first | label "bookie" }}: {{ . | first | value | humanizeDuration | reReplaceAll "^([^ ]+ [^ ]+) .*" "$1" }}.{{ end }}
+          runbook_url: https://runbooks.example.com/tidemark/bookies.md#tidemarkbacklogfillsdisk
+          ui_url: https://tidemark.example.com/#/findings?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}
 
       - alert: TidemarkDiskFullSoon
         expr: object:tidemark_finding:recent{rule="disk_full_forecast", severity="critical"}
@@ -439,6 +512,7 @@ groups:
             When a ledger or index disk is full, the bookie becomes read-only or fails.
             {{- with printf `min(tidemark_bookie_full_timestamp_seconds{bound="expected",pulsar_cluster=%q,bookie=%q}) - time() > 0` $labels.pulsar_cluster $labels.bookie | query }}
             Estimated time left: {{ . | first | value | humanizeDuration | reReplaceAll "^([^ ]+ [^ ]+) .*" "$1" }}.{{ end }}
+          largest_disk_use: *largest_disk_use
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
@@ -497,6 +571,7 @@ groups:
             Cluster {{ $labels.pulsar_cluster }} has too few writable bookies.
           description: >-
             Topics cannot create ledgers. Producers fail or hang, and brokers cannot trim old data.
+          largest_disk_use: *largest_disk_use
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#writable_bookies_low
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}
 
@@ -512,6 +587,7 @@ groups:
           description: >-
             A ledger or index disk is probably full. The other bookies now fill faster, and producers fail if fewer
             bookies are writable than the ensemble size.
+          largest_disk_use: *largest_disk_use
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#bookie_read_only
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
@@ -520,7 +596,7 @@ groups:
         for: 3m # A bookie is briefly unregistered while it starts.
         keep_firing_for: 10m
         labels:
-          severity: critical
+          severity: warning # If too few bookies remain, TidemarkWritesFail pages.
         annotations:
           summary: >-
             Bookie {{ $labels.bookie }} in cluster {{ $labels.pulsar_cluster }} is not registered in the metadata store.

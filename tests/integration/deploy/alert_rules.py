@@ -49,7 +49,7 @@ def check(folder, inputs, expectations):
     for rule in reversed(RULES):
         if rule.get("alert", rule.get("record")) in needed:
             rules.insert(0, rule)
-            needed += rule["expr"]
+            needed += json.dumps(rule)  # Annotations query recorded series too.
     assert rules
     (folder / "rules.yml").write_text(json.dumps({"groups": [{"name": "test", "rules": rules}]}))
     test = {"interval": "1m", "input_series": inputs, "promql_expr_test": [item for item in expectations if "expr" in item],

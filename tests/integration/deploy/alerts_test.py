@@ -27,10 +27,11 @@ DEMO_ALERTS = {
     "TidemarkUnackedBlocked": "subscription",
     "TidemarkLagging": "subscription",
     "TidemarkStalled": "subscription",
-    "TidemarkReplicationFillsDisk": "subscription",
+    "TidemarkBacklogFillsDisk": "pulsar_namespace",
     "TidemarkLeftoverReplicator": "subscription",
     "TidemarkTtlOverdue": "subscription",
     "TidemarkDelayedOutlivesTtl": "subscription",
+    "TidemarkDelayedMessagesLost": "subscription",
     "TidemarkTtlRetention": "pulsar_namespace",
     "TidemarkGrowthWithoutPublishers": "topic",
     "TidemarkStaleTopicMetadata": "pulsar_namespace",
@@ -230,7 +231,6 @@ def test_every_notification_was_routed_and_rendered_correctly(stack):
     teams = {"shop": "team-shop", "iot": "team-data", "analytics": "team-data"}
     for alert in stack.received:
         team = teams.get(alert["labels"].get("tenant"), "platform")
-        critical = {"pager", team} if "tenant" in alert["labels"] else {"pager"}
-        assert alert["receiver"] in {"info": {"discard"}, "warning": {team}, "critical": critical}[alert["labels"]["severity"]], alert
+        assert alert["receiver"] == {"info": "discard", "warning": team, "critical": "pager"}[alert["labels"]["severity"]], alert
         assert not re.search("<error|<no value>|  ", "|".join(alert["annotations"].values())), alert
     assert "Evaluating rule failed" not in stack.log("prometheus")

@@ -28,7 +28,6 @@ FINDING_ALERTS = {
     "TidemarkUnackedBlocked": ("unacked_blocked", "warning", CURSOR, 15, 15),
     "TidemarkLagging": ("lagging", "warning", CURSOR, 30, 20),
     "TidemarkStalled": ("stalled", "warning", CURSOR, 15, 15),
-    "TidemarkReplicationFillsDisk": ("stalled", "critical", CURSOR, 15, 365),
     "TidemarkLeftoverReplicator": ("leftover_replicator", "warning", CURSOR, 15, 15),
     "TidemarkGrowthWithoutPublishers": ("growth_without_publishers", "info", TOPIC, 60, 20),
     "TidemarkHeldWithoutCursor": ("held_without_cursor", "warning", TOPIC | {"cause": "unloaded"}, 60, 20),
@@ -41,6 +40,7 @@ FINDING_ALERTS = {
     "TidemarkExpirationAtRisk": ("expiration_at_risk", "warning", CURSOR, 15, 15),
     "TidemarkTtlOverdue": ("ttl_overdue", "warning", CURSOR, 15, 15),
     "TidemarkDelayedOutlivesTtl": ("delayed_outlives_ttl", "warning", CURSOR, 1, 15),
+    "TidemarkDelayedMessagesLost": ("delayed_outlives_ttl", "critical", CURSOR, 1, 15),
     "TidemarkTtlRetention": ("ttl_retention", "info", NAMESPACE | {"cause": "acknowledged"}, 60, 20),
     "TidemarkDiskGrowthFlatTraffic": ("disk_growth_flat_traffic", "warning", BOOKIE, 30, 7 * DAY + 5),
     "TidemarkDiskNearLimit": ("disk_full_forecast", "warning", BOOKIE | {"cause": "near_limit"}, 5, 65),
@@ -70,7 +70,7 @@ def test_finding_alert_fires_per_object_and_survives_failed_scrapes(tmp_path, al
     rule, severity, labels, delay, hold = FINDING_ALERTS[alert]
     name = next(name for name in ("subscription", "topic", "pulsar_namespace", "bookie", "broker", "pulsar_cluster") if name in labels)
     assert f"$labels.{name}" in ALERTS[alert]["annotations"]["summary"]
-    assert ALERTS[alert]["labels"] == {"severity": severity}
+    assert ALERTS[alert]["labels"] == {"severity": "warning" if alert == "TidemarkBookieUnregistered" else severity}
     first = labels | {"rule": rule}
     second = first | {name: "second"}
     inputs = [series("tidemark_finding", with_gaps(1), severity=severity, **finding)
@@ -93,6 +93,36 @@ SNAPSHOT, INTERVAL = "tidemark_snapshot_timestamp_seconds", "tidemark_poll_inter
 WRITTEN, WRITE_ERRORS = "tidemark_state_last_write_timestamp_seconds", "tidemark_state_write_errors_total"
 SCRAPED = [series("up", "1x200"), series("tidemark_build_info", "1x200")]
 RUNNING = [*SCRAPED, series("tidemark_up", "1x200")]
+GB = 10**9
+LEAK = GROUP | {"subscription_owner": "payments"}
+FORECAST = BOOKIE | {"rule": "disk_full_forecast"}
+
+
+def constant(name, value, **labels):
+    return series(name, f"{value}x30", **labels)
+
+
+def cursor(name, pinned, topic="orders", rule="abandoned", severity="warning", labels=LEAK):
+    """Returns the series of a cursor with a finding. `pinned` is in promtool's notation."""
+    where = {key: labels[key] for key in NAMESPACE} | {"topic": topic, "subscription": name}
+    return [series("tidemark_cursor_pinned_bytes", pinned, **where), constant("tidemark_finding", 1, rule=rule, severity=severity, **labels | where)]
+
+
+def filling_disk(days_left=6, growth_cause="pinned", retained=GB):
+    """Returns the series of a cluster with 21 GB of backlog in NAMESPACE, and a disk that is forecast to fill."""
+    return [constant("tidemark_finding", 1, severity="warning", **FORECAST), series(SNAPSHOT, "0+60x30"),
+            *(constant("tidemark_bookie_full_timestamp_seconds", days_left * 86400 + 3600, bound=bound, **BOOKIE) for bound in ("earliest", "expected")),
+            constant("tidemark_disk_growth_bytes_per_second", 60, cause=growth_cause),
+            constant("tidemark_disk_growth_bytes_per_second", 40, cause="unexplained"),
+            constant("tidemark_namespace_storage_bytes", 21 * GB, cause="pinned", **NAMESPACE),
+            constant("tidemark_namespace_storage_bytes", retained, cause="retention", pulsar_namespace="shop/archive")]
+
+
+REPLICATOR = NAMESPACE | {"group": "pulsar.repl.west"}
+# The group pins 20.7 GB on two topics. A larger backlog in another namespace is in tiered storage.
+BACKLOGS = [*cursor("pod-1", f"{10 * GB}x30"), *cursor("pod-2", f"{9 * GB}x30"), *cursor("pod-1", f"{10.68 * GB}x30", "returns"),
+            *cursor("pulsar.repl.west", f"{GB // 10}x30", "geo", "stalled", "critical", REPLICATOR),
+            *cursor("offloaded", f"{900 * GB}x30", "cold", labels=NAMESPACE | {"pulsar_namespace": "shop/cold", "group": "offloaded"})]
 
 # Description: alert, its labels, minutes at which it fires, minutes at which it does not, input series.
 SCENARIOS = {
@@ -105,6 +135,14 @@ SCENARIOS = {
         series("tidemark_finding", "1x60", rule="disk_full_forecast", severity="warning", cause="near_limit", **BOOKIE)]),
     "forecast to fill": ("TidemarkDiskNearLimit", BOOKIE, [], [30, 60], [
         series("tidemark_finding", "1x60", rule="disk_full_forecast", severity=severity, **BOOKIE) for severity in ("warning", "critical")]),
+    "leak fills a disk beside a small stalled replicator": ("TidemarkBacklogFillsDisk", LEAK, [15, 200], [14, 220], filling_disk() + BACKLOGS),
+    "replicator fills a disk": ("TidemarkBacklogFillsDisk", REPLICATOR, [15], [14], filling_disk(growth_cause="replication") + cursor(
+        "pulsar.repl.west", f"{20 * GB}x30", "geo", "stalled", "critical", REPLICATOR)),
+    "largest backlog has no finding series": ("TidemarkBacklogFillsDisk", NAMESPACE | {"group": "audit"}, [15], [14], [
+        *filling_disk(), *cursor("pod-1", f"{5 * GB}x30"), constant("tidemark_cursor_pinned_bytes", 15 * GB, subscription="audit", **TOPIC)]),
+    "disk fills after more than ten days": ("TidemarkBacklogFillsDisk", LEAK, [], [30], filling_disk(days_left=11) + BACKLOGS),
+    "garbage fills a disk": ("TidemarkBacklogFillsDisk", LEAK, [], [30], filling_disk(growth_cause="garbage") + BACKLOGS),
+    "backlog is a small part of the data": ("TidemarkBacklogFillsDisk", LEAK, [], [30], filling_disk(retained=500 * GB) + BACKLOGS),
     "bookie starts": ("TidemarkBookieUnregistered", BOOKIE, [], range(10), [
         series("tidemark_finding", "1x1 stale", rule="bookie_unregistered", severity="critical", **BOOKIE)]),
     "target is down in a job shared with other programs": ("TidemarkDown", TARGET, [17], [10, 15, 38], [
@@ -171,12 +209,14 @@ def test_every_alert_is_tested():
     assert {*FINDING_ALERTS, *(alert for alert, _, active, *_ in SCENARIOS.values() if active)} == set(ALERTS)
 
 
-def test_annotations_name_the_object_and_the_cost(tmp_path):
-    def text(alert, labels, ui_url, **annotations):
-        annotations["ui_url"] = UI_BASE + ui_url
-        return {"alertname": alert, "eval_time": "30m", "exp_alerts": [
-            {"exp_labels": labels | {"severity": "warning"}, "exp_annotations": ALERTS[alert]["annotations"] | annotations}]}
+def notification(alert, labels, ui_url, **annotations):
+    """Expects the alert to fire after 30 minutes. Annotations that are not given must not contain a template."""
+    annotations["ui_url"] = UI_BASE + ui_url
+    return {"alertname": alert, "eval_time": "30m", "exp_alerts": [
+        {"exp_labels": labels | ALERTS[alert]["labels"], "exp_annotations": ALERTS[alert]["annotations"] | annotations}]}
 
+
+def test_annotations_name_the_object_and_the_cost(tmp_path):
     stalled, delayed, disk = CURSOR | {"rule": "stalled"}, CURSOR | {"rule": "delayed_outlives_ttl"}, BOOKIE | {"rule": "disk_full_forecast"}
     group_page = "subscriptions?cluster=prod&namespace=shop%2Feu&group=pod-%2A&state=abandoned"
     cursor_page = "subscription?cluster=prod&topic=persistent%3A%2F%2Fshop%2Feu%2Forders&subscription=billing"
@@ -193,21 +233,50 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
         series("tidemark_finding", "1x30", severity="critical", **delayed),
         series("tidemark_finding", "1x30", severity="warning", **disk),
     ], [
-        text("TidemarkSubscriptionAbandoned", GROUP, group_page, summary="143 abandoned subscriptions named pod-* in shop/eu.",
-             description="The backlog uses storage, and no consumer activity has been seen for detect.abandoned_after (8 days by default). "
-                         "Unsubscribing would free 3.15 MB. Worst topic in the namespace: persistent://shop/eu/orders (2.1 MB)."),
-        text("TidemarkStalled", stalled, cursor_page, summary="Cursor billing on persistent://shop/eu/orders has a backlog but is not advancing.",
-             pinned_storage="5.24 MB"),
-        text("TidemarkDelayedOutlivesTtl", delayed, cursor_page, summary="Delayed messages for billing on persistent://shop/eu/orders may expire before delivery.",
-             description="Raise the TTL above the longest delivery delay. Some messages have already been lost."),
-        text("TidemarkDiskFullForecast", disk, "bookies?cluster=prod&bookie=bookie-0%3A8000",
-             summary="Bookie bookie-0:8000 in cluster prod is forecast to run out of disk space.",
-             description="When a ledger or index disk is full, the bookie becomes read-only or fails. Estimated time left: 2d 0h."),
+        notification("TidemarkSubscriptionAbandoned", GROUP, group_page, summary="143 abandoned subscriptions named pod-* in shop/eu.",
+                     description="The backlog uses storage, and no consumer activity has been seen for detect.abandoned_after (8 days by default). "
+                                 "Unsubscribing would free 3.15 MB. Worst topic in the namespace: persistent://shop/eu/orders (2.1 MB)."),
+        notification("TidemarkStalled", stalled, cursor_page, summary="Cursor billing on persistent://shop/eu/orders has a backlog but is not advancing.",
+                     pinned_storage="5.24 MB"),
+        notification("TidemarkDelayedOutlivesTtl", delayed, cursor_page, summary="Delayed messages for billing on persistent://shop/eu/orders may expire before delivery.",
+                     description="Raise the TTL above the longest delivery delay."),
+        notification("TidemarkDiskFullForecast", disk, "bookies?cluster=prod&bookie=bookie-0%3A8000",
+                     summary="Bookie bookie-0:8000 in cluster prod is forecast to run out of disk space.",
+                     description="When a ledger or index disk is full, the bookie becomes read-only or fails. Estimated time left: 2d 0h.", largest_disk_use="Unknown."),
     ])
     # Without the byte metrics, the sentences about cost are omitted.
     check(tmp_path, [series("tidemark_group_subscriptions", "1x30", state="abandoned", **GROUP)], [
-        text("TidemarkSubscriptionAbandoned", GROUP, group_page, summary="1 abandoned subscription named pod-* in shop/eu.",
-             description="The backlog uses storage, and no consumer activity has been seen for detect.abandoned_after (8 days by default).")])
+        notification("TidemarkSubscriptionAbandoned", GROUP, group_page, summary="1 abandoned subscription named pod-* in shop/eu.",
+                     description="The backlog uses storage, and no consumer activity has been seen for detect.abandoned_after (8 days by default).")])
+
+
+def test_page_fires_while_two_backlogs_alternate_as_the_largest(tmp_path):
+    inputs = [*filling_disk(), *cursor("pod-1", f"{10 * GB}x30"), *cursor("pulsar.repl.west", f"{9 * GB} {11 * GB} " * 15, "geo", labels=REPLICATOR)]
+    check(tmp_path, inputs, [firing("TidemarkBacklogFillsDisk", 15, LEAK)])
+
+
+def test_page_names_the_largest_backlog(tmp_path):
+    check(tmp_path, filling_disk() + BACKLOGS, [notification(
+        "TidemarkBacklogFillsDisk", LEAK, "findings?cluster=prod&namespace=shop%2Feu",
+        summary="Backlogs are filling the disks of cluster prod. The largest is pod-* in shop/eu, which pins 20.7 GB.",
+        description="Backlogs cause most of the disk growth. When a disk is full, its bookie becomes read-only or fails. "
+                    "Estimated time left on bookie-0:8000: 6d 0h.")])
+
+
+@pytest.mark.parametrize("retained, largest_part, expected", [
+    (GB, None, "21 GB of topic data in shop/eu (cause: pinned)."),
+    (500 * GB, "topics", "500 GB of topic data in shop/archive (cause: retention)."),
+    (GB, "deleted", "2 TB of deleted data that awaits compaction."),
+    (GB, "remainder", "2 TB of data that belongs to no known topic."),
+])
+def test_disk_alert_names_the_largest_use(tmp_path, retained, largest_part, expected):
+    parts = [constant("tidemark_disk_used_bytes", 2000 * GB if part == largest_part else 44 * GB, part=part)
+             for part in ("topics", "deleted", "remainder") if largest_part]
+    check(tmp_path, filling_disk(retained=retained) + BACKLOGS + parts, [notification(
+        "TidemarkDiskFullForecast", FORECAST, "bookies?cluster=prod&bookie=bookie-0%3A8000",
+        summary="Bookie bookie-0:8000 in cluster prod is forecast to run out of disk space.",
+        description="When a ledger or index disk is full, the bookie becomes read-only or fails. Estimated time left: 6d 0h.",
+        largest_disk_use=f"{expected} Largest backlog: pod-* in shop/eu (20.7 GB).")])
 
 
 @pytest.mark.parametrize("record, labels, expected", [
@@ -238,7 +307,8 @@ def test_rules_and_example_configuration_pass_promtool_lint():
 
 
 def test_every_alert_links_to_a_complete_runbook_entry():
-    entries = {f"{page.name}#{entry.split()[0].lower()}": entry for page in RUNBOOKS.glob("*.md") for entry in page.read_text().split("\n## ")[1:]}
+    pages = set(RUNBOOKS.glob("*.md")) - {RUNBOOKS / "README.md"}
+    entries = {f"{page.name}#{entry.split()[0].lower()}": entry for page in pages for entry in page.read_text().split("\n## ")[1:]}
     for name, entry in entries.items():
         assert re.findall(r"^\*\*(\w+)\.\*\*", entry, re.M) == ["Meaning", "Impact", "Diagnosis", "Mitigation"], name
     for alert, rule in ALERTS.items():
@@ -247,7 +317,7 @@ def test_every_alert_links_to_a_complete_runbook_entry():
         assert f"[`{alert}`]({link}) | {rule['labels']['severity']}" in (RUNBOOKS / "README.md").read_text()
 
 
-@pytest.mark.parametrize("alert", ["TidemarkLeftoverReplicator", "TidemarkDelayedOutlivesTtl"])
+@pytest.mark.parametrize("alert", ["TidemarkLeftoverReplicator", "TidemarkDelayedOutlivesTtl", "TidemarkDelayedMessagesLost"])
 def test_alert_and_runbook_give_the_remedy_of_the_web_ui(alert):
     annotations = ALERTS[alert]["annotations"]
     page, rule = annotations["runbook_url"].removeprefix(RUNBOOK_BASE).split("#")
