@@ -99,12 +99,24 @@ groups:
           or on (pulsar_cluster)
           topk by (pulsar_cluster) (1, sum by (pulsar_cluster, pulsar_namespace, cause) (last_over_time(tidemark_namespace_storage_bytes[5m])))
 
+      # The size floor of TidemarkSubscriptionAbandoned, in bytes. For 1 GB, replace the 0 with 1e9.
+      - record: tidemark:abandoned_alert_min_bytes
+        expr: vector(0)
+
       # One alert per subscription name and namespace. Generated names, such as worker-1 and worker-2, share an alert.
+      # The floor considers pinned bytes too: of two groups on the same topic, neither frees anything by itself.
       - alert: TidemarkSubscriptionAbandoned
         expr: |
           sum by (pulsar_cluster, tenant, pulsar_namespace, group, subscription_owner) (
             last_over_time(tidemark_group_subscriptions{state="abandoned"}[5m])
           ) > 0
+          unless on (pulsar_cluster, pulsar_namespace, group) (
+            sum by (pulsar_cluster, pulsar_namespace, group) (last_over_time(tidemark_group_reclaimable_bytes[5m]))
+              < scalar(tidemark:abandoned_alert_min_bytes)
+            unless
+            sum by (pulsar_cluster, pulsar_namespace, group) (group:tidemark_cursor_pinned_bytes:sum)
+              >= scalar(tidemark:abandoned_alert_min_bytes)
+          )
         for: 15m
         keep_firing_for: 10m
         labels:

@@ -43,10 +43,10 @@ def firing(alert, minute, *label_sets):
                  *((labels, 1) for labels in label_sets))
 
 
-def check(folder, inputs, expectations):
+def check(folder, inputs, expectations, all_rules=RULES):
     """Runs promtool. To save time, it evaluates only the rules that the expectations depend on."""
     needed, rules = json.dumps(expectations), []
-    for rule in reversed(RULES):
+    for rule in reversed(all_rules):
         if rule.get("alert", rule.get("record")) in needed:
             rules.insert(0, rule)
             needed += json.dumps(rule)  # Annotations query recorded series too.

@@ -5,7 +5,7 @@ import urllib.parse
 
 import pytest
 
-from alert_rules import ALERTS, CLUSTER, DEPLOY, METRICS, RULES_FILE, TARGET, check, firing, query, series
+from alert_rules import ALERTS, CLUSTER, DEPLOY, METRICS, RULES, RULES_FILE, TARGET, check, firing, query, series
 from support.program import ROOT
 
 RUNBOOKS = ROOT / "docs/runbooks"
@@ -248,6 +248,21 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
     check(tmp_path, [series("tidemark_group_subscriptions", "1x30", state="abandoned", **GROUP)], [
         notification("TidemarkSubscriptionAbandoned", GROUP, group_page, summary="1 abandoned subscription named pod-* in shop/eu.",
                      description="The backlog uses storage, and no consumer activity has been seen for detect.abandoned_after (8 days by default).")])
+
+
+@pytest.mark.parametrize("floor, expected", [(None, ["empty", "small", "large", "shared", "unsized"]), ("1e9", ["large", "shared", "unsized"])])
+def test_size_floor_omits_only_groups_known_to_be_small(tmp_path, floor, expected):
+    inputs = []
+    # The reclaimable and pinned bytes of each group. Another group also pins the bytes of "shared".
+    for name, (reclaimable, pinned) in {"empty": (0, 0), "small": (GB - 1, GB - 1), "large": (GB, None), "shared": (0, GB), "unsized": (None, None)}.items():
+        labels = NAMESPACE | {"group": name}
+        inputs.append(constant("tidemark_group_subscriptions", 1, state="abandoned", **labels))
+        if reclaimable is not None:
+            inputs.append(constant("tidemark_group_reclaimable_bytes", reclaimable, **labels))
+        if pinned is not None:
+            inputs += cursor(name, f"{pinned}x30", labels=labels)
+    rules = [rule | {"expr": f"vector({floor})"} if floor and rule.get("record") == "tidemark:abandoned_alert_min_bytes" else rule for rule in RULES]
+    check(tmp_path, inputs, [firing("TidemarkSubscriptionAbandoned", 30, *(NAMESPACE | {"group": name} for name in expected))], rules)
 
 
 def test_page_fires_while_two_backlogs_alternate_as_the_largest(tmp_path):
