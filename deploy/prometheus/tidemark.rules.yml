@@ -714,6 +714,26 @@ groups:
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarkbrokerspartial
           ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
 
+      # The first clause finds subscriptions that have never had a state, and the second those that keep an outdated one.
+      # min_over_time resets `for` whenever a poll has no stale topic.
+      - alert: TidemarkTopicsUnknown
+        expr: |
+          sum by (pulsar_cluster, pulsar_namespace) (last_over_time(tidemark_subscription_cursors{state="unknown"}[5m])) > 0
+          or
+          sum by (pulsar_cluster) (min_over_time(tidemark_topics_stale[5m])) > 0
+        for: 6h # Allows for the first inspection of a large cluster.
+        keep_firing_for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            Tidemark cannot determine the current state of some topics in {{ with $labels.pulsar_namespace }}namespace {{ . }} of {{ end }}cluster {{ $labels.pulsar_cluster }}.
+          description: >-
+            Their subscriptions could be abandoned or stuck without an alert. Run `tidemark check` to find out why the
+            data is missing.
+          runbook_url: https://runbooks.example.com/tidemark/daemon.md#tidemarktopicsunknown
+          ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
+
       # For an unregistered bookie, TidemarkBookieUnregistered fires instead.
       - alert: TidemarkBookiesUnreadable
         expr: |

@@ -188,9 +188,11 @@ def test_unresponsive_brokers_make_the_snapshot_stale(stack, clusters):
     clusters.healthy.override(".*", hang=True)
     for name in names:
         stack.wait_firing("platform", "TidemarkSnapshotStale", pulsar_cluster=name)
+    stack.wait_firing("platform", "TidemarkTopicsUnknown", pulsar_cluster="healthy")
     assert ("tidemark_up", {"pulsar_cluster": "long-timeouts"}, 1) in parse_metrics(stack.get("long-timeouts", "/metrics"))
     clusters.healthy.clear_overrides()
-    stack.wait_resolved("TidemarkSnapshotStale", pulsar_cluster="healthy")
+    for name in ("TidemarkSnapshotStale", "TidemarkTopicsUnknown"):
+        stack.wait_resolved(name, pulsar_cluster="healthy")
 
 
 def test_faults_fire_and_resolve_after_repair(stack, clusters):

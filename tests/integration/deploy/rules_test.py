@@ -170,6 +170,11 @@ SCENARIOS = {
         series(SNAPSHOT, "_x14 840+60x16", pulsar_cluster="other")]),
     "one broker fails, then all": ("TidemarkBrokersPartial", BROKER, [30, 71], [29, 100, 170], [
         series("tidemark_broker_up", with_gaps(0) + " 1x39 0x60", **BROKER), series("tidemark_up", with_gaps(1) + " 1x39 0x60")]),
+    "namespace stays unknown": ("TidemarkTopicsUnknown", CLUSTER | {"pulsar_namespace": "shop/eu"}, [360, 400], [359, 430], [
+        series("tidemark_subscription_cursors", "6x319 " + with_gaps(6), state="unknown", **NAMESPACE),
+        series("tidemark_subscription_cursors", "6x430", state="ok", **NAMESPACE)]),
+    "topics stay stale": ("TidemarkTopicsUnknown", CLUSTER, [360, 400], [359, 430], [series("tidemark_topics_stale", "2x319 " + with_gaps(2) + " 0x30")]),
+    "topics are stale most of the time, but recover": ("TidemarkTopicsUnknown", CLUSTER, [], [360, 390], [series("tidemark_topics_stale", "2x58 0 " * 7)]),
     "bookie is unreadable, then unregistered": ("TidemarkBookiesUnreadable", BOOKIE, [30, 71], [29, 90, 140], [
         series("tidemark_bookie_up", with_gaps(0) + " 1x15 0x50", **BOOKIE), series("tidemark_bookie_state", "1x97 -1x50", **BOOKIE)]),
     "too many findings": ("TidemarkFindingsOverflow", CLUSTER | {"rule": "lagging"}, [15, 71], [14, 100], [
