@@ -82,7 +82,7 @@ stage_slow() { build default && run_pytest tests/integration/{cases,daemon} -m s
 stage_simulation() { build default && run_ctest -L simulation; }
 stage_soak() { build default soak_node && run_pytest tests/simulation/soak; }
 stage_kills() { build default tidemark && TIDEMARK_KILLS=1000 run_pytest tests/integration/daemon/state_test.py::Kills; }
-stage_alerts() { build default tidemark && run_pytest tests/integration/deploy/alerts_test.py; }
+stage_alerts() { build default tidemark && run_pytest tests/integration/deploy/{demo_notifications,alerts}_test.py; }
 stage_dashboards() {
   command -v npm >/dev/null || deploy/install.sh node || return
   build default tidemark && run_pytest tests/integration/deploy/dashboard_*_test.py -m slow

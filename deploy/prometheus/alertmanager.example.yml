@@ -25,20 +25,70 @@ route:
         - matchers: ['tenant=~"iot|analytics"']
           receiver: team-data
 
-# Suppress an early warning while the more urgent alert for the same object is firing.
+# One problem sends one notification: while a source alert fires, Alertmanager mutes the targets that have equal labels.
 inhibit_rules:
+  # Disks and bookies: the most urgent alert replaces the earlier stages.
+  - source_matchers: ['alertname="TidemarkWritesFail"']
+    target_matchers: ['alertname=~"Tidemark(WritableBookiesLow|BookieReadOnly|BookieUnregistered|DiskFullSoon|PositionNotPersisted)"']
+    equal: [pulsar_cluster]
   - source_matchers: ['alertname="TidemarkBookieReadOnly"']
-    target_matchers: ['alertname=~"TidemarkDiskFull(Forecast|Soon)"']
-    equal: [pulsar_cluster, bookie]
-  - source_matchers: ['alertname="TidemarkDiskFullSoon"']
-    target_matchers: ['alertname="TidemarkDiskFullForecast"']
+    target_matchers: ['alertname=~"Tidemark(DiskFullSoon|DiskFullForecast|ReclaimStuck)"']
     equal: [pulsar_cluster, bookie]
   - source_matchers: ['alertname=~"Tidemark(BookieReadOnly|DiskFullSoon|DiskFullForecast|ReclaimStuck)"']
     target_matchers: ['alertname="TidemarkDiskNearLimit"']
     equal: [pulsar_cluster, bookie]
-  - source_matchers: ['alertname="TidemarkWritesFail"']
-    target_matchers: ['alertname="TidemarkWritableBookiesLow"']
+  - source_matchers: ['alertname=~"Tidemark(WritesFail|BookieReadOnly|DiskFullSoon)"']
+    target_matchers: ['alertname="TidemarkBacklogFillsDisk"']
     equal: [pulsar_cluster]
+  - source_matchers: ['alertname=~"Tidemark(DiskFullSoon|BacklogFillsDisk)"']
+    target_matchers: ['alertname="TidemarkDiskFullForecast"']
+    equal: [pulsar_cluster]
+  - source_matchers: ['alertname=~"Tidemark(DiskFullSoon|BacklogFillsDisk|DiskFullForecast)"']
+    target_matchers: ['alertname="TidemarkDiskGrowthFlatTraffic"']
+    equal: [pulsar_cluster]
+  - source_matchers: ['alertname="TidemarkDiskGrowthFlatTraffic"', 'bookie=""']
+    target_matchers: ['alertname="TidemarkDiskGrowthFlatTraffic"', 'bookie!=""']
+    equal: [pulsar_cluster]
+
+  # Subscriptions: a page or a cause replaces the other alerts about the same subscriptions.
+  - source_matchers: ['alertname="TidemarkBacklogFillsDisk"']
+    target_matchers: ['alertname=~"Tidemark(SubscriptionAbandoned|AckHole|UnackedBlocked|Lagging|Stalled|LeftoverReplicator)"']
+    equal: [pulsar_cluster, pulsar_namespace, group, subscription_owner]
+  - source_matchers: ['alertname=~"Tidemark(BacklogFillsDisk|SubscriptionAbandoned)"']
+    target_matchers: ['alertname=~"Tidemark(TtlOverdue|DanglingPosition)"']
+    equal: [pulsar_cluster, pulsar_namespace, group, subscription_owner]
+  - source_matchers: ['alertname="TidemarkLeftoverReplicator"']
+    target_matchers: ['alertname="TidemarkStalled"']
+    equal: [pulsar_cluster, topic, subscription]
+  - source_matchers: ['alertname="TidemarkDelayedMessagesLost"']
+    target_matchers: ['alertname="TidemarkDelayedOutlivesTtl"']
+    equal: [pulsar_cluster, pulsar_namespace, group]
+
+  # A client that leaks subscriptions raises the count of its topic, namespace and tenant. Keep the most specific alert.
+  - source_matchers: ['alertname="TidemarkSubscriptionCountGrowth"', 'topic!=""']
+    target_matchers: ['alertname="TidemarkSubscriptionCountGrowth"', 'topic=""']
+    equal: [pulsar_cluster, pulsar_namespace]
+  - source_matchers: ['alertname="TidemarkSubscriptionCountGrowth"', 'pulsar_namespace!=""']
+    target_matchers: ['alertname="TidemarkSubscriptionCountGrowth"', 'pulsar_namespace=""']
+    equal: [pulsar_cluster, tenant]
+  # Its subscriptions have generated names, so their group contains a *.
+  - source_matchers: ['alertname="TidemarkSubscriptionCountGrowth"']
+    target_matchers: ['alertname="TidemarkSubscriptionAbandoned"', 'group=~".*[*].*"']
+    equal: [pulsar_cluster, pulsar_namespace]
+  - source_matchers: ['alertname="TidemarkBacklogFillsDisk"', 'group=~".*[*].*"']
+    target_matchers: ['alertname="TidemarkSubscriptionCountGrowth"']
+    equal: [pulsar_cluster, pulsar_namespace]
+
+  # Monitoring: the cause of missing data replaces its effects.
+  - source_matchers: ['alertname="TidemarkAdminApiStall"']
+    target_matchers: ['alertname="TidemarkBrokersPartial"']
+    equal: [pulsar_cluster, broker]
+  - source_matchers: ['alertname=~"Tidemark(SnapshotStale|BrokersPartial|HistoryFull)"']
+    target_matchers: ['alertname="TidemarkTopicsUnknown"']
+    equal: [pulsar_cluster]
+  # TidemarkDown has no cluster label.
+  - source_matchers: ['alertname="TidemarkDown"']
+    target_matchers: ['alertname="TidemarkShardsIncomplete"']
 
 receivers:
   - name: platform

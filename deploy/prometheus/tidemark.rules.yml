@@ -137,7 +137,7 @@ groups:
 
       - alert: TidemarkSubscriptionCountGrowth
         expr: object:tidemark_finding:recent{rule="subscription_count_growth", severity="warning"}
-        for: 1h
+        for: 15m # No longer than that of TidemarkSubscriptionAbandoned, which this alert inhibits.
         keep_firing_for: 1d # A trend near the threshold is detected intermittently.
         labels:
           severity: warning
@@ -147,8 +147,10 @@ groups:
           description: >-
             A client creates subscriptions and does not unsubscribe. Each one retains every message published after
             it was last used.
+            {{- with printf `sum(tidemark_namespace_reclaimable_bytes{pulsar_cluster=%q,pulsar_namespace=%q}) > 0` $labels.pulsar_cluster $labels.pulsar_namespace | query }}
+            Deleting the namespace's abandoned and unused subscriptions would free {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/abandoned.md#subscription_count_growth
-          ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&topic={{ urlquery $labels.topic }}&state=abandoned,unused,idle
+          ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&topic={{ urlquery $labels.topic }}&search={{ urlquery $labels.tenant }}&state=abandoned,unused,idle
 
       - alert: TidemarkAckHole
         expr: object:tidemark_finding:recent{rule="ack_hole", severity="warning"}
@@ -557,8 +559,14 @@ groups:
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#read_cache_thrash
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
+      # A shortage that is only forecast raises the alerts about the filling disks instead.
       - alert: TidemarkWritableBookiesLow
-        expr: object:tidemark_finding:recent{rule="writable_bookies_low", severity="warning"}
+        expr: |
+          object:tidemark_finding:recent{rule="writable_bookies_low", severity="warning"}
+          unless on (pulsar_cluster) (
+            object:tidemark_finding:recent{rule="disk_full_forecast", cause=""}
+            unless on (pulsar_cluster) object:tidemark_finding:recent{rule=~"bookie_read_only|bookie_unregistered"}
+          )
         for: 15m
         keep_firing_for: 6h # A restarted bookie reports no disk usage for a while.
         labels:

@@ -1,4 +1,4 @@
-"""Runs Tidemark, Prometheus, Alertmanager and a webhook receiver on loopback for alerts_test.py.
+"""Runs Tidemark, Prometheus, Alertmanager and a webhook receiver on loopback for the alert tests.
 
 The configuration comes from deploy/prometheus. Only durations, addresses and the job name are changed.
 """
@@ -76,8 +76,12 @@ class Stack(contextlib.ExitStack):
         self.addresses = {name: f"127.0.0.1:{port}" for name, port in zip(names, free_ports(len(names)))}
         self.processes = {}
 
-    def start_alertmanager(self):
+    def start_alertmanager(self, inhibit=True):
         config = (DEPLOY / "alertmanager.example.yml").read_text()
+        if inhibit:  # An alert must wait for an inhibiting alert of the same evaluation, even on a busy machine.
+            config = substitute("group_wait: 1m", f"group_wait: {MAX_DURATION_MS}ms", config)
+        else:
+            config = substitute(r"(?s)\ninhibit_rules:.*?(?=\nreceivers:)", "", config)
         config = substitute("- name: discard", "- name: discard\n    webhook_configs: [{url: 'http://localhost:8060'}]", config)
         config = substitute("localhost:8060", f"127.0.0.1:{self.webhook.server_port}", config)
         (self.folder / "alertmanager.yml").write_text(speed_up("group_wait|group_interval", config))

@@ -1,6 +1,7 @@
 """Fires and resolves every alert through real Tidemark, Prometheus and Alertmanager processes. Only Pulsar is simulated.
 
 The tests share one stack in which the demo scenario keeps playing, so they must run in order and in one process.
+Inhibition is disabled so that every alert is delivered; alertmanager_test.py and demo_notifications_test.py cover it.
 """
 import contextlib
 import json
@@ -68,7 +69,7 @@ def clusters():
 def stack(tidemark, clusters, tmp_path_factory):
     daemons = {**clusters.daemons(), "demo": DEMO_COMMAND}
     with Stack(tmp_path_factory.mktemp("alerts"), list(daemons)) as running:
-        running.start_alertmanager()
+        running.start_alertmanager(inhibit=False)
         running.start_prometheus()
         running.wait_firing("platform", "TidemarkAbsent")
         for name, arguments in daemons.items():
@@ -111,28 +112,6 @@ def test_read_only_bookies_page(stack):
         set_read_only(stack, bookie, False)
     for name in ("TidemarkBookieReadOnly", "TidemarkWritesFail", "TidemarkWritableBookiesLow"):
         stack.wait_resolved(name, pulsar_cluster="demo")
-
-
-def test_read_only_bookie_inhibits_only_its_own_forecast(stack):
-    bookie = demo_bookies(stack)[0]
-    set_read_only(stack, bookie, True)
-    stack.wait_firing("pager", "TidemarkBookieReadOnly", bookie=bookie)
-    labels = {"alertname": "TidemarkDiskFullForecast", "severity": "warning", "pulsar_cluster": "demo", "injected": "true"}
-    request(f"http://{stack.addresses['alertmanager']}/api/v2/alerts", "POST", [{"labels": labels | {"bookie": name}} for name in (bookie, "other")])
-    stack.wait_firing("platform", "TidemarkDiskFullForecast", bookie="other")
-    assert not stack.alerts("TidemarkDiskFullForecast", bookie=bookie, injected="true")
-    set_read_only(stack, bookie, False)
-    stack.wait_resolved("TidemarkBookieReadOnly", bookie=bookie)
-
-
-def test_disk_near_its_limit_is_not_notified_beside_another_disk_alert(stack):
-    labels = {"severity": "warning", "pulsar_cluster": "injected", "injected": "true"}
-    others = ["TidemarkBookieReadOnly", "TidemarkDiskFullSoon", "TidemarkDiskFullForecast", "TidemarkReclaimStuck"]
-    alerts = [*((name, name) for name in others), *(("TidemarkDiskNearLimit", bookie) for bookie in (*others, "alone"))]
-    request(f"http://{stack.addresses['alertmanager']}/api/v2/alerts", "POST",
-            [{"labels": labels | {"alertname": name, "bookie": bookie}} for name, bookie in alerts])
-    stack.wait_firing("platform", "TidemarkDiskNearLimit", bookie="alone")
-    assert {alert["labels"]["bookie"] for alert in stack.alerts("TidemarkDiskNearLimit", injected="true")} == {"alone"}
 
 
 def test_findings_for_generated_names_share_one_notification(stack):
@@ -196,12 +175,10 @@ def test_unresponsive_brokers_make_the_snapshot_stale(stack, clusters):
 
 
 def test_faults_fire_and_resolve_after_repair(stack, clusters):
-    # The filling bookie also passes the limit, but Alertmanager inhibits that alert and then does not report its end.
-    alerts = {**FAULT_ALERTS, "TidemarkDiskNearLimit": ("platform", {"bookie": clusters.nearly_full.authority})}
-    for name, (receiver, labels) in alerts.items():
+    for name, (receiver, labels) in FAULT_ALERTS.items():
         stack.wait_delivered(receiver, name, pulsar_cluster="faulty", **labels)
     clusters.repair()
-    for name, (_, labels) in alerts.items():
+    for name, (_, labels) in FAULT_ALERTS.items():
         stack.wait_resolved(name, pulsar_cluster="faulty", **labels)
 
 

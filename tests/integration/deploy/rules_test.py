@@ -23,7 +23,7 @@ DAY = 1440
 
 # Alert: rule, severity, object, minutes until the alert fires, minutes that it outlasts the finding.
 FINDING_ALERTS = {
-    "TidemarkSubscriptionCountGrowth": ("subscription_count_growth", "warning", TOPIC, 60, DAY + 5),
+    "TidemarkSubscriptionCountGrowth": ("subscription_count_growth", "warning", TOPIC, 15, DAY + 5),
     "TidemarkAckHole": ("ack_hole", "warning", CURSOR, 15, 15),
     "TidemarkUnackedBlocked": ("unacked_blocked", "warning", CURSOR, 15, 15),
     "TidemarkLagging": ("lagging", "warning", CURSOR, 30, 20),
@@ -143,6 +143,11 @@ SCENARIOS = {
     "disk fills after more than ten days": ("TidemarkBacklogFillsDisk", LEAK, [], [30], filling_disk(days_left=11) + BACKLOGS),
     "garbage fills a disk": ("TidemarkBacklogFillsDisk", LEAK, [], [30], filling_disk(growth_cause="garbage") + BACKLOGS),
     "backlog is a small part of the data": ("TidemarkBacklogFillsDisk", LEAK, [], [30], filling_disk(retained=500 * GB) + BACKLOGS),
+    "shortage of bookies is only forecast": ("TidemarkWritableBookiesLow", CLUSTER, [], [30], [
+        *filling_disk(), constant("tidemark_finding", 1, rule="writable_bookies_low", severity="warning")]),
+    "last spare bookie is lost while a disk fills": ("TidemarkWritableBookiesLow", CLUSTER | {"rule": "writable_bookies_low"}, [15], [14], [
+        *filling_disk(), constant("tidemark_finding", 1, rule="writable_bookies_low", severity="warning"),
+        constant("tidemark_finding", 1, rule="bookie_unregistered", severity="critical", bookie="other")]),
     "bookie starts": ("TidemarkBookieUnregistered", BOOKIE, [], range(10), [
         series("tidemark_finding", "1x1 stale", rule="bookie_unregistered", severity="critical", **BOOKIE)]),
     "target is down in a job shared with other programs": ("TidemarkDown", TARGET, [17], [10, 15, 38], [
