@@ -95,20 +95,23 @@ def graph_panel(title, description, *queries, stacked=False):
 def table_panel(title, description, labels, *queries):
     """Joins the queries on their common labels and sorts by the first query. `labels` maps labels to column titles."""
     panel = _panel(table, title, description, 9).filterable(True)
-    columns = dict(labels)
     for ref_id, query in zip(ascii_uppercase, queries):
         panel.with_target(_target(ref_id, query.expr).instant().format(PromQueryFormat.TABLE))
         panel.override_by_name(query.name, [Property("unit", query.unit)])
-        columns[f"Value #{ref_id}" if len(queries) > 1 else "Value"] = query.name
+        # Grafana's name for a query's value field depends on how many other queries return data. Copy the value, which is
+        # the only number in its row, into a field with a fixed name.
+        copy = {"mode": "reduceRow", "reduce": {"reducer": "lastNotNull"}, "alias": query.name}
+        panel.with_transformation(model.DataTransformerConfig("calculateField", filter_val=model.MatcherConfig("byRefId", options=ref_id), options=copy))
     if "pulsar_namespace" in labels:
         panel.override_by_name(labels["pulsar_namespace"], [Property("links", [namespace_link("__value.raw").build()])])
     for label, (page, parameters) in UI_LINKS.items():
         if label in labels:
             url = ui_url(page, **{key: labels[source] for key, source in parameters.items()})
             panel.override_by_name(labels[label], [Property("links", [DataLink("Open in Tidemark", url).build()])])
-    organize = {"excludeByName": {"Time": True}, "renameByName": columns,
-                "indexByName": {name: index for index, name in enumerate(columns)}}
+    fields = [*labels, *(query.name for query in queries)]
+    organize = {"renameByName": labels, "indexByName": {name: index for index, name in enumerate(fields)}}
     panel.with_transformation(model.DataTransformerConfig("merge", options={}))
+    panel.with_transformation(model.DataTransformerConfig("filterFieldsByName", options={"include": {"names": fields}}))
     panel.with_transformation(model.DataTransformerConfig("organize", options=organize))
     panel.sort_by([common.TableSortByFieldState().display_name(queries[0].name).desc(True)])
     panel.build().options.footer = None  # The SDK sets this option, but Grafana's schema does not have it.

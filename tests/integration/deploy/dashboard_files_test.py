@@ -8,7 +8,7 @@ import sys
 
 import pytest
 
-from dashboards import DASHBOARDS, FOLDER, PANELS, View, eventually, scraped_demo
+from dashboards import DASHBOARDS, FOLDER, PANELS, View, column_titles, eventually, scraped_demo
 from support.program import ROOT
 
 NPM_PACKAGES = ["@grafana/schema@13.2.3", "@grafana/data@13.2.3", "typescript@5", "jsdom@24"]
@@ -102,7 +102,7 @@ def test_validation_rejects_mistakes(grafana):
 
 
 @pytest.mark.slow
-def test_grafana_transformations_join_each_table(grafana, tmp_path):
+def test_grafana_transformations_join_each_table_even_if_queries_are_empty(grafana, tmp_path):
     tables = {name: panel for name, panel in PANELS.items() if panel["type"] == "table"}
     results = {}
 
@@ -113,12 +113,25 @@ def test_grafana_transformations_join_each_table(grafana, tmp_path):
 
     with scraped_demo(tmp_path) as (prometheus, _):
         eventually(query_tables)
-    transformed = grafana("transform", [[panel["transformations"], results[name]] for name, panel in tables.items()])
-    for (name, panel), frames in zip(tables.items(), transformed, strict=True):
-        options = panel["transformations"][-1]["options"]
-        columns = [options["renameByName"][field] for field in sorted(options["indexByName"], key=options["indexByName"].get)]
-        assert frames == [{"columns": columns, "rows": max(map(len, results[name].values()))}], name
-        assert {override["matcher"]["options"] for override in panel["fieldConfig"]["overrides"]} <= set(columns), name
+
+    # Depending on its version, Grafana omits the frame of an empty query or keeps it without rows.
+    cases = []
+    for name, by_query in results.items():
+        cases.append((name, by_query))
+        for ref_id, series in by_query.items():
+            cases += [(name, {ref_id: series}), (name, dict.fromkeys(by_query, []) | {ref_id: series})]
+    transformed = grafana("transform", [[tables[name]["transformations"], by_query] for name, by_query in cases])
+    for (name, by_query), [columns] in zip(cases, transformed, strict=True):
+        panel = tables[name]
+        titles, label_titles = column_titles(panel), panel["transformations"][-1]["options"]["renameByName"]
+        assert {len(values) for values in columns.values()} == {max(map(len, by_query.values()))}, name
+        for ref_id, series in by_query.items():
+            shown = [value for value in columns.get(titles[ref_id], []) if value is not None]
+            assert sorted(shown) == sorted(value for _, value in series), (name, ref_id)
+        if by_query == results[name]:
+            assert list(columns)[len(label_titles):] == list(titles.values()), name
+            assert {override["matcher"]["options"] for override in panel["fieldConfig"]["overrides"]} <= set(columns), name
+        assert set(columns) <= {*label_titles.values(), *titles.values()}, name
 
 
 @pytest.mark.slow

@@ -8,7 +8,7 @@ from collections import Counter
 
 import pytest
 
-from dashboards import DASHBOARDS, JOB, PANELS, View, eventually, get_json, scraped_demo
+from dashboards import DASHBOARDS, JOB, PANELS, View, column_titles, eventually, get_json, scraped_demo
 from support.fake_broker import refusing_url
 from support.fake_cluster import Cluster
 from support.prometheus import Prometheus
@@ -38,8 +38,8 @@ def assert_storage(view, storage):
     assert view.value("overview/Unmeasured topics") == storage["unmeasured_topics"] + storage["unmeasured_last_ledgers"]
     for panel, shares in (("overview/Topic data by namespace", storage["namespaces"]), ("overview/Topic data by owner", storage["owners"])):
         sizes = {tuple(filter(None, [share["name"]])): {"Total": share["topic_bytes"], **share["by_cause"]} for share in shares}
-        titles = PANELS[panel]["transformations"][-1]["options"]["renameByName"]
-        shown = {titles[f"Value #{target['refId']}"]: view.values(panel, index) for index, target in enumerate(PANELS[panel]["targets"])}
+        titles = column_titles(PANELS[panel])
+        shown = {titles[target["refId"]]: view.values(panel, index) for index, target in enumerate(PANELS[panel]["targets"])}
         assert shown == {title: {name: row[title] for name, row in sizes.items()} for title in ("Total", *storage["by_cause"])}
 
 

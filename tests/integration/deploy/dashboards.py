@@ -19,6 +19,11 @@ PANELS = {f"{uid.removeprefix('tidemark-')}/{panel['title']}": panel
 JOB = "monitoring/any-name"
 
 
+def column_titles(table):
+    """Returns the title of the column that shows each query of a table panel, by the query's refId."""
+    return {step["filter"]["options"]: step["options"]["alias"] for step in table["transformations"] if step["id"] == "calculateField"}
+
+
 def get_json(url):
     try:
         with urllib.request.urlopen(url, timeout=TIMEOUT) as response:

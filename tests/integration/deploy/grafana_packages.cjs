@@ -70,15 +70,14 @@ function tableFrame([refId, series], _, queries) {
   ]});
 }
 
-// Applies each table's transformations to its query results. Returns the column titles and row counts.
+// Applies each table's transformations to its query results. Returns the values of each resulting frame by column title.
 function transform(tables) {
-  const {mergeTransformer, organizeFieldsTransformer} = data.standardTransformers;
+  const {lastValueFrom} = require('rxjs');
+  const transformers = new Map(Object.values(data.standardTransformers).map((item) => [item.id, item]));
+  data.standardTransformersRegistry.setInit(() => [...transformers].map(([id, item]) => ({id, transformation: () => item})));
   return Promise.all(tables.map(async ([transformations, results]) => {
-    const {lastValueFrom, of} = require('rxjs');
-    const operators = transformations.map(({id, options}) =>
-      [mergeTransformer, organizeFieldsTransformer].find((item) => item.id === id).operator(options, {interpolate: (text) => text}));
-    const frames = await lastValueFrom(of(Object.entries(results).map(tableFrame)).pipe(...operators));
-    return frames.map((frame) => ({columns: frame.fields.map((field) => data.getFieldDisplayName(field, frame)), rows: frame.length}));
+    const frames = await lastValueFrom(data.transformDataFrame(transformations, Object.entries(results).map(tableFrame)));
+    return frames.map((frame) => Object.fromEntries(frame.fields.map((field) => [data.getFieldDisplayName(field, frame), [...field.values]])));
   }));
 }
 
