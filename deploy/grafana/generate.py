@@ -84,19 +84,19 @@ VARIABLES = [variable("cluster", "tidemark_snapshot_timestamp_seconds", "pulsar_
 
 def reclaimable_storage():
     return stat_panel("Reclaimable storage", "Storage freed by deleting all abandoned and unused subscriptions that are neither silenced nor protected. "
-                      "Includes tiered storage. Replicas are not counted.", total("namespace_reclaimable_bytes"), "bytes")
+                      "Includes tiered storage. Replicas are not counted.", total("namespace_reclaimable_bytes"), "decbytes")
 
 
 def idle_storage():
     return stat_panel("Idle subscriptions would free", "Storage freed in addition to the reclaimable storage by also deleting the idle "
                       "subscriptions. They have no consumer, but are not confirmed as abandoned and may still be needed.",
-                      total("namespace_idle_reclaimable_bytes"), "bytes")
+                      total("namespace_idle_reclaimable_bytes"), "decbytes")
 
 
 def topic_data_by_cause():
     return graph_panel("Topic data by cause", "Why data is still on the bookies, counting one copy. A topic's whole backlog belongs to its "
                        "slowest cursor. For topics that were not inspected, the cause is estimated from broker statistics and policies.",
-                       Query("{{cause}}", total("namespace_storage_bytes", "cause"), "bytes"), stacked=True)
+                       Query("{{cause}}", total("namespace_storage_bytes", "cause"), "decbytes"), stacked=True)
 
 
 def storage_table(title, description, label, column, select):
@@ -105,8 +105,8 @@ def storage_table(title, description, label, column, select):
         return aggregate("sum", select(*matchers), label)
 
     # A cause without data has no series.
-    causes = [Query(cause, summed(f'cause="{cause}"') + f" or 0 * {summed()}", "bytes") for cause in STORAGE_CAUSES]
-    return table_panel(title, description, {label: column}, Query("Total", summed(), "bytes"), *causes)
+    causes = [Query(cause, summed(f'cause="{cause}"') + f" or 0 * {summed()}", "decbytes") for cause in STORAGE_CAUSES]
+    return table_panel(title, description, {label: column}, Query("Total", summed(), "decbytes"), *causes)
 
 
 def fullest_disk():
@@ -148,7 +148,7 @@ def disk_and_traffic():
     return graph_panel("Disk usage and traffic", "If disk usage rises while publish throughput stays flat, old data is not being "
                        "deleted. This panel always shows the whole cluster.",
                        Query("Fullest disk", f"max({usage})", "percentunit"), Query("Average ledger disk", f"avg({ledgers})", "percentunit"),
-                       Query("Publish throughput", f"sum({cluster('namespace_publish_bytes_per_second')})", "binBps"))
+                       Query("Publish throughput", f"sum({cluster('namespace_publish_bytes_per_second')})", "Bps"))
 
 
 def overview():
@@ -170,7 +170,7 @@ def overview():
         [graph_panel("Used disk space", "All ledger disks of the cluster: topic data times its write quorum, deleted data that awaits "
                      "compaction, and the remainder. Deleted data may be an estimate. Empty if the disks cannot be compared with the "
                      "topics; the web UI then gives the reason.",
-                     Query("{{part}}", highest("disk_used_bytes", "part"), "bytes"), stacked=True),
+                     Query("{{part}}", highest("disk_used_bytes", "part"), "decbytes"), stacked=True),
          topic_data_by_cause()],
         [storage_table("Topic data by namespace", "One copy of each namespace's data on the bookies, by cause.", BY_NAMESPACE, "Namespace",
                        lambda *matchers: selected("namespace_storage_bytes", *matchers))],
@@ -185,13 +185,13 @@ def overview():
         "Namespaces",
         [table_panel("Worst namespaces", "Namespaces sorted by reclaimable storage. Click a namespace to see its subscriptions.",
                      {"pulsar_namespace": "Namespace"},
-                     Query("Reclaimable", total("namespace_reclaimable_bytes", BY_NAMESPACE), "bytes"),
-                     Query("On bookies", total("namespace_reclaimable_bookie_bytes", BY_NAMESPACE), "bytes"),
-                     Query("Offloaded", total("namespace_reclaimable_offloaded_bytes", BY_NAMESPACE), "bytes"),
-                     Query("Idle would free", total("namespace_idle_reclaimable_bytes", BY_NAMESPACE), "bytes"),
+                     Query("Reclaimable", total("namespace_reclaimable_bytes", BY_NAMESPACE), "decbytes"),
+                     Query("On bookies", total("namespace_reclaimable_bookie_bytes", BY_NAMESPACE), "decbytes"),
+                     Query("Offloaded", total("namespace_reclaimable_offloaded_bytes", BY_NAMESPACE), "decbytes"),
+                     Query("Idle would free", total("namespace_idle_reclaimable_bytes", BY_NAMESPACE), "decbytes"),
                      Query("Abandoned", ABANDONED), Query("Oldest cursor", cursor_age, "s")),
          graph_panel("Reclaimable storage by namespace", "The ten namespaces in which a cleanup would free the most storage.",
-                     Query("{{pulsar_namespace}}", f"topk(10, {total('namespace_reclaimable_bytes', BY_NAMESPACE)} > 0)", "bytes"))])
+                     Query("{{pulsar_namespace}}", f"topk(10, {total('namespace_reclaimable_bytes', BY_NAMESPACE)} > 0)", "decbytes"))])
 
 
 def namespace():
@@ -208,9 +208,9 @@ def namespace():
         [table_panel("Subscriptions by age and bytes", "Cursors with a current or recent finding, one row per partition, up to "
                      "metrics.max_cursor_series. Do not add up the rows: cursors on one topic can pin the same bytes.",
                      {"topic": "Topic", "subscription": "Subscription", "state": "State"},
-                     Query("Pinned", per_cursor("pinned_bytes"), "bytes"),
-                     Query("Reclaimable", per_cursor("reclaimable_bytes"), "bytes"),
-                     Query("Of which offloaded", per_cursor("reclaimable_offloaded_bytes") + " or 0 * " + per_cursor("reclaimable_bytes"), "bytes"),
+                     Query("Pinned", per_cursor("pinned_bytes"), "decbytes"),
+                     Query("Reclaimable", per_cursor("reclaimable_bytes"), "decbytes"),
+                     Query("Of which offloaded", per_cursor("reclaimable_offloaded_bytes") + " or 0 * " + per_cursor("reclaimable_bytes"), "decbytes"),
                      Query("Inactive for at least", per_cursor("age_seconds"), "s"),
                      Query("Backlog entries", per_cursor("backlog_entries")),
                      Query("Time in state", "time() - " + per_cursor("state_since_timestamp_seconds", f"{BY_CURSOR}, state"), "s"))],
@@ -220,9 +220,9 @@ def namespace():
         "Groups and owners",
         [table_panel("Groups", "Abandoned and unused subscriptions, grouped by name with the generated part replaced by *. "
                      "Subscriptions that raise no alert because they are silenced or protected are not counted.", {"pulsar_namespace": "Namespace", "group": "Group"},
-                     Query("Reclaimable at least", total("group_reclaimable_bytes", BY_GROUP), "bytes"),
+                     Query("Reclaimable at least", total("group_reclaimable_bytes", BY_GROUP), "decbytes"),
                      Query("Of which offloaded", total("group_reclaimable_offloaded_bytes", BY_GROUP) + " or 0 * "
-                           + total("group_reclaimable_bytes", BY_GROUP), "bytes"),
+                           + total("group_reclaimable_bytes", BY_GROUP), "decbytes"),
                      Query("Subscriptions", leftover_count(BY_GROUP))),
          table_panel("Owners", "Abandoned and unused subscriptions by owner. The owner is empty if it is unknown. "
                      "Subscriptions that raise no alert because they are silenced or protected are not counted.",
@@ -231,13 +231,13 @@ def namespace():
         "Cleanup",
         [graph_panel("Effect of a cleanup", "Expected and freed storage for the abandoned and unused subscriptions deleted in the "
                      "previous 24 hours. Bookie disk usage falls later, after garbage collection and compaction.",
-                     Query("Expected", total("namespace_removed_reclaimable_bytes"), "bytes"),
-                     Query("Freed", total("namespace_removed_freed_bytes"), "bytes")),
+                     Query("Expected", total("namespace_removed_reclaimable_bytes"), "decbytes"),
+                     Query("Freed", total("namespace_removed_freed_bytes"), "decbytes")),
          graph_panel("Pinned and reclaimable storage", "These fall after a cleanup. If they rise again, a client is still leaking subscriptions.",
-                     Query("Pinned on bookies", total("namespace_pinned_bookie_bytes"), "bytes"),
-                     Query("Pinned in tiered storage", total("namespace_pinned_offloaded_bytes"), "bytes"),
-                     Query("Reclaimable on bookies", total("namespace_reclaimable_bookie_bytes"), "bytes"),
-                     Query("Reclaimable in tiered storage", total("namespace_reclaimable_offloaded_bytes"), "bytes"))])
+                     Query("Pinned on bookies", total("namespace_pinned_bookie_bytes"), "decbytes"),
+                     Query("Pinned in tiered storage", total("namespace_pinned_offloaded_bytes"), "decbytes"),
+                     Query("Reclaimable on bookies", total("namespace_reclaimable_bookie_bytes"), "decbytes"),
+                     Query("Reclaimable in tiered storage", total("namespace_reclaimable_offloaded_bytes"), "decbytes"))])
 
 
 def bookies():
@@ -263,9 +263,9 @@ def bookies():
                      *(Query(f"Full in ({bound})", seconds_until_full(bound), "s") for bound in ("earliest", "expected", "latest")))],
         "Growth",
         [graph_panel("Daily growth by cause", f"Disk growth per day of all bookies. {growth_note}",
-                     Query("{{cause}}", f"{highest('disk_growth_bytes_per_second', 'cause')} * {DAY}", "bytes"), stacked=True),
+                     Query("{{cause}}", f"{highest('disk_growth_bytes_per_second', 'cause')} * {DAY}", "decbytes"), stacked=True),
          graph_panel("Daily growth by namespace", f"Disk growth per day of the ten fastest-growing namespaces. {growth_note}",
-                     Query("{{pulsar_namespace}}", f"topk(10, {namespace_growth}) * {DAY}", "bytes"))],
+                     Query("{{pulsar_namespace}}", f"topk(10, {namespace_growth}) * {DAY}", "decbytes"))],
         "Status",
         [table_panel("Bookie status", "State of each bookie, and whether the last poll read its metrics.", {"bookie": "Bookie"},
                      Query("State", state), Query("Responding", reachable))

@@ -96,7 +96,7 @@ def test_files_match_grafana_schema_and_units(grafana):
 @pytest.mark.slow
 def test_validation_rejects_mistakes(grafana):
     text = json.dumps(DASHBOARDS["tidemark-overview"])
-    words = ["gridPos", "showLegend", "axisSoftMin", "absolute", "bottom", "bytes", "binBps", "right", "byName", "lastNotNull", "url"]
+    words = ["gridPos", "showLegend", "axisSoftMin", "absolute", "bottom", "decbytes", "Bps", "right", "byName", "lastNotNull", "url"]
     errors = "\n".join(grafana("validate", [json.loads(text.replace(f'"{word}"', f'"{word}Typo"')) for word in words]))
     assert [word for word in words if f"{word}Typo" not in errors] == []
 
