@@ -15,6 +15,8 @@ data:
         mode: sidecar_companion
         bookies:
           metrics_port: 8000
+    web:
+      probe_listen: 0.0.0.0:10921
     memory:
       max_bytes: 400MiB
     state:
@@ -90,13 +92,16 @@ spec:
           ports:
             - name: tidemark
               containerPort: 10920
+            # Probes have their own port, so that clients of the main port cannot use up their connections.
+            - name: probes
+              containerPort: 10921
           livenessProbe:
-            httpGet: {path: /-/healthy, port: tidemark}
+            httpGet: {path: /-/healthy, port: probes}
             periodSeconds: 30
             timeoutSeconds: 5
             failureThreshold: 4
           readinessProbe:
-            httpGet: {path: /-/ready, port: tidemark}
+            httpGet: {path: /-/ready, port: probes}
             periodSeconds: 5
             timeoutSeconds: 5
           terminationMessagePolicy: FallbackToLogsOnError

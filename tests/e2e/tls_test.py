@@ -68,7 +68,8 @@ def test_configuration_rendered_from_the_helm_example(secure_cluster, topics, tm
     config = pathlib.Path(arguments(objects["StatefulSet/tidemark"]["spec"]["template"])[-1]).read_text()
     expected = {(topic, "old") for topic in topics.loaded + topics.unloaded}
     # The subscriptions are only seconds old, so the default threshold of eight days is overridden.
-    with Daemon(None, config=config, overrides={"listen": "127.0.0.1:0", "detect.abandoned_after": "5s"}) as daemon:
+    overrides = {"listen": "127.0.0.1:0", "web.probe_listen": "127.0.0.1:0", "detect.abandoned_after": "5s"}
+    with Daemon(None, config=config, overrides=overrides) as daemon:
         daemon.wait_ready(120)
         wait_until(lambda: abandoned(daemon.report()) == expected, "all eight subscriptions are abandoned", deadline=200)
         assert daemon.total("tidemark_up") == 1

@@ -43,7 +43,7 @@ pulsar:
 web:
   # URL at which people open the web UI. Alerts and dashboards link to it. If empty, alerts have no ui_url.
   externalUrl: ""
-  # Existing Secret with a Prometheus web configuration file. If set, the probes use the separate port 10921.
+  # Existing Secret with a Prometheus web configuration file.
   configSecret:
     name: ""
     key: web.yml

@@ -95,9 +95,11 @@ clusters:
         ca_file: /etc/tidemark/ca.crt
         {{- end }}
     {{- end }}
-{{- if $values.web.configSecret.name }}
+{{- if or $values.web.configSecret.name (not .sidecar) }}
 web:
+  {{- if $values.web.configSecret.name }}
   config_file: /etc/tidemark/web.yml
+  {{- end }}
   {{- if not .sidecar }}
   probe_listen: 0.0.0.0:10921
   {{- end }}

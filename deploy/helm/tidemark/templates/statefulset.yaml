@@ -26,19 +26,16 @@ spec:
           ports:
             - name: tidemark
               containerPort: 10920
-            {{- $probePort := "tidemark" }}
-            {{- if .Values.web.configSecret.name }}
-            {{- $probePort = "probes" }}
+            # Probes have their own port, so that clients of the main port cannot use up their connections.
             - name: probes
               containerPort: 10921
-            {{- end }}
           livenessProbe:
-            httpGet: {path: /-/healthy, port: {{ $probePort }}}
+            httpGet: {path: /-/healthy, port: probes}
             periodSeconds: 30
             timeoutSeconds: 5
             failureThreshold: 4
           readinessProbe:
-            httpGet: {path: /-/ready, port: {{ $probePort }}}
+            httpGet: {path: /-/ready, port: probes}
             periodSeconds: 5
             timeoutSeconds: 5
           terminationMessagePolicy: FallbackToLogsOnError

@@ -237,6 +237,15 @@ def test_protected_pod_with_oauth2_can_be_probed_and_scraped(api, scrape, suffix
                 assert fetch(int(re.search(r"probes enabled. port=(\d+)", daemon.log_text())[1]), probe["path"])[0] == 200
 
 
+@pytest.mark.parametrize("mode", MODES)
+def test_probes_use_their_own_port_by_default(mode):
+    objects = render(mode=mode)
+    [container] = objects["StatefulSet/tidemark"]["spec"]["template"]["spec"]["containers"]
+    ports = {port["name"]: port["containerPort"] for port in container["ports"]}
+    assert {ports[container[name]["httpGet"]["port"]] for name in ("livenessProbe", "readinessProbe")} == {10921}
+    assert yaml.safe_load(objects["ConfigMap/tidemark"]["data"]["tidemark.yml"])["web"] == {"probe_listen": "0.0.0.0:10921"}
+
+
 def test_chart_and_program_accept_every_config_key_with_its_default(broker, tmp_path):
     config = {"silences": [{"pattern": r" \[audit\]$", "reason": "yearly audit", "until": "2099-12-31"}]}
     for key, default, _ in GENERATOR["config_keys"]():
