@@ -129,7 +129,9 @@ def values_schema():
         resources=record(requests=resources, limits=resources),
         podSecurityContext=fields(f"{security} fsGroup fsGroupChangePolicy supplementalGroups sysctls"),
         securityContext=fields(f"{security} allowPrivilegeEscalation capabilities privileged readOnlyRootFilesystem"),
+        serviceAccount=record(create=BOOLEAN, name=NAME, annotations=STRING_MAP, automountServiceAccountToken=BOOLEAN),
         fullnameOverride=matching("|[a-z]([a-z0-9-]*[a-z0-9])?"),
+        commonLabels=STRING_MAP,
         podLabels=STRING_MAP,
         podAnnotations=STRING_MAP,
         priorityClassName=NAME,
@@ -138,6 +140,8 @@ def values_schema():
         affinity=fields("nodeAffinity podAffinity podAntiAffinity"),
         extraVolumes=array(OBJECT),
         extraVolumeMounts=array(fields("mountPath name readOnly subPath")),
+        extraEnv=array(record(name=STRING, value=STRING, valueFrom=OBJECT)),
+        extraContainers=array({**OBJECT, "required": ["name", "image"]}),
         **{"global": OBJECT})}  # Helm passes `global` to every subchart.
 
 

@@ -142,7 +142,17 @@ securityContext:
   capabilities:
     drop: [ALL]
 
+serviceAccount:
+  create: true
+  # Defaults to the name of the StatefulSet, or to "default" if create is false.
+  name: ""
+  annotations: {}
+  # Tidemark does not use the Kubernetes API. Enable this only for a container in extraContainers.
+  automountServiceAccountToken: false
+
 fullnameOverride: ""
+# Labels for the pods and for every object of the chart. They cannot replace the chart's own labels.
+commonLabels: {}
 podLabels: {}
 podAnnotations: {}
 priorityClassName: ""
@@ -152,3 +162,7 @@ affinity: {}
 # Additional volumes, for example with the credentials for config.restore.
 extraVolumes: []
 extraVolumeMounts: []
+# Environment variables of the Tidemark container, in the format of a container's env.
+extraEnv: []
+# Additional containers in each Tidemark pod, such as a login proxy.
+extraContainers: []

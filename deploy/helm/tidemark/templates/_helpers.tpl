@@ -24,12 +24,21 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: tidemark-{{ .Chart.Version | replace "+" "_" | trunc 54 }}
 {{- end }}
 
-{{/* Object metadata. Arguments: root, and optionally suffix (of the name) and labels. */}}
+{{/* Object metadata. Arguments: root, and optionally name, suffix (of the name), labels and annotations. */}}
 {{- define "tidemark.metadata" -}}
-name: {{ include "tidemark.fullname" .root }}{{ .suffix }}
+name: {{ .name | default (include "tidemark.fullname" .root) }}{{ .suffix }}
 namespace: {{ .root.Release.Namespace | quote }}
 labels:
-  {{- merge (dict) (.labels | default dict) (include "tidemark.labels" .root | fromYaml) | toYaml | nindent 2 }}
+  {{- merge (dict) (.labels | default dict) (include "tidemark.labels" .root | fromYaml) .root.Values.commonLabels | toYaml | nindent 2 }}
+{{- with .annotations }}
+annotations:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{/* The service account of the server and the test pod. */}}
+{{- define "tidemark.serviceAccountName" -}}
+{{ .Values.serviceAccount.name | default (.Values.serviceAccount.create | ternary (include "tidemark.fullname" .) "default") }}
 {{- end }}
 
 {{/* The value of monitoring.operator with "auto" resolved. */}}
@@ -112,6 +121,10 @@ web:
 image: "{{ .Values.image.repository }}:{{ .Values.image.tag | toString | default .Chart.AppVersion }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 {{ pick .Values "resources" "securityContext" | toYaml }}
+{{- with .Values.extraEnv }}
+env:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
 volumeMounts:
   - name: config
     mountPath: /etc/tidemark
@@ -123,7 +136,8 @@ volumeMounts:
 
 {{/* Pod fields shared by the server and the test pod. Ends with volumes, so that callers can append to it. */}}
 {{- define "tidemark.pod" -}}
-automountServiceAccountToken: false
+serviceAccountName: {{ include "tidemark.serviceAccountName" . | quote }}
+automountServiceAccountToken: {{ .Values.serviceAccount.automountServiceAccountToken | default false }}
 enableServiceLinks: false
 securityContext:
   {{- toYaml .Values.podSecurityContext | nindent 2 }}

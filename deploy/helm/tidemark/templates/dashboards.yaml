@@ -3,11 +3,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   {{- $ui := trimSuffix "/" (.Values.web.externalUrl | default "http://localhost:10920") }}
-  {{- include "tidemark.metadata" (dict "root" . "suffix" "-dashboards" "labels" .Values.dashboards.labels) | nindent 2 }}
-  {{- with .Values.dashboards.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "tidemark.metadata" (dict "root" . "suffix" "-dashboards" "labels" .Values.dashboards.labels "annotations" .Values.dashboards.annotations) | nindent 2 }}
 data:
   {{- range $path, $_ := .Files.Glob "files/dashboards/*.json" }}
   {{ base $path }}: {{ $.Files.Get $path | replace "http://localhost:10920" $ui | mustFromJson | toJson | quote }}

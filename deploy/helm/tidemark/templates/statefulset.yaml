@@ -13,7 +13,7 @@ spec:
   template:
     metadata:
       labels:
-        {{- merge (include "tidemark.selectorLabels" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
+        {{- merge (include "tidemark.selectorLabels" . | fromYaml) .Values.podLabels .Values.commonLabels | toYaml | nindent 8 }}
       annotations:
         checksum/config: {{ include "tidemark.config" (dict "root" .) | sha256sum }}
         {{- with .Values.podAnnotations }}
@@ -42,6 +42,9 @@ spec:
           {{- include "tidemark.container" . | nindent 10 }}
             - name: state
               mountPath: /var/lib/tidemark
+        {{- with .Values.extraContainers }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
       {{- include "tidemark.pod" . | nindent 6 }}
   {{- if not .Values.persistence.enabled }}
         - name: state

@@ -126,6 +126,7 @@ def test_only_sidecar_mode_sets_the_role_label(mode, expected):
     ("config.restore.prometheus_url=http://prometheus:99999", "config.restore.prometheus_url"),
     ("config.owners[0].pattern=a,config.owners[0].owner=", "config.owners.0.owner"),
     ("config.silences[0].pattern=a,config.silences[0].reason=two\nlines", "config.silences.0.reason"),
+    ("extraEnv[0].name=PORT,extraEnv[0].value=1", "extraEnv.0.value"),
     # These three would allow every peer or scrape every pod.
     ("networkPolicy.ingressFrom[0].podSelector.matchLabel.app=prometheus", "matchLabel"),
     ("networkPolicy.enabled=true,networkPolicy.ingressFrom=null", "missing property 'ingressFrom'"),
@@ -186,6 +187,34 @@ def test_pod_labels_neither_duplicate_nor_replace_the_release_labels():
                     stdin={"podLabels": {"app.kubernetes.io/name": "other", "app.kubernetes.io/version": "custom"}}).stdout
     assert text.count("app.kubernetes.io/name:") == text.count("app.kubernetes.io/version:") == 1
     assert yaml.safe_load(text)["metadata"]["labels"]["app.kubernetes.io/name"] == "tidemark"
+
+
+def test_common_labels_are_on_every_object_and_change_no_immutable_field():
+    values = {"mode": "sidecar-companion", "monitoring": {"operator": "prometheus"}, "networkPolicy": {"enabled": True}}
+    objects = render(commonLabels={"team": "streaming", "app.kubernetes.io/name": "other"}, **values)
+    spec, default = objects["StatefulSet/tidemark"]["spec"], render(**values)["StatefulSet/tidemark"]["spec"]
+    for item in (*objects.values(), spec["template"]):
+        assert item["metadata"]["labels"].items() >= {"team": "streaming", "app.kubernetes.io/name": "tidemark"}.items()
+    assert (spec["selector"], spec["volumeClaimTemplates"]) == (default["selector"], default["volumeClaimTemplates"])
+
+
+@pytest.mark.parametrize("values, name, created", [
+    ({}, "tidemark", True), ({"name": "monitor"}, "monitor", True),
+    ({"create": False, "name": "existing"}, "existing", False), ({"create": False}, "default", False)])
+def test_both_pods_use_the_service_account(values, name, created):
+    objects = render(serviceAccount={**values, "annotations": {"role": "reader"}})
+    for pod in (objects["StatefulSet/tidemark"]["spec"]["template"], objects["Pod/tidemark-test"]):
+        assert (pod["spec"]["serviceAccountName"], pod["spec"]["automountServiceAccountToken"]) == (name, False)
+    accounts = {item["metadata"]["name"]: item["metadata"]["annotations"] for item in objects.values() if item["kind"] == "ServiceAccount"}
+    assert accounts == ({name: {"role": "reader"}} if created else {})
+
+
+def test_the_test_pod_gets_the_extra_environment_but_no_extra_container():
+    environment, extra = [{"name": "SSL_CERT_DIR", "value": "/certs"}], {"name": "proxy", "image": "proxy"}
+    objects = render(extraEnv=environment, extraContainers=[extra])
+    server, proxy = objects["StatefulSet/tidemark"]["spec"]["template"]["spec"]["containers"]
+    [check] = objects["Pod/tidemark-test"]["spec"]["containers"]  # A second container would keep `helm test` from finishing.
+    assert server["env"] == check["env"] == environment and proxy == extra
 
 
 def test_the_private_key_of_the_ca_is_not_mounted(tmp_path):

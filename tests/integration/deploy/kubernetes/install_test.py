@@ -72,6 +72,8 @@ def test_install_with_optional_values_and_the_longest_release_name(namespace):
         "persistence": {"enabled": False}, "image": {"tag": "20270101"}, "imagePullSecrets": [{"name": "registry"}],
         "podLabels": {"team": "a"}, "podAnnotations": {"note": "b"}, "nodeSelector": {"pool": "c"}, "tolerations": [{"operator": "Exists"}],
         "extraVolumes": [{"name": "extra", "emptyDir": {}}], "extraVolumeMounts": [{"name": "extra", "mountPath": "/extra"}],
+        "commonLabels": {"cost-center": "42"}, "serviceAccount": {"name": "monitor", "automountServiceAccountToken": True},
+        "extraEnv": [{"name": "NODE", "valueFrom": {"fieldRef": {"fieldPath": "spec.nodeName"}}}],
         "networkPolicy": {"enabled": True, "egress": [{"ports": [{"port": 8443}]}]}})
     wait_for_pods(namespace, 1)
     assert namespace.kubectl("get", "pods", "--output=jsonpath={..image}").stdout.endswith(":20270101")
@@ -85,7 +87,9 @@ def test_plain_manifest_is_accepted(namespace, mode):
 
 
 def test_restricted_profile_admits_the_test_pod_and_the_sidecar(namespace):
-    pod = render(*namespace.options)["Pod/tidemark-test"]
+    objects = render(*namespace.options)
+    namespace.kubectl("create", "-f-", stdin=objects["ServiceAccount/tidemark"])
+    pod = objects["Pod/tidemark-test"]
     sidecar, volumes = sidecar_overlay()
     pod["spec"]["initContainers"] = [sidecar]
     pod["spec"]["volumes"] += volumes
