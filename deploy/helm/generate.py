@@ -110,6 +110,7 @@ def values_schema():
                      pullPolicy={"enum": ["Always", "IfNotPresent", "Never"]}),
         imagePullSecrets=array(record(name=NAME)),
         pulsar=record(url=URL, clusterName=LINE, prometheusSelector=LINE, tenant=matching(r"[\w=:.-]*"), tokenSecret=secret_key, caSecret=secret_key,
+                      clientCertSecret=record(name=NAME),
                       oauth2=record(keySecret=secret_key, issuerUrl=URL, audience=LINE, scope=LINE),
                       bookies=record(metricsPort=integer(1, 65535), urls=array(URL))),
         web=record(externalUrl=URL, configSecret=secret_key, tlsSecret=record(name=NAME), clientCaSecret=secret_key),

@@ -34,6 +34,9 @@ pulsar:
   caSecret:
     name: ""
     key: ca.crt
+  # Existing Secret of type kubernetes.io/tls with a client certificate for mutual TLS. Restart the pods after it is renewed.
+  clientCertSecret:
+    name: ""
   bookies:
     metricsPort: 8000
     # HTTP URLs of the bookies. If empty, they are discovered through the brokers.

@@ -74,9 +74,15 @@ clusters:
       {{- with $values.pulsar.bookies.urls }}
       urls: {{ toJson . }}
       {{- end }}
-    {{- if $values.pulsar.caSecret.name }}
+    {{- if or $values.pulsar.caSecret.name $values.pulsar.clientCertSecret.name }}
     tls:
+      {{- if $values.pulsar.caSecret.name }}
       ca_file: /etc/tidemark/ca.crt
+      {{- end }}
+      {{- if $values.pulsar.clientCertSecret.name }}
+      cert_file: /etc/tidemark/pulsar-tls.crt
+      key_file: /etc/tidemark/pulsar-tls.key
+      {{- end }}
     {{- end }}
   {{- end }}
     {{- with $values.pulsar.tenant }}
@@ -156,6 +162,7 @@ volumes:
         {{- $files := dict "token" .Values.pulsar.tokenSecret "ca.crt" .Values.pulsar.caSecret "oauth2.json" .Values.pulsar.oauth2.keySecret "web.yml" $web.configSecret "client-ca.crt" $web.clientCaSecret }}
         {{- range list "tls.crt" "tls.key" }}
         {{- $_ := set $files . (dict "name" $web.tlsSecret.name "key" .) }}
+        {{- $_ := set $files (print "pulsar-" .) (dict "name" $.Values.pulsar.clientCertSecret.name "key" .) }}
         {{- end }}
         {{- range $path, $secret := $files }}
         {{- if $secret.name }}

@@ -57,6 +57,9 @@
 {{- if and .Values.pulsar.caSecret.name (not .Values.pulsar.oauth2.keySecret.name) (hasPrefix "http://" .Values.pulsar.url) -}}
   {{- fail "pulsar.caSecret is set, but pulsar.url does not use TLS. Use an https:// URL." -}}
 {{- end -}}
+{{- if and .Values.pulsar.clientCertSecret.name (hasPrefix "http://" .Values.pulsar.url) -}}
+  {{- fail "pulsar.clientCertSecret is set, but pulsar.url does not use TLS. Use an https:// URL." -}}
+{{- end -}}
 
 {{- $oauth2 := .Values.pulsar.oauth2 -}}
 {{- if and $oauth2.keySecret.name .Values.pulsar.tokenSecret.name -}}

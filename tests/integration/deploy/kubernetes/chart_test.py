@@ -18,9 +18,14 @@ OPERATORS = [("monitoring.coreos.com/v1", "PodMonitor", "PrometheusRule"), ("ope
 pytestmark = pytest.mark.slow
 
 
-def run_test_pod(objects, folder, token=""):
+def notes(**values):
+    """Returns the text that `helm install` prints."""
+    return run_tool("helm", "install", "tidemark", CHART, *REQUIRED, "--dry-run=client", "--values", "-", stdin=values).stdout.partition("\nNOTES:")[2]
+
+
+def run_test_pod(objects, folder, **secrets):
     pod = objects["Pod/tidemark-test"]["spec"]
-    return run(*mount_volumes(pod["containers"][0], pod["volumes"], objects, {"admin": {"TOKEN": token}}, folder))
+    return run(*mount_volumes(pod["containers"][0], pod["volumes"], objects, secrets, folder))
 
 
 @pytest.mark.parametrize("files", ["schema_files", "manifest_files"])
@@ -127,6 +132,7 @@ def test_only_sidecar_mode_sets_the_role_label(mode, expected):
     ("config.owners[0].pattern=a,config.owners[0].owner=", "config.owners.0.owner"),
     ("config.silences[0].pattern=a,config.silences[0].reason=two\nlines", "config.silences.0.reason"),
     ("extraEnv[0].name=PORT,extraEnv[0].value=1", "extraEnv.0.value"),
+    ("pulsar.url=http://broker:8080,pulsar.clientCertSecret.name=a", "pulsar.clientCertSecret"),
     # These three would allow every peer or scrape every pod.
     ("networkPolicy.ingressFrom[0].podSelector.matchLabel.app=prometheus", "matchLabel"),
     ("networkPolicy.enabled=true,networkPolicy.ingressFrom=null", "missing property 'ingressFrom'"),
@@ -228,13 +234,29 @@ def test_the_private_key_of_the_ca_is_not_mounted(tmp_path):
 @pytest.mark.parametrize("mode", MODES)
 def test_helm_test_command_passes_only_if_pulsar_is_readable(mode, tmp_path):
     def check(url, token):
-        return run_test_pod(render("--set", f"pulsar.url={url},pulsar.tokenSecret.name=admin", mode=mode), tmp_path, token)
+        return run_test_pod(render("--set", f"pulsar.url={url},pulsar.tokenSecret.name=admin", mode=mode), tmp_path, admin={"TOKEN": token})
 
     with Broker(token="correct-token") as broker:
         assert check(broker.url, "correct-token").code == 0
         denied = check(broker.url, "wrong-token")
         assert denied.code != 0 and "401" in denied.out + denied.err
     assert check(refusing_url(), "correct-token").code == 3
+
+
+def test_client_certificate_is_sent_to_pulsar(tmp_path):
+    ca = Authority(tmp_path)
+    cert, key = ca.issue("client")
+    secrets = {"ca": {"ca.crt": ca.path.read_text()}, "client": {"tls.crt": cert.read_text(), "tls.key": key.read_text()}}
+    with Broker(tls=ca.server(require_client=True)) as broker:
+        setting = f"pulsar.url={broker.url},pulsar.caSecret.name=ca"
+        assert run_test_pod(render("--set", setting), tmp_path, **secrets).code == 3
+        assert run_test_pod(render("--set", f"{setting},pulsar.clientCertSecret.name=client"), tmp_path, **secrets).code == 0
+
+
+@pytest.mark.parametrize("token, warns", [("", True), ("admin", False)])
+def test_sidecars_with_only_a_client_certificate_cause_a_warning(token, warns):
+    text = notes(mode="sidecar-companion", pulsar={"clientCertSecret": {"name": "client"}, "tokenSecret": {"name": token}})
+    assert ("cannot use the client certificate" in text) == warns
 
 
 @pytest.mark.parametrize("api, scrape, suffix", [(*OPERATORS[0][:2], ""), (*OPERATORS[1][:2], "-sidecar")])
