@@ -104,6 +104,9 @@ def values_schema():
     selector = fields("matchExpressions matchLabels")  # Helm 3 drops a misspelled field, and an empty selector matches everything.
     peer = record(ipBlock=fields("cidr except"), namespaceSelector=selector, podSelector=selector)
     resources = record(cpu=CORES, memory=BYTES, **{"ephemeral-storage": BYTES})
+    hostname = matching(r"(\*\.)?[a-z0-9]([a-z0-9.-]*[a-z0-9])?")
+    path = record(path=matching("/.*"), pathType={"enum": ["Prefix", "Exact", "ImplementationSpecific"]})
+    host = record(host=hostname, paths=array({**path, "required": ["path"]}), shard=integer(0, 999))
     security = "appArmorProfile runAsGroup runAsNonRoot runAsUser seLinuxOptions seccompProfile"
     return {"$schema": "http://json-schema.org/draft-07/schema#", "$comment": NOTICE, **record(
         image=record(repository=matching(r"|([\w.:-]+/)*[a-z0-9._-]+"), tag=IMAGE_TAG,
@@ -114,6 +117,10 @@ def values_schema():
                       oauth2=record(keySecret=secret_key, issuerUrl=URL, audience=LINE, scope=LINE),
                       bookies=record(metricsPort=integer(1, 65535), urls=array(URL))),
         web=record(externalUrl=URL, configSecret=secret_key, tlsSecret=record(name=NAME), clientCaSecret=secret_key),
+        service=record(type={"enum": ["ClusterIP", "NodePort", "LoadBalancer"]}, port=integer(1, 65535), targetPort=STRING,
+                       nodePort=integer(0, 65535), loadBalancerSourceRanges=array(STRING), annotations=STRING_MAP),
+        ingress=record(enabled=BOOLEAN, className=NAME, annotations=STRING_MAP, hosts=array({**host, "required": ["host"]}),
+                       tls=array(record(secretName=NAME, hosts=array(hostname)))),
         mode={"enum": MODES},
         shards={**integer(2, 1000), "type": ["integer", "null"]},  # Helm keeps a null for a value without a default.
         sidecar=record(brokerPort=integer(1, 65535), podLabels={**STRING_MAP, "minProperties": 1}),

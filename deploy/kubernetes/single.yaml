@@ -49,6 +49,26 @@ spec:
       port: 10920
       targetPort: tidemark
 ---
+apiVersion: v1
+kind: Service
+metadata:
+  name: tidemark-web
+  labels:
+    app.kubernetes.io/instance: tidemark
+    app.kubernetes.io/name: tidemark
+    app.kubernetes.io/version: 1.0.0
+spec:
+  type: ClusterIP
+  selector:
+    app.kubernetes.io/name: tidemark
+    app.kubernetes.io/instance: "tidemark"
+    app.kubernetes.io/component: server
+    statefulset.kubernetes.io/pod-name: tidemark-0
+  ports:
+    - name: http
+      port: 10920
+      targetPort: tidemark
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

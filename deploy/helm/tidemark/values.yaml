@@ -44,7 +44,8 @@ pulsar:
 
 # TLS and authentication for Tidemark's own port; see docs/https.md. Changes to these Secrets need no restart.
 web:
-  # URL at which people open the web UI. Alerts and dashboards link to it. If empty, alerts have no ui_url.
+  # URL at which people open the web UI. Alerts and dashboards link to it.
+  # With mode: single, it defaults to the first Ingress host. Without a URL, alerts have no ui_url.
   externalUrl: ""
   # Existing Secret with a Prometheus web configuration file.
   configSecret:
@@ -57,6 +58,33 @@ web:
   clientCaSecret:
     name: ""
     key: ca.crt
+
+# The Service tidemark-web, for the web UI and the API. With shards, there is one per pod: tidemark-web-0, tidemark-web-1 and so on.
+service:
+  type: ClusterIP
+  port: 10920
+  # Name of the pod's port. To put a login proxy in front of Tidemark, name a port of extraContainers.
+  targetPort: tidemark
+  # If 0, Kubernetes chooses the node port.
+  nodePort: 0
+  loadBalancerSourceRanges: []
+  annotations: {}
+
+# Set up authentication before you enable the Ingress; see docs/kubernetes.md.
+ingress:
+  enabled: false
+  className: ""
+  # With web.tlsSecret, add the annotation that makes your Ingress controller connect to Tidemark with HTTPS.
+  annotations: {}
+  hosts: []
+  # - host: tidemark.example.com
+  #   # Optional. For any other path than /, the Ingress controller must remove the prefix.
+  #   paths: [{path: /, pathType: Prefix}]
+  #   # Optional. With shards, each host shows the namespaces of one shard.
+  #   shard: 0
+  tls: []
+  # - secretName: tidemark-ingress-tls
+  #   hosts: [tidemark.example.com]
 
 # single:            one pod monitors the whole cluster.
 # sharded:           several pods divide the namespaces between them.
@@ -126,6 +154,7 @@ dashboards:
 networkPolicy:
   enabled: false
   # Peers that may read the metrics, API and web page. The default is every pod in the same namespace.
+  # Add Prometheus and the Ingress controller if they run in other namespaces.
   ingressFrom:
     - podSelector: {}
   # Egress rules, which must allow DNS, all brokers and bookies, the OAuth2 issuer and config.restore.prometheus_url. If empty, egress is unrestricted.

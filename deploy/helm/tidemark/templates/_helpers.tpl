@@ -55,6 +55,38 @@ annotations:
 {{ eq .Values.mode "sharded" | ternary (.Values.shards | default 3) 1 }}
 {{- end }}
 
+{{/* The name of the Service for the web UI of one pod. Arguments: root and shard. */}}
+{{- define "tidemark.webServiceName" -}}
+{{ include "tidemark.fullname" .root }}-web{{ if eq .root.Values.mode "sharded" }}-{{ .shard | default 0 }}{{ end }}
+{{- end }}
+
+{{/*
+The URL of an entry of ingress.hosts, without a trailing slash. Arguments: root and entry.
+Empty if the host is a wildcard or the path is a regular expression.
+*/}}
+{{- define "tidemark.ingressUrl" -}}
+{{- $host := .entry.host }}
+{{- $wildcard := regexReplaceAll "^[^.]+" $host "*" }}
+{{- $scheme := "http" }}
+{{- range .root.Values.ingress.tls }}
+  {{- if or (empty .hosts) (has $host .hosts) (has $wildcard .hosts) }}{{ $scheme = "https" }}{{ end }}
+{{- end }}
+{{- $address := $host }}
+{{- with .entry.paths }}{{ $address = print $host (first .).path }}{{ end }}
+{{- if regexMatch `^[\w./-]+$` $address }}{{ $scheme }}://{{ trimSuffix "/" $address }}{{ end }}
+{{- end }}
+
+{{/*
+The URL of the web UI for links, without a trailing slash. Empty if it is unknown.
+The Ingress is used only in single mode, because in the other modes no pod can show every finding.
+*/}}
+{{- define "tidemark.uiUrl" -}}
+{{- if .Values.web.externalUrl }}{{ trimSuffix "/" .Values.web.externalUrl }}
+{{- else if and .Values.ingress.enabled .Values.ingress.hosts (eq .Values.mode "single") }}
+  {{- include "tidemark.ingressUrl" (dict "root" . "entry" (first .Values.ingress.hosts)) }}
+{{- end }}
+{{- end }}
+
 {{/* The content of tidemark.yml. Arguments: root, and sidecar (true for the configuration of the sidecars). */}}
 {{- define "tidemark.config" -}}
 {{- $values := .root.Values -}}

@@ -2,7 +2,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- $ui := trimSuffix "/" (.Values.web.externalUrl | default "http://localhost:10920") }}
+  {{- $ui := include "tidemark.uiUrl" . | default "http://localhost:10920" }}
   {{- include "tidemark.metadata" (dict "root" . "suffix" "-dashboards" "labels" .Values.dashboards.labels "annotations" .Values.dashboards.annotations) | nindent 2 }}
 data:
   {{- range $path, $_ := .Files.Glob "files/dashboards/*.json" }}

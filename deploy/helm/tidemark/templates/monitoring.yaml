@@ -50,8 +50,8 @@ spec:
 {{- else }}
 {{- $rules = regexReplaceAll "(?m)^ +runbook_url: .*\n" $rules "" }}
 {{- end }}
-{{- with .Values.web.externalUrl }}
-{{- $rules = replace "https://tidemark.example.com" (trimSuffix "/" .) $rules }}
+{{- with include "tidemark.uiUrl" . }}
+{{- $rules = replace "https://tidemark.example.com" . $rules }}
 {{- else }}
 {{- $rules = regexReplaceAll "(?m)^ +ui_url: .*\n" $rules "" }}
 {{- end }}

@@ -11,6 +11,9 @@ spec:
   ingress:
     - ports:
         - {port: 10920, protocol: TCP}
+        {{- if ne .Values.service.targetPort "tidemark" }}
+        - {port: {{ .Values.service.targetPort }}, protocol: TCP}
+        {{- end }}
       from:
         {{- toYaml .Values.networkPolicy.ingressFrom | nindent 8 }}
   {{- with .Values.networkPolicy.egress }}

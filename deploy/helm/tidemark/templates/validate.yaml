@@ -75,6 +75,32 @@
   {{- fail "web.tlsSecret is set, so scrapes need monitoring.tlsConfig. See docs/https.md." -}}
 {{- end -}}
 
+{{- $service := .Values.service -}}
+{{- $portNames := list "tidemark" -}}
+{{- range .Values.extraContainers -}}
+  {{- range .ports -}}
+    {{- $portNames = append $portNames .name -}}
+  {{- end -}}
+{{- end -}}
+{{- if not (has $service.targetPort $portNames) -}}
+  {{- fail `service.targetPort must be "tidemark" or the name of a port in extraContainers` -}}
+{{- end -}}
+{{- if and $service.nodePort (eq $service.type "ClusterIP") -}}
+  {{- fail "service.nodePort requires service.type NodePort or LoadBalancer" -}}
+{{- end -}}
+{{- if and $service.nodePort (eq .Values.mode "sharded") -}}
+  {{- fail "The Services of the shards cannot share one node port. Remove service.nodePort." -}}
+{{- end -}}
+{{- if and .Values.ingress.enabled (not .Values.ingress.hosts) -}}
+  {{- fail "ingress.enabled requires a host, for example ingress.hosts[0].host=tidemark.example.com" -}}
+{{- end -}}
+{{- $pods := include "tidemark.replicas" . | int -}}
+{{- range .Values.ingress.hosts -}}
+  {{- if ge (int .shard) $pods -}}
+    {{- fail (printf "The shard of %s in ingress.hosts must be below the number of pods, which is %d" .host $pods) -}}
+  {{- end -}}
+{{- end -}}
+
 {{- $interval := include "tidemark.baseUnits" .Values.monitoring.interval | float64 -}}
 {{- if or (lt $interval 1000.0) (gt $interval 120000.0) -}}
   {{- fail "monitoring.interval must be between 1s and 2m. The alert rules need at least two scrapes every five minutes." -}}

@@ -14,6 +14,9 @@ from support.waiting import wait_until
 
 GENERATOR = runpy.run_path(str(HELM_DIR / "generate.py"))
 OPERATORS = [("monitoring.coreos.com/v1", "PodMonitor", "PrometheusRule"), ("operator.victoriametrics.com/v1beta1", "VMPodScrape", "VMRule")]
+INGRESS = {"enabled": True, "hosts": [{"host": "ui.ops.test"}]}
+LOGIN_PROXY = {"name": "proxy", "image": "proxy", "ports": [{"name": "login", "containerPort": 4180}]}
+SCRAPE_LOGIN = {"basicAuth": {key: {"name": "web", "key": key} for key in ("username", "password")}}
 
 pytestmark = pytest.mark.slow
 
@@ -78,6 +81,47 @@ def test_dashboards_link_to_the_external_url():
         assert ui["query"] == ui["current"]["value"] == "https://ops.test/tidemark"
 
 
+@pytest.mark.parametrize("values, url", [
+    ({"ingress": INGRESS}, "http://ui.ops.test"),
+    ({"ingress": {**INGRESS, "tls": [{"hosts": ["ui.ops.test"]}]}}, "https://ui.ops.test"),
+    ({"ingress": {**INGRESS, "tls": [{"hosts": ["*.ops.test"]}]}}, "https://ui.ops.test"),
+    ({"ingress": {**INGRESS, "tls": [{"secretName": "tls"}]}}, "https://ui.ops.test"),
+    ({"ingress": {**INGRESS, "tls": [{"hosts": ["other.test"]}]}}, "http://ui.ops.test"),
+    ({"ingress": {**INGRESS, "hosts": [{"host": "ops.test", "paths": [{"path": "/tidemark/"}]}]}}, "http://ops.test/tidemark"),
+    ({"ingress": INGRESS, "web": {"externalUrl": "https://portal.test"}}, "https://portal.test"),
+    ({"ingress": {**INGRESS, "hosts": [{"host": "ops.test", "paths": [{"path": "/tidemark/(.*)"}]}]}}, None),
+    ({"ingress": {**INGRESS, "hosts": [{"host": "*.ops.test"}]}}, None),
+    ({"ingress": {**INGRESS, "enabled": False}}, None),
+    ({"ingress": INGRESS, "mode": "sharded"}, None),
+    ({"ingress": INGRESS, "mode": "sidecar-companion"}, None),
+])
+def test_links_use_the_ingress_only_if_it_shows_every_finding_at_a_known_url(values, url):
+    objects = render(monitoring={"operator": "prometheus"}, **values)
+    assert set(re.findall(r'"ui_url": "(.*?)/#/', json.dumps(objects["PrometheusRule/tidemark"]))) == ({url} if url else set())
+    assert f'"{url or "http://localhost:10920"}"' in objects["ConfigMap/tidemark-dashboards"]["data"]["tidemark-overview.json"]
+
+
+@pytest.mark.parametrize("values, exposed", [
+    ({}, []),
+    ({"ingress": INGRESS}, ["Ingress"]),
+    ({"ingress": INGRESS, "web": {"configSecret": {"name": "web"}, "tlsSecret": {"name": "tls"}}}, ["Ingress"]),
+    ({"ingress": INGRESS, "extraContainers": [LOGIN_PROXY]}, ["Ingress"]),
+    ({"ingress": {**INGRESS, "annotations": {"alb.ingress.kubernetes.io/auth-type": "none"}}}, ["Ingress"]),
+    ({"ingress": {**INGRESS, "annotations": {"nginx.ingress.kubernetes.io/auth-type": "basic"}}, "service": {"type": "NodePort"}}, ["Service"]),
+    ({"ingress": INGRESS, "web": {"configSecret": {"name": "web"}}, "monitoring": SCRAPE_LOGIN}, []),
+    ({"ingress": INGRESS, "extraContainers": [LOGIN_PROXY], "service": {"type": "LoadBalancer", "targetPort": "login"}}, []),
+])
+def test_publishing_the_ui_without_authentication_causes_a_warning(values, exposed):
+    assert re.findall(r"WARNING: The (\w+) .*no authentication", notes(**values)) == exposed
+
+
+def test_ingress_reaches_the_login_proxy_through_the_service_and_the_network_policy():
+    objects = render(ingress=INGRESS, extraContainers=[LOGIN_PROXY], service={"port": 80, "targetPort": "login"}, networkPolicy={"enabled": True})
+    backend = objects["Ingress/tidemark"]["spec"]["rules"][0]["http"]["paths"][0]["backend"]["service"]
+    assert objects[f"Service/{backend['name']}"]["spec"]["ports"] == [{"name": backend["port"]["name"], "port": 80, "targetPort": "login"}]
+    assert [port["port"] for port in objects["NetworkPolicy/tidemark"]["spec"]["ingress"][0]["ports"]] == [10920, "login"]
+
+
 @pytest.mark.parametrize("annotation", ["runbook_url", "ui_url"])
 def test_alerts_have_no_link_without_a_base_url(annotation):
     assert annotation not in str(render(monitoring={"operator": "prometheus"})["PrometheusRule/tidemark"])
@@ -133,6 +177,12 @@ def test_only_sidecar_mode_sets_the_role_label(mode, expected):
     ("config.silences[0].pattern=a,config.silences[0].reason=two\nlines", "config.silences.0.reason"),
     ("extraEnv[0].name=PORT,extraEnv[0].value=1", "extraEnv.0.value"),
     ("pulsar.url=http://broker:8080,pulsar.clientCertSecret.name=a", "pulsar.clientCertSecret"),
+    ("ingress.enabled=true", "ingress.hosts"),
+    ("ingress.hosts[0].host=https://ops.test", "ingress.hosts.0.host"),
+    ("mode=sharded,ingress.hosts[0].host=ops.test,ingress.hosts[0].shard=3", "number of pods, which is 3"),
+    ("service.targetPort=login", "service.targetPort"),
+    ("service.nodePort=30920", "service.type"),
+    ("mode=sharded,service.type=NodePort,service.nodePort=30920", "Remove service.nodePort"),
     # These three would allow every peer or scrape every pod.
     ("networkPolicy.ingressFrom[0].podSelector.matchLabel.app=prometheus", "matchLabel"),
     ("networkPolicy.enabled=true,networkPolicy.ingressFrom=null", "missing property 'ingressFrom'"),
@@ -196,7 +246,7 @@ def test_pod_labels_neither_duplicate_nor_replace_the_release_labels():
 
 
 def test_common_labels_are_on_every_object_and_change_no_immutable_field():
-    values = {"mode": "sidecar-companion", "monitoring": {"operator": "prometheus"}, "networkPolicy": {"enabled": True}}
+    values = {"mode": "sidecar-companion", "monitoring": {"operator": "prometheus"}, "networkPolicy": {"enabled": True}, "ingress": INGRESS}
     objects = render(commonLabels={"team": "streaming", "app.kubernetes.io/name": "other"}, **values)
     spec, default = objects["StatefulSet/tidemark"]["spec"], render(**values)["StatefulSet/tidemark"]["spec"]
     for item in (*objects.values(), spec["template"]):

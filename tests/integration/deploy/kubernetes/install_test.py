@@ -1,4 +1,5 @@
 """Installs the Helm chart and the plain manifests on a real API server that enforces the `restricted` Pod Security profile."""
+import json
 import secrets
 
 import pytest
@@ -67,6 +68,29 @@ def test_upgrade_changes_the_mode(namespace):
         wait_for_pods(namespace, replicas)
 
 
+def test_upgrade_changes_the_service_and_the_labels(namespace):
+    namespace.helm("install", *RELEASE)
+    for service in [{"type": "LoadBalancer", "port": 80, "loadBalancerSourceRanges": ["10.0.0.0/8"]}, {"type": "NodePort", "nodePort": 30020},
+                    {"type": "ClusterIP"}]:
+        namespace.helm("upgrade", *RELEASE, "--values", "-", stdin={"service": service, "commonLabels": {"exposure": service["type"]}})
+        spec = json.loads(namespace.kubectl("get", "service/tidemark-web", "--output=json").stdout)["spec"]
+        assert service.items() <= (spec | spec["ports"][0]).items()
+
+
+def test_each_ingress_host_reaches_the_pod_of_one_shard(namespace):
+    namespace.helm("install", *RELEASE, "--values", "-", stdin={"mode": "sharded", "ingress": {
+        "enabled": True, "className": "nginx", "hosts": [{"host": "first.test"}, {"host": "last.test", "shard": 2}],
+        "tls": [{"secretName": "tls", "hosts": ["first.test"]}]}})
+    wait_for_pods(namespace, 3)
+    reached = {}
+    for rule in json.loads(namespace.kubectl("get", "ingress/tidemark", "--output=json").stdout)["spec"]["rules"]:
+        service = rule["http"]["paths"][0]["backend"]["service"]["name"]
+        labels = json.loads(namespace.kubectl("get", "service", service, "--output=json").stdout)["spec"]["selector"]
+        selector = ",".join(f"{key}={value}" for key, value in labels.items())
+        reached[rule["host"]] = namespace.kubectl("get", "pods", "--selector", selector, "--output=name").stdout.split()
+    assert reached == {"first.test": ["pod/tidemark-0"], "last.test": ["pod/tidemark-2"]}
+
+
 def test_install_with_optional_values_and_the_longest_release_name(namespace):
     namespace.helm("install", "x" * 53, CHART, *REQUIRED, "--values", "-", stdin={
         "persistence": {"enabled": False}, "image": {"tag": "20270101"}, "imagePullSecrets": [{"name": "registry"}],
@@ -74,9 +98,12 @@ def test_install_with_optional_values_and_the_longest_release_name(namespace):
         "extraVolumes": [{"name": "extra", "emptyDir": {}}], "extraVolumeMounts": [{"name": "extra", "mountPath": "/extra"}],
         "commonLabels": {"cost-center": "42"}, "serviceAccount": {"name": "monitor", "automountServiceAccountToken": True},
         "extraEnv": [{"name": "NODE", "valueFrom": {"fieldRef": {"fieldPath": "spec.nodeName"}}}],
+        "extraContainers": [{"name": "proxy", "image": "proxy", "ports": [{"name": "login", "containerPort": 4180}],
+                             "securityContext": {"allowPrivilegeEscalation": False, "capabilities": {"drop": ["ALL"]}}}],
+        "service": {"targetPort": "login"}, "ingress": {"enabled": True, "hosts": [{"host": "ops.test"}]},
         "networkPolicy": {"enabled": True, "egress": [{"ports": [{"port": 8443}]}]}})
     wait_for_pods(namespace, 1)
-    assert namespace.kubectl("get", "pods", "--output=jsonpath={..image}").stdout.endswith(":20270101")
+    assert namespace.kubectl("get", "pods", "--output=jsonpath={..image}").stdout.endswith(":20270101 proxy")
     assert not namespace.uids("pvc")
 
 
