@@ -123,6 +123,7 @@ def values_schema():
                        tls=array(record(secretName=NAME, hosts=array(hostname)))),
         mode={"enum": MODES},
         shards={**integer(2, 1000), "type": ["integer", "null"]},  # Helm keeps a null for a value without a default.
+        replicas={}, replicaCount={},  # validate.yaml rejects them with an explanation.
         sidecar=record(brokerPort=integer(1, 65535), podLabels={**STRING_MAP, "minProperties": 1}),
         config=config_schema(),
         persistence=record(enabled=BOOLEAN, size=matching(r"[0-9]+(\.[0-9]+)?[MGT]i?"), storageClass=NAME),

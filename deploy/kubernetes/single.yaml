@@ -79,6 +79,7 @@ metadata:
     app.kubernetes.io/version: 1.0.0
 spec:
   serviceName: tidemark
+  # One pod per shard. Do not scale it by hand: two replicas of one instance would count every subscription twice.
   replicas: 1
   podManagementPolicy: Parallel
   selector:

@@ -89,6 +89,7 @@ ingress:
 # single:            one pod monitors the whole cluster.
 # sharded:           several pods divide the namespaces between them.
 # sidecar-companion: one pod monitors unloaded topics and bookies, and a sidecar in each broker pod monitors loaded topics.
+# Two replicas of one instance are not supported, and a restart keeps the history. See docs/scale.md.
 mode: single
 # Number of pods. Requires mode: sharded, where the default is 3.
 # shards: 3

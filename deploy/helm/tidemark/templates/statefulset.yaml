@@ -5,6 +5,7 @@ metadata:
   {{- include "tidemark.metadata" (dict "root" .) | nindent 2 }}
 spec:
   serviceName: {{ include "tidemark.fullname" . }}
+  # One pod per shard. Do not scale it by hand: two replicas of one instance would count every subscription twice.
   replicas: {{ include "tidemark.replicas" . }}
   podManagementPolicy: Parallel
   selector:

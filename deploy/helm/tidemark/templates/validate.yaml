@@ -33,6 +33,9 @@
 {{- if and .Values.shards (ne .Values.mode "sharded") -}}
   {{- fail (printf "shards has no effect with mode=%s. Set mode=sharded, or remove shards." .Values.mode) -}}
 {{- end -}}
+{{- if or (hasKey .Values "replicas") (hasKey .Values "replicaCount") -}}
+  {{- fail "Remove replicas and replicaCount. Two replicas would count every subscription twice, and a restarted pod keeps its history. To divide the work, set mode=sharded. See docs/scale.md." -}}
+{{- end -}}
 {{- $sidecarDefaults := dict "brokerPort" 8080 "podLabels" (dict "component" "broker") -}}
 {{- if and (ne (toJson .Values.sidecar) (toJson $sidecarDefaults)) (ne .Values.mode "sidecar-companion") -}}
   {{- fail (printf "sidecar has no effect with mode=%s. Set mode=sidecar-companion, or remove sidecar." .Values.mode) -}}

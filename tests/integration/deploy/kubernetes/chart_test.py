@@ -183,6 +183,8 @@ def test_only_sidecar_mode_sets_the_role_label(mode, expected):
     ("service.targetPort=login", "service.targetPort"),
     ("service.nodePort=30920", "service.type"),
     ("mode=sharded,service.type=NodePort,service.nodePort=30920", "Remove service.nodePort"),
+    ("replicas=2", "count every subscription twice"),
+    ("replicaCount=2", "count every subscription twice"),
     # These three would allow every peer or scrape every pod.
     ("networkPolicy.ingressFrom[0].podSelector.matchLabel.app=prometheus", "matchLabel"),
     ("networkPolicy.enabled=true,networkPolicy.ingressFrom=null", "missing property 'ingressFrom'"),
