@@ -143,8 +143,12 @@ monitoring:
 # Rules and dashboards cover all Pulsar clusters. If several releases share a Prometheus, enable them in only one.
 rules:
   enabled: true
-  # URL at which you publish docs/runbooks. If empty, alerts have no runbook_url.
+  # URL at which you publish docs/runbooks. If empty, alerts name the file in a `runbook` annotation and have no runbook_url.
   runbookBaseUrl: ""
+  # Alerts to leave out, for example {TidemarkLagging: true}.
+  disabled: {}
+  # Labels for every alert, for routing in Alertmanager. For example {team: streaming}.
+  additionalRuleLabels: {}
 dashboards:
   enabled: true
   # Labels and annotations of the ConfigMap, for Grafana's dashboard sidecar.

@@ -43,25 +43,4 @@ spec:
           targetLabel: sidecar_role
         {{- end }}
 {{- end }}
-{{- if .Values.rules.enabled }}
-{{- $rules := .Files.Get "files/tidemark.rules.yml" }}
-{{- with .Values.rules.runbookBaseUrl }}
-{{- $rules = replace "https://runbooks.example.com/tidemark" (trimSuffix "/" .) $rules }}
-{{- else }}
-{{- $rules = regexReplaceAll "(?m)^ +runbook_url: .*\n" $rules "" }}
-{{- end }}
-{{- with include "tidemark.uiUrl" . }}
-{{- $rules = replace "https://tidemark.example.com" . $rules }}
-{{- else }}
-{{- $rules = regexReplaceAll "(?m)^ +ui_url: .*\n" $rules "" }}
-{{- end }}
----
-apiVersion: {{ $apiVersion }}
-kind: {{ $prometheus | ternary "PrometheusRule" "VMRule" }}
-metadata:
-  {{- include "tidemark.metadata" (dict "root" . "labels" .Values.monitoring.labels) | nindent 2 }}
-spec:
-  groups:
-    {{- (fromYaml $rules).groups | required "files/tidemark.rules.yml has no rules. Clone the repository with core.symlinks=true." | toYaml | nindent 4 }}
-{{- end }}
 {{- end }}

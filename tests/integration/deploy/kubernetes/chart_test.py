@@ -2,6 +2,7 @@
 import json
 import re
 import runpy
+import subprocess
 
 import pytest
 import yaml
@@ -19,6 +20,12 @@ LOGIN_PROXY = {"name": "proxy", "image": "proxy", "ports": [{"name": "login", "c
 SCRAPE_LOGIN = {"basicAuth": {key: {"name": "web", "key": key} for key in ("username", "password")}}
 
 pytestmark = pytest.mark.slow
+
+
+def rendered_rules(**values):
+    """Returns the alerting and recording rules for the given values under `rules`."""
+    groups = render(monitoring={"operator": "prometheus"}, rules=values)["PrometheusRule/tidemark"]["spec"]["groups"]
+    return [rule for group in groups for rule in group["rules"]]
 
 
 def notes(**values):
@@ -127,6 +134,30 @@ def test_alerts_have_no_link_without_a_base_url(annotation):
     assert annotation not in str(render(monitoring={"operator": "prometheus"})["PrometheusRule/tidemark"])
 
 
+def test_alerts_name_their_runbook_file_without_a_base_url():
+    paths = {rule["annotations"]["runbook"].partition("#")[0] for rule in rendered_rules() if "alert" in rule}
+    assert paths and all((ROOT / path).is_file() for path in paths)
+
+
+def test_only_the_disabled_alert_is_left_out():
+    default = rendered_rules()
+    disabled, kept, *_ = sorted({rule["alert"] for rule in default if "alert" in rule})
+    assert rendered_rules(disabled={disabled: True, kept: False}) == [rule for rule in default if rule.get("alert") != disabled]
+
+
+def test_routing_labels_are_added_to_alerts_but_not_to_recording_rules():
+    labels = {"team": "streaming", "namespace": "pulsar"}
+    expected = [{**rule, "labels": rule["labels"] | labels} if "alert" in rule else rule for rule in rendered_rules()]
+    assert rendered_rules(additionalRuleLabels=labels) == expected
+
+
+def test_promtool_accepts_the_adjusted_rules(tmp_path):
+    values = {"additionalRuleLabels": {"team": "streaming"}, "disabled": {"TidemarkDown": True}}
+    path = tmp_path / "rules.yml"
+    path.write_text(yaml.safe_dump(render(monitoring={"operator": "prometheus"}, rules=values)["PrometheusRule/tidemark"]["spec"]))
+    subprocess.run(["promtool", "check", "rules", path], check=True)
+
+
 @pytest.mark.parametrize("api, scrape, rule", OPERATORS)
 def test_scrape_objects_select_the_server_and_the_sidecars(api, scrape, rule):
     objects = render("--api-versions", f"{api}/{scrape}", mode="sidecar-companion", rules={"enabled": False})
@@ -185,6 +216,10 @@ def test_only_sidecar_mode_sets_the_role_label(mode, expected):
     ("mode=sharded,service.type=NodePort,service.nodePort=30920", "Remove service.nodePort"),
     ("replicas=2", "count every subscription twice"),
     ("replicaCount=2", "count every subscription twice"),
+    ("monitoring.operator=prometheus,rules.disabled.TidemarkDwon=true", "rules.disabled.TidemarkDwon is not an alert"),
+    ("monitoring.operator=prometheus,rules.additionalRuleLabels.severity=low", "rules.additionalRuleLabels.severity"),
+    ("monitoring.operator=prometheus,rules.additionalRuleLabels.topic=a", "rules.additionalRuleLabels.topic"),
+    ("rules.additionalRuleLabels.on-call=a", "on-call"),
     # These three would allow every peer or scrape every pod.
     ("networkPolicy.ingressFrom[0].podSelector.matchLabel.app=prometheus", "matchLabel"),
     ("networkPolicy.enabled=true,networkPolicy.ingressFrom=null", "missing property 'ingressFrom'"),
