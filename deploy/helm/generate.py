@@ -132,6 +132,7 @@ def values_schema():
                                      "dependencies": {"username": ["password"], "password": ["username"]}},
                           tlsConfig=fields("ca cert insecureSkipVerify keySecret serverName")),
         rules=record(enabled=BOOLEAN, runbookBaseUrl=URL, disabled={**OBJECT, "additionalProperties": BOOLEAN},
+                     abandonedMinBytes={**SIZE, "minimum": 0},
                      additionalRuleLabels={**STRING_MAP, "propertyNames": matching(r"[a-zA-Z_]\w*")}),
         dashboards=record(enabled=BOOLEAN, labels=STRING_MAP, annotations=STRING_MAP),
         networkPolicy=record(enabled=BOOLEAN, ingressFrom={**array(peer), "minItems": 1},

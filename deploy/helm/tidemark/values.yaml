@@ -149,6 +149,8 @@ rules:
   disabled: {}
   # Labels for every alert, for routing in Alertmanager. For example {team: streaming}.
   additionalRuleLabels: {}
+  # Abandoned subscriptions below this size, such as 1GiB, raise no alert. The web UI and the metrics still show them.
+  abandonedMinBytes: 0
 dashboards:
   enabled: true
   # Labels and annotations of the ConfigMap, for Grafana's dashboard sidecar.

@@ -209,3 +209,14 @@ volumes:
   {{- toYaml . | nindent 2 }}
   {{- end }}
 {{- end }}
+
+{{- /* Converts a duration to milliseconds, or a size to bytes. */ -}}
+{{- define "tidemark.baseUnits" -}}
+  {{- $factors := dict "ms" 1 "s" 1000 "m" 60000 "h" 3600000 "d" 86400000 "w" 604800000 "" 1 "K" 1024 "M" 1048576 "G" 1073741824 "T" 1099511627776 -}}
+  {{- $total := 0 -}}
+  {{- range regexFindAll "-?[0-9]+(ms|[smhdwKMGT])?" (toJson .) -1 -}}
+    {{- $number := regexFind "-?[0-9]+" . -}}
+    {{- $total = addf $total (mulf $number (get $factors (trimPrefix $number .))) -}}
+  {{- end -}}
+  {{- $total -}}
+{{- end -}}

@@ -13,6 +13,10 @@
 {{- range $group := required "files/tidemark.rules.yml has no rules. Clone the repository with core.symlinks=true." $file.groups }}
   {{- $enabled := list }}
   {{- range $rule := $group.rules }}
+    {{- if eq ($rule.record | default "") "tidemark:abandoned_alert_min_bytes" }}
+      {{- $bytes := include "tidemark.baseUnits" ($values.abandonedMinBytes | default 0) | float64 }}
+      {{- $_ := set $rule "expr" (printf "vector(%.0f)" $bytes) }}
+    {{- end }}
     {{- if $rule.alert }}
       {{- $alertNames = append $alertNames $rule.alert }}
       {{- $_ := set $rule "labels" (merge (dict) $rule.labels $values.additionalRuleLabels) }}

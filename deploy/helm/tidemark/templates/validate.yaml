@@ -1,16 +1,5 @@
 {{- /* Checks that values.schema.json cannot express. This template creates no object. */ -}}
 
-{{- /* Converts a duration to milliseconds, or a size to bytes. */ -}}
-{{- define "tidemark.baseUnits" -}}
-  {{- $factors := dict "ms" 1 "s" 1000 "m" 60000 "h" 3600000 "d" 86400000 "w" 604800000 "" 1 "K" 1024 "M" 1048576 "G" 1073741824 "T" 1099511627776 -}}
-  {{- $total := 0 -}}
-  {{- range regexFindAll "-?[0-9]+(ms|[smhdwKMGT])?" (toJson .) -1 -}}
-    {{- $number := regexFind "-?[0-9]+" . -}}
-    {{- $total = addf $total (mulf $number (get $factors (trimPrefix $number .))) -}}
-  {{- end -}}
-  {{- $total -}}
-{{- end -}}
-
 {{- /* Fails if a URL is invalid, without printing it. Arguments: key, url, example, and path (true to allow a path). */ -}}
 {{- define "tidemark.checkUrl" -}}
   {{- $origin := regexFind `^https?://([\w.-]+|\[[0-9a-fA-F:.]+\])(:[0-9]+)?` .url -}}

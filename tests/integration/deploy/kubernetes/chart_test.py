@@ -151,6 +151,12 @@ def test_routing_labels_are_added_to_alerts_but_not_to_recording_rules():
     assert rendered_rules(additionalRuleLabels=labels) == expected
 
 
+@pytest.mark.parametrize("size, expected", [(0, 0), ("1GiB", 2**30), ("500MB", 500 * 2**20), (5_000_000_000, 5_000_000_000)])
+def test_minimum_size_of_abandoned_alerts_is_recorded_in_bytes(size, expected):
+    rules = rendered_rules(abandonedMinBytes=size)
+    assert [rule["expr"] for rule in rules if rule.get("record") == "tidemark:abandoned_alert_min_bytes"] == [f"vector({expected})"]
+
+
 def test_promtool_accepts_the_adjusted_rules(tmp_path):
     values = {"additionalRuleLabels": {"team": "streaming"}, "disabled": {"TidemarkDown": True}}
     path = tmp_path / "rules.yml"
@@ -220,6 +226,7 @@ def test_only_sidecar_mode_sets_the_role_label(mode, expected):
     ("monitoring.operator=prometheus,rules.additionalRuleLabels.severity=low", "rules.additionalRuleLabels.severity"),
     ("monitoring.operator=prometheus,rules.additionalRuleLabels.topic=a", "rules.additionalRuleLabels.topic"),
     ("rules.additionalRuleLabels.on-call=a", "on-call"),
+    ("rules.abandonedMinBytes=-1", "rules.abandonedMinBytes"),
     # These three would allow every peer or scrape every pod.
     ("networkPolicy.ingressFrom[0].podSelector.matchLabel.app=prometheus", "matchLabel"),
     ("networkPolicy.enabled=true,networkPolicy.ingressFrom=null", "missing property 'ingressFrom'"),
