@@ -29,7 +29,7 @@ helm.sh/chart: tidemark-{{ .Chart.Version | replace "+" "_" | trunc 54 }}
 name: {{ .name | default (include "tidemark.fullname" .root) }}{{ .suffix }}
 namespace: {{ .root.Release.Namespace | quote }}
 labels:
-  {{- merge (dict) (.labels | default dict) (include "tidemark.labels" .root | fromYaml) .root.Values.commonLabels | toYaml | nindent 2 }}
+  {{- merge (dict) (.labels | default dict) (include "tidemark.labels" .root | fromYaml) (.root.Values.commonLabels | default dict) | toYaml | nindent 2 }}
 {{- with .annotations }}
 annotations:
   {{- toYaml . | nindent 2 }}

@@ -19,7 +19,7 @@
     {{- end }}
     {{- if $rule.alert }}
       {{- $alertNames = append $alertNames $rule.alert }}
-      {{- $_ := set $rule "labels" (merge (dict) $rule.labels $values.additionalRuleLabels) }}
+      {{- $_ := set $rule "labels" (merge (dict) $rule.labels ($values.additionalRuleLabels | default dict)) }}
       {{- if not $values.runbookBaseUrl }}
         {{- $_ := set $rule.annotations "runbook" $rule.annotations.runbook_url }}
         {{- $_ := unset $rule.annotations "runbook_url" }}

@@ -269,6 +269,7 @@ def test_numeric_image_tag_is_preserved_or_rejected(tag, tmp_path):
 
 def test_optional_defaults_can_be_removed():
     objects = render(resources=None, podSecurityContext={"runAsUser": None}, tolerations=None, config={"memory": None}, mode="sidecar-companion",
+                     podLabels=None, commonLabels=None, rules={"additionalRuleLabels": None, "disabled": None},
                      sidecar={"podLabels": {"component": None, "role": "broker"}}, monitoring={"operator": "prometheus"})
     assert "runAsUser" not in objects["StatefulSet/tidemark"]["spec"]["template"]["spec"]["securityContext"]
     assert objects["PodMonitor/tidemark-sidecar"]["spec"]["selector"]["matchLabels"] == {"role": "broker"}

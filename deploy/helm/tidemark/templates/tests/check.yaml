@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  {{- $labels := merge (include "tidemark.releaseLabels" . | fromYaml) .Values.podLabels }}
+  {{- $labels := merge (include "tidemark.releaseLabels" . | fromYaml) (.Values.podLabels | default dict) }}
   {{- include "tidemark.metadata" (dict "root" . "suffix" "-test" "labels" $labels) | nindent 2 }}
   annotations:
     helm.sh/hook: test
