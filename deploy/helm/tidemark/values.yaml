@@ -149,7 +149,7 @@ rules:
   disabled: {}
   # Labels for every alert, for routing in Alertmanager. For example {team: streaming}.
   additionalRuleLabels: {}
-  # Abandoned subscriptions below this size, such as 1GiB, raise no alert. The web UI and the metrics still show them.
+  # Minimum size, such as 1GiB, for TidemarkSubscriptionAbandoned. It applies to the sum of the subscriptions that share an alert.
   abandonedMinBytes: 0
 dashboards:
   enabled: true
