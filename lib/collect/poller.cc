@@ -120,8 +120,8 @@ void Poller::apply_access_mode() {
   if (!state.access.is_per_topic()) return;
   const auto is_normal = [&](const auto& problem) {
     const auto& [server, endpoint] = problem.first;
-    for (const auto restricted : {Endpoint::kBrokerStats, Endpoint::kBrokers, Endpoint::kRuntimeConfiguration,
-                                  Endpoint::kBookies, Endpoint::kTenants}) {
+    for (const auto restricted : {Endpoint::kBrokerStats, Endpoint::kClusters, Endpoint::kBrokers,
+                                  Endpoint::kRuntimeConfiguration, Endpoint::kBookies, Endpoint::kTenants}) {
       if (endpoint == restricted) return state.access.lacks(restricted);
     }
     return server != state.options.seed && std::ranges::count(state.topology.brokers(), server) > 0;

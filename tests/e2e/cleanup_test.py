@@ -237,9 +237,11 @@ def secure_cluster(version):
 
 @pytest.mark.tls
 @pytest.mark.parametrize("access, role", [("proxy", "admin"), ("proxy", "tenant_admin"), ("direct", "admin")])
-def test_cleanup_with_tls_and_tokens(secure_cluster, proxy, tmp_path, access, role):
+def test_cleanup_with_tls_and_tokens(secure_cluster, request, tmp_path, access, role):
+    proxy = request.getfixturevalue("proxy") if access == "proxy" else None
+
     def route():
-        return only_route_to(proxy.tls_url) if access == "proxy" else contextlib.nullcontext(broker.tls_url)
+        return only_route_to(proxy.tls_url) if proxy else contextlib.nullcontext(broker.tls_url)
 
     broker, token = secure_cluster.brokers[0], tmp_path / "token"
     token.write_text(getattr(secure_cluster.tokens, role))

@@ -5,19 +5,19 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/version.h"
 #include "pulsar/cluster_responses.h"
 #include "pulsar/paths.h"
 
 namespace tidemark::cleanup {
 
 Result<void> ClusterReader::connect(const Plan& plan) {
-  // Every role may list the clusters, so this tests the URL and the credentials. The list includes replication peers,
-  // and therefore does not identify the cluster.
-  if (const auto clusters = api_.read(pulsar::fixed_path(pulsar::Endpoint::kClusters), pulsar::decode_string_list);
-      !clusters)
-    return clusters.error();
+  // These requests test the URL and the credentials. Pulsar 5 denies the cluster list to a tenant admin. The list
+  // includes replication peers, and therefore does not identify the cluster.
+  const auto clusters = api_.read(pulsar::fixed_path(pulsar::Endpoint::kClusters), pulsar::decode_string_list);
   if (const auto version = api_.get(pulsar::fixed_path(pulsar::Endpoint::kVersion)); version.ok())
     settings_.version = pulsar::decode_version(version.body);
+  if (!clusters && !model::parse_version(settings_.version)) return clusters.error();
   if (auto defaults =
           api_.read(pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration), pulsar::decode_runtime_configuration))
     settings_.defaults = std::move(*defaults);

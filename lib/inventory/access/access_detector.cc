@@ -52,8 +52,9 @@ bool AccessDetector::lacks(pulsar::Endpoint endpoint) const {
   if (endpoint == Endpoint::kBrokerStats) return is_per_topic();
   if (mode_ != AccessMode::kTenantAdmin) return false;
   if (endpoint == Endpoint::kTenants) return !options_.filter.tenant_name().empty();
-  return endpoint == Endpoint::kBrokers || endpoint == Endpoint::kRuntimeConfiguration ||
-         endpoint == Endpoint::kBookies;
+  // Pulsar 5 also denies the cluster list.
+  return endpoint == Endpoint::kClusters || endpoint == Endpoint::kBrokers ||
+         endpoint == Endpoint::kRuntimeConfiguration || endpoint == Endpoint::kBookies;
 }
 
 }  // namespace tidemark::inventory

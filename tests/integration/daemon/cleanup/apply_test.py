@@ -122,6 +122,12 @@ def test_another_cluster_is_refused(cleanup, broker):
     cleanup.apply(removed=1)
 
 
+def test_tenant_admin_of_pulsar_5_needs_no_cluster_list(cleanup, broker):
+    cleanup.plan()
+    broker.override("/admin/v2/(clusters|brokers/(fake|configuration/runtime))", status=401)
+    cleanup.apply(removed=1)
+
+
 def test_changes_since_the_plan_keep_a_subscription(cleanup, broker):
     subscriptions = [abandoned(name) for name in ("connected", "visited", "moved", "rewound", "marked", "silenced", "racing", "unchanged")]
     cleanup.plan(Topic("orders", *subscriptions))

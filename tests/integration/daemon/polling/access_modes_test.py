@@ -29,7 +29,7 @@ def restrict(broker, mode):
         broker.brokers = [refusing_url().removeprefix("http://") for _ in range(2)]
     if mode != "tenant-admin":
         return []
-    for path in (BROKER_STATS, *(TOPOLOGY[name] for name in ("runtime_configuration", "brokers", "bookies", "tenants"))):
+    for path in (BROKER_STATS, *(TOPOLOGY[name] for name in ("clusters", "runtime_configuration", "brokers", "bookies", "tenants"))):
         broker.override(path, **DENIED)
     return ["--tenant", "acme"]
 
