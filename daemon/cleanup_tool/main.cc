@@ -133,7 +133,8 @@ int execute_and_report(const CleanupArguments& arguments, const cleanup::Plan& p
   if (!arguments.apply)
     std::cout << "Dry run: nothing was changed. Add --apply to remove the approved subscriptions.\n";
   if (summary.stopped)
-    std::cerr << "tidemark-cleanup: " << summary.stopped->text() << "\nRun the command again to continue.\n";
+    std::cerr << "tidemark-cleanup: " << formats::escape_unprintable(summary.stopped->text())
+              << "\nRun the command again to continue.\n";
   return summary.stopped || summary.failed > 0 ? kIncomplete : static_cast<int>(kClean);
 }
 
@@ -154,8 +155,7 @@ Result<int> run_cleanup(const CleanupArguments& arguments) {
   if (!created) return created.error();
   auto& session = **created;
   cleanup::ClusterReader cluster(session);
-  if (const auto connected = cluster.connect(*plan); !connected)
-    return Error{connected.error().code(), formats::escape_unprintable(connected.error().text())};
+  if (const auto connected = cluster.connect(*plan); !connected) return connected.error();
 
   std::cout << fmt::format("Plan for {}: {} to check.", session.url(), counted(plan->removals.size(), "subscription"))
             << std::endl;
@@ -192,7 +192,7 @@ int main(int argc, char** argv) try {
   if (const auto status = program::parse_cleanup_command_line(argc, argv, arguments)) return *status;
   const auto status = program::run_cleanup(arguments);
   if (status) return *status;
-  std::cerr << "tidemark-cleanup: " << status.error().text() << std::endl;
+  std::cerr << "tidemark-cleanup: " << tidemark::formats::escape_lines(status.error().text()) << std::endl;
   return program::exit_code_of(status.error());
 } catch (const std::exception& error) {
   std::cerr << "tidemark-cleanup: internal error: " << error.what() << std::endl;

@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "base/url.h"
 #include "daemon/monitor/from_settings.h"
+#include "formats/text/escape.h"
 #include "model/names.h"
 #include "model/namespace_name.h"
 #include "settings/load.h"
@@ -196,7 +197,7 @@ int fail_input(const Error& error) {
 }
 
 int fail(const Error& error) {
-  std::cerr << "tidemark: " << error.text() << std::endl;
+  std::cerr << "tidemark: " << formats::escape_lines(error.text()) << std::endl;
   return exit_code_of(error);
 }
 

@@ -103,7 +103,7 @@ class EndpointObserver final : public collect::Observer {
 };
 
 std::string describe_failure(const EndpointObserver::Responses& responses) {
-  if (!responses.error.empty()) return responses.error;
+  if (!responses.error.empty()) return report::escape_unprintable(responses.error);
   if (responses.denials > 0 && responses.status == 200) {
     return fmt::format("{}: access to some resources was denied ({})", responses.denial_status,
                        counted(responses.denials, "request"));
@@ -208,14 +208,15 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
   for (const auto& broker : result.snapshot->brokers) {
     if (state.access.is_per_topic() && broker.reachable) continue;
     std::cout << fmt::format("  {}  broker {}: {}\n", broker.partial ? "FAIL" : "ok  ", broker.name,
-                             broker.problem.empty() ? counted(broker.topics, "topic") + " loaded" : broker.problem);
+                             broker.problem.empty() ? counted(broker.topics, "topic") + " loaded"
+                                                    : report::escape_unprintable(broker.problem));
   }
   for (const auto& bookie : result.snapshot->bookies) {
     const bool configured = !cluster.bookies.urls.empty();
     const auto* mark = bookie.reachable ? "ok  " : (configured ? "FAIL" : "-   ");
     const auto* hint = configured ? "" : "; set bookies.urls or bookies.metrics_port if its metrics are elsewhere";
     std::cout << fmt::format("  {}  bookie {}: {}\n", mark, bookie.name,
-                             bookie.reachable ? "metrics readable" : bookie.problem + hint);
+                             bookie.reachable ? "metrics readable" : report::escape_unprintable(bookie.problem) + hint);
   }
   if (const auto problem = result.problems.find(kBookiesProblem); problem != result.problems.end()) {
     std::cout << fmt::format("  -     {}\n", problem->second);

@@ -169,7 +169,8 @@ int run(const PlanArguments& command) {
     for (const auto& entry : plan.skipped)
       std::cerr << "tidemark: Skipped: " << report::escape_unprintable(entry.reason) << "\n";
     for (const auto& removal : plan.removals) {
-      for (const auto& risk : removal.risks) std::cerr << "tidemark: Risk: " << risk << "\n";
+      for (const auto& risk : removal.risks)
+        std::cerr << "tidemark: Risk: " << report::escape_unprintable(risk) << "\n";
     }
   } else {
     std::cerr << idle_note(*input->evaluation, settings->detect.abandoned_after,

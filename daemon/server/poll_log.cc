@@ -8,8 +8,8 @@
 
 #include "base/log.h"
 #include "base/units.h"
-#include "collect/one_line.h"
 #include "daemon/monitor/access_text.h"
+#include "formats/text/escape.h"
 
 namespace tidemark::daemon {
 
@@ -59,7 +59,7 @@ void PollLog::log_problems(const collect::Problems& problems) {
   std::erase_if(problems_, [&](const auto& key) {
     if (problems.contains(key)) return false;
     log::info("poll", fmt::format("Request recovered. cluster={} request=\"{} {}\"", cluster_,
-                                  collect::one_line(key.server), key.kind()));
+                                  formats::one_line(key.server), key.kind()));
     return true;
   });
 }
@@ -72,7 +72,7 @@ void PollLog::log_access(const PollResult& result) {
   const auto& not_seen = result.snapshot->not_seen;
   // The sentences contain counts, so log them only when a kind of gap is added.
   if (std::exchange(gaps_, not_seen.size()) < not_seen.size()) {
-    for (const auto& gap : not_seen) log::warning("poll", collect::one_line(gap) + " cluster=" + cluster_);
+    for (const auto& gap : not_seen) log::warning("poll", formats::one_line(gap) + " cluster=" + cluster_);
   }
   if (const auto warning = version_warning(result.snapshot->version); warning && !std::exchange(version_logged_, true))
     log::warning("poll", *warning + " cluster=" + cluster_);

@@ -31,7 +31,13 @@ std::string yaml_string(std::string_view text) {
 }
 
 std::string markdown_text(std::string_view text) {
-  return with_backslashes(formats::escape_name(text), "\\`*_[]<>&~|#$");
+  auto out = with_backslashes(formats::escape_name(text), "\\`*_[]<>&~|#$");
+  // Issue trackers turn URLs into links, and notify @names even after a backslash. They leave code spans alone.
+  for (const std::string start : {"@", "http://", "https://", "ftp://", "www."}) {
+    for (auto at = out.find(start); at != std::string::npos; at = out.find(start, at + start.size() + 2))
+      out.replace(at, start.size(), '`' + start + '`');
+  }
+  return out;
 }
 
 std::optional<std::int64_t> oldest_backlog_seconds(const PlannedRemoval& removal) {

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "async/offload.h"
-#include "collect/one_line.h"
+#include "formats/text/escape.h"
 #include "pulsar/broker_stats_reader.h"
 #include "pulsar/cluster_responses.h"
 #include "pulsar/internal_stats.h"
@@ -418,7 +418,7 @@ void Poller::report(const Request& request, const std::optional<Error>& error, s
   const bool unreachable =
       error->code() == Errc::kNetwork || error->code() == Errc::kTls || error->code() == Errc::kConfig;
   new_problems_.try_emplace({request.name, unreachable ? std::nullopt : std::optional(request.endpoint)},
-                            one_line(error->text()));
+                            formats::one_line(error->text()));
 }
 
 // Updates problems() after a poll: adds new request errors and clears those of requests that now succeed. Also drops

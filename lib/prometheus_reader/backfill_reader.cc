@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "base/units.h"
-#include "collect/one_line.h"
+#include "formats/text/escape.h"
 #include "prometheus_reader/trend_queries.h"
 
 namespace tidemark::prometheus_reader {
@@ -86,7 +86,7 @@ boost::asio::awaitable<Result<void>> BackfillReader::find_labels(std::string clu
       if (!result) co_return result.error();
       if (result->empty()) continue;
       auto labels = complete_labels(candidate, *result);
-      if (!labels) co_return Error(Errc::kConfig, collect::one_line(labels.error().text())).at(client_.base_url());
+      if (!labels) co_return Error(Errc::kConfig, formats::one_line(labels.error().text())).at(client_.base_url());
       labels_ = std::move(*labels);
       break;
     }

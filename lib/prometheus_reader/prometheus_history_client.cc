@@ -6,7 +6,7 @@
 #include <chrono>
 #include <utility>
 
-#include "collect/one_line.h"
+#include "formats/text/escape.h"
 #include "prometheus_reader/history_query.h"
 
 namespace tidemark::prometheus_reader {
@@ -17,7 +17,7 @@ namespace asio = boost::asio;
 // Response size limit, enough for about 160,000 series.
 constexpr std::size_t kMaxResponseBytes = std::size_t{64} << 20;
 
-Error on_one_line(const Error& error) { return {error.code(), collect::one_line(error.text())}; }
+Error on_one_line(const Error& error) { return {error.code(), formats::one_line(error.text())}; }
 
 Error with_hint(const Error& error) {
   if (error.code() == Errc::kTimeout) {

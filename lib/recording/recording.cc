@@ -16,6 +16,7 @@
 #include "formats/json/json_writer.h"
 #include "formats/json/member_splitter.h"
 #include "formats/json/sax_reader.h"
+#include "formats/text/escape.h"
 #include "pulsar/cluster_responses.h"
 #include "recording/scrub.h"
 
@@ -106,7 +107,7 @@ std::string RecordingWriter::body_of(const model::Exchange& exchange) {
 
 void RecordingWriter::write(const model::Exchange& exchange) {
   begin_line(exchange);
-  out_ << body_of(exchange);
+  out_ << formats::escape_json(body_of(exchange));
   if (exchange.took) out_ << R"(,"took_ms":)" << exchange.took->count();
   if (exchange.timed_out) out_ << R"(,"timed_out":true)";
   if (exchange.per_topic) out_ << R"(,"per_topic":true)";
@@ -133,7 +134,7 @@ void RecordingWriter::descend(std::span<const std::string> path) {
   while (same < open_.size() && same + 1 < path.size() && open_[same] == path[same]) ++same;
   ascend(same);
   for (std::size_t i = same; i + 1 < path.size(); ++i) {
-    out_ << (first_in_level_ ? "" : ",") << '"' << path[i] << "\":{";
+    out_ << (first_in_level_ ? "" : ",") << '"' << formats::escape_json(path[i]) << "\":{";
     open_.push_back(path[i]);
     first_in_level_ = true;
   }
@@ -150,7 +151,8 @@ void RecordingWriter::write_topic(std::span<const std::string> path, std::string
 
 void RecordingWriter::append_topic(std::span<const std::string> path, std::string_view json) {
   descend(path);
-  out_ << (first_in_level_ ? "" : ",") << '"' << path.back() << "\":" << json;
+  out_ << (first_in_level_ ? "" : ",") << '"' << formats::escape_json(path.back())
+       << "\":" << formats::escape_json(json);
   first_in_level_ = false;
 }
 

@@ -2,11 +2,12 @@
 
 #include <rapidjson/writer.h>
 
+#include <algorithm>
 #include <cmath>
 #include <utility>
 
+#include "formats/text/escape.h"
 #include "formats/text/number_text.h"
-#include "formats/text/utf8.h"
 
 namespace tidemark::formats {
 namespace {
@@ -25,14 +26,14 @@ struct JsonWriter::Impl {
   StringSink sink;
   rapidjson::Writer<StringSink> writer{sink};
 
-  // Calls `put` with `text` after replacing any invalid UTF-8.
-  template <class Put>
-  static void with_valid(std::string_view text, Put put) {
-    if (is_utf8(text)) {
-      put(text);
-    } else {
-      put(std::string_view{valid_utf8(text)});
-    }
+  // Writes a key or a string value. RapidJSON escapes only the control characters below U+0020, and keeps invalid
+  // UTF-8.
+  void write_string(std::string_view text) {
+    const auto start = sink.text.size();
+    // An empty string_view may hold a null pointer, which RapidJSON rejects.
+    writer.String(text.empty() ? "" : text.data(), static_cast<rapidjson::SizeType>(text.size()));
+    if (std::ranges::any_of(text, [](unsigned char c) { return c > '~'; }))
+      sink.text.replace(start, std::string::npos, escape_json(std::string_view(sink.text).substr(start)));
   }
 };
 
@@ -46,22 +47,9 @@ void JsonWriter::end_object() { impl_->writer.EndObject(); }
 void JsonWriter::begin_array() { impl_->writer.StartArray(); }
 void JsonWriter::end_array() { impl_->writer.EndArray(); }
 
-void JsonWriter::key(std::string_view name) {
-  Impl::with_valid(name, [this](std::string_view text) {
-    impl_->writer.Key(text.data(), static_cast<rapidjson::SizeType>(text.size()));
-  });
-}
-
+void JsonWriter::key(std::string_view name) { impl_->write_string(name); }
 void JsonWriter::null() { impl_->writer.Null(); }
-
-void JsonWriter::value(std::string_view text) {
-  // An empty string_view may hold a null pointer, which RapidJSON rejects.
-  if (text.empty()) text = "";
-  Impl::with_valid(text, [this](std::string_view valid) {
-    impl_->writer.String(valid.data(), static_cast<rapidjson::SizeType>(valid.size()));
-  });
-}
-
+void JsonWriter::value(std::string_view text) { impl_->write_string(text); }
 void JsonWriter::value(bool flag) { impl_->writer.Bool(flag); }
 void JsonWriter::value(std::int64_t number) { impl_->writer.Int64(number); }
 

@@ -1,6 +1,6 @@
 #pragma once
 // Streaming writer for compact JSON. Invalid UTF-8 is replaced with U+FFFD, and NaN and infinity are written as null.
-// Doubles use the shortest form that round-trips. Not thread-safe.
+// Unprintable characters are escaped. Doubles use the shortest form that round-trips. Not thread-safe.
 
 #include <cstddef>
 #include <cstdint>

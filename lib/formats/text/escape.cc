@@ -84,21 +84,38 @@ void append_unescaped(std::string& out, std::string_view& escape) {
   escape.remove_prefix(1 + digits);
 }
 
-}  // namespace
+void append_json_escaped(std::string& out, char32_t value) {
+  const auto number = static_cast<std::uint32_t>(value);
+  // JSON writes code points above U+FFFF as a UTF-16 surrogate pair.
+  out += number <= 0xFFFF ? fmt::format("\\u{:04x}", number)
+                          : fmt::format("\\u{:04x}\\u{:04x}", 0xD7C0 + (number >> 10), 0xDC00 + (number & 0x3FF));
+}
 
-std::string escape_unprintable(std::string_view text) {
+std::string escape_hidden(std::string_view text, std::u32string_view kept, void (*escape)(std::string&, char32_t)) {
+  if (std::ranges::all_of(text, [](char c) { return c >= ' ' && c <= '~'; })) return std::string(text);
   std::string out;
   out.reserve(text.size());
   while (!text.empty()) {
     const auto point = first_code_point(text);
-    if (is_hidden(point.value)) {
-      append_escaped(out, point.value);
+    if (is_hidden(point.value) && kept.find(point.value) == std::u32string_view::npos) {
+      escape(out, point.value);
     } else {
       append_utf8(out, point.value);
     }
     text.remove_prefix(point.bytes);
   }
   return out;
+}
+
+}  // namespace
+
+std::string escape_unprintable(std::string_view text) { return escape_hidden(text, U"", append_escaped); }
+std::string escape_lines(std::string_view text) { return escape_hidden(text, U"\n\t", append_escaped); }
+std::string escape_json(std::string_view json) { return escape_hidden(json, U"\n\t\r", append_json_escaped); }
+
+std::string one_line(std::string_view text) {
+  constexpr std::size_t kMaxBytes = 1000;
+  return escape_unprintable(text.substr(0, kMaxBytes)) + (text.size() > kMaxBytes ? "..." : "");
 }
 
 std::string escape_name(std::string_view name) {

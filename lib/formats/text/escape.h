@@ -10,6 +10,13 @@ namespace tidemark::formats {
 // unchanged. The result is valid UTF-8.
 std::string escape_unprintable(std::string_view text);
 
+// Like escape_unprintable(), but truncates to 1,000 bytes first. Use it to log text from a remote server.
+std::string one_line(std::string_view text);
+// Like escape_unprintable(), but keeps line feeds and tabs.
+std::string escape_lines(std::string_view text);
+// Like escape_lines() for JSON text. It uses JSON's escapes, so valid JSON keeps its value.
+std::string escape_json(std::string_view json);
+
 // Like escape_unprintable(), but reversible: backslashes and invalid UTF-8 bytes are escaped too.
 std::string escape_name(std::string_view name);
 // Restores the original name from the escaped text that escape_name() produced.

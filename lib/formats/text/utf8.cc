@@ -27,17 +27,6 @@ bool is_utf8(std::string_view text) {
   return true;
 }
 
-std::string valid_utf8(std::string_view text) {
-  std::string out;
-  out.reserve(text.size());
-  while (!text.empty()) {
-    const auto point = first_code_point(text);
-    append_utf8(out, point.value);
-    text.remove_prefix(point.bytes);
-  }
-  return out;
-}
-
 void append_utf8(std::string& out, char32_t value) {
   std::array<char, 4> bytes{};
   const auto size =

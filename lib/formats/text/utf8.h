@@ -20,9 +20,6 @@ CodePoint first_code_point(std::string_view text);
 
 bool is_utf8(std::string_view text);
 
-// Returns `text` with every invalid byte replaced by U+FFFD.
-std::string valid_utf8(std::string_view text);
-
 void append_utf8(std::string& out, char32_t value);
 
 // Returns the terminal columns of a code point: 2 if it is wide, 0 for combining and control characters, otherwise 1.

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "detect/cursor/verdict.h"
-#include "formats/text/utf8.h"
+#include "formats/text/escape.h"
 
 namespace tidemark::report {
 namespace {
@@ -96,15 +96,9 @@ bool could_be_formula(char first) {
 
 std::string csv_text(std::string_view text) {
   std::string field;
-  for (const char c : formats::valid_utf8(text)) {
-    if (c == '\0') {
-      field += "\xEF\xBF\xBD";
-    } else {
-      field.append(c == '"' ? 2 : 1, c);
-    }
-  }
-  if (!field.empty() && could_be_formula(text.front())) field.insert(0, 1, '\'');
-  const bool quoted = field.find_first_of(",\"\r\n") != std::string::npos ||
+  for (const char c : formats::escape_lines(text)) field.append(c == '"' ? 2 : 1, c);
+  if (!field.empty() && could_be_formula(field.front())) field.insert(0, 1, '\'');
+  const bool quoted = field.find_first_of(",\"\n") != std::string::npos ||
                       (!field.empty() && (field.front() == ' ' || field.back() == ' '));
   return quoted ? '"' + field + '"' : field;
 }

@@ -14,8 +14,8 @@ namespace tidemark::report {
 std::string csv_header();
 void write_csv_rows(std::ostream& out, const results::Evaluation& evaluation);
 
-// Escapes untrusted text as a CSV field. Text that starts with = + - @ ' or a control character gets a leading
-// apostrophe, so that spreadsheets do not run it as a formula. NUL and invalid UTF-8 become U+FFFD.
+// Escapes untrusted text as a CSV field, with formats::escape_lines(). Text that starts with = + - @ ', a tab or a line
+// feed gets a leading apostrophe, so that spreadsheets do not run it as a formula.
 std::string csv_text(std::string_view text);
 
 }  // namespace tidemark::report

@@ -105,8 +105,9 @@ def test_metrics_pass_promtool_lint(render):
 
 
 def unescape(field):
-    """Removes the apostrophe that protects a CSV field against formula injection."""
-    return field[1:] if field.startswith("'") else field
+    """Removes the apostrophe that protects a CSV field against formula injection, and the sample's two escapes."""
+    assert "\x1b" not in field and "\u202e" not in field
+    return field.removeprefix("'").replace(r"\x1b", "\x1b").replace(r"\u202e", "\u202e")
 
 
 def text(value):

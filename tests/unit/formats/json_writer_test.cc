@@ -80,6 +80,11 @@ TEST_CASE("strings round-trip through a JSON parser") {
   }
 }
 
+TEST_CASE("unprintable characters are escaped") {
+  // DEL, the one-character CSI, a right-to-left override and a tag character.
+  CHECK(written("\x7f\xC2\x9B\xE2\x80\xAE\xF3\xA0\x81\x81") == R"("\u007f\u009b\u202e\udb40\udc41")");
+}
+
 TEST_CASE("invalid UTF-8 is replaced") {
   CHECK(written("a\xFF"
                 "b") ==

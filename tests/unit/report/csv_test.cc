@@ -33,7 +33,7 @@ TEST_CASE("CSV fields are quoted and protected against formula injection") {
       {"a,b", "\"a,b\""},
       {"say \"hi\"", "\"say \"\"hi\"\"\""},
       {"two\nlines", "\"two\nlines\""},
-      {"two\r\nlines", "\"two\r\nlines\""},
+      {"two\r\nlines", "\"two\\r\nlines\""},
       {"blau\xC3\xBC", "blau\xC3\xBC"},
       {" blank", "\" blank\""},
       {"=1+1", "'=1+1"},
@@ -44,9 +44,8 @@ TEST_CASE("CSV fields are quoted and protected against formula injection") {
       {"'quoted", "''quoted"},
       {"=a,\"b\"", "\"'=a,\"\"b\"\"\""},
       {"a=b", "a=b"},
-      {std::string("a\0b", 3),
-       "a\xEF\xBF\xBD"
-       "b"},
+      {std::string("a\0b", 3), "a\\x00b"},
+      {"\x1b]52;c;\x07", "\\x1b]52;c;\\x07"},
       {"bad\xFF", "bad\xEF\xBF\xBD"},
   };
   for (const auto& row : rows) {
