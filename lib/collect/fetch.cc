@@ -32,7 +32,7 @@ std::string url_without_query(const urls::Origin& origin, const inventory::Reque
 
 Error with_size_advice(const inventory::Request& request, const Error& error) {
   if (error.code() != Errc::kTooLarge || inventory::is_streamed(request.endpoint)) return error;
-  auto text = error.text() + "; raise poll.max_response_bytes if this size is expected";
+  auto text = error.text() + "; raise poll.max_response_bytes or memory.max_bytes if this size is expected";
   if (request.target == model::Target::kBookie) {
     text += ". This may not be a bookie: check clusters[].bookies.metrics_port or clusters[].bookies.urls";
   }

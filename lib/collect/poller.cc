@@ -134,10 +134,7 @@ void Poller::apply_access_mode() {
 asio::awaitable<void> Poller::send_preloads(Request next) {
   const auto requests = inventory_.scheduler().preloads_before(next);
   for (const auto& request : requests) {
-    std::string body;
-    auto sink = append_to(body);
-    auto outcome = co_await fetch(request, std::move(sink));
-    outcome.exchange.body = std::move(body);
+    const auto outcome = co_await fetch_buffered(request);
     inventory_.ingest_preload(outcome.exchange, request);
     if (!inventory_.scheduler().should_send(next)) report(request, outcome.error);
   }
@@ -317,14 +314,33 @@ asio::awaitable<Poller::Outcome> Poller::fetch_once(Request request, http::BodyS
   co_return outcome;
 }
 
+// Concurrent responses share MemoryBudget::max_buffer_bytes(). Small ones never fail because of the others.
+asio::awaitable<Poller::Outcome> Poller::fetch_buffered(Request request) {
+  constexpr std::size_t kSmallBytes = std::size_t{256} << 10;
+  constexpr std::size_t kDecodedBytesPerObject = 128;
+  std::string body;
+  std::size_t bytes = 0;
+  http::BodySink sink = [&](std::string_view chunk) -> Result<void> {
+    const auto objects = request.target == model::Target::kBroker ? std::ranges::count(chunk, '{') : 0;
+    const auto added = chunk.size() + kDecodedBytesPerObject * static_cast<std::size_t>(objects);
+    bytes += added;
+    buffered_bytes_ += added;
+    if (bytes > kSmallBytes && buffered_bytes_ > inventory_.options().memory.max_buffer_bytes())
+      return Error{Errc::kTooLarge, "the response exceeds memory.max_bytes"};
+    body.append(chunk);
+    return {};
+  };
+  auto outcome = co_await fetch(request, std::move(sink));
+  buffered_bytes_ -= bytes;
+  if (outcome.exchange.status != 0) outcome.exchange.body = std::move(body);
+  co_return outcome;
+}
+
 asio::awaitable<void> Poller::send_buffered(Request request) {
   const bool may_retry = inventory_.options().single_scan && request.endpoint == Endpoint::kInternalStats;
   for (int retries = may_retry ? pulsar::kIncompleteStatsRetries : 0;; --retries) {
-    std::string body;
-    auto sink = append_to(body);
-    auto outcome = co_await fetch(request, std::move(sink));
-    auto& exchange = outcome.exchange;
-    if (exchange.status != 0) exchange.body = std::move(body);
+    const auto outcome = co_await fetch_buffered(request);
+    const auto& exchange = outcome.exchange;
     report(request, outcome.error);
     const auto ingested = inventory_.ingest(exchange, request);
     if (ingested || ingested.error().code() != Errc::kTruncated || retries == 0) {

@@ -64,7 +64,7 @@ class Poller {
  private:
   using Request = inventory::Request;
   struct Outcome {
-    // The request and its response status. The response body is not stored here, because it was passed to a callback.
+    // The request and its response status. The response body is stored only by fetch_buffered().
     model::Exchange exchange;
     std::optional<Error> error;  // a transport error or an unexpected HTTP status
   };
@@ -84,6 +84,7 @@ class Poller {
   boost::asio::awaitable<void> stream_topic_list(Request request);
   boost::asio::awaitable<void> stream_broker_stats(Request request);
   boost::asio::awaitable<Outcome> fetch(Request request, http::BodySink sink);
+  boost::asio::awaitable<Outcome> fetch_buffered(Request request);  // stores the body in Outcome::exchange
   boost::asio::awaitable<Outcome> fetch_once(Request request, http::BodySink sink);
   boost::asio::awaitable<void> wait_for_slot(AdaptiveRateLimiter* limiter);
   bool should_stop() const;
@@ -103,8 +104,9 @@ class Poller {
   Problems new_problems_;
   std::set<ProblemKey> attempted_;  // the servers and endpoints contacted in this poll
   TimeMs at_ = 0;
-  std::int64_t started_ms_ = 0;   // start of the poll on the steady clock
-  std::int64_t deadline_ms_ = 0;  // end of the time budget on the steady clock
+  std::int64_t started_ms_ = 0;     // start of the poll on the steady clock
+  std::int64_t deadline_ms_ = 0;    // end of the time budget on the steady clock
+  std::size_t buffered_bytes_ = 0;  // estimated memory of the responses that fetch_buffered() is receiving
   bool stopped_ = false;
   ThreadChecker io_thread_;
 };

@@ -35,6 +35,16 @@ struct ClusterState {
     return (options.single_scan || options.replay) && !access.is_per_topic() && brokers.lacks_only_empty_stats();
   }
 
+  // Reserves `bytes` for storing the response of `endpoint` about `subject`, in place of its previous response.
+  // `subject` is a topic, namespace or tenant, or empty for the cluster. Fails with kTooLarge if they do not fit.
+  Result<void> reserve_response(pulsar::Endpoint endpoint, const std::string& subject, std::size_t bytes) {
+    if (bytes == 0 && !reserved_bytes.contains({subject, endpoint})) return {};
+    auto& reserved = reserved_bytes[{subject, endpoint}];
+    if (bytes > unreserved_bytes + reserved) return Error{Errc::kTooLarge, "the response exceeds memory.max_bytes"};
+    unreserved_bytes = unreserved_bytes + std::exchange(reserved, bytes) - bytes;
+    return {};
+  }
+
   const Options options;
   Topology topology{options};
   TopicCache topics{options, topology};
@@ -49,6 +59,8 @@ struct ClusterState {
   Bookies bookies;
   ListCheck list_check;
   TopicPolicyCache topic_policies;
+  std::map<std::pair<std::string, pulsar::Endpoint>, std::size_t> reserved_bytes;  // see reserve_response()
+  std::size_t unreserved_bytes = options.memory.max_large_response_bytes();
   // The default subscription names of registered functions and sinks, by the request path that listed them.
   std::map<std::string, std::vector<std::string>> function_subscriptions;
   // The topics in this poll's broker stats that have an unknown kind of name, counted by namespace, and one of them.

@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "base/log.h"
+#include "formats/text/escape.h"
 #include "inventory/ledgers/ledger_audit.h"
 #include "inventory/snapshot_builder.h"
 #include "pulsar/broker_stats_reader.h"
@@ -54,8 +55,29 @@ Result<void> ingest_buffered_topic_list(Inventory& inventory, const model::Excha
   return result;
 }
 
+// Estimates from its JSON how much memory a topology response takes, including what is kept for each listed name.
+std::size_t bytes_of_topology(Endpoint endpoint, std::string_view body) {
+  const auto strings = static_cast<std::size_t>(std::ranges::count(body, '"')) / 2;
+  if (endpoint == Endpoint::kBrokers || endpoint == Endpoint::kBookies) return 8 * body.size() + 16384 * strings;
+  if (endpoint == Endpoint::kTenants || endpoint == Endpoint::kNamespaces) return 8 * body.size() + 1024 * strings;
+  // Policies of the usual size consist mostly of members that are not stored.
+  const std::size_t unused = endpoint == Endpoint::kPolicies ? 32768 : 0;
+  return std::max(3 * body.size() + 128 * strings, unused) - unused;
+}
+
+// Cluster, broker and bookie names appear in every kind of output. Pulsar allows only short, printable ones.
+bool is_server_name(const std::string& name) { return name.size() <= 300 && formats::escape_unprintable(name) == name; }
+
+Result<std::vector<std::string>> checked(Result<std::vector<std::string>> names) {
+  if (!names || std::ranges::all_of(*names, is_server_name)) return names;
+  return Error{Errc::kMalformed, "a listed name is too long or has unprintable characters"};
+}
+
 Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchange, const pulsar::Route& route) {
   if (exchange.status != 200) return {};
+  const auto bytes = bytes_of_topology(route.endpoint, exchange.body);
+  const auto& subject = route.ns.empty() ? route.tenant : route.ns;
+  if (auto fits = state.reserve_response(route.endpoint, subject, bytes); !fits) return fits;
   auto& topology = state.topology;
   const auto with_names = [&](auto use) { return if_decoded(pulsar::decode_string_list(exchange.body), use); };
   switch (route.endpoint) {
@@ -66,19 +88,26 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
       return {};
     }
     case Endpoint::kClusters:
-      return with_names([&](const auto& names) { topology.ingest_clusters(names); });
+      return if_decoded(checked(pulsar::decode_string_list(exchange.body)),
+                        [&](const auto& names) { topology.ingest_clusters(names); });
     case Endpoint::kBrokers:
-      return with_names([&](auto names) { topology.ingest_brokers(std::move(names)); });
+      return if_decoded(checked(pulsar::decode_string_list(exchange.body)),
+                        [&](auto names) { topology.ingest_brokers(std::move(names)); });
     case Endpoint::kTenants:
       return with_names([&](auto names) { topology.ingest_tenants(std::move(names)); });
     case Endpoint::kNamespaces:
       return with_names([&](auto names) { topology.ingest_namespaces(route.tenant, std::move(names)); });
     case Endpoint::kPartitionedTopics:
       return with_names([&](const auto& names) { state.list_check.ingest_partitioned(route.ns, names, state.now); });
+    case Endpoint::kFunctions:
+      return with_names([&](auto names) {
+        for (auto& name : names) name.insert(0, route.ns + "/");
+        state.function_subscriptions[exchange.path] = std::move(names);
+      });
     case Endpoint::kScalableTopics:
       return state.scalable.ingest(exchange, route);
     case Endpoint::kBookies:
-      return if_decoded(pulsar::decode_bookies(exchange.body), [&](auto names) {
+      return if_decoded(checked(pulsar::decode_bookies(exchange.body)), [&](auto names) {
         state.bookies.expect(names);
         topology.ingest_bookies(std::move(names));
       });
@@ -89,6 +118,7 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
       });
     case Endpoint::kRuntimeConfiguration:
       return if_decoded(pulsar::decode_runtime_configuration(exchange.body), [&](auto defaults) {
+        if (!is_server_name(defaults.cluster)) defaults.cluster.clear();
         if (defaults.cursor_names != topology.defaults().cursor_names) {
           // A different replicator prefix can reveal shadow replicators in the stored internalStats.
           for (auto* entry : state.topics.entries())
@@ -117,13 +147,19 @@ Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& 
   return exchange.status == 200 ? if_decoded(pulsar::decode_partitions(exchange.body), record) : Result<void>{};
 }
 
-// Drops the state of brokers and namespaces that are no longer part of the cluster.
+// Drops the state of brokers, namespaces and topics that are no longer part of the cluster.
 void drop_unlisted(ClusterState& state) {
   const auto& listed = state.topology.brokers();
   state.brokers.retain(listed);
   state.clocks.retain([&](const auto& id) { return id == state.options.seed || std::ranges::count(listed, id) > 0; });
   state.namespace_loads.retain([&](const auto& ns) { return state.topology.lists(ns); });
   state.list_check.retain([&](const auto& ns) { return state.topology.lists(ns); });
+  std::erase_if(state.reserved_bytes, [&](const auto& item) {
+    const auto& subject = item.first.first;
+    const bool gone = !subject.empty() && state.topics.find(subject) == nullptr && !state.topology.knows(subject);
+    if (gone) state.unreserved_bytes += item.second;
+    return gone;
+  });
 }
 
 }  // namespace
@@ -216,11 +252,7 @@ Result<void> Inventory::ingest(const model::Exchange& exchange, const pulsar::Ro
     case Endpoint::kPartitions:
       return ingest_partition_count(state_, exchange, route);
     case Endpoint::kFunctions:
-      if (exchange.status != 200) return {};
-      return if_decoded(pulsar::decode_string_list(exchange.body), [&](auto names) {
-        for (auto& name : names) name.insert(0, route.ns + "/");
-        state_.function_subscriptions[exchange.path] = std::move(names);
-      });
+      return ingest_topology(state_, exchange, route);
     case Endpoint::kSchemaMetadata:
       return state_.ledger_scan.ingest_schema(route.topic, exchange);
     case Endpoint::kSegmentLayout:
@@ -248,8 +280,9 @@ void Inventory::end_broker_stats(const model::Exchange& exchange, const std::opt
 }
 
 void Inventory::ingest_listed_topic(const std::string& topic) {
-  state_.namespace_loads.on_listed(topic);
   auto* entry = state_.topics.admit(topic, TopicCache::Source::kTopicList);
+  // A topic filter excludes __change_events, which is still needed. Other rejected topics must not use memory.
+  if (entry != nullptr || !options().filter.topic.empty()) state_.namespace_loads.on_listed(topic);
   if (entry != nullptr && std::exchange(entry->listed_ms, state_.now) == 0) entry->changed = true;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 
 namespace tidemark::inventory {
 
@@ -18,11 +19,19 @@ class MemoryBudget {
   MemoryBudget(std::size_t process_bytes, std::size_t clusters)
       : bytes_((process_bytes - std::min(process_bytes, kBaseBytes)) / std::max<std::size_t>(1, clusters)) {}
 
+  // How many objects a topic or subscription counts as. Several copies of each name exist.
+  static std::size_t objects_of(const std::string& name) { return 1 + name.size() / 128; }
+
   // Leaves at least a fifth of the memory for inspections and findings.
   std::size_t max_objects() const { return bytes_ == SIZE_MAX ? 5'000'000 : bytes_ / 5 * 4 / kBytesPerObject; }
   // The limits for inspected objects and for the memory of findings, given the number of monitored `objects`.
   std::size_t max_inspected_objects(std::size_t objects) const { return spare(objects) / 2 / kBytesPerInspectedObject; }
   std::size_t max_detail_bytes(std::size_t objects) const { return spare(objects) / 2 / kDetailCopies; }
+
+  // The limit for lists of names, and for responses that are much larger than usual.
+  std::size_t max_large_response_bytes() const { return kBaseBytes / 8 + bytes_ / 4; }
+  // The limit for responses that are being received, and for decoding one of them.
+  std::size_t max_buffer_bytes() const { return kBaseBytes / 2 + bytes_ / 8; }
 
   // The history is part of the fixed cost of an object, so only long names reach this limit before max_objects().
   std::size_t max_history_bytes() const { return bytes_ / 4; }

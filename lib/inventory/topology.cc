@@ -199,6 +199,12 @@ bool Topology::lists(const std::string& ns) const {
   return known != namespaces_of_.end() && known->second.contains(ns);
 }
 
+bool Topology::add_active_namespace(const std::string& ns) {
+  const bool fits = ns.size() < 256 && active_namespaces_.size() < 1000 + options_.memory.max_objects() / 64;
+  if (fits || lists(ns)) active_namespaces_.insert(ns);
+  return active_namespaces_.contains(ns);
+}
+
 void Topology::add_implicit_namespaces() {
   for (const auto& ns : active_namespaces_) {
     if (!is_v1_namespace(ns) || namespaces_.contains(ns) || lists(ns)) continue;

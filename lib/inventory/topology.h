@@ -48,7 +48,8 @@ class Topology {
   // Adds a bookie from saved state. The next bookie list replaces it.
   void restore_bookie(const std::string& name);
   // Records that a namespace has topics. A sidecar requests policies only for these namespaces.
-  void add_active_namespace(const std::string& ns) { active_namespaces_.insert(ns); }
+  // Returns false for an unlisted namespace with a very long name, or if there are too many for Options::memory.
+  bool add_active_namespace(const std::string& ns);
   // A topic with a slash in its name belongs to a three-part namespace that usually does not exist. Gives each such
   // namespace empty policies, because the broker applies its defaults there.
   void add_implicit_namespaces();
@@ -68,6 +69,10 @@ class Topology {
   const std::map<std::string, model::NamespaceView>& namespaces() const { return namespaces_; }
   // Whether the tenant's latest namespace list contains `ns`.
   bool lists(const std::string& ns) const;
+  // Whether `name` is a known tenant or namespace.
+  bool knows(const std::string& name) const {
+    return tenants_.contains(name) || lists(name) || namespaces_.contains(name);
+  }
   const model::BrokerDefaults& defaults() const { return defaults_; }
   // How often brokers refresh their broker stats (statsUpdateFrequencyInSecs).
   Duration stats_period() const { return std::chrono::seconds{defaults_.stats_period_seconds.value_or(60)}; }

@@ -5,6 +5,7 @@
 #include <xxh_x86dispatch.h>  // makes XXH3_64bits() use the widest SIMD instructions that the CPU has
 #endif
 
+#include <algorithm>
 #include <utility>
 
 #include "base/units.h"
@@ -81,13 +82,16 @@ Result<void> BrokerStatsReader::ingest(std::span<const std::string> path, std::s
   if (try_ingest_fast(path, item)) return {};
   // A topic of an unknown domain can have any statistics. Pass on its name, so that it is counted and recorded.
   const bool unknown = path.back().find("://") != std::string::npos && !model::parse_topic(path.back());
-  auto topic = content_ == BrokerStatsContent::kNames || unknown ? decode_broker_stats_name(path.back())
-                                                                 : decode_broker_stats_topic(path.back(), item);
-  if (!topic) {
+  const auto reject = [&] {
     ++rejected_;
     note_skipped(path.back());
-    return {};
-  }
+    return Result<void>{};
+  };
+  // Real statistics have long objects. Megabytes of tiny ones would take 20 times their size when decoded.
+  if (std::ranges::count(item, '{') > 20'000 + std::ssize(item) / 100) return reject();
+  auto topic = content_ == BrokerStatsContent::kNames || unknown ? decode_broker_stats_name(path.back())
+                                                                 : decode_broker_stats_topic(path.back(), item);
+  if (!topic) return reject();
   note_accepted(path, item, topic->name);
   sink_(std::move(*topic));
   return {};
@@ -120,8 +124,10 @@ void BrokerStatsReader::note_accepted(std::span<const std::string> path, std::st
 
 void BrokerStatsReader::note_skipped(std::string_view raw_name) {
   constexpr std::size_t kMaxNames = 1000;
+  constexpr std::size_t kMaxNameBytes = 1024;
   auto topic = decode_broker_stats_name(raw_name);
-  if (topic && skipped_names_.size() < kMaxNames) skipped_names_.push_back(std::move(topic->name));
+  if (topic && raw_name.size() <= kMaxNameBytes && skipped_names_.size() < kMaxNames)
+    skipped_names_.push_back(std::move(topic->name));
 }
 
 Result<void> BrokerStatsReader::finish() {

@@ -168,7 +168,8 @@ Result<void> ScalableTopics::ingest_stats(const model::Exchange& exchange, const
       route.segment, fmt::format("segment://{}/{}/-{}", route.ns,
                                  urls::percent_encode(model::parse_topic(route.topic)->local), route.segment));
   auto* entry = cache_.admit(name->second);
-  if (entry == nullptr || !cache_.reserve(*entry, stats->subscriptions.size())) return {};
+  if (entry == nullptr || !cache_.reserve(*entry, stats->subscriptions, &pulsar::BrokerStatsSubscription::name))
+    return {};
   const auto json = options_.remember_consumers ? std::string_view(exchange.body) : std::string_view();
   entry->ingest_broker_stats(std::move(*stats), entry->owner.empty() ? exchange.name : entry->owner.str(), now_,
                              Duration{0}, json);

@@ -9,6 +9,7 @@ namespace tidemark::inventory {
 
 void TopicCache::begin_poll(TimeMs now) {
   now_ = now;
+  std::erase_if(rejected_, [&](const auto& item) { return !topology_.lists(item.first); });
   for (auto& [ns, rejected] : rejected_) rejected.in_broker_stats = 0;
 }
 
@@ -23,13 +24,16 @@ TopicCacheEntry* TopicCache::admit(const std::string& topic, Source source) {
   if (!is_supported(topic) || model::is_excluded_topic(*name) || !options_.filter.matches_topic(topic)) return nullptr;
   if (name->domain == model::Domain::kSegment && !options_.scope.discovers()) return nullptr;
   if (!options_.scope.owns_namespace(name->ns)) return nullptr;
-  const std::string ns{name->ns};
-  topology_.add_active_namespace(ns);
-  if (objects() >= capacity()) {
+  std::string ns{name->ns};
+  const bool ns_fits = topology_.add_active_namespace(ns);
+  if (!ns_fits) ns.resize(ns.rfind('/'));  // A topic with a slash in its name is counted in the enclosing namespace.
+  if (!ns_fits && !topology_.lists(ns)) return nullptr;
+  if (!ns_fits || objects() + MemoryBudget::objects_of(topic) > capacity()) {
     if (source == Source::kBrokerStats) ++rejected_[ns].in_broker_stats;
     if (source == Source::kTopicList) ++rejected_[ns].in_current_list;
     return nullptr;
   }
+  topic_objects_ += MemoryBudget::objects_of(topic);
   auto& entry = entries_.add(topic);
   entry.epoch = initial_epoch_;
   entry.ns = ns;
@@ -38,8 +42,7 @@ TopicCacheEntry* TopicCache::admit(const std::string& topic, Source source) {
   return &entry;
 }
 
-bool TopicCache::reserve(TopicCacheEntry& entry, std::size_t subscriptions) {
-  const auto needed = 1 + subscriptions;
+bool TopicCache::reserve_objects(TopicCacheEntry& entry, std::size_t needed) {
   const auto total = tracked_objects_ - entry.tracked_objects + needed;
   entry.oversized = needed > entry.tracked_objects && total > capacity();
   if (entry.oversized) return false;
@@ -52,7 +55,7 @@ void TopicCache::restore(RestoredTopic topic) {
   auto* entry = admit(topic.name);
   if (entry == nullptr) return;
   entry->evaluated_here = true;
-  if (!reserve(*entry, topic.cursors.size())) return;
+  if (!reserve(*entry, topic.cursors, std::identity{})) return;
   entry->epoch = topic.epoch;
   entry->has_delayed_messages = topic.has_delayed_messages;
   topic.name.clear();  // avoids keeping a second copy of the name
@@ -108,6 +111,7 @@ void TopicCache::evict(TimeMs metadata_read_ms) {
   entries_.erase_if([&](const TopicCacheEntry& entry) {
     if (!should_evict(entry, metadata_read_ms)) return false;
     tracked_objects_ -= entry.tracked_objects;
+    topic_objects_ -= MemoryBudget::objects_of(entry.name);
     initial_epoch_ = std::max(initial_epoch_, entry.epoch + 1);
     return true;
   });

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <span>
@@ -33,9 +34,14 @@ class TopicCache {
   static bool is_supported(std::string_view topic);
   // Finds a topic in the cache or adds it. Returns nullptr if the topic is not monitored or the cache is full.
   TopicCacheEntry* admit(const std::string& topic, Source source = Source::kOther);
-  // Reserves cache capacity for a topic's subscriptions. If they do not fit, marks the topic as oversized and returns
-  // false.
-  bool reserve(TopicCacheEntry& entry, std::size_t subscriptions);
+  // Reserves cache capacity for a topic and its subscriptions, whose names `name_of` returns. If they do not fit, marks
+  // the topic as oversized and returns false.
+  bool reserve(TopicCacheEntry& entry, const auto& subscriptions, auto name_of) {
+    auto needed = MemoryBudget::objects_of(entry.name);
+    const auto repeats = entry.name.size() / 256;  // Every subscription's finding repeats the topic's name.
+    for (const auto& item : subscriptions) needed += MemoryBudget::objects_of(std::invoke(name_of, item)) + repeats;
+    return reserve_objects(entry, needed);
+  }
   void restore(RestoredTopic topic);
 
   // Ends the topic list of a namespace. Only a `complete` list proves that other topics were deleted.
@@ -55,8 +61,8 @@ class TopicCache {
   void limit_inspections();
   // The number of unhealthy topics whose inspection is deferred.
   std::int64_t deferred_inspections() const { return deferred_inspections_; }
-  // The number of topics and subscriptions.
-  std::size_t objects() const { return std::max(tracked_objects_, entries_.size()); }
+  // The number of topics and subscriptions. A long name counts as several; see MemoryBudget::objects_of().
+  std::size_t objects() const { return std::max(tracked_objects_, topic_objects_); }
 
   // Returns nullptr if the topic is not in the cache.
   TopicCacheEntry* find(std::string_view topic) const { return entries_.find(topic); }
@@ -89,6 +95,7 @@ class TopicCache {
   };
 
   std::span<TopicCacheEntry* const> with_prefix(std::string_view prefix);
+  bool reserve_objects(TopicCacheEntry& entry, std::size_t needed);
   std::size_t capacity() const { return options_.memory.max_objects(); }
   bool should_evict(const TopicCacheEntry& entry, TimeMs metadata_read_ms) const;
   bool hand_over_elapsed(TimeMs since_ms) const;
@@ -105,6 +112,7 @@ class TopicCache {
   // The number of topics and subscriptions that count toward the cache limit. Topics known only from a topic list are
   // left out, so that they do not use up the room for subscriptions.
   std::size_t tracked_objects_ = 0;
+  std::size_t topic_objects_ = 0;  // what all topics count without their subscriptions
   // The initial reload counter (`epoch`) of a newly cached topic. It exceeds that of every evicted topic, so a topic
   // that is evicted and added again counts as reloaded.
   std::uint64_t initial_epoch_ = 0;

@@ -43,6 +43,17 @@ bool has_durable_consumer(const pulsar::TopicStats& stats) {
                              [](const auto& item) { return item.durable && !item.consumers.empty(); });
 }
 
+// Reserves memory for the part of a topic's decoded `response` that exceeds the usual size.
+Result<void> reserve_excess(ClusterState& state, const TopicCacheEntry& entry, pulsar::Endpoint endpoint,
+                            const auto& response) {
+  constexpr std::size_t kUsualBytesPerObject = 512;
+  model::ByteWriter packed;
+  packed.write(response);
+  const auto bytes = packed.bytes().size();
+  const auto usual = kUsualBytesPerObject * (1 + entry.tracked_objects);
+  return state.reserve_response(endpoint, entry.name, bytes - std::min(bytes, usual));
+}
+
 }  // namespace
 
 void TopicIngester::ingest_summary(const std::string& broker, pulsar::BrokerStatsTopic&& topic, std::string_view json) {
@@ -62,7 +73,8 @@ void TopicIngester::count_if_unanalyzed(const std::string& topic) {
     return;
   const std::string ns(model::namespace_of(model::scalable_name_of(topic)));
   if (!options.scope.owns_namespace(ns)) return;
-  ++state_.unanalyzed_topics[ns];
+  // Forged names must not fill the memory, so they are counted without their namespace.
+  ++state_.unanalyzed_topics[ns.size() < 256 && state_.unanalyzed_topics.size() < 1000 ? ns : ""];
   state_.unanalyzed_example = topic;
 }
 
@@ -127,7 +139,13 @@ void TopicIngester::schedule_largest_topics() {
 void TopicIngester::apply_summary(TopicCacheEntry& entry, const std::string& broker, pulsar::BrokerStatsTopic&& topic,
                                   std::string_view json) {
   const auto now = state_.now;
-  if (!state_.topics.reserve(entry, topic.subscriptions.size())) return entry.mark_loaded(broker, now);
+  if (!state_.topics.reserve(entry, topic.subscriptions, &pulsar::BrokerStatsSubscription::name))
+    return entry.mark_loaded(broker, now);
+  // Replicators do not count as objects.
+  if (!topic.replicators.empty() && !reserve_excess(state_, entry, pulsar::Endpoint::kBrokerStats, topic.replicators)) {
+    entry.oversized = true;
+    return entry.mark_loaded(broker, now);
+  }
   const auto epoch = entry.epoch;
   const bool is_new = !entry.broker_stats.response && entry.restored.unpack().seen_ms == 0;
   const bool after_gap = is_after_gap(entry);
@@ -169,6 +187,7 @@ Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Ex
   // in one poll only adds the age of the backlog.
   if (entry.stats.at_ms != state_.now) schedule_after_inspection(entry, state_.now, intervals_);
   if (!stats) return stats.error();
+  if (auto fits = reserve_excess(state_, entry, pulsar::Endpoint::kStats, *stats); !fits) return fits;
   if (pulsar::requests_earliest_time(exchange.path)) entry.mutable_rare().backlog_age_read_ms = state_.now;
   if (state_.options.remember_consumers && has_durable_consumer(*stats)) {
     // Keep the consumers that only the broker stats list. They have just disconnected.
@@ -186,6 +205,7 @@ Result<void> TopicIngester::ingest_internal(TopicCacheEntry& entry, const model:
   auto internal = pulsar::decode_internal_stats(exchange.body);
   entry.schedule.failures = internal ? 0 : entry.schedule.failures + 1;
   if (!internal) return internal.error();
+  if (auto fits = reserve_excess(state_, entry, pulsar::Endpoint::kInternalStats, *internal); !fits) return fits;
   const bool per_topic = state_.access.is_per_topic();
   if (!per_topic) state_.brokers.count_success(exchange.name);
   entry.may_need_protection |=
@@ -213,7 +233,8 @@ Result<void> TopicIngester::ingest_info(TopicCacheEntry* entry, const model::Exc
   if (!info) return info.error();
   state_.metadata_read_ms = state_.now;
   state_.namespace_loads.on_info(route.ns, route.topic, *info);
-  if (entry == nullptr || !state_.topics.reserve(*entry, info->cursors.size())) return {};
+  if (entry == nullptr || !state_.topics.reserve(*entry, info->cursors, &pulsar::InfoCursor::name)) return {};
+  if (auto fits = reserve_excess(state_, *entry, route.endpoint, *info); !fits) return fits;
   if (state_.access.is_per_topic()) update_load_hint(*entry, *info);
   entry->ingest_info(std::move(*info), state_.now);
   return {};

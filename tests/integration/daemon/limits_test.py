@@ -23,11 +23,13 @@ class Limits(unittest.TestCase):
         return [cursor for cursor in daemon.findings()["cursors"] if cursor["cursor"].startswith(prefix)]
 
     def test_full_history_does_not_track_new_cursors(self):
-        with Daemon(self.broker.url, **SMALLEST) as daemon:
+        with Daemon(self.broker.url, poll__remember_consumers="false", **SMALLEST) as daemon:
             before = next(cursor for cursor in daemon.wait_states(gone="abandoned")["cursors"] if cursor["cursor"] == "gone")
             for limit in ("cursors", "topics", "series"):
                 self.assertEqual(daemon.total("tidemark_history_untracked", kind=limit), 0)
-            self.broker.topics = default_topics() + [flood("many", 600, length=800)]
+            # Topics take more history than subscriptions, so together they fill it before the limit on objects.
+            healthy = [Topic(f"healthy-{i}-".ljust(100, "x"), Subscription("x" * 120, consumers=1)) for i in range(600)]
+            self.broker.topics = default_topics() + healthy + [flood("many", 600, length=120)]
             daemon.wait_total(100, "tidemark_history_untracked", kind="cursors")
             daemon.wait_polls(3)
             self.assertLess(daemon.total("tidemark_history_bytes"), HISTORY_BYTES * 1.5)
