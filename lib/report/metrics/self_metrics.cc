@@ -35,19 +35,13 @@ Labels endpoint_labels(const std::string& cluster, const std::string& endpoint) 
   return {{"pulsar_cluster", formats::escape_name(cluster)}, {"endpoint", formats::escape_name(endpoint)}};
 }
 
-void add_process_metric(std::vector<prometheus::MetricFamily>& families, const char* name, const char* help,
-                        MetricType type, std::optional<double> value) {
-  if (!value) return;
-  prometheus::ClientMetric metric;
-  metric.gauge.value = *value;
-  metric.counter.value = *value;
-  families.push_back({name, help, type, {metric}});
-}
-
 void add_process_metrics(std::vector<prometheus::MetricFamily>& families) {
   const auto stats = read_process_stats();
   const auto add = [&families](const char* name, const char* help, MetricType type, std::optional<double> value) {
-    add_process_metric(families, name, help, type, value);
+    if (!value) return;
+    prometheus::ClientMetric metric;
+    metric.gauge.value = metric.counter.value = *value;
+    families.push_back({name, help, type, {metric}});
   };
   add("process_cpu_seconds_total", "User and system CPU time used.", MetricType::Counter, stats.cpu_seconds);
   add("process_resident_memory_bytes", "Resident memory.", MetricType::Gauge, stats.resident_bytes);
@@ -92,8 +86,17 @@ struct SelfMetrics::Impl {
   Family<Gauge>& reload_success = family(registry, prometheus::BuildGauge(), "tidemark_config_reload_success",
                                          "1 if the last configuration load succeeded, 0 if it failed.");
 
+  // rate() misses the first error of a counter that appears only with that error.
+  void start_decode_errors(Labels labels) {
+    for (const auto reason : {Errc::kMalformed, Errc::kTruncated, Errc::kTooLarge}) {
+      labels["reason"] = name_of(reason);
+      decode_errors.Add(labels);
+    }
+  }
+
   void count_request(const std::string& cluster, const std::string& endpoint, std::string code, Duration duration) {
     auto labels = endpoint_labels(cluster, endpoint);
+    if (!request_duration.Has(labels)) start_decode_errors(labels);
     request_duration.Add(labels, kRequestBounds).Observe(to_seconds(duration));
     labels.emplace("code", std::move(code));
     requests.Add(labels).Increment();
@@ -111,6 +114,7 @@ SelfMetrics::~SelfMetrics() = default;
 void SelfMetrics::add_cluster(const std::string& cluster) {
   const auto labels = cluster_labels(cluster);
   impl_->up.Add(labels);
+  impl_->state_errors.Add(labels);
   impl_->poll_duration.Add(labels, kPollBounds);
 }
 
@@ -169,9 +173,7 @@ void SelfMetrics::history_used(const std::string& cluster, const HistoryUsage& u
 }
 
 void SelfMetrics::state_written(const std::string& cluster, TimeMs now) {
-  const auto labels = cluster_labels(cluster);
-  impl_->state_time.Add(labels).Set(to_seconds(now));
-  impl_->state_errors.Add(labels);
+  impl_->state_time.Add(cluster_labels(cluster)).Set(to_seconds(now));
 }
 
 void SelfMetrics::state_failed(const std::string& cluster) {
