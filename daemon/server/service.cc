@@ -26,9 +26,7 @@ constexpr Duration kWebConfigCheckInterval{1000};
 // Serves only the health endpoints, because Kubernetes probes cannot use client certificates or Secrets.
 http::ServerResponse respond_to_probe(const RouteContext& routes, const http::ServerRequest& request) {
   if (request.path == "/-/healthy" || request.path == "/-/ready") return respond(routes, request);
-  http::ServerResponse response;
-  response.status = 404;
-  return response;
+  return http::text_response(404, "Not found. This port serves only /-/healthy and /-/ready.");
 }
 
 }  // namespace
@@ -85,6 +83,7 @@ Result<void> Service::listen() {
   const auto [host, port] = urls::parse_host_port(initial_settings_.listen).value();
   RouteContext routes{context_.cache, context_.metrics, {}};
   if (context_.options.enable_http_reload) routes.reload = [this] { reloader_.reload(); };
+  routes.local_only = !web_config_ && (host.starts_with("127.") || host == "::1");
   http::ServerLimits limits;
   limits.workers = api_worker_.get_executor();
   const auto handler = [routes](const http::ServerRequest& request) { return respond(routes, request); };
@@ -94,8 +93,9 @@ Result<void> Service::listen() {
   if (web_config_) server_->set_policy(web_config_->policy());
   if (!web.probe_listen.empty()) {
     const auto address = urls::parse_host_port(web.probe_listen).value();
+    // Both servers together must leave file descriptors for polling. A common limit is 1,024.
     auto probes = http::Server::listen(context_.io, address.host, address.port.value(),
-                                       std::bind_front(respond_to_probe, routes));
+                                       std::bind_front(respond_to_probe, routes), {.connections = 64});
     if (!probes) return probes.error().at("web.probe_listen");
     probe_server_ = std::move(*probes);
     log::info("serve", fmt::format("Health probes enabled. port={}", probe_server_->port()));

@@ -1,6 +1,6 @@
 #pragma once
-// The endpoints of /api/v1/. docs/reference/openapi.yaml specifies them. They run on the API thread and read only
-// immutable poll results.
+// The endpoints of /api/v1/. docs/reference/openapi.yaml specifies them. They read only immutable poll results.
+// All but get_status() run on the API thread.
 
 #include <cstddef>
 #include <span>

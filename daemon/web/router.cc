@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <utility>
 
 #include "daemon/web/endpoints.h"
@@ -43,13 +44,17 @@ http::ServerResponse with_security_headers(http::ServerResponse response) {
 }
 
 std::optional<http::ServerResponse> ui_file(std::string_view name) {
-  const auto files = ui_files();
-  const auto file = std::ranges::find(files, name, &UiFile::name);
-  if (file == files.end()) return std::nullopt;
-  http::ServerResponse response;
-  response.content_type = file->content_type;
-  response.body = std::make_shared<const std::string>(file->content);
-  return with_security_headers(std::move(response));
+  // All responses share one copy of each file.
+  static const auto responses = [] {
+    std::map<std::string_view, http::ServerResponse> by_name;
+    for (const auto& file : ui_files()) {
+      by_name[file.name].content_type = file.content_type;
+      by_name[file.name].body = std::make_shared<const std::string>(file.content);
+    }
+    return by_name;
+  }();
+  const auto found = responses.find(name);
+  return found == responses.end() ? std::nullopt : std::optional(with_security_headers(found->second));
 }
 
 // What a request may read after it has left the I/O thread.
@@ -101,15 +106,20 @@ std::optional<http::ServerResponse> route(const PageCache& cache, const http::Se
   if (path == "/") return ui_file("index.html");
   if (path.starts_with(kUiFolder)) return ui_file(path.substr(kUiFolder.size()));
   const auto* endpoint = std::ranges::find(kEndpoints, path, &Endpoint::path);
-  if (endpoint == kEndpoints.end() && path != "/api/v1/status") return std::nullopt;
-  http::ServerResponse response;
-  response.make_response = [endpoint, clusters = Clusters{cache.pages(), cache.pending_clusters()},
-                            encoded = request.query, now = cache.clock().now()] {
-    Query query(encoded);
-    if (endpoint != kEndpoints.end()) return with_security_headers(respond_for_cluster(*endpoint, clusters, query));
-    const auto error = query.error();
+  const Clusters clusters{cache.pages(), cache.pending_clusters()};
+  // The status is cheap, and must not wait in the API thread's queue.
+  if (path == "/api/v1/status") {
+    const auto error = Query(request.query).error();
     return with_security_headers(error ? error_response(400, *error)
-                                       : get_status(clusters.polled(), clusters.pending, now));
+                                       : get_status(clusters.polled(), clusters.pending, cache.clock().now()));
+  }
+  if (endpoint == kEndpoints.end()) return std::nullopt;
+  http::ServerResponse response;
+  response.make_response = [endpoint, clusters, encoded = request.query] {
+    Query query(encoded);
+    auto made = respond_for_cluster(*endpoint, clusters, query);
+    if (made.next_piece) made.data_version = clusters.pages->version;
+    return with_security_headers(std::move(made));
   };
   return response;
 }

@@ -42,6 +42,7 @@ HEADERS = {
     "re2/": {"base"},
     "yaml-cpp/": {"settings", "http", "cleanup"},
     "crypt.h": {"http"},
+    "netinet/": {"http"},
     "rapidjson/": {"formats"},
     "utf8proc.h": {"formats"},
     "prometheus/": {"report"},

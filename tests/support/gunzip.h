@@ -8,7 +8,10 @@
 
 namespace tidemark::formats {
 
-inline std::string gzip(std::string_view text) { return GzipPrefix(text).with_suffix(""); }
+inline std::string gzip(std::string_view text) {
+  const GzipPrefix prefix(text);
+  return prefix.start() + prefix.finish("");
+}
 
 // Decompresses a complete gzip stream. Returns kMalformed, kTruncated, or kTooLarge if the output exceeds `max_bytes`.
 inline Result<std::string> gunzip(std::string_view bytes, std::size_t max_bytes) {

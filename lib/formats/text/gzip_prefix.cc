@@ -39,10 +39,10 @@ GzipPrefix::GzipPrefix(std::string_view prefix) : stream_(new_deflate_stream()) 
   compressed_ = deflate_text(*stream_, prefix, Z_SYNC_FLUSH);
 }
 
-std::string GzipPrefix::with_suffix(std::string_view suffix) const {
+std::string GzipPrefix::finish(std::string_view suffix) const {
   const auto copy = new_deflate_stream();
   if (deflateCopy(copy.get(), stream_.get()) != Z_OK) throw std::bad_alloc();
-  return compressed_ + deflate_text(*copy, suffix, Z_FINISH);
+  return deflate_text(*copy, suffix, Z_FINISH);
 }
 
 }  // namespace tidemark::formats

@@ -14,11 +14,13 @@ class GzipPrefix {
  public:
   explicit GzipPrefix(std::string_view prefix = {});
 
-  // Returns prefix + suffix as a single gzip member. Some clients, including curl, reject concatenated members.
-  std::string with_suffix(std::string_view suffix) const;
+  // start() + finish(suffix) is the prefix and the suffix as a single gzip member. Some clients, including curl, reject
+  // concatenated members.
+  const std::string& start() const { return compressed_; }
+  std::string finish(std::string_view suffix) const;
 
  private:
-  // zlib's state after compressing the prefix text. with_suffix() continues from a copy of it.
+  // zlib's state after compressing the prefix text. finish() continues from a copy of it.
   std::shared_ptr<z_stream_s> stream_;
   std::string compressed_;
 };

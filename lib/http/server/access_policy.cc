@@ -1,10 +1,9 @@
 #include "http/server/access_policy.h"
 
 #include <algorithm>
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <utility>
 
+#include "async/offload.h"
 #include "http/server/server_tls.h"
 
 namespace tidemark::http {
@@ -12,10 +11,6 @@ namespace {
 
 // Keeps clients that guess passwords from filling all connections while they wait for bcrypt.
 constexpr int kMaxPendingChecks = 64;
-
-boost::asio::awaitable<bool> verify_password(std::shared_ptr<PasswordChecker> passwords, std::string authorization) {
-  co_return passwords->verify(authorization);
-}
 
 }  // namespace
 
@@ -47,8 +42,9 @@ boost::asio::awaitable<int> AccessPolicy::admit(std::string authorization) {
   if (authorization.empty()) co_return 401;
   if (pending_checks_ >= kMaxPendingChecks) co_return 429;
   ++pending_checks_;
-  auto job = verify_password(passwords_, std::move(authorization));
-  const bool valid = co_await boost::asio::co_spawn(password_worker_, std::move(job), boost::asio::use_awaitable);
+  bool valid = false;
+  const std::function<void()> verify = [&] { valid = passwords_->verify(authorization); };
+  co_await async::offload(password_worker_, verify);
   --pending_checks_;
   co_return valid ? 200 : 401;
 }

@@ -1,10 +1,10 @@
 #include "http/server/server.h"
 
 #include <fmt/format.h>
+#include <netinet/tcp.h>
 
 #include <algorithm>
 #include <boost/asio/buffer.hpp>
-#include <boost/asio/co_spawn.hpp>
 #include <boost/asio/error.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
@@ -40,8 +40,8 @@ namespace asio = boost::asio;
 namespace beast = boost::beast;
 using asio::ip::tcp;
 using beast::http::field;
-using beast::http::verb;
 using boost::system::error_code;
+using std::chrono::steady_clock;
 using RequestParser = beast::http::request_parser<beast::http::string_body>;
 
 constexpr std::size_t kMinBuffer = std::size_t{16} * 1024;
@@ -51,6 +51,9 @@ constexpr Duration kLinger{1'000};
 constexpr Duration kCloseGrace{1'000};
 constexpr std::size_t kMaxDropped = std::size_t{1} << 20;
 constexpr std::size_t kMaxWrite = std::size_t{64} * 1024;
+constexpr std::size_t kStreamBytes = 8 * kMaxWrite;  // Estimated memory of a response that uses next_piece.
+// The kernel would buffer megabytes for a client that does not read, and they count toward a container's memory limit.
+constexpr int kMaxKernelBytes = 64 * 1024;
 
 // One client connection.
 struct Session {
@@ -74,6 +77,10 @@ struct Session {
   Stream stream;
   ReadBuffer buffer;
   bool close_on_stop = false;  // True if the server can close this connection without waiting for a response.
+  // When the connection last began to wait for the client. The maximum while the client waits for the server.
+  steady_clock::time_point waiting_since = steady_clock::now();
+  std::size_t unsent_bytes = 0;   // What the current response counts toward ServerLimits::unsent_bytes.
+  std::int64_t data_version = 0;  // Of the current response.
   bool keep_alive = false;
   bool accepts_chunks = false;  // False for HTTP/1.0, where closing the connection ends a body of unknown length.
 };
@@ -99,20 +106,10 @@ ServerRequest to_request(const RequestParser::value_type& message) {
           .path = target.substr(0, query),
           .query = query == std::string::npos ? "" : target.substr(query + 1),
           .accepts_gzip = accepts_gzip(message[field::accept_encoding]),
-          .accept = message[field::accept],
+          .host = message[field::host],
+          .origin = message[field::origin],
+          .fetch_site = message["Sec-Fetch-Site"],
           .authorization = message[field::authorization]};
-}
-
-template <class T>
-asio::awaitable<T> call(std::function<T()> make) {
-  co_return make();
-}
-
-ServerResponse text_response(int status, const std::string& text) {
-  ServerResponse response;
-  response.status = status;
-  response.body = std::make_shared<const std::string>(text + "\n");
-  return response;
 }
 
 // Logs the current exception and returns an HTTP 500 response. Call only inside a catch block.
@@ -125,6 +122,13 @@ ServerResponse internal_error(const ServerRequest& request) {
 ServerResponse denied_response(int status) {
   auto response = text_response(status, status == 401 ? "Unauthorized" : "Too Many Requests");
   if (status == 401) response.headers.emplace_back("WWW-Authenticate", "Basic realm=\"Tidemark\"");
+  return response;
+}
+
+ServerResponse busy_response() {
+  auto response = text_response(503, R"({"error":"too many requests are in progress; try again in a few seconds"})");
+  response.content_type = "application/json";
+  response.headers.emplace_back("Retry-After", "5");
   return response;
 }
 
@@ -151,6 +155,7 @@ asio::awaitable<bool> Session::handshake() {
 asio::awaitable<bool> Session::write(std::string_view bytes) {
   error_code ec;
   for (std::size_t offset = 0; offset < bytes.size() && !ec; offset += kMaxWrite) {
+    waiting_since = steady_clock::now();
     stream.expires_after(limits.idle);
     ec = co_await stream.write(bytes.substr(offset, kMaxWrite));
   }
@@ -167,14 +172,13 @@ int Session::parse_buffered(RequestParser& parser) {
   if (ec == beast::http::error::header_limit) return 431;
   if (ec == beast::http::error::body_limit) return 413;
   if (ec && ec != beast::http::error::need_more) return 400;
-  if (!parser.is_done()) return buffer.full() ? 431 : 0;
-  const auto method = parser.get().method();
-  return method == verb::get || method == verb::head || method == verb::post || method == verb::put ? 0 : 405;
+  return !parser.is_done() && buffer.full() ? 431 : 0;
 }
 
 // Reads the next HTTP request. Returns nullopt if the connection closed or the request timed out or was rejected.
 asio::awaitable<std::optional<ServerRequest>> Session::read_request() {
   RequestParser parser;
+  std::optional<ServerRequest> request;
   parser.header_limit(static_cast<std::uint32_t>(limits.head_bytes));
   parser.body_limit(limits.body_bytes);
   close_on_stop = buffer.data().empty();
@@ -185,14 +189,17 @@ asio::awaitable<std::optional<ServerRequest>> Session::read_request() {
       co_await reject(status);
       co_return std::nullopt;
     }
+    if (parser.is_header_done() && !request) request = to_request(parser.get());
     if (parser.is_done()) break;
+    // Thousands of tiny header fields take 30 times their size, so do not keep them while the body arrives.
+    if (request) parser.get().clear();
     const auto ec = co_await stream.read(&buffer);
     if (ec) co_return std::nullopt;
     close_on_stop = false;
   }
   keep_alive = parser.keep_alive();
   accepts_chunks = parser.get().version() >= 11;
-  co_return to_request(parser.get());
+  co_return request;
 }
 
 // Sends a response. Returns false if the connection is no longer usable.
@@ -241,7 +248,6 @@ asio::awaitable<bool> Session::send_pieces(std::function<std::string()> next_pie
 
 asio::awaitable<void> Session::reject(int status) {
   auto response = text_response(status, beast::http::obsolete_reason(static_cast<beast::http::status>(status)));
-  if (status == 405) response.headers.emplace_back("Allow", "GET, HEAD, POST, PUT");
   keep_alive = false;
   co_await send(std::move(response), false);
   co_await linger();
@@ -269,6 +275,13 @@ Error cannot_listen(const std::string& where, const error_code& ec) {
 }
 
 }  // namespace
+
+ServerResponse text_response(int status, const std::string& line) {
+  ServerResponse response;
+  response.status = status;
+  response.body = std::make_shared<const std::string>(line + "\n");
+  return response;
+}
 
 std::string serialize_header(const ServerResponse& response, bool chunked) {
   beast::http::response<beast::http::empty_body> message;
@@ -299,13 +312,17 @@ struct Server::State : std::enable_shared_from_this<Server::State> {
   std::shared_ptr<AccessPolicy> policy = std::make_shared<AccessPolicy>();
   std::uint16_t port = 0;
   std::set<std::shared_ptr<Session>> sessions;
+  std::size_t queued_requests = 0;
   bool stopping = false;
 
   error_code open(const tcp::endpoint& endpoint);
   void stop();
   void close_idle();
   void close_all();
-  asio::awaitable<ServerResponse> respond(ServerRequest request);
+  void close_longest_waiting();
+  void close_outdated();
+  bool reserve(Session& session, const ServerResponse& response);
+  asio::awaitable<ServerResponse> respond(Session* session, ServerRequest request);
 
   static asio::awaitable<void> accept_loop(std::shared_ptr<State> self);
   static asio::awaitable<void> serve(std::shared_ptr<State> self, std::shared_ptr<Session> session);
@@ -338,6 +355,36 @@ void Server::State::close_all() {
   for (const auto& session : sessions) session->stream.close();
 }
 
+void Server::State::close_longest_waiting() {
+  const auto oldest = std::ranges::min_element(sessions, {}, &Session::waiting_since);
+  (*oldest)->stream.close();
+  sessions.erase(oldest);
+}
+
+// Without this, slow clients could keep the results of any number of polls in memory.
+void Server::State::close_outdated() {
+  std::set<std::int64_t> versions;
+  for (const auto& session : sessions) versions.insert(session->data_version);
+  versions.erase(0);
+  if (versions.size() <= 2) return;
+  for (const auto& session : sessions) {
+    if (session->data_version != *versions.begin()) continue;
+    session->data_version = 0;
+    session->stream.close();
+  }
+}
+
+// Counts `response` toward ServerLimits::unsent_bytes. Returns false if it does not fit.
+bool Server::State::reserve(Session& session, const ServerResponse& response) {
+  const auto bytes = response.next_piece ? kStreamBytes : response.payload().size();
+  if (bytes <= kMaxWrite) return true;
+  std::size_t others = 0;
+  for (const auto& other : sessions) others += other->unsent_bytes;
+  if (others > 0 && others + bytes > limits.unsent_bytes) return false;
+  session.unsent_bytes = bytes;
+  return true;
+}
+
 asio::awaitable<void> Server::State::accept_loop(std::shared_ptr<State> self) {
   bool warned = false;
   while (!self->stopping) {
@@ -350,8 +397,9 @@ asio::awaitable<void> Server::State::accept_loop(std::shared_ptr<State> self) {
       co_await async::sleep_for(kAcceptPause);
       continue;
     }
-    if (self->sessions.size() >= self->limits.connections) continue;  // Destroying the socket closes it.
+    if (self->sessions.size() >= self->limits.connections) self->close_longest_waiting();
     socket.set_option(tcp::no_delay(true), ec);
+    ::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &kMaxKernelBytes, sizeof kMaxKernelBytes);
     auto session = std::make_shared<Session>(std::move(socket), self->limits, self->policy);
     self->sessions.insert(session);
     self->tasks.spawn("http session", serve(self, std::move(session)));
@@ -364,32 +412,42 @@ asio::awaitable<void> Server::State::serve(std::shared_ptr<State> self, std::sha
     auto request = co_await session->read_request();
     if (!request) break;
     const bool header_only = request->method == "HEAD";
-    auto response = co_await self->respond(std::move(*request));
+    session->waiting_since = steady_clock::time_point::max();
+    auto response = co_await self->respond(session.get(), std::move(*request));
+    session->data_version = response.data_version;
+    self->close_outdated();
     const auto must_close = [&] { return self->stopping || session->policy != self->policy; };
     if (must_close()) session->keep_alive = false;
     const bool sent = co_await session->send(std::move(response), header_only);
+    session->unsent_bytes = 0;
+    session->data_version = 0;
     usable = sent && session->keep_alive && !must_close();
   }
   session->stream.close();
   self->sessions.erase(session);
 }
 
-asio::awaitable<ServerResponse> Server::State::respond(ServerRequest request) {
+asio::awaitable<ServerResponse> Server::State::respond(Session* session, ServerRequest request) {
   const auto current = policy;  // Keeps the policy alive if it is replaced during the password check.
   const int admission = co_await current->admit(request.authorization);
   if (admission != 200) co_return denied_response(admission);
   if (!handler) co_return text_response(503, "Server is shutting down.");
   ServerResponse response;
+  bool queued = false;
   try {
     response = handler(request);
     if (response.make_response) {
-      auto job = call(std::move(response.make_response));
-      auto made = co_await asio::co_spawn(limits.workers, std::move(job), asio::use_awaitable);
-      response = std::move(made);
+      if (queued_requests >= limits.queued_requests) co_return busy_response();
+      queued = true;
+      ++queued_requests;
+      const std::function<void()> make = [&] { response = std::exchange(response.make_response, nullptr)(); };
+      co_await async::offload(limits.workers, make);
+      if (!reserve(*session, response)) response = busy_response();
     }
   } catch (...) {
     response = internal_error(request);
   }
+  if (queued) --queued_requests;
   co_return response;
 }
 

@@ -24,7 +24,9 @@ struct ServerRequest {
   std::string path;   // Percent-encoded path without the query.
   std::string query;  // Percent-encoded query without the '?'.
   bool accepts_gzip = false;
-  std::string accept;
+  std::string host;
+  std::string origin;
+  std::string fetch_site;     // Value of the Sec-Fetch-Site header.
   std::string authorization;  // Value of the Authorization header. Never log it.
 };
 
@@ -34,11 +36,15 @@ struct ServerResponse {
   std::shared_ptr<const std::string> body;  // Null means an empty body.
   std::string body_suffix;  // Sent after `body`, so that a large shared body need not be copied to extend it.
   // An optional callback whose result replaces the whole response. It runs on the executor in ServerLimits::workers.
+  // The client gets HTTP 503 instead if ServerLimits::queued_requests or unsent_bytes would be exceeded.
   std::function<ServerResponse()> make_response;
   // An optional callback that returns the next piece of a body of unknown length, or an empty string at its end. It
   // runs on the same executor, once the previous piece has been sent. It is not called for HEAD requests. An exception
   // is logged and closes the connection.
   std::function<std::string()> next_piece;
+  // Identifies the shared data that `body` or `next_piece` keeps in memory. Newer data has a higher number, and 0 means
+  // none. When responses use three versions at once, the server aborts those with the oldest one.
+  std::int64_t data_version = 0;
   bool gzip_body = false;  // True if the body is already gzip-compressed.
   std::vector<std::pair<std::string, std::string>> headers;
 
@@ -46,13 +52,20 @@ struct ServerResponse {
   std::string_view payload() const { return body && allows_body() ? std::string_view(*body) : std::string_view(); }
 };
 
+// Returns a plain text response. Appends a line feed to `line`.
+ServerResponse text_response(int status, const std::string& line);
+
 // Returns the status line and header fields of `response`, including the terminating empty line.
 std::string serialize_header(const ServerResponse& response, bool chunked);
 
 struct ServerLimits {
-  std::size_t connections = 512;  // Connections beyond this limit are closed immediately.
+  // At this limit, a new connection replaces the one that has waited longest for its client.
+  std::size_t connections = 256;
+  std::size_t queued_requests = 32;  // Requests that wait for make_response.
+  // The total size of the large results of make_response that are being sent. A single result may exceed it.
+  std::size_t unsent_bytes = std::size_t{16} << 20;
   std::size_t head_bytes = std::size_t{16} << 10;
-  std::size_t body_bytes = std::size_t{64} << 10;
+  std::size_t body_bytes = std::size_t{8} << 10;
   // The executor that builds responses with make_response and next_piece. The default is the I/O thread. Join the
   // executor's threads before destroying the io_context.
   boost::asio::any_io_executor workers = {};
@@ -61,8 +74,8 @@ struct ServerLimits {
   Duration streaming{300'000};
 };
 
-// Handles a request on the I/O thread and must not block. An exception is logged and results in HTTP 500. For HEAD
-// requests the server omits the body.
+// Handles a request on the I/O thread and must not block. An exception is logged and results in HTTP 500. The handler
+// receives every method. For HEAD requests the server omits the body.
 using Handler = std::function<ServerResponse(const ServerRequest&)>;
 
 class Server {

@@ -81,7 +81,7 @@ constexpr const char* kClose = "Host: h\r\nConnection: close\r\n\r\n";
 TEST_CASE("a request is parsed wherever the input is split") {
   const std::string body = GENERATE("", "3\r\nabc\r\n1\r\nd\r\n");
   const auto text = std::string(
-                        "PUT /a/b%20c?x=1&y HTTP/1.1\r\nAccept: text/plain\r\nAccept-Encoding: br, gzip;q=0.8\r\n"
+                        "PUT /a/b%20c?x=1&y HTTP/1.1\r\nOrigin: http://site\r\nAccept-Encoding: br, gzip;q=0.8\r\n"
                         "Authorization: Bearer t\r\nTransfer-Encoding: chunked\r\n") +
                     kClose + body + "0\r\n\r\n";
   Fixture f;
@@ -97,7 +97,7 @@ TEST_CASE("a request is parsed wherever the input is split") {
     CHECK(request.method == "PUT");
     CHECK(request.path == "/a/b%20c");
     CHECK(request.query == "x=1&y");
-    CHECK(request.accept == "text/plain");
+    CHECK(request.origin == "http://site");
     CHECK(request.authorization == "Bearer t");
     CHECK(request.accepts_gzip);
   }
@@ -211,16 +211,13 @@ TEST_CASE("HEAD has the headers of GET and no body") {
   CHECK(body_of(f.round_trip(std::string("HEAD / HTTP/1.1\r\n") + kClose)).empty());
 }
 
-TEST_CASE("POST and PUT are accepted and DELETE is rejected") {
+TEST_CASE("the handler receives every method") {
   Fixture f;
-  CHECK(status_of(f.round_trip(std::string("POST /-/reload HTTP/1.1\r\nContent-Length: 3\r\n") + kClose + "abc")) ==
-        "HTTP/1.1 200 OK");
-  CHECK(f.requests.back().method == "POST");
-  CHECK(status_of(f.round_trip(std::string("PUT / HTTP/1.1\r\nContent-Length: 0\r\n") + kClose)) == "HTTP/1.1 200 OK");
-  const auto refused = f.round_trip("DELETE / HTTP/1.1\r\nHost: h\r\n\r\n");
-  CHECK(status_of(refused) == "HTTP/1.1 405 Method Not Allowed");
-  CHECK(refused.find("Allow: GET, HEAD, POST, PUT\r\n") != std::string::npos);
-  CHECK(f.requests.size() == 2);
+  for (const std::string method : {"POST", "PUT", "DELETE", "QUERY"}) {
+    CHECK(status_of(f.round_trip(method + " / HTTP/1.1\r\nContent-Length: 3\r\n" + kClose + "abc")) ==
+          "HTTP/1.1 200 OK");
+    CHECK(f.requests.back().method == method);
+  }
 }
 
 TEST_CASE("pipelined requests each get a response") {
@@ -308,19 +305,54 @@ TEST_CASE("slow clients are disconnected") {
   CHECK(f.io.until([&] { return closed; }));
 }
 
-TEST_CASE("connections beyond the limit are closed") {
+TEST_CASE("at the limit, a new connection replaces the one that has waited longest") {
   ServerLimits limits;
   limits.connections = 2;
   Fixture f(limits);
-  auto first = f.connect();
-  auto second = f.connect();
+  auto active = f.connect();
+  auto idle = f.connect();
   REQUIRE(f.io.until([&] { return f.server->connections() == 2; }));
-  auto third = f.connect();
-  CHECK(f.rest(third).empty());
-  asio::write(first, asio::buffer(std::string("GET / HTTP/1.1\r\n") + kClose));
-  CHECK(status_of(f.rest(first)) == "HTTP/1.1 200 OK");
-  REQUIRE(f.io.until([&] { return f.server->connections() == 1; }));
+  asio::write(active, asio::buffer(std::string("GET / HTTP/1.1\r\nHost: h\r\n\r\n")));
+  REQUIRE(f.io.until([&] { return active.available() > 0; }));
   CHECK(status_of(f.round_trip(std::string("GET / HTTP/1.1\r\n") + kClose)) == "HTTP/1.1 200 OK");
+  CHECK(f.rest(idle).empty());
+  asio::write(active, asio::buffer(std::string("GET /last HTTP/1.1\r\n") + kClose));
+  f.rest(active);
+  CHECK(f.requests.back().path == "/last");
+}
+
+TEST_CASE("requests that find the queue full get HTTP 503") {
+  asio::io_context worker;
+  ServerLimits limits;
+  limits.workers = worker.get_executor();
+  limits.queued_requests = 1;
+  Fixture f(limits);
+  f.response.make_response = [] { return ServerResponse{}; };
+  const auto request = std::string("GET / HTTP/1.1\r\n") + kClose;
+  for (int round = 0; round < 2; ++round) {
+    f.requests.clear();
+    auto queued = f.connect();
+    asio::write(queued, asio::buffer(request));
+    REQUIRE(f.io.until([&] { return f.requests.size() == 1; }));
+    CHECK(status_of(f.round_trip(request)) == "HTTP/1.1 503 Service Unavailable");
+    worker.restart();
+    worker.run();
+    CHECK(status_of(f.rest(queued)) == "HTTP/1.1 200 OK");
+  }
+}
+
+TEST_CASE("a third version of shared data aborts the responses that use the oldest") {
+  Fixture f;
+  f.response.body = shared(std::string(std::size_t{16} << 20, 'x'));
+  std::vector<tcp::socket> clients;
+  for (const int version : {1, 2, 2, 3}) {
+    f.response.data_version = version;
+    auto& client = clients.emplace_back(f.connect());
+    asio::write(client, asio::buffer(std::string("GET / HTTP/1.1\r\n") + kClose));
+    REQUIRE(f.io.until([&] { return client.available() > 0; }));
+  }
+  for (std::size_t i = 0; i < clients.size(); ++i)
+    CHECK((f.rest(clients[i]).size() > f.response.body->size()) == (i > 0));
 }
 
 TEST_CASE("listen reports unusable addresses") {
