@@ -24,6 +24,7 @@ Added by --all:
   kills        the state file after each of 1,000 kills at random times
   alerts       alerts through a real Prometheus and Alertmanager
   dashboards   the dashboard files against their generator and Grafana's schema (needs PyPI and npm)
+  openapi      the HTTP API against its OpenAPI file, with Schemathesis (needs PyPI)
   ui           the web UI in headless Chromium, with accessibility checks and 100,000 topics (needs npm)
   tutorial     the commands of docs/tutorial.md, on the real broker of deploy/demo.sh --pulsar
   versions     all real-broker tests on every supported Pulsar version
@@ -87,6 +88,7 @@ stage_dashboards() {
   command -v npm >/dev/null || deploy/install.sh node || return
   build default tidemark && run_pytest tests/integration/deploy/dashboard_*_test.py -m slow
 }
+stage_openapi() { build default tidemark && run_pytest tests/integration/api -m slow; }
 stage_ui() {
   command -v npm >/dev/null || deploy/install.sh node || return
   deploy/install.sh browser && build default tidemark tidemark-cleanup && run_pytest tests/ui

@@ -32,10 +32,7 @@ struct FindingFilter {
         ns(query.ns()),
         topic(query.topic()),
         subscription(query.text("subscription")),
-        cursor_states(query.flag("cursor_states", true)) {
-    if (!rule.empty() && !model::state_named(rule) && detect::find_rule(rule) == nullptr)
-      query.reject("rule", "must be the name of a rule or cursor state; see docs/reference/rules.md");
-  }
+        cursor_states(query.flag("cursor_states", true)) {}
 
   bool matches(const model::Finding& finding) const {
     return (!severity || finding.severity == severity) && (!level || finding.level == level) &&
@@ -76,6 +73,8 @@ http::ServerResponse search_findings(const PollResult& poll, Query& query) {
   const auto limit = query.count("limit", kDefaultLimit, kMaxLimit);
   const auto offset = query.count("offset", 0, std::numeric_limits<std::int32_t>::max());
   if (const auto error = query.error()) return error_response(400, *error);
+  if (!filter.rule.empty() && !model::state_named(filter.rule) && detect::find_rule(filter.rule) == nullptr)
+    return error_response(404, "rule must be the name of a rule or cursor state; see docs/reference/rules.md");
   std::vector<Match> matches;
   matches.reserve(poll.evaluation->findings.size());  // growing would double the peak memory
   for (const auto& finding : poll.evaluation->findings) {

@@ -34,7 +34,7 @@ http::ServerResponse get_findings(const PollResult& poll, Query& query) {
 }
 
 http::ServerResponse get_cursors(const PollResult& poll, Query& query) {
-  constexpr std::size_t kMaxCount = std::numeric_limits<std::int64_t>::max();
+  constexpr std::size_t kMaxCount = std::numeric_limits<std::int32_t>::max();
   const results::Filter filter{.tenant = query.text("tenant"),
                                .ns = query.ns(),
                                .topic = query.topic(),

@@ -39,6 +39,7 @@ std::vector<std::string> Query::list(std::string_view name) {
 }
 
 std::size_t Query::count(std::string_view name, std::size_t fallback, std::size_t max) {
+  reject_empty(name);
   const auto value = text(name);
   if (value.empty()) return fallback;
   if (const auto number = parse_number<std::size_t>(value); number && *number <= max) return *number;
@@ -53,6 +54,7 @@ bool Query::flag(std::string_view name, bool fallback) {
 }
 
 std::optional<std::size_t> Query::choice(std::string_view name, std::span<const std::string_view> allowed) {
+  reject_empty(name);
   const auto value = text(name);
   const auto found = std::ranges::find(allowed, value);
   if (found != allowed.end()) return static_cast<std::size_t>(found - allowed.begin());

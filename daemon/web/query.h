@@ -12,8 +12,8 @@
 
 namespace tidemark::daemon::web {
 
-// Reads and validates the parameters of a request. Each accessor returns a default for an invalid value and remembers
-// the first error, so check error() after reading all parameters. An empty value counts as absent. Not thread-safe.
+// Reads and validates a request's parameters. Each accessor returns a default for an invalid value and remembers the
+// first error, so check error() after reading all of them. An empty text or list counts as absent. Not thread-safe.
 class Query {
  public:
   // `encoded` is the part of the URL after the '?'.

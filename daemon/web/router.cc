@@ -78,7 +78,7 @@ http::ServerResponse respond_for_cluster(const Endpoint& endpoint, const Cluster
   }
   // A cluster may get its name from the first poll, so no name is wrong before that.
   if (clusters.polled().empty() || is_pending) return error_response(503, "the first poll has not completed yet");
-  return error_response(400, fmt::format("cluster must be one of: {}", fmt::join(names, ", ")));
+  return error_response(wanted.empty() ? 400 : 404, fmt::format("cluster must be one of: {}", fmt::join(names, ", ")));
 }
 
 }  // namespace

@@ -15,7 +15,7 @@ namespace {
 using results::Subscription;
 
 // These limits bound the memory of a request. Each row and each group takes about 1 kB.
-constexpr std::size_t kMaxRankedRows = 10000;
+constexpr std::size_t kMaxOffset = 10000;
 constexpr std::size_t kMaxGroups = 10000;
 
 enum class SortKey { kState, kReclaimable, kPinned, kBacklog, kBacklogAge, kAge, kTopic, kSubscription };
@@ -122,7 +122,7 @@ http::ServerResponse get_subscriptions(const PollResult& poll, Query& query) {
   const bool collapse = query.flag("collapse", false);
   const auto order = read_order(query, evaluation.at_ms);
   const auto limit = query.count("limit", kDefaultLimit, kMaxLimit);
-  const auto offset = query.count("offset", 0, kMaxRankedRows - limit);
+  const auto offset = query.count("offset", 0, kMaxOffset);
   if (const auto error = query.error()) return error_response(400, *error);
 
   FirstRows rows(order, offset + limit);

@@ -192,7 +192,7 @@ http::ServerResponse get_topic(const PollResult& poll, Query& query) {
   }
   if (shown == partitions.end()) return error_response(404, "the last poll did not find the topic " + topic);
   if (!missing.empty())
-    return error_response(400, "remove: the topic has no subscription '" + std::string(*missing.begin()) + "'");
+    return error_response(404, "remove: the topic has no subscription '" + std::string(*missing.begin()) + "'");
 
   JsonWriter json;
   json.begin_object();

@@ -7,6 +7,7 @@ info:
 
     Every listed property is always present, unless it has `x-optional`. An unknown value is `null`.
     Names that end in `_ms` are Unix milliseconds. Sizes count one copy of the data, except those of bookie disks.
+    An empty text or list in the query counts as absent, except in the filters of a plan.
     Ratios range from 0 to 1. Names come from the cluster and may contain any character, so escape them for display.
 
 paths:
@@ -123,7 +124,8 @@ paths:
                 owners:
                   - {name: team-checkout, subscriptions: {abandoned: 40}}
         "400": {$ref: "#/components/responses/BadRequest"}
-        "503": {$ref: "#/components/responses/NotReady"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
 
   /api/v1/subscriptions:
     get:
@@ -153,10 +155,7 @@ paths:
           description: The default is `asc` for `topic` and `subscription`, and otherwise `desc`.
           schema: {enum: [asc, desc]}
         - $ref: "#/components/parameters/limit"
-        - name: offset
-          in: query
-          description: The sum of `offset` and `limit` must not exceed 10,000.
-          schema: {type: integer, minimum: 0, default: 0}
+        - {name: offset, in: query, schema: {type: integer, minimum: 0, maximum: 10000, default: 0}}
       responses:
         "200":
           description: The page.
@@ -213,7 +212,8 @@ paths:
                     pinned_bytes: 700000000000
                     reclaimable_bytes: 32000000000
         "400": {$ref: "#/components/responses/BadRequest"}
-        "503": {$ref: "#/components/responses/NotReady"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
 
   /api/v1/plan:
     get:
@@ -222,25 +222,25 @@ paths:
         The plan can cover up to 5,000 subscriptions, counting each partition. It contains the cluster's URL, but no
         credentials. See `docs/cleanup.md` for the formats and the protections. The plan skips unloaded topics.
         Selecting a subscription does not approve it.
-        A filter with an empty value gets a 400 response.
+        The filters are those of `/api/v1/subscriptions`, but an empty value gets a 400 response.
       parameters:
         - $ref: "#/components/parameters/cluster"
-        - $ref: "#/components/parameters/search"
-        - $ref: "#/components/parameters/states"
-        - $ref: "#/components/parameters/namespace"
-        - $ref: "#/components/parameters/topic"
-        - $ref: "#/components/parameters/owner"
-        - $ref: "#/components/parameters/group"
+        - {name: search, in: query, schema: {type: string, minLength: 1}}
+        - {name: state, in: query, explode: false, schema: {type: array, minItems: 1, items: {$ref: "#/components/schemas/State"}}}
+        - {name: namespace, in: query, schema: {type: string, pattern: "^[^/]+(/[^/]+){1,2}$"}, example: shop/orders}
+        - {name: topic, in: query, schema: {$ref: "#/components/schemas/TopicName"}, example: "persistent://shop/orders/created"}
+        - {name: owner, in: query, schema: {type: string, minLength: 1}}
+        - {name: group, in: query, schema: {type: string, minLength: 1}}
         - name: select
           in: query
           description: |
             A topic, a line feed (`%0A`) and a subscription name. Repeat the parameter for each subscription. The whole
             request header must fit in 16 KiB.
-          schema: {type: array, items: {type: string}}
+          schema: &pairs {type: array, items: {type: string, pattern: "\\n"}}
         - name: select_group
           in: query
           description: A namespace, a line feed and a name group. It adds to `select` and can be repeated.
-          schema: {type: array, items: {type: string}}
+          schema: *pairs
         - name: include
           in: query
           description: Also list these protected kinds for approval, as `tidemark plan --include` does.
@@ -256,11 +256,11 @@ paths:
         "200":
           description: The plan.
           content:
-            application/yaml: {schema: {type: string}}
+            application/yaml: {schema: {type: object, description: The plan file that `docs/cleanup.md` describes.}}
             text/markdown: {schema: {type: string}}
             application/json:
               schema:
-                oneOf:
+                anyOf:
                   - $ref: "#/components/schemas/Plan"
                   - description: The response to `format=bundle`.
                     type: object
@@ -293,8 +293,9 @@ paths:
                     subscription: hold
                     reason: "protected: the subscription keeps the failed messages of a dead-letter or retry topic; to remove it, plan with --include dead-letter"
         "400": {$ref: "#/components/responses/BadRequest"}
+        "404": {$ref: "#/components/responses/NotFound"}
         "409": {$ref: "#/components/responses/Conflict"}
-        "503": {$ref: "#/components/responses/NotReady"}
+        "503": {$ref: "#/components/responses/Unavailable"}
 
   /api/v1/topic:
     get:
@@ -305,7 +306,7 @@ paths:
           in: query
           required: true
           description: For a partitioned topic, the response describes the partition with the most reclaimable bytes.
-          schema: {type: string}
+          schema: {$ref: "#/components/schemas/TopicName"}
         - name: remove
           in: query
           description: A subscription to include in `selection`. Repeat the parameter for each subscription.
@@ -353,7 +354,7 @@ paths:
                   all_partitions: {frees_bytes: 2000, frees_bookie_bytes: 1000, frees_offloaded_bytes: 1000}
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}
-        "503": {$ref: "#/components/responses/NotReady"}
+        "503": {$ref: "#/components/responses/Unavailable"}
 
   /api/v1/subscription:
     get:
@@ -364,8 +365,8 @@ paths:
           in: query
           required: true
           description: For a partitioned topic, the explanation and history describe the partition in the worst state.
-          schema: {type: string}
-        - {name: subscription, in: query, required: true, schema: {type: string}}
+          schema: {$ref: "#/components/schemas/TopicName"}
+        - {name: subscription, in: query, required: true, schema: {type: string, minLength: 1}}
       responses:
         "200":
           description: The subscription.
@@ -392,7 +393,7 @@ paths:
                   - {at_ms: 1767225600000, mark_delete: "1041:77", last_confirmed: "2291:40", backlog_entries: 4600000, pinned_bytes: 175000000000, consumers: 0}
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}
-        "503": {$ref: "#/components/responses/NotReady"}
+        "503": {$ref: "#/components/responses/Unavailable"}
 
   /api/v1/bookies:
     get:
@@ -411,7 +412,8 @@ paths:
                   bookies: {type: array, items: {$ref: "#/components/schemas/Bookie"}}
               example: {at_ms: 1767225600000, bookies: [*bookie]}
         "400": {$ref: "#/components/responses/BadRequest"}
-        "503": {$ref: "#/components/responses/NotReady"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
 
   /api/v1/findings/search:
     get:
@@ -477,7 +479,8 @@ paths:
                     evidence: {directory: /data/ledgers, usage_percent: 56.0, full_ms: 1768050000000}
                     remedy: Remove the subscriptions that pin the most storage, reduce retention or add capacity.
         "400": {$ref: "#/components/responses/BadRequest"}
-        "503": {$ref: "#/components/responses/NotReady"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
 
   /api/v1/findings:
     get:
@@ -504,7 +507,8 @@ paths:
                   storage: {$ref: "#/components/schemas/Storage"}
                   coverage: {$ref: "#/components/schemas/Coverage"}
         "400": {$ref: "#/components/responses/BadRequest"}
-        "503": {$ref: "#/components/responses/NotReady"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
 
   /api/v1/cursors:
     get:
@@ -516,7 +520,7 @@ paths:
         - $ref: "#/components/parameters/topic"
         - {name: cursor, in: query, schema: {type: string}}
         - $ref: "#/components/parameters/states"
-        - {name: limit, in: query, schema: {type: integer, minimum: 0, default: 1000}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 0, maximum: 2147483647, default: 1000}}
         - $ref: "#/components/parameters/offset"
       responses:
         "200":
@@ -533,14 +537,15 @@ paths:
                   limit: {type: integer}
                   coverage: {$ref: "#/components/schemas/Coverage"}
         "400": {$ref: "#/components/responses/BadRequest"}
-        "503": {$ref: "#/components/responses/NotReady"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
 
   /api/v1/what-if:
     get:
       summary: The subscriptions that an expiration policy would delete.
       parameters:
         - $ref: "#/components/parameters/cluster"
-        - {name: expire, in: query, required: true, schema: {type: string}, example: 7d}
+        - {name: expire, in: query, required: true, schema: {type: string, pattern: "^([1-9][0-9]{0,5}[wdhm])+$"}, example: 7d}
       responses:
         "200":
           description: The simulation.
@@ -548,7 +553,8 @@ paths:
             application/json:
               schema: {$ref: "#/components/schemas/WhatIf"}
         "400": {$ref: "#/components/responses/BadRequest"}
-        "503": {$ref: "#/components/responses/NotReady"}
+        "404": {$ref: "#/components/responses/NotFound"}
+        "503": {$ref: "#/components/responses/Unavailable"}
 
   /metrics:
     get:
@@ -567,11 +573,12 @@ paths:
         "200": {description: A poll has ended., content: *plain}
         "503": {description: No poll has ended yet., content: *plain}
   /-/reload:
-    post:
+    post: &reload
       summary: Reloads the configuration.
       responses:
         "202": {description: The reload was requested., content: *plain}
-        "403": {description: The daemon was started without `--enable-reload`., content: *plain}
+        "403": {description: "The daemon was started without `--enable-reload`, or another web site sent the request.", content: *plain}
+    put: *reload
 
 components:
   parameters:
@@ -587,12 +594,12 @@ components:
       description: A comma-separated list of states.
       explode: false
       schema: {type: array, items: {$ref: "#/components/schemas/State"}}
-    namespace: {name: namespace, in: query, schema: {type: string}, example: shop/orders}
+    namespace: {name: namespace, in: query, schema: {type: string, pattern: "^([^/]+(/[^/]+){1,2})?$"}, example: shop/orders}
     topic:
       name: topic
       in: query
       description: The name of a partitioned topic matches all its partitions.
-      schema: {type: string}
+      schema: {type: string, anyOf: [{$ref: "#/components/schemas/TopicName"}, {maxLength: 0}]}
       example: persistent://shop/orders/created
     owner: {name: owner, in: query, schema: {type: string}}
     group:
@@ -602,7 +609,7 @@ components:
       schema: {type: string}
       example: checkout-*
     limit: {name: limit, in: query, schema: {type: integer, minimum: 0, maximum: 1000, default: 50}}
-    offset: {name: offset, in: query, schema: {type: integer, minimum: 0, default: 0}}
+    offset: {name: offset, in: query, schema: {type: integer, minimum: 0, maximum: 2147483647, default: 0}}
 
   responses:
     BadRequest:
@@ -611,11 +618,12 @@ components:
         application/json:
           schema: {type: object, properties: {error: {type: string}}}
           example: {error: "limit must be an integer from 0 to 1000"}
-    NotFound: {description: The topic or subscription is not monitored., content: *error}
+    NotFound: {description: "The cluster, topic or subscription is not monitored, or the rule does not exist.", content: *error}
     Conflict: {description: "The daemon runs in a sidecar mode, so it does not see every partition.", content: *error}
-    NotReady: {description: The cluster's first poll has not ended yet., content: *error}
+    Unavailable: {description: "The cluster's first poll has not ended yet, or too many requests are in progress.", content: *error}
 
   schemas:
+    TopicName: {type: string, pattern: "^(persistent|non-persistent|topic|segment)://[^/]+/[^/]+/[\\s\\S]"}
     State: {enum: [unknown, rewound, delayed, abandoned, idle, unused, unacked_blocked, ack_hole, stalled, lagging, ok]}
     Severity: {enum: [info, warning, critical]}
     Level: {enum: [cursor, subscription, topic, namespace, tenant, bookie, broker, cluster]}

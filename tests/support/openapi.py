@@ -58,7 +58,8 @@ class Api:
             content_type, body = response.headers.get_content_type(), response.read().decode()
         if content_type == "application/json":
             body = json.loads(body)
-        validate(body, resolve(SPEC["paths"][path]["get"]["responses"][str(response.status)])["content"][content_type]["schema"])
+        validate(yaml.safe_load(body) if content_type == "application/yaml" else body,
+                 resolve(SPEC["paths"][path]["get"]["responses"][str(response.status)])["content"][content_type]["schema"])
         if response.status == 200:
             assert parameters.keys() <= parameters_of(path).keys()
         return response.status, response.headers, body

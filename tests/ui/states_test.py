@@ -81,7 +81,7 @@ def test_topic_page_outlives_a_selected_subscription(browser, broker, show):
     broker.topics = [Topic("orders", Subscription("old", backlog=120, idle_days=30), live)]
     browser.wait_text(".notice", "The subscription gone no longer exists.")
     browser.wait_text(".selection", "20.0 kB")
-    assert_only_failed_requests(browser, "400")
+    assert_only_failed_requests(browser, "404")
 
 
 def test_partitioned_topic_switches_partitions(browser, broker, show):

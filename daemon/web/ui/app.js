@@ -55,7 +55,7 @@ function errorMessage(error, { page, params }) {
       subscriptions("Search subscriptions", { search: params.subscription ?? format.shortTopic(params.topic) }),
     );
   }
-  if (error.status === 400)
+  if (error.status === 400 || error.status === 404)
     return message("This link is not valid", error.message, subscriptions("Show all subscriptions"));
   return message(
     "Cannot load this page",

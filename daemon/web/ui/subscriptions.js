@@ -27,7 +27,7 @@ import * as format from "./format.js";
 import { planButton, selectorOf } from "./plan.js";
 import { currentRoute, href, hrefWith } from "./route.js";
 
-const MAX_ROWS = 10000; // the API's limit for offset + limit
+const MAX_ROWS = 10000; // the API's limit for offset
 const SEARCH_DELAY_MS = 250;
 const STATES = [
   "abandoned",

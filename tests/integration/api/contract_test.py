@@ -65,10 +65,11 @@ def test_invalid_parameters_are_named(daemon, endpoint):
     cases += [(name, []) for name, parameter in specified.items() if parameter.get("required")]
     for name, value in cases:
         status, _, body = api_of(daemon).request(endpoint, **{**REQUIRED.get(endpoint, {}), name: value})
-        assert status == 400 and name in body["error"], (name, value, body)
+        names_object = name in ("cluster", "rule", "remove") and value == "-1"
+        assert status == (404 if names_object else 400) and name in body["error"], (name, value, body)
 
 
-@pytest.mark.parametrize("name, parameters", [("limit", {"limit": 1001}), ("offset", {"offset": 9951}), ("offset", {"offset": 2**64})])
+@pytest.mark.parametrize("name, parameters", [("limit", {"limit": 1001}), ("offset", {"offset": 10001}), ("offset", {"offset": 2**64})])
 def test_page_limits(daemon, name, parameters):
     status, _, body = api_of(daemon).request("subscriptions", **parameters)
     assert (status, body["error"].split()[0]) == (400, name)

@@ -193,8 +193,8 @@ class Api(WithDaemon):
         self.assertEqual((status, json.loads(text)["deleted"]), (200, []))
 
     def test_invalid_parameters(self):
-        for path in ("/api/v1/cursors?colour=red", "/api/v1/cursors?state=asleep", "/api/v1/cursors?cluster=other", "/api/v1/findings?state=ok",
-                     "/api/v1/findings?cluster=other", "/api/v1/what-if", "/api/v1/what-if?expire=soon", "/api/v1/what-if?expire=3s",
+        for path in ("/api/v1/cursors?colour=red", "/api/v1/cursors?state=asleep", "/api/v1/findings?state=ok",
+                     "/api/v1/what-if", "/api/v1/what-if?expire=soon", "/api/v1/what-if?expire=3s",
                      "/api/v1/what-if?expire=7d&state=ok", "/api/v1/cursors?limit=5&limit=6", "/api/v1/findings?include=all"):
             with self.subTest(path):
                 status, headers, body = self.daemon.request(path)
@@ -203,9 +203,13 @@ class Api(WithDaemon):
                 self.assertTrue(json.loads(body)["error"])
 
     def test_unknown_paths_and_methods(self):
-        for path in ("/nothing", "/api/v1/", "/api/v2/findings", "/-/", "/metrics/"):
+        for path in ("/nothing", "/api/v1/", "/api/v2/findings", "/-/", "/metrics/", "/api/v1/findings?cluster=other"):
             self.assertEqual(self.daemon.get(path)[0], 404, path)
-        for method in ("POST", "PUT", "DELETE"):
-            self.assertEqual(self.daemon.request("/metrics", method)[0], 405, method)
-        for method in ("GET", "HEAD"):
-            self.assertEqual(self.daemon.request("/-/reload", method)[0], 405, method)
+        for path, allowed in (("/metrics", "GET, HEAD"), ("/-/reload", "POST, PUT")):
+            for method in {"GET", "HEAD", "POST", "PUT", "DELETE", "QUERY"} - set(allowed.split(", ")):
+                status, headers, _ = self.daemon.request(path, method)
+                self.assertEqual((status, headers["allow"]), (405, allowed), method)
+
+    def test_error_counters_start_at_zero(self):
+        self.assertEqual(self.daemon.values("tidemark_state_write_errors_total"), [0])
+        self.assertEqual(self.daemon.values("tidemark_decode_errors_total", endpoint="broker_stats"), [0, 0, 0])

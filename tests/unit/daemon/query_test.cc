@@ -25,7 +25,6 @@ TEST_CASE("invalid query parameters are rejected") {
     Query query(text);
     query.subscription_filter();
     query.count("limit", 1000, 1000);
-    query.reject_empty("limit");
     CHECK(query.error());
   }
 }
