@@ -85,11 +85,14 @@ def test_queued_api_requests_do_not_delay_polls():
     topic = Topic("orders", *(Subscription(f"subscription-{i}", backlog=1, idle_days=30) for i in range(2000)))
     with Broker([topic]) as broker, Daemon(broker.url, poll__interval="100ms") as daemon, contextlib.ExitStack() as stack:
         daemon.wait_total(0, "tidemark_subscriptions", state="abandoned")
-        clients = [stack.enter_context(socket.create_connection(("127.0.0.1", daemon.port))) for _ in range(400)]
+        # Each connection has one request in the API thread's queue at a time, so none is shed.
+        clients = [stack.enter_context(socket.create_connection(("127.0.0.1", daemon.port))) for _ in range(25)]
         for client in clients:
-            client.sendall(b"HEAD /api/v1/what-if?expire=1d HTTP/1.1\r\nHost: test\r\n\r\n")
+            client.sendall(b"HEAD /api/v1/what-if?expire=1d HTTP/1.1\r\nHost: test\r\n\r\n" * 40)
         polls = "tidemark_poll_duration_seconds_count"
         before = daemon.total(polls)
         wait_until(lambda: daemon.total(polls) >= before + 2, "two more polls", 60)
         served, _, _ = select.select(clients, [], [], 0)
-        assert len(served) < len(clients), "the polls waited for all API responses"
+        responses = b"".join(client.recv(1 << 20) for client in served)
+        assert b"HTTP/1.1 503" not in responses
+        assert responses.count(b"HTTP/1.1 200") < 25 * 40, "the polls waited for all API responses"
