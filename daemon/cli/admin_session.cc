@@ -50,6 +50,34 @@ void AdminSession::read_broker_list() {
   fetcher_->route_through_seed(true, has_broker_list_);
 }
 
+std::string AdminSession::broker_metric(const std::string& broker, std::string_view name) {
+  if (without_metrics_.contains(broker)) return {};
+  if (!has_broker_list_) read_broker_list();
+  std::string found;
+  // The response can have hundreds of megabytes, so it is filtered as it arrives, with the limits of broker stats.
+  const auto read = [&](model::Target target) {
+    constexpr std::size_t kMaxLineBytes = 4096;
+    std::string line;
+    const http::BodySink sink = [&](std::string_view chunk) -> Result<void> {
+      for (const char c : chunk) {
+        if (line.size() < kMaxLineBytes) line += c;
+        if (c != '\n') continue;
+        if (line.starts_with(name) && line.ends_with('\n')) found += line;
+        line.clear();
+      }
+      return {};
+    };
+    const auto head = run(fetcher_->stream({{pulsar::Endpoint::kBrokerStats}, target, broker, "/metrics/"}, sink));
+    return head && head->status == 200;
+  };
+  // Without a broker list, the first request goes to the configured URL. The second goes to the broker itself, which
+  // nothing vouches for, so it is sent like a bookie's: without credentials.
+  bool succeeded = read(model::Target::kBroker);
+  if (!has_broker_list_ && broker != seed_.authority()) succeeded = read(model::Target::kBookie);
+  if (!succeeded) without_metrics_.insert(broker);
+  return found;
+}
+
 cleanup::Reply AdminSession::send(http::Method method, const std::string& path) {
   auto reply = send_once(method, path);
   // The redirect may lead to a broker that is not known yet. The server did nothing else, so a DELETE can be repeated.

@@ -3,6 +3,7 @@
 #include <boost/asio/io_context.hpp>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "base/result.h"
@@ -22,6 +23,7 @@ class AdminSession final : public cleanup::AdminApi {
                                                       const settings::Cluster& cluster);
 
   cleanup::Reply get(const std::string& path) override { return send(http::Method::kGet, path); }
+  std::string broker_metric(const std::string& broker, std::string_view name) override;
   cleanup::Reply send(http::Method method, const std::string& path);
 
   std::string url() const { return seed_.url(); }
@@ -34,6 +36,7 @@ class AdminSession final : public cleanup::AdminApi {
 
   boost::asio::io_context io_{1};
   bool has_broker_list_ = false;
+  std::set<std::string> without_metrics_;  // brokers that failed once; each further attempt could take a timeout
   urls::Origin seed_;
   std::unique_ptr<http::Client> client_;
   std::optional<collect::Fetcher> fetcher_;

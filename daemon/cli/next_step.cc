@@ -58,11 +58,14 @@ std::string next_step(const results::Evaluation& evaluation, bool requests_faile
   if (largest) {
     // With a critical finding, such as a full disk, there is no time to wait for more history.
     const bool urgent = !evaluation.findings.empty() && evaluation.findings[0].severity == model::Severity::kCritical;
-    const std::string_view sentence =
+    // Neither option dates the last activity on a scalable topic.
+    const auto* options =
+        model::is_scalable(largest->topic) ? "" : "add --prometheus URL, lower --abandoned-after, or ";
+    const auto sentence =
         largest->state != model::State::kIdle || urgent
             ? "Next, see what to do about the subscription that pins the most:"
-            : "To confirm inactivity, add --prometheus URL, lower --abandoned-after, or keep `tidemark serve --state "
-              "DIR` running. Next, look at the largest subscription:";
+            : std::string("To confirm inactivity, ") + options +
+                  "keep `tidemark serve --state DIR` running. Next, look at the largest subscription:";
     return suggest("explain", sentence,
                    {{"", std::string(results::topic_of(*largest))}, {"", std::string(largest->cursor)}});
   }

@@ -160,8 +160,10 @@ int run(const PlanArguments& command) {
   if (options->released && plan.removals.empty() && plan.skipped.empty()) {
     return fail(
         Error{Errc::kConfig,
-              fmt::format("--subscription: {} has no durable subscription '{}'. Check both names with `tidemark scan`.",
-                          filter->topic, report::escape_unprintable(command.subscription))});
+              fmt::format("--subscription: {} {} durable subscription '{}'. Check both names with `tidemark scan`.",
+                          filter->topic,
+                          input->snapshot->not_seen.empty() ? "has no" : "was read only in part, and showed no",
+                          report::escape_unprintable(command.subscription))});
   }
   if (const auto written = write(plan_text(plan, command.format), command.out); !written) return fail(written.error());
   std::cerr << "tidemark: " << plan_summary(plan) << "\n";

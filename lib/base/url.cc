@@ -94,6 +94,12 @@ std::string form_encode(std::string_view text) {
   return encoded;
 }
 
+std::string percent_decode(std::string_view text) {
+  std::string escaped;
+  for (const char c : text) escaped += c == '+' ? "%2B" : std::string(1, c);
+  return form_decode(escaped);
+}
+
 std::string form_decode(std::string_view text) {
   if (text.find_first_of("%+") == std::string_view::npos) return std::string(text);
   std::string valid;

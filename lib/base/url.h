@@ -63,6 +63,8 @@ std::string form_encode(std::string_view text);
 
 // Decodes %XX escapes and turns '+' into a space. A '%' that does not start a valid escape is kept.
 std::string form_decode(std::string_view text);
+// Like form_decode(), but leaves a plus sign as it is.
+std::string percent_decode(std::string_view text);
 
 // Splits a query string, given without the '?', into decoded name-value pairs in their original order.
 std::vector<std::pair<std::string, std::string>> parse_query(std::string_view query);

@@ -31,6 +31,10 @@ class AdminApi {
   // Sends a GET request and follows redirects to the topic's broker.
   virtual Reply get(const std::string& path) = 0;
 
+  // Returns the lines of the metric `name` from the /metrics of the broker with the ID `broker`, or nothing if they
+  // cannot be read. Lines of another broker may be among them.
+  virtual std::string broker_metric(const std::string& broker, std::string_view name) = 0;
+
   // Sends a GET request and returns the Result of `decode(body)`, or the request's error.
   template <class Decode>
   auto read(const std::string& path, Decode decode) -> decltype(decode(path)) {

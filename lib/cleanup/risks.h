@@ -19,8 +19,9 @@ inline constexpr std::string_view kFreesNothingRisk =
 inline constexpr std::string_view kNeverAcknowledgedRisk =
     "It may never have acknowledged a message, so its purpose may be to retain data.";
 inline constexpr std::string_view kScalableTopicRisk =
-    "A scalable topic reports no activity times, subscription properties or delayed messages, so none were checked. "
-    "The freed size is an estimate.";
+    "A scalable topic reports no subscription properties or delayed messages, so none were checked. "
+    "The freed size is an estimate, and segments on which the subscription has no cursor may hold more unread "
+    "messages.";
 
 // Recognizes the subscription names that no client will use again. The evaluation must outlive it. Not thread-safe.
 class DisposableNames {

@@ -62,11 +62,9 @@ std::string scalable_name_of(std::string_view topic) {
 std::optional<SegmentName> parse_segment(std::string_view text) {
   if (!text.starts_with(kSegment)) return std::nullopt;
   const auto id = parse_number<std::int64_t>(text.substr(text.rfind('-') + 1));
-  // The broker percent-encodes the topic's name in a segment's name, but leaves a plus sign as it is.
-  std::string topic(kScalablePrefix);
-  for (const char c : without_domain(text.substr(0, text.rfind('/')))) topic += c == '+' ? "%2B" : std::string(1, c);
+  const auto topic = std::string(kScalablePrefix).append(without_domain(text.substr(0, text.rfind('/'))));
   if (!id || !parse_topic(topic)) return std::nullopt;
-  return SegmentName{urls::form_decode(topic), *id};
+  return SegmentName{urls::percent_decode(topic), *id};
 }
 
 std::string_view without_partition(std::string_view topic) {

@@ -11,13 +11,30 @@ SegmentProgress progress_between(std::span<const SegmentCursor> before, std::spa
     const bool known = old != before.end() && old->segment == now.segment;
     if (now.had_consumer && !(known && old->had_consumer)) return SegmentProgress::kClient;
     if (!known) continue;
+    if (old->created != 0 && now.created != 0 && old->created != now.created) return SegmentProgress::kClient;
+    // A reload resets the read position, and also `had_consumer`.
+    const bool read =
+        now.had_consumer && old->read_ahead != 0 && now.read_ahead != 0 && old->read_ahead != now.read_ahead;
     // A batch of messages is one entry, so new messages prove only that the backlog should have grown by one.
     const bool published = old->messages_in > 0 && now.messages_in > old->messages_in;
-    if (now.backlog_entries >= old->backlog_entries + (published ? 1 : 0)) continue;
+    if (!read && now.backlog_entries >= old->backlog_entries + (published ? 1 : 0)) continue;
     if (!now.has_expired) return SegmentProgress::kClient;
     progress = SegmentProgress::kExpiry;
   }
   return progress;
+}
+
+bool may_hide_consumer(std::span<const SegmentCursor> before, std::span<const SegmentCursor> after) {
+  bool has_backlog = false;
+  for (const auto& now : after) {
+    has_backlog = has_backlog || now.backlog_entries > 0;
+    const auto old = std::ranges::lower_bound(before, now.segment, {}, &SegmentCursor::segment);
+    if (old == before.end() || old->segment != now.segment || !now.had_consumer) continue;
+    const auto published = now.messages_in - old->messages_in;
+    // Segment stats, unlike broker stats, have no count of published messages.
+    if (now.backlog_entries - old->backlog_entries != published) return true;
+  }
+  return !has_backlog;
 }
 
 }  // namespace tidemark::model

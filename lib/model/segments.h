@@ -1,5 +1,5 @@
 #pragma once
-// A subscription on the segments of a scalable topic. Pulsar reports neither positions nor activity times for a
+// A subscription on the segments of a scalable topic. The admin API reports neither positions nor activity times for a
 // segment, so only the changes of its statistics show that a subscription was used. Thread-safe.
 
 #include <cstdint>
@@ -15,10 +15,15 @@ struct SegmentCursor {
   std::int64_t backlog_entries = 0;
   std::int64_t messages_in = 0;  // published to the segment since it was loaded; 0 if unknown
   bool had_consumer = false;     // a consumer has connected since the segment was loaded
+  // The entries from the mark-delete position to the read position. Only consumers and the TTL change it. 0 if unknown.
+  std::int64_t read_ahead = 0;
+  std::int64_t created = 0;  // when the segment was created, by the broker's clock; 0 if unknown
   // progress_between() reads the following members only from the later statistics.
   bool has_expired = false;        // the TTL has expired some of its messages since the segment was loaded
   std::int64_t backlog_bytes = 0;  // an estimate
   TimeMs published_by_ms = 0;      // the oldest backlog message is no newer than this; 0 if unknown
+  TimeMs flow_ms =
+      0;  // when a consumer last requested messages; 0 if unknown. Only a cleanup reads it for all segments.
 
   bool operator==(const SegmentCursor&) const = default;
 };
@@ -26,8 +31,13 @@ struct SegmentCursor {
 enum class SegmentProgress : std::uint8_t { kNone, kExpiry, kClient };
 
 // Returns what has moved a subscription between two reads of its cursors, which must be sorted by segment. A split or
-// merge is no progress, and neither is a segment that the broker has deleted. A consumer that acknowledges fewer
-// messages than are published in the meantime can go unnoticed.
+// merge is no progress, and neither is a segment that the broker has deleted. See may_hide_consumer() for what it can
+// miss.
 SegmentProgress progress_between(std::span<const SegmentCursor> before, std::span<const SegmentCursor> after);
+
+// Returns true if a consumer could have come and gone between the two reads although they show no progress. That takes
+// a segment that already had a consumer, and a backlog that is empty or has grown by fewer entries than messages were
+// published. Batching has the same effect.
+bool may_hide_consumer(std::span<const SegmentCursor> before, std::span<const SegmentCursor> after);
 
 }  // namespace tidemark::model

@@ -57,6 +57,8 @@ struct CursorView {
   bool position_outdated = false;  // true if the backlog has shrunk since the cursor position was read
   std::vector<AckRange> acked;     // individually acknowledged ranges; the list may be truncated
   std::int64_t acked_ranges = 0;
+  std::int64_t read_ahead = 0;  // see SegmentCursor::read_ahead
+  bool lacks_segments = false;  // it has no cursor on the newest segment of its scalable topic
   std::int64_t cursor_ledger = -1;
   std::int64_t cursor_ledger_last_entry = -1;
   std::string cursor_state;                  // managed cursor state, such as "Open" or "NoLedger"

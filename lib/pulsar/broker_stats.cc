@@ -59,6 +59,7 @@ const Shape<BrokerStatsSubscription>& bulk_subscription_shape() {
         .for_each<&S::consumers>("consumers", consumer)
         .value<&S::backlog_entries>("msgBacklog")
         .value<&S::acked_ranges>("totalNonContiguousDeletedMessagesRange")
+        .value<&S::read_ahead>("numberOfEntriesSinceFirstNotAckedMessage")
         .value<&S::unacked_messages>("unackedMessages")
         .set<or_blocked>("blockedSubscriptionOnUnackedMsgs")
         .set<set_expired>("msgRateExpired")

@@ -29,6 +29,7 @@ struct BrokerStatsSubscription {
   std::optional<TimeMs> connected_ms;  // earliest connectedSince of all consumers
   std::int64_t backlog_entries = 0;
   std::int64_t acked_ranges = 0;  // totalNonContiguousDeletedMessagesRange in the response
+  std::int64_t read_ahead = 0;    // numberOfEntriesSinceFirstNotAckedMessage
   std::int64_t unacked_messages = 0;
   bool blocked_on_unacked = false;  // true if the subscription or any of its consumers is blocked
   bool has_expired = false;  // msgRateExpired, which keeps its value from the last expiry until the topic is unloaded

@@ -29,6 +29,16 @@ std::string encode(std::string_view text) {
   return text == ".." ? "%2E%2E" : urls::percent_encode(text);
 }
 
+// Pulsar 5.0 looks up a scalable topic without decoding its name, so this leaves every character that a path allows.
+std::string encode_scalable(std::string_view local) {
+  if (local == "." || local == "..") return encode(local);
+  std::string text;
+  for (const char c : local)
+    text += std::string_view(":@!$&'()*+,=").find(c) != std::string_view::npos ? std::string(1, c)
+                                                                               : urls::percent_encode({&c, 1});
+  return text;
+}
+
 std::vector<std::string_view> split(std::string_view text) {
   std::vector<std::string_view> parts;
   while (true) {
@@ -56,8 +66,8 @@ std::string path_under(std::string_view topic, std::string_view kind, std::strin
   // The V2 API also serves V1 topics if everything after the second slash is encoded as one segment.
   const auto rest = topic.substr(topic.find("://") + 3 + name->tenant.size() + 1);
   const auto slash = rest.find('/');
-  for (const auto part : {name->tenant, rest.substr(0, slash), rest.substr(slash + 1)})
-    path.append("/").append(encode(part));
+  for (const auto part : {name->tenant, rest.substr(0, slash)}) path.append("/").append(encode(part));
+  path.append("/").append((kind == "scalable" ? encode_scalable : encode)(rest.substr(slash + 1)));
   return resource.empty() ? path : path.append("/").append(resource);
 }
 
@@ -161,7 +171,8 @@ Route parse_schemas(const Parts& parts) {
 Route parse_scalable(const Parts& parts) {
   if (parts.size() < 3) return {};
   if (parts.size() == 3) return in_namespace(Endpoint::kScalableTopics, parts, 3);
-  auto route = topic_route(Endpoint::kSegmentLayout, std::string(model::kScalablePrefix) + join(parts, 1, 4));
+  auto route = topic_route(Endpoint::kSegmentLayout, std::string(model::kScalablePrefix) + join(parts, 1, 3) + "/" +
+                                                         urls::percent_decode(parts[3]));
   if (parts.size() == 4 || route.topic.empty()) return route;
   const bool is_stats = parts.size() == 7 && parts[4] == "segments" && parts[6] == "stats";
   const auto segment = is_stats ? parse_number<std::int64_t>(parts[5]) : std::nullopt;

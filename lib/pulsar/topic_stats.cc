@@ -89,4 +89,12 @@ Result<TopicStats> decode_topic_stats(std::string_view body) {
   return stats;
 }
 
+std::string decode_owner_broker(std::string_view body) {
+  struct Owner {
+    std::string broker;
+  } owner;
+  static const auto shape = Shape<Owner>().value<&Owner::broker>("ownerBroker");
+  return read_shape("stats", body, shape, owner) ? owner.broker : "";
+}
+
 }  // namespace tidemark::pulsar

@@ -68,4 +68,7 @@ struct TopicStats {
 // field. Thread-safe.
 Result<TopicStats> decode_topic_stats(std::string_view body);
 
+// Returns the ID of the owning broker from a topic stats response, or an empty string. Thread-safe.
+std::string decode_owner_broker(std::string_view body);
+
 }  // namespace tidemark::pulsar

@@ -18,12 +18,14 @@ namespace {
 
 using model::State;
 
-std::string remedy_of_state(State state, const model::Evidence& evidence) {
+std::string remedy_of_state(State state, std::string_view topic, const model::Evidence& evidence) {
   switch (state) {
     case State::kAbandoned:
     case State::kUnused:
-      return "Remove the subscription if it is no longer needed; its unread messages cannot be recovered. To keep it, "
-             "set its tidemark.keep property or add a silence.";
+      return fmt::format(
+          "Remove the subscription if it is no longer needed; its unread messages cannot be recovered. To keep it, "
+          "{}add a silence.",
+          model::is_scalable(topic) ? "" : "set its tidemark.keep property or ");
     case State::kIdle: {
       const auto seconds = evidence.get<std::int64_t>("abandoned_after_seconds");
       return "Check whether the consumer is meant to be running." +
@@ -166,6 +168,10 @@ class Explainer {
       add("It keeps {}{} from being deleted.", at_least(), bytes_text(verdict_.pinned_bytes, offloaded.pinned));
     if (has_estimated_sizes(verdict_))
       add("Its sizes are estimates, because the segments of a scalable topic report no ledgers or positions.");
+    if (fact<bool>("lacks_segments") && verdict_.state != State::kUnused)
+      add("It has no cursor on the newest segments, so its backlog leaves out their unread messages.");
+    if (model::is_scalable(verdict_.topic) && verdict_.consumers > 0)
+      add("On a scalable topic, Tidemark cannot check whether its consumers acknowledge messages.");
     if (fact<bool>("kept_by_retention"))
       add("The retention policy would keep its backlog after a removal. To free that storage, lower the retention "
           "too.");
@@ -212,9 +218,7 @@ class Explainer {
     }
     const bool needs_no_action = verdict_.state == State::kDelayed || verdict_.state == State::kRewound;
     if (!needs_no_action || other_remedies_.empty())
-      out_.remedy.emplace_back(remedy_of_state(verdict_.state, verdict_.evidence));
-    if (is_leftover(verdict_.state) && model::is_scalable(verdict_.topic))
-      out_.remedy.emplace_back("On a scalable topic, use a silence: Pulsar does not report subscription properties.");
+      out_.remedy.emplace_back(remedy_of_state(verdict_.state, verdict_.topic, verdict_.evidence));
     if (is_leftover(verdict_.state)) {
       out_.remedy.emplace_back(
           "The plan command covers all abandoned and unused subscriptions of the topic. Only approved entries are "
@@ -257,7 +261,8 @@ std::string remedy_of(const model::Finding& finding) {
   if (is_silenced(finding)) return "No action is needed, because the finding is silenced.";
   if (finding.evidence.contains("protection"))
     return "Keep the subscription while the reason for its protection applies.";
-  if (const auto state = model::state_named(finding.rule)) return remedy_of_state(*state, finding.evidence);
+  if (const auto state = model::state_named(finding.rule))
+    return remedy_of_state(*state, finding.topic.value_or(""), finding.evidence);
   const auto* found = detect::find_rule(finding.rule);
   return std::string(found != nullptr ? found->remedy : std::string_view());
 }

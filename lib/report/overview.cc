@@ -129,7 +129,7 @@ std::string age_text(const model::CursorVerdict& verdict, TimeMs now) {
 }
 
 std::string age_text(const results::Group& group) {
-  if (!group.min_age || !group.max_age) return "-";
+  if (!group.min_age || !group.max_age || group.max_age->count() <= 0) return "-";
   const auto shortest = coarse(*group.min_age);
   const auto longest = coarse(*group.max_age);
   const auto range = shortest == longest ? shortest : shortest + " to " + longest;
@@ -178,7 +178,8 @@ std::vector<std::string> details_of(const results::Subscription& subscription, T
   if (subscription.evidence.contains("kept_by_retention"))
     details.emplace_back("the retention policy would keep its backlog after a removal");
   if (subscription.tie && subscription.protection == model::Protection::kNone) {
-    details.push_back("the oldest ledger is also needed by " +
+    details.push_back((model::is_scalable(subscription.topic) ? "the same data is also needed by "
+                                                              : "the oldest ledger is also needed by ") +
                       names_text(tied_with(subscription), subscription.tie->count - 1));
   }
   if (const auto& partitions = subscription.partitions; partitions.count > 1) {

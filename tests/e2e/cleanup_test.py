@@ -231,7 +231,8 @@ def test_dry_run_loads_no_topic_of_an_unloaded_namespace(standalone, admin, clie
 def secure_cluster(version):
     """Has the ledger size of the standalone broker, and no timed rollover between the plan and its application."""
     with Cluster(version, secure=True, bookie_config={"diskUsageThreshold": 0.999, "diskUsageWarnThreshold": 0.99},
-                 broker_config={"managedLedgerMaxEntriesPerLedger": 20, "managedLedgerMaxLedgerRolloverTimeMinutes": 240}) as running:
+                 broker_config={"managedLedgerMaxEntriesPerLedger": 20, "managedLedgerMaxLedgerRolloverTimeMinutes": 240,
+                                "enableShadowTopics": "true"}) as running:
         yield running
 
 

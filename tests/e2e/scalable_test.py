@@ -95,9 +95,13 @@ def test_approved_plan_removes_them_and_live_consumers_miss_nothing(world, tmp_p
     plan = Plan(file)
     assert (set(plan.entries), plan.approved) == ({(topic.rpartition("/")[2], name) for topic, name in ABANDONED}, set()), (result, plan)
     plan.approve_all()
-    result = run_cleanup(file, "--apply", "--yes", "--wait", "20s")
-    print(result.out)
-    assert result.code == 0 and "5 of 5 removed" in result.out, result
+
+    def apply():
+        result = run_cleanup(file, "--apply", "--yes", "--wait", "0s")
+        print(result.out)
+        assert " 0 skipped" in result.out and (result.code == 0 or "apply the plan again later" in result.out), result
+        return result.code == 0
+    wait_until(apply, "the broker has forgotten the stream consumer that left", 240, every=10)
     for topic, client_topic in ((SPLIT, SPLIT), (MIGRATED, CLASSIC)):
         assert set(world.admin.call("GET", f"{path_of(topic)}/stats")["subscriptions"]) == set(LIVE)
         # A restart would repeat messages if one of the consumer's cursors had been deleted.
@@ -109,6 +113,24 @@ def test_approved_plan_removes_them_and_live_consumers_miss_nothing(world, tmp_p
         assert [world.clients.received(client_topic, name) for name in LIVE] == [list(range(300))] * 2
     world.daemon.follow(lambda report: not abandoned(report), "the removals are seen", 120)
     assert not (world.seen.ever["live-queue"] | world.seen.ever["live-stream"]) & {"abandoned", "unused"}
+
+
+def test_consumer_that_came_and_went_after_the_plan_keeps_its_subscription(world, tmp_path):
+    topic, file = "topic://acme/old/jobs:v2", tmp_path / "plan.yaml"
+    world.admin.call("PUT", f"{path_of(topic)}?numInitialSegments=4", {})
+
+    def visit(published):
+        world.clients.connect("queue", topic, "job")
+        wait_until(lambda: len(world.clients.received(topic, "job")) >= published, "the backlog is read", 60)
+        world.clients.disconnect(topic, "job")
+    visit(0)
+    world.clients.publish(topic, 20)
+    wait_until(lambda: run("plan", world.cluster.brokers[0].url, "--topic", topic, "--subscription", "job", "--out", file).code == 0
+               and Plan(file).entries, "the subscription is planned", 60, every=1)
+    visit(20)
+    world.clients.publish(topic, 200)
+    result = run_cleanup(file, "--apply", "--yes", "--wait", "0s")
+    assert "a consumer was connected at" in result.out and "0 of 1 removed" in result.out, result
 
 
 def test_polls_do_not_load_segments(world):

@@ -15,9 +15,12 @@ class Cursor(Subscription):
     def __init__(self, name, consumers=0, backlog=0, type="Shared", expired=0.0):
         super().__init__(name, consumers, backlog)
         self.type, self.expired = type, expired
+        self.read_ahead = 1  # entries from the mark-delete position to the read position
+        self.flow_ms = 0 if type == "None" else int((time.time() - 3600) * 1000)
 
     def broker_stats(self):
-        return {**super().broker_stats(), "type": self.type, "msgRateExpired": self.expired}
+        return {**super().broker_stats(), "type": self.type, "msgRateExpired": self.expired,
+                "numberOfEntriesSinceFirstNotAckedMessage": self.read_ahead}
 
 
 class Segment:
@@ -78,6 +81,10 @@ class ScalableBroker(Broker):
     def response_for(self, path):
         if path == "/admin/v2/brokers/version":
             return 200, "text/plain", self.version.encode()
+        if path == "/metrics/":
+            lines = [f'pulsar_subscription_last_consumed_flow_timestamp{{topic="{name}",subscription="{item.name}"}} {item.flow_ms}\n'
+                     for name, segment in self.loaded_segments().items() for item in segment.subscriptions]
+            return 200, "text/plain", "".join(lines).encode()
         match = re.fullmatch(f"/admin/v2/scalable/{NAMESPACE}(?:/([^/]+)(?:/segments/(\\d+))?(/stats)?)?", path)
         if not match or (match[1] and match[1] not in self.scalable):
             return super().response_for(path)
@@ -92,7 +99,10 @@ class ScalableBroker(Broker):
         for segment in segments:
             segment.loaded = True
         if segment_id:
-            return {key: value for key, value in segments[0].stats().items() if key not in ("msgInCount", "bytesInCount")}
+            stats = {key: value for key, value in segments[0].stats().items() if key not in ("msgInCount", "bytesInCount")}
+            for subscription in stats["subscriptions"].values():
+                del subscription["msgRateExpired"], subscription["numberOfEntriesSinceFirstNotAckedMessage"]
+            return {**stats, "ownerBroker": self.authority}
         subscriptions = {}
         for segment in segments:
             for item in segment.subscriptions:

@@ -219,6 +219,10 @@ class Executor {
     if (!read && model::is_scalable(cursor.topic))  // its endpoint also returns 204 if it has removed nothing
       return failure(read.error().at("cannot confirm the removal"));
     if (read ? topic.find(cursor.topic, removal.subscription) == nullptr : reply.ok()) return {Outcome::kRemoved, {}};
+    // With ZooKeeper, Pulsar 5.0 fails like this until the registration of a stream consumer that has left is gone.
+    if (reply.status == 500 && model::is_scalable(cursor.topic))
+      return {Outcome::kFailed,
+              reply.error.text() + "; if a consumer left in the last few minutes, apply the plan again later"};
     return {Outcome::kFailed,
             reply.ok() ? "the broker accepted the removal, but the subscription exists" : reply.error.text()};
   }

@@ -7,6 +7,8 @@
 #include <thread>
 #include <utility>
 
+#include "base/rounded.h"
+#include "formats/prometheus/metrics_reader.h"
 #include "inventory/scalable/merge_segments.h"
 #include "inventory/topics/assemble.h"
 #include "model/lookup.h"
@@ -47,12 +49,17 @@ std::shared_ptr<const model::TopicView> merged_view(const std::string& name, con
 }
 
 // A legacy segment is read as a classic topic, whose statistics also have activity times and properties.
+// Adds the segment's broker to `owners`.
 Result<std::shared_ptr<const model::TopicView>> read_segment(AdminApi& api, const std::string& topic,
-                                                             const pulsar::Segment& segment) {
+                                                             const pulsar::Segment& segment,
+                                                             std::set<std::string>& owners) {
   inventory::AssembleContext context;
   context.now = SystemClock{}.now();
   inventory::TopicCacheEntry entry;
-  const auto decode = [](std::string_view body) { return pulsar::decode_broker_stats_topic("segment", body); };
+  const auto decode = [&](std::string_view body) {
+    owners.insert(pulsar::decode_owner_broker(body));
+    return pulsar::decode_broker_stats_topic("segment", body);
+  };
   auto summary = api.read(pulsar::segment_stats_path(topic, segment.id), decode);
   if (!summary) return summary.error();
   entry.ingest_broker_stats(std::move(*summary), {}, context.now);
@@ -62,6 +69,22 @@ Result<std::shared_ptr<const model::TopicView>> read_segment(AdminApi& api, cons
     entry.ingest_stats(std::move(*stats), context.now);
   }
   return inventory::assemble(entry, context);
+}
+
+// Only a broker's metrics tell when a consumer last requested messages from a segment.
+void add_flow_times(AdminApi& api, const std::string& broker, model::TopicView& topic) {
+  const auto text = api.broker_metric(broker, "pulsar_subscription_last_consumed_flow_timestamp{");
+  formats::MetricsReader reader(text);
+  while (const auto sample = reader.next()) {
+    const auto segment = model::parse_segment(formats::label_of(sample->labels, "topic").value_or(""));
+    const auto cursor = std::ranges::find(topic.cursors, formats::label_of(sample->labels, "subscription").value_or(""),
+                                          &model::CursorView::name);
+    if (!segment || segment->topic != topic.name || cursor == topic.cursors.end() || !(sample->value > 0)) continue;
+    const auto own = std::ranges::find(cursor->segments, segment->id, &model::SegmentCursor::segment);
+    if (own == cursor->segments.end()) continue;
+    own->flow_ms = std::max(own->flow_ms, rounded(sample->value));
+    cursor->flow_ms = std::max(cursor->flow_ms.value_or(0), own->flow_ms);
+  }
 }
 
 }  // namespace
@@ -132,12 +155,20 @@ Result<void> LiveTopic::refresh_segments() {
   auto layout = cluster_->segments(topic_);
   if (!layout) return layout.error();
   std::vector<inventory::SegmentView> parts;
+  std::set<std::string> owners;
   for (const auto& segment : *layout) {
-    auto view = read_segment(cluster_->api(), topic_, segment);
+    auto view = read_segment(cluster_->api(), topic_, segment, owners);
     if (!view) return view.error();
     parts.push_back({segment, std::move(*view)});
   }
   auto view = inventory::merge_segments(topic_, parts);
+  const auto had_consumer = [&](const model::CursorView& cursor) {
+    return subscriptions_.contains(cursor.name) &&
+           std::ranges::any_of(cursor.segments, &model::SegmentCursor::had_consumer);
+  };
+  if (std::ranges::any_of(view.cursors, had_consumer)) {
+    for (const auto& owner : owners) add_flow_times(cluster_->api(), owner, view);
+  }
   // Read all consumers again, last and in one request. The broker's removal does not stop for a connected stream
   // consumer: it deletes the cursors on every segment that this consumer is not reading at that moment.
   const auto stats = parts.empty() ? pulsar::TopicStats{}

@@ -28,9 +28,9 @@ class LiveTopic {
     std::vector<pulsar::Segment> segments;        // of a scalable topic, which has no `stored` metadata
   };
 
-  // Reads the policies and metadata of the topic that all `removals` belong to. This loads only a scalable topic,
-  // whose metadata does not list its subscriptions. `cluster` must outlive the result. Unless `needs_messages` is set,
-  // a failure to read a message is ignored.
+  // Reads the policies and metadata of the topic that all `removals` belong to. A classic topic stays unloaded. A
+  // scalable topic is loaded, because only its statistics list its subscriptions. `cluster` must outlive the result.
+  // Unless `needs_messages` is set, a failure to read a message is ignored.
   static Result<LiveTopic> read(ClusterReader& cluster, const std::vector<const PlannedRemoval*>& removals,
                                 bool needs_messages);
 

@@ -29,25 +29,35 @@ bool has_moved(const PlannedCursor& planned, const LiveTopic::Partition& partiti
   return ledgers.normalise(now) != ledgers.normalise(planned.mark_delete);
 }
 
-std::string change_of_segments(const PlannedCursor& planned, const LiveTopic::Partition& partition,
-                               const model::CursorView& cursor) {
+std::string change_of_segments(Duration plan_age, const PlannedCursor& planned, const LiveTopic::Partition& partition,
+                               std::vector<model::SegmentCursor> segments) {
   if (std::ranges::count(partition.segments, planned.topic_created_ms, &pulsar::Segment::created_ms) == 0)
     return "the topic's segments have been replaced; write a new plan";
-  const auto progress = progress_between(planned.segments, cursor.segments);
-  if (progress == model::SegmentProgress::kClient) return "its backlog has shrunk, or a consumer has connected";
-  if (progress == model::SegmentProgress::kExpiry && !planned.moved_by_ttl)
-    return "the TTL has shrunk its backlog, which would hide a consumer; write a new plan";
+  bool unverified = false;
+  for (auto& own : segments) {
+    const auto before = std::ranges::find(planned.segments, own.segment, &model::SegmentCursor::segment);
+    if (before == planned.segments.end()) continue;
+    // The caller has checked the flow time. Without one, a consumer that has returned looks like the one before it.
+    const bool verified = own.flow_ms != 0 || !before->had_consumer;
+    unverified = unverified || (!verified && own.backlog_entries != before->backlog_entries);
+    own.has_expired = verified && planned.moved_by_ttl;  // segment stats do not report expiry
+  }
+  if (progress_between(planned.segments, segments) == model::SegmentProgress::kClient)
+    return "a consumer has connected, or the backlog has shrunk; write a new plan";
+  if (unverified && plan_age > std::chrono::hours{1})
+    return "the backlog has changed, and the broker's metrics do not show when a consumer was last connected; write a "
+           "new plan and apply it within an hour";
   return {};
 }
 
 // Describes how the cursor differs from the plan, or returns an empty string.
-std::string change_since(TimeMs inactive_ms, const PlannedCursor& planned, const LiveTopic::Partition& partition,
-                         const model::CursorView& cursor) {
+std::string change_since(TimeMs inactive_ms, Duration plan_age, const PlannedCursor& planned,
+                         const LiveTopic::Partition& partition, const model::CursorView& cursor) {
   if (cursor.kind != model::CursorKind::kSubscription)
     return fmt::format("it is a {} cursor", model::name_of(cursor.kind));
   if (cursor.consumers > 0) return counted(*cursor.consumers, "consumer is", "consumers are") + " connected";
   if (cursor.flow_ms > inactive_ms) return "a consumer was connected at " + format_iso8601(*cursor.flow_ms);
-  if (partition.view->scalable) return change_of_segments(planned, partition, cursor);
+  if (partition.view->scalable) return change_of_segments(plan_age, planned, partition, cursor.segments);
   if (planned.topic_created_ms && planned.topic_created_ms != partition.stored.created_ms)
     return "the topic was deleted and created again";
   if (cursor.created_ms > inactive_ms) return "the subscription was deleted and created again";
@@ -87,7 +97,9 @@ Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic
     const auto planned = std::ranges::find(removal.cursors, name, &PlannedCursor::topic);
     if (planned == removal.cursors.end())
       return {"the subscription also exists on " + name + ", which is not in the plan", {}};
-    if (auto change = change_since(inactive_ms, *planned, partition, *cursor); !change.empty())
+    if (auto change =
+            change_since(inactive_ms, Duration{snapshot.at_ms - plan.created_ms}, *planned, partition, *cursor);
+        !change.empty())
       return {name == removal.topic ? change : fmt::format("{} ({})", change, name.substr(removal.topic.size() + 1)),
               {}};
     const auto& view = *partition.view;

@@ -16,6 +16,7 @@ namespace {
 using model::State;
 
 constexpr std::size_t kTypicalEvidenceSize = 10;
+constexpr std::string_view kLacksSegments = "lacks_segments";
 constexpr std::string_view kOpenTransaction = "open_transaction";
 // Both leave out an unloaded topic's last ledger.
 constexpr std::string_view kMaxPinnedBytes = "max_pinned_bytes";
@@ -134,6 +135,7 @@ model::Evidence facts_of(const CursorContext& c, const model::CursorVerdict& ver
   if (c.history.rewound_from) facts.emplace_back("rewound_from", model::to_string(*c.history.rewound_from));
   if (c.history.delayed_entries) facts.emplace_back("delayed_entries", *c.history.delayed_entries);
   if (c.topic.loaded == model::Loaded::kNo) facts.emplace_back("topic_loaded", false);
+  if (c.cursor.lacks_segments && c.consumerless()) facts.emplace_back(kLacksSegments, true);
   if (c.cursor.position_is_lower_bound && c.cursor.mark_delete)
     facts.emplace_back(kMaxPinnedBytes, c.topic.ledgers.sums_from(c.cursor.mark_delete->ledger_id).bytes);
   if (verdict.mark_delete && !verdict.pinned_bytes && c.topic.loaded == model::Loaded::kNo)
@@ -233,10 +235,13 @@ std::string summary_of(const model::CursorVerdict& verdict) {
       }
       return fmt::format("{} Pins {}.", inactivity_text(verdict, where), pinned);
     case State::kUnused:
-      return fmt::format("Inactive{}, and no consumer is connected{}. {}",
-                         verdict.relies_on_estimate ? " (age unconfirmed)" : "", where,
-                         verdict.pinned_bytes ? "The backlog is empty, but new messages will be pinned."
-                                              : "Pins at most the last ledger of the unloaded topic.");
+      return fmt::format(
+          "Inactive{}, and no consumer is connected{}. {}", verdict.relies_on_estimate ? " (age unconfirmed)" : "",
+          where,
+          verdict.evidence.contains(kLacksSegments)
+              ? "It has no cursor on the newest segments, so it neither pins nor counts their unread messages."
+          : verdict.pinned_bytes ? "The backlog is empty, but new messages will be pinned."
+                                 : "Pins at most the last ledger of the unloaded topic.");
     case State::kRewound:
       return fmt::format("Cursor was moved back by a seek or reset. Pins {}.", pinned);
     case State::kDelayed:

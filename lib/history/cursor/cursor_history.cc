@@ -69,7 +69,8 @@ void CursorHistory::remember_consumer(model::ConsumerIdentity consumer) {
   if (consumer.role.empty() && consumer.name == known.name && consumer.address == known.address)
     consumer.role = known.role;
   last_consumer = model::encode_consumer(consumer);
-  // Broker stats lag, so they can list a consumer that the topic stats show as gone. It then gets its own time.
+  // Broker stats lag, so they can name a consumer that the topic stats show as gone. Save when it was seen in that
+  // case.
   last_consumer_ms = consumer_seen_ms == consumers_ms ? 0 : seen_ms;
 }
 
@@ -300,13 +301,15 @@ void CursorHistory::observe_segments(const model::TopicView& topic, const model:
   if (before_ms == 0 || progress != SegmentProgress::kNone || cursor.consumers > 0) frozen_since_ms = position_ms;
   if (progress == SegmentProgress::kClient) record_activity({before_ms, position_ms}, options);
   if (progress == SegmentProgress::kExpiry) expiry_moved_ms = position_ms;
-  // A consumer that comes and goes between two polls leaves no trace without a backlog, or if the TTL shrinks it too.
-  if (cursor.backlog_entries == 0 || progress == SegmentProgress::kExpiry) unobserved_until_ms = position_ms;
+  if (progress == SegmentProgress::kExpiry ||
+      (progress == SegmentProgress::kNone && may_hide_consumer(segments, cursor.segments)))
+    unobserved_until_ms = position_ms;
   auto earlier = std::exchange(segments, {});
   if (!topic.has_unseen_segments) earlier.clear();
   constexpr auto kId = &model::SegmentCursor::segment;
   std::ranges::set_union(cursor.segments, earlier, std::back_inserter(segments), {}, kId, kId);
-  for (auto& item : segments) item = {item.segment, item.backlog_entries, item.messages_in, item.had_consumer};
+  for (auto& item : segments)
+    item = {item.segment, item.backlog_entries, item.messages_in, item.had_consumer, item.read_ahead, item.created};
 }
 
 // Samples the backlog to detect consumers that fall behind. Discards the samples if the subscription has no consumers.

@@ -263,6 +263,9 @@ struct CursorHistory {
   // Stores `consumer` as the last consumer. Call after observe().
   void remember_consumer(model::ConsumerIdentity consumer);
 
+  // Records that a client used the cursor at some time in `when`.
+  void record_activity(Interval when, const HistoryOptions& options);
+
   // Call after a period without polls, during which a consumer may have connected unnoticed. This restarts the idle
   // time, unless the cursor had a backlog that was not only delayed messages. A consumer would probably have
   // acknowledged some of that backlog, so the idle time is then kept as an estimate.
@@ -355,6 +358,8 @@ struct CursorHistory {
       nested.next_to(item.backlog_entries, 0);
       nested.next_to(item.messages_in, 0);
       nested.next_enum(item.had_consumer, true);
+      nested.next_to(item.read_ahead, 0);
+      nested.next_to(item.created, before.created);
     });
   }
 
@@ -382,7 +387,6 @@ struct CursorHistory {
   TimeMs last_consumer_seen_ms() const { return std::max(last_consumer_ms, consumer_seen_ms.value_or(0)); }
   void reset_for_new_subscription(TimeMs created_ms);
   void clear_bounds();
-  void record_activity(Interval when, const HistoryOptions& options);
 };
 
 }  // namespace tidemark::history

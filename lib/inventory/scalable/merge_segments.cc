@@ -51,8 +51,11 @@ model::SegmentCursor segment_cursor(const SegmentView& part, const CursorView& c
                            .backlog_entries = std::max<std::int64_t>(0, cursor.backlog_entries.value_or(0)),
                            .messages_in = segment.messages_in.value_or(0),
                            .had_consumer = !cursor.type.empty() && cursor.type != "None",
+                           .read_ahead = cursor.read_ahead,
+                           .created = part.segment.created_ms.value_or(0),
                            .has_expired = cursor.has_expired,
-                           .published_by_ms = part.segment.sealed_ms.value_or(0)};
+                           .published_by_ms = part.segment.sealed_ms.value_or(0),
+                           .flow_ms = cursor.flow_ms.value_or(0)};
   own.backlog_bytes = std::min(rounded(entry_bytes * static_cast<double>(own.backlog_entries)),
                                std::max<std::int64_t>(0, segment.backlog_bytes.value_or(0)));
   if (!cursor.mark_delete || cursor.position_is_lower_bound || cursor.position_outdated) return own;
@@ -131,6 +134,7 @@ TopicView merge_segments(const std::string& name, std::span<const SegmentView> s
   for (auto& [cursor_name, cursor] : cursors) {
     if (cursor.consumers == 0) cursor.consumers_at_ms = at_ms;
     cursor.backlog_at_ms = at_ms;
+    cursor.lacks_segments = segments.back().view && cursor.segments.back().segment != segments.back().segment.id;
     topic.cursors.push_back(std::move(cursor));
   }
   return topic;

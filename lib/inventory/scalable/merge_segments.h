@@ -18,8 +18,8 @@ struct SegmentView {
 };
 
 // Merges the segments, which must be sorted by ID, into the view of the scalable topic `name`. Each subscription
-// becomes one cursor. It has a consumer if it has one on any segment. That it has none is only as recent as the oldest
-// information about any segment. Thread-safe.
+// becomes one cursor. It has a consumer if it has one on any segment. A count of zero consumers
+// gets the time of the least recently read segment. Thread-safe.
 model::TopicView merge_segments(const std::string& name, std::span<const SegmentView> segments);
 
 }  // namespace tidemark::inventory

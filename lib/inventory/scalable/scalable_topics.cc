@@ -137,17 +137,20 @@ Result<void> ScalableTopics::ingest_list(const model::Exchange& exchange, const 
   for (const auto& name : *names) admit(name);
   std::ranges::sort(*names);
   const auto prefix = fmt::format("{}{}/", model::kScalablePrefix, ns);
-  for (auto it = topics_.lower_bound(prefix); it != topics_.end() && it->first.starts_with(prefix); ++it)
-    it->second.layout_due |= std::ranges::binary_search(*names, it->first) == it->second.absent;
+  for (auto it = topics_.lower_bound(prefix); it != topics_.end() && it->first.starts_with(prefix); ++it) {
+    auto& topic = it->second;
+    topic.listed = std::ranges::binary_search(*names, it->first);
+    topic.layout_due |= topic.listed == topic.absent;
+  }
   return {};
 }
 
 Result<void> ScalableTopics::ingest_layout(const model::Exchange& exchange, const std::string& name, Topic& topic) {
-  // A topic without a layout still uses storage while a broker reports one of its segments.
+  // A topic can exist without a readable layout: Pulsar 5.0 responds with 404 if its name needs percent-encoding.
   const auto is_loaded = [&](const auto& item) { return is_reported(cache_.find(item.second)); };
-  const bool has_loaded_segment = std::ranges::any_of(topic.entries, is_loaded);
-  if (has_loaded_segment) topic.absent = false;
-  if (exchange.status != 200 && (exchange.status != 404 || has_loaded_segment)) return {};
+  const bool exists = std::ranges::any_of(topic.entries, is_loaded) || (topic.listed && topic.layout.unpack().empty());
+  if (exists && std::exchange(topic.absent, false)) topic.layout = decltype(topic.layout)();
+  if (exchange.status != 200 && (exchange.status != 404 || exists)) return {};
   const auto layout =
       exchange.status == 200 ? pulsar::decode_segment_layout(exchange.body) : std::vector<pulsar::Segment>();
   if (!layout) return layout.error();
@@ -155,6 +158,7 @@ Result<void> ScalableTopics::ingest_layout(const model::Exchange& exchange, cons
   topic.layout_ms = now_;
   topic.layout_due = false;
   topic.absent = layout->empty();
+  topic.listed = topic.listed && !topic.absent;
   std::erase_if(topic.entries, [&](const auto& item) { return !has_segment(*layout, item.first); });
   queue_segment_stats(name, topic);
   return {};

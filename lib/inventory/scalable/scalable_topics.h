@@ -59,6 +59,7 @@ class ScalableTopics {
     TimeMs layout_ms = 0;  // when a broker last returned the layout, or said that the topic does not exist
     bool layout_due = true;
     bool absent = false;
+    bool listed = false;  // the latest list of its namespace had it, and it has not been deleted since
     std::vector<std::string> restored_cursors;  // until all segments have been seen
   };
 

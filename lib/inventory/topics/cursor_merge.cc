@@ -124,6 +124,7 @@ class CursorMerger {
       view.acked_ranges = subscription.acked_ranges;
       view.unacked_messages = subscription.unacked_messages;
       view.blocked_on_unacked = subscription.blocked_on_unacked;
+      view.read_ahead = subscription.read_ahead;
       view.has_expired = subscription.has_expired;
       view.rate_out = subscription.rate_out;
     }

@@ -82,8 +82,11 @@ TableRow group_row(const results::Group& group, const TableOptions& options) {
   row.names = {group_topics_text(group, options), worst.group};
   auto frees = group.pinned.reclaimable_bytes;
   if (group.pinned.idle_reclaimable_bytes > 0) frees = frees.value_or(0) + group.pinned.idle_reclaimable_bytes;
+  const auto size = [&](auto bytes) {
+    return (has_estimated_sizes(worst) && bytes > 0 ? "~ " : "") + bytes_text(bytes);
+  };
   row.values = {age_text(group), group.backlog_entries ? std::to_string(*group.backlog_entries) : "-",
-                backlog_age_text(group.backlog_age_ms), bytes_text(group.pinned.pinned_bytes), bytes_text(frees)};
+                backlog_age_text(group.backlog_age_ms), size(group.pinned.pinned_bytes), size(frees)};
   row.notes = {members_text(group)};
   return row;
 }

@@ -1,11 +1,12 @@
 """Scalable and migrated topics of Pulsar 5, and topics that Tidemark cannot analyze."""
 import json
+import time
 import urllib.parse
 
 import pytest
 
 from integration.daemon.cleanup.plan_file import Cleanup
-from support.fake_broker import BROKER_STATS, TOPOLOGY, Subscription, Topic
+from support.fake_broker import BROKER_STATS, TOPOLOGY, Subscription, Topic, iso
 from support.fake_scalable import Cursor, ScalableBroker, Segment
 from support.program import FAST, Report, StateRecorder, options, run, scan
 
@@ -97,7 +98,7 @@ def test_age_and_last_consumer_survive_a_split_a_deleted_segment_and_a_restart(b
     assert broker.requests_to(LOADING) == []
 
 
-@pytest.mark.parametrize("change", ["acknowledges", "keeps up", "connects", "reads a new segment"])
+@pytest.mark.parametrize("change", ["acknowledges", "keeps up", "falls behind", "connects", "reads a new segment"])
 def test_use_between_two_polls_restarts_the_age(broker, serve, change):
     cursor(broker, 1, "gone").type = "None"
     daemon = serve(broker.url, **SHORT)
@@ -107,11 +108,53 @@ def test_use_between_two_polls_restarts_the_age(broker, serve, change):
         cursor(broker, 0, "gone").backlog -= 1
     elif change == "keeps up":
         broker.scalable["clicks"][1].entries += 5
+    elif change == "falls behind":
+        cursor(broker, 0, "gone").read_ahead += 40
     elif change == "connects":
         cursor(broker, 1, "gone").type = "Shared"
     else:
         broker.scalable["clicks"].append(Segment(2, Cursor("gone")))
     daemon.follow(lambda report: report.cursors[CLICKS, "gone"]["since_ms"] > since, "the activity is noticed")
+
+
+@pytest.mark.parametrize("entries, confirmed", [(10, True), (7, False)])
+def test_age_is_confirmed_only_if_the_backlog_has_every_new_message(broker, serve, entries, confirmed):
+    daemon = serve(broker.url, **SHORT)
+    daemon.wait_states(gone="abandoned")
+    first = broker.scalable["clicks"][0]
+    broker.scalable["clicks"][1] = Segment(1, Cursor("gone", backlog=40 + entries), entries=110)
+    broker.scalable["clicks"][1].created_ms = first.created_ms + 1
+    report = daemon.follow(lambda report: report.cursors[CLICKS, "gone"]["backlog_entries"] == 100 + entries, "the backlog has grown")[-1]
+    assert (report.state(CLICKS, "gone"), report.cursors[CLICKS, "gone"]["age_confirmed"]) == ("abandoned", confirmed)
+
+
+def test_recreated_topic_does_not_inherit_the_age(broker, serve, tmp_path):
+    daemon = serve(broker.url, state__path=tmp_path, **SHORT)
+    daemon.wait_states(gone="abandoned")
+    daemon.end()
+    for segment in broker.scalable["clicks"]:
+        segment.created_ms += 1000
+    assert states(scan(broker.url, "--state", tmp_path, **SHORT).json())[CLICKS, "gone"] == "idle"
+
+
+def test_missing_cursors_on_new_segments_are_explained(broker):
+    assert "no cursor on the newest" not in run("explain", CLICKS, "gone", broker.url).out
+    broker.scalable["clicks"].append(Segment(2, Cursor("queue", consumers=1)))
+    assert "no cursor on the newest" in " ".join(run("explain", CLICKS, "gone", broker.url).out.split())
+
+
+def test_name_is_sent_with_every_character_that_a_path_allows(broker):
+    broker.scalable = {"a:b+c=d": broker.scalable["clicks"]}
+    assert scan(broker.url, "--strict").code == 0
+    assert broker.requests_to("/admin/v2/scalable/acme/shop/a:b[+]c=d")
+
+
+def test_listed_topic_without_a_layout_is_a_gap(broker):
+    broker.override("/admin/v2/scalable/acme/shop/clicks", status=404, body="")
+    for segment in broker.scalable["clicks"]:
+        segment.loaded = False
+    result = scan(broker.url, "--strict")
+    assert result.code == 4 and CLICKS in " ".join(result.json()["storage"]["not_seen"]), result
 
 
 def test_expiry_keeps_the_age_but_makes_it_an_estimate(broker, serve):
@@ -258,19 +301,33 @@ class TestCleanup:
         assert "silenced" in cleanup.apply(skipped=1)
         assert cleanup.plan()["remove"] == []
 
-    @pytest.mark.parametrize("change", ["connected", "acknowledged", "new segment", "reader"])
+    @pytest.mark.parametrize("change", ["connected", "acknowledged", "came and went", "new segment", "reader"])
     def test_use_after_the_plan_prevents_the_removal(self, broker, cleanup, change):
         cleanup.plan(arguments=self.RELEASED)
         if change == "connected":
             cursor(broker, 1, "gone").consumers = 1
         elif change == "acknowledged":
             cursor(broker, 0, "gone").backlog -= 1
+        elif change == "came and went":
+            cursor(broker, 1, "gone").backlog += 20
+            cursor(broker, 1, "gone").flow_ms = int(time.time() * 1000) + 1
         elif change == "new segment":
             broker.scalable["clicks"].append(Segment(2, Cursor("gone")))
         else:
             broker.scalable["clicks"][0].subscriptions.append(Cursor("reader-0123456789", consumers=1, backlog=50))
         cleanup.apply(skipped=1)
         assert broker.removed == []
+
+    @pytest.mark.parametrize("metrics, hours, removed", [(200, 2, 1), (404, 0, 1), (404, 2, 0)])
+    def test_old_plan_needs_the_brokers_metrics_if_the_backlog_has_grown(self, broker, cleanup, metrics, hours, removed):
+        for segment in (0, 1):
+            cursor(broker, segment, "gone").flow_ms -= 86_400_000
+        cleanup.plan(arguments=self.RELEASED)
+        cleanup.edit(r"(?m)^created: .*", f'created: "{iso(time.time() - hours * 3600)}"')
+        cursor(broker, 1, "gone").backlog += 20
+        if metrics != 200:
+            broker.override("/metrics/", status=metrics, body="")
+        cleanup.apply(removed=removed, skipped=1 - removed)
 
     def test_stream_consumer_without_a_segment_prevents_the_removal(self, broker, cleanup):
         cleanup.plan(arguments=self.RELEASED)
@@ -281,6 +338,12 @@ class TestCleanup:
         cleanup.plan(arguments=self.RELEASED)
         broker.override(".*/subscriptions/gone", status=204, body="")
         assert "the subscription exists" in cleanup.apply(failed=1)
+
+    def test_status_500_suggests_a_later_attempt(self, broker, cleanup):
+        cleanup.plan(arguments=self.RELEASED)
+        broker.override(".*/subscriptions/gone", status=500, body="", times=1)
+        assert "apply the plan again later" in cleanup.apply(failed=1)
+        cleanup.apply(removed=1)
 
     def test_plan_without_segments_is_refused(self, cleanup):
         cleanup.plan(arguments=self.RELEASED)
