@@ -235,6 +235,7 @@ asio::awaitable<void> Poller::drain_queue(std::string queue) {
     for (auto& request : requests) {
       co_await send_preloads(request);
       if (!scheduler.should_send(request)) continue;
+      request.name = scheduler.server_for(request);
       co_await wait_for_slot(&limiter);
       if (stopped_) co_return;
       co_await send_buffered(std::move(request));

@@ -281,8 +281,11 @@ void Inventory::end_broker_stats(const model::Exchange& exchange, const std::opt
 
 void Inventory::ingest_listed_topic(const std::string& topic) {
   auto* entry = state_.topics.admit(topic, TopicCache::Source::kTopicList);
-  // A topic filter excludes __change_events, which is still needed. Other rejected topics must not use memory.
-  if (entry != nullptr || !options().filter.topic.empty()) state_.namespace_loads.on_listed(topic);
+  // A topic filter or the memory limit can exclude __change_events, which is still needed to read the other topics.
+  const auto is_events = [&] {
+    return topic.ends_with("/__change_events") && state_.topology.lists(std::string(model::namespace_of(topic)));
+  };
+  if (entry != nullptr || !options().filter.topic.empty() || is_events()) state_.namespace_loads.on_listed(topic);
   if (entry != nullptr && std::exchange(entry->listed_ms, state_.now) == 0) entry->changed = true;
 }
 

@@ -6,6 +6,7 @@
 #include "pulsar/internal_stats.h"
 #include "pulsar/load_state.h"
 #include "pulsar/paths.h"
+#include "pulsar/topic_stats.h"
 
 namespace tidemark::inventory {
 
@@ -22,12 +23,15 @@ void NamespaceLoads::on_listed(std::string_view topic) {
   if (name->parent.ends_with("/__change_events")) known->second.events.try_emplace(std::string(topic));
 }
 
-void NamespaceLoads::on_loaded(std::string_view topic) {
+void NamespaceLoads::on_loaded(std::string_view topic, const std::string& broker) {
   if (!loaded_prefix_.empty() && topic.substr(0, topic.rfind('/') + 1) == loaded_prefix_) return;
   const auto name = model::parse_topic(topic);
   if (!name) return;
   loaded_prefix_ = topic.substr(0, topic.rfind('/') + 1);
-  if (const auto known = namespaces_.find(name->ns); known != namespaces_.end()) known->second.seen_loaded_ms = now_;
+  const auto known = namespaces_.find(name->ns);
+  if (known == namespaces_.end()) return;
+  known->second.seen_loaded_ms = known->second.owner_ms = now_;
+  known->second.owner = broker;
 }
 
 void NamespaceLoads::on_info(const std::string& ns, const std::string& topic, const pulsar::InternalInfo& info) {
@@ -56,6 +60,10 @@ bool NamespaceLoads::is_unloaded(const std::string& ns, bool per_topic) const {
   return per_topic ? find(ns).events_unloaded : namespaces_.contains(ns) && find(ns).seen_loaded_ms != now_;
 }
 
+std::optional<std::string> NamespaceLoads::owner(const std::string& ns) const {
+  return find(ns).owner_ms == now_ ? std::optional(find(ns).owner) : std::nullopt;
+}
+
 std::vector<std::string> NamespaceLoads::pending_preloads(const std::string& ns) const {
   std::vector<std::string> topics;
   for (const auto& [topic, preload] : find(ns).events) {
@@ -66,6 +74,11 @@ std::vector<std::string> NamespaceLoads::pending_preloads(const std::string& ns)
 
 bool NamespaceLoads::on_preload(const model::Exchange& exchange, const pulsar::Route& route, TimeMs sent_ms) {
   auto& known = namespaces_[route.ns];
+  if (route.endpoint == pulsar::Endpoint::kStats) {
+    known.owner = pulsar::decode_owner_broker(exchange.body);
+    known.owner_ms = now_;
+    return false;
+  }
   auto& preload = known.events[route.topic];
   preload.poll_ms = now_;
   // A broker acquires the bundle before it opens the topic, so HTTP 404 and 500 are not failures.

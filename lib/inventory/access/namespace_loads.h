@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,13 +20,17 @@ namespace tidemark::inventory {
 // has no owner, the reader's lookup makes a broker acquire the bundle and load all its topics. An admin request
 // acquires a bundle without that effect. Tidemark therefore first "preloads" __change_events by requesting its
 // internalStats. The internal-info of __change_events itself loads nothing.
+//
+// The broker keeps that reader. When the owner of __change_events stops, the reader reconnects and so loads the bundle.
+// Tidemark therefore sends internal-info requests to a broker that owns a part of the namespace, and has a reader
+// anyway.
 class NamespaceLoads {
  public:
   void begin_poll(TimeMs now);
   // Call these for every topic in a topic list, in broker stats and in an internal-info response, including topics that
   // a filter excludes.
   void on_listed(std::string_view topic);
-  void on_loaded(std::string_view topic);
+  void on_loaded(std::string_view topic, const std::string& broker);
   void on_info(const std::string& ns, const std::string& topic, const pulsar::InternalInfo& info);
   void retain(const std::function<bool(const std::string& ns)>& keep);
 
@@ -36,10 +41,13 @@ class NamespaceLoads {
   // Whether no topic of the namespace is loaded. In `per_topic` mode, this is inferred from events_topic().
   bool is_unloaded(const std::string& ns, bool per_topic) const;
 
+  // A broker that owns a bundle of the namespace in this poll, or nullopt if none was looked up. Empty if that failed.
+  std::optional<std::string> owner(const std::string& ns) const;
+
   // The partitions of __change_events whose internalStats have not been requested in this poll.
   std::vector<std::string> pending_preloads(const std::string& ns) const;
-  // Records the internalStats response of __change_events. Returns true if the request loaded that topic. `sent_ms` is
-  // when the request was sent, on the broker's clock.
+  // Records the internalStats or stats response of __change_events. Returns true if the request loaded that topic.
+  // `sent_ms` is when the request was sent, on the broker's clock.
   bool on_preload(const model::Exchange& exchange, const pulsar::Route& route, TimeMs sent_ms);
   // Whether an internalStats request for __change_events failed in this poll, so that its bundle may still have no
   // owner.
@@ -53,6 +61,8 @@ class NamespaceLoads {
   struct Namespace {
     std::map<std::string, Preload> events;  // __change_events or its partitions
     TimeMs seen_loaded_ms = 0;              // last poll in which broker stats contained one of its topics
+    std::string owner;
+    TimeMs owner_ms = 0;
     TimeMs events_read_ms = 0;
     TimeMs preload_failed_ms = 0;
     bool events_unloaded = false;

@@ -217,7 +217,20 @@ std::vector<Request> RequestScheduler::preloads_before(const Request& request) c
   std::vector<Request> requests;
   for (const auto& topic : loads.pending_preloads(request.ns))
     requests.push_back(topic_request(Endpoint::kInternalStats, request.name, topic));
+  const auto events = loads.events_topic(request.ns);
+  if (can_choose_broker() && !events.empty() && !loads.owner(request.ns))
+    requests.push_back(topic_request(Endpoint::kStats, request.name, events));
   return requests;
+}
+
+bool RequestScheduler::can_choose_broker() const {
+  return !state_.access.is_per_topic() && state_.topology.brokers().size() > 1;
+}
+
+std::string RequestScheduler::server_for(const Request& request) const {
+  if (request.endpoint != Endpoint::kInternalInfo || !can_choose_broker()) return request.name;
+  const auto owner = state_.namespace_loads.owner(request.ns).value_or("");
+  return std::ranges::count(state_.topology.brokers(), owner) > 0 && !is_paused(owner) ? owner : request.name;
 }
 
 std::vector<Request> RequestScheduler::inspection_of(const TopicCacheEntry& entry, const std::string& server) const {

@@ -51,6 +51,8 @@ class RequestScheduler {
   // Returns the __change_events requests to complete before sending `request`. Without them, Pulsar 4 would load a
   // whole bundle of topics; see NamespaceLoads.
   std::vector<Request> preloads_before(const Request& request) const;
+  // Call after the preloads. Returns the server to send `request` to; see NamespaceLoads.
+  std::string server_for(const Request& request) const;
 
   std::size_t inspection_queue_length() const;
   std::size_t inspection_queue_length(const std::string& broker) const;
@@ -62,6 +64,7 @@ class RequestScheduler {
  private:
   void queue_candidates();
   void queue_healthy_samples();
+  bool can_choose_broker() const;
   void queue_infos();
   std::vector<Request> next_in_sweep();
   std::vector<Request> inspection_of(const TopicCacheEntry& entry, const std::string& server) const;

@@ -58,7 +58,7 @@ Result<void> reserve_excess(ClusterState& state, const TopicCacheEntry& entry, p
 
 void TopicIngester::ingest_summary(const std::string& broker, pulsar::BrokerStatsTopic&& topic, std::string_view json) {
   state_.brokers.count_topic(broker);
-  state_.namespace_loads.on_loaded(topic.name);
+  state_.namespace_loads.on_loaded(topic.name, broker);
   auto* entry = state_.topics.admit(topic.name, TopicCache::Source::kBrokerStats);
   if (entry == nullptr) return count_if_unanalyzed(topic.name);
   if (!state_.options.scope.sees_loaded_topics()) return entry->mark_loaded(broker, state_.now);
@@ -97,7 +97,7 @@ bool TopicIngester::ingest_unchanged(const std::string& broker, std::string_view
   // subscription count, or monitoring was interrupted.
   if (entry->oversized || entry->info.at_ms >= entry->broker_stats.at_ms || is_after_gap(*entry)) return false;
   state_.brokers.count_topic(broker);
-  state_.namespace_loads.on_loaded(topic);
+  state_.namespace_loads.on_loaded(topic, broker);
   entry->confirm_broker_stats(broker, state_.now);
   if (!state_.options.replay) schedule_after_broker_stats(*entry, /*force=*/false, state_.now, intervals_);
   return true;

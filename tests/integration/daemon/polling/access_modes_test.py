@@ -165,6 +165,18 @@ def test_live_topic_that_starts_to_look_unloaded_is_still_read(broker, serve):
     daemon.wait_states(billing="ok")
 
 
+@pytest.mark.parametrize("loaded", [["orders"], []])
+def test_metadata_is_read_from_a_broker_that_owns_the_namespace(loaded):
+    """Any other broker would keep a reader on __change_events, and load the bundle when the owner stops."""
+    topics = [Topic("orders", Subscription("gone", backlog=120, idle_days=30), parked=not loaded),
+              UnloadedTopic("__change_events", Subscription("__compaction")), UnloadedTopic("archive", Subscription("old", backlog=120))]
+    with Broker([*topics, Topic("busy", ns="acme/other")]) as seed, Broker([*topics, Topic("idle", ns="acme/other")]) as owner:
+        seed.brokers, seed.loaded, owner.loaded = [seed.authority, owner.authority], ["busy"], ["idle", *loaded]
+        seed.override(topic_path("__change_events", "stats"), body=json.dumps({"ownerBroker": owner.authority}))
+        assert states(scan(seed.url).json())["archive", "old"] == "abandoned"
+        assert seed.requests_to(topic_path("(orders|archive)", "internal-info")) == []
+
+
 @pytest.mark.parametrize("mode", ["direct", "proxy"])
 class TestUnloadedNamespace:
     PRELOAD = topic_path("__change_events", "internalStats", "acme/cold")
