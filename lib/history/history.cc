@@ -197,6 +197,8 @@ void History::Walk::apply_exported(const model::TopicView& topic, const model::C
   auto& [queried_ms, cursors] = of_topic->second;
   const auto& exports = cursors.at(cursor.name);
   history.handed_over = !exports.empty() && is_finding(exports.front().state);
+  if (const auto missed = missed_activity(history, topic, cursor, exports))
+    history.record_activity(*missed, history_.options_);
   // Restoring a cursor's idle time requires its current position. Until that is read, restore only whether the cursor
   // was abandoned or unused.
   const bool positioned = history.mark_delete && cursor.mark_delete;

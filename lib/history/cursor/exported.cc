@@ -9,6 +9,9 @@
 namespace tidemark::history {
 namespace {
 
+// Two sources date the same event slightly differently, such as a subscription's first consumer and its creation.
+constexpr TimeMs kSameEventMs = 1000;
+
 bool is_at_position(const CursorHistory& history, const model::TopicView& topic, const model::Position& exported) {
   return exported == *history.mark_delete ||
          topic.ledgers.normalise(exported) == topic.ledgers.normalise(*history.mark_delete);
@@ -79,6 +82,14 @@ void restore_state(CursorHistory& history, const Exported& newest) {
   history.state_since_ms = newest.state_since_ms;
 }
 
+std::optional<Interval> missed_activity(const CursorHistory& history, const model::TopicView& topic,
+                                        const model::CursorView& cursor, std::span<const Exported> exports) {
+  const auto newest = std::ranges::max_element(exports, {}, &Exported::earliest);
+  const auto known = last_activity(history, topic, cursor).latest;
+  if (newest == exports.end() || !known || newest->earliest <= *known + kSameEventMs) return std::nullopt;
+  return Interval{*newest->earliest, std::max(*newest->earliest, newest->latest)};
+}
+
 void restore_activity(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor,
                       std::span<const Exported> newest_first, TimeMs queried_ms) {
   // Without a position, nothing confirms that a scalable topic's subscription has stayed idle since it was exported.
@@ -105,7 +116,7 @@ void restore_activity(CursorHistory& history, const model::TopicView& topic, con
       return other.at == exported.at && other.mark_delete && !is_at_position(history, topic, *other.mark_delete);
     });
     if (elsewhere) break;
-    if (earliest && exported.latest < *earliest) break;
+    if (earliest && exported.latest + kSameEventMs < *earliest) break;
     if (exported.earliest) earliest = std::max(*exported.earliest, earliest.value_or(*exported.earliest));
     // Unconfirmed broker timestamps can bridge a gap, but the time before it is then an estimate too.
     const auto covered_ms = exported.at + kExportGap.count();

@@ -60,6 +60,10 @@ inline constexpr Duration kExportGap{15LL * 60000};
 // is read from the broker.
 void restore_state(CursorHistory& history, const Exported& newest);
 
+// Returns activity that another instance exported and `history` lacks, as after a topic has moved away and back.
+std::optional<Interval> missed_activity(const CursorHistory& history, const model::TopicView& topic,
+                                        const model::CursorView& cursor, std::span<const Exported> exports);
+
 // Extends the cursor's idle time using metrics read back from Prometheus. Activity that this process observed is never
 // discarded, but its time may become more precise. Call after CursorHistory::observe() with the same topic and cursor.
 void restore_activity(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor,

@@ -155,6 +155,25 @@ TEST_CASE("a recreated subscription does not inherit the exported age") {
   CHECK(after(seen, {{kStart, kPosition, {}, kStart - 20 * kDay}}).latest == kStart);
 }
 
+TEST_CASE("an export that dates the first consumer just before the creation is used") {
+  auto seen = idle_cursor();
+  seen.cursor.created_ms = kStart - 20 * kDay + 6;
+  CHECK(after(seen, {{kStart - kMinute, kPosition, {}, kStart - 20 * kDay}}).latest <= kStart - 19 * kDay);
+  CHECK(after(seen, {{kStart - kMinute, kPosition, {}, kStart - 20 * kDay}}).latest_source == "Prometheus history");
+}
+
+TEST_CASE("a topic that moves back takes over the activity that another instance saw") {
+  auto seen = idle_cursor();
+  history::History history;
+  history.expect(exports_of({{kStart - kMinute, kPosition, kStart - 21 * kDay, kStart - 20 * kDay}}, kStart));
+  testing::observe_poll(history, snapshot_of(seen, kStart));
+  const auto back = kStart + 10 * kMinute;
+  seen.at(back, kPosition);
+  history.expect(exports_of({{back - kMinute, kPosition, kStart + 4 * kMinute, kStart + 5 * kMinute}}, back));
+  testing::observe_poll(history, snapshot_of(seen, back));
+  CHECK(activity_of(history, seen).latest == kStart + 5 * kMinute);
+}
+
 TEST_CASE("observed activity overrides an exported age") {
   CHECK(after(idle_cursor().at(kStart, kPosition, 1), {{kStart, kPosition, {}, kStart - 20 * kDay}}).latest == kStart);
 }
