@@ -80,9 +80,9 @@ const model::BookieView* first_read_only(const PollResult& poll) {
   return first;
 }
 
-void write_growth(JsonWriter& json, const std::vector<model::DiskGrowth>& growths) {
-  if (growths.empty() || !growths.front().bookie.empty()) return json.member("disk_growth", nullptr);
-  const auto& growth = growths.front();
+void write_growth(JsonWriter& json, const model::DiskGrowth* cluster) {
+  if (cluster == nullptr) return json.member("disk_growth", nullptr);
+  const auto& growth = *cluster;
   write_object(json, "disk_growth", [&] {
     json.member("from_ms", growth.from_ms);
     json.member("ratio_per_day", growth.per_day);
@@ -100,7 +100,7 @@ void write_growth(JsonWriter& json, const std::vector<model::DiskGrowth>& growth
 void write_disk_trends(JsonWriter& json, const PollResult& poll) {
   write_series(json, "disk_usage_ratio", poll.details->points(detect::kAllDisks), detect::kMillion);
   write_series(json, "published_bytes_per_second", poll.details->points(detect::kPublished), 1);
-  write_growth(json, poll.evaluation->growths);
+  write_growth(json, poll.evaluation->cluster_growth());
   const auto* bookie = first_read_only(poll);
   if (bookie == nullptr) return json.member("first_read_only", nullptr);
   write_object(json, "first_read_only", [&] { write_bookie(json, poll, *bookie); });

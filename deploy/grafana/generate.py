@@ -37,6 +37,13 @@ def total(metric, by=""):
     return aggregate("sum", selected(metric), by)
 
 
+def used_disk_space():
+    """The remainder of the instance that reads the bookies includes the topics of the other shards or sidecars."""
+    topics, remainder, others = (cluster("disk_used_bytes", matcher) for matcher in ('part="topics"', 'part="remainder"', 'part!="remainder"'))
+    return (f"sum by (part) ({others}) and on () {remainder} or max by (part) ({remainder}) "
+            f"- on () group_left () (sum({topics}) - sum({topics} and ignoring (part) {remainder}))")
+
+
 def highest(metric, by):
     return aggregate("max", cluster(metric), by)
 
@@ -170,7 +177,7 @@ def overview():
         [graph_panel("Used disk space", "All ledger disks of the cluster: topic data times its write quorum, deleted data that awaits "
                      "compaction, and the remainder. Deleted data may be an estimate. Empty if the disks cannot be compared with the "
                      "topics; the web UI then gives the reason.",
-                     Query("{{part}}", highest("disk_used_bytes", "part"), "decbytes"), stacked=True),
+                     Query("{{part}}", used_disk_space(), "decbytes"), stacked=True),
          topic_data_by_cause()],
         [storage_table("Topic data by namespace", "One copy of each namespace's data on the bookies, by cause.", BY_NAMESPACE, "Namespace",
                        lambda *matchers: selected("namespace_storage_bytes", *matchers))],

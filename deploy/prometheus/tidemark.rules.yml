@@ -32,6 +32,25 @@ groups:
         expr: sum by (pulsar_cluster, tenant, pulsar_namespace) (tidemark_namespace_reclaimable_bytes)
       - record: namespace:tidemark_namespace_storage_bytes:sum
         expr: sum by (pulsar_cluster, tenant, pulsar_namespace, cause) (tidemark_namespace_storage_bytes)
+      # The remainder of the instance that reads the bookies includes the topics of the other instances.
+      - record: part:tidemark_disk_used_bytes:sum
+        expr: |
+          sum by (pulsar_cluster, part) (tidemark_disk_used_bytes{part!="remainder"})
+            and on (pulsar_cluster) tidemark_disk_used_bytes{part="remainder"}
+          or
+          max by (pulsar_cluster, part) (tidemark_disk_used_bytes{part="remainder"}) - on (pulsar_cluster) group_left () (
+            sum by (pulsar_cluster) (tidemark_disk_used_bytes{part="topics"})
+            - sum by (pulsar_cluster) (tidemark_disk_used_bytes{part="topics"} and ignoring (part) tidemark_disk_used_bytes{part="remainder"})
+          )
+      # With shards or sidecars, the trends of the next three series attribute disk growth. They must not have gaps at 0.
+      - record: cluster:tidemark_storage_bytes:sum
+        expr: sum by (pulsar_cluster) (tidemark_namespace_storage_bytes)
+      - record: cluster:tidemark_storage_bytes:pinned
+        expr: sum by (pulsar_cluster) (tidemark_namespace_storage_bytes{cause="pinned"}) or 0 * cluster:tidemark_storage_bytes:sum
+      - record: cluster:tidemark_storage_bytes:backlog
+        expr: |
+          sum by (pulsar_cluster) (tidemark_namespace_storage_bytes{cause=~"pinned|idle|lagging|replication"})
+          or 0 * cluster:tidemark_storage_bytes:sum
       - record: namespace:tidemark_oldest_abandoned_timestamp_seconds:min
         expr: min by (pulsar_cluster, tenant, pulsar_namespace) (tidemark_oldest_abandoned_timestamp_seconds)
       - record: namespace:tidemark_subscription_growth_per_second:sum
@@ -93,8 +112,8 @@ groups:
       - record: cluster:tidemark_disk_used_bytes:largest
         expr: |
           max by (pulsar_cluster, part) (
-            topk by (pulsar_cluster) (1, last_over_time(tidemark_disk_used_bytes[5m]))
-            unless last_over_time(tidemark_disk_used_bytes{part="topics"}[5m])
+            topk by (pulsar_cluster) (1, last_over_time(part:tidemark_disk_used_bytes:sum[5m]))
+            unless last_over_time(part:tidemark_disk_used_bytes:sum{part="topics"}[5m])
           )
           or on (pulsar_cluster)
           topk by (pulsar_cluster) (1, sum by (pulsar_cluster, pulsar_namespace, cause) (last_over_time(tidemark_namespace_storage_bytes[5m])))
@@ -138,7 +157,7 @@ groups:
       - alert: TidemarkSubscriptionCountGrowth
         expr: object:tidemark_finding:recent{rule="subscription_count_growth", severity="warning"}
         for: 15m # No longer than that of TidemarkSubscriptionAbandoned, which this alert inhibits.
-        keep_firing_for: 1d # A trend near the threshold is detected intermittently.
+        keep_firing_for: 1h # Covers a broker outage. Tidemark itself holds the finding until a cleanup.
         labels:
           severity: warning
         annotations:
@@ -426,10 +445,24 @@ groups:
           runbook_url: https://runbooks.example.com/tidemark/ttl.md#ttl_retention
           ui_url: https://tidemark.example.com/#/findings?cluster={{ urlquery $labels.pulsar_cluster }}&rule={{ urlquery $labels.rule }}&namespace={{ urlquery $labels.pulsar_namespace }}
 
+      # A shard or companion reports the growth as unattributed. It is then a leak if pinned backlog explains more than
+      # half of the growth of all topics, or if the remainder grows faster than they do. After a cleanup, the cause falls
+      # below its average, which ends the alert. The ranges match the default of detect.disk_window.
       - alert: TidemarkDiskGrowthFlatTraffic
-        expr: group without (cause) (object:tidemark_finding:recent{rule="disk_growth_flat_traffic", severity="warning"})
+        expr: |
+          group without (cause, severity) (
+            object:tidemark_finding:recent{rule="disk_growth_flat_traffic", severity="warning"}
+            or
+            object:tidemark_finding:recent{rule="disk_growth_flat_traffic", cause="unattributed", bookie=""} and on (pulsar_cluster) (
+              deriv(cluster:tidemark_storage_bytes:pinned[14d]) > 0.5 * abs(deriv(cluster:tidemark_storage_bytes:sum[14d]))
+                and cluster:tidemark_storage_bytes:pinned > avg_over_time(cluster:tidemark_storage_bytes:pinned[14d])
+              or
+              deriv(part:tidemark_disk_used_bytes:sum{part="remainder"}[14d])
+                > ignoring (part) abs(deriv(part:tidemark_disk_used_bytes:sum{part="topics"}[14d]))
+            )
+          )
         for: 30m
-        keep_firing_for: 7d # A new leak can be visible at the weekly peak of disk usage, and then hidden until the next one.
+        keep_firing_for: 2h
         labels:
           severity: warning
         annotations:
@@ -468,9 +501,9 @@ groups:
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
       - alert: TidemarkDiskFullForecast
-        expr: object:tidemark_finding:recent{rule="disk_full_forecast", severity="warning", cause=""}
+        expr: group without (severity) (object:tidemark_finding:recent{rule="disk_full_forecast", severity!="info", cause=""})
         for: 30m
-        keep_firing_for: 4d # Lower weekend traffic can interrupt the trend.
+        keep_firing_for: 3h
         labels:
           severity: warning
         annotations:
@@ -490,9 +523,13 @@ groups:
         expr: |
           last_over_time(cluster:tidemark_cursor_pinned_bytes:largest[30m])
             > on (pulsar_cluster) group_left () 0.1 * sum by (pulsar_cluster) (last_over_time(tidemark_namespace_storage_bytes[5m]))
-          and on (pulsar_cluster)
-          sum by (pulsar_cluster) (last_over_time(tidemark_disk_growth_bytes_per_second{cause=~"pinned|lagging|replication"}[5m]))
-            > 0.5 * sum by (pulsar_cluster) (last_over_time(tidemark_disk_growth_bytes_per_second[5m]))
+          and on (pulsar_cluster) (
+            sum by (pulsar_cluster) (last_over_time(tidemark_disk_growth_bytes_per_second{cause=~"pinned|lagging|replication"}[5m]))
+              > 0.5 * sum by (pulsar_cluster) (last_over_time(tidemark_disk_growth_bytes_per_second[5m]))
+            or
+            deriv(cluster:tidemark_storage_bytes:backlog[14d]) > 0.5 * abs(deriv(cluster:tidemark_storage_bytes:sum[14d]))
+              and on (pulsar_cluster) object:tidemark_finding:recent{rule="disk_growth_flat_traffic", cause="unattributed"}
+          )
           and on (pulsar_cluster) (
             min by (pulsar_cluster, bookie) (last_over_time(tidemark_bookie_full_timestamp_seconds{bound="earliest"}[5m]))
               - on (pulsar_cluster) group_left () max by (pulsar_cluster) (last_over_time(tidemark_snapshot_timestamp_seconds[5m])) < 10 * 86400

@@ -175,6 +175,9 @@ results::Evaluation evaluate(const model::Snapshot& snapshot, model::TopicSource
     update_filling_state(evaluation.disks, snapshot, thresholds, history.series());
   }
   run_cluster_rules({snapshot, evaluation, history, history.series(), thresholds}, evaluation);
+  for (const auto* rule : all_rules()) {
+    if (rule->remember != nullptr) rule->remember({snapshot, thresholds, history.series(), evaluation});
+  }
   sort_by_severity(evaluation.findings);
   return evaluation;
 }

@@ -23,18 +23,11 @@ bool reads_only_namespaces(const Finding& finding) {
   return (inputs_of(finding) & ~kNamespaceInputs) == 0;
 }
 
-// Returns true if the finding's rule reads topic stats. Such a rule's cluster-level findings are valid only if this
-// Tidemark instance monitors all topics.
-bool reads_topics(const Finding& finding) {
-  constexpr unsigned kTopicInputs = kBrokerStats | kTopicStats | kInternalStats;
-  return (inputs_of(finding) & kTopicInputs) != 0;
-}
-
 bool is_in_scope(const MonitoringScope& scope, const Finding& finding) {
   switch (finding.level) {
     case Level::kBookie:
     case Level::kCluster:
-      return scope.reports_cluster() && (scope == MonitoringScope{} || !reads_topics(finding));
+      return scope.reports_cluster();
     case Level::kBroker:
       return scope.reports_brokers();
     case Level::kNamespace:

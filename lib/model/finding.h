@@ -281,6 +281,7 @@ struct DiskGrowth {
   double published_end = 0;
   std::optional<double> dispatched_start;
   std::optional<double> dispatched_end;
+  bool attributed = true;     // false if other instances monitor some topics, whose growth then counts as unexplained
   bool flat_traffic = false;  // true if the publish rate did not rise enough to explain the disk growth
 };
 
@@ -315,6 +316,11 @@ struct Measurements {
   std::optional<UnattributedLedgers> unattributed_ledgers;
   std::vector<DiskGrowth> growths;  // growing disks: the cluster total first, then each bookie
   std::vector<CountGrowth> counts;
+
+  // Returns the growth of all disks by cause, or nullptr if they are not growing or the causes are unknown.
+  const DiskGrowth* cluster_growth() const {
+    return !growths.empty() && growths.front().bookie.empty() && growths.front().attributed ? growths.data() : nullptr;
+  }
 };
 
 }  // namespace tidemark::model

@@ -96,6 +96,9 @@ struct Storage {
   std::vector<StorageShare> owners;
   std::vector<StorageShare> largest_topics;
   std::optional<DiskUse> disks;  // empty if they cannot be compared with the topics; `not_seen` then says why
+  // Set instead of `disks` by the shard or companion that reads the bookies. Its remainder includes the topics of the
+  // other instances, so it is only exported to Prometheus, whose recording rules subtract them.
+  std::optional<DiskUse> shared_disks;
   // One sentence for each part of the storage that could not be measured, with the reason.
   std::vector<std::string> not_seen;
 };

@@ -48,7 +48,8 @@ struct TrimView {
   std::vector<std::size_t> cursor_of;
 };
 
-// Input of Rule::update and Rule::update_topic. Only Rule::update may read `evaluation`, the results of all topics.
+// Input of the callbacks that change a rule's state. Rule::update_topic must not read `evaluation`, which is
+// incomplete.
 struct UpdateContext {
   const model::Snapshot& snapshot;
   const Thresholds& thresholds;
@@ -104,6 +105,8 @@ struct Rule {
   bool (*needs_topic)(const TopicContext&) = nullptr;
   // Called once per poll, after all topics.
   void (*check_cluster)(const ClusterContext&, RuleOutput&) = nullptr;
+  // Optional callback that saves what check_cluster has put into the evaluation's measurements, for the next poll.
+  void (*remember)(const UpdateContext&) = nullptr;
 };
 
 // Collects the results of one rule.

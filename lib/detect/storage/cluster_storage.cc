@@ -31,8 +31,7 @@ void add_unseen_topics(const model::Snapshot& snapshot, results::Storage& storag
 
 // Returns why the disks cannot be compared with the topics, or nullopt if they can.
 std::optional<std::string> why_not_comparable(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
-  if (snapshot.filtered || snapshot.scope != model::MonitoringScope{})
-    return "these results cover only part of the cluster's topics";
+  if (snapshot.filtered) return "these results cover only part of the cluster's topics";
   if (snapshot.bookies.empty()) return "no bookie was found; set clusters[].bookies.urls";
   for (const auto& bookie : snapshot.bookies) {
     if (!bookie.reachable) return fmt::format("the metrics of bookie {} could not be read", bookie.name);
@@ -79,7 +78,11 @@ void account_for_disks(const model::Snapshot& snapshot, const history::TimeSerie
                        results::Evaluation& evaluation) {
   auto& storage = evaluation.storage;
   add_unseen_topics(snapshot, storage);
-  if (const auto reason = why_not_comparable(snapshot, evaluation)) {
+  const auto reason = why_not_comparable(snapshot, evaluation);
+  if (snapshot.scope != model::MonitoringScope{}) {
+    storage.not_seen.emplace_back("Used disk space is broken down only in the dashboards, which add up all instances.");
+    if (!reason) storage.shared_disks = disk_use(snapshot, store, evaluation, storage.not_seen);
+  } else if (reason) {
     storage.not_seen.push_back(fmt::format("Used disk space is not broken down: {}.", *reason));
   } else {
     storage.disks = disk_use(snapshot, store, evaluation, storage.not_seen);

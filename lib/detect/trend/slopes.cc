@@ -132,6 +132,22 @@ bool is_sudden(const Drop& drop, Points points) {
   return false;
 }
 
+struct Cleanup {
+  Drop drop;
+  std::int64_t usual = 0;  // size of the largest other drop
+};
+
+// See refill_trends() for the definition.
+std::optional<Cleanup> find_cleanup(Points points, double limit) {
+  const auto drop = largest_drop(points);
+  if (static_cast<double>(drop.size) < kMinUsageRise) return std::nullopt;
+  const bool was_nearly_full = static_cast<double>(points[drop.peak].value) > limit - 2 * kNearLimit;
+  if (!was_nearly_full && !is_sudden(drop, points)) return std::nullopt;
+  const auto usual =
+      std::max(largest_drop(points.first(drop.peak + 1)).size, largest_drop(points.subspan(drop.trough)).size);
+  return drop.size > 2 * usual ? std::optional(Cleanup{drop, usual}) : std::nullopt;
+}
+
 TrendCriteria usage_criteria(const Thresholds& thresholds) {
   auto criteria = criteria_over(thresholds.disk_min_history, thresholds);
   criteria.min_rise = kMinUsageRise;
@@ -207,14 +223,15 @@ std::vector<Trend> recent_trends(Points points, double limit, bool fills, const 
   return slopes;
 }
 
+bool was_cleaned_up(Points points, const Trend& trend, double limit) {
+  const auto cleanup = find_cleanup(points, limit);
+  return cleanup && static_cast<double>(points[cleanup->drop.peak].value - points.back().value) >= trend.rise / 2;
+}
+
 std::vector<Trend> refill_trends(Points points, double limit, const Thresholds& thresholds) {
-  const auto cleanup = largest_drop(points);
-  if (static_cast<double>(cleanup.size) < kMinUsageRise) return {};
-  const bool was_nearly_full = static_cast<double>(points[cleanup.peak].value) > limit - 2 * kNearLimit;
-  if (!was_nearly_full && !is_sudden(cleanup, points)) return {};
-  const auto refill = points.subspan(cleanup.trough);
-  const auto usual = std::max(largest_drop(points.first(cleanup.peak + 1)).size, largest_drop(refill).size);
-  if (cleanup.size <= 2 * usual) return {};
+  const auto cleanup = find_cleanup(points, limit);
+  if (!cleanup) return {};
+  const auto refill = points.subspan(cleanup->drop.trough);
   const Duration elapsed{refill.back().at - refill.front().at};
   auto lengths = recent_lengths(refill, thresholds);
   std::erase_if(lengths, [&](Duration length) { return length >= elapsed; });
@@ -222,7 +239,7 @@ std::vector<Trend> refill_trends(Points points, double limit, const Thresholds& 
   std::vector<Trend> slopes;
   for (const auto length : lengths) {
     const auto recent = from(refill, refill.back().at - length.count());
-    if (recent.back().value - lowest(recent) <= 2 * usual) continue;
+    if (recent.back().value - lowest(recent) <= 2 * cleanup->usual) continue;
     if (const auto trend = ongoing_growth(recent, length, thresholds)) slopes.push_back(*trend);
   }
   return slopes;

@@ -48,4 +48,7 @@ std::vector<Trend> recent_trends(std::span<const history::Point> points, double 
 // also be sudden or start within 10 percentage points of `limit`.
 std::vector<Trend> refill_trends(std::span<const history::Point> points, double limit, const Thresholds& thresholds);
 
+// Returns true if a cleanup has undone at least half of the rise of `trend`, and usage has stayed that low.
+bool was_cleaned_up(std::span<const history::Point> points, const Trend& trend, double limit);
+
 }  // namespace tidemark::detect

@@ -10,6 +10,25 @@ namespace {
 
 bool is_writable(const model::BookieView& bookie) { return bookie.status.value_or(1) == 1; }
 
+// Returns the bytes per second written to all bookies since the last poll, or nullopt if a bookie's rate is unknown.
+std::optional<double> observe_writes(const model::Snapshot& snapshot, history::TimeSeriesStore& store) {
+  double sum = 0;
+  bool known = !snapshot.bookies.empty();
+  for (const auto& bookie : snapshot.bookies) {
+    if (!bookie.reachable) continue;
+    if (!bookie.logs.written_bytes) return std::nullopt;
+    const auto name = "written " + bookie.name;
+    const auto* before = store.find(name);
+    const auto bytes = *bookie.logs.written_bytes;
+    known = known && before != nullptr && before->last_ms() < snapshot.at_ms && before->last_value() <= bytes;
+    if (known)
+      sum += 1000 * static_cast<double>(bytes - before->last_value()) /
+             static_cast<double>(snapshot.at_ms - before->last_ms());
+    store.add(name, snapshot.at_ms, bytes, snapshot.interval);
+  }
+  return known ? std::optional(sum) : std::nullopt;
+}
+
 }  // namespace
 
 bool is_broker_unavailable(const model::Snapshot& snapshot) {
@@ -30,6 +49,12 @@ bool is_outage(const model::Snapshot& snapshot) {
 
 void observe_traffic(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                      const Thresholds& thresholds, history::TimeSeriesStore& store) {
+  if (snapshot.scope != model::MonitoringScope{}) {
+    const auto written = observe_writes(snapshot, store);
+    if (written && !is_outage(snapshot))
+      store.add(kPublished, snapshot.at_ms, rounded(*written), thresholds.disk_window);
+    return;
+  }
   if (is_outage(snapshot)) return;
   const auto& all = evaluation.totals().topics;
   if (all.loaded == 0) return;

@@ -19,7 +19,8 @@ bool is_outage(const model::Snapshot& snapshot);
 inline constexpr const char* kPublished = "published";
 inline constexpr const char* kDispatched = "dispatched";
 
-// Records the publish and dispatch rates of this poll, except during an outage.
+// Records the publish and dispatch rates of this poll, except during an outage. A shard or the sidecars' companion
+// sees only some topics, so it takes the bookies' write rate, which includes all copies, as the publish rate.
 void observe_traffic(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                      const Thresholds& thresholds, history::TimeSeriesStore& store);
 

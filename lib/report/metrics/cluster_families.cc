@@ -48,17 +48,15 @@ void disk_full_time(Samples& out, const MetricSource& source) {
 }
 
 void disk_used(Samples& out, const MetricSource& source) {
-  const auto& disks = source.evaluation->storage.disks;
+  const auto& storage = source.evaluation->storage;
+  const auto& disks = storage.disks ? storage.disks : storage.shared_disks;
+  const auto& topics = source.evaluation->totals().topics;
+  if (!disks && source.snapshot->scope != model::MonitoringScope{})
+    out.add(source.cluster.with("part", "topics"), topics.stored.total() + topics.extra_copies_bytes);
   if (!disks) return;
   out.add(source.cluster.with("part", "topics"), disks->topic_bytes);
   out.add(source.cluster.with("part", "deleted"), disks->deleted_bytes);
   out.add(source.cluster.with("part", "remainder"), disks->remainder_bytes);
-}
-
-// Returns the combined disk growth of all bookies, or nullptr if usage is not growing.
-const model::DiskGrowth* cluster_growth(const MetricSource& source) {
-  const auto& growths = source.evaluation->growths;
-  return !growths.empty() && growths.front().bookie.empty() ? &growths.front() : nullptr;
 }
 
 double per_second(const model::DiskGrowth& growth, std::int64_t bytes) {
@@ -66,7 +64,7 @@ double per_second(const model::DiskGrowth& growth, std::int64_t bytes) {
 }
 
 void growth_by_cause(Samples& out, const MetricSource& source) {
-  const auto* growth = cluster_growth(source);
+  const auto* growth = source.evaluation->cluster_growth();
   if (growth == nullptr) return;
   for (std::size_t i = 0; i < growth->by_cause.size(); ++i) {
     const auto cause = model::name_of(static_cast<model::GrowthCause>(i));
@@ -75,7 +73,7 @@ void growth_by_cause(Samples& out, const MetricSource& source) {
 }
 
 void growth_by_namespace(Samples& out, const MetricSource& source) {
-  const auto* growth = cluster_growth(source);
+  const auto* growth = source.evaluation->cluster_growth();
   if (growth == nullptr) return;
   for (const auto& entry : growth->namespaces)
     out.add(source.namespace_labels(entry.ns), per_second(*growth, entry.bytes));
@@ -129,7 +127,7 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
      disk_full_time},
     {"tidemark_disk_used_bytes",
      "Used space of all ledger disks: all copies of topic data, deleted data that awaits compaction, and the "
-     "remainder.",
+     "remainder, which includes the topics of other shards or sidecars.",
      disk_used},
     {"tidemark_disk_growth_bytes_per_second",
      "Disk growth of all bookies by cause, including replicas. Absent while usage is not growing.", growth_by_cause},

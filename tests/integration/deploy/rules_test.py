@@ -19,11 +19,10 @@ GROUP = NAMESPACE | {"group": "pod-*"}
 BOOKIE = CLUSTER | {"bookie": "bookie-0:8000"}
 BROKER = CLUSTER | {"broker": "broker-0:8080"}
 INSTANCE = CLUSTER | TARGET
-DAY = 1440
 
 # Alert: rule, severity, object, minutes until the alert fires, minutes that it outlasts the finding.
 FINDING_ALERTS = {
-    "TidemarkSubscriptionCountGrowth": ("subscription_count_growth", "warning", TOPIC, 15, DAY + 5),
+    "TidemarkSubscriptionCountGrowth": ("subscription_count_growth", "warning", TOPIC, 15, 65),
     "TidemarkAckHole": ("ack_hole", "warning", CURSOR, 15, 15),
     "TidemarkUnackedBlocked": ("unacked_blocked", "warning", CURSOR, 15, 15),
     "TidemarkLagging": ("lagging", "warning", CURSOR, 30, 20),
@@ -42,9 +41,9 @@ FINDING_ALERTS = {
     "TidemarkDelayedOutlivesTtl": ("delayed_outlives_ttl", "warning", CURSOR, 1, 15),
     "TidemarkDelayedMessagesLost": ("delayed_outlives_ttl", "critical", CURSOR, 1, 15),
     "TidemarkTtlRetention": ("ttl_retention", "info", NAMESPACE | {"cause": "acknowledged"}, 60, 20),
-    "TidemarkDiskGrowthFlatTraffic": ("disk_growth_flat_traffic", "warning", BOOKIE, 30, 7 * DAY + 5),
+    "TidemarkDiskGrowthFlatTraffic": ("disk_growth_flat_traffic", "warning", BOOKIE, 30, 125),
     "TidemarkDiskNearLimit": ("disk_full_forecast", "warning", BOOKIE | {"cause": "near_limit"}, 5, 65),
-    "TidemarkDiskFullForecast": ("disk_full_forecast", "warning", BOOKIE, 30, 4 * DAY + 5),
+    "TidemarkDiskFullForecast": ("disk_full_forecast", "warning", BOOKIE, 30, 185),
     "TidemarkDiskFullSoon": ("disk_full_forecast", "critical", BOOKIE, 10, 365),
     "TidemarkReclaimStuck": ("reclaim_stuck", "warning", BOOKIE, 15, 20),
     "TidemarkReadCacheThrash": ("read_cache_thrash", "warning", BOOKIE, 15, 35),
@@ -124,6 +123,21 @@ BACKLOGS = [*cursor("pod-1", f"{10 * GB}x30"), *cursor("pod-2", f"{9 * GB}x30"),
             *cursor("pulsar.repl.west", f"{GB // 10}x30", "geo", "stalled", "critical", REPLICATOR),
             *cursor("offloaded", f"{900 * GB}x30", "cold", labels=NAMESPACE | {"pulsar_namespace": "shop/cold", "group": "offloaded"})]
 
+
+def shared_growth(pinned="0x60", idle="0x60", retention="0x60", remainder="50x60"):
+    """Returns the series of two shards, in promtool's notation. Shard `a` sees the disks grow, and `b` has the topics that change."""
+    causes = {"pinned": pinned, "idle": idle, "retention": retention}
+    changing = next((values for values in causes.values() if values != "0x60"), "0x60")
+    return [series("tidemark_finding", "1x60", instance="a", severity="info", cause="unattributed", **GROWTH),
+            series("tidemark_namespace_storage_bytes", "100x60", instance="a", cause="retention", pulsar_namespace="shop/archive"),
+            *(series("tidemark_namespace_storage_bytes", values, instance="b", cause=cause, **NAMESPACE) for cause, values in causes.items() if values != "0x60"),
+            series("tidemark_disk_used_bytes", "100x60", instance="a", part="topics"),
+            series("tidemark_disk_used_bytes", changing, instance="b", part="topics"),
+            series("tidemark_disk_used_bytes", remainder if changing == "0x60" else changing, instance="a", part="remainder")]
+
+
+GROWTH = CLUSTER | {"rule": "disk_growth_flat_traffic"}
+
 # Description: alert, its labels, minutes at which it fires, minutes at which it does not, input series.
 SCENARIOS = {
     "abandoned group": ("TidemarkSubscriptionAbandoned", GROUP, [15, 71, 94], [14, 97], [
@@ -131,10 +145,21 @@ SCENARIOS = {
     "unused or briefly abandoned group": ("TidemarkSubscriptionAbandoned", GROUP, [], range(30), [
         series("tidemark_group_subscriptions", "3x7 stale", state="abandoned", **GROUP),
         series("tidemark_group_subscriptions", "3x30", state="unused", **GROUP)]),
+    "forecast that is critical for hours": ("TidemarkDiskFullForecast", FORECAST, [30, 280], [], [
+        series("tidemark_finding", "1x39 stale", severity="warning", **FORECAST), series("tidemark_finding", "_x40 1x240", severity="critical", **FORECAST)]),
     "near its limit without a forecast": ("TidemarkDiskFullForecast", BOOKIE, [], [30, 60], [
         series("tidemark_finding", "1x60", rule="disk_full_forecast", severity="warning", cause="near_limit", **BOOKIE)]),
     "forecast to fill": ("TidemarkDiskNearLimit", BOOKIE, [], [30, 60], [
         series("tidemark_finding", "1x60", rule="disk_full_forecast", severity=severity, **BOOKIE) for severity in ("warning", "critical")]),
+    "another shard's leak grows the disks": ("TidemarkDiskGrowthFlatTraffic", GROWTH, [32, 60], [29], shared_growth(pinned="1+1x60")),
+    "another shard's leak is cleaned up": ("TidemarkDiskGrowthFlatTraffic", GROWTH, [39], [162], shared_growth(pinned="1+1x39 stale")),
+    "another shard's retention grows the disks": ("TidemarkDiskGrowthFlatTraffic", GROWTH, [], [60], shared_growth(retention="1+1x60")),
+    "another shard's idle backlog grows the disks": ("TidemarkDiskGrowthFlatTraffic", GROWTH, [], [60], shared_growth(idle="1+1x60")),
+    "no shard's topics explain the disks": ("TidemarkDiskGrowthFlatTraffic", GROWTH, [32], [29], shared_growth(remainder="50+1x60")),
+    "another shard's leak fills a disk": ("TidemarkBacklogFillsDisk", LEAK, [17], [14], [
+        *(item for item in filling_disk() if "disk_growth" not in item["series"]), *BACKLOGS,
+        constant("tidemark_finding", 1, severity="info", cause="unattributed", **GROWTH),
+        series("tidemark_namespace_storage_bytes", "1+1000x30", instance="b", cause="pinned", **NAMESPACE)]),
     "leak fills a disk beside a small stalled replicator": ("TidemarkBacklogFillsDisk", LEAK, [15, 200], [14, 220], filling_disk() + BACKLOGS),
     "replicator fills a disk": ("TidemarkBacklogFillsDisk", REPLICATOR, [15], [14], filling_disk(growth_cause="replication") + cursor(
         "pulsar.repl.west", f"{20 * GB}x30", "geo", "stalled", "critical", REPLICATOR)),

@@ -57,9 +57,9 @@ struct KeepsFiring {
 };
 constexpr Duration kHour{3'600'000};
 constexpr std::array<KeepsFiring, 12> kKeepsFiring{{
-    {"disk_full_forecast", model::Severity::kWarning, 96 * kHour},
-    {"disk_growth_flat_traffic", model::Severity::kWarning, 168 * kHour},
-    {"subscription_count_growth", model::Severity::kWarning, 24 * kHour},
+    {"disk_full_forecast", model::Severity::kWarning, 3 * kHour},
+    {"disk_growth_flat_traffic", model::Severity::kWarning, 2 * kHour},
+    {"subscription_count_growth", model::Severity::kWarning, kHour},
     {"writable_bookies_low", model::Severity::kWarning, 6 * kHour},
     {"quota_forecast", model::Severity::kWarning, 2 * kHour},
     {"read_cache_thrash", model::Severity::kWarning, kHour / 2},
@@ -249,6 +249,9 @@ void run_leak(const Options& options, const Scenario& scenario, Checker& checker
       }
       if (!is_tested(finding.rule) || finding.severity == model::Severity::kInfo) continue;
       all[{finding.rule, finding.severity}].record(finding, at, before);
+      // TidemarkDiskFullForecast also fires for the critical finding.
+      if (finding.rule == "disk_full_forecast")
+        all[{finding.rule, model::Severity::kWarning}].record(finding, at, before);
     }
     monitored += kPollInterval;
   });

@@ -82,13 +82,13 @@ TEST_CASE("shards report each finding once, and tenant findings per shard") {
   }
 }
 
-TEST_CASE("disk growth is reported only by an instance that sees all topics") {
+TEST_CASE("disk growth is reported once in each deployment") {
   CHECK(reported_by({MonitoringScope{}}).contains("disk_growth_flat_traffic blue"));
-  const auto reported = reported_by({{DeploymentMode::kCluster, {0, 2}, ""},
-                                     {DeploymentMode::kCluster, {1, 2}, ""},
-                                     {DeploymentMode::kSidecar, {}, "b0:8080"},
-                                     {DeploymentMode::kSidecarCompanion, {}, ""}});
-  CHECK_FALSE(reported.contains("disk_growth_flat_traffic blue"));
+  const auto shards = reported_by({{DeploymentMode::kCluster, {0, 2}, ""}, {DeploymentMode::kCluster, {1, 2}, ""}});
+  CHECK(shards.at("disk_growth_flat_traffic blue") == 1);
+  const auto sidecars =
+      reported_by({{DeploymentMode::kSidecar, {}, "b0:8080"}, {DeploymentMode::kSidecarCompanion, {}, ""}});
+  CHECK(sidecars.at("disk_growth_flat_traffic blue") == 1);
 }
 
 TEST_CASE("the companion reports cluster findings and each sidecar reports its own part") {

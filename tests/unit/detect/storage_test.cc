@@ -206,7 +206,10 @@ TEST_CASE("disks are not compared with topics if either is incomplete") {
   auto& bookie = bench.add_bookie(0.1);
   std::string_view reason = "only part of the cluster";
   SECTION("a filter") { bench.snapshot.filtered = true; }
-  SECTION("a shard") { bench.snapshot.scope.shard.count = 2; }
+  SECTION("a shard") {
+    bench.snapshot.scope.shard.count = 2;
+    reason = "only in the dashboards";
+  }
   SECTION("no bookie") {
     bench.snapshot.bookies.clear();
     reason = "no bookie was found";
@@ -225,6 +228,7 @@ TEST_CASE("disks are not compared with topics if either is incomplete") {
   }
   const auto storage = bench.poll(kStart).storage;
   CHECK_FALSE(storage.disks);
+  CHECK(storage.shared_disks.has_value() == (bench.snapshot.scope.shard.count == 2));
   CHECK(mentions(storage, reason));
 }
 

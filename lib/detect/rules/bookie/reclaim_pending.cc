@@ -54,7 +54,8 @@ Removals pending_removals(const results::Evaluation& evaluation, TimeMs now) {
 // brokers have trimmed the ledgers, and at least an hour to cover bookie garbage collection.
 void pending_after_removals(const ClusterContext& c, std::int64_t bookies_with_garbage, RuleOutput& out) {
   const auto removals = pending_removals(c.evaluation, c.snapshot.at_ms);
-  if (removals.by_topic.empty()) return;
+  // A shard or sidecar would report its own removals as those of the whole cluster.
+  if (removals.by_topic.empty() || c.snapshot.scope != model::MonitoringScope{}) return;
   auto& finding = out.add(c.snapshot.cluster);
   finding.level = model::Level::kCluster;
   std::int64_t to_free = 0;

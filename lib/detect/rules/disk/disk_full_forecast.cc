@@ -156,6 +156,16 @@ void add_near_limit(const ClusterContext& c, const model::BookieView& bookie, st
                       {"limit_percent", limit * kPercent}};
 }
 
+// A slow trend crosses the forecast horizon back and forth, and a weekend can hide it for days.
+void add_held(const model::BookieView& bookie, const model::DiskForecast& disk, model::Finding& finding) {
+  finding.summary = fmt::format(
+      "{} is {:.1f}% full. Its growth has slowed, but it was recently forecast to reach its limit of {:.0f}%, and no "
+      "space has been freed since.",
+      disk_name(bookie, disk.dir), disk.usage * kPercent, disk.limit * kPercent);
+  finding.evidence = {
+      {"directory", disk.dir}, {"usage_percent", disk.usage * kPercent}, {"limit_percent", disk.limit * kPercent}};
+}
+
 void update(const UpdateContext& c) {
   for (const auto& bookie : c.snapshot.bookies) {
     auto state = kState.load(c.store, bookie.name);
@@ -176,13 +186,17 @@ void check(const ClusterContext& c, RuleOutput& out) {
     const auto since_ms = kState.load(c.store, bookie.name).near_limit_since.ms;
     // The state is missing if the history is full, which must not hide a full disk.
     const bool is_near_limit = fullest && (since_ms != 0 || fullest->second >= usage_limit_of(bookie) - kNearLimit);
-    if (forecast == nullptr && !is_near_limit) continue;
+    const auto fills = [&](const auto& disk) { return disk.bookie == bookie.name && disk.fills; };
+    const auto held = std::ranges::find_if(c.evaluation.disks, fills);
+    if (held == c.evaluation.disks.end() && forecast == nullptr && !is_near_limit) continue;
     auto& finding = out.add(bookie.name);
     if (forecast != nullptr) {
       add_forecast(c, bookie, *forecast, worst, finding);
       if (is_near_limit && fullest->first != forecast->dir)
         finding.summary +=
             fmt::format(" {} is {:.1f}% full.", disk_name(bookie, fullest->first), fullest->second * kPercent);
+    } else if (held != c.evaluation.disks.end() && (!is_near_limit || fullest->first == held->dir)) {
+      add_held(bookie, *held, finding);
     } else {
       add_near_limit(c, bookie, fullest->first, fullest->second, finding);
       if (since_ms != 0) finding.since_ms = since_ms;

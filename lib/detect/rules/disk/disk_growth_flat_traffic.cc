@@ -9,6 +9,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/rounded.h"
 #include "base/units.h"
@@ -16,6 +17,7 @@
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/disk/stored.h"
 #include "detect/rules/disk/temporary_growth.h"
+#include "detect/rules/held_trend.h"
 #include "detect/rules/rule.h"
 #include "detect/trend/slopes.h"
 #include "detect/trend/traffic.h"
@@ -33,6 +35,18 @@ using ByCause = std::array<std::int64_t, model::kGrowthCauses>;
 constexpr double kMinRise = 0.02;        // minimum growth over detect.disk_window, as a fraction of the disk size
 constexpr double kExplainedRatio = 0.8;  // traffic explains the growth if it rose at least 80% as fast as disk usage
 
+// The key is DiskGrowth::bookie.
+constexpr StateTable<HeldTrend> kHeld{"held_disk_growth"};
+
+// A shard or the sidecars' companion sees the disks grow, but not all the topics that could explain it. It reports such
+// growth as unattributed, and the alerting rules find the cause in the storage metrics of all instances.
+bool sees_all_topics(const model::Snapshot& snapshot) { return snapshot.scope == model::MonitoringScope{}; }
+
+Points after_cleanup(Points points, const history::TimeSeriesStore& store, std::string_view bookie) {
+  std::erase_if(points, [at = kHeld.load(store, bookie).removed.ms](const auto& point) { return point.at < at; });
+  return points;
+}
+
 std::int64_t& bytes_for(ByCause& causes, GrowthCause cause) { return causes.at(static_cast<std::size_t>(cause)); }
 std::int64_t sum_of(const ByCause& causes) { return std::accumulate(causes.begin(), causes.end(), std::int64_t{0}); }
 GrowthCause main_cause(const ByCause& causes) {
@@ -47,7 +61,7 @@ class GrowthAnalyzer {
 
   std::vector<DiskGrowth> find(const std::vector<model::DiskForecast>& disks) {
     std::vector<DiskGrowth> found;
-    if (const auto all = growing(points_in(store_, kAllDisks))) {
+    if (const auto all = growing(after_cleanup(points_in(store_, kAllDisks), store_, ""))) {
       auto growth = cluster_growth(*all);
       if (!growth) return {};
       found.push_back(std::move(*growth));
@@ -188,6 +202,10 @@ class GrowthAnalyzer {
   // Returns the physical size of all topics. Used to estimate the disk size when bookies do not report it.
   double stored_bytes() const {
     double sum = 0;
+    if (!sees_all_topics(snapshot_)) {
+      for (const auto& bookie : snapshot_.bookies) sum += static_cast<double>(bookie.live_bytes.value_or(0));
+      return sum;
+    }
     for (const auto& [name, ns] : snapshot_.namespaces) {
       const auto* series = store_.find(total_series(name));
       const auto copies = ns.write_quorum ? ns.write_quorum : snapshot_.defaults.write_quorum;
@@ -241,7 +259,9 @@ class GrowthAnalyzer {
     growth.usage = cluster_usage(snapshot_).value_or(fit->end / kMillion);
     growth.rise = fit->rise() / kMillion;
     growth.per_day = trend.per_day.middle / kMillion;
-    if (!add_traffic(growth, fit->start / kMillion) || !add_namespaces(growth)) return std::nullopt;
+    if (!add_traffic(growth, fit->start / kMillion)) return std::nullopt;
+    growth.attributed = sees_all_topics(snapshot_);
+    if (growth.attributed && !add_namespaces(growth)) return std::nullopt;
     add_bytes(growth, capacity_of(snapshot_));
     // If bookies do not report their disk size, it is estimated from topic sizes and can be too low. The disks grew at
     // least as much as the namespaces did.
@@ -268,7 +288,7 @@ class GrowthAnalyzer {
   // rebalancing if the cluster is not growing.
   std::optional<DiskGrowth> bookie_growth(const model::BookieView& bookie, const model::DiskForecast& forecast,
                                           const DiskGrowth* cluster) const {
-    const auto points = disk_points(store_, forecast.bookie, forecast.dir);
+    const auto points = after_cleanup(disk_points(store_, forecast.bookie, forecast.dir), store_, bookie.name);
     const auto fit = line_of(points);
     const auto trend = growing(points);
     if (!fit || !trend) return std::nullopt;
@@ -392,23 +412,102 @@ model::Evidence evidence_of(const DiskGrowth& growth) {
 
 void update(const UpdateContext& c) { observe_traffic(c.snapshot, c.evaluation, c.thresholds, c.store); }
 
+std::string describe_growth(const DiskGrowth& growth) {
+  return fmt::format("Disk usage is {:.1f}%, up {:.1f} percentage points in {} without a matching rise in traffic.",
+                     growth.usage * kPercent, growth.rise * kPercent,
+                     format_duration(Duration{growth.to_ms - growth.from_ms}));
+}
+
+std::string describe_held(const HeldTrend& held, TimeMs now) {
+  return fmt::format("Disk usage grew without a matching rise in traffic until {} ago, and that data is still stored.",
+                     format_duration(Duration{now - held.detected.ms}));
+}
+
+bool is_leak(const DiskGrowth* growth) {
+  return growth != nullptr && severity_of(*growth) == model::Severity::kWarning;
+}
+
+// Returns the keys of kHeld: an empty string for the cluster, and the names of the bookies.
+std::vector<std::string> subjects_of(const model::Snapshot& snapshot) {
+  std::vector<std::string> subjects{""};
+  for (const auto& bookie : snapshot.bookies) subjects.push_back(bookie.name);
+  return subjects;
+}
+
+// Returns nullptr unless the disks of `bookie` grow under flat traffic.
+const DiskGrowth* growth_of(const model::Measurements& measurements, const std::string& bookie) {
+  const auto found = std::ranges::find(measurements.growths, bookie, &DiskGrowth::bookie);
+  return found != measurements.growths.end() && found->flat_traffic && found->bytes > 0 ? &*found : nullptr;
+}
+
 void check(const ClusterContext& c, RuleOutput& out) {
-  // Skip the rule if this instance monitors only part of the cluster. Other topics would appear as unexplained disk
-  // growth.
-  if (c.snapshot.scope != model::MonitoringScope{}) return;
   out.measurements.growths = GrowthAnalyzer(c.snapshot, c.store, c.thresholds).find(c.evaluation.disks);
-  for (const auto& growth : out.measurements.growths) {
-    if (!growth.flat_traffic || growth.bytes <= 0) continue;
-    const bool cluster = growth.bookie.empty();
-    auto& finding = out.add(cluster ? c.snapshot.cluster : growth.bookie);
-    finding.level = cluster ? model::Level::kCluster : model::Level::kBookie;
-    finding.severity = severity_of(growth);
-    finding.since_ms = growth.from_ms;
-    finding.evidence = evidence_of(growth);
-    finding.summary =
-        fmt::format("Disk usage is {:.1f}%, up {:.1f} percentage points in {} without a matching rise in traffic. {}",
-                    growth.usage * kPercent, growth.rise * kPercent,
-                    format_duration(Duration{growth.to_ms - growth.from_ms}), describe_cause(growth));
+  for (const auto& bookie : subjects_of(c.snapshot)) {
+    const auto* growth = growth_of(out.measurements, bookie);
+    const auto held = kHeld.load(c.store, bookie);
+    const bool holds = !is_leak(growth) && held.is_held(c.snapshot.at_ms, c.thresholds.disk_window);
+    if (!holds && growth == nullptr) continue;
+    const auto cause = holds ? static_cast<GrowthCause>(held.cause) : growth->cause;
+    auto& finding = out.add(bookie.empty() ? c.snapshot.cluster : bookie);
+    finding.level = bookie.empty() ? model::Level::kCluster : model::Level::kBookie;
+    finding.since_ms = holds ? held.since.ms : growth->from_ms;
+    finding.summary = holds ? describe_held(held, c.snapshot.at_ms) : describe_growth(*growth);
+    if (cause == GrowthCause::kUnexplained && !sees_all_topics(c.snapshot)) {
+      finding.severity = model::Severity::kInfo;
+      finding.evidence = {{"cause", std::string("unattributed")}};
+      finding.summary += " This instance monitors only part of the topics; the dashboards show the cause.";
+    } else if (holds) {
+      finding.evidence = {{"cause", std::string(name_of(cause))}};
+      finding.summary += fmt::format(" Main cause: {}.", kCauseTexts.at(static_cast<std::size_t>(cause)));
+    } else {
+      finding.severity = severity_of(*growth);
+      finding.evidence = evidence_of(*growth);
+      finding.summary += " " + describe_cause(*growth);
+    }
+  }
+}
+
+// Returns the backlog of abandoned and stuck cursors with all its copies, in bytes.
+std::int64_t pinned_bytes(const UpdateContext& c) {
+  std::int64_t sum = 0;
+  for (const auto& [name, ns] : c.snapshot.namespaces) {
+    const auto* series = c.store.find(backlog_series(StorageCause::kPinned, name));
+    if (series != nullptr)
+      sum += series->last_value() * ns.write_quorum.value_or(c.snapshot.defaults.write_quorum.value_or(1));
+  }
+  return sum;
+}
+
+// Returns the name of the time series that holds the usage of all disks, or of the fullest disk of `bookie`.
+std::string usage_series(const model::Snapshot& snapshot, const std::string& bookie) {
+  if (bookie.empty()) return kAllDisks;
+  const auto& dirs = std::ranges::find(snapshot.bookies, bookie, &model::BookieView::name)->dir_usage_ratio;
+  const auto fullest = std::ranges::max_element(dirs, {}, [](const auto& dir) { return dir.second; });
+  return disk_series(bookie, fullest != dirs.end() ? fullest->first : "");
+}
+
+// A cleanup must undo half of the growth. Pinned bytes show it at once. Any other cause shows only in the disk usage,
+// which must then also fall by more than its usual fluctuation.
+void remember(const UpdateContext& c) {
+  const auto window = c.thresholds.disk_window;
+  const auto* cluster = growth_of(c.evaluation, "");
+  for (const auto& bookie : subjects_of(c.snapshot)) {
+    const auto* growth = growth_of(c.evaluation, bookie);
+    const auto* usage = c.store.find(usage_series(c.snapshot, bookie));
+    auto held = kHeld.load(c.store, bookie);
+    if (usage == nullptr || (!is_leak(growth) && !held.is_held(c.snapshot.at_ms, window))) continue;
+    const auto pinned = pinned_bytes(c);
+    std::optional<DetectedTrend> trend;
+    if (is_leak(growth)) trend = DetectedTrend{growth->from_ms, 0, static_cast<std::int64_t>(growth->cause)};
+    if (is_leak(growth) && growth->cause != GrowthCause::kPinned) {
+      const auto drop = std::max(rounded(growth->rise * kMillion / 2), max_fluctuation(usage->points(), window / 2));
+      trend->floor = usage->last_value() - drop;
+    } else if (is_leak(growth) && cluster != nullptr) {
+      trend->floor =
+          pinned - std::min(pinned, cluster->by_cause.at(static_cast<std::size_t>(GrowthCause::kPinned))) / 2;
+    }
+    const auto size = static_cast<GrowthCause>(held.cause) == GrowthCause::kPinned ? pinned : usage->last_value();
+    if (held.update(c.snapshot.at_ms, window, size, trend)) kHeld.save(c.store, bookie, c.snapshot.at_ms, held);
   }
 }
 
@@ -423,6 +522,7 @@ extern constexpr Rule kRule{
     .remedy = "Check `cause` in the evidence. If present, `namespaces` lists those that grew most.",
     .update = update,
     .check_cluster = check,
+    .remember = remember,
 };
 
 }  // namespace tidemark::detect::rules::disk_growth_flat_traffic

@@ -11,6 +11,7 @@
 #include "base/rounded.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/disk/temporary_growth.h"
+#include "detect/rules/held_trend.h"
 #include "detect/trend/slopes.h"
 
 namespace tidemark::detect {
@@ -18,14 +19,8 @@ namespace {
 
 constexpr double kDefaultLimit = 0.95;  // default of BookKeeper's diskUsageThreshold
 
-// The disk usage of a directory, saved while the directory is forecast to fill.
-struct FillingState : RuleState {
-  // Used space, in millionths of the disk size.
-  std::int64_t usage = 0;
-
-  auto fields() { return std::tie(usage); }
-};
-constexpr StateTable<FillingState> kFilling{"disk_filling"};
+// The key is filling_key(). The size of the cause is the disk usage, in millionths.
+constexpr StateTable<HeldTrend> kFilling{"held_forecast"};
 
 constexpr Duration kImminent = std::chrono::hours{24};
 // Has a sample for the last poll in which a disk of the bookie was forecast to be full within kImminent.
@@ -141,20 +136,26 @@ bool is_re_replication(PointSpan points, const ForecastInput& input) {
 
 std::string filling_key(const model::DiskForecast& forecast) { return forecast.bookie + " " + forecast.dir; }
 
+// The values of HeldTrend::cause. A short trend may be a one-time import.
+enum TrendLength : std::uint8_t { kShortTrend, kLongTrend };
+
+// A forecast is held for half of this time. For a long trend, that is more than a weekend.
+Duration hold_window(const HeldTrend& held, const Thresholds& thresholds) {
+  return held.cause == kShortTrend ? thresholds.disk_min_history / 24 : 2 * (thresholds.disk_min_history + kOneDay);
+}
+
 // Returns true if an earlier poll forecast the disk to fill, and no space has been freed since.
 bool was_filling(const model::DiskForecast& forecast, TimeMs now, const Thresholds& thresholds,
                  const history::TimeSeriesStore& store) {
-  const auto last = kFilling.load(store, filling_key(forecast));
-  if (last.updated_ms == 0 || Duration{now - last.updated_ms} > thresholds.disk_min_history + kOneDay) return false;
-  const auto points = disk_points(store, forecast.bookie, forecast.dir);
-  return rounded(forecast.usage * kMillion) >=
-         last.usage - max_fluctuation(until(points, last.updated_ms), thresholds.disk_min_history);
+  const auto held = kFilling.load(store, filling_key(forecast));
+  return held.is_held(now, hold_window(held, thresholds)) && rounded(forecast.usage * kMillion) >= held.floor;
 }
 
 // Fills in the forecast from the trend that reaches the limit first. Returns false if the history is too short.
 bool choose_trend(model::DiskForecast& forecast, PointSpan points, const ForecastInput& input) {
-  const auto long_term = long_term_trend(points, input.thresholds);
+  auto long_term = long_term_trend(points, input.thresholds);
   if (!long_term) return false;
+  if (long_term->grows && was_cleaned_up(points, *long_term, forecast.limit * kMillion)) long_term->grows = false;
   const auto blank = forecast;
   apply_trend(forecast, *long_term, input);
   // The long-term trend can cross its horizon from poll to poll. That must not switch the recent trends on and off.
@@ -246,10 +247,21 @@ void update_filling_state(std::vector<model::DiskForecast>& forecasts, const mod
   const auto now = snapshot.at_ms;
   for (auto& forecast : forecasts) {
     forecast.fills = is_within_horizon(forecast) || was_filling(forecast, now, thresholds, store);
-    if (!is_within_horizon(forecast)) continue;
-    // Save the disk-full forecast for later polls only if the trend is long enough to rule out a one-time import.
-    if (forecast.to_ms - forecast.from_ms > thresholds.disk_min_history.count() / 2)
-      kFilling.save(store, filling_key(forecast), now, {{}, rounded(forecast.usage * kMillion)});
+    auto held = kFilling.load(store, filling_key(forecast));
+    const auto window = hold_window(held, thresholds);
+    const auto usage = rounded(forecast.usage * kMillion);
+    std::optional<DetectedTrend> trend;
+    if (is_within_horizon(forecast)) {
+      const auto points = disk_points(store, forecast.bookie, forecast.dir);
+      const bool is_long = Duration{forecast.to_ms - forecast.from_ms} > thresholds.disk_min_history / 2 ||
+                           (held.is_held(now, window) && held.cause == kLongTrend);
+      const auto rise = usage - lowest(from(points, forecast.from_ms));
+      trend = DetectedTrend{forecast.from_ms,
+                            usage - std::max(rise / 2, max_fluctuation(points, thresholds.disk_window / 2)),
+                            is_long ? kLongTrend : kShortTrend};
+    }
+    if (held.update(now, window, usage, trend)) kFilling.save(store, filling_key(forecast), now, held);
+    if (!trend) continue;
     if (Duration{*forecast.full_ms - now} < kImminent)
       store.add(kLastImminent.name(forecast.bookie), now, 1, kImminent);
   }

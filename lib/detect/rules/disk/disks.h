@@ -63,8 +63,8 @@ inline bool is_index(const model::DiskForecast& forecast) { return forecast.dir.
 bool is_within_horizon(const model::DiskForecast& forecast);
 
 // Sets DiskForecast::fills for disks that are forecast to fill up. When that is no longer forecast, the flag stays set
-// for up to detect.disk_min_history plus one day, so a quiet weekend does not clear it. It clears earlier if usage
-// drops by more than its normal fluctuation.
+// for up to detect.disk_min_history plus one day, so that a quiet weekend does not clear it. It clears earlier if usage
+// drops by more than half of its rise and more than its normal fluctuation.
 void update_filling_state(std::vector<model::DiskForecast>& forecasts, const model::Snapshot& snapshot,
                           const Thresholds& thresholds, history::TimeSeriesStore& store);
 

@@ -7,15 +7,19 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "base/rounded.h"
 #include "base/units.h"
 #include "detect/cursor/cursor_context.h"
 #include "detect/rules/constants.h"
+#include "detect/rules/held_trend.h"
 #include "detect/rules/rule.h"
 #include "detect/rules/subscription/count_series.h"
+#include "detect/trend/slopes.h"
 #include "detect/trend/traffic.h"
 #include "detect/trend/trend.h"
 #include "model/names.h"
@@ -26,6 +30,8 @@ namespace {
 constexpr double kMinRise = 5;
 constexpr double kMinRelativeRise = 0.2;
 constexpr std::string_view kAllConnected = "connected";
+// The key is the name of the time series of the idle count.
+constexpr StateTable<HeldTrend> kHeld{"held_count"};
 
 using Counts = results::ConnectionCounts;
 
@@ -73,7 +79,7 @@ void record(const UpdateContext& c, model::Level level, std::string_view name, c
 
 // Keeps every second sample, which makes the quadratic trend test four times faster. Selecting by timestamp keeps the
 // same samples in every poll, so the result does not flap.
-std::vector<history::Point> downsample(const std::vector<history::Point>& points, std::int64_t slot_ms) {
+std::vector<history::Point> downsample(std::span<const history::Point> points, std::int64_t slot_ms) {
   std::vector<history::Point> half;
   half.reserve(points.size() / 2 + 1);
   std::copy_if(points.begin(), points.end(), std::back_inserter(half),
@@ -81,11 +87,22 @@ std::vector<history::Point> downsample(const std::vector<history::Point>& points
   return half;
 }
 
-// Returns the trend of a subscription count. Returns nullopt if the series covers less than half of
-// detect.growth_window or has barely changed.
-std::optional<Trend> count_trend(const history::Series& series, const Thresholds& thresholds) {
+// Returns true if the lowest count rises from each quarter of the samples to the next, by at least half as much as
+// linear growth would. An established leak does so, although it adds little to what it has already left behind.
+bool is_steady(std::span<const history::Point> points, const Trend& trend) {
+  const auto lowest_in = [&](std::size_t quarter) {
+    return static_cast<double>(lowest(points.subspan(quarter * points.size() / 4, points.size() / 4)));
+  };
+  const auto rises = [&](std::size_t quarter) { return lowest_in(quarter) - lowest_in(quarter - 1) >= trend.rise / 8; };
+  return rises(1) && rises(2) && rises(3);
+}
+
+// Returns the trend of a subscription count since `from_ms`. Returns nullopt if the samples cover less than half of
+// detect.growth_window or have barely changed.
+std::optional<Trend> count_trend(const history::Series& series, TimeMs from_ms, const Thresholds& thresholds) {
   const auto slot_ms = std::max<std::int64_t>(thresholds.growth_window.count() / history::Series::kSlots, 1);
-  const auto all = series.points();
+  const auto stored = series.points();
+  const auto all = from(stored, from_ms);
   // Each sample covers `slot_ms` and is timestamped at its middle, so the series starts `slot_ms` / 2 before its first
   // timestamp.
   const bool observed =
@@ -97,10 +114,11 @@ std::optional<Trend> count_trend(const history::Series& series, const Thresholds
   if (points.empty() || static_cast<double>(max->value - min->value) < kMinRise * 0.9) return std::nullopt;
   TrendCriteria criteria;
   criteria.min_rise = kMinRise;
-  criteria.min_relative_rise = kMinRelativeRise;
   // Accept less steady growth than by default, because deployments add subscriptions in steps.
   criteria.min_trough_rise = 0.125;
-  return trend_of(points, criteria);
+  auto trend = trend_of(points, criteria);
+  if (trend && trend->grows) trend->grows = trend->rise >= kMinRelativeRise * trend->start || is_steady(points, *trend);
+  return trend;
 }
 
 // Returns true if connected subscriptions grew by at least the same percentage as idle ones.
@@ -111,7 +129,8 @@ bool explains(const Trend& connected, const Trend& idle) {
 
 std::optional<model::CountGrowth> growth_of(model::Level level, std::string_view name, const history::Series& series,
                                             const history::TimeSeriesStore& store, const Thresholds& thresholds) {
-  const auto trend = count_trend(series, thresholds);
+  const auto from_ms = kHeld.load(store, count_series(kIdleCount, level, name)).removed.ms;
+  const auto trend = count_trend(series, from_ms, thresholds);
   if (!trend) return std::nullopt;
   model::CountGrowth growth;
   growth.level = level;
@@ -125,7 +144,7 @@ std::optional<model::CountGrowth> growth_of(model::Level level, std::string_view
   growth.per_day_high = trend->per_day.high;
   growth.grows = trend->grows;
   const auto* connected = trend->grows ? store.find(count_series(kConnectedCount, level, name)) : nullptr;
-  const auto connected_trend = connected != nullptr ? count_trend(*connected, thresholds) : std::nullopt;
+  const auto connected_trend = connected != nullptr ? count_trend(*connected, from_ms, thresholds) : std::nullopt;
   if (!connected_trend) return growth;
   growth.connected_rise = connected_trend->rise;
   growth.grows = !explains(*connected_trend, *trend);
@@ -168,15 +187,18 @@ std::vector<model::CountGrowth> count_growths(const model::Snapshot& snapshot, c
 void check(const ClusterContext& c, RuleOutput& out) {
   out.measurements.counts = count_growths(c.snapshot, c.store, c.thresholds);
   for (const auto& growth : out.measurements.counts) {
-    if (!growth.grows) continue;
+    const auto held = kHeld.load(c.store, count_series(kIdleCount, growth.level, growth.name));
+    if (!growth.grows && !held.is_held(c.snapshot.at_ms, c.thresholds.growth_window)) continue;
     auto& finding = out.add(growth.name);
     finding.level = growth.level;
     if (growth.level == model::Level::kTopic) finding.topic = growth.name;
     if (growth.level == model::Level::kNamespace) finding.ns = growth.name;
     if (growth.level == model::Level::kTenant) finding.tenant = growth.name;
     finding.since_ms = growth.from_ms;
-    finding.summary = fmt::format("Found {} without a consumer. The count is increasing by about {:.1f} per day.",
-                                  counted(growth.count, "subscription"), growth.per_day);
+    finding.summary = fmt::format("Found {} without a consumer. ", counted(growth.count, "subscription"));
+    finding.summary += growth.grows ? fmt::format("The count is increasing by about {:.1f} per day.", growth.per_day)
+                                    : fmt::format("The count was increasing until {} ago, and has not been cleaned up.",
+                                                  format_duration(Duration{c.snapshot.at_ms - held.detected.ms}));
     finding.evidence = {{"count", growth.count},
                         {"count_at_start", growth.start},
                         {"rise", growth.rise},
@@ -184,6 +206,23 @@ void check(const ClusterContext& c, RuleOutput& out) {
                         {"per_day", growth.per_day},
                         {"per_day_high", growth.per_day_high},
                         {"connected_rise", growth.connected_rise}};
+  }
+}
+
+// A cleanup must undo half of the rise, and more than the count's usual fluctuation.
+void remember(const UpdateContext& c) {
+  const auto window = c.thresholds.growth_window;
+  for (const auto& growth : c.evaluation.counts) {
+    const auto key = count_series(kIdleCount, growth.level, growth.name);
+    auto held = kHeld.load(c.store, key);
+    if (!growth.grows && !held.is_held(c.snapshot.at_ms, window)) continue;
+    const auto points = points_in(c.store, key);
+    const auto drop = std::max(rounded(growth.rise / 2), max_fluctuation(points, window));
+    const DetectedTrend trend{growth.from_ms, rounded(growth.start + growth.rise) - drop};
+    // A batch job lowers the count while it is connected, so the drop must last for the latest three samples.
+    const auto size = std::ranges::max(std::span(points).last(3), {}, &history::Point::value).value;
+    if (held.update(c.snapshot.at_ms, window, size, growth.grows ? std::optional(trend) : std::nullopt))
+      kHeld.save(c.store, key, c.snapshot.at_ms, held);
   }
 }
 
@@ -199,6 +238,7 @@ extern constexpr Rule kRule{
         "Find the client that creates a new subscription on each start, and give it a stable name or use a reader.",
     .update = update,
     .check_cluster = check,
+    .remember = remember,
 };
 
 }  // namespace tidemark::detect::rules::subscription_count_growth

@@ -157,6 +157,27 @@ TEST_CASE("disk_full_forecast fires only for disks that are filling") {
   }
 }
 
+TEST_CASE("a disk forecast ends within hours of a cleanup") {
+  const auto usage = [](double day) { return day < 12 ? 50 + 3.5 * day : 65; };
+  CHECK(DiskBench{}.after(11.9, usage).size() == 1);
+  CHECK(DiskBench{}.after(12.2, usage).empty());
+}
+
+TEST_CASE("a disk forecast is held while growth pauses, unless space is freed", "[slow]") {
+  for (const double freed : {0, 10}) {
+    DiskBench disk;
+    const auto usage = [&](double day) { return 65 + 3 * std::min(day, 6.0) - (day > 8 ? freed : 0); };
+    for (double day = 0; day < 10; day += 1.0 / 12) {
+      disk.sample(day, usage(day));
+      if (day < 5) continue;
+      const auto found = findings_of(disk.bench.poll(disk.bench.snapshot.at_ms + 1), "disk_full_forecast");
+      INFO(day);
+      if (day < 8 || freed == 0) CHECK(found.size() == 1);
+      if (day > 8.25 && freed > 0) CHECK(found.empty());
+    }
+  }
+}
+
 TEST_CASE("re-replication neither triggers a disk forecast nor hides a leak") {
   const auto rise = [](double day) { return 20 * std::clamp((day - 14) * 2, 0.0, 1.0); };
   const double share = GENERATE(1.0, 0.2, 0.0);  // fraction of the growth caused by re-replication

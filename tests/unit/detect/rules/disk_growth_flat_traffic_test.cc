@@ -47,6 +47,7 @@ struct GrowthBench {
   std::function<bool(double day)> outage = [](double) { return false; };
   std::optional<std::int64_t> quorum = 2;
 
+  std::int64_t written_bytes = 0;  // to each bookie
   history::History history;
   detect::Thresholds thresholds;
   testing::Poll snapshot;
@@ -62,6 +63,7 @@ struct GrowthBench {
     view.dir_usage_ratio["_data"] = 0.1 + (live + garbage(day) / 3) / 100 + (number == 0 ? of_first(day) / 100 : 0);
     if (sized) view.capacity_bytes = std::llround(100 * kGiB);
     if (reports_live) view.live_bytes = std::llround((live + (number == 0 ? of_first(day) : 0)) * kGiB);
+    view.logs.written_bytes = written_bytes;
     view.recovered_bytes = number == 0 ? std::llround(copied(day) * kGiB) : 0;
     return view;
   }
@@ -90,6 +92,7 @@ struct GrowthBench {
     snapshot.version = "4.0.7";
     snapshot.brokers = {
         {.name = "broker-0:8080", .problem = {}, .degraded_since_ms = outage(day) ? snapshot.at_ms : 0}};
+    written_bytes += std::llround(published(day) * 1e6 * 1800 * 2 / 3);
     snapshot.bookies = {bookie(0, day), bookie(1, day), bookie(2, day)};
     const auto pub = outage(day) ? 0 : published(day) / 2;
     snapshot.topics = {topic("acme/other", kOther, 0, pub)};
@@ -117,11 +120,28 @@ struct GrowthBench {
 
   std::vector<model::Finding> after(double days) {
     for (double day = 0; day < days; day += 1.0 / 48) sample(day);
+    return check();
+  }
+
+  // Checks every four hours. Returns the days on which the cluster has a warning.
+  std::vector<double> warnings_until(double days) {
+    std::vector<double> warned;
+    for (int step = 0; step < days * 48; ++step) {
+      sample(step / 48.0);
+      if (step % 8 != 0) continue;
+      const auto found = check();
+      if (cluster(found) != nullptr && found[0].severity == Severity::kWarning) warned.push_back(step / 48.0);
+    }
+    return warned;
+  }
+
+  std::vector<model::Finding> check() {
     evaluation = {};
     evaluation.disks = detect::forecast_disks(snapshot, history.series(), thresholds);
     std::vector<model::Finding> found;
     detect::RuleOutput out{*detect::find_rule("disk_growth_flat_traffic"), found, evaluation};
     out.rule.check_cluster({snapshot, evaluation, history, history.series(), thresholds}, out);
+    out.rule.remember({snapshot, thresholds, history.series(), evaluation});
     return found;
   }
 
@@ -178,12 +198,14 @@ TEST_CASE("disk_growth_flat_traffic reports the main cause with its severity", "
       {"growth has stopped", [](auto& b) { b.backlog = [](double day) { return std::min(day, 5.0) * 2; }; }, 16,
        nullptr},
       {"unknown write quorum", [](auto& b) { b.backlog = rising(1, 1), b.quorum.reset(); }, 14, nullptr},
-      {"one daemon of several sees a part of the topics",
-       [](auto& b) {
-         b.backlog = rising(1, 1);
-         b.snapshot.scope.shard.count = 2;
-       },
-       14, nullptr},
+      {"a shard cannot tell which topics grow",
+       [](auto& b) { b.backlog = rising(1, 1), b.snapshot.scope.shard.count = 2; }, 14, "unattributed",
+       Severity::kInfo},
+      {"a shard measures garbage", [](auto& b) { b.garbage = rising(1, 2), b.snapshot.scope.shard.count = 2; }, 14,
+       "garbage"},
+      {"a shard sees traffic grow on the bookies",
+       [](auto& b) { b.kept = rising(20, 2), b.published = rising(1, 0.05), b.snapshot.scope.shard.count = 2; }, 14,
+       nullptr},
       {"unknown publish rate", [](auto& b) { b.backlog = rising(1, 1), b.outage = [](double) { return true; }; }, 14,
        nullptr},
   };
@@ -205,6 +227,28 @@ TEST_CASE("disk_growth_flat_traffic reports the main cause with its severity", "
       CHECK(found[i].severity == row.severity);
     }
   }
+}
+
+TEST_CASE("a disk growth warning ends within hours of a cleanup, even before compaction", "[slow]") {
+  GrowthBench bench;
+  bench.backlog = [](double day) { return day < 8 ? day : 0; };
+  SECTION("the space is freed") {}
+  SECTION("the space awaits compaction") {
+    bench.garbage = [](double day) { return day < 8 ? 0 : 16; };
+  }
+  const auto warned = bench.warnings_until(14);
+  REQUIRE(warned.size() > 24);
+  CHECK(is_near(warned.back(), 8, 0.2));
+}
+
+TEST_CASE("a disk growth warning lasts while other data shrinks and hides the leak", "[slow]") {
+  GrowthBench bench;
+  bench.backlog = rising(1, 1);
+  bench.kept = [](double day) { return day < 5 ? 15 : std::max(0.0, 15 - 3 * (day - 5)); };
+  const auto warned = bench.warnings_until(11);
+  REQUIRE(warned.size() > 24);
+  CHECK(warned.back() > 10.8);
+  CHECK(std::ranges::adjacent_find(warned, [](double day, double next) { return next - day > 0.2; }) == warned.end());
 }
 
 TEST_CASE("the bytes attributed to each cause add up to the disk growth") {

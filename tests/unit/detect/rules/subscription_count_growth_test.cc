@@ -45,12 +45,13 @@ struct CountBench {
     rule.update({snapshot, thresholds, store, summarized(snapshot)});
   }
 
-  std::vector<model::Finding> found() const {
+  std::vector<model::Finding> found() {
     results::Evaluation evaluation;
     std::vector<model::Finding> found;
     const history::History history;
     detect::RuleOutput out{rule, found, evaluation};
     rule.check_cluster({snapshot, evaluation, history, store, thresholds}, out);
+    rule.remember({snapshot, thresholds, store, evaluation});
     return found;
   }
 
@@ -111,12 +112,32 @@ TEST_CASE("subscription_count_growth distinguishes leaks from normal changes") {
       {"a leak beside a fleet that grows less", 10, [](double day) { return Counts{10 + 4 * day, 100 + 9 * day}; },
        true},
       {"four more among thirty", 7, [](double day) { return Counts{30 + 4 * day / 7, 10}; }, false},
-      {"ten more among a thousand", 7, [](double day) { return Counts{1000 + 10 * day / 7, 10}; }, false},
+      {"an established leak", 7, [](double day) { return Counts{1000 + 10 * day / 7, 10}; }, true},
+      {"two deploys left ten among a thousand", 7,
+       [](double day) {
+         return Counts{day < 2 ? 1000.0 : day < 4 ? 1005.0 : 1010.0, 10};
+       },
+       false},
       {"cleaned up", 7, [](double day) { return Counts{100 - 10 * day, 10}; }, false},
   };
   for (const auto& row : rows) {
     INFO(row.name);
     CHECK(CountBench{}.after(row.days, row.counts) == (row.grows ? kAll : kNone));
+  }
+}
+
+TEST_CASE("subscription_count_growth lasts until a cleanup, and ends within hours of it", "[slow]") {
+  // The leak pauses on day 5. A batch job connects half of the subscriptions for an hour on day 6.
+  const auto idle = [](int hour) {
+    return hour >= 9 * 24 ? 3.0 : hour == 6 * 24 ? 8.0 : 3 + std::min(hour, 5 * 24) / 8.0;
+  };
+  CountBench bench;
+  for (int hour = 0; hour < 12 * 24; ++hour) {
+    INFO(hour);
+    bench.sample(kStart + hour * kHour, {idle(hour), 10});
+    const bool firing = !bench.found().empty();
+    if (hour >= 4 * 24 && hour < 9 * 24) CHECK(firing);
+    if (hour >= 9 * 24 + 4) CHECK_FALSE(firing);
   }
 }
 

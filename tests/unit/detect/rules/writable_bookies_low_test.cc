@@ -171,7 +171,9 @@ TEST_CASE("a filling disk still counts as filling during a quiet weekend", "[slo
     CHECK(findings_of(sample(row.from), "writable_bookies_low").size() == 1);
     testing::Evaluated evaluation;
     for (double day = row.from + 1.0 / 24; day <= row.until; day += 1.0 / 24) evaluation = sample(day);
-    CHECK(findings_of(evaluation, "disk_full_forecast").empty());
+    const auto held = findings_of(evaluation, "disk_full_forecast");
+    CHECK(held.empty() != row.warns);
+    for (const auto& finding : held) CHECK_FALSE(finding.evidence.contains("full_ms"));
     CHECK(findings_of(evaluation, "writable_bookies_low").empty() != row.warns);
   }
 }
