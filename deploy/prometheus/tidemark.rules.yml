@@ -154,8 +154,12 @@ groups:
           runbook_url: https://runbooks.example.com/tidemark/abandoned.md#abandoned
           ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&group={{ urlquery $labels.group }}&state=abandoned
 
+      # A tenant's trend can be detected a few polls before that of the leaking namespace. It waits an hour longer, so that
+      # the more specific alert fires first and inhibits it.
       - alert: TidemarkSubscriptionCountGrowth
-        expr: object:tidemark_finding:recent{rule="subscription_count_growth", severity="warning"}
+        expr: |
+          object:tidemark_finding:recent{rule="subscription_count_growth", severity="warning"}
+          unless (object:tidemark_finding:recent{pulsar_namespace=""} unless object:tidemark_finding:recent{pulsar_namespace=""} offset 1h)
         for: 15m # No longer than that of TidemarkSubscriptionAbandoned, which this alert inhibits.
         keep_firing_for: 1h # Covers a broker outage. Tidemark itself holds the finding until a cleanup.
         labels:

@@ -147,6 +147,8 @@ SCENARIOS = {
         series("tidemark_group_subscriptions", "3x30", state="unused", **GROUP)]),
     "forecast that is critical for hours": ("TidemarkDiskFullForecast", FORECAST, [30, 280], [], [
         series("tidemark_finding", "1x39 stale", severity="warning", **FORECAST), series("tidemark_finding", "_x40 1x240", severity="critical", **FORECAST)]),
+    "count growth in a whole tenant": ("TidemarkSubscriptionCountGrowth", CLUSTER | {"tenant": "shop", "rule": "subscription_count_growth"}, [75], [74], [
+        series("tidemark_finding", "1x80", tenant="shop", rule="subscription_count_growth", severity="warning")]),
     "near its limit without a forecast": ("TidemarkDiskFullForecast", BOOKIE, [], [30, 60], [
         series("tidemark_finding", "1x60", rule="disk_full_forecast", severity="warning", cause="near_limit", **BOOKIE)]),
     "forecast to fill": ("TidemarkDiskNearLimit", BOOKIE, [], [30, 60], [
