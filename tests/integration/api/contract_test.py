@@ -116,7 +116,7 @@ def test_status_remembers_an_outage(broker, serve):
     healthy = wait_for_poll(lambda poll: not poll["stale"], "a current poll")
     assert (healthy["access"]["mode"], healthy["pulsar_version"], healthy["errors"]) == ("direct", "4.0.7", [])
     assert healthy["coverage"] == {"listed": 2, "evaluated": 2, "unknown": 0}
-    broker.override(".*", status=503)
+    broker.override("(?!/admin/v2/persistent/).*", status=503)  # a failed request for a topic's policy is retried much later
     wait_for_poll(lambda poll: poll["stale"] and any(error["active"] and "503" in error["message"] for error in poll["errors"]), "the outage")
     broker.clear_overrides()
     recovered = wait_for_poll(lambda poll: not poll["stale"] and not any(error["active"] for error in poll["errors"]), "the recovery")

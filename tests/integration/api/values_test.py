@@ -376,6 +376,8 @@ def test_subscriptions_beyond_the_memory_limit_are_listed_but_not_planned(serve)
         daemon = serve(broker.url, memory__max_bytes="64MiB", poll__interval="1s")
         api = Api("http://" + daemon.address)
         wait_until(lambda: api.request("subscriptions", state="abandoned", limit=0)[2].get("total") == 2000, "all subscriptions")
+        # Reclaimable bytes need each topic's retention policy, which can arrive a poll later than the states.
+        wait_until(lambda: api.get("overview")["reclaimable_bytes"] == 10 * 20000, "the reclaimable bytes of all topics")
         omitted = api.get("status")["clusters"][0]["poll"]["omitted_topics"]
         plan = api.get("plan", format="json")
         assert omitted > 0 and (len(plan["remove"]), len(plan["skipped"])) == (200 * (10 - omitted), 200 * omitted)

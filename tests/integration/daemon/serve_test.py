@@ -19,6 +19,7 @@ class WithDaemon(unittest.TestCase):
         cls.broker = cls.enterClassContext(Broker())
         cls.daemon = cls.enterClassContext(Daemon(cls.broker.url, detect__abandoned_after="5d"))
         cls.daemon.wait_states(gone="abandoned", live="ok", billing="ok")
+        cls.daemon.wait_total(0, "tidemark_namespace_reclaimable_bytes")  # the retention policy can arrive a poll later
 
 
 class Health(unittest.TestCase):
