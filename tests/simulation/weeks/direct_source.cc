@@ -30,7 +30,7 @@ model::CursorView& cursor_of(model::TopicView& view, const sim::SimSubscription&
   return *view.cursors.insert(at, std::move(result));
 }
 
-// Returns the interval until the next inspection of the topic.
+// Returns the interval until the next inspection of the topic. It follows inventory/schedule/schedule.cc.
 Duration next_refresh_interval(const model::TopicView& view, Duration before, bool moved) {
   bool anomalous = false;
   bool frozen = false;
@@ -38,7 +38,7 @@ Duration next_refresh_interval(const model::TopicView& view, Duration before, bo
     const bool has_backlog = cursor.backlog_entries.value_or(0) > 0;
     const bool replicator = cursor.kind == model::CursorKind::kReplicator;
     if (!replicator && cursor.consumers == 0 && has_backlog) frozen = true;
-    if (cursor.acked_ranges > 0 || (replicator && has_backlog)) anomalous = true;
+    if (cursor.acked_ranges > 0 || (has_backlog && (replicator || cursor.delayed_entries > 0))) anomalous = true;
   }
   if (frozen) return moved ? kHour : std::min(std::max(2 * before, kHour), 6 * kHour);
   return anomalous ? Duration{600'000} : 24 * kHour;
