@@ -80,7 +80,8 @@ Result<void> BrokerStatsReader::ingest(std::span<const std::string> path, std::s
   // lost if an earlier part of the response was malformed.
   if (path.back().starts_with("non-persistent://")) return {};
   if (try_ingest_fast(path, item)) return {};
-  // A topic of an unknown domain can have any statistics. Pass on its name, so that it is counted and recorded.
+  // A later Pulsar version may add a kind of topic, such as queue://, with statistics in any format. Pass on its name,
+  // so that it is counted and recorded.
   const bool unknown = path.back().find("://") != std::string::npos && !model::parse_topic(path.back());
   const auto reject = [&] {
     ++rejected_;

@@ -191,7 +191,8 @@ asio::awaitable<std::optional<ServerRequest>> Session::read_request() {
     }
     if (parser.is_header_done() && !request) request = to_request(parser.get());
     if (parser.is_done()) break;
-    // Thousands of tiny header fields take 30 times their size, so do not keep them while the body arrives.
+    // The parser allocates memory for each header field, so thousands of tiny fields need about 30 times as much memory
+    // as they have bytes. Free them before waiting for the body.
     if (request) parser.get().clear();
     const auto ec = co_await stream.read(&buffer);
     if (ec) co_return std::nullopt;

@@ -225,7 +225,8 @@ std::shared_ptr<const model::TopicView> ScalableTopics::view(std::string_view na
     const bool loaded = topic.entries.contains(segment.id) || is_reported(cache_.find(segment.legacy_topic));
     if (context.broker_stats_complete && settled && !loaded) part.absent_at_ms = now_;
   }
-  // Without the layout, only complete broker stats show that no other segment has a consumer.
+  // If the list of segments could not be read, add a placeholder for the segments that may be missing. It counts as
+  // having no consumers only if every broker has returned its stats.
   if (!topic.layout && !parts.empty())
     parts.push_back({{.id = INT64_MAX}, nullptr, context.broker_stats_complete ? now_ : 0});
   auto view = merge_segments(key, parts);

@@ -427,7 +427,7 @@ bool is_leak(const DiskGrowth* growth) {
   return growth != nullptr && severity_of(*growth) == model::Severity::kWarning;
 }
 
-// Returns the keys of kHeld: an empty string for the cluster, and the names of the bookies.
+// Returns the objects whose disk growth is checked: the whole cluster, as an empty string, and each bookie by name.
 std::vector<std::string> subjects_of(const model::Snapshot& snapshot) {
   std::vector<std::string> subjects{""};
   for (const auto& bookie : snapshot.bookies) subjects.push_back(bookie.name);
