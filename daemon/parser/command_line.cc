@@ -195,7 +195,7 @@ void add_options(CLI::App& command, ReplayArguments& replay) {
   add_abandoned_after(command, replay.common);
   add_output(command, replay.output);
   command.footer(
-      "By default, replay reports held_without_cursor for any size and cause.\n"
+      "By default, replay reports held_without_cursor of any size.\n"
       "With --config or --set detect.held_min_bytes=SIZE it uses the same thresholds as serve.");
 }
 
