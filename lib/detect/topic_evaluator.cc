@@ -127,6 +127,12 @@ void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) 
   verdict.suspect = history.state == State::kIdle && history.severity == model::Severity::kWarning;
   verdict.drain = history.drain;
   verdict.state_since_ms = history.state_since_ms;
+  // Another instance may have seen a consumer since the last evaluation.
+  const bool used_recently = c.activity.earliest > c.now - c.thresholds.abandoned_after.count();
+  if (model::is_leftover(history.state) && used_recently) {
+    verdict.last_state = State::kIdle;
+    verdict.severity = model::descriptor_of(State::kIdle).severity;
+  }
   // After Tidemark restarts, report the saved mark-delete position until a new one is read. Omit it if the topic was
   // unloaded after a position was read, because the cursor may have moved.
   const bool may_have_moved = c.topic.loaded == model::Loaded::kNo && c.cursor.position_at_ms != 0;

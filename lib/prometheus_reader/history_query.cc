@@ -43,14 +43,18 @@ std::string key_of(std::map<std::string, std::string> labels) {
 
 }  // namespace
 
-std::array<std::string, 5> export_queries(std::string_view cluster, Duration window) {
+std::array<std::string, 6> export_queries(std::string_view cluster, Duration window) {
   const auto selector = cluster_selector(cluster);
   const auto range = promql_duration(window);
   const auto last = [&](const std::string& name) { return "last_over_time(" + name + selector + "}[" + range + "])"; };
   const std::string activity = "tidemark_cursor_last_activity_timestamp_seconds";
   const auto when = "max_over_time(timestamp(" + activity + selector + ",bound=\"latest\"})[" + range + ":15s])";
-  return {last(activity), when, last("tidemark_cursor_mark_delete_ledger_id"),
-          last("tidemark_cursor_mark_delete_entry_id"), last("tidemark_cursor_state_since_timestamp_seconds")};
+  return {last(activity),
+          when,
+          last("tidemark_cursor_mark_delete_ledger_id"),
+          last("tidemark_cursor_mark_delete_entry_id"),
+          last("tidemark_cursor_state_since_timestamp_seconds"),
+          last("tidemark_cursor_individually_acknowledged_entries")};
 }
 
 std::string exporters_query(std::string_view cluster, Duration lookback) {
@@ -116,6 +120,7 @@ history::ExportedCursors ExportResponses::cursors(TimeMs now) const {
     if (has(ExportQuery::kLedger) && has(ExportQuery::kEntry)) {
       exported.mark_delete = model::Position{rounded(value(ExportQuery::kLedger)), rounded(value(ExportQuery::kEntry))};
     }
+    if (has(ExportQuery::kAcked)) exported.acked_entries = rounded(value(ExportQuery::kAcked));
     exported.state = part.state;
     exported.state_since_ms = time_of(part.state_since);
     auto& topic = found.topics[part.topic];

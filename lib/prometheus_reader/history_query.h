@@ -16,14 +16,14 @@
 namespace tidemark::prometheus_reader {
 
 // Names each PromQL query by its index in the array that export_queries() returns.
-enum class ExportQuery : std::uint8_t { kActivity, kActivityTime, kLedger, kEntry, kState };
+enum class ExportQuery : std::uint8_t { kActivity, kActivityTime, kLedger, kEntry, kState, kAcked };
 
 // Time range of one query. It is short because Prometheus 2.42 rereads all samples at each step of a timestamp()
 // subquery.
 inline constexpr Duration kExportWindow{30LL * 60000};
 
 // Returns instant queries for the last cursor samples within `window`. `cluster` is the pulsar_cluster label value.
-std::array<std::string, 5> export_queries(std::string_view cluster, Duration window);
+std::array<std::string, 6> export_queries(std::string_view cluster, Duration window);
 
 // Returns a query for the time at which each Tidemark instance was last scraped within `lookback`.
 std::string exporters_query(std::string_view cluster, Duration lookback);

@@ -67,7 +67,7 @@ void decode_prometheus_responses(std::string_view text) {
   check(prometheus_reader::parse_exporter_end_times("prometheus", text, kNow));
   prometheus_reader::ExportResponses responses;
   using enum prometheus_reader::ExportQuery;
-  for (const auto query : {kActivity, kActivityTime, kLedger, kEntry, kState})
+  for (const auto query : {kActivity, kActivityTime, kLedger, kEntry, kState, kAcked})
     check(responses.ingest(query, "prometheus", text));
   responses.cursors(kNow);
 }

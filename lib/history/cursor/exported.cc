@@ -9,12 +9,18 @@
 namespace tidemark::history {
 namespace {
 
-// Two sources date the same event slightly differently, such as a subscription's first consumer and its creation.
+// Times this close together describe the same event. For example, the broker records a subscription's first consumer a
+// few milliseconds before it records the subscription's creation.
 constexpr TimeMs kSameEventMs = 1000;
 
-bool is_at_position(const CursorHistory& history, const model::TopicView& topic, const model::Position& exported) {
-  return exported == *history.mark_delete ||
-         topic.ledgers.normalise(exported) == topic.ledgers.normalise(*history.mark_delete);
+// True if the cursor has neither moved nor acknowledged entries behind a hole since the export.
+bool is_unchanged(const CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor,
+                  const Exported& exported) {
+  // Beyond model::kMaxAckRanges, the history counts one entry per range, and the export counts none.
+  const auto unlisted_ranges = std::max<std::int64_t>(0, cursor.acked_ranges - std::ssize(cursor.acked));
+  if (history.acked_entries.value_or(0) - unlisted_ranges > exported.acked_entries) return false;
+  return *exported.mark_delete == *history.mark_delete ||
+         topic.ledgers.normalise(*exported.mark_delete) == topic.ledgers.normalise(*history.mark_delete);
 }
 
 }  // namespace
@@ -113,7 +119,7 @@ void restore_activity(CursorHistory& history, const model::TopicView& topic, con
     if (!exported.mark_delete) continue;
     // Several Tidemark instances may have exported the cursor at the same time. All must match its current position.
     const bool elsewhere = std::any_of(newest_first.begin(), newest_first.end(), [&](const auto& other) {
-      return other.at == exported.at && other.mark_delete && !is_at_position(history, topic, *other.mark_delete);
+      return other.at == exported.at && other.mark_delete && !is_unchanged(history, topic, cursor, other);
     });
     if (elsewhere) break;
     if (earliest && exported.latest + kSameEventMs < *earliest) break;

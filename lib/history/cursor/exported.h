@@ -24,6 +24,7 @@ struct Exported {
   TimeMs latest = 0;                            // the cursor was last active at or before this time
   model::State state = model::State::kUnknown;  // the cursor's state, or kUnknown if Prometheus has none
   TimeMs state_since_ms = 0;
+  std::int64_t acked_entries = 0;  // individually acknowledged entries after `mark_delete`
 
   bool operator==(const Exported&) const = default;
 };

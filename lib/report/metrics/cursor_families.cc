@@ -55,13 +55,18 @@ void last_activity(Samples& out, const MetricSource& source) {
     if (!cursor->since_ms || unproven) continue;
     // Another instance restores this value as a fact, so it must not be an estimate.
     const auto latest = cursor->confirmed_since_ms.value_or(*cursor->since_ms);
-    if (cursor->age_high_ms) {
-      // The bound="earliest" sample must not exceed bound="latest". It otherwise could for a cursor without backlog,
-      // whose age is reported as 0.
+    // The age of a cursor without a backlog is reported as 0. That shows activity only while a consumer is connected.
+    if (cursor->age_high_ms > 0 || (cursor->age_high_ms && cursor->consumers > 0)) {
       const auto earliest = std::min(latest, source.evaluation->at_ms - *cursor->age_high_ms);
       out.add(labels.with("bound", "earliest"), seconds(earliest + clock_offset));
     }
     out.add(labels.with("bound", "latest"), seconds(latest + clock_offset));
+  }
+}
+
+void acked_entries(Samples& out, const MetricSource& source) {
+  for (const auto& [cursor, labels] : source.cursors) {
+    if (cursor->hole) out.add(labels, cursor->hole->acked_entries_behind);
   }
 }
 
@@ -125,6 +130,9 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_cursor_mark_delete_entry_id",
      "Entry ID of the cursor's mark-delete position; -1 means the start of the ledger.",
      mark_delete<&model::Position::entry_id>},
+    {"tidemark_cursor_individually_acknowledged_entries",
+     "Acknowledged entries after the cursor's mark-delete position. Absent if the cursor has no acknowledgment hole.",
+     acked_entries},
     {"tidemark_topic_reclaimable_bytes", "Bytes freed by deleting all abandoned and unused subscriptions of the topic.",
      topic_reclaimable},
     {"tidemark_group_reclaimable_bytes",

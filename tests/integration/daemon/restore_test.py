@@ -13,8 +13,12 @@ from support.prometheus import Prometheus
 LATEST = 'tidemark_cursor_last_activity_timestamp_seconds{bound="latest",subscription="gone"}'
 
 
-def broker_with(backlog=120, idle_days=30.0):
-    return Broker([Topic("orders", Subscription("gone", backlog=backlog, idle_days=idle_days), Subscription("live", consumers=1, backlog=3))])
+def broker_with(backlog=120, idle_days=30.0, acked=5):
+    """The subscription `holed` has acknowledged `acked` entries after an unacknowledged one."""
+    topic = Topic("orders", Subscription("gone", backlog=backlog, idle_days=idle_days), Subscription("live", consumers=1, backlog=3))
+    hole = {"individuallyDeletedMessages": f"[({topic.ids[1]}:0..{topic.ids[1]}:{acked}]]", "totalNonContiguousDeletedMessagesRange": 1}
+    topic.subscriptions.append(Subscription("holed", backlog=120, idle_days=30, extra_cursor=hole))
+    return Broker([topic])
 
 
 def reset_timestamps(broker):
@@ -65,7 +69,20 @@ class FromPrometheus(unittest.TestCase):
             daemon.wait_ready()
             found = cursor(daemon.findings())
             self.assertEqual((found["state"], found["last_state"]), ("unknown", "abandoned"))
-            self.assertEqual(daemon.total("tidemark_subscriptions", state="abandoned"), 1)
+            self.assertEqual(daemon.total("tidemark_subscriptions", state="abandoned"), 2)
+
+    def test_last_state_is_idle_if_the_broker_shows_later_activity(self):
+        with broker_with(idle_days=2) as used:
+            used.override(topic_path("orders", "internalStats"), status=503)
+            found = cursor(scan(used.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url).json())
+        self.assertEqual((found["state"], found["last_state"]), ("unknown", "idle"))
+
+    def test_age_is_not_restored_after_acknowledgments_behind_a_hole(self):
+        for acked, restored in (5, True), (6, False):
+            with broker_with(acked=acked) as broker:
+                reset_timestamps(broker)
+                result = scan(broker.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url)
+                self.assertEqual(cursor(result.json(), "holed")["age_seconds"]["low"] > DAY, restored, result)
 
     def test_scan_restores_the_age(self):
         result = scan(self.broker.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url + "/")
@@ -97,7 +114,7 @@ class FromPrometheus(unittest.TestCase):
     def test_check_counts_the_exported_ages(self):
         result = run("check", self.broker.url, "--set", f"restore.prometheus_url={self.prometheus.url}")
         self.assertEqual(result.code, 0, result)
-        self.assertIn("ok    Prometheus history of 1 cursor", result.out)
+        self.assertIn("ok    Prometheus history of 2 cursors", result.out)
         result = run("check", self.broker.url, "--set", f"restore.prometheus_url={self.broker.url}")
         self.assertEqual(result.code, 1, result)
         self.assertIn("FAIL  Prometheus history", result.out)
@@ -254,7 +271,7 @@ class PrometheusErrors(unittest.TestCase):
             result = scan(broker.url, *arguments, restore__prometheus_url=prometheus.url)
             self.assertRegex(result.err, r"\Atidemark: \S+ has no broker metrics for cluster 'fake'; .*\n\Z")
             self.assertEqual({authorization for _, authorization in prometheus.requests}, {"Bearer of-prometheus"})
-            self.assertEqual(len(prometheus.requests), 12)
+            self.assertEqual(len(prometheus.requests), 13)
             self.assertEqual({authorization for _, authorization in broker.requests}, {"Bearer of-cluster"})
 
     def test_invalid_url(self):

@@ -83,6 +83,7 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("cursor_reclaimable_bytes", labels, static_cast<double>(*verdict.reclaimable_bytes));
     add("cursor_mark_delete_ledger_id", labels, 101);
     add("cursor_mark_delete_entry_id", labels, -1);
+    if (verdict.hole) add("cursor_individually_acknowledged_entries", labels, 90);
   }
 
   void add_topic(const std::string& ns, const std::string& topic, std::optional<double> reclaimable) {
@@ -391,18 +392,21 @@ TEST_CASE("the last activity is exported with the bounds that are known") {
     std::optional<std::int64_t> age_high;
     std::optional<double> earliest;
     std::optional<double> latest;
+    int consumers = 0;
   };
   const std::vector<Row> rows{
       {"nothing known", std::nullopt, std::nullopt, std::nullopt, std::nullopt},
       {"a lower bound only", kNow - 5000, std::nullopt, std::nullopt, 1736467195},
       {"both", kNow - 5000, 8000, 1736467192, 1736467195},
-      {"no backlog: age 0 does not imply recent activity", kNow - 5000, 0, 1736467195, 1736467195},
+      {"no backlog: age 0 does not imply recent activity", kNow - 5000, 0, std::nullopt, 1736467195},
+      {"no backlog, but a connected consumer", kNow - 5000, 0, 1736467195, 1736467195, 1},
   };
   for (const auto& row : rows) {
     INFO(row.description);
     auto cursor = report_samples::cursor("persistent://t/n/x", "s", model::State::kIdle);
     cursor.since_ms = row.since;
     cursor.age_high_ms = row.age_high;
+    cursor.consumers = row.consumers;
     const auto evaluation = report_samples::evaluation_of({cursor});
     const MetricsText metrics(rendered(report_samples::snapshot(), evaluation));
     const auto value = [&metrics](const std::string& bound) -> std::optional<double> {
