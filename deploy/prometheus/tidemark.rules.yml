@@ -6,7 +6,8 @@
 #
 # Annotations use the units of the web UI: the pipelines around `humanize` print "20.7 GB" and "6d 3h".
 groups:
-  # Totals across shards and sidecars. While a topic moves between brokers, two sidecars report it for a few polls.
+  # Totals across shards and sidecars. While a topic moves between brokers, two sidecars report it for a few polls, or
+  # none does. A plain sum is too high or too low during that time.
   - name: tidemark-totals
     rules:
       - record: namespace:tidemark_subscriptions:sum
@@ -26,10 +27,26 @@ groups:
           )
       - record: namespace:tidemark_topics:sum
         expr: sum by (pulsar_cluster, tenant, pulsar_namespace, state) (tidemark_topics)
+      # The next two totals count a moving topic once. They add three terms, which `or` keeps because their labels differ:
+      #   1. The namespace gauge of each instance.
+      #   2. Minus the topics for which that instance exports series. Topics without series stay in the total.
+      #   3. Plus each of those topics once, if any instance reported it in the last 10 minutes.
+      # A cleanup therefore takes up to 10 minutes to show. A total could be negative without clamp_min, because a gauge
+      # leaves out some bytes that have series, such as those of shadow topics.
       - record: namespace:tidemark_namespace_pinned_bytes:sum
-        expr: sum by (pulsar_cluster, tenant, pulsar_namespace) (tidemark_namespace_pinned_bytes)
+        expr: |
+          clamp_min(sum by (pulsar_cluster, tenant, pulsar_namespace) (
+            tidemark_namespace_pinned_bytes
+            or -max without (subscription) (tidemark_cursor_pinned_bytes)
+            or max by (pulsar_cluster, tenant, pulsar_namespace, topic) (last_over_time(tidemark_cursor_pinned_bytes[10m]))
+          ), 0)
       - record: namespace:tidemark_namespace_reclaimable_bytes:sum
-        expr: sum by (pulsar_cluster, tenant, pulsar_namespace) (tidemark_namespace_reclaimable_bytes)
+        expr: |
+          clamp_min(sum by (pulsar_cluster, tenant, pulsar_namespace) (
+            tidemark_namespace_reclaimable_bytes
+            or -tidemark_topic_reclaimable_bytes
+            or max by (pulsar_cluster, tenant, pulsar_namespace, topic) (last_over_time(tidemark_topic_reclaimable_bytes[10m]))
+          ), 0)
       - record: namespace:tidemark_namespace_storage_bytes:sum
         expr: sum by (pulsar_cluster, tenant, pulsar_namespace, cause) (tidemark_namespace_storage_bytes)
       # The remainder of the instance that reads the bookies includes the topics of the other instances.
@@ -58,7 +75,7 @@ groups:
       - record: tenant:tidemark_subscription_growth_per_second:sum
         expr: sum by (pulsar_cluster, tenant) (tidemark_subscription_growth_per_second)
       - record: tenant:tidemark_namespace_reclaimable_bytes:sum
-        expr: sum by (pulsar_cluster, tenant) (tidemark_namespace_reclaimable_bytes)
+        expr: sum by (pulsar_cluster, tenant) (namespace:tidemark_namespace_reclaimable_bytes:sum)
       - record: group:tidemark_group_reclaimable_bytes:sum
         expr: sum by (pulsar_cluster, tenant, pulsar_namespace, group) (tidemark_group_reclaimable_bytes)
       - record: topic:tidemark_topic_reclaimable_bytes:max

@@ -346,6 +346,33 @@ def test_recording_rule_combines_instances(tmp_path, record, labels, expected):
           [query(record, 5, (labels, expected))])
 
 
+# Each instance has the values of its namespace gauge and of its series for one topic. The gauge includes other topics.
+@pytest.mark.parametrize("instances, expected", [
+    pytest.param({"a": ("107x30", "100x30"), "b": ("3x30", None)}, {20: 110}, id="steady"),
+    pytest.param({"a": ("107x30", None), "b": ("3x30", None)}, {20: 110}, id="series suppressed"),
+    pytest.param({"a": ("107x14 7x15", "100x14 stale"), "b": ("3x9 103x20", "_x10 100x20")},
+                 {9: 110, 12: 110, 16: 110, 30: 110}, id="two sidecars report the topic"),
+    pytest.param({"a": ("107x9 7x20", "100x9 stale"), "b": ("3x17 103x12", "_x18 100x12")},
+                 {10: 110, 17: 110, 18: 110, 30: 110}, id="no sidecar reports the topic"),
+    pytest.param({"a": ("107x9 7x20", "100x9 stale")}, {9: 107, 20: 7}, id="cleanup"),
+    pytest.param({"a": ("107x9 27x20", "100x9 20x20")}, {9: 107, 10: 27}, id="backlog shrinks"),
+    pytest.param({"a": ("0x30", "100x30"), "b": ("0x30", "100x30")}, {20: 0}, id="gauges leave out the topic"),
+])
+@pytest.mark.parametrize("size", ["pinned", "reclaimable"])
+def test_byte_totals_count_each_topic_once(tmp_path, size, instances, expected):
+    gauge, inputs = f"tidemark_namespace_{size}_bytes", []
+    for instance, (of_namespace, of_topic) in instances.items():
+        inputs.append(series(gauge, of_namespace, instance=instance, **NAMESPACE))
+        if of_topic and size == "pinned":  # Both cursors pin the same bytes.
+            inputs += [series("tidemark_cursor_pinned_bytes", of_topic, instance=instance, subscription=name, **TOPIC) for name in "xy"]
+        elif of_topic:
+            inputs.append(series("tidemark_topic_reclaimable_bytes", of_topic, instance=instance, **TOPIC))
+    records = {f"namespace:{gauge}:sum": NAMESPACE}
+    if size == "reclaimable":
+        records[f"tenant:{gauge}:sum"] = CLUSTER | {"tenant": "shop"}
+    check(tmp_path, inputs, [query(record, minute, (labels, value)) for record, labels in records.items() for minute, value in expected.items()])
+
+
 def test_partitions_and_moving_topics_count_once_across_sidecars(tmp_path):
     topics = [("a", "p-partition-0"), ("b", "p-partition-1"), ("a", "moving"), ("b", "moving"), ("b", "other")]
     check(tmp_path, [series("tidemark_cursor_state_since_timestamp_seconds", "1x5", state="abandoned", subscription="s", instance=instance,
