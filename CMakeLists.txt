@@ -1,4 +1,4 @@
-# Each folder in lib/ is a static library. docs/architecture.md describes the modules and their dependencies.
+# Each folder in lib/ is a static library. docs/development/architecture.md describes the modules and their dependencies.
 cmake_minimum_required(VERSION 3.25)
 foreach(policy CMP0144 CMP0167)
   if(POLICY ${policy})

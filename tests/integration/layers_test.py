@@ -1,4 +1,4 @@
-"""Checks the dependency rules of docs/architecture.md against the includes and CMake files in lib/ and daemon/."""
+"""Checks the dependency rules of docs/development/architecture.md against the includes and CMake files in lib/ and daemon/."""
 import pathlib
 import re
 
