@@ -72,6 +72,23 @@ def test_mentioned_configuration_keys_exist(page):
     assert {name for name in names if not any(f"{key}.".startswith(f"{name}.") for key in keys)} == set()
 
 
+@each_page
+def test_configuration_examples_are_valid(page, tidemark, tmp_path):
+    sections = set(re.findall(r"^## (\w+)", (ROOT / "docs/reference/configuration.md").read_text(), re.M))
+    for example in re.findall(r"^```yaml\n(.*?)^```", page.read_text(), re.M | re.S):
+        if example.partition(":")[0] in sections - {"web"}:  # The Helm chart has its own `web` section.
+            (tmp_path / "example.yml").write_text(example)
+            # replay validates the configuration before it opens the recording, and contacts no cluster.
+            result = subprocess.run([tidemark, "replay", "missing.ndjson", "--config", "example.yml"], cwd=tmp_path, capture_output=True, text=True)
+            assert "missing.ndjson" in result.stderr, example
+
+
+def test_the_index_lists_every_page():
+    docs = ROOT / "docs"
+    listed = {docs / path for path in re.findall(r"\]\(([^)#]+)", (docs / "README.md").read_text())}
+    assert {page for page in docs.glob("**/*.md") if page.parent.name != "runbooks"} - listed == {docs / "README.md"}
+
+
 def test_readme_is_short():
     assert len((ROOT / "README.md").read_text().split()) <= 1200
 
