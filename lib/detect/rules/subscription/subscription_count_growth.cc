@@ -184,9 +184,23 @@ std::vector<model::CountGrowth> count_growths(const model::Snapshot& snapshot, c
   return growths;
 }
 
+// The counts of a sidecar or its companion also rise when topics move to it. Returns true unless at least half of the
+// rise is known to come from subscriptions that were created while the count rose.
+bool may_be_moved_topics(const model::CountGrowth& growth, const ClusterContext& c) {
+  if (c.snapshot.scope.mode == model::DeploymentMode::kCluster || growth.level == model::Level::kTopic) return false;
+  results::Filter filter{.detailed = true};
+  (growth.level == model::Level::kTenant ? filter.tenant : filter.ns) = growth.name;
+  double created = 0;
+  c.evaluation.for_each_subscription(filter, [&](const results::Subscription& subscription) {
+    if (subscription.connection == model::Connection::kIdle && subscription.created_ms >= growth.from_ms) ++created;
+  });
+  return created < growth.rise / 2;
+}
+
 void check(const ClusterContext& c, RuleOutput& out) {
   out.measurements.counts = count_growths(c.snapshot, c.store, c.thresholds);
-  for (const auto& growth : out.measurements.counts) {
+  for (auto& growth : out.measurements.counts) {
+    growth.grows = growth.grows && !may_be_moved_topics(growth, c);
     const auto held = kHeld.load(c.store, count_series(kIdleCount, growth.level, growth.name));
     if (!growth.grows && !held.is_held(c.snapshot.at_ms, c.thresholds.growth_window)) continue;
     auto& finding = out.add(growth.name);

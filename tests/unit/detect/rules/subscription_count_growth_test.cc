@@ -45,8 +45,7 @@ struct CountBench {
     rule.update({snapshot, thresholds, store, summarized(snapshot)});
   }
 
-  std::vector<model::Finding> found() {
-    results::Evaluation evaluation;
+  std::vector<model::Finding> found(results::Evaluation evaluation = {}) {
     std::vector<model::Finding> found;
     const history::History history;
     detect::RuleOutput out{rule, found, evaluation};
@@ -177,6 +176,24 @@ TEST_CASE("subscription_count_growth does not flap after a monitoring gap") {
     was_firing = firing;
   }
   CHECK(activations == 1);
+}
+
+TEST_CASE("old subscriptions that move to a sidecar are not growth of their namespace") {
+  CountBench bench;
+  bench.snapshot.scope.mode = GENERATE(model::DeploymentMode::kSidecar, model::DeploymentMode::kSidecarCompanion);
+  const bool are_new = GENERATE(false, true);
+  bench.after(7, [](double day) { return Counts{3 * day, 1}; });
+  std::vector<model::CursorVerdict> verdicts(20);
+  for (std::size_t i = 0; i < verdicts.size(); ++i) {
+    verdicts[i].topic = bench.snapshot.topics.front()->name;
+    verdicts[i].cursor = intern("left-" + std::to_string(i));
+    verdicts[i].state = model::State::kIdle;
+    verdicts[i].connection = model::Connection::kIdle;
+    verdicts[i].created_ms = are_new ? kStart + 3 * kDay : kStart - 30 * kDay;
+  }
+  const auto found = bench.found(build_evaluation(std::move(verdicts), bench.snapshot));
+  CHECK(std::ranges::count(found, Level::kNamespace, &model::Finding::level) == (are_new ? 1 : 0));
+  CHECK(std::ranges::count(found, Level::kTenant, &model::Finding::level) == (are_new ? 1 : 0));
 }
 
 TEST_CASE("adding partitions is not subscription growth") {
