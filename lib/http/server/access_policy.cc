@@ -9,8 +9,9 @@
 namespace tidemark::http {
 namespace {
 
-// Keeps clients that guess passwords from filling all connections while they wait for bcrypt.
-constexpr int kMaxPendingChecks = 64;
+// Keeps clients that guess passwords from filling all connections while they wait for bcrypt. An address without
+// a pending check has twice the limit, so that the guesses of one host cannot lock out the others.
+constexpr std::size_t kMaxPendingChecks = 64;
 
 }  // namespace
 
@@ -36,16 +37,17 @@ bool AccessPolicy::within_rate_limit() {
   return true;
 }
 
-boost::asio::awaitable<int> AccessPolicy::admit(std::string authorization) {
+boost::asio::awaitable<int> AccessPolicy::admit(std::string authorization, boost::asio::ip::address client) {
   if (!within_rate_limit()) co_return 429;
   if (!passwords_ || passwords_->is_cached(authorization)) co_return 200;
   if (authorization.empty()) co_return 401;
-  if (pending_checks_ >= kMaxPendingChecks) co_return 429;
-  ++pending_checks_;
+  const auto limit = pending_checks_.contains(client) ? kMaxPendingChecks : 2 * kMaxPendingChecks;
+  if (pending_checks_.size() >= limit) co_return 429;
+  const auto pending = pending_checks_.insert(client);
   bool valid = false;
   const std::function<void()> verify = [&] { valid = passwords_->verify(authorization); };
   co_await async::offload(password_worker_, verify);
-  --pending_checks_;
+  pending_checks_.erase(pending);
   co_return valid ? 200 : 401;
 }
 

@@ -2,7 +2,9 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
+#include <boost/asio/ip/address.hpp>
 #include <memory>
+#include <set>
 #include <string>
 
 #include "base/result.h"
@@ -27,7 +29,7 @@ class AccessPolicy {
 
   // Returns 200 if a request with this Authorization header may proceed, and otherwise the HTTP status 401 or 429.
   // The policy must outlive the call.
-  boost::asio::awaitable<int> admit(std::string authorization);
+  boost::asio::awaitable<int> admit(std::string authorization, boost::asio::ip::address client);
 
  private:
   bool within_rate_limit();
@@ -36,7 +38,7 @@ class AccessPolicy {
   std::shared_ptr<boost::asio::ssl::context> tls_;
   std::shared_ptr<PasswordChecker> passwords_;  // Null if no password is required.
   boost::asio::any_io_executor password_worker_;
-  int pending_checks_ = 0;
+  std::multiset<boost::asio::ip::address> pending_checks_;  // The client of each pending password check.
   TimeMs bucket_full_ms_ = 0;  // The steady time at which the rate limit's token bucket is full again.
 };
 

@@ -429,8 +429,10 @@ asio::awaitable<void> Server::State::serve(std::shared_ptr<State> self, std::sha
 }
 
 asio::awaitable<ServerResponse> Server::State::respond(Session* session, ServerRequest request) {
-  const auto current = policy;  // Keeps the policy alive if it is replaced during the password check.
-  const int admission = co_await current->admit(request.authorization);
+  const auto current = policy;             // Keeps the policy alive if it is replaced during the password check.
+  boost::system::error_code disconnected;  // Then the address is unspecified, and the response cannot be sent anyway.
+  const auto client = session->stream.socket().remote_endpoint(disconnected).address();
+  const int admission = co_await current->admit(request.authorization, client);
   if (admission != 200) co_return denied_response(admission);
   if (!handler) co_return text_response(503, "Server is shutting down.");
   ServerResponse response;

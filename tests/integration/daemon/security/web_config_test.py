@@ -1,4 +1,5 @@
 """TLS, client certificates and basic authentication on Tidemark's own port."""
+import concurrent.futures
 import contextlib
 import json
 import re
@@ -6,6 +7,7 @@ import select
 import socket
 import ssl
 import subprocess
+import threading
 
 import pytest
 
@@ -65,6 +67,30 @@ def test_password_guessing_does_not_block_an_authenticated_client(serve):
         [refused] = select.select(guesses, [], [], TIMEOUT)[0]
         assert refused.recv(12) == b"HTTP/1.1 429"
         assert [fetch(daemon.port, path, ALICE)[0] for path in ("/metrics", "/api/v1/findings")] == [200, 200]
+
+
+def test_password_guessing_does_not_block_the_first_login_from_another_host(serve):
+    daemon = serve(basic_auth_users={**USERS, "slow": bcrypt("x").replace("$04$", "$09$")})
+    with contextlib.ExitStack() as stack:
+        guesses = [stack.enter_context(socket.create_connection(("127.0.0.1", daemon.port), source_address=("127.0.0.2", 0))) for _ in range(80)]
+        refused = threading.Event()
+
+        def guess_again(connections):
+            for guess in connections:
+                guess.sendall(f"GET / HTTP/1.1\r\nAuthorization: Basic {encode('slow:guess')}\r\n\r\n".encode())
+
+        def refill_queue():
+            answered = select.select(guesses, [], [], 0.1)[0]
+            if [guess for guess in answered if b"HTTP/1.1 429" in guess.recv(4096)]:
+                refused.set()
+            guess_again(answered)
+
+        guess_again(guesses)
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            login = pool.submit(lambda: refused.wait(TIMEOUT) and fetch(daemon.port, "/-/healthy", ALICE)[0])
+            while not login.done():
+                refill_queue()
+        assert login.result() == 200
 
 
 @pytest.mark.parametrize("policy, accepted", [("RequestClientCert", "none foreign trusted"), ("RequireAnyClientCert", "foreign trusted"),
