@@ -19,9 +19,9 @@ groups:
       - record: namespace:tidemark_subscriptions:abandoned
         expr: |
           count by (pulsar_cluster, tenant, pulsar_namespace) (
-            count by (pulsar_cluster, tenant, pulsar_namespace, topic, subscription) (
+            count by (pulsar_cluster, tenant, pulsar_namespace, parent, subscription) (
               label_replace(
-                tidemark_cursor_state_since_timestamp_seconds{state="abandoned"}, "topic", "$1", "topic", "(.+)-partition-[0-9]+"
+                tidemark_cursor_state_since_timestamp_seconds{state="abandoned"}, "parent", "$1", "topic", "(.+?)(-partition-[0-9]+)?"
               )
             )
           )
@@ -59,7 +59,8 @@ groups:
             sum by (pulsar_cluster) (tidemark_disk_used_bytes{part="topics"})
             - sum by (pulsar_cluster) (tidemark_disk_used_bytes{part="topics"} and ignoring (part) tidemark_disk_used_bytes{part="remainder"})
           )
-      # With shards or sidecars, the trends of the next three series attribute disk growth. They must not have gaps at 0.
+      # With shards or sidecars, the trends of the next three series attribute disk growth. They are 0 rather than
+      # absent if there is no backlog, so that a trend can start from 0.
       - record: cluster:tidemark_storage_bytes:sum
         expr: sum by (pulsar_cluster) (tidemark_namespace_storage_bytes)
       - record: cluster:tidemark_storage_bytes:pinned
@@ -112,17 +113,21 @@ groups:
             )
           )
 
-      # The largest group in the namespace whose backlogs use the most space on the bookies. The namespace is chosen
-      # first, because pinned bytes include tiered storage.
+      # The size of each namespace's backlogs on the bookies.
+      - record: namespace:tidemark_storage_bytes:backlog
+        expr: |
+          sum by (pulsar_cluster, pulsar_namespace) (
+            last_over_time(tidemark_namespace_storage_bytes{cause=~"pinned|idle|lagging|replication"}[5m])
+          )
+
+      # The group whose backlog uses the most space on the bookies. Pinned bytes include tiered storage, so a group is
+      # ranked by its pinned bytes or by the backlogs of its namespace on the bookies, whichever is smaller.
       - record: cluster:tidemark_cursor_pinned_bytes:largest
         expr: |
-          topk by (pulsar_cluster) (1,
-            group:tidemark_cursor_pinned_bytes:sum > 0
-            and on (pulsar_cluster, pulsar_namespace) topk by (pulsar_cluster) (1,
-              sum by (pulsar_cluster, pulsar_namespace) (
-                last_over_time(tidemark_namespace_storage_bytes{cause=~"pinned|idle|lagging|replication"}[5m])
-              )
-            )
+          group:tidemark_cursor_pinned_bytes:sum > 0
+          and topk by (pulsar_cluster) (1,
+            group:tidemark_cursor_pinned_bytes:sum <= on (pulsar_cluster, pulsar_namespace) group_left () namespace:tidemark_storage_bytes:backlog
+            or 0 * group:tidemark_cursor_pinned_bytes:sum + on (pulsar_cluster, pulsar_namespace) group_left () namespace:tidemark_storage_bytes:backlog
           )
 
       # The largest use of disk space: one namespace and cause, unless deleted or unknown data exceeds all topic data.
@@ -543,7 +548,10 @@ groups:
       - alert: TidemarkBacklogFillsDisk
         expr: |
           last_over_time(cluster:tidemark_cursor_pinned_bytes:largest[30m])
-            > on (pulsar_cluster) group_left () 0.1 * sum by (pulsar_cluster) (last_over_time(tidemark_namespace_storage_bytes[5m]))
+          and on (pulsar_cluster) (
+            sum by (pulsar_cluster) (namespace:tidemark_storage_bytes:backlog)
+              > 0.1 * sum by (pulsar_cluster) (last_over_time(tidemark_namespace_storage_bytes[5m]))
+          )
           and on (pulsar_cluster) (
             sum by (pulsar_cluster) (last_over_time(tidemark_disk_growth_bytes_per_second{cause=~"pinned|lagging|replication"}[5m]))
               > 0.5 * sum by (pulsar_cluster) (last_over_time(tidemark_disk_growth_bytes_per_second[5m]))

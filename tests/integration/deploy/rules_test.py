@@ -167,6 +167,10 @@ SCENARIOS = {
         "pulsar.repl.west", f"{20 * GB}x30", "geo", "stalled", "critical", REPLICATOR)),
     "largest backlog has no finding series": ("TidemarkBacklogFillsDisk", NAMESPACE | {"group": "audit"}, [15], [14], [
         *filling_disk(), *cursor("pod-1", f"{5 * GB}x30"), constant("tidemark_cursor_pinned_bytes", 15 * GB, subscription="audit", **TOPIC)]),
+    "another namespace has more backlog in small subscriptions": ("TidemarkBacklogFillsDisk", LEAK, [15], [14], [
+        *filling_disk(), *BACKLOGS, constant("tidemark_namespace_storage_bytes", 30 * GB, cause="lagging", pulsar_namespace="shop/many"),
+        constant("tidemark_cursor_pinned_bytes", GB, pulsar_namespace="shop/many", topic="one-of-30", subscription="small")]),
+    "many small backlogs fill a disk": ("TidemarkBacklogFillsDisk", LEAK, [15], [14], filling_disk() + cursor("pod-1", f"{GB}x30")),
     "disk fills after more than ten days": ("TidemarkBacklogFillsDisk", LEAK, [], [30], filling_disk(days_left=11) + BACKLOGS),
     "garbage fills a disk": ("TidemarkBacklogFillsDisk", LEAK, [], [30], filling_disk(growth_cause="garbage") + BACKLOGS),
     "backlog is a small part of the data": ("TidemarkBacklogFillsDisk", LEAK, [], [30], filling_disk(retained=500 * GB) + BACKLOGS),
@@ -374,7 +378,7 @@ def test_byte_totals_count_each_topic_once(tmp_path, size, instances, expected):
 
 
 def test_partitions_and_moving_topics_count_once_across_sidecars(tmp_path):
-    topics = [("a", "p-partition-0"), ("b", "p-partition-1"), ("a", "moving"), ("b", "moving"), ("b", "other")]
+    topics = [("a", "p-partition-0"), ("b", "p-partition-1"), ("b", "p-partition-2"), ("a", "moving"), ("b", "moving"), ("b", "other")]
     check(tmp_path, [series("tidemark_cursor_state_since_timestamp_seconds", "1x5", state="abandoned", subscription="s", instance=instance,
                             topic=topic, **NAMESPACE) for instance, topic in topics],
           [query("namespace:tidemark_subscriptions:abandoned", 5, (NAMESPACE, 3))])
