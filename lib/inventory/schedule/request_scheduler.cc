@@ -152,11 +152,12 @@ void RequestScheduler::queue_ledger_references() {
 }
 
 // The TTL rules need the age of every backlog. The broker must read entries from the bookies to report it, so it is
-// requested at most once a day. PolicyRequests::queue_backlog_age() requests it to decide whether a subscription is
-// abandoned or does not acknowledge.
+// requested once a day, and for each new backlog of delayed messages. PolicyRequests::queue_backlog_age() requests it
+// to decide whether a subscription is abandoned or does not acknowledge.
 bool RequestScheduler::ttl_needs_backlog_age(const TopicCacheEntry& entry) const {
   const auto read_ms = entry.rare().backlog_age_read_ms;
-  if (read_ms != 0 && Duration{state_.now - read_ms} < std::chrono::days{1}) return false;
+  const bool new_backlog = entry.has_delayed_messages && entry.backlog_since_ms.value_or(0) > read_ms;
+  if (read_ms != 0 && !new_backlog && Duration{state_.now - read_ms} < std::chrono::days{1}) return false;
   const auto& topology = state_.topology;
   const auto ns = topology.namespaces().find(entry.ns);
   if (!topology.reports_backlog_age() || ns == topology.namespaces().end()) return false;

@@ -413,6 +413,38 @@ TEST_CASE("the backlog age is requested once a day if a TTL applies") {
   }
 }
 
+TEST_CASE("the backlog age is requested again for a new backlog of delayed messages") {
+  inventory::Inventory inventory(options());
+  auto now = kStart;
+  // Polls for two hours, and returns how often the backlog age was requested.
+  const auto age_requests = [&](int delayed) {
+    const Sub sub{.name = "sub", .backlog = delayed, .consumers = 1};
+    auto stats = stats_of(sub);
+    stats.insert(stats.find(R"("msgBacklog")"), fmt::format(R"("msgDelayed":{},)", delayed));
+    int count = 0;
+    for (const auto end = now + 2 * kHour; now < end; now += kMinute) {
+      inventory.begin_poll(now);
+      feed_topology(inventory, now, "[\"" + kOrders + "\"]");
+      REQUIRE(inventory.ingest(from_broker(now, pulsar::fixed_path(pulsar::Endpoint::kVersion), "4.0.7")).has_value());
+      REQUIRE(
+          inventory.ingest(from_broker(now, pulsar::policies_path("acme/shop"), R"({"message_ttl_in_seconds":86400})"))
+              .has_value());
+      feed_broker_stats(inventory, now, broker_stats_of({{kOrders, {sub}}}));
+      inventory.reconcile();
+      for (const auto& request : inventory.scheduler().next_inspection(kBroker)) {
+        const auto body = request.endpoint == pulsar::Endpoint::kStats ? stats : internal_of("7:19");
+        (void)inventory.ingest(from_broker(now, request.path, body));
+        if (pulsar::requests_earliest_time(request.path)) ++count;
+      }
+      (void)inventory.end_poll();
+    }
+    return count;
+  };
+  CHECK(age_requests(5) == 1);
+  CHECK(age_requests(0) == 0);
+  CHECK(age_requests(5) == 1);
+}
+
 TEST_CASE("a deleted namespace is dropped once no broker reports its topics") {
   const std::string topic = "persistent://acme/ci/job";
   inventory::Inventory inventory(options());

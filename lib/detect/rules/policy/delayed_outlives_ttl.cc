@@ -18,28 +18,31 @@ std::optional<history::Expiry::Loss> recent_loss(const CursorContext& c) {
   return loss && c.now - loss->at <= kReportLossFor.count() ? loss : std::nullopt;
 }
 
-bool is_close_to_ttl(std::chrono::seconds ttl, const CursorContext& c) {
-  const auto since = c.history.frozen_since_ms;
-  return c.position_fresh && since != 0 && c.history.delayed_entries.value_or(0) > 0 &&
-         c.now - since >= Duration{ttl}.count() * 3 / 4;
+// Returns since when the cursor has had a backlog without advancing. On a quiet topic, it stops before the backlog
+// begins.
+std::optional<TimeMs> waiting_since(const CursorContext& c) {
+  const auto stopped_ms = c.history.frozen_since_ms;
+  if (!c.position_fresh || stopped_ms == 0) return std::nullopt;
+  if (c.history.backlog_at_stop != 0) return stopped_ms;
+  return c.oldest ? std::optional(std::max(stopped_ms, c.oldest->at)) : std::nullopt;
 }
 
 void check_cursor(const CursorContext& c, std::chrono::seconds ttl, RuleOutput& out) {
   if (c.cursor.kind != model::CursorKind::kSubscription) return;
   const auto lost = recent_loss(c);
-  if (!lost && !is_close_to_ttl(ttl, c)) return;
   const auto delayed = c.history.delayed_entries.value_or(0);
+  const Duration waited{c.now - waiting_since(c).value_or(c.now)};
+  if (!lost && (delayed == 0 || waited < Duration{ttl} * 3 / 4)) return;
   auto& finding = out.add_cursor(c.topic, c.cursor);
   if (lost) {
     finding.severity = model::Severity::kCritical;
     finding.since_ms = lost->at;
     finding.summary = counted(lost->messages, "delayed message") + " expired before delivery.";
   } else {
-    finding.since_ms = c.history.frozen_since_ms;
+    finding.since_ms = c.now - waited.count();
     finding.summary =
         fmt::format("{} may expire before delivery. The oldest has waited at least {}, and the TTL is {}.",
-                    counted(delayed, "delayed message"), format_duration(Duration{c.now - c.history.frozen_since_ms}),
-                    format_duration(ttl));
+                    counted(delayed, "delayed message"), format_duration(waited), format_duration(ttl));
   }
   finding.evidence = {{"expired_undelivered", lost ? lost->messages : 0},
                       {"delayed", delayed},

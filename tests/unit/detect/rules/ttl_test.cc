@@ -378,6 +378,22 @@ TEST_CASE("delayed_outlives_ttl warns after a cursor is observed stationary for 
   }
 }
 
+TEST_CASE("delayed_outlives_ttl does not count the time in which a quiet topic had no backlog") {
+  TtlBench bench({103, 49});
+  auto& cursor = bench.cursor;
+  cursor.consumers = 1;
+  cursor.backlog_entries = 0;
+  (void)bench.poll(kStart);
+  const auto published = kStart + 2 * kTtl;
+  auto ledgers = bench.topic.ledgers.list();
+  ledgers.back().entries = 90;
+  bench.topic.ledgers = model::Ledgers(std::move(ledgers));
+  cursor.backlog_entries = cursor.delayed_entries = 40;
+  cursor.earliest_publish_ms = published;
+  CHECK_FALSE(bench.fires(published + kHour, "delayed_outlives_ttl"));
+  CHECK(bench.fires(published + 18 * kHour, "delayed_outlives_ttl"));
+}
+
 TEST_CASE("delayed_outlives_ttl is critical for a day after messages expire undelivered") {
   TtlBench bench;
   auto& cursor = bench.cursor;
