@@ -114,6 +114,8 @@ void RequestScheduler::queue_healthy_samples() {
 
 void RequestScheduler::queue_infos() {
   for (const auto* entry : state_.topics.entries()) {
+    // A sidecar can ask only its own broker, which would keep a reader on the namespace; see NamespaceLoads.
+    if (entry->missing_since_ms && !state_.options.scope.discovers()) continue;
     const auto& schedule = entry->rare().info_schedule;
     const bool expired = state_.now - schedule.requested_ms >= schedule.interval.count();
     // internal-info is the only source for an unloaded topic. Read it after the unload and then periodically.

@@ -30,6 +30,9 @@ TEST_CASE("a sidecar skips discovery and evicts topics that leave its broker") {
     const auto now = kStart + poll * kMinute;
     inventory.begin_poll(now);
     feed_broker_stats(inventory, now, broker_stats_of({{kOther, {{"live", 0, 1}}}}));
+    inventory.reconcile();
+    // Its broker may no longer own a part of the namespace.
+    while (const auto request = inventory.scheduler().next_metadata_request()) CHECK(request->topic != kOrders);
     CHECK(testing::end_poll(inventory)->topics.size() == (poll < 4 ? 2 : 1));
   }
 }
