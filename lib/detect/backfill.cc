@@ -1,6 +1,7 @@
 #include "detect/backfill.h"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <string>
 #include <utility>
@@ -62,6 +63,20 @@ void backfill_counts(const UpdateContext& c, const SeriesTable& table, const his
   }
   for (const auto& [tenant, sums] : tenants) backfill(model::Level::kTenant, tenant, samples_of(sums));
   for (const auto& [topic, samples] : topics) backfill(model::Level::kTopic, topic, samples);
+}
+
+void merge_counts(const UpdateContext& c, const SeriesTable& table, const history::PointsByName& topics) {
+  for (auto [topic, samples] : topics) {
+    const auto name = count_series(table, model::Level::kTopic, topic);
+    if (const auto* recorded = c.store.find(name)) {
+      std::ranges::copy(recorded->points(), std::back_inserter(samples));
+      samples.push_back({recorded->last_ms(), recorded->last_value()});
+    }
+    std::ranges::sort(samples, {}, &history::Point::at);
+    history::Series merged;
+    for (const auto& [at, value] : samples) merged.add(at, value, c.thresholds.growth_window);
+    c.store.put(name, std::move(merged));
+  }
 }
 
 // Backfills the mean usage of all ledger disks, weighted as in cluster_usage(). Does nothing if a disk has no history,
@@ -142,6 +157,11 @@ void backfill_trends(const UpdateContext& c, const history::TrendBackfill& trend
   mark("subscription_count_growth", !trends.namespace_counts.idle.empty() || !trends.topic_counts.idle.empty());
   mark("disk_full_forecast", !trends.disks.empty());
   mark("disk_growth_flat_traffic", !trends.disks.empty());
+}
+
+void restore_counts(const UpdateContext& c, const history::CountBackfill& counts) {
+  merge_counts(c, kIdleCount, counts.idle);
+  merge_counts(c, kConnectedCount, counts.connected);
 }
 
 void add_history_source(const history::TimeSeriesStore& store, model::Finding& finding) {

@@ -169,8 +169,10 @@ results::Evaluation evaluate(const model::Snapshot& snapshot, model::TopicSource
   TopicPass(snapshot, topics, history, patterns, thresholds, options, evaluation).run();
   commit_totals(snapshot, thresholds, history, evaluation);
   account_for_disks(snapshot, history.series(), evaluation);
-  if (const auto trends = history.release_backfill().trends) {
-    backfill_trends({snapshot, thresholds, history.series(), evaluation}, *trends);
+  const auto backfill = history.release_backfill();
+  restore_counts({snapshot, thresholds, history.series(), evaluation}, backfill.exported_counts);
+  if (backfill.trends) {
+    backfill_trends({snapshot, thresholds, history.series(), evaluation}, *backfill.trends);
     evaluation.disks = forecast_disks(snapshot, history.series(), thresholds);
     update_filling_state(evaluation.disks, snapshot, thresholds, history.series());
   }

@@ -1,5 +1,5 @@
 #pragma once
-// History from before Tidemark's first poll, derived from the broker and bookie metrics in the operator's Prometheus.
+// History from before Tidemark's first poll of a cluster or topic, read from the operator's Prometheus.
 // All times use the local clock. See docs/prometheus-history.md.
 
 #include <map>
@@ -39,6 +39,7 @@ struct Backfill {
   // By topic and then by subscription.
   std::map<std::string, std::map<std::string, Inactivity>, std::less<>> inactivity;
   std::optional<TrendBackfill> trends;
+  CountBackfill exported_counts;  // by topic, as exported by any Tidemark instance
 };
 
 }  // namespace tidemark::history

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <iterator>
 #include <span>
 #include <utility>
 
@@ -46,6 +47,12 @@ boost::asio::awaitable<BackfillReader::Response> BackfillReader::read(std::share
                                                                       model::TopicViewList idle_topics,
                                                                       std::string cluster, Deadline deadline) {
   Response response;
+  const auto counts = co_await read_exported_counts(snapshot.get(), counted_topics(idle_topics), deadline,
+                                                    &response.backfill.exported_counts);
+  if (!counts) {
+    response.problem = counts.error();
+    co_return response;
+  }
   if (!labels_) {
     const auto found = co_await find_labels(cluster, snapshot->at_ms + snapshot->clock_offset.count(), deadline);
     if (!found) {
@@ -92,6 +99,23 @@ boost::asio::awaitable<Result<void>> BackfillReader::find_labels(std::string clu
     }
     if (labels_ && labels_->metrics.contains(kBacklogMetric)) break;
   }
+  co_return Result<void>{};
+}
+
+// A topic that returns from another instance is read again.
+boost::asio::awaitable<Result<void>> BackfillReader::read_exported_counts(const model::Snapshot* snapshot,
+                                                                          std::set<std::string> topics,
+                                                                          Deadline deadline,
+                                                                          history::CountBackfill* counts) {
+  std::set<std::string> added;
+  std::ranges::set_difference(topics, counted_, std::inserter(added, added.end()));
+  const auto queries = exported_count_queries(*snapshot, added, thresholds_.growth_window);
+  for (const auto& query : queries) {
+    const auto result = co_await client_.query(query, deadline);
+    if (!result) co_return result.error();
+    add_exported_counts(*result, snapshot->clock_offset, *counts);
+  }
+  counted_ = std::move(topics);
   co_return Result<void>{};
 }
 

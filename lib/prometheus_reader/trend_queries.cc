@@ -14,14 +14,12 @@
 #include "base/url.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/subscription/count_series.h"
+#include "formats/text/escape.h"
 
 namespace tidemark::prometheus_reader {
 namespace {
 
 using history::TrendBackfill;
-
-// Only the topics with the most idle subscriptions get their own count history. Namespace counts include all topics.
-constexpr std::size_t kMaxCountedTopics = 200;
 
 // Returns a range query over `window` at about the resolution of a history::Series.
 Query trend_range(std::string promql, const model::Snapshot& snapshot, Duration window) {
@@ -151,19 +149,11 @@ std::string consumer_counts(const ClusterLabels& labels, const std::string& matc
                      kConsumersMetric, labels.matchers, matchers);
 }
 
-// Returns matchers for the topics that get their own count history, divided into groups that fit in a URL.
-std::vector<std::string> counted_topics(const model::TopicViewList& topics) {
-  std::multimap<std::int64_t, std::string, std::greater<>> by_count;
-  for (const auto& topic : topics) {
-    const auto idle = std::ranges::count_if(topic->cursors, [](const auto& cursor) {
-      return cursor.kind == model::CursorKind::kSubscription && cursor.consumers == 0;
-    });
-    if (idle >= detect::kMinIdlePerTopic) by_count.emplace(idle, topic->name);
-    if (by_count.size() > kMaxCountedTopics) by_count.erase(std::prev(by_count.end()));
-  }
+// Returns label matchers that select `topics`, divided into groups that fit in a URL.
+std::vector<std::string> topic_groups(const std::set<std::string>& topics) {
   std::vector<std::string> groups;
   std::set<std::string> group;
-  for (const auto& [count, topic] : by_count) {
+  for (const auto& topic : topics) {
     group.insert(topic);
     if (!fits_in_url(topic_matchers(group))) groups.push_back(topic_matchers(std::exchange(group, {})));
   }
@@ -203,13 +193,48 @@ void add_count_queries(const ClusterLabels& labels, const model::Snapshot& snaps
                     ns, consumer_counts(labels, matcher)),
         &TrendBackfill::namespace_counts);
   }
-  for (const auto& topics : counted_topics(idle_topics)) {
+  for (const auto& topics : topic_groups(counted_topics(idle_topics))) {
     add("topic,partition", fmt::format("max by (topic,partition,subscription) ({})", consumer_counts(labels, topics)),
         &TrendBackfill::topic_counts);
   }
 }
 
 }  // namespace
+
+std::set<std::string> counted_topics(const model::TopicViewList& topics) {
+  std::multimap<std::int64_t, std::string, std::greater<>> by_count;
+  for (const auto& topic : topics) {
+    const auto idle = std::ranges::count_if(topic->cursors, [](const auto& cursor) {
+      return cursor.kind == model::CursorKind::kSubscription && cursor.consumers == 0;
+    });
+    if (idle >= detect::kMinIdlePerTopic) by_count.emplace(idle, topic->name);
+    if (by_count.size() > detect::kMaxCountedTopics) by_count.erase(std::prev(by_count.end()));
+  }
+  std::set<std::string> names;
+  for (auto& [count, topic] : by_count) names.insert(std::move(topic));
+  return names;
+}
+
+std::vector<Query> exported_count_queries(const model::Snapshot& snapshot, const std::set<std::string>& topics,
+                                          Duration window) {
+  std::set<std::string> label_values;
+  for (const auto& topic : topics) label_values.insert(formats::escape_name(topic));
+  std::vector<Query> queries;
+  for (const auto& matchers : topic_groups(label_values)) {
+    // Two instances export a topic while it moves.
+    auto promql = fmt::format("max by (topic,connected) (tidemark_topic_subscriptions{{pulsar_cluster={},{}}})",
+                              promql_string(formats::escape_name(snapshot.cluster)), matchers);
+    queries.push_back(trend_range(std::move(promql), snapshot, window));
+  }
+  return queries;
+}
+
+void add_exported_counts(const QueryResult& result, Duration clock_offset, history::CountBackfill& counts) {
+  for (const auto& series : result) {
+    auto& by_topic = series.label("connected") == "true" ? counts.connected : counts.idle;
+    merge_samples(series, 1, clock_offset, by_topic[formats::unescape_name(series.label("topic"))]);
+  }
+}
 
 std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::Snapshot& snapshot,
                                       const model::TopicViewList& idle_topics, const inventory::Filter& filter,

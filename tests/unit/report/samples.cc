@@ -35,6 +35,7 @@ void add_groups(std::vector<CursorVerdict>& out) {
     auto leftover = cursor(kAudit, name, State::kAbandoned);
     leftover.group = "worker-*";
     leftover.origin = model::Origin::kPerInstance;
+    leftover.connection = model::Connection::kIdle;
     leftover.pinned_bytes = 3000;
     leftover.reclaimable_bytes = 100;
     leftover.topic_reclaimable_bytes = 900;

@@ -184,8 +184,8 @@ std::vector<model::CountGrowth> count_growths(const model::Snapshot& snapshot, c
   return growths;
 }
 
-// The counts of a sidecar or its companion also rise when topics move to it. Returns true unless at least half of the
-// rise is known to come from subscriptions that were created while the count rose.
+// The counts of a sidecar or its companion also rise when topics move to it. Returns true if new subscriptions explain
+// less than half of the rise. A subscription with an unknown creation time does not count as new.
 bool may_be_moved_topics(const model::CountGrowth& growth, const ClusterContext& c) {
   if (c.snapshot.scope.mode == model::DeploymentMode::kCluster || growth.level == model::Level::kTopic) return false;
   results::Filter filter{.detailed = true};

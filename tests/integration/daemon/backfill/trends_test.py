@@ -8,6 +8,7 @@ import pytest
 from support.fake_broker import DAY, NAMESPACE, TOPOLOGY, Broker, Subscription, Topic, refusing_url, topic_name
 from support.program import Daemon, scan
 from support.prometheus import Prometheus, backfill
+from support.waiting import wait_until
 
 DISK = "bookie_ledger_dir__data_usage"
 INDEX_DISK = "bookie_index_dir__data_usage"
@@ -43,21 +44,35 @@ def cluster_series(cluster, leaks=False, traffic=lambda day: 1000, sizes=True):
                 yield f"pulsar_subscription_{metric}", {**topic, "subscription": "job-0"}, samples(lambda day: 0, 13)
 
 
+def exported_counts(cluster, connected):
+    """Yields a week of subscription counts of one topic. It moved from one sidecar to another every two days."""
+    end = int(time.time()) // 3600 * 3600
+    for first_hour in range(0, 7 * 24, 48):
+        hours = range(first_hour, min(first_hour + 48, 7 * 24) + 1)
+        labels = {"pulsar_cluster": cluster, "topic": topic_name(PARTITIONS[0]), "instance": f"sidecar-{first_hour}"}
+        for value, count in ("false", lambda day: LEAKED - 14 + 2 * day), ("true", connected):
+            yield "tidemark_topic_subscriptions", {**labels, "connected": value}, [(end - 7 * DAY + hour * 3600, count(hour // 24)) for hour in hours]
+
+
 @pytest.fixture(scope="module")
 def prometheus(tmp_path_factory):
     folder = tmp_path_factory.mktemp("prometheus")
     backfill(folder, [*cluster_series("leaking", leaks=True), *cluster_series("busy", traffic=lambda day: 1000 + 200 * day),
-                      *cluster_series("no-sizes", sizes=False), *cluster_series("index")])
+                      *cluster_series("no-sizes", sizes=False), *cluster_series("index"),
+                      *exported_counts("moving", connected=lambda day: 0), *exported_counts("expanding", connected=lambda day: 10 + 10 * day)])
     with Prometheus(folder, []) as running:
         running.wait_for("vector(1)")
         yield running.url
 
 
+def leaked_topics():
+    return [Topic(local, *(Subscription(f"job-{number}", backlog=120, idle_days=30) for number in range(LEAKED))) for local in PARTITIONS]
+
+
 @contextlib.contextmanager
 def running_cluster(name):
     """Yields the URLs of a broker and a bookie."""
-    topics = [Topic(local, *(Subscription(f"job-{number}", backlog=120, idle_days=30) for number in range(LEAKED))) for local in PARTITIONS]
-    with Broker(topics, cluster=name) as broker, Broker([]) as bookie:
+    with Broker(leaked_topics(), cluster=name) as broker, Broker([]) as bookie:
         policies = json.loads(broker.response_for(TOPOLOGY["policies"])[2])
         broker.override(TOPOLOGY["policies"], body=json.dumps({**policies, "persistence": {"bookkeeperEnsemble": 1, "bookkeeperWriteQuorum": 1}}))
         index = f"{INDEX_DISK} 87\n" if name == "index" else ""
@@ -97,6 +112,19 @@ def test_new_daemon_reports_them_and_continues_the_series(prometheus):
             daemon.wait_ready()
             daemon.wait_polls(2)
             assert_leak(trends(daemon.findings()))
+
+
+@pytest.mark.parametrize("cluster, leaking", [("moving", PARTITIONS[:1]), ("expanding", [])])
+def test_sidecar_continues_the_counts_of_a_topic_that_moves_to_it(prometheus, cluster, leaking):
+    moving, other = leaked_topics()
+    with Broker([other], cluster=cluster) as broker:
+        with Daemon(broker.url, url_settings=f"    mode: sidecar\n    name: {cluster}", restore__prometheus_url=prometheus, restore__interval="100ms", **SETTINGS) as daemon:
+            daemon.wait_polls(2)
+            broker.topics.append(moving)
+            wait_until(lambda: daemon.total("tidemark_topic_subscriptions", connected="false") == 2 * LEAKED, "both topics are counted")
+            daemon.wait_polls(2)
+            found = [finding for finding in daemon.findings()["findings"] if finding["rule"] == "subscription_count_growth"]
+    assert [(finding["topic"], finding["evidence"]["per_day"]) for finding in found] == [(topic_name(local), pytest.approx(2, rel=0.1)) for local in leaking]
 
 
 @pytest.mark.parametrize("listed", [True, False])
