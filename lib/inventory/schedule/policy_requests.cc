@@ -82,7 +82,9 @@ void PolicyRequests::begin_poll() {
   // Retry once. After a second failure, wait for the topic's next inspection.
   for (const auto& [path, route] : state_.topic_policies.take_failed()) {
     auto& retried_ms = requested_ms_[key_of(route.topic, Purpose::kRetry)];
-    if (retried_ms != state_.now && is_recent(retried_ms)) continue;
+    // The previous poll is not recent if Options::interval is as long as Options::topology_interval.
+    const bool was_retried = is_recent(retried_ms) || retried_ms == state_.previous_poll_ms;
+    if (retried_ms != state_.now && was_retried) continue;
     retried_ms = state_.now;
     any_broker_.push_back({route, model::Target::kBroker, {}, path});
   }
@@ -97,8 +99,7 @@ void PolicyRequests::begin_poll() {
 
 void PolicyRequests::forget(const std::string& topic) {
   state_.topic_policies.erase(topic);
-  for (const auto purpose :
-       {Purpose::kRetention, Purpose::kTtl, Purpose::kInactivity, Purpose::kPersistence, Purpose::kRetry})
+  for (const auto purpose : {Purpose::kRetention, Purpose::kTtl, Purpose::kInactivity, Purpose::kPersistence})
     requested_ms_.erase(key_of(topic, purpose));
 }
 

@@ -40,7 +40,7 @@ class PolicyRequests {
   static std::size_t key_of(std::string_view topic, Purpose purpose) {
     return std::hash<std::string_view>{}(topic) + static_cast<std::size_t>(purpose);
   }
-  // Discards a topic's cached policies and request times.
+  // Discards a topic's cached policies and request times. The time of a retry stays, so that it is not repeated.
   void forget(const std::string& topic);
   bool is_recent(TimeMs at) const { return at != 0 && state_.now - at < state_.options.topology_interval.count(); }
   // Whether the topic may have topic-level policies, and requesting them will not load other topics. Discards the

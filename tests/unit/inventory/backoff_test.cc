@@ -67,6 +67,28 @@ TEST_CASE("a permanently broken topic is retried occasionally and does not block
   CHECK(broken <= 14);  // one retry in the next poll, then one every ten minutes
 }
 
+TEST_CASE("a failed policy request is retried once, whatever the poll interval") {
+  auto configured = options();
+  configured.topology_interval = Duration{10 * kMinute};
+  configured.interval = Duration{GENERATE(1, 10, 30) * kMinute};
+  inventory::Inventory inventory(configured);
+  const auto path = pulsar::topic_path(kOrders, pulsar::Endpoint::kTopicRetention);
+  int retries = 0;
+  for (int i = 0; i < 5; ++i) {
+    const auto at = kStart + i * configured.interval.count();
+    inventory.begin_poll(at);
+    inventory.reconcile();
+    if (i == 0) CHECK(inventory.ingest(from_broker(at, path, "", 500)).has_value());
+    while (const auto request = inventory.scheduler().next_metadata_request()) {
+      ++retries;
+      CHECK(request->path == path);
+      CHECK(inventory.ingest(from_broker(at, path, "", 500)).has_value());
+    }
+    inventory.end_poll();
+  }
+  CHECK(retries == 1);
+}
+
 TEST_CASE("requests continue while a broker has more successes than failures") {
   inventory::Inventory inventory(options());
   const auto topics = abandoned(9);
