@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "pulsar/cluster_responses.h"
 #include "pulsar/paths.h"
-#include "pulsar/web_ports.h"
 
 namespace tidemark::collect {
 

@@ -41,7 +41,8 @@ struct Consumer {
   std::string name;
   std::int64_t available_permits = 0;
   std::int64_t unacked_messages = 0;
-  bool blocked = false;
+  bool blocked = false;                     // the consumer has reached its limit of unacknowledged messages
+  std::optional<TimeMs> connected_ms = {};  // on the broker's clock
 };
 
 struct CursorView {

@@ -48,48 +48,40 @@ void earliest_connected(BrokerStatsSubscription& self, const Scalar& value) {
 
 const Shape<BrokerStatsSubscription>& bulk_subscription_shape() {
   using S = BrokerStatsSubscription;
-  static const auto consumer = [] {
-    Shape<S> fields;
-    fields.set<or_blocked>("blockedConsumerOnUnackedMsgs").set<earliest_connected>("connectedSince");
-    return fields;
-  }();
-  static const auto shape = [] {
-    Shape<S> fields;
-    fields.set<set_type>("type")
-        .for_each<&S::consumers>("consumers", consumer)
-        .value<&S::backlog_entries>("msgBacklog")
-        .value<&S::acked_ranges>("totalNonContiguousDeletedMessagesRange")
-        .value<&S::read_ahead>("numberOfEntriesSinceFirstNotAckedMessage")
-        .value<&S::unacked_messages>("unackedMessages")
-        .set<or_blocked>("blockedSubscriptionOnUnackedMsgs")
-        .set<set_expired>("msgRateExpired")
-        .value<&S::rate_out>("msgRateOut");
-    return fields;
-  }();
+  static const auto consumer =
+      Shape<S>().set<or_blocked>("blockedConsumerOnUnackedMsgs").set<earliest_connected>("connectedSince");
+  static const auto shape = Shape<S>()
+                                .set<set_type>("type")
+                                .for_each<&S::consumers>("consumers", consumer)
+                                .value<&S::backlog_entries>("msgBacklog")
+                                .value<&S::acked_ranges>("totalNonContiguousDeletedMessagesRange")
+                                .value<&S::read_ahead>("numberOfEntriesSinceFirstNotAckedMessage")
+                                .value<&S::unacked_messages>("unackedMessages")
+                                .set<or_blocked>("blockedSubscriptionOnUnackedMsgs")
+                                .set<set_expired>("msgRateExpired")
+                                .value<&S::rate_out>("msgRateOut");
   return shape;
 }
 
 const Shape<PartialTopic>& bulk_topic_shape() {
   static const Shape<PartialTopic> no_fields;
-  static const auto shape = [] {
-    using T = PartialTopic;
-    Shape<T> fields;
-    // Reject the topic if `subscriptions` contains a value that is not an object. This happens when the broker omits a
-    // subscription's closing brace.
-    constexpr bool kObjectsOnly = true;
-    fields.value<&T::storage_bytes>("storageSize")
-        .value<&T::backlog_bytes>("backlogSize")
-        .value<&T::messages_in>("msgInCount")
-        .value<&T::bytes_in>("bytesInCount")
-        .for_each<&T::listed_publishers>("publishers", no_fields)
-        .value<&T::producer_count>("producerCount")
-        .value<&T::rate_in>("msgRateIn")
-        .named<&T::subscriptions, &BrokerStatsSubscription::name>("subscriptions", bulk_subscription_shape(),
-                                                                  kObjectsOnly)
-        .required()
-        .named<&T::replicators, &Replicator::cluster>("replication", replicator_shape(), kObjectsOnly);
-    return fields;
-  }();
+  using T = PartialTopic;
+  // Reject the topic if `subscriptions` contains a value that is not an object. This happens when the broker omits a
+  // subscription's closing brace.
+  constexpr bool kObjectsOnly = true;
+  static const auto shape =
+      Shape<T>()
+          .value<&T::storage_bytes>("storageSize")
+          .value<&T::backlog_bytes>("backlogSize")
+          .value<&T::messages_in>("msgInCount")
+          .value<&T::bytes_in>("bytesInCount")
+          .for_each<&T::listed_publishers>("publishers", no_fields)
+          .value<&T::producer_count>("producerCount")
+          .value<&T::rate_in>("msgRateIn")
+          .named<&T::subscriptions, &BrokerStatsSubscription::name>("subscriptions", bulk_subscription_shape(),
+                                                                    kObjectsOnly)
+          .required()
+          .named<&T::replicators, &Replicator::cluster>("replication", replicator_shape(), kObjectsOnly);
   return shape;
 }
 

@@ -1,6 +1,8 @@
 #include "pulsar/cluster_responses.h"
 
 #include <algorithm>
+#include <charconv>
+#include <string>
 
 #include "base/text.h"
 #include "formats/json/sax_reader.h"
@@ -13,12 +15,9 @@ using formats::Scalar;
 using formats::Shape;
 
 const Shape<model::Retention>& retention_shape() {
-  static const auto shape = [] {
-    using R = model::Retention;
-    Shape<R> fields;
-    fields.value<&R::minutes>("retentionTimeInMinutes").value<&R::megabytes>("retentionSizeInMB");
-    return fields;
-  }();
+  using R = model::Retention;
+  static const auto shape =
+      Shape<R>().value<&R::minutes>("retentionTimeInMinutes").value<&R::megabytes>("retentionSizeInMB");
   return shape;
 }
 
@@ -37,20 +36,15 @@ struct QuotaMap {
 };
 
 const Shape<QuotaMap>& quota_shape() {
-  static const auto row = [] {
-    using Q = QuotaRow;
-    Shape<Q> fields;
-    fields.value<&Q::bytes>("limitSize")
-        .value<&Q::bytes_before_2_9>("limit")
-        .value<&Q::seconds>("limitTime")
-        .value<&Q::policy>("policy");
-    return fields;
-  }();
-  static const auto shape = [] {
-    Shape<QuotaMap> fields;
-    fields.object<&QuotaMap::by_size>("destination_storage", row).object<&QuotaMap::by_age>("message_age", row);
-    return fields;
-  }();
+  using Q = QuotaRow;
+  static const auto row = Shape<Q>()
+                              .value<&Q::bytes>("limitSize")
+                              .value<&Q::bytes_before_2_9>("limit")
+                              .value<&Q::seconds>("limitTime")
+                              .value<&Q::policy>("policy");
+  static const auto shape = Shape<QuotaMap>()
+                                .object<&QuotaMap::by_size>("destination_storage", row)
+                                .object<&QuotaMap::by_age>("message_age", row);
   return shape;
 }
 
@@ -75,24 +69,8 @@ std::optional<model::BacklogQuota> quota_of(const QuotaMap& read) {
   return quota;
 }
 
-struct Persistence {
-  std::optional<std::int64_t> ensemble;
-  std::optional<std::int64_t> write_quorum;
-};
-
-const Shape<Persistence>& persistence_shape() {
-  static const auto shape = [] {
-    Shape<Persistence> fields;
-    fields.value<&Persistence::ensemble>("bookkeeperEnsemble")
-        .value<&Persistence::write_quorum>("bookkeeperWriteQuorum");
-    return fields;
-  }();
-  return shape;
-}
-
 struct Policies : model::NamespaceView {
   QuotaMap quotas;
-  std::optional<Persistence> persistence;
 };
 
 constexpr std::string_view kWhenCaughtUp = "delete_when_subscriptions_caught_up";
@@ -105,25 +83,6 @@ const Shape<model::InactiveTopicPolicy>& inactive_topic_shape() {
   using P = model::InactiveTopicPolicy;
   static const auto shape =
       Shape<P>().value<&P::deletes>("deleteWhileInactive").set<set_delete_mode>("inactiveTopicDeleteMode");
-  return shape;
-}
-
-const Shape<Policies>& policies_shape() {
-  static const auto shape = [] {
-    using P = Policies;
-    Shape<P> fields;
-    fields.value<&P::deleted>("deleted")
-        .object<&P::retention>("retention_policies", retention_shape())
-        .value<&P::ttl_seconds>("message_ttl_in_seconds")
-        .value<&P::expiration_minutes>("subscription_expiration_time_minutes")
-        .value<&P::compaction_threshold_bytes>("compaction_threshold")
-        .object<&P::quotas>("backlog_quota_map", quota_shape())
-        .object<&P::persistence>("persistence", persistence_shape())
-        .object<&P::inactive_topics>("inactive_topic_policies", inactive_topic_shape())
-        .strings<&P::replication_clusters>("replication_clusters")
-        .texts<&P::properties>("properties");
-    return fields;
-  }();
   return shape;
 }
 
@@ -177,37 +136,35 @@ void set_system_cursors(RuntimeConfiguration& self, const Scalar& value) {
 }
 
 const Shape<RuntimeConfiguration>& configuration_shape() {
-  static const auto shape = [] {
-    using C = RuntimeConfiguration;
-    Shape<C> fields;
-    fields.value<&C::cluster>("clusterName")
-        .set<set_number<&C::retention_minutes>>("defaultRetentionTimeInMinutes")
-        .set<set_number<&C::retention_megabytes>>("defaultRetentionSizeInMB")
-        .set<set_number<&C::ttl_seconds>>("ttlDurationDefaultInSeconds")
-        .set<set_number<&C::expiration_minutes>>("subscriptionExpirationTimeMinutes")
-        .set<set_number<&C::expiration_check_minutes>>("subscriptionExpiryCheckIntervalInMinutes")
-        .set<set_number<&C::expiry_check_minutes>>("messageExpiryCheckIntervalInMinutes")
-        .set<set_number<&C::stats_period_seconds>>("statsUpdateFrequencyInSecs")
-        .set<set_number<&C::compaction_threshold_bytes>>("brokerServiceCompactionThresholdInBytes")
-        .set<set_number<&C::dedup_interval_entries>>("brokerDeduplicationEntriesInterval")
-        .set<set_number<&C::quota_bytes>>("backlogQuotaDefaultLimitBytes")
-        .set<set_quota_gigabytes>("backlogQuotaDefaultLimitGB")
-        .set<set_number<&C::quota_seconds>>("backlogQuotaDefaultLimitSecond")
-        .value<&C::quota_policy>("backlogQuotaDefaultRetentionPolicy")
-        .value<&C::precise>("preciseTimeBasedBacklogQuotaCheck")
-        .set<set_number<&C::ensemble>>("managedLedgerDefaultEnsembleSize")
-        .set<set_number<&C::write_quorum>>("managedLedgerDefaultWriteQuorum")
-        .set<set_number<&C::retention_check_seconds>>("retentionCheckIntervalInSeconds")
-        .set<set_number<&C::min_rollover_minutes>>("managedLedgerMinLedgerRolloverTimeMinutes")
-        .set<set_number<&C::max_rollover_minutes>>("managedLedgerMaxLedgerRolloverTimeMinutes")
-        .set<set_number<&C::max_ledger_entries>>("managedLedgerMaxEntriesPerLedger")
-        .set<set_number<&C::max_ledger_megabytes>>("managedLedgerMaxSizePerLedgerMbytes")
-        .value<&C::deletes_inactive>("brokerDeleteInactiveTopicsEnabled")
-        .value<&C::delete_mode>("brokerDeleteInactiveTopicsMode")
-        .set<set_replicator_prefix>("replicatorPrefix")
-        .set<set_system_cursors>("additionalSystemCursorNames");
-    return fields;
-  }();
+  using C = RuntimeConfiguration;
+  static const auto shape =
+      Shape<C>()
+          .value<&C::cluster>("clusterName")
+          .set<set_number<&C::retention_minutes>>("defaultRetentionTimeInMinutes")
+          .set<set_number<&C::retention_megabytes>>("defaultRetentionSizeInMB")
+          .set<set_number<&C::ttl_seconds>>("ttlDurationDefaultInSeconds")
+          .set<set_number<&C::expiration_minutes>>("subscriptionExpirationTimeMinutes")
+          .set<set_number<&C::expiration_check_minutes>>("subscriptionExpiryCheckIntervalInMinutes")
+          .set<set_number<&C::expiry_check_minutes>>("messageExpiryCheckIntervalInMinutes")
+          .set<set_number<&C::stats_period_seconds>>("statsUpdateFrequencyInSecs")
+          .set<set_number<&C::compaction_threshold_bytes>>("brokerServiceCompactionThresholdInBytes")
+          .set<set_number<&C::dedup_interval_entries>>("brokerDeduplicationEntriesInterval")
+          .set<set_number<&C::quota_bytes>>("backlogQuotaDefaultLimitBytes")
+          .set<set_quota_gigabytes>("backlogQuotaDefaultLimitGB")
+          .set<set_number<&C::quota_seconds>>("backlogQuotaDefaultLimitSecond")
+          .value<&C::quota_policy>("backlogQuotaDefaultRetentionPolicy")
+          .value<&C::precise>("preciseTimeBasedBacklogQuotaCheck")
+          .set<set_number<&C::ensemble>>("managedLedgerDefaultEnsembleSize")
+          .set<set_number<&C::write_quorum>>("managedLedgerDefaultWriteQuorum")
+          .set<set_number<&C::retention_check_seconds>>("retentionCheckIntervalInSeconds")
+          .set<set_number<&C::min_rollover_minutes>>("managedLedgerMinLedgerRolloverTimeMinutes")
+          .set<set_number<&C::max_rollover_minutes>>("managedLedgerMaxLedgerRolloverTimeMinutes")
+          .set<set_number<&C::max_ledger_entries>>("managedLedgerMaxEntriesPerLedger")
+          .set<set_number<&C::max_ledger_megabytes>>("managedLedgerMaxSizePerLedgerMbytes")
+          .value<&C::deletes_inactive>("brokerDeleteInactiveTopicsEnabled")
+          .value<&C::delete_mode>("brokerDeleteInactiveTopicsMode")
+          .set<set_replicator_prefix>("replicatorPrefix")
+          .set<set_system_cursors>("additionalSystemCursorNames");
   return shape;
 }
 
@@ -219,18 +176,18 @@ struct Bookies {
   std::vector<Bookie> list;
 };
 
-const Shape<Bookies>& bookies_shape() {
-  static const auto bookie = [] {
-    Shape<Bookie> fields;
-    fields.value<&Bookie::id>("bookieId");
-    return fields;
-  }();
-  static const auto shape = [] {
-    Shape<Bookies> fields;
-    fields.list<&Bookies::list>("bookies", bookie);
-    return fields;
-  }();
-  return shape;
+struct PortSettings {
+  std::string plain;
+  std::string tls;
+};
+
+// Brokers print a port as a Java Optional: "Optional[8443]" or "Optional.empty".
+std::uint16_t parse_optional_port(std::string_view text) {
+  constexpr std::string_view kPrefix = "Optional[";
+  if (text.starts_with(kPrefix)) text.remove_prefix(kPrefix.size());
+  std::uint16_t port = 0;
+  std::from_chars(text.data(), text.data() + text.size(), port);
+  return port;
 }
 
 }  // namespace
@@ -258,13 +215,23 @@ bool is_version(std::string_view text) {
 }
 
 Result<model::NamespaceView> decode_policies(std::string_view body) {
+  using P = Policies;
+  static const auto persistence =
+      Shape<P>().value<&P::ensemble>("bookkeeperEnsemble").value<&P::write_quorum>("bookkeeperWriteQuorum");
+  static const auto shape = Shape<P>()
+                                .value<&P::deleted>("deleted")
+                                .object<&P::retention>("retention_policies", retention_shape())
+                                .value<&P::ttl_seconds>("message_ttl_in_seconds")
+                                .value<&P::expiration_minutes>("subscription_expiration_time_minutes")
+                                .value<&P::compaction_threshold_bytes>("compaction_threshold")
+                                .object<&P::quotas>("backlog_quota_map", quota_shape())
+                                .flat("persistence", persistence)
+                                .object<&P::inactive_topics>("inactive_topic_policies", inactive_topic_shape())
+                                .strings<&P::replication_clusters>("replication_clusters")
+                                .texts<&P::properties>("properties");
   Policies read;
-  if (auto done = read_shape("policies", body, policies_shape(), read); done.has_error()) return done.error();
+  if (auto done = read_shape("policies", body, shape, read); done.has_error()) return done.error();
   read.quota = quota_of(read.quotas);
-  if (read.persistence) {
-    read.ensemble = read.persistence->ensemble;
-    read.write_quorum = read.persistence->write_quorum;
-  }
   read.policies_known = true;
   return model::NamespaceView(std::move(read));
 }
@@ -279,18 +246,14 @@ Result<void> decode_topic_policy(Endpoint endpoint, std::string_view body, model
     field = Scalar{.kind = Scalar::Kind::kInteger, .integer = *value}.as_integer();
     return {};
   };
+  const auto object = [&](auto& field, const auto& shape) {
+    field.reset();
+    return none ? Result<void>{} : read_shape(name_of(endpoint), body, shape, field.emplace());
+  };
   if (endpoint == Endpoint::kTopicTtl) return number(policies.ttl_seconds);
   if (endpoint == Endpoint::kTopicCompaction) return number(policies.compaction_threshold_bytes);
-  if (endpoint == Endpoint::kTopicRetention) {
-    policies.retention.reset();
-    if (none) return {};
-    return read_shape(name_of(endpoint), body, retention_shape(), policies.retention.emplace());
-  }
-  if (endpoint == Endpoint::kTopicInactivity) {
-    policies.inactive_topics.reset();
-    if (none) return {};
-    return read_shape(name_of(endpoint), body, inactive_topic_shape(), policies.inactive_topics.emplace());
-  }
+  if (endpoint == Endpoint::kTopicRetention) return object(policies.retention, retention_shape());
+  if (endpoint == Endpoint::kTopicInactivity) return object(policies.inactive_topics, inactive_topic_shape());
   if (endpoint == Endpoint::kTopicPersistence) {
     using P = model::TopicPolicies;
     static const auto shape = Shape<P>().value<&P::write_quorum>("bookkeeperWriteQuorum");
@@ -338,13 +301,24 @@ Result<PartitionedMetadata> decode_partitions(std::string_view body) {
 }
 
 Result<std::vector<std::string>> decode_bookies(std::string_view body) {
+  static const auto entry = Shape<Bookie>().value<&Bookie::id>("bookieId");
+  static const auto shape = Shape<Bookies>().list<&Bookies::list>("bookies", entry);
   Bookies read;
-  if (auto done = read_shape("bookies", body, bookies_shape(), read); done.has_error()) return done.error();
+  if (auto done = read_shape("bookies", body, shape, read); done.has_error()) return done.error();
   std::vector<std::string> names;
   for (auto& bookie : read.list) {
     if (!bookie.id.empty()) names.push_back(std::move(bookie.id));
   }
   return names;
+}
+
+Result<WebPorts> decode_web_ports(std::string_view body) {
+  static const auto shape = Shape<PortSettings>()
+                                .value<&PortSettings::plain>("webServicePort")
+                                .value<&PortSettings::tls>("webServicePortTls");
+  PortSettings settings;
+  if (auto result = read_shape("runtime configuration", body, shape, settings); !result) return result.error();
+  return WebPorts{parse_optional_port(settings.plain), parse_optional_port(settings.tls)};
 }
 
 }  // namespace tidemark::pulsar

@@ -68,4 +68,13 @@ Result<PartitionedMetadata> decode_partitions(std::string_view body);
 // Decodes /bookies/all into a list of bookie IDs, normally "host:port".
 Result<std::vector<std::string>> decode_bookies(std::string_view body);
 
+// The admin API ports of one broker. 0 means that the port is disabled.
+struct WebPorts {
+  std::uint16_t plain = 0;
+  std::uint16_t tls = 0;
+};
+
+// Reads webServicePort and webServicePortTls from a brokers/configuration/runtime response. Fails on invalid JSON.
+Result<WebPorts> decode_web_ports(std::string_view body);
+
 }  // namespace tidemark::pulsar

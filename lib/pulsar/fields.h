@@ -44,18 +44,13 @@ void set_replicated(Cursor& self, const formats::Scalar& value) {
 // The ledger fields that internalStats and internal-info have in common.
 inline formats::Shape<model::Ledger> ledger_shape() {
   using L = model::Ledger;
-  formats::Shape<L> fields;
-  fields.value<&L::id>("ledgerId").value<&L::entries>("entries").value<&L::bytes>("size");
-  return fields;
+  return formats::Shape<L>().value<&L::id>("ledgerId").value<&L::entries>("entries").value<&L::bytes>("size");
 }
 
 inline const formats::Shape<Replicator>& replicator_shape() {
-  static const auto shape = [] {
-    using R = Replicator;
-    formats::Shape<R> fields;
-    fields.value<&R::connected>("connected").value<&R::backlog_entries>("replicationBacklog");
-    return fields;
-  }();
+  using R = Replicator;
+  static const auto shape =
+      formats::Shape<R>().value<&R::connected>("connected").value<&R::backlog_entries>("replicationBacklog");
   return shape;
 }
 

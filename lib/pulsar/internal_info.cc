@@ -1,5 +1,6 @@
 #include "pulsar/internal_info.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "pulsar/fields.h"
@@ -38,67 +39,37 @@ struct PartialInfo : InternalInfo {
   std::optional<PositionParts> terminated_at;
 };
 
-const Shape<PositionParts>& position_shape() {
-  static const auto shape = [] {
-    using P = PositionParts;
-    Shape<P> fields;
-    fields.value<&P::ledger>("ledgerId").value<&P::entry>("entryId");
-    return fields;
-  }();
-  return shape;
-}
-
-const Shape<RangeParts>& range_shape() {
-  static const auto shape = [] {
-    using R = RangeParts;
-    Shape<R> fields;
-    fields.object<&R::from>("from", position_shape()).object<&R::to>("to", position_shape());
-    return fields;
-  }();
-  return shape;
-}
-
-const Shape<PartialCursor>& cursor_shape() {
-  using C = PartialCursor;
-  static const auto properties =
-      Shape<C>().value<&C::compacted_ledger>("CompactedTopicLedger").set<set_replicated<C>>(kReplicatedProperty);
-  static const auto shape = [] {
-    Shape<C> fields;
-    fields.object<&C::stored>("markDelete", position_shape())
-        .value<&C::cursor_ledger>("cursorsLedgerId")
-        .list<&C::ranges>("individualDeletedMessages", range_shape())
-        .flat("properties", properties)
-        .set<set_iso<&C::created_ms, C>>("creationDate")
-        .set<set_iso<&C::modified_ms, C>>("modificationDate");
-    return fields;
-  }();
-  return shape;
-}
-
 const Shape<PartialInfo>& info_shape() {
+  using P = PositionParts;
+  using C = PartialCursor;
+  using L = model::Ledger;
+  using I = PartialInfo;
+  static const auto position = Shape<P>().value<&P::ledger>("ledgerId").value<&P::entry>("entryId");
+  static const auto range =
+      Shape<RangeParts>().object<&RangeParts::from>("from", position).object<&RangeParts::to>("to", position);
+  static const auto cursor_properties =
+      Shape<C>().value<&C::compacted_ledger>("CompactedTopicLedger").set<set_replicated<C>>(kReplicatedProperty);
+  static const auto cursor = Shape<C>()
+                                 .object<&C::stored>("markDelete", position)
+                                 .value<&C::cursor_ledger>("cursorsLedgerId")
+                                 .list<&C::ranges>("individualDeletedMessages", range)
+                                 .flat("properties", cursor_properties)
+                                 .set<set_iso<&C::created_ms, C>>("creationDate")
+                                 .set<set_iso<&C::modified_ms, C>>("modificationDate");
+  static const auto ledger =
+      ledger_shape().set<set_ms<&L::closed_ms, L>>("timestamp").value<&L::offloaded>("isOffloaded");
+  static const auto properties = Shape<I>().value<&I::shadow_source>("PULSAR.SHADOW_SOURCE");
   static const Shape<Partition> no_fields;
-  static const auto properties = Shape<PartialInfo>().value<&PartialInfo::shadow_source>("PULSAR.SHADOW_SOURCE");
-  static const auto ledger = [] {
-    using L = model::Ledger;
-    auto fields = ledger_shape();
-    fields.set<set_ms<&L::closed_ms, L>>("timestamp").value<&L::offloaded>("isOffloaded");
-    return fields;
-  }();
-  static const auto shape = [] {
-    using I = PartialInfo;
-    Shape<I> fields;
-    fields.value<&I::version>("version")
-        .set<set_iso<&I::created_ms, I>>("creationDate")
-        .set<set_iso<&I::modified_ms, I>>("modificationDate")
-        .list<&I::ledgers>("ledgers", ledger)
-        .required()
-        .named<&I::read, &InfoCursor::name>("cursors", cursor_shape())
-        .required()
-        .flat("properties", properties)
-        .object<&I::terminated_at>("terminatedPosition", position_shape())
-        .object<&I::partitions>("partitions", no_fields);
-    return fields;
-  }();
+  static const auto shape = Shape<I>()
+                                .set<set_iso<&I::created_ms, I>>("creationDate")
+                                .set<set_iso<&I::modified_ms, I>>("modificationDate")
+                                .list<&I::ledgers>("ledgers", ledger)
+                                .required()
+                                .named<&I::read, &InfoCursor::name>("cursors", cursor)
+                                .required()
+                                .flat("properties", properties)
+                                .object<&I::terminated_at>("terminatedPosition", position)
+                                .object<&I::partitions>("partitions", no_fields);
   return shape;
 }
 
@@ -128,6 +99,21 @@ Result<InternalInfo> decode_internal_info(std::string_view body) {
   for (auto& cursor : info.read) info.cursors.push_back(finished(std::move(cursor)));
   decode_names(info.cursors);
   return InternalInfo(std::move(info));
+}
+
+LoadHint infer_load_state(const InternalInfo& info) {
+  // An unload closes all cursors at once. Writes that are further apart are separate property updates.
+  constexpr TimeMs kMaxUnloadMs = 60000;
+  const auto& cursors = info.cursors;
+  if (std::ranges::any_of(cursors, [](const auto& cursor) { return cursor.cursor_ledger != -1; }))
+    return LoadHint::kLoaded;
+  if (cursors.empty() || info.modified_ms.value_or(0) == 0) return LoadHint::kUnknown;
+  for (const auto& cursor : cursors) {
+    if (!cursor.modified_ms) return LoadHint::kUnknown;
+    if (cursor.modified_ms == cursor.created_ms || *cursor.modified_ms < *info.modified_ms) return LoadHint::kLoaded;
+  }
+  const auto [first, last] = std::ranges::minmax_element(cursors, {}, &InfoCursor::modified_ms);
+  return *last->modified_ms - *first->modified_ms <= kMaxUnloadMs ? LoadHint::kUnloaded : LoadHint::kLoaded;
 }
 
 }  // namespace tidemark::pulsar

@@ -32,7 +32,6 @@ struct InfoCursor {
 };
 
 struct InternalInfo {
-  std::int64_t version = 0;
   std::optional<TimeMs> created_ms;
   std::optional<TimeMs> modified_ms;
   // The topic's ledgers. An open ledger has no entry count, size or close time. The timestamp that the broker reports
@@ -46,5 +45,16 @@ struct InternalInfo {
 // Decodes an internal-info response. Fails with kMalformed for invalid input or a partitioned topic. Request each
 // partition separately instead.
 Result<InternalInfo> decode_internal_info(std::string_view body);
+
+enum class LoadHint : std::uint8_t { kLoaded, kUnloaded, kUnknown };
+
+// Infers from stored metadata whether a broker has the topic loaded. A load rewrites the topic's metadata, and a clean
+// unload rewrites the metadata of every cursor (observed on Pulsar 2.10, 3.0 and 4.x). Thread-safe.
+//
+// Returns kUnknown if the topic has no cursors or the metadata has no dates. The result is wrong in two known cases:
+//   - The topics of a crashed broker give kLoaded.
+//   - A loaded topic gives kUnloaded if the properties of all its subscriptions were updated together, until the next
+//     acknowledgement or ledger rollover.
+LoadHint infer_load_state(const InternalInfo& info);
 
 }  // namespace tidemark::pulsar

@@ -8,45 +8,35 @@ namespace {
 using formats::Scalar;
 using formats::Shape;
 
-const Shape<StatsConsumer>& consumer_shape() {
-  static const auto shape = [] {
-    using C = StatsConsumer;
-    Shape<C> fields;
-    fields.value<&C::name>("consumerName")
-        .value<&C::available_permits>("availablePermits")
-        .value<&C::unacked_messages>("unackedMessages")
-        .value<&C::blocked>("blockedConsumerOnUnackedMsgs")
-        .set<set_iso<&C::connected_ms, C>>("connectedSince");
-    return fields;
-  }();
-  return shape;
-}
-
 const Shape<StatsSubscription>& subscription_shape() {
-  static const auto shape = [] {
-    using S = StatsSubscription;
-    Shape<S> fields;
-    fields.value<&S::durable>("durable")
-        .value<&S::durable>("isDurable")
-        .value<&S::replicated>("replicated")
-        .value<&S::replicated>("isReplicated")
-        .value<&S::type>("type")
-        .list<&S::consumers>("consumers", consumer_shape())
-        .value<&S::backlog_entries>("msgBacklog")
-        .value<&S::delayed_entries>("msgDelayed")
-        .value<&S::unacked_messages>("unackedMessages")
-        .value<&S::blocked_on_unacked>("blockedSubscriptionOnUnackedMsgs")
-        .value<&S::rate_out>("msgRateOut")
-        .value<&S::messages_out>("msgOutCounter")
-        .value<&S::active_consumer>("activeConsumerName")
-        .set<set_ms<&S::flow_ms, S>>("lastConsumedFlowTimestamp")
-        .set<set_ms<&S::mark_delete_advanced_ms, S>>("lastMarkDeleteAdvancedTimestamp")
-        .set<set_ms<&S::expired_ms, S>>("lastExpireTimestamp")
-        .set<set_ms<&S::earliest_publish_ms, S>>("earliestMsgPublishTimeInBacklog")
-        .value<&S::expired_total>("totalMsgExpired")
-        .texts<&S::properties>("subscriptionProperties");
-    return fields;
-  }();
+  using C = model::Consumer;
+  static const auto consumer = Shape<C>()
+                                   .value<&C::name>("consumerName")
+                                   .value<&C::available_permits>("availablePermits")
+                                   .value<&C::unacked_messages>("unackedMessages")
+                                   .value<&C::blocked>("blockedConsumerOnUnackedMsgs")
+                                   .set<set_iso<&C::connected_ms, C>>("connectedSince");
+  using S = StatsSubscription;
+  static const auto shape = Shape<S>()
+                                .value<&S::durable>("durable")
+                                .value<&S::durable>("isDurable")
+                                .value<&S::replicated>("replicated")
+                                .value<&S::replicated>("isReplicated")
+                                .value<&S::type>("type")
+                                .list<&S::consumers>("consumers", consumer)
+                                .value<&S::backlog_entries>("msgBacklog")
+                                .value<&S::delayed_entries>("msgDelayed")
+                                .value<&S::unacked_messages>("unackedMessages")
+                                .value<&S::blocked_on_unacked>("blockedSubscriptionOnUnackedMsgs")
+                                .value<&S::rate_out>("msgRateOut")
+                                .value<&S::messages_out>("msgOutCounter")
+                                .value<&S::active_consumer>("activeConsumerName")
+                                .set<set_ms<&S::flow_ms, S>>("lastConsumedFlowTimestamp")
+                                .set<set_ms<&S::mark_delete_advanced_ms, S>>("lastMarkDeleteAdvancedTimestamp")
+                                .set<set_ms<&S::expired_ms, S>>("lastExpireTimestamp")
+                                .set<set_ms<&S::earliest_publish_ms, S>>("earliestMsgPublishTimeInBacklog")
+                                .value<&S::expired_total>("totalMsgExpired")
+                                .texts<&S::properties>("subscriptionProperties");
   return shape;
 }
 
@@ -57,35 +47,29 @@ void classify_producer(TopicStats& self, const Scalar& value) {
   if (name.ends_with("-DLQ")) self.dead_letter_producer = true;
 }
 
-const Shape<TopicStats>& topic_shape() {
-  static const auto publisher = Shape<TopicStats>().set<classify_producer>("producerName");
-  static const auto shape = [] {
-    using T = TopicStats;
-    Shape<T> fields;
-    fields.value<&T::storage_bytes>("storageSize")
-        .value<&T::backlog_bytes>("backlogSize")
-        .value<&T::messages_in>("msgInCounter")
-        .value<&T::bytes_in>("bytesInCounter")
-        .for_each<&T::publishers>("publishers", publisher)
-        .value<&T::rate_in>("msgRateIn")
-        .value<&T::open_transactions>("ongoingTxnCount")
-        .value<&T::committed_transactions>("committedTxnCount")
-        .value<&T::aborted_transactions>("abortedTxnCount")
-        .value<&T::quota_bytes>("backlogQuotaLimitSize")
-        .value<&T::quota_seconds>("backlogQuotaLimitTime")
-        .named<&T::subscriptions, &StatsSubscription::name>("subscriptions", subscription_shape())
-        .required()
-        .named<&T::replicators, &Replicator::cluster>("replication", replicator_shape());
-    return fields;
-  }();
-  return shape;
-}
-
 }  // namespace
 
 Result<TopicStats> decode_topic_stats(std::string_view body) {
+  static const auto publisher = Shape<TopicStats>().set<classify_producer>("producerName");
+  using T = TopicStats;
+  static const auto shape =
+      Shape<T>()
+          .value<&T::storage_bytes>("storageSize")
+          .value<&T::backlog_bytes>("backlogSize")
+          .value<&T::messages_in>("msgInCounter")
+          .value<&T::bytes_in>("bytesInCounter")
+          .for_each<&T::publishers>("publishers", publisher)
+          .value<&T::rate_in>("msgRateIn")
+          .value<&T::open_transactions>("ongoingTxnCount")
+          .value<&T::committed_transactions>("committedTxnCount")
+          .value<&T::aborted_transactions>("abortedTxnCount")
+          .value<&T::quota_bytes>("backlogQuotaLimitSize")
+          .value<&T::quota_seconds>("backlogQuotaLimitTime")
+          .named<&T::subscriptions, &StatsSubscription::name>("subscriptions", subscription_shape())
+          .required()
+          .named<&T::replicators, &Replicator::cluster>("replication", replicator_shape());
   TopicStats stats;
-  if (auto done = read_shape("stats", body, topic_shape(), stats); done.has_error()) return done.error();
+  if (auto done = read_shape("stats", body, shape, stats); done.has_error()) return done.error();
   return stats;
 }
 

@@ -12,24 +12,17 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "model/snapshot.h"
 #include "pulsar/replicator.h"
 
 namespace tidemark::pulsar {
-
-struct StatsConsumer {
-  std::string name;
-  std::int64_t available_permits = 0;
-  std::int64_t unacked_messages = 0;
-  bool blocked = false;  // the consumer has reached its limit of unacknowledged messages
-  std::optional<TimeMs> connected_ms;
-};
 
 struct StatsSubscription {
   std::string name;
   bool durable = true;
   bool replicated = false;
   std::string type;
-  std::vector<StatsConsumer> consumers;
+  std::vector<model::Consumer> consumers;
   std::int64_t backlog_entries = 0;  // the broker's msgBacklog counter, which can be negative
   std::int64_t delayed_entries = 0;
   std::int64_t unacked_messages = 0;

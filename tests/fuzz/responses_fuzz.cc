@@ -13,7 +13,6 @@
 #include "pulsar/internal_stats.h"
 #include "pulsar/schema_metadata.h"
 #include "pulsar/topic_stats.h"
-#include "pulsar/web_ports.h"
 
 namespace {
 

@@ -13,7 +13,7 @@
 #include "cleanup/apply/live_topic.h"
 #include "cleanup/apply/recheck.h"
 #include "formats/text/escape.h"
-#include "pulsar/load_state.h"
+#include "pulsar/internal_info.h"
 #include "pulsar/paths.h"
 
 namespace tidemark::cleanup {

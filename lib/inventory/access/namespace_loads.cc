@@ -3,8 +3,8 @@
 #include <utility>
 
 #include "model/names.h"
+#include "pulsar/internal_info.h"
 #include "pulsar/internal_stats.h"
-#include "pulsar/load_state.h"
 #include "pulsar/paths.h"
 #include "pulsar/topic_stats.h"
 

@@ -39,14 +39,6 @@ bool has_same_consumers(const pulsar::StatsSubscription& subscription, const Cur
          view.connected_since_ms == connected_since(subscription);
 }
 
-void list_consumers(const pulsar::StatsSubscription& subscription, CursorView& view) {
-  view.consumer_list.reserve(subscription.consumers.size());
-  for (const auto& consumer : subscription.consumers) {
-    view.consumer_list.push_back(
-        {consumer.name, consumer.available_permits, consumer.unacked_messages, consumer.blocked});
-  }
-}
-
 class CursorMerger {
  public:
   CursorMerger(const TopicCacheEntry& topic, const TopicResponses& responses, Loaded loaded,
@@ -155,7 +147,7 @@ class CursorMerger {
         view.kind = kind_of(subscription.name);
       }
       if (at >= topic_.broker_stats.at_ms || !view.consumers) copy_consumer_stats(subscription, view);
-      if (has_same_consumers(subscription, view)) list_consumers(subscription, view);
+      if (has_same_consumers(subscription, view)) view.consumer_list = subscription.consumers;
       view.delayed_entries = subscription.delayed_entries;
       view.messages_out = subscription.messages_out;
       view.active_consumer = subscription.active_consumer;

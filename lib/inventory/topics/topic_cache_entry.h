@@ -19,7 +19,6 @@
 #include "pulsar/consumers.h"
 #include "pulsar/internal_info.h"
 #include "pulsar/internal_stats.h"
-#include "pulsar/load_state.h"
 #include "pulsar/topic_stats.h"
 
 namespace tidemark::inventory {

@@ -26,22 +26,20 @@ InternalInfo read(const std::string& version, const std::string& name) {
 TEST_CASE("internal-info of an unloaded topic with ack holes") {
   struct Want {
     const char* version;
-    std::int64_t doc_version;
     TimeMs created, modified;
     std::int64_t first_ledger, first_bytes, second_ledger, last_ledger;
     std::optional<TimeMs> first_closed;  // not reported by Pulsar 2.x
     TimeMs cursor_created, cursor_modified;
   };
   const Want kWants[] = {
-      {"2.10.5", 6, 1795989325335, 1795989367038, 178, 4049, 184, 240, std::nullopt, 1795989325461, 1795989366887},
-      {"3.0.7", 7, 1795989380676, 1795989420275, 340, 4727, 342, 348, 1795989380818, 1795989380698, 1795989420160},
-      {"4.0.7", 7, 1795988744969, 1795988785660, 337, 4751, 340, 355, 1795988745256, 1795988745020, 1795988785493},
-      {"5.0.1", 7, 1795988744852, 1795988785379, 325, 4141, 328, 347, 1795988745155, 1795988744879, 1795988785264},
+      {"2.10.5", 1795989325335, 1795989367038, 178, 4049, 184, 240, std::nullopt, 1795989325461, 1795989366887},
+      {"3.0.7", 1795989380676, 1795989420275, 340, 4727, 342, 348, 1795989380818, 1795989380698, 1795989420160},
+      {"4.0.7", 1795988744969, 1795988785660, 337, 4751, 340, 355, 1795988745256, 1795988745020, 1795988785493},
+      {"5.0.1", 1795988744852, 1795988785379, 325, 4141, 328, 347, 1795988745155, 1795988744879, 1795988785264},
   };
   for (const auto& want : kWants) {
     INFO(want.version);
     const auto info = read(want.version, "internal-info-holes.json");
-    CHECK(info.version == want.doc_version);
     CHECK(info.created_ms == want.created);
     CHECK(info.modified_ms == want.modified);
     REQUIRE(info.ledgers.size() == 6);

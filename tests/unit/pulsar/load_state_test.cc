@@ -1,5 +1,4 @@
-#include "pulsar/load_state.h"
-
+#include "pulsar/internal_info.h"
 #include "support/catch.h"
 
 namespace load_state_test {
