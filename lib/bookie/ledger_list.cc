@@ -27,20 +27,6 @@ struct Metadata {
   Tags tags;  // customMetadata of the ledger, with base64-encoded values
 };
 
-const Shape<Metadata>& metadata_shape() {
-  static const auto shape = [] {
-    using M = Metadata;
-    Shape<M> fields;
-    fields.value<&M::length>("length")
-        .value<&M::state>("state")
-        .value<&M::write_quorum>("writeQuorumSize")
-        .value<&M::created_ms>("ctime")
-        .texts<&M::tags>("customMetadata");
-    return fields;
-  }();
-  return shape;
-}
-
 std::string tag(const Tags& tags, const char* name) {
   const auto at = tags.find(name);
   return at == tags.end() ? std::string{} : formats::decode_base64(at->second).value_or("");
@@ -90,10 +76,17 @@ void read_tags(const Tags& tags, StoredLedger& ledger) {
 }
 
 StoredLedger ledger_of(std::int64_t id, std::string_view item) {
+  using M = Metadata;
+  static const auto shape = Shape<M>()
+                                .value<&M::length>("length")
+                                .value<&M::state>("state")
+                                .value<&M::write_quorum>("writeQuorumSize")
+                                .value<&M::created_ms>("ctime")
+                                .texts<&M::tags>("customMetadata");
   StoredLedger ledger;
   ledger.id = id;
   Metadata metadata;
-  if (!formats::read_shape("ledger metadata", item, metadata_shape(), metadata)) return ledger;
+  if (!formats::read_shape("ledger metadata", item, shape, metadata)) return ledger;
   // The metadata of an open ledger reports length 0, so its size is unknown.
   if (metadata.state == "CLOSED" && metadata.length >= 0) ledger.bytes = metadata.length;
   ledger.copies = metadata.write_quorum > 0 ? metadata.write_quorum : 1;

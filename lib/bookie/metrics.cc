@@ -183,9 +183,7 @@ Result<Metrics> decode_metrics(std::string_view text) {
                  "the response contains no bookie metrics; enable PrometheusMetricsProvider on the bookie, and check "
                  "clusters[].bookies.metrics_port or the bookie URLs"};
   }
-  auto metrics = decoder.end();
-  metrics.bad_lines = reader.bad_lines();
-  return metrics;
+  return decoder.end();
 }
 
 }  // namespace tidemark::bookie

@@ -17,8 +17,7 @@ namespace tidemark::bookie {
 inline constexpr std::size_t kMaxDirs = 256;
 
 struct Metrics {
-  model::BookieView view;  // decoded bookie state; the caller must fill in the bookie name
-  std::int64_t bad_lines = 0;
+  model::BookieView view;         // decoded bookie state; the caller must fill in the bookie name
   std::int64_t ignored_dirs = 0;  // number of directories ignored because of the kMaxDirs limit
   // Ledger directories whose disk usage is unknown because they report 0, as they do before the first disk check.
   std::vector<std::string> blank_dirs;

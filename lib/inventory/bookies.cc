@@ -7,10 +7,7 @@
 #include <utility>
 
 #include "base/units.h"
-#include "bookie/configuration.h"
 #include "bookie/metrics.h"
-#include "bookie/registered.h"
-#include "bookie/suspension.h"
 
 namespace tidemark::inventory {
 namespace {

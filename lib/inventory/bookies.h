@@ -9,7 +9,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "bookie/info.h"
+#include "bookie/admin_api.h"
 #include "inventory/registrations.h"
 #include "inventory/schedule/request.h"
 #include "model/exchange.h"

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "bookie/configuration.h"
+#include "bookie/admin_api.h"
 #include "formats/json/json_writer.h"
 #include "formats/json/sax_reader.h"
 #include "pulsar/cluster_responses.h"

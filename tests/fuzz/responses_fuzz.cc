@@ -1,9 +1,6 @@
 // Passes the input to every decoder of a broker, bookie or Prometheus response that has no fuzz target of its own.
-#include "bookie/configuration.h"
-#include "bookie/info.h"
+#include "bookie/admin_api.h"
 #include "bookie/ledger_list.h"
-#include "bookie/registered.h"
-#include "bookie/suspension.h"
 #include "fuzz/fuzz.h"
 #include "prometheus_reader/history_query.h"
 #include "prometheus_reader/promql.h"

@@ -1,5 +1,4 @@
-#include "bookie/configuration.h"
-
+#include "bookie/admin_api.h"
 #include "support/catch.h"
 
 namespace configuration_test {

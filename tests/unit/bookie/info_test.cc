@@ -1,9 +1,8 @@
-#include "bookie/info.h"
-
 #include <cmath>
 #include <fstream>
 #include <iterator>
 
+#include "bookie/admin_api.h"
 #include "support/catch.h"
 
 namespace info_test {

@@ -38,7 +38,6 @@ TEST_CASE("metrics of real bookies") {
     INFO(want.bookkeeper);
     const auto text = sample(want.pulsar);
     const auto metrics = decode_metrics(text).value();
-    CHECK(metrics.bad_lines == 0);
     CHECK(metrics.invalid_values == 0);
     CHECK(metrics.view.reachable);
     CHECK(metrics.view.status == want.status);
@@ -223,10 +222,9 @@ TEST_CASE("metrics with similar names are ignored") {
   CHECK(view.dir_usage_ratio.empty());
 }
 
-TEST_CASE("malformed lines are counted and the other lines are decoded") {
+TEST_CASE("malformed lines are skipped and the other lines are decoded") {
   const auto metrics =
       decode_metrics("garbage\nbookie_SERVER_STATUS 0\nbookie_ledger_writable_dirs many\n<br>").value();
-  CHECK(metrics.bad_lines == 3);
   CHECK(metrics.view.status == 0);
   CHECK(!metrics.view.writable_dirs);
   CHECK(!decode_metrics("bookie_SERVER_STATUS NaN").value().view.status);

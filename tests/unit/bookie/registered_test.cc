@@ -1,8 +1,7 @@
-#include "bookie/registered.h"
-
 #include <fstream>
 #include <iterator>
 
+#include "bookie/admin_api.h"
 #include "support/catch.h"
 
 namespace registered_test {

@@ -1,5 +1,4 @@
-#include "bookie/suspension.h"
-
+#include "bookie/admin_api.h"
 #include "support/catch.h"
 
 namespace suspension_test {

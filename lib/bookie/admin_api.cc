@@ -1,0 +1,111 @@
+#include "bookie/admin_api.h"
+
+#include <utility>
+
+#include "base/text.h"
+#include "formats/json/sax_reader.h"
+#include "formats/json/shape.h"
+
+namespace tidemark::bookie {
+namespace {
+
+using formats::Scalar;
+using formats::Shape;
+
+// Sets a disk usage ratio from a value such as "0.90". Values outside (0, 1) are treated as unset.
+template <auto Member>
+void set_ratio(Configuration& self, const Scalar& value) {
+  const auto text = value.as_text();
+  const auto ratio = text ? parse_number<double>(*text) : value.as_real();
+  self.*Member = ratio && *ratio > 0 && *ratio < 1 ? ratio : std::nullopt;
+}
+
+// Bookies encode booleans as strings.
+template <auto Member, class T>
+void set_flag(T& self, const Scalar& value) {
+  const auto text = value.as_text();
+  self.*Member = value.as_bool();
+  if (text == "true" || text == "True" || text == "TRUE") self.*Member = true;
+  if (text == "false" || text == "False" || text == "FALSE") self.*Member = false;
+}
+
+void set_max_log_bytes(Configuration& self, const Scalar& value) {
+  const auto text = value.as_text();
+  const auto bytes = text ? parse_number<std::int64_t>(*text) : value.as_integer();
+  self.max_log_bytes = bytes > 0 ? bytes : std::nullopt;
+}
+
+const Shape<Configuration>& configuration_shape() {
+  using C = Configuration;
+  static const auto shape = Shape<C>()
+                                .set<set_ratio<&C::disk_usage_threshold>>("diskUsageThreshold")
+                                .set<set_ratio<&C::disk_usage_warn_threshold>>("diskUsageWarnThreshold")
+                                .set<set_flag<&C::forced_when_full, C>>("isForceGCAllowWhenNoSpace")
+                                .set<set_flag<&C::read_only_on_any_disk, C>>("readOnlyModeOnAnyDiskFullEnabled")
+                                .set<set_flag<&C::read_only_mode, C>>("readOnlyModeEnabled")
+                                .set<set_max_log_bytes>("logSizeLimit");
+  return shape;
+}
+
+// Collects the keys of an object that maps bookie IDs to a host name or null.
+class Names final : public formats::SaxHandler {
+ public:
+  std::vector<std::string> names;
+
+  bool start_object() override { return ++depth_ == 1; }
+  bool end_object() override { return --depth_ >= 0; }
+  bool start_array() override { return false; }
+  bool key(std::string_view name) override {
+    names.emplace_back(name);
+    return true;
+  }
+  bool integer(std::int64_t) override { return false; }
+  bool real(double) override { return false; }
+  bool boolean(bool) override { return false; }
+  bool text(std::string_view) override { return depth_ == 1; }
+  bool null() override { return depth_ == 1; }
+
+ private:
+  int depth_ = 0;
+};
+
+}  // namespace
+
+Result<Configuration> decode_configuration(std::string_view body) {
+  Configuration read;
+  if (auto done = read_shape("bookie configuration", body, configuration_shape(), read); done.has_error()) {
+    return done.error();
+  }
+  return read;
+}
+
+bool is_decoded_setting(std::string_view key) { return configuration_shape().find(key) != nullptr; }
+
+Result<Info> decode_info(std::string_view body) {
+  static const auto shape = Shape<Info>().value<&Info::free_bytes>("freeSpace").value<&Info::total_bytes>("totalSpace");
+  Info read{-1, -1};
+  if (auto done = read_shape("bookie info", body, shape, read); done.has_error()) return done.error();
+  if (read.free_bytes < 0 || read.total_bytes <= 0 || read.free_bytes > read.total_bytes) {
+    return Error{Errc::kMalformed, "bookie info: freeSpace or totalSpace is missing or out of range"};
+  }
+  return read;
+}
+
+Result<Suspension> decode_suspension(std::string_view body) {
+  static const auto shape = Shape<Suspension>()
+                                .set<set_flag<&Suspension::major, Suspension>>("isMajorGcSuspended")
+                                .set<set_flag<&Suspension::minor, Suspension>>("isMinorGcSuspended");
+  Suspension read;
+  if (auto done = read_shape("bookie suspension", body, shape, read); done.has_error()) return done.error();
+  if (!read.major && !read.minor)
+    return Error{Errc::kMalformed, "bookie suspension: isMajorGcSuspended and isMinorGcSuspended are missing"};
+  return read;
+}
+
+Result<std::vector<std::string>> decode_registered(std::string_view body) {
+  Names reader;
+  if (auto done = formats::read_json("registered bookies", body, reader); done.has_error()) return done.error();
+  return std::move(reader.names);
+}
+
+}  // namespace tidemark::bookie

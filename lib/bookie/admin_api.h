@@ -1,0 +1,58 @@
+#pragma once
+// Decodes the responses of a bookie's admin API, except for the ledger list. The functions are thread-safe, and fail
+// with kMalformed or kTruncated for invalid JSON.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/result.h"
+
+namespace tidemark::bookie {
+
+struct Configuration {
+  // Thresholds are disk usage ratios between 0 and 1. An empty field means that BookKeeper's default applies.
+  std::optional<double> disk_usage_threshold;       // a directory above this usage counts as full
+  std::optional<double> disk_usage_warn_threshold;  // major compaction is suspended above this usage
+  std::optional<bool> forced_when_full;             // isForceGCAllowWhenNoSpace: compact even on a full disk
+  std::optional<bool> read_only_on_any_disk;        // readOnlyModeOnAnyDiskFullEnabled
+  std::optional<bool> read_only_mode;               // readOnlyModeEnabled
+  std::optional<std::int64_t> max_log_bytes;        // logSizeLimit: the size at which an entry log is closed
+};
+
+// Decodes GET /api/v1/config/server_config. The response lists only explicitly set keys. It is the only source of the
+// disk usage at which a bookie stops accepting writes.
+Result<Configuration> decode_configuration(std::string_view body);
+
+// True if decode_configuration() reads this key. Recordings keep only these bookie settings.
+bool is_decoded_setting(std::string_view key);
+
+// The size of the disks that hold the ledger directories, counting each disk once. Unlike the usage metrics, these
+// values are correct immediately after the bookie starts.
+struct Info {
+  std::int64_t free_bytes = 0;  // free disk space, excluding the space reserved for root
+  std::int64_t total_bytes = 0;
+
+  double usage_ratio() const { return 1 - static_cast<double>(free_bytes) / static_cast<double>(total_bytes); }
+};
+
+// Decodes GET /api/v1/bookie/info. Fails with kMalformed if a value is missing or out of range.
+Result<Info> decode_info(std::string_view body);
+
+// A bookie reports compaction as suspended only if it is suspended in all ledger directories.
+struct Suspension {
+  std::optional<bool> major;
+  std::optional<bool> minor;
+};
+
+// Decodes GET /api/v1/bookie/gc/suspend_compaction (BookKeeper 4.16+). Fails with kMalformed if it has neither flag.
+Result<Suspension> decode_suspension(std::string_view body);
+
+// Decodes GET /api/v1/bookie/list_bookies: the writable or read-only bookies that are registered in the metadata store.
+// Any bookie can serve the list, so it also shows whether an unreachable bookie is still registered. Returns the bookie
+// IDs, by default "host:port" with the data port. Fails if the body is not such a list.
+Result<std::vector<std::string>> decode_registered(std::string_view body);
+
+}  // namespace tidemark::bookie
