@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "async/offload.h"
+#include "async/spawn.h"
 #include "detect/rules/bookie/bookie_status.h"
 #include "prometheus_reader/trend_queries.h"
 

@@ -49,6 +49,11 @@ class ListedTimer {
   List& list_;
 };
 
+asio::awaitable<void> run_work(std::function<void()> work) {
+  work();
+  co_return;
+}
+
 }  // namespace
 
 // NOLINTNEXTLINE(performance-unnecessary-value-param): Asio passes executors by value
@@ -143,6 +148,11 @@ asio::awaitable<bool> Timers::sleep_for(Duration length) {
 void Timers::close() {
   state_->closed = true;
   for (auto* timer : state_->sleeping) timer->cancel();
+}
+
+asio::awaitable<void> offload(const asio::any_io_executor& worker, std::function<void()> work) {
+  if (!worker) return run_work(std::move(work));
+  return asio::co_spawn(worker, run_work(std::move(work)), asio::use_awaitable);
 }
 
 }  // namespace tidemark::async

@@ -6,8 +6,10 @@
 #include <boost/asio/awaitable.hpp>
 #include <cstddef>
 #include <exception>
+#include <functional>
 #include <memory>
 #include <string>
+#include <utility>
 
 #include "base/time.h"
 
@@ -56,5 +58,9 @@ class Timers {
   struct State;
   std::shared_ptr<State> state_;
 };
+
+// Runs `work` on `worker`, and resumes the caller on its own executor when it is done. Exceptions propagate to the
+// caller. If `worker` is empty, `work` runs on the calling thread.
+boost::asio::awaitable<void> offload(const boost::asio::any_io_executor& worker, std::function<void()> work);
 
 }  // namespace tidemark::async

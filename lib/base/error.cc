@@ -1,3 +1,4 @@
+#include <array>
 #include <stdexcept>
 
 #include "base/result.h"
@@ -5,35 +6,12 @@
 namespace tidemark {
 
 const char* name_of(Errc code) {
-  switch (code) {
-    case Errc::kNone:
-      return "none";
-    case Errc::kConfig:
-      return "config";
-    case Errc::kIo:
-      return "io";
-    case Errc::kNetwork:
-      return "network";
-    case Errc::kTls:
-      return "tls";
-    case Errc::kTimeout:
-      return "timeout";
-    case Errc::kUnauthorized:
-      return "unauthorized";
-    case Errc::kForbidden:
-      return "forbidden";
-    case Errc::kHttpStatus:
-      return "http_status";
-    case Errc::kMalformed:
-      return "malformed";
-    case Errc::kTruncated:
-      return "truncated";
-    case Errc::kTooLarge:
-      return "too_large";
-    case Errc::kCancelled:
-      return "cancelled";
-  }
-  return "none";
+  // In the order of Errc.
+  constexpr std::array kNames{"none",      "config",       "io",        "network",     "tls",
+                              "timeout",   "unauthorized", "forbidden", "http_status", "malformed",
+                              "truncated", "too_large",    "cancelled"};
+  static_assert(kNames.size() == static_cast<std::size_t>(Errc::kCancelled) + 1);
+  return kNames.at(static_cast<std::size_t>(code));
 }
 
 void throw_exception_from_error(const Error& error, const boost::source_location& where) {

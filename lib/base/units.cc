@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <limits>
@@ -18,21 +19,6 @@ struct Unit {
 constexpr std::array<Unit, 6> kTimeUnits{
     {{"w", 604800000}, {"d", 86400000}, {"h", 3600000}, {"m", 60000}, {"s", 1000}, {"ms", 1}}};
 
-constexpr std::array<Unit, 14> kSizeUnits{{{"", 1},
-                                           {"B", 1},
-                                           {"K", 1LL << 10},
-                                           {"KB", 1LL << 10},
-                                           {"KiB", 1LL << 10},
-                                           {"M", 1LL << 20},
-                                           {"MB", 1LL << 20},
-                                           {"MiB", 1LL << 20},
-                                           {"G", 1LL << 30},
-                                           {"GB", 1LL << 30},
-                                           {"GiB", 1LL << 30},
-                                           {"T", 1LL << 40},
-                                           {"TB", 1LL << 40},
-                                           {"TiB", 1LL << 40}}};
-
 // Parses an integer and its unit suffix, and removes both from the front of `text`.
 bool consume_quantity(std::string_view& text, std::int64_t& number, std::string_view& unit) {
   const auto got = std::from_chars(text.data(), text.data() + text.size(), number);
@@ -45,12 +31,12 @@ bool consume_quantity(std::string_view& text, std::int64_t& number, std::string_
   return true;
 }
 
-template <std::size_t N>
-const Unit* find_unit(const std::array<Unit, N>& units, std::string_view name) {
-  for (const auto& unit : units) {
-    if (unit.name == name) return &unit;
-  }
-  return nullptr;
+// Returns the bytes in a unit such as "K", "KB" or "KiB", or 0 if the unit is unknown.
+std::int64_t bytes_per_unit(std::string_view unit) {
+  if (unit.empty() || unit == "B") return 1;
+  const auto power = std::string_view("KMGT").find(unit.front());
+  if (power == std::string_view::npos || (unit.size() > 1 && unit.substr(1) != "B" && unit.substr(1) != "iB")) return 0;
+  return std::int64_t{1024} << (10 * power);
 }
 
 bool overflows(std::int64_t number, std::int64_t factor) {
@@ -71,8 +57,8 @@ Result<Duration> parse_duration(std::string_view text) {
     std::int64_t number = 0;
     std::string_view name;
     if (!consume_quantity(rest, number, name)) return invalid();
-    const auto* unit = find_unit(kTimeUnits, name);
-    if (unit == nullptr || overflows(number, unit->factor)) return invalid();
+    const auto* unit = std::ranges::find(kTimeUnits, name, &Unit::name);
+    if (unit == kTimeUnits.end() || overflows(number, unit->factor)) return invalid();
     total += number * unit->factor;
   }
   return Duration{total};
@@ -82,12 +68,11 @@ Result<std::int64_t> parse_size(std::string_view text) {
   auto rest = text;
   std::int64_t number = 0;
   std::string_view name;
-  const Unit* unit = nullptr;
-  if (consume_quantity(rest, number, name) && rest.empty()) unit = find_unit(kSizeUnits, name);
-  if (unit == nullptr || overflows(number, unit->factor)) {
+  const auto factor = consume_quantity(rest, number, name) && rest.empty() ? bytes_per_unit(name) : 0;
+  if (factor == 0 || overflows(number, factor)) {
     return Error{Errc::kConfig, fmt::format("'{}' is not a valid size; use e.g. 512KiB, 16MiB or 1GiB", text)};
   }
-  return number * unit->factor;
+  return number * factor;
 }
 
 std::string format_duration(Duration length) {

@@ -8,7 +8,7 @@
 #include <functional>
 #include <utility>
 
-#include "async/offload.h"
+#include "async/spawn.h"
 #include "formats/text/escape.h"
 #include "pulsar/broker_stats_reader.h"
 #include "pulsar/cluster_responses.h"

@@ -4,7 +4,6 @@
 #include <string_view>
 
 #include "formats/text/gzip.h"
-#include "formats/text/gzip_prefix.h"
 
 namespace tidemark::formats {
 

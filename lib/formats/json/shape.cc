@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <boost/container/small_vector.hpp>
 #include <cmath>
-#include <numeric>
 #include <stdexcept>
 
 #include "formats/json/rapidjson_parse.h"
@@ -47,19 +46,6 @@ std::string_view ShapeTable::key_of(std::uint32_t bits) const {
     if ((field.bit & bits) != 0) return field.key;
   }
   return {};
-}
-
-std::vector<bool> repeated_later(const std::vector<std::string_view>& names) {
-  std::vector<std::size_t> order(names.size());
-  std::iota(order.begin(), order.end(), std::size_t{0});
-  std::stable_sort(order.begin(), order.end(), [&names](auto a, auto b) { return names[a] < names[b]; });
-  std::vector<bool> repeated;
-  for (std::size_t i = 1; i < order.size(); ++i) {
-    if (names[order[i - 1]] != names[order[i]]) continue;
-    repeated.resize(names.size());
-    repeated[order[i - 1]] = true;
-  }
-  return repeated;
 }
 
 namespace shape_detail {

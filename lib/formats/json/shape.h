@@ -11,6 +11,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <numeric>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -105,9 +106,6 @@ class ShapeTable {
   std::array<std::uint8_t, kSlots> slots_{};
 };
 
-// Returns a flag per name that is true if the name occurs again later. Returns an empty vector if all are unique.
-std::vector<bool> repeated_later(const std::vector<std::string_view>& names);
-
 namespace shape_detail {
 
 // Each overload stores `value` in `to`, or returns false if the types do not match.
@@ -124,6 +122,7 @@ bool assign(std::optional<V>& to, const Scalar& value) {
   return true;
 }
 
+// Keeps the last of the elements that have the same name.
 template <class C, class Name>
 void remove_duplicates(std::vector<C>& list, Name name) {
   // Most lists are short and unique. Comparing all pairs shows that without allocating.
@@ -132,11 +131,13 @@ void remove_duplicates(std::vector<C>& list, Name name) {
     for (std::size_t j = 0; unique && j < i; ++j) unique = list[i].*name != list[j].*name;
   }
   if (unique) return;
-  std::vector<std::string_view> names;
-  names.reserve(list.size());
-  for (const auto& element : list) names.push_back(element.*name);
-  const auto repeated = repeated_later(names);
-  if (repeated.empty()) return;
+  std::vector<std::size_t> order(list.size());
+  std::iota(order.begin(), order.end(), std::size_t{0});
+  std::ranges::stable_sort(order, {}, [&](std::size_t i) -> const auto& { return list[i].*name; });
+  std::vector<bool> repeated(list.size());
+  for (std::size_t i = 1; i < order.size(); ++i)
+    repeated[order[i - 1]] = list[order[i - 1]].*name == list[order[i]].*name;
+  if (std::ranges::count(repeated, true) == 0) return;
   std::vector<C> kept;
   for (std::size_t i = 0; i < list.size(); ++i) {
     if (!repeated[i]) kept.push_back(std::move(list[i]));

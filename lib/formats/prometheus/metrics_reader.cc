@@ -1,5 +1,8 @@
 #include "formats/prometheus/metrics_reader.h"
 
+#include <algorithm>
+#include <cctype>
+
 #include "base/text.h"
 
 namespace tidemark::formats {
@@ -15,11 +18,7 @@ std::string_view trim(std::string_view text) {
 
 bool is_name(std::string_view text) {
   if (text.empty() || (text.front() >= '0' && text.front() <= '9')) return false;
-  for (const char c : text) {
-    const bool letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-    if (!letter && !(c >= '0' && c <= '9') && c != '_' && c != ':') return false;
-  }
-  return true;
+  return std::ranges::all_of(text, [](unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == ':'; });
 }
 
 std::optional<double> number(std::string_view text) {

@@ -2,6 +2,7 @@
 
 #include <zlib.h>
 
+#include <array>
 #include <new>
 
 namespace tidemark::formats {
@@ -11,6 +12,27 @@ constexpr int kGzipWindow = 15 + 16;  // zlib's windowBits value for the largest
 
 // zlib takes a non-const input pointer but does not write through it.
 Bytef* input_of(std::string_view text) { return reinterpret_cast<Bytef*>(const_cast<char*>(text.data())); }
+
+std::shared_ptr<z_stream> new_deflate_stream() {
+  return {new z_stream{}, [](z_stream* stream) {
+            deflateEnd(stream);
+            delete stream;
+          }};
+}
+
+std::string deflate_text(z_stream& stream, std::string_view text, int flush) {
+  stream.next_in = input_of(text);
+  stream.avail_in = static_cast<uInt>(text.size());
+  std::string output;
+  std::array<char, 16384> buffer{};
+  do {
+    stream.next_out = reinterpret_cast<Bytef*>(buffer.data());
+    stream.avail_out = static_cast<uInt>(buffer.size());
+    deflate(&stream, flush);
+    output.append(buffer.data(), buffer.size() - stream.avail_out);
+  } while (stream.avail_out == 0);
+  return output;
+}
 
 }  // namespace
 
@@ -37,6 +59,19 @@ Result<void> Inflater::feed(std::string_view bytes, const std::function<Result<v
     if (auto result = sink({output_.data(), output_.size() - stream_->avail_out}); !result) return result;
   }
   return {};
+}
+
+GzipPrefix::GzipPrefix(std::string_view prefix) : stream_(new_deflate_stream()) {
+  if (deflateInit2(stream_.get(), Z_BEST_SPEED, Z_DEFLATED, kGzipWindow, 8, Z_DEFAULT_STRATEGY) != Z_OK) {
+    throw std::bad_alloc();
+  }
+  compressed_ = deflate_text(*stream_, prefix, Z_SYNC_FLUSH);
+}
+
+std::string GzipPrefix::finish(std::string_view suffix) const {
+  const auto copy = new_deflate_stream();
+  if (deflateCopy(copy.get(), stream_.get()) != Z_OK) throw std::bad_alloc();
+  return deflate_text(*copy, suffix, Z_FINISH);
 }
 
 }  // namespace tidemark::formats

@@ -22,7 +22,6 @@
 #include <sstream>
 #include <string_view>
 
-#include "async/offload.h"
 #include "async/spawn.h"
 #include "base/log.h"
 #include "base/url.h"
