@@ -8,7 +8,6 @@
 #include "daemon/monitor/from_settings.h"
 #include "formats/text/escape.h"
 #include "model/names.h"
-#include "model/namespace_name.h"
 #include "settings/load.h"
 #include "settings/string_checks.h"
 #include "settings/validation_errors.h"

@@ -9,7 +9,6 @@
 #include "base/text.h"
 #include "base/url.h"
 #include "model/names.h"
-#include "model/namespace_name.h"
 
 namespace tidemark::daemon::web {
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "base/url.h"
 #include "formats/json/member_splitter.h"
 #include "formats/json/shape.h"
 #include "formats/text/base64.h"
@@ -40,14 +41,14 @@ std::string topic_of_managed_ledger(std::string_view name) {
   const auto at = name.find(kDomain);
   if (at == std::string_view::npos) return {};
   return checked("persistent://" + std::string(name.substr(0, at)) + "/" +
-                 model::decode_cursor_name(name.substr(at + kDomain.size())));
+                 urls::form_decode(name.substr(at + kDomain.size())));
 }
 
 // Converts a schema ID, "<namespace>/<encoded topic>", to a topic name.
 std::string topic_of_schema(std::string_view id) {
   const auto at = id.rfind('/');
   if (at == std::string_view::npos) return {};
-  return checked("persistent://" + std::string(id.substr(0, at + 1)) + model::decode_cursor_name(id.substr(at + 1)));
+  return checked("persistent://" + std::string(id.substr(0, at + 1)) + urls::form_decode(id.substr(at + 1)));
 }
 
 std::string topic_of_ledger_name(const std::string& name) {
@@ -60,7 +61,7 @@ void read_tags(const Tags& tags, StoredLedger& ledger) {
   if (component == "managed-ledger") {
     ledger.use = tags.contains("pulsar/cursor") ? LedgerUse::kCursor : LedgerUse::kData;
     ledger.topic = topic_of_managed_ledger(tag(tags, "pulsar/managed-ledger"));
-    ledger.cursor = model::decode_cursor_name(tag(tags, "pulsar/cursor"));
+    ledger.cursor = urls::form_decode(tag(tags, "pulsar/cursor"));
   } else if (component == "schema") {
     ledger.use = LedgerUse::kSchema;
     ledger.topic = topic_of_schema(tag(tags, "pulsar/schemaId"));
@@ -70,7 +71,7 @@ void read_tags(const Tags& tags, StoredLedger& ledger) {
   } else if (component == "delayed-index-bucket") {
     ledger.use = LedgerUse::kDelayedIndex;
     ledger.topic = topic_of_ledger_name(tag(tags, "pulsar/delayedIndexTopic"));
-    ledger.cursor = model::decode_cursor_name(tag(tags, "pulsar/delayedIndexCursor"));
+    ledger.cursor = urls::form_decode(tag(tags, "pulsar/delayedIndexCursor"));
   }
   if (ledger.topic.empty()) ledger.use = LedgerUse::kUnknown;
 }

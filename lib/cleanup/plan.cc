@@ -11,9 +11,9 @@
 #include "cleanup/risks.h"
 #include "detect/cursor/verdict.h"
 #include "history/cursor/advance_cause.h"
-#include "model/lookup.h"
 #include "model/names.h"
 #include "model/policies.h"
+#include "model/snapshot.h"
 #include "retention/protection.h"
 
 namespace tidemark::cleanup {

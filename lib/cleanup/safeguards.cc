@@ -6,9 +6,9 @@
 
 #include "formats/text/escape.h"
 #include "formats/text/utf8.h"
-#include "model/lookup.h"
 #include "model/names.h"
 #include "model/policies.h"
+#include "model/snapshot.h"
 
 namespace tidemark::cleanup {
 

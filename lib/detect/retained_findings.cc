@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "detect/rules/registry.h"
-#include "model/lookup.h"
+#include "model/snapshot.h"
 
 namespace tidemark::detect {
 

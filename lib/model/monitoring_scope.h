@@ -29,6 +29,8 @@ struct MonitoringScope {
   Shard shard;
   std::string broker;  // "host:port" of the monitored broker in sidecar mode
 
+  // True unless sharding or sidecars divide the cluster among several processes.
+  bool is_whole_cluster() const { return *this == MonitoringScope{}; }
   bool owns_namespace(std::string_view ns) const { return shard.owns(ns); }
   bool sees_loaded_topics() const { return mode != DeploymentMode::kSidecarCompanion; }
   bool discovers() const { return mode != DeploymentMode::kSidecar; }

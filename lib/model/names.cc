@@ -157,6 +157,4 @@ std::vector<std::string> parse_java_set(std::string_view printed) {
   return names;
 }
 
-std::string decode_cursor_name(std::string_view encoded) { return urls::form_decode(encoded); }
-
 }  // namespace tidemark::model

@@ -1,6 +1,7 @@
 #pragma once
 // Parsing and classification of Pulsar topic and cursor names.
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -29,6 +30,13 @@ std::optional<TopicName> parse_topic(std::string_view text);
 
 // Returns the namespace of a topic as a view into its name, or an empty string if the name is invalid.
 inline std::string_view namespace_of(std::string_view topic) { return parse_topic(topic).value_or(TopicName{}).ns; }
+
+// Returns whether `text` has the form "tenant/namespace" or the older "tenant/cluster/namespace", with no empty part.
+inline bool is_namespace_name(std::string_view text) {
+  const auto slashes = std::ranges::count(text, '/');
+  return (slashes == 1 || slashes == 2) && !text.starts_with('/') && !text.ends_with('/') &&
+         text.find("//") == std::string_view::npos;
+}
 
 inline constexpr std::string_view kScalablePrefix = "topic://";
 inline bool is_scalable(std::string_view topic) { return topic.starts_with(kScalablePrefix); }
@@ -92,9 +100,5 @@ inline constexpr std::size_t kReaderDigits = 10;  // number of hex digits at the
 
 // Parses the output of Java's Set.toString(), such as "[a, b]". Returns an empty list for other text.
 std::vector<std::string> parse_java_set(std::string_view printed);
-
-// Decodes a URL-encoded cursor name from internalStats or internal-info. Invalid escapes are left unchanged so that the
-// cursor is still monitored.
-std::string decode_cursor_name(std::string_view encoded);
 
 }  // namespace tidemark::model

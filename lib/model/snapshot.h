@@ -5,6 +5,7 @@
 // An empty optional means that the value was not reported. Timestamps are Unix milliseconds on the local clock; 0 means
 // never. "Broker stats" is the per-broker response that covers all loaded topics; "topic stats" is the per-topic one.
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -218,6 +219,14 @@ struct TopicView {
   // The name under which the topic's policies and protection marks are stored. It may be that of a partition.
   const std::string& classic_name() const { return migrated_from.empty() ? name : migrated_from; }
 };
+
+// Returns a topic's cursor, or nullptr. Tries binary search first, then linear search in case the cursors are unsorted.
+inline const CursorView* find_cursor(const TopicView& topic, std::string_view name) {
+  const auto& cursors = topic.cursors;
+  auto at = std::ranges::lower_bound(cursors, name, std::less<>{}, &CursorView::name);
+  if (at == cursors.end() || at->name != name) at = std::ranges::find(cursors, name, &CursorView::name);
+  return at != cursors.end() ? &*at : nullptr;
+}
 
 struct NamespaceView {
   std::string name;  // namespace name as "tenant/namespace"

@@ -243,7 +243,7 @@ std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::
   const bool unfiltered = filter.tenant.empty() && filter.ns.empty() && filter.topic.empty();
   if (unfiltered && snapshot.scope.reports_cluster())
     queries.push_back(disk_query(labels, snapshot, thresholds.disk_window));
-  if (unfiltered && snapshot.scope == model::MonitoringScope{})
+  if (unfiltered && snapshot.scope.is_whole_cluster())
     add_storage_queries(labels, snapshot, thresholds.disk_window, queries);
   // A sidecar counts only the topics that its broker currently owns, for which there is no comparable history.
   if (snapshot.scope.mode == model::DeploymentMode::kCluster)

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "base/time.h"
+#include "base/url.h"
 #include "formats/json/shape.h"
 #include "model/ledgers.h"
 #include "model/names.h"
@@ -57,7 +58,7 @@ inline const formats::Shape<Replicator>& replicator_shape() {
 // URL-decodes the cursor names in place.
 template <class Cursors>
 void decode_names(Cursors& cursors) {
-  for (auto& cursor : cursors) cursor.name = model::decode_cursor_name(cursor.name);
+  for (auto& cursor : cursors) cursor.name = urls::form_decode(cursor.name);
 }
 
 }  // namespace tidemark::pulsar

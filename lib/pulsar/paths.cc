@@ -78,13 +78,13 @@ std::string join(const Parts& parts, std::size_t from, std::size_t to) {
   std::string out;
   for (std::size_t i = from; i < to; ++i) {
     if (i > from) out += '/';
-    out += model::decode_cursor_name(parts[i]);
+    out += urls::form_decode(parts[i]);
   }
   return out;
 }
 
 Route in_namespace(Endpoint endpoint, const Parts& parts, std::size_t to) {
-  return {endpoint, model::decode_cursor_name(parts[1]), join(parts, 1, to)};
+  return {endpoint, urls::form_decode(parts[1]), join(parts, 1, to)};
 }
 
 struct EndpointNames {
@@ -185,7 +185,7 @@ Route parse_v2(const Parts& parts) {
   if (kind == "scalable") return parse_scalable(parts);
   if (kind == "brokers") return parse_brokers(parts);
   if (kind == "namespaces") {
-    if (parts.size() == 2) return {Endpoint::kNamespaces, model::decode_cursor_name(parts[1])};
+    if (parts.size() == 2) return {Endpoint::kNamespaces, urls::form_decode(parts[1])};
     if (parts.size() == 3) return in_namespace(Endpoint::kPolicies, parts, 3);
     return {};
   }

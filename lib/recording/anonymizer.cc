@@ -5,6 +5,7 @@
 #include <array>
 #include <cmath>
 
+#include "base/url.h"
 #include "formats/json/json_writer.h"
 #include "formats/json/sax_reader.h"
 #include "formats/prometheus/metrics_reader.h"
@@ -84,7 +85,7 @@ std::string Anonymizer::path(std::string_view path) {
       path = path.substr(0, path.find_first_of("?#"));
       const auto at = path.find(kBrokers);
       if (at == std::string_view::npos) return "/admin/v2/brokers";
-      return pulsar::brokers_path(cluster(model::decode_cursor_name(path.substr(at + kBrokers.size()))));
+      return pulsar::brokers_path(cluster(urls::form_decode(path.substr(at + kBrokers.size()))));
     }
     case Endpoint::kNamespaces:
       return pulsar::namespaces_path(names_.replace(NameKind::kTenant, route.tenant));

@@ -4,6 +4,7 @@
 #include <array>
 #include <optional>
 
+#include "base/url.h"
 #include "model/names.h"
 
 namespace tidemark::recording {
@@ -33,7 +34,7 @@ bool is_number(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
-// Inverse of model::decode_cursor_name() for the characters that occur in replacement names.
+// Inverse of urls::form_decode() for the characters that occur in replacement names.
 std::string encode_cursor_name(std::string_view name) {
   std::string out;
   for (const char c : name) {
@@ -134,7 +135,7 @@ std::string AnonymousNames::cursor(std::string_view name) {
     if (remote.starts_with('.')) return std::string(kReplicatorPrefix) + "." + numbered("cluster", remote.substr(1));
     if (remote.starts_with('-')) {
       // The cursor of a shadow replicator contains the shadow topic's name, which may be URL-encoded.
-      const auto shadow = model::decode_cursor_name(remote.substr(1));
+      const auto shadow = urls::form_decode(remote.substr(1));
       const auto renamed = replace(NameKind::kShadowTopic, shadow);
       const bool plain = shadow == remote.substr(1);
       return std::string(kReplicatorPrefix) + "-" + (plain ? renamed : encode_cursor_name(renamed));
@@ -187,7 +188,7 @@ std::string AnonymousNames::replace(NameKind kind, std::string_view name) {
     case NameKind::kCursor:
       return cursor(name);
     case NameKind::kEncodedCursor:
-      return encode_cursor_name(cursor(model::decode_cursor_name(name)));
+      return encode_cursor_name(cursor(urls::form_decode(name)));
     case NameKind::kCursorSet:
       return cursors(name);
     case NameKind::kReplicatorPrefix:

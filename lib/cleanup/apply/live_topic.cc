@@ -11,8 +11,8 @@
 #include "formats/prometheus/metrics_reader.h"
 #include "inventory/scalable/merge_segments.h"
 #include "inventory/topics/assemble.h"
-#include "model/lookup.h"
 #include "model/names.h"
+#include "model/snapshot.h"
 #include "pulsar/cluster_responses.h"
 #include "pulsar/paths.h"
 

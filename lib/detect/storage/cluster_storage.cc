@@ -79,7 +79,7 @@ void account_for_disks(const model::Snapshot& snapshot, const history::TimeSerie
   auto& storage = evaluation.storage;
   add_unseen_topics(snapshot, storage);
   const auto reason = why_not_comparable(snapshot, evaluation);
-  if (snapshot.scope != model::MonitoringScope{}) {
+  if (!snapshot.scope.is_whole_cluster()) {
     storage.not_seen.emplace_back("Used disk space is broken down only in the dashboards, which add up all instances.");
     if (!reason) storage.shared_disks = disk_use(snapshot, store, evaluation, storage.not_seen);
   } else if (reason) {

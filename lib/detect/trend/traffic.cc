@@ -49,7 +49,7 @@ bool is_outage(const model::Snapshot& snapshot) {
 
 void observe_traffic(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                      const Thresholds& thresholds, history::TimeSeriesStore& store) {
-  if (snapshot.scope != model::MonitoringScope{}) {
+  if (!snapshot.scope.is_whole_cluster()) {
     const auto written = observe_writes(snapshot, store);
     if (written && !is_outage(snapshot))
       store.add(kPublished, snapshot.at_ms, rounded(*written), thresholds.disk_window);

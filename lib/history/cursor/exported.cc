@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "history/cursor/age.h"
-#include "model/lookup.h"
+#include "model/snapshot.h"
 
 namespace tidemark::history {
 namespace {

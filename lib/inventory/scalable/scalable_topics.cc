@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/url.h"
-#include "model/lookup.h"
+#include "model/snapshot.h"
 #include "pulsar/cluster_responses.h"
 
 namespace tidemark::inventory {

@@ -51,7 +51,7 @@ void disk_used(Samples& out, const MetricSource& source) {
   const auto& storage = source.evaluation->storage;
   const auto& disks = storage.disks ? storage.disks : storage.shared_disks;
   const auto& topics = source.evaluation->totals().topics;
-  if (!disks && source.snapshot->scope != model::MonitoringScope{})
+  if (!disks && !source.snapshot->scope.is_whole_cluster())
     out.add(source.cluster.with("part", "topics"), topics.stored.total() + topics.extra_copies_bytes);
   if (!disks) return;
   out.add(source.cluster.with("part", "topics"), disks->topic_bytes);

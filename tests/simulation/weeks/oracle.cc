@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "age_scenarios.h"
-#include "model/lookup.h"
+#include "model/snapshot.h"
 #include "sim/broker/topic.h"
 
 namespace tidemark::weeks {

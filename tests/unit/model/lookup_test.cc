@@ -1,7 +1,6 @@
-#include "model/lookup.h"
-
 #include <memory>
 
+#include "model/snapshot.h"
 #include "support/catch.h"
 
 namespace lookup_test {

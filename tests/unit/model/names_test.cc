@@ -1,5 +1,6 @@
 #include "model/names.h"
 
+#include "base/url.h"
 #include "support/catch.h"
 
 namespace names_test {
@@ -80,19 +81,19 @@ TEST_CASE("cursor classification follows the broker configuration") {
 }
 
 TEST_CASE("URL-encoded cursor names are decoded") {
-  CHECK(decode_cursor_name("tenant-a%2Fns-1%2Ffn-old") == "tenant-a/ns-1/fn-old");
-  CHECK(decode_cursor_name("team%2Fa%25b%2Bc+d+%C3%A9") == "team/a%b+c d \xC3\xA9");
-  CHECK(decode_cursor_name("plain") == "plain");
-  CHECK(decode_cursor_name("50%") == "50%");
-  CHECK(decode_cursor_name("a%zzb") == "a%zzb");
+  CHECK(tidemark::urls::form_decode("tenant-a%2Fns-1%2Ffn-old") == "tenant-a/ns-1/fn-old");
+  CHECK(tidemark::urls::form_decode("team%2Fa%25b%2Bc+d+%C3%A9") == "team/a%b+c d \xC3\xA9");
+  CHECK(tidemark::urls::form_decode("plain") == "plain");
+  CHECK(tidemark::urls::form_decode("50%") == "50%");
+  CHECK(tidemark::urls::form_decode("a%zzb") == "a%zzb");
   // Names are decoded only once, because "a%2Fb" is itself a valid name.
-  CHECK(decode_cursor_name("a%252Fb") == "a%2Fb");
-  CHECK(decode_cursor_name("a%2Fb") == "a/b");
-  CHECK(decode_cursor_name("%22q%22%5C%0A%F0%9F%98%80%00") == std::string("\"q\"\\\n\xF0\x9F\x98\x80\0", 10));
-  CHECK(decode_cursor_name("*-_.").size() == 4);
-  CHECK(decode_cursor_name("%") == "%");
-  CHECK(decode_cursor_name("%2") == "%2");
-  CHECK(decode_cursor_name("").empty());
+  CHECK(tidemark::urls::form_decode("a%252Fb") == "a%2Fb");
+  CHECK(tidemark::urls::form_decode("a%2Fb") == "a/b");
+  CHECK(tidemark::urls::form_decode("%22q%22%5C%0A%F0%9F%98%80%00") == std::string("\"q\"\\\n\xF0\x9F\x98\x80\0", 10));
+  CHECK(tidemark::urls::form_decode("*-_.").size() == 4);
+  CHECK(tidemark::urls::form_decode("%") == "%");
+  CHECK(tidemark::urls::form_decode("%2") == "%2");
+  CHECK(tidemark::urls::form_decode("").empty());
 }
 
 TEST_CASE("generated reader names are recognized") {

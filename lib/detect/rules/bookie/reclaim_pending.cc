@@ -55,7 +55,7 @@ Removals pending_removals(const results::Evaluation& evaluation, TimeMs now) {
 void pending_after_removals(const ClusterContext& c, std::int64_t bookies_with_garbage, RuleOutput& out) {
   const auto removals = pending_removals(c.evaluation, c.snapshot.at_ms);
   // A shard or sidecar would report its own removals as those of the whole cluster.
-  if (removals.by_topic.empty() || c.snapshot.scope != model::MonitoringScope{}) return;
+  if (removals.by_topic.empty() || !c.snapshot.scope.is_whole_cluster()) return;
   auto& finding = out.add(c.snapshot.cluster);
   finding.level = model::Level::kCluster;
   std::int64_t to_free = 0;

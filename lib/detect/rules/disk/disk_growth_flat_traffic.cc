@@ -40,7 +40,7 @@ constexpr StateTable<HeldTrend> kHeld{"held_disk_growth"};
 
 // A shard or the sidecars' companion sees the disks grow, but not all the topics that could explain it. It reports such
 // growth as unattributed, and the alerting rules find the cause in the storage metrics of all instances.
-bool sees_all_topics(const model::Snapshot& snapshot) { return snapshot.scope == model::MonitoringScope{}; }
+bool sees_all_topics(const model::Snapshot& snapshot) { return snapshot.scope.is_whole_cluster(); }
 
 Points after_cleanup(Points points, const history::TimeSeriesStore& store, std::string_view bookie) {
   std::erase_if(points, [at = kHeld.load(store, bookie).removed.ms](const auto& point) { return point.at < at; });

@@ -51,7 +51,7 @@ std::vector<TemporaryGrowth> temporary_growths(const model::Snapshot& snapshot, 
   std::vector<TemporaryGrowth> found;
   // An instance that monitors only part of the cluster cannot tell how much of the growth is temporary. It treats all
   // growth as permanent, so it may forecast a full disk too early.
-  if (snapshot.scope != model::MonitoringScope{}) return found;
+  if (!snapshot.scope.is_whole_cluster()) return found;
   std::int64_t all = 0;
   for (const auto& [name, ns] : snapshot.namespaces) {
     const auto add = [&](const Points& points, std::int64_t bytes, bool acknowledged) {

@@ -103,7 +103,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     if (ns.evaluated_elsewhere > 0) used.insert(name);
   }
   // Skip namespaces without topics, unless the whole cluster has no topics.
-  const bool audit_all = used.empty() && c.snapshot.scope == model::MonitoringScope{};
+  const bool audit_all = used.empty() && c.snapshot.scope.is_whole_cluster();
   for (const auto& [name, ns] : c.snapshot.namespaces) {
     if (!ns.policies_known || ns.deleted || !(audit_all || used.contains(name))) continue;
     const Audit audit{name, ns, c.snapshot, c.snapshot.defaults, out};
