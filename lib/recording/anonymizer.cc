@@ -6,24 +6,19 @@
 #include <cmath>
 
 #include "base/url.h"
+#include "bookie/ledger_list.h"
 #include "formats/json/json_writer.h"
 #include "formats/json/sax_reader.h"
 #include "formats/prometheus/metrics_reader.h"
+#include "formats/text/base64.h"
 #include "model/names.h"
 #include "pulsar/cluster_responses.h"
 #include "recording/anonymous_json.h"
-#include "recording/anonymous_ledgers.h"
 
 namespace tidemark::recording {
 namespace {
 
 using pulsar::Endpoint;
-
-std::string json_string(std::string_view text) {
-  formats::JsonWriter writer;
-  writer.value(text);
-  return writer.take();
-}
 
 std::string raw_text(std::string_view raw) {
   auto text = formats::unescape_json(raw);
@@ -55,6 +50,73 @@ std::string metric_value(double value) {
   if (std::isnan(value)) return "NaN";
   if (std::isinf(value)) return value > 0 ? "+Inf" : "-Inf";
   return fmt::format("{}", value);
+}
+
+using formats::JsonWriter;
+using model::LedgerUse;
+
+// Returns the managed ledger name of a topic, "tenant/namespace/persistent/topic".
+std::string managed_ledger(std::string_view topic) {
+  const auto name = model::parse_topic(topic);
+  if (!name) return {};
+  return std::string(name->ns) + "/persistent/" + std::string(name->local);
+}
+
+std::string schema(std::string_view topic) { return std::string(topic.substr(topic.find("://") + 3)); }
+
+void write_tags(JsonWriter& json, const model::StoredLedger& ledger, AnonymousNames& names) {
+  const auto tag = [&](std::string_view name, std::string_view value) {
+    json.member(name, formats::encode_base64(value));
+  };
+  if (ledger.use == LedgerUse::kUnknown) return;
+  tag("application", "pulsar");
+  const auto topic = names.replace(NameKind::kTopic, ledger.topic);
+  const auto cursor = ledger.cursor.empty() ? std::string{} : names.replace(NameKind::kCursor, ledger.cursor);
+  switch (ledger.use) {
+    case LedgerUse::kCursor:
+      tag("pulsar/cursor", cursor);
+      [[fallthrough]];
+    case LedgerUse::kData:
+      tag("component", "managed-ledger");
+      return tag("pulsar/managed-ledger", managed_ledger(topic));
+    case LedgerUse::kSchema:
+      tag("component", "schema");
+      return tag("pulsar/schemaId", schema(topic));
+    case LedgerUse::kCompacted:
+      tag("component", "compacted-ledger");
+      return tag("pulsar/compactedTopic", topic);
+    default:
+      tag("component", "delayed-index-bucket");
+      tag("pulsar/delayedIndexTopic", topic);
+      return tag("pulsar/delayedIndexCursor", cursor);
+  }
+}
+
+void write_ledger(JsonWriter& json, const model::StoredLedger& ledger, AnonymousNames& names) {
+  json.key(std::to_string(ledger.id));
+  if (!ledger.created_ms && !ledger.bytes && ledger.use == LedgerUse::kUnknown) return json.null();
+  json.begin_object();
+  json.member("state", ledger.bytes ? "CLOSED" : "OPEN");
+  json.member("length", ledger.bytes.value_or(0));
+  json.member("writeQuorumSize", ledger.copies);
+  json.member("ctime", ledger.created_ms);
+  json.key("customMetadata");
+  json.begin_object();
+  write_tags(json, ledger, names);
+  json.end_object();
+  json.end_object();
+}
+
+// Anonymizes a bookie's ledger list. The names in it are base64-encoded, so the list is decoded and written again.
+// Returns the JSON string "damaged" if `json` is malformed.
+std::string anonymous_ledgers(std::string_view json, AnonymousNames& names) {
+  const auto ledgers = bookie::decode_ledger_list(json);
+  if (!ledgers) return "\"damaged\"";
+  JsonWriter writer;
+  writer.begin_object();
+  for (const auto& ledger : *ledgers) write_ledger(writer, ledger, names);
+  writer.end_object();
+  return writer.take();
 }
 
 }  // namespace
@@ -117,11 +179,12 @@ std::string Anonymizer::path(std::string_view path) {
 std::string Anonymizer::body(const model::Exchange& exchange) {
   const auto endpoint = pulsar::parse_path(exchange.path).endpoint;
   if (endpoint == Endpoint::kOther) return "null";
-  if (endpoint == Endpoint::kBookieMetrics) return json_string(anonymous_metrics(exchange.body, names_));
+  if (endpoint == Endpoint::kBookieMetrics) return formats::quote_json(anonymous_metrics(exchange.body, names_));
   if (endpoint == Endpoint::kLedgerList) return anonymous_ledgers(exchange.body, names_);
-  if (endpoint == Endpoint::kVersion) return json_string(anonymous_version(pulsar::decode_version(exchange.body)));
+  if (endpoint == Endpoint::kVersion)
+    return formats::quote_json(anonymous_version(pulsar::decode_version(exchange.body)));
   const auto result = anonymous_json(endpoint, exchange.body, names_);
-  return result.valid ? result.text : json_string(result.text);
+  return result.valid ? result.text : formats::quote_json(result.text);
 }
 
 std::string Anonymizer::broker_stats_key(std::size_t depth, std::string_view raw) {

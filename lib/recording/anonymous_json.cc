@@ -14,27 +14,6 @@ namespace {
 
 using pulsar::Endpoint;
 
-// Returns the kind of name, such as topic or cursor, that a JSON object uses as keys. Returns nullopt if the keys are
-// fixed field names.
-std::optional<NameKind> kind_of_keys(Shape shape) {
-  switch (shape) {
-    case Shape::kNamespaces:
-      return NameKind::kNamespace;
-    case Shape::kTopics:
-      return NameKind::kTopic;
-    case Shape::kCursors:
-      return NameKind::kCursor;
-    case Shape::kEncodedCursors:
-      return NameKind::kEncodedCursor;
-    case Shape::kClusters:
-      return NameKind::kCluster;
-    case Shape::kHosts:
-      return NameKind::kHost;
-    default:
-      return std::nullopt;
-  }
-}
-
 FieldRule rule_for_key(Shape shape, std::string_view key) {
   switch (shape) {
     case Shape::kMembers:
@@ -48,7 +27,7 @@ FieldRule rule_for_key(Shape shape, std::string_view key) {
     case Shape::kBundles:
       return is_bundle(key) ? map_of(Shape::kDomains) : kDropped;
     case Shape::kDomains:
-      return map_of(Shape::kTopics);
+      return map_of(NameKind::kTopic);
     case Shape::kSegments:
       return parse_number<std::int64_t>(key) ? map_of(Shape::kMembers) : kDropped;
     default:
@@ -73,38 +52,17 @@ FieldRule rule_for_response(Endpoint endpoint) {
     case Endpoint::kFunctions:
       return named(NameKind::kCursor);
     case Endpoint::kBrokerStats:
-      return map_of(Shape::kNamespaces);
+      return map_of(NameKind::kNamespace, Shape::kNamespaces);
     case Endpoint::kRuntimeConfiguration:
     case Endpoint::kBookieConfiguration:
       return map_of(Shape::kConfiguration);
-    case Endpoint::kPolicies:
-    case Endpoint::kStats:
-    case Endpoint::kInternalStats:
-    case Endpoint::kInternalInfo:
-    case Endpoint::kPartitions:
-    case Endpoint::kSegmentLayout:
-    case Endpoint::kSegmentStats:
-    case Endpoint::kSchemaMetadata:
-    case Endpoint::kBookies:
-    case Endpoint::kBookieInfo:
-    case Endpoint::kBookieSuspension:
-    case Endpoint::kTopicRetention:
-    case Endpoint::kTopicTtl:
-    case Endpoint::kTopicInactivity:
-    case Endpoint::kTopicPersistence:
-    case Endpoint::kTopicQuotas:
-    case Endpoint::kTopicCompaction:
-      return map_of(Shape::kMembers);
     case Endpoint::kBookiesRegistered:
-      return map_of(Shape::kHosts);
-    case Endpoint::kLedgerList:    // handled by anonymous_ledgers()
-    case Endpoint::kLoadedTopics:  // kLoadedTopics responses are never written to recordings
-    case Endpoint::kVersion:
-    case Endpoint::kBookieMetrics:
-    case Endpoint::kOther:
-      break;
+      return map_of(NameKind::kHost);
+    case Endpoint::kLoadedTopics:  // never written to recordings
+      return kDropped;
+    default:
+      return map_of(Shape::kMembers);
   }
-  return kDropped;
 }
 
 // True if the whole text is a number or a boolean. An IP address does not qualify.
@@ -125,11 +83,11 @@ class Renamer final : public formats::SaxHandler {
 
   bool key(std::string_view name) override {
     if (hidden_ > 0) return true;
-    const auto shape = levels_.back().rule.shape;
-    const auto kind = kind_of_keys(shape);
-    rule_ = rule_for_key(shape, name);
-    key_ = kind ? names_.replace(*kind, name) : std::string(name);
-    if (shape == Shape::kDomains && !is_domain(name)) key_ = "unknown";
+    const auto& parent = levels_.back().rule;
+    const bool is_name = parent.shape == Shape::kNames || parent.shape == Shape::kNamespaces;
+    rule_ = rule_for_key(parent.shape, name);
+    key_ = is_name ? names_.replace(parent.kind, name) : std::string(name);
+    if (parent.shape == Shape::kDomains && !is_domain(name)) key_ = "unknown";
     return true;
   }
   bool integer(std::int64_t v) override { return put(v); }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -14,18 +15,18 @@ constexpr std::array<std::pair<std::string_view, FieldRule>, 16> kNamed{{
     {"allowed_clusters", named(NameKind::kCluster)},
     {"bookieId", named(NameKind::kHost)},
     {"consumerName", named(NameKind::kConsumer)},
-    {"cursors", map_of(Shape::kEncodedCursors)},
+    {"cursors", map_of(NameKind::kEncodedCursor)},
     {"legacyTopicName", named(NameKind::kTopic)},
     {"oldestBacklogMessageSubscriptionName", named(NameKind::kCursor)},
     {"ownerBroker", named(NameKind::kHost)},
-    {"partitions", map_of(Shape::kTopics)},
+    {"partitions", map_of(NameKind::kTopic)},
     {"producerName", named(NameKind::kProducer)},
     {"properties", map_of(Shape::kProperties)},
-    {"replication", map_of(Shape::kClusters)},
+    {"replication", map_of(NameKind::kCluster)},
     {"replication_clusters", named(NameKind::kCluster)},
     {"segments", map_of(Shape::kSegments)},
     {"subscriptionProperties", map_of(Shape::kProperties)},
-    {"subscriptions", map_of(Shape::kCursors)},
+    {"subscriptions", map_of(NameKind::kCursor)},
 }};
 
 // Fields that are copied unchanged because they hold only numbers, times, positions or Pulsar's enum values.
@@ -77,11 +78,7 @@ constexpr std::string_view kCopied =
 
 std::set<std::string_view> words_of(std::string_view text) {
   std::set<std::string_view> words;
-  while (!text.empty()) {
-    const auto end = text.find(' ');
-    words.insert(text.substr(0, end));
-    text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
-  }
+  for (const auto word : std::views::split(text, ' ')) words.emplace(word.begin(), word.end());
   return words;
 }
 

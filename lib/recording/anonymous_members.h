@@ -15,17 +15,14 @@ enum class Shape {
   kNamespaces,
   kBundles,
   kDomains,
-  kTopics,
   kSegments,
-  kCursors,
-  kEncodedCursors,
-  kClusters,
-  kHosts,
+  kNames,  // names of the kind FieldRule::kind, such as topics or cursors
 };
 
 enum class StringAction { kOmit, kCopy, kCopyNumbers, kFlag, kReplace };
 
-// How to anonymize a JSON value. `shape` applies to objects; `strings` and `kind` apply to strings.
+// How to anonymize a JSON value. `shape` applies to objects; `strings` applies to strings. `kind` is for the
+// names among those strings or keys.
 struct FieldRule {
   bool kept = false;
   Shape shape = Shape::kMembers;
@@ -37,9 +34,10 @@ inline constexpr FieldRule kDropped{};
 inline constexpr FieldRule kUnchanged{true, Shape::kMembers, StringAction::kCopy, {}};
 
 constexpr FieldRule map_of(Shape shape) { return {true, shape, StringAction::kOmit, {}}; }
-constexpr FieldRule named(NameKind kind, Shape shape = Shape::kMembers) {
-  return {true, shape, StringAction::kReplace, kind};
+constexpr FieldRule map_of(NameKind keys, Shape shape = Shape::kNames) {
+  return {true, shape, StringAction::kOmit, keys};
 }
+constexpr FieldRule named(NameKind kind) { return {true, Shape::kMembers, StringAction::kReplace, kind}; }
 
 FieldRule rule_for_field(std::string_view name);
 FieldRule rule_for_property(std::string_view name);

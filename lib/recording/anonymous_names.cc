@@ -34,23 +34,6 @@ bool is_number(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
-// Inverse of urls::form_decode() for the characters that occur in replacement names.
-std::string encode_cursor_name(std::string_view name) {
-  std::string out;
-  for (const char c : name) {
-    if (c == '/') {
-      out += "%2F";
-    } else if (c == ':') {
-      out += "%3A";
-    } else if (c == '%') {
-      out += "%25";
-    } else {
-      out += c;
-    }
-  }
-  return out;
-}
-
 }  // namespace
 
 std::string AnonymousNames::numbered(std::string_view prefix, std::string_view name) {
@@ -138,7 +121,7 @@ std::string AnonymousNames::cursor(std::string_view name) {
       const auto shadow = urls::form_decode(remote.substr(1));
       const auto renamed = replace(NameKind::kShadowTopic, shadow);
       const bool plain = shadow == remote.substr(1);
-      return std::string(kReplicatorPrefix) + "-" + (plain ? renamed : encode_cursor_name(renamed));
+      return std::string(kReplicatorPrefix) + "-" + (plain ? renamed : urls::form_encode(renamed));
     }
   }
   if (const auto front = model::generated_reader_prefix(name); !front.empty()) {
@@ -188,7 +171,7 @@ std::string AnonymousNames::replace(NameKind kind, std::string_view name) {
     case NameKind::kCursor:
       return cursor(name);
     case NameKind::kEncodedCursor:
-      return encode_cursor_name(cursor(urls::form_decode(name)));
+      return urls::form_encode(cursor(urls::form_decode(name)));
     case NameKind::kCursorSet:
       return cursors(name);
     case NameKind::kReplicatorPrefix:

@@ -26,12 +26,6 @@ namespace {
 // This placeholder is recorded instead of a malformed response body. Like the original, it fails to parse on replay.
 constexpr std::string_view kDamaged = "damaged";
 
-std::string json_text(std::string_view text) {
-  formats::JsonWriter writer;
-  writer.value(text);
-  return writer.take();
-}
-
 // Splits a JSON object into its keys and unparsed values.
 Result<std::map<std::string, std::string>> members_of(std::string_view line) {
   std::map<std::string, std::string> members;
@@ -56,11 +50,6 @@ std::string text_or_empty(std::string_view raw) {
   return text ? std::move(*text) : std::string{};
 }
 
-// Converts a parse error into a "recording was cut off" error. Used when the file's last line has no newline.
-Error truncation_error(const Error& error) {
-  return {Errc::kTruncated, error.text() + "; the recording was cut off here"};
-}
-
 // Returns the body without sensitive data. Fails for a body in an unexpected format, which could contain secrets.
 Result<std::string> sanitize(pulsar::Endpoint endpoint, const std::string& body) {
   if (endpoint == pulsar::Endpoint::kBookieMetrics || body.empty()) return body;
@@ -70,25 +59,20 @@ Result<std::string> sanitize(pulsar::Endpoint endpoint, const std::string& body)
   return version;
 }
 
-Error out_of_order_error(const std::string& path, std::int64_t number, TimeMs from, TimeMs to) {
-  return {Errc::kMalformed,
-          fmt::format("{}:{}: at_ms decreases from {} to {}; the lines of a recording must be in time order", path,
-                      number, from, to)};
-}
-
 }  // namespace
 
 void RecordingWriter::head(const std::string& cluster, const std::string& version) {
   out_ << R"({"tidemark_recording":1,"pulsar_cluster":)"
-       << json_text(anonymizer_ ? anonymizer_->cluster(cluster) : cluster) << R"(,"pulsar_version":)"
-       << json_text(anonymizer_ ? anonymous_version(version) : version) << "}\n";
+       << formats::quote_json(anonymizer_ ? anonymizer_->cluster(cluster) : cluster) << R"(,"pulsar_version":)"
+       << formats::quote_json(anonymizer_ ? anonymous_version(version) : version) << "}\n";
 }
 
 void RecordingWriter::begin_line(const model::Exchange& exchange) {
   const auto name = anonymizer_ ? anonymizer_->broker_or_bookie(exchange.name) : exchange.name;
   const auto path = anonymizer_ ? anonymizer_->path(exchange.path) : exchange.path;
   out_ << R"({"at_ms":)" << exchange.at_ms << R"(,"target":")" << name_of(exchange.target) << R"(","name":)"
-       << json_text(name) << R"(,"path":)" << json_text(path) << R"(,"status":)" << exchange.status << R"(,"body":)";
+       << formats::quote_json(name) << R"(,"path":)" << formats::quote_json(path) << R"(,"status":)" << exchange.status
+       << R"(,"body":)";
 }
 
 std::string RecordingWriter::body_of(const model::Exchange& exchange) {
@@ -99,8 +83,8 @@ std::string RecordingWriter::body_of(const model::Exchange& exchange) {
   const auto endpoint = pulsar::parse_path(exchange.path).endpoint;
   const bool is_text = endpoint == pulsar::Endpoint::kVersion || endpoint == pulsar::Endpoint::kBookieMetrics;
   auto known = sanitize(endpoint, exchange.body);
-  if (!known) return json_text(kDamaged);
-  if (!anonymizer_) return is_text || known->empty() ? json_text(*known) : *known;
+  if (!known) return formats::quote_json(kDamaged);
+  if (!anonymizer_) return is_text || known->empty() ? formats::quote_json(*known) : *known;
   return anonymizer_->body(
       {exchange.at_ms, exchange.target, exchange.name, exchange.path, exchange.status, std::move(*known)});
 }
@@ -237,8 +221,14 @@ Result<void> RecordingReader::read_file(const std::string& path,
       continue;
     }
     auto exchange = parse_line(line, path, number);
-    if (!exchange) return file.eof() ? truncation_error(exchange.error()) : exchange.error();
-    if (exchange->at_ms < newest) return out_of_order_error(path, number, newest, exchange->at_ms);
+    if (!exchange && file.eof())  // the last line has no newline
+      return Error{Errc::kTruncated, exchange.error().text() + "; the recording was cut off here"};
+    if (!exchange) return exchange.error();
+    if (exchange->at_ms < newest) {
+      return Error{Errc::kMalformed,
+                   fmt::format("{}:{}: at_ms decreases from {} to {}; the lines of a recording must be in time order",
+                               path, number, newest, exchange->at_ms)};
+    }
     newest = exchange->at_ms;
     const auto more = on_exchange(std::move(*exchange));
     if (!more) return more.error();

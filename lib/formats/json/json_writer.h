@@ -62,4 +62,11 @@ class JsonWriter {
   std::unique_ptr<Impl> impl_;
 };
 
+// Returns `text` as a JSON string, with its quotes.
+inline std::string quote_json(std::string_view text) {
+  JsonWriter writer;
+  writer.value(text);
+  return writer.take();
+}
+
 }  // namespace tidemark::formats
