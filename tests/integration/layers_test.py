@@ -35,6 +35,7 @@ HEADERS = {
     "boost/crc.hpp": {"storage"},
     "boost/container/": {"formats"},
     "boost/endian/": {"storage"},
+    "boost/flyweight.hpp": {"inventory"},
     "boost/pfr/": {"model"},
     "boost/unordered/": {"inventory"},
     "boost/url": {"base"},

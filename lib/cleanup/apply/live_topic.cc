@@ -39,7 +39,7 @@ std::shared_ptr<const model::TopicView> merged_view(const std::string& name, con
   const auto parts = model::parse_topic(name).value();
   inventory::TopicCacheEntry entry;
   entry.name = name;
-  entry.ns = parts.ns;
+  entry.ns = std::string(parts.ns);
   entry.system = model::is_system_topic(parts);
   entry.mutable_rare().parent_shadow_source = shadow_source;
   entry.ingest_info(stored, context.now - 1);  // older, so that the statistics take precedence

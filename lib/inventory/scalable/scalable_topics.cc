@@ -175,7 +175,7 @@ Result<void> ScalableTopics::ingest_stats(const model::Exchange& exchange, const
   if (entry == nullptr || !cache_.reserve(*entry, stats->subscriptions, &pulsar::BrokerStatsSubscription::name))
     return {};
   const auto json = options_.remember_consumers ? std::string_view(exchange.body) : std::string_view();
-  entry->ingest_broker_stats(std::move(*stats), entry->owner.empty() ? exchange.name : entry->owner.str(), now_,
+  entry->ingest_broker_stats(std::move(*stats), entry->owner.get().empty() ? exchange.name : entry->owner.get(), now_,
                              Duration{0}, json);
   return {};
 }

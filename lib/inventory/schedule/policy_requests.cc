@@ -134,7 +134,7 @@ void PolicyRequests::queue_backlog_age(TopicCacheEntry& entry, pulsar::Endpoint 
   entry.mutable_rare().backlog_age_read_ms = now;
   const bool from_owner = after == pulsar::Endpoint::kStats;
   add({pulsar::topic_route(pulsar::Endpoint::kStats, entry.name), model::Target::kBroker,
-       from_owner ? broker : entry.owner.str(), pulsar::stats_with_earliest_path(entry.name)},
+       from_owner ? broker : entry.owner.get(), pulsar::stats_with_earliest_path(entry.name)},
       from_owner);
 }
 

@@ -149,9 +149,9 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
                    const AssembleContext& context) {
   reset(view);
   view.name = entry.name;
-  view.ns = entry.ns.str();
+  view.ns = entry.ns.get();
   view.tenant = std::string_view(view.ns).substr(0, view.ns.find('/'));
-  view.owner = entry.owner.str();
+  view.owner = entry.owner.get();
   view.system = entry.system;
   view.listed = entry.listed_ms != 0;
   view.loaded = loaded_state(entry, responses, context);

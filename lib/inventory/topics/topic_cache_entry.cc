@@ -190,7 +190,7 @@ void TopicCacheEntry::confirm_broker_stats(const std::string& broker, TimeMs at)
   missing_since_ms = std::nullopt;
   broker_stats.at_ms = at;
   if (owner == broker) return;
-  if (!owner.empty()) mutable_rare().previous_owner = std::move(owner);
+  if (!owner.get().empty()) mutable_rare().previous_owner = owner;
   owner = broker;
   changed = true;
 }

@@ -2,6 +2,7 @@
 // The latest responses for one topic, and the changes detected between them. Counters are compared only between
 // responses from the same endpoint, because broker stats lag by up to one stats period. A timestamp of 0 means "never".
 
+#include <boost/flyweight.hpp>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -11,7 +12,6 @@
 #include <vector>
 
 #include "base/time.h"
-#include "model/compact/interned_name.h"
 #include "model/compact/optional_int64.h"
 #include "model/compact/packed.h"
 #include "model/snapshot.h"
@@ -22,6 +22,10 @@
 #include "pulsar/topic_stats.h"
 
 namespace tidemark::inventory {
+
+// An 8-byte handle to a string that many topics repeat, such as a namespace or broker name. Equal strings are stored
+// once per process. Reading takes no lock.
+using InternedName = boost::flyweight<std::string>;
 
 // A packed response and the start of the poll that read it.
 template <class T, class Bytes = model::SharedBytes>
@@ -71,7 +75,7 @@ struct RestoredTopic {
 // The part of a cache entry that a healthy topic needs only after it is unloaded, reloaded, moved or trimmed.
 struct RareTopicState {
   Schedule info_schedule;
-  model::InternedName previous_owner;
+  InternedName previous_owner;
   // Ledgers that disappeared with the latest internalStats response.
   model::Packed<std::vector<model::Ledger>> deleted_ledgers;
   // Ledgers that disappeared from internal-info, to be reported with the next internalStats.
@@ -94,7 +98,7 @@ struct RareTopicState {
 // members that every poll reads come first.
 struct TopicCacheEntry {
   std::string name;
-  model::InternedName ns;
+  InternedName ns;
   std::uint32_t tracked_objects = 0;  // cache capacity reserved for the topic and its subscriptions
   bool system = false;
   // Whether the topic has more subscriptions than the cache has room for.
@@ -120,8 +124,8 @@ struct TopicCacheEntry {
   std::int64_t storage_bytes = 0;         // never negative
   model::OptionalInt64 backlog_since_ms;  // the earliest time in `backlog_floors`
 
-  TimeMs listed_ms = 0;       // last poll in which a topic list contained the topic
-  model::InternedName owner;  // the broker that last reported the topic as loaded
+  TimeMs listed_ms = 0;  // last poll in which a topic list contained the topic
+  InternedName owner;    // the broker that last reported the topic as loaded
   Schedule schedule;
   TimeMs inspection_sent_ms = 0;  // when the latest pair of internalStats and stats requests began
   // First of the consecutive polls in which no broker had the topic loaded.
@@ -152,7 +156,7 @@ struct TopicCacheEntry {
   // from `broker`, and its new owner has reported it since the time `before`. A broker can keep reporting a topic for
   // one stats period after the move.
   bool may_be_stale_owner(const std::string& broker, TimeMs before) const {
-    return !rare().previous_owner.empty() && broker == rare().previous_owner && broker_stats.at_ms >= before;
+    return !rare().previous_owner.get().empty() && broker == rare().previous_owner && broker_stats.at_ms >= before;
   }
 
   bool is_candidate() const { return schedule.reason != InspectionReason::kNone; }

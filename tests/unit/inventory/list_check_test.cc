@@ -39,7 +39,7 @@ std::array<std::vector<std::string>, 5> faults(const std::vector<Topic>& topics,
   for (const auto& topic : topics) {
     auto& entry = entries[compared.size()];
     entry.name = full(topic.local);
-    entry.ns = model::parse_topic(entry.name)->ns;
+    entry.ns = std::string(model::namespace_of(entry.name));
     entry.listed_ms = topic.listed ? kStart : 0;
     entry.broker_stats.at_ms = topic.loaded ? kStart : 0;
     entry.mutable_rare().not_found_since_ms = topic.unknown ? kStart - kHour : 0;

@@ -6,7 +6,6 @@
 #include <set>
 #include <string>
 
-#include "model/compact/interned_name.h"
 #include "model/position.h"
 #include "support/catch.h"
 
@@ -87,15 +86,6 @@ TEST_CASE("similar strings share a base, and a different string replaces it") {
   CHECK(original.view() == first);
   CHECK(similar.view() == first + "1");
   CHECK(different.view() == other);
-}
-
-TEST_CASE("equal interned names share one string that outlives the first handle") {
-  InternedName first("acme/shop");
-  const InternedName second("acme/shop");
-  CHECK(&first.str() == &second.str());
-  first = "acme/other";
-  CHECK(first.str() == "acme/other");
-  CHECK(second.str() == "acme/shop");
 }
 
 }  // namespace packed_test
