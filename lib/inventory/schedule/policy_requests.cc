@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "inventory/topics/known_ledgers.h"
 #include "inventory/topics/name_lookup.h"
 #include "model/names.h"
 #include "model/policies.h"

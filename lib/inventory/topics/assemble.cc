@@ -5,8 +5,6 @@
 #include <vector>
 
 #include "inventory/clock_offset.h"
-#include "inventory/topics/cursor_merge.h"
-#include "inventory/topics/known_ledgers.h"
 
 namespace tidemark::inventory {
 namespace {

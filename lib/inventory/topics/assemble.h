@@ -36,4 +36,10 @@ void assemble_into(model::TopicView& view, const TopicCacheEntry& entry, const T
 void assemble_traffic_into(model::TopicView& view, const TopicCacheEntry& entry,
                            const pulsar::BrokerStatsTopic& broker_stats);
 
+// Merges the cursors from all cached responses of a topic, sorted by name. A cursor exists if it appears in the newest
+// response that could list it. Broker stats that lack a cursor are treated as one stats period old.
+// Replaces `view.cursors`; `view.loaded` must be set.
+void merge_cursors(const TopicCacheEntry& topic, const TopicResponses& responses, const AssembleContext& context,
+                   model::TopicView& view);
+
 }  // namespace tidemark::inventory

@@ -1,5 +1,3 @@
-#include "inventory/topics/cursor_merge.h"
-
 #include <algorithm>
 #include <cassert>
 #include <forward_list>
@@ -8,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "inventory/topics/assemble.h"
 #include "inventory/topics/name_lookup.h"
 #include "model/consumer_identity.h"
 
@@ -53,11 +52,6 @@ class CursorMerger {
     if (responses_.stats != nullptr) from_stats(*responses_.stats);
     if (responses_.internal != nullptr) from_internal(*responses_.internal);
     if (responses_.info != nullptr) from_info(*responses_.info);
-    // Apply removals after all additions, so that an older response cannot bring back a deleted cursor.
-    if (responses_.broker_stats != nullptr) absent_from_broker_stats(*responses_.broker_stats);
-    if (responses_.stats != nullptr) absent_from_stats(*responses_.stats);
-    if (responses_.internal != nullptr) absent_from_internal(*responses_.internal);
-    if (responses_.info != nullptr) absent_from_info(*responses_.info);
     for (const auto& [name, encoded] : topic_.new_consumers.unpack()) {
       if (const auto found = entries_.find(name); found != entries_.end())
         found->second.view.consumer_identity =
@@ -65,16 +59,16 @@ class CursorMerger {
     }
     views.clear();
     views.reserve(entries_.size());
+    // Apply removals after all additions, so that an older response cannot bring back a deleted cursor.
     for (auto& [name, entry] : entries_) {
-      if (entry.listed_ms > entry.missing_ms) views.push_back(std::move(entry.view));
+      if (entry.listed_ms > missing_ms(name, entry.view.kind)) views.push_back(std::move(entry.view));
     }
   }
 
  private:
   struct Entry {
     CursorView view;
-    TimeMs listed_ms = 0;    // time of the newest response that lists the cursor
-    TimeMs missing_ms = -1;  // time of the newest response that should list the cursor but does not
+    TimeMs listed_ms = 0;  // time of the newest response that lists the cursor
     bool durability_known = false;
   };
 
@@ -93,12 +87,22 @@ class CursorMerger {
     return entry;
   }
 
-  // Records that a response read at `at` lacks the cursors for which `is_absent` returns true.
-  template <class Predicate>
-  void mark_missing(TimeMs at, Predicate is_absent) {
-    for (auto& [name, entry] : entries_) {
-      if (is_absent(name, entry)) entry.missing_ms = std::max(entry.missing_ms, at);
-    }
+  // Returns the time of the newest response that should list the cursor but does not, or -1.
+  TimeMs missing_ms(std::string_view name, CursorKind kind) const {
+    TimeMs newest = -1;
+    const auto expect_in = [&](const auto& list, TimeMs at) {
+      if (find_named(list, name) == nullptr) newest = std::max(newest, at);
+    };
+    // Broker stats omit internal cursors, and can be one stats period old.
+    if (responses_.broker_stats != nullptr && kind == CursorKind::kSubscription)
+      expect_in(responses_.broker_stats->subscriptions, topic_.broker_stats.at_ms - context_.stats_period.count());
+    const bool in_stats =
+        kind == CursorKind::kSubscription || kind == CursorKind::kReader || kind == CursorKind::kCompaction;
+    if (responses_.stats != nullptr && in_stats) expect_in(responses_.stats->subscriptions, topic_.stats.at_ms);
+    if (responses_.internal != nullptr) expect_in(responses_.internal->cursors, topic_.internal.at_ms);
+    if (responses_.info != nullptr && (kind != CursorKind::kReader || loaded_ == Loaded::kNo))
+      expect_in(responses_.info->cursors, topic_.info.at_ms);
+    return newest;
   }
 
   void from_broker_stats(const pulsar::BrokerStatsTopic& broker_stats) {
@@ -161,33 +165,6 @@ class CursorMerger {
       view.properties = subscription.properties;
     }
     from_replicators(stats.replicators, at, at);
-  }
-
-  // Broker stats omit internal cursors, and can be one stats period old.
-  void absent_from_broker_stats(const pulsar::BrokerStatsTopic& broker_stats) {
-    mark_missing(topic_.broker_stats.at_ms - context_.stats_period.count(), [&](const auto& name, const auto& entry) {
-      return entry.view.kind == CursorKind::kSubscription && find_named(broker_stats.subscriptions, name) == nullptr;
-    });
-  }
-
-  void absent_from_stats(const pulsar::TopicStats& stats) {
-    mark_missing(topic_.stats.at_ms, [&](const auto& name, const auto& entry) {
-      const bool shown = entry.view.kind == CursorKind::kSubscription || entry.view.kind == CursorKind::kReader ||
-                         entry.view.kind == CursorKind::kCompaction;
-      return shown && find_named(stats.subscriptions, name) == nullptr;
-    });
-  }
-
-  void absent_from_internal(const pulsar::InternalStats& internal) {
-    mark_missing(topic_.internal.at_ms,
-                 [&](const auto& name, const auto&) { return find_named(internal.cursors, name) == nullptr; });
-  }
-
-  void absent_from_info(const pulsar::InternalInfo& info) {
-    mark_missing(topic_.info.at_ms, [&](const auto& name, const auto& entry) {
-      const bool unloaded_reader = entry.view.kind == CursorKind::kReader && loaded_ == Loaded::kNo;
-      return (entry.view.kind != CursorKind::kReader || unloaded_reader) && find_named(info.cursors, name) == nullptr;
-    });
   }
 
   void copy_consumer_stats(const pulsar::StatsSubscription& subscription, CursorView& view) const {

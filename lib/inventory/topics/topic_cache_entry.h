@@ -223,4 +223,7 @@ class TopicResponses {
   RestoredTopic restored_;
 };
 
+// Determines a topic's ledgers from its newest cached responses, including the size of the last ledger if known.
+model::Ledgers known_ledgers(const TopicCacheEntry& entry, const TopicResponses& responses, model::Loaded loaded);
+
 }  // namespace tidemark::inventory

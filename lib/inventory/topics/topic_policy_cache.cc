@@ -18,18 +18,13 @@ void fill_unset_policies(model::TopicPolicies& own, const model::TopicPolicies& 
 
 }  // namespace
 
-TopicPolicyCache::Policies& TopicPolicyCache::policies_for(pulsar::PolicyQuery query) {
-  if (query == pulsar::PolicyQuery::kGlobal) return global_;
-  return query == pulsar::PolicyQuery::kApplied ? applied_ : local_;
-}
-
 Result<void> TopicPolicyCache::ingest(const model::Exchange& exchange, const pulsar::Route& route) {
   const auto name = model::parse_topic(route.topic);
   // Brokers reject policy requests for a partition. That says nothing about the partitioned topic.
   if (!name || (name->partition && exchange.status != 200)) return {};
   const std::string topic(name->parent);
   const auto query = pulsar::policy_query_of(exchange.path);
-  auto& stored = policies_for(query)[topic];
+  auto& stored = by_query_[query][topic];
   auto updated = stored;
   auto decoded = pulsar::decode_topic_policy(route.endpoint, exchange.status == 200 ? exchange.body : "", updated);
   const bool valid = decoded && (exchange.status == 200 || means_no_topic_policy(exchange.status));
@@ -45,21 +40,21 @@ Result<void> TopicPolicyCache::ingest(const model::Exchange& exchange, const pul
 }
 
 void TopicPolicyCache::erase(const std::string& topic) {
-  for (auto* policies : {&local_, &applied_, &global_}) policies->erase(topic);
+  for (auto& [query, policies] : by_query_) policies.erase(topic);
   retention_read_.erase(topic);
 }
 
 std::set<std::string> TopicPolicyCache::topics() const {
   std::set<std::string> names;
-  for (const auto* policies : {&local_, &applied_, &global_}) {
-    for (const auto& [topic, own] : *policies) names.insert(topic);
+  for (const auto& [query, policies] : by_query_) {
+    for (const auto& [topic, own] : policies) names.insert(topic);
   }
   for (const auto& [topic, read] : retention_read_) names.insert(topic);
   return names;
 }
 
 TopicPolicyCache::Policies TopicPolicyCache::resolve(const Topology& topology) {
-  for (auto& [topic, own] : applied_) {
+  for (auto& [topic, own] : by_query_[pulsar::PolicyQuery::kApplied]) {
     const auto name = model::parse_topic(topic);
     const auto ns = topology.namespaces().find(std::string(name ? name->ns : ""));
     if (ns == topology.namespaces().end()) continue;
@@ -71,9 +66,9 @@ TopicPolicyCache::Policies TopicPolicyCache::resolve(const Topology& topology) {
       own.write_quorum.reset();
   }
   Policies merged;
-  for (auto* policies : {&local_, &applied_, &global_}) {
-    std::erase_if(*policies, [](const auto& item) { return item.second == model::TopicPolicies{}; });
-    for (const auto& [topic, own] : *policies) fill_unset_policies(merged[topic], own);
+  for (auto& [query, policies] : by_query_) {
+    std::erase_if(policies, [](const auto& item) { return item.second == model::TopicPolicies{}; });
+    for (const auto& [topic, own] : policies) fill_unset_policies(merged[topic], own);
   }
   for (const auto& [topic, read] : retention_read_) {
     if (!read) merged[topic].retention_unknown = true;
@@ -82,9 +77,9 @@ TopicPolicyCache::Policies TopicPolicyCache::resolve(const Topology& topology) {
 }
 
 std::optional<std::int64_t> TopicPolicyCache::ttl_seconds(std::string_view topic) const {
-  for (const auto* policies : {&local_, &applied_, &global_}) {
-    const auto found = policies->find(topic);
-    if (found != policies->end() && found->second.ttl_seconds) return found->second.ttl_seconds;
+  for (const auto& [query, policies] : by_query_) {
+    const auto found = policies.find(topic);
+    if (found != policies.end() && found->second.ttl_seconds) return found->second.ttl_seconds;
   }
   return std::nullopt;
 }

@@ -43,11 +43,7 @@ class TopicPolicyCache {
   TimeMs disabled_ms() const { return disabled_ms_; }
 
  private:
-  Policies& policies_for(pulsar::PolicyQuery query);
-
-  Policies local_;
-  Policies applied_;
-  Policies global_;
+  std::map<pulsar::PolicyQuery, Policies> by_query_;  // if several set a policy, the first in this order applies
   std::map<std::string, bool> retention_read_;
   std::map<std::string, pulsar::Route> failed_;
   TimeMs disabled_ms_ = 0;

@@ -1,5 +1,4 @@
-#include "inventory/topics/known_ledgers.h"
-
+#include "inventory/topics/topic_cache_entry.h"
 #include "support/catch.h"
 
 namespace known_ledgers_test {
