@@ -84,12 +84,13 @@ asio::awaitable<ClusterIdentity> fetch_identity(ClusterMonitor* monitor) {
   ClusterIdentity identity;
   inventory.begin_poll(0);
   for (const auto& request : inventory.scheduler().topology_requests()) {
-    auto response = co_await monitor->fetcher().get(request);
+    std::string body;
+    auto sink = collect::append_to(body);
+    const auto response = co_await monitor->fetcher().stream(request, std::move(sink));
     if (!response && identity.problem.empty()) identity.problem = response.error().text();
     if (!response) continue;
     identity.reached = true;
-    model::Exchange exchange{
-        0, request.target, request.name, request.path, response->head.status, std::move(response->body)};
+    model::Exchange exchange{0, request.target, request.name, request.path, response->status, std::move(body)};
     (void)inventory.ingest(exchange);
   }
   identity.name = inventory.state().topology.cluster();

@@ -1,6 +1,8 @@
 #include "collect/adaptive_rate_limiter.h"
 
 #include <algorithm>
+#include <cstddef>
+#include <vector>
 
 namespace tidemark::collect {
 namespace {
@@ -20,6 +22,11 @@ constexpr int kMaxRejections = 30;
 constexpr double kThrottleRecovery = 0.998;
 
 bool is_overload(int status) { return status == 0 || status == 429 || status == 412 || status >= 500; }
+
+// The median of this many responses ignores a garbage collection pause or a few large topics.
+constexpr std::size_t kMedianWindow = 9;
+constexpr double kToleranceMs = 20;
+constexpr double kMaxLatencySpacingMs = 10000;
 
 }  // namespace
 
@@ -53,6 +60,21 @@ void AdaptiveRateLimiter::on_response(int status, Duration took) {
   }
   usual_ms_ = usual_ms_ == 0 ? ms : 0.9 * usual_ms_ + 0.1 * ms;
   slowdown_ = std::max(1.0, slowdown_ * kRecovery);
+}
+
+void LatencyBackoff::add(Duration latency) {
+  recent_.push_back(latency);
+  if (recent_.size() < kMedianWindow) return;
+  std::vector<Duration> sorted(recent_.begin(), recent_.end());
+  recent_.pop_front();
+  std::ranges::sort(sorted);
+  median_ms_ = static_cast<double>(sorted[kMedianWindow / 2].count());
+  baseline_ms_ = std::min(baseline_ms_.value_or(median_ms_), median_ms_);
+}
+
+double LatencyBackoff::spacing_ms() const {
+  const auto excess_ms = median_ms_ - (2 * baseline_ms_.value_or(0) + kToleranceMs);
+  return std::clamp(2 * excess_ms, 0.0, kMaxLatencySpacingMs);
 }
 
 }  // namespace tidemark::collect

@@ -131,15 +131,6 @@ asio::awaitable<Result<http::GetOptions>> Fetcher::options_for(inventory::Reques
   co_return options;
 }
 
-asio::awaitable<Result<http::Response>> Fetcher::get(inventory::Request request) {
-  http::Response response;
-  auto sink = append_to(response.body);
-  auto head = co_await stream(request, std::move(sink));
-  if (!head) co_return head.error();
-  response.head = std::move(*head);
-  co_return response;
-}
-
 asio::awaitable<Result<http::Head>> Fetcher::stream(inventory::Request request, http::BodySink sink,
                                                     http::Method method) {
   auto options = co_await options_for(request);

@@ -9,7 +9,6 @@
 #include "base/result.h"
 #include "base/url.h"
 #include "collect/broker_directory.h"
-#include "collect/unreachable_brokers.h"
 #include "http/client/client.h"
 #include "http/client/credentials.h"
 #include "inventory/schedule/request.h"
@@ -56,9 +55,8 @@ class Fetcher {
   // Cancels a request for an OAuth2 token. Close the client to cancel all other requests.
   void stop() { credentials_.close(); }
 
-  // Any HTTP status is a success. Fails on transport errors, unreadable credentials and rejected redirects.
-  boost::asio::awaitable<Result<http::Response>> get(inventory::Request request);
-  // Like get(), but passes the body of a 2xx response to `sink` as it arrives.
+  // Sends the request, and passes the body of a 2xx response to `sink` as it arrives. Any HTTP status is a success.
+  // Fails on transport errors, unreadable credentials and rejected redirects.
   boost::asio::awaitable<Result<http::Head>> stream(inventory::Request request, http::BodySink sink,
                                                     http::Method method = http::Method::kGet);
 
