@@ -8,11 +8,12 @@
 
 namespace tidemark {
 
-// Parses all of `text` as a decimal number. Returns nullopt if it is empty, has extra characters or does not fit in T.
-template <class T>
-std::optional<T> parse_number(std::string_view text) {
+// Parses all of `text` as a number, which is decimal unless a `base` is given. Returns nullopt if it is empty, has
+// extra characters or does not fit in T.
+template <class T, class... Base>
+std::optional<T> parse_number(std::string_view text, Base... base) {
   T value{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value, base...);
   if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
   return value;
 }

@@ -12,7 +12,6 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "formats/json/member_splitter.h"
-#include "pulsar/replicator.h"
 
 namespace tidemark::pulsar {
 
@@ -36,6 +35,14 @@ struct BrokerStatsSubscription {
   double rate_out = 0;
 
   bool operator==(const BrokerStatsSubscription&) const = default;
+};
+
+struct Replicator {
+  std::string cluster;  // name of the remote cluster
+  bool connected = false;
+  std::int64_t backlog_entries = 0;
+
+  bool operator==(const Replicator&) const = default;
 };
 
 struct BrokerStatsTopic {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <optional>
 #include <string>
 
 #include "base/text.h"
@@ -190,6 +191,15 @@ std::uint16_t parse_optional_port(std::string_view text) {
   return port;
 }
 
+struct SchemaEntry {
+  std::optional<std::int64_t> ledger;
+};
+
+struct Schema {
+  SchemaEntry info;
+  std::vector<SchemaEntry> index;
+};
+
 }  // namespace
 
 std::string decode_version(std::string_view body) {
@@ -319,6 +329,20 @@ Result<WebPorts> decode_web_ports(std::string_view body) {
   PortSettings settings;
   if (auto result = read_shape("runtime configuration", body, shape, settings); !result) return result.error();
   return WebPorts{parse_optional_port(settings.plain), parse_optional_port(settings.tls)};
+}
+
+Result<std::vector<std::int64_t>> decode_schema_metadata(std::string_view body) {
+  if (body.empty()) return std::vector<std::int64_t>{};
+  static const auto entry = Shape<SchemaEntry>().value<&SchemaEntry::ledger>("ledgerId");
+  static const auto shape = Shape<Schema>().object<&Schema::info>("info", entry).list<&Schema::index>("index", entry);
+  Schema schema;
+  if (auto done = read_shape("schema metadata", body, shape, schema); done.has_error()) return done.error();
+  std::vector<std::int64_t> ledgers;
+  schema.index.push_back(schema.info);
+  for (const auto& version : schema.index) {
+    if (version.ledger) ledgers.push_back(*version.ledger);
+  }
+  return ledgers;
 }
 
 }  // namespace tidemark::pulsar

@@ -77,4 +77,8 @@ struct WebPorts {
 // Reads webServicePort and webServicePortTls from a brokers/configuration/runtime response. Fails on invalid JSON.
 Result<WebPorts> decode_web_ports(std::string_view body);
 
+// Decodes GET /schemas/{topic}/metadata (Pulsar 4.0+). The request does not load the topic.
+// Returns the IDs of the ledgers that store the topic's schema versions. An empty body means that there is no schema.
+Result<std::vector<std::int64_t>> decode_schema_metadata(std::string_view body);
+
 }  // namespace tidemark::pulsar

@@ -9,7 +9,7 @@
 #include "model/ledgers.h"
 #include "model/names.h"
 #include "model/position.h"
-#include "pulsar/replicator.h"
+#include "pulsar/broker_stats.h"
 
 namespace tidemark::pulsar {
 

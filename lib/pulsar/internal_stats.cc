@@ -1,5 +1,8 @@
 #include "pulsar/internal_stats.h"
 
+#include <algorithm>
+#include <charconv>
+
 #include "base/units.h"
 #include "pulsar/fields.h"
 
@@ -19,7 +22,7 @@ const Shape<InternalCursor>& internal_cursor_shape() {
   static const auto shape = Shape<C>()
                                 .set<set_position<&C::mark_delete, C>>("markDeletePosition")
                                 .set<set_position<&C::read_position, C>>("readPosition")
-                                .set_in_place<set_acked>("individuallyDeletedMessages")
+                                .set<set_acked>("individuallyDeletedMessages", /*in_place=*/true)
                                 .value<&C::acked_ranges>("totalNonContiguousDeletedMessagesRange")
                                 .value<&C::cursor_ledger>("cursorLedger")
                                 .value<&C::cursor_ledger_last_entry>("cursorLedgerLastEntry")
@@ -27,6 +30,26 @@ const Shape<InternalCursor>& internal_cursor_shape() {
                                 .flat("properties", properties)
                                 .set<set_iso<&C::ledger_switched_ms, C>>("lastLedgerSwitchTimestamp");
   return shape;
+}
+
+// Range separators: two dots, or U+2025 or U+2026 in UTF-8 from older Guava versions.
+constexpr std::string_view kDots[] = {"..", "\xE2\x80\xA5", "\xE2\x80\xA6"};
+
+// Each function reads from the front of `text` and removes what it has read.
+bool consume(std::string_view& text, std::string_view prefix) {
+  if (!text.starts_with(prefix)) return false;
+  text.remove_prefix(prefix.size());
+  return true;
+}
+
+bool consume_id(std::string_view& text, std::int64_t& id) {
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), id);
+  text.remove_prefix(static_cast<std::size_t>(parsed.ptr - text.data()));
+  return parsed.ec == std::errc{};
+}
+
+bool consume_position(std::string_view& text, model::Position& position) {
+  return consume_id(text, position.ledger_id) && consume(text, ":") && consume_id(text, position.entry_id);
 }
 
 }  // namespace
@@ -66,6 +89,25 @@ std::vector<std::string> shadow_topics(const InternalStats& stats, const std::st
     if (cursor.name.starts_with(prefix)) topics.push_back(cursor.name.substr(prefix.size()));
   }
   return topics;
+}
+
+std::vector<model::AckRange> parse_ack_ranges(std::string_view text, std::size_t limit) {
+  std::vector<model::AckRange> ranges;
+  const auto consume_dots = [&](std::string_view dots) { return consume(text, dots); };
+  while (ranges.size() < limit) {
+    const auto start = text.find_first_of("([");
+    if (start == std::string_view::npos) break;
+    const bool closed_below = text[start] == '[';
+    text.remove_prefix(start + 1);
+    model::AckRange range;
+    if (!consume_position(text, range.after) || std::ranges::none_of(kDots, consume_dots)) continue;
+    if (!consume_position(text, range.through) || !(text.starts_with(']') || text.starts_with(')'))) continue;
+    range = {model::with_bounded_entry(range.after), model::with_bounded_entry(range.through)};
+    if (closed_below) --range.after.entry_id;
+    if (text.starts_with(')')) --range.through.entry_id;
+    ranges.push_back(range);
+  }
+  return ranges;
 }
 
 }  // namespace tidemark::pulsar

@@ -58,7 +58,8 @@ Result<InternalStats> decode_internal_stats(std::string_view body);
 inline constexpr int kIncompleteStatsRetries = 3;
 inline constexpr Duration kIncompleteStatsRetryDelay{200};
 
-// Parses at most `limit` ranges from an individuallyDeletedMessages string. Malformed ranges are skipped.
+// Parses at most `limit` ranges from an individuallyDeletedMessages string, for example
+// "[(100:19..100:60],(101:-1..101:4]]". Each bound can be open or closed. Malformed ranges are skipped.
 std::vector<model::AckRange> parse_ack_ranges(std::string_view text, std::size_t limit);
 
 // Returns the shadow topics of a source topic, which has one cursor "<replicator_prefix>-<shadow topic>" for each.

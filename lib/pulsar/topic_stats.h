@@ -13,7 +13,7 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "model/snapshot.h"
-#include "pulsar/replicator.h"
+#include "pulsar/broker_stats.h"
 
 namespace tidemark::pulsar {
 

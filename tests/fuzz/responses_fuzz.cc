@@ -8,7 +8,6 @@
 #include "pulsar/function_config.h"
 #include "pulsar/internal_info.h"
 #include "pulsar/internal_stats.h"
-#include "pulsar/schema_metadata.h"
 #include "pulsar/topic_stats.h"
 
 namespace {

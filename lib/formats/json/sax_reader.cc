@@ -5,16 +5,13 @@
 namespace tidemark::formats {
 namespace {
 
-class StringHandler final : public SaxHandler {
- public:
+struct StringHandler final : SaxHandler {
   bool text(std::string_view value) override {
-    out_ = value;
+    decoded = value;
     return true;
   }
-  std::string take() { return std::move(out_); }
 
- private:
-  std::string out_;
+  std::string decoded;
 };
 
 }  // namespace
@@ -25,12 +22,10 @@ Result<void> read_json(std::string_view source, std::string_view json, SaxHandle
 
 Result<std::string> unescape_json(std::string_view raw) {
   if (raw.find('\\') == std::string_view::npos) return std::string(raw);
-  std::string quoted;
-  quoted.reserve(raw.size() + 2);
-  quoted.append(1, '"').append(raw).append(1, '"');
+  const auto quoted = std::string("\"").append(raw).append("\"");
   StringHandler handler;
   if (auto done = read_json("string", quoted, handler); done.has_error()) return done.error();
-  return handler.take();
+  return std::move(handler.decoded);
 }
 
 }  // namespace tidemark::formats

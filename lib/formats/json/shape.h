@@ -156,17 +156,13 @@ class Shape : public ShapeTable {
     return set<[](T& self, const Scalar& scalar) { shape_detail::assign(self.*Member, scalar); }>(key);
   }
 
-  // Passes a scalar member to Setter(T&, const Scalar&).
+  // Passes a scalar member to Setter(T&, const Scalar&). `in_place` avoids copying a string, for values that can be
+  // megabytes long.
   template <auto Setter>
-  Shape& set(std::string_view key) {
-    add({.key = key, .scalar = [](void* self, const Scalar& scalar) { Setter(of(self), scalar); }});
-    return *this;
-  }
-
-  // Like set(), but avoids copying the string. Use it for values that can be megabytes long.
-  template <auto Setter>
-  Shape& set_in_place(std::string_view key) {
-    add({.key = key, .scalar = [](void* self, const Scalar& scalar) { Setter(of(self), scalar); }, .in_place = true});
+  Shape& set(std::string_view key, bool in_place = false) {
+    add({.key = key,
+         .scalar = [](void* self, const Scalar& scalar) { Setter(of(self), scalar); },
+         .in_place = in_place});
     return *this;
   }
 

@@ -4,10 +4,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <iterator>
 #include <optional>
 
+#include "base/text.h"
 #include "formats/text/utf8.h"
 
 namespace tidemark::formats {
@@ -56,19 +56,11 @@ void append_escaped(std::string& out, char32_t value) {
   }
 }
 
-// Parses the first `digits` characters of `text` as a hexadecimal number.
-std::optional<std::uint32_t> hex_of(std::string_view text, std::size_t digits) {
-  if (text.size() < digits) return std::nullopt;
-  std::uint32_t value = 0;
-  const auto [end, bad] = std::from_chars(text.data(), text.data() + digits, value, 16);
-  return bad == std::errc{} && end == text.data() + digits ? std::optional(value) : std::nullopt;
-}
-
 // Decodes the escape sequence after a backslash and removes it from `escape`. Unknown sequences are kept literally.
 void append_unescaped(std::string& out, std::string_view& escape) {
   const auto letter = escape.empty() ? '\0' : escape[0];
   const auto digits = letter == 'x' ? 2U : letter == 'u' ? 4U : letter == 'U' ? 8U : 0U;
-  const auto number = digits > 0 ? hex_of(escape.substr(1), digits) : std::nullopt;
+  const auto number = escape.size() > digits ? parse_number<std::uint32_t>(escape.substr(1, digits), 16) : std::nullopt;
   const std::string_view letters = "\\nrt";
   const auto plain = escape.empty() ? std::string_view::npos : letters.find(letter);
   if (number && letter == 'x') {

@@ -6,8 +6,8 @@
 
 #include "bookie/ledger_list.h"
 #include "model/names.h"
+#include "pulsar/cluster_responses.h"
 #include "pulsar/paths.h"
-#include "pulsar/schema_metadata.h"
 
 namespace tidemark::inventory {
 namespace {

@@ -63,9 +63,9 @@ const Shape<Root>& root_shape() {
         .texts<&Root::texts>("texts")
         .for_each<&Root::counted>("counted", adding)
         .flat("inner", adding)
-        .set_in_place<[](Root& self, const Scalar& value) {
+        .set<[](Root& self, const Scalar& value) {
           self.in_place.emplace_back(value.as_text().value_or("not a text"));
-        }>("inPlace");
+        }>("inPlace", /*in_place=*/true);
     return made;
   }();
   return shape;
