@@ -1,5 +1,7 @@
 #include "recording/anonymous_names.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <optional>
@@ -125,7 +127,9 @@ std::string AnonymousNames::cursor(std::string_view name) {
     }
   }
   if (const auto front = model::generated_reader_prefix(name); !front.empty()) {
-    return std::string(front) + reader_digits(name.substr(front.size()));
+    // The number is zero-padded, because Tidemark recognizes reader names by their digit count.
+    const auto number = readers_.try_emplace(std::string(name.substr(front.size())), readers_.size() + 1).first->second;
+    return fmt::format("{}{:0{}}", front, number, model::kReaderDigits);
   }
   if (model::parse_topic(name)) return topic(name);
   return segments("sub", "sub", name);
@@ -143,17 +147,6 @@ std::string AnonymousNames::cursors(std::string_view set) {
   std::string out;
   for (const auto& name : model::parse_java_set(set)) out += (out.empty() ? "" : ", ") + cursor(name);
   return "[" + out + "]";
-}
-
-// Replaces the random digits of a reader name with a sequence number. The number is zero-padded, because Tidemark
-// recognizes reader names by their digit count.
-std::string AnonymousNames::reader_digits(std::string_view digits) {
-  const auto [at, is_new] = readers_.try_emplace(std::string(digits));
-  if (is_new) {
-    const auto number = std::to_string(readers_.size());
-    at->second = std::string(model::kReaderDigits - std::min(number.size(), model::kReaderDigits), '0') + number;
-  }
-  return at->second;
 }
 
 std::string AnonymousNames::replace(NameKind kind, std::string_view name) {

@@ -42,11 +42,10 @@ class AnonymousNames {
   std::string cursor(std::string_view name);
   std::string producer(std::string_view name);
   std::string cursors(std::string_view set);
-  std::string reader_digits(std::string_view digits);
 
   std::string replicator_prefix_ = "pulsar.repl";
-  // Maps the random digits of each reader name to their anonymized replacement.
-  std::map<std::string, std::string> readers_;
+  // Maps the random digits of each reader name to the sequence number that replaces them.
+  std::map<std::string, std::size_t> readers_;
   std::map<std::string, std::string, std::less<>> known_;
   // Last number used in a replacement name, by prefix. For example, "topic" maps to 3 once "topic-3" is assigned.
   std::map<std::string, std::int64_t, std::less<>> counts_;
