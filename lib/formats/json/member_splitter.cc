@@ -174,7 +174,6 @@ std::size_t MemberSplitter::begin_value(std::string_view chunk, std::size_t i) {
   if (c == '}' || c == ']' || c == ',' || c == ':') return syntax_error(i, "expected a value");
   if (fast_path_ && level_ == depth_) {
     if (const auto consumed = fast_path_(path_, chunk.substr(i, max_item_bytes_))) {
-      ++items_;
       state_ = State::kAfter;
       return i + consumed;
     }
@@ -252,7 +251,6 @@ void MemberSplitter::end_value(std::string_view chunk, std::size_t end) {
     append_within(carry_, item, max_item_bytes_);
     item = carry_;
   }
-  ++items_;
   if (auto result = sink_(path_, item); result.has_error()) failed_ = result.error();
 }
 

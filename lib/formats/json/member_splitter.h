@@ -57,7 +57,6 @@ class MemberSplitter {
 
   // Returns the number of JSON members skipped because they were too large or malformed.
   std::int64_t skipped_items() const { return skipped_; }
-  std::int64_t items() const { return items_; }
   // Returns the bytes allocated to buffer a JSON member that spans input chunks. Never exceeds `max_item_bytes`.
   std::size_t carry_capacity() const { return carry_.capacity(); }
 
@@ -103,7 +102,6 @@ class MemberSplitter {
   std::string resync_reason_;
   int level_ = 0;                  // Number of open objects around the current value.
   std::vector<std::string> path_;  // The JSON keys that lead to the current value, outermost first.
-  std::int64_t items_ = 0;
   std::int64_t skipped_ = 0;
   std::int64_t offset_ = 0;  // Offset of the current chunk in the whole input.
   char last_byte_ = 0;       // Last byte of the previous chunk.

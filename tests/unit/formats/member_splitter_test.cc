@@ -124,7 +124,6 @@ TEST_CASE("a 100 MB item is skipped with bounded memory") {
   CHECK(splitter.finish().has_value());
   CHECK(names == Items{"before", "after"});
   CHECK(splitter.skipped_items() == 1);
-  CHECK(splitter.items() == 2);
   CHECK(splitter.carry_capacity() <= kCap);
 }
 
@@ -132,12 +131,16 @@ TEST_CASE("the item buffer never grows beyond the size limit") {
   std::string text = "{";
   for (int i = 0; i < 300; ++i) text += "\"k" + std::to_string(i) + "\":\"" + std::string(3000, 'x') + "\",";
   text += "\"z\":0}";
-  MemberSplitter splitter(1, 4096, [](MemberSplitter::Path, std::string_view) -> Result<void> { return {}; });
+  int items = 0;
+  MemberSplitter splitter(1, 4096, [&](MemberSplitter::Path, std::string_view) -> Result<void> {
+    ++items;
+    return {};
+  });
   for (std::size_t at = 0; at < text.size(); at += 1000) {
     REQUIRE(splitter.feed(std::string_view(text).substr(at, 1000)).has_value());
   }
   CHECK(splitter.finish().has_value());
-  CHECK(splitter.items() == 301);
+  CHECK(items == 301);
   CHECK(splitter.carry_capacity() <= 4096);
 }
 
