@@ -6,7 +6,7 @@
 #include <cctype>
 
 #include "base/url.h"
-#include "formats/json/flat_object.h"
+#include "formats/json/sax_reader.h"
 
 namespace tidemark::collect {
 namespace {

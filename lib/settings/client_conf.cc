@@ -8,7 +8,6 @@
 #include <sstream>
 
 #include "base/url.h"
-#include "formats/json/flat_object.h"
 #include "formats/json/sax_reader.h"
 #include "formats/text/base64.h"
 #include "settings/string_checks.h"

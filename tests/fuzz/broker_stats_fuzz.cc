@@ -57,8 +57,10 @@ std::optional<BrokerStatsTopic> decode_with_both(std::string_view name, std::str
 
 void check_response(std::string_view text) {
   std::vector<BrokerStatsTopic> expected;
+  std::int64_t items = 0;
   std::int64_t malformed = 0;
   auto splitter = split_broker_stats(kMaxTopicBytes, [&](auto path, std::string_view item) -> Result<void> {
+    ++items;
     if (path.back().starts_with("non-persistent://")) return {};
     if (const auto topic = decode_with_both(path.back(), item)) {
       expected.push_back(*topic);

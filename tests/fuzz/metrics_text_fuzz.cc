@@ -16,7 +16,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     static_cast<void>(tidemark::formats::label_of(sample->labels, "success"));
   }
   const auto lines = 1 + std::count(text.begin(), text.end(), '\n');
-  tidemark::fuzz::require(samples + reader.bad_lines() <= lines, "more samples than lines");
+  tidemark::fuzz::require(samples <= lines, "more samples than lines");
   static_cast<void>(tidemark::bookie::decode_metrics(text).has_error());
   return 0;
 }

@@ -2,6 +2,8 @@
 // Event-based (SAX) JSON parsing. To decode JSON into a struct, use formats/json/shape.h instead.
 
 #include <cstdint>
+#include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -36,5 +38,11 @@ Result<void> read_json(std::string_view source, std::string_view json, SaxHandle
 
 // Decodes the escapes in a JSON string given without its quotes. Returns kMalformed for an invalid escape.
 Result<std::string> unescape_json(std::string_view raw);
+
+using FlatObject = std::map<std::string, std::string>;
+
+// Returns the top-level strings and integers of a small JSON object as text, or nullopt if `json` is not an object.
+// There is no error message, so the input may contain secrets. Thread-safe.
+std::optional<FlatObject> read_flat_object(std::string_view json);
 
 }  // namespace tidemark::formats

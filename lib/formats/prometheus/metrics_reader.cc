@@ -56,7 +56,6 @@ std::optional<MetricSample> MetricsReader::next() {
     rest_.remove_prefix(end == std::string_view::npos ? rest_.size() : end + 1);
     if (line.empty() || line.front() == '#') continue;
     if (auto parsed = sample(line)) return parsed;
-    ++bad_lines_;
   }
   return std::nullopt;
 }

@@ -1,8 +1,7 @@
 #pragma once
 // A lenient, zero-copy parser for the Prometheus text format. Bookies repeat TYPE lines, interleave metric families and
-// do not escape label values, so any line with a name and a value is accepted. Other lines are counted and skipped.
+// do not escape label values, so any line with a name and a value is accepted. Other lines are skipped.
 
-#include <cstdint>
 #include <optional>
 #include <string_view>
 
@@ -23,11 +22,8 @@ class MetricsReader {
   // Returns the next sample, or nullopt at the end of the input.
   std::optional<MetricSample> next();
 
-  std::int64_t bad_lines() const { return bad_lines_; }
-
  private:
   std::string_view rest_;
-  std::int64_t bad_lines_ = 0;
 };
 
 // Returns the still-escaped value of the label `name`, or nullopt if it is absent.

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "base/text.h"
-#include "formats/json/flat_object.h"
+#include "formats/json/sax_reader.h"
 #include "formats/text/base64.h"
 
 namespace tidemark::http {

@@ -9,7 +9,7 @@
 #include "base/log.h"
 #include "base/small_file.h"
 #include "base/text.h"
-#include "formats/json/flat_object.h"
+#include "formats/json/sax_reader.h"
 #include "http/client/client.h"
 #include "http/client/jwt.h"
 

@@ -14,24 +14,18 @@ using tidemark::formats::MetricsReader;
 
 namespace {
 
-struct Read {
-  std::vector<MetricSample> samples;
-  std::int64_t bad = 0;
-};
-
-Read read(std::string_view text) {
-  Read got;
+std::vector<MetricSample> read(std::string_view text) {
+  std::vector<MetricSample> got;
   MetricsReader reader(text);
-  while (const auto sample = reader.next()) got.samples.push_back(*sample);
-  got.bad = reader.bad_lines();
+  while (const auto sample = reader.next()) got.push_back(*sample);
   return got;
 }
 
 MetricSample one(std::string_view line) {
   const auto got = read(line);
   INFO(line);
-  REQUIRE(got.samples.size() == 1);
-  return got.samples[0];
+  REQUIRE(got.size() == 1);
+  return got[0];
 }
 
 }  // namespace
@@ -40,13 +34,12 @@ TEST_CASE("samples with and without labels") {
   const auto got = read(
       "# TYPE bookie_SERVER_STATUS gauge\nbookie_SERVER_STATUS 1\n\n"
       "# HELP x y\nname{a=\"1\",b=\"2\"} 4.5\n");
-  REQUIRE(got.samples.size() == 2);
-  CHECK(got.samples[0].name == "bookie_SERVER_STATUS");
-  CHECK(got.samples[0].labels.empty());
-  CHECK(got.samples[0].value == 1);
-  CHECK(got.samples[1].labels == "a=\"1\",b=\"2\"");
-  CHECK(got.samples[1].value == 4.5);
-  CHECK(got.bad == 0);
+  REQUIRE(got.size() == 2);
+  CHECK(got[0].name == "bookie_SERVER_STATUS");
+  CHECK(got[0].labels.empty());
+  CHECK(got[0].value == 1);
+  CHECK(got[1].labels == "a=\"1\",b=\"2\"");
+  CHECK(got[1].value == 4.5);
 }
 
 TEST_CASE("Java and Go number formats are parsed") {
@@ -89,21 +82,19 @@ TEST_CASE("non-standard bookie output is accepted") {
 
 TEST_CASE("families may be scattered, repeated and without TYPE") {
   const auto got = read("# TYPE a counter\na 1\nb 1\n# TYPE a counter\na{x=\"1\"} 2\na 1\n");
-  CHECK(got.samples.size() == 4);
-  CHECK(got.bad == 0);
+  CHECK(got.size() == 4);
 }
 
-TEST_CASE("invalid lines are counted and skipped") {
+TEST_CASE("invalid lines are skipped") {
   for (const auto* bad :
        {"<html>", "{}", "x", "x y", "x 1 2 3", "x{a=\"1\" 5", "9x 1", "x-y 1", "x 1,5", "x{} ", "x 0x10", "x }1{ 2",
         "{a=\"1\"} 2", "x 1e999", "Currently stats provider doesn't support exporting"}) {
     INFO(bad);
     const auto got = read(std::string("a 1\n") + bad + "\nb 2");
-    CHECK(got.samples.size() == 2);
-    CHECK(got.bad == 1);
+    CHECK(got.size() == 2);
   }
-  CHECK(read("").samples.empty());
-  CHECK(read("\n\n \n#\n").bad == 0);
+  CHECK(read("").empty());
+  CHECK(read("\n\n \n#\n").empty());
 }
 
 }  // namespace metrics_reader_test
