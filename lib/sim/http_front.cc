@@ -96,15 +96,9 @@ void HttpFront::sync_broker_ports(std::size_t except) {
   }
 }
 
-std::vector<std::string> HttpFront::broker_urls() const {
+std::vector<std::string> HttpFront::urls_of(const std::vector<Node>& nodes) {
   std::vector<std::string> urls;
-  for (const auto& node : brokers_) urls.push_back("http://" + name_of(node));
-  return urls;
-}
-
-std::vector<std::string> HttpFront::bookie_urls() const {
-  std::vector<std::string> urls;
-  for (const auto& node : bookies_) urls.push_back("http://" + name_of(node));
+  for (const auto& node : nodes) urls.push_back("http://" + name_of(node));
   return urls;
 }
 

@@ -30,8 +30,8 @@ class HttpFront {
   HttpFront& operator=(const HttpFront&) = delete;
 
   std::string url() const { return broker_urls().front(); }  // Admin URL of the first broker.
-  std::vector<std::string> broker_urls() const;
-  std::vector<std::string> bookie_urls() const;
+  std::vector<std::string> broker_urls() const { return urls_of(brokers_); }
+  std::vector<std::string> bookie_urls() const { return urls_of(bookies_); }
 
   // Returns the number of requests that all brokers and bookies have received.
   std::uint64_t requests() const { return requests_; }
@@ -50,6 +50,7 @@ class HttpFront {
   Reply handle(model::Target target, std::size_t index, const HttpServer::Request& request);
   void sync_broker_ports(std::size_t except);
   static std::string name_of(const Node& node);
+  static std::vector<std::string> urls_of(const std::vector<Node>& nodes);
 
   boost::asio::any_io_executor executor_;
   SimulatedCluster& cluster_;

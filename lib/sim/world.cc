@@ -21,19 +21,13 @@ double day_shape_at(TimeMs now) {
 
 TimeMs floor_to(TimeMs at, Duration step) { return at / step.count() * step.count(); }
 
-std::vector<double> weights_of(const std::vector<BookieOptions>& bookies) {
-  std::vector<double> weights;
-  for (const auto& bookie : bookies) weights.push_back(bookie.weight);
-  return weights;
-}
-
 }  // namespace
 
 World::World(const WorldOptions& options)
     : options_(options),
       now_(options.start_ms),
       last_step_ms_(floor_to(options.start_ms, options.step)),
-      storage_(weights_of(options.bookies), options.settings.write_quorum),
+      storage_(options.bookies.size(), options.settings.write_quorum),
       bookies_(options.bookies, options.bookie_settings, options.start_ms) {
   for (int i = 0; i < options.brokers; ++i) {
     // Stagger the start times so that brokers refresh their stats at different moments.
@@ -65,17 +59,7 @@ void World::delete_topic(const std::string& name) {
   topics_.erase(name);
 }
 
-World::Slot* World::slot_of(std::string_view name) {
-  const auto at = topics_.find(name);
-  return at == topics_.end() ? nullptr : &at->second;
-}
-
-Topic* World::find(std::string_view name) {
-  auto* slot = slot_of(name);
-  return slot == nullptr ? nullptr : slot->topic.get();
-}
-
-const Topic* World::find(std::string_view name) const {
+Topic* World::find(std::string_view name) const {
   const auto at = topics_.find(name);
   return at == topics_.end() ? nullptr : at->second.topic.get();
 }
@@ -88,8 +72,7 @@ std::vector<const Topic*> World::topics() const {
 }
 
 EffectivePolicies World::policies_of(const Topic& topic) const {
-  const auto found = namespaces_.find(topic.ns());
-  return effective(options_.settings, found == namespaces_.end() ? NamespacePolicies{} : found->second);
+  return effective(options_.settings, namespaces_.at(topic.ns()));
 }
 
 TimeMs World::at(const Topic& topic) const { return at(topics_.find(topic.name())->second); }
@@ -134,8 +117,8 @@ void World::move_bundle(const Topic& topic, std::size_t broker) {
 void World::load_for_get(Topic& topic, TimeMs now) {
   if (topic.loaded()) return;
   cache_current_stats();
-  auto* slot = slot_of(topic.name());
-  slot->last_ms = std::max(slot->last_ms, now);
+  auto& slot = topics_.at(topic.name());
+  slot.last_ms = std::max(slot.last_ms, now);
   topic.load(now);
   topic.trim(policies_of(topic), now);
   ++loads_by_get_;
@@ -190,42 +173,37 @@ void World::step_topic(Slot& slot, double day_shape) {
   slot.last_ms = now;
 }
 
+void World::cache_stats(std::size_t broker, TimeMs refreshed_ms) {
+  auto& node = brokers_[broker];
+  if (options_.cache_broker_stats && node.up() && refreshed_ms != 0 && refreshed_ms != node.cached_stats.refreshed_ms)
+    node.cached_stats = {broker_stats_response(*this, broker), refreshed_ms};
+}
+
 // Caches broker-stats/topics responses, so that they show the cluster as of each broker's last stats refresh. Call
 // before the simulation step at time `before`, while advancing to time `target`. Skips brokers that refresh again
 // between those two times.
 void World::cache_stats_before_step(TimeMs target, TimeMs before) {
-  if (!options_.cache_broker_stats) return;
   for (std::size_t i = 0; i < brokers_.size(); ++i) {
-    auto& broker = brokers_[i];
-    if (!broker.up()) continue;
-    const TimeMs refreshed_ms = broker.last_stats_refresh(options_.settings, target);
-    if (refreshed_ms == 0 || refreshed_ms >= before || refreshed_ms == broker.cached_stats_ms()) continue;
-    // This stats refresh was already handled before an earlier simulation step.
-    if (refreshed_ms < last_step_ms_) continue;
-    broker.cache_stats(broker_stats_response(*this, i), refreshed_ms);
+    const TimeMs refreshed_ms = brokers_[i].last_stats_refresh(options_.settings, target);
+    // A refresh before the last simulation step was already handled before that step.
+    if (refreshed_ms >= last_step_ms_ && refreshed_ms < before) cache_stats(i, refreshed_ms);
   }
 }
 
 // Caches the current broker stats. Call before changing the cluster, so that the stats show the change only after their
 // next refresh.
 void World::cache_current_stats() {
-  if (!options_.cache_broker_stats) return;
-  for (std::size_t i = 0; i < brokers_.size(); ++i) {
-    auto& broker = brokers_[i];
-    const TimeMs refreshed_ms = broker.up() ? broker.last_stats_refresh(options_.settings, now_) : 0;
-    if (refreshed_ms != 0 && refreshed_ms != broker.cached_stats_ms())
-      broker.cache_stats(broker_stats_response(*this, i), refreshed_ms);
-  }
+  for (std::size_t i = 0; i < brokers_.size(); ++i)
+    cache_stats(i, brokers_[i].last_stats_refresh(options_.settings, now_));
 }
 
 std::string World::broker_stats(std::size_t broker) {
   auto& node = brokers_.at(broker);
   const TimeMs refreshed_ms = node.last_stats_refresh(options_.settings, now_);
   if (refreshed_ms == 0) return "{}";
-  if (!options_.cache_broker_stats) return broker_stats_response(*this, broker);
-  if (!node.cached_stats() || node.cached_stats_ms() != refreshed_ms)
-    node.cache_stats(broker_stats_response(*this, broker), refreshed_ms);
-  return *node.cached_stats();
+  if (!options_.cache_broker_stats || !node.up()) return broker_stats_response(*this, broker);
+  cache_stats(broker, refreshed_ms);
+  return node.cached_stats.response;
 }
 
 std::vector<GroundTruth> World::ground_truth() const {

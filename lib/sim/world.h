@@ -54,8 +54,7 @@ class World {
   // Creates a partitioned topic and its partitions.
   void create_partitioned(const std::string& parent, int partitions);
   void delete_topic(const std::string& name);
-  Topic* find(std::string_view name);
-  const Topic* find(std::string_view name) const;
+  Topic* find(std::string_view name) const;
   std::vector<const Topic*> topics() const;  // Returns all topics, sorted by name.
   const std::map<std::string, int>& partitioned() const { return partitioned_; }
   EffectivePolicies policies_of(const Topic& topic) const;
@@ -106,9 +105,9 @@ class World {
   void wake_clients();
   void step_topic(Slot& slot, double day_shape);
   TimeMs at(const Slot& slot) const;
+  void cache_stats(std::size_t broker, TimeMs refreshed_ms);
   void cache_stats_before_step(TimeMs target, TimeMs before);
   void cache_current_stats();
-  Slot* slot_of(std::string_view name);
 
   WorldOptions options_;
   TimeMs now_;

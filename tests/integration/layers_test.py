@@ -32,7 +32,7 @@ HEADERS = {
     "sys/": ALL,
     "boost/asio": NETWORK,
     "boost/beast": {"async", "http", "sim"},
-    "boost/crc.hpp": {"storage"},
+    "boost/crc.hpp": {"sim", "storage"},
     "boost/container/": {"formats"},
     "boost/endian/": {"storage"},
     "boost/flyweight.hpp": {"inventory"},

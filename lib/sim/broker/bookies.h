@@ -12,7 +12,6 @@ namespace tidemark::sim {
 
 struct BookieOptions {
   std::int64_t capacity_bytes = std::int64_t{100} << 30;
-  double weight = 1;  // Relative probability of receiving a new ledger.
   std::string directory = "/pulsar/data/bookkeeper/ledgers";
   bool mixed_logs = false;  // If true, every entry log contains live data, so only compaction frees space.
 };

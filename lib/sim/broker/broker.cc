@@ -2,23 +2,18 @@
 
 #include <fmt/format.h>
 
+#include <boost/crc.hpp>
+
 #include "sim/random.h"
 
 namespace tidemark::sim {
 
-std::uint32_t crc32(std::string_view text) {
-  std::uint32_t crc = 0xffffffffU;
-  for (const char c : text) {
-    crc ^= static_cast<unsigned char>(c);
-    for (int bit = 0; bit < 8; ++bit) crc = (crc & 1U) != 0 ? 0xedb88320U ^ (crc >> 1U) : crc >> 1U;
-  }
-  return crc ^ 0xffffffffU;
-}
-
 std::string bundle_of(std::string_view topic, int bundles) {
   const std::uint64_t hash_range = 0x100000000ULL;
   const auto count = static_cast<std::uint64_t>(bundles);
-  const std::uint64_t number = crc32(topic) * count / hash_range;
+  boost::crc_32_type crc;
+  crc.process_bytes(topic.data(), topic.size());
+  const std::uint64_t number = crc.checksum() * count / hash_range;
   const std::uint64_t low = hash_range * number / count;
   const std::uint64_t high = number + 1 == count ? 0xffffffffULL : hash_range * (number + 1) / count;
   return fmt::format("0x{:08x}_0x{:08x}", low, high);

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,10 +12,8 @@
 
 namespace tidemark::sim {
 
-// Computes the CRC-32 (IEEE) that Pulsar uses to hash topic names.
-std::uint32_t crc32(std::string_view text);
-
 // Returns the bundle that contains `topic`, such as "0x40000000_0x80000000", given `bundles` equal hash ranges.
+// Pulsar hashes the name with CRC-32.
 std::string bundle_of(std::string_view topic, int bundles);
 
 class SimBroker {
@@ -30,36 +27,28 @@ class SimBroker {
   bool hangs() const { return hangs_; }
   void hang(bool hangs) { hangs_ = hangs; }
   TimeMs started_ms() const { return started_ms_; }
-  void stop() {
-    up_ = false;
-    cached_stats_.reset();
-    cached_stats_ms_ = 0;
-  }
+  void stop() { up_ = false; }
   void start(TimeMs now) {
     up_ = true;
     started_ms_ = now;
-    cached_stats_.reset();
-    cached_stats_ms_ = 0;
+    cached_stats = {};
   }
 
   // Returns the time of the last broker stats refresh, or 0 before the first refresh.
   TimeMs last_stats_refresh(const BrokerSettings& settings, TimeMs now) const;
 
-  // The simulated broker caches its stats response between refreshes. These return that response and its refresh time.
-  const std::optional<std::string>& cached_stats() const { return cached_stats_; }
-  TimeMs cached_stats_ms() const { return cached_stats_ms_; }
-  void cache_stats(std::string response, TimeMs at) {
-    cached_stats_ = std::move(response);
-    cached_stats_ms_ = at;
-  }
+  // The broker stats response, which the broker caches between refreshes.
+  struct CachedStats {
+    std::string response;
+    TimeMs refreshed_ms = 0;
+  };
+  CachedStats cached_stats;
 
  private:
   std::string address_;
   TimeMs started_ms_;
   bool up_ = true;
   bool hangs_ = false;
-  std::optional<std::string> cached_stats_;
-  TimeMs cached_stats_ms_ = 0;
 };
 
 // Maps bundles to brokers. The first lookup of an unowned bundle assigns it to a running broker by hash.

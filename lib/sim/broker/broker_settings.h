@@ -18,7 +18,6 @@ struct BrokerSettings {
   std::string cluster = "demo";
   LedgerLimits ledgers;
   CursorLimits cursors;
-  BoundaryRule boundary = BoundaryRule::kNextLedger;
   RetentionPolicy retention;
   std::int64_t ttl_seconds = 0;
   std::int64_t expiration_minutes = 0;

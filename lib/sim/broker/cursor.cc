@@ -45,8 +45,7 @@ std::vector<PositionRange> Cursor::acked_ranges(const ManagedLedger& ledger) con
 }
 
 void Cursor::join(std::int64_t from, std::int64_t to) {
-  auto at = std::lower_bound(acked_.begin(), acked_.end(), from,
-                             [](const IndexRange& run, std::int64_t wanted) { return run.to < wanted; });
+  auto at = std::ranges::lower_bound(acked_, from, {}, &IndexRange::to);
   auto last = at;
   while (last != acked_.end() && last->from <= to) {
     from = std::min(from, last->from);
@@ -62,19 +61,11 @@ bool Cursor::ack(const ManagedLedger& ledger, std::int64_t from, std::int64_t to
   to = std::min(to, ledger.end_index());
   if (from >= to) return false;
   read_up_to(to);
-  if (from > index_) {
-    join(from, to);
-    return false;
-  }
-  std::int64_t index = to;
-  auto covered = acked_.begin();
-  while (covered != acked_.end() && covered->from <= index) {
-    index = std::max(index, covered->to);
-    ++covered;
-  }
-  acked_.erase(acked_.begin(), covered);
-  index_ = index;
-  mark_delete_ = ledger.position_at(index);
+  join(from, to);
+  if (from > index_) return false;
+  index_ = acked_.front().to;
+  acked_.erase(acked_.begin());
+  mark_delete_ = ledger.position_at(index_);
   return true;
 }
 

@@ -2,53 +2,31 @@
 #include "sim/broker/managed_ledger.h"
 
 #include <algorithm>
-#include <numeric>
-#include <utility>
 
 #include "sim/random.h"
 
 namespace tidemark::sim {
-namespace {
 
-// Interpolates the publish time of the ledger's entry `n`, counted from 0.
-TimeMs time_in(const SimLedger& ledger, std::int64_t n) {
-  if (ledger.entries <= 1) return ledger.first_ms;
-  return ledger.first_ms + (ledger.last_ms - ledger.first_ms) * n / (ledger.entries - 1);
-}
-
-}  // namespace
-
-Storage::Storage(std::vector<double> weights, int write_quorum)
-    : on_bookie(weights.size()),
-      weights_(std::move(weights)),
-      writable_(weights_.size(), true),
-      write_quorum_(write_quorum) {}
-
-// Picks writable bookies at random by weight. If too few are writable, it also uses read-only ones, whereas a real
-// cluster would reject the writes.
+// Picks writable bookies at random. If too few are writable, it also uses read-only ones, whereas a real cluster would
+// reject the writes.
 Storage::BookieMask Storage::placement(std::int64_t ledger_id) const {
   Random random(mix(static_cast<std::uint64_t>(ledger_id)));
-  std::vector<double> left = weights_;
-  if (std::count(writable_.begin(), writable_.end(), true) >= write_quorum_) {
-    for (std::size_t i = 0; i < left.size(); ++i) left[i] = writable_[i] ? left[i] : 0;
+  const bool enough_writable = std::ranges::count(writable_, true) >= write_quorum_;
+  std::vector<std::size_t> left;
+  for (std::size_t i = 0; i < writable_.size(); ++i) {
+    if (writable_[i] || !enough_writable) left.push_back(i);
   }
   BookieMask placement = 0;
-  for (int copy = 0; copy < write_quorum_; ++copy) {
-    double at = random.fraction() * std::accumulate(left.begin(), left.end(), 0.0);
-    for (std::size_t i = 0; i < left.size(); ++i) {
-      if (left[i] > 0 && at < left[i]) {
-        placement |= 1U << i;
-        left[i] = 0;
-        break;
-      }
-      at -= left[i];
-    }
+  for (int copy = 0; copy < write_quorum_ && !left.empty(); ++copy) {
+    const auto chosen =
+        left.begin() + static_cast<std::ptrdiff_t>(random.fraction() * static_cast<double>(left.size()));
+    placement |= 1U << *chosen;
+    left.erase(chosen);
   }
   return placement;
 }
 
 void Storage::record_write(BookieMask placement, std::int64_t entries, std::int64_t bytes) {
-  written_bytes += bytes;
   for (std::size_t i = 0; i < on_bookie.size(); ++i) {
     if ((placement >> i & 1U) == 0) continue;
     on_bookie[i].written += bytes;
@@ -70,8 +48,7 @@ ManagedLedger::ManagedLedger(Storage& storage, const LedgerLimits& limits, TimeM
 }
 
 const SimLedger* ManagedLedger::find(std::int64_t id) const {
-  const auto at = std::lower_bound(ledgers_.begin(), ledgers_.end(), id,
-                                   [](const SimLedger& ledger, std::int64_t wanted) { return ledger.id < wanted; });
+  const auto at = std::ranges::lower_bound(ledgers_, id, {}, &SimLedger::id);
   return at != ledgers_.end() && at->id == id ? &*at : nullptr;
 }
 
@@ -89,17 +66,14 @@ Position ManagedLedger::last_confirmed() const {
 }
 
 std::int64_t ManagedLedger::index_of(const Position& position) const {
-  const auto at = std::lower_bound(ledgers_.begin(), ledgers_.end(), position.ledger_id,
-                                   [](const SimLedger& ledger, std::int64_t wanted) { return ledger.id < wanted; });
+  const auto at = std::ranges::lower_bound(ledgers_, position.ledger_id, {}, &SimLedger::id);
   if (at == ledgers_.end()) return end_index();
   if (at->id != position.ledger_id) return at->first_index;
   return at->first_index + std::clamp<std::int64_t>(position.entry_id + 1, 0, at->entries);
 }
 
 const SimLedger& ManagedLedger::ledger_at(std::int64_t index) const {
-  const auto after =
-      std::upper_bound(ledgers_.begin(), ledgers_.end(), index,
-                       [](std::int64_t wanted, const SimLedger& ledger) { return wanted < ledger.end_index(); });
+  const auto after = std::ranges::upper_bound(ledgers_, index, {}, &SimLedger::end_index);
   return after == ledgers_.end() ? ledgers_.back() : *after;
 }
 
@@ -129,8 +103,9 @@ std::int64_t ManagedLedger::bytes_after(const Position& position) const {
 
 TimeMs ManagedLedger::published_ms(std::int64_t index) const {
   const auto& ledger = ledger_at(index);
-  return time_in(
-      ledger, std::clamp<std::int64_t>(index - ledger.first_index, 0, std::max<std::int64_t>(ledger.entries - 1, 0)));
+  if (ledger.entries <= 1) return ledger.first_ms;
+  const auto entry = std::clamp<std::int64_t>(index - ledger.first_index, 0, ledger.entries - 1);
+  return ledger.first_ms + (ledger.last_ms - ledger.first_ms) * entry / (ledger.entries - 1);
 }
 
 std::int64_t ManagedLedger::index_published_until(TimeMs until_ms) const {
@@ -214,14 +189,12 @@ void ManagedLedger::touch(TimeMs now) {
   modified_ms_ = now;
 }
 
-bool ManagedLedger::trim(const std::optional<Bound>& bound, const RetentionPolicy& retention, BoundaryRule rule,
-                         TimeMs now) {
+bool ManagedLedger::trim(std::int64_t slowest, const RetentionPolicy& retention, TimeMs now) {
   const std::int64_t limit = retention.megabytes * (std::int64_t{1} << 20);
   bool deleted = false;
   while (ledgers_.size() > 1) {
     const auto& oldest = ledgers_.front();
-    if (bound && oldest.end_index() > bound->index) break;
-    if (bound && rule == BoundaryRule::kOwnLedger && oldest.id >= bound->ledger_id) break;
+    if (oldest.end_index() > slowest) break;
     const bool by_size = retention.megabytes >= 0 && total_bytes() - oldest.bytes >= limit;
     const bool by_time = retention.minutes >= 0 && now - oldest.closed_ms > retention.minutes * 60'000;
     if (!by_size && !by_time) break;

@@ -24,7 +24,8 @@ class Storage {
   using BookieMask = std::uint32_t;
 
   Storage() = default;
-  Storage(std::vector<double> weights, int write_quorum);
+  Storage(std::size_t bookies, int write_quorum)
+      : on_bookie(bookies), writable_(bookies, true), write_quorum_(write_quorum) {}
 
   std::int64_t allocate_id() {
     ++ledgers_created;
@@ -35,8 +36,7 @@ class Storage {
   void record_write(BookieMask placement, std::int64_t entries, std::int64_t bytes);
   void deleted(BookieMask placement, std::int64_t bytes);
 
-  std::int64_t written_bytes = 0;  // Total bytes written to all ledgers, not counting replicas.
-  std::int64_t deleted_bytes = 0;
+  std::int64_t deleted_bytes = 0;  // Total size of the deleted ledgers, not counting replicas.
   std::int64_t ledgers_created = 0;
   std::int64_t ledgers_deleted = 0;
 
@@ -50,7 +50,6 @@ class Storage {
 
  private:
   std::int64_t next_id_ = 1;
-  std::vector<double> weights_;
   std::vector<bool> writable_;
   int write_quorum_ = 0;
 };
@@ -67,10 +66,6 @@ struct RetentionPolicy {
   std::int64_t minutes = 0;
   std::int64_t megabytes = 0;
 };
-
-// Determines when a cursor stops pinning a closed ledger that it has fully acknowledged: immediately (kNextLedger,
-// Pulsar 3.0+), or when its mark-delete position leaves that ledger (kOwnLedger, Pulsar 2.x).
-enum class BoundaryRule { kNextLedger, kOwnLedger };
 
 struct SimLedger {
   std::int64_t id = 0;
@@ -123,14 +118,9 @@ class ManagedLedger {
   // Closes the current ledger if it has entries and is older than max_rollover. Returns true if it did.
   bool roll_if_old(TimeMs now);
 
-  // The position of the slowest durable cursor, which limits trimming.
-  struct Bound {
-    std::int64_t index = 0;
-    std::int64_t ledger_id = 0;  // Ledger of the mark-delete position.
-  };
-  // Deletes the ledgers that precede the slowest cursor (`bound`) and exceed the retention policy. Returns true if any
-  // ledger was deleted.
-  bool trim(const std::optional<Bound>& bound, const RetentionPolicy& retention, BoundaryRule rule, TimeMs now);
+  // Deletes the ledgers that end at or before the index `slowest` of the slowest durable cursor and exceed the
+  // retention policy. Returns true if any ledger was deleted.
+  bool trim(std::int64_t slowest, const RetentionPolicy& retention, TimeMs now);
   Position last_deleted() const { return last_deleted_; }
 
   // Moves the ledgers that were closed by `closed_until` to tiered storage.

@@ -52,8 +52,8 @@ struct SimConsumer {
 struct TrueActivity {
   TimeMs disconnected_ms = 0;
   TimeMs acked_ms = 0;
-  TimeMs reset_ms = 0;  // Last reset or skip.
-  TimeMs moved_ms = 0;  // Last reset or skip that changed the cursor's position.
+  TimeMs reset_ms = 0;  // Last reset.
+  TimeMs moved_ms = 0;  // Last reset that changed the cursor's position.
 };
 
 struct SimSubscription {
@@ -86,6 +86,11 @@ struct SimSubscription {
 
   const std::string& name() const { return cursor.name(); }
   bool durable() const { return cursor.durable(); }
+  bool shared() const {
+    return requested_type == SubscriptionType::kShared || requested_type == SubscriptionType::kKeyShared;
+  }
+  // Returns among how many consumers the messages are divided, which is at least 1.
+  std::int64_t receivers() const { return shared() && !consumers.empty() ? std::ssize(consumers) : 1; }
   // Returns true for replication and deduplication cursors, which the stats do not list as subscriptions. A
   // replicator's connection to the remote cluster is modeled as a consumer.
   bool internal() const { return name().starts_with("pulsar."); }

@@ -43,14 +43,7 @@ bool Topic::has_clients() const {
   return std::any_of(subscriptions_.begin(), subscriptions_.end(), [](const auto& s) { return !s->consumers.empty(); });
 }
 
-SimSubscription* Topic::find(std::string_view subscription) {
-  for (auto& sub : subscriptions_) {
-    if (sub->name() == subscription) return sub.get();
-  }
-  return nullptr;
-}
-
-const SimSubscription* Topic::find(std::string_view subscription) const {
+SimSubscription* Topic::find(std::string_view subscription) const {
   for (const auto& sub : subscriptions_) {
     if (sub->name() == subscription) return sub.get();
   }
@@ -184,9 +177,7 @@ void Topic::count_out(SimSubscription& subscription, std::int64_t entries, TimeM
   messages_out_ += entries;
   bytes_out_ += bytes;
   if (subscription.consumers.empty()) return;
-  const bool shared = subscription.requested_type == SubscriptionType::kShared ||
-                      subscription.requested_type == SubscriptionType::kKeyShared;
-  const auto sharing = shared ? static_cast<std::int64_t>(subscription.consumers.size()) : 1;
+  const auto sharing = subscription.receivers();
   std::int64_t left = entries;
   for (std::int64_t i = 0; i < sharing; ++i) {
     auto& consumer = subscription.consumers[static_cast<std::size_t>(i)];
@@ -242,16 +233,6 @@ void Topic::reset(std::string_view subscription, std::int64_t index, TimeMs now)
   if (index != s.cursor.index() || !s.cursor.acked().empty()) s.activity.moved_ms = now;
   s.cursor.move(ledger_.position_at(index), index);
   s.held_back = delayed(s, now);
-  s.cursor.persist(storage_, settings_.cursors, 1, now);
-  trim_pending_ = true;
-}
-
-void Topic::skip(std::string_view subscription, std::int64_t entries, TimeMs now) {
-  load(now);
-  auto& s = must_find(subscription);
-  s.activity.reset_ms = now;
-  if (entries > 0 && s.cursor.backlog(ledger_) > 0) s.activity.moved_ms = now;
-  for (const auto& run : s.cursor.next_unacked(ledger_, entries)) s.cursor.ack(ledger_, run.from, run.to);
   s.cursor.persist(storage_, settings_.cursors, 1, now);
   trim_pending_ = true;
 }

@@ -54,8 +54,7 @@ class Topic {
   const ManagedLedger& ledger() const { return ledger_; }
   const std::vector<std::unique_ptr<SimSubscription>>& subscriptions() const { return subscriptions_; }
   const std::vector<Publisher>& publishers() const { return publishers_; }
-  SimSubscription* find(std::string_view subscription);
-  const SimSubscription* find(std::string_view subscription) const;
+  SimSubscription* find(std::string_view subscription) const;
 
   // Load or unload the topic. Pass graceful=false to simulate a broker crash.
   void load(TimeMs now);
@@ -77,9 +76,8 @@ class Topic {
   void ack(std::string_view subscription, std::int64_t entries, TimeMs now);
   void ack_range(std::string_view subscription, std::int64_t from, std::int64_t to, TimeMs now);
 
-  // Admin operations. reset() and skip() persist the position without updating any activity timestamp.
+  // Admin operations. reset() persists the position without updating any activity timestamp.
   void reset(std::string_view subscription, std::int64_t index, TimeMs now);
-  void skip(std::string_view subscription, std::int64_t entries, TimeMs now);
   void expire(std::string_view subscription, std::int64_t older_than_seconds, TimeMs now);
 
   // An open transaction blocks the dispatch of all later entries. Only one transaction can be open.

@@ -125,11 +125,8 @@ void Topic::run_expiry(const EffectivePolicies& policies, TimeMs from, TimeMs no
 
 void Topic::trim(const EffectivePolicies& policies, TimeMs now) {
   trim_pending_ = false;
-  std::optional<ManagedLedger::Bound> bound;
-  if (const auto* holder = slowest()) {
-    bound = ManagedLedger::Bound{holder->cursor.index(), holder->cursor.mark_delete().ledger_id};
-  }
-  if (!ledger_.trim(bound, policies.retention, settings_.boundary, now)) return;
+  const auto* holder = slowest();
+  if (!ledger_.trim(holder != nullptr ? holder->cursor.index() : INT64_MAX, policies.retention, now)) return;
   for (auto& sub : subscriptions_) {
     // Readers do not pin ledgers, so trimming moves their cursors forward.
     if (!sub->durable() && sub->cursor.index() < ledger_.begin_index()) {

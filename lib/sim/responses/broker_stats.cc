@@ -8,10 +8,7 @@
 namespace tidemark::sim {
 namespace {
 
-bool shared(const SimSubscription& subscription) {
-  return subscription.dispatcher && (subscription.requested_type == SubscriptionType::kShared ||
-                                     subscription.requested_type == SubscriptionType::kKeyShared);
-}
+bool shared(const SimSubscription& subscription) { return subscription.dispatcher && subscription.shared(); }
 
 void write_publishers(JavaJson& json, const Topic& topic) {
   json.key("publishers").begin_array();

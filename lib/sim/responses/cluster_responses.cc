@@ -122,8 +122,6 @@ std::string runtime_configuration_response(const World& world) {
   return json.take();
 }
 
-std::string partitions_response(int count) { return fmt::format(R"({{"partitions":{},"deleted":false}})", count); }
-
 std::string bookies_response(const World& world) {
   JavaJson json;
   json.begin_object();
@@ -154,17 +152,6 @@ std::string reason_response(std::string_view reason) {
   json.member("reason", reason);
   json.end_object();
   return json.take();
-}
-
-std::string jetty_error_page(int status, std::string_view message, std::string_view uri) {
-  return fmt::format(
-      "<html>\n<head>\n<meta http-equiv=\"Content-Type\" content=\"text/html;charset=ISO-8859-1\"/>\n"
-      "<title>Error {0} {1}</title>\n</head>\n<body><h2>HTTP ERROR {0} {1}</h2>\n<table>\n"
-      "<tr><th>URI:</th><td>{2}</td></tr>\n<tr><th>STATUS:</th><td>{0}</td></tr>\n"
-      "<tr><th>MESSAGE:</th><td>{1}</td></tr>\n<tr><th>SERVLET:</th>"
-      "<td>org.glassfish.jersey.servlet.ServletContainer-3513c84c</td></tr>\n</table>\n"
-      "<hr/><a href=\"https://jetty.org/\">Powered by Jetty:// 9.4.57.v20241219</a><hr/>\n\n</body>\n</html>\n",
-      status, message, uri);
 }
 
 std::string java_time(TimeMs at) {

@@ -1,7 +1,10 @@
 // Routing checks the namespace before the topic, like a real broker, so that the error names the one that is missing.
 #include "sim/responses/request_handler.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <ranges>
 #include <set>
 #include <vector>
 
@@ -14,14 +17,8 @@ namespace {
 
 std::vector<std::string> split(std::string_view path) {
   std::vector<std::string> parts;
-  while (!path.empty()) {
-    if (path.front() == '/') {
-      path.remove_prefix(1);
-      continue;
-    }
-    const auto slash = path.find('/');
-    parts.push_back(urls::form_decode(path.substr(0, slash)));
-    path = slash == std::string_view::npos ? std::string_view{} : path.substr(slash);
+  for (const auto part : std::views::split(path, '/')) {
+    if (!part.empty()) parts.push_back(urls::form_decode(std::string_view(part.begin(), part.end())));
   }
   return parts;
 }
@@ -136,9 +133,9 @@ class Request {
 
   Reply partitions(const std::string& name) const {
     const auto known = world_.partitioned().find(name);
-    if (known != world_.partitioned().end()) return json(partitions_response(known->second));
-    if (std::as_const(world_).find(name) != nullptr) return json(partitions_response(0));
-    return reason(404, "Topic " + name + " not found");
+    const int count = known != world_.partitioned().end() ? known->second : 0;
+    if (count == 0 && world_.find(name) == nullptr) return reason(404, "Topic " + name + " not found");
+    return json(fmt::format(R"({{"partitions":{},"deleted":false}})", count));
   }
 
   // Any broker serves internal-info from the metadata store without loading the topic.
@@ -146,7 +143,7 @@ class Request {
     if (world_.partitioned().count(name) > 0) {
       return json(partitioned_internal_info_response(world_, name, world_.now()));
     }
-    const auto* topic = std::as_const(world_).find(name);
+    const auto* topic = world_.find(name);
     if (topic == nullptr) return error_page(500, "Request failed.", path_);
     return json(internal_info_response(*topic, world_.now()));
   }
@@ -204,7 +201,15 @@ class Request {
 }  // namespace
 
 Reply error_page(int status, std::string_view message, std::string_view path) {
-  return {status, "text/html;charset=iso-8859-1", jetty_error_page(status, message, path)};
+  auto page = fmt::format(
+      "<html>\n<head>\n<meta http-equiv=\"Content-Type\" content=\"text/html;charset=ISO-8859-1\"/>\n"
+      "<title>Error {0} {1}</title>\n</head>\n<body><h2>HTTP ERROR {0} {1}</h2>\n<table>\n"
+      "<tr><th>URI:</th><td>{2}</td></tr>\n<tr><th>STATUS:</th><td>{0}</td></tr>\n"
+      "<tr><th>MESSAGE:</th><td>{1}</td></tr>\n<tr><th>SERVLET:</th>"
+      "<td>org.glassfish.jersey.servlet.ServletContainer-3513c84c</td></tr>\n</table>\n"
+      "<hr/><a href=\"https://jetty.org/\">Powered by Jetty:// 9.4.57.v20241219</a><hr/>\n\n</body>\n</html>\n",
+      status, message, path);
+  return {status, "text/html;charset=iso-8859-1", std::move(page)};
 }
 
 Reply broker_reply(World& world, std::size_t broker, const Query& query) {

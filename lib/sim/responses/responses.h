@@ -25,7 +25,6 @@ std::string internal_stats_response(const Topic& topic);
 std::string internal_info_response(const Topic& topic, TimeMs now);
 std::string partitioned_internal_info_response(const World& world, const std::string& parent, TimeMs now);
 
-std::string partitions_response(int count);
 std::string policies_response(const World& world, const std::string& ns);
 std::string runtime_configuration_response(const World& world);
 std::string bookies_response(const World& world);
@@ -34,9 +33,6 @@ std::string reason_response(std::string_view reason);
 
 // Writes the `replication` field, which is the same in topic stats and broker stats.
 void write_replication(JavaJson& json, const Topic& topic);
-
-// Renders the HTML page that Jetty returns for errors that Pulsar does not handle.
-std::string jetty_error_page(int status, std::string_view message, std::string_view uri);
 
 // Formats a timestamp without trailing zeros, for example "2026-11-29T21:43:13.91Z".
 std::string java_time(TimeMs at);

@@ -11,12 +11,6 @@ void write_zeros(JavaJson& json, std::initializer_list<const char*> keys) {
   for (const char* key : keys) json.member(key, 0);
 }
 
-std::int64_t sharing(const SimSubscription& subscription) {
-  const bool shared = subscription.requested_type == SubscriptionType::kShared ||
-                      subscription.requested_type == SubscriptionType::kKeyShared;
-  return shared && !subscription.consumers.empty() ? static_cast<std::int64_t>(subscription.consumers.size()) : 1;
-}
-
 void write_publisher(JavaJson& json, const Topic& topic, const Publisher& publisher) {
   const double rate = static_cast<double>(publisher.in_period) / topic.seconds_in_period();
   json.begin_object();
@@ -37,7 +31,7 @@ void write_publisher(JavaJson& json, const Topic& topic, const Publisher& publis
 
 void write_consumer(JavaJson& json, const Topic& topic, const SimSubscription& subscription,
                     const SimConsumer& consumer) {
-  const double seconds = topic.seconds_in_period() * static_cast<double>(sharing(subscription));
+  const double seconds = topic.seconds_in_period() * static_cast<double>(subscription.receivers());
   json.begin_object();
   json.member("msgRateOut", static_cast<double>(subscription.out_in_period) / seconds);
   json.member("msgThroughputOut", static_cast<double>(subscription.bytes_in_period) / seconds);
@@ -78,7 +72,7 @@ void write_subscription_head(JavaJson& json, const Topic& topic, const SimSubscr
   const double seconds = topic.seconds_in_period();
   const std::int64_t backlog = subscription.cursor.backlog(topic.ledger());
   const std::int64_t delayed = topic.delayed(subscription, now);
-  const bool shared = sharing(subscription) > 1 || subscription.requested_type == SubscriptionType::kShared;
+  const bool shared = subscription.receivers() > 1 || subscription.requested_type == SubscriptionType::kShared;
   std::int64_t unacked = 0;
   TimeMs consumed = 0;
   TimeMs acked = 0;
@@ -180,6 +174,25 @@ void write_oldest_backlog(JavaJson& json, const Topic& topic, TimeMs now) {
 }
 
 }  // namespace
+
+void write_replication(JavaJson& json, const Topic& topic) {
+  json.key("replication").begin_object();
+  for (const auto& sub : topic.subscriptions()) {
+    if (!sub->replicator()) continue;
+    const double seconds = topic.seconds_in_period();
+    json.key(sub->remote_cluster()).begin_object();
+    json.member("msgRateIn", 0.0);
+    json.member("msgThroughputIn", 0.0);
+    json.member("msgRateOut", static_cast<double>(sub->out_in_period) / seconds);
+    json.member("msgThroughputOut", static_cast<double>(sub->bytes_in_period) / seconds);
+    json.member("msgRateExpired", static_cast<double>(sub->expired_in_period) / seconds);
+    json.member("replicationBacklog", sub->cursor.backlog(topic.ledger()));
+    json.member("connected", !sub->consumers.empty());
+    json.member("replicationDelayInSeconds", 0);
+    json.end_object();
+  }
+  json.end_object();
+}
 
 std::string stats_response(const Topic& topic, const std::string& owner, TimeMs now, bool earliest,
                            std::int64_t quota_bytes) {

@@ -14,9 +14,6 @@
 
 namespace tidemark::sim {
 
-// Adds clients that create many subscriptions, with and without unsubscribing.
-void add_leak_scenarios(World& world);
-
 // Adds disk, bookie, broker and policy incidents. Requires two brokers and three bookies. The last bookie must have the
 // smallest disk.
 void add_incident_scenarios(World& world, bool hung_broker);

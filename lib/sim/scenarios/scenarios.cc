@@ -17,6 +17,42 @@ namespace {
 using std::chrono::hours;
 using std::chrono::minutes;
 
+// Subscription leaks: a load test that creates many subscriptions at once, and a job that creates one per run. Each has
+// a counterpart that unsubscribes correctly.
+class LeakScenarios : private ScenarioBuilder {
+ public:
+  explicit LeakScenarios(World& world) : ScenarioBuilder(world, mix(world.seed() + 2)) {}
+
+  void build() {
+    for (const bool clean : {false, true}) {
+      burst(clean);
+      per_run(clean);
+    }
+  }
+
+ private:
+  void burst(bool clean) {
+    constexpr int kClients = 8;
+    const auto name = busy_topic("shop/loadtest", clean ? "checkout-clean-0" : "checkout-0", random_rate(5, 20));
+    const std::string run = "load-test-" + random_.letters(10, kPodLetters) + '-';
+    const OneShotPlan plan{.at = day(12), .unsubscribes = clean};
+    for (int client = 0; client < kClients; ++client) {
+      add(one_shot_consumer({name, run + random_.letters(5, kPodLetters), clean ? "burst_clean" : "burst"}, plan,
+                            random_.next()));
+    }
+  }
+
+  void per_run(bool clean) {
+    const auto name = busy_topic("analytics/reports", clean ? "sales-clean-0" : "sales-0", random_rate(2, 10));
+    const OneShotPlan plan{.at = day(1),
+                           .duration = minutes{20},
+                           .entries_per_minute = 0,
+                           .unsubscribes = clean,
+                           .repeat_every = hours{24}};
+    add(one_shot_consumer({name, "report", clean ? "per_run_clean" : "per_run"}, plan, random_.next()));
+  }
+};
+
 class CommonScenarios : private ScenarioBuilder {
  public:
   CommonScenarios(World& world, const Scenarios& scenarios)
@@ -35,7 +71,7 @@ class CommonScenarios : private ScenarioBuilder {
     for (int i = 0; i < scenarios_.unused; ++i) unused(i);
     for (int i = 0; i < scenarios_.ci_jobs; ++i) ci_job(i);
     if (scenarios_.add_more) scenarios_.add_more(world_);
-    if (scenarios_.subscription_leaks) add_leak_scenarios(world_);
+    if (scenarios_.subscription_leaks) LeakScenarios(world_).build();
     if (scenarios_.incidents) add_incident_scenarios(world_, scenarios_.hung_broker);
     policies();
     system_topics();

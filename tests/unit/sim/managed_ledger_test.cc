@@ -28,10 +28,6 @@ std::vector<std::int64_t> ids(const ManagedLedger& ledger) {
   return list;
 }
 
-ManagedLedger::Bound bound_at(const ManagedLedger& ledger, Position mark_delete) {
-  return {ledger.index_of(mark_delete), mark_delete.ledger_id};
-}
-
 const RetentionPolicy kNoRetention{0, 0};
 
 }  // namespace
@@ -102,28 +98,19 @@ TEST_CASE("trimming deletes the ledgers before the slowest cursor") {
   struct Row {
     const char* description;
     std::optional<Position> slowest;
-    BoundaryRule rule;
     std::vector<std::int64_t> left;
   };
   const auto row = GENERATE(
-      Row{"before the first entry", Position{1, -1}, BoundaryRule::kNextLedger, {1, 2, 3, 4}},
-      Row{"inside the second", Position{2, 4}, BoundaryRule::kNextLedger, {2, 3, 4}},
-      Row{"last entry of the second, 3.0+: released immediately", Position{2, 19}, BoundaryRule::kNextLedger, {3, 4}},
-      Row{"last entry of the second, 2.x: still pinned", Position{2, 19}, BoundaryRule::kOwnLedger, {2, 3, 4}},
-      Row{"a deleted ledger resolves to the oldest remaining ledger",
-          Position{0, 7},
-          BoundaryRule::kNextLedger,
-          {1, 2, 3, 4}},
-      Row{"caught up", Position{4, 9}, BoundaryRule::kNextLedger, {4}},
-      Row{"no durable cursor", std::nullopt, BoundaryRule::kNextLedger, {4}});
+      Row{"before the first entry", Position{1, -1}, {1, 2, 3, 4}}, Row{"inside the second", Position{2, 4}, {2, 3, 4}},
+      Row{"last entry of the second: released immediately", Position{2, 19}, {3, 4}},
+      Row{"a deleted ledger resolves to the oldest remaining ledger", Position{0, 7}, {1, 2, 3, 4}},
+      Row{"caught up", Position{4, 9}, {4}}, Row{"no durable cursor", std::nullopt, {4}});
   INFO(row.description);
   Storage storage;
   ManagedLedger ledger(storage, twenty_entries(), kStart);
   ledger.publish(70, 100, kStart, kStart + kMinute);
   REQUIRE(ids(ledger) == std::vector<std::int64_t>{1, 2, 3, 4});
-  std::optional<ManagedLedger::Bound> bound;
-  if (row.slowest) bound = bound_at(ledger, *row.slowest);
-  ledger.trim(bound, kNoRetention, row.rule, kStart + 2 * kMinute);
+  ledger.trim(row.slowest ? ledger.index_of(*row.slowest) : INT64_MAX, kNoRetention, kStart + 2 * kMinute);
   CHECK(ids(ledger) == row.left);
   CHECK(storage.deleted_bytes == static_cast<std::int64_t>(4 - row.left.size()) * 2000);
 }
@@ -146,7 +133,7 @@ TEST_CASE("a ledger is deleted when it exceeds either the size or the time reten
   ManagedLedger ledger(storage, twenty_entries(), kStart);
   ledger.publish(110, 20 * 1024, kStart, kStart + 1000);
   REQUIRE(ledger.ledgers().size() == 6);
-  ledger.trim(std::nullopt, row.retention, BoundaryRule::kNextLedger, kStart + 1000 + row.after);
+  ledger.trim(INT64_MAX, row.retention, kStart + 1000 + row.after);
   CAPTURE(row.retention.minutes, row.retention.megabytes, row.after);
   CHECK(ledger.ledgers().size() == row.left);
   if (row.left == 4) CHECK(ledger.total_bytes() >= kMegabyte);
@@ -163,7 +150,7 @@ TEST_CASE("a load closes the last ledger, deletes it if empty and keeps the last
   CHECK(ledger.added_since_load() == 0);
 
   // The last confirmed entry can refer to a deleted ledger (recording 15-unloaded).
-  ledger.trim(bound_at(ledger, {3, 9}), kNoRetention, BoundaryRule::kNextLedger, kStart + 6 * kMinute);
+  ledger.trim(ledger.index_of({3, 9}), kNoRetention, kStart + 6 * kMinute);
   CHECK(ids(ledger) == std::vector<std::int64_t>{4});
   CHECK(ledger.last_confirmed() == Position{3, 9});
   CHECK(ledger.end_index() == 50);
@@ -205,7 +192,7 @@ TEST_CASE("publish times are interpolated within a ledger") {
 }
 
 TEST_CASE("ledger writes and deletions apply to every bookie of the write quorum") {
-  Storage storage({1, 1, 1}, 2);
+  Storage storage(3, 2);
   ManagedLedger ledger(storage, twenty_entries(), kStart);
   ledger.publish(200, 100, kStart, kStart + kMinute);
   std::int64_t written = 0;
@@ -214,7 +201,7 @@ TEST_CASE("ledger writes and deletions apply to every bookie of the write quorum
     written += bookie.written;
   }
   CHECK(written == 2 * 20'000);
-  ledger.trim(std::nullopt, kNoRetention, BoundaryRule::kNextLedger, kStart + kMinute);
+  ledger.trim(INT64_MAX, kNoRetention, kStart + kMinute);
   for (const auto& bookie : storage.on_bookie) CHECK(bookie.written == bookie.deleted);
 
   SECTION("a read-only bookie receives no new ledgers") {

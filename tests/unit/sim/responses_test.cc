@@ -47,7 +47,6 @@ TEST_CASE("timestamps omit trailing zeros") {
 }
 
 TEST_CASE("topics hash to the same bundles as in Pulsar") {
-  CHECK(crc32("123456789") == 0xcbf43926U);
   // The expected bundles were recorded from Pulsar 4.0.7.
   CHECK(bundle_of("persistent://acme/s01-abandoned/orders", 4) == "0x40000000_0x80000000");
   CHECK(bundle_of("persistent://acme/s13-ret-size/orders", 4) == "0xc0000000_0xffffffff");

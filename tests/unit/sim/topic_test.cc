@@ -92,7 +92,7 @@ TEST_CASE_METHOD(Fixture, "consumer activity updates the timestamps and a load r
   CHECK(topic->ledger().bytes_after(mark_delete()) == 60 * 200);
 }
 
-TEST_CASE_METHOD(Fixture, "skip and reset persist the position without updating timestamps") {
+TEST_CASE_METHOD(Fixture, "a reset persists the position without updating timestamps") {
   subscribe();
   topic->publish(70, 200, now, now + 1000);
   minute();
@@ -104,15 +104,12 @@ TEST_CASE_METHOD(Fixture, "skip and reset persist the position without updating 
   const TimeMs advanced = sub().mark_delete_advanced_ms;
 
   topic->publish(30, 200, now, now + 1000);
-  topic->skip("sub", 5, now + 2000);
-  CHECK(backlog() == 25);
-  CHECK(sub().cursor.cursor_ledger_last_entry() == 2);
   topic->reset("sub", topic->ledger().end_index(), now + 3000);
   CHECK(backlog() == 0);
-  CHECK(sub().cursor.cursor_ledger_last_entry() == 3);
+  CHECK(sub().cursor.cursor_ledger_last_entry() == 2);
   topic->reset("sub", 0, now + 4000);  // Moves to the start of the oldest remaining ledger.
   CHECK(mark_delete() == Position{topic->ledger().ledgers().front().id, -1});
-  CHECK(sub().cursor.cursor_ledger_last_entry() == 4);
+  CHECK(sub().cursor.cursor_ledger_last_entry() == 3);
   CHECK(sub().mark_delete_advanced_ms == advanced);
   CHECK(sub().flow_ms == 0);
 }
