@@ -304,9 +304,8 @@ History::Overflow History::release_overflow() {
 }
 
 const PackedTopic* History::packed(std::string_view topic) const {
-  const auto& topics = topics_;
-  const auto at = std::ranges::lower_bound(topics, topic, {}, &PackedTopic::name);
-  return at != topics.end() && at->name() == topic ? &*at : nullptr;
+  const auto at = std::ranges::lower_bound(topics_, topic, {}, &PackedTopic::name);
+  return at != topics_.end() && at->name() == topic ? &*at : nullptr;
 }
 
 std::optional<Topic> History::all_of(std::string_view topic) const {
@@ -369,21 +368,18 @@ bool History::should_evict(const PackedTopic& topic, TimeMs now) {
 }
 
 void History::for_each_packed(const std::function<void(PackedTopic&)>& visit) {
-  auto& topics = topics_;
-  for (std::size_t i = 0; i < topics.size(); ++i) {
-    if (i + kPrefetchDistance < topics.size()) topics[i + kPrefetchDistance].prefetch();
-    visit(topics[i]);
+  for (std::size_t i = 0; i < topics_.size(); ++i) {
+    if (i + kPrefetchDistance < topics_.size()) topics_[i + kPrefetchDistance].prefetch();
+    visit(topics_[i]);
   }
 }
 
 void History::put_packed(PackedTopic topic) {
   count(topic, 1);
-  auto& topics = topics_;
-  const auto at = topics.empty() || by_topic(topics.back(), topic)
-                      ? topics.end()
-                      : std::lower_bound(topics.begin(), topics.end(), topic, by_topic);
-  if (at == topics.end() || at->name() != topic.name()) {
-    topics.insert(at, std::move(topic));
+  const bool is_last = topics_.empty() || by_topic(topics_.back(), topic);
+  const auto at = is_last ? topics_.end() : std::ranges::lower_bound(topics_, topic, by_topic);
+  if (at == topics_.end() || at->name() != topic.name()) {
+    topics_.insert(at, std::move(topic));
     return;
   }
   count(*at, -1);

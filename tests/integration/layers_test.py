@@ -33,7 +33,7 @@ HEADERS = {
     "boost/asio": NETWORK,
     "boost/beast": {"async", "http", "sim"},
     "boost/crc.hpp": {"sim", "storage"},
-    "boost/container/": {"formats"},
+    "boost/container/": {"formats", "history"},
     "boost/endian/": {"storage"},
     "boost/flyweight.hpp": {"inventory"},
     "boost/pfr/": {"model"},

@@ -37,11 +37,8 @@ void upgrade_protection(CursorHistory& history) {
 
 void ActivityGaps::add(TimeMs at, Duration merge) {
   if (last_ms_ != 0 && at - last_ms_ > merge.count()) {
-    if (count_ == kGaps) {
-      std::copy(gaps_.begin() + 1, gaps_.end(), gaps_.begin());
-      --count_;
-    }
-    gaps_[count_++] = Duration{at - last_ms_};
+    if (gaps_.size() == kGaps) gaps_.erase(gaps_.begin());
+    gaps_.emplace_back(at - last_ms_);
   }
   last_ms_ = std::max(last_ms_, at);
 }
@@ -52,8 +49,8 @@ void ActivityGaps::add_connected(TimeMs from, TimeMs until, Duration merge) {
 }
 
 std::optional<Duration> ActivityGaps::longest_gap() const {
-  if (count_ < 2) return std::nullopt;
-  return *std::max_element(gaps_.begin(), gaps_.begin() + static_cast<std::ptrdiff_t>(count_));
+  if (gaps_.size() < 2) return std::nullopt;
+  return *std::max_element(gaps_.begin(), gaps_.end());
 }
 
 std::shared_ptr<const model::ConsumerIdentity> CursorHistory::last_consumer_identity() const {

@@ -3,7 +3,7 @@
 // Its size does not grow with time. Not thread-safe. See docs/detection.md.
 
 #include <algorithm>
-#include <array>
+#include <boost/container/static_vector.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -47,22 +47,17 @@ class ActivityGaps {
   // Returns the longest of the last eight pauses in the cursor's activity, or nullopt if there were fewer than two.
   std::optional<Duration> longest_gap() const;
 
-  bool operator==(const ActivityGaps& other) const {
-    return last_ms_ == other.last_ms_ && count_ == other.count_ &&
-           std::equal(gaps_.begin(), gaps_.begin() + count_, other.gaps_.begin());
-  }
+  bool operator==(const ActivityGaps&) const = default;
 
   template <class Archive>
   void fields(Archive& archive) {
     archive.time(last_ms_);
-    archive.list(gaps_, count_,
-                 [](Archive& nested, Duration& gap, const Duration& before) { nested.next_to(gap, before); });
+    archive.list(gaps_, [](Archive& nested, Duration& gap, const Duration& before) { nested.next_to(gap, before); });
   }
 
  private:
   static constexpr std::size_t kGaps = 8;
-  std::array<Duration, kGaps> gaps_{};
-  std::size_t count_ = 0;  // number of valid elements in gaps_, which is ordered oldest first
+  boost::container::static_vector<Duration, kGaps> gaps_;  // oldest first
   TimeMs last_ms_ = 0;
 };
 

@@ -119,22 +119,17 @@ class Packer {
     if (presence(value.has_value())) value->fields(*this);
   }
 
-  // Encodes the first `count` items. `visit(packer, item, previous_item)` writes each one, so it can use deltas.
+  // Encodes a vector or static_vector. `visit(packer, item, previous_item)` writes each item, so it can use deltas.
   template <class Items, class Visitor>
-  void list(Items& items, std::size_t& count, Visitor visit) {
-    if (!presence(count != 0)) return;
-    varint(count);
+  void list(Items& items, Visitor visit) {
+    if (!presence(!items.empty())) return;
+    varint(items.size());
     typename Items::value_type before{};
-    for (std::size_t i = 0; i < count; ++i) {
+    for (auto& item : items) {
       reserve();
-      visit(*this, items[i], before);
-      before = items[i];
+      visit(*this, item, before);
+      before = item;
     }
-  }
-  template <class Item, class Visitor>
-  void list(std::vector<Item>& items, Visitor visit) {
-    auto count = items.size();
-    list(items, count, visit);
   }
 
   // The next_* functions encode a value even if it is the default, and use no bit in the mask of present fields. Use
@@ -244,25 +239,12 @@ class Unpacker {
   }
 
   template <class Items, class Visitor>
-  void list(Items& items, std::size_t& count, Visitor visit) {
-    count = presence() ? varint() : 0;
-    if (count > items.size()) {
-      count = 0;
-      return fail();
-    }
-    typename Items::value_type before{};
-    for (std::size_t i = 0; i < count; ++i) {
-      visit(*this, items[i], before);
-      before = items[i];
-    }
-  }
-  template <class Item, class Visitor>
-  void list(std::vector<Item>& items, Visitor visit) {
+  void list(Items& items, Visitor visit) {
     items.clear();
     if (!presence()) return;
     const auto count = varint();
-    if (count > static_cast<std::size_t>(end_ - at_)) return fail();
-    Item before{};
+    if (count > items.max_size() || count > static_cast<std::size_t>(end_ - at_)) return fail();
+    typename Items::value_type before{};
     for (std::size_t i = 0; i < count; ++i) {
       visit(*this, items.emplace_back(), before);
       before = items.back();

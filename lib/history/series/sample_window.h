@@ -1,8 +1,7 @@
 #pragma once
 // Keeps three samples of a value to measure how it changed over a sliding time window.
 
-#include <algorithm>
-#include <array>
+#include <boost/container/static_vector.hpp>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -23,20 +22,18 @@ class SampleWindow {
  public:
   // Adds a sample, unless it is less than half a `window` newer than the previous one.
   void add(const Sample& sample, Duration window);
-  void clear() { count_ = 0; }
+  void clear() { samples_.clear(); }
 
   // Returns the newest sample taken at or before `at`.
   std::optional<Sample> before(TimeMs at) const;
   std::optional<Sample> newest() const;
   std::optional<Sample> oldest() const;
 
-  bool operator==(const SampleWindow& other) const {
-    return count_ == other.count_ && std::equal(samples_.begin(), samples_.begin() + count_, other.samples_.begin());
-  }
+  bool operator==(const SampleWindow&) const = default;
 
   template <class Archive>
   void fields(Archive& archive) {
-    archive.list(samples_, count_, [](Archive& nested, Sample& sample, const Sample& before) {
+    archive.list(samples_, [](Archive& nested, Sample& sample, const Sample& before) {
       nested.next_time(sample.at);
       nested.next_to(sample.value, before.value);
       nested.next_to(sample.counter, before.counter);
@@ -46,8 +43,7 @@ class SampleWindow {
  private:
   // SampleWindow::add() keeps samples at least half of its `window` apart, so three are enough to span that duration.
   static constexpr std::size_t kCapacity = 3;
-  std::array<Sample, kCapacity> samples_{};
-  std::size_t count_ = 0;  // number of valid samples, which are ordered oldest first
+  boost::container::static_vector<Sample, kCapacity> samples_;  // oldest first
 };
 
 }  // namespace tidemark::history

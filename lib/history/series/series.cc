@@ -135,19 +135,13 @@ void Series::fields(Archive& archive) {
 
 void Series::pack(std::string& out) const {
   auto copy = *this;  // serialize a copy, because fields() is not const
-  Packer packer;
-  packer.start(0);
-  packer.begin();
-  copy.fields(packer);
-  packer.end(out);
+  Packer().first_record(copy, out);
 }
 
 bool Series::unpack(std::string_view bytes) {
   *this = {};
   Unpacker unpacker(bytes);
-  unpacker.start(0);
-  unpacker.begin();
-  fields(unpacker);
+  unpacker.first_record(*this);
   constexpr auto kMaxValue = std::numeric_limits<std::int64_t>::max() / 4;
   const auto near = [](std::int64_t time) { return time >= 0 && time < kMaxValue; };
   const auto in_range = [](double number) {

@@ -53,6 +53,9 @@ class Series {
   // Serialization for the state file. On corrupt input, unpack() returns false and leaves the series empty.
   void pack(std::string& out) const;
   bool unpack(std::string_view bytes);
+  // Used by pack() and unpack(); see history/encoding/packing.h.
+  template <class Archive>
+  void fields(Archive& archive);
 
  private:
   // Consecutive downsampling intervals with the same mean value. `first` and `last` are the midpoints of the first and
@@ -64,9 +67,6 @@ class Series {
 
     bool operator==(const Run&) const = default;
   };
-
-  template <class Archive>
-  void fields(Archive& archive);
 
   void spread(TimeMs from, TimeMs to);
   void close();
