@@ -101,27 +101,27 @@ class Restorer final : public StateVisitor {
 };
 
 void put_topic(const history::PackedTopic& topic, TimeMs at, history::Packer& packer, std::string& value,
-               StateSink& sink) {
+               const StateSink& sink) {
   TopicHead head{topic.seen_ms(), topic.cursors()};
   value.clear();
   packer.first_record(head, value, at);
   value += topic.packed();
-  sink.put({Record::kTopic, topic.name(), value});
+  sink({Record::kTopic, topic.name(), value});
 }
 
-void put_clock(history::ClockSample clock, StateSink& sink) {
+void put_clock(history::ClockSample clock, const StateSink& sink) {
   std::string value;
   history::Packer().first_record(clock, value);
-  sink.put({Record::kClock, "", value});
+  sink({Record::kClock, "", value});
 }
 
 // All time series are written in every poll, because every poll adds a sample to them.
-void put_all_series(const history::TimeSeriesStore& store, StateSink& sink) {
+void put_all_series(const history::TimeSeriesStore& store, const StateSink& sink) {
   std::string value;
   store.for_each([&](std::string_view name, const history::Series& series) {
     value.clear();
     series.pack(value);
-    sink.put({Record::kSeries, name, value});
+    sink({Record::kSeries, name, value});
   });
 }
 
@@ -149,7 +149,7 @@ Result<Restored> restore(StateFile& file, history::History& history, const Topic
 
 Result<void> pack(StateFile& file, history::History& history, TimeMs at) {
   const auto fill = [&](bool all) {
-    return [&history, at, all](StateSink& sink) {
+    return [&history, at, all](const StateSink& sink) {
       put_clock(history.clock(), sink);
       put_all_series(history.series(), sink);
       history::Packer packer;

@@ -102,7 +102,6 @@ struct StateFile::Reader {
   int file;
   std::int64_t size;
   StateVisitor& visitor;
-  FrameReader frames;
   std::int64_t at = 0;
   std::int64_t good = 0;   // end offset of the last complete poll before any corruption
   std::int64_t first = 0;  // file offset at which the data of the first poll ends
@@ -148,7 +147,7 @@ struct StateFile::Reader {
   bool read_frame(const FrameHeader& head) {
     const auto body = read(at + static_cast<std::int64_t>(kFrameHeaderBytes), head.size);
     if (!body) return false;
-    const auto info = frames.read(*body, [this](const FrameInfo& of, const Record& record) {
+    const auto info = read_frame_body(*body, [this](const FrameInfo& of, const Record& record) {
       found.any = true;
       visitor.record(of, record);
     });
@@ -259,41 +258,6 @@ std::string StateFile::back_up() {
   return name;
 }
 
-// Groups records into compressed frames.
-class StateFile::FrameSink final : public StateSink {
- public:
-  FrameSink(FrameInfo info, std::size_t capacity, std::string& out)
-      : info_(std::move(info)), capacity_(capacity), out_(out) {}
-
-  void put(const Record& record) override {
-    put_record(record, records_);
-    if (records_.size() >= kRecordBytesPerFrame) end_frame();
-  }
-
-  // Writes the last frame of the poll. Returns false if the size limit is exceeded.
-  bool end(std::uint64_t topics) {
-    info_.last = true;
-    info_.topics = topics;
-    end_frame();
-    return out_.size() <= capacity_;
-  }
-
-  std::uint64_t next() const { return info_.number; }
-
- private:
-  void end_frame() {
-    if (out_.size() <= capacity_) frames_.add(info_, records_, out_);
-    ++info_.number;
-    records_.clear();
-  }
-
-  FrameInfo info_;
-  std::size_t capacity_;
-  std::string& out_;
-  FrameWriter frames_;
-  std::string records_;
-};
-
 // A changed inode or a larger file reveals a second writer, which is possible on file systems without locking.
 Result<void> StateFile::check_ownership() {
   struct stat on_disk{};
@@ -337,13 +301,21 @@ Result<void> StateFile::pack(TimeMs at, std::uint64_t topics, const Fill& change
 
 // Encodes one poll into the write buffer. Returns false if the file would exceed Options::max_bytes.
 bool StateFile::add(TimeMs at, std::uint64_t topics, const Fill& fill) {
-  const auto capacity = options_.max_bytes - (replace_ ? 0 : end_);
-  FrameSink sink({at, frames_, options_.cluster, options_.version},
-                 capacity > 0 ? static_cast<std::size_t>(capacity) : 0, packed_);
-  fill(sink);
-  const bool fits = sink.end(topics);
-  frames_ = sink.next();
-  return fits;
+  FrameInfo info{at, 0, options_.cluster, options_.version};
+  std::string records;
+  const auto end_frame = [&] {
+    info.number = frames_++;
+    if (size() <= options_.max_bytes) put_frame(info, records, packed_);
+    records.clear();
+  };
+  fill([&](const Record& record) {
+    put_record(record, records);
+    if (records.size() >= kRecordBytesPerFrame) end_frame();
+  });
+  info.last = true;
+  info.topics = topics;
+  end_frame();
+  return size() <= options_.max_bytes;
 }
 
 Result<void> StateFile::flush() {

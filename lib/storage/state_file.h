@@ -17,11 +17,7 @@
 namespace tidemark::storage {
 
 // Receives the records to write to the state file after one poll of the cluster.
-class StateSink {
- public:
-  virtual ~StateSink() = default;
-  virtual void put(const Record& record) = 0;
-};
+using StateSink = std::function<void(const Record&)>;
 
 // Receives the contents of a state file in the order they were written.
 class StateVisitor {
@@ -73,7 +69,7 @@ class StateFile {
 
   // A callback that produces the records to save after a poll. To save them, call check_ownership(), pack() and flush()
   // in that order.
-  using Fill = std::function<void(StateSink&)>;
+  using Fill = std::function<void(const StateSink&)>;
   // Checks that no other process has written the state file, and returns kIo if one has. Schedules a full rewrite if
   // the file was deleted.
   Result<void> check_ownership();
@@ -93,7 +89,6 @@ class StateFile {
 
  private:
   struct Reader;
-  class FrameSink;
 
   bool should_rewrite(TimeMs at) const;
   bool add(TimeMs at, std::uint64_t topics, const Fill& fill);

@@ -3,6 +3,7 @@
 #include <zstd.h>
 
 #include <boost/endian/conversion.hpp>
+#include <memory>
 #include <new>
 #include <stdexcept>
 
@@ -26,12 +27,6 @@ std::uint32_t checksum_of(std::uint32_t format, std::uint32_t size) {
   return ~(size ^ (format << 16U | format >> 16U));
 }
 
-void put_info(FrameInfo info, std::string& out) {
-  history::Packer().first_record(info, out);
-  history::put_text(info.cluster, out);
-  history::put_text(info.version, out);
-}
-
 }  // namespace
 
 std::optional<FrameHeader> read_frame_header(std::string_view bytes) {
@@ -48,45 +43,35 @@ void put_record(const Record& record, std::string& records) {
   history::put_text(record.value, records);
 }
 
-FrameWriter::FrameWriter() : context_(ZSTD_createCCtx(), ZSTD_freeCCtx) {
-  auto* context = static_cast<ZSTD_CCtx*>(context_.get());
+void put_frame(FrameInfo info, std::string_view records, std::string& out) {
+  std::string plain;
+  history::Packer().first_record(info, plain);
+  history::put_text(info.cluster, plain);
+  history::put_text(info.version, plain);
+  plain += records;
+  const std::unique_ptr<ZSTD_CCtx, decltype(&ZSTD_freeCCtx)> context(ZSTD_createCCtx(), ZSTD_freeCCtx);
   if (context == nullptr) throw std::bad_alloc();
-  ZSTD_CCtx_setParameter(context, ZSTD_c_compressionLevel, kLevel);
-  ZSTD_CCtx_setParameter(context, ZSTD_c_checksumFlag, 1);
-}
-
-void FrameWriter::add(const FrameInfo& info, std::string_view records, std::string& out) {
-  plain_.clear();
-  put_info(info, plain_);
-  plain_ += records;
-  const auto begin = out.size();
-  out.resize(begin + kFrameHeaderBytes + ZSTD_compressBound(plain_.size()));
-  const auto capacity = out.size() - begin - kFrameHeaderBytes;
-  const auto size = ZSTD_compress2(static_cast<ZSTD_CCtx*>(context_.get()), out.data() + begin + kFrameHeaderBytes,
-                                   capacity, plain_.data(), plain_.size());
+  ZSTD_CCtx_setParameter(context.get(), ZSTD_c_compressionLevel, kLevel);
+  ZSTD_CCtx_setParameter(context.get(), ZSTD_c_checksumFlag, 1);
+  std::string body(ZSTD_compressBound(plain.size()), '\0');
+  const auto size = ZSTD_compress2(context.get(), body.data(), body.size(), plain.data(), plain.size());
   if (ZSTD_isError(size) != 0) throw std::logic_error("zstd failed to compress a state file frame");
-  std::string head(kFrameMark);
-  put_number(kStateFormat, head);
-  put_number(static_cast<std::uint32_t>(size), head);
-  put_number(checksum_of(kStateFormat, static_cast<std::uint32_t>(size)), head);
-  out.replace(begin, kFrameHeaderBytes, head);
-  out.resize(begin + kFrameHeaderBytes + size);
+  out += kFrameMark;
+  put_number(kStateFormat, out);
+  put_number(static_cast<std::uint32_t>(size), out);
+  put_number(checksum_of(kStateFormat, static_cast<std::uint32_t>(size)), out);
+  out.append(body, 0, size);
 }
 
-FrameReader::FrameReader() : context_(ZSTD_createDCtx(), ZSTD_freeDCtx) {
-  if (context_ == nullptr) throw std::bad_alloc();
-}
-
-std::optional<FrameInfo> FrameReader::read(std::string_view body,
-                                           const std::function<void(const FrameInfo&, const Record&)>& visit) {
+std::optional<FrameInfo> read_frame_body(std::string_view body,
+                                         const std::function<void(const FrameInfo&, const Record&)>& visit) {
   const auto size = ZSTD_getFrameContentSize(body.data(), body.size());
   // The size limit also rejects the error values ZSTD_CONTENTSIZE_UNKNOWN and ZSTD_CONTENTSIZE_ERROR.
   if (size > kMaxFrameBytes) return std::nullopt;
-  plain_.resize(size);
-  const auto got =
-      ZSTD_decompressDCtx(static_cast<ZSTD_DCtx*>(context_.get()), plain_.data(), size, body.data(), body.size());
+  std::string plain(size, '\0');
+  const auto got = ZSTD_decompress(plain.data(), size, body.data(), body.size());
   if (ZSTD_isError(got) != 0 || got != size) return std::nullopt;
-  history::Unpacker unpacker(plain_);
+  history::Unpacker unpacker(plain);
   FrameInfo info;
   unpacker.first_record(info);
   info.cluster = unpacker.text();

@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -58,28 +57,12 @@ std::optional<FrameHeader> read_frame_header(std::string_view bytes);
 
 void put_record(const Record& record, std::string& records);
 
-class FrameWriter {
- public:
-  FrameWriter();
-  // Appends a frame with these records to `out`.
-  void add(const FrameInfo& info, std::string_view records, std::string& out);
+// Appends a frame with these records to `out`.
+void put_frame(FrameInfo info, std::string_view records, std::string& out);
 
- private:
-  std::shared_ptr<void> context_;  // zstd compression context, reused between calls
-  std::string plain_;
-};
-
-class FrameReader {
- public:
-  FrameReader();
-  // Decompresses a frame body and visits its records, which are valid only during the call. Returns nullopt if the body
-  // is corrupt.
-  std::optional<FrameInfo> read(std::string_view body,
-                                const std::function<void(const FrameInfo&, const Record&)>& visit);
-
- private:
-  std::shared_ptr<void> context_;  // zstd decompression context, reused between calls
-  std::string plain_;
-};
+// Decompresses a frame body and visits its records, which are valid only during the call. Returns nullopt if the body
+// is corrupt.
+std::optional<FrameInfo> read_frame_body(std::string_view body,
+                                         const std::function<void(const FrameInfo&, const Record&)>& visit);
 
 }  // namespace tidemark::storage

@@ -31,11 +31,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   check_restore(bytes);
 
   // Two polls, because topics that first appear after the first poll are restored differently.
-  static storage::FrameWriter writer;
   constexpr TimeMs kStart = 1'800'000'000'000;
   std::string frames;
-  writer.add({kStart, 0, "fuzz", "1.0.0", true, 1}, bytes.substr(0, size / 2), frames);
-  writer.add({kStart + 60'000, 1, "fuzz", "1.0.0", true, 1}, bytes, frames);
+  storage::put_frame({kStart, 0, "fuzz", "1.0.0", true, 1}, bytes.substr(0, size / 2), frames);
+  storage::put_frame({kStart + 60'000, 1, "fuzz", "1.0.0", true, 1}, bytes, frames);
   check_restore(frames);
   return 0;
 }

@@ -255,9 +255,8 @@ TEST_CASE("last-seen times do not advance past a corrupt frame") {
 TEST_CASE("a file with a newer format is backed up and reported") {
   Recorded recorded(2);
   auto bytes = bytes_of(recorded.path);
-  storage::FrameWriter writer;
   std::string newer;
-  writer.add({kStart, 0, "blue", "9.0", true, 0}, "", newer);
+  storage::put_frame({kStart, 0, "blue", "9.0", true, 0}, "", newer);
   constexpr auto kNewer = storage::kStateFormat + 1;
   for (const auto at : {16U, 26U})  // offsets of the format version and its checksum
     newer[at] = static_cast<char>(newer[at] ^ static_cast<char>(kNewer ^ storage::kStateFormat));
@@ -365,11 +364,10 @@ TEST_CASE("files of all formats are read") {
 TEST_CASE("undecodable records in a valid frame are reported") {
   const Folder folder;
   const auto path = folder / "blue.state";
-  storage::FrameWriter writer;
   std::string records;
   storage::put_record({storage::Record::kTopic, "persistent://a/b/c", std::string(9, '\x7f')}, records);
   std::string bytes;
-  writer.add({kStart, 0, "blue", "1", true, 1}, records, bytes);
+  storage::put_frame({kStart, 0, "blue", "1", true, 1}, records, bytes);
   write_bytes(path, bytes);
   history::History history;
   storage::StateFile file(options(path));
@@ -382,11 +380,10 @@ TEST_CASE("undecodable records in a valid frame are reported") {
 
 TEST_CASE("unknown record kinds are skipped") {
   const Folder folder;
-  storage::FrameWriter writer;
   std::string records;
   storage::put_record({'?', "key", "value"}, records);
   std::string bytes;
-  writer.add({kStart, 0, "blue", "1", true, 0}, records, bytes);
+  storage::put_frame({kStart, 0, "blue", "1", true, 0}, records, bytes);
   write_bytes(folder / "blue.state", bytes);
   history::History history;
   storage::StateFile file(options(folder / "blue.state"));
