@@ -1,6 +1,7 @@
 #include "results/totals.h"
 
 #include <algorithm>
+#include <boost/pfr/core.hpp>
 #include <numeric>
 
 namespace tidemark::results {
@@ -10,6 +11,14 @@ using model::Connection;
 using model::CursorKind;
 using model::CursorVerdict;
 using model::State;
+
+// Adds each member of `other` to the same member of `sum`.
+template <class T>
+T& add_members(T& sum, const T& other) {
+  boost::pfr::for_each_field(
+      sum, [&](auto& member, auto index) { member += boost::pfr::get<decltype(index)::value>(other); });
+  return sum;
+}
 
 std::optional<TimeMs> earlier(std::optional<TimeMs> a, std::optional<TimeMs> b) {
   return a && b ? std::min(a, b) : std::max(a, b);
@@ -22,23 +31,7 @@ bool could_be_removed(const CursorVerdict& subscription) {
          !subscription.silence && subscription.protection == model::Protection::kNone;
 }
 
-TopicTotals& TopicTotals::operator+=(const TopicTotals& other) {
-  topics += other.topics;
-  system += other.system;
-  listed += other.listed;
-  loaded += other.loaded;
-  empty += other.empty;
-  evaluated += other.evaluated;
-  unknown_size += other.unknown_size;
-  unknown_last_ledger += other.unknown_last_ledger;
-  unsafe_expiration += other.unsafe_expiration;
-  consumers += other.consumers;
-  published_bytes_per_second += other.published_bytes_per_second;
-  dispatched_bytes_per_second += other.dispatched_bytes_per_second;
-  stored += other.stored;
-  extra_copies_bytes += other.extra_copies_bytes;
-  return *this;
-}
+TopicTotals& TopicTotals::operator+=(const TopicTotals& other) { return add_members(*this, other); }
 
 void PinnedTotals::include_pinned(const CursorVerdict& cursor) {
   if (cursor.on_shadow_topic) {
@@ -90,7 +83,7 @@ PinnedTotals& PinnedTotals::operator+=(const PinnedTotals& other) {
   reclaimable_bytes = plus(reclaimable_bytes, other.reclaimable_bytes);
   oldest_abandoned_ms = earlier(oldest_abandoned_ms, other.oldest_abandoned_ms);
   idle_reclaimable_bytes += other.idle_reclaimable_bytes;
-  offloaded.add(other.offloaded);
+  add_members(offloaded, other.offloaded);
   pinned_complete = pinned_complete && other.pinned_complete;
   unsized_topics += other.unsized_topics;
   stale_topics += other.stale_topics;
@@ -103,12 +96,7 @@ void ConnectionCounts::add(Connection connection) {
   unknown += connection == Connection::kUnknown ? 1 : 0;
 }
 
-ConnectionCounts& ConnectionCounts::operator+=(const ConnectionCounts& other) {
-  idle += other.idle;
-  connected += other.connected;
-  unknown += other.unknown;
-  return *this;
-}
+ConnectionCounts& ConnectionCounts::operator+=(const ConnectionCounts& other) { return add_members(*this, other); }
 
 std::int64_t StateCounts::total() const { return std::reduce(values.begin(), values.end(), std::int64_t{0}); }
 
@@ -124,14 +112,10 @@ void SubscriptionCounts::add(const CursorVerdict& subscription) {
   by_connection.add(subscription.connection);
 }
 
-Totals& Totals::operator+=(const Totals& other) {
-  topics += other.topics;
-  pinned += other.pinned;
-  subscriptions.by_state += other.subscriptions.by_state;
-  subscriptions.muted += other.subscriptions.muted;
-  subscriptions.by_connection += other.subscriptions.by_connection;
-  cursors += other.cursors;
-  return *this;
+SubscriptionCounts& SubscriptionCounts::operator+=(const SubscriptionCounts& other) {
+  return add_members(*this, other);
 }
+
+Totals& Totals::operator+=(const Totals& other) { return add_members(*this, other); }
 
 }  // namespace tidemark::results

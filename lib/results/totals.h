@@ -65,11 +65,6 @@ inline StorageSplit split_storage(std::optional<std::int64_t> total, std::int64_
 struct OffloadedSum {
   std::int64_t pinned = 0;
   std::int64_t reclaimable = 0;
-
-  void add(const OffloadedSum& other) {
-    pinned += other.pinned;
-    reclaimable += other.reclaimable;
-  }
 };
 
 // Storage that the cursors of one topic pin, or its sum over several topics. An empty value is unknown.
@@ -125,6 +120,7 @@ struct SubscriptionCounts {
 
   // Ignores a cursor that is not a durable subscription.
   void add(const model::CursorVerdict& subscription);
+  SubscriptionCounts& operator+=(const SubscriptionCounts& other);
 };
 
 struct Totals {

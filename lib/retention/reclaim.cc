@@ -6,15 +6,22 @@
 #include <set>
 #include <utility>
 
+#include "model/version.h"
 #include "retention/pins.h"
 
 namespace tidemark::retention {
 namespace {
 
+using model::Version;
+
 constexpr std::int64_t kMebibyte = 1048576;
 // Caps the retention time so that converting it to milliseconds cannot overflow.
 constexpr std::int64_t kMaxMinutes = std::int64_t{1} << 40;
 constexpr std::int64_t kNoCursor = std::numeric_limits<std::int64_t>::max();
+
+bool within(const Version& version, const Version& from, const Version& before) {
+  return version >= from && version < before;
+}
 
 std::int64_t total_bytes(const Topic& topic) {
   std::int64_t total = 0;
@@ -137,17 +144,25 @@ std::int64_t needed_from(const Topic& topic) {
 
 }  // namespace
 
+TrimBehavior trim_behavior_of(std::string_view text) {
+  const auto version = model::parse_version(text);
+  TrimBehavior behavior;
+  if (!version) return behavior;
+  behavior.boundary_pins = version->major < 3;
+  behavior.readers_pin = *version < Version{2, 8, 2};
+  behavior.compares_whole_size = *version < Version{2, 8, 1};
+  behavior.skips_retained = within(*version, {2, 8, 1}, {2, 10, 6}) || within(*version, {2, 11, 0}, {2, 11, 3}) ||
+                            within(*version, {3, 0, 0}, {3, 0, 2}) || within(*version, {3, 1, 0}, {3, 2, 0});
+  return behavior;
+}
+
 std::int64_t bound_of(const Topic& topic, const model::Position& mark_delete) {
   const bool boundary_pins = topic.behavior.boundary_pins && !topic.unloaded;
   if (boundary_pins && topic.ledgers->find(mark_delete.ledger_id) != nullptr) return mark_delete.ledger_id;
   return needed_by(topic, mark_delete);
 }
 
-std::int64_t slowest_bound(const Topic& topic) {
-  std::int64_t slowest = kNoCursor;
-  for (const auto& position : topic.durable) slowest = std::min(slowest, bound_of(topic, position));
-  return slowest;
-}
+std::int64_t slowest_bound(const Topic& topic) { return bound_without(topic, {}); }
 
 Slowest slowest(const Topic& topic) {
   Slowest found;
@@ -171,13 +186,8 @@ Slowest slowest(const Topic& topic) {
 std::int64_t bound_without(const Topic& topic, const std::vector<std::size_t>& removed) {
   assert(std::ranges::is_sorted(removed));
   auto remaining = kNoCursor;
-  auto next_removed = removed.begin();
   for (std::size_t i = 0; i < topic.durable.size(); ++i) {
-    if (next_removed != removed.end() && *next_removed == i) {
-      ++next_removed;
-    } else {
-      remaining = std::min(remaining, bound_of(topic, topic.durable[i]));
-    }
+    if (!std::ranges::binary_search(removed, i)) remaining = std::min(remaining, bound_of(topic, topic.durable[i]));
   }
   return remaining;
 }

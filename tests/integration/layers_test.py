@@ -36,7 +36,7 @@ HEADERS = {
     "boost/container/": {"formats", "history"},
     "boost/endian/": {"storage"},
     "boost/flyweight.hpp": {"inventory"},
-    "boost/pfr/": {"model"},
+    "boost/pfr/": {"model", "results"},
     "boost/unordered/": {"inventory"},
     "boost/url": {"base"},
     "spdlog/": {"base"},
