@@ -10,13 +10,8 @@ namespace {
 
 // Discards the reclaimable-bytes predictions of cursors that are no longer abandoned or unused.
 void untrack_active(const Leftovers& c, std::span<history::CursorHistory* const> cursors) {
-  auto leftover = c.leftovers.begin();
   for (std::size_t i = 0; i < c.trim.cursor_of.size(); ++i) {
-    if (leftover != c.leftovers.end() && *leftover == i) {
-      ++leftover;
-    } else {
-      cursors[c.trim.cursor_of[i]]->leftover.reset();
-    }
+    if (!std::ranges::binary_search(c.leftovers, i)) cursors[c.trim.cursor_of[i]]->leftover.reset();
   }
 }
 

@@ -51,25 +51,16 @@ State state_of(const CursorContext& c) {
   return State::kOk;
 }
 
-// Returns the ledger list with missing close times filled in from the history, or nullptr if none could be added.
-std::unique_ptr<model::Ledgers> dated_ledgers(const model::TopicView& topic,
-                                              const history::TopicHistory& topic_history) {
-  if (!topic_history.saw_closings()) return nullptr;
-  auto list = topic.ledgers.list();
-  bool ledgers_with_close_times = false;
-  for (auto& ledger : list) {
-    if (ledger.closed_ms) continue;
-    ledger.closed_ms = topic_history.closed_ms(ledger.id);
-    ledgers_with_close_times = ledgers_with_close_times || ledger.closed_ms;
-  }
-  return ledgers_with_close_times ? std::make_unique<model::Ledgers>(std::move(list)) : nullptr;
-}
-
 bool build_trim_view(const model::Snapshot& snapshot, const model::TopicView& topic,
                      const history::TopicHistory& topic_history, TrimView& view) {
   if (!retention::fill_topic(snapshot, topic, view.topic, view.cursor_of)) return false;
-  view.ledgers_with_close_times = dated_ledgers(topic, topic_history);
-  if (view.ledgers_with_close_times) view.topic.ledgers = view.ledgers_with_close_times.get();
+  if (!topic_history.saw_closings()) return true;
+  auto list = topic.ledgers.list();
+  for (auto& ledger : list) {
+    if (!ledger.closed_ms) ledger.closed_ms = topic_history.closed_ms(ledger.id);
+  }
+  view.ledgers_with_close_times = std::make_unique<model::Ledgers>(std::move(list));
+  view.topic.ledgers = view.ledgers_with_close_times.get();
   return true;
 }
 
@@ -127,7 +118,8 @@ void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) 
   verdict.suspect = history.state == State::kIdle && history.severity == model::Severity::kWarning;
   verdict.drain = history.drain;
   verdict.state_since_ms = history.state_since_ms;
-  // Another instance may have seen a consumer since the last evaluation.
+  // A cursor that was used within detect.abandoned_after cannot still be abandoned or unused, so it is kept as idle.
+  // That activity can come from a poll, from the broker's timestamps or from another instance's metrics.
   const bool used_recently = c.activity.earliest > c.now - c.thresholds.abandoned_after.count();
   if (model::is_leftover(history.state) && used_recently) {
     verdict.last_state = State::kIdle;
@@ -147,10 +139,6 @@ void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) 
   if (!history.leftover) return;
   verdict.reclaimable_bytes = history.leftover->reclaimable_bytes;
   verdict.topic_reclaimable_bytes = history.leftover->topic_reclaimable_bytes;
-}
-
-void store_annotations(const history::SubscriptionAnnotations& annotations, history::CursorHistory& history) {
-  history.annotations = annotations == history::SubscriptionAnnotations{} ? std::nullopt : std::optional(annotations);
 }
 
 void store_verdict(const CursorContext& c, const model::CursorVerdict& verdict, model::Severity severity,
@@ -204,7 +192,9 @@ void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topi
                                            thresholds_));
     if (history == nullptr) continue;
     record_backlog_counter(cursors_.back(), *history);
-    store_annotations(annotations_of(topic_->cursors[i], history), *history);
+    const auto annotations = annotations_of(topic_->cursors[i], history);
+    history->annotations =
+        annotations == history::SubscriptionAnnotations{} ? std::nullopt : std::optional(annotations);
   }
   account_for_removals(unpacked.topic, snapshot_.at_ms);
   slowest_.reset();
@@ -219,7 +209,7 @@ void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topi
 
 bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
   result_.cursors.clear();
-  pending_.clear();
+  unmuted_severities_.clear();
   leftovers_.clear();
   findings_.clear();
   for (const auto& cursor : cursors_) classify(cursor, result_.cursors.emplace_back());
@@ -253,8 +243,7 @@ std::vector<model::Finding> TopicEvaluator::commit(const history::History::OpenT
   for (std::size_t i = 0; i < cursors_.size(); ++i) {
     auto* history = unpacked.cursors[i];
     if (history == nullptr) continue;
-    store_verdict(cursors_[i], result_.cursors[i], pending_[i].severity, *history);
-    store_annotations(pending_[i].annotations, *history);
+    store_verdict(cursors_[i], result_.cursors[i], unmuted_severities_[i], *history);
     const auto protection = result_.cursors[i].protection;
     history->protection = descriptor_of(protection).mutes_finding ? protection : model::Protection::kNone;
   }
@@ -301,8 +290,8 @@ void TopicEvaluator::classify(const CursorContext& c, model::CursorVerdict& verd
   // Most subscriptions are healthy and connected. A copy of their consumers in the results would cost too much memory.
   if (counted_state(verdict) != State::kOk || verdict.consumers == 0)
     verdict.last_consumer = c.history.last_consumer_identity();
-  pending_.push_back({verdict.severity, annotations_of(c.cursor, &c.history)});
-  annotate(c.cursor, pending_.back().annotations, verdict);
+  unmuted_severities_.push_back(verdict.severity);
+  annotate(c.cursor, annotations_of(c.cursor, &c.history), verdict);
 }
 
 // Adds to `verdict` the subscription's owner, the kind of client that created it and any matching silence. Name

@@ -30,13 +30,6 @@ class TopicEvaluator {
   results::Topic& result() { return result_; }
 
  private:
-  // Per-cursor results of run_rules() that commit() saves in the cursor's history.
-  struct Pending {
-    // The severity of the cursor's finding before silences and protections are applied.
-    model::Severity severity;
-    history::SubscriptionAnnotations annotations;
-  };
-
   history::SubscriptionAnnotations annotations_of(const model::CursorView& cursor,
                                                   const history::CursorHistory* history) const;
   void classify(const CursorContext& c, model::CursorVerdict& verdict);
@@ -62,7 +55,7 @@ class TopicEvaluator {
   const model::TopicView* topic_ = nullptr;  // `result_.view`
   const Properties* ns_properties_ = nullptr;
   std::vector<CursorContext> cursors_;
-  std::vector<Pending> pending_;
+  std::vector<model::Severity> unmuted_severities_;  // of the cursors, before silences and protections are applied
   TrimView trim_;
   // The topic's slowest cursors. If any cursor position is unknown, this is empty and `trim_` must not be used.
   std::optional<retention::Slowest> slowest_;

@@ -31,7 +31,7 @@ struct Run {
   std::int64_t last = 0;
 };
 
-// Returns the acknowledged ranges after index `mark`, sorted, with adjacent ranges merged.
+// Returns the acknowledged ranges after index `mark`, sorted by their first entry.
 std::vector<Run> acked_runs_after(const model::Ledgers& ledgers, std::int64_t mark,
                                   const std::vector<model::AckRange>& acked) {
   std::vector<Run> runs;
@@ -39,16 +39,8 @@ std::vector<Run> acked_runs_after(const model::Ledgers& ledgers, std::int64_t ma
     const Run run{std::max(number_of(ledgers, range.after), mark) + 1, number_of(ledgers, range.through)};
     if (run.last >= run.first) runs.push_back(run);
   }
-  std::sort(runs.begin(), runs.end(), [](const Run& a, const Run& b) { return a.first < b.first; });
-  std::vector<Run> joined;
-  for (const auto& run : runs) {
-    if (!joined.empty() && run.first <= joined.back().last + 1) {
-      joined.back().last = std::max(joined.back().last, run.last);
-    } else {
-      joined.push_back(run);
-    }
-  }
-  return joined;
+  std::ranges::sort(runs, {}, &Run::first);
+  return runs;
 }
 
 }  // namespace
@@ -60,13 +52,14 @@ std::optional<model::Hole> find_hole(const model::Ledgers& ledgers, const model:
   model::Hole hole;
   auto reached = mark;
   for (const auto& run : acked_runs_after(ledgers, mark, acked)) {
+    if (run.last <= reached) continue;
     const auto gap = run.first - reached - 1;
     if (gap > 0 && hole.holes++ == 0) {
       hole.first = position_of(ledgers, reached + 1);
       hole.last = position_of(ledgers, run.first - 1);
     }
     hole.entries += std::max<std::int64_t>(0, gap);
-    hole.acked_entries_behind += run.last - run.first + 1;
+    hole.acked_entries_behind += run.last - std::max(reached, run.first - 1);
     reached = run.last;
   }
   if (hole.holes == 0) return std::nullopt;

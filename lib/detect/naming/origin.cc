@@ -38,9 +38,9 @@ constexpr std::array<std::string_view, 28> kRuns{
     "builds",  "pipeline", "hourly", "nightly",   "daily",    "weekly", "monthly", "scheduled", "manual", "ci",
     "jenkins", "gitlab",   "github", "buildkite", "circleci", "gha",    "pr",      "workflow"};
 
-// Calls `visit` for each word in `name`. Words are split at non-letters and at camelCase boundaries.
-template <class Visitor>
-void for_each_word(std::string_view name, const Visitor& visit) {
+// Splits `name` at non-letters and at camelCase boundaries.
+std::vector<std::string_view> words_of(std::string_view name) {
+  std::vector<std::string_view> words;
   for (std::size_t begin = 0; begin < name.size();) {
     if (!is_letter(name[begin])) {
       ++begin;
@@ -51,31 +51,10 @@ void for_each_word(std::string_view name, const Visitor& visit) {
       const bool next_lower = end + 1 < name.size() && is_lower(name[end + 1]);
       if (is_upper(name[end]) && (is_lower(name[end - 1]) || next_lower)) break;
     }
-    visit(name.substr(begin, end - begin));
+    words.push_back(name.substr(begin, end - begin));
     begin = end;
   }
-}
-
-struct WordCounts {
-  int engines = 0;
-  int test_words = 0;
-  int placeholders = 0;
-  int fillers = 0;
-  int runs = 0;
-  int all = 0;
-};
-
-WordCounts count_words(std::string_view name) {
-  WordCounts counts;
-  for_each_word(name, [&](std::string_view word) {
-    ++counts.all;
-    counts.engines += is_one_of(word, kEngines) ? 1 : 0;
-    counts.test_words += is_one_of(word, kTestWords) ? 1 : 0;
-    counts.placeholders += is_one_of(word, kPlaceholderWords) ? 1 : 0;
-    counts.fillers += is_one_of(word, kFillers) ? 1 : 0;
-    counts.runs += is_one_of(word, kRuns) ? 1 : 0;
-  });
-  return counts;
+  return words;
 }
 
 // If `name` is a generated reader name ([prefix-]reader-0a1b2c3d4e), returns the offset of its hash.
@@ -105,17 +84,22 @@ NameOrigin builtin_origin(std::string_view name) {
   if (const auto hash = reader_hash(name))
     return {Origin::kReaderLike, find_generated(name.substr(0, *hash)).group + "*"};
   auto generated = find_generated(name);
-  const auto words = count_words(without_milvus_prefix(generated.group));
+  const auto text = without_milvus_prefix(generated.group);
+  const auto words = words_of(text);
+  const auto words_in = [&](const auto& list) {
+    return std::ranges::count_if(words, [&](auto word) { return is_one_of(word, list); });
+  };
+  const auto placeholders = words_in(kPlaceholderWords);
   const auto contains = [&](std::string_view phrase) { return generated.group.find(phrase) != std::string::npos; };
   auto origin = generated.any ? Origin::kPerInstance : Origin::kNamed;
   if (!model::function_namespace(name).empty()) {
     origin = Origin::kFunctionOrSink;
-  } else if (words.engines > 0) {
+  } else if (words_in(kEngines) > 0) {
     origin = Origin::kBatchJob;
-  } else if (words.test_words > 0 || std::ranges::any_of(kTestPhrases, contains) ||
-             (words.placeholders > 0 && words.placeholders + words.fillers == words.all)) {
+  } else if (words_in(kTestWords) > 0 || std::ranges::any_of(kTestPhrases, contains) ||
+             (placeholders > 0 && placeholders + words_in(kFillers) == std::ssize(words))) {
     origin = Origin::kTestOrDev;
-  } else if (generated.dated || (words.runs > 0 && generated.run_id)) {
+  } else if (generated.dated || (words_in(kRuns) > 0 && generated.run_id)) {
     origin = Origin::kBatchJob;
   }
   return {origin, std::move(generated.group)};

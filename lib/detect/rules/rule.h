@@ -40,8 +40,8 @@ enum RuleInput : unsigned {
 
 // A topic's ledgers and durable cursor positions, used to compute which ledgers each cursor keeps from being deleted.
 struct TrimView {
-  // A copy of the topic's ledger list, with missing close times filled in from earlier polls. If set, `topic.ledgers`
-  // points to it.
+  // A copy of the topic's ledger list, with missing close times filled in from earlier polls. `topic.ledgers` points
+  // to it if the history has such times.
   std::unique_ptr<model::Ledgers> ledgers_with_close_times;
   retention::Topic topic;
   // Maps each durable cursor position to the index of its cursor in TopicView::cursors.

@@ -34,10 +34,13 @@ struct SeriesTable {
   }
 };
 
-// Returns the samples of the named series, or an empty vector if it does not exist.
-inline std::vector<history::Point> points_in(const history::TimeSeriesStore& store, std::string_view name) {
+// Returns the samples of the named series from `from_ms` through `to_ms`, or an empty vector if it does not exist.
+inline std::vector<history::Point> points_in(const history::TimeSeriesStore& store, std::string_view name,
+                                             TimeMs from_ms = INT64_MIN, TimeMs to_ms = INT64_MAX) {
   const auto* series = store.find(name);
-  return series != nullptr ? series->points() : std::vector<history::Point>{};
+  auto points = series != nullptr ? series->points() : std::vector<history::Point>{};
+  std::erase_if(points, [&](const auto& point) { return point.at < from_ms || point.at > to_ms; });
+  return points;
 }
 
 // Returns the increase of a counter, treating a decrease as a restart from zero. Returns 0 for the first sample.

@@ -28,9 +28,7 @@ bool is_fluctuation(Points points, Points recent, std::int64_t highest_before, D
 // Returns true if the slope in the last third of the trend's period is at least a quarter of the overall slope. This
 // rejects growth that has ended but tolerates quiet nights and weekends.
 bool still_rises(Points points, const Trend& trend) {
-  TrendCriteria criteria;
-  criteria.points = 3;
-  const auto latest = trend_of(from(points, trend.to_ms - (trend.to_ms - trend.from_ms) / 3), criteria);
+  const auto latest = trend_of(from(points, trend.to_ms - (trend.to_ms - trend.from_ms) / 3), {.points = 3});
   return !latest || latest->per_day.middle >= trend.per_day.middle / 4;
 }
 
@@ -67,9 +65,7 @@ std::vector<Duration> recent_lengths(Points points, const Thresholds& thresholds
 // Lowers the trend's slope if growth has slowed. The slope of the samples since `begin` is used if its whole confidence
 // interval is below `threshold` per day.
 void slow_down(Trend& trend, Points points, TimeMs begin, double threshold) {
-  TrendCriteria criteria;
-  criteria.points = 8;
-  const auto later = trend_of(from(points, begin), criteria);
+  const auto later = trend_of(from(points, begin), {.points = 8});
   if (later && later->per_day.high < threshold) trend.per_day = later->per_day;
 }
 
@@ -158,19 +154,14 @@ TrendCriteria usage_criteria(const Thresholds& thresholds) {
 }  // namespace
 
 Points from(Points points, TimeMs at) {
-  const auto first = std::find_if(points.begin(), points.end(), [&](const auto& point) { return point.at >= at; });
-  return points.subspan(static_cast<std::size_t>(first - points.begin()));
+  return {std::ranges::lower_bound(points, at, {}, &history::Point::at), points.end()};
 }
 
 Points until(Points points, TimeMs at) {
-  const auto end = std::find_if(points.begin(), points.end(), [&](const auto& point) { return point.at > at; });
-  return points.first(static_cast<std::size_t>(end - points.begin()));
+  return {points.begin(), std::ranges::upper_bound(points, at, {}, &history::Point::at)};
 }
 
-std::int64_t lowest(Points points) {
-  return std::min_element(points.begin(), points.end(), [](const auto& a, const auto& b) { return a.value < b.value; })
-      ->value;
-}
+std::int64_t lowest(Points points) { return std::ranges::min(points, {}, &history::Point::value).value; }
 
 std::int64_t max_fluctuation(Points points, Duration length) {
   std::int64_t max = 0;

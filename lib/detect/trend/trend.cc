@@ -14,14 +14,20 @@ namespace {
 using Points = std::span<const history::Point>;
 
 constexpr double kDayMs = 86400000;
+constexpr double kSignificance = 0.01;
 constexpr double kNormal99 = 2.5758293035489004;  // z-score for a two-sided 99% confidence interval
+
+std::vector<double> values_of(Points points) {
+  std::vector<double> values;
+  values.reserve(points.size());
+  for (const auto& point : points) values.push_back(static_cast<double>(point.value));
+  return values;
+}
 
 // Returns the variance of the Mann-Kendall statistic S, corrected for tied values.
 double variance_of(Points points) {
   const auto term = [](double n) { return n * (n - 1) * (2 * n + 5); };
-  std::vector<std::int64_t> values;
-  values.reserve(points.size());
-  for (const auto& point : points) values.push_back(point.value);
+  auto values = values_of(points);
   std::sort(values.begin(), values.end());
   auto sum = term(static_cast<double>(values.size()));
   for (auto at = values.begin(); at != values.end();) {
@@ -103,13 +109,6 @@ Slope slope_of(std::vector<double>& slopes, double variance) {
   return {at(low), (at(std::floor(middle)) + at(std::ceil(middle))) / 2, at(high)};
 }
 
-std::vector<double> values_of(Points points) {
-  std::vector<double> values;
-  values.reserve(points.size());
-  for (const auto& point : points) values.push_back(static_cast<double>(point.value));
-  return values;
-}
-
 // Returns the 10th percentile.
 double low_of(Points points) {
   auto values = values_of(points);
@@ -156,7 +155,6 @@ std::optional<Trend> trend_of(Points points, const TrendCriteria& criteria) {
   Trend trend;
   trend.from_ms = points.front().at;
   trend.to_ms = points.back().at;
-  trend.points = points.size();
   auto pairs = pairs_of(points);
   const auto variance = variance_of(points);
   trend.p = p_value(pairs.s, variance);
@@ -164,10 +162,9 @@ std::optional<Trend> trend_of(Points points, const TrendCriteria& criteria) {
   trend.rise = trend.per_day.middle * static_cast<double>(span_ms) / kDayMs;
   auto values = values_of(points);
   trend.start = median_of(values) - trend.rise / 2;
-  const auto required = std::max(criteria.min_rise, criteria.min_relative_rise * trend.start);
   const bool lows_rise = rise_of_lows(points) >= criteria.min_trough_rise * trend.rise;
-  trend.grows =
-      trend.rise > 0 && trend.rise >= required && trend.p < criteria.significance && trend.per_day.low > 0 && lows_rise;
+  trend.grows = trend.rise > 0 && trend.rise >= criteria.min_rise && trend.p < kSignificance && trend.per_day.low > 0 &&
+                lows_rise;
   return trend;
 }
 

@@ -16,9 +16,7 @@ struct TrendCriteria {
   Duration min_span{0};  // minimum time between the first and last sample
   // Minimum increase that counts as growth, in the unit of the time series.
   double min_rise = 0;
-  double min_relative_rise = 0;  // minimum increase as a fraction of the starting value
-  std::size_t points = 24;       // minimum number of samples
-  double significance = 0.01;
+  std::size_t points = 24;  // minimum number of samples
   // Rejects sawtooth patterns: the 10th percentile of the samples must rise by this fraction of the total increase. The
   // percentile is compared between the two halves of the period, so linear growth yields 0.5.
   double min_trough_rise = 0.25;
@@ -34,7 +32,6 @@ struct Slope {
 struct Trend {
   TimeMs from_ms = 0;
   TimeMs to_ms = 0;
-  std::size_t points = 0;
   Slope per_day;
   double rise = 0;   // increase over the whole period at the median slope
   double start = 0;  // fitted value at `from_ms`

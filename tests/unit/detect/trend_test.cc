@@ -28,10 +28,9 @@ Points points_of(int count, int hours, const std::function<double(int)>& value) 
 
 bool is_near(double value, double other, double within) { return std::abs(value - other) <= within; }
 
-detect::TrendCriteria criteria(double rise, double share = 0) {
+detect::TrendCriteria criteria(double rise) {
   detect::TrendCriteria criteria;
   criteria.min_rise = rise;
-  criteria.min_relative_rise = share;
   return criteria;
 }
 
@@ -131,11 +130,11 @@ TEST_CASE("trend_of requires enough samples and time") {
   CHECK_FALSE(detect::trend_of(at_once, criteria(0)).has_value());
 }
 
-TEST_CASE("min_relative_rise is relative to the starting value") {
+TEST_CASE("a trend grows only if it rises by min_rise") {
   const auto points = points_of(96, 1, [](int i) { return 100 + i / 4.0; });
-  CHECK(detect::trend_of(points, criteria(5, 0.2))->grows);
-  CHECK(is_near(detect::trend_of(points, criteria(5, 0.2))->start, 100, 1));
-  CHECK_FALSE(detect::trend_of(points, criteria(5, 0.3))->grows);
+  CHECK(detect::trend_of(points, criteria(20))->grows);
+  CHECK(is_near(detect::trend_of(points, criteria(20))->start, 100, 1));
+  CHECK_FALSE(detect::trend_of(points, criteria(30))->grows);
 }
 
 TEST_CASE("the slope of a trend is the exact median of all pairwise slopes") {

@@ -27,9 +27,7 @@ bool is_proven(const UnreferencedLedger& unreferenced, TimeMs at_ms) {
 }
 
 const UnreferencedLedger* find(const model::LedgerScanResult& pass, std::int64_t id) {
-  const auto at =
-      std::lower_bound(pass.unreferenced.begin(), pass.unreferenced.end(), id,
-                       [](const auto& unreferenced, auto wanted) { return unreferenced.ledger.id < wanted; });
+  const auto at = std::ranges::lower_bound(pass.unreferenced, id, {}, [](const auto& one) { return one.ledger.id; });
   return at != pass.unreferenced.end() && at->ledger.id == id ? &*at : nullptr;
 }
 

@@ -60,27 +60,24 @@ Ensemble largest_ensemble(const model::Snapshot& snapshot, std::int64_t bookies)
   return largest;
 }
 
-struct FailingTopics {
-  std::int64_t topics = 0;
-  std::string first;
-};
-
-FailingTopics failing_topics(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
-  FailingTopics failing;
+// Returns the names of the topics that could not create a ledger.
+std::vector<std::string_view> failing_topics(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+  std::vector<std::string_view> failing;
   for (const auto& detailed : evaluation.detailed_topics()) {
     const auto& topic = detailed->view;
     const bool fresh =
         snapshot.at_ms - topic->internal_at_ms <= (topic->refresh_interval + 2 * snapshot.interval).count();
     if (!topic->last_ledger_failed || !fresh || topic->loaded == model::Loaded::kNo) continue;
-    if (failing.topics++ == 0) failing.first = topic->name;
+    failing.emplace_back(topic->name);
   }
   return failing;
 }
 
-std::string summary_of(const Bookies& bookies, std::optional<std::int64_t> ensemble, const FailingTopics& failing) {
-  if (failing.topics > 0)
-    return fmt::format("{} cannot create a ledger{} {}.", counted(failing.topics, "topic"),
-                       failing.topics > 1 ? ", including" : ":", failing.first);
+std::string summary_of(const Bookies& bookies, std::optional<std::int64_t> ensemble,
+                       std::span<const std::string_view> failing) {
+  if (!failing.empty())
+    return fmt::format("{} cannot create a ledger{} {}.", counted(failing.size(), "topic"),
+                       failing.size() > 1 ? ", including" : ":", failing.front());
   const auto all = counted(bookies.all, "bookie");
   if (bookies.writable() < *ensemble) {
     return fmt::format("Only {} of {} can accept writes, but the ensemble size is {}.", bookies.writable(), all,
@@ -100,7 +97,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
   const auto [ensemble, too_large] = largest_ensemble(c.snapshot, bookies.all);
   // If fewer bookies are known than the default ensemble size, the bookie list must be incomplete.
   const bool countable = ensemble && bookies.all >= *ensemble;
-  const bool low = failing.topics > 0 || (countable && bookies.writable() < *ensemble);
+  const bool low = !failing.empty() || (countable && bookies.writable() < *ensemble);
   // A small cluster may have no spare bookie by design, so warn only after one has been lost.
   const bool no_spare = countable && bookies.lost() > 0 && bookies.writable() == *ensemble;
   const bool shortage_forecast = countable && bookies.filling > 0 && bookies.writable() - bookies.filling < *ensemble;
@@ -114,8 +111,8 @@ void check(const ClusterContext& c, RuleOutput& out) {
                       {"unregistered", bookies.unregistered},
                       {"unreachable", bookies.unreachable},
                       {"filling", bookies.filling},
-                      {"ensemble_size", ensemble ? model::Fact(*ensemble) : model::Fact(nullptr)},
-                      {"topics_without_ledger", failing.topics}};
+                      {"ensemble_size", fact_of(ensemble)},
+                      {"topics_without_ledger", std::ssize(failing)}};
   if (!too_large.empty()) finding.evidence.emplace_back("ensemble_too_large", too_large);
 }
 

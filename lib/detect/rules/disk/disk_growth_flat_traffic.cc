@@ -42,11 +42,6 @@ constexpr StateTable<HeldTrend> kHeld{"held_disk_growth"};
 // growth as unattributed, and the alerting rules find the cause in the storage metrics of all instances.
 bool sees_all_topics(const model::Snapshot& snapshot) { return snapshot.scope.is_whole_cluster(); }
 
-Points after_cleanup(Points points, const history::TimeSeriesStore& store, std::string_view bookie) {
-  std::erase_if(points, [at = kHeld.load(store, bookie).removed.ms](const auto& point) { return point.at < at; });
-  return points;
-}
-
 std::int64_t& bytes_for(ByCause& causes, GrowthCause cause) { return causes.at(static_cast<std::size_t>(cause)); }
 std::int64_t sum_of(const ByCause& causes) { return std::accumulate(causes.begin(), causes.end(), std::int64_t{0}); }
 GrowthCause main_cause(const ByCause& causes) {
@@ -61,25 +56,22 @@ class GrowthAnalyzer {
 
   std::vector<DiskGrowth> find(const std::vector<model::DiskForecast>& disks) {
     std::vector<DiskGrowth> found;
-    if (const auto all = growing(after_cleanup(points_in(store_, kAllDisks), store_, ""))) {
-      auto growth = cluster_growth(*all);
-      if (!growth) return {};
-      found.push_back(std::move(*growth));
+    std::optional<DiskGrowth> cluster;
+    if (const auto all = growing(after_cleanup(kAllDisks, ""))) {
+      cluster = cluster_growth(*all);
+      if (!cluster) return {};
+      found.push_back(*cluster);
     }
-    const auto* cluster = found.empty() ? nullptr : &found.front();
-    std::vector<DiskGrowth> bookie_growths;
     for (const auto& bookie : snapshot_.bookies) {
       if (!bookie.reachable) continue;
       for (const auto& disk : disks) {
         if (disk.bookie != bookie.name || is_index(disk)) continue;
-        auto growth = bookie_growth(bookie, disk, cluster);
+        auto growth = bookie_growth(bookie, disk, cluster ? &*cluster : nullptr);
         if (!growth) continue;
-        bookie_growths.push_back(std::move(*growth));
+        found.push_back(std::move(*growth));
         break;  // report each bookie once, even if several directories grow
       }
     }
-    found.insert(found.end(), std::make_move_iterator(bookie_growths.begin()),
-                 std::make_move_iterator(bookie_growths.end()));
     return found;
   }
 
@@ -98,13 +90,12 @@ class GrowthAnalyzer {
 
   // Returns the samples of the time series `name` between `growth.from_ms` and `growth.to_ms`.
   Points points_of(const std::string& name, const DiskGrowth& growth) const {
-    auto points = points_in(store_, name);
-    std::erase_if(points, [&](const auto& point) { return point.at < growth.from_ms || point.at > growth.to_ms; });
-    return points;
+    return points_in(store_, name, growth.from_ms, growth.to_ms);
   }
 
-  std::optional<Line> line(const std::string& name, const DiskGrowth& growth) const {
-    return line_of(points_of(name, growth));
+  // Returns the samples of the time series `name` since the last cleanup that ended a finding for `bookie`.
+  Points after_cleanup(const std::string& name, std::string_view bookie) const {
+    return points_in(store_, name, kHeld.load(store_, bookie).removed.ms);
   }
 
   // Fits a line to a namespace's size samples after extending the first one back to `growth.from_ms`. Data that the
@@ -112,8 +103,7 @@ class GrowthAnalyzer {
   std::optional<Line> line_since_start(Points points, const DiskGrowth& growth) const {
     const auto first = points.front();
     if (first.at > growth.from_ms) {
-      auto before = points_of(kAllDisks, growth);
-      std::erase_if(before, [&](const auto& point) { return point.at >= first.at; });
+      auto before = points_in(store_, kAllDisks, growth.from_ms, first.at - 1);
       for (auto& point : before) point.value = first.value;
       points.insert(points.begin(), before.begin(), before.end());
     }
@@ -141,7 +131,7 @@ class GrowthAnalyzer {
     if (!fit || !trend) return false;
     growth.published_start = std::max(0.0, fit->start);
     growth.published_end = std::max(0.0, fit->end);
-    if (const auto sent = line(kDispatched, growth)) {
+    if (const auto sent = line_of(points_of(kDispatched, growth))) {
       growth.dispatched_start = std::max(0.0, sent->start);
       growth.dispatched_end = std::max(0.0, sent->end);
     }
@@ -254,7 +244,7 @@ class GrowthAnalyzer {
     DiskGrowth growth;
     growth.from_ms = trend.from_ms;
     growth.to_ms = trend.to_ms;
-    const auto fit = line(kAllDisks, growth);
+    const auto fit = line_of(points_of(kAllDisks, growth));
     if (!fit) return std::nullopt;
     growth.usage = cluster_usage(snapshot_).value_or(fit->end / kMillion);
     growth.rise = fit->rise() / kMillion;
@@ -288,7 +278,7 @@ class GrowthAnalyzer {
   // rebalancing if the cluster is not growing.
   std::optional<DiskGrowth> bookie_growth(const model::BookieView& bookie, const model::DiskForecast& forecast,
                                           const DiskGrowth* cluster) const {
-    const auto points = after_cleanup(disk_points(store_, forecast.bookie, forecast.dir), store_, bookie.name);
+    const auto points = after_cleanup(disk_series(forecast.bookie, forecast.dir), bookie.name);
     const auto fit = line_of(points);
     const auto trend = growing(points);
     if (!fit || !trend) return std::nullopt;

@@ -67,8 +67,7 @@ struct ForecastInput {
 double mean_usage_at(TimeMs at, const ForecastInput& input) {
   double sum = 0;
   for (const auto& [dir, ratio] : input.bookie.dir_usage_ratio) {
-    const auto points = disk_points(input.store, input.bookie.name, dir);
-    const auto later = from(points, at);
+    const auto later = points_in(input.store, disk_series(input.bookie.name, dir), at);
     sum += later.empty() ? ratio * kMillion : static_cast<double>(later.front().value);
   }
   return sum / static_cast<double>(input.bookie.dir_usage_ratio.size());
@@ -77,14 +76,11 @@ double mean_usage_at(TimeMs at, const ForecastInput& input) {
 // A bookie that is emptier than the cluster average, such as a new one, grows faster until it catches up. Returns that
 // extra growth for one of its ledger directories. The directories of one bookie do not catch up with each other.
 std::optional<TemporaryGrowth> catch_up_growth(const model::DiskForecast& forecast, const ForecastInput& input) {
-  const auto samples = points_in(input.store, kAllDisks);
-  const auto cluster = from(samples, forecast.from_ms);
+  const auto cluster = points_in(input.store, kAllDisks, forecast.from_ms);
   if (cluster.empty() || is_index(forecast)) return std::nullopt;
   if (static_cast<double>(cluster.front().value) - mean_usage_at(cluster.front().at, input) < kMinUsageRise)
     return std::nullopt;
-  TrendCriteria criteria;
-  criteria.points = 8;
-  const auto all = trend_of(cluster, criteria);
+  const auto all = trend_of(cluster, {.points = 8});
   if (!all) return std::nullopt;
   const auto missing = all->start + all->rise - forecast.usage * kMillion;
   const auto excess = forecast.per_day * kMillion - std::max(0.0, all->per_day.middle);
@@ -125,13 +121,12 @@ void apply_trend(model::DiskForecast& forecast, const Trend& trend, const Foreca
 // Returns true if most of the disk usage increase in `points` came from re-replicating a lost bookie's ledgers, which
 // ends within hours. If the disk size is unknown, the size of the live ledgers approximates the used space.
 bool is_re_replication(PointSpan points, const ForecastInput& input) {
-  const auto* copies = input.store.find(kRecoveredBytes.name(input.bookie.name));
-  if (copies == nullptr) return false;
+  const auto copies = points_in(input.store, kRecoveredBytes.name(input.bookie.name), points.front().at);
   const auto usage = static_cast<double>(points.back().value);
   const auto used = input.bookie.capacity_bytes ? static_cast<double>(*input.bookie.capacity_bytes) * usage / kMillion
                                                 : static_cast<double>(input.bookie.live_bytes.value_or(0));
   const auto risen = used * (1 - static_cast<double>(lowest(points)) / usage);
-  return risen > 0 && 2 * static_cast<double>(copied_bytes(from(copies->points(), points.front().at))) > risen;
+  return risen > 0 && 2 * static_cast<double>(copied_bytes(copies)) > risen;
 }
 
 std::string filling_key(const model::DiskForecast& forecast) { return forecast.bookie + " " + forecast.dir; }
@@ -252,7 +247,7 @@ void update_filling_state(std::vector<model::DiskForecast>& forecasts, const mod
     const auto usage = rounded(forecast.usage * kMillion);
     std::optional<DetectedTrend> trend;
     if (is_within_horizon(forecast)) {
-      const auto points = disk_points(store, forecast.bookie, forecast.dir);
+      const auto points = points_in(store, disk_series(forecast.bookie, forecast.dir));
       const bool is_long = Duration{forecast.to_ms - forecast.from_ms} > thresholds.disk_min_history / 2 ||
                            (held.is_held(now, window) && held.cause == kLongTrend);
       const auto rise = usage - lowest(from(points, forecast.from_ms));
@@ -298,11 +293,6 @@ double usage_limit_of(const model::BookieView& bookie) { return bookie.usage_thr
 std::optional<double> usage_of(const model::BookieView& bookie) { return fullest(bookie.dir_usage_ratio); }
 
 std::optional<double> index_usage_of(const model::BookieView& bookie) { return fullest(bookie.index_usage_ratio); }
-
-std::vector<history::Point> disk_points(const history::TimeSeriesStore& store, std::string_view bookie,
-                                        std::string_view dir) {
-  return points_in(store, disk_series(bookie, dir));
-}
 
 void observe_disks(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store) {
   for (const auto& bookie : snapshot.bookies) {

@@ -51,10 +51,6 @@ void observe_bookies(const model::Snapshot& snapshot, const Thresholds& threshol
 // Records the usage of each ledger and index directory of every reachable bookie.
 void observe_disks(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store);
 
-// Returns the usage samples of one directory.
-std::vector<history::Point> disk_points(const history::TimeSeriesStore& store, std::string_view bookie,
-                                        std::string_view dir);
-
 // Returns true if the forecast is for an index directory.
 inline bool is_index(const model::DiskForecast& forecast) { return forecast.dir.starts_with(model::kIndexDirPrefix); }
 

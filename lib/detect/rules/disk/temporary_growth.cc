@@ -15,12 +15,6 @@ namespace {
 
 using Points = std::vector<history::Point>;
 
-Points since(const history::TimeSeriesStore& store, const std::string& name, TimeMs from) {
-  auto points = points_in(store, name);
-  std::erase_if(points, [&](const auto& point) { return point.at < from; });
-  return points;
-}
-
 std::int64_t growth_of(const Points& points) { return points.empty() ? 0 : points.back().value - points.front().value; }
 
 // Returns the start of the growth: the last sample at which at most 5% of the increase had occurred.
@@ -60,8 +54,8 @@ std::vector<TemporaryGrowth> temporary_growths(const model::Snapshot& snapshot, 
       const auto ends = began_at(points) + *lifetime;
       if (ends > snapshot.at_ms) found.push_back({ends, static_cast<double>(bytes), name, acknowledged});
     };
-    const auto stored = since(store, total_series(name), from);
-    const auto kept = since(store, acknowledged_series(name), from);
+    const auto stored = points_in(store, total_series(name), from);
+    const auto kept = points_in(store, acknowledged_series(name), from);
     const auto retained_growth = std::max<std::int64_t>(0, growth_of(kept));
     all += std::max<std::int64_t>(0, growth_of(stored));
     add(kept, retained_growth, true);

@@ -56,10 +56,6 @@ std::optional<Cause> cause_of(const model::Snapshot& snapshot, const Survivor& s
   return loads > 0 ? std::optional(Cause{"reloaded", loads}) : std::nullopt;
 }
 
-Duration check_interval(const model::Snapshot& snapshot) {
-  return std::chrono::minutes{snapshot.defaults.expiration_check_minutes.value_or(kCheckMinutes)};
-}
-
 // Returns the last time the cursor was known to exist. The cursors of an unloaded topic cannot change.
 TimeMs seen_ms(const model::Snapshot& snapshot, const model::TopicView& topic, const model::CursorView& cursor) {
   return topic.loaded == model::Loaded::kNo ? snapshot.at_ms : std::max(cursor.position_at_ms, cursor.stats_at_ms);
@@ -97,7 +93,8 @@ void collect_survivors(const ClusterContext& c, const model::TopicView& topic,
   if (ns == c.snapshot.namespaces.end()) return;
   const auto minutes = model::expiration_minutes_of(c.snapshot, ns->second).value.value_or(0);
   if (minutes <= 0) return;
-  const Duration allowed = std::chrono::minutes{minutes} + check_interval(c.snapshot);
+  const Duration allowed =
+      std::chrono::minutes{minutes + c.snapshot.defaults.expiration_check_minutes.value_or(kCheckMinutes)};
   // Deserialize the topic's history only if a subscription should have expired, which is rare.
   std::optional<history::Topic> topic_history;
   for (std::size_t i = 0; i < verdicts.size(); ++i) {

@@ -59,18 +59,17 @@ void audit_bounds(const Audit& audit, bool policies_only) {
   const auto expiration = model::expiration_minutes_of(audit.snapshot, audit.ns);
   const bool no_quota =
       quota.limits.size_configured && quota.limits.age_configured && !quota.limits.bytes && !quota.limits.seconds;
+  const model::Evidence facts{{"ttl_source", std::string(model::name_of(ttl.source))},
+                              {"quota_source", std::string(model::name_of(quota.size_source))}};
   if (ttl.value == 0 && no_quota && expiration.value.value_or(0) == 0) {
     report(audit, "unbounded_backlog",
-           "Backlogs can grow without limit: no TTL, backlog quota or subscription expiration is set.",
-           {{"ttl_source", std::string(model::name_of(ttl.source))},
-            {"quota_source", std::string(model::name_of(quota.size_source))}});
+           "Backlogs can grow without limit: no TTL, backlog quota or subscription expiration is set.", facts);
   } else if (policies_only && ttl.value == 0 && !quota.limits.size_configured && !quota.limits.seconds &&
              audit.ns.expiration_minutes.value_or(0) == 0) {
     report(audit, "unbounded_backlog",
            "Backlogs may grow without limit: no TTL applies, the namespace has no backlog quota, and the broker's "
            "default quota is unknown.",
-           {{"ttl_source", std::string(model::name_of(ttl.source))},
-            {"quota_source", std::string(model::name_of(quota.size_source))}});
+           facts);
   }
 }
 

@@ -18,7 +18,7 @@ namespace {
 
 // The maximum age that a topic's policies allow for its data. An empty value means unlimited or unknown.
 struct Lifetime {
-  std::optional<Duration> unacknowledged;
+  std::optional<Duration> unacknowledged;  // set only if `acknowledged` is
   std::optional<Duration> acknowledged;
   std::chrono::seconds ttl{0};
 };
@@ -54,6 +54,7 @@ struct OverdueData {
 
 std::optional<OverdueData> oldest_unacknowledged_of(const auto& c, const model::TopicView& topic,
                                                     const history::Topic& topic_history, const Lifetime& lifetime) {
+  if (!lifetime.unacknowledged) return std::nullopt;
   std::optional<OverdueData> worst;
   for (const auto& cursor : topic.cursors) {
     if (cursor.kind != model::CursorKind::kSubscription) continue;
@@ -87,10 +88,9 @@ std::optional<OverdueData> oldest_acknowledged_of(const auto& c, const model::To
 // Returns true if the topic's oldest ledger may be older than its TTL or retention allows. This cheap check avoids
 // deserializing the history of most topics.
 bool may_be_old(const model::Snapshot& snapshot, const model::TopicView& topic, const Lifetime& lifetime) {
-  if (topic.system || topic.ledgers.empty() || (!lifetime.unacknowledged && !lifetime.acknowledged)) return false;
+  if (topic.system || topic.ledgers.empty() || !lifetime.acknowledged) return false;
   const auto& first = topic.ledgers.list().front();
-  const auto shortest =
-      std::min(lifetime.unacknowledged.value_or(Duration::max()), lifetime.acknowledged.value_or(Duration::max()));
+  const auto shortest = std::min(lifetime.unacknowledged.value_or(Duration::max()), *lifetime.acknowledged);
   return !first.closed_ms || snapshot.at_ms - *first.closed_ms > shortest.count();
 }
 
@@ -130,8 +130,8 @@ bool has_overdue_data(const TopicContext& c) {
   if (c.topic.ledgers.empty()) return false;
   const auto lifetime = lifetime_of(c.snapshot, c.topic);
   if (!may_be_old(c.snapshot, c.topic, lifetime)) return false;
-  return (lifetime.unacknowledged && oldest_unacknowledged_of(c, c.topic, c.history, lifetime)) ||
-         (lifetime.acknowledged && oldest_acknowledged_of(c, c.topic, c.history.topic_level, *lifetime.acknowledged));
+  return oldest_unacknowledged_of(c, c.topic, c.history, lifetime) ||
+         oldest_acknowledged_of(c, c.topic, c.history.topic_level, *lifetime.acknowledged);
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
@@ -142,13 +142,9 @@ void check(const ClusterContext& c, RuleOutput& out) {
     if (!may_be_old(c.snapshot, *topic, lifetime)) continue;
     const auto topic_history = c.history.all_of(topic->name);
     if (!topic_history) continue;
-    if (lifetime.unacknowledged) {
-      add_overdue(by_cause, "unacknowledged", oldest_unacknowledged_of(c, *topic, *topic_history, lifetime));
-    }
-    if (lifetime.acknowledged) {
-      add_overdue(by_cause, "acknowledged",
-                  oldest_acknowledged_of(c, *topic, topic_history->topic_level, *lifetime.acknowledged));
-    }
+    add_overdue(by_cause, "unacknowledged", oldest_unacknowledged_of(c, *topic, *topic_history, lifetime));
+    add_overdue(by_cause, "acknowledged",
+                oldest_acknowledged_of(c, *topic, topic_history->topic_level, *lifetime.acknowledged));
   }
   for (const auto& [key, worst] : by_cause) report(key.first, key.second, worst, out);
 }

@@ -18,29 +18,7 @@ namespace {
 constexpr double kMaxForecastMs = 3650 * kDayMs;
 constexpr SeriesTable kUsage{"quota"};  // backlog size per topic, in millionths of the quota
 
-struct ProducerQuota {
-  std::int64_t bytes = 0;
-  model::PolicySource source = model::PolicySource::kUnknown;
-};
-
-struct AgeQuota {
-  std::chrono::seconds age{0};
-  model::PolicySource source = model::PolicySource::kUnknown;
-};
-
-// Returns the size quota that blocks or rejects producers, or nullopt if there is none.
-std::optional<ProducerQuota> producer_quota_of(const model::Snapshot& snapshot, const model::TopicView& topic) {
-  const auto quota = model::quota_of(snapshot, topic);
-  if (!quota.limits.bytes || *quota.limits.bytes <= 0 || quota.limits.evicts_by_size) return std::nullopt;
-  return ProducerQuota{*quota.limits.bytes, quota.size_source};
-}
-
-// Returns the message age quota that blocks or rejects producers, or nullopt if there is none.
-std::optional<AgeQuota> age_quota_of(const model::Snapshot& snapshot, const model::TopicView& topic) {
-  const auto quota = model::quota_of(snapshot, topic);
-  if (!quota.limits.seconds || *quota.limits.seconds <= 0 || quota.limits.evicts_by_age) return std::nullopt;
-  return AgeQuota{std::chrono::seconds{*quota.limits.seconds}, quota.age_source};
-}
+bool size_blocks_producers(const model::BacklogQuota& quota) { return quota.bytes > 0 && !quota.evicts_by_size; }
 
 // Starts a time series for a topic once its backlog reaches 5% of the quota.
 void update(const UpdateContext& c, const model::TopicView& topic) {
@@ -48,9 +26,9 @@ void update(const UpdateContext& c, const model::TopicView& topic) {
   // Repeating an unreachable broker's last value would turn steady growth into a step and hide the trend.
   const bool is_new = std::max(topic.broker_stats_at_ms, topic.stats_at_ms) == c.snapshot.at_ms;
   if (topic.loaded != model::Loaded::kYes || !is_new || topic.backlog_bytes.value_or(-1) < 0) return;
-  const auto quota = producer_quota_of(c.snapshot, topic);
-  if (!quota) return;
-  const auto used = kMillion * static_cast<double>(*topic.backlog_bytes) / static_cast<double>(quota->bytes);
+  const auto quota = model::quota_of(c.snapshot, topic).limits;
+  if (!size_blocks_producers(quota)) return;
+  const auto used = kMillion * static_cast<double>(*topic.backlog_bytes) / static_cast<double>(*quota.bytes);
   const auto name = kUsage.name(topic.name);
   if (used < kMinUsage && c.store.find(name) == nullptr) return;
   c.store.add(name, c.snapshot.at_ms, rounded(std::min(used, 1e12)), c.thresholds.disk_window);
@@ -131,8 +109,9 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   // If it is unknown whether the topic is loaded, the forecast keeps using older backlog samples.
   const bool loaded = c.topic.loaded == model::Loaded::kYes;
   if (loaded && now - series->last_ms() > 2 * c.snapshot.interval.count()) return;
-  const auto quota = producer_quota_of(c.snapshot, c.topic);
-  if (!quota) return;
+  const auto quota = model::quota_of(c.snapshot, c.topic);
+  if (!size_blocks_producers(quota.limits)) return;
+  const auto limit = *quota.limits.bytes;
   const auto used = static_cast<double>(series->last_value());
   const auto trend = trend_reaching_quota(series->points(), kMillion - used, c.thresholds);
   const bool reached = used >= kMillion;
@@ -140,28 +119,28 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   if (!reached && (at == 0 || ttl_bounds(c, used))) return;
   auto& finding = out.add_topic(c.topic);
   finding.evidence = {{"quota", std::string_view("size")},
-                      {"limit_bytes", quota->bytes},
-                      {"limit_source", std::string(model::name_of(quota->source))},
+                      {"limit_bytes", limit},
+                      {"limit_source", std::string(model::name_of(quota.size_source))},
                       {"backlog_bytes", c.topic.backlog_bytes.value_or(0)},
                       {"used_percent", used / kMillion * 100},
                       {"reached", reached}};
   if (reached) {
-    finding.summary = fmt::format("Backlog has reached the quota of {}. Producers are blocked or rejected.",
-                                  format_bytes(quota->bytes));
+    finding.summary =
+        fmt::format("Backlog has reached the quota of {}. Producers are blocked or rejected.", format_bytes(limit));
     return add_largest_backlog(c, finding);
   }
   const auto observed = trend->to_ms - trend->from_ms;
   finding.since_ms = trend->from_ms;
-  finding.evidence.emplace_back("bytes_per_day_low", bytes_of(trend->per_day.low, quota->bytes));
-  finding.evidence.emplace_back("bytes_per_day", bytes_of(trend->per_day.middle, quota->bytes));
-  finding.evidence.emplace_back("bytes_per_day_high", bytes_of(trend->per_day.high, quota->bytes));
+  finding.evidence.emplace_back("bytes_per_day_low", bytes_of(trend->per_day.low, limit));
+  finding.evidence.emplace_back("bytes_per_day", bytes_of(trend->per_day.middle, limit));
+  finding.evidence.emplace_back("bytes_per_day_high", bytes_of(trend->per_day.high, limit));
   finding.evidence.emplace_back("reached_earliest_ms", fact_of(reached_at(kMillion - used, trend->per_day.high, now)));
   finding.evidence.emplace_back("reached_ms", at);
   finding.evidence.emplace_back("reached_latest_ms", fact_of(reached_at(kMillion - used, trend->per_day.low, now)));
   finding.evidence.emplace_back("observed_duration_ms", observed);
   finding.summary =
       fmt::format("Backlog is at {:.0f}% of the {} quota. Producers will be blocked or rejected in about {}.",
-                  used / kMillion * 100, format_bytes(quota->bytes), format_duration(Duration{at - now}));
+                  used / kMillion * 100, format_bytes(limit), format_duration(Duration{at - now}));
   add_largest_backlog(c, finding);
 }
 
@@ -170,25 +149,26 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
 void check_age_quota(const TopicContext& c, RuleOutput& out) {
   const auto [holder, oldest] = oldest_of(c);
   if (holder == nullptr) return;
-  const auto quota = age_quota_of(c.snapshot, c.topic);
-  if (!quota) return;
-  const auto reached_ms = oldest.at + Duration{quota->age}.count();
+  const auto quota = model::quota_of(c.snapshot, c.topic);
+  const std::chrono::seconds max_age{quota.limits.seconds.value_or(0)};
+  if (max_age.count() <= 0 || quota.limits.evicts_by_age) return;
+  const auto reached_ms = oldest.at + Duration{max_age}.count();
   const auto remaining = reached_ms - c.snapshot.at_ms;
   const auto since = holder->history.frozen_since_ms;
   const bool stationary = since != 0 && remaining <= c.snapshot.at_ms - since && !holder->within_usual_gap();
   const auto ttl = enforced_ttl(c, oldest);
-  if (remaining > 0 && (!stationary || (ttl && *ttl <= quota->age))) return;
+  if (remaining > 0 && (!stationary || (ttl && *ttl <= max_age))) return;
   auto& finding = out.add_topic(c.topic);
   if (since != 0) finding.since_ms = since;
   finding.evidence = {{"quota", std::string_view("age")},
-                      {"limit_seconds", quota->age.count()},
-                      {"limit_source", std::string(model::name_of(quota->source))},
+                      {"limit_seconds", max_age.count()},
+                      {"limit_source", std::string(model::name_of(quota.age_source))},
                       {"oldest_ms", oldest.at},
                       {"oldest_source", std::string(oldest.source)},
                       {"subscription", holder->cursor.name},
                       {"reached", remaining <= 0},
                       {"reached_ms", reached_ms}};
-  const auto limit = format_duration(quota->age);
+  const auto limit = format_duration(max_age);
   finding.summary =
       remaining <= 0
           ? fmt::format(

@@ -1,9 +1,11 @@
 // A topic metadata mismatch is reported only if two checks find it, because creating or deleting a topic also causes a
 // brief mismatch.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <iterator>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -43,12 +45,6 @@ std::string summary_of(ListFault fault, std::size_t count) {
          " missing from the topic list and will not be found after an unload.";
 }
 
-std::string format_names(const std::vector<std::string>& names) {
-  std::string text;
-  for (std::size_t i = 0; i < std::min(names.size(), kMaxListed); ++i) text += (i == 0 ? "" : ", ") + names[i];
-  return text;
-}
-
 void check(const ClusterContext& c, RuleOutput& out) {
   for (const auto& [ns, view] : c.snapshot.namespaces) {
     if (view.deleted || !view.lists || !view.lists_before) continue;
@@ -61,11 +57,12 @@ void check(const ClusterContext& c, RuleOutput& out) {
       auto& finding = out.add_namespace(ns);
       finding.since_ms = before.at_ms;
       finding.summary = summary_of(static_cast<ListFault>(i), names.size());
-      finding.evidence = {{"cause", model::kListFaults.at(i)},
-                          {"topics", static_cast<std::int64_t>(names.size())},
-                          {"names", format_names(names)},
-                          {"compared_ms", now.at_ms},
-                          {"compared_before_ms", before.at_ms}};
+      finding.evidence = {
+          {"cause", model::kListFaults.at(i)},
+          {"topics", static_cast<std::int64_t>(names.size())},
+          {"names", fmt::to_string(fmt::join(std::span(names).first(std::min(names.size(), kMaxListed)), ", "))},
+          {"compared_ms", now.at_ms},
+          {"compared_before_ms", before.at_ms}};
     }
   }
 }
