@@ -26,9 +26,6 @@ class SimulatedCluster {
   // Advances the simulation. Every request also advances it to the time of the clock.
   void advance_to(TimeMs now) { world_.advance_to(now); }
 
-  // Returns the true state of every existing subscription that a simulated client created.
-  std::vector<GroundTruth> truth() const { return world_.ground_truth(); }
-
   // Send a request to the broker or bookie `name`, such as "broker-0:8080". The status is 0 if that node is down or
   // unknown. get() also returns 0 if the broker hangs. Tests override reply() to inject faults.
   virtual Reply reply(model::Target target, std::string_view name, const Query& query);
@@ -40,10 +37,6 @@ class SimulatedCluster {
   std::vector<std::string> bookie_names() const;
   // Returns the address of the broker that owns `topic`, or "" for an unknown topic.
   std::string owner_of(std::string_view topic);
-
-  // Return how many topic loads GET requests have caused: in total, and for topics missing from the broker stats.
-  std::int64_t loads_by_get() const { return world_.loads_by_get(); }
-  std::int64_t loads_of_unlisted() const { return world_.loads_of_unlisted(); }
 
   World& world() { return world_; }
   const World& world() const { return world_; }

@@ -70,7 +70,7 @@ int main(int argc, char** argv) {
   const auto arguments = read(argc, argv);
   const auto topics = arguments.cursors / kCursorsPerTopic;
   history::History history;
-  const detect::Patterns patterns(detect::OriginPatterns::compile({}).value());
+  const detect::Patterns patterns(detect::Patterns::compile({}).value());
   const detect::Thresholds thresholds;
   double evaluating = 0;
   double copying = 0;

@@ -32,7 +32,7 @@ double resident_bytes() {
 
 // Evaluates one snapshot. Only the history stays in memory afterwards.
 void poll_once(history::History& history, std::size_t topics, std::size_t poll) {
-  static const detect::Patterns patterns(detect::OriginPatterns::compile({}).value());
+  static const detect::Patterns patterns(detect::Patterns::compile({}).value());
   const auto snapshot = bench::snapshot_of(topics, poll, 5);
   testing::TopicList source(snapshot->topics);
   detect::evaluate(*snapshot, source, history, patterns, detect::Thresholds{}, {});

@@ -103,12 +103,10 @@ std::optional<TimeMs> outdated_measurement_ms(const CursorContext& c) {
 
 // Returns the name of the consumer with the most unacknowledged messages, if any.
 std::optional<std::string> holder_of(const model::CursorView& cursor) {
-  const model::Consumer* largest = nullptr;
-  for (const auto& consumer : cursor.consumer_list) {
-    if (consumer.unacked_messages > 0 && (largest == nullptr || consumer.unacked_messages > largest->unacked_messages))
-      largest = &consumer;
-  }
-  return largest != nullptr && !largest->name.empty() ? std::optional(largest->name) : std::nullopt;
+  const auto largest = std::ranges::max_element(cursor.consumer_list, {}, &model::Consumer::unacked_messages);
+  if (largest == cursor.consumer_list.end() || largest->unacked_messages <= 0 || largest->name.empty())
+    return std::nullopt;
+  return largest->name;
 }
 
 model::Evidence facts_of(const CursorContext& c, const model::CursorVerdict& verdict) {

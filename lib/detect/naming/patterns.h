@@ -16,9 +16,6 @@ struct Patterns {
   Owners owners;
   Silences silences;
 
-  // Uses only the given patterns for what created a subscription, and no owner or silence patterns.
-  Patterns(OriginPatterns only) : origins(std::move(only)) {}
-
   // Compiles the configured regular expressions. If one is invalid, returns a kConfig error that names it and its key.
   static Result<Patterns> compile(const Thresholds& limits) {
     auto origins = OriginPatterns::compile(limits.origins);
@@ -27,10 +24,7 @@ struct Patterns {
     if (!owners) return owners.error();
     auto silences = Silences::compile(limits.silences);
     if (!silences) return silences.error();
-    Patterns patterns(std::move(*origins));
-    patterns.owners = std::move(*owners);
-    patterns.silences = std::move(*silences);
-    return patterns;
+    return Patterns{std::move(*origins), std::move(*owners), std::move(*silences)};
   }
 };
 

@@ -99,8 +99,8 @@ Result<std::string> poll_in_process(RecordedCluster& cluster, PollOptions pollin
   auto settings = daemon::load_settings(polling.common, false);
   if (!settings) return settings.error();
   auto limits = daemon::thresholds_of(*settings);
-  auto origins = detect::OriginPatterns::compile(limits.origins);
-  if (!origins) return origins.error();
+  auto patterns = detect::Patterns::compile(limits);
+  if (!patterns) return patterns.error();
   auto options = daemon::inventory_options_of(*settings, settings->clusters.front(), {});
   options.seed = kService;
   options.cluster = cluster.cluster();
@@ -111,7 +111,7 @@ Result<std::string> poll_in_process(RecordedCluster& cluster, PollOptions pollin
   for (const auto at : cluster.polls()) {
     const auto snapshot = poller.poll(at);
     evaluation =
-        detect::evaluate(*snapshot, poller.topics(), history, *origins, limits, {.detail = detect::Detail::kAll});
+        detect::evaluate(*snapshot, poller.topics(), history, *patterns, limits, {.detail = detect::Detail::kAll});
   }
   return report::findings_stream(evaluation, report::HealthyCursors::kInclude).rest();
 }

@@ -77,7 +77,7 @@ class Churn {
   }
 
   void clean_up() const {
-    for (const auto& truth : cluster_.truth()) {
+    for (const auto& truth : cluster_.world().ground_truth()) {
       auto* topic = world_.find(truth.topic);
       const bool old = truth.abandoned_since && world_.now() - *truth.abandoned_since > 240 * kHour;
       if (topic != nullptr && old) drop(*topic, truth.subscription);
@@ -144,7 +144,8 @@ int run_cluster(std::uint64_t seed, TimeMs start) {
       cluster.advance_to(clock.now());
       churn.advance();
       std::cout << fmt::format("{} {} {} {} {}\n", cluster.world().topics().size(), subscriptions_in(cluster.world()),
-                               (*front)->requests(), cluster.loads_by_get(), cluster.loads_of_unlisted())
+                               (*front)->requests(), cluster.world().loads_by_get(),
+                               cluster.world().loads_of_unlisted())
                 << true_activity(cluster.world()) << std::endl;
       read();
     });

@@ -21,7 +21,7 @@ DiskSimulation::DiskSimulation(std::uint64_t seed, Leak leak)
       leak_(leak),
       world_(world_options(seed, leak)),
       injector_(seed),
-      patterns_(*detect::OriginPatterns::compile({})),
+      patterns_(*detect::Patterns::compile({})),
       caches_(world_.bookies().list().size(), model::ReadCache{0, 0, 0, 0}) {
   add_disk_scenario(world_, leak);
   source_ = std::make_unique<DirectSource>(world_, kPollInterval);

@@ -119,7 +119,7 @@ class Run {
         cluster_(cluster_options(options, seed), clock_),
         injector_(seed),
         oracle_(cluster_.world(), kInterval, thresholds_.abandoned_after),
-        origins_(*detect::OriginPatterns::compile({})) {
+        patterns_(*detect::Patterns::compile({})) {
     const auto late = options.late_start;
     const bool restarts = options.restart_every.count() > 0;
     if (late.count() > 0 || !restarts)
@@ -192,7 +192,7 @@ class Run {
       std::erase_if(copy->topics, [&](const auto& topic) { return topic->name == options_.hidden_topic; });
       snapshot = copy;
     }
-    const auto evaluation = testing::evaluate(*snapshot, *history_, origins_, thresholds_);
+    const auto evaluation = testing::evaluate(*snapshot, *history_, patterns_, thresholds_);
     history_->evict_expired(snapshot->at_ms);
     oracle_.check(*snapshot, evaluation, {started_ms, injected.skew, injected.fails_requests()});
     count_rules(evaluation);
@@ -264,7 +264,7 @@ class Run {
   FaultInjector injector_;
   Oracle oracle_;
   std::optional<history::History> history_;
-  detect::OriginPatterns origins_;
+  detect::Patterns patterns_;
   std::unique_ptr<SnapshotSource> source_;
   const DirectSource* direct_source_ = nullptr;
   std::map<std::string, std::set<std::string>> rules_;

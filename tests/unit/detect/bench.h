@@ -15,7 +15,7 @@ using model::State;
 // Fixture that evaluates successive polls of one topic with one cursor.
 struct Bench {
   history::History history;
-  detect::OriginPatterns origins = detect::OriginPatterns::compile({}).value();
+  detect::Patterns patterns;
   detect::Thresholds thresholds;
   OneCursor seen;
   Duration interval{kMinute};
@@ -48,7 +48,7 @@ struct Bench {
     if (listed) topic->cursors = {seen.cursor};
     snapshot.topics = {topic};
     snapshot.bookies = bookies;
-    return testing::evaluate(snapshot, history, origins, thresholds);
+    return testing::evaluate(snapshot, history, patterns, thresholds);
   }
 
   State state(TimeMs now, model::Position position, int consumers = 0) {

@@ -452,7 +452,7 @@ TEST_CASE("deleting a topic frees all of its ledgers") {
   const auto gone = kStart + 9 * kDay + kMinute;
   for (const auto at : {gone, gone + kMinute}) {
     empty.at_ms = at;
-    const auto evaluation = testing::evaluate(empty, bench.history, bench.origins, bench.thresholds);
+    const auto evaluation = testing::evaluate(empty, bench.history, bench.patterns, bench.thresholds);
     REQUIRE(evaluation.removed.size() == 1);
     CHECK(evaluation.removed.at(0).topic == "persistent://acme/shop/orders");
     CHECK(evaluation.removed.at(0).removed_ms == gone);
@@ -460,7 +460,7 @@ TEST_CASE("deleting a topic frees all of its ledgers") {
     CHECK(evaluation.removed.at(0).freed_bytes == 2500);
   }
   empty.at_ms = gone + kDay;
-  CHECK(testing::evaluate(empty, bench.history, bench.origins, bench.thresholds).removed.empty());
+  CHECK(testing::evaluate(empty, bench.history, bench.patterns, bench.thresholds).removed.empty());
 }
 
 TEST_CASE("an unknown cursor retains its severity and drain") {

@@ -82,7 +82,7 @@ TEST_CASE_METHOD(Fixture, "a broker redirects to the topic owner") {
     ++redirects;
   }
   CHECK(redirects == 1);
-  CHECK(cluster.loads_by_get() == 0);
+  CHECK(cluster.world().loads_by_get() == 0);
 }
 
 TEST_CASE_METHOD(Fixture, "responses have no Date header") {

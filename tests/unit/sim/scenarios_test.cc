@@ -51,7 +51,7 @@ TEST_CASE("demo subscriptions follow their ground truth for 100 days", "[slow]")
   std::set<std::string> seen_scenarios;
   for (int day = 1; day <= 100; ++day) {
     cluster.advance_to(kStart + day * kDay);
-    for (const auto& truth : cluster.truth()) {
+    for (const auto& truth : cluster.world().ground_truth()) {
       seen_scenarios.insert(truth.scenario);
       const auto name = truth.topic + ' ' + truth.subscription;
       const auto now = state_of(cluster, truth);
@@ -82,7 +82,7 @@ TEST_CASE("demo subscriptions follow their ground truth for 100 days", "[slow]")
     INFO(scenario);
     CHECK(seen_scenarios.count(scenario) == 1);
   }
-  CHECK(cluster.loads_by_get() == 0);
+  CHECK(cluster.world().loads_by_get() == 0);
 }
 
 TEST_CASE("each demo scenario produces its characteristic subscription state", "[slow]") {
@@ -91,7 +91,7 @@ TEST_CASE("each demo scenario produces its characteristic subscription state", "
   cluster.advance_to(kStart + 60 * kDay);
   std::map<std::string, int> count;
   std::int64_t ci = 0;
-  for (const auto& truth : cluster.truth()) {
+  for (const auto& truth : cluster.world().ground_truth()) {
     ++count[truth.scenario];
     const auto* topic = cluster.world().find(truth.topic);
     const auto* sub = topic->find(truth.subscription);
@@ -296,7 +296,7 @@ TEST_CASE("all_scenarios has 200 topics, 600 cursors and every client type", "[s
   std::size_t cursors = 0;
   for (int day = 1; day <= 70; ++day) {
     cluster.advance_to(kStart + day * kDay);
-    const auto truths = cluster.truth();
+    const auto truths = cluster.world().ground_truth();
     cursors = truths.size();
     for (const auto& truth : truths) {
       seen_scenarios.insert(truth.scenario);
