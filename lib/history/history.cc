@@ -316,18 +316,6 @@ std::optional<Topic> History::all_of(std::string_view topic) const {
   return open;
 }
 
-std::optional<CursorHistory> History::find(std::string_view topic, std::string_view cursor) const {
-  const auto known = all_of(topic);
-  const auto* history = known ? known->find(cursor) : nullptr;
-  return history != nullptr ? std::optional(*history) : std::nullopt;
-}
-
-std::optional<TopicHistory> History::topic(std::string_view topic) const {
-  auto known = all_of(topic);
-  if (!known) return std::nullopt;
-  return std::move(known->topic_level);
-}
-
 void History::drop_cursors(std::vector<Named>& cursors, TimeMs now) {
   std::erase_if(cursors, [&](const auto& cursor) {
     const auto& [name, history] = cursor;

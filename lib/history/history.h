@@ -129,10 +129,8 @@ class History {
   };
   Overflow release_overflow();
 
-  // These lookups return a copy, or nullopt if there is no history. Each call unpacks the whole topic.
+  // Unpacks and returns a copy of the topic's history, or nullopt if there is none.
   std::optional<Topic> all_of(std::string_view topic) const;
-  std::optional<CursorHistory> find(std::string_view topic, std::string_view cursor) const;
-  std::optional<TopicHistory> topic(std::string_view topic) const;
 
   // Visits the topics that are missing from the poll at `now` but were seen in the last 24 hours. `visit` may modify
   // their history.

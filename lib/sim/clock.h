@@ -1,7 +1,6 @@
 #pragma once
-// Clocks for simulations. Tests set a VirtualClock by hand, and demo playback uses a ScaledClock. Both are thread-safe.
+// The clock of demo playback. Thread-safe.
 
-#include <atomic>
 #include <chrono>
 #include <mutex>
 #include <optional>
@@ -9,18 +8,6 @@
 #include "base/time.h"
 
 namespace tidemark::sim {
-
-class VirtualClock final : public Clock {
- public:
-  explicit VirtualClock(TimeMs start) : now_(start) {}
-
-  TimeMs now() const override { return now_.load(); }
-  void set(TimeMs now) { now_.store(now); }
-  void advance(Duration length) { now_.fetch_add(length.count()); }
-
- private:
-  std::atomic<TimeMs> now_;
-};
 
 // Starts at `start` and advances `factor` simulated seconds per real second.
 class ScaledClock final : public Clock {

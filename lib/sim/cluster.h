@@ -26,17 +26,10 @@ class SimulatedCluster {
   // Advances the simulation. Every request also advances it to the time of the clock.
   void advance_to(TimeMs now) { world_.advance_to(now); }
 
-  // Send a request to the broker or bookie `name`, such as "broker-0:8080". The status is 0 if that node is down or
-  // unknown. get() also returns 0 if the broker hangs. Tests override reply() to inject faults.
+  // Sends a request to the broker or bookie `name`, such as "broker-0:8080". The status is 0 if that node is down or
+  // unknown. Tests override reply() to inject faults.
   virtual Reply reply(model::Target target, std::string_view name, const Query& query);
-  model::Exchange get(model::Target target, std::string_view name, std::string_view path);
-  // Sends a GET request to the first running broker, or to the first bookie.
-  model::Exchange get(model::Target target, std::string_view path);
-
-  std::vector<std::string> broker_names() const;
   std::vector<std::string> bookie_names() const;
-  // Returns the address of the broker that owns `topic`, or "" for an unknown topic.
-  std::string owner_of(std::string_view topic);
 
   World& world() { return world_; }
   const World& world() const { return world_; }

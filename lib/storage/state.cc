@@ -165,10 +165,4 @@ Result<void> pack(StateFile& file, history::History& history, TimeMs at) {
   return packed;
 }
 
-Result<void> save(StateFile& file, history::History& history, TimeMs at) {
-  if (auto ownership = file.check_ownership(); !ownership) return ownership;
-  auto packed = pack(file, history, at);
-  return packed ? file.flush() : packed;
-}
-
 }  // namespace tidemark::storage

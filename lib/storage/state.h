@@ -35,8 +35,4 @@ Result<Restored> restore(StateFile& file, history::History& history, const Topic
 // Encodes the unsaved changes to `history` into the write buffer of `file`. `at` is the poll time. Performs no I/O.
 Result<void> pack(StateFile& file, history::History& history, TimeMs at);
 
-// Writes the history changes of the poll at time `at` to the state file. After an error, the next call writes the
-// missed changes.
-Result<void> save(StateFile& file, history::History& history, TimeMs at);
-
 }  // namespace tidemark::storage

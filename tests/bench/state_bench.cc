@@ -19,6 +19,7 @@
 
 #include "storage/state.h"
 #include "support/poll.h"
+#include "support/save_state.h"
 
 namespace {
 
@@ -202,7 +203,7 @@ Measured state_file(const Arguments& arguments, bool full_rewrite) {
   const Strategy strategy{"state file",
                           [&](history::History& history, TimeMs at) {
                             if (full_rewrite) fs::remove(options.path);  // A missing file forces a full rewrite.
-                            exit_on_error(storage::save(file, history, at));
+                            exit_on_error(testing::save_state(file, history, at));
                           },
                           [&](history::History& history) {
                             storage::StateFile reader(options);

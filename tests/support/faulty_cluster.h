@@ -11,8 +11,8 @@
 
 #include "base/time.h"
 #include "model/exchange.h"
-#include "sim/cluster.h"
 #include "sim/random.h"
+#include "support/test_cluster.h"
 
 namespace tidemark::test {
 
@@ -70,16 +70,16 @@ class Faults {
 };
 
 // A simulated cluster that applies fault rules to its responses.
-class FaultyCluster : public sim::SimulatedCluster {
+class FaultyCluster : public TestCluster {
  public:
   FaultyCluster(const sim::ClusterOptions& options, const Clock& clock)
-      : SimulatedCluster(options, clock), faults_(options.world.seed) {}
+      : TestCluster(options, clock), faults_(options.world.seed) {}
 
   Faults& faults() { return faults_; }
   const Faults& faults() const { return faults_; }
 
   sim::Reply reply(model::Target target, std::string_view name, const sim::Query& query) override {
-    auto response = SimulatedCluster::reply(target, name, query);
+    auto response = TestCluster::reply(target, name, query);
     if (response.status != 0) faults_.apply(target, name, query.path, world().now(), response);
     return response;
   }

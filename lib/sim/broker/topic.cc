@@ -210,11 +210,6 @@ void Topic::acked(SimSubscription& subscription, std::int64_t entries, std::int6
   trim_pending_ = trim_pending_ || moved;
 }
 
-void Topic::ack(std::string_view subscription, std::int64_t entries, TimeMs now) {
-  auto& s = must_find(subscription);
-  for (const auto& run : s.cursor.next_unacked(ledger_, entries)) ack_range(subscription, run.from, run.to, now);
-}
-
 void Topic::ack_range(std::string_view subscription, std::int64_t from, std::int64_t to, TimeMs now) {
   auto& s = must_find(subscription);
   const std::int64_t before = s.cursor.backlog(ledger_);

@@ -72,8 +72,7 @@ class Topic {
   void unsubscribe(std::string_view name, TimeMs now);
   void connect(std::string_view subscription, SimConsumer consumer, TimeMs now);
   void disconnect(std::string_view subscription, std::string_view consumer, TimeMs now);
-  // Acknowledge the next `entries` unacknowledged entries, or the index range [from, to).
-  void ack(std::string_view subscription, std::int64_t entries, TimeMs now);
+  // Acknowledges the entries with indexes in [from, to).
   void ack_range(std::string_view subscription, std::int64_t from, std::int64_t to, TimeMs now);
 
   // Admin operations. reset() persists the position without updating any activity timestamp.

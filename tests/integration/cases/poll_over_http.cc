@@ -13,8 +13,8 @@
 #include "http/client/client.h"
 #include "http/server/server.h"
 #include "polling.h"
-#include "sim/clock.h"
 #include "support/faulty_server.h"
+#include "support/virtual_clock.h"
 
 namespace tidemark::cases {
 namespace {
@@ -99,7 +99,7 @@ class FakeServers {
 // Advances the clock after each poll, and fetches the findings after the last one.
 class PollDriver {
  public:
-  PollDriver(boost::asio::io_context& io, RecordedCluster& cluster, sim::VirtualClock& clock)
+  PollDriver(boost::asio::io_context& io, RecordedCluster& cluster, test::VirtualClock& clock)
       : io_(io), cluster_(cluster), clock_(clock) {}
 
   void listening(std::uint16_t port) { port_ = port; }
@@ -142,7 +142,7 @@ class PollDriver {
 
   boost::asio::io_context& io_;
   RecordedCluster& cluster_;
-  sim::VirtualClock& clock_;
+  test::VirtualClock& clock_;
   std::size_t ended_ = 0;
   std::uint16_t port_ = 0;
   std::optional<Result<std::string>> findings_;
@@ -167,7 +167,7 @@ Result<std::string> poll_over_http(RecordedCluster& cluster, PollOptions polling
   if (!settings) return settings.error();
   log::set_level(settings->log.level);
 
-  sim::VirtualClock clock(cluster.polls().front());
+  test::VirtualClock clock(cluster.polls().front());
   PollDriver driver(io, cluster, clock);
   std::unique_ptr<daemon::Service> service;
   daemon::ServiceOptions options;

@@ -7,10 +7,10 @@
 #include <optional>
 
 #include "recording/recording.h"
-#include "sim/clock.h"
 #include "sim/random.h"
 #include "simulation/compact/twin_pipelines.h"
 #include "support/rare_scenarios.h"
+#include "support/virtual_clock.h"
 
 namespace equivalence_test {
 
@@ -194,7 +194,7 @@ class Simulation {
   }
 
   sim::Random random_;
-  sim::VirtualClock clock_{kStart};
+  test::VirtualClock clock_{kStart};
   test::FaultyCluster cluster_;
   sim::World& world_ = cluster_.world();
   TwinPipelines twins_;

@@ -1,7 +1,7 @@
 #include <set>
 
-#include "sim/clock.h"
 #include "simulation/compact/twin_pipelines.h"
+#include "support/virtual_clock.h"
 
 namespace memory_limit_test {
 
@@ -58,7 +58,7 @@ struct LeakingCluster {
     return topics;
   }
 
-  sim::VirtualClock clock{kStart};
+  test::VirtualClock clock{kStart};
   test::FaultyCluster cluster{empty_cluster(), clock};
   inventory::Options options;
 };

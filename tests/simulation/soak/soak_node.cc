@@ -27,9 +27,9 @@
 #include "daemon/server/service.h"
 #include "report/metrics/process_stats.h"
 #include "report/text/json.h"
-#include "sim/clock.h"
 #include "sim/http_front.h"
 #include "support/rare_scenarios.h"
+#include "support/virtual_clock.h"
 
 using namespace tidemark;
 
@@ -118,7 +118,7 @@ std::string true_activity(const sim::World& world) {
 
 int run_cluster(std::uint64_t seed, TimeMs start) {
   boost::asio::io_context io(1);
-  sim::VirtualClock clock(start);
+  test::VirtualClock clock(start);
   sim::ClusterOptions options;
   options.world.seed = seed;
   options.world.start_ms = start;
@@ -181,7 +181,7 @@ int run_daemon(TimeMs start, const daemon::ConfigArguments& arguments) {
   if (!settings) return daemon::fail(settings.error());
   log::set_level(settings->log.level);
   boost::asio::io_context io(1);
-  sim::VirtualClock clock(start);
+  test::VirtualClock clock(start);
   daemon::ServiceOptions options;
   std::unique_ptr<daemon::Service> service;
   PollOutput output;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "sim/clients/clients.h"
+#include "support/test_cluster.h"
 
 namespace tidemark::weeks {
 namespace {
@@ -47,7 +48,7 @@ class Script {
   Script& visit(Duration offset, std::int64_t acks = 0) {
     return use(offset, [=](sim::Topic& topic, TimeMs at) {
       topic.connect(kSubscription, consumer(sim::AckMode::kNone), at);
-      topic.ack(kSubscription, acks, at);
+      test::ack_next(topic, kSubscription, acks, at);
       topic.find(kSubscription)->cursor.read_up_to(topic.ledger().end_index());
       topic.disconnect(kSubscription, kConsumer, at);
     });

@@ -19,7 +19,7 @@ inventory::Options options_of(Duration interval) {
 
 }  // namespace
 
-InventorySource::InventorySource(test::FaultyCluster& cluster, sim::VirtualClock& clock, Duration interval)
+InventorySource::InventorySource(test::FaultyCluster& cluster, test::VirtualClock& clock, Duration interval)
     : cluster_(cluster), clock_(clock), inventory_(options_of(interval)) {}
 
 std::shared_ptr<const testing::Poll> InventorySource::poll(TimeMs at, const InjectedFaults& injected,

@@ -3,16 +3,16 @@
 // HTTP.
 
 #include "inventory/inventory.h"
-#include "sim/clock.h"
 #include "snapshot_source.h"
 #include "support/faulty_cluster.h"
+#include "support/virtual_clock.h"
 
 namespace tidemark::weeks {
 
 class InventorySource final : public SnapshotSource {
  public:
   // `cluster` and its `clock` must outlive the source. poll() advances the clock.
-  InventorySource(test::FaultyCluster& cluster, sim::VirtualClock& clock, Duration interval);
+  InventorySource(test::FaultyCluster& cluster, test::VirtualClock& clock, Duration interval);
   std::shared_ptr<const testing::Poll> poll(TimeMs at, const InjectedFaults& injected,
                                             FaultInjector& injector) override;
 
@@ -24,7 +24,7 @@ class InventorySource final : public SnapshotSource {
   void inspect_topics();
 
   test::FaultyCluster& cluster_;
-  sim::VirtualClock& clock_;
+  test::VirtualClock& clock_;
   inventory::Inventory inventory_;
   TimeMs now_ = 0;  // Poll time on Tidemark's skewed clock.
   bool lost_ = false;

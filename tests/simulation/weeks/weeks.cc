@@ -259,7 +259,7 @@ class Run {
   const Options& options_;
   std::uint64_t seed_;
   detect::Thresholds thresholds_;
-  sim::VirtualClock clock_;
+  test::VirtualClock clock_;
   test::FaultyCluster cluster_;
   FaultInjector injector_;
   Oracle oracle_;

@@ -5,6 +5,7 @@
 
 #include "storage/state.h"
 #include "support/catch.h"
+#include "support/save_state.h"
 #include "unit/history/topics.h"
 
 namespace rule_state_test {
@@ -33,7 +34,7 @@ TEST_CASE("rule state survives a restart through the state file") {
     CHECK(storage::restore(file, history).has_value());
     kTable.save(history.series(), "a", kStart - kHour, {});
     kTable.save(history.series(), "a", kStart, kSaved);
-    CHECK(storage::save(file, history, kStart).has_value());
+    CHECK(testing::save_state(file, history, kStart).has_value());
   }
   history::History history;
   storage::StateFile file(options);

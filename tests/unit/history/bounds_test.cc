@@ -8,6 +8,7 @@
 #include "history/history.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "unit/history/find_cursor.h"
 #include "unit/history/topics.h"
 
 namespace bounds_test {
@@ -85,13 +86,13 @@ TEST_CASE("cursor churn stays within the limits and preserves live cursors") {
   }
   CHECK(history.cursors() >= 500);
   CHECK(history.bytes() < early_bytes + early_bytes / 5);
-  CHECK(history.find(kTopic, "old")->first_position_ms == kStart);
+  CHECK(testing::find_cursor(history, kTopic, "old")->first_position_ms == kStart);
   const auto overflow = history.release_overflow();
   CHECK(overflow.evicted > 400 * 50 - 500 - 200);
   CHECK(overflow.cursors == 0);
   // The oldest deleted cursors were evicted first.
-  CHECK_FALSE(history.find(kTopic, "s100-7"));
-  CHECK(history.find(kTopic, "s395-7"));
+  CHECK_FALSE(testing::find_cursor(history, kTopic, "s100-7"));
+  CHECK(testing::find_cursor(history, kTopic, "s395-7"));
 }
 
 TEST_CASE("topic churn stays within the limits") {
@@ -105,8 +106,8 @@ TEST_CASE("topic churn stays within the limits") {
     CHECK(history.cursors() <= 1000);
   }
   CHECK(history.bytes() < 500 * 600);
-  CHECK(history.find(kTopic, "old")->first_position_ms == kStart);
-  CHECK(history.find("persistent://acme/shop/t2990", "s1"));
+  CHECK(testing::find_cursor(history, kTopic, "old")->first_position_ms == kStart);
+  CHECK(testing::find_cursor(history, "persistent://acme/shop/t2990", "s1"));
 }
 
 TEST_CASE("deleted topics without cursors are also evicted") {
@@ -129,13 +130,13 @@ TEST_CASE("deleted cursors that track reclaimed bytes are evicted last") {
     const auto now = kStart + i * kMinute;
     poll(history, now, {topic_of(topic, names("s" + std::to_string(i) + "-", 20), now)});
   }
-  CHECK(history.find(kTopic, "leftover")->removed_ms == kStart + kMinute);
+  CHECK(testing::find_cursor(history, kTopic, "leftover")->removed_ms == kStart + kMinute);
   // After a day the deleted cursor is no longer reported and loses its priority.
   for (int i = 0; i < 10; ++i) {
     const auto now = kStart + 2 * kDay + i * kMinute;
     poll(history, now, {topic_of(topic, names("z" + std::to_string(i) + "-", 20), now)});
   }
-  CHECK_FALSE(history.find(kTopic, "leftover"));
+  CHECK_FALSE(testing::find_cursor(history, kTopic, "leftover"));
 }
 
 TEST_CASE("cursors deleted in the same poll are evicted down to the limit") {
@@ -164,9 +165,9 @@ TEST_CASE("new cursors are untracked while the memory limit is reached") {
   const auto dropped_counts = history.release_overflow();
   CHECK(dropped_counts.cursors > 1000);
   CHECK(dropped_counts.topics > 0);
-  CHECK(history.find(topic, "old")->first_position_ms == kStart);
-  CHECK(history.find(topic, "s101-0")->first_position_ms == kStart + kMinute);
-  CHECK_FALSE(history.find(topic, "s159-0"));
+  CHECK(testing::find_cursor(history, topic, "old")->first_position_ms == kStart);
+  CHECK(testing::find_cursor(history, topic, "s101-0")->first_position_ms == kStart + kMinute);
+  CHECK_FALSE(testing::find_cursor(history, topic, "s159-0"));
 
   testing::Poll snapshot;
   snapshot.at_ms = now + kMinute;
@@ -186,7 +187,7 @@ TEST_CASE("new cursors are untracked while the memory limit is reached") {
     now += kMinute;
     poll(history, now, {topic_of(topic, {"old", "s159-0"}, now)});
   }
-  CHECK(history.find(topic, "s159-0"));
+  CHECK(testing::find_cursor(history, topic, "s159-0"));
   history.release_overflow();
   poll(history, now + kMinute, {topic_of(topic, {"old", "s159-0"}, now + kMinute)});
   CHECK(history.release_overflow().cursors == 0);
@@ -222,7 +223,7 @@ TEST_CASE("deleted cursors are evicted for live ones unless they track reclaimed
   const auto of_second =
       std::count_if(known.begin(), known.end(), [](const auto& entry) { return entry.first.starts_with("second-"); });
   CHECK(of_second == 400);
-  CHECK(history.find(topic, "leftover"));
+  CHECK(testing::find_cursor(history, topic, "leftover"));
   CHECK(history.bytes() < 25000);
 }
 

@@ -6,6 +6,7 @@
 #include "history/history.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "unit/history/find_cursor.h"
 #include "unit/history/topics.h"
 
 namespace exported_test {
@@ -25,7 +26,7 @@ history::ExportedCursors exports_of(std::vector<Exported> exports, TimeMs querie
 }
 
 history::LastActivity activity_of(const history::History& history, const OneCursor& seen) {
-  return history::last_activity(*history.find(seen.topic.name, "sub"), seen.topic, seen.cursor);
+  return history::last_activity(*testing::find_cursor(history, seen.topic.name, "sub"), seen.topic, seen.cursor);
 }
 
 testing::Poll snapshot_of(const OneCursor& seen, TimeMs now) {
@@ -287,7 +288,7 @@ TEST_CASE("new cursors without consumers or exports are counted once") {
   // A later query still restores the age of a cursor whose position is already known.
   history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay}}, kStart + kMinute));
   testing::observe_poll(history, snapshot);
-  CHECK(history.find(seen.topic.name, "sub")->confirmed_since_ms == kStart - 20 * kDay);
+  CHECK(testing::find_cursor(history, seen.topic.name, "sub")->confirmed_since_ms == kStart - 20 * kDay);
 }
 
 TEST_CASE("an exported abandoned state is adopted before the position is read") {
@@ -297,7 +298,7 @@ TEST_CASE("an exported abandoned state is adopted before the position is read") 
   history::History history;
   history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay, state, kStart - 12 * kDay}}, kStart));
   testing::observe_poll(history, snapshot_of(seen, kStart));
-  auto known = *history.find(seen.topic.name, "sub");
+  auto known = *testing::find_cursor(history, seen.topic.name, "sub");
   CHECK(known.evaluated == (state == model::State::kAbandoned));
   if (known.evaluated) {
     CHECK(known.state == state);

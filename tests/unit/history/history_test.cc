@@ -3,6 +3,7 @@
 #include "history/cursor/age.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "unit/history/find_cursor.h"
 #include "unit/history/topics.h"
 
 namespace history_test {
@@ -27,8 +28,8 @@ TEST_CASE("each cursor has its own history; readers have none") {
   history::History history;
   OneCursor seen;
   testing::observe_poll(history, snapshot_of(seen.at(kStart, {101, 19}), kStart));
-  REQUIRE(history.find("persistent://acme/shop/orders", "sub").has_value());
-  CHECK_FALSE(history.find("persistent://acme/shop/orders", "other").has_value());
+  REQUIRE(testing::find_cursor(history, "persistent://acme/shop/orders", "sub").has_value());
+  CHECK_FALSE(testing::find_cursor(history, "persistent://acme/shop/orders", "other").has_value());
   seen.cursor.name = "reader-1";
   seen.cursor.kind = model::CursorKind::kReader;
   testing::observe_poll(history, snapshot_of(seen, kStart + kMinute));
@@ -52,7 +53,7 @@ TEST_CASE("a cursor keeps its history across a long monitoring gap") {
   OneCursor seen;
   testing::observe_poll(history, snapshot_of(seen.at(kStart, {101, 19}), kStart));
   testing::observe_poll(history, snapshot_of(seen.at(kStart + 100 * kDay, {101, 19}), kStart + 100 * kDay));
-  CHECK(history.find("persistent://acme/shop/orders", "sub")->frozen_since_ms == kStart);
+  CHECK(testing::find_cursor(history, "persistent://acme/shop/orders", "sub")->frozen_since_ms == kStart);
 }
 
 TEST_CASE("polls without a broker response count as a monitoring gap") {
@@ -67,7 +68,8 @@ TEST_CASE("polls without a broker response count as a monitoring gap") {
       history, snapshot_of(seen, seen.topic.broker_stats_at_ms = back));  // new broker stats, but old topic stats
   seen.at(back + kMinute, {103, 49}).cursor.flow_ms.reset();              // the topic was reloaded during the gap
   testing::observe_poll(history, snapshot_of(seen, back + kMinute));
-  const auto known = history::last_activity(*history.find(seen.topic.name, "sub"), seen.topic, seen.cursor);
+  const auto known =
+      history::last_activity(*testing::find_cursor(history, seen.topic.name, "sub"), seen.topic, seen.cursor);
   CHECK(known.latest == (back == kStart + kHour ? back : kStart - 20 * kDay));
 }
 
@@ -79,7 +81,7 @@ TEST_CASE("idle time survives a long monitoring gap only if the cursor had a bac
   seen.cursor.cursor_ledger_last_entry = 5;  // prevents the topic load time from bounding the age
   const auto poll = [&](TimeMs now, int consumers) {
     testing::observe_poll(history, snapshot_of(seen.at(now, {101, 19}, consumers), now));
-    const auto known = *history.find("persistent://acme/shop/orders", "sub");
+    const auto known = *testing::find_cursor(history, "persistent://acme/shop/orders", "sub");
     return history::last_activity(known, seen.topic, seen.cursor);
   };
   poll(kStart, 1);
@@ -103,9 +105,9 @@ TEST_CASE("a deleted cursor is evicted while its topic still exists") {
   const auto poll = [&](TimeMs now) { testing::observe_poll(history, snapshot_of(seen.at(now, {101, 19}), now)); };
   poll(kStart + kDay);
   poll(kStart + 31 * kDay);
-  CHECK(history.find("persistent://acme/shop/orders", "sub")->removed_ms == kStart + kDay);
+  CHECK(testing::find_cursor(history, "persistent://acme/shop/orders", "sub")->removed_ms == kStart + kDay);
   poll(kStart + 31 * kDay + 1);
-  CHECK_FALSE(history.find("persistent://acme/shop/orders", "sub"));
+  CHECK_FALSE(testing::find_cursor(history, "persistent://acme/shop/orders", "sub"));
   CHECK(history.cursors() == 1);
 }
 
@@ -119,11 +121,11 @@ TEST_CASE("cursors are not marked deleted before the topic's first response") {
   topic->name = seen.topic.name;
   blank.topics = {topic};
   testing::observe_poll(history, blank);
-  CHECK_FALSE(history.find(seen.topic.name, "sub")->removed_ms.has_value());
+  CHECK_FALSE(testing::find_cursor(history, seen.topic.name, "sub")->removed_ms.has_value());
   blank.at_ms += kMinute;
   topic->broker_stats_at_ms = blank.at_ms;
   testing::observe_poll(history, blank);
-  CHECK(history.find(seen.topic.name, "sub")->removed_ms == blank.at_ms);
+  CHECK(testing::find_cursor(history, seen.topic.name, "sub")->removed_ms == blank.at_ms);
 }
 
 TEST_CASE("the history of an idle cursor does not grow over time") {

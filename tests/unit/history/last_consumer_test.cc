@@ -2,6 +2,7 @@
 #include "model/consumer_identity.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "unit/history/find_cursor.h"
 #include "unit/history/topics.h"
 
 namespace last_consumer_test {
@@ -36,7 +37,7 @@ struct Polls {
   }
 
   auto last(const std::string& name = "sub") const {
-    return history.find(seen.topic.name, name).value().last_consumer_identity();
+    return testing::find_cursor(history, seen.topic.name, name).value().last_consumer_identity();
   }
 };
 

@@ -7,6 +7,7 @@
 #include "history/history.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "unit/history/find_cursor.h"
 #include "unit/history/random_topic.h"
 
 namespace packing_test {
@@ -74,10 +75,10 @@ TEST_CASE("packing after every poll loses no history") {
         }
       }
       REQUIRE(history.cursors() == plain.cursors.size());
-      REQUIRE(history.topic(topic->name) == plain.topic_level);
+      REQUIRE(history.all_of(topic->name).value().topic_level == plain.topic_level);
       for (const auto& [name, known] : plain.cursors) {
         INFO(name);
-        REQUIRE(history.find(topic->name, name) == known);
+        REQUIRE(testing::find_cursor(history, topic->name, name) == known);
       }
     }
   }

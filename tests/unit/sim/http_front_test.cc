@@ -6,6 +6,7 @@
 #include "sim/clock.h"
 #include "support/catch.h"
 #include "support/faulty_cluster.h"
+#include "support/virtual_clock.h"
 #include "unit/http/io_run.h"
 
 namespace front_test {
@@ -38,7 +39,7 @@ struct Fixture {
   std::string body(const std::string& base, const std::string& path) { return get(base, path).value().body; }
 
   test::Io io;
-  VirtualClock clock{kStart};
+  test::VirtualClock clock{kStart};
   test::FaultyCluster cluster;
   std::unique_ptr<HttpFront> front;
   std::unique_ptr<http::Client> client;

@@ -7,10 +7,10 @@
 #include <set>
 #include <sstream>
 
-#include "sim/clock.h"
-#include "sim/cluster.h"
 #include "sim/responses/responses.h"
 #include "support/catch.h"
+#include "support/test_cluster.h"
+#include "support/virtual_clock.h"
 
 namespace honesty_test {
 
@@ -122,8 +122,8 @@ struct Fixture {
 
   std::string get(const std::string& path) { return cluster.get(model::Target::kBroker, path).body; }
 
-  VirtualClock clock{options().world.start_ms};
-  SimulatedCluster cluster{options(), clock};
+  test::VirtualClock clock{options().world.start_ms};
+  test::TestCluster cluster{options(), clock};
 };
 
 const std::string kTopic = "/admin/v2/persistent/acme/ns/orders/";

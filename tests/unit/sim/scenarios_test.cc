@@ -7,9 +7,10 @@
 #include <set>
 
 #include "sim/clock.h"
-#include "sim/cluster.h"
 #include "support/catch.h"
 #include "support/rare_scenarios.h"
+#include "support/test_cluster.h"
+#include "support/virtual_clock.h"
 
 namespace scenarios_test {
 
@@ -35,7 +36,7 @@ struct SubscriptionState {
   bool connected = false;
 };
 
-SubscriptionState state_of(const SimulatedCluster& cluster, const GroundTruth& truth) {
+SubscriptionState state_of(const test::TestCluster& cluster, const GroundTruth& truth) {
   const auto& sub = *cluster.world().find(truth.topic)->find(truth.subscription);
   return {sub.cursor.index(), sub.flow_ms, !sub.consumers.empty()};
 }
@@ -43,8 +44,8 @@ SubscriptionState state_of(const SimulatedCluster& cluster, const GroundTruth& t
 }  // namespace
 
 TEST_CASE("demo subscriptions follow their ground truth for 100 days", "[slow]") {
-  VirtualClock clock(kStart);
-  SimulatedCluster cluster(coarse(), clock);
+  test::VirtualClock clock(kStart);
+  test::TestCluster cluster(coarse(), clock);
   std::map<std::string, SubscriptionState> abandoned;
   std::map<std::string, TimeMs> last_moved;
   std::map<std::string, std::int64_t> index;
@@ -86,8 +87,8 @@ TEST_CASE("demo subscriptions follow their ground truth for 100 days", "[slow]")
 }
 
 TEST_CASE("each demo scenario produces its characteristic subscription state", "[slow]") {
-  VirtualClock clock(kStart);
-  SimulatedCluster cluster(coarse(), clock);
+  test::VirtualClock clock(kStart);
+  test::TestCluster cluster(coarse(), clock);
   cluster.advance_to(kStart + 60 * kDay);
   std::map<std::string, int> count;
   std::int64_t ci = 0;
@@ -123,10 +124,10 @@ TEST_CASE("each demo scenario produces its characteristic subscription state", "
 
 TEST_CASE("responses depend on the seed but not on how often the simulation is advanced", "[slow]") {
   const auto responses = [](std::uint64_t seed, int advances) {
-    VirtualClock clock(kStart);
+    test::VirtualClock clock(kStart);
     auto options = demo(kStart, seed);
     options.world.step = std::chrono::minutes{5};
-    SimulatedCluster cluster(options, clock);
+    test::TestCluster cluster(options, clock);
     const TimeMs end = kStart + 12 * kDay + 17 * 60'000;
     for (int i = 1; i <= advances; ++i) {
       clock.set(kStart + (end - kStart) * i / advances);
@@ -157,11 +158,11 @@ TEST_CASE("responses depend on the seed but not on how often the simulation is a
 }
 
 TEST_CASE("an abandoned subscription fills the smallest disk until compaction is forced", "[slow]") {
-  VirtualClock clock(kStart);
+  test::VirtualClock clock(kStart);
   auto options = demo(kStart);
   options.world.step = std::chrono::minutes{15};
   options.world.cache_broker_stats = false;
-  SimulatedCluster cluster(options, clock);
+  test::TestCluster cluster(options, clock);
   const auto& small = cluster.world().bookies().list()[2];
   const auto usage_on = [&](int day) {
     cluster.advance_to(kStart + day * kDay);
@@ -182,16 +183,16 @@ TEST_CASE("an abandoned subscription fills the smallest disk until compaction is
 }
 
 TEST_CASE("a hung broker never responds") {
-  VirtualClock clock(kStart);
-  SimulatedCluster cluster(coarse(), clock);
+  test::VirtualClock clock(kStart);
+  test::TestCluster cluster(coarse(), clock);
   cluster.world().brokers()[1].hang(true);
   CHECK(cluster.reply(model::Target::kBroker, "broker-1:8080", {"/admin/v2/clusters"}).lost);
   CHECK_FALSE(cluster.reply(model::Target::kBroker, "broker-0:8080", {"/admin/v2/clusters"}).lost);
 }
 
 TEST_CASE("namespace policies include the backlog quota and replication clusters") {
-  VirtualClock clock(kStart);
-  SimulatedCluster cluster(coarse(), clock);
+  test::VirtualClock clock(kStart);
+  test::TestCluster cluster(coarse(), clock);
   const auto policies = [&](const std::string& ns) {
     return cluster.get(model::Target::kBroker, "/admin/v2/namespaces/" + ns).body;
   };
@@ -205,13 +206,13 @@ TEST_CASE("namespace policies include the backlog quota and replication clusters
 }
 
 TEST_CASE("the Pulsar version and broker count are configurable") {
-  VirtualClock clock(kStart);
+  test::VirtualClock clock(kStart);
   ClusterOptions options;
   options.scenarios = Scenarios::none();
   options.world.start_ms = kStart;
   options.world.settings.version = "3.0.7";
   options.world.brokers = 3;
-  SimulatedCluster cluster(options, clock);
+  test::TestCluster cluster(options, clock);
   CHECK(cluster.get(model::Target::kBroker, "/admin/v2/brokers/version").body == "3.0.7");
   CHECK(cluster.broker_names().size() == 3);
   CHECK(cluster.get(model::Target::kBroker, "unknown:1", "/admin/v2/clusters").status == 0);
@@ -221,8 +222,8 @@ TEST_CASE("the Pulsar version and broker count are configurable") {
 }
 
 TEST_CASE("the topic owner deletes a subscription only if it has no consumers") {
-  VirtualClock clock(kStart);
-  SimulatedCluster cluster(coarse(), clock);
+  test::VirtualClock clock(kStart);
+  test::TestCluster cluster(coarse(), clock);
   clock.advance(std::chrono::hours{48});
   const std::string topic = "persistent://analytics/archive/year-2018";
   const std::string path = "/admin/v2/persistent/analytics/archive/year-2018/subscription/";
@@ -245,8 +246,8 @@ TEST_CASE("the topic owner deletes a subscription only if it has no consumers") 
 }
 
 TEST_CASE("the admin API switches a bookie between read-only and writable") {
-  VirtualClock clock(kStart);
-  SimulatedCluster cluster(coarse(), clock);
+  test::VirtualClock clock(kStart);
+  test::TestCluster cluster(coarse(), clock);
   const auto bookie = cluster.bookie_names().front();
   const auto put = [&](std::string_view body) {
     return cluster.reply(model::Target::kBookie, bookie, {"/api/v1/bookie/state/readonly", "PUT", body}).status;
@@ -272,8 +273,8 @@ TEST_CASE("a scaled clock does not advance while it is paused") {
 }
 
 TEST_CASE("system topics appear in broker stats, and in topic lists only on request") {
-  VirtualClock clock(kStart);
-  SimulatedCluster cluster(coarse(), clock);
+  test::VirtualClock clock(kStart);
+  test::TestCluster cluster(coarse(), clock);
   clock.advance(std::chrono::hours{1});
   std::string broker_stats;
   for (const auto& name : cluster.broker_names()) {
@@ -288,10 +289,10 @@ TEST_CASE("system topics appear in broker stats, and in topic lists only on requ
 }
 
 TEST_CASE("all_scenarios has 200 topics, 600 cursors and every client type", "[slow]") {
-  VirtualClock clock(kStart);
+  test::VirtualClock clock(kStart);
   auto options = coarse();
   options.scenarios = all_scenarios();
-  SimulatedCluster cluster(options, clock);
+  test::TestCluster cluster(options, clock);
   std::set<std::string> seen_scenarios;
   std::size_t cursors = 0;
   for (int day = 1; day <= 70; ++day) {

@@ -4,6 +4,7 @@
 
 #include "sim/responses/responses.h"
 #include "support/catch.h"
+#include "support/test_cluster.h"
 
 namespace topic_test {
 
@@ -69,7 +70,7 @@ TEST_CASE_METHOD(Fixture, "consumer activity updates the timestamps and a load r
   CHECK(sub().consumers[0].acked_ms == 0);
   CHECK(sub().mark_delete_advanced_ms == 0);
 
-  topic->ack("sub", 10, now);
+  test::ack_next(*topic, "sub", 10, now);
   CHECK(sub().mark_delete_advanced_ms == now);
   CHECK(mark_delete().entry_id == 9);
   const TimeMs flow = sub().flow_ms;
@@ -294,7 +295,7 @@ TEST_CASE_METHOD(Fixture, "messages on an unloaded topic do not expire") {
 TEST_CASE_METHOD(Fixture, "messagesConsumedCounter is the negative backlog after a load") {
   subscribe();
   topic->publish(70, 200, now, now + 1000);
-  topic->ack("sub", 30, now + 1000);
+  test::ack_next(*topic, "sub", 30, now + 1000);
   minute();
   topic->unload(now);
   topic->load(now + 1000);
@@ -327,7 +328,7 @@ TEST_CASE_METHOD(Fixture, "offloaded ledgers are deleted from BookKeeper once an
   CHECK(storage.deleted_bytes == 40 * 200);
   CHECK(internal_stats_response(*topic).find("\"offloaded\":true") != std::string::npos);
   CHECK(internal_info_response(*topic, now).find("\"isOffloaded\":true") != std::string::npos);
-  topic->ack("sub", 50, now + 2000);
+  test::ack_next(*topic, "sub", 50, now + 2000);
   topic->trim(policies, now + 3000);
   CHECK(topic->ledger().ledgers().size() == 1);
   CHECK(storage.deleted_bytes == 40 * 200);
@@ -354,7 +355,7 @@ TEST_CASE_METHOD(Fixture, "a consumer with a full queue regains permits by ackno
   minute();
   CHECK(sub().consumers[0].unacked == 1000);
   CHECK(sub().consumers[0].permits() == 0);
-  topic->ack("sub", 300, now);
+  test::ack_next(*topic, "sub", 300, now);
   CHECK(sub().consumers[0].unacked == 700);
   CHECK(sub().consumers[0].permits() == 300);
 }

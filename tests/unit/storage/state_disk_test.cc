@@ -15,6 +15,7 @@
 #include "storage/state_folder.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "support/save_state.h"
 #include "unit/storage/state_files.h"
 
 namespace state_disk_test {
@@ -29,14 +30,14 @@ TEST_CASE("exceeding the size limit leaves the file unchanged") {
   history::History history;
   testing::observe_poll(history, frozen(50, kStart));
   storage::StateFile file(options(path));
-  REQUIRE(storage::save(file, history, kStart).has_value());
+  REQUIRE(testing::save_state(file, history, kStart).has_value());
   const auto good = bytes_of(path);
   history::History larger;
   storage::StateFile limited(options(path, static_cast<std::int64_t>(good.size()) + 100));
   REQUIRE(storage::restore(limited, larger).has_value());
   Cluster cluster(1, 300);
   testing::observe_poll(larger, cluster.poll(kStart + kMinute));
-  const auto written = storage::save(limited, larger, kStart + kMinute);
+  const auto written = testing::save_state(limited, larger, kStart + kMinute);
   REQUIRE_FALSE(written.has_value());
   CHECK(written.error().code() == Errc::kTooLarge);
   CHECK(written.error().text().find("memory.max_bytes") != std::string::npos);
@@ -51,7 +52,7 @@ TEST_CASE("a temporarily full disk loses no history") {
   history::History history;
   storage::StateFile file(options(path));
   testing::observe_poll(history, cluster.poll(kStart));
-  REQUIRE(storage::save(file, history, kStart).has_value());
+  REQUIRE(testing::save_state(file, history, kStart).has_value());
   const auto good = bytes_of(path);
   testing::observe_poll(history, cluster.poll(kStart + kMinute));
   {
@@ -61,7 +62,7 @@ TEST_CASE("a temporarily full disk loses no history") {
     const auto old = std::signal(SIGXFSZ, SIG_IGN);
     const struct rlimit tight{good.size() + 100, before.rlim_max};
     REQUIRE(::setrlimit(RLIMIT_FSIZE, &tight) == 0);
-    const auto failed = storage::save(file, history, kStart + kMinute);
+    const auto failed = testing::save_state(file, history, kStart + kMinute);
     REQUIRE(::setrlimit(RLIMIT_FSIZE, &before) == 0);
     std::signal(SIGXFSZ, old);
     REQUIRE_FALSE(failed.has_value());
@@ -69,7 +70,7 @@ TEST_CASE("a temporarily full disk loses no history") {
   }
   CHECK(bytes_of(path) == good);
   testing::observe_poll(history, cluster.poll(kStart + 2 * kMinute));
-  REQUIRE(storage::save(file, history, kStart + 2 * kMinute).has_value());
+  REQUIRE(testing::save_state(file, history, kStart + 2 * kMinute).has_value());
   history::History again;
   storage::StateFile reader(options(path));
   REQUIRE(storage::restore(reader, again).has_value());
@@ -80,7 +81,7 @@ TEST_CASE("errors for an unwritable directory include the path") {
   history::History history;
   testing::observe_poll(history, frozen(1, kStart));
   storage::StateFile file(options("/proc/tidemark/blue.state"));
-  const auto written = storage::save(file, history, kStart);
+  const auto written = testing::save_state(file, history, kStart);
   REQUIRE_FALSE(written.has_value());
   CHECK(written.error().text().find("/proc/tidemark/blue.state: cannot be written: ") == 0);
   const auto folder = storage::StateFolder::open("/proc/tidemark");
@@ -97,7 +98,7 @@ TEST_CASE("the first successful write includes the polls that failed to save") {
   for (int poll = 0; poll < 4; ++poll) {
     testing::observe_poll(history, cluster.poll(kStart + poll * kMinute));
     if (poll == 3) fs::create_directory(folder / "later");
-    CHECK(storage::save(file, history, kStart + poll * kMinute).has_value() == (poll == 3));
+    CHECK(testing::save_state(file, history, kStart + poll * kMinute).has_value() == (poll == 3));
   }
   history::History again;
   storage::StateFile reader(options(path));
@@ -119,13 +120,13 @@ TEST_CASE("a corrupt file is not replaced until it has been backed up") {
   storage::StateFile next(options(path));  // simulates a configuration reload
   next.follow(file);
   for (auto* writer : {&file, &next}) {
-    const auto saved = storage::save(*writer, history, kStart);
+    const auto saved = testing::save_state(*writer, history, kStart);
     REQUIRE_FALSE(saved.has_value());
     CHECK(saved.error().text().starts_with(path + ": cannot be backed up, so it was not replaced: "));
     CHECK(bytes_of(path) == "something else");
   }
   fs::remove(path);
-  CHECK(storage::save(next, history, kStart).has_value());
+  CHECK(testing::save_state(next, history, kStart).has_value());
 }
 
 TEST_CASE("renaming a cluster backs up an existing file with the new name") {
@@ -135,17 +136,17 @@ TEST_CASE("renaming a cluster backs up an existing file with the new name") {
   history::History history;
   storage::StateFile blue(options(folder / "blue.state"));
   testing::observe_poll(history, frozen(5, kStart));
-  REQUIRE(storage::save(blue, history, kStart).has_value());
+  REQUIRE(testing::save_state(blue, history, kStart).has_value());
   CHECK(blue.release_backup_path().empty());
   storage::StateFile green(options(path));
   green.follow(blue);
-  REQUIRE(storage::save(green, history, kStart + kMinute).has_value());
+  REQUIRE(testing::save_state(green, history, kStart + kMinute).has_value());
   const auto kept = green.release_backup_path();
   CHECK(kept.starts_with(path + ".replaced-2"));
   CHECK(bytes_of(kept) == "green's");
   storage::StateFile next(options(path));  // simulates a reload with unchanged configuration
   next.follow(green);
-  REQUIRE(storage::save(next, history, kStart + 2 * kMinute).has_value());
+  REQUIRE(testing::save_state(next, history, kStart + 2 * kMinute).has_value());
   CHECK(folder.files().size() == 3);
 }
 
@@ -226,10 +227,10 @@ TEST_CASE("a deleted state file is recreated") {
   history::History history;
   storage::StateFile file(options(path));
   testing::observe_poll(history, frozen(5, kStart));
-  REQUIRE(storage::save(file, history, kStart).has_value());
+  REQUIRE(testing::save_state(file, history, kStart).has_value());
   fs::remove(path);
   testing::observe_poll(history, frozen(5, kStart + kMinute));
-  REQUIRE(storage::save(file, history, kStart + kMinute).has_value());
+  REQUIRE(testing::save_state(file, history, kStart + kMinute).has_value());
   history::History again;
   storage::StateFile reader(options(path));
   REQUIRE(storage::restore(reader, again).has_value());
@@ -245,26 +246,26 @@ TEST_CASE("writing stops when another process has written the file") {
   history::History other;
   storage::StateFile ours(options(path));
   testing::observe_poll(history, cluster.poll(kStart));
-  REQUIRE(storage::save(ours, history, kStart).has_value());
+  REQUIRE(testing::save_state(ours, history, kStart).has_value());
   storage::StateFile theirs(options(path));
   REQUIRE(storage::restore(theirs, other).has_value());
   const bool recreate = GENERATE(false, true);
   if (recreate) fs::remove(path);
   testing::observe_poll(other, cluster.poll(kStart + kMinute));
-  REQUIRE(storage::save(theirs, other, kStart + kMinute).has_value());
+  REQUIRE(testing::save_state(theirs, other, kStart + kMinute).has_value());
   const auto good = bytes_of(path);
   storage::StateFile next(options(path));  // simulates a configuration reload
   testing::observe_poll(history, cluster.poll(kStart + kMinute));
   for (auto* writer : {&ours, &next}) {
-    const auto saved = storage::save(*writer, history, kStart + kMinute);
+    const auto saved = testing::save_state(*writer, history, kStart + kMinute);
     REQUIRE_FALSE(saved.has_value());
     CHECK(saved.error().text().starts_with(path + ": was modified by another process"));
     CHECK(bytes_of(path) == good);
     if (writer == &ours) next.follow(ours);
   }
-  CHECK(storage::save(theirs, other, kStart + 2 * kMinute).has_value());
+  CHECK(testing::save_state(theirs, other, kStart + 2 * kMinute).has_value());
   fs::remove(path);
-  CHECK(storage::save(next, history, kStart + 2 * kMinute).has_value());
+  CHECK(testing::save_state(next, history, kStart + 2 * kMinute).has_value());
 }
 
 TEST_CASE("a second daemon cannot lock the state directory") {

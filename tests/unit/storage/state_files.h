@@ -18,6 +18,7 @@
 #include "storage/state.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "support/save_state.h"
 #include "unit/history/random_topic.h"
 
 namespace tidemark::testing {
@@ -127,7 +128,7 @@ struct Recorded {
     for (int poll = 0; poll < polls; ++poll) {
       const auto now = kStart + poll * kMinute;
       observe_poll(history, cluster.poll(now));
-      REQUIRE(storage::save(file, history, now).has_value());
+      REQUIRE(testing::save_state(file, history, now).has_value());
       history::History copy;
       history.for_each_packed([&](history::PackedTopic& topic) {
         copy.put_packed({topic.name(), topic.seen_ms(), topic.cursors(), topic.packed()});
@@ -162,7 +163,7 @@ inline storage::Restored check_recovery(const Recorded& recorded, bool write = t
   const auto now = kStart + 1000 * kMinute;
   Cluster cluster(8);
   observe_poll(history, cluster.poll(now));
-  REQUIRE(storage::save(file, history, now).has_value());
+  REQUIRE(testing::save_state(file, history, now).has_value());
   history::History again;
   storage::StateFile reader(options(recorded.path));
   const auto whole = storage::restore(reader, again);

@@ -16,6 +16,7 @@
 #include "model/consumer_identity.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "support/save_state.h"
 #include "unit/storage/state_files.h"
 
 namespace state_test {
@@ -44,7 +45,7 @@ TEST_CASE("history restored after restarts equals uninterrupted history") {
       expected.evict_expired(now);
       testing::observe_poll(*other, snapshot);
       other->evict_expired(now);
-      REQUIRE(storage::save(*file, *other, now).has_value());
+      REQUIRE(testing::save_state(*file, *other, now).has_value());
       if (poll % 3 != 0) continue;
       other = std::make_unique<history::History>();
       file = std::make_unique<storage::StateFile>(options(path));
@@ -67,7 +68,7 @@ TEST_CASE("unchanged topics are not written again") {
     const auto now = kStart + poll * kMinute;
     testing::observe_poll(history, frozen(1000, now));
     const auto before = file.bytes();
-    REQUIRE(storage::save(file, history, now).has_value());
+    REQUIRE(testing::save_state(file, history, now).has_value());
     // The history still changes during the first few polls.
     if (poll >= 10) CHECK(file.bytes() - before < 150);
   }
@@ -87,7 +88,7 @@ TEST_CASE("the file is compacted when it has doubled in size") {
   for (int poll = 0; poll < 12; ++poll) {
     const auto now = kStart + poll * kMinute;
     testing::observe_poll(history, cluster.poll(now));
-    REQUIRE(storage::save(file, history, now).has_value());
+    REQUIRE(testing::save_state(file, history, now).has_value());
     if (first == 0) first = file.bytes();
     max = std::max(max, file.bytes());
   }
@@ -181,7 +182,7 @@ TEST_CASE("the clock sample is saved and a backward jump rewrites the file") {
   const history::ClockSample clock{kStart + 10 * kDay, Duration{-10 * kDay}};  // the local clock is ten days ahead
   history.adjust_to_clock(clock);
   testing::observe_poll(history, frozen(1, clock.at_ms));
-  REQUIRE(storage::save(file, history, clock.at_ms).has_value());
+  REQUIRE(testing::save_state(file, history, clock.at_ms).has_value());
 
   history::History again;
   storage::StateFile reader(options(folder / "blue.state"));
@@ -192,7 +193,7 @@ TEST_CASE("the clock sample is saved and a backward jump rewrites the file") {
   again.adjust_to_clock({now, Duration{0}});
   CHECK(again.release_clock_shift() == Duration{-10 * kDay});
   testing::observe_poll(again, frozen(1, now));
-  REQUIRE(storage::save(reader, again, now).has_value());
+  REQUIRE(testing::save_state(reader, again, now).has_value());
 
   history::History third;
   storage::StateFile last(options(folder / "blue.state"));
@@ -240,7 +241,7 @@ TEST_CASE("last-seen times do not advance past a corrupt frame") {
   storage::StateFile file(options(path));
   for (int poll = 0; poll < 3; ++poll) {
     testing::observe_poll(history, frozen(3, kStart + poll * kMinute));
-    REQUIRE(storage::save(file, history, kStart + poll * kMinute).has_value());
+    REQUIRE(testing::save_state(file, history, kStart + poll * kMinute).has_value());
   }
   auto bytes = bytes_of(path);
   const auto middle = bytes.find(storage::kFrameMark, 1);
@@ -310,7 +311,7 @@ void write_sample_file(const std::string& path) {
       abandoned.state_since_ms = kStart + kHour;
       abandoned.pin_bytes = 2301;
     }
-    REQUIRE(storage::save(file, history, now).has_value());
+    REQUIRE(testing::save_state(file, history, now).has_value());
   }
 }
 
