@@ -1,7 +1,5 @@
 #include "detect/scope_filter.h"
 
-#include <algorithm>
-
 #include "detect/rules/registry.h"
 
 namespace tidemark::detect {

@@ -3,7 +3,6 @@
 // evaluation. HistoryOptions limits memory use and how long deleted cursors are kept. Not thread-safe.
 
 #include <cstddef>
-#include <cstdint>
 #include <functional>
 #include <optional>
 #include <span>

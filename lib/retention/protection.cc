@@ -1,7 +1,6 @@
 #include "retention/protection.h"
 
 #include <algorithm>
-#include <utility>
 
 #include "base/pattern.h"
 #include "model/names.h"

@@ -2,9 +2,6 @@
 // Entry point of the simulator: a Pulsar cluster that follows a clock and handles admin API requests in memory. Not
 // thread-safe.
 
-#include <cstdint>
-#include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>

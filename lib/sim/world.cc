@@ -1,10 +1,8 @@
 #include "sim/world.h"
 
 #include <algorithm>
-#include <stdexcept>
 #include <utility>
 
-#include "model/names.h"
 #include "sim/random.h"
 #include "sim/responses/responses.h"
 

@@ -1,7 +1,6 @@
 #pragma once
 // Per-topic history: producer inactivity, ledger close times (which Pulsar 2.x does not report) and trimming progress.
 
-#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <utility>

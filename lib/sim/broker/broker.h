@@ -1,7 +1,6 @@
 #pragma once
 // Simulated broker processes, their cached broker stats, and the assignment of namespace bundles to brokers.
 
-#include <cstdint>
 #include <map>
 #include <string>
 #include <string_view>

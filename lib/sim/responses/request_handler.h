@@ -3,12 +3,8 @@
 // tests can detect a wrong URL path in that client.
 
 #include <cstddef>
-#include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
-
-#include "base/time.h"
 
 namespace tidemark::sim {
 

@@ -2,10 +2,8 @@
 // keep the others unchanged.
 #include "sim/scenarios/scenarios.h"
 
-#include <algorithm>
 #include <array>
 #include <string>
-#include <utility>
 
 #include "sim/clients/clients.h"
 #include "sim/random.h"

@@ -1,8 +1,5 @@
 #include "detect/rules/bookie/bookie_status.h"
 
-#include <algorithm>
-#include <string_view>
-
 #include "detect/rules/rule_state.h"
 
 namespace tidemark::detect {

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <map>
-#include <string>
 #include <string_view>
 
 #include "base/units.h"

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <string>
-#include <string_view>
 
 #include "detect/rules/constants.h"
 #include "detect/rules/disk/stored.h"
