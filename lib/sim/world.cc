@@ -204,19 +204,4 @@ std::string World::broker_stats(std::size_t broker) {
   return node.cached_stats.response;
 }
 
-std::vector<GroundTruth> World::ground_truth() const {
-  std::vector<GroundTruth> result;
-  result.reserve(truth_.size());
-  for (const auto& [key, recorded] : truth_) {
-    const auto* topic = find(key.first);
-    const auto* subscription = topic == nullptr ? nullptr : topic->find(key.second);
-    if (subscription == nullptr) continue;
-    auto& truth = result.emplace_back(recorded);
-    truth.topic = key.first;
-    truth.subscription = key.second;
-    truth.connected = !subscription->consumers.empty();
-  }
-  return result;
-}
-
 }  // namespace tidemark::sim

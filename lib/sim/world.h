@@ -86,8 +86,8 @@ class World {
 
   // Returns the record of a subscription's true state, creating it if needed. Simulated clients keep it up to date.
   GroundTruth& truth_of(const std::string& topic, const std::string& name) { return truth_[{topic, name}]; }
-  // Returns the true state of every existing subscription that a simulated client created.
-  std::vector<GroundTruth> ground_truth() const;
+  // The records by topic and subscription, including those of deleted subscriptions.
+  const std::map<std::pair<std::string, std::string>, GroundTruth>& truths() const { return truth_; }
 
  private:
   struct Slot {

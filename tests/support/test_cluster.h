@@ -45,6 +45,22 @@ class TestCluster : public sim::SimulatedCluster {
   }
 };
 
+// Returns the true state of every existing subscription that a simulated client created.
+inline std::vector<sim::GroundTruth> ground_truth(const sim::World& world) {
+  std::vector<sim::GroundTruth> result;
+  result.reserve(world.truths().size());
+  for (const auto& [key, recorded] : world.truths()) {
+    const auto* topic = world.find(key.first);
+    const auto* subscription = topic == nullptr ? nullptr : topic->find(key.second);
+    if (subscription == nullptr) continue;
+    auto& truth = result.emplace_back(recorded);
+    truth.topic = key.first;
+    truth.subscription = key.second;
+    truth.connected = !subscription->consumers.empty();
+  }
+  return result;
+}
+
 // Acknowledges the next `entries` unacknowledged entries of a subscription, which must exist.
 inline void ack_next(sim::Topic& topic, std::string_view subscription, std::int64_t entries, TimeMs now) {
   for (const auto& run : topic.find(subscription)->cursor.next_unacked(topic.ledger(), entries))

@@ -29,6 +29,7 @@
 #include "report/text/json.h"
 #include "sim/http_front.h"
 #include "support/rare_scenarios.h"
+#include "support/test_cluster.h"
 #include "support/virtual_clock.h"
 
 using namespace tidemark;
@@ -77,7 +78,7 @@ class Churn {
   }
 
   void clean_up() const {
-    for (const auto& truth : cluster_.world().ground_truth()) {
+    for (const auto& truth : test::ground_truth(cluster_.world())) {
       auto* topic = world_.find(truth.topic);
       const bool old = truth.abandoned_since && world_.now() - *truth.abandoned_since > 240 * kHour;
       if (topic != nullptr && old) drop(*topic, truth.subscription);

@@ -8,6 +8,7 @@
 #include "age_scenarios.h"
 #include "model/snapshot.h"
 #include "sim/broker/topic.h"
+#include "support/test_cluster.h"
 
 namespace tidemark::weeks {
 namespace {
@@ -65,7 +66,7 @@ void Oracle::check(const testing::Poll& snapshot, const testing::Evaluated& eval
   for (const auto& finding : evaluation.findings) check_flapping(finding);
 
   check_topics(snapshot);
-  const auto truths = world_.ground_truth();
+  const auto truths = test::ground_truth(world_);
   for (const auto& violation : ages_.check(world_, testing::age_reports(evaluation), poll)) {
     const auto truth = std::ranges::find_if(truths, [&](const auto& other) {
       return other.topic == violation.topic && other.subscription == violation.subscription;

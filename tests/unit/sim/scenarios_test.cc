@@ -52,7 +52,7 @@ TEST_CASE("demo subscriptions follow their ground truth for 100 days", "[slow]")
   std::set<std::string> seen_scenarios;
   for (int day = 1; day <= 100; ++day) {
     cluster.advance_to(kStart + day * kDay);
-    for (const auto& truth : cluster.world().ground_truth()) {
+    for (const auto& truth : test::ground_truth(cluster.world())) {
       seen_scenarios.insert(truth.scenario);
       const auto name = truth.topic + ' ' + truth.subscription;
       const auto now = state_of(cluster, truth);
@@ -92,7 +92,7 @@ TEST_CASE("each demo scenario produces its characteristic subscription state", "
   cluster.advance_to(kStart + 60 * kDay);
   std::map<std::string, int> count;
   std::int64_t ci = 0;
-  for (const auto& truth : cluster.world().ground_truth()) {
+  for (const auto& truth : test::ground_truth(cluster.world())) {
     ++count[truth.scenario];
     const auto* topic = cluster.world().find(truth.topic);
     const auto* sub = topic->find(truth.subscription);
@@ -297,7 +297,7 @@ TEST_CASE("all_scenarios has 200 topics, 600 cursors and every client type", "[s
   std::size_t cursors = 0;
   for (int day = 1; day <= 70; ++day) {
     cluster.advance_to(kStart + day * kDay);
-    const auto truths = cluster.world().ground_truth();
+    const auto truths = test::ground_truth(cluster.world());
     cursors = truths.size();
     for (const auto& truth : truths) {
       seen_scenarios.insert(truth.scenario);
