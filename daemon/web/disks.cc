@@ -30,7 +30,7 @@ void write_forecast(JsonWriter& json, const results::Evaluation& evaluation, std
   const auto forecast = std::ranges::find_if(
       evaluation.disks, [&](const auto& disk) { return disk.bookie == bookie && disk.dir == directory; });
   if (forecast == evaluation.disks.end()) return json.member("forecast", nullptr);
-  write_object(json, "forecast", [&] {
+  json.object("forecast", [&] {
     json.member("from_ms", forecast->from_ms);
     json.member("grows", forecast->grows);
     json.member("ratio_per_day", forecast->per_day);
@@ -57,7 +57,7 @@ void write_bookie(JsonWriter& json, const PollResult& poll, const model::BookieV
   json.member("limit_ratio", detect::usage_limit_of(bookie));
   json.member("writes_stop_ms", detect::write_stop_ms(bookie, poll.evaluation->disks));
   const auto disks = detect::all_directories(bookie);
-  write_objects(json, "disks", disks, [&](const auto& disk) {
+  json.objects("disks", disks, [&](const auto& disk) {
     const bool index = disk.first.starts_with(model::kIndexDirPrefix);
     json.member("directory", disk.first.substr(index ? model::kIndexDirPrefix.size() : 0));
     json.member("index", index);
@@ -80,17 +80,15 @@ const model::BookieView* first_read_only(const PollResult& poll) {
   return first;
 }
 
-void write_growth(JsonWriter& json, const model::DiskGrowth* cluster) {
-  if (cluster == nullptr) return json.member("disk_growth", nullptr);
-  const auto& growth = *cluster;
-  write_object(json, "disk_growth", [&] {
-    json.member("from_ms", growth.from_ms);
-    json.member("ratio_per_day", growth.per_day);
-    json.member("flat_traffic", growth.flat_traffic);
-    json.member("cause", model::name_of(growth.cause));
-    write_object(json, "bytes_by_cause", [&] {
+void write_growth(JsonWriter& json, const model::DiskGrowth* growth) {
+  json.object_or_null("disk_growth", growth, [&] {
+    json.member("from_ms", growth->from_ms);
+    json.member("ratio_per_day", growth->per_day);
+    json.member("flat_traffic", growth->flat_traffic);
+    json.member("cause", model::name_of(growth->cause));
+    json.object("bytes_by_cause", [&] {
       for (std::size_t i = 0; i < model::kGrowthCauses; ++i)
-        json.member(model::name_of(static_cast<model::GrowthCause>(i)), growth.by_cause.at(i));
+        json.member(model::name_of(static_cast<model::GrowthCause>(i)), growth->by_cause.at(i));
     });
   });
 }
@@ -102,18 +100,15 @@ void write_disk_trends(JsonWriter& json, const PollResult& poll) {
   write_series(json, "published_bytes_per_second", poll.details->points(detect::kPublished), 1);
   write_growth(json, poll.evaluation->cluster_growth());
   const auto* bookie = first_read_only(poll);
-  if (bookie == nullptr) return json.member("first_read_only", nullptr);
-  write_object(json, "first_read_only", [&] { write_bookie(json, poll, *bookie); });
+  json.object_or_null("first_read_only", bookie, [&] { write_bookie(json, poll, *bookie); });
 }
 
 http::ServerResponse get_bookies(const PollResult& poll, Query& query) {
   if (const auto error = query.error()) return error_response(400, *error);
-  JsonWriter json;
-  json.begin_object();
-  json.member("at_ms", poll.evaluation->at_ms);
-  write_objects(json, "bookies", poll.snapshot->bookies, [&](const auto& bookie) { write_bookie(json, poll, bookie); });
-  json.end_object();
-  return json_response(json.take());
+  return json_response(formats::json_object([&](JsonWriter& json) {
+    json.member("at_ms", poll.evaluation->at_ms);
+    json.objects("bookies", poll.snapshot->bookies, [&](const auto& bookie) { write_bookie(json, poll, bookie); });
+  }));
 }
 
 }  // namespace tidemark::daemon::web

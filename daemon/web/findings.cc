@@ -3,7 +3,6 @@
 #include <limits>
 #include <span>
 #include <tuple>
-#include <variant>
 #include <vector>
 
 #include "daemon/web/endpoints.h"
@@ -59,11 +58,7 @@ struct Match {
 // Findings without a namespace, such as those of bookies and brokers, rank first within a severity.
 std::int64_t pinned_bytes_of(const model::Finding& finding) {
   if (!finding.ns) return std::numeric_limits<std::int64_t>::max();
-  for (const auto& [name, value] : finding.evidence) {
-    if (const auto* bytes = std::get_if<std::int64_t>(&value); bytes != nullptr && name == "pinned_bytes")
-      return *bytes;
-  }
-  return 0;
+  return finding.evidence.get<std::int64_t>("pinned_bytes").value_or(0);
 }
 
 }  // namespace
@@ -86,18 +81,16 @@ http::ServerResponse search_findings(const PollResult& poll, Query& query) {
   });
   const auto rest = std::span(matches).subspan(std::min(offset, matches.size()));
   const auto page = rest.first(std::min(limit, rest.size()));
-  JsonWriter json;
-  json.begin_object();
-  json.member("at_ms", poll.evaluation->at_ms);
-  json.member("total", static_cast<std::int64_t>(matches.size()));
-  json.member("offset", static_cast<std::int64_t>(offset));
-  json.member("limit", static_cast<std::int64_t>(limit));
-  write_objects(json, "findings", page, [&](const Match& match) {
-    report::write_finding_members(json, *match.finding, "subscription");
-    json.member("remedy", report::remedy_of(*match.finding));
-  });
-  json.end_object();
-  return json_response(json.take());
+  return json_response(formats::json_object([&](JsonWriter& json) {
+    json.member("at_ms", poll.evaluation->at_ms);
+    json.member("total", static_cast<std::int64_t>(matches.size()));
+    json.member("offset", static_cast<std::int64_t>(offset));
+    json.member("limit", static_cast<std::int64_t>(limit));
+    json.objects("findings", page, [&](const Match& match) {
+      report::write_finding_members(json, *match.finding, "subscription");
+      json.member("remedy", report::remedy_of(*match.finding));
+    });
+  }));
 }
 
 }  // namespace tidemark::daemon::web

@@ -2,54 +2,17 @@
 // JSON values that several endpoints write.
 
 #include <optional>
-#include <string>
-#include <string_view>
-#include <vector>
 
 #include "formats/json/json_writer.h"
 #include "model/consumer_identity.h"
+#include "report/text/json.h"
 #include "results/groups.h"
 
 namespace tidemark::daemon::web {
 
 using formats::JsonWriter;
-
-inline std::optional<std::string_view> or_null(std::string_view text) {
-  return text.empty() ? std::nullopt : std::optional(text);
-}
-
-inline std::optional<std::string> text_of(const std::optional<model::Position>& position) {
-  return position ? std::optional(model::to_string(*position)) : std::nullopt;
-}
-
-// Writes the member `name` as an object. `write_members` takes no arguments.
-template <class Write>
-void write_object(JsonWriter& json, std::string_view name, Write write_members) {
-  json.key(name);
-  json.begin_object();
-  write_members();
-  json.end_object();
-}
-
-// Writes the member `name` as an array with one object per item. `write_members` receives the item.
-template <class Items, class Write>
-void write_objects(JsonWriter& json, std::string_view name, const Items& items, Write write_members) {
-  json.key(name);
-  json.begin_array();
-  for (const auto& item : items) {
-    json.begin_object();
-    write_members(item);
-    json.end_object();
-  }
-  json.end_array();
-}
-
-inline void write_texts(JsonWriter& json, std::string_view name, const std::vector<std::string>& texts) {
-  json.key(name);
-  json.begin_array();
-  for (const auto& text : texts) json.value(text);
-  json.end_array();
-}
+using formats::or_null;
+using report::position_text;
 
 // Writes the members that name a cursor, its state and its owner.
 inline void write_identity(JsonWriter& json, const model::CursorVerdict& cursor) {
@@ -59,8 +22,7 @@ inline void write_identity(JsonWriter& json, const model::CursorVerdict& cursor)
   json.member("severity", model::name_of(cursor.severity));
   json.member("suspect", cursor.suspect);
   json.member("silenced", cursor.silence ? std::optional(cursor.silence->reason) : std::nullopt);
-  const auto protection = descriptor_of(cursor.protection).reason;
-  json.member("protected", protection.empty() ? std::nullopt : std::optional(protection));
+  json.member("protected", or_null(descriptor_of(cursor.protection).reason));
   json.member("owner", cursor.owner.get());
 }
 

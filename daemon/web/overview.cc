@@ -16,7 +16,7 @@ constexpr std::size_t kMaxFilterValues = 1000;
 using results::StateCounts;
 
 void write_state_counts(JsonWriter& json, const StateCounts& counts) {
-  write_object(json, "subscriptions", [&] {
+  json.object("subscriptions", [&] {
     for (const auto& state : model::kStates) {
       if (counts[state.state] > 0) json.member(state.name, counts[state.state]);
     }
@@ -36,7 +36,7 @@ void write_namespaces(JsonWriter& json, const results::Evaluation& evaluation) {
     return std::pair(ns->second.pinned.reclaimable_bytes.value_or(0), ns->second.pinned.pinned_bytes.value_or(0));
   });
   rows.resize(std::min(rows.size(), kMaxFilterValues));
-  write_objects(json, "namespaces", rows, [&](const auto* ns) {
+  json.objects("namespaces", rows, [&](const auto* ns) {
     json.member("name", ns->first);
     write_totals(json, ns->second);
   });
@@ -49,7 +49,7 @@ void write_owners(JsonWriter& json, const results::Evaluation& evaluation) {
     if (owner && (owners.size() < kMaxFilterValues || owners.contains(*owner)))
       ++owners[*owner][counted_state(subscription)];
   });
-  write_objects(json, "owners", owners, [&](const auto& owner) {
+  json.objects("owners", owners, [&](const auto& owner) {
     json.member("name", owner.first);
     write_state_counts(json, owner.second);
   });
@@ -61,13 +61,13 @@ void write_finding_counts(JsonWriter& json, const results::Evaluation& evaluatio
   std::map<std::pair<Severity, std::string_view>, std::int64_t, std::greater<>> by_rule;
   for (const auto& finding : evaluation.findings) ++by_rule[{finding.severity, finding.rule}];
   for (const auto& [key, count] : evaluation.omitted.by_rule) by_rule[{key.second, key.first}] += count;
-  write_objects(json, "findings_by_rule", by_rule, [&](const auto& entry) {
+  json.objects("findings_by_rule", by_rule, [&](const auto& entry) {
     json.member("rule", entry.first.second);
     json.member("severity", model::name_of(entry.first.first));
     json.member("count", entry.second);
     by_severity[entry.first.first] += entry.second;
   });
-  write_object(json, "findings_by_severity", [&] {
+  json.object("findings_by_severity", [&] {
     for (const auto& [severity, count] : by_severity) json.member(model::name_of(severity), count);
   });
 }
@@ -77,19 +77,17 @@ void write_finding_counts(JsonWriter& json, const results::Evaluation& evaluatio
 http::ServerResponse get_overview(const PollResult& poll, Query& query) {
   if (const auto error = query.error()) return error_response(400, *error);
   const auto& evaluation = *poll.evaluation;
-  JsonWriter json;
-  json.begin_object();
-  json.member("at_ms", evaluation.at_ms);
-  write_totals(json, evaluation.totals());
-  json.member("pinned_complete", evaluation.totals().pinned.pinned_complete);
-  json.member("reclaimable_offloaded_bytes", evaluation.totals().pinned.offloaded.reclaimable);
-  write_namespaces(json, evaluation);
-  write_owners(json, evaluation);
-  report::write_storage(json, evaluation);
-  write_finding_counts(json, evaluation);
-  write_disk_trends(json, poll);
-  json.end_object();
-  return json_response(json.take());
+  return json_response(formats::json_object([&](JsonWriter& json) {
+    json.member("at_ms", evaluation.at_ms);
+    write_totals(json, evaluation.totals());
+    json.member("pinned_complete", evaluation.totals().pinned.pinned_complete);
+    json.member("reclaimable_offloaded_bytes", evaluation.totals().pinned.offloaded.reclaimable);
+    write_namespaces(json, evaluation);
+    write_owners(json, evaluation);
+    report::write_storage(json, evaluation);
+    write_finding_counts(json, evaluation);
+    write_disk_trends(json, poll);
+  }));
 }
 
 }  // namespace tidemark::daemon::web

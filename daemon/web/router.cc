@@ -91,11 +91,7 @@ http::ServerResponse json_response(std::string json) {
 }
 
 http::ServerResponse error_response(int status, const std::string& message) {
-  formats::JsonWriter json;
-  json.begin_object();
-  json.member("error", message);
-  json.end_object();
-  auto response = json_response(json.take());
+  auto response = json_response(formats::json_object([&](auto& json) { json.member("error", message); }));
   response.status = status;
   return response;
 }

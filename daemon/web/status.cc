@@ -14,14 +14,14 @@ const char* mode_name(model::DeploymentMode mode) {
 }
 
 void write_problems(JsonWriter& json, const PollResult& poll) {
-  write_objects(json, "brokers", poll.snapshot->brokers, [&](const model::BrokerView& broker) {
+  json.objects("brokers", poll.snapshot->brokers, [&](const model::BrokerView& broker) {
     json.member("name", broker.name);
     json.member("reachable", broker.reachable);
     json.member("partial", broker.partial);
     json.member("topics", broker.topics);
     json.member("problem", or_null(broker.problem));
   });
-  write_objects(json, "errors", poll.details->errors, [&](const RecentError& error) {
+  json.objects("errors", poll.details->errors, [&](const RecentError& error) {
     json.member("message", error.message);
     json.member("first_ms", error.first_ms);
     json.member("last_ms", error.last_ms);
@@ -40,16 +40,16 @@ void write_poll(JsonWriter& json, const PublishedCluster& cluster) {
   json.member("reached_ms", snapshot.reached_ms != 0 ? std::optional(snapshot.reached_ms) : std::nullopt);
   json.member("pulsar_version", or_null(snapshot.version));
   json.member("mode", mode_name(snapshot.scope.mode));
-  write_object(json, "shard", [&] {
+  json.object("shard", [&] {
     json.member("index", snapshot.scope.shard.index);
     json.member("count", snapshot.scope.shard.count);
   });
-  write_object(json, "access", [&] {
+  json.object("access", [&] {
     json.member("mode", name_of(poll.access));
     json.member("description", poll.details->access_description);
-    write_texts(json, "not_visible", poll.details->not_visible);
+    json.values("not_visible", poll.details->not_visible);
   });
-  write_object(json, "coverage", [&] {
+  json.object("coverage", [&] {
     json.member("listed", poll.evaluation->coverage.listed);
     json.member("evaluated", poll.evaluation->coverage.evaluated);
     json.member("unknown", poll.evaluation->coverage.unknown);
@@ -66,17 +66,14 @@ http::ServerResponse get_status(std::span<const PublishedCluster> clusters, cons
   std::multimap<std::string_view, const PublishedCluster*> by_name;
   for (const auto& cluster : clusters) by_name.emplace(cluster.result.snapshot->cluster, &cluster);
   for (const auto& name : pending) by_name.emplace(name, nullptr);
-  JsonWriter json;
-  json.begin_object();
-  json.member("version", TIDEMARK_VERSION);
-  json.member("now_ms", now);
-  write_objects(json, "clusters", by_name, [&](const auto& entry) {
-    json.member("name", entry.first);
-    if (entry.second == nullptr) return json.member("poll", nullptr);
-    write_object(json, "poll", [&] { write_poll(json, *entry.second); });
-  });
-  json.end_object();
-  return json_response(json.take());
+  return json_response(formats::json_object([&](JsonWriter& json) {
+    json.member("version", TIDEMARK_VERSION);
+    json.member("now_ms", now);
+    json.objects("clusters", by_name, [&](const auto& entry) {
+      json.member("name", entry.first);
+      json.object_or_null("poll", entry.second, [&] { write_poll(json, *entry.second); });
+    });
+  }));
 }
 
 }  // namespace tidemark::daemon::web

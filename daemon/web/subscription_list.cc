@@ -140,19 +140,17 @@ http::ServerResponse get_subscriptions(const PollResult& poll, Query& query) {
     evaluation.for_each_subscription(filter, add);
   }
 
-  JsonWriter json;
-  json.begin_object();
-  json.member("at_ms", evaluation.at_ms);
-  json.member("total", rows.total());
-  json.member("total_subscriptions", subscriptions);
-  json.member("offset", static_cast<std::int64_t>(offset));
-  json.member("limit", static_cast<std::int64_t>(limit));
-  const auto sorted = rows.take_sorted();
-  write_objects(json, "subscriptions", std::span(sorted).subspan(std::min(offset, sorted.size())), [&](const Row& row) {
-    write_subscription(json, row.subscription, evaluation.at_ms, row.members ? &*row.members : nullptr);
-  });
-  json.end_object();
-  return json_response(json.take());
+  return json_response(formats::json_object([&](JsonWriter& json) {
+    json.member("at_ms", evaluation.at_ms);
+    json.member("total", rows.total());
+    json.member("total_subscriptions", subscriptions);
+    json.member("offset", static_cast<std::int64_t>(offset));
+    json.member("limit", static_cast<std::int64_t>(limit));
+    const auto sorted = rows.take_sorted();
+    json.objects("subscriptions", std::span(sorted).subspan(std::min(offset, sorted.size())), [&](const Row& row) {
+      write_subscription(json, row.subscription, evaluation.at_ms, row.members ? &*row.members : nullptr);
+    });
+  }));
 }
 
 }  // namespace tidemark::daemon::web

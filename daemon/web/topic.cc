@@ -70,7 +70,7 @@ void write_ledgers(JsonWriter& json, const model::Snapshot& snapshot, const mode
   const LedgerFates fates(snapshot, view);
   const auto reclaimable = fates.freed_by(leftovers);
   const auto freed = fates.freed_by(selected);
-  write_objects(json, "ledgers", view.ledgers.list(), [&](const model::Ledger& ledger) {
+  json.objects("ledgers", view.ledgers.list(), [&](const model::Ledger& ledger) {
     json.member("id", ledger.id);
     json.member("entries", ledger.entries);
     json.member("bytes", ledger.bytes);
@@ -81,8 +81,7 @@ void write_ledgers(JsonWriter& json, const model::Snapshot& snapshot, const mode
 }
 
 void write_retention(JsonWriter& json, const std::optional<model::Retention>& policy) {
-  if (!policy) return json.member("retention", nullptr);
-  write_object(json, "retention", [&] {
+  json.object_or_null("retention", policy, [&] {
     json.member("minutes", policy->minutes);
     json.member("megabytes", policy->megabytes);
   });
@@ -104,11 +103,11 @@ void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors curso
   });
   listed.resize(std::min(listed.size(), kMaxTopicCursors));
   json.member("total_cursors", static_cast<std::int64_t>(cursors.size()));
-  write_objects(json, "cursors", listed, [&](const model::CursorVerdict* cursor) {
+  json.objects("cursors", listed, [&](const model::CursorVerdict* cursor) {
     const bool placed = view != nullptr && cursor->mark_delete;
     write_identity(json, *cursor);
     json.member("consumers", cursor->consumers);
-    json.member("mark_delete", text_of(cursor->mark_delete));
+    json.member("mark_delete", position_text(cursor->mark_delete));
     json.member("offset_bytes",
                 placed ? std::optional(bytes_through(view->ledgers, *cursor->mark_delete)) : std::nullopt);
     json.member("backlog_entries", cursor->backlog_entries.get());
@@ -145,9 +144,9 @@ std::vector<Partition> partitions_of(const PollResult& poll, std::string_view to
 void write_selection(JsonWriter& json, const Partition& shown, const std::vector<Partition>& partitions) {
   cleanup::Freed all;
   for (const auto& partition : partitions) all += partition.freed;
-  write_object(json, "selection", [&] {
-    write_object(json, "partition", [&] { cleanup::write_members(json, shown.freed); });
-    write_object(json, "all_partitions", [&] { cleanup::write_members(json, all); });
+  json.object("selection", [&] {
+    json.object("partition", [&] { cleanup::write_members(json, shown.freed); });
+    json.object("all_partitions", [&] { cleanup::write_members(json, all); });
   });
 }
 
@@ -166,7 +165,7 @@ void write_partition(JsonWriter& json, const PollResult& poll, const Partition& 
   json.member("stored_bytes", topic->totals.topics.unknown_size == 0 ? std::optional(stored.total()) : std::nullopt);
   json.member("pinned_bytes", shown.pinned.pinned_bytes);
   json.member("reclaimable_bytes", shown.pinned.reclaimable_bytes);
-  json.member("last_confirmed", text_of(cursors.empty() ? std::nullopt : cursors.front().last_confirmed));
+  json.member("last_confirmed", position_text(cursors.empty() ? std::nullopt : cursors.front().last_confirmed));
   write_retention(json, view != nullptr ? model::retention_of(*poll.snapshot, *view).value : std::nullopt);
   if (view != nullptr) write_ledgers(json, *poll.snapshot, *view, cursors, selected);
   if (view == nullptr) json.member("ledgers", nullptr);
@@ -194,20 +193,18 @@ http::ServerResponse get_topic(const PollResult& poll, Query& query) {
   if (!missing.empty())
     return error_response(404, "remove: the topic has no subscription '" + std::string(*missing.begin()) + "'");
 
-  JsonWriter json;
-  json.begin_object();
-  json.member("at_ms", poll.evaluation->at_ms);
-  write_partition(json, poll, *shown, selected);
-  const auto listed = std::span(partitions).first(shown->name == parent ? 0 : partitions.size());
-  write_objects(json, "partitions", listed, [&](const Partition& partition) {
-    json.member("topic", partition.name);
-    json.member("pinned_bytes", partition.pinned.pinned_bytes);
-    json.member("reclaimable_bytes", partition.pinned.reclaimable_bytes);
-  });
-  if (selected.empty()) json.member("selection", nullptr);
-  if (!selected.empty()) write_selection(json, *shown, partitions);
-  json.end_object();
-  return json_response(json.take());
+  return json_response(formats::json_object([&](JsonWriter& json) {
+    json.member("at_ms", poll.evaluation->at_ms);
+    write_partition(json, poll, *shown, selected);
+    const auto listed = std::span(partitions).first(shown->name == parent ? 0 : partitions.size());
+    json.objects("partitions", listed, [&](const Partition& partition) {
+      json.member("topic", partition.name);
+      json.member("pinned_bytes", partition.pinned.pinned_bytes);
+      json.member("reclaimable_bytes", partition.pinned.reclaimable_bytes);
+    });
+    if (selected.empty()) json.member("selection", nullptr);
+    if (!selected.empty()) write_selection(json, *shown, partitions);
+  }));
 }
 
 }  // namespace tidemark::daemon::web

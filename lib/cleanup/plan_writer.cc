@@ -104,31 +104,24 @@ std::string yaml_entry(const PlannedRemoval& removal) {
 }
 
 void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, const PlannedCursor& cursor) {
-  const auto or_null = [](const std::string& text) { return text.empty() ? std::nullopt : std::optional(text); };
   json.begin_object();
   json.member("topic", cursor.topic);
   json.member("subscription", removal.subscription);
   json.member("approved", removal.approved);
   json.member("state", model::name_of(cursor.state));
-  json.member("owner", or_null(removal.owner));
+  json.member("owner", formats::or_null(removal.owner));
   model::write_last_consumer(json, removal.last_consumer);
   json.member("group", removal.group);
   json.member("mark_delete", cursor.position_text());
   json.member("pinned_bytes", cursor.pinned_bytes);
   json.member("backlog_age_seconds", cursor.backlog_age_seconds);
   write_members(json, cursor.frees);
-  json.member("retention", or_null(removal.retention));
+  json.member("retention", formats::or_null(removal.retention));
   json.member("last_subscription", cursor.last_subscription);
   json.member("topic_deleted", cursor.topic_deleted);
   json.member("reason", cursor.evidence);
-  const auto write_list = [&](std::string_view name, const auto& items) {
-    json.key(name);
-    json.begin_array();
-    for (const auto& item : items) json.value(item);
-    json.end_array();
-  };
-  write_list("risks", removal.risks);
-  write_list("warnings", removal.warnings);
+  json.values("risks", removal.risks);
+  json.values("warnings", removal.warnings);
   json.end_object();
 }
 
@@ -165,28 +158,21 @@ remove:{}
 }
 
 std::string plan_json(const Plan& plan) {
-  formats::JsonWriter json;
-  json.begin_object();
-  json.member("approved_bytes", plan.tally(true).frees.bytes);
-  json.member("unapproved_bytes", plan.tally(false).frees.bytes);
-  json.key("remove");
-  json.begin_array();
-  for (const auto& removal : plan.removals) {
-    for (const auto& cursor : removal.cursors) write_json_entry(json, removal, cursor);
-  }
-  json.end_array();
-  json.key("skipped");
-  json.begin_array();
-  for (const auto& skipped : plan.skipped) {
-    json.begin_object();
-    json.member("topic", skipped.topic);
-    json.member("subscription", skipped.subscription);
-    json.member("reason", skipped.reason);
-    json.end_object();
-  }
-  json.end_array();
-  json.end_object();
-  return json.take();
+  return formats::json_object([&](formats::JsonWriter& json) {
+    json.member("approved_bytes", plan.tally(true).frees.bytes);
+    json.member("unapproved_bytes", plan.tally(false).frees.bytes);
+    json.key("remove");
+    json.begin_array();
+    for (const auto& removal : plan.removals) {
+      for (const auto& cursor : removal.cursors) write_json_entry(json, removal, cursor);
+    }
+    json.end_array();
+    json.objects("skipped", plan.skipped, [&](const SkippedSubscription& skipped) {
+      json.member("topic", skipped.topic);
+      json.member("subscription", skipped.subscription);
+      json.member("reason", skipped.reason);
+    });
+  });
 }
 
 std::string plan_markdown(const Plan& plan) {

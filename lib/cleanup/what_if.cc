@@ -140,10 +140,7 @@ std::string lines_of(std::string_view heading, const std::vector<Expired>& expir
 }
 
 void write(formats::JsonWriter& json, std::string_view name, const std::vector<Expired>& expired) {
-  json.key(name);
-  json.begin_array();
-  for (const auto& entry : expired) {
-    json.begin_object();
+  json.objects(name, expired, [&](const Expired& entry) {
     json.member("topic", entry.topic);
     json.member("subscription", entry.subscription);
     json.member("state", model::name_of(entry.state));
@@ -152,11 +149,8 @@ void write(formats::JsonWriter& json, std::string_view name, const std::vector<E
     write_members(json, entry.frees);
     json.member("inactive_again", entry.inactive_again);
     json.member("silence", entry.keep_reason);
-    const auto protection = descriptor_of(entry.protection).name;
-    json.member("protection", protection.empty() ? std::nullopt : std::optional(protection));
-    json.end_object();
-  }
-  json.end_array();
+    json.member("protection", formats::or_null(descriptor_of(entry.protection).name));
+  });
 }
 
 }  // namespace
@@ -215,24 +209,22 @@ std::string what_if_text(const WhatIf& result) {
 }
 
 std::string what_if_json(const WhatIf& result) {
-  formats::JsonWriter json;
-  json.begin_object();
-  json.member("expire_seconds", result.expire.count() / 1000);
-  json.member("subscriptions", static_cast<std::int64_t>(result.subscriptions));
-  json.member("expiring", static_cast<std::int64_t>(result.expiring));
-  json.member("inactive_again", static_cast<std::int64_t>(result.inactive_again));
-  json.member("protected_or_silenced", static_cast<std::int64_t>(result.must_keep));
-  json.member("with_known_pauses", static_cast<std::int64_t>(result.with_known_pauses));
-  write_members(json, {result.frees.bytes, result.frees.offloaded_bytes, true});
-  json.member("frees_complete", result.frees.known);
-  write(json, "resumed", result.resumed);
-  write(json, "deleted", result.deleted);
-  write(json, "at_risk", result.at_risk);
-  json.member("unloaded", static_cast<std::int64_t>(result.unloaded));
-  json.member("replicated", static_cast<std::int64_t>(result.replicated));
-  if (result.omitted > 0) json.member("omitted", static_cast<std::int64_t>(result.omitted));
-  json.end_object();
-  return json.take();
+  return formats::json_object([&](formats::JsonWriter& json) {
+    json.member("expire_seconds", result.expire.count() / 1000);
+    json.member("subscriptions", static_cast<std::int64_t>(result.subscriptions));
+    json.member("expiring", static_cast<std::int64_t>(result.expiring));
+    json.member("inactive_again", static_cast<std::int64_t>(result.inactive_again));
+    json.member("protected_or_silenced", static_cast<std::int64_t>(result.must_keep));
+    json.member("with_known_pauses", static_cast<std::int64_t>(result.with_known_pauses));
+    write_members(json, {result.frees.bytes, result.frees.offloaded_bytes, true});
+    json.member("frees_complete", result.frees.known);
+    write(json, "resumed", result.resumed);
+    write(json, "deleted", result.deleted);
+    write(json, "at_risk", result.at_risk);
+    json.member("unloaded", static_cast<std::int64_t>(result.unloaded));
+    json.member("replicated", static_cast<std::int64_t>(result.replicated));
+    if (result.omitted > 0) json.member("omitted", static_cast<std::int64_t>(result.omitted));
+  });
 }
 
 }  // namespace tidemark::cleanup

@@ -50,6 +50,44 @@ class JsonWriter {
     value(member_value);
   }
 
+  // Writes the member `name` as an object. `write_members` takes no arguments.
+  template <class Write>
+  void object(std::string_view name, Write write_members) {
+    key(name);
+    begin_object();
+    write_members();
+    end_object();
+  }
+
+  // Like object(), but writes null if the pointer or optional `maybe` is empty.
+  template <class Maybe, class Write>
+  void object_or_null(std::string_view name, const Maybe& maybe, Write write_members) {
+    if (!maybe) return member(name, nullptr);
+    object(name, write_members);
+  }
+
+  // Writes the member `name` as an array with one object per item. `write_members` receives the item.
+  template <class Items, class Write>
+  void objects(std::string_view name, const Items& items, Write write_members) {
+    key(name);
+    begin_array();
+    for (const auto& item : items) {
+      begin_object();
+      write_members(item);
+      end_object();
+    }
+    end_array();
+  }
+
+  // Writes the member `name` as an array of plain values.
+  template <class Items>
+  void values(std::string_view name, const Items& items) {
+    key(name);
+    begin_array();
+    for (const auto& item : items) value(item);
+    end_array();
+  }
+
   // Returns the JSON written so far and resets the writer.
   std::string take();
 
@@ -67,6 +105,21 @@ inline std::string quote_json(std::string_view text) {
   JsonWriter writer;
   writer.value(text);
   return writer.take();
+}
+
+// Returns a document that is one object. `write_members` receives the writer.
+template <class Write>
+std::string json_object(Write write_members) {
+  JsonWriter json;
+  json.begin_object();
+  write_members(json);
+  json.end_object();
+  return json.take();
+}
+
+// Makes JsonWriter write an empty text as null. The result points into `text`.
+inline std::optional<std::string_view> or_null(std::string_view text) {
+  return text.empty() ? std::nullopt : std::optional(text);
 }
 
 }  // namespace tidemark::formats

@@ -1,9 +1,7 @@
 #include "report/text/json.h"
 
-#include <algorithm>
 #include <memory>
 #include <string_view>
-#include <type_traits>
 #include <variant>
 
 #include "formats/json/json_writer.h"
@@ -22,41 +20,27 @@ std::optional<double> seconds(std::optional<std::int64_t> ms) {
   return static_cast<double>(*ms) / 1000;
 }
 
-std::optional<std::string> text_of(const std::optional<model::Position>& position) {
-  if (!position) return std::nullopt;
-  return model::to_string(*position);
-}
-
 std::optional<std::string_view> text_of(const std::optional<model::State>& state) {
   if (!state) return std::nullopt;
   return model::name_of(*state);
 }
 
 void write_evidence(JsonWriter& json, std::string_view name, const model::Evidence& facts) {
-  json.key(name);
-  json.begin_object();
-  for (const auto& [fact, entry_value] : facts) {
-    json.key(fact);
-    std::visit([&json](const auto& plain) { json.value(plain); }, entry_value);
-  }
-  json.end_object();
+  json.object(name, [&] {
+    for (const auto& fact : facts) std::visit([&](const auto& plain) { json.member(fact.first, plain); }, fact.second);
+  });
 }
 
 void write_hole(JsonWriter& json, const model::SharedOptional<model::Hole>& hole) {
-  json.key("hole");
-  if (!hole) {
-    json.null();
-    return;
-  }
-  json.begin_object();
-  json.member("first", model::to_string(hole->first));
-  json.member("last", model::to_string(hole->last));
-  json.member("entries", hole->entries);
-  json.member("holes", hole->holes);
-  json.member("acked_entries_behind", hole->acked_entries_behind);
-  json.member("holder", hole->holder);
-  json.member("inconsistent_ranges", hole->inconsistent_ranges);
-  json.end_object();
+  json.object_or_null("hole", hole, [&] {
+    json.member("first", model::to_string(hole->first));
+    json.member("last", model::to_string(hole->last));
+    json.member("entries", hole->entries);
+    json.member("holes", hole->holes);
+    json.member("acked_entries_behind", hole->acked_entries_behind);
+    json.member("holder", hole->holder);
+    json.member("inconsistent_ranges", hole->inconsistent_ranges);
+  });
 }
 
 void write_split(JsonWriter& json, std::string_view bookie_key, std::string_view offloaded_key,
@@ -78,22 +62,14 @@ void write_bytes(JsonWriter& json, const model::CursorVerdict& cursor) {
               split_storage(cursor.reclaimable_bytes, offloaded.reclaimable));
   write_split(json, "topic_reclaimable_bookie_bytes", "topic_reclaimable_offloaded_bytes",
               split_storage(cursor.topic_reclaimable_bytes, offloaded.topic_reclaimable));
-  json.key("reclaimable_shared_with");
-  json.begin_array();
-  for (const auto& name : tied_with(cursor)) json.value(name);
-  json.end_array();
+  json.values("reclaimable_shared_with", tied_with(cursor));
 }
 
 void write_silence(JsonWriter& json, const model::SharedOptional<model::Silence>& silence) {
-  json.key("silence");
-  if (!silence) {
-    json.null();
-    return;
-  }
-  json.begin_object();
-  json.member("reason", silence->reason);
-  json.member("until_ms", silence->until_ms);
-  json.end_object();
+  json.object_or_null("silence", silence, [&] {
+    json.member("reason", silence->reason);
+    json.member("until_ms", silence->until_ms);
+  });
 }
 
 void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
@@ -111,21 +87,19 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.member("owner", cursor.owner.get());
   model::write_last_consumer(json, cursor.last_consumer);
   write_silence(json, cursor.silence);
-  const auto protection = descriptor_of(cursor.protection).name;
-  json.member("protection", protection.empty() ? std::nullopt : std::optional(protection));
+  json.member("protection", formats::or_null(descriptor_of(cursor.protection).name));
   json.member("since_ms", cursor.since_ms.get());
   json.member("created_ms", cursor.created_ms.get());
-  json.key("age_seconds");
-  json.begin_object();
-  json.member("low", seconds(cursor.age_low_ms));
-  json.member("high", seconds(cursor.age_high_ms));
-  json.end_object();
+  json.object("age_seconds", [&] {
+    json.member("low", seconds(cursor.age_low_ms));
+    json.member("high", seconds(cursor.age_high_ms));
+  });
   json.member("age_confirmed", !cursor.confirmed_since_ms);
   json.member("backlog_age_seconds", seconds(cursor.backlog_age_ms));
   json.member("suspect", cursor.suspect);
   json.member("evidence", model::name_of(cursor.evidence_kind));
-  json.member("mark_delete", text_of(cursor.mark_delete));
-  json.member("last_confirmed", text_of(cursor.last_confirmed));
+  json.member("mark_delete", position_text(cursor.mark_delete));
+  json.member("last_confirmed", position_text(cursor.last_confirmed));
   json.member("consumers", cursor.consumers);
   write_bytes(json, cursor);
   json.member("sizes_estimated", has_estimated_sizes(cursor));
@@ -150,13 +124,11 @@ void write_counts(JsonWriter& json, const model::Coverage& coverage) {
 }
 
 void write_unattributed(JsonWriter& json, const std::optional<model::UnattributedLedgers>& ledgers) {
-  json.key("unattributed_ledgers");
-  if (!ledgers) return json.null();
-  json.begin_object();
-  json.member("count", ledgers->count);
-  json.member("bytes", ledgers->bytes);
-  json.member("oldest_ms", ledgers->oldest_ms);
-  json.end_object();
+  json.object_or_null("unattributed_ledgers", ledgers, [&] {
+    json.member("count", ledgers->count);
+    json.member("bytes", ledgers->bytes);
+    json.member("oldest_ms", ledgers->oldest_ms);
+  });
 }
 
 // Adds the member `coverage` and ends the document.
@@ -170,10 +142,7 @@ void end_with_coverage(JsonStream& stream, const results::Evaluation& evaluation
     json.begin_object();
   });
   stream.add_each(evaluation.coverage_by_namespace, [](JsonWriter& json, const auto& entry) {
-    json.key(entry.first);
-    json.begin_object();
-    write_counts(json, entry.second);
-    json.end_object();
+    json.object(entry.first, [&] { write_counts(json, entry.second); });
   });
   stream.add([](JsonWriter& json) {
     json.end_object();
@@ -232,68 +201,55 @@ void write_omitted(JsonWriter& json, const results::OmittedFindings& omitted) {
   if (omitted.topics == 0) return;
   std::int64_t findings = 0;
   for (const auto& [rule, count] : omitted.by_rule) findings += count;
-  json.key("omitted");
-  json.begin_object();
-  json.member("topics", omitted.topics);
-  json.member("findings", findings);
-  json.member("reclaimable_bytes", omitted.reclaimable_bytes);
-  json.end_object();
+  json.object("omitted", [&] {
+    json.member("topics", omitted.topics);
+    json.member("findings", findings);
+    json.member("reclaimable_bytes", omitted.reclaimable_bytes);
+  });
 }
 
 void write_stored(JsonWriter& json, const results::StoredBytes& stored) {
   json.member("topic_bytes", stored.total());
-  json.key("by_cause");
-  json.begin_object();
-  for (const auto& cause : results::kStorageCauses) json.member(cause.name, stored[cause.cause]);
-  json.end_object();
+  json.object("by_cause", [&] {
+    for (const auto& cause : results::kStorageCauses) json.member(cause.name, stored[cause.cause]);
+  });
   json.member("estimated_bytes", stored.estimated);
 }
 
 void write_shares(JsonWriter& json, std::string_view name, const std::vector<results::StorageShare>& shares) {
-  json.key(name);
-  json.begin_array();
-  for (const auto& share : shares) {
-    json.begin_object();
-    json.member("name", share.name.empty() ? std::nullopt : std::optional<std::string_view>(share.name));
+  json.objects(name, shares, [&](const results::StorageShare& share) {
+    json.member("name", formats::or_null(share.name));
     write_stored(json, share.stored);
-    json.end_object();
-  }
-  json.end_array();
+  });
 }
 
 void write_disk_use(JsonWriter& json, const std::optional<results::DiskUse>& disks) {
-  json.key("disks");
-  if (!disks) return json.null();
-  json.begin_object();
-  json.member("capacity_bytes", disks->capacity_bytes);
-  json.member("used_bytes", disks->used_bytes);
-  json.member("topic_bytes", disks->topic_bytes);
-  json.member("deleted_bytes", disks->deleted_bytes);
-  json.member("deleted_is_estimate", disks->deleted_is_estimate);
-  json.member("remainder_bytes", disks->remainder_bytes);
-  json.end_object();
+  json.object_or_null("disks", disks, [&] {
+    json.member("capacity_bytes", disks->capacity_bytes);
+    json.member("used_bytes", disks->used_bytes);
+    json.member("topic_bytes", disks->topic_bytes);
+    json.member("deleted_bytes", disks->deleted_bytes);
+    json.member("deleted_is_estimate", disks->deleted_is_estimate);
+    json.member("remainder_bytes", disks->remainder_bytes);
+  });
 }
 
 }  // namespace
 
 void write_storage(JsonWriter& json, const results::Evaluation& evaluation) {
   const auto& storage = evaluation.storage;
-  json.key("storage");
-  json.begin_object();
-  write_stored(json, storage.stored);
-  json.member("unmeasured_topics", storage.unmeasured_topics);
-  json.member("unmeasured_last_ledgers", storage.unmeasured_last_ledgers);
-  json.member("reclaimable_bytes", evaluation.totals().pinned.reclaimable_bytes);
-  json.member("idle_reclaimable_bytes", evaluation.totals().pinned.idle_reclaimable_bytes);
-  write_disk_use(json, storage.disks);
-  write_shares(json, "namespaces", storage.namespaces);
-  write_shares(json, "owners", storage.owners);
-  write_shares(json, "largest_topics", storage.largest_topics);
-  json.key("not_seen");
-  json.begin_array();
-  for (const auto& sentence : storage.not_seen) json.value(sentence);
-  json.end_array();
-  json.end_object();
+  json.object("storage", [&] {
+    write_stored(json, storage.stored);
+    json.member("unmeasured_topics", storage.unmeasured_topics);
+    json.member("unmeasured_last_ledgers", storage.unmeasured_last_ledgers);
+    json.member("reclaimable_bytes", evaluation.totals().pinned.reclaimable_bytes);
+    json.member("idle_reclaimable_bytes", evaluation.totals().pinned.idle_reclaimable_bytes);
+    write_disk_use(json, storage.disks);
+    write_shares(json, "namespaces", storage.namespaces);
+    write_shares(json, "owners", storage.owners);
+    write_shares(json, "largest_topics", storage.largest_topics);
+    json.values("not_seen", storage.not_seen);
+  });
 }
 
 void write_finding_members(JsonWriter& json, const model::Finding& finding, std::string_view cursor_key) {

@@ -11,6 +11,11 @@
 
 namespace tidemark::report {
 
+// Returns "ledger:entry", or nullopt if the position is unknown.
+inline std::optional<std::string> position_text(const std::optional<model::Position>& position) {
+  return position ? std::optional(model::to_string(*position)) : std::nullopt;
+}
+
 // Writes the fields of `finding` into the JSON object that is open. `cursor_key` names the field of the cursor's name.
 void write_finding_members(formats::JsonWriter& json, const model::Finding& finding, std::string_view cursor_key);
 
