@@ -7,6 +7,7 @@
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/ssl/stream.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/core/tcp_stream.hpp>
 #include <optional>
 #include <utility>
@@ -17,13 +18,15 @@ namespace asio = boost::asio;
 using boost::system::error_code;
 
 struct Stream::Layers {
-  explicit Layers(asio::ip::tcp::socket socket) : tcp(std::move(socket)) {}
+  Layers(asio::ip::tcp::socket socket, std::size_t buffer_bytes) : tcp(std::move(socket)), buffer(buffer_bytes) {}
 
   boost::beast::tcp_stream tcp;
   std::optional<asio::ssl::stream<boost::beast::tcp_stream&>> tls;
+  boost::beast::flat_buffer buffer;
 };
 
-Stream::Stream(asio::ip::tcp::socket socket) : layers_(std::make_unique<Layers>(std::move(socket))) {}
+Stream::Stream(asio::ip::tcp::socket socket, std::size_t buffer_bytes)
+    : layers_(std::make_unique<Layers>(std::move(socket), buffer_bytes)) {}
 Stream::~Stream() = default;
 
 void Stream::expires_at(std::chrono::steady_clock::time_point deadline) { layers_->tcp.expires_at(deadline); }
@@ -49,17 +52,26 @@ Stream::Operation Stream::handshake(Role role) {
   co_return ec;
 }
 
-Stream::Operation Stream::read(ReadBuffer* buffer) {
+std::string_view Stream::buffered() const {
+  return {static_cast<const char*>(layers_->buffer.data().data()), layers_->buffer.size()};
+}
+
+bool Stream::is_buffer_full() const { return layers_->buffer.size() == layers_->buffer.max_size(); }
+
+void Stream::consume(std::size_t bytes) { layers_->buffer.consume(bytes); }
+
+Stream::Operation Stream::read() {
   error_code ec;
   std::size_t got = 0;
-  buffer->compact();
-  const auto space = asio::buffer(buffer->free_space(), buffer->free_size());
+  auto& buffer = layers_->buffer;
+  // Offer all free space. Beast's own reads start with 512 bytes, which is three times slower for large responses.
+  const auto space = buffer.prepare(buffer.max_size() - buffer.size());
   if (layers_->tls) {
     got = co_await layers_->tls->async_read_some(space, asio::redirect_error(asio::use_awaitable, ec));
   } else {
     got = co_await layers_->tcp.async_read_some(space, asio::redirect_error(asio::use_awaitable, ec));
   }
-  buffer->commit(got);
+  buffer.commit(got);
   co_return ec;
 }
 

@@ -8,8 +8,6 @@
 #include <memory>
 #include <string_view>
 
-#include "http/read_buffer.h"
-
 struct ssl_st;  // OpenSSL's SSL type.
 namespace boost::asio::ssl {
 class context;  // NOLINT(readability-identifier-naming): declared by Asio
@@ -23,7 +21,8 @@ class Stream {
   using Operation = boost::asio::awaitable<boost::system::error_code>;
   enum class Role { kClient, kServer };
 
-  explicit Stream(boost::asio::ip::tcp::socket socket);
+  // `buffer_bytes` is the size of the read buffer, which the first read() allocates.
+  Stream(boost::asio::ip::tcp::socket socket, std::size_t buffer_bytes);
   ~Stream();
 
   // Sets the time at which later operations close the socket and fail with beast::error::timeout.
@@ -36,8 +35,12 @@ class Stream {
 
   Operation connect(boost::asio::ip::tcp::endpoint endpoint);
   Operation handshake(Role role);
-  Operation read(ReadBuffer* buffer);       // Appends the next available bytes to `buffer`.
+  Operation read();                         // Appends the next available bytes to buffered().
   Operation write(std::string_view bytes);  // Writes all bytes.
+
+  std::string_view buffered() const;  // The bytes that have been read but not consumed. read() invalidates the view.
+  bool is_buffer_full() const;
+  void consume(std::size_t bytes);
 
   boost::asio::ip::tcp::socket& socket();
   void close();  // Also cancels the operation in progress.

@@ -41,22 +41,14 @@ bool printable(std::string_view text) {
 }
 
 struct Call {
-  Call(urls::Origin origin_in, std::string path_in, GetOptions options_in, BodySink sink_in)
-      : origin(std::move(origin_in)),
-        path(std::move(path_in)),
-        options(std::move(options_in)),
-        sink(std::move(sink_in)),
-        connect_deadline(started + std::min(options.connect, options.total)),
-        total_deadline(started + options.total) {}
-
   urls::Origin origin;
   std::string path;
   GetOptions options;
-  BodySink sink;
-  std::string form;  // The body of a POST request. Empty for other methods.
+  BodySink sink = {};
+  std::string form = {};  // The body of a POST request. Empty for other methods.
   Clock::time_point started = Clock::now();
-  Deadline connect_deadline;
-  Deadline total_deadline;
+  Deadline connect_deadline = started + std::min(options.connect, options.total);
+  Deadline total_deadline = started + options.total;
 
   std::string method() const { return form.empty() ? name_of(options.method) : "POST"; }
 
@@ -97,7 +89,8 @@ struct Call {
   }
 };
 
-void log_request(const Call& call, const Result<Head>& head, Duration elapsed) {
+void log_request(const Call& call, const Result<Head>& head) {
+  const auto elapsed = std::chrono::duration_cast<Duration>(Clock::now() - call.started);
   const auto outcome = head ? fmt::format("status={} bytes={}", head->status, head->body_bytes)
                             : fmt::format("error=\"{}\"", formats::escape_unprintable(head.error().text()));
   log::debug("http",
@@ -140,16 +133,16 @@ asio::awaitable<Result<void>> read_response(std::shared_ptr<Connection> connecti
                                             std::shared_ptr<ResponseReader> reader, std::shared_ptr<TurnQueue> turns) {
   constexpr std::size_t kLargeReadBytes = std::size_t{16} << 10;
   Result<void> complete;  // With ASan, g++ 12 wrongly reports a temporary in co_return as uninitialized.
-  auto& buffer = connection->buffer();
+  auto& stream = connection->stream();
   while (!reader->done()) {
     const auto got = co_await connection->read(call->next_deadline());
     if (!got) co_return interrupted(got.error(), *call, *reader);
     if (*got == 0) co_return reader->end_of_stream();
     if (*got >= kLargeReadBytes) co_await turns->wait();
-    const auto used = reader->feed(buffer.data());
+    const auto used = reader->feed(stream.buffered());
     if (!used) co_return used.error();
-    buffer.consume(*used);
-    if (*used == 0 && buffer.full()) {
+    stream.consume(*used);
+    if (*used == 0 && stream.is_buffer_full()) {
       co_return Error{Errc::kMalformed, "response contains a header or chunk-size line longer than 64 KiB"};
     }
   }
@@ -160,10 +153,13 @@ asio::awaitable<Result<void>> read_response(std::shared_ptr<Connection> connecti
 
 struct Client::State {
   State(const asio::any_io_executor& executor, TlsContext tls_in)
-      : resolver(executor), pool(executor), turns(std::make_shared<TurnQueue>(executor)), tls(std::move(tls_in)) {}
+      : resolver(executor),
+        pool(std::make_shared<ConnectionPool>(executor)),
+        turns(std::make_shared<TurnQueue>(executor)),
+        tls(std::move(tls_in)) {}
 
   Resolver resolver;
-  ConnectionPool pool;
+  std::shared_ptr<ConnectionPool> pool;
   std::shared_ptr<TurnQueue> turns;
   TlsContext tls;
   bool closed = false;
@@ -182,7 +178,7 @@ asio::awaitable<Result<std::shared_ptr<Connection>>> Client::State::connect(Call
     if (!addresses) co_return addresses.error();
     const auto now = Clock::now();
     const auto deadline = cached ? now + (call->connect_deadline - now) / 2 : call->connect_deadline;
-    auto connection = pool.create(call->origin);
+    auto connection = pool->create(call->origin);
     const auto connected = co_await connection->connect(*addresses, tls, deadline);
     if (connected) co_return connection;
     resolver.evict(call->origin.host);
@@ -221,7 +217,7 @@ asio::awaitable<AttemptResult> Client::State::exchange(std::shared_ptr<Connectio
     co_return outcome;
   }
   // Do not reuse a connection that has unexpected bytes after the response.
-  if (reader->keep_alive() && connection->buffer().data().empty()) pool.put(std::move(connection));
+  if (reader->keep_alive() && connection->stream().buffered().empty()) pool->put(std::move(connection));
   auto& head = reader->head();
   if (contains_secret(authorization, head.reason) || contains_password(authorization, head.reason)) head.reason.clear();
   if (contains_secret(authorization, head.location)) head.location.clear();
@@ -233,7 +229,7 @@ asio::awaitable<Result<Head>> Client::State::run(std::shared_ptr<State> self, Ca
   if (auto ok = call->check(); !ok) co_return ok.error();
   if (self->closed) co_return Error(Errc::kCancelled, call->where() + ": shutting down");
   AttemptResult outcome;
-  if (auto pooled = call->options.new_connection ? nullptr : self->pool.take(call->origin)) {
+  if (auto pooled = call->options.new_connection ? nullptr : self->pool->take(call->origin)) {
     outcome = co_await self->exchange(std::move(pooled), call);
   } else {
     outcome.no_response = true;
@@ -245,10 +241,8 @@ asio::awaitable<Result<Head>> Client::State::run(std::shared_ptr<State> self, Ca
     if (!fresh) outcome.result = fresh.error();
     if (fresh) outcome = co_await self->exchange(std::move(*fresh), call);
   }
-  const auto elapsed = std::chrono::duration_cast<Duration>(Clock::now() - call->started);
-  if (log::debug_enabled()) log_request(*call, outcome.result, elapsed);
+  if (log::debug_enabled()) log_request(*call, outcome.result);
   if (!outcome.result) co_return outcome.result.error().at(call->where());
-  outcome.result->elapsed = elapsed;
   co_return std::move(outcome.result);
 }
 
@@ -275,18 +269,17 @@ Client::Client(std::shared_ptr<State> state) : state_(std::move(state)) {}
 Client::~Client() { close(); }
 
 asio::awaitable<Result<Response>> Client::get(urls::Origin origin, std::string path, GetOptions options) {
-  return State::collect(state_,
-                        std::make_shared<Call>(std::move(origin), std::move(path), std::move(options), nullptr));
+  return State::collect(state_, std::make_shared<Call>(Call{std::move(origin), std::move(path), std::move(options)}));
 }
 
 asio::awaitable<Result<Head>> Client::stream(urls::Origin origin, std::string path, GetOptions options, BodySink sink) {
-  return State::run(state_,
-                    std::make_shared<Call>(std::move(origin), std::move(path), std::move(options), std::move(sink)));
+  return State::run(
+      state_, std::make_shared<Call>(Call{std::move(origin), std::move(path), std::move(options), std::move(sink)}));
 }
 
 asio::awaitable<Result<Response>> Client::post_form(urls::Origin origin, std::string path, std::string form,
                                                     GetOptions options) {
-  auto call = std::make_shared<Call>(std::move(origin), std::move(path), std::move(options), nullptr);
+  auto call = std::make_shared<Call>(Call{std::move(origin), std::move(path), std::move(options)});
   call->form = std::move(form);
   return State::collect(state_, std::move(call));
 }
@@ -294,7 +287,7 @@ asio::awaitable<Result<Response>> Client::post_form(urls::Origin origin, std::st
 void Client::close() {
   state_->closed = true;
   state_->resolver.close();
-  state_->pool.close();
+  state_->pool->close();
 }
 
 }  // namespace tidemark::http

@@ -56,11 +56,9 @@ struct GetOptions {
 // The status and metadata of a response.
 struct Head {
   int status = 0;
-  std::string content_type;
   std::string location;        // Location header; may be a relative URL.
   std::optional<TimeMs> date;  // Server time from the Date header.
   std::size_t body_bytes = 0;  // Body size after decompression.
-  Duration elapsed{0};         // Duration of the whole request.
   std::string reason;          // First 2 KiB of the body of a non-2xx response.
   // The X-* headers as "name: value" lines. They can contain secrets, so they must not be logged.
   std::string extension_headers = {};

@@ -5,14 +5,14 @@
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
 #include <cstddef>
-#include <memory>
+#include <optional>
 #include <string_view>
 
 #include "base/result.h"
 #include "base/url.h"
 #include "http/client/resolver.h"
 #include "http/client/tls.h"
-#include "http/read_buffer.h"
+#include "http/stream.h"
 
 namespace tidemark::http {
 
@@ -22,30 +22,29 @@ using Deadline = std::chrono::steady_clock::time_point;
 // any string_view argument must outlive the operation.
 class Connection {
  public:
-  Connection(boost::asio::any_io_executor executor, urls::Origin origin);
-  ~Connection();
-  Connection(const Connection&) = delete;
-  Connection& operator=(const Connection&) = delete;
+  Connection(boost::asio::any_io_executor executor, urls::Origin origin)
+      : executor_(std::move(executor)), origin_(std::move(origin)) {}
 
   // Tries the addresses in order, dividing the remaining time equally among the untried ones.
   boost::asio::awaitable<Result<void>> connect(Addresses addresses, TlsContext tls, Deadline deadline);
   boost::asio::awaitable<Result<void>> write(std::string_view bytes, Deadline deadline);
-  // Reads into buffer() and returns the byte count. Returns 0 if the server closed the connection cleanly.
+  // Appends to stream().buffered() and returns the byte count. Returns 0 if the server closed the connection cleanly.
   boost::asio::awaitable<Result<std::size_t>> read(Deadline deadline);
 
   const urls::Origin& origin() const { return origin_; }
-  ReadBuffer& buffer() { return buffer_; }
+  Stream& stream() { return *stream_; }  // Call only after connect() has succeeded.
   void close();
 
  private:
-  struct Streams;
+  Error error_of(const boost::system::error_code& ec) const;
 
   boost::asio::awaitable<Result<void>> connect_to(std::string address, Deadline deadline);
   boost::asio::awaitable<Result<void>> handshake(TlsContext tls, Deadline deadline);
 
+  boost::asio::any_io_executor executor_;
   urls::Origin origin_;
-  ReadBuffer buffer_{std::size_t{128} * 1024};
-  std::unique_ptr<Streams> streams_;
+  std::optional<Stream> stream_;  // The socket is recreated for every connection attempt.
+  bool closed_ = false;
 };
 
 }  // namespace tidemark::http

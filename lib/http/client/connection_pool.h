@@ -2,16 +2,19 @@
 // Keeps idle connections for reuse and tracks active ones, so that close() can close them all. Not thread-safe.
 
 #include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <map>
 #include <memory>
+#include <vector>
 
 #include "http/client/connection.h"
 
 namespace tidemark::http {
 
-class ConnectionPool {
+// Must be owned by a std::shared_ptr.
+class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
  public:
-  explicit ConnectionPool(boost::asio::any_io_executor executor);
-  ~ConnectionPool();  // Closes all idle and active connections.
+  explicit ConnectionPool(const boost::asio::any_io_executor& executor) : timer_(executor) {}
 
   // Removes and returns the most recently used idle connection to `origin`, or null. The server may have closed it.
   std::shared_ptr<Connection> take(const urls::Origin& origin);
@@ -19,15 +22,26 @@ class ConnectionPool {
   // Creates a connection that is not yet connected.
   std::shared_ptr<Connection> create(const urls::Origin& origin);
 
-  // Returns a connection to the pool, which keeps up to 4 per server for 25 s. Pulsar closes idle connections after 30
-  // s.
+  // Keeps the connection for reuse: up to 4 per server, for 25 s. Pulsar closes idle connections after 30 s.
   void put(std::shared_ptr<Connection> connection);
 
   void close();
 
  private:
-  struct State;
-  std::shared_ptr<State> state_;
+  struct Idle {
+    std::shared_ptr<Connection> connection;
+    std::chrono::steady_clock::time_point since;
+
+    bool is_expired() const;
+  };
+
+  void schedule_eviction();
+
+  boost::asio::steady_timer timer_;
+  bool eviction_scheduled_ = false;
+  bool closed_ = false;
+  std::map<urls::Origin, std::vector<Idle>> idle_;  // Idle connections per server, oldest first.
+  std::vector<std::weak_ptr<Connection>> all_;
 };
 
 }  // namespace tidemark::http

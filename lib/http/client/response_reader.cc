@@ -120,9 +120,6 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
   void on_field_impl(beast::http::field field, beast::string_view name, beast::string_view value,
                      beast::error_code& ec) override {
     switch (field) {
-      case beast::http::field::content_type:
-        head_.content_type = text_of(value);
-        break;
       case beast::http::field::location:
         head_.location = text_of(value);
         break;

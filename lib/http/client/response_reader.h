@@ -29,7 +29,7 @@ class ResponseReader {
   bool done() const;        // True if the response is complete or is an error page over 64 KiB.
   bool keep_alive() const;  // True if the response is complete and the connection can be reused.
 
-  Head& head();  // Returns the response's status and metadata. The caller must fill in the elapsed time.
+  Head& head();  // Returns the response's status and metadata.
 
  private:
   class Parser;

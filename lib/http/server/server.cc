@@ -27,7 +27,6 @@
 #include "base/url.h"
 #include "http/beast_quirk.h"
 #include "http/http_date.h"
-#include "http/read_buffer.h"
 #include "http/server/access_policy.h"
 #include "http/server/server_tls.h"
 #include "http/stream.h"
@@ -59,8 +58,7 @@ struct Session {
   Session(tcp::socket socket, const ServerLimits& limits_in, std::shared_ptr<AccessPolicy> policy_in)
       : limits(limits_in),
         policy(std::move(policy_in)),
-        stream(std::move(socket)),
-        buffer(std::max(limits.head_bytes, kMinBuffer)) {}
+        stream(std::move(socket), std::max(limits.head_bytes, kMinBuffer)) {}
 
   asio::awaitable<bool> handshake();
   asio::awaitable<bool> write(std::string_view bytes);
@@ -74,7 +72,6 @@ struct Session {
   ServerLimits limits;
   std::shared_ptr<AccessPolicy> policy;
   Stream stream;
-  ReadBuffer buffer;
   bool close_on_stop = false;  // True if the server can close this connection without waiting for a response.
   // When the connection last began to wait for the client. The maximum while the client waits for the server.
   steady_clock::time_point waiting_since = steady_clock::now();
@@ -164,14 +161,14 @@ asio::awaitable<bool> Session::write(std::string_view bytes) {
 // Passes the buffered bytes to `parser`. Returns an HTTP error status if the request must be rejected, otherwise 0.
 int Session::parse_buffered(RequestParser& parser) {
   error_code ec;
-  while (!ec && !parser.is_done() && !buffer.data().empty() &&
-         !waits_for_first_chunk(parser, parser.get().body().size(), buffer.data().size())) {
-    buffer.consume(parser.put(asio::buffer(buffer.data().data(), buffer.data().size()), ec));
+  while (!ec && !parser.is_done() && !stream.buffered().empty() &&
+         !waits_for_first_chunk(parser, parser.get().body().size(), stream.buffered().size())) {
+    stream.consume(parser.put(asio::buffer(stream.buffered()), ec));
   }
   if (ec == beast::http::error::header_limit) return 431;
   if (ec == beast::http::error::body_limit) return 413;
   if (ec && ec != beast::http::error::need_more) return 400;
-  return !parser.is_done() && buffer.full() ? 431 : 0;
+  return !parser.is_done() && stream.is_buffer_full() ? 431 : 0;
 }
 
 // Reads the next HTTP request. Returns nullopt if the connection closed or the request timed out or was rejected.
@@ -180,7 +177,7 @@ asio::awaitable<std::optional<ServerRequest>> Session::read_request() {
   std::optional<ServerRequest> request;
   parser.header_limit(static_cast<std::uint32_t>(limits.head_bytes));
   parser.body_limit(limits.body_bytes);
-  close_on_stop = buffer.data().empty();
+  close_on_stop = stream.buffered().empty();
   // One deadline covers the whole request, so a client cannot hold the connection by sending bytes slowly.
   stream.expires_after(limits.idle);
   for (;;) {
@@ -190,10 +187,10 @@ asio::awaitable<std::optional<ServerRequest>> Session::read_request() {
     }
     if (parser.is_header_done() && !request) request = to_request(parser.get());
     if (parser.is_done()) break;
-    // The parser allocates memory for each header field, so thousands of tiny fields need about 30 times as much memory
-    // as they have bytes. Free them before waiting for the body.
+    // The parser allocates memory for each header field, and a request can have thousands of tiny ones. Free them
+    // before waiting for the body.
     if (request) parser.get().clear();
-    const auto ec = co_await stream.read(&buffer);
+    const auto ec = co_await stream.read();
     if (ec) co_return std::nullopt;
     close_on_stop = false;
   }
@@ -260,9 +257,9 @@ asio::awaitable<void> Session::linger() {
   stream.expires_after(kLinger);
   std::size_t dropped = 0;
   while (!ec && dropped < kMaxDropped) {
-    dropped += buffer.data().size();
-    buffer.consume(buffer.data().size());
-    ec = co_await stream.read(&buffer);
+    dropped += stream.buffered().size();
+    stream.consume(stream.buffered().size());
+    ec = co_await stream.read();
   }
 }
 
@@ -316,7 +313,6 @@ struct Server::State : std::enable_shared_from_this<Server::State> {
   bool stopping = false;
 
   error_code open(const tcp::endpoint& endpoint);
-  void stop();
   void close_idle();
   void close_all();
   void close_longest_waiting();
@@ -336,13 +332,6 @@ error_code Server::State::open(const tcp::endpoint& endpoint) {
   if (!ec) acceptor.listen(asio::socket_base::max_listen_connections, ec);
   if (!ec) port = acceptor.local_endpoint(ec).port();
   return ec;
-}
-
-void Server::State::stop() {
-  stopping = true;
-  error_code ec;
-  acceptor.close(ec);
-  close_idle();
 }
 
 void Server::State::close_idle() {
@@ -428,8 +417,9 @@ asio::awaitable<void> Server::State::serve(std::shared_ptr<State> self, std::sha
 }
 
 asio::awaitable<ServerResponse> Server::State::respond(Session* session, ServerRequest request) {
-  const auto current = policy;             // Keeps the policy alive if it is replaced during the password check.
-  boost::system::error_code disconnected;  // Then the address is unspecified, and the response cannot be sent anyway.
+  const auto current = policy;  // Keeps the policy alive if it is replaced during the password check.
+  // If the client has disconnected, its address is unspecified. The response cannot be sent anyway.
+  error_code disconnected;
   const auto client = session->stream.socket().remote_endpoint(disconnected).address();
   const int admission = co_await current->admit(request.authorization, client);
   if (admission != 200) co_return denied_response(admission);
@@ -474,7 +464,7 @@ Server::Server(std::shared_ptr<State> state) : state_(std::move(state)) {}
 Server::~Server() {
   // Connections can outlive the Server, so stop them from calling a request handler whose captures may be destroyed.
   state_->handler = nullptr;
-  state_->stop();
+  stop();
   state_->close_all();
 }
 
@@ -487,7 +477,12 @@ void Server::set_policy(std::shared_ptr<AccessPolicy> policy) {
   state_->close_idle();
 }
 
-void Server::stop() { state_->stop(); }
+void Server::stop() {
+  state_->stopping = true;
+  error_code ec;
+  state_->acceptor.close(ec);
+  state_->close_idle();
+}
 
 asio::awaitable<void> Server::drained(Duration deadline) {
   const auto state = state_;

@@ -78,14 +78,12 @@ TEST_CASE("get returns the status, headers and body") {
   Pair pair;
   pair.response.headers.emplace_back("Date", "Thu, 01 Jan 2026 00:00:00 GMT");
   pair.response.body = shared("{}");
-  pair.response.content_type = "application/json";
   pair.response.headers.emplace_back("Location", "/elsewhere");
   GetOptions options;
   options.authorization = "Bearer secret";
   const auto got = pair.get("/admin/v2/clusters?a=b", options);
   REQUIRE(got.has_value());
   CHECK(got->head.status == 200);
-  CHECK(got->head.content_type == "application/json");
   CHECK(got->head.location == "/elsewhere");
   CHECK(got->head.body_bytes == 2);
   CHECK(got->head.date.has_value());

@@ -92,7 +92,6 @@ TEST_CASE("a response with Content-Length is parsed") {
       "Content-Type: application/json\r\nDate: Fri, 10 Jan 2025 00:00:00 GMT\r\nLocation: /x\r\n", "{\"a\":1}"));
   CHECK(got.code == Errc::kNone);
   CHECK(got.body == "{\"a\":1}");
-  CHECK(got.head.content_type == "application/json");
   CHECK(got.head.location == "/x");
   CHECK(got.head.date == 1736467200000);
   CHECK(got.head.body_bytes == 7);
