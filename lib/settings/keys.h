@@ -19,9 +19,7 @@ using Index = std::array<std::size_t, 2>;
 
 struct Key {
   std::string path;
-  std::string kind;           // Type description, e.g. "duration from 1s to 1d".
-  std::string default_value;  // Default in configuration syntax; empty if there is none.
-  bool required = false;
+  std::string kind;  // Type description, e.g. "duration from 1s to 1d".
   std::string help;
 
   // Parses `text` and stores it as this configuration key's value. A list index equal to the list's size appends an

@@ -1,30 +1,238 @@
+// Reads the YAML configuration and rejects unknown keys, duplicate keys and null values, which yaml-cpp accepts.
 #include "settings/load.h"
 
 #include <fmt/format.h>
+#include <yaml-cpp/eventhandler.h>
+#include <yaml-cpp/yaml.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <sstream>
 #include <system_error>
 #include <vector>
 
-#include "settings/yaml_reader.h"
+#include "settings/keys.h"
 
 namespace tidemark::settings {
 namespace {
+
+// Identifies a configuration key or section by its path, such as "clusters[].url", and the list index for each "[]".
+struct Location {
+  std::string path;
+  Index index{};
+  std::size_t depth = 0;
+
+  std::string text() const { return path.empty() ? "the file" : display_path(path, index); }
+  Location member(const std::string& name) const { return {path.empty() ? name : path + "." + name, index, depth}; }
+  Location entry(std::size_t number) const {
+    Location inner{path + "[]", index, depth + 1};
+    inner.index.at(depth) = number;
+    return inner;
+  }
+};
+
+const char* kind_of(const YAML::Node& node) {
+  if (node.IsMap()) return "a mapping";
+  if (node.IsSequence()) return "a list";
+  return node.IsScalar() ? "a single value" : "an empty value";
+}
+
+// Fills Settings from a YAML tree. Continues after an error so that all errors are reported together.
+class Reader {
+ public:
+  Reader(const std::string& name, ValidationErrors& errors) : name_(name), errors_(errors) {}
+
+  Result<Settings> read_document(const YAML::Node& top) {
+    if (!top.IsMap()) return error(top.Mark(), no_mapping(top, Location{}));
+    read_group(top, Location{});
+    return std::move(settings_);
+  }
+
+  Error error(const YAML::Mark& mark, const std::string& text) const {
+    if (mark.is_null()) return {Errc::kConfig, fmt::format("{}: {}", name_, text)};
+    return {Errc::kConfig, fmt::format("{}:{}:{}: {}", name_, mark.line + 1, mark.column + 1, text)};
+  }
+
+ private:
+  // Records an error at `mark`. If `key` is not empty, later errors that depend on that key are suppressed.
+  void add_error(const YAML::Mark& mark, const std::string& key, const std::string& text) {
+    ++error_count_;
+    errors_.add(error(mark, text), key);
+  }
+
+  // Reads a YAML node into the settings. Errors about a null value are reported at `mark`, the position of its key.
+  void read(const YAML::Node& node, const Location& location, const YAML::Mark& mark) {
+    if (const auto* key = find_key(location.path); key != nullptr) return read_value(node, location, *key, mark);
+    if (node.IsNull()) return;  // An empty section keeps its defaults.
+    if (children(location.path).front() == "[]") return read_list(node, location);
+    read_group(node, location);
+  }
+
+  void read_value(const YAML::Node& node, const Location& location, const Key& key, const YAML::Mark& mark) {
+    ++values_;
+    if (node.IsNull())
+      return add_error(mark, location.text(), location.text() + " has no value; set one or remove the key");
+    if (!node.IsScalar()) {
+      return add_error(node.Mark(), location.text(),
+                       fmt::format("{} must be a single value ({}), not {}", location.text(), key.kind, kind_of(node)));
+    }
+    if (auto valid = key.set(settings_, location.index, node.Scalar()); !valid) {
+      add_error(node.Mark(), location.text(), valid.error().at(location.text()).text());
+    }
+  }
+
+  void read_list(const YAML::Node& node, const Location& location) {
+    if (!node.IsSequence()) {
+      return add_error(
+          node.Mark(), location.text(),
+          fmt::format("{} must be a list (start each entry with '- '), not {}", location.text(), kind_of(node)));
+    }
+    std::size_t number = 0;
+    for (const auto& entry : node) {
+      const auto inner = location.entry(number++);
+      const auto values = values_;
+      const auto error_count = error_count_;
+      read(entry, inner, entry.Mark());
+      if (values_ > values) continue;
+      if (error_count_ == error_count) {
+        add_error(entry.Mark(), inner.text(), inner.text() + " is empty; complete or remove the entry");
+      }
+      return;  // This YAML list entry stored no value. Stop, because later entries would leave a gap in the list.
+    }
+  }
+
+  static std::string no_mapping(const YAML::Node& node, const Location& location) {
+    return fmt::format("{} must be a mapping of keys (such as '{}: ...'), not {}", location.text(),
+                       children(location.path).front(), kind_of(node));
+  }
+
+  void read_group(const YAML::Node& node, const Location& location) {
+    if (!node.IsMap()) return add_error(node.Mark(), location.text(), no_mapping(node, location));
+    const auto names = children(location.path);
+    std::map<std::string, int> lines;  // Line number of each key, for reporting duplicates.
+    for (const auto& member : node) read_member(member.first, member.second, location, names, lines);
+  }
+
+  void read_member(const YAML::Node& key, const YAML::Node& value, const Location& location,
+                   const std::vector<std::string>& names, std::map<std::string, int>& lines) {
+    if (!key.IsScalar())
+      return add_error(key.Mark(), location.path.empty() ? "" : location.text(),
+                       "a key must be a string, not " + std::string(kind_of(key)));
+    const auto& name = key.Scalar();
+    const bool known = name != "[]" && std::find(names.begin(), names.end(), name) != names.end();
+    // An unknown key may be a misspelled required key, so suppress further errors for this section.
+    if (!known) {
+      return add_error(key.Mark(), location.path.empty() ? "" : location.text(),
+                       unknown_key(location.path, location.index, name).text());
+    }
+    const auto inner = location.member(name);
+    const auto [first, is_new] = lines.emplace(name, key.Mark().line + 1);
+    if (!is_new) {
+      return add_error(key.Mark(), inner.text(),
+                       fmt::format("duplicate key {}; first defined on line {}", inner.text(), first->second));
+    }
+    read(value, inner, key.Mark());
+  }
+
+  std::string name_;
+  Settings settings_;
+  std::size_t values_ = 0;  // Number of configuration values read so far, used to detect empty list entries.
+  std::size_t error_count_ = 0;
+  ValidationErrors& errors_;
+};
+
+// Records the start position of each YAML document.
+class DocumentStarts : public YAML::EventHandler {
+ public:
+  std::vector<YAML::Mark> marks;
+
+  void OnDocumentStart(const YAML::Mark& mark) override { marks.push_back(mark); }
+  void OnDocumentEnd() override {}
+  void OnNull(const YAML::Mark&, YAML::anchor_t) override {}
+  void OnAlias(const YAML::Mark&, YAML::anchor_t) override {}
+  void OnScalar(const YAML::Mark&, const std::string&, YAML::anchor_t, const std::string&) override {}
+  void OnSequenceStart(const YAML::Mark&, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {}
+  void OnSequenceEnd() override {}
+  void OnMapStart(const YAML::Mark&, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {}
+  void OnMapEnd() override {}
+};
+
+// Returns the start of the first two YAML documents. LoadAll in yaml-cpp 0.7 loops forever on input starting with ','.
+std::vector<YAML::Mark> find_documents(const std::string& text) {
+  std::istringstream stream(text);
+  YAML::Parser parser(stream);
+  DocumentStarts starts;
+  while (starts.marks.size() < 2 && parser.HandleNextDocument(starts)) {
+  }
+  return starts.marks;
+}
+
+// Removes the part of a yaml-cpp error after the colon, which quotes the file and may contain a secret.
+std::string without_quote(const std::string& message) { return message.substr(0, message.find(':')); }
+
+// Finds the first tab used as indentation. This mistake is common, and yaml-cpp's error for it is misleading.
+YAML::Mark find_tab(const std::string& text) {
+  YAML::Mark mark;
+  bool indenting = true;
+  for (const char c : text) {
+    if (indenting && c == '\t') return mark;
+    indenting = c == '\n' || (indenting && c == ' ');
+    mark.line += c == '\n' ? 1 : 0;
+    mark.column = c == '\n' ? 0 : mark.column + 1;
+  }
+  return YAML::Mark::null_mark();
+}
+
+// Parses `text`. Returns kConfig if it is not a single YAML mapping, and adds errors about individual keys to `errors`.
+// Messages start with "NAME:LINE:COLUMN".
+Result<Settings> read_yaml(const std::string& text, const std::string& name, ValidationErrors& errors) {
+  Reader reader(name, errors);
+  try {
+    const auto starts = find_documents(text);
+    if (starts.size() > 1)
+      return reader.error(starts[1], "multiple YAML documents are not supported; remove the '---' separator");
+    const auto document = YAML::Load(text);
+    if (document.IsNull()) {
+      return reader.error(YAML::Mark::null_mark(),
+                          "the configuration is empty; start with clusters: [{url: http://HOST:8080}]");
+    }
+    return reader.read_document(document);
+  } catch (const YAML::Exception& failure) {
+    const auto tab = find_tab(text);
+    if (!tab.is_null()) return reader.error(tab, "invalid YAML: indent with spaces, not tabs");
+    return reader.error(failure.mark, "invalid YAML: " + without_quote(failure.msg));
+  }
+}
+
+// Returns ":LINE:COLUMN" for a key such as "silences.0.reason" or its nearest existing parent, or "" if there is none.
+std::string find_location(const std::string& text, const std::string& key) {
+  try {
+    auto node = YAML::Load(text);
+    auto mark = YAML::Mark::null_mark();
+    std::istringstream steps(key);
+    for (std::string step; std::getline(steps, step, '.');) {
+      const bool numbered = node.IsSequence() && !step.empty() && step.find_first_not_of("0123456789") == step.npos;
+      if (!numbered && !node.IsMap()) break;
+      const auto next = numbered ? node[std::stoul(step)] : node[step];
+      if (!next) break;
+      mark = next.Mark();
+      node.reset(next);
+    }
+    return mark.is_null() ? std::string() : fmt::format(":{}:{}", mark.line + 1, mark.column + 1);
+  } catch (const YAML::Exception&) {
+    return {};
+  }
+}
 
 constexpr std::size_t kMaxFileBytes = 1 << 20;
 
 Error last_error(const std::string& path) {
   const auto why = std::generic_category().message(errno);
   return {Errc::kIo, fmt::format("{}: cannot read the configuration file: {}", path, why)};
-}
-
-Error too_large(const std::string& name) {
-  return {Errc::kConfig, fmt::format("{}: configuration file exceeds 1 MiB; check the --config path", name)};
 }
 
 // Reads a file or pipe. Stops one byte past the size limit so that the caller can detect oversized input.
@@ -51,7 +259,8 @@ bool is_binary(std::string_view text) {
 }  // namespace
 
 Result<Settings> load_text(std::string_view text, const std::string& name, ValidationErrors& errors) {
-  if (text.size() > kMaxFileBytes) return too_large(name);
+  if (text.size() > kMaxFileBytes)
+    return Error{Errc::kConfig, name + ": configuration file exceeds 1 MiB; check the --config path"};
   if (is_binary(text)) return Error{Errc::kConfig, name + ": contains binary data; pass a YAML file to --config"};
   return read_yaml(std::string(text), name, errors);
 }

@@ -63,12 +63,6 @@ std::tuple<Members...> at(Members... members) {
   return {members...};
 }
 
-template <class Kind>
-bool is_required(const Kind& kind) {
-  if constexpr (requires { kind.required; }) return kind.required;
-  return false;
-}
-
 template <class... Members, class Kind>
 Key row(std::string path, std::tuple<Members...> members, Kind kind, std::string help) {
   const auto get = [=](Settings settings, const Index& index) {
@@ -89,9 +83,7 @@ Key row(std::string path, std::tuple<Members...> members, Kind kind, std::string
     Index index{};
     std::apply([&](auto... m) { visit(settings, index, 0, visitor, m...); }, members);
   };
-  auto default_value = get(Settings{}, Index{});
-  const bool required = default_value.empty() && is_required(kind);
-  return {path, kind.describe(), std::move(default_value), required, std::move(help), set, get, check};
+  return {path, kind.describe(), std::move(help), set, get, check};
 }
 
 }  // namespace tidemark::settings

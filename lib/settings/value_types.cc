@@ -96,7 +96,6 @@ Error not_one_of(std::string_view text, const std::vector<std::string>& words) {
 Choice<std::string> one_of(const std::vector<std::string>& words) {
   Choice<std::string> choice;
   for (const auto& word : words) choice.options.emplace_back(word, word);
-  choice.required = true;
   return choice;
 }
 

@@ -113,7 +113,6 @@ Error not_one_of(std::string_view text, const std::vector<std::string>& words);
 template <class T>
 struct Choice {
   std::vector<std::pair<std::string, T>> options;
-  bool required = false;
 
   std::vector<std::string> words() const {
     std::vector<std::string> all;

@@ -62,7 +62,7 @@ class ActivityGaps {
 };
 
 struct HistoryOptions {
-  Duration rhythm_merge{3600000};  // pauses in a cursor's activity up to this length are ignored
+  Duration rhythm_merge = settings::Detect{}.rhythm_merge;  // pauses in activity up to this length are ignored
   Duration lag_window = settings::Detect{}.lag_window;
   Duration keep_removed{30LL * 24 * 3600000};
   bool remember_consumers = true;  // if false, the saved CursorHistory::last_consumer values are erased

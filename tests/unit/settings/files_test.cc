@@ -72,7 +72,7 @@ TEST_CASE("config/minimal.yml is valid and uses the defaults") {
   REQUIRE(minimal.clusters.size() == 1);
   CHECK(minimal.clusters[0].url == "http://localhost:8080");
   for (const auto& key : settings::keys()) {
-    if (key.path != "clusters[].url") CHECK(key.get(minimal, {}) == key.default_value);
+    if (key.path != "clusters[].url") CHECK(key.get(minimal, {}) == key.get({}, {}));
   }
 }
 
@@ -85,7 +85,7 @@ TEST_CASE("config/example.yml names every key and keeps the defaults") {
     auto name = key.path.substr(key.path.rfind('.') + 1);
     if (name.size() > 2 && name.substr(name.size() - 2) == "[]") name.resize(name.size() - 2);
     CHECK(text.find(name + ":") != std::string::npos);
-    if (!key.default_value.empty()) CHECK(key.get(example, {}) == key.default_value);
+    if (!key.get({}, {}).empty()) CHECK(key.get(example, {}) == key.get({}, {}));
   }
 }
 

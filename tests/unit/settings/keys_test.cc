@@ -18,9 +18,10 @@ namespace {
 // Returns the table row for `key` in the configuration reference.
 std::string reference_row(const Key& key) {
   const bool is_entry = key.path.back() == ']';
-  std::string default_value = key.required && !is_entry ? "required" : "none";
-  if (!key.default_value.empty()) default_value = "`" + key.default_value + "`";
-  return fmt::format("| `{}` | {} | {} | {} |", key.path, default_value, key.kind, key.help);
+  Settings settings;
+  std::string cell = !is_entry && !key.set(settings, {}, "") ? "required" : "none";
+  if (!key.get({}, {}).empty()) cell = "`" + key.get({}, {}) + "`";
+  return fmt::format("| `{}` | {} | {} | {} |", key.path, cell, key.kind, key.help);
 }
 
 // Returns a valid value for `key` that differs from its default.
@@ -28,7 +29,7 @@ std::string other_value(const Key& key) {
   for (const auto* text : {"17s", "3d", "17MiB", "170MiB", "17", "0.5", "true", "false", "gzip", "debug", "batch_job",
                            "http://x:1", "[::1]:1", "/x", "sidecar", "2026-12-31"}) {
     Settings settings;
-    if (text != key.default_value && key.set(settings, {}, text)) return text;
+    if (text != key.get({}, {}) && key.set(settings, {}, text)) return text;
   }
   return {};
 }
@@ -43,7 +44,7 @@ TEST_CASE("every key can be set, is read back and changes nothing else") {
     REQUIRE(key.set(changed, {}, value).has_value());
     CHECK(key.get(changed, {}) == value);
     for (const auto& other : keys()) {
-      if (other.path != key.path) CHECK(other.get(changed, {}) == other.default_value);
+      if (other.path != key.path) CHECK(other.get(changed, {}) == other.get({}, {}));
     }
   }
 }
@@ -52,8 +53,7 @@ TEST_CASE("every default is within its own range and can be written in a file") 
   for (const auto& key : keys()) {
     INFO(key.path);
     Settings settings;
-    if (!key.default_value.empty()) CHECK(key.set(settings, {}, key.default_value).has_value());
-    CHECK(key.required == (key.default_value.empty() && !key.set(settings, {}, "")));
+    if (!key.get({}, {}).empty()) CHECK(key.set(settings, {}, key.get({}, {})).has_value());
   }
 }
 
