@@ -84,7 +84,7 @@ Result<PollResult> scan_once(const settings::Settings& settings, const settings:
                              const inventory::Filter& filter, OnInterrupt on_interrupt) {
   boost::asio::io_context io(1);
   boost::asio::thread_pool pool(1);
-  report::SelfMetrics metrics(TIDEMARK_VERSION, "");
+  report::SelfMetrics metrics(TIDEMARK_VERSION);
   ProgressBar progress(io, /*reads_prometheus=*/!settings.restore.prometheus_url.empty());
   MonitorOptions options;
   options.single_scan = true;

@@ -158,7 +158,7 @@ void print_restore(const ClusterMonitor& monitor, const PollResult& result, int&
 struct ClusterCheck {
   asio::io_context io{1};
   asio::thread_pool pool{1};
-  report::SelfMetrics metrics{TIDEMARK_VERSION, ""};
+  report::SelfMetrics metrics{TIDEMARK_VERSION};
   EndpointObserver observer;
   std::unique_ptr<ClusterMonitor> monitor;
 };

@@ -51,7 +51,7 @@ struct ServiceContext {
   boost::asio::thread_pool worker{1};
   // The thread that reads and writes state files, so that a hung disk blocks nothing else.
   boost::asio::thread_pool disk{1};
-  report::SelfMetrics metrics{TIDEMARK_VERSION, ""};
+  report::SelfMetrics metrics{TIDEMARK_VERSION};
   PageCache cache{worker, clock};
   std::optional<storage::StateFolder> state_folder;  // The folder for state files. Empty if state.path is not set.
 };

@@ -3,11 +3,12 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include <charconv>
 #include <cstdint>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <sstream>
 #include <string>
 #include <system_error>
 #include <vector>
@@ -20,20 +21,13 @@ std::string read_file(const char* path) {
   return {std::istreambuf_iterator<char>(file), {}};
 }
 
-std::optional<double> number_in(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (parsed.ec != std::errc{}) return std::nullopt;
-  return static_cast<double>(number);
-}
-
 // Returns the machine's boot time in Unix seconds.
 std::optional<double> boot_time() {
   const auto text = read_file("/proc/stat");
   constexpr std::string_view kKey = "\nbtime ";
   const auto at = text.find(kKey);
   if (at == std::string::npos) return std::nullopt;
-  return number_in(std::string_view{text}.substr(at + kKey.size()));
+  return std::strtod(text.c_str() + at + kKey.size(), nullptr);
 }
 
 std::optional<double> count_open_fds() {
@@ -59,29 +53,12 @@ std::optional<double> fd_limit() {
 std::optional<StatFields> parse_stat(std::string_view text) {
   const auto name_end = text.rfind(')');
   if (name_end == std::string_view::npos) return std::nullopt;
-  text.remove_prefix(name_end + 1);
-  // The fields of /proc/self/stat, starting at field 3 in the numbering of proc(5).
-  std::vector<std::string_view> fields;
-  while (!text.empty()) {
-    const auto begin = text.find_first_not_of(" \n");
-    if (begin == std::string_view::npos) break;
-    text.remove_prefix(begin);
-    const auto length = text.find_first_of(" \n");
-    fields.push_back(text.substr(0, length));
-    text.remove_prefix(fields.back().size());
-  }
-  constexpr std::size_t kFirst = 3;
-  const auto field = [&](std::size_t number) -> std::optional<double> {
-    if (number - kFirst >= fields.size()) return std::nullopt;
-    return number_in(fields[number - kFirst]);
-  };
-  const auto user = field(14);
-  const auto system = field(15);
-  const auto start = field(22);
-  const auto size = field(23);
-  const auto pages = field(24);
-  if (!user || !system || !start || !size || !pages) return std::nullopt;
-  return StatFields{*user + *system, *start, *size, *pages};
+  std::istringstream stream{std::string(text.substr(name_end + 1))};
+  const std::vector<std::string> fields(std::istream_iterator<std::string>(stream), {});
+  // In the numbering of proc(5), the field after the process name is 3.
+  const auto field = [&](std::size_t number) { return std::strtod(fields[number - 3].c_str(), nullptr); };
+  if (fields.size() <= 24 - 3) return std::nullopt;
+  return StatFields{field(14) + field(15), field(22), field(23), field(24)};
 }
 
 ProcessStats read_process_stats() {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "formats/text/escape.h"
+#include "report/metrics/metric_families.h"
 #include "report/metrics/process_stats.h"
 
 namespace tidemark::report {
@@ -25,9 +26,6 @@ using prometheus::Registry;
 
 const Histogram::BucketBoundaries kPollBounds{0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120, 300};
 const Histogram::BucketBoundaries kRequestBounds{0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30};
-
-double to_seconds(Duration length) { return static_cast<double>(length.count()) / 1000; }
-double to_seconds(TimeMs at) { return static_cast<double>(at) / 1000; }
 
 Labels cluster_labels(const std::string& cluster) { return {{"pulsar_cluster", formats::escape_name(cluster)}}; }
 
@@ -97,16 +95,14 @@ struct SelfMetrics::Impl {
   void count_request(const std::string& cluster, const std::string& endpoint, std::string code, Duration duration) {
     auto labels = endpoint_labels(cluster, endpoint);
     if (!request_duration.Has(labels)) start_decode_errors(labels);
-    request_duration.Add(labels, kRequestBounds).Observe(to_seconds(duration));
+    request_duration.Add(labels, kRequestBounds).Observe(seconds(duration.count()));
     labels.emplace("code", std::move(code));
     requests.Add(labels).Increment();
   }
 };
 
-SelfMetrics::SelfMetrics(const std::string& version, const std::string& revision) : impl_(std::make_unique<Impl>()) {
-  Labels labels{{"version", version}};
-  if (!revision.empty()) labels.emplace("revision", revision);
-  impl_->build_info.Add(labels).Set(1);
+SelfMetrics::SelfMetrics(const std::string& version) : impl_(std::make_unique<Impl>()) {
+  impl_->build_info.Add({{"version", version}}).Set(1);
 }
 
 SelfMetrics::~SelfMetrics() = default;
@@ -140,7 +136,7 @@ void SelfMetrics::retain_clusters(const std::set<std::string>& clusters) {
 void SelfMetrics::poll_done(const std::string& cluster, Duration duration, bool reached) {
   const auto labels = cluster_labels(cluster);
   impl_->up.Add(labels).Set(reached ? 1 : 0);
-  impl_->poll_duration.Add(labels, kPollBounds).Observe(to_seconds(duration));
+  impl_->poll_duration.Add(labels, kPollBounds).Observe(seconds(duration.count()));
 }
 
 void SelfMetrics::request_done(const std::string& cluster, const std::string& endpoint, int status, Duration duration) {
@@ -173,7 +169,7 @@ void SelfMetrics::history_used(const std::string& cluster, const HistoryUsage& u
 }
 
 void SelfMetrics::state_written(const std::string& cluster, TimeMs now) {
-  impl_->state_time.Add(cluster_labels(cluster)).Set(to_seconds(now));
+  impl_->state_time.Add(cluster_labels(cluster)).Set(seconds(now));
 }
 
 void SelfMetrics::state_failed(const std::string& cluster) {

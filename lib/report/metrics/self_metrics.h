@@ -24,8 +24,8 @@ struct HistoryUsage {
 
 class SelfMetrics {
  public:
-  // Both arguments become labels of tidemark_build_info. `revision` may be empty.
-  SelfMetrics(const std::string& version, const std::string& revision);
+  // `version` becomes the label of tidemark_build_info.
+  explicit SelfMetrics(const std::string& version);
   ~SelfMetrics();
   SelfMetrics(const SelfMetrics&) = delete;
   SelfMetrics& operator=(const SelfMetrics&) = delete;

@@ -4,7 +4,6 @@
 
 #include <cstddef>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "model/snapshot.h"
@@ -22,11 +21,5 @@ struct TableOptions {
 
 std::string findings_table(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                            const TableOptions& options);
-
-// Returns an empty line and the heading of a section. `text` must be escaped.
-std::string title(const std::string& text, const TableOptions& options);
-
-// Drops "persistent://" on a terminal to save space. pulsar-admin accepts the short form too.
-std::string short_topic_name(std::string_view topic, const TableOptions& options);
 
 }  // namespace tidemark::report

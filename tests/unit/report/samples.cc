@@ -255,7 +255,7 @@ testing::Poll snapshot() {
 
 std::string self_metrics() {
   const auto cluster = snapshot().cluster;
-  report::SelfMetrics metrics("0.1.0", "abc");
+  report::SelfMetrics metrics("0.1.0");
   metrics.add_cluster(cluster);
   metrics.poll_done(cluster, Duration{1500}, true);
   metrics.request_done(cluster, "stats", 200, Duration{30});

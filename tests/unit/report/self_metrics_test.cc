@@ -11,7 +11,7 @@ using namespace tidemark::report;
 using report_samples::MetricsText;
 
 TEST_CASE("a cluster has self metrics before its first poll") {
-  SelfMetrics metrics("0.1.0", "");
+  SelfMetrics metrics("0.1.0");
   metrics.add_cluster("c");
   const MetricsText text(metrics.serialize());
   CHECK(text[R"(tidemark_build_info{version="0.1.0"})"] == 1);
@@ -20,7 +20,7 @@ TEST_CASE("a cluster has self metrics before its first poll") {
 }
 
 TEST_CASE("self metrics record polls, requests, decode errors, state writes and reloads") {
-  SelfMetrics metrics("0.1.0", "abc");
+  SelfMetrics metrics("0.1.0");
   metrics.poll_done("c", Duration{1500}, true);
   metrics.poll_done("c", Duration{20}, false);
   metrics.request_done("c", "stats", 200, Duration{30});
@@ -36,7 +36,7 @@ TEST_CASE("self metrics record polls, requests, decode errors, state writes and 
   metrics.config_loaded(true);
   metrics.config_loaded(false);
   const MetricsText text(metrics.serialize());
-  CHECK(text[R"(tidemark_build_info{revision="abc",version="0.1.0"})"] == 1);
+  CHECK(text[R"(tidemark_build_info{version="0.1.0"})"] == 1);
   CHECK(text[R"(tidemark_up{pulsar_cluster="c"})"] == 0);
   CHECK(text[R"(tidemark_poll_duration_seconds_count{pulsar_cluster="c"})"] == 2);
   CHECK(text[R"(tidemark_poll_duration_seconds_bucket{pulsar_cluster="c",le="0.1"})"] == 1);
@@ -56,7 +56,7 @@ TEST_CASE("self metrics record polls, requests, decode errors, state writes and 
 }
 
 TEST_CASE("process metrics have plausible values") {
-  SelfMetrics metrics("0.1.0", "");
+  SelfMetrics metrics("0.1.0");
   const MetricsText text(metrics.serialize());
   CHECK(text["process_resident_memory_bytes"] > 100'000);
   CHECK(text["process_virtual_memory_bytes"] > text["process_resident_memory_bytes"]);
