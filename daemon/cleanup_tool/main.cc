@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cctype>
 #include <cerrno>
 #include <chrono>
 #include <csignal>
@@ -14,13 +15,13 @@
 #include <iostream>
 #include <optional>
 #include <sstream>
+#include <string>
 #include <system_error>
 #include <thread>
 
 #include "base/units.h"
 #include "cleanup/apply/executor.h"
 #include "cleanup/plan_formats.h"
-#include "daemon/cleanup_tool/review.h"
 #include "daemon/cli/admin_session.h"
 #include "daemon/monitor/from_settings.h"
 #include "daemon/parser/command_line.h"
@@ -86,6 +87,54 @@ std::function<bool()> rate_limiter(double per_second) {
     next = SteadyClock::now() + interval;
     return proceed;
   };
+}
+
+// Returns the next line in lower case, or nullopt at the end of the input.
+std::optional<std::string> read_answer(std::istream& in) {
+  std::string line;
+  if (!std::getline(in, line)) return std::nullopt;
+  for (auto& c : line) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return line;
+}
+
+// Shows each unapproved removal on `out` with its evidence, size and risks, and approves it if the answer on `in` is
+// "y" or "yes". Stops asking at "q" or at the end of the input. The plan file is not changed.
+void review_removals(cleanup::Plan& plan, std::istream& in, std::ostream& out) {
+  const auto total = plan.tally(false).subscriptions;
+  if (total == 0) return;
+  out << "\n"
+      << counted(total, "subscription needs", "subscriptions need")
+      << " approval. Answer y to approve one, Enter to keep it, or q to keep the rest.\n"
+         "Nothing is removed until you confirm the list at the end.\n";
+  const auto print = [&](const std::string& line) { out << formats::escape_unprintable(line) << "\n"; };
+  std::size_t number = 0;
+  for (auto& removal : plan.removals) {
+    if (removal.approved) continue;
+    out << "\n";
+    print(fmt::format("[{}/{}] {} [{}]{}", ++number, total, removal.topic, removal.subscription,
+                      removal.owner.empty() ? "" : ", owner " + removal.owner));
+    print(fmt::format("    {} Frees {}.", removal.evidence, to_text(removal.frees())));
+    if (!removal.last_consumer_text.empty()) print("    Last consumer: " + removal.last_consumer_text);
+    for (const auto& risk : removal.risks) print("    Risk: " + risk);
+    for (const auto& warning : removal.warnings) print("    Warning: " + warning);
+    out << "Approve? [y/N/q] " << std::flush;
+    const auto answer = read_answer(in);
+    if (!answer || answer == "q") break;
+    removal.approved = answer == "y" || answer == "yes";
+  }
+  out << "\n";
+}
+
+// Reads the answer to the final question. Returns true for `yes`, and asks again on `out` after `y`.
+bool read_confirmation(std::istream& in, std::ostream& out) {
+  auto answer = read_answer(in);
+  // A `y` must not confirm, because it can be a stray answer to the review. It must not discard the review either.
+  while (answer == "y") {
+    out << "Type 'yes' in full to continue, or press Enter to cancel: " << std::flush;
+    answer = read_answer(in);
+  }
+  if (!answer) out << "\n";
+  return answer == "yes";
 }
 
 // Lists the approved removals with a dry run, and asks for confirmation. `options` must have no write access.

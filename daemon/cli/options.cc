@@ -1,19 +1,63 @@
 #include "daemon/cli/options.h"
 
+#include <cstdlib>
 #include <iostream>
 #include <utility>
 
 #include "base/log.h"
+#include "base/small_file.h"
 #include "base/url.h"
 #include "daemon/monitor/from_settings.h"
 #include "formats/text/escape.h"
 #include "model/names.h"
+#include "settings/client_conf.h"
 #include "settings/load.h"
 #include "settings/string_checks.h"
 #include "settings/validation_errors.h"
 
 namespace tidemark::daemon {
 namespace {
+
+// Reads the URL, credentials and TLS settings from the file given as --client-conf.
+Result<settings::Cluster> load_client_conf(const std::string& path) {
+  if (const auto valid = settings::is_file_name(path); !valid) return valid.error().at("--client-conf");
+  const auto text = read_small_file(path, "Pulsar client configuration");
+  if (!text) return text.error();
+  return settings::parse_client_conf(*text, path);
+}
+
+// Applies all flags except --client-conf, replacing configured values. Uses $PULSAR_TOKEN if the cluster has no
+// credentials after that. Returns kConfig if the flags conflict, or if a secret was passed instead of a file name.
+Result<void> apply_credentials(const CredentialArguments& arguments, settings::Cluster& cluster) {
+  const auto& oauth2 = arguments.oauth2;
+  if (!arguments.token_file.empty() && oauth2 != settings::OAuth2{})
+    return Error{Errc::kConfig, "--token-file cannot be combined with the --oauth2 options; remove one"};
+  for (const auto& [flag, file] : {std::pair{"--token-file", arguments.token_file},
+                                   {"--ca-file", arguments.ca_file},
+                                   {"--oauth2-key-file", oauth2.key_file}}) {
+    if (const auto valid = settings::is_file_name(file); !valid) return valid.error().at(flag);
+  }
+  auto& auth = cluster.auth;
+  if (!arguments.token_file.empty()) {
+    auth = {};
+    auth.token_file = arguments.token_file;
+  }
+  // A new key replaces other credentials, but keeps the configured issuer, audience and scope.
+  if (!oauth2.key_file.empty()) auth.oauth2 = std::exchange(auth, {}).oauth2;
+  using settings::OAuth2;
+  for (const auto field :
+       {&OAuth2::key_file, &OAuth2::issuer_url, &OAuth2::audience, &OAuth2::scope, &OAuth2::ca_file}) {
+    if (!(oauth2.*field).empty()) auth.oauth2.*field = oauth2.*field;
+  }
+  if (!arguments.ca_file.empty()) cluster.tls.ca_file = arguments.ca_file;
+
+  const char* variable = std::getenv("PULSAR_TOKEN");  // NOLINT(concurrency-mt-unsafe): nothing calls setenv
+  if (variable != nullptr && *variable != '\0' && auth == settings::Auth{}) {
+    auth.inline_secrets.token = variable;
+    auth.inline_secrets.source = "PULSAR_TOKEN";
+  }
+  return {};
+}
 
 // Replaces the configured URL with the one from the command line. Refuses a different server if the cluster has other
 // settings, because its credentials would be sent to that server.
@@ -189,6 +233,8 @@ Result<inventory::Filter> parse_filter(const FilterArguments& text) {
   }
   return filter;
 }
+
+void print_note(std::string_view text) { std::cerr << "tidemark: " << formats::escape_unprintable(text) << "\n"; }
 
 int fail_input(const Error& error) {
   fail(error);

@@ -7,7 +7,6 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "daemon/cli/credential_arguments.h"
 #include "inventory/options.h"
 #include "settings/settings.h"
 
@@ -15,6 +14,16 @@ namespace tidemark::daemon {
 
 // Process exit codes. Internal errors also exit with kUnreachable.
 enum Exit : int { kClean = 0, kFindings = 1, kUsage = 2, kUnreachable = 3, kPartial = 4 };
+
+// The command-line flags that give the credentials for one cluster. An empty string means that a flag is absent.
+struct CredentialArguments {
+  bool operator==(const CredentialArguments&) const = default;
+
+  std::string client_conf;
+  std::string token_file;
+  std::string ca_file;
+  settings::OAuth2 oauth2;
+};
 
 // The command-line arguments that select and override the configuration.
 struct ConfigArguments {
@@ -60,6 +69,9 @@ Result<inventory::Filter> parse_filter(const FilterArguments& text);
 
 // Returns kUsage for an error in the arguments or a local file, and kUnreachable for any other.
 int exit_code_of(const Error& error);
+// Prints "tidemark: TEXT" to stderr, with unprintable characters escaped.
+void print_note(std::string_view text);
+
 // Prints the error to stderr and returns the exit code for it.
 int fail(const Error& error);
 // Prints an error about an input file to stderr and returns kUsage.

@@ -28,24 +28,6 @@ report::TableOptions terminal_options() {
   return options;
 }
 
-namespace {
-
-std::string table(const PrintablePoll& printable, bool all) {
-  auto options = terminal_options();
-  options.all = all;
-  options.problems = printable.problems;
-  options.interrupted = printable.interrupted;
-  return (printable.continuation ? "\n" : "") +
-         report::findings_table(printable.snapshot, printable.evaluation, options);
-}
-
-std::string metrics(const PrintablePoll& printable) {
-  report::CardinalityLimiter limiter;
-  return report::render_cluster_metrics(printable.snapshot, printable.evaluation, printable.limits, limiter);
-}
-
-}  // namespace
-
 void print_findings(const PrintablePoll& printable, const OutputArguments& output) {
   if (output.format == "json") {
     auto json = report::findings_stream(printable.evaluation, report::HealthyCursors::kInclude, printable.interrupted);
@@ -55,9 +37,15 @@ void print_findings(const PrintablePoll& printable, const OutputArguments& outpu
     if (!printable.continuation) std::cout << report::csv_header();
     report::write_csv_rows(std::cout, printable.evaluation);
   } else if (output.format == "prometheus") {
-    std::cout << metrics(printable);
+    report::CardinalityLimiter limiter;
+    std::cout << report::render_cluster_metrics(printable.snapshot, printable.evaluation, printable.limits, limiter);
   } else {
-    std::cout << table(printable, output.all);
+    auto options = terminal_options();
+    options.all = output.all;
+    options.problems = printable.problems;
+    options.interrupted = printable.interrupted;
+    if (printable.continuation) std::cout << "\n";
+    std::cout << report::findings_table(printable.snapshot, printable.evaluation, options);
   }
   std::cout << std::flush;
 }

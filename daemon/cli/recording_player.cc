@@ -60,17 +60,14 @@ class Player {
       inventory_->begin_poll(*current_poll_ms_);
     }
     // Report a response that cannot be decoded and continue, as the daemon does.
-    if (auto ingested = inventory_->ingest(exchange); !ingested) {
-      std::cerr << "tidemark: "
-                << report::escape_unprintable(exchange.name + exchange.path + ": " + ingested.error().text()) << "\n";
-      result_.damaged = true;
-    }
+    if (auto ingested = inventory_->ingest(exchange); !ingested)
+      report_damage(exchange.name + exchange.path + ": " + ingested.error().text());
     return true;
   }
 
-  // Warns that the recording's last line is truncated, and marks the replay result as damaged.
-  void report_truncation(const Error& error) {
-    std::cerr << "tidemark: " << report::escape_unprintable(error.text()) << "\n";
+  // Prints the message, and marks the replay result as damaged.
+  void report_damage(const std::string& message) {
+    print_note(message);
     result_.damaged = true;
   }
 
@@ -149,7 +146,7 @@ Result<ReplayResult> play(const Recording& recording, const settings::Settings& 
   if (truncated && !recording.until)
     return Error{Errc::kTruncated, done.error().text() + "; use --until MS to replay the complete polls"};
   if (!done && !truncated) return done.error();
-  if (!done) player.report_truncation(done.error());
+  if (!done) player.report_damage(done.error().text());
   return player.finish();
 }
 

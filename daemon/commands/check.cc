@@ -206,6 +206,7 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
       print_endpoint(info, check.observer, failures);
   }
   for (const auto& broker : result.snapshot->brokers) {
+    if (broker.partial) ++failures;
     if (state.access.is_per_topic() && broker.reachable) continue;
     std::cout << fmt::format("  {}  broker {}: {}\n", broker.partial ? "FAIL" : "ok  ", broker.name,
                              broker.problem.empty() ? counted(broker.topics, "topic") + " loaded"
@@ -213,6 +214,7 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
   }
   for (const auto& bookie : result.snapshot->bookies) {
     const bool configured = !cluster.bookies.urls.empty();
+    if (configured && !bookie.reachable) ++failures;
     const auto* mark = bookie.reachable ? "ok  " : (configured ? "FAIL" : "-   ");
     const auto* hint = configured ? "" : "; set bookies.urls or bookies.metrics_port if its metrics are elsewhere";
     std::cout << fmt::format("  {}  bookie {}: {}\n", mark, bookie.name,
@@ -224,10 +226,6 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
   print_restore(*running, result, failures);
   if (lists_endpoints) print_first_denial(result, check.observer);
   std::cout << std::flush;
-  for (const auto& broker : result.snapshot->brokers) failures += broker.partial ? 1 : 0;
-  for (const auto& bookie : result.snapshot->bookies) {
-    failures += !bookie.reachable && !cluster.bookies.urls.empty() ? 1 : 0;
-  }
   if (!check.observer.any_responded()) return kUnreachable;
   return failures > 0 || !lists_endpoints ? kFindings : kClean;
 }

@@ -66,13 +66,11 @@ int run(const ExplainArguments& arguments) {
     return fail(Error{result.error().code(), text.substr(text.starts_with(kOption) ? kOption.size() : 0)});
   }
   drop_bookie_problems(*result);
-  for (const auto& line : result->problem_lines())
-    std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
+  for (const auto& line : result->problem_lines()) print_note(line);
   auto found = result->evaluation->find_subscription(topic, arguments.subscription);
   // The scan includes the scalable topic only if the given topic has been migrated to it.
   if (!found) found = result->evaluation->find_subscription(model::scalable_name_of(topic), arguments.subscription);
-  for (const auto& line : result->snapshot->not_seen)
-    std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
+  for (const auto& line : result->snapshot->not_seen) print_note(line);
   if (!found) {
     result->problems.erase(kRestoreProblem);  // Only a failed broker request can hide a subscription.
     return fail(

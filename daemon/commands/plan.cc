@@ -44,10 +44,8 @@ Result<PlanInput> scan_cluster(const PlanArguments& command, const settings::Set
   auto result = scan_once(settings, *cluster, filter);
   if (!result) return result.error();
   drop_bookie_problems(*result);
-  for (const auto& line : result->problem_lines())
-    std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
-  for (const auto& line : result->snapshot->not_seen)
-    std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
+  for (const auto& line : result->problem_lines()) print_note(line);
+  for (const auto& line : result->snapshot->not_seen) print_note(line);
   return PlanInput{result->snapshot, result->evaluation};
 }
 
@@ -168,11 +166,9 @@ int run(const PlanArguments& command) {
   if (const auto written = write(plan_text(plan, command.format), command.out); !written) return fail(written.error());
   std::cerr << "tidemark: " << plan_summary(plan) << "\n";
   if (options->released) {
-    for (const auto& entry : plan.skipped)
-      std::cerr << "tidemark: Skipped: " << report::escape_unprintable(entry.reason) << "\n";
+    for (const auto& entry : plan.skipped) print_note("Skipped: " + entry.reason);
     for (const auto& removal : plan.removals) {
-      for (const auto& risk : removal.risks)
-        std::cerr << "tidemark: Risk: " << report::escape_unprintable(risk) << "\n";
+      for (const auto& risk : removal.risks) print_note("Risk: " + risk);
     }
   } else {
     std::cerr << idle_note(*input->evaluation, settings->detect.abandoned_after,

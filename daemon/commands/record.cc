@@ -52,7 +52,7 @@ struct RecordingJob {
 };
 
 // Polls at least once, and repeats until the recording duration is over. Returns the number of polls.
-asio::awaitable<int> record(std::shared_ptr<RecordingJob> job) {
+asio::awaitable<int> record(RecordingJob* job) {
   const SystemClock clock;
   const auto start = clock.now();
   int polls = 0;
@@ -169,22 +169,17 @@ int run(const RecordArguments& arguments) {
   observer.writer().head(identity.name, identity.version);
 
   async::Timers timers(io.get_executor());
-  auto job = std::make_shared<RecordingJob>();
-  job->monitor = monitor->get();
-  job->out = &file.stream();
-  job->timers = &timers;
-  job->interval = settings->poll.interval;
-  job->duration = *duration;
+  RecordingJob job{monitor->get(), &file.stream(), &timers, settings->poll.interval, *duration};
   if (options.single_scan && arguments.out != "-") observer.show();
-  const int polls = run_blocking(io, record(job), [&] {
+  const int polls = run_blocking(io, record(&job), [&] {
     interrupted = true;
     timers.close();
-    job->monitor->stop();
+    job.monitor->stop();
   });
   observer.hide();
   if (auto done = file.finish(); !done) return fail(done.error());
   if (interrupted && options.single_scan) return fail(Error{Errc::kCancelled, "interrupted; the recording is partial"});
-  if (!job->reached) return fail(Error{Errc::kNetwork, job->problem});
+  if (!job.reached) return fail(Error{Errc::kNetwork, job.problem});
   std::cerr << "recorded " << counted(polls, "poll") << " of " << identity.name << " (" << identity.version << ")"
             << std::endl;
   return kClean;

@@ -6,7 +6,6 @@
 #include "daemon/cli/output.h"
 #include "daemon/cli/single_scan.h"
 #include "daemon/commands/commands.h"
-#include "report/text/display_text.h"
 
 namespace tidemark::daemon {
 
@@ -24,7 +23,7 @@ int run(const ScanArguments& arguments) {
   if (!result) return fail(result.error());
   const auto problems = result->problem_lines();
   if (arguments.output.format != "table") {
-    for (const auto& line : problems) std::cerr << "tidemark: " << report::escape_unprintable(line) << "\n";
+    for (const auto& line : problems) print_note(line);
   }
   const PrintablePoll printable{
       *result->snapshot,           *result->evaluation, problems, result->partial() || !problems.empty(), false,
