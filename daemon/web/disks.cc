@@ -1,12 +1,12 @@
 // GET /api/v1/bookies, and the disk trends of the overview.
-#include "daemon/web/disks.h"
+
+#include "detect/rules/disk/disks.h"
 
 #include <algorithm>
 
 #include "daemon/web/endpoints.h"
 #include "daemon/web/json_values.h"
 #include "detect/rules/constants.h"
-#include "detect/rules/disk/disks.h"
 #include "detect/rules/disk/write_stop.h"
 #include "detect/trend/traffic.h"
 

@@ -9,6 +9,7 @@
 
 #include "daemon/monitor/cluster_monitor.h"
 #include "daemon/web/query.h"
+#include "formats/json/json_writer.h"
 #include "http/server/server.h"
 
 namespace tidemark::daemon {
@@ -35,6 +36,9 @@ http::ServerResponse get_plan(const PollResult& poll, Query& query);
 // `pending` names the clusters whose first poll has not ended.
 http::ServerResponse get_status(std::span<const PublishedCluster> clusters, const std::vector<std::string>& pending,
                                 TimeMs now);
+
+// Writes the members of /api/v1/overview that describe disks and throughput.
+void write_disk_trends(formats::JsonWriter& json, const PollResult& poll);
 
 http::ServerResponse json_response(std::string json);
 http::ServerResponse error_response(int status, const std::string& message);

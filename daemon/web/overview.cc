@@ -3,7 +3,6 @@
 #include <map>
 #include <vector>
 
-#include "daemon/web/disks.h"
 #include "daemon/web/endpoints.h"
 #include "daemon/web/json_values.h"
 #include "report/text/json.h"
