@@ -8,11 +8,15 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
 #include "base/result.h"
+#include "base/text.h"
 #include "base/time.h"
+#include "base/units.h"
+#include "settings/suggest.h"
 
 namespace tidemark::settings {
 
@@ -22,30 +26,79 @@ struct Text {
   Test test;
   bool required = false;
 
-  Result<std::string> parse(std::string_view text) const;
-  Result<void> check(const std::string& value) const;
+  Result<std::string> parse(std::string_view text) const {
+    std::string value(text);
+    if (auto valid = check(value); !valid) return valid.error();
+    return value;
+  }
+  Result<void> check(const std::string& value) const {
+    if (!value.empty()) return test(value);
+    if (required) return Error{Errc::kConfig, "a value is required"};
+    return {};
+  }
   static std::string print(const std::string& value) { return value; }
   static std::string describe() { return "string"; }
 };
 
 // A boolean. Only "true" and "false" are accepted.
 struct Flag {
-  static Result<bool> parse(std::string_view text);
+  static Result<bool> parse(std::string_view text) {
+    if (text == "true") return true;
+    if (text == "false") return false;
+    return Error{Errc::kConfig, fmt::format("must be true or false, got {}", in_quotes(text))};
+  }
   static Result<void> check(bool) { return {}; }
   static std::string print(bool value) { return value ? "true" : "false"; }
   static std::string describe() { return "boolean"; }
 };
 
-// A value in an inclusive range. `Traits` supplies parsing and formatting.
-template <class Traits>
+// Formats a duration without rounding, e.g. "1m30s".
+inline std::string print_value(Duration value) {
+  if (value.count() == 0) return "0s";
+  std::string text;
+  auto rest = value.count();
+  for (const auto& [unit, ms] : {std::pair{"d", 86400000}, {"h", 3600000}, {"m", 60000}, {"s", 1000}, {"ms", 1}}) {
+    if (rest / ms != 0) text += fmt::format("{}{}", rest / ms, unit);
+    rest %= ms;
+  }
+  return text;
+}
+
+// Formats a size without rounding, e.g. "8MiB".
+inline std::string print_value(std::int64_t bytes) {
+  for (const auto& [unit, factor] :
+       {std::pair{"TiB", 1LL << 40}, {"GiB", 1LL << 30}, {"MiB", 1LL << 20}, {"KiB", 1LL << 10}}) {
+    if (bytes != 0 && bytes % factor == 0) return fmt::format("{}{}", bytes / factor, unit);
+  }
+  return fmt::to_string(bytes);
+}
+
+inline std::string print_value(int number) { return fmt::to_string(number); }
+inline std::string print_value(double number) { return fmt::format("{}", number); }
+
+// A value in an inclusive range. A std::int64_t is a size in bytes.
+template <class Value>
 struct Ranged {
-  using Value = typename Traits::Value;
+  static constexpr bool kIsDuration = std::is_same_v<Value, Duration>;
+  static constexpr bool kIsSize = std::is_same_v<Value, std::int64_t>;
+  static constexpr const char* kNumberName = std::is_integral_v<Value> ? "integer" : "number";
+  static constexpr const char* kTypeName = kIsDuration ? "duration" : (kIsSize ? "size" : kNumberName);
+
   Value low;
   Value high;
 
   Result<Value> parse(std::string_view text) const {
-    auto value = Traits::parse(text);
-    if (!value) return value.error();
+    Result<Value> value = Error{Errc::kConfig, fmt::format("{} is not a valid {}", in_quotes(text), kTypeName)};
+    // parse_duration() and parse_size() quote their input in errors, so they get no long or multi-line text.
+    [[maybe_unused]] const bool quotable = in_quotes(text) == fmt::format("'{}'", text);
+    if constexpr (kIsDuration) {
+      if (quotable) value = parse_duration(text);
+    } else if constexpr (kIsSize) {
+      if (quotable) value = parse_size(text);
+    } else if (const auto number = parse_number<Value>(text)) {
+      value = *number;
+    }
+    if (!value) return value;
     if (auto valid = check(*value); !valid) return valid.error();
     return value;
   }
@@ -54,42 +107,14 @@ struct Ranged {
     return Error{Errc::kConfig,
                  fmt::format("must be between {} and {}, got {}", print(low), print(high), print(value))};
   }
-  static std::string print(Value value) { return Traits::print(value); }
-  std::string describe() const { return fmt::format("{} from {} to {}", Traits::kTypeName, print(low), print(high)); }
+  static std::string print(Value value) { return print_value(value); }
+  std::string describe() const { return fmt::format("{} from {} to {}", kTypeName, print(low), print(high)); }
 };
 
-struct DurationTraits {
-  using Value = Duration;
-  static constexpr const char* kTypeName = "duration";
-  static Result<Duration> parse(std::string_view text);
-  static std::string print(Duration value);  // Formats without rounding, e.g. "1m30s".
-};
-
-struct SizeTraits {
-  using Value = std::int64_t;
-  static constexpr const char* kTypeName = "size";
-  static Result<std::int64_t> parse(std::string_view text);
-  static std::string print(std::int64_t value);  // Formats without rounding, e.g. "8MiB".
-};
-
-struct IntegerTraits {
-  using Value = int;
-  static constexpr const char* kTypeName = "integer";
-  static Result<int> parse(std::string_view text);
-  static std::string print(int value);
-};
-
-struct RealTraits {
-  using Value = double;
-  static constexpr const char* kTypeName = "number";
-  static Result<double> parse(std::string_view text);
-  static std::string print(double value);
-};
-
-using DurationRange = Ranged<DurationTraits>;
-using Size = Ranged<SizeTraits>;
-using IntegerRange = Ranged<IntegerTraits>;
-using Real = Ranged<RealTraits>;
+using DurationRange = Ranged<Duration>;
+using Size = Ranged<std::int64_t>;
+using IntegerRange = Ranged<int>;
+using Real = Ranged<double>;
 
 // A number in `range`, or "auto", which is stored as an empty optional.
 struct RealOrAuto {
@@ -107,7 +132,12 @@ struct RealOrAuto {
 };
 
 // Returns an error that lists the allowed values and suggests the closest one.
-Error not_one_of(std::string_view text, const std::vector<std::string>& words);
+inline Error not_one_of(std::string_view text, const std::vector<std::string>& words) {
+  auto line = fmt::format("{} is not one of: {}", in_quotes(text), fmt::join(words, ", "));
+  if (text.empty()) line = fmt::format("a value is required; use one of: {}", fmt::join(words, ", "));
+  if (const auto near = nearest(text, words)) line += fmt::format("; did you mean '{}'?", *near);
+  return {Errc::kConfig, line};
+}
 
 // An enumeration that maps each allowed word to a value.
 template <class T>
@@ -142,6 +172,10 @@ struct Choice {
 };
 
 // Returns the type of a required string setting that accepts only the given words.
-Choice<std::string> one_of(const std::vector<std::string>& words);
+inline Choice<std::string> one_of(const std::vector<std::string>& words) {
+  Choice<std::string> choice;
+  for (const auto& word : words) choice.options.emplace_back(word, word);
+  return choice;
+}
 
 }  // namespace tidemark::settings
