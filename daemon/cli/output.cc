@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <iostream>
-#include <utility>
 
 #include "report/text/csv.h"
 #include "report/text/json.h"

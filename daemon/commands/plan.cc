@@ -1,7 +1,6 @@
 // The `plan` command. It evaluates a cluster or a recording and prints a cleanup plan without running it.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <iostream>
 #include <memory>
 #include <optional>

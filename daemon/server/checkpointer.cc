@@ -6,7 +6,6 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <cassert>
-#include <chrono>
 #include <filesystem>
 #include <optional>
 #include <system_error>

@@ -1,7 +1,6 @@
 // GET /api/v1/plan
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <array>
 #include <set>
 #include <utility>

@@ -1,6 +1,5 @@
 // GET /api/v1/topic
 #include <algorithm>
-#include <numeric>
 #include <set>
 #include <tuple>
 #include <vector>

@@ -2,7 +2,6 @@
 // Builds a cleanup plan: the subscriptions to remove, their order, and the bytes that each removal frees. Sizes are
 // logical bytes (one replica), and times are on the brokers' clock. The functions do no I/O and are thread-safe.
 
-#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>

@@ -3,7 +3,6 @@
 // replica). The functions are thread-safe.
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>

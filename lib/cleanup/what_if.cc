@@ -7,7 +7,6 @@
 #include <span>
 #include <string_view>
 #include <tuple>
-#include <utility>
 
 #include "base/units.h"
 #include "cleanup/topic_trim.h"

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <variant>
 
 #include "base/units.h"
 #include "detect/cursor/verdict.h"

@@ -1,8 +1,6 @@
 #pragma once
 // Templates that build a Key from a chain of member pointers into Settings. Used only by keys.cc.
 
-#include <fmt/format.h>
-
 #include <string>
 #include <tuple>
 #include <type_traits>

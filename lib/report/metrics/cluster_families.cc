@@ -1,5 +1,4 @@
 // Metrics for bookies, and for the freshness and completeness of the last poll.
-#include <algorithm>
 #include <array>
 #include <string>
 

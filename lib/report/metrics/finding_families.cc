@@ -1,5 +1,4 @@
 // Metrics for findings. Most alerts are based on them.
-#include <algorithm>
 #include <array>
 #include <string>
 #include <variant>

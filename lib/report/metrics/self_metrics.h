@@ -5,7 +5,6 @@
 #include <memory>
 #include <set>
 #include <string>
-#include <string_view>
 
 #include "base/result.h"
 #include "base/time.h"

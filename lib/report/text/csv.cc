@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <optional>
-#include <utility>
 
 #include "detect/cursor/verdict.h"
 #include "formats/text/escape.h"
