@@ -108,7 +108,7 @@ config:
   #   prometheus_url: http://vmsingle-pulsar-victoria-metrics-k8s-stack:8428
 
   # Enough for about 150,000 topics with three subscriptions each. Keep memory.max_bytes at 80% of
-  # resources.limits.memory. See docs/performance.md.
+  # resources.limits.memory. See docs/scale.md.
   memory:
     max_bytes: 400MiB
 
