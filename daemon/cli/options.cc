@@ -116,8 +116,8 @@ Result<void> apply_credential_flags(settings::Settings& settings, const ConfigAr
   if (auto* cluster = credentials_target(settings, common)) return apply_credentials(common.credentials, *cluster);
   if (settings.clusters.empty() || common.credentials == CredentialArguments{}) return {};
   return Error{Errc::kConfig,
-               "credential options apply to one cluster, but several are configured; select one with --cluster, or set "
-               "'auth' and 'tls' for each cluster in the configuration file"};
+               "credential options apply to one cluster, but several are configured; set 'auth' and 'tls' for each "
+               "cluster in the configuration file, or select one with --cluster (except in serve and check)"};
 }
 
 // Checks that the shard index can be derived from the host name for clusters that do not configure one.
@@ -145,7 +145,9 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
   }
   if (!common.url.empty()) {
     if (settings.clusters.size() > 1) {
-      return Error{Errc::kConfig, "several clusters are configured; select one with --cluster instead of a URL"};
+      return Error{Errc::kConfig,
+                   "several clusters are configured; leave out the URL, or select one with --cluster (except in serve "
+                   "and check)"};
     }
     // Validate the URL here, so that the error does not name a configuration key that the user never wrote.
     if (auto valid = settings::is_broker_url(common.url); !valid) return valid.error();
