@@ -1,6 +1,6 @@
 #pragma once
 // Encodes and decodes state file frames. A frame is a fixed-size header (a zstd skippable frame) followed by
-// zstd-compressed records with a checksum, so `zstd -t FILE` verifies a state file. See docs/state.md.
+// zstd-compressed records with a checksum, so `zstd -t FILE` verifies a state file.
 
 #include <cstddef>
 #include <cstdint>
@@ -13,7 +13,7 @@
 
 namespace tidemark::storage {
 
-// State file format version. Increment it whenever the record encoding changes; see docs/state.md.
+// State file format version. Increment it whenever the record encoding changes; see docs/development/state-format.md.
 constexpr std::uint32_t kStateFormat = 8;
 
 // Metadata of a frame, which is one compressed block of records in the state file. Stored before the records.

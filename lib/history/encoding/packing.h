@@ -6,7 +6,7 @@
 // reserved code, so an unchanged topic encodes to the same bytes in every poll and need not be written again.
 //
 // A type lists up to 128 fields in `template <class Archive> void fields(Archive&)`, which serves both Packer and
-// Unpacker. Changing a fields() function changes the state file format; see docs/state.md.
+// Unpacker. Changing a fields() function changes the state file format; see docs/development/state-format.md.
 
 #include <cstddef>
 #include <cstdint>

@@ -42,7 +42,8 @@ Sidecars count a subscription on a partitioned topic once per broker in `tidemar
 `tidemark_group_subscriptions`. The sum of `tidemark_subscription_cursors` is the same in every mode. While a topic
 moves between brokers, two sidecars report it for a few polls.
 
-`tidemark_disk_used_bytes` and the two disk growth metrics are exported only by an instance that monitors the whole cluster.
+With shards or sidecars, use the recording rule `part:tidemark_disk_used_bytes:sum` instead of adding up `tidemark_disk_used_bytes`.
+Only the instance that reads the bookies exports disk growth.
 )";
 
 std::string heading(std::string_view title) {
