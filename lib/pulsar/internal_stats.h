@@ -49,6 +49,11 @@ struct InternalStats {
   std::optional<model::Ledger> compacted_ledger;  // ledger with the compacted topic data; its ID is -1 if there is none
 };
 
+// True if the response proves that the topic holds no message, not even a compacted one.
+inline bool is_empty(const InternalStats& stats) {
+  return stats.entries <= 0 && stats.entries_added <= 0 && stats.compacted_ledger && stats.compacted_ledger->id < 0;
+}
+
 // Decodes an internalStats response. Fails with kMalformed if it is invalid, and with kTruncated if it is incomplete.
 // A response that reports entries but no ledgers is incomplete.
 Result<InternalStats> decode_internal_stats(std::string_view body);

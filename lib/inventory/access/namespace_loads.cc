@@ -1,5 +1,6 @@
 #include "inventory/access/namespace_loads.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "model/names.h"
@@ -72,6 +73,13 @@ std::vector<std::string> NamespaceLoads::pending_preloads(const std::string& ns)
   return topics;
 }
 
+bool NamespaceLoads::preloaded_no_policies(const std::string& ns) const {
+  const auto& events = find(ns).events;
+  return !events.empty() && std::ranges::all_of(events, [&](const auto& item) {
+    return item.second.poll_ms == now_ && item.second.empty;
+  });
+}
+
 bool NamespaceLoads::on_preload(const model::Exchange& exchange, const pulsar::Route& route, TimeMs sent_ms) {
   auto& known = namespaces_[route.ns];
   if (route.endpoint == pulsar::Endpoint::kStats) {
@@ -81,11 +89,13 @@ bool NamespaceLoads::on_preload(const model::Exchange& exchange, const pulsar::R
   }
   auto& preload = known.events[route.topic];
   preload.poll_ms = now_;
+  preload.empty = false;
   // A broker acquires the bundle before it opens the topic, so HTTP 404 and 500 are not failures.
   const auto status = exchange.status;
   if (status == 0 || status == 307 || status == 429 || status > 500) known.preload_failed_ms = now_;
   if (status != 200) return false;
   const auto stats = pulsar::decode_internal_stats(exchange.body);
+  preload.empty = stats && pulsar::is_empty(*stats);
   const auto created_ms = stats ? stats->last_ledger_created_ms.value_or(0) : 0;
   return std::exchange(preload.ledger_created_ms, created_ms) != created_ms && created_ms >= sent_ms;
 }

@@ -49,6 +49,9 @@ class NamespaceLoads {
   // Records the internalStats or stats response of __change_events. Returns true if the request loaded that topic.
   // `sent_ms` is when the request was sent, on the broker's clock.
   bool on_preload(const model::Exchange& exchange, const pulsar::Route& route, TimeMs sent_ms);
+  // Whether this poll's preloads showed that the namespace has no topic policies. A request for a topic's policies can
+  // assign its bundle to another broker, which then keeps a reader too.
+  bool preloaded_no_policies(const std::string& ns) const;
   // Whether an internalStats request for __change_events failed in this poll, so that its bundle may still have no
   // owner.
   bool preload_failed(const std::string& ns) const { return find(ns).preload_failed_ms == now_; }
@@ -56,6 +59,7 @@ class NamespaceLoads {
  private:
   struct Preload {
     TimeMs poll_ms = 0;
+    bool empty = false;
     TimeMs ledger_created_ms = 0;  // creation time of the last ledger, which changes whenever the topic is loaded
   };
   struct Namespace {

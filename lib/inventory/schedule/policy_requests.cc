@@ -24,12 +24,10 @@ bool has_expired_or_delayed_messages(const TopicCacheEntry& entry) {
   });
 }
 
-// Whether the responses prove that the topic holds no message in this poll, not even a compacted one.
+// Whether the responses prove that the topic holds no message in this poll.
 bool is_proven_empty(const TopicCacheEntry& entry, TimeMs now) {
   const TopicResponses responses(entry);
-  const auto* internal = responses.internal;
-  if (internal == nullptr || internal->entries > 0 || internal->entries_added > 0) return false;
-  if (!internal->compacted_ledger || internal->compacted_ledger->id >= 0) return false;
+  if (responses.internal == nullptr || !pulsar::is_empty(*responses.internal)) return false;
   if (entry.internal.at_ms == now) return true;
   return entry.broker_stats.at_ms == now && responses.broker_stats->storage_bytes == 0 &&
          responses.broker_stats->messages_in == 0;
@@ -113,7 +111,9 @@ bool PolicyRequests::should_request(const model::TopicName& name, bool loaded) {
   const auto logs = state_.topics.with_partitions(log_name);
   // For a tenant admin, a topic's applied policy is the only source of the brokers' default retention.
   const bool needs_defaults = state_.access.lacks(pulsar::Endpoint::kRuntimeConfiguration);
-  if (!needs_defaults && logs.size() == 1 && logs[0]->name == log_name && is_proven_empty(*logs[0], state_.now)) {
+  const bool no_policies = state_.namespace_loads.preloaded_no_policies(std::string(name.ns)) ||
+                           (logs.size() == 1 && logs[0]->name == log_name && is_proven_empty(*logs[0], state_.now));
+  if (no_policies && !needs_defaults) {
     forget(std::string(name.parent));
     return false;
   }
