@@ -11,6 +11,7 @@
 #include "base/units.h"
 #include "daemon/cli/output.h"
 #include "daemon/commands/commands.h"
+#include "daemon/commit.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -312,7 +313,7 @@ void parse_without_echoing_secrets(CLI::App& app, int argc, const char* const* a
 
 int run_command_line(int argc, const char* const* argv) {
   CLI::App app{"Finds abandoned Apache Pulsar subscriptions and the storage they pin. Sends only GET requests."};
-  app.set_version_flag("--version", "tidemark " TIDEMARK_VERSION);
+  app.set_version_flag("--version", std::string("tidemark " TIDEMARK_VERSION " (commit ") + kCommit + ")");
   app.require_subcommand(1);
   int status = kClean;
   add_command<ServeArguments>(app, status, "serve", "Monitor clusters, with a web UI and Prometheus metrics");
@@ -342,7 +343,7 @@ int run_command_line(int argc, const char* const* argv) {
 
 std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv, CleanupArguments& arguments) {
   CLI::App app{"Checks the subscriptions in a Tidemark plan again and, with --apply, removes them."};
-  app.set_version_flag("--version", "tidemark-cleanup " TIDEMARK_VERSION);
+  app.set_version_flag("--version", std::string("tidemark-cleanup " TIDEMARK_VERSION " (commit ") + kCommit + ")");
   add_text(app, "plan", "FILE", arguments.plan, "Plan written by `tidemark plan`")->required();
   auto* apply =
       app.add_flag("--apply", arguments.apply,
