@@ -1,31 +1,10 @@
-# Everything comes from Debian's packages (12 and 13). This file hides the few differences between the two.
+# Everything comes from Debian's packages (12 and 13).
 find_package(Threads REQUIRED)
-find_package(Boost 1.81 REQUIRED COMPONENTS url)
-find_package(OpenSSL REQUIRED)
-find_package(ZLIB REQUIRED)
-find_package(zstd REQUIRED)
-find_package(prometheus-cpp REQUIRED)
-find_package(yaml-cpp REQUIRED)
-find_package(spdlog REQUIRED)
-find_package(fmt REQUIRED)
-find_package(CLI11 REQUIRED)
-find_package(RapidJSON REQUIRED)
-find_package(simdjson REQUIRED)
-find_library(XXHASH_LIBRARY xxhash REQUIRED)
-
-# yaml-cpp 0.7 calls its target yaml-cpp, 0.8 yaml-cpp::yaml-cpp.
-if(NOT TARGET yaml-cpp::yaml-cpp)
-  add_library(yaml-cpp::yaml-cpp ALIAS yaml-cpp)
+if(TIDEMARK_ARCH)
+  include(cmake/static/dependencies.cmake)
+else()
+  include(cmake/shared_dependencies.cmake)
 endif()
-
-# Debian 12's re2 ships no package file for CMake.
-find_library(RE2_LIBRARY re2 REQUIRED)
-find_path(RE2_INCLUDE_DIR re2/re2.h REQUIRED)
-add_library(re2::re2 UNKNOWN IMPORTED)
-set_target_properties(re2::re2 PROPERTIES IMPORTED_LOCATION ${RE2_LIBRARY} INTERFACE_INCLUDE_DIRECTORIES ${RE2_INCLUDE_DIR})
-
-# Debian's utf8proc has no CMake package file.
-find_library(UTF8PROC_LIBRARY utf8proc REQUIRED)
 
 # RapidJSON ships no target. kParse flags are given per call; std::string support is wanted everywhere.
 add_library(tidemark_rapidjson INTERFACE)

@@ -2,13 +2,17 @@
 # Installs missing dependencies with apt, as root or through sudo.
 #
 # Usage: deploy/install.sh [GROUP...]
-#   build   compiler and libraries (the default)
-#   test    test frameworks, Prometheus and Alertmanager
-#   pulsar  Java, Maven, Python, curl and jq, to run and query real Pulsar brokers
-#   lint    formatter and static analyzers
-#   node    Node.js and npm, to validate the Grafana dashboards and to run an OpenID Connect server
-#   browser Chromium and Selenium, to test the web UI
-#   image   tools that build the container image without a Docker engine
+#   build     compiler and libraries (the default)
+#   test      test frameworks, Prometheus and Alertmanager
+#   pulsar    Java, Maven, Python, curl and jq, to run and query real Pulsar brokers
+#   lint      formatter and static analyzers
+#   node      Node.js and npm, to validate the Grafana dashboards and to run an OpenID Connect server
+#   browser   Chromium and Selenium, to test the web UI
+#   image     tools that build the container image without a Docker engine
+#   busybox   the shell of the container image, to test the sidecar's script
+#   release   tools for deploy/release.sh; cross-amd64 and cross-arm64 add those for another architecture
+#   packages  tools that check the release artifacts
+#   coverage  gcovr
 set -euo pipefail
 umask 022 # sudo keeps a stricter umask, which would make the installed files readable only by root
 
@@ -29,6 +33,12 @@ declare -A groups=(
   [node]="nodejs npm"
   [browser]="chromium chromium-driver fonts-inter python3-pil python3-selenium"
   [image]="buildah debootstrap"
+  [busybox]="busybox-static|busybox"
+  [release]="g++ cmake ninja-build dpkg-dev file git pkgconf python3 rpm"
+  [cross-amd64]="g++-x86-64-linux-gnu qemu-user"
+  [cross-arm64]="g++-aarch64-linux-gnu qemu-user"
+  [packages]="debootstrap lintian man-db zsh"
+  [coverage]="gcovr"
 )
 
 # Installing these packages would start a server, so only the programs are unpacked, into /usr/local/bin.

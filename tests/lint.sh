@@ -24,7 +24,7 @@ for check in "$@"; do
   echo "lint: $check"
   case $check in
     format) git ls-files '*.cc' '*.h' | in_batches 40 clang-format-19 --dry-run -Werror ;;
-    shell) git ls-files '*.sh' .ci/run | in_batches 40 shellcheck ;;
+    shell) git ls-files '*.sh' .ci 'deploy/release/deb/p*' | in_batches 40 shellcheck ;;
     python) git ls-files '*.py' | in_batches 40 pyflakes3 ;;
     coroutines) git grep -lwE 'co_(await|return)' 'lib/*.cc' 'daemon/*.cc' | clang_tidy --checks='-*,*coroutine*' ;;
     tidy) git ls-files 'lib/*.cc' 'daemon/*.cc' | clang_tidy ;;

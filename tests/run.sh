@@ -36,6 +36,8 @@ Added by --all:
   kubernetes   the Helm chart on a real kube-apiserver (needs micromamba, or the tools on PATH)
   scan_bench   scan compared with a curl and jq loop on a real broker
   image        the container image (needs root)
+  release      deploy/release.sh, its programs in empty roots and under QEMU, its packages, and the workflows (needs root)
+  coverage     line coverage of the unit, case and daemon tests, by module
   asan_slow    the slow tests that the asan stage leaves out
   tsan         unit, case and daemon tests under ThreadSanitizer
   tidy         all clang-tidy checks on every source file
@@ -104,9 +106,20 @@ stage_prometheus() { run_e2e prometheus; }
 stage_kubernetes() {
   local tool
   for tool in helm kubectl etcd kube-apiserver kube-controller-manager; do deploy/helm/tools.sh "$tool" || return; done
-  build default tidemark && run_pytest tests/integration/deploy/kubernetes
+  deploy/install.sh busybox && build default tidemark && run_pytest tests/integration/deploy/kubernetes
 }
 stage_image() { deploy/install.sh test image && tests/integration/deploy/image_test.sh; }
+stage_release() {
+  ((EUID == 0)) || { echo "the tests of the release need root" && return "$skip_status"; }
+  deploy/release.sh && deploy/install.sh test pulsar packages && run_pytest tests/release && tests/e2e/run.sh release
+}
+stage_coverage() {
+  local status=0
+  deploy/install.sh coverage && mkdir -p build/coverage && find build/coverage -name '*.gcda' -delete || return
+  # Like a sanitized build, this one is too slow and too large for the tests' limits on time and memory.
+  run_sanitized coverage gcov || status=1
+  tests/coverage_report.py build/coverage && return "$status"
+}
 stage_scan_bench() { run_e2e bench; }
 stage_tsan() { run_sanitized tsan thread; }
 stage_tidy() { deploy/install.sh build lint && tests/lint.sh tidy; }

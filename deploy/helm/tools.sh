@@ -1,11 +1,15 @@
 #!/usr/bin/env bash
-# Usage: tools.sh TOOL. Prints the path of helm, kubectl, etcd, kube-apiserver or kube-controller-manager.
+# Usage: tools.sh TOOL. Prints the path of helm, kubectl, etcd, kube-apiserver, kube-controller-manager or actionlint.
 # A tool that is not on PATH is installed from conda-forge into TIDEMARK_CACHE (default: ~/.cache/tidemark).
 # Exits with 77, after printing the reason, if that is needed and micromamba is not installed.
 set -euo pipefail
 
 tool=${1:?Usage: tools.sh TOOL}
-prefix=${TIDEMARK_CACHE:-$HOME/.cache/tidemark}/kubernetes-1.34
+case $tool in
+  actionlint) environment=actionlint packages=(actionlint) ;;
+  *) environment=kubernetes-1.34 packages=(kubernetes-server=1.34 kubernetes-client=1.34 kubernetes-helm=4 etcd) ;;
+esac
+prefix=${TIDEMARK_CACHE:-$HOME/.cache/tidemark}/$environment
 
 command -v "$tool" && exit
 if [[ ! -f $prefix/.complete ]]; then
@@ -15,8 +19,7 @@ if [[ ! -f $prefix/.complete ]]; then
   flock 9
   if [[ ! -f $prefix/.complete ]]; then
     rm -rf "$prefix"
-    micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge \
-      kubernetes-server=1.34 kubernetes-client=1.34 kubernetes-helm=4 etcd >&2
+    micromamba create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge "${packages[@]}" >&2
     touch "$prefix/.complete"
   fi
 fi

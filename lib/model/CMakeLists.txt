@@ -1,1 +1,1 @@
-tidemark_library(model DEPS base LIBS zstd::libzstd_shared)
+tidemark_library(model DEPS base LIBS zstd::zstd)

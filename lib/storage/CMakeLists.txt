@@ -1,1 +1,1 @@
-tidemark_library(storage DEPS base history LIBS zstd::libzstd_shared)
+tidemark_library(storage DEPS base history LIBS zstd::zstd)

@@ -16,6 +16,7 @@ Usage: tests/e2e/run.sh COMMAND [VERSION...] [PYTEST_OPTION...]
   oauth2    an OpenID Connect server, and the fixes that authentication errors suggest
   prometheus  history from a Prometheus that scrapes a restarting broker
   tutorial  deploy/demo.sh --pulsar and the commands of docs/tutorial.md
+  release   the tarball in dist/, in an otherwise empty root, against a broker with TLS
   fetch     download Pulsar, its client library and, if needed, a newer Java without running tests
   record    regenerate the recordings in tests/data/pulsar-VERSION
 
@@ -30,10 +31,10 @@ command=$1 requested=() versions=(4.0.7)
 shift
 while [[ ${1:-} == [0-9]* ]]; do requested+=("$1") && shift; done
 case $command in
-  smoke | faults | oauth2 | prometheus | tutorial) marker=$command ;;
+  smoke | faults | oauth2 | prometheus | release | tutorial) marker=$command ;;
   cluster | tls) marker=$command versions=(4.0.7 5.0.1) ;;
   versions)
-    marker="not cluster and not faults and not oauth2 and not prometheus and not tls and not tutorial"
+    marker="not cluster and not faults and not oauth2 and not prometheus and not release and not tls and not tutorial"
     versions=(4.0.7 2.8.2 2.10.5 3.0.7 4.2.4 5.0.1)
     ;;
   bench | fetch | record) ;;

@@ -17,7 +17,7 @@ TLS_EXAMPLE = ["--values", HELM_DIR / "examples/pulsar-tls-jwt.yaml"]
 
 @functools.cache
 def tool(name):
-    """Returns the path of a Kubernetes tool. Skips the test if neither the tool nor micromamba is installed."""
+    """Returns the path of a tool that tools.sh knows. Skips the test if neither the tool nor micromamba is installed."""
     result = subprocess.run([HELM_DIR / "tools.sh", name], capture_output=True, text=True)
     if result.returncode == 77:
         pytest.skip(result.stderr.strip())
