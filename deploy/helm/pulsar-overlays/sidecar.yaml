@@ -12,11 +12,11 @@ broker:
       # A sidecar that exits or fails a probe makes the broker pod unready. This container therefore has no probes,
       # and the script restarts Tidemark inside it after an exit or a configuration change.
       command:
-        - bash
+        - sh
         - -c
         - |
           config=/etc/tidemark/tidemark.yml
-          trap 'kill $(jobs -p) 2>/dev/null; wait; exit 0' TERM INT
+          trap 'kill $pid $! 2>/dev/null; wait; exit 0' TERM INT
           # Make allocations fail below the memory limit, at which the kernel would kill the whole container.
           ulimit -d $((MEMORY_LIMIT_KIB * 9 / 10))
           while true; do
@@ -24,7 +24,7 @@ broker:
             tidemark serve --config "$config" &
             pid=$!
             while sleep 5 & wait $!; kill -0 "$pid" 2>/dev/null; do
-              [[ $(cat "$config" 2>/dev/null) == "$loaded" ]] || kill "$pid"
+              [ "$(cat "$config" 2>/dev/null)" = "$loaded" ] || kill "$pid"
             done
             wait "$pid"
             echo "Restarting Tidemark. exit_code=$?" >&2

@@ -1,7 +1,12 @@
-"""Runs the sidecar container's command as a local process. It must never exit, because that makes the broker pod unready."""
+"""Runs the sidecar container's command as a local process, with the image's BusyBox commands.
+
+It must never exit, because that makes the broker pod unready.
+"""
 import contextlib
 import os
 import pathlib
+import re
+import shutil
 import signal
 import urllib.request
 
@@ -10,10 +15,11 @@ import pytest
 from support.fake_broker import ALL, Broker
 from support.helm import mount_volumes, render, sidecar_overlay
 from support.processes import free_ports, kill_group, start_process
-from support.program import BUILD_DIR, parse_metrics
+from support.program import BUILD_DIR, ROOT, parse_metrics
 from support.waiting import TIMEOUT, wait_until
 
 TOKEN = "correct-token"
+IMAGE_COMMANDS = re.search(r"for command in ([a-z ]+);", (ROOT / "deploy/release/image_root.sh").read_text())[1].split()
 
 pytestmark = pytest.mark.slow
 
@@ -36,7 +42,12 @@ class Sidecar:
         (self.files / "tidemark.yml").write_text(f"{self.config}\nlisten: {self.address}\n")
 
     def __enter__(self):
-        environment = [f"PATH={BUILD_DIR}/daemon:{os.environ['PATH']}", f"MEMORY_LIMIT_KIB={self.memory_kib}"]
+        commands = self.root / "bin"
+        commands.mkdir()
+        busybox = shutil.which("busybox") or pytest.skip("BusyBox is not installed; run deploy/install.sh busybox")
+        for name in IMAGE_COMMANDS:
+            (commands / name).symlink_to(busybox)
+        environment = [f"PATH={BUILD_DIR}/daemon:{commands}", f"MEMORY_LIMIT_KIB={self.memory_kib}"]
         self.process = start_process(["env", *environment, *self.command], self.root, self.log)
         return self
 
