@@ -19,8 +19,8 @@ class MemoryBudget {
   MemoryBudget(std::size_t process_bytes, std::size_t clusters)
       : bytes_((process_bytes - std::min(process_bytes, kBaseBytes)) / std::max<std::size_t>(1, clusters)) {}
 
-  // How many objects a topic or subscription counts as. Several copies of each name exist.
-  static std::size_t objects_of(const std::string& name) { return 1 + name.size() / 128; }
+  // How many objects a topic or subscription counts as. A long name uses about four times its length.
+  static std::size_t objects_of(const std::string& name) { return std::max<std::size_t>(1, name.size() / 64); }
 
   // Leaves at least a fifth of the memory for inspections and findings.
   std::size_t max_objects() const { return bytes_ == SIZE_MAX ? 5'000'000 : bytes_ / 5 * 4 / kBytesPerObject; }

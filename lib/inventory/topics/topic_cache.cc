@@ -43,12 +43,13 @@ TopicCacheEntry* TopicCache::admit(const std::string& topic, Source source) {
 }
 
 bool TopicCache::reserve_objects(TopicCacheEntry& entry, std::size_t needed) {
-  const auto total = tracked_objects_ - entry.tracked_objects + needed;
-  entry.oversized = needed > entry.tracked_objects && total > capacity();
-  if (entry.oversized) return false;
+  const auto others = tracked_objects_ - entry.tracked_objects;
+  entry.oversized = needed > entry.tracked_objects && others + needed > capacity();
+  // An oversized topic uses memory itself. Counting it limits how many such topics are admitted.
+  if (entry.oversized) needed = std::max<std::size_t>(entry.tracked_objects, MemoryBudget::objects_of(entry.name));
+  tracked_objects_ = others + needed;
   entry.tracked_objects = static_cast<std::uint32_t>(needed);
-  tracked_objects_ = total;
-  return true;
+  return !entry.oversized;
 }
 
 void TopicCache::restore(RestoredTopic topic) {

@@ -148,6 +148,21 @@ TEST_CASE("a topic keeps its previous state if its new subscriptions do not fit 
   CHECK(find(*later, kOrders)->cursors.size() == 3);
 }
 
+TEST_CASE("topics whose subscriptions do not fit share the cache capacity with the others") {
+  auto small = options();
+  small.memory = budget_for(10);
+  inventory::Inventory inventory(small);
+  // Each topic needs six objects, because its subscription has a long name.
+  std::vector<std::pair<std::string, std::vector<Sub>>> topics;
+  for (int i = 0; i < 20; ++i) topics.push_back({kOrders + std::to_string(i), {{std::string(5 * 64, 's'), 40, 0}}});
+  inventory.begin_poll(kStart);
+  feed_topology(inventory, kStart, "[]");
+  feed_broker_stats(inventory, kStart, broker_stats_of(topics));
+  const auto ns = testing::end_poll(inventory)->namespaces.at("acme/shop");
+  CHECK(ns.oversized_topics == 4);
+  CHECK(ns.untracked_topics == 15);
+}
+
 TEST_CASE("topics keep their state when a broker stats request fails") {
   inventory::Inventory inventory(options());
   inventory.begin_poll(kStart);
