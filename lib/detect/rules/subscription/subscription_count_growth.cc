@@ -87,13 +87,20 @@ std::vector<history::Point> downsample(std::span<const history::Point> points, s
   return half;
 }
 
-// Returns true if the lowest count rises from each quarter of the samples to the next, by at least half as much as
-// linear growth would. An established leak does so, although it adds little to what it has already left behind.
-bool is_steady(std::span<const history::Point> points, const Trend& trend) {
-  const auto lowest_in = [&](std::size_t quarter) {
-    return static_cast<double>(lowest(points.subspan(quarter * points.size() / 4, points.size() / 4)));
-  };
-  const auto rises = [&](std::size_t quarter) { return lowest_in(quarter) - lowest_in(quarter - 1) >= trend.rise / 8; };
+// The lowest count in each quarter of the samples.
+using Lows = std::array<double, 4>;
+
+Lows lows_of(std::span<const history::Point> points) {
+  Lows lows{};
+  for (std::size_t i = 0; i < lows.size(); ++i)
+    lows.at(i) = static_cast<double>(lowest(points.subspan(i * points.size() / 4, points.size() / 4)));
+  return lows;
+}
+
+// Returns true if the lowest count rises from each quarter to the next, by at least half as much as linear growth
+// would. An established leak does so, although it adds little to what it has already left behind.
+bool is_steady(const Lows& lows, const Trend& trend) {
+  const auto rises = [&](std::size_t quarter) { return lows.at(quarter) - lows.at(quarter - 1) >= trend.rise / 8; };
   return rises(1) && rises(2) && rises(3);
 }
 
@@ -117,7 +124,11 @@ std::optional<Trend> count_trend(const history::Series& series, TimeMs from_ms, 
   // Accept less steady growth than by default, because deployments add subscriptions in steps.
   criteria.min_trough_rise = 0.125;
   auto trend = trend_of(points, criteria);
-  if (trend && trend->grows) trend->grows = trend->rise >= kMinRelativeRise * trend->start || is_steady(points, *trend);
+  if (!trend || !trend->grows) return trend;
+  const auto lows = lows_of(points);
+  // The slope ignores a recent drop. A cleanup that this instance did not record as such must still end the growth.
+  const bool dropped = static_cast<double>(series.last_value()) < std::ranges::max(lows);
+  trend->grows = !dropped && (trend->rise >= kMinRelativeRise * trend->start || is_steady(lows, *trend));
   return trend;
 }
 
@@ -211,7 +222,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     finding.since_ms = growth.from_ms;
     finding.summary = fmt::format("Found {} without a consumer. ", counted(growth.count, "subscription"));
     finding.summary += growth.grows ? fmt::format("The count is increasing by about {:.1f} per day.", growth.per_day)
-                                    : fmt::format("The count was increasing until {} ago, and has not been cleaned up.",
+                                    : fmt::format("The count was increasing until {} ago.",
                                                   format_duration(Duration{c.snapshot.at_ms - held.detected.ms}));
     finding.evidence = {{"count", growth.count},
                         {"count_at_start", growth.start},

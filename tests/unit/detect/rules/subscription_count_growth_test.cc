@@ -117,6 +117,8 @@ TEST_CASE("subscription_count_growth distinguishes leaks from normal changes") {
          return Counts{day < 2 ? 1000.0 : day < 4 ? 1005.0 : 1010.0, 10};
        },
        false},
+      {"cleaned up before the first detection", 7,
+       [](double day) { return Counts{day < 6.5 ? 3 + 4.5 * day : 11, 10}; }, false},
       {"cleaned up", 7, [](double day) { return Counts{100 - 10 * day, 10}; }, false},
   };
   for (const auto& row : rows) {
