@@ -40,9 +40,8 @@ void check_cursor(const CursorContext& c, std::chrono::seconds ttl, RuleOutput& 
     finding.summary = counted(lost->messages, "delayed message") + " expired before delivery.";
   } else {
     finding.since_ms = c.now - waited.count();
-    finding.summary =
-        fmt::format("{} may expire before delivery. The oldest has waited at least {}, and the TTL is {}.",
-                    counted(delayed, "delayed message"), format_duration(waited), format_duration(ttl));
+    finding.summary = fmt::format("{} may expire before delivery. The backlog is at least {} old, and the TTL is {}.",
+                                  counted(delayed, "delayed message"), format_duration(waited), format_duration(ttl));
   }
   finding.evidence = {{"expired_undelivered", lost ? lost->messages : 0},
                       {"delayed", delayed},
