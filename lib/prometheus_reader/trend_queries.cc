@@ -204,8 +204,9 @@ void add_count_queries(const ClusterLabels& labels, const model::Snapshot& snaps
 std::set<std::string> counted_topics(const model::TopicViewList& topics) {
   std::multimap<std::int64_t, std::string, std::greater<>> by_count;
   for (const auto& topic : topics) {
-    const auto idle = std::ranges::count_if(topic->cursors, [](const auto& cursor) {
-      return cursor.kind == model::CursorKind::kSubscription && cursor.consumers == 0;
+    const auto idle = std::ranges::count_if(topic->cursors, [&](const auto& cursor) {
+      const bool idle_cursor = cursor.consumers == 0 || topic->loaded == model::Loaded::kNo;
+      return cursor.kind == model::CursorKind::kSubscription && idle_cursor;
     });
     if (idle >= detect::kMinIdlePerTopic) by_count.emplace(idle, topic->name);
     if (by_count.size() > detect::kMaxCountedTopics) by_count.erase(std::prev(by_count.end()));

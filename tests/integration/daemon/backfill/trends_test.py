@@ -127,6 +127,16 @@ def test_sidecar_continues_the_counts_of_a_topic_that_moves_to_it(prometheus, cl
     assert [(finding["topic"], finding["evidence"]["per_day"]) for finding in found] == [(topic_name(local), pytest.approx(2, rel=0.1)) for local in leaking]
 
 
+def test_companion_continues_the_counts_of_an_unloaded_topic(prometheus):
+    unloaded, other = leaked_topics()
+    unloaded.parked = True
+    with Broker([unloaded, other], cluster="moving") as broker:
+        broker.loaded = [other.local]
+        with Daemon(broker.url, url_settings="    mode: sidecar_companion\n    name: moving", restore__prometheus_url=prometheus, restore__interval="100ms", **SETTINGS) as daemon:
+            daemon.wait_ready()
+            wait_until(lambda: ("subscription_count_growth", "topic") in trends(daemon.findings()), "the companion reports the growth")
+
+
 @pytest.mark.parametrize("listed", [True, False])
 def test_scan_without_a_route_to_the_bookies(prometheus, listed):
     arguments = ["--set", f"clusters.0.bookies.urls.0={refusing_url().replace('127.0.0.1', 'localhost')}"] if listed else []
