@@ -124,11 +124,8 @@ std::optional<Trend> count_trend(const history::Series& series, TimeMs from_ms, 
   // Accept less steady growth than by default, because deployments add subscriptions in steps.
   criteria.min_trough_rise = 0.125;
   auto trend = trend_of(points, criteria);
-  if (!trend || !trend->grows) return trend;
-  const auto lows = lows_of(points);
-  // The slope ignores a recent drop. A cleanup that this instance did not record as such must still end the growth.
-  const bool dropped = static_cast<double>(series.last_value()) < std::ranges::max(lows);
-  trend->grows = !dropped && (trend->rise >= kMinRelativeRise * trend->start || is_steady(lows, *trend));
+  if (trend && trend->grows)
+    trend->grows = trend->rise >= kMinRelativeRise * trend->start || is_steady(lows_of(points), *trend);
   return trend;
 }
 
@@ -136,6 +133,13 @@ std::optional<Trend> count_trend(const history::Series& series, TimeMs from_ms, 
 bool explains(const Trend& connected, const Trend& idle) {
   const auto share = [](const Trend& trend) { return trend.rise / std::max(trend.start, 1.0); };
   return connected.grows && share(connected) >= share(idle);
+}
+
+// Returns true if the count has fallen below an earlier quarter's lowest count, as after a cleanup that this instance
+// did not record. The slope ignores a recent drop.
+bool has_dropped(const history::Series& series, TimeMs from_ms) {
+  const auto points = series.points();
+  return static_cast<double>(series.last_value()) < std::ranges::max(lows_of(from(points, from_ms)));
 }
 
 std::optional<model::CountGrowth> growth_of(model::Level level, std::string_view name, const history::Series& series,
@@ -153,8 +157,8 @@ std::optional<model::CountGrowth> growth_of(model::Level level, std::string_view
   growth.per_day_low = trend->per_day.low;
   growth.per_day = trend->per_day.middle;
   growth.per_day_high = trend->per_day.high;
-  growth.grows = trend->grows;
-  const auto* connected = trend->grows ? store.find(count_series(kConnectedCount, level, name)) : nullptr;
+  growth.grows = trend->grows && !has_dropped(series, from_ms);
+  const auto* connected = growth.grows ? store.find(count_series(kConnectedCount, level, name)) : nullptr;
   const auto connected_trend = connected != nullptr ? count_trend(*connected, from_ms, thresholds) : std::nullopt;
   if (!connected_trend) return growth;
   growth.connected_rise = connected_trend->rise;
