@@ -58,13 +58,15 @@ def test_unset_policy_is_inherited_and_unreadable_policy_is_unknown(status, body
         assert reclaimable(scan(broker.url).json()) == [expected]
 
 
-@pytest.mark.parametrize("loaded", [["__change_events"], []])
+@pytest.mark.parametrize("loaded", [["__change_events", "Orders"], []])
 @pytest.mark.parametrize("entries, compacted_ledger, requests", [(0, -1, 0), (1, -1, 1), (0, 7, 1)])
 def test_no_requests_if_the_namespace_has_no_policy_events(entries, compacted_ledger, requests, loaded):
     """For an unloaded topic, the request would also assign its bundle to a broker, which then keeps a reader on __change_events."""
     events = Topic("__change_events", Subscription("__compaction"))
     internal = dict(events.internal_stats(), numberOfEntries=entries, entriesAddedCounter=0, compactedLedger={"ledgerId": compacted_ledger})
-    with Broker([leaking("Orders"), events, Topic("busy", ns="acme/other")]) as broker:
+    orders = leaking("Orders")
+    orders.parked = not loaded
+    with Broker([orders, events, Topic("busy", ns="acme/other")]) as broker:
         broker.loaded = ["busy", *loaded]
         broker.override(topic_path(events.local, "internalStats"), body=json.dumps(internal))
         assert reclaimable(scan(broker.url, poll__requests_in_flight=1).json()) == [40000]
