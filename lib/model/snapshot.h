@@ -155,7 +155,6 @@ enum class Loaded { kUnknown, kYes, kNo };
 struct TopicView {
   std::string name;
   std::string ns;
-  std::string tenant;
   std::string owner;  // the broker that last reported the topic
   Loaded loaded = Loaded::kUnknown;
   bool listed = false;  // the topic appears in its namespace's topic list

@@ -116,7 +116,6 @@ TopicView merge_segments(const std::string& name, std::span<const SegmentView> s
   TopicView topic;
   topic.name = name;
   topic.ns = model::namespace_of(name);
-  topic.tenant = topic.ns.substr(0, topic.ns.find('/'));
   topic.scalable = true;
   std::map<std::string_view, CursorView> cursors;
   auto at_ms = segments.empty() ? 0 : std::numeric_limits<TimeMs>::max();

@@ -148,7 +148,6 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
   reset(view);
   view.name = entry.name;
   view.ns = entry.ns.get();
-  view.tenant = std::string_view(view.ns).substr(0, view.ns.find('/'));
   view.owner = entry.owner.get();
   view.system = entry.system;
   view.listed = entry.listed_ms != 0;

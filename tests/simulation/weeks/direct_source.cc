@@ -89,7 +89,6 @@ DirectSource::DirectSource(sim::World& world, Duration interval)
     const auto name = model::parse_topic(topic->name());
     view.name = topic->name();
     view.ns = name->ns;
-    view.tenant = name->tenant;
     view.system = model::is_system_topic(*name);
     view.listed = true;
     topics_.push_back(std::move(tracked));

@@ -117,11 +117,10 @@ void add_findings(const std::vector<CursorVerdict>& verdicts, results::Evaluatio
   out.findings.push_back(std::move(held));
 }
 
-std::shared_ptr<const model::TopicView> topic(const std::string& name, const std::string& tenant, const std::string& ns,
-                                              model::Loaded loaded, std::optional<std::int64_t> bytes) {
+std::shared_ptr<const model::TopicView> topic(const std::string& name, const std::string& ns, model::Loaded loaded,
+                                              std::optional<std::int64_t> bytes) {
   auto view = std::make_shared<model::TopicView>();
   view->name = name;
-  view->tenant = tenant;
   view->ns = ns;
   view->listed = true;
   view->loaded = loaded;
@@ -227,10 +226,10 @@ testing::Poll snapshot() {
   out.at_ms = out.reached_ms = kNow;
   out.cluster = "prod \"eu\"";
   out.version = "4.0.7";
-  out.topics = {topic(kAudit, "acme", "acme/orders", model::Loaded::kYes, 5000),
-                topic(kEvents + "0", "acme", "acme/orders", model::Loaded::kYes, 0),
-                topic(kOther, "acme", "acme/orders", model::Loaded::kNo, std::nullopt),
-                topic("persistent://gamma/quiet/t", "gamma", "gamma/quiet", model::Loaded::kNo, std::nullopt)};
+  out.topics = {topic(kAudit, "acme/orders", model::Loaded::kYes, 5000),
+                topic(kEvents + "0", "acme/orders", model::Loaded::kYes, 0),
+                topic(kOther, "acme/orders", model::Loaded::kNo, std::nullopt),
+                topic("persistent://gamma/quiet/t", "gamma/quiet", model::Loaded::kNo, std::nullopt)};
   model::BrokerView healthy;
   healthy.name = "broker-0:8080";
   healthy.reachable = true;

@@ -72,7 +72,6 @@ struct GrowthBench {
     auto view = std::make_shared<model::TopicView>();
     view->ns = ns;
     view->name = "persistent://" + ns + "/orders";
-    view->tenant = "acme";
     view->loaded = model::Loaded::kYes;
     view->total_bytes = std::llround(gib * kGiB);
     view->backlog_bytes = std::llround(behind * kGiB);

@@ -69,7 +69,6 @@ struct CountBench {
     auto view = std::make_shared<model::TopicView>();
     view->name = name;
     view->ns = "acme/shop";
-    view->tenant = "acme";
     view->loaded = model::Loaded::kYes;
     for (int i = 0; i < std::lround(counts.idle); ++i) {
       view->cursors.push_back(cursor("left-" + std::to_string(i), 0, snapshot.at_ms));
