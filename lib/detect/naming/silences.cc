@@ -32,10 +32,6 @@ std::string Silences::keep_reason(const Properties& subscription) {
 
 std::optional<model::Silence> Silences::find(std::string keep_reason, const Subject& subject, TimeMs now) const {
   if (!keep_reason.empty()) return model::Silence{std::move(keep_reason), std::nullopt};
-  return find(subject, now);
-}
-
-std::optional<model::Silence> Silences::find(const Subject& subject, TimeMs now) const {
   for (const auto& [pattern, silence] : patterns_) {
     const bool ended = silence.until_ms && *silence.until_ms <= now;
     if (!ended && pattern.matches(subject)) return silence;

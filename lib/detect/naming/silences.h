@@ -26,7 +26,6 @@ class Silences {
   // Returns the silence that applies to a cursor, if any. A non-empty `keep_reason` (from the `tidemark.keep` property)
   // takes precedence over the first unexpired configured silence that matches `subject`.
   std::optional<model::Silence> find(std::string keep_reason, const Subject& subject, TimeMs now) const;
-  std::optional<model::Silence> find(const Subject& subject, TimeMs now) const;
 
   // Returns one log message for each silence that has expired by `now`.
   std::vector<std::string> ended(TimeMs now) const;

@@ -194,7 +194,7 @@ TEST_CASE("the next matching silence applies when one expires") {
   thresholds.silences.pop_back();
   const auto silences = detect::Silences::compile(thresholds.silences).value();
   const auto reason = [&](TimeMs now) {
-    const auto found = silences.find(detect::Subject("persistent://acme/shop/orders", "slow"), now);
+    const auto found = silences.find("", detect::Subject("persistent://acme/shop/orders", "slow"), now);
     return found ? found->reason : "none";
   };
   CHECK(reason(kNow - 1) == "first");
