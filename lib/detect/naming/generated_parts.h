@@ -42,7 +42,4 @@ Part any_number_at(const NameScanner& scanner);
 Part hash_at(const NameScanner& scanner);
 Part anonymous_at(const NameScanner& scanner);
 
-// True if `token` looks like the random five-character suffix of a Kubernetes pod name.
-bool is_pod_suffix(std::string_view token);
-
 }  // namespace tidemark::detect

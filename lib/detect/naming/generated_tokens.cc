@@ -75,8 +75,7 @@ Part counted_token(std::string_view token) {
   return {token.size(), digits.size() >= 5 && !padded ? PartKind::kRunId : PartKind::kInstance, letters};
 }
 
-}  // namespace
-
+// True if `token` looks like the random five-character suffix of a Kubernetes pod name.
 // About 22% of pod suffixes have no digit. To distinguish those from abbreviations, a rare letter is required.
 bool is_pod_suffix(std::string_view token) {
   if (token.size() != 5 || !all<is_pod_char>(token)) return false;
@@ -87,6 +86,8 @@ bool is_pod_suffix(std::string_view token) {
   if (letters == 5) return token.find_first_of("jqxzvw") != std::string_view::npos;
   return letters != 1 || !all<is_digit>(token.substr(1));  // v2459 or t4545 is more likely a version or model number
 }
+
+}  // namespace
 
 Part pod_at(const NameScanner& scanner, bool after_part) {
   const auto token = scanner.token();

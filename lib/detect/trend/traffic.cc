@@ -29,15 +29,8 @@ std::optional<double> observe_writes(const model::Snapshot& snapshot, history::T
   return known ? std::optional(sum) : std::nullopt;
 }
 
-}  // namespace
-
-bool is_broker_unavailable(const model::Snapshot& snapshot) {
-  constexpr Duration kDay{86400000};
-  return std::any_of(snapshot.brokers.begin(), snapshot.brokers.end(), [&](const model::BrokerView& broker) {
-    return broker.degraded_since_ms != 0 && snapshot.at_ms - broker.degraded_since_ms < kDay.count();
-  });
-}
-
+// Returns true if a broker is unavailable or too few bookies are writable. Consumers then disconnect and producers
+// retry, so the reported rates are misleading.
 bool is_outage(const model::Snapshot& snapshot) {
   if (is_broker_unavailable(snapshot)) return true;
   const auto needed = snapshot.defaults.ensemble.value_or(1);
@@ -45,6 +38,15 @@ bool is_outage(const model::Snapshot& snapshot) {
   if (static_cast<std::int64_t>(snapshot.bookies.size()) < needed) return false;
   return !snapshot.bookies.empty() &&
          std::count_if(snapshot.bookies.begin(), snapshot.bookies.end(), is_writable) < needed;
+}
+
+}  // namespace
+
+bool is_broker_unavailable(const model::Snapshot& snapshot) {
+  constexpr Duration kDay{86400000};
+  return std::any_of(snapshot.brokers.begin(), snapshot.brokers.end(), [&](const model::BrokerView& broker) {
+    return broker.degraded_since_ms != 0 && snapshot.at_ms - broker.degraded_since_ms < kDay.count();
+  });
 }
 
 void observe_traffic(const model::Snapshot& snapshot, const results::Evaluation& evaluation,

@@ -11,10 +11,6 @@ namespace tidemark::detect {
 // Returns true if a broker became unavailable within the last day. After a day it is considered decommissioned.
 bool is_broker_unavailable(const model::Snapshot& snapshot);
 
-// Returns true if a broker is unavailable or too few bookies are writable. Consumers then disconnect and producers
-// retry, so the reported rates are misleading.
-bool is_outage(const model::Snapshot& snapshot);
-
 // Names of the throughput time series, in bytes per second.
 inline constexpr const char* kPublished = "published";
 inline constexpr const char* kDispatched = "dispatched";
