@@ -88,8 +88,7 @@ bool has_available_permits(const model::CursorView& cursor) {
   const auto& list = cursor.consumer_list;
   if (list.empty()) return false;
   if (cursor.type == "Shared" || cursor.type == "Key_Shared") return std::any_of(list.begin(), list.end(), has_permits);
-  const auto active = std::find_if(list.begin(), list.end(),
-                                   [&](const auto& consumer) { return consumer.name == cursor.active_consumer; });
+  const auto active = std::ranges::find(list, cursor.active_consumer, &model::Consumer::name);
   if (active != list.end()) return has_permits(*active);
   return std::all_of(list.begin(), list.end(), has_permits);
 }

@@ -13,7 +13,6 @@ bool holds_unacked(const model::Consumer& consumer) {
 // In a Key_Shared subscription one blocked consumer is enough, because no other consumer receives its keys.
 bool consumers_are_blocked(const model::CursorView& cursor) {
   const auto& list = cursor.consumer_list;
-  if (list.empty()) return false;
   if (cursor.type == "Key_Shared") return std::any_of(list.begin(), list.end(), holds_unacked);
   const auto stopped = [](const auto& consumer) { return consumer.blocked || consumer.available_permits <= 0; };
   return std::all_of(list.begin(), list.end(), stopped) && std::any_of(list.begin(), list.end(), holds_unacked);

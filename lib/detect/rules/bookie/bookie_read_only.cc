@@ -43,11 +43,9 @@ void check(const ClusterContext& c, RuleOutput& out) {
     finding.summary = summary_of(bookie) + compaction_hint(bookie, c);
     auto percent = usage_of(bookie);
     if (percent) *percent *= kPercent;
-    std::optional<std::int64_t> writable;
-    if (bookie.writable_dirs) writable = *bookie.writable_dirs;
     finding.evidence = {{"stuck", is_stuck(bookie)},
                         {"usage_percent", fact_of(percent)},
-                        {"writable_dirs", fact_of(writable)},
+                        {"writable_dirs", fact_of<std::int64_t>(bookie.writable_dirs)},
                         {"threshold_percent", usage_limit_of(bookie) * kPercent},
                         {"reachable", bookie.reachable}};
     if (const auto index = index_usage_of(bookie))

@@ -14,7 +14,6 @@
 
 #include "base/rounded.h"
 #include "base/units.h"
-#include "detect/cursor/cursor_context.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/held_trend.h"
 #include "detect/rules/rule.h"
@@ -22,7 +21,6 @@
 #include "detect/trend/slopes.h"
 #include "detect/trend/traffic.h"
 #include "detect/trend/trend.h"
-#include "model/names.h"
 
 namespace tidemark::detect::rules::subscription_count_growth {
 namespace {

@@ -66,8 +66,7 @@ void check(const TopicContext& c, RuleOutput& out) {
   if (c.topic.system || !has_no_producer(c) || !has_only_leftovers(c)) return;
   const auto since = inactive_since(c);
   if (!since || c.snapshot.at_ms - since->at < c.thresholds.abandoned_after.count()) return;
-  std::int64_t cursors = 0;
-  for (const auto& context : c.cursors) cursors += context.cursor.kind == CursorKind::kSubscription ? 1 : 0;
+  const std::int64_t cursors = std::ranges::count(c.topic.cursors, CursorKind::kSubscription, &model::CursorView::kind);
   auto& finding = out.add_topic(c.topic);
   finding.since_ms = since->at;
   finding.summary = fmt::format(
