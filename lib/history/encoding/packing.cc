@@ -11,18 +11,11 @@ constexpr std::size_t kMaxMaskBytes = 19;
 // Bytes to reserve so that all fields of an object, plus one list item, can be encoded without bounds checks.
 constexpr std::size_t kRecordReserve = (kMaskBits + 3 * 8) * kMaxVarintBytes;
 
-template <class Number>
-char* put(char* at, Number value) {
-  for (; value >= 0x80; value >>= 7U) *at++ = static_cast<char>(value | 0x80U);
-  *at++ = static_cast<char>(value);
-  return at;
-}
-
 }  // namespace
 
 void put_text(std::string_view text, std::string& out) {
   char length[kMaxVarintBytes];
-  const auto* end = put(length, std::uint64_t{text.size()});
+  const auto* end = put_varint(length, std::uint64_t{text.size()});
   out.append(length, static_cast<std::size_t>(end - length));
   out.append(text);
 }
@@ -44,7 +37,7 @@ void Packer::begin() {
 void Packer::end(std::string& out) const {
   if (bit_ > kMaskBits) throw std::logic_error("a packed record cannot have more than 128 fields");
   char mask[kMaxMaskBytes];
-  const auto* mask_end = put(mask, mask_);
+  const auto* mask_end = put_varint(mask, mask_);
   out.append(mask, static_cast<std::size_t>(mask_end - mask));
   out.append(body_.data(), static_cast<std::size_t>(at_ - body_.data()));
 }

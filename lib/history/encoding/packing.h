@@ -50,6 +50,14 @@ constexpr unsigned kMaskBits = 128;
 // Each timestamp is encoded as its difference from the previous one. The first is relative to this date.
 constexpr TimeMs kTimeBase = 1767225600000;  // 2026-01-01
 
+// Writes `value` at `at` and returns the end of the written bytes.
+template <class Number>
+char* put_varint(char* at, Number value) {
+  for (; value >= 0x80; value >>= 7U) *at++ = static_cast<char>(value | 0x80U);
+  *at++ = static_cast<char>(value);
+  return at;
+}
+
 // Appends a length-prefixed string, which Unpacker::text() can read.
 void put_text(std::string_view text, std::string& out);
 
@@ -154,10 +162,7 @@ class Packer {
 
  private:
   // Writes a varint without a bounds check, because begin() and list() reserve enough buffer space.
-  void varint(std::uint64_t value) {
-    for (; value >= 0x80; value >>= 7U) *at_++ = static_cast<char>(value | 0x80U);
-    *at_++ = static_cast<char>(value);
-  }
+  void varint(std::uint64_t value) { at_ = put_varint(at_, value); }
   void reserve(std::size_t more = 0);
   void signed_number(std::int64_t value) { varint(zigzag_encode(value)); }
   void next_position(const model::Position& value);
