@@ -7,8 +7,7 @@
 namespace tidemark::history {
 
 const CursorHistory* Topic::find(std::string_view cursor) const {
-  const auto at = std::lower_bound(cursors.begin(), cursors.end(), cursor,
-                                   [](const auto& known, std::string_view name) { return known.first < name; });
+  const auto at = std::ranges::lower_bound(cursors, cursor, {}, &std::pair<std::string, CursorHistory>::first);
   return at != cursors.end() && at->first == cursor ? &at->second : nullptr;
 }
 

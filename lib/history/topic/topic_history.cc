@@ -96,8 +96,7 @@ std::optional<TopicHistory::Unneeded> TopicHistory::first_unneeded() const {
 }
 
 std::optional<TimeMs> TopicHistory::closed_ms(std::int64_t ledger) const {
-  const auto at = std::lower_bound(closings_.begin(), closings_.end(), ledger,
-                                   [](const auto& closing, std::int64_t id) { return closing.first < id; });
+  const auto at = std::ranges::lower_bound(closings_, ledger, {}, &std::pair<std::int64_t, TimeMs>::first);
   return at != closings_.end() && at->first == ledger ? std::optional(at->second) : std::nullopt;
 }
 
