@@ -44,19 +44,16 @@ void write_last_consumer(auto& json, const std::shared_ptr<const ConsumerIdentit
   const auto text = [&](std::string_view key, const std::string& value) {
     value.empty() ? json.member(key, nullptr) : json.member(key, value);
   };
-  json.key("last_consumer");
-  if (!consumer) return json.null();
-  json.begin_object();
-  text("name", consumer->name);
-  text("address", consumer->address);
-  text("client_version", consumer->client_version);
-  text("role", consumer->role);
-  json.key("metadata");
-  json.begin_object();
-  for (const auto& [key, value] : consumer->metadata) json.member(key, value);
-  json.end_object();
-  json.member("seen_ms", consumer->seen_ms);
-  json.end_object();
+  json.object_or_null("last_consumer", consumer, [&] {
+    text("name", consumer->name);
+    text("address", consumer->address);
+    text("client_version", consumer->client_version);
+    text("role", consumer->role);
+    json.object("metadata", [&] {
+      for (const auto& [key, value] : consumer->metadata) json.member(key, value);
+    });
+    json.member("seen_ms", consumer->seen_ms);
+  });
 }
 
 }  // namespace tidemark::model

@@ -42,7 +42,6 @@ class Evidence {
   }
   bool contains(std::string_view name) const { return std::ranges::count(*this, name, &value_type::first) > 0; }
 
-  void push_back(value_type fact) { mutable_facts().push_back(std::move(fact)); }
   void emplace_back(std::string_view name, Fact fact) { mutable_facts().emplace_back(name, std::move(fact)); }
   void reserve(std::size_t count) { mutable_facts().reserve(count); }
 

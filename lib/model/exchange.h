@@ -1,7 +1,6 @@
 #pragma once
 // One HTTP request and its response. Live polling, recordings and the simulator all deliver their data in this form.
 
-#include <cstdint>
 #include <optional>
 #include <string>
 

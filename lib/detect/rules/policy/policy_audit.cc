@@ -1,8 +1,6 @@
 // Audits namespace policies and reports each kind of problem separately. Namespaces without topics are skipped.
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <iterator>
 #include <set>
 #include <string>
 #include <string_view>
@@ -29,7 +27,7 @@ void report(const Audit& audit, std::string_view cause, std::string summary, con
   auto& finding = audit.out.add_namespace(audit.name);
   finding.summary = std::move(summary);
   finding.evidence = {{"cause", std::string(cause)}};
-  std::copy(facts.begin(), facts.end(), std::back_inserter(finding.evidence));
+  for (const auto& [name, value] : facts) finding.evidence.emplace_back(name, value);
 }
 
 void audit_retention(const Audit& audit) {
