@@ -37,7 +37,8 @@ void print_findings(const PrintablePoll& printable, const OutputArguments& outpu
     report::write_csv_rows(std::cout, printable.evaluation);
   } else if (output.format == "prometheus") {
     report::CardinalityLimiter limiter;
-    std::cout << report::render_cluster_metrics(printable.snapshot, printable.evaluation, printable.limits, limiter);
+    std::cout << report::render_cluster_metrics({{&printable.snapshot, &printable.evaluation, &limiter}},
+                                                printable.limits);
   } else {
     auto options = terminal_options();
     options.all = output.all;

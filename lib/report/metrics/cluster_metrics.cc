@@ -131,9 +131,4 @@ std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, Metric
   return out;
 }
 
-std::string render_cluster_metrics(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
-                                   MetricLimits limits, CardinalityLimiter& limiter) {
-  return render_cluster_metrics({{&snapshot, &evaluation, &limiter}}, limits);
-}
-
 }  // namespace tidemark::report

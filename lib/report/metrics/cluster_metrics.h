@@ -35,8 +35,4 @@ struct ClusterPart {
 std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits,
                                    std::size_t expected_bytes = 0);
 
-// Renders the metrics of a single cluster.
-std::string render_cluster_metrics(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
-                                   MetricLimits limits, CardinalityLimiter& limiter);
-
 }  // namespace tidemark::report

@@ -228,7 +228,7 @@ class ExpectedMetrics final : public prometheus::Collectable {
 
 std::string rendered(const model::Snapshot& snapshot, const results::Evaluation& evaluation, std::size_t max = 5000) {
   CardinalityLimiter limiter;
-  return render_cluster_metrics(snapshot, evaluation, {max}, limiter);
+  return render_cluster_metrics({{&snapshot, &evaluation, &limiter}}, {max});
 }
 
 results::Evaluation sample_evaluation(const std::vector<model::CursorVerdict>& cursors = report_samples::cursors()) {

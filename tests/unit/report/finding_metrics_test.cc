@@ -22,7 +22,8 @@ report_samples::MetricsText render(std::vector<model::Finding> findings, report:
   results::Evaluation evaluation;
   evaluation.findings = std::move(findings);
   report::CardinalityLimiter limiter;
-  return report_samples::MetricsText(report::render_cluster_metrics({}, evaluation, limits, limiter));
+  const model::Snapshot snapshot{};
+  return report_samples::MetricsText(report::render_cluster_metrics({{&snapshot, &evaluation, &limiter}}, limits));
 }
 
 TEST_CASE("tidemark_finding has the labels of the affected object") {

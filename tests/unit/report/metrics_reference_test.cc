@@ -79,7 +79,8 @@ TEST_CASE("docs/reference/metrics.md is current") {
     finding.evidence = {{"cause", std::string("pinned")}};
   }
   report::CardinalityLimiter limiter;
-  const MetricsText cluster(report::render_cluster_metrics(report_samples::snapshot(), evaluation, {}, limiter));
+  const auto snapshot = report_samples::snapshot();
+  const MetricsText cluster(report::render_cluster_metrics({{&snapshot, &evaluation, &limiter}}, {}));
   std::string page = kIntroduction;
   for (const auto& [title, families] : {std::pair{"Findings", report::finding_families()},
                                         {"Namespaces", report::namespace_families()},

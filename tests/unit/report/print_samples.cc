@@ -32,7 +32,7 @@ std::string render(const std::string& format) {
   if (format == "csv") return csv(evaluation);
   if (format == "empty") return findings_json({});
   if (format == "metrics")
-    return report::render_cluster_metrics(snapshot, evaluation, {}, limiter) + report_samples::self_metrics();
+    return report::render_cluster_metrics({{&snapshot, &evaluation, &limiter}}, {}) + report_samples::self_metrics();
   return {};
 }
 
