@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <span>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -43,8 +44,7 @@ std::string counts_text(const results::StateCounts& counts) {
 template <class Name>
 std::string names_text(const std::vector<Name>& names, std::size_t count) {
   const auto shown = std::min(names.size(), kNamesShown);
-  std::string text;
-  for (std::size_t i = 0; i < shown; ++i) text += fmt::format("{}{}", i == 0 ? "" : ", ", names[i]);
+  auto text = fmt::to_string(fmt::join(std::span(names).first(shown), ", "));
   if (count > shown) text += fmt::format(" and {} more", count - shown);
   return text;
 }

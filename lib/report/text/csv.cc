@@ -33,7 +33,6 @@ class Row {
     return *this;
   }
   Row& text(std::string_view value) { return raw(csv_text(value)); }
-  Row& maybe_text(const std::optional<std::string>& value) { return text(value ? std::string_view{*value} : ""); }
   template <class Number>
   Row& number(const std::optional<Number>& value) {
     return raw(value ? fmt::format("{}", *value) : "");
@@ -60,7 +59,7 @@ void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor) 
   row.number(cursor.state_since_ms.get()).raw(model::name_of(cursor.severity)).raw(model::name_of(cursor.drain));
   row.raw(model::name_of(cursor.origin))
       .text(cursor.group.empty() ? cursor.cursor : cursor.group)
-      .maybe_text(cursor.owner.get());
+      .text(cursor.owner.value_or(""));
   row.number(cursor.since_ms.get())
       .number(cursor.created_ms.get())
       .seconds(cursor.age_low_ms)
@@ -72,7 +71,7 @@ void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor) 
       .number(cursor.topic_reclaimable_bytes.get());
   row.number(std::optional(cursor.tie ? cursor.tie->count - 1 : 0));
   row.position(hole ? std::optional(hole->first) : std::nullopt);
-  row.number(hole ? std::optional(hole->entries) : std::nullopt).maybe_text(hole ? hole->holder : std::nullopt);
+  row.number(hole ? std::optional(hole->entries) : std::nullopt).text(hole ? hole->holder.value_or("") : "");
   row.raw(cursor.stale ? "true" : "false")
       .text(is_finding(counted_state(cursor)) ? detect::finding_of(cursor).summary : "");
   row.text(cursor.silence ? cursor.silence->reason : std::string_view{});
