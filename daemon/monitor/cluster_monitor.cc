@@ -138,8 +138,8 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
       restore_interval_(settings.restore.interval),
       fetcher_(*client_, connection.credentials, connection.seed, connection.bookies, settings.poll),
       inventory_(with_overrides(inventory_options_of(settings, cluster, connection), options)),
-      observer_(metrics, options.observer),
-      poller_(io, fetcher_, inventory_, observer_,
+      observer_(metrics),
+      poller_(io, fetcher_, inventory_, options.observer != nullptr ? *options.observer : observer_,
               {.time_budget = settings.poll.interval * 9 / 10,
                .time_scale = options.time_scale,
                .worker = options.serving ? pool.get_executor() : asio::any_io_executor{}}) {

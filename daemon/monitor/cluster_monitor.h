@@ -52,7 +52,7 @@ struct MonitorOptions {
   // The results are served over HTTP, so memory.max_bytes applies and no step of a poll may block the I/O thread.
   bool serving = false;
   inventory::Filter filter;
-  collect::Observer* observer = nullptr;
+  collect::Observer* observer = nullptr;  // If set, it receives the request events instead of the request metrics.
   // If true, ClusterMonitor::create() fails when the token file is unreadable. If false, each poll tries to read it.
   bool need_credentials = true;
   // Simulated seconds per real second. Values above 1 also disable request rate limits.
