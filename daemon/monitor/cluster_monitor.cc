@@ -107,7 +107,7 @@ Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(const asio::any_i
   auto connection = connection_of(settings, cluster);
   if (!connection) return connection.error();
   connection->bookies.insert(options.bookies.begin(), options.bookies.end());
-  if (options.need_credentials) {
+  if (!options.serving) {  // The daemon instead tries to read the token file in each poll.
     if (auto readable = connection->credentials.check(); !readable) return readable.error();
   }
   auto client = http::Client::create(io, connection->tls);

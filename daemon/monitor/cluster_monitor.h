@@ -53,8 +53,6 @@ struct MonitorOptions {
   bool serving = false;
   inventory::Filter filter;
   collect::Observer* observer = nullptr;  // If set, it receives the request events instead of the request metrics.
-  // If true, ClusterMonitor::create() fails when the token file is unreadable. If false, each poll tries to read it.
-  bool need_credentials = true;
   // Simulated seconds per real second. Values above 1 also disable request rate limits.
   double time_scale = 1;
   // The addresses of simulated bookies, keyed by the host:port under which they are reported.

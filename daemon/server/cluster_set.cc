@@ -25,7 +25,6 @@ Result<std::unique_ptr<ClusterSet>> ClusterSet::create(ServiceContext& context, 
   MonitorOptions options;
   options.time_scale = context.options.time_scale;
   options.bookies = context.options.bookies;
-  options.need_credentials = false;
   options.serving = true;
   for (const auto& configured : set->settings_.clusters) {
     auto monitor =
