@@ -90,7 +90,7 @@ cleanup::Reply AdminSession::send(http::Method method, const std::string& path) 
 cleanup::Reply AdminSession::send_once(http::Method method, const std::string& path) {
   const inventory::Request request{pulsar::parse_path(path), model::Target::kBroker, seed_.authority(), path};
   cleanup::Reply reply;
-  const auto head = run(fetcher_->stream(request, collect::append_to(reply.body), method));
+  const auto head = run(fetcher_->stream(request, http::append_to(reply.body), method));
   if (!head) {
     reply.error = head.error();
     return reply;

@@ -85,7 +85,7 @@ asio::awaitable<ClusterIdentity> fetch_identity(ClusterMonitor* monitor) {
   inventory.begin_poll(0);
   for (const auto& request : inventory.scheduler().topology_requests()) {
     std::string body;
-    auto sink = collect::append_to(body);
+    auto sink = http::append_to(body);
     const auto response = co_await monitor->fetcher().stream(request, std::move(sink));
     if (!response && identity.problem.empty()) identity.problem = response.error().text();
     if (!response) continue;

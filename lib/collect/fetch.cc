@@ -43,13 +43,6 @@ Error with_size_advice(const inventory::Request& request, const Error& error) {
 
 namespace asio = boost::asio;
 
-http::BodySink append_to(std::string& body) {
-  return [&body](std::string_view chunk) -> Result<void> {
-    body.append(chunk);
-    return {};
-  };
-}
-
 Fetcher::Fetcher(http::Client& client, http::Credentials credentials, urls::Origin seed,
                  std::map<std::string, urls::Origin> bookies, settings::Poll options)
     : client_(client),

@@ -16,9 +16,6 @@
 
 namespace tidemark::collect {
 
-// Returns a sink that appends to `body`, which must outlive the request.
-http::BodySink append_to(std::string& body);
-
 // Sends requests to brokers and bookies. Only brokers receive credentials. I/O thread only.
 //
 // This is the redirect policy of both programs; see SECURITY.md. A redirect is never followed from HTTPS to HTTP. If

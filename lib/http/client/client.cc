@@ -151,6 +151,13 @@ asio::awaitable<Result<void>> read_response(std::shared_ptr<Connection> connecti
 
 }  // namespace
 
+BodySink append_to(std::string& body) {
+  return [&body](std::string_view chunk) -> Result<void> {
+    body.append(chunk);
+    return {};
+  };
+}
+
 struct Client::State {
   State(const asio::any_io_executor& executor, TlsContext tls_in)
       : resolver(executor),
@@ -193,10 +200,7 @@ asio::awaitable<AttemptResult> Client::State::exchange(std::shared_ptr<Connectio
   const auto& authorization = call->options.authorization;
   if (!authorization.empty() || !call->form.empty()) warn_if_unencrypted(call->origin);
   std::string buffered;
-  BodySink sink = [&buffered](std::string_view bytes) -> Result<void> {
-    buffered.append(bytes);
-    return {};
-  };
+  BodySink sink = append_to(buffered);
   if (!call->options.mask_credentials) sink = with_echo_guard(authorization, call->sink);
   const auto reader = std::make_shared<ResponseReader>(call->options.max_body, std::move(sink));
   const auto request = call->request();
@@ -248,10 +252,7 @@ asio::awaitable<Result<Head>> Client::State::run(std::shared_ptr<State> self, Ca
 
 asio::awaitable<Result<Response>> Client::State::collect(std::shared_ptr<State> self, std::shared_ptr<Call> call) {
   Response response;
-  call->sink = [&response](std::string_view bytes) -> Result<void> {
-    response.body.append(bytes);
-    return {};
-  };
+  call->sink = append_to(response.body);
   auto head = co_await run(std::move(self), std::move(call));
   if (!head) co_return head.error();
   response.head = std::move(*head);

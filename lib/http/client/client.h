@@ -73,6 +73,9 @@ struct Response {
 // Receives the decompressed body in chunks. Returning an error aborts the request. Must not block or call the Client.
 using BodySink = std::function<Result<void>(std::string_view)>;
 
+// Returns a sink that appends to `body`, which must outlive the request.
+BodySink append_to(std::string& body);
+
 // A response with any HTTP status counts as success. Error messages start with "GET http://host:port/path".
 //   kNetwork    DNS lookup failed, or the connection was refused or closed before a response.
 //   kTls        The TLS handshake or certificate verification failed.
