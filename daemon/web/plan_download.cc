@@ -16,13 +16,8 @@ constexpr std::int64_t kMaxPlannedCursors = 5000;  // bounds the memory of a req
 
 // Renders all formats of one plan, so that a client can save exactly the plan that it has displayed.
 std::string plan_bundle(const cleanup::Plan& plan) {
-  const auto json_string = [](std::string_view text) {
-    formats::JsonWriter json;
-    json.value(text);
-    return json.take();
-  };
   return fmt::format(R"({{"json":{},"yaml":{},"markdown":{}}})", cleanup::plan_json(plan),
-                     json_string(cleanup::plan_yaml(plan)), json_string(cleanup::plan_markdown(plan)));
+                     formats::quote_json(cleanup::plan_yaml(plan)), formats::quote_json(cleanup::plan_markdown(plan)));
 }
 
 struct PlanFormat {

@@ -93,12 +93,10 @@ Result<void> ExportResponses::ingest(ExportQuery query, std::string_view source,
     auto& part = parts_[key_of(row.labels)];
     part.topic = formats::unescape_name(topic->second);
     part.cursor = formats::unescape_name(cursor->second);
-    const auto bound = row.labels.find("bound");
     if (query == ExportQuery::kState) {
-      const auto state = row.labels.find("state");
-      const auto known = state == row.labels.end() ? std::nullopt : model::state_named(state->second);
+      const auto known = model::state_named(row.label("state"));
       if (known && *value >= part.state_since) std::tie(part.state, part.state_since) = std::pair(*known, *value);
-    } else if (bound != row.labels.end() && bound->second == "earliest") {
+    } else if (row.label("bound") == "earliest") {
       part.earliest = value;
     } else {
       part.values[query] = *value;

@@ -79,9 +79,7 @@ formats::FlatObject parse_auth_params(const std::string& text) {
 // Converts file:///path or file:/path to a path. Other text is unchanged.
 std::string path_of_file_url(const std::string& text) {
   if (!text.starts_with("file:")) return text;
-  std::string encoded;
-  for (const char c : text.substr(text.starts_with("file://") ? 7 : 5)) encoded += c == '+' ? "%2B" : std::string(1, c);
-  return urls::form_decode(encoded);
+  return urls::percent_decode(text.substr(text.starts_with("file://") ? 7 : 5));
 }
 
 Error expected_params(const std::string& form) { return {Errc::kConfig, "expected " + form}; }
