@@ -73,12 +73,7 @@ inventory::Options with_overrides(inventory::Options options, const MonitorOptio
 
 }  // namespace
 
-bool PollResult::reached() const {
-  for (const auto& broker : snapshot->brokers) {
-    if (broker.reachable) return true;
-  }
-  return false;
-}
+bool PollResult::reached() const { return std::ranges::any_of(snapshot->brokers, &model::BrokerView::reachable); }
 
 bool PollResult::partial() const {
   for (const auto& broker : snapshot->brokers) {

@@ -21,8 +21,6 @@ constexpr std::uint32_t kMaxHead = 32 * 1024;
 constexpr std::size_t kMaxErrorPage = std::size_t{64} * 1024;
 constexpr std::size_t kMaxReason = std::size_t{2} * 1024;
 
-std::string text_of(beast::string_view view) { return {view.data(), view.size()}; }
-
 }  // namespace
 
 class ResponseReader::Parser final : public beast::http::basic_parser<false> {
@@ -121,17 +119,17 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
                      beast::error_code& ec) override {
     switch (field) {
       case beast::http::field::location:
-        head_.location = text_of(value);
+        head_.location = std::string(value);
         break;
       case beast::http::field::date:
         head_.date = parse_http_date({value.data(), value.size()});
         break;
       case beast::http::field::content_encoding:
-        set_content_encoding(text_of(value), ec);
+        set_content_encoding(std::string(value), ec);
         break;
       default:
         if (name.starts_with("X-") || name.starts_with("x-"))
-          head_.extension_headers += text_of(name) + ": " + text_of(value) + "\n";
+          head_.extension_headers += std::string(name) + ": " + std::string(value) + "\n";
         break;
     }
   }

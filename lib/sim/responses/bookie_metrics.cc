@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <cmath>
 
 #include "sim/broker/bookies.h"
@@ -10,13 +11,9 @@
 namespace tidemark::sim {
 namespace {
 
-std::string sanitize_metric_name(const std::string& directory) {
-  std::string name = directory;
-  for (char& c : name) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
-    if (!plain) c = '_';
-  }
-  return name;
+std::string sanitize_metric_name(std::string directory) {
+  std::ranges::replace_if(directory, [](unsigned char c) { return std::isalnum(c) == 0; }, '_');
+  return directory;
 }
 
 // Formats a number like Java's Double.toString, for example 1.795988256638E9.
