@@ -49,7 +49,8 @@ std::string remedy_of_state(State state, std::string_view topic, const model::Ev
     case State::kRewound:
       return "No action is needed if the seek or reset was intended.";
     case State::kDelayed:
-      return "No action is needed. The storage is freed after the delayed messages are acknowledged.";
+      return "The storage is freed after the delayed messages are acknowledged. If the topic has a message TTL, check "
+             "that it is longer than the delay.";
     case State::kUnknown:
       return "Run `tidemark check` to find out why the data is missing.";
     case State::kOk:

@@ -91,6 +91,12 @@ def test_remedy_of_another_finding_replaces_no_action(api):
     assert (details["subscription"]["state"], details["explanation"]["remedy"]) == ("delayed", [finding["remedy"]])
 
 
+def test_remedy_for_delayed_messages_names_the_ttl(api):
+    """Pulsar does not report delivery times, so Tidemark cannot rule out that the messages expire first."""
+    findings = api.get("findings/search", rule="delayed")["findings"]
+    assert findings and all("TTL" in finding["remedy"] for finding in findings)
+
+
 def test_remaining_endpoints_have_data(api):
     assert api.get("plan", format="json")["remove"]
     assert api.get("what-if", expire="2d")["deleted"]
