@@ -117,7 +117,7 @@ Result<FunctionRegistry::Functions> FunctionRegistry::read(const std::string& ns
       if (!details.ok() && details.status != 404) return details.error;
       const auto config = details.ok() ? pulsar::decode_function_config(details.body) : pulsar::FunctionConfig{};
       if (!config) return config.error();
-      functions[ns + "/" + name] = *config;
+      functions[fmt::format("{}/{}", ns, name)] = *config;
     }
   }
   return functions;

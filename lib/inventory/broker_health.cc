@@ -27,7 +27,10 @@ void BrokerHealth::begin_poll(TimeMs now) {
   now_ = now;
   for (auto& [name, broker] : brokers_) {
     broker.poll = {};
-    if (broker.backoff_polls > 0 && --broker.backoff_polls == 0) log_change(name, "resumed");
+    if (broker.backoff_polls > 0) {
+      --broker.backoff_polls;
+      if (broker.backoff_polls == 0) log_change(name, "resumed");
+    }
     broker.latency.begin_poll(now);
   }
 }

@@ -123,7 +123,7 @@ std::string shares_text(std::string_view noun, const std::vector<results::Storag
       lines += wrap(escape_unprintable(item), options.width, 2);
       continue;
     }
-    auto longer = text + (i == 0 ? " " : ", ") + item;
+    auto longer = fmt::format("{}{}{}", text, i == 0 ? " " : ", ", item);
     if (i > 0 && std::ranges::count(paragraph(longer, options), '\n') > max_lines) break;
     text = std::move(longer);
   }
