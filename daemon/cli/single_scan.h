@@ -28,7 +28,7 @@ inline bool has_history_source(const settings::Settings& settings) {
 }
 
 // The next step for a user whose scan has no history source.
-inline constexpr std::string_view kHistoryHint = "For more history, pass --prometheus URL or the daemon's --config";
+inline constexpr std::string_view kHistoryHint = "For more history, pass --prometheus URL or the daemon's --state DIR";
 
 // Removes the errors about bookies, for commands whose result does not depend on them.
 void drop_bookie_problems(PollResult& result);
