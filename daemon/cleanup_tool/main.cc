@@ -211,7 +211,8 @@ Result<int> run_cleanup(const CleanupArguments& arguments) {
   for (const auto protection : plan->include)
     std::cout << "The plan waives the protection " << descriptor_of(protection).name << "." << std::endl;
   if (arguments.common.config.empty())
-    std::cout << "To keep subscriptions that were silenced after the plan was written, pass --config." << std::endl;
+    std::cout << "No configuration file was read, so its silences are not checked. Pass --config if you have one."
+              << std::endl;
   std::optional<cleanup::WriteAccess> access;
   cleanup::ExecuteOptions options{*silences, nullptr, rate_limiter(arguments.rate)};
   if (arguments.apply && !plan->removals.empty()) {

@@ -32,7 +32,7 @@ def test_dry_run_removal_and_repeated_removal(cleanup, broker):
     result = cleanup.run()
     assert f"[1/1] would remove {topic_name('orders')} [gone]: frees 20.0 kB\n" in result.out, result
     assert (result.code, broker.methods, cleanup.log.exists()) == (0, {"GET"}, False)
-    assert "silenced after the plan was written, pass --config" in result.out
+    assert "No configuration file was read, so its silences are not checked. Pass --config" in result.out
     out = cleanup.apply(removed=1)
     assert "Predicted: 20000 bytes" in out and "Freed:     0 bytes" in out and "More can follow" in out  # the fake deletes no ledgers
     assert [path for path, _ in broker.requests_to(".*/subscription/.*")] == [topic_path("orders", "subscription/gone")]
