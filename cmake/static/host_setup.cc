@@ -16,9 +16,14 @@ void use_built_in_name_services() {
   __nss_configure_lookup("services", "files");
 }
 
+bool has_value(const char* variable) {
+  const char* value = std::getenv(variable);
+  return value != nullptr && *value != '\0';
+}
+
 // By default, OpenSSL looks only in /usr/lib/ssl, which is specific to Debian.
 void find_ca_certificates() {
-  if (std::getenv("SSL_CERT_FILE") != nullptr || std::getenv("SSL_CERT_DIR") != nullptr) return;
+  if (has_value("SSL_CERT_FILE") || has_value("SSL_CERT_DIR")) return;
   for (const char* bundle : {
            "/etc/ssl/certs/ca-certificates.crt",                 // Debian, Ubuntu, Alpine
            "/etc/pki/tls/certs/ca-bundle.crt",                   // Red Hat
@@ -27,7 +32,7 @@ void find_ca_certificates() {
            "/etc/ssl/cert.pem",                                  // Alpine
        }) {
     if (access(bundle, R_OK) != 0) continue;
-    setenv("SSL_CERT_FILE", bundle, /*replace=*/0);
+    setenv("SSL_CERT_FILE", bundle, /*replace=*/1);
     return;
   }
 }

@@ -97,6 +97,12 @@ def test_environment_replaces_the_system_certificates(root, url, authority, vari
 
 
 @needs_root
+def test_empty_variables_do_not_hide_the_system_certificates(root, url, authority):
+    root.write("/etc/pki/tls/certs/ca-bundle.crt", authority.path.read_text())
+    assert_scans(root, url, SSL_CERT_FILE="", SSL_CERT_DIR="")
+
+
+@needs_root
 def test_name_service_and_openssl_modules_of_the_host_are_ignored(root, url, authority):
     root.write("/ca.crt", authority.path.read_text())
     # If they were read, each of these files would make the scan fail.
