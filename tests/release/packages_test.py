@@ -107,6 +107,14 @@ def test_deb_installs_upgrades_and_purges(debian, newer_deb, broker):
 
 
 @needs_root
+def test_purge_empties_a_mounted_state_directory(tmp_path):
+    state = tmp_path / "var/lib/tidemark"
+    state.mkdir(parents=True)
+    script = 'mount -t tmpfs tmpfs "$1" && touch "$1/history" && DPKG_ROOT=$2 sh "$3" purge && ls -A "$1"'
+    assert output_of("unshare", "--mount", "sh", "-c", script, "sh", state, tmp_path, ROOT / "deploy/release/deb/postrm") == ""
+
+
+@needs_root
 def test_rpm_installs_into_an_empty_root(tmp_path):
     root = Root(tmp_path)
     output_of("rpm", "--root", root.path, "--install", rpm())
