@@ -10,6 +10,9 @@ tag=${1:?Usage: deploy/publish.sh TAG}
 : "${GITHUB_REPOSITORY:?}" "${GITHUB_ACTOR:?}" "${GH_TOKEN:?}"
 version=$(deploy/release/version.sh)
 [[ $tag == "v$version" ]] || { echo "publish.sh: the tag is $tag, but CMakeLists.txt has version $version." >&2 && exit 1; }
+if gh release view "$tag" --repo "$GITHUB_REPOSITORY" >/dev/null 2>&1; then
+  echo "publish.sh: $tag is already published. Publish changes as a new version." >&2 && exit 1
+fi
 (cd dist && sha256sum --check --quiet sha256sums.txt)
 registry=ghcr.io/${GITHUB_REPOSITORY,,}
 

@@ -22,7 +22,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - run: .ci/container deploy/release.sh
+      # This stage runs deploy/release.sh and tests its results.
+      - run: .ci/container --privileged tests/run.sh release
       - run: deploy/publish.sh "$GITHUB_REF_NAME"
         env:
           GH_TOKEN: ${{ github.token }}
