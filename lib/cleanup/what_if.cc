@@ -18,7 +18,7 @@ namespace tidemark::cleanup {
 namespace {
 
 // What the expiration policy does to a subscription. Brokers apply it to each partition separately.
-struct Outcome {
+struct ExpirationOutcome {
   const results::Subscription* subscription = nullptr;
   // The longest pause on the partitions that have each outcome; empty if none has.
   std::optional<Duration> deleted = {};
@@ -32,7 +32,7 @@ struct Outcome {
 };
 
 // Adds one partition to `outcome`. Returns true if the cursor would expire now.
-bool add_partition(Outcome& outcome, const model::CursorVerdict& cursor, bool is_unloaded, TimeMs now,
+bool add_partition(ExpirationOutcome& outcome, const model::CursorVerdict& cursor, bool is_unloaded, TimeMs now,
                    Duration expire) {
   detect::Absence absence;
   if (is_consumerless(cursor.state) && cursor.consumers.value_or(0) == 0 && cursor.since_ms)
@@ -56,11 +56,11 @@ bool add_partition(Outcome& outcome, const model::CursorVerdict& cursor, bool is
 
 // Fills in `outcomes`, which belong to one topic.
 void find_outcomes(const model::Snapshot& snapshot, const results::Evaluation& evaluation, Duration expire,
-                   std::vector<Outcome>& outcomes) {
+                   std::vector<ExpirationOutcome>& outcomes) {
   for (const auto name : evaluation.partitions_of(outcomes.front().subscription->topic)) {
     const auto partition = evaluation.find_topic(name);
     std::vector<std::string_view> names;
-    std::vector<Outcome*> freeing;
+    std::vector<ExpirationOutcome*> freeing;
     for (auto& outcome : outcomes) {
       const auto* cursor = partition->find(outcome.subscription->cursor);
       if (cursor == nullptr) continue;
@@ -76,7 +76,7 @@ void find_outcomes(const model::Snapshot& snapshot, const results::Evaluation& e
   }
 }
 
-void add_outcome(WhatIf& result, const Outcome& outcome) {
+void add_outcome(WhatIf& result, const ExpirationOutcome& outcome) {
   const auto& subscription = *outcome.subscription;
   const auto add_to = [&](std::vector<Expired>& list, Duration pause) -> Expired& {
     auto& entry = list.emplace_back();
@@ -168,7 +168,7 @@ WhatIf what_if(const model::Snapshot& snapshot, const results::Evaluation& evalu
   result.subscriptions = static_cast<std::size_t>(evaluation.totals().subscriptions.by_state.total());
   const auto consumerless = model::StateSet::where(model::is_consumerless);
   evaluation.subscriptions_by_topic({}, [&](std::span<const results::Subscription> subscriptions) {
-    std::vector<Outcome> outcomes;
+    std::vector<ExpirationOutcome> outcomes;
     for (const auto& subscription : subscriptions) {
       if (subscription.kind != model::CursorKind::kSubscription) continue;
       if (subscription.longest_pause_ms) ++result.with_known_pauses;

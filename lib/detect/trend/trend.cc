@@ -13,7 +13,7 @@ namespace {
 
 using Points = std::span<const history::Point>;
 
-constexpr double kDayMs = 86400000;
+constexpr double kMsPerDay = 86400000;
 constexpr double kSignificance = 0.01;
 constexpr double kNormal99 = 2.5758293035489004;  // z-score for a two-sided 99% confidence interval
 
@@ -50,7 +50,7 @@ Pairs pairs_of(Points points) {
     for (std::size_t j = i + 1; j < points.size(); ++j) {
       const auto rise = static_cast<double>(points[j].value) - static_cast<double>(points[i].value);
       pairs.s += (rise > 0 ? 1 : 0) - (rise < 0 ? 1 : 0);
-      pairs.slopes.push_back(rise / static_cast<double>(points[j].at - points[i].at) * kDayMs);
+      pairs.slopes.push_back(rise / static_cast<double>(points[j].at - points[i].at) * kMsPerDay);
     }
   }
   return pairs;
@@ -159,7 +159,7 @@ std::optional<Trend> trend_of(Points points, const TrendCriteria& criteria) {
   const auto variance = variance_of(points);
   trend.p = p_value(pairs.s, variance);
   trend.per_day = slope_of(pairs.slopes, variance);
-  trend.rise = trend.per_day.middle * static_cast<double>(span_ms) / kDayMs;
+  trend.rise = trend.per_day.middle * static_cast<double>(span_ms) / kMsPerDay;
   auto values = values_of(points);
   trend.start = median_of(values) - trend.rise / 2;
   const bool lows_rise = rise_of_lows(points) >= criteria.min_trough_rise * trend.rise;

@@ -11,12 +11,12 @@
 namespace tidemark::detect {
 namespace {
 
-using Points = std::vector<history::Point>;
-
-std::int64_t growth_of(const Points& points) { return points.empty() ? 0 : points.back().value - points.front().value; }
+std::int64_t growth_of(const std::vector<history::Point>& points) {
+  return points.empty() ? 0 : points.back().value - points.front().value;
+}
 
 // Returns the start of the growth: the last sample at which at most 5% of the increase had occurred.
-TimeMs began_at(const Points& points) {
+TimeMs began_at(const std::vector<history::Point>& points) {
   const auto threshold = points.front().value + growth_of(points) / 20;
   TimeMs at = points.front().at;
   for (const auto& point : points) {
@@ -46,7 +46,7 @@ std::vector<TemporaryGrowth> temporary_growths(const model::Snapshot& snapshot, 
   if (!snapshot.scope.is_whole_cluster()) return found;
   std::int64_t all = 0;
   for (const auto& [name, ns] : snapshot.namespaces) {
-    const auto add = [&](const Points& points, std::int64_t bytes, bool acknowledged) {
+    const auto add = [&](const std::vector<history::Point>& points, std::int64_t bytes, bool acknowledged) {
       const auto lifetime = lifetime_ms(snapshot, ns, acknowledged);
       if (!lifetime || bytes <= 0) return;
       const auto ends = began_at(points) + *lifetime;
