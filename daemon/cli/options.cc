@@ -177,9 +177,12 @@ Result<settings::Settings> load_settings(const ConfigArguments& common, bool nee
     settings.restore.prometheus_url = common.prometheus;
   }
   if (settings.clusters.empty() && !errors.affects("clusters")) {
-    errors.add(
-        {Errc::kConfig, "no cluster specified; pass a broker URL such as http://localhost:8080, or --config FILE"},
-        "clusters");
+    const auto message = common.config.empty()
+                             ? "no cluster specified; pass a broker URL such as http://localhost:8080, or --config FILE"
+                             : common.config +
+                                   ": no cluster is configured; add one under 'clusters', or pass a broker URL (with "
+                                   "--url for tidemark-cleanup)";
+    errors.add({Errc::kConfig, message}, "clusters");
   }
   if (const auto& path = common.credentials.client_conf;
       !path.empty() && settings.clusters.size() == 1 && settings.clusters.front().url.empty()) {

@@ -83,6 +83,14 @@ def test_invalid_arguments_change_nothing(cleanup):
     assert cleanup.run("--yes").code == 2
 
 
+def test_configuration_without_a_cluster_needs_the_url_option(cleanup, broker, tmp_path):
+    cleanup.plan()
+    config = tmp_path / "no-cluster.yml"
+    config.write_text("poll:\n  interval: 1m\n")
+    cleanup.assert_refused("no-cluster.yml: no cluster.*--url", "--config", config)
+    assert cleanup.run("--config", config, "--url", broker.url).code == 0
+
+
 def test_damaged_plan_changes_nothing(cleanup):
     cleanup.plan(Topic("orders", abandoned("a"), abandoned("b")))
     original = cleanup.file.read_text()
