@@ -40,19 +40,14 @@ endfunction()
 #   DEPS  Tidemark modules whose headers the target includes
 #   LIBS  third-party targets
 #   PCH   precompiled header in cmake/pch; by default "common"
-# A unity build compiles each folder as one unit, so file-local names must be unique within a folder.
+# A unity build compiles each target as one unit, so file-local names must be unique within a target.
 function(tidemark_configure_target target)
   cmake_parse_arguments(ARG "" "PCH" "SRCS;DEPS;LIBS" PCH common ${ARGN})
   if(NOT ARG_SRCS)
     file(GLOB_RECURSE ARG_SRCS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS *.cc)
   endif()
   target_sources(${target} PRIVATE ${ARG_SRCS})
-  set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP)
-  foreach(source ${ARG_SRCS})
-    cmake_path(GET source PARENT_PATH folder)
-    string(MAKE_C_IDENTIFIER "dir_${folder}" group)
-    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
-  endforeach()
+  set_target_properties(${target} PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
   list(TRANSFORM ARG_DEPS PREPEND tidemark_)
   target_link_libraries(${target} PUBLIC ${ARG_DEPS} ${ARG_LIBS} PRIVATE tidemark_flags)
   if(NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
@@ -83,7 +78,7 @@ function(tidemark_unit_test name)
   target_compile_options(${name}_test PRIVATE -O0)
   target_compile_definitions(${name}_test PRIVATE TIDEMARK_TEST_DATA="tests/data" TIDEMARK_SOURCE_DIR=".")
   target_link_libraries(${name}_test PRIVATE Catch2::Catch2WithMain)
-  # Cases tagged [slow] take minutes in the unoptimized ASan build.
+  # Cases tagged [slow] take minutes under ASan.
   if(TIDEMARK_SANITIZE MATCHES address)
     set(filter "~[slow]")
   endif()

@@ -11,16 +11,16 @@ add_custom_command(
   COMMAND ${CMAKE_COMMAND} "-DFILES=${ui_files}" -DCHART_JS=${CHART_JS} -DOUTPUT=ui_files.cc -P ${embed_ui}
   DEPENDS ${ui_files} ${CHART_JS} ${embed_ui}
   VERBATIM)
-target_sources(tidemark_daemon PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/ui_files.cc)
-set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/ui_files.cc PROPERTIES COMPILE_OPTIONS -Wno-overlength-strings
-                                                                               SKIP_PRECOMPILE_HEADERS ON)
 
 # This target runs in every build, so that the commit is never stale.
 set(commit ${CMAKE_CURRENT_BINARY_DIR}/commit.cc)
 add_custom_target(tidemark_commit BYPRODUCTS ${commit} VERBATIM
                   COMMAND ${CMAKE_COMMAND} -DSOURCE_DIR=${PROJECT_SOURCE_DIR} -DOUTPUT=${commit} -P ${PROJECT_SOURCE_DIR}/cmake/commit.cmake)
-target_sources(tidemark_daemon PRIVATE ${commit})
-set_source_files_properties(${commit} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+
+# In tidemark_daemon, generated sources would delay its compilation until all the libraries that it uses are built.
+add_library(tidemark_generated STATIC ${CMAKE_CURRENT_BINARY_DIR}/ui_files.cc ${commit})
+target_include_directories(tidemark_generated PRIVATE ${PROJECT_SOURCE_DIR})
+target_link_libraries(tidemark_daemon PRIVATE tidemark_generated)
 
 add_executable(tidemark main.cc)
 target_link_libraries(tidemark PRIVATE tidemark_daemon tidemark_flags)
