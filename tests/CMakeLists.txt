@@ -1,6 +1,9 @@
 find_package(Catch2 REQUIRED)
 tidemark_precompiled_header(catch Catch2::Catch2)
 target_compile_options(tidemark_pch_catch PRIVATE -O0)
+# mold keeps the first copy of each inline function. Listing the libraries first selects their optimized copies instead of
+# the unoptimized ones in the tests.
+string(REPLACE "<OBJECTS>" "<LINK_LIBRARIES> <OBJECTS>" CMAKE_CXX_LINK_EXECUTABLE "${CMAKE_CXX_LINK_EXECUTABLE}")
 
 add_subdirectory(unit)
 add_subdirectory(integration/cases)
@@ -10,3 +13,8 @@ add_subdirectory(simulation/weeks)
 add_subdirectory(simulation/soak)
 add_subdirectory(fuzz)
 add_subdirectory(bench)
+
+# The asan stage does not run these programs, and they take minutes to compile with the sanitizers.
+if(TIDEMARK_SANITIZE MATCHES address)
+  set_target_properties(poll_recording report_samples soak_node year PROPERTIES EXCLUDE_FROM_ALL ON)
+endif()

@@ -77,7 +77,7 @@ stage_pulsar() { run_e2e smoke; }
 stage_asan() { run_sanitized asan address,undefined -k "not ($slow_under_asan)"; }
 stage_asan_slow() {
   local program
-  build asan || return
+  build asan all poll_recording || return
   for program in build/asan/bin/*_test; do "$program" || return; done
   TIDEMARK_SANITIZE=address,undefined run_pytest tests/integration/{cases,daemon} -k "$slow_under_asan" -n "$jobs"
 }
