@@ -9,7 +9,7 @@ usage() {
 Usage: deploy/release.sh [amd64] [arm64]
 
 Builds static programs for the given architectures (default: both) on Debian 12 or 13, and replaces dist/ with:
-  tidemark-VERSION.linux-ARCH.tar.gz   programs, example configuration, man pages and completion
+  tidemark-VERSION.linux-ARCH.tar.gz   programs, example configuration, guides, man pages and completion
   tidemark_VERSION-1_ARCH.deb          the same as a package, with a systemd unit and a default configuration
   tidemark-VERSION-1.ARCH.rpm
   tidemark-VERSION.tgz                 the Helm chart

@@ -58,6 +58,8 @@ install(FILES config/service.yml DESTINATION /etc/tidemark RENAME tidemark.yml C
 install(DIRECTORY ${generated}/man1 DESTINATION share/man COMPONENT system EXCLUDE_FROM_ALL)
 install(DIRECTORY ${generated}/bash/ DESTINATION share/bash-completion/completions COMPONENT system EXCLUDE_FROM_ALL)
 install(FILES ${generated}/changelog.gz DESTINATION share/doc/tidemark COMPONENT system EXCLUDE_FROM_ALL)
+install(DIRECTORY docs DESTINATION share/doc/tidemark COMPONENT system EXCLUDE_FROM_ALL)
+install(FILES README.md SECURITY.md DESTINATION share/doc/tidemark COMPONENT system EXCLUDE_FROM_ALL)
 
 install(DIRECTORY ${generated}/zsh/ DESTINATION share/zsh/vendor-completions COMPONENT deb EXCLUDE_FROM_ALL)
 install(FILES ${templates}/deb/copyright ${generated}/changelog.Debian.gz ${licenses}
@@ -67,8 +69,9 @@ install(DIRECTORY ${generated}/zsh/ DESTINATION share/zsh/site-functions COMPONE
 install(FILES LICENSE ${licenses} DESTINATION share/licenses/tidemark COMPONENT rpm EXCLUDE_FROM_ALL)
 
 install(TARGETS tidemark tidemark-cleanup DESTINATION . COMPONENT tarball EXCLUDE_FROM_ALL)
-install(FILES CHANGELOG.md LICENSE ${licenses} ${generated}/tidemark.service DESTINATION . COMPONENT tarball EXCLUDE_FROM_ALL)
-install(DIRECTORY config deploy/prometheus DESTINATION . COMPONENT tarball EXCLUDE_FROM_ALL)
+install(FILES CHANGELOG.md LICENSE README.md SECURITY.md ${licenses} ${generated}/tidemark.service
+        DESTINATION . COMPONENT tarball EXCLUDE_FROM_ALL)
+install(DIRECTORY config docs deploy/prometheus DESTINATION . COMPONENT tarball EXCLUDE_FROM_ALL)
 install(FILES ${dashboards} DESTINATION grafana COMPONENT tarball EXCLUDE_FROM_ALL)
 install(DIRECTORY ${generated}/man1 DESTINATION man COMPONENT tarball EXCLUDE_FROM_ALL)
 install(DIRECTORY ${generated}/bash ${generated}/zsh DESTINATION completion COMPONENT tarball EXCLUDE_FROM_ALL)

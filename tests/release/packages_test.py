@@ -28,7 +28,14 @@ def files_named_tidemark(root):
     return sorted(str(path.relative_to(root.path)) for path in root.path.rglob("*tidemark*"))
 
 
+def assert_has_guides(folder, program):
+    """Checks that `folder` has every guide that the program's messages refer to."""
+    guides = set(re.findall(rb"docs/[\w/-]+\.md", program.read_bytes()))
+    assert guides and [guide for guide in guides if not (folder / guide.decode()).is_file()] == []
+
+
 def assert_installed(root, zsh_folder):
+    assert_has_guides(root / "/usr/share/doc/tidemark", root / "/usr/bin/tidemark")
     assert root.run("/usr/bin/tidemark-cleanup", "--version").startswith(f"tidemark-cleanup {VERSION} ")
     assert 'ExecStart="/usr/bin/tidemark" serve' in (root / UNIT).read_text()
     for name in ("man/man1/tidemark.1.gz", "man/man1/tidemark-scan.1.gz", "bash-completion/completions/tidemark", f"zsh/{zsh_folder}/_tidemark",
@@ -43,6 +50,11 @@ def test_checksums_cover_exactly_the_expected_files():
         expected |= {f"tidemark-{VERSION}.linux-{arch}.tar.gz", deb(arch).name, rpm(arch).name}
     assert {path.name for path in DIST.iterdir()} == expected | {"sha256sums.txt"}
     assert set(output_of("sha256sum", "--check", "sha256sums.txt", cwd=DIST).splitlines()) == {f"{name}: OK" for name in expected}
+
+
+def test_tarball_has_the_guides(tmp_path):
+    folder = unpack_tarball(tmp_path)
+    assert_has_guides(folder, folder / "tidemark")
 
 
 def test_tarball_has_the_licenses_of_the_bundled_libraries(tmp_path):
