@@ -24,6 +24,8 @@ bool has_value(const char* variable) {
 // By default, OpenSSL looks only in /usr/lib/ssl, which is specific to Debian.
 void find_ca_certificates() {
   if (has_value("SSL_CERT_FILE") || has_value("SSL_CERT_DIR")) return;
+  // These folders can hold certificates that are not in the bundle. OpenSSL skips a folder that does not exist.
+  setenv("SSL_CERT_DIR", "/etc/ssl/certs:/etc/pki/tls/certs", /*replace=*/1);
   for (const char* bundle : {
            "/etc/ssl/certs/ca-certificates.crt",                 // Debian, Ubuntu, Alpine
            "/etc/pki/tls/certs/ca-bundle.crt",                   // Red Hat

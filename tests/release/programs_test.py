@@ -48,6 +48,11 @@ def emulator(arch):
     return [] if arch == HOST_ARCH else [f"qemu-{PROCESSORS[arch]}"]
 
 
+def subject_hash(authority):
+    """OpenSSL finds a certificate in a folder by the file name HASH.0."""
+    return output_of("openssl", "x509", "-noout", "-subject_hash", "-in", authority.path).strip()
+
+
 def assert_scans(root, url, *arguments, **environment):
     result = root.tidemark("scan", url, "--fail-on", "never", "--strict", *arguments, **environment)
     assert result.returncode == 0, result.stderr
@@ -86,9 +91,18 @@ def test_system_certificates_are_found(root, url, authority, bundle):
 
 
 @needs_root
+@pytest.mark.parametrize("folder", ["/etc/ssl/certs", "/etc/pki/tls/certs"])
+def test_certificate_beside_the_bundle_is_found(root, url, authority, folder, tmp_path):
+    root.write("/etc/ssl/cert.pem", Authority(tmp_path, "other").path.read_text())
+    assert UNTRUSTED in root.tidemark("scan", url).stderr
+    root.write(f"{folder}/{subject_hash(authority)}.0", authority.path.read_text())
+    assert_scans(root, url)
+
+
+@needs_root
 @pytest.mark.parametrize("variable, value", [("SSL_CERT_FILE", "/own/{hash}.0"), ("SSL_CERT_DIR", "/own")])
 def test_environment_replaces_the_system_certificates(root, url, authority, variable, value):
-    name = output_of("openssl", "x509", "-noout", "-subject_hash", "-in", authority.path).strip()
+    name = subject_hash(authority)
     environment = {variable: value.format(hash=name)}
     root.write("/etc/ssl/cert.pem", authority.path.read_text())
     assert UNTRUSTED in root.tidemark("scan", url, **environment).stderr
