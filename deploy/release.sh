@@ -43,6 +43,7 @@ for arch in "$@"; do
   echo "== Downloading the libraries for $arch"
   deploy/release/sysroot.sh "$arch"
   echo "== Building for $arch (several minutes the first time)"
+  echo "The linker will warn about shared libraries. The programs do not need any; see cmake/static/host_setup.cc."
   cmake --preset "static-$arch" >/dev/null
   cmake --build "$build" -j "$(nproc)"
   echo "== Packaging for $arch"
