@@ -343,6 +343,18 @@ TEST_CASE("a consumer may have stayed connected until the end of a monitoring ga
   CHECK(seen.poll(end).latest == end - kMinute);
 }
 
+TEST_CASE("older timestamps do not override a consumer that was seen before a monitoring gap") {
+  Stopped seen;
+  seen.history.observe(seen.at(kStart, {101, 19}, /*consumers=*/1).topic, seen.cursor, {}, kStart);
+  seen.poll(kStart + kMinute);
+  const auto end = kStart + kHour;
+  seen.history.record_monitoring_gap(end);
+  const auto bounds = seen.poll(end);
+  CHECK(bounds.earliest == kStart);
+  CHECK(bounds.latest == end);
+  CHECK(bounds.confirmed == end);
+}
+
 TEST_CASE("an age stays only as an estimate if a consumer could have come and gone unseen") {
   Stopped seen;
   seen.poll(kStart);
