@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/url.h"
+#include "model/version.h"
 #include "pulsar/cluster_responses.h"
 
 namespace tidemark::cleanup {
@@ -18,6 +19,18 @@ namespace {
 // Brokers respond with 404 or 405 if they predate a policy or have topic-level policies disabled, and with 404 or 412
 // for a topic with a slash in its name.
 bool has_no_policies(const Reply& reply) { return reply.status == 404 || reply.status == 405 || reply.status == 412; }
+
+// Pulsar 2.8 responds with 500 if it runs no function worker. A worker that has failed can do the same, so only the
+// broker's configuration tells the two apart.
+bool has_no_function_worker(AdminApi& api, const Reply& functions) {
+  if (functions.status != 500) return pulsar::means_no_function_worker(functions.status);
+  const auto version = api.get(pulsar::fixed_path(pulsar::Endpoint::kVersion));
+  const auto parsed = model::parse_version(pulsar::decode_version(version.body));
+  if (!version.ok() || !parsed || parsed->major != 2) return false;
+  const auto configuration = api.get(pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration));
+  const auto disabled = pulsar::decode_function_worker_disabled(configuration.body);
+  return configuration.ok() && disabled.has_value() && *disabled;
+}
 
 bool reads_topic(const pulsar::FunctionConfig& function, std::string_view topic) {
   return std::ranges::any_of(function.inputs, [&](const auto& input) {
@@ -108,7 +121,7 @@ Result<FunctionRegistry::Functions> FunctionRegistry::read(const std::string& ns
   for (const bool sinks : {false, true}) {
     const auto path = pulsar::functions_path(ns, sinks);
     const auto reply = api_.get(path);
-    if (pulsar::means_no_function_worker(reply.status)) break;
+    if (has_no_function_worker(api_, reply)) break;
     if (!reply.ok()) return reply.error;
     const auto names = pulsar::decode_string_list(reply.body);
     if (!names) return names.error();

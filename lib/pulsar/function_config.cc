@@ -18,4 +18,14 @@ Result<FunctionConfig> decode_function_config(std::string_view body) {
   return config;
 }
 
+Result<bool> decode_function_worker_disabled(std::string_view body) {
+  struct Settings {
+    std::string enabled;
+  };
+  static const auto shape = formats::Shape<Settings>().value<&Settings::enabled>("functionsWorkerEnabled");
+  Settings settings;
+  if (auto done = read_shape("runtime configuration", body, shape, settings); done.has_error()) return done.error();
+  return settings.enabled == "false";
+}
+
 }  // namespace tidemark::pulsar

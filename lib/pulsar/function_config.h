@@ -20,4 +20,7 @@ struct FunctionConfig {
 // Decodes the configuration of one function or sink. The response can hold secrets, so it must not be recorded.
 Result<FunctionConfig> decode_function_config(std::string_view body);
 
+// Decodes functionsWorkerEnabled from a broker's runtime configuration. Returns true only if it is present and false.
+Result<bool> decode_function_worker_disabled(std::string_view body);
+
 }  // namespace tidemark::pulsar

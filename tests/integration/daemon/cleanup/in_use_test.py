@@ -78,6 +78,18 @@ def test_unavailable_function_worker_blocks_all_but_disposable_names(cleanup, br
     assert sorted(broker.removed) == [("orders", pod) for pod in sorted(PODS)]
 
 
+@pytest.mark.parametrize("version, worker_enabled, result", [("2.8.2", "false", "removed"), ("2.8.2", "true", "failed"), ("2.8.2", None, "failed"),
+                                                             ("4.0.7", "false", "failed")])
+def test_server_error_means_no_function_worker_only_if_an_old_broker_has_it_disabled(cleanup, broker, version, worker_enabled, result):
+    broker.override(TOPOLOGY["version"], body=version, content_type="text/plain")
+    broker.override("/admin/v3/.*", status=500, body="<h2>HTTP ERROR 500 Request failed.</h2>", content_type="text/html")
+    if worker_enabled:
+        broker.configuration["functionsWorkerEnabled"] = worker_enabled
+    cleanup.plan(Topic("orders", abandoned("custom"), live()))
+    cleanup.apply(**{result: 1})
+    assert broker.removed == ([("orders", "custom")] if result == "removed" else [])
+
+
 @pytest.mark.parametrize("before, after, kept", [("", "(10:85..10:86]", True), ("(10:85..10:86]", "(10:85..10:87]", True),
                                                  ("(10:85..10:86]", "(10:85..10:86]", False)])
 def test_changed_acknowledged_ranges_keep_a_subscription(cleanup, before, after, kept):
