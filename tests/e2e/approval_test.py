@@ -12,6 +12,7 @@ import pytest
 
 from e2e.infra import monitor
 from e2e.infra.client import consume_and_disconnect, path_of_subscription, receive
+from e2e.infra.jvm import version_tuple
 from e2e.infra.plan import Plan, predicted_and_freed
 from e2e.infra.standalone import Standalone
 from support.program import run, run_cleanup
@@ -106,6 +107,17 @@ def namespace(admin, clients, request, tmp_path):
     return Namespace(admin, clients, name, tmp_path / "plan.yaml")
 
 
+def confirms_ages(version):
+    """Pulsar 2.8 does not report enough to confirm an age without history. See docs/detection.md."""
+    return version_tuple(version) >= (2, 10)
+
+
+@pytest.fixture
+def automatic_approval(version):
+    if not confirms_ages(version):
+        pytest.skip("a scan of this version confirms no age, so it approves no removal automatically")
+
+
 def on(local, names):
     return {(local, name) for name in names}
 
@@ -114,6 +126,15 @@ def wait_until_older(seconds, since):
     wait_until(lambda: time.time() - since > seconds, f"{seconds} seconds have passed", seconds + 60)
 
 
+def test_disposable_names_are_removed_only_with_a_confirmed_age(namespace, version):
+    namespace.leak("clicks", PODS)
+    plan = namespace.wait_for_plan(on("clicks", PODS))
+    namespace.apply()
+    assert namespace.subscriptions("clicks") == (set() if confirms_ages(version) else set(PODS))
+    assert all("estimate" in plan.risks(key) for key in plan.entries.keys() - plan.approved)
+
+
+@pytest.mark.usefixtures("automatic_approval")
 def test_default_plan_removes_replaced_pods_and_a_stable_name_needs_approval(namespace, admin, clients):
     admin.call("DELETE", f"namespaces/{namespace.name}/inactiveTopicPolicies")
     current = "cache-8fd4c7b9d6-m4vtj"
@@ -140,6 +161,7 @@ def test_default_plan_removes_replaced_pods_and_a_stable_name_needs_approval(nam
         assert plan.entries["clicks", "exporter"]["frees_bytes"] == sum(others) == stored - first - namespace.stored_bytes("clicks") > 0
 
 
+@pytest.mark.usefixtures("automatic_approval")
 def test_common_words_and_numbers_do_not_make_a_name_disposable(namespace):
     names = ["invoicing", "invoicing-v3", "us-east-2-invoicing", "retail/prod/score-orders", "flink-sessions", "spark-nightly-load",
              "ab-test-assignments", "dev-rel-newsletter", "demo-bookings", "beam-alignment", "my-subscription", "airflow-sensor",
@@ -171,6 +193,7 @@ def test_released_subscription_is_removed_while_it_is_idle(namespace, clients):
         assert predicted == freed == stored - namespace.stored_bytes("orders") > 0
 
 
+@pytest.mark.usefixtures("automatic_approval")
 def test_consumer_of_a_quiet_topic_can_restart(namespace, clients):
     """The broker's timestamps are older than the threshold, although the consumers have only just disconnected."""
     quiet = namespace.leak("quiet", PODS, acknowledged=0, entries=5)
@@ -195,6 +218,7 @@ def test_consumer_of_a_quiet_topic_can_restart(namespace, clients):
             receive(consumer, ENTRIES)
 
 
+@pytest.mark.usefixtures("automatic_approval")
 def test_recent_cursor_reset_prevents_automatic_approval(namespace, admin):
     """A reset sets no timestamp. Some jobs commit their progress with resets, and operators use them for a replay."""
     acknowledged = {"committed": 2, "never-connected": 0, "rewound": 15, "control": 2}
@@ -221,6 +245,7 @@ def test_recent_cursor_reset_prevents_automatic_approval(namespace, admin):
 
 
 @pytest.mark.parametrize("case", ["dispatched", "reloaded", "never-dispatched"])
+@pytest.mark.usefixtures("automatic_approval")
 def test_delayed_messages_prevent_automatic_approval(namespace, admin, clients, case):
     """The broker counts delayed messages only after it has tried to dispatch them, and forgets the count on a reload."""
     topic = namespace.leak("reminders", PODS, acknowledged=0, entries=0)
