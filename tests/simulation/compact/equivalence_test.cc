@@ -109,8 +109,10 @@ class Simulation {
     const auto& [always, bursts, markers] = kBusyTopics;
     for (const auto* name : {always, bursts, kUndisturbedTopic}) {
       auto* topic = world_.find(name);
+      // A topic with more than 1 MiB of acknowledged data is inspected, and is then evaluated in full.
+      const auto entry_bytes = name == kUndisturbedTopic ? 1 : 1024;
       if (topic != nullptr && (name != bursts || random_.fraction() < 0.3))
-        topic->publish(random_.between(1, 500), 1024, now, now);
+        topic->publish(random_.between(1, 500), entry_bytes, now, now);
     }
     // Storage that grows without producers is a finding after 30 minutes.
     auto* growing = world_.find(markers);
