@@ -10,9 +10,10 @@ pytestmark = pytest.mark.cluster
 
 NAMESPACE = "acme/loss"
 SUBSCRIPTION = "left-behind"
-# The request timeout is half the poll interval, as in the default configuration.
+# As in the default configuration, the request timeout is half the poll interval, and one interval allows 300 topic requests.
 INTERVAL = "4s"
-SETTINGS = {"poll.request_timeout": "2s", "poll.broker_stats_idle_timeout": "2s", "poll.topology_interval": "8s"}
+SETTINGS = {"poll.request_timeout": "2s", "poll.broker_stats_idle_timeout": "2s", "poll.topology_interval": "8s",
+            "poll.topic_requests_per_second": 75}
 
 
 def test_check_and_scan_reach_every_broker_and_bookie(cluster):
