@@ -173,7 +173,8 @@ LastActivity bounds_without_polls(const CursorHistory& history, const model::Top
   if (history.no_activity_since_ms) not_after(bounds, *history.no_activity_since_ms, earlier);
   // Polling has seen activity that set no timestamp, such as an admin reset or a consumer that received nothing. A
   // monitoring gap can clear `activity`, but not the time at which a consumer was seen.
-  const auto seen_active_ms = history.activity ? history.activity->earliest : history.consumer_seen_ms.value_or(0);
+  const auto seen_active_ms =
+      std::max(history.activity ? history.activity->earliest : 0, history.consumer_seen_ms.value_or(0));
   if (bounds.latest && *bounds.latest < seen_active_ms) return {bounds.earliest, bounds.earliest_source, {}, {}, {}};
   const auto backlog = backlog_start(topic, cursor);
   if (const auto limit = backlog.latest ? backlog.latest : backlog.earliest; bounds.latest && limit > bounds.latest) {

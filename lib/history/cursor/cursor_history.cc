@@ -88,7 +88,8 @@ void CursorHistory::clear_bounds() {
 }
 
 void CursorHistory::record_activity(Interval when, const HistoryOptions& options) {
-  if (!activity || when.latest > activity->latest) activity = when;
+  // After a monitoring gap has cleared `activity`, a response can show activity from before the last seen consumer.
+  if (activity ? when.latest > activity->latest : when.latest >= consumer_seen_ms.value_or(0)) activity = when;
   clear_bounds();
   activity_gaps.add(when.latest, options.rhythm_merge);
 }
@@ -271,13 +272,15 @@ void CursorHistory::observe_position(const model::TopicView& topic, const model:
     if (moved == 0 && acked_before && acked_entries > acked_before) record_activity({before_ms, position_ms}, options);
     if (moved < 0) moved_back_ms = position_ms;
     if (moved > 0) moved_forward(topic, cursor, moved, before_ms, options, drains);
-    // Moving back is a seek or reset, unless the topic was reloaded: then the broker lost an unpersisted position.
+    // Moving back is a seek or reset. After a topic reload, the broker may instead have lost an unpersisted position,
+    // so the earlier age remains as an estimate.
     if (moved < 0 && topic.epoch == position_epoch) {
       rewound_ms = position_ms;
       rewound_from = mark_delete;
       record_activity({before_ms, position_ms}, options);
     } else if (moved < 0) {
       recovered_from = mark_delete;
+      unobserved_until_ms = position_ms;
     }
   }
   mark_delete = cursor.mark_delete;

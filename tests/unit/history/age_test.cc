@@ -355,6 +355,35 @@ TEST_CASE("older timestamps do not override a consumer that was seen before a mo
   CHECK(bounds.confirmed == end);
 }
 
+TEST_CASE("a timestamp that is first read after a monitoring gap does not override a consumer that was seen later") {
+  Stopped seen;
+  seen.poll(kStart);
+  const auto poll_broker_stats = [&](TimeMs now, int consumers) {
+    seen.cursor.consumers = consumers;
+    seen.cursor.consumers_at_ms = now;
+    seen.history.observe(seen.topic, seen.cursor, {}, now);
+  };
+  const auto connected = kStart + 10 * kMinute;
+  poll_broker_stats(connected, 1);
+  poll_broker_stats(connected + kMinute, 0);
+  const auto end = kStart + kHour;
+  seen.history.record_monitoring_gap(end);
+  seen.cursor.flow_ms = kStart + kMinute;
+  CHECK(seen.poll(end).latest >= connected);
+}
+
+TEST_CASE("a cursor that moved back during a topic reload may have been reset") {
+  Stopped seen;
+  CHECK(seen.poll(kStart).confirmed == kStart - 19 * kDay);
+  const auto loaded = kStart + kHour;
+  ++seen.topic.epoch;
+  seen.topic.epoch_started_ms = seen.cursor.ledger_switched_ms = loaded;
+  seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
+  seen.cursor.cursor_state = "NoLedger";
+  seen.cursor.mark_delete = {101, 2};
+  CHECK(seen.poll(loaded + kHour).confirmed >= loaded);
+}
+
 TEST_CASE("an age stays only as an estimate if a consumer could have come and gone unseen") {
   Stopped seen;
   seen.poll(kStart);
