@@ -4,10 +4,10 @@
 #include <chrono>
 
 namespace tidemark::history {
+namespace {
 
-Duration clock_shift(const ClockSample& then, const ClockSample& now) {
+Duration measured_jump(const ClockSample& then, const ClockSample& now) {
   constexpr Duration kMinShift = std::chrono::minutes(1);
-  if (then.at_ms == 0) return Duration{0};
   const Duration elapsed{now.at_ms - then.at_ms};
   const auto offset_change = then.ahead - now.ahead;
   if (elapsed > -kMinShift && offset_change < Duration{0}) return Duration{0};
@@ -15,6 +15,15 @@ Duration clock_shift(const ClockSample& then, const ClockSample& now) {
       offset_change <= elapsed + kMinShift;  // allow for the one-second resolution of the HTTP Date header
   const auto shift = plausible ? std::min(offset_change, elapsed) : std::min(elapsed, Duration{0});
   return std::chrono::abs(shift) < kMinShift ? Duration{0} : shift;
+}
+
+}  // namespace
+
+Duration clock_shift(const ClockSample& then, const ClockSample& now) {
+  if (then.at_ms == 0) return Duration{0};
+  const auto jump = measured_jump(then, now);
+  // History ignores a response that is not newer than the last one, so the previous poll must stay in the past.
+  return now.at_ms < then.at_ms ? std::min(jump, Duration{now.at_ms - then.at_ms - 1}) : jump;
 }
 
 }  // namespace tidemark::history

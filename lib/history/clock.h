@@ -19,8 +19,9 @@ struct ClockSample {
   }
 };
 
-// Returns how far the local clock jumped between the polls `then` and `now`, or 0 for jumps under one minute. Add the
-// result to stored timestamps. If the broker clock may have jumped instead, the result errs towards shorter idle times.
+// Returns how far the local clock jumped between the polls `then` and `now`. Add the result to stored timestamps. Jumps
+// under one minute give 0, unless `now` is before `then`. If the broker clock may have jumped instead, the result errs
+// towards shorter idle times.
 Duration clock_shift(const ClockSample& then, const ClockSample& now);
 
 }  // namespace tidemark::history

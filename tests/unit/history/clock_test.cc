@@ -25,6 +25,7 @@ TEST_CASE("an ambiguous clock jump is resolved in favor of shorter ages") {
   const Duration day{kDay};
   const Duration minute{kMinute};
   const Duration none{0};
+  const Duration tick{1};  // puts the previous poll before the current one
   const Row rows[] = {
       {"no clock jump", minute, none, none, none},
       {"constant offset of ten days", minute, 10 * day, 10 * day, none},
@@ -35,9 +36,11 @@ TEST_CASE("an ambiguous clock jump is resolved in favor of shorter ages") {
       {"local clock was ahead, followed by long downtime", 11 * day, -10 * day, none, none},
       {"broker clock was ahead", minute, 10 * day, none, none},
       {"broker clock was behind", minute, -10 * day, none, none},
-      {"all clocks jumped back", -10 * day, none, none, -10 * day},
-      {"broker clock was set forward, local clock slightly back", Duration{-2000}, none, 30 * day, none},
-      {"normal drift", Duration{-1000}, Duration{2000}, none, none},
+      {"all clocks jumped back", -10 * day, none, none, -10 * day - tick},
+      {"broker clock was set forward, local clock slightly back", Duration{-2000}, none, 30 * day,
+       Duration{-2000} - tick},
+      {"normal drift", minute, Duration{2000}, none, none},
+      {"local clock was set back by 90 seconds", -minute / 2, none, 3 * minute / 2, -minute / 2 - tick},
   };
   for (const auto& row : rows) {
     INFO(row.name);
