@@ -241,7 +241,12 @@ class Clients:
 
 
 def receive(consumer, count):
-    return [consumer.receive(1000 * REQUEST_TIMEOUT) for _ in range(count)]
+    messages = []
+    with contextlib.suppress(pulsar.Timeout):
+        while len(messages) < count:
+            messages.append(consumer.receive(1000 * REQUEST_TIMEOUT))
+    assert len(messages) == count, f"{consumer.topic()} [{consumer.subscription_name()}] received {len(messages)} of {count} messages"
+    return messages
 
 
 class Publisher(Background):
