@@ -72,6 +72,9 @@ std::optional<TimeMs> unacknowledged_since(const CursorContext& c) {
 }
 
 bool is_unacked_blocked(const CursorContext& c) {
+  // If dispatch has just resumed after a stall, the consumers may have had no time to acknowledge anything.
+  if (c.history.state == model::State::kStalled && c.history.dispatch_unchanged_since_ms == c.history.dispatch_ms)
+    return false;
   return (can_be_stuck(c) && delivery_is_blocked(c)) || acknowledges_nothing(c);
 }
 

@@ -196,6 +196,20 @@ TEST_CASE("a subscription is stalled if nothing is dispatched despite available 
   }
 }
 
+TEST_CASE("consumers get time to acknowledge the first messages after a stall") {
+  auto bench = unsent();
+  auto& cursor = bench.seen.cursor;
+  cursor.type = "Shared";
+  bench.poll(kStart, {101, 19}, 1);
+  REQUIRE(bench.state(kStart + 30 * kMinute, {101, 19}, 1) == State::kStalled);
+  cursor.read_position = model::Position{103, 50};
+  cursor.messages_out = 250;
+  cursor.unacked_messages = 230;
+  cursor.consumer_list = {{"c-1", 0, 230, false}};
+  CHECK(bench.state(kStart + 31 * kMinute, {101, 19}, 1) != State::kUnackedBlocked);
+  CHECK(bench.state(kStart + 41 * kMinute, {101, 19}, 1) == State::kUnackedBlocked);
+}
+
 TEST_CASE("a consumer that keeps receiving without acknowledging is not reported as lagging") {
   auto bench = unsent();
   auto& cursor = bench.seen.cursor;
