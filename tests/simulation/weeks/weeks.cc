@@ -192,6 +192,8 @@ class Run {
       std::erase_if(copy->topics, [&](const auto& topic) { return topic->name == options_.hidden_topic; });
       snapshot = copy;
     }
+    // The evaluation does this only if the brokers report their time, which real brokers do and simulated ones do not.
+    history_->adjust_to_clock({.at_ms = snapshot->at_ms});
     const auto evaluation = testing::evaluate(*snapshot, *history_, patterns_, thresholds_);
     history_->evict_expired(snapshot->at_ms);
     oracle_.check(*snapshot, evaluation, {started_ms, injected.skew, injected.fails_requests()});
