@@ -11,9 +11,9 @@ namespace tidemark::history {
 namespace {
 
 // Returns the time range in which the cursor advanced. This is the interval between the last two polls, narrowed to the
-// broker's timestamp if that lies within it.
+// broker's timestamp if that lies within it. Stats that are older than the position can miss the last advance.
 Interval when_moved(TimeMs before, const model::CursorView& cursor) {
-  const auto advanced = cursor.mark_delete_advanced_ms;
+  const auto advanced = cursor.stats_at_ms >= cursor.position_at_ms ? cursor.mark_delete_advanced_ms : std::nullopt;
   if (advanced && *advanced > before && *advanced <= cursor.position_at_ms) return {*advanced, *advanced};
   return {before, cursor.position_at_ms};
 }
@@ -95,7 +95,8 @@ void CursorHistory::record_activity(Interval when, const HistoryOptions& options
 }
 
 void CursorHistory::record_monitoring_gap(TimeMs now) {
-  const bool had_backlog = pin_bytes.value_or(0) > 0 && state != model::State::kDelayed;
+  // The size of an abandoned backlog is unknown if its topic is unloaded.
+  const bool had_backlog = state == model::State::kAbandoned || (pin_bytes > 0 && state != model::State::kDelayed);
   unobserved_until_ms = now;
   if (had_backlog) return;
   const auto was_active = activity ? std::optional(activity->earliest) : activity_at_ms;

@@ -35,6 +35,27 @@ TEST_CASE("an advance is dated by the broker timestamp or the interval between p
   CHECK(history.activity->latest == kStart + 2 * kHour);  // the consumer may have stayed until this poll
 }
 
+TEST_CASE("an advance is not dated by stats that are older than the position") {
+  CursorHistory history;
+  OneCursor seen;
+  observe(history, seen.at(kStart, {101, 19}));
+  seen.at(kStart + kHour, {101, 40});
+  seen.cursor.mark_delete_advanced_ms = kStart + kMinute;
+  seen.cursor.stats_at_ms = seen.cursor.consumers_at_ms = kStart + 2 * kMinute;
+  observe(history, seen);
+  REQUIRE(history.activity);
+  CHECK(history.activity->latest == kStart + kHour);
+}
+
+TEST_CASE("an abandoned subscription of unknown size keeps its estimated age across a monitoring gap") {
+  CursorHistory history;
+  history.state = model::State::kAbandoned;
+  history.no_activity_since_ms = kStart - 20 * kDay;
+  history.record_monitoring_gap(kStart);
+  CHECK(history.no_activity_since_ms == kStart - 20 * kDay);
+  CHECK(history.unobserved_until_ms == kStart);
+}
+
 TEST_CASE("an admin reset by a connector that never connects is activity") {
   CursorHistory history;
   OneCursor seen;
