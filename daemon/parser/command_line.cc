@@ -241,7 +241,14 @@ void add_examples(CLI::App& app) {
   add(&app, R"(
   tidemark demo
   tidemark scan http://localhost:8080
-  tidemark scan --help)");
+  tidemark scan --help
+
+Exit status:
+  0  Success
+  1  A finding has the --fail-on severity or higher, or check found a problem
+  2  Invalid arguments, configuration or input file
+  3  No broker responded or accepted the credentials, or the command did not finish
+  4  With --strict, part of the cluster could not be evaluated)");
   add(app.get_subcommand("scan"), R"(
   tidemark scan http://localhost:8080
   tidemark scan https://pulsar:8443 --token-file token --ca-file ca.pem
@@ -306,6 +313,12 @@ void parse_without_echoing_secrets(CLI::App& app, int argc, const char* const* a
                                  argument.substr(0, argument.starts_with("--") ? argument.find('=') : 2));
     }
     throw;
+  } catch (const CLI::ArgumentMismatch& error) {
+    // CLI11 reports a repeated option as "--tenant: At Most 1 required but received 2".
+    const std::string message = error.what();
+    const auto name_length = message.find(": At Most 1 required");
+    if (name_length == std::string::npos) throw;
+    throw CLI::ValidationError(message.substr(0, name_length) + " can be given only once");
   }
 }
 
@@ -360,7 +373,15 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
   add_text(app, "--cluster", "NAME", arguments.common.cluster, "Select a configured cluster by name or URL");
   add_config(app, arguments.common);
   add_credentials(app, arguments.common.credentials);
-  app.footer("Examples:\n  tidemark-cleanup plan.yaml\n  tidemark-cleanup plan.yaml --config tidemark.yml --apply");
+  app.footer(R"(Examples:
+  tidemark-cleanup plan.yaml
+  tidemark-cleanup plan.yaml --config tidemark.yml --apply
+
+Exit status:
+  0  Every approved subscription was removed, skipped or already gone
+  1  A check or removal failed, or the run stopped early
+  2  Nothing changed: wrong arguments, plan or cluster, or no confirmation
+  3  Nothing changed: the cluster did not respond or rejected the credentials)");
   try {
     parse_without_echoing_secrets(app, argc, argv);
   } catch (const CLI::Success& help) {

@@ -94,6 +94,10 @@ def man_page(command, version, related):
         if block.startswith("Examples:\n"):
             examples = [line.strip() for line in block.splitlines()[1:]]
             lines += [".SH EXAMPLES", ".nf", *map(roff, examples), ".fi"]
+        elif block.startswith("Exit status:\n"):
+            lines.append(".SH EXIT STATUS")
+            for status, meaning in (line.split(maxsplit=1) for line in block.splitlines()[1:]):
+                lines += [".TP", status, roff(meaning)]
         else:
             notes += [".PP", roff(block)]
     if notes:

@@ -29,6 +29,13 @@ def test_each_command_has_a_man_page_with_all_its_options(generated):
         assert re.findall(r"\\fB(--[\w.-]+)\\fR.*\n[A-Z]", page) == options, name
 
 
+@pytest.mark.parametrize("program, guide", [("tidemark", "docs/reference/commands.md"), ("tidemark-cleanup", "docs/cleanup.md")])
+def test_man_page_lists_the_documented_exit_statuses(generated, program, guide):
+    page = gzip.decompress((generated / f"man1/{program}.1.gz").read_bytes()).decode()
+    listed = re.findall(r"^\.TP\n(\d)$", page.partition(".SH EXIT STATUS")[2], re.M)
+    assert listed and listed == re.findall(r"^\| (\d) \|", (ROOT / guide).read_text(), re.M)
+
+
 @pytest.mark.parametrize("words, expected", [
     (["tidemark", "s"], ["scan", "serve"]),
     (["tidemark", "--v"], ["--version"]),
