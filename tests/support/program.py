@@ -21,6 +21,8 @@ CLEANUP_BINARY = f"{BINARY}-cleanup"
 FULL_REPORT = "/api/v1/findings?include=healthy"
 SANITIZED = bool(os.environ.get("TIDEMARK_SANITIZE"))
 os.environ.pop("PULSAR_TOKEN", None)  # keeps a developer's own token out of the tests
+# By default ThreadSanitizer sets the exit code in an exit handler, which `tidemark serve` skips.
+os.environ.setdefault("TSAN_OPTIONS", "halt_on_error=1")
 
 # Settings for fake brokers: a short poll interval and high request rate limits.
 FAST = {"poll.interval": "300ms", "poll.topic_requests_per_second": "1000", "poll.metadata_requests_per_second": "1000"}
