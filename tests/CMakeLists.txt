@@ -18,3 +18,8 @@ add_subdirectory(bench)
 if(TIDEMARK_SANITIZE MATCHES address)
   set_target_properties(poll_recording report_samples soak_node year PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()
+
+if(CMAKE_CXX_FLAGS_DEBUG MATCHES "--coverage")
+  target_sources(tidemark PRIVATE support/flush_coverage.cc)
+  target_link_options(tidemark PRIVATE LINKER:--wrap=_Exit)
+endif()

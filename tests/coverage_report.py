@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Prints the line coverage of each module as a Markdown table, and writes a report for each file to BUILD_DIR/report/index.html.
+Exits with 1 if a .cc file has no covered line.
 
 Usage: tests/coverage_report.py BUILD_DIR. Run it in the project's root folder, after the tests have run with the coverage preset.
 """
@@ -22,7 +23,8 @@ def main(build_dir):
     subprocess.run(["gcovr", "-j", str(os.cpu_count()), "--root", ".", "--filter", "lib/", "--filter", "daemon/",
                     "--json-summary", report / "summary.json", "--html-details", report / "index.html", build_dir], check=True)
     lines, covered = collections.Counter(), collections.Counter()
-    for file in json.loads((report / "summary.json").read_text())["files"]:
+    files = json.loads((report / "summary.json").read_text())["files"]
+    for file in files:
         lines[module_of(file["filename"])] += file["line_total"]
         covered[module_of(file["filename"])] += file["line_covered"]
     if not covered.total():
@@ -32,6 +34,9 @@ def main(build_dir):
     for module in sorted(+lines):
         print(f"| `{module}` | {lines[module]:,} | {covered[module] / lines[module]:.1%} |")
     print(f"| All | {lines.total():,} | {covered.total() / lines.total():.1%} |")
+    untested = [file["filename"] for file in files if file["filename"].endswith(".cc") and file["line_total"] and not file["line_covered"]]
+    if untested:
+        sys.exit(f"No line was covered in {', '.join(untested)}. Add a test, or check that the program writes its counters when it exits.")
 
 
 if __name__ == "__main__":
