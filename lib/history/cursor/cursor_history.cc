@@ -11,7 +11,8 @@ namespace tidemark::history {
 namespace {
 
 // Returns the time range in which the cursor advanced. This is the interval between the last two polls, narrowed to the
-// broker's timestamp if that lies within it. Stats that are older than the position can miss the last advance.
+// broker's timestamp if that lies within it. That timestamp comes from the topic stats. It is ignored if they were read
+// before internalStats, because the cursor may have advanced again in between.
 Interval when_moved(TimeMs before, const model::CursorView& cursor) {
   const auto advanced = cursor.stats_at_ms >= cursor.position_at_ms ? cursor.mark_delete_advanced_ms : std::nullopt;
   if (advanced && *advanced > before && *advanced <= cursor.position_at_ms) return {*advanced, *advanced};
@@ -95,7 +96,7 @@ void CursorHistory::record_activity(Interval when, const HistoryOptions& options
 }
 
 void CursorHistory::record_monitoring_gap(TimeMs now) {
-  // The size of an abandoned backlog is unknown if its topic is unloaded.
+  // An abandoned subscription has a backlog even without pin_bytes, which is unknown for an unloaded topic.
   const bool had_backlog = state == model::State::kAbandoned || (pin_bytes > 0 && state != model::State::kDelayed);
   unobserved_until_ms = now;
   if (had_backlog) return;
