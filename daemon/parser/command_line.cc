@@ -233,7 +233,8 @@ ReusableArguments reusable_arguments(const CLI::App& command) {
   return reusable;
 }
 
-void add_examples(CLI::App& app) {
+// Adds the examples and exit statuses that follow the options in the help.
+void add_footers(CLI::App& app) {
   const auto add = [](CLI::App* command, const std::string& examples) {
     const auto notes = command->get_footer();
     command->footer(notes + (notes.empty() ? "" : "\n\n") + "Examples:" + examples);
@@ -313,13 +314,14 @@ void parse_without_echoing_secrets(CLI::App& app, int argc, const char* const* a
                                  argument.substr(0, argument.starts_with("--") ? argument.find('=') : 2));
     }
     throw;
-  } catch (const CLI::ArgumentMismatch& error) {
-    // CLI11 reports a repeated option as "--tenant: At Most 1 required but received 2".
-    const std::string message = error.what();
-    const auto name_length = message.find(": At Most 1 required");
-    if (name_length == std::string::npos) throw;
-    throw CLI::ValidationError(message.substr(0, name_length) + " can be given only once");
   }
+}
+
+// Returns the error's message. CLI11 reports a repeated option as "--tenant: At Most 1 required but received 2".
+std::string message_of(const CLI::ParseError& error) {
+  const std::string message = error.what();
+  const auto name_length = message.find(": At Most 1 required");
+  return name_length == std::string::npos ? message : message.substr(0, name_length) + " can be given only once";
 }
 
 }  // namespace
@@ -337,14 +339,14 @@ int run_command_line(int argc, const char* const* argv) {
   add_command<RecordArguments>(app, status, "record", "Save a cluster's API responses for replay");
   add_command<ReplayArguments>(app, status, "replay", "Analyze a recording offline");
   add_command<DemoArguments>(app, status, "demo", "Try Tidemark on a simulated cluster");
-  add_examples(app);
+  add_footers(app);
   try {
     parse_without_echoing_secrets(app, argc, argv);
   } catch (const CLI::Success& help) {
     return app.exit(help);
   } catch (const CLI::ParseError& error) {
     const bool unknown = app.parsed() && app.get_subcommands().empty() && argc > 1 && *argv[1] != '-';
-    const auto message = unknown ? std::string("unknown command '") + argv[1] + "'" : error.what();
+    const auto message = unknown ? std::string("unknown command '") + argv[1] + "'" : message_of(error);
     const auto command = app.get_subcommands().empty() ? "" : app.get_subcommands().front()->get_name() + " ";
     return fail(Error{Errc::kConfig, message + "; see tidemark " + command + "--help"});
   } catch (const std::exception& error) {
@@ -387,7 +389,7 @@ Exit status:
   } catch (const CLI::Success& help) {
     return app.exit(help);
   } catch (const CLI::ParseError& error) {
-    std::cerr << "tidemark-cleanup: " << error.what() << "; see tidemark-cleanup --help" << std::endl;
+    std::cerr << "tidemark-cleanup: " << message_of(error) << "; see tidemark-cleanup --help" << std::endl;
     return kUsage;
   }
   return std::nullopt;
