@@ -86,8 +86,11 @@ class Scenario:
         """The shadow topic is in another namespace, so the plan for this one does not read it."""
         self.admin.make_namespace(namespace)
         self.shadow = f"persistent://{namespace}/view"
+        # Until the subscription exists, only retention keeps the broker from trimming the shadow topic, which deletes the source's ledgers.
+        self.admin.set_policy(namespace, "retention", {"retentionTimeInMinutes": -1, "retentionSizeInMB": -1})
         self.admin.call("PUT", path_of(self.shadow), {"PULSAR.SHADOW_SOURCE": self.topic("source")})
         self.admin.make_subscription(self.shadow, "old")
+        self.admin.set_policy(namespace, "retention", {"retentionTimeInMinutes": 0, "retentionSizeInMB": 0})
         self.set_policy("PUT", "source", "shadowTopics", [self.shadow])
 
     def stored_bytes(self):
