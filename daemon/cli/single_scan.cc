@@ -1,54 +1,24 @@
 #include "daemon/cli/single_scan.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <optional>
 #include <string>
 
-#include "base/units.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/progress_bar.h"
 #include "daemon/cli/run_blocking.h"
+#include "daemon/cli/saved_state.h"
 #include "daemon/monitor/access_text.h"
-#include "storage/state.h"
-#include "storage/state_folder.h"
 
 namespace tidemark::daemon {
 namespace {
 
+// Topics outside the filter are not restored, because they are not polled and totals would appear to drop.
 storage::TopicFilter topic_predicate(const inventory::Filter& filter) {
   if (filter.tenant.empty() && filter.ns.empty() && filter.topic.empty()) return {};
   return [&filter](std::string_view topic) { return filter.matches_topic(std::string(topic)); };
-}
-
-std::string fallback_message(const settings::Settings& settings) {
-  if (!settings.restore.prometheus_url.empty()) return "using idle times from the brokers and restore.prometheus_url";
-  return "using idle times from the brokers. A broker restart resets these times. "
-         "Run this command on the daemon's host as the daemon's user, or set restore.prometheus_url";
-}
-
-// Loads the daemon's state file into a new monitor, for `scan` and `plan`. The file is only read, so the daemon may be
-// running. Topics outside the monitor's filter are skipped, because they are not polled and totals would appear to
-// drop. Returns a status message for the user, or an empty string if state.path is not set.
-std::string load_saved_state(const settings::Settings& settings, ClusterMonitor& monitor, TimeMs now) {
-  if (settings.state.path.empty()) return {};
-  storage::StateFile::Options options;
-  options.path = storage::StateFolder::file_in(settings.state.path, monitor.name());
-  options.version = TIDEMARK_VERSION;
-  options.read_only = true;
-  storage::StateFile file(options);
-  const auto read = storage::restore(file, monitor.history(), topic_predicate(monitor.inventory().options().filter));
-  if (!read) return read.error().text() + "; " + fallback_message(settings);
-  const auto problem = read->problem ? *read->problem + "; " : std::string();
-  if (read->written_ms == 0)
-    return fmt::format("{}: {}{}", options.path, read->problem ? problem : "state file not found; ",
-                       fallback_message(settings));
-  const Duration ago{std::max<TimeMs>(0, now - read->written_ms)};
-  return fmt::format("{}: {}using the history that the daemon saved {} ago", options.path, problem,
-                     format_duration(ago));
 }
 
 // Returns the error message of the first failed request that was needed to discover topics.
@@ -128,8 +98,10 @@ Result<PollResult> scan_once(const settings::Settings& settings, const settings:
   auto monitor = ClusterMonitor::create(io.get_executor(), pool, settings, cluster, metrics, options);
   if (!monitor) return monitor.error();
   auto* running = monitor->get();
-  const auto state = load_saved_state(settings, *running, SystemClock{}.now());
-  if (!state.empty()) print_note(state);
+  load_saved_state(
+      settings, running->name(), running->history(), topic_predicate(running->inventory().options().filter),
+      settings.restore.prometheus_url.empty() ? "using idle times from the brokers, which a broker restart resets"
+                                              : "using idle times from the brokers and restore.prometheus_url");
   progress.show();
   bool interrupted = false;
   auto result = run_blocking(io, resume_and_poll(running), [running, &interrupted] {

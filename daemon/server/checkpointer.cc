@@ -6,14 +6,13 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <cassert>
-#include <filesystem>
 #include <optional>
-#include <system_error>
 #include <utility>
 
 #include "base/log.h"
 #include "base/units.h"
 #include "storage/state.h"
+#include "storage/state_folder.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -38,16 +37,6 @@ asio::awaitable<Result<void>> pack_job(File file, history::History* history, Tim
   co_return storage::pack(*file, *history, at);
 }
 
-// Returns any state file in the same folder as `path`, or an empty string.
-std::string find_sibling_state_file(const std::string& path) {
-  namespace fs = std::filesystem;
-  std::error_code error;
-  for (fs::directory_iterator file(fs::path(path).parent_path(), error), end; file != end; file.increment(error)) {
-    if (file->path().extension() == ".state") return file->path().string();
-  }
-  return {};
-}
-
 asio::awaitable<ReadResult> read_job(File file, history::HistoryOptions options) {
   ReadResult read;
   read.history = history::History(options);
@@ -58,7 +47,7 @@ asio::awaitable<ReadResult> read_job(File file, history::HistoryOptions options)
     read.error = restored.error();
     read.backup_path = file->create_backup("unreadable");
   }
-  if (!read.error && read.restored.written_ms == 0) read.other_file = find_sibling_state_file(file->path());
+  if (!read.error && read.restored.written_ms == 0) read.other_file = storage::StateFolder::other_file(file->path());
   co_return read;
 }
 

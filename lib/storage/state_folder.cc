@@ -72,4 +72,14 @@ std::string StateFolder::file_in(const std::string& folder, std::string_view clu
   return fmt::format("{}/{}.state", folder, name);
 }
 
+std::string StateFolder::other_file(const std::string& file) {
+  namespace fs = std::filesystem;
+  const fs::path own(file);
+  std::error_code error;
+  for (fs::directory_iterator entry(own.parent_path(), error), end; entry != end; entry.increment(error)) {
+    if (entry->path().extension() == ".state" && entry->path().filename() != own.filename()) return entry->path();
+  }
+  return {};
+}
+
 }  // namespace tidemark::storage

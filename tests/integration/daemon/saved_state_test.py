@@ -98,6 +98,10 @@ class StateIsNotModified(SavedState):
     def test_missing_file(self):
         self.check_corrupted(self.file.unlink, "state file not found; " + NO_HISTORY, "Run this command on the daemon's host")
 
+    def test_file_for_another_spelling_of_the_url(self):
+        other = self.path / "localhost%3A8080.state"
+        self.check_corrupted(lambda: self.file.rename(other), "state file not found; " + NO_HISTORY, f"If {other} is for this cluster")
+
     def test_partial_last_record(self):
         self.check_corrupted(self.write(lambda good: good + good[:20]), ": using the history that the daemon saved", state="abandoned")
 
