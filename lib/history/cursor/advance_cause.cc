@@ -82,6 +82,17 @@ std::int64_t individually_acked_entries(const model::Ledgers& ledgers, const mod
   return entries;
 }
 
+bool wrote_to_cursor_ledger(const model::CursorView& cursor, const model::Position& before, TimeMs before_ms) {
+  // The broker limits the rate of these writes, and repeats the last one within
+  // managedLedgerCursorPositionFlushSeconds.
+  constexpr TimeMs kMaxFlushDelayMs = 120000;
+  if (cursor.cursor_state != "Open" || cursor.cursor_ledger < 0) return false;
+  // Entry 0 of a cursor ledger repeats the position that the cursor had when the ledger was opened.
+  const auto known_entry = cursor.cursor_ledger == before.ledger_id ? before.entry_id : 0;
+  const bool may_be_flush = cursor.mark_delete_advanced_ms > before_ms - kMaxFlushDelayMs;
+  return cursor.cursor_ledger_last_entry > known_entry + (may_be_flush ? 1 : 0);
+}
+
 AdvanceCause advance_cause(const PreviousObservation& before, const model::TopicView& topic,
                            const model::CursorView& cursor, std::int64_t entries, const DrainPolicies& drains) {
   if (!no_client_activity(before, cursor)) return AdvanceCause::kClient;

@@ -36,6 +36,11 @@ std::optional<TimeMs> previous_ledger_close(const model::Ledgers& ledgers, const
 // counts as one entry.
 std::int64_t individually_acked_entries(const model::Ledgers& ledgers, const model::CursorView& cursor);
 
+// True if a client has written to the cursor ledger, whose last entry was `before` when it was read at `before_ms`.
+// `before` has a negative ledger ID if there was no such ledger. With an unchanged mark-delete position, this shows a
+// reset to that position.
+bool wrote_to_cursor_ledger(const model::CursorView& cursor, const model::Position& before, TimeMs before_ms);
+
 enum class AdvanceCause { kClient, kExpiry, kEviction };
 
 // Returns whether a client, the TTL or the backlog quota moved the cursor forward by `entries` entries. `cursor` holds

@@ -203,16 +203,9 @@ void CursorHistory::observe_unloaded(const model::TopicView& topic) {
 // True if a client wrote to the cursor ledger without moving the cursor, as a reset to the current position does. Must
 // run before observe_persistence().
 bool CursorHistory::was_written_in_place(const model::TopicView& topic, const model::CursorView& cursor) const {
-  // The broker limits the rate of these writes, and repeats the last one within
-  // managedLedgerCursorPositionFlushSeconds.
-  constexpr TimeMs kMaxFlushDelayMs = 120000;
   const bool comparable = persistence_ms_ != 0 && cursor.position_at_ms > persistence_ms_ && !unsaved_from &&
                           topic.epoch == persistence_epoch_ && cursor.mark_delete == mark_delete;
-  if (!comparable || cursor.cursor_state != "Open" || cursor.cursor_ledger < 0) return false;
-  // Entry 0 of a cursor ledger repeats the position that the cursor had when the ledger was opened.
-  const auto known_entry = cursor.cursor_ledger == cursor_ledger_ ? cursor_ledger_last_entry_ : 0;
-  const bool may_be_flush = cursor.mark_delete_advanced_ms > persistence_ms_ - kMaxFlushDelayMs;
-  return cursor.cursor_ledger_last_entry > known_entry + (may_be_flush ? 1 : 0);
+  return comparable && wrote_to_cursor_ledger(cursor, {cursor_ledger_, cursor_ledger_last_entry_}, persistence_ms_);
 }
 
 // Detects advances that the broker has not persisted: the cursor moved while not in state Open and its cursor ledger
