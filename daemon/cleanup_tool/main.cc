@@ -14,8 +14,10 @@
 #include <functional>
 #include <iostream>
 #include <optional>
+#include <set>
 #include <sstream>
 #include <string>
+#include <string_view>
 #include <system_error>
 #include <thread>
 
@@ -23,6 +25,7 @@
 #include "cleanup/apply/executor.h"
 #include "cleanup/plan_formats.h"
 #include "daemon/cli/admin_session.h"
+#include "daemon/cli/saved_state.h"
 #include "daemon/monitor/from_settings.h"
 #include "daemon/parser/command_line.h"
 #include "formats/text/escape.h"
@@ -77,6 +80,20 @@ Result<settings::Settings> settings_for(ConfigArguments common, const cleanup::P
     common.url = plan.url;
   }
   return load_settings(common);
+}
+
+// Returns the daemon's history of the plan's topics. It is empty if state.path is not set or the file cannot be read.
+history::History load_history(const settings::Settings& settings, const std::string& cluster,
+                              const cleanup::Plan& plan) {
+  std::set<std::string_view> topics;
+  for (const auto& removal : plan.removals) {
+    for (const auto& cursor : removal.cursors) topics.insert(cursor.topic);
+  }
+  history::History history;
+  load_saved_state(
+      settings, cluster, history, [&](std::string_view topic) { return topics.contains(topic); },
+      "activity that only the daemon saw is not checked");
+  return history;
 }
 
 std::function<bool()> rate_limiter(double per_second) {
@@ -213,8 +230,9 @@ Result<int> run_cleanup(const CleanupArguments& arguments) {
   if (arguments.common.config.empty())
     std::cout << "No configuration file was read, so its silences are not checked. Pass --config if you have one."
               << std::endl;
+  const auto history = load_history(*settings, target->name.empty() ? session.authority() : target->name, *plan);
   std::optional<cleanup::WriteAccess> access;
-  cleanup::ExecuteOptions options{*silences, nullptr, rate_limiter(arguments.rate)};
+  cleanup::ExecuteOptions options{*silences, history, nullptr, rate_limiter(arguments.rate)};
   if (arguments.apply && !plan->removals.empty()) {
     const auto path = arguments.audit_log.empty() ? arguments.plan + ".audit.jsonl" : arguments.audit_log;
     if (std::error_code ignored; std::filesystem::equivalent(path, arguments.plan, ignored))

@@ -27,6 +27,7 @@ class AdminSession final : public cleanup::AdminApi {
   cleanup::Reply send(http::Method method, const std::string& path);
 
   std::string url() const { return seed_.url(); }
+  std::string authority() const { return seed_.authority(); }
 
  private:
   template <class T>

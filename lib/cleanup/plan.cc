@@ -172,6 +172,7 @@ class Planner {
     planned.segments = cursor->segments;
     if (topic->scalable) candidate.add_risk(kScalableTopicRisk);
     planned.acked_entries = history::individually_acked_entries(topic->ledgers, *cursor);
+    if (cursor->cursor_ledger >= 0) planned.cursor_ledger = {cursor->cursor_ledger, cursor->cursor_ledger_last_entry};
     planned.position_ms = cursor->position_at_ms + snapshot_.clock_offset.count();
     candidate.age_confirmed = candidate.age_confirmed && !verdict.relies_on_estimate;
     candidate.has_acknowledged = candidate.has_acknowledged || !may_never_have_acknowledged(snapshot_, *topic, *cursor);

@@ -28,10 +28,11 @@ struct PlannedCursor {
   std::vector<model::SegmentCursor> segments;
   std::optional<TimeMs> topic_created_ms;  // tells the topic from one of the same name in another cluster
   bool unloaded = false;
-  bool moved_by_ttl = false;       // message expiry keeps advancing the position
-  std::int64_t acked_entries = 0;  // see history::individually_acked_entries()
-  TimeMs position_ms = 0;          // when the position was read; saved only with `moved_by_ttl`
-  Freed frees;                     // bytes freed by this removal after the approved and the earlier ones in the plan
+  bool moved_by_ttl = false;                     // message expiry keeps advancing the position
+  std::int64_t acked_entries = 0;                // see history::individually_acked_entries()
+  std::optional<model::Position> cursor_ledger;  // the last entry of the cursor's own ledger, if it has one
+  TimeMs position_ms = 0;  // when the position was read; saved only with `moved_by_ttl` or `cursor_ledger`
+  Freed frees;             // bytes freed by this removal after the approved and the earlier ones in the plan
 
   // The remaining members are only displayed, and parse_plan() does not restore them.
   model::State state = model::State::kAbandoned;

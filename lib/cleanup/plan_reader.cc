@@ -117,7 +117,8 @@ PlannedCursor read_cursor(Fields& fields, std::string topic) {
   cursor.topic_created_ms = fields.optional("topic_created", as_time);
   cursor.unloaded = fields.optional("unloaded", as_flag).value_or(false);
   cursor.moved_by_ttl = fields.optional("moved_by_ttl", as_flag).value_or(false);
-  if (cursor.moved_by_ttl) cursor.position_ms = fields.required("position_read", as_time);
+  cursor.cursor_ledger = fields.optional("cursor_ledger", model::parse_position);
+  if (cursor.moved_by_ttl || cursor.cursor_ledger) cursor.position_ms = fields.required("position_read", as_time);
   cursor.acked_entries = fields.optional("acknowledged_entries", as_count).value_or(0);
   return cursor;
 }

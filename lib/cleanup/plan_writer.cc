@@ -56,10 +56,10 @@ std::string yaml_fields(const PlannedCursor& cursor, std::string_view separator)
     fields.push_back("topic_created: " + yaml_string(format_iso8601(*cursor.topic_created_ms)));
   if (cursor.unloaded) fields.emplace_back("unloaded: true");
   if (cursor.acked_entries > 0) fields.push_back(fmt::format("acknowledged_entries: {}", cursor.acked_entries));
-  if (cursor.moved_by_ttl) {
-    fields.emplace_back("moved_by_ttl: true");
+  if (cursor.moved_by_ttl) fields.emplace_back("moved_by_ttl: true");
+  if (cursor.cursor_ledger) fields.push_back("cursor_ledger: " + yaml_string(model::to_string(*cursor.cursor_ledger)));
+  if (cursor.moved_by_ttl || cursor.cursor_ledger)
     fields.push_back("position_read: " + yaml_string(format_iso8601(cursor.position_ms)));
-  }
   if (!cursor.segments.empty()) fields.emplace_back("segments:");
   for (const auto& own : cursor.segments) {
     fields.push_back(fmt::format("  - {{segment: {}, backlog_entries: {}, had_consumer: {}}}", own.segment,

@@ -334,6 +334,16 @@ def test_consumer_that_returns_after_the_plan_keeps_its_subscription(namespace, 
     assert "acknowledged ranges changed" in out
 
 
+def test_reset_to_the_planned_position_keeps_a_subscription(namespace, admin):
+    """An operator resets a cursor to its first unacknowledged message to have the backlog delivered again."""
+    topics = {local: namespace.leak(local, ["billing"]) for local in ("reset", "control")}
+    admin.unload(topics["reset"])  # After a recent acknowledgment, one write could be the broker's own flush.
+    namespace.wait_for_plan({(local, "billing") for local in topics}).approve_all()
+    admin.reset_cursor(topics["reset"], "billing", admin.internal_stats(topics["reset"])["ledgers"][0]["ledgerId"], 5)
+    assert "was reset to the same position" in namespace.apply()
+    assert [local for local in topics if namespace.subscriptions(local)] == ["reset"]
+
+
 def test_ttl_and_a_reload_do_not_hide_a_consumer(namespace, admin, clients):
     """Expiry may move a cursor after the plan is written. After a reload, it can no longer be told apart from a consumer."""
     admin.set_policy(namespace.name, "messageTTL", 3600)

@@ -125,7 +125,7 @@ class Topic:
             read = f"{ledger}:{entry + 1}" if subscription.consumers else f"{self.ids[1]}:{self.SIZE}"
             cursors[encoded(subscription.name)] = {"markDeletePosition": f"{ledger}:{entry}", "readPosition": read, "waitingReadOp": False,
                                  "pendingReadOps": 0, "messagesConsumedCounter": 200 - subscription.backlog, "cursorLedger": 5,
-                                 "cursorLedgerLastEntry": 3, "individuallyDeletedMessages": "[]",
+                                 "cursorLedgerLastEntry": 0 if self.parked else 3, "individuallyDeletedMessages": "[]",
                                  "lastLedgerSwitchTimestamp": iso(STARTED - 40 * DAY), "state": "Open",
                                  "numberOfEntriesSinceFirstNotAckedMessage": subscription.backlog + 1,
                                  "totalNonContiguousDeletedMessagesRange": 0, "properties": {}, **subscription.extra_cursor}

@@ -124,7 +124,7 @@ class Executor {
     if (!functions && !removal.automatic) return reject(removal, failure(functions.error()));
     if (const auto read = refresh ? refresh_partitions(removal, topic) : Result<void>{}; !read)
       return reject(removal, failure(read.error()));
-    auto [skip_reason, warnings] = recheck(plan_, removal, topic, removing_, options_.silences);
+    auto [skip_reason, warnings] = recheck(plan_, removal, topic, removing_, options_.silences, options_.history);
     if (!skip_reason.empty()) return reject(removal, {Outcome::kSkipped, skip_reason});
     auto outcome = remove_from_partitions(removal, topic);
     if (!functions) warnings.insert(functions.error().text());
@@ -205,7 +205,7 @@ class Executor {
     if (topic.partitions().size() > 1) {  // time has passed since this partition was checked
       if (const auto read = topic.refresh(cursor.topic); !read) return failure(read.error());
       if (topic.find(cursor.topic, removal.subscription) == nullptr) return {Outcome::kGone, {}};
-      const auto reason = recheck(plan_, removal, topic, removing_, options_.silences).skip_reason;
+      const auto reason = recheck(plan_, removal, topic, removing_, options_.silences, options_.history).skip_reason;
       if (!reason.empty()) return {Outcome::kSkipped, reason};
     }
     audit("removing", removal, cursor, {});

@@ -12,6 +12,7 @@
 #include "cleanup/apply/storage_meter.h"
 #include "cleanup/plan.h"
 #include "detect/naming/silences.h"
+#include "history/history.h"
 
 namespace tidemark::cleanup {
 
@@ -23,7 +24,8 @@ struct WriteAccess {
 
 struct ExecuteOptions {
   detect::Silences silences;
-  WriteAccess* write = nullptr;  // null for a dry run
+  const history::History& history;  // from the daemon's state file; empty if there is none
+  WriteAccess* write = nullptr;     // null for a dry run
   // Blocks until the rate limit allows the next subscription. Returns false if the user has interrupted the run.
   std::function<bool()> wait_for_turn;
 };

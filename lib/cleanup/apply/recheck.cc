@@ -64,9 +64,14 @@ std::string change_since(TimeMs inactive_ms, Duration plan_age, const PlannedCur
   if (!cursor.mark_delete) return "the current mark-delete position is unknown";
   if (!has_moved(planned, partition, cursor)) {
     const auto acked = history::individually_acked_entries(partition.view->ledgers, cursor);
-    if (acked == planned.acked_entries || cursor.position_is_lower_bound) return {};
-    return fmt::format("the acknowledged ranges changed from {} to {}", planned.acked_entries,
-                       counted(acked, "entry", "entries"));
+    if (acked != planned.acked_entries && !cursor.position_is_lower_bound) {
+      return fmt::format("the acknowledged ranges changed from {} to {}", planned.acked_entries,
+                         counted(acked, "entry", "entries"));
+    }
+    const auto before = planned.cursor_ledger.value_or(model::Position{-1, -1});
+    const bool written = cursor.mark_delete == planned.mark_delete &&
+                         history::wrote_to_cursor_ledger(cursor, before, planned.position_ms);
+    return written ? "the cursor was written again, as when it was reset to the same position" : "";
   }
   if (planned.moved_by_ttl && cursor.mark_delete > planned.mark_delete && history::last_advance_was_expiry(cursor)) {
     const auto loaded_ms = partition.view->epoch_started_ms;
@@ -78,10 +83,24 @@ std::string change_since(TimeMs inactive_ms, Duration plan_age, const PlannedCur
                      model::to_string(*cursor.mark_delete));
 }
 
+// Describes activity after `inactive_ms` that the daemon recorded, or returns an empty string. The broker's timestamps
+// no longer show it once the topic has been unloaded.
+std::string activity_since(TimeMs inactive_ms, const history::History& history, std::string_view partition,
+                           std::string_view subscription) {
+  const auto topic = history.all_of(partition);
+  const auto* cursor = topic ? topic->find(subscription) : nullptr;
+  if (cursor == nullptr) return {};
+  const auto active_ms = std::max({cursor->consumer_seen_ms.value_or(0), cursor->activity_at_ms.value_or(0),
+                                   cursor->activity.value_or(history::Interval{}).earliest}) +
+                         history.clock().ahead.count();
+  if (active_ms <= inactive_ms) return {};
+  return "the daemon's history shows activity at or after " + format_iso8601(active_ms);
+}
+
 }  // namespace
 
 Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, const Removing& removing,
-                const detect::Silences& silences) {
+                const detect::Silences& silences, const history::History& history) {
   const auto snapshot = topic.snapshot();
   const retention::Protections classifier(snapshot, plan.include);
   // The plan can be based on statistics that were read some time before it was written.
@@ -97,9 +116,9 @@ Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic
     const auto planned = std::ranges::find(removal.cursors, name, &PlannedCursor::topic);
     if (planned == removal.cursors.end())
       return {"the subscription also exists on " + name + ", which is not in the plan", {}};
-    if (auto change =
-            change_since(inactive_ms, Duration{snapshot.at_ms - plan.created_ms}, *planned, partition, *cursor);
-        !change.empty())
+    auto change = change_since(inactive_ms, Duration{snapshot.at_ms - plan.created_ms}, *planned, partition, *cursor);
+    if (change.empty()) change = activity_since(inactive_ms, history, name, removal.subscription);
+    if (!change.empty())
       return {name == removal.topic ? change : fmt::format("{} ({})", change, name.substr(removal.topic.size() + 1)),
               {}};
     const auto& view = *partition.view;

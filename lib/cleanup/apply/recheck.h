@@ -8,6 +8,7 @@
 #include "cleanup/apply/live_topic.h"
 #include "cleanup/plan.h"
 #include "detect/naming/silences.h"
+#include "history/history.h"
 
 namespace tidemark::cleanup {
 
@@ -23,8 +24,8 @@ struct Removing {
 };
 
 // Compares a planned removal with every partition of its topic. The age is not checked again, because loading a topic
-// resets the broker's activity timestamps. Sends no requests.
+// resets the broker's activity timestamps. `history` is the daemon's, and may be empty. Sends no requests.
 Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, const Removing& removing,
-                const detect::Silences& silences);
+                const detect::Silences& silences, const history::History& history);
 
 }  // namespace tidemark::cleanup

@@ -224,7 +224,7 @@ def test_start_of_the_next_ledger_is_the_same_position(cleanup, broker):
 
 def test_message_expiry_is_not_activity_unless_the_topic_was_reloaded(cleanup, broker):
     cleanup.plan()
-    cleanup.edit("    position:", f"    moved_by_ttl: true\n    position_read: {iso(time.time())}\n    position:")
+    cleanup.edit("    position:", "    moved_by_ttl: true\n    position:")
     broker.topics[0].subscriptions[0].backlog -= 5
     assert "[1/1] skipped" in cleanup.run().out
     stats = broker.topics[0].stats()

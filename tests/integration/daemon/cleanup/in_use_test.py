@@ -5,7 +5,8 @@ import pytest
 
 from integration.daemon.cleanup.plan_file import PODS, abandoned, live
 from support.fake_broker import NAMESPACE, TOPOLOGY, Subscription, Topic, topic_name
-from support.program import FAST, options, run, scan
+from support.program import FAST, Daemon, options, run, scan
+from support.waiting import wait_until
 
 FUNCTION = f"{NAMESPACE}/enrich"  # the default subscription name of a function or sink
 CAUGHT_UP = "delete_when_subscriptions_caught_up"
@@ -99,6 +100,28 @@ def test_changed_acknowledged_ranges_keep_a_subscription(cleanup, before, after,
     cleanup.plan(Topic("orders", gone, live()))
     gone.extra_cursor = acknowledged(after)
     assert ("the acknowledged ranges changed" in cleanup.apply(**{"skipped" if kept else "removed": 1})) == kept
+
+
+@pytest.mark.parametrize("returned", [True, False])
+def test_consumer_that_only_the_daemon_saw_keeps_a_subscription(cleanup, broker, tmp_path, returned):
+    """The fake broker's timestamps forget a consumer when it leaves, as Pulsar's do when the topic is unloaded."""
+    gone = abandoned("gone")
+    cleanup.plan(Topic("orders", gone, live()))
+    gone.consumers = int(returned)
+    with Daemon(broker.url, state__path=str(tmp_path / "state")) as daemon:
+        wait_until(lambda: daemon.total("tidemark_state_last_write_timestamp_seconds") > 0, "the state is written")
+    gone.consumers = 0
+    out = cleanup.apply("--state", tmp_path / "state", **{"skipped" if returned else "removed": 1})
+    assert ("the daemon's history shows activity" in out) == returned
+
+
+@pytest.mark.parametrize("after, kept", [({"cursorLedgerLastEntry": 4}, True), ({"cursorLedger": 6, "cursorLedgerLastEntry": 1}, True),
+                                         ({"cursorLedger": 6, "cursorLedgerLastEntry": 0}, False)])
+def test_reset_to_the_same_position_keeps_a_subscription_but_a_rollover_does_not(cleanup, after, kept):
+    gone = abandoned("gone")
+    cleanup.plan(Topic("orders", gone, live()))
+    gone.extra_cursor = after
+    assert ("was reset to the same position" in cleanup.apply(**{"skipped" if kept else "removed": 1})) == kept
 
 
 @pytest.mark.parametrize("local, protection", [("orders-dead-letter", "dead_letter"), ("orders", None)])
