@@ -55,6 +55,15 @@ std::string next_step(const results::Evaluation& evaluation, bool requests_faile
   }
   if (can_plan)
     return suggest("plan", "Next, write a cleanup plan to review. This deletes nothing:", {{"--out", "plan.yaml"}});
+  // After a broker crash, the subscriptions of an unloaded topic have only an upper bound on their size.
+  auto most_bytes = largest ? largest->pinned_bytes.value_or(0) : 0;
+  const auto unknown = model::StateSet::where([](model::State state) { return state == model::State::kUnknown; });
+  evaluation.for_each_subscription({.states = unknown}, [&](const results::Subscription& one) {
+    const auto bytes = one.evidence.get<std::int64_t>("max_pinned_bytes").value_or(0);
+    if (bytes <= most_bytes || is_muted(one)) return;
+    most_bytes = bytes;
+    largest = one;
+  });
   if (largest) {
     // With a critical finding, such as a full disk, there is no time to wait for more history.
     const bool urgent = !evaluation.findings.empty() && evaluation.findings[0].severity == model::Severity::kCritical;
@@ -63,7 +72,8 @@ std::string next_step(const results::Evaluation& evaluation, bool requests_faile
         model::is_scalable(largest->topic) ? "" : "add --prometheus URL, lower --abandoned-after, or ";
     const auto sentence =
         largest->state != model::State::kIdle || urgent
-            ? "Next, see what to do about the subscription that pins the most:"
+            ? std::string("Next, see what to do about the subscription that ") +
+                  (largest->state == model::State::kUnknown ? "may pin" : "pins") + " the most:"
             : std::string("To confirm inactivity, ") + options +
                   "keep `tidemark serve --state DIR` running. Next, look at the largest subscription:";
     return suggest("explain", sentence,

@@ -99,13 +99,16 @@ std::string plan_summary(const cleanup::Plan& plan) {
   return fmt::format("{} Skipped: {}.", cleanup::approval_text(plan.tally(true), plan.tally(false)), skipped.size());
 }
 
-// Returns a note that says how many idle subscriptions the cleanup plan omits, or an empty string if there are none.
-std::string idle_note(const results::Evaluation& evaluation, Duration abandoned_after, bool has_history) {
-  const auto idle = evaluation.totals().subscriptions.by_state[model::State::kIdle];
-  if (idle == 0) return {};
-  return fmt::format("tidemark: {} not included, because {} of inactivity is not proven{}\n",
-                     counted(idle, "idle subscription"), report::duration_words(abandoned_after),
-                     has_history ? "" : fmt::format(". {}", kHistoryHint));
+// Prints how many idle and unknown subscriptions the cleanup plan omits.
+void print_omitted(const results::Evaluation& evaluation, Duration abandoned_after, bool has_history) {
+  const auto& by_state = evaluation.totals().subscriptions.by_state;
+  if (const auto idle = by_state[model::State::kIdle]) {
+    print_note(fmt::format("{} not included, because {} of inactivity is not proven{}",
+                           counted(idle, "idle subscription"), report::duration_words(abandoned_after),
+                           has_history ? "" : fmt::format(". {}", kHistoryHint)));
+  }
+  if (const auto unknown = by_state[model::State::kUnknown])
+    print_note(counted(unknown, "subscription") + " could not be evaluated. See `tidemark scan`");
 }
 
 // Parses --what-if, such as "expire=7d". Returns an empty value if the option is not given.
@@ -170,8 +173,7 @@ int run(const PlanArguments& command) {
       for (const auto& risk : removal.risks) print_note("Risk: " + risk);
     }
   } else {
-    std::cerr << idle_note(*input->evaluation, settings->detect.abandoned_after,
-                           recorded || has_history_source(*settings));
+    print_omitted(*input->evaluation, settings->detect.abandoned_after, recorded || has_history_source(*settings));
   }
   return kClean;
 }

@@ -166,8 +166,14 @@ class Planner {
     if (verdict.silence) candidate.skip("silenced: " + verdict.silence->reason);
 
     const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
-    if (cursor == nullptr || verdict.state == model::State::kUnknown)
-      return candidate.skip("no recent broker response confirms that the subscription is still inactive");
+    const bool is_unknown = cursor == nullptr || verdict.state == model::State::kUnknown;
+    const bool unloaded = cursor != nullptr && !topic->scalable && topic->loaded == model::Loaded::kNo;
+    if ((cursor != nullptr && cursor->position_is_lower_bound) || (is_unknown && unloaded)) {
+      candidate.skip(
+          "the topic looks unloaded, and its metadata lacks the position or the backlog; to load it, plan with --set "
+          "poll.load_topics=true");
+    }
+    if (is_unknown) return candidate.skip("no recent broker response confirms that the subscription is still inactive");
     check(verdict, *topic, *cursor, candidate);
     planned.segments = cursor->segments;
     if (topic->scalable) candidate.add_risk(kScalableTopicRisk);
@@ -188,8 +194,6 @@ class Planner {
     if (verdict.kind != model::CursorKind::kSubscription) candidate.skip("the cursor is not a durable subscription");
     if (verdict.consumers != 0) candidate.skip("a consumer is connected");
     candidate.skip(silence_objection(options_.silences, topic, cursor, snapshot_.at_ms));
-    if (cursor.position_is_lower_bound)
-      candidate.skip("the topic was not closed cleanly; load it with `pulsar-admin topics stats`, then plan again");
     if (topic.has_unseen_segments)
       candidate.skip("not all segments of the topic were read; to load them, plan with --set poll.load_topics=true");
     if (verdict.stale || (!verdict.mark_delete && cursor.segments.empty()))

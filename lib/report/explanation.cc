@@ -52,6 +52,13 @@ std::string remedy_of_state(State state, std::string_view topic, const model::Ev
       return "The storage is freed after the delayed messages are acknowledged. If the topic has a message TTL, check "
              "that it is longer than the delay.";
     case State::kUnknown:
+      if (evidence.get<bool>("topic_loaded") == false || evidence.contains("max_pinned_bytes")) {
+        return "The metadata of an unloaded topic can lack the position or the backlog, for example after a broker "
+               "crash. "
+               "Load the topic with `pulsar-admin topics stats` and wait a minute, or pass --set "
+               "poll.load_topics=true. "
+               "If the state stays unknown, run `tidemark check`.";
+      }
       return "Run `tidemark check` to find out why the data is missing.";
     case State::kOk:
       break;
@@ -108,7 +115,8 @@ class Explainer {
   }
 
   void add_consumers() {
-    if (fact<bool>("topic_loaded") == false) add("The topic is not loaded on any broker.");
+    if (fact<bool>("topic_loaded") == false)
+      add("The topic looks unloaded. The brokers' statistics can be a minute old.");
     if (fact<bool>("connected") == false) add("The replicator is not connected to the remote cluster.");
     if (verdict_.kind != model::CursorKind::kSubscription || !verdict_.consumers) return;
     if (*verdict_.consumers > 0)

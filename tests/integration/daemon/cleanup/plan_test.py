@@ -64,6 +64,18 @@ class Contents(Case):
         self.assertEqual(reasons.pop("source"), "protected: a removal can delete ledgers that a shadow topic reads")
         self.assertEqual(["may be the source of a shadow topic" in reason for reason in reasons.values()], [True])
 
+    def test_commands_lead_from_a_crashed_topic_to_a_plan(self):
+        broker = self.broker(Topic("busy"), Topic("crashed", abandoned("export")))
+        broker.loaded = {"busy"}  # Without `parked`, the metadata shows no clean unload.
+        fix = ["--set", "poll.load_topics=true"]
+        explain = ["explain", topic_name("crashed"), "export"]
+        self.assertRegex(run("scan", broker.url, *options(FAST)).out, rf"may pin the most:\s+tidemark {' '.join(explain)}")
+        self.assertIn(fix[1], run(*explain, broker.url, *options(FAST)).out)
+        self.assertIn("1 subscription could not be evaluated", run("plan", broker.url, *options(FAST)).err)
+        release = ["plan", broker.url, "--topic", topic_name("crashed"), "--subscription", "export", *options(FAST)]
+        self.assertIn(" ".join(fix), run(*release).err)
+        self.assertIn("Approved: 1 subscription", run(*release, *fix).err)
+
     def test_topic_filter_matches_only_the_topic_and_its_partitions(self):
         broker = self.broker(*[Topic(name, abandoned("gone")) for name in ("orders-partition-0", "orders-partition-archive")])
         plan = json.loads(self.plan(broker, "--topic", topic_name("orders"), "--json"))
