@@ -20,6 +20,7 @@
 #include <string_view>
 #include <system_error>
 #include <thread>
+#include <utility>
 
 #include "base/units.h"
 #include "cleanup/apply/executor.h"
@@ -29,6 +30,7 @@
 #include "daemon/monitor/from_settings.h"
 #include "daemon/parser/command_line.h"
 #include "formats/text/escape.h"
+#include "storage/state_folder.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -82,18 +84,56 @@ Result<settings::Settings> settings_for(ConfigArguments common, const cleanup::P
   return load_settings(common);
 }
 
-// Returns the daemon's history of the plan's topics. It is empty if state.path is not set or the file cannot be read.
-history::History load_history(const settings::Settings& settings, const std::string& cluster,
-                              const cleanup::Plan& plan) {
-  std::set<std::string_view> topics;
-  for (const auto& removal : plan.removals) {
-    for (const auto& cursor : removal.cursors) topics.insert(cursor.topic);
+// The daemon's history of a plan's topics. It follows the state file, because a review or a cleanup can take hours.
+class DaemonHistory {
+ public:
+  // An empty `path` means that there is no state file. `plan` must outlive this object.
+  DaemonHistory(std::string path, const cleanup::Plan& plan) : path_(std::move(path)) {
+    for (const auto& removal : plan.removals) {
+      for (const auto& cursor : removal.cursors) topics_.insert(cursor.topic);
+    }
   }
-  history::History history;
-  load_saved_state(
-      settings, cluster, history, [&](std::string_view topic) { return topics.contains(topic); },
-      "activity that only the daemon saw is not checked");
-  return history;
+
+  // Reads the state file. If that fails, the history stays as it was.
+  SavedState load() {
+    loaded_version_ = version();
+    history::History read;
+    auto state = load_saved_state(path_, read, [&](std::string_view topic) { return topics_.contains(topic); });
+    if (state.loaded) history_ = std::move(read);
+    return state;
+  }
+
+  // Reads the file again if it has changed. The result is valid until the next call.
+  const history::History& current() {
+    if (!path_.empty() && version() != loaded_version_) load();
+    return history_;
+  }
+
+ private:
+  std::filesystem::file_time_type version() const {
+    std::error_code ignored;
+    return std::filesystem::last_write_time(path_, ignored);
+  }
+
+  std::string path_;
+  std::set<std::string_view> topics_;
+  std::filesystem::file_time_type loaded_version_;
+  history::History history_;
+};
+
+// Returns an error if the user expects the daemon's history to be checked, but it cannot be read. A configuration
+// file may also be used on a host that has no state files.
+Result<void> report_history(const SavedState& state, const ConfigArguments& common) {
+  const bool requested =
+      std::ranges::any_of(common.sets, [](const auto& set) { return set.starts_with("state.path="); });
+  if (!state.loaded && (requested || !state.folder_is_unused)) {
+    return Error{Errc::kConfig,
+                 fmt::format("{}. {}. To continue without the daemon's history, pass --set state.path= instead.",
+                             state.outcome, state.advice)};
+  }
+  std::cout << formats::escape_unprintable(state.outcome)
+            << (state.loaded ? "" : ", so the daemon's history is not checked") << "." << std::endl;
+  return {};
 }
 
 std::function<bool()> rate_limiter(double per_second) {
@@ -230,9 +270,18 @@ Result<int> run_cleanup(const CleanupArguments& arguments) {
   if (arguments.common.config.empty())
     std::cout << "No configuration file was read, so its silences are not checked. Pass --config if you have one."
               << std::endl;
-  const auto history = load_history(*settings, target->name.empty() ? session.authority() : target->name, *plan);
+  const auto& folder = settings->state.path;
+  const auto name = target->name.empty() ? session.authority() : target->name;
+  DaemonHistory history(folder.empty() ? "" : storage::StateFolder::file_in(folder, name), *plan);
+  if (folder.empty()) {
+    std::cout << "The daemon's history is not checked. If you run `tidemark serve`, pass its --config or --state."
+              << std::endl;
+  } else if (const auto usable = report_history(history.load(), arguments.common); !usable) {
+    return usable.error();
+  }
   std::optional<cleanup::WriteAccess> access;
-  cleanup::ExecuteOptions options{*silences, history, nullptr, rate_limiter(arguments.rate)};
+  cleanup::ExecuteOptions options{*silences, std::bind_front(&DaemonHistory::current, &history), nullptr,
+                                  rate_limiter(arguments.rate)};
   if (arguments.apply && !plan->removals.empty()) {
     const auto path = arguments.audit_log.empty() ? arguments.plan + ".audit.jsonl" : arguments.audit_log;
     if (std::error_code ignored; std::filesystem::equivalent(path, arguments.plan, ignored))

@@ -1,37 +1,36 @@
 #include "daemon/cli/saved_state.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "base/units.h"
-#include "daemon/cli/options.h"
 #include "storage/state_folder.h"
 
 namespace tidemark::daemon {
 
-void load_saved_state(const settings::Settings& settings, const std::string& cluster, history::History& history,
-                      const storage::TopicFilter& wanted, std::string_view fallback) {
-  if (settings.state.path.empty()) return;
+SavedState load_saved_state(const std::string& path, history::History& history, const storage::TopicFilter& wanted) {
   storage::StateFile::Options options;
-  options.path = storage::StateFolder::file_in(settings.state.path, cluster);
+  options.path = path;
   options.version = TIDEMARK_VERSION;
   options.read_only = true;
   storage::StateFile file(options);
   const auto read = storage::restore(file, history, wanted);
-  constexpr std::string_view kAccessHint = "Run this command on the daemon's host as the daemon's user";
-  if (!read) return print_note(fmt::format("{}; {}. {}", read.error().text(), fallback, kAccessHint));
-  const auto start = options.path + ": " + (read->problem ? *read->problem + "; " : "");
-  if (read->written_ms != 0) {
+  SavedState state;
+  state.advice = "Run this command on the daemon's host as the daemon's user";
+  if (!read) {
+    state.outcome = read.error().text();
+  } else if (read->written_ms != 0) {
     const Duration ago{std::max<TimeMs>(0, SystemClock{}.now() - read->written_ms)};
-    return print_note(fmt::format("{}using the history that the daemon saved {} ago", start, format_duration(ago)));
+    state.loaded = true;
+    state.outcome = path + ": " + (read->problem ? *read->problem + "; " : "") +
+                    "using the history that the daemon saved " + format_duration(ago) + " ago";
+  } else {
+    state.outcome = path + ": " + read->problem.value_or("state file not found");
+    if (read->problem) return state;
+    const auto other = storage::StateFolder::other_file(path);
+    state.folder_is_unused = other.empty();
+    if (!other.empty()) state.advice = "If " + other + " is for this cluster, pass the daemon's URL or configuration";
   }
-  if (read->problem) return print_note(start + std::string(fallback));
-  const auto other = storage::StateFolder::other_file(options.path);
-  print_note(fmt::format("{}state file not found; {}. {}", start, fallback,
-                         other.empty()
-                             ? std::string(kAccessHint)
-                             : "If " + other + " is for this cluster, pass the daemon's URL or configuration"));
+  return state;
 }
 
 }  // namespace tidemark::daemon

@@ -1,18 +1,22 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 
 #include "history/history.h"
-#include "settings/settings.h"
 #include "storage/state.h"
 
 namespace tidemark::daemon {
 
-// Loads the `wanted` topics of the daemon's state file into an empty `history`, and prints the outcome to standard
-// error. Does nothing if state.path is not set. The file is only read, so the daemon may be running. `cluster` is the
-// configured name, or else the URL's host and port. `fallback` tells the user what happens if nothing could be loaded.
-void load_saved_state(const settings::Settings& settings, const std::string& cluster, history::History& history,
-                      const storage::TopicFilter& wanted, std::string_view fallback);
+// The result of load_saved_state(). The texts are for the user, and are not escaped.
+struct SavedState {
+  bool loaded = false;
+  bool folder_is_unused = false;  // no cluster has a state file in that directory
+  std::string outcome;            // names the file, and gives the age of its history or the problem
+  std::string advice;             // the next step if nothing was loaded
+};
+
+// Loads the `wanted` topics of the daemon's state file at `path` into an empty `history`. The file is only read, so the
+// daemon may be running.
+SavedState load_saved_state(const std::string& path, history::History& history, const storage::TopicFilter& wanted);
 
 }  // namespace tidemark::daemon

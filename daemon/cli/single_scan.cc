@@ -11,6 +11,7 @@
 #include "daemon/cli/run_blocking.h"
 #include "daemon/cli/saved_state.h"
 #include "daemon/monitor/access_text.h"
+#include "storage/state_folder.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -19,6 +20,15 @@ namespace {
 storage::TopicFilter topic_predicate(const inventory::Filter& filter) {
   if (filter.tenant.empty() && filter.ns.empty() && filter.topic.empty()) return {};
   return [&filter](std::string_view topic) { return filter.matches_topic(std::string(topic)); };
+}
+
+void restore_history(const settings::Settings& settings, ClusterMonitor& monitor) {
+  const auto state = load_saved_state(storage::StateFolder::file_in(settings.state.path, monitor.name()),
+                                      monitor.history(), topic_predicate(monitor.inventory().options().filter));
+  if (state.loaded) return print_note(state.outcome);
+  print_note(state.outcome + "; using idle times from the brokers" +
+             (settings.restore.prometheus_url.empty() ? ", which a broker restart resets. " + state.advice
+                                                      : " and restore.prometheus_url"));
 }
 
 // Returns the error message of the first failed request that was needed to discover topics.
@@ -98,10 +108,7 @@ Result<PollResult> scan_once(const settings::Settings& settings, const settings:
   auto monitor = ClusterMonitor::create(io.get_executor(), pool, settings, cluster, metrics, options);
   if (!monitor) return monitor.error();
   auto* running = monitor->get();
-  load_saved_state(
-      settings, running->name(), running->history(), topic_predicate(running->inventory().options().filter),
-      settings.restore.prometheus_url.empty() ? "using idle times from the brokers, which a broker restart resets"
-                                              : "using idle times from the brokers and restore.prometheus_url");
+  if (!settings.state.path.empty()) restore_history(settings, *running);
   progress.show();
   bool interrupted = false;
   auto result = run_blocking(io, resume_and_poll(running), [running, &interrupted] {

@@ -374,8 +374,7 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
            "Web service URL (default: from the configuration, or else the plan)");
   add_text(app, "--cluster", "NAME", arguments.common.cluster, "Select a configured cluster by name or URL");
   add_config(app, arguments.common);
-  add_state(app, arguments.common,
-            "Keep subscriptions that `tidemark serve --state DIR` has seen in use since the plan");
+  add_state(app, arguments.common, "Also check the history that `tidemark serve` saves in this directory");
   add_credentials(app, arguments.common.credentials);
   app.footer(R"(Examples:
   tidemark-cleanup plan.yaml

@@ -340,7 +340,7 @@ def test_reset_to_the_planned_position_keeps_a_subscription(namespace, admin):
     admin.unload(topics["reset"])  # After a recent acknowledgment, one write could be the broker's own flush.
     namespace.wait_for_plan({(local, "billing") for local in topics}).approve_all()
     admin.reset_cursor(topics["reset"], "billing", admin.internal_stats(topics["reset"])["ledgers"][0]["ledgerId"], 5)
-    assert "was reset to the same position" in namespace.apply()
+    assert "reset to the same position" in namespace.apply()
     assert [local for local in topics if namespace.subscriptions(local)] == ["reset"]
 
 

@@ -118,13 +118,14 @@ class Executor {
       return topic.find(cursor.topic, removal.subscription) != nullptr;
     };
     if (std::ranges::none_of(removal.cursors, exists)) return reject(removal, {Outcome::kGone, {}});
+    history_ = &options_.history();  // This can take seconds, so it must precede the reading of the consumers.
     // A plan approves a removal automatically only if the subscription has a generated, single-use name. Pulsar
     // Functions do not use such names, so that removal can proceed even if the list of functions cannot be read.
     const auto functions = topic.check_functions(removal.subscription);
     if (!functions && !removal.automatic) return reject(removal, failure(functions.error()));
     if (const auto read = refresh ? refresh_partitions(removal, topic) : Result<void>{}; !read)
       return reject(removal, failure(read.error()));
-    auto [skip_reason, warnings] = recheck(plan_, removal, topic, removing_, options_.silences, options_.history);
+    auto [skip_reason, warnings] = recheck(plan_, removal, topic, removing_, options_.silences, *history_);
     if (!skip_reason.empty()) return reject(removal, {Outcome::kSkipped, skip_reason});
     auto outcome = remove_from_partitions(removal, topic);
     if (!functions) warnings.insert(functions.error().text());
@@ -205,7 +206,7 @@ class Executor {
     if (topic.partitions().size() > 1) {  // time has passed since this partition was checked
       if (const auto read = topic.refresh(cursor.topic); !read) return failure(read.error());
       if (topic.find(cursor.topic, removal.subscription) == nullptr) return {Outcome::kGone, {}};
-      const auto reason = recheck(plan_, removal, topic, removing_, options_.silences, options_.history).skip_reason;
+      const auto reason = recheck(plan_, removal, topic, removing_, options_.silences, *history_).skip_reason;
       if (!reason.empty()) return {Outcome::kSkipped, reason};
     }
     audit("removing", removal, cursor, {});
@@ -251,7 +252,8 @@ class Executor {
   ClusterReader& cluster_;
   const ExecuteOptions& options_;
   std::ostream& progress_;
-  Removing removing_;  // of the current topic
+  Removing removing_;                          // of the current topic
+  const history::History* history_ = nullptr;  // as of the current removal
   std::size_t printed_ = 0;
   ExecuteSummary summary_;
 };

@@ -24,8 +24,9 @@ struct WriteAccess {
 
 struct ExecuteOptions {
   detect::Silences silences;
-  const history::History& history;  // from the daemon's state file; empty if there is none
-  WriteAccess* write = nullptr;     // null for a dry run
+  // Returns the daemon's latest history, which may be empty. The result must be valid until the next call.
+  std::function<const history::History&()> history;
+  WriteAccess* write = nullptr;  // null for a dry run
   // Blocks until the rate limit allows the next subscription. Returns false if the user has interrupted the run.
   std::function<bool()> wait_for_turn;
 };

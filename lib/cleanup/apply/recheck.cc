@@ -71,7 +71,7 @@ std::string change_since(TimeMs inactive_ms, Duration plan_age, const PlannedCur
     const auto before = planned.cursor_ledger.value_or(model::Position{-1, -1});
     const bool written = cursor.mark_delete == planned.mark_delete &&
                          history::wrote_to_cursor_ledger(cursor, before, planned.position_ms);
-    return written ? "the cursor was written again, as when it was reset to the same position" : "";
+    return written ? "the cursor was probably reset to the same position; write a new plan" : "";
   }
   if (planned.moved_by_ttl && cursor.mark_delete > planned.mark_delete && history::last_advance_was_expiry(cursor)) {
     const auto loaded_ms = partition.view->epoch_started_ms;
@@ -90,11 +90,13 @@ std::string activity_since(TimeMs inactive_ms, const history::History& history, 
   const auto topic = history.all_of(partition);
   const auto* cursor = topic ? topic->find(subscription) : nullptr;
   if (cursor == nullptr) return {};
-  const auto active_ms = std::max({cursor->consumer_seen_ms.value_or(0), cursor->activity_at_ms.value_or(0),
-                                   cursor->activity.value_or(history::Interval{}).earliest}) +
-                         history.clock().ahead.count();
+  // Only observed activity counts. `activity_at_ms` also rises when a TTL or a backlog quota moves the cursor.
+  const auto active_ms =
+      std::max(cursor->consumer_seen_ms.value_or(0), cursor->activity.value_or(history::Interval{}).earliest) +
+      history.clock().ahead.count();
   if (active_ms <= inactive_ms) return {};
-  return "the daemon's history shows activity at or after " + format_iso8601(active_ms);
+  return fmt::format("the daemon saw it in use at or after {}; write a new plan with the daemon's history",
+                     format_iso8601(active_ms));
 }
 
 }  // namespace

@@ -1,11 +1,13 @@
 """Evidence of use keeps a subscription out of the plan, and keeps an approved one from being removed."""
 import json
+import subprocess
+import time
 
 import pytest
 
 from integration.daemon.cleanup.plan_file import PODS, abandoned, live
-from support.fake_broker import NAMESPACE, TOPOLOGY, Subscription, Topic, topic_name
-from support.program import FAST, Daemon, options, run, scan
+from support.fake_broker import DAY, NAMESPACE, TOPOLOGY, Subscription, Topic, iso, topic_name
+from support.program import CLEANUP_BINARY, FAST, Daemon, options, run, scan
 from support.waiting import wait_until
 
 FUNCTION = f"{NAMESPACE}/enrich"  # the default subscription name of a function or sink
@@ -102,17 +104,45 @@ def test_changed_acknowledged_ranges_keep_a_subscription(cleanup, before, after,
     assert ("the acknowledged ranges changed" in cleanup.apply(**{"skipped" if kept else "removed": 1})) == kept
 
 
-@pytest.mark.parametrize("returned", [True, False])
-def test_consumer_that_only_the_daemon_saw_keeps_a_subscription(cleanup, broker, tmp_path, returned):
-    """The fake broker's timestamps forget a consumer when it leaves, as Pulsar's do when the topic is unloaded."""
-    gone = abandoned("gone")
-    cleanup.plan(Topic("orders", gone, live()))
-    gone.consumers = int(returned)
-    with Daemon(broker.url, state__path=str(tmp_path / "state")) as daemon:
+def save_history(broker, folder):
+    with Daemon(broker.url, state__path=str(folder)) as daemon:
         wait_until(lambda: daemon.total("tidemark_state_last_write_timestamp_seconds") > 0, "the state is written")
-    gone.consumers = 0
-    out = cleanup.apply("--state", tmp_path / "state", **{"skipped" if returned else "removed": 1})
-    assert ("the daemon's history shows activity" in out) == returned
+
+
+@pytest.mark.parametrize("returned", [True, False])
+def test_consumer_that_only_the_daemon_saw_during_the_prompt_keeps_a_subscription(cleanup, broker, tmp_path, returned):
+    """The fake broker's timestamps forget a consumer when it leaves, as Pulsar's do when the topic is unloaded."""
+    gone, state = abandoned("gone"), tmp_path / "state"
+    cleanup.plan(Topic("orders", gone, live()))
+    save_history(broker, state)
+    command = [CLEANUP_BINARY, cleanup.file, "--state", state, "--apply", "--wait", "0s"]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+        assert any("would remove" in line for line in process.stdout)
+        gone.consumers = int(returned)
+        save_history(broker, state)
+        gone.consumers = 0
+        out, _ = process.communicate("yes\n", timeout=60)
+    assert ("the daemon saw it in use" in out, broker.removed) == (returned, [] if returned else [("orders", "gone")])
+
+
+def test_position_past_a_newer_ledger_is_not_activity_that_the_daemon_saw(cleanup, broker, tmp_path):
+    """A TTL or a backlog quota moves a cursor past ledgers that were closed after its last activity."""
+    cleanup.plan(Topic("orders", Subscription("gone", backlog=50, idle_days=50), live()), arguments=["--topic", topic_name("orders"), "--subscription", "gone"])
+    cleanup.edit("inactive_since: .*", f"inactive_since: {iso(time.time() - 45 * DAY)}")
+    save_history(broker, tmp_path / "state")
+    cleanup.apply("--state", tmp_path / "state", removed=1)
+
+
+def test_missing_history_stops_the_cleanup_unless_the_host_has_no_state_files(cleanup, broker, tmp_path):
+    cleanup.plan()
+    state, config = tmp_path / "state", tmp_path / "tidemark.yml"
+    config.write_text(f"clusters: [{{url: {broker.url}}}]\nstate: {{path: {state}}}\n")
+    assert "so the daemon's history is not checked" in cleanup.run("--config", config).out
+    cleanup.assert_refused("state file not found", "--state", state)
+    state.mkdir()
+    (state / "other.state").touch()
+    cleanup.assert_refused("other.state is for this cluster", "--config", config)
+    assert "The daemon's history is not checked" in cleanup.apply("--config", config, "--set", "state.path=", removed=1)
 
 
 @pytest.mark.parametrize("after, kept", [({"cursorLedgerLastEntry": 4}, True), ({"cursorLedger": 6, "cursorLedgerLastEntry": 1}, True),
@@ -121,7 +151,7 @@ def test_reset_to_the_same_position_keeps_a_subscription_but_a_rollover_does_not
     gone = abandoned("gone")
     cleanup.plan(Topic("orders", gone, live()))
     gone.extra_cursor = after
-    assert ("was reset to the same position" in cleanup.apply(**{"skipped" if kept else "removed": 1})) == kept
+    assert ("reset to the same position" in cleanup.apply(**{"skipped" if kept else "removed": 1})) == kept
 
 
 @pytest.mark.parametrize("local, protection", [("orders-dead-letter", "dead_letter"), ("orders", None)])
