@@ -27,6 +27,24 @@ std::string wrapped_command(const std::string& command, const std::vector<GivenA
   return text + line + "\n";
 }
 
+constexpr std::string_view kLoadTopics = "poll.load_topics=true";
+
+bool loads_topics(const GivenArgument& given) { return given.name == "--set" && given.value == kLoadTopics; }
+
+// After a broker crash, the subscriptions of an unloaded topic have only an upper bound on their size. Returns the
+// topic with the largest such bound, if it exceeds `min_bytes`.
+std::optional<std::string> largest_crashed_topic(const results::Evaluation& evaluation, std::int64_t min_bytes) {
+  std::optional<std::string> topic;
+  const auto unknown = model::StateSet::where([](model::State state) { return state == model::State::kUnknown; });
+  evaluation.for_each_subscription({.states = unknown}, [&](const results::Subscription& one) {
+    const auto bytes = one.evidence.get<std::int64_t>("max_pinned_bytes").value_or(0);
+    if (bytes <= min_bytes || is_muted(one)) return;
+    min_bytes = bytes;
+    topic = results::topic_of(one);
+  });
+  return topic;
+}
+
 }  // namespace
 
 std::string next_step(const results::Evaluation& evaluation, bool requests_failed, const ReusableArguments& arguments,
@@ -34,6 +52,7 @@ std::string next_step(const results::Evaluation& evaluation, bool requests_faile
   const auto suggest = [&](const std::string& command, std::string_view sentence,
                            const std::vector<GivenArgument>& more = {}) {
     auto given = arguments.at(command);
+    if (command == "serve") std::erase_if(given, loads_topics);  // The daemon would keep loading topics.
     // The topic and the subscription of `explain` precede the URL.
     given.insert(command == "explain" ? given.begin() : given.end(), more.begin(), more.end());
     return "\n" + report::wrap(sentence, width) + wrapped_command(command, given, width);
@@ -55,15 +74,18 @@ std::string next_step(const results::Evaluation& evaluation, bool requests_faile
   }
   if (can_plan)
     return suggest("plan", "Next, write a cleanup plan to review. This deletes nothing:", {{"--out", "plan.yaml"}});
-  // After a broker crash, the subscriptions of an unloaded topic have only an upper bound on their size.
-  auto most_bytes = largest ? largest->pinned_bytes.value_or(0) : 0;
-  const auto unknown = model::StateSet::where([](model::State state) { return state == model::State::kUnknown; });
-  evaluation.for_each_subscription({.states = unknown}, [&](const results::Subscription& one) {
-    const auto bytes = one.evidence.get<std::int64_t>("max_pinned_bytes").value_or(0);
-    if (bytes <= most_bytes || is_muted(one)) return;
-    most_bytes = bytes;
-    largest = one;
-  });
+  auto scan = arguments.at("scan");
+  const auto crashed = largest_crashed_topic(evaluation, largest ? largest->pinned_bytes.value_or(0) : 0);
+  if (crashed && std::ranges::none_of(scan, loads_topics)) {
+    std::erase_if(scan, [](const auto& given) { return given.name == "--topic" || given.name == "--namespace"; });
+    scan.insert(scan.end(), {{"--topic", *crashed}, {"--set", std::string(kLoadTopics)}});
+    return "\n" +
+           report::wrap(
+               "Some cursor positions are unknown, for example after a broker crash. Next, load the topic whose "
+               "subscriptions may pin the most:",
+               width) +
+           wrapped_command("scan", scan, width);
+  }
   if (largest) {
     // With a critical finding, such as a full disk, there is no time to wait for more history.
     const bool urgent = !evaluation.findings.empty() && evaluation.findings[0].severity == model::Severity::kCritical;
@@ -72,8 +94,7 @@ std::string next_step(const results::Evaluation& evaluation, bool requests_faile
         model::is_scalable(largest->topic) ? "" : "add --prometheus URL, lower --abandoned-after, or ";
     const auto sentence =
         largest->state != model::State::kIdle || urgent
-            ? std::string("Next, see what to do about the subscription that ") +
-                  (largest->state == model::State::kUnknown ? "may pin" : "pins") + " the most:"
+            ? "Next, see what to do about the subscription that pins the most:"
             : std::string("To confirm inactivity, ") + options +
                   "keep `tidemark serve --state DIR` running. Next, look at the largest subscription:";
     return suggest("explain", sentence,

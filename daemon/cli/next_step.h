@@ -20,8 +20,9 @@ struct GivenArgument {
 using ReusableArguments = std::map<std::string, std::vector<GivenArgument>>;
 
 // Returns a sentence and a shell command. It is the first that applies: a forced compaction if deleted data fills a
-// disk, `plan` if there are subscriptions to remove, `explain` if one with a finding pins storage, `check` if requests
-// failed, or else `serve`. The command is broken between arguments to fit `width` columns; 0 means unlimited.
+// disk, `plan` if there are subscriptions to remove, `scan` of a crashed topic that may pin the most, `explain` if a
+// subscription with a finding pins storage, `check` if requests failed, or else `serve`. The command is broken between
+// arguments to fit `width` columns; 0 means unlimited.
 std::string next_step(const results::Evaluation& evaluation, bool requests_failed, const ReusableArguments& arguments,
                       std::size_t width);
 

@@ -170,8 +170,8 @@ class Planner {
     const bool unloaded = cursor != nullptr && !topic->scalable && topic->loaded == model::Loaded::kNo;
     if ((cursor != nullptr && cursor->position_is_lower_bound) || (is_unknown && unloaded)) {
       candidate.skip(
-          "the topic looks unloaded, and its metadata lacks the position or the backlog; to load it, plan with --set "
-          "poll.load_topics=true");
+          "the topic looks unloaded, so the position or the backlog is unknown; to load it, plan with --topic and "
+          "--set poll.load_topics=true");
     }
     if (is_unknown) return candidate.skip("no recent broker response confirms that the subscription is still inactive");
     check(verdict, *topic, *cursor, candidate);

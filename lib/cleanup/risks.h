@@ -15,8 +15,8 @@ inline constexpr std::string_view kMayReturnRisk = "A periodic or stopped job ma
 inline constexpr std::string_view kUnconfirmedAgeRisk =
     "The age is an estimate. A consumer or a cursor reset may have gone unnoticed.";
 inline constexpr std::string_view kFreesNothingRisk =
-    "Removing it frees nothing now. Other cursors or a retention policy may keep the same data, or its application may "
-    "be scaled to zero.";
+    "Removing it frees nothing now, because it has no backlog or the topic keeps the same data anyway. Its application "
+    "may be scaled to zero.";
 inline constexpr std::string_view kNeverAcknowledgedRisk =
     "It may never have acknowledged a message, so its purpose may be to retain data.";
 inline constexpr std::string_view kScalableTopicRisk =

@@ -53,11 +53,9 @@ std::string remedy_of_state(State state, std::string_view topic, const model::Ev
              "that it is longer than the delay.";
     case State::kUnknown:
       if (evidence.get<bool>("topic_loaded") == false || evidence.contains("max_pinned_bytes")) {
-        return "The metadata of an unloaded topic can lack the position or the backlog, for example after a broker "
-               "crash. "
-               "Load the topic with `pulsar-admin topics stats` and wait a minute, or pass --set "
-               "poll.load_topics=true. "
-               "If the state stays unknown, run `tidemark check`.";
+        return "The topic looks unloaded, so the subscription's position or backlog is unknown. To load the topic, add "
+               "--set poll.load_topics=true, or run `pulsar-admin topics stats` and wait a minute. If the state stays "
+               "unknown, run `tidemark check`.";
       }
       return "Run `tidemark check` to find out why the data is missing.";
     case State::kOk:
@@ -83,7 +81,7 @@ class Explainer {
           partitions.in_state, partitions.count, verdict_.topic.substr(results::topic_of(verdict_).size() + 1));
     }
     if (verdict_.state != state_) add("The last confirmed state is {}.", model::name_of(state_));
-    if (verdict_.stale) add("Some of these values come from an earlier poll.");
+    if (verdict_.stale) add("Some values are missing or outdated.");
     add_consumers();
     if (const auto& last = verdict_.last_consumer)
       add("Its last known consumer was seen {}: {}.",

@@ -69,9 +69,10 @@ class Contents(Case):
         broker.loaded = {"busy"}  # Without `parked`, the metadata shows no clean unload.
         fix = ["--set", "poll.load_topics=true"]
         explain = ["explain", topic_name("crashed"), "export"]
-        self.assertRegex(run("scan", broker.url, *options(FAST)).out, rf"may pin the most:\s+tidemark {' '.join(explain)}")
+        self.assertRegex(run("scan", broker.url, *options(FAST)).out, rf"may pin the most:\s+tidemark scan .* --topic {topic_name('crashed')} {' '.join(fix)}")
         self.assertIn(fix[1], run(*explain, broker.url, *options(FAST)).out)
         self.assertIn("1 subscription could not be evaluated", run("plan", broker.url, *options(FAST)).err)
+        self.assertRegex(run("scan", broker.url, "--topic", topic_name("busy"), *fix).out, rf"tidemark serve {broker.url} --state state\n")
         release = ["plan", broker.url, "--topic", topic_name("crashed"), "--subscription", "export", *options(FAST)]
         self.assertIn(" ".join(fix), run(*release).err)
         self.assertIn("Approved: 1 subscription", run(*release, *fix).err)
