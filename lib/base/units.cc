@@ -8,6 +8,9 @@
 #include <limits>
 #include <utility>
 
+#include "base/rounded.h"
+#include "base/text.h"
+
 namespace tidemark {
 namespace {
 
@@ -73,6 +76,14 @@ Result<std::int64_t> parse_size(std::string_view text) {
     return Error{Errc::kConfig, fmt::format("'{}' is not a valid size; use e.g. 512KiB, 16MiB or 1GiB", text)};
   }
   return number * factor;
+}
+
+Result<std::int64_t> parse_displayed_size(std::string_view text) {
+  const auto number = parse_number<double>(text.substr(0, text.size() - 2)).value_or(-1);
+  for (const auto& [unit, factor] : {std::pair{"kB", 1e3}, {"MB", 1e6}, {"GB", 1e9}, {"TB", 1e12}}) {
+    if (text.ends_with(unit) && number >= 0) return rounded(number * factor);
+  }
+  return parse_size(text);
 }
 
 std::string format_duration(Duration length) {

@@ -18,6 +18,9 @@ Result<Duration> parse_duration(std::string_view text);
 // powers of 1024.
 Result<std::int64_t> parse_size(std::string_view text);
 
+// Like parse_size(), but reads kB, MB, GB and TB as format_bytes() prints them: as powers of 1000, with a fraction.
+Result<std::int64_t> parse_displayed_size(std::string_view text);
+
 // Formats a duration with its two largest units, e.g. "8d 1h" or "450ms".
 std::string format_duration(Duration length);
 
