@@ -3,6 +3,7 @@
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/use_future.hpp>
 #include <future>
+#include <ranges>
 #include <utility>
 
 #include "daemon/monitor/from_settings.h"
@@ -17,6 +18,12 @@ Result<std::unique_ptr<AdminSession>> AdminSession::create(const settings::Setti
   auto session = std::make_unique<AdminSession>();
   auto client = http::Client::create(session->io_.get_executor(), connection->tls);
   if (!client) return client.error();
+  connection->tls.cert_file = connection->tls.key_file = "";
+  auto bookie_client = http::Client::create(session->io_.get_executor(), connection->tls);
+  if (!bookie_client) return bookie_client.error();
+  session->bookie_client_ = std::move(*bookie_client);
+  session->bookies_ = connection->bookies;
+  session->request_timeout_ = settings.poll.request_timeout;
   session->seed_ = connection->seed;
   session->client_ = std::move(*client);
   session->fetcher_.emplace(*session->client_, connection->credentials, connection->seed, connection->bookies,
@@ -98,6 +105,37 @@ cleanup::Reply AdminSession::send_once(http::Method method, const std::string& p
   reply.status = head->status;
   reply.message_headers = head->extension_headers;
   if (!reply.ok()) reply.error = fetcher_->status_error(request, *head, method);
+  return reply;
+}
+
+std::vector<std::string> AdminSession::configured_bookies() const {
+  const auto names = std::views::keys(bookies_);
+  return {names.begin(), names.end()};
+}
+
+cleanup::Reply AdminSession::get_from_bookie(const std::string& name, const std::string& path) {
+  return send_to_bookie(name, path, {});
+}
+
+cleanup::Reply AdminSession::put_to_bookie(const std::string& name, const std::string& path, const std::string& json) {
+  http::GetOptions options;
+  options.method = http::Method::kPut;
+  options.json = json;
+  options.new_connection = true;  // The client would repeat a request that fails on a pooled connection.
+  return send_to_bookie(name, path, options);
+}
+
+cleanup::Reply AdminSession::send_to_bookie(const std::string& name, const std::string& path,
+                                            http::GetOptions options) {
+  options.total = options.idle = request_timeout_;
+  const auto origin = fetcher_->origin_of({{}, model::Target::kBookie, name, path});
+  cleanup::Reply reply;
+  const auto head = run(bookie_client_->stream(origin, path, options, http::append_to(reply.body)));
+  if (!head) return {0, {}, {}, head.error()};
+  reply.status = head->status;
+  if (!reply.ok())
+    reply.error = {Errc::kHttpStatus,
+                   name_of(options.method) + " " + origin.url() + path + ": " + std::to_string(reply.status)};
   return reply;
 }
 

@@ -1,10 +1,12 @@
 #pragma once
 
 #include <boost/asio/io_context.hpp>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 #include "cleanup/admin_api.h"
@@ -26,6 +28,13 @@ class AdminSession final : public cleanup::AdminApi {
   std::string broker_metric(const std::string& broker, std::string_view name) override;
   cleanup::Reply send(http::Method method, const std::string& path);
 
+  // Returns the "host:port" of each URL in clusters[].bookies.urls.
+  std::vector<std::string> configured_bookies() const;
+  // Send a request to the bookie `name` ("host:port"), without credentials or a TLS client certificate. They follow no
+  // redirect.
+  cleanup::Reply get_from_bookie(const std::string& name, const std::string& path);
+  cleanup::Reply put_to_bookie(const std::string& name, const std::string& path, const std::string& json);
+
   std::string url() const { return seed_.url(); }
   std::string authority() const { return seed_.authority(); }
 
@@ -34,6 +43,7 @@ class AdminSession final : public cleanup::AdminApi {
   T run(boost::asio::awaitable<T> work);
   void read_broker_list();
   cleanup::Reply send_once(http::Method method, const std::string& path);
+  cleanup::Reply send_to_bookie(const std::string& name, const std::string& path, http::GetOptions options);
 
   boost::asio::io_context io_{1};
   bool has_broker_list_ = false;
@@ -41,6 +51,9 @@ class AdminSession final : public cleanup::AdminApi {
   urls::Origin seed_;
   std::unique_ptr<http::Client> client_;
   std::optional<collect::Fetcher> fetcher_;
+  std::unique_ptr<http::Client> bookie_client_;
+  std::map<std::string, urls::Origin> bookies_;
+  Duration request_timeout_{0};
 };
 
 }  // namespace tidemark::daemon

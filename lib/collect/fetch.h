@@ -42,6 +42,8 @@ class Fetcher {
     return !unreachable_.reason(origin_of(request)).empty();
   }
 
+  // The server to which the request is sent first.
+  urls::Origin origin_of(const inventory::Request& request) const;
   // The request's URL for use in messages. The query is omitted because it could contain secrets.
   std::string url_of(const inventory::Request& request) const;
 
@@ -62,7 +64,6 @@ class Fetcher {
                                                               http::BodySink sink);
   boost::asio::awaitable<Result<http::Head>> send_to_owner(inventory::Request request, http::GetOptions options,
                                                            http::BodySink sink);
-  urls::Origin origin_of(const inventory::Request& request) const;
   Result<urls::Url> redirect_target(const inventory::Request& request, const urls::Origin& from,
                                     const std::string& location) const;
   boost::asio::awaitable<Result<http::GetOptions>> options_for(inventory::Request request);

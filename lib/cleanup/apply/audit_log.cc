@@ -9,8 +9,6 @@
 #include <fstream>
 #include <system_error>
 
-#include "formats/json/json_writer.h"
-
 namespace tidemark::cleanup {
 namespace {
 
@@ -40,15 +38,31 @@ Result<AuditLog> AuditLog::open(const std::string& path, const std::string& url)
 Result<void> AuditLog::write(std::string_view event, const PlannedRemoval& removal, const PlannedCursor& cursor,
                              std::string_view reason) {
   formats::JsonWriter json;
+  begin_entry(json, event);
+  json.member("topic", cursor.topic);
+  json.member("subscription", removal.subscription);
+  json.member("position", cursor.position_text());
+  if (!reason.empty()) json.member("reason", reason);
+  return end_entry(json);
+}
+
+Result<void> AuditLog::write(std::string_view event, std::string_view bookie, std::string_view request) {
+  formats::JsonWriter json;
+  begin_entry(json, event);
+  json.member("bookie", bookie);
+  json.member("request", request);
+  return end_entry(json);
+}
+
+void AuditLog::begin_entry(formats::JsonWriter& json, std::string_view event) const {
   json.begin_object();
   json.member("time", format_iso8601(SystemClock{}.now()));
   json.member("event", event);
   json.member("user", user_);
   json.member("url", url_);
-  json.member("topic", cursor.topic);
-  json.member("subscription", removal.subscription);
-  json.member("position", cursor.position_text());
-  if (!reason.empty()) json.member("reason", reason);
+}
+
+Result<void> AuditLog::end_entry(formats::JsonWriter& json) {
   json.end_object();
   if (std::fputs((json.take() + "\n").c_str(), file_.get()) == EOF || std::fflush(file_.get()) != 0)
     return last_error();

@@ -7,6 +7,7 @@
 
 #include "base/result.h"
 #include "cleanup/plan.h"
+#include "formats/json/json_writer.h"
 
 namespace tidemark::cleanup {
 
@@ -20,9 +21,13 @@ class AuditLog {
   // Appends an entry and waits until it is on disk. `reason` may be empty.
   Result<void> write(std::string_view event, const PlannedRemoval& removal, const PlannedCursor& cursor,
                      std::string_view reason);
+  // The same for a request to `bookie` ("host:port") with the body `request`.
+  Result<void> write(std::string_view event, std::string_view bookie, std::string_view request);
 
  private:
   AuditLog() = default;
+  void begin_entry(formats::JsonWriter& json, std::string_view event) const;
+  Result<void> end_entry(formats::JsonWriter& json);
   Error last_error() const;
 
   std::unique_ptr<std::FILE, int (*)(std::FILE*)> file_{nullptr, std::fclose};

@@ -76,7 +76,9 @@ struct Call {
       text +=
           "Content-Type: application/x-www-form-urlencoded\r\nContent-Length: " + std::to_string(form.size()) + "\r\n";
     }
-    return text + "\r\n" + form;
+    if (!options.json.empty())
+      text += "Content-Type: application/json\r\nContent-Length: " + std::to_string(options.json.size()) + "\r\n";
+    return text + "\r\n" + form + options.json;
   }
 
   // Returns the deadline for the next read or write.

@@ -5,6 +5,7 @@
 // Store a BodySink callback in a variable before passing it to stream(): g++ 12 destroys a temporary lambda twice in a
 // co_await expression.
 
+#include <array>
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <cstddef>
@@ -31,9 +32,11 @@ struct TlsOptions {
   std::string hostname_advice = {};           // Appended to the error for a certificate of another host.
 };
 
-// Only tidemark-cleanup uses kDelete.
-enum class Method { kGet, kDelete };
-inline std::string name_of(Method method) { return method == Method::kGet ? "GET" : "DELETE"; }
+// Only tidemark-cleanup uses kDelete and kPut.
+enum class Method { kGet, kDelete, kPut };
+inline std::string name_of(Method method) {
+  return std::array{"GET", "DELETE", "PUT"}.at(static_cast<std::size_t>(method));
+}
 
 struct GetOptions {
   GetOptions() = default;  // Avoids a g++ 12 bug with aggregates; see docs/coroutines.md.
@@ -43,6 +46,7 @@ struct GetOptions {
   Duration total{30'000};                        // Timeout for the whole request.
   std::size_t max_body = std::size_t{64} << 20;  // Maximum decompressed size of a 2xx body, in bytes.
   Method method = Method::kGet;
+  std::string json;  // The body of a PUT request.
   bool accept_gzip = false;
   bool new_connection = false;  // Bypasses pooled connections, so that a load balancer selects a server again.
   // Optional. Called if the request fails during DNS lookup, TCP connect or TLS handshake, and so was not delivered.
