@@ -16,6 +16,9 @@ struct Filter {
   std::string tenant;
   std::string ns;     // in the form "tenant/namespace"
   std::string topic;  // full topic name; also matches the topic's partitions
+  // For a one-time scan that must know the current consumers, which broker stats show up to a minute late. It inspects
+  // every loaded topic, and no bookie.
+  bool current_consumers = false;
 
   // The only tenant that can match, or an empty string if there is no filter.
   std::string tenant_name() const;

@@ -79,8 +79,9 @@ void RequestScheduler::queue_candidates() {
   const auto& brokers = state_.topology.brokers();
   for (const auto* entry : state_.topics.entries()) {
     const bool due = entry->schedule.due_ms != 0 && entry->schedule.due_ms <= state_.now && !entry->inspection_deferred;
+    const bool unread = state_.options.filter.current_consumers && entry->schedule.requested_ms == 0;
     // A stats request loads an unloaded topic, so queue only topics that a broker reported as loaded in this poll.
-    if (due && entry->broker_stats.at_ms == state_.now) inspections_[entry->owner].push_back(entry);
+    if ((due || unread) && entry->broker_stats.at_ms == state_.now) inspections_[entry->owner].push_back(entry);
     const bool unloaded = entry->missing_since_ms && entry->listed_ms != 0;
     if (state_.options.load_topics && unloaded && entry->schedule.requested_ms == 0) {
       // An unloaded topic has no known owner. Any broker accepts the request and redirects it.

@@ -23,7 +23,10 @@ class RequestScheduler {
   // These methods return the next requests to send. A response can lead to further requests, so ingest the responses
   // and call again until the result is empty.
   std::vector<Request> topology_requests() { return state_.topology.due(); }
-  std::vector<Request> bookie_requests() { return state_.bookies.due(state_.topology.bookies()); }
+  std::vector<Request> bookie_requests() {
+    if (state_.options.filter.current_consumers) return {};
+    return state_.bookies.due(state_.topology.bookies());
+  }
   std::optional<Request> next_ledger_page() { return state_.ledger_scan.next_page(state_.topology.bookies()); }
 
   // One request per broker for the topics that it has loaded. Usually empty in the per-topic access modes.
