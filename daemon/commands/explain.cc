@@ -1,7 +1,9 @@
-// `tidemark explain` scans one topic and explains the state of a subscription, as the web UI does.
+// `tidemark explain` scans one topic or namespace, and explains a subscription or the groups that match a pattern.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <iostream>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -9,6 +11,7 @@
 #include "daemon/cli/output.h"
 #include "daemon/cli/single_scan.h"
 #include "daemon/commands/commands.h"
+#include "detect/naming/name_glob.h"
 #include "report/explanation.h"
 #include "report/text/display_text.h"
 #include "report/text/table_layout.h"
@@ -23,21 +26,45 @@ std::string plan_command_of(const ReusableArguments& reusable) {
   return command;
 }
 
-void print_explanation(const results::Subscription& found, const report::Explanation& explanation) {
+void print_explanation(model::State state, std::string_view scope, std::string_view name,
+                       const report::Explanation& explanation) {
   const auto width = terminal_options().width;
   const auto print_list = [&](const char* title, const std::vector<std::string>& sentences) {
     if (!sentences.empty()) std::cout << "\n" << title << "\n";
     for (const auto& sentence : sentences)
       std::cout << report::wrap(report::escape_unprintable(sentence), width, 4).replace(2, 1, "-");
   };
-  const auto heading = fmt::format("{}: {} [{}]", model::name_of(found.state),
-                                   found.partitions.count > 1 ? results::topic_of(found) : found.topic, found.cursor);
+  const auto heading = fmt::format("{}: {} [{}]", model::name_of(state), scope, name);
   std::cout << report::escape_unprintable(heading) << "\n"
             << report::wrap(report::escape_unprintable(explanation.summary), width);
   print_list("Evidence:", explanation.evidence);
   print_list("Remedy:", explanation.remedy);
   if (!explanation.commands.empty()) std::cout << "\nThese commands change nothing in the cluster:\n";
   for (const auto& command : explanation.commands) std::cout << "  " << command << "\n";
+}
+
+// Returns the group that has the name `glob`, or else the groups with a member that `glob` matches.
+std::vector<results::Group> matching_groups(const results::Evaluation& evaluation, const std::string& glob) {
+  std::set<std::string> names;
+  evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& one) {
+    if (detect::glob_matches(glob, one.cursor, one.group)) names.insert(one.group);
+  });
+  for (const auto& exact : {glob, detect::glob_of_name(glob)}) {
+    if (names.contains(exact)) names = {exact};
+  }
+  auto groups = results::ranked_groups(evaluation, {results::with_findings()});
+  std::erase_if(groups, [&](const auto& group) { return !names.contains(group.worst.group); });
+  return groups;
+}
+
+// A group spans its namespace, so a pattern needs a scan of the whole namespace.
+Result<inventory::Filter> scope_of(const ExplainArguments& arguments) {
+  if (std::ranges::count(arguments.topic, '/') == 1) return parse_filter({"", arguments.topic, ""});
+  const auto topic = model::full_topic_name(arguments.topic);
+  auto filter = parse_filter({"", "", std::string(model::without_partition(topic))});
+  const bool is_pattern = detect::glob_of_name(arguments.subscription) != arguments.subscription;
+  if (filter && is_pattern) return parse_filter({"", std::string(model::namespace_of(topic)), ""});
+  return filter;
 }
 
 }  // namespace
@@ -47,23 +74,24 @@ int run(const ExplainArguments& arguments) {
   // A subscription can have a URL as its name, so reject that only if no cluster is given.
   const bool has_cluster = !arguments.common.url.empty() || !arguments.common.config.empty();
   if (is_url(arguments.topic) || (is_url(arguments.subscription) && !has_cluster))
-    return fail(Error{Errc::kConfig, "the URL comes last: tidemark explain TOPIC SUBSCRIPTION URL"});
+    return fail(Error{Errc::kConfig,
+                      "the URL comes last: tidemark explain TOPIC SUBSCRIPTION URL, or tidemark explain "
+                      "TENANT/NAMESPACE PATTERN URL"});
   const auto settings = load_settings(arguments.common);
   if (!settings) return fail(settings.error());
   const auto cluster = chosen_cluster(*settings, arguments.common);
   if (!cluster) return fail(cluster.error());
   const auto topic = model::full_topic_name(arguments.topic);
-  const auto filter = parse_filter({"", "", std::string(model::without_partition(topic))});
+  const auto filter = scope_of(arguments);
   if (!filter)
     return fail(Error{Errc::kConfig,
                       "'" + arguments.topic +
                           "' is not a persistent topic; use TENANT/NAMESPACE/TOPIC, or topic://... if it is scalable"});
   auto result = scan_once(*settings, *cluster, *filter);
   if (!result) {
-    // The scan reports a missing topic as an error in --topic, an option that this command does not have.
-    constexpr std::string_view kOption = "--topic: ";
+    // The scan reports a missing name as an error in --topic or --namespace, which this command does not have.
     const auto text = result.error().text();
-    return fail(Error{result.error().code(), text.substr(text.starts_with(kOption) ? kOption.size() : 0)});
+    return fail(Error{result.error().code(), text.substr(text.starts_with("--") ? text.find(' ') + 1 : 0)});
   }
   drop_bookie_problems(*result);
   for (const auto& line : result->problem_lines()) print_note(line);
@@ -71,16 +99,31 @@ int run(const ExplainArguments& arguments) {
   // The scan includes the scalable topic only if the given topic has been migrated to it.
   if (!found) found = result->evaluation->find_subscription(model::scalable_name_of(topic), arguments.subscription);
   for (const auto& line : result->snapshot->not_seen) print_note(line);
-  if (!found) {
+  const auto groups =
+      found ? std::vector<results::Group>() : matching_groups(*result->evaluation, arguments.subscription);
+  if (!found && groups.empty()) {
     result->problems.erase(kRestoreProblem);  // Only a failed broker request can hide a subscription.
-    return fail(
-        Error{result->problem_lines().empty() ? Errc::kConfig : Errc::kNetwork,
-              fmt::format("found no subscription '{}' on {}; list them with `pulsar-admin topics subscriptions`",
-                          arguments.subscription, topic)});
+    return fail(Error{
+        result->problem_lines().empty() ? Errc::kConfig : Errc::kNetwork,
+        filter->ns.empty()
+            ? fmt::format("found no subscription '{}' on {}; list them with `pulsar-admin topics subscriptions`",
+                          arguments.subscription, topic)
+            : fmt::format(
+                  "no idle, unused or abandoned subscription in {} matches '{}'; list them with `tidemark scan --all`",
+                  filter->ns, arguments.subscription)});
   }
-  print_explanation(*found, report::explain(*result->evaluation, *found, plan_command_of(arguments.reusable)));
+  const auto plan_command = plan_command_of(arguments.reusable);
+  if (found) {
+    print_explanation(found->state, found->partitions.count > 1 ? results::topic_of(*found) : found->topic,
+                      found->cursor, report::explain(*result->evaluation, *found, plan_command));
+  }
+  for (const auto& group : groups) {
+    print_explanation(group.worst.state, model::namespace_of(group.worst.topic), group.name(),
+                      report::explain(group, plan_command));
+    std::cout << "\n";
+  }
   if (!std::cout.flush()) return fail(Error{Errc::kIo, "cannot write to standard output"});
-  if (found->state == model::State::kIdle && !has_history_source(*settings))
+  if (found && found->state == model::State::kIdle && !has_history_source(*settings))
     std::cerr << "tidemark: a broker restart resets the idle time. " << kHistoryHint << "\n";
   return kClean;
 }

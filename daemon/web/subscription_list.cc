@@ -22,12 +22,8 @@ enum class SortKey { kState, kReclaimable, kPinned, kBacklog, kBacklogAge, kAge,
 constexpr std::array<std::string_view, 8> kSortKeys{"state",       "reclaimable", "pinned", "backlog",
                                                     "backlog_age", "age",         "topic",  "subscription"};
 
-// A subscription, or the most urgent member of a name group with the sizes of the whole group.
-struct Row {
-  Subscription subscription;
-  bool removable = false;  // cleanup would remove the subscription, or a member of the group
-  std::optional<results::StateCounts> members;
-};
+// A name group, or a single subscription. `worst` has the sizes of the whole group; see row_of().
+using Row = results::Group;
 
 // A total order of rows, so that pages neither overlap nor leave gaps.
 struct RowOrder {
@@ -36,21 +32,20 @@ struct RowOrder {
   TimeMs now = 0;
 
   bool operator()(const Row& left, const Row& right) const {
-    const auto& a = left.subscription;
-    const auto& b = right.subscription;
+    const auto& a = left.worst;
+    const auto& b = right.worst;
     const auto order = descending ? compare(right, left) : compare(left, right);
     return std::is_neq(order) ? std::is_lt(order) : std::tie(a.topic, a.cursor) < std::tie(b.topic, b.cursor);
   }
 
   std::weak_ordering compare(const Row& left, const Row& right) const {
-    const auto& a = left.subscription;
-    const auto& b = right.subscription;
+    const auto& a = left.worst;
+    const auto& b = right.worst;
     switch (key) {
       case SortKey::kState:
         return results::compare_urgency(a, b);
       case SortKey::kReclaimable:
-        return std::tie(left.removable, a.reclaimable_bytes, a.pinned_bytes) <=>
-               std::tie(right.removable, b.reclaimable_bytes, b.pinned_bytes);
+        return ranks_before(left, right) <=> ranks_before(right, left);
       case SortKey::kPinned:
         return a.pinned_bytes <=> b.pinned_bytes;
       case SortKey::kBacklog:
@@ -98,13 +93,21 @@ class FirstRows {
 };
 
 Row row_of(results::Group group) {
-  const bool removable = is_removable(group.worst) || group.pinned.reclaimable_bytes;
-  Row row{std::move(group.worst), removable, group.members};
-  if (group.members.total() == 1) return row;
-  row.subscription.backlog_entries = group.backlog_entries;
-  row.subscription.pinned_bytes = group.pinned.pinned_bytes;
-  row.subscription.reclaimable_bytes = group.pinned.reclaimable_bytes;
-  return row;
+  group.worst.backlog_entries = group.backlog_entries;
+  group.worst.backlog_age_ms = group.backlog_age_ms;
+  group.worst.pinned_bytes = group.pinned.pinned_bytes;
+  group.worst.reclaimable_bytes = group.frees_bytes;
+  return group;
+}
+
+void write_row(JsonWriter& json, const Row& row, TimeMs now) {
+  write_subscription(json, row.worst, now, &row.members);
+  json.member("plannable", row.listed > 0);
+  json.object_or_null("overlap", row.overlap, [&] {
+    json.values("groups", row.overlap->names);
+    json.member("group_count", static_cast<std::int64_t>(row.overlap->count));
+    json.member("joint_bytes", row.overlap->joint_bytes);
+  });
 }
 
 RowOrder read_order(Query& query, TimeMs now) {
@@ -129,10 +132,10 @@ http::ServerResponse get_subscriptions(const PollResult& poll, Query& query) {
   std::int64_t subscriptions = 0;
   const auto add = [&](const Subscription& subscription) {
     subscriptions += subscription.kind == model::CursorKind::kSubscription ? 1 : 0;
-    rows.offer({subscription, is_removable(subscription), {}});
+    rows.offer(row_of(results::group_of_one(subscription, evaluation.at_ms)));
   };
   if (collapse) {
-    for (auto& [key, group] : results::find_groups(evaluation, filter, add, kMaxGroups)) {
+    for (auto& group : results::ranked_groups(evaluation, {filter, add, kMaxGroups})) {
       subscriptions += group.members.total();
       rows.offer(row_of(std::move(group)));
     }
@@ -147,9 +150,8 @@ http::ServerResponse get_subscriptions(const PollResult& poll, Query& query) {
     json.member("offset", static_cast<std::int64_t>(offset));
     json.member("limit", static_cast<std::int64_t>(limit));
     const auto sorted = rows.take_sorted();
-    json.objects("subscriptions", std::span(sorted).subspan(std::min(offset, sorted.size())), [&](const Row& row) {
-      write_subscription(json, row.subscription, evaluation.at_ms, row.members ? &*row.members : nullptr);
-    });
+    json.objects("subscriptions", std::span(sorted).subspan(std::min(offset, sorted.size())),
+                 [&](const Row& row) { write_row(json, row, evaluation.at_ms); });
   }));
 }
 

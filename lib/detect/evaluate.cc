@@ -101,9 +101,11 @@ class TopicPass {
     auto findings = evaluator_.commit(unpacked);
     auto& topic = evaluator_.result();
     const bool unchanged = builder_.add(topic);
-    const auto is_unknown = [](const auto& verdict) { return verdict.state == model::State::kUnknown; };
+    const auto is_doubtful = [](const auto& verdict) {
+      return verdict.state == model::State::kUnknown || verdict.no_consumer_since_ms;
+    };
     if (has_finding || options_.detail == Detail::kAll ||
-        (options_.detail == Detail::kUnhealthy && std::ranges::any_of(topic.cursors, is_unknown))) {
+        (options_.detail == Detail::kUnhealthy && std::ranges::any_of(topic.cursors, is_doubtful))) {
       builder_.keep_details(topic, std::move(findings));
     } else if (comparable && unchanged && context_.store.writes() == writes &&
                reuse_.has_steady_cursors(topic, unpacked.topic)) {

@@ -15,7 +15,7 @@ namespace tidemark::detect {
 // The topics that keep their view and evidence. See results::Evaluation::detailed_topics().
 enum class Detail : std::uint8_t {
   kFindings,   // those with a finding
-  kUnhealthy,  // also those with a cursor in the state `unknown`
+  kUnhealthy,  // also those with a cursor in the state `unknown`, or a subscription without a consumer
   kAll,
 };
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <numeric>
 #include <utility>
 
 #include "base/log.h"
@@ -295,15 +296,17 @@ void TopicEvaluator::classify(const CursorContext& c, model::CursorVerdict& verd
 }
 
 // Adds to `verdict` the subscription's owner, the kind of client that created it and any matching silence. Name
-// patterns are not matched for healthy cursors, to save time.
+// patterns are not matched for healthy cursors that have a consumer, to save time.
 void TopicEvaluator::annotate(const model::CursorView& cursor, const history::SubscriptionAnnotations& annotations,
                               model::CursorVerdict& verdict) const {
   if (!annotations.owner.empty()) verdict.owner = annotations.owner;
-  if (verdict.state == State::kOk) return;
+  const bool has_no_consumer = verdict.kind == model::CursorKind::kSubscription && verdict.consumers == 0;
+  const bool matters_for_expiration = has_no_consumer || !annotations.keep_reason.empty();
+  if (verdict.state == State::kOk && !matters_for_expiration) return;
   auto origin = patterns_.origins.of(cursor.name);
   verdict.origin = origin.origin;
   verdict.group = std::move(origin.group);
-  if (!is_finding(counted_state(verdict))) return;
+  if (!is_finding(counted_state(verdict)) && !matters_for_expiration) return;
   const Subject subject(topic_->name, cursor.name);
   if (!verdict.owner) verdict.owner = patterns_.owners.by_pattern(subject, verdict.last_consumer.get());
   verdict.silence = patterns_.silences.find(annotations.keep_reason, subject, snapshot_.at_ms);
@@ -338,7 +341,7 @@ void TopicEvaluator::fill_protections() {
     if (is_inactive(result_.cursors[i]) && cursors_[i].cursor.stats_at_ms == 0)
       result_.cursors[i].protection = cursors_[i].history.protection;
   }
-  const auto found = protections_.classify(*topic_, [&](std::size_t i) { return is_removable(result_.cursors[i]); });
+  const auto found = protections_.classify(*topic_, [&](std::size_t i) { return is_plannable(result_.cursors[i]); });
   for (std::size_t i = 0; i < cursors_.size(); ++i) {
     auto& verdict = result_.cursors[i];
     if (!is_inactive(verdict)) continue;
@@ -366,20 +369,23 @@ void TopicEvaluator::fill_storage_owners() {
   if (owners.backlog.empty()) owners.backlog = owners.acknowledged;
 }
 
-// Sets what results::PinnedTotals needs to tell how much the idle subscriptions pin, and to leave out a subscription
-// that is in use on another partition.
+// Sets what results::PinnedTotals and results::TrimOrder need to tell what a removal of any cursors frees.
 void TopicEvaluator::fill_inactive_bytes() {
+  const auto is_inactive = [](const model::CursorVerdict& verdict) { return is_consumerless(counted_state(verdict)); };
+  if (std::ranges::none_of(result_.cursors, is_inactive)) return;
+  std::vector<std::size_t> all(trim_.cursor_of.size());
+  std::iota(all.begin(), all.end(), 0);
+  const auto if_kept = retention::freed_by_slower_cursors(trim_.topic, all);
+  const auto by_all = retention::reclaimable_together(trim_.topic, all);
   std::vector<std::size_t> inactive;
-  for (std::size_t i = 0; i < trim_.cursor_of.size(); ++i) {
-    if (results::could_be_removed(result_.cursors[trim_.cursor_of[i]])) inactive.push_back(i);
+  for (const auto i : all) {
+    auto& verdict = result_.cursors[trim_.cursor_of[i]];
+    verdict.freed_if_kept_bytes = if_kept[i];
+    verdict.freed_by_all_bytes = by_all;
+    if (results::could_be_removed(verdict)) inactive.push_back(i);
   }
-  if (inactive.empty()) return;
   const auto together = retention::reclaimable_together(trim_.topic, inactive);
   for (const auto i : inactive) result_.cursors[trim_.cursor_of[i]].topic_inactive_bytes = together;
-  if (model::without_partition(topic_->name) == topic_->name) return;
-  const auto if_kept = retention::freed_by_slower_cursors(trim_.topic, inactive);
-  for (std::size_t i = 0; i < inactive.size(); ++i)
-    result_.cursors[trim_.cursor_of[inactive[i]]].freed_if_kept_bytes = if_kept[i];
 }
 
 // Does for a scalable topic what fill_reclaimable() does from ledgers and positions.
@@ -415,6 +421,17 @@ void TopicEvaluator::estimate_reclaimable() {
   for (const auto i : slowest) {
     verdicts[i].reclaimable_bytes = by_slowest;
     verdicts[i].tie = tie;
+  }
+  auto order = select([](const auto&) { return true; });
+  std::ranges::stable_sort(order, std::greater{}, [&](auto i) { return verdicts[i].pinned_bytes.value_or(0); });
+  const auto steps = retention::freed_from_segments(snapshot_, *topic_, order);
+  const auto by_all = freed_by(order);
+  std::int64_t by_slower = 0;
+  for (std::size_t i = 0; i < order.size(); ++i) {
+    verdicts[order[i]].freed_if_kept_bytes = by_slower;
+    verdicts[order[i]].freed_by_all_bytes = by_all;
+    if (!steps[i]) break;
+    by_slower += *steps[i];
   }
 }
 

@@ -76,8 +76,9 @@ struct CursorVerdict {
   // The protection that subscription expiration would violate. Unlike `protection`, it is set in every state.
   Protection expiration_protection = Protection::kNone;
   Connection connection = Connection::kUnknown;
-  bool replicated = false;       // the broker reports the subscription as replicated
-  bool on_shadow_topic = false;  // the pinned bytes belong to the source topic, so totals must not count them
+  bool replicated = false;            // the broker reports the subscription as replicated
+  bool has_delayed_messages = false;  // the broker has reported messages that are not yet due
+  bool on_shadow_topic = false;       // the pinned bytes belong to the source topic, so totals must not count them
   EvidenceKind evidence_kind = EvidenceKind::kBounded;
   bool stale = false;  // true if the cursor's values come from an earlier poll
   // True if this poll restored the cursor's finding from metrics stored in Prometheus.
@@ -85,11 +86,14 @@ struct CursorVerdict {
   // True if `since_ms` is an estimate, and its confirmed part is shorter than detect.abandoned_after.
   bool relies_on_estimate = false;
   // True for an `idle` subscription whose backlog is older than detect.abandoned_after, with no known activity in that
-  // time. This is no proof of inactivity, so it never approves a removal.
+  // time. This is no proof of inactivity.
   bool suspect = false;
+  // True if no use within detect.abandoned_after is known, and the consumer has been gone for too long to be
+  // reconnecting. A merged subscription is dormant if each partition is dormant, abandoned or unused.
+  bool dormant = false;
   std::optional<int> consumers;
   std::shared_ptr<const ConsumerIdentity> last_consumer;  // null if no consumer was seen
-  // Group name shared by subscriptions with similar generated names. Empty if the cursor state is `ok`.
+  // Group name shared by subscriptions with similar generated names. Empty for a healthy cursor with a consumer.
   std::string group;
   SharedOptional<std::string> owner;
   SharedOptional<Silence> silence;  // set if the finding is silenced
@@ -98,8 +102,11 @@ struct CursorVerdict {
   OptionalInt64 since_ms;
   // Set if `since_ms` is an estimate. The cursor is known to have been inactive since this later time.
   OptionalInt64 confirmed_since_ms;
-  OptionalInt64 state_since_ms;  // when the cursor entered its current state
+  OptionalInt64 no_consumer_since_ms;  // it is proven that no consumer has been connected after this time
+  OptionalInt64 state_since_ms;        // when the cursor entered its current state
   OptionalInt64 created_ms;
+  // The broker's timer for subscription expiration started at or after this time. Empty while a consumer is connected.
+  OptionalInt64 expiration_start_ms;
   OptionalInt64 age_low_ms;
   OptionalInt64 age_high_ms;
   OptionalInt64 backlog_age_ms;  // a lower bound on the age of the oldest unacknowledged message
@@ -112,14 +119,18 @@ struct CursorVerdict {
   OptionalInt64 backlog_entries;
   OptionalInt64 pinned_entries;
   OptionalInt64 pinned_bytes;
+  // Replaces `pinned_bytes` on an unloaded topic, and leaves out the last ledger, whose size is unknown.
+  OptionalInt64 min_pinned_bytes;
   // Bytes that would be freed by removing this cursor together with any equally slow cursors.
   OptionalInt64 reclaimable_bytes;
   // Bytes freed by removing all of the topic's abandoned and unused cursors, except silenced and protected ones.
   OptionalInt64 topic_reclaimable_bytes;
   // Like `topic_reclaimable_bytes`, but the idle cursors are removed too. Set only for the cursors that it covers.
   OptionalInt64 topic_inactive_bytes;
-  // The most that removing other cursors frees while this one stays. Set for the same cursors, but only on partitions.
+  // Bytes freed by removing all slower cursors, and by removing all of the topic's cursors. Set only if the topic has
+  // an abandoned, unused or idle subscription. See results::TrimOrder.
   OptionalInt64 freed_if_kept_bytes;
+  OptionalInt64 freed_by_all_bytes;
   // Set if the topic has ledgers in tiered storage. The byte counts above include them.
   SharedOptional<OffloadedBytes> offloaded;
   // The topic's slowest cursors, if there are several and this cursor is one of them. Otherwise null.
@@ -142,16 +153,29 @@ inline bool has_partial_sums(const CursorVerdict& verdict) {
 // True if the pinned and reclaimable bytes are estimates, because the topic's segments report no ledgers.
 inline bool has_estimated_sizes(const CursorVerdict& verdict) { return is_scalable(verdict.topic); }
 
-// True if a merged subscription has a partition on which it is neither abandoned nor unused. A plan skips it then.
+// True if a merged subscription has a partition on which it is neither abandoned nor unused.
 inline bool is_partly_in_use(const CursorVerdict& verdict) {
   static const auto kInUse = StateSet::where([](State state) { return !is_leftover(state); });
   return verdict.partitions.states.intersects(kInUse);
 }
 
+// True if a silence or a protection keeps the subscription out of a cleanup plan.
+inline bool is_kept(const CursorVerdict& verdict) { return verdict.silence || verdict.protection != Protection::kNone; }
+
 // True for a subscription that is abandoned or unused on all partitions, and neither silenced nor protected.
 inline bool is_removable(const CursorVerdict& verdict) {
-  return is_leftover(counted_state(verdict)) && !is_partly_in_use(verdict) && !verdict.silence &&
-         verdict.protection == Protection::kNone;
+  return is_leftover(counted_state(verdict)) && !is_partly_in_use(verdict) && !is_kept(verdict);
+}
+
+// True if the default cleanup plan lists the subscription: it is removable, or a dormant suspect.
+inline bool is_plannable(const CursorVerdict& verdict) {
+  const bool is_old = verdict.suspect || is_leftover(counted_state(verdict));
+  return is_removable(verdict) || (is_old && verdict.dormant && !is_kept(verdict));
+}
+
+// Returns a lower bound on the pinned bytes that includes the closed ledgers of unloaded partitions.
+inline std::int64_t known_pinned_bytes(const CursorVerdict& verdict) {
+  return verdict.pinned_bytes.value_or(0) + verdict.min_pinned_bytes.value_or(0);
 }
 
 // True if a silence or a protection lowers the cursor's finding to `info`, so that it raises no alert.

@@ -7,6 +7,7 @@
 
 #include "base/units.h"
 #include "detect/cursor/verdict.h"
+#include "detect/naming/name_glob.h"
 #include "detect/rules/registry.h"
 #include "model/consumer_identity.h"
 #include "report/overview.h"
@@ -25,13 +26,9 @@ std::string remedy_of_state(State state, std::string_view topic, const model::Ev
           "Remove the subscription if it is no longer needed; its unread messages cannot be recovered. To keep it, "
           "{}add a silence.",
           model::is_scalable(topic) ? "" : "set its tidemark.keep property or ");
-    case State::kIdle: {
-      const auto seconds = evidence.get<std::int64_t>("abandoned_after_seconds");
-      return "Check whether the consumer is meant to be running." +
-             (seconds ? fmt::format(" The subscription becomes a cleanup candidate after {} of inactivity.",
-                                    duration_words(std::chrono::seconds{*seconds}))
-                      : "");
-    }
+    case State::kIdle:
+      return "Check whether the consumer is meant to be running. If the subscription is no longer needed, remove it; "
+             "its unread messages cannot be recovered.";
     case State::kUnackedBlocked:
       return "Make the client acknowledge the messages that it receives. A Flink job does that only at a checkpoint, "
              "so "
@@ -65,6 +62,13 @@ std::string remedy_of_state(State state, std::string_view topic, const model::Ev
 }
 
 bool is_silenced(const model::Finding& finding) { return finding.evidence.contains("silence"); }
+
+// `scope` is a --topic or --namespace option.
+std::vector<std::string> removal_commands(std::string_view plan_command, const std::string& scope,
+                                          const std::string& glob) {
+  return {fmt::format("{} {} --subscription {} --out plan.yaml", plan_command, scope, shell_word(glob)),
+          "tidemark-cleanup plan.yaml"};
+}
 
 // Writes the sentences about one subscription. The arguments must outlive it.
 class Explainer {
@@ -164,7 +168,7 @@ class Explainer {
     if (verdict_.created_ms) add("The subscription was created {} ago.", time_since(*verdict_.created_ms));
     if (const auto seconds = fact<std::int64_t>("longest_pause_seconds"))
       add("Its longest recent pause before a consumer returned was {}.", format_duration(Duration{*seconds * 1000}));
-    if (!verdict_.group.empty() && verdict_.cursor != verdict_.group)
+    if (!verdict_.group.empty() && detect::glob_of_name(verdict_.cursor) != verdict_.group)
       add("Its name looks generated and matches {}.", verdict_.group);
   }
 
@@ -183,7 +187,7 @@ class Explainer {
           "too.");
     if (verdict_.measured_ms)
       add("Its sizes were measured {} ago and may have changed.", time_since(*verdict_.measured_ms));
-    if (!is_removable(verdict_) || !verdict_.reclaimable_bytes) return;
+    if (!results::could_be_removed(verdict_) || !verdict_.reclaimable_bytes) return;
     const auto freed = bytes_text(verdict_.reclaimable_bytes, offloaded.reclaimable);
     if (verdict_.tie && *verdict_.reclaimable_bytes > 0 && verdict_.partitions.count > 1) {
       add("Removing it frees less than {}, because other cursors need the same ledger on at least one partition.",
@@ -216,7 +220,8 @@ class Explainer {
     const bool is_warning = model::descriptor_of(verdict_.state).severity != model::Severity::kInfo;
     if (verdict_.owner && (is_warning || is_consumerless(verdict_.state)))
       out_.remedy.push_back(fmt::format("Contact the owner, {}.", *verdict_.owner));
-    if (is_leftover(verdict_.state) && is_partly_in_use(verdict_)) {
+    const bool used_elsewhere = is_leftover(verdict_.state) ? !is_plannable(verdict_) : verdict_.consumers > 0;
+    if (is_consumerless(verdict_.state) && used_elsewhere) {
       out_.remedy.emplace_back(
           "Do not remove the subscription: it is not abandoned on all partitions, so a plan skips it. Check that its "
           "consumers subscribe to every partition.");
@@ -225,13 +230,10 @@ class Explainer {
     const bool needs_no_action = verdict_.state == State::kDelayed || verdict_.state == State::kRewound;
     if (!needs_no_action || other_remedies_.empty())
       out_.remedy.emplace_back(remedy_of_state(verdict_.state, verdict_.topic, verdict_.evidence));
-    if (is_leftover(verdict_.state)) {
-      out_.remedy.emplace_back(
-          "The plan command covers all abandoned and unused subscriptions of the topic. Only approved entries are "
-          "removed.");
-      out_.commands = {fmt::format("{} --topic {} --out plan.yaml", plan_command,
-                                   shell_word(model::without_partition(verdict_.topic))),
-                       "tidemark-cleanup plan.yaml"};
+    if (is_consumerless(verdict_.state)) {
+      out_.remedy.emplace_back(prevention_of(verdict_.origin));
+      out_.commands = removal_commands(plan_command, "--topic " + shell_word(results::topic_of(verdict_)),
+                                       detect::glob_of_name(verdict_.cursor));
     } else if (is_warning) {
       if (verdict_.kind == model::CursorKind::kSubscription)
         out_.remedy.emplace_back("Do not remove the subscription: it is in use, and its messages would be lost.");
@@ -261,6 +263,48 @@ class Explainer {
 Explanation explain(const results::Evaluation& evaluation, const results::Subscription& subscription,
                     std::string_view plan_command) {
   return Explainer(evaluation, subscription).explain(plan_command);
+}
+
+Explanation explain(const results::Group& group, std::string_view plan_command) {
+  const auto& worst = group.worst;
+  Explanation out;
+  out.summary = members_text(group) + ".";
+  if (group.backlog_age_ms > 0) {
+    out.evidence.push_back(fmt::format("The oldest unacknowledged message is at least {} old.",
+                                       format_duration(Duration{*group.backlog_age_ms})));
+  }
+  for (const auto& [bytes, topic] : group.largest_topics)
+    out.evidence.push_back(fmt::format("Pins {} on {}.", bytes > 0 ? format_bytes(*bytes) : "no known bytes", topic));
+  out.evidence.push_back(fmt::format("One member is {}. {}", worst.cursor, detect::finding_of(worst).summary));
+  if (group.frees_bytes) {
+    const auto members = group.listed > 0 ? counted(group.listed, "member") + " in the default plan" : "idle members";
+    out.evidence.push_back(fmt::format("Removing the {} frees {}{}.", members, group.frees_complete ? "" : "at least ",
+                                       format_bytes(*group.frees_bytes)));
+  }
+  if (group.overlap) out.evidence.push_back(overlap_text(*group.overlap));
+  if (group.listed + group.unlisted_idle == 0) return out;
+  out.remedy = {
+      "Remove the subscriptions if they are no longer needed; their unread messages cannot be recovered. The "
+      "plan below lists every member without a consumer, however recently it was used.",
+      std::string(prevention_of(worst.origin))};
+  out.commands = removal_commands(plan_command, "--namespace " + shell_word(model::namespace_of(worst.topic)),
+                                  detect::glob_of_group(worst.group));
+  return out;
+}
+
+std::string_view prevention_of(model::Origin origin) {
+  switch (origin) {
+    case model::Origin::kPerInstance:
+    case model::Origin::kReaderLike:
+      return "Give all instances one shared subscription name. If each instance needs every message, use a "
+             "non-durable subscription or a reader.";
+    case model::Origin::kBatchJob:
+      return "Use the same subscription name for every run of a job, or unsubscribe when a run ends.";
+    case model::Origin::kTestOrDev:
+      return "For tests and debugging, use a non-durable subscription or a reader.";
+    default:
+      return "Unsubscribe when an application is retired or stops reading a topic.";
+  }
 }
 
 std::string remedy_of(const model::Finding& finding) {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "results/evaluation.h"
+#include "results/groups.h"
 
 namespace tidemark::report {
 
@@ -20,6 +20,12 @@ struct Explanation {
 // `subscription` must come from `evaluation`. `plan_command` is the start of a `tidemark plan` command for the cluster.
 Explanation explain(const results::Evaluation& evaluation, const results::Subscription& subscription,
                     std::string_view plan_command);
+
+// Explains one of the results::ranked_groups().
+Explanation explain(const results::Group& group, std::string_view plan_command);
+
+// Returns how to keep the kind of client that the subscription's name suggests from leaking subscriptions.
+std::string_view prevention_of(model::Origin origin);
 
 // Returns what an operator should do about a finding.
 std::string remedy_of(const model::Finding& finding);

@@ -5,14 +5,15 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <span>
-#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "base/units.h"
 #include "detect/cursor/verdict.h"
 #include "model/consumer_identity.h"
+#include "report/text/display_text.h"
 
 namespace tidemark::report {
 namespace {
@@ -49,45 +50,14 @@ std::string names_text(const std::vector<Name>& names, std::size_t count) {
   return text;
 }
 
-// Returns a lower bound on what the subscription pins on all its partitions.
-std::int64_t known_pinned_bytes(const results::Evaluation& evaluation, const results::Subscription& subscription) {
-  std::int64_t sum = 0;
-  for (const auto name : evaluation.partitions_of(subscription.topic)) {
-    const auto topic = evaluation.find_topic(name);
-    if (const auto* cursor = topic->find(subscription.cursor)) sum += detect::known_pinned_bytes(*cursor);
-  }
-  return sum;
-}
-
 }  // namespace
 
 std::vector<results::Group> largest_first(const results::Evaluation& evaluation) {
   std::vector<results::Group> groups;
-  const auto add_single = [&](const results::Subscription& subscription) {
-    auto& single = groups.emplace_back();
-    single.worst = subscription;
-    single.members[counted_state(subscription)] = 1;
-    single.severity = subscription.severity;
-    single.pinned.pinned_bytes = subscription.pinned_bytes;
-    single.pinned.reclaimable_bytes = subscription.reclaimable_bytes;
-    single.pinned.pinned_complete = subscription.pinned_bytes && !has_partial_sums(subscription);
-    if (single.pinned.pinned_complete) return;
-    if (const auto known = known_pinned_bytes(evaluation, subscription); known > subscription.pinned_bytes.value_or(0))
-      single.pinned.pinned_bytes = known;
-  };
-  for (auto& [key, group] : results::find_groups(evaluation, results::with_findings(), add_single)) {
-    if (group.members.total() == 1) add_single(group.worst);
-    if (group.members.total() > 1) groups.push_back(std::move(group));
-  }
-  const auto size = [](const results::Group& group) {
-    // On unloaded topics, the reclaimable bytes can be known although the pinned bytes are not.
-    const auto frees = group.pinned.reclaimable_bytes.value_or(0) + group.pinned.idle_reclaimable_bytes;
-    return std::tuple(group.pinned.pinned_bytes.value_or(frees), frees, group.severity, group.members.total());
-  };
-  std::ranges::sort(groups, [&](const auto& a, const auto& b) {
-    if (size(a) != size(b)) return size(a) > size(b);
-    return std::tie(a.worst.topic, a.worst.cursor) < std::tie(b.worst.topic, b.worst.cursor);
-  });
+  const auto add_single = [&](const auto& one) { groups.push_back(results::group_of_one(one, evaluation.at_ms)); };
+  auto grouped = results::ranked_groups(evaluation, {results::with_findings(), add_single});
+  std::ranges::move(grouped, std::back_inserter(groups));
+  std::ranges::sort(groups, results::ranks_before);
   return groups;
 }
 
@@ -204,14 +174,24 @@ std::string reason_text(const results::Subscription& subscription, TimeMs now) {
   return fmt::format("{}.", fmt::join(parts, "; "));
 }
 
+std::string overlap_text(const results::Overlap& overlap) {
+  constexpr std::size_t kMaxNameColumns = 200;  // Every group of an overlap repeats these names.
+  auto names = overlap.names;
+  for (auto& name : names) name = shorten(name, kMaxNameColumns);
+  return fmt::format("Shares ledgers with {}. Removing them together frees {}.", names_text(names, overlap.count),
+                     format_bytes(overlap.joint_bytes));
+}
+
 std::string members_text(const results::Group& group) {
   auto text = fmt::format("{} on {}", counts_text(group.members), counted(group.topics, "topic"));
+  if (group.suspects > 0) text += "; " + counted(group.suspects, "suspect");
   const auto& sizes = group.pinned;
   if (sizes.offloaded.pinned > 0) text += "; pinned " + bytes_text(sizes.pinned_bytes, sizes.offloaded.pinned);
   if (sizes.offloaded.reclaimable > 0)
     text += "; reclaimable " + bytes_text(sizes.reclaimable_bytes, sizes.offloaded.reclaimable);
-  if (sizes.reclaimable_bytes && sizes.idle_reclaimable_bytes > 0)
-    text += fmt::format("; {} confirmed reclaimable", format_bytes(*sizes.reclaimable_bytes));
+  if (const auto with_idle = sizes.reclaimable_bytes.value_or(0) + sizes.idle_reclaimable_bytes;
+      with_idle > group.frees_bytes.value_or(with_idle))
+    text += fmt::format("; removing the younger members too frees {}", format_bytes(with_idle));
   if (group.silenced > 0) text += fmt::format("; {} silenced", group.silenced);
   if (group.protected_members > 0) text += fmt::format("; {} protected", group.protected_members);
   if (group.has_one_owner && group.worst.owner) text += "; owner " + *group.worst.owner;

@@ -11,7 +11,7 @@
 
 namespace tidemark::report {
 
-// Returns the name groups and the other subscriptions that have a finding, those that pin the most bytes first. A
+// Returns the name groups and the other subscriptions that have a finding, in the order of results::ranks_before(). A
 // subscription that is in no group is a group with one member. The result points into `evaluation`.
 std::vector<results::Group> largest_first(const results::Evaluation& evaluation);
 
@@ -41,6 +41,9 @@ std::string coverage_text(const results::Evaluation& evaluation);
 std::vector<std::string> details_of(const results::Subscription& subscription, TimeMs now);
 // Explains the state of a subscription that has a finding, followed by its details_of().
 std::string reason_text(const results::Subscription& subscription, TimeMs now);
+
+// Such as "Shares ledgers with debug. Removing them together frees 20.0 GB."
+std::string overlap_text(const results::Overlap& overlap);
 
 // Describes the members of a group, such as "140 abandoned, 3 idle on 12 topics; 2 silenced; owner team-a".
 std::string members_text(const results::Group& group);

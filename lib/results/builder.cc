@@ -39,8 +39,7 @@ bool all_healthy_and_connected(const SubscriptionCounts& counts) {
 bool differs_by_partition(const Subscription& subscription) {
   static const auto kInactive = model::StateSet::where(model::is_consumerless);
   const auto& partitions = subscription.partitions;
-  return partitions.states.intersects(kInactive) && (partitions.in_state < partitions.count || subscription.silence ||
-                                                     subscription.protection != model::Protection::kNone);
+  return partitions.states.intersects(kInactive) && (partitions.in_state < partitions.count || is_kept(subscription));
 }
 
 }  // namespace

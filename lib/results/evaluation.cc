@@ -12,7 +12,7 @@ namespace {
 bool may_match(const Filter& filter, const TopicRow& row) {
   static const auto kConsumerless = model::StateSet::where(model::is_consumerless);
   const auto has_any = [&](model::StateSet states) { return states.empty() || states.intersects(row.states); };
-  const bool needs_consumerless = filter.removable || !filter.group.empty();
+  const bool needs_consumerless = !filter.group.empty();
   if (!has_any(filter.states) || (needs_consumerless && !has_any(kConsumerless)) || (filter.detailed && !row.detailed))
     return false;
   // The worst partition passes the checks above, but another one may be in `partition_states`.

@@ -1,16 +1,27 @@
 #include "results/groups.h"
 
 #include <algorithm>
+#include <memory>
+#include <set>
 #include <span>
+#include <tuple>
+
+#include "results/trim_order.h"
 
 namespace tidemark::results {
 namespace {
 
-void add_member(Group& group, const Subscription& member, TimeMs now) {
+void add_member(Group& group, const Subscription& member, bool is_listed, TimeMs now) {
   const bool is_first = group.members.total() == 0;
   if (!is_first && member.owner != group.worst.owner) group.has_one_owner = false;
   if (is_first || std::is_gt(compare_urgency(member, group.worst))) group.worst = member;
   ++group.members[counted_state(member)];
+  group.suspects += static_cast<std::size_t>(member.suspect);
+  if (is_listed) {
+    ++group.listed;
+  } else if (member.state == model::State::kIdle && could_be_removed(member)) {
+    ++group.unlisted_idle;
+  }
   group.silenced += member.silence ? 1U : 0U;
   group.protected_members += member.protection != model::Protection::kNone ? 1U : 0U;
   group.severity = std::max(group.severity, member.severity);
@@ -24,95 +35,211 @@ void add_member(Group& group, const Subscription& member, TimeMs now) {
   }
 }
 
-using Members = std::span<const Subscription* const>;
-using IsDeleted = bool (*)(const model::CursorVerdict&);
+// Subscriptions of one topic, by name.
+using Members = std::map<std::string_view, const Subscription*>;
 
-// Returns a lower bound on the bytes that one partition frees if the `members` that satisfy `is_deleted` are deleted.
-// `by_all` is what it frees if all `all_count` such cursors are deleted.
-std::optional<std::int64_t> freed_on(const Topic& partition, Members members, IsDeleted is_deleted,
-                                     std::ptrdiff_t all_count, std::optional<std::int64_t> by_all) {
-  std::optional<std::int64_t> freed;
-  std::ptrdiff_t deleted = 0;
-  std::size_t tied = 0;
-  for (const auto* member : members) {
-    const auto* cursor = partition.find(member->cursor);
-    if (cursor == nullptr || !is_deleted(*member) || !is_deleted(*cursor)) continue;
-    ++deleted;
-    // Only the slowest cursors have reclaimable bytes, and only if all of them are deleted.
-    const bool frees = !cursor->tie || ++tied == cursor->tie->count;
-    if (cursor->reclaimable_bytes) freed = std::max(freed.value_or(0), frees ? *cursor->reclaimable_bytes : 0);
-  }
-  return deleted > 0 && deleted == all_count ? by_all : freed;
+// Returns what removing the `members` that satisfy `is_removed` frees, or nullopt if there are none.
+std::optional<std::int64_t> freed_by(const TrimOrder& order, const Members& members,
+                                     bool (*is_removed)(const Subscription&)) {
+  if (std::ranges::none_of(members, [&](const auto& member) { return is_removed(*member.second); })) return {};
+  return order.freed_by(
+      [&](const auto& cursor) { return members.contains(cursor.cursor) && is_removed(*members.at(cursor.cursor)); });
 }
 
-// Returns what the members pin on one partition, and what deleting them frees. `removable` and `inactive` are the
-// numbers of the partition's cursors for which is_removable() and could_be_removed() hold.
-PinnedTotals sizes_on(const Topic& partition, Members members, std::ptrdiff_t removable, std::ptrdiff_t inactive) {
+// Returns what the members pin on one partition, and what deleting them frees.
+PinnedTotals sizes_on(const Topic& partition, const TrimOrder& order, const Members& members) {
   PinnedTotals sizes;
-  for (const auto* member : members) {
-    if (const auto* cursor = partition.find(member->cursor)) sizes.include_pinned(*cursor);
+  for (const auto& [name, member] : members) {
+    const auto* cursor = partition.find(name);
+    if (cursor == nullptr) continue;
+    sizes.pinned_bytes = std::max(sizes.pinned_bytes, cursor->min_pinned_bytes.get());
+    sizes.include_pinned(*cursor);
+    if (member->partitions.unsized) sizes.pinned_complete = false;
   }
-  const auto& whole = partition.totals.pinned;
-  sizes.reclaimable_bytes = freed_on(partition, members, model::is_removable, removable, whole.reclaimable_bytes);
-  const auto with_idle = freed_on(partition, members, could_be_removed, inactive,
-                                  whole.reclaimable_bytes.value_or(0) + whole.idle_reclaimable_bytes);
-  sizes.idle_reclaimable_bytes = std::max<std::int64_t>(0, with_idle.value_or(0) - sizes.reclaimable_bytes.value_or(0));
+  sizes.reclaimable_bytes = freed_by(order, members, model::is_removable);
+  const auto reclaimable = sizes.reclaimable_bytes.value_or(0);
+  sizes.idle_reclaimable_bytes = freed_by(order, members, could_be_removed).value_or(reclaimable) - reclaimable;
   // Brokers both offload and delete the oldest ledgers first.
-  sizes.offloaded.reclaimable = std::min(sizes.reclaimable_bytes.value_or(0), whole.offloaded.reclaimable);
+  sizes.offloaded.reclaimable = std::min(reclaimable, partition.totals.pinned.offloaded.reclaimable);
   return sizes;
 }
 
-// The members of a group on one topic.
-struct MembersOnTopic {
-  std::vector<const Subscription*> subscriptions;
-  PinnedTotals sizes;
-};
-
-void add_topic(const Evaluation& evaluation, std::string_view topic, std::map<Group*, MembersOnTopic>& groups) {
+void add_topic(const Evaluation& evaluation, std::string_view topic, const std::map<Group*, Members>& groups) {
+  std::map<Group*, PinnedTotals> on_topic;
   for (const auto name : evaluation.partitions_of(topic)) {
     const auto partition = evaluation.find_topic(name);
-    const auto removable = std::ranges::count_if(partition->cursors, model::is_removable);
-    const auto inactive = std::ranges::count_if(partition->cursors, could_be_removed);
-    for (auto& [group, members] : groups)
-      members.sizes += sizes_on(*partition, members.subscriptions, removable, inactive);
+    const TrimOrder order(*partition);
+    for (const auto& [group, members] : groups) on_topic[group] += sizes_on(*partition, order, members);
   }
-  for (const auto& [group, members] : groups) {
-    group->pinned += members.sizes;
+  for (const auto& [group, sizes] : on_topic) {
+    group->pinned += sizes;
     ++group->topics;
     auto& largest = group->largest_topics;
-    largest.emplace_back(members.sizes.pinned_bytes, model::without_partition(topic));
+    largest.emplace_back(sizes.pinned_bytes, model::without_partition(topic));
     std::ranges::stable_sort(largest, std::greater{}, [](const auto& entry) { return entry.first; });
     if (largest.size() > Group::kMaxTopics) largest.pop_back();
   }
 }
 
+// The subscriptions of one topic that are assumed to be removed, each with its group.
+using Leaving = std::map<std::string_view, Group*>;
+
+// Adds up what several groups free when all of them are removed, and finds the groups that pin the same ledgers.
+class JointRemoval {
+ public:
+  void add(const Topic& partition, const TrimOrder& order, const Leaving& leaving) {
+    const auto joint = order.freed_by([&](const auto& cursor) { return leaving.contains(cursor.cursor); });
+    std::map<Group*, std::int64_t> stakes;
+    for (const auto& cursor : partition.cursors) {
+      if (!leaving.contains(cursor.cursor)) continue;
+      auto& stake = stakes[leaving.at(cursor.cursor)];
+      stake = std::max(stake, joint ? *joint - cursor.freed_if_kept_bytes.value_or(0) : known_pinned_bytes(cursor));
+    }
+    std::shared_ptr<Overlapping> merged;
+    for (const auto& [group, stake] : stakes) {
+      stakes_[group] += stake;
+      if (joint && stake > 0) merged = merge(merged, set_of(group));
+    }
+    if (merged) merged->joint_bytes += *joint;
+  }
+
+  // Returns how much less the removal frees if the group stays.
+  std::int64_t stake_of(const Group& group) { return stakes_[&group]; }
+
+  std::optional<Overlap> overlap_of(const Group& group) {
+    const auto set = set_of(&group);
+    if (set->groups.size() == 1) return std::nullopt;
+    Overlap overlap{{}, set->groups.size() - 1, set->joint_bytes};
+    for (const auto& [name, other] : set->groups) {
+      if (overlap.names.size() == Overlap::kMaxNames) break;
+      if (other != &group) overlap.names.emplace_back(name);
+    }
+    return overlap;
+  }
+
+ private:
+  struct Overlapping {
+    std::multimap<std::string_view, const Group*> groups;  // by name
+    std::int64_t joint_bytes = 0;
+  };
+
+  std::shared_ptr<Overlapping> set_of(const Group* group) {
+    auto& set = sets_[group];
+    if (!set) set = std::make_shared<Overlapping>(Overlapping{{{group->name(), group}}});
+    return set;
+  }
+
+  // `into` may be null.
+  std::shared_ptr<Overlapping> merge(std::shared_ptr<Overlapping> into, std::shared_ptr<Overlapping> from) {
+    if (!into || into == from) return from;
+    if (into->groups.size() < from->groups.size()) into.swap(from);
+    for (const auto& [name, group] : from->groups) sets_[group] = into;
+    into->groups.merge(from->groups);
+    into->joint_bytes += from->joint_bytes;
+    return into;
+  }
+
+  std::map<const Group*, std::int64_t> stakes_;
+  std::map<const Group*, std::shared_ptr<Overlapping>> sets_;
+};
+
+// Adds to each group what removing only its own members frees on one partition.
+void add_own_sizes(const TrimOrder& order, const Leaving& leaving) {
+  std::map<Group*, std::set<std::string_view>> members;
+  for (const auto& [name, group] : leaving) members[group].insert(name);
+  for (const auto& entry : members) {
+    auto& group = *entry.first;
+    const auto freed = order.freed_by([&](const auto& cursor) { return entry.second.contains(cursor.cursor); });
+    group.frees_bytes = plus(group.frees_bytes, freed);
+    if (!freed) group.frees_complete = false;
+  }
+}
+
 }  // namespace
 
-std::map<GroupKey, Group> find_groups(const Evaluation& evaluation, const Filter& filter,
-                                      const std::function<void(const Subscription&)>& ungrouped,
-                                      std::size_t max_groups) {
+std::string_view Group::name() const {
+  const bool looks_like_pattern =
+      worst.cursor.find_first_of("*}") != std::string_view::npos && !group_of(worst).empty();
+  return members.total() > 1 || looks_like_pattern ? worst.group : worst.cursor;
+}
+
+std::map<GroupKey, Group> find_groups(const Evaluation& evaluation, const GroupQuery& query) {
   std::map<GroupKey, Group> groups;
   const auto find_group = [&](const Subscription& subscription) -> Group* {
-    const auto name = group_of(subscription);
-    if (name.empty()) return nullptr;
-    GroupKey key(model::namespace_of(subscription.topic), name);
-    // Most names that are not a pattern occur only once, so they get only half of the room.
-    const auto limit = name.find('*') == std::string_view::npos ? max_groups / 2 : max_groups;
+    GroupKey key(model::namespace_of(subscription.topic), query.key_of(subscription));
+    if (key.second.empty()) return nullptr;
+    // Most names that are not a pattern occur only once, so they get only half of `max_groups`.
+    const auto limit = key.second == subscription.cursor ? query.max_groups / 2 : query.max_groups;
     return groups.size() < limit || groups.contains(key) ? &groups[std::move(key)] : nullptr;
   };
-  evaluation.subscriptions_by_topic(filter, [&](std::span<const Subscription> subscriptions) {
-    std::map<Group*, MembersOnTopic> on_topic;
+  evaluation.subscriptions_by_topic(query.filter, [&](std::span<const Subscription> subscriptions) {
+    std::map<Group*, Members> on_topic;
     for (const auto& subscription : subscriptions) {
       if (auto* group = find_group(subscription)) {
-        add_member(*group, subscription, evaluation.at_ms);
-        on_topic[group].subscriptions.push_back(&subscription);
-      } else if (ungrouped) {
-        ungrouped(subscription);
+        add_member(*group, subscription, query.is_listed(subscription), evaluation.at_ms);
+        on_topic[group][subscription.cursor] = &subscription;
+      } else if (query.ungrouped) {
+        query.ungrouped(subscription);
       }
     }
     if (!on_topic.empty()) add_topic(evaluation, subscriptions.front().topic, on_topic);
   });
   return groups;
+}
+
+std::vector<Group> ranked_groups(const Evaluation& evaluation, const GroupQuery& query) {
+  auto groups = find_groups(evaluation, query);
+  JointRemoval of_listed;
+  JointRemoval with_idle;  // also removes the groups that have only idle members
+  evaluation.subscriptions_by_topic(query.filter, [&](std::span<const Subscription> subscriptions) {
+    Leaving listed;
+    Leaving leaving;
+    for (const auto& one : subscriptions) {
+      const auto found = groups.find({model::namespace_of(one.topic), query.key_of(one)});
+      if (found == groups.end()) continue;
+      auto& group = found->second;
+      if (query.is_listed(one)) listed[one.cursor] = leaving[one.cursor] = &group;
+      if (group.listed == 0 && could_be_removed(one)) leaving[one.cursor] = &group;
+    }
+    if (leaving.empty()) return;
+    for (const auto name : evaluation.partitions_of(subscriptions.front().topic)) {
+      const auto partition = evaluation.find_topic(name);
+      const TrimOrder order(*partition);
+      add_own_sizes(order, leaving);
+      of_listed.add(*partition, order, listed);
+      with_idle.add(*partition, order, leaving);
+    }
+  });
+  for (auto& [key, group] : groups) {
+    // Every leak shares its newest ledgers with a job that ran last night. Idle groups therefore count only if
+    // they keep more than half of what the group could free.
+    auto& removal = 2 * of_listed.stake_of(group) >= with_idle.stake_of(group) ? of_listed : with_idle;
+    group.overlap = removal.overlap_of(group);
+    group.rank_bytes = group.frees_bytes ? removal.stake_of(group) : group.pinned.pinned_bytes.value_or(0);
+  }
+  std::vector<Group> ranked;
+  ranked.reserve(groups.size());
+  for (auto& [key, group] : groups) ranked.push_back(std::move(group));
+  std::ranges::sort(ranked, ranks_before);
+  return ranked;
+}
+
+Group group_of_one(const Subscription& subscription, TimeMs now) {
+  Group group;
+  add_member(group, subscription, is_plannable(subscription), now);
+  group.pinned.pinned_bytes = plus(subscription.pinned_bytes, subscription.min_pinned_bytes);
+  group.pinned.pinned_complete = !subscription.partitions.unsized;
+  group.frees_bytes = subscription.reclaimable_bytes;
+  if (is_finding(counted_state(subscription))) group.rank_bytes = known_pinned_bytes(subscription);
+  return group;
+}
+
+bool ranks_before(const Group& a, const Group& b) {
+  const auto size = [](const Group& group) {
+    return std::tuple(group.rank_bytes, is_finding(counted_state(group.worst)), group.pinned.pinned_bytes.value_or(0),
+                      group.severity, group.members.total());
+  };
+  return std::tuple(size(b), a.worst.topic, a.worst.cursor) < std::tuple(size(a), b.worst.topic, b.worst.cursor);
 }
 
 }  // namespace tidemark::results

@@ -1,4 +1,6 @@
 #pragma once
+// The groups of subscriptions that the scan, `explain`, the web UI and the cleanup plan show. Sizes are logical bytes
+// (one replica). The functions are thread-safe, and their results point into the Evaluation.
 
 #include <cstddef>
 #include <cstdint>
@@ -14,13 +16,27 @@
 
 namespace tidemark::results {
 
-// The subscriptions of a namespace that have no consumer and whose names differ only in a generated part. The names
-// point into an Evaluation.
+// The other groups that pin some of a group's ledgers, directly or through a third group.
+struct Overlap {
+  static constexpr std::size_t kMaxNames = 3;
+
+  std::vector<std::string> names;  // up to kMaxNames of them
+  std::size_t count = 0;
+  std::int64_t joint_bytes = 0;  // what removing the group and all of them frees
+};
+
+// The subscriptions of a namespace that have no consumer and whose names differ only in a generated part.
 struct Group {
   static constexpr std::size_t kMaxTopics = 5;
 
+  // The name pattern, or the subscription's name if there is only one member and that name has no wildcard.
+  std::string_view name() const;
+
   Subscription worst;  // the most urgent member; see compare_urgency()
   StateCounts members;
+  std::size_t suspects = 0;
+  std::size_t listed = 0;         // members for which GroupQuery::is_listed holds
+  std::size_t unlisted_idle = 0;  // other members that are idle, and neither silenced nor protected
   std::size_t silenced = 0;
   std::size_t protected_members = 0;
   bool has_one_owner = true;  // all members have the owner of `worst`, or none has an owner
@@ -33,21 +49,45 @@ struct Group {
 
   std::optional<std::int64_t> backlog_entries;
   std::optional<std::int64_t> backlog_age_ms;  // of the member with the oldest backlog
-  // Members on the same topic pin the same messages, so each topic counts once. `reclaimable_bytes` is a lower bound on
-  // what deleting the removable members frees.
+  // Members on the same topic pin the same messages, so each topic counts once.
   PinnedTotals pinned;
   std::size_t topics = 0;
   // The pinned bytes and names of up to kMaxTopics topics, largest first.
   std::vector<std::pair<std::optional<std::int64_t>, std::string_view>> largest_topics;
+
+  // Only ranked_groups() sets the remaining members.
+
+  // The group's size: what removing its listed members frees. If none is listed, its idle members count instead.
+  std::optional<std::int64_t> frees_bytes;
+  bool frees_complete = true;  // false if `frees_bytes` leaves out a partition
+  std::optional<Overlap> overlap;
+  // `frees_bytes` plus the ledgers that the group shares with others. Pinned bytes replace a size that is unknown.
+  std::int64_t rank_bytes = 0;
 };
 
-using GroupKey = std::pair<std::string_view, std::string>;  // namespace and group name
+using GroupKey = std::pair<std::string_view, std::string>;  // namespace and GroupQuery::key_of
 
-// Returns the groups of the subscriptions that match `filter`. A group may have a single member. At most `max_groups`
-// groups are created. `ungrouped`, if set, is called for each matching subscription that is in none of them.
-// Thread-safe.
-std::map<GroupKey, Group> find_groups(const Evaluation& evaluation, const Filter& filter,
-                                      const std::function<void(const Subscription&)>& ungrouped = {},
-                                      std::size_t max_groups = SIZE_MAX);
+struct GroupQuery {
+  Filter filter = {};
+  // If set, it is called for each matching subscription that is in no group.
+  std::function<void(const Subscription&)> ungrouped = {};
+  std::size_t max_groups = SIZE_MAX;
+  // Selects the members that a cleanup plan lists.
+  std::function<bool(const Subscription&)> is_listed = model::is_plannable;
+  // Subscriptions of a namespace that have the same key form a group. An empty key means no group.
+  std::function<std::string(const Subscription&)> key_of = [](const auto& one) { return std::string(group_of(one)); };
+};
+
+// Returns the groups of the matching subscriptions. A group may have a single member.
+std::map<GroupKey, Group> find_groups(const Evaluation& evaluation, const GroupQuery& query);
+
+// Like find_groups(), but also measures the groups' sizes and overlaps. Returns the largest group first.
+std::vector<Group> ranked_groups(const Evaluation& evaluation, const GroupQuery& query);
+
+// Describes a subscription that is in no group, such as a stalled one, so that it can be ranked among the groups.
+Group group_of_one(const Subscription& subscription, TimeMs now);
+
+// The order of ranked_groups(). It is a total order.
+bool ranks_before(const Group& a, const Group& b);
 
 }  // namespace tidemark::results

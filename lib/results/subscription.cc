@@ -23,8 +23,9 @@ bool contains_ignoring_case(std::string_view text, std::string_view wanted) {
 
 void add_partition(Subscription& to, const model::CursorVerdict& other) {
   using Verdict = model::CursorVerdict;
-  for (const auto member : {&Verdict::backlog_entries, &Verdict::pinned_entries, &Verdict::pinned_bytes,
-                            &Verdict::reclaimable_bytes, &Verdict::topic_reclaimable_bytes}) {
+  for (const auto member :
+       {&Verdict::backlog_entries, &Verdict::pinned_entries, &Verdict::pinned_bytes, &Verdict::min_pinned_bytes,
+        &Verdict::reclaimable_bytes, &Verdict::topic_reclaimable_bytes}) {
     to.*member = plus(to.*member, other.*member);
   }
   if (other.consumers) to.consumers = to.consumers.value_or(0) + *other.consumers;
@@ -45,6 +46,7 @@ void add_partition(Subscription& to, const model::CursorVerdict& other) {
   if (seen_ms(other) > seen_ms(to)) to.last_consumer = other.last_consumer;
   if (!to.silence) to.silence = other.silence;
   if (to.protection == model::Protection::kNone) to.protection = other.protection;
+  to.dormant = to.dormant && other.dormant;
   to.stale = to.stale || other.stale;
 }
 
@@ -61,7 +63,8 @@ std::weak_ordering compare_urgency(const Subscription& a, const Subscription& b)
   if (needs_action(a) != needs_action(b)) return needs_action(a) <=> needs_action(b);
   if (counted_state(a) != counted_state(b))
     return is_worse(counted_state(a), counted_state(b)) ? std::weak_ordering::greater : std::weak_ordering::less;
-  return std::tie(a.reclaimable_bytes, a.pinned_bytes) <=> std::tie(b.reclaimable_bytes, b.pinned_bytes);
+  return std::tuple(a.suspect, a.reclaimable_bytes, known_pinned_bytes(a)) <=>
+         std::tuple(b.suspect, b.reclaimable_bytes, known_pinned_bytes(b));
 }
 
 void PartitionMerger::add(const model::CursorVerdict& partition) {
@@ -102,8 +105,7 @@ bool Filter::matches(const model::CursorVerdict& verdict) const {
   return (states.empty() || states.contains(counted_state(verdict))) &&
          (partition_states.empty() || partition_states.intersects(verdict.partitions.states)) &&
          (owner.empty() || verdict.owner == owner) && (group.empty() || group_of(verdict) == group) &&
-         (!removable || is_removable(verdict)) && matches_names(verdict.topic, verdict.cursor) &&
-         matches_topic(verdict.topic);
+         matches_names(verdict.topic, verdict.cursor) && matches_topic(verdict.topic);
 }
 
 }  // namespace tidemark::results

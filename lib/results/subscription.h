@@ -25,7 +25,7 @@ inline std::string_view topic_of(const Subscription& subscription) {
 std::string_view group_of(const Subscription& subscription);
 
 // Returns `greater` if `a` needs attention before `b`. Findings that are not muted come first, then the worse state,
-// and then the larger size.
+// then a suspect, and then the larger size.
 std::weak_ordering compare_urgency(const Subscription& a, const Subscription& b);
 
 // Merges the cursors of one subscription. The partition with the worst state represents it. Among equal states, the
@@ -55,7 +55,6 @@ struct Filter {
   model::StateSet partition_states = {};  // selects subscriptions that are in one of these states on any partition
   std::string owner = {};
   std::string group = {};  // see group_of()
-  bool removable = false;  // see is_removable()
   // Skips the topics that have no finding, or whose findings were omitted because of memory.max_bytes. This bounds the
   // memory of what a caller collects. See Evaluation::detailed_topics().
   bool detailed = false;

@@ -28,7 +28,7 @@ std::optional<TimeMs> earlier(std::optional<TimeMs> a, std::optional<TimeMs> b) 
 
 bool could_be_removed(const CursorVerdict& subscription) {
   return is_consumerless(counted_state(subscription)) && subscription.connection != Connection::kConnected &&
-         !subscription.silence && subscription.protection == model::Protection::kNone;
+         !is_kept(subscription);
 }
 
 TopicTotals& TopicTotals::operator+=(const TopicTotals& other) { return add_members(*this, other); }
@@ -61,6 +61,7 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
     const auto& subscription = merged != subscriptions.end() && merged->cursor == cursor.cursor ? *merged : cursor;
     if (!is_removable(subscription)) {
       // The topic's sizes already leave out a cursor that is not removable on this partition either.
+      if (&subscription == &cursor) continue;
       const auto limit = cursor.freed_if_kept_bytes.value_or(is_removable(cursor) ? 0 : INT64_MAX);
       max_reclaimable = std::min(max_reclaimable, limit);
       if (!could_be_removed(subscription)) max_inactive = std::min(max_inactive, limit);

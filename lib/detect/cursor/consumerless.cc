@@ -25,6 +25,10 @@ std::optional<TimeMs> last_known_use(const CursorContext& c) {
   return used;
 }
 
+bool has_no_recent_use(const CursorContext& c) {
+  return last_known_use(c) <= c.now - c.thresholds.abandoned_after.count() && !c.within_usual_gap();
+}
+
 }  // namespace
 
 bool is_abandoned(const CursorContext& c) {
@@ -36,9 +40,22 @@ bool is_abandoned(const CursorContext& c) {
 bool is_idle(const CursorContext& c) { return candidate(c) && c.has_backlog() == true; }
 
 bool is_suspect(const CursorContext& c) {
-  const auto limit = c.thresholds.abandoned_after;
-  return backlog_age(c, model::State::kIdle) >= limit && last_known_use(c) <= c.now - limit.count() &&
-         !c.within_usual_gap();
+  return backlog_age(c, model::State::kIdle) >= c.thresholds.abandoned_after && has_no_recent_use(c);
+}
+
+std::optional<TimeMs> no_consumer_since(const CursorContext& c) {
+  if (!candidate(c)) return std::nullopt;
+  auto since = c.activity.confirmed.value_or(c.now);
+  // The broker does not record when a consumer leaves. One that acknowledges nothing may have stayed until polling
+  // began.
+  if (c.cursor.flow_ms) since = std::max(since, c.history.first_position_ms);
+  return std::min(since, history::no_consumer_since(c.topic, c.cursor).value_or(c.now));
+}
+
+bool is_dormant(const CursorContext& c) {
+  constexpr Duration kMaxReconnectTime = std::chrono::hours{1};
+  const Duration absence{c.now - no_consumer_since(c).value_or(c.now)};
+  return absence >= std::min(kMaxReconnectTime, c.thresholds.abandoned_after) && has_no_recent_use(c);
 }
 
 bool is_unused(const CursorContext& c) {

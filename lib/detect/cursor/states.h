@@ -21,6 +21,13 @@ bool is_lagging(const CursorContext& c);
 // time. Activity that left no trace is possible, so this is weaker than is_abandoned().
 bool is_suspect(const CursorContext& c);
 
+// Returns the time after which the subscription has provably had no consumer, or nullopt if it may have one now.
+std::optional<TimeMs> no_consumer_since(const CursorContext& c);
+
+// True if the subscription has had no consumer for an hour, or for detect.abandoned_after if that is shorter, and no
+// activity within detect.abandoned_after is known.
+bool is_dormant(const CursorContext& c);
+
 // True if unacknowledged messages keep the broker from sending more to the subscription's consumers.
 bool delivery_is_blocked(const CursorContext& c);
 

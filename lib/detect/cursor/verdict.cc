@@ -9,6 +9,7 @@
 #include "detect/cursor/states.h"
 #include "detect/naming/silences.h"
 #include "history/cursor/advance_cause.h"
+#include "model/policies.h"
 
 namespace tidemark::detect {
 namespace {
@@ -18,9 +19,8 @@ using model::State;
 constexpr std::size_t kTypicalEvidenceSize = 10;
 constexpr std::string_view kLacksSegments = "lacks_segments";
 constexpr std::string_view kOpenTransaction = "open_transaction";
-// Both leave out an unloaded topic's last ledger.
+// Leaves out an unloaded topic's last ledger.
 constexpr std::string_view kMaxPinnedBytes = "max_pinned_bytes";
-constexpr std::string_view kMinPinnedBytes = "min_pinned_bytes";
 
 bool is_recent(const CursorContext& c, std::optional<TimeMs> at) {
   return at && c.now - *at < c.thresholds.abandoned_after.count();
@@ -92,6 +92,21 @@ void fill_age(const CursorContext& c, model::CursorVerdict& verdict) {
     verdict.age_high_ms = std::max<std::int64_t>(verdict.age_low_ms.value_or(0), c.now - *c.activity.earliest);
 }
 
+// Returns a lower bound on the broker's `lastActive` of the cursor, which no response shows. `c.activity` can be later,
+// because it also counts a position that a TTL has moved.
+std::optional<TimeMs> expiration_start(const CursorContext& c) {
+  const auto& cursor = c.cursor;
+  auto start = std::max(cursor.created_ms, cursor.flow_ms);
+  if (!history::last_advance_was_expiry(cursor)) start = std::max(start, cursor.mark_delete_advanced_ms);
+  // A broker that crashed has not stored the consumers from before the topic's load.
+  if (c.history.consumer_seen_ms.value_or(0) >= c.topic.epoch_started_ms.value_or(c.now))
+    start = std::max(start, c.history.consumer_seen_ms);
+  // Only a cursor without a cursor ledger shows the exact time of the load.
+  if (cursor.cursor_state == "NoLedger" && model::load_restarts_expiration(c.snapshot.version))
+    start = std::max(start, c.topic.epoch_started_ms);
+  return start;
+}
+
 // Sizes come from the topic's last inspection. Returns its time if it is older than a poll interval, unless the latest
 // statistics show that the sizes still apply.
 std::optional<TimeMs> outdated_measurement_ms(const CursorContext& c) {
@@ -136,8 +151,7 @@ model::Evidence facts_of(const CursorContext& c, const model::CursorVerdict& ver
   if (c.cursor.lacks_segments && c.consumerless()) facts.emplace_back(kLacksSegments, true);
   if (c.cursor.position_is_lower_bound && c.cursor.mark_delete)
     facts.emplace_back(kMaxPinnedBytes, c.topic.ledgers.sums_from(c.cursor.mark_delete->ledger_id).bytes);
-  if (verdict.mark_delete && !verdict.pinned_bytes && c.topic.loaded == model::Loaded::kNo)
-    facts.emplace_back(kMinPinnedBytes, *retention::pinned_at_least(c.topic.ledgers, *verdict.mark_delete).bytes);
+  if (verdict.min_pinned_bytes) facts.emplace_back("min_pinned_bytes", *verdict.min_pinned_bytes);
   return facts;
 }
 
@@ -207,10 +221,10 @@ std::string lagging_text(const model::CursorVerdict& verdict) {
 std::string pinned_text(const model::CursorVerdict& verdict) {
   if (verdict.pinned_bytes) {
     return std::string(has_partial_sums(verdict) ? "at least " : "") + (has_estimated_sizes(verdict) ? "about " : "") +
-           format_stored_bytes(*verdict.pinned_bytes, offloaded_of(verdict).pinned);
+           format_stored_bytes(known_pinned_bytes(verdict), offloaded_of(verdict).pinned);
   }
-  // For a merged subscription, the evidence describes only one partition.
   if (const auto least = known_pinned_bytes(verdict); least > 0) return "at least " + format_bytes(least);
+  // For a merged subscription, the evidence describes only one partition.
   const auto most = verdict.evidence.get<std::int64_t>(kMaxPinnedBytes);
   if (!most || verdict.partitions.count > 1) return "an unknown amount of storage";
   return fmt::format("up to {} and the topic's last ledger", format_bytes(*most));
@@ -295,6 +309,8 @@ void fill_verdict(const CursorContext& c, State state, model::CursorVerdict& ver
   verdict.consumers = c.topic.loaded == model::Loaded::kNo ? std::optional(0) : c.cursor.consumers;
   if (c.consumers_fresh)
     verdict.connection = verdict.consumers > 0 ? model::Connection::kConnected : model::Connection::kIdle;
+  verdict.has_delayed_messages = c.history.delayed_entries.value_or(0) != 0;
+  if (verdict.consumers == 0) verdict.expiration_start_ms = expiration_start(c);
   verdict.replicated = c.cursor.replicated;
   if (const auto pause = c.history.activity_gaps.longest_gap()) verdict.longest_pause_ms = pause->count();
   verdict.backlog_entries = c.cursor.backlog_entries;
@@ -305,6 +321,8 @@ void fill_verdict(const CursorContext& c, State state, model::CursorVerdict& ver
     if (c.pin.offloaded_bytes > 0 && c.cursor.kind != model::CursorKind::kReader)
       verdict.offloaded = model::OffloadedBytes{.pinned = c.pin.offloaded_bytes};
   }
+  if (verdict.mark_delete && !verdict.pinned_bytes && c.topic.loaded == model::Loaded::kNo)
+    verdict.min_pinned_bytes = retention::pinned_at_least(c.topic.ledgers, *verdict.mark_delete).bytes;
   // Internal cursors, such as the compactor's, have no consumer count. Use the age of the topic's statistics to decide
   // whether their data is stale.
   const bool has_consumers = c.cursor.consumers || c.cursor.kind == model::CursorKind::kSubscription;
@@ -318,6 +336,8 @@ void fill_verdict(const CursorContext& c, State state, model::CursorVerdict& ver
   if (verdict.backlog_entries > 0 || (verdict.mark_delete && c.pins == true))
     verdict.backlog_age_ms = backlog_age(c, state).count();
   verdict.suspect = state == State::kIdle && states::is_suspect(c);
+  verdict.no_consumer_since_ms = states::no_consumer_since(c);
+  verdict.dormant = is_leftover(state) || (state != State::kUnknown && states::is_dormant(c));
   if (verdict.suspect) verdict.severity = model::Severity::kWarning;
   if (verdict.mark_delete && c.hole) {
     auto hole = *c.hole;
@@ -331,10 +351,6 @@ void fill_verdict(const CursorContext& c, State state, model::CursorVerdict& ver
   if (const auto holder = holder_of(c.cursor); held && holder) verdict.evidence.emplace_back("holder", *holder);
   if (c.cursor.kind == model::CursorKind::kReader)
     verdict.pinned_bytes = verdict.pinned_entries = verdict.reclaimable_bytes = 0;
-}
-
-std::int64_t known_pinned_bytes(const model::CursorVerdict& verdict) {
-  return verdict.pinned_bytes.value_or(verdict.evidence.get<std::int64_t>(kMinPinnedBytes).value_or(0));
 }
 
 void escalate_replicator_stall(const CursorContext& c, std::optional<TimeMs> disk_full_ms,

@@ -25,7 +25,4 @@ void apply_protection(model::Finding& finding, model::Protection protection);
 // finding.
 model::Finding finding_of(const model::CursorVerdict& verdict);
 
-// Returns the pinned bytes, or else a lower bound. An unloaded topic does not report the size of its last ledger.
-std::int64_t known_pinned_bytes(const model::CursorVerdict& verdict);
-
 }  // namespace tidemark::detect

@@ -5,6 +5,7 @@
 
 #include "base/pattern.h"
 #include "detect/naming/generated.h"
+#include "detect/naming/name_glob.h"
 #include "detect/naming/name_text.h"
 #include "model/names.h"
 
@@ -102,6 +103,7 @@ NameOrigin builtin_origin(std::string_view name) {
   } else if (generated.dated || (words_in(kRuns) > 0 && generated.run_id)) {
     origin = Origin::kBatchJob;
   }
+  if (generated.group == "*") generated.group = kGeneratedPart;  // As a glob, "*" would select every subscription.
   return {origin, std::move(generated.group)};
 }
 
@@ -123,7 +125,7 @@ NameOrigin OriginPatterns::of(std::string_view cursor) const {
     if (!pattern.found_in(cursor)) continue;
     result.origin = origin;
     // kNamed means that a person chose the name, so do not group it with similar names.
-    if (origin == Origin::kNamed) result.group = cursor;
+    if (origin == Origin::kNamed) result.group = glob_of_name(cursor);
     break;
   }
   return result;

@@ -16,7 +16,7 @@ namespace tidemark::detect {
 
 struct NameOrigin {
   model::Origin origin = model::Origin::kNamed;
-  std::string group;  // the name with generated parts replaced by '*'
+  std::string group;  // the name with generated parts replaced by '*', as a valid glob; see name_glob.h
 };
 
 class OriginPatterns {

@@ -204,6 +204,14 @@ BacklogStart backlog_start(const model::TopicView& topic, const model::CursorVie
   return start;
 }
 
+std::optional<TimeMs> no_consumer_since(const model::TopicView& topic, const model::CursorView& cursor) {
+  if (topic.loaded == model::Loaded::kNo)
+    return was_written_at_close(topic, cursor) ? cursor.modified_ms : std::nullopt;
+  // A subscription has no type until its first consumer after the load connects.
+  if (cursor.type != "None" || !topic.epoch_started_ms) return std::nullopt;
+  return std::max(*topic.epoch_started_ms, cursor.created_ms.value_or(0));
+}
+
 void keep_bounds(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor) {
   const auto bounds = bounds_from_responses(history, topic, cursor);
   if (bounds.suggests_use && history.doubted_until_ms < *bounds.latest)

@@ -40,6 +40,10 @@ BacklogStart backlog_start(const model::TopicView& topic, const model::CursorVie
 LastActivity last_activity(const CursorHistory& history, const model::TopicView& topic,
                            const model::CursorView& cursor);
 
+// Returns since when the current responses prove that the subscription has had no consumer: the topic's load if none
+// has connected since, or its clean unload.
+std::optional<TimeMs> no_consumer_since(const model::TopicView& topic, const model::CursorView& cursor);
+
 // Saves the earliest and latest possible time of the cursor's last activity in `history`, because a topic reload resets
 // the broker's timestamps. Call after CursorHistory::observe().
 void keep_bounds(CursorHistory& history, const model::TopicView& topic, const model::CursorView& cursor);

@@ -37,7 +37,7 @@ void select_cursors(MetricSource& source, CardinalityLimiter& limiter) {
 void select_groups(MetricSource& source) {
   const results::Filter filter{.states = model::StateSet::where(model::is_consumerless), .detailed = true};
   std::vector<std::pair<results::GroupKey, results::PinnedTotals>> groups;
-  for (const auto& [key, group] : results::find_groups(*source.evaluation, filter))
+  for (const auto& [key, group] : results::find_groups(*source.evaluation, {filter}))
     groups.emplace_back(key, group.pinned);
   std::ranges::stable_sort(groups, std::greater{}, [](const auto& group) { return group.second.reclaimable_bytes; });
   groups.resize(std::min(groups.size(), source.limits.max_cursor_series));

@@ -155,7 +155,7 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      "Subscriptions with and without a consumer, for the 200 topics that have the most without one, and at least 3.",
      topic_subscriptions},
     {"tidemark_group_reclaimable_bytes",
-     "Lower bound on the bytes freed by deleting all abandoned and unused subscriptions of the group.",
+     "Bytes freed by deleting the group's abandoned and unused subscriptions while other groups remain.",
      group_reclaimable},
     {"tidemark_group_reclaimable_offloaded_bytes",
      "Part of tidemark_group_reclaimable_bytes that is in tiered storage. Absent if 0.", group_offloaded},

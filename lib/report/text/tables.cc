@@ -210,6 +210,13 @@ std::string group_topics_text(const results::Group& group, const TableOptions& o
   return fmt::format("{}{}", fmt::join(names, ", "), more > 0 ? fmt::format(" and {} more", more) : "");
 }
 
+// Formats one of the group's sizes, marked as a lower bound or an estimate where that applies.
+std::string size_cell(const results::Group& group, std::optional<std::int64_t> bytes, bool is_complete) {
+  if (bytes.value_or(0) == 0) return is_complete ? bytes_text(bytes) : "-";
+  if (!is_complete) return ">= " + bytes_text(bytes);
+  return (has_estimated_sizes(group.worst) ? "~ " : "") + bytes_text(bytes);
+}
+
 TableRow group_row(const results::Group& group, const TableOptions& options) {
   const auto& worst = group.worst;
   TableRow row;
@@ -217,35 +224,27 @@ TableRow group_row(const results::Group& group, const TableOptions& options) {
   row.head += worst.suspect ? kSuspectMark : "";
   row.severity = group.severity;
   row.names = {group_topics_text(group, options), worst.group};
-  auto frees = group.pinned.reclaimable_bytes;
-  if (group.pinned.idle_reclaimable_bytes > 0) frees = frees.value_or(0) + group.pinned.idle_reclaimable_bytes;
-  const auto size = [&](auto bytes) {
-    return (has_estimated_sizes(worst) && bytes > 0 ? "~ " : "") + bytes_text(bytes);
-  };
   row.values = {age_text(group), group.backlog_entries ? std::to_string(*group.backlog_entries) : "-",
-                backlog_age_text(group.backlog_age_ms), size(group.pinned.pinned_bytes), size(frees)};
+                backlog_age_text(group.backlog_age_ms)};
   row.notes = {members_text(group)};
   return row;
 }
 
 TableRow subscription_row(const results::Group& single, TimeMs now, const TableOptions& options) {
-  const auto& subscription = single.worst;
-  const auto& pinned = single.pinned.pinned_bytes;
+  auto subscription = single.worst;
+  if (single.overlap) subscription.tie = nullptr;  // The note on the overlap names the same subscriptions.
   const auto topic = subscription.partitions.count == 1 ? subscription.topic : results::topic_of(subscription);
   TableRow row;
   row.head = state_text(subscription);
   row.severity = subscription.severity;
-  row.names = {short_topic_name(topic, options), std::string(subscription.cursor)};
+  row.names = {short_topic_name(topic, options), std::string(single.name())};
   const std::string bound = has_partial_sums(subscription) ? ">= " : "";
-  const std::string about = has_estimated_sizes(subscription) && pinned ? "~ " : "";
   row.values = {age_text(subscription, now),
                 subscription.backlog_entries ? bound + std::to_string(*subscription.backlog_entries) : "-",
-                backlog_age_text(subscription.backlog_age_ms),
-                (pinned && !single.pinned.pinned_complete ? ">= " : about) + bytes_text(pinned),
-                (subscription.reclaimable_bytes > 0 ? about : "") + bytes_text(subscription.reclaimable_bytes)};
+                backlog_age_text(subscription.backlog_age_ms)};
   // For most subscriptions without a consumer, the summary would only repeat the columns.
-  const bool plain = is_consumerless(subscription.state) && !is_muted(subscription) &&
-                     subscription.protection == model::Protection::kNone && offloaded_of(subscription).pinned == 0;
+  const bool plain =
+      is_consumerless(subscription.state) && !is_kept(subscription) && offloaded_of(subscription).pinned == 0;
   row.notes = {plain && !options.all ? fmt::to_string(fmt::join(details_of(subscription, now), "; "))
                                      : reason_text(subscription, now)};
   return row;
@@ -261,20 +260,26 @@ Section subscriptions_section(const results::Evaluation& evaluation, const Table
   const auto make_row = [&](const results::Group& group) {
     auto row =
         group.members.total() > 1 ? group_row(group, options) : subscription_row(group, evaluation.at_ms, options);
+    row.values.push_back(size_cell(group, group.pinned.pinned_bytes, group.pinned.pinned_complete));
+    row.values.push_back(size_cell(group, group.frees_bytes, group.frees_complete));
+    if (group.overlap) row.notes.push_back(overlap_text(*group.overlap));
     if (narrow) {
       row.notes[0] = "on " + row.names[0] + (row.notes[0].empty() ? "" : ": ") + row.notes[0];
       row.names.erase(row.names.begin());
     }
     return row;
   };
-  // Always show the largest row, and the largest one of each kind of warning. A stuck consumer can still be small.
+  const auto groups = largest_first(evaluation);
+  // Always show the first row, the one that pins the most, and the first of each kind of warning. A removal frees
+  // nothing under a long retention, and a stuck consumer can still be small.
+  const auto pins_most = std::ranges::max_element(groups, {}, [](const auto& one) { return one.pinned.pinned_bytes; });
   std::set<std::pair<model::State, model::CursorKind>> shown;
-  const auto priority_of = [&, is_first = true](const results::Group& group) mutable {
+  const auto priority_of = [&](const results::Group& group) {
     const bool new_warning =
         group.severity > model::Severity::kInfo && shown.emplace(counted_state(group.worst), group.worst.kind).second;
-    return std::exchange(is_first, false) || new_warning ? Priority::kAlways : Priority::kNormal;
+    return &group == groups.data() || &group == &*pins_most || new_warning ? Priority::kAlways : Priority::kNormal;
   };
-  return with_rows({"Subscriptions", header}, largest_first(evaluation), options, priority_of, make_row);
+  return with_rows({"Subscriptions", header}, groups, options, priority_of, make_row);
 }
 
 // Findings with the same rule, severity and cause. The one about the most bytes or the fullest disk stands for all of

@@ -120,6 +120,7 @@ TEST_CASE("at 80 columns a row keeps its sizes and its backlog age") {
   const std::string topic = "logistics/warehouse-europe/shipment-status-updates";
   auto cursor = report_samples::cursor("persistent://" + topic, "billing", State::kIdle);
   cursor.suspect = true;
+  cursor.freed_if_kept_bytes = cursor.freed_by_all_bytes = 0;
   cursor.backlog_age_ms = 30 * report_samples::kDay;
   cursor.measured_ms = report_samples::kNow - 17 * 60'000;
   TableOptions options;
@@ -170,15 +171,18 @@ TEST_CASE("a truncated section keeps the largest rows and each kind of warning")
   for (int i = 0; i < 30; ++i) {
     auto cursor =
         report_samples::cursor("persistent://t/n/x" + std::to_string(i), "s" + std::to_string(i), State::kIdle);
-    cursor.reclaimable_bytes = i;
+    cursor.freed_if_kept_bytes = 0;
+    cursor.pinned_bytes = cursor.freed_by_all_bytes = i;
     cursors.push_back(cursor);
   }
+  cursors[2].pinned_bytes = 5000;
   cursors[1].state = State::kStalled;
   cursors[1].severity = model::Severity::kWarning;
   const auto evaluation = report_samples::evaluation_of(cursors);
   const auto text = table_of(evaluation, {});
   CHECK(contains(text, " s1 "));  // the only warning
-  CHECK(contains(text, "Subscriptions: 13 of 30 shown; --all lists everything"));
+  CHECK(contains(text, " s2 "));  // frees little, but pins the most
+  CHECK(contains(text, "Subscriptions: 14 of 30 shown; --all lists everything"));
   CHECK(contains(text, " s29 "));
   CHECK_FALSE(contains(text, " s17 "));
   CHECK(contains(table_of(evaluation), " s0 "));

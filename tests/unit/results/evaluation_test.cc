@@ -132,14 +132,12 @@ TEST_CASE("every member of a filter selects subscriptions and cursors") {
   check({.owner = "payments"}, "Orders:billing", abandoned);
   check({.group = "worker-*"}, "Orders2:worker-1 jobs:worker-2");
   check({.group = "pulsar.repl.eu"}, "");
-  check({.removable = true}, "", abandoned);  // the subscription is in use on the other partition
 
   const auto ok = states({State::kOk});
   CHECK(subscriptions_of(evaluation, {.partition_states = ok}) == "Orders:billing");
   // No single partition meets both conditions.
   CHECK(subscriptions_of(evaluation, {.states = states({State::kAbandoned}), .partition_states = ok}) ==
         "Orders:billing");
-  CHECK(subscriptions_of(evaluation, {.partition_states = ok, .removable = true}) == "");
 }
 
 TEST_CASE("a healthy subscription counts once, whichever partitions it is on") {

@@ -10,58 +10,75 @@ using results::find_groups;
 
 namespace {
 
-// Removing all leftovers of the topic frees 1000 bytes.
-CursorVerdict leftover(const std::string& name, const std::string& group, std::int64_t reclaimable,
-                       const std::vector<std::string_view>& tied = {}, const std::string& topic = "x") {
+// A cursor that has passed the first `passed` bytes of a topic of 1000 bytes.
+CursorVerdict leftover(const std::string& name, const std::string& group, std::int64_t passed,
+                       const std::string& topic = "x") {
   auto cursor = verdict(topic, name);
   cursor.group = group;
-  cursor.reclaimable_bytes = reclaimable;
-  cursor.topic_reclaimable_bytes = 1000;
-  if (!tied.empty()) cursor.tie = std::make_shared<model::Tie>(model::Tie{tied, tied.size()});
+  cursor.freed_if_kept_bytes = passed;
+  cursor.freed_by_all_bytes = 1000;
   return cursor;
+}
+
+CursorVerdict idle(CursorVerdict cursor) {
+  cursor.state = State::kIdle;
+  return cursor;
+}
+
+// Returns "NAME=SIZE" for each group in order, followed by "+OTHERS=JOINT_SIZE" if it overlaps.
+std::string ranking_of(const std::vector<CursorVerdict>& cursors, const IsDetailed& storage) {
+  const auto evaluation = build(cursors, storage);
+  std::string text;
+  for (const auto& group : results::ranked_groups(evaluation, {})) {
+    text += (text.empty() ? "" : " ") + group.worst.group + "=";
+    text += group.frees_bytes ? std::to_string(*group.frees_bytes) : "?";
+    if (!group.overlap) continue;
+    for (const auto& name : group.overlap->names) text += "+" + name;
+    text += "=" + std::to_string(group.overlap->joint_bytes);
+  }
+  return text;
 }
 
 }  // namespace
 
-TEST_CASE("a group's reclaimable bytes exclude bytes that other groups still pin") {
-  struct Row {
-    const char* description;
-    std::vector<CursorVerdict> cursors;
-    std::optional<std::int64_t> freed;  // Expected reclaimable bytes of group "g".
-  };
-  auto idle = leftover("c", "g", 0);
-  idle.state = State::kIdle;
-  auto silenced = leftover("a", "g", 500);
-  silenced.silence = model::Silence{"kept", {}};
-  auto unsized = leftover("c", "g", 0);
-  unsized.reclaimable_bytes = std::nullopt;
-  const std::vector<Row> rows{
-      {"alone", {leftover("a", "g", 10)}, 1000},
-      {"slowest", {leftover("a", "g", 10), leftover("b", "h", 0)}, 10},
-      {"not the slowest", {leftover("a", "g", 0), leftover("b", "h", 10)}, 0},
-      {"tied within the group",
-       {leftover("a", "g", 10, {"a", "b"}), leftover("b", "g", 10, {"a", "b"}), leftover("c", "h", 0)},
-       10},
-      {"tied with another group", {leftover("a", "g", 10, {"a", "b"}), leftover("b", "h", 10, {"a", "b"})}, 0},
-      {"silenced members are excluded", {silenced, leftover("b", "g", 20), leftover("c", "h", 0)}, 20},
-      {"idle members are excluded", {idle}, std::nullopt},
-      {"unknown size", {leftover("a", "h", 0), unsized}, std::nullopt},
-  };
+TEST_CASE("a group frees the ledgers before the slowest cursor that remains") {
   const auto storage = every_storage();
-  for (const auto& row : rows) {
-    INFO(row.description);
-    const auto evaluation = build(row.cursors, storage);
-    CHECK(find_groups(evaluation, {}).at({"t/n", "g"}).pinned.reclaimable_bytes == row.freed);
-  }
+  const auto ranking = [&](const std::vector<CursorVerdict>& cursors) { return ranking_of(cursors, storage); };
+  CHECK(ranking({leftover("a", "g", 0), leftover("b", "g", 100)}) == "g=1000");
+  CHECK(ranking({leftover("a", "g", 0), leftover("b", "g", 100), leftover("h", "h", 900)}) ==
+        "g=900+h=1000 h=0+g=1000");
+  CHECK(ranking({leftover("g", "g", 0), leftover("h", "h", 1000)}) == "g=1000 h=0");
+  CHECK(ranking({leftover("a", "g", 0), idle(leftover("b", "g", 600))}) == "g=600");
+  CHECK(ranking({idle(leftover("a", "g", 0)), idle(leftover("b", "g", 600))}) == "g=1000");
+  auto silenced = leftover("b", "g", 300);
+  silenced.silence = model::Silence{"kept", {}};
+  CHECK(ranking({leftover("a", "g", 0), silenced}) == "g=300");
+  auto unsized = leftover("a", "g", 0);
+  unsized.freed_by_all_bytes = std::nullopt;
+  CHECK(ranking({unsized}) == "g=?");
+}
+
+TEST_CASE("groups that free nothing alone rank by what they free together") {
+  auto small = leftover("a", "a", 0, "small");
+  small.freed_by_all_bytes = 10;
+  CHECK(ranking_of({small, leftover("f", "f", 0), leftover("g", "g", 0), leftover("g", "g", 0, "y"),
+                    leftover("h", "h", 0, "y")},
+                   every_storage()) == "g=0+f+h=2000 f=0+g+h=2000 h=0+f+g=2000 a=10");
+}
+
+TEST_CASE("an idle group is part of a leak's overlap only if it keeps most of the leak's ledgers") {
+  const auto storage = every_storage();
+  CHECK(ranking_of({leftover("g", "g", 0), idle(leftover("h", "h", 990))}, storage) == "g=990 h=0+g=1000");
+  CHECK(ranking_of({leftover("g", "g", 0), idle(leftover("h", "h", 10))}, storage) == "g=10+h=1000 h=0+g=1000");
 }
 
 TEST_CASE("a group counts each subscription and each topic once") {
-  std::vector cursors{leftover("w-1", "w-*", 10, {}, "p-partition-0"),
-                      leftover("w-2", "w-*", 0, {}, "p-partition-0"),
-                      leftover("w-1", "w-*", 10, {}, "p-partition-1"),
-                      leftover("w-3", "w-*", 0, {}, "q"),
-                      leftover("w-4", "w-*", 0, {}, "q"),
-                      leftover("w-5", "w-*", 0, {}, "t/other/q")};
+  std::vector cursors{leftover("w-1", "w-*", 0, "p-partition-0"),
+                      leftover("w-2", "w-*", 10, "p-partition-0"),
+                      leftover("w-1", "w-*", 0, "p-partition-1"),
+                      leftover("w-3", "w-*", 0, "q"),
+                      leftover("w-4", "w-*", 0, "q"),
+                      leftover("w-5", "w-*", 0, "t/other/q")};
   for (auto& cursor : cursors) cursor.backlog_entries = 1;
   cursors[0].owner = cursors[2].owner = std::string("team");
   cursors[1].pinned_bytes = 500;
@@ -91,7 +108,7 @@ TEST_CASE("a group counts each subscription and each topic once") {
   CHECK((group.largest_topics[1].first == 2000 && group.largest_topics[1].second == topic_name("p")));
 
   // The filter leaves out "w-2", which then keeps most of the first partition.
-  const auto owned = find_groups(evaluation, {.owner = "team"}).at({"t/n", "w-*"});
+  const auto owned = find_groups(evaluation, {{.owner = "team"}}).at({"t/n", "w-*"});
   CHECK((owned.members.total() == 1 && owned.has_one_owner && owned.topics == 1));
   CHECK(owned.pinned.reclaimable_bytes == 10 + 1000);
 }
@@ -109,17 +126,16 @@ TEST_CASE("a group names only its largest topics") {
 }
 
 TEST_CASE("subscriptions that have a consumer or exceed the limit on groups are ungrouped") {
-  std::vector cursors{
-      verdict("a", "named-1"),           verdict("a", "named-2"),   verdict("a", "slow", State::kLagging),
-      leftover("v-1", "v-*", 0),         leftover("w-1", "w-*", 0), verdict("y", "named-1"),
-      leftover("v-2", "v-*", 0, {}, "y")};
+  std::vector cursors{verdict("a", "named-1"),       verdict("a", "named-2"),   verdict("a", "slow", State::kLagging),
+                      leftover("v-1", "v-*", 0),     leftover("w-1", "w-*", 0), verdict("y", "named-1"),
+                      leftover("v-2", "v-*", 0, "y")};
   const auto evaluation = build(cursors, every_storage());
   std::string ungrouped;
   const auto add = [&](const auto& one) { append_name(ungrouped, one.topic, one.cursor); };
-  CHECK(find_groups(evaluation, {}, add).size() == 4);
+  CHECK(find_groups(evaluation, {{}, add}).size() == 4);
   CHECK(std::exchange(ungrouped, "") == "a:slow");
   // Names that are not a pattern get half of the room. Existing groups still grow.
-  const auto groups = find_groups(evaluation, {}, add, 2);
+  const auto groups = find_groups(evaluation, {{}, add, 2});
   CHECK(ungrouped == "a:named-2 a:slow x:w-1");
   REQUIRE(groups.size() == 2);
   CHECK(groups.at({"t/n", "named-1"}).members.total() == 2);

@@ -1,0 +1,30 @@
+#include "results/trim_order.h"
+
+#include <algorithm>
+
+namespace tidemark::results {
+
+TrimOrder::TrimOrder(const Topic& partition) : partition_(partition) {
+  for (const auto& cursor : partition.cursors) {
+    if (cursor.kind != model::CursorKind::kReader) slowest_first_.push_back(&cursor);
+  }
+  // A size is unknown from some ledger onward, so the cursors without one are the fastest.
+  std::ranges::sort(slowest_first_, {}, [](const auto* one) { return one->freed_if_kept_bytes.value_or(INT64_MAX); });
+}
+
+std::optional<std::int64_t> TrimOrder::freed_by(const IsRemoved& is_removed) const {
+  const bool has_positions = !slowest_first_.empty() && slowest_first_.front()->freed_if_kept_bytes;
+  if (!has_positions) {
+    // The history still has one size: that of removing exactly the abandoned and unused subscriptions.
+    const bool matches_saved_size = std::ranges::all_of(slowest_first_, [&](const auto* cursor) {
+      return cursor->state == model::State::kOk || is_removed(*cursor) == is_removable(*cursor);
+    });
+    return matches_saved_size ? partition_.totals.pinned.reclaimable_bytes : std::nullopt;
+  }
+  for (const auto* cursor : slowest_first_) {
+    if (!is_removed(*cursor)) return cursor->freed_if_kept_bytes.get();
+  }
+  return slowest_first_.front()->freed_by_all_bytes.get();
+}
+
+}  // namespace tidemark::results
