@@ -3,153 +3,145 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <span>
-#include <string_view>
 #include <tuple>
+#include <utility>
 
 #include "base/units.h"
-#include "cleanup/topic_trim.h"
-#include "detect/rules/policy/expiration.h"
 #include "formats/json/json_writer.h"
 #include "formats/text/escape.h"
+#include "model/policies.h"
 
 namespace tidemark::cleanup {
 namespace {
 
-// What the expiration policy does to a subscription. Brokers apply it to each partition separately.
-struct ExpirationOutcome {
-  const results::Subscription* subscription = nullptr;
-  // The longest pause on the partitions that have each outcome; empty if none has.
-  std::optional<Duration> deleted = {};
-  std::optional<Duration> resumed = {};
-  std::optional<Duration> at_risk = {};
-  // Whether a partition would be affected if it were not replicated or unloaded.
-  bool replicated = false;
-  bool unloaded = false;
-  model::Protection protection = model::Protection::kNone;
-  Freed frees = {};
+struct PreviewSection {
+  Expiry expiry;
+  std::string_view json_name;
+  std::string_view heading;
+};
+constexpr std::array<PreviewSection, 6> kPreviewSections{{
+    {Expiry::kNow, "deleted", "Can expire at once, because no recent consumer is known"},
+    {Expiry::kLater, "later", "Expire later, unless a consumer connects first"},
+    {Expiry::kOnceLoaded, "unloaded", "Expire only after a broker loads the topic"},
+    {Expiry::kUnknown, "unknown", "Could not be evaluated, and may have no consumer"},
+    {Expiry::kInPause, "resumed", "Connected now, but would have expired during an earlier pause"},
+    {Expiry::kReplicated, "replicated", "Have no consumer, but never expire while they are replicated"},
+}};
+
+struct ExpirationPolicy {
+  TimeMs now;
+  Duration expire;
+  bool load_restarts_timer;
+
+  // Returns the outcome on one partition and its earliest time. Follows PersistentTopic.checkInactiveSubscriptions().
+  std::pair<Expiry, std::optional<TimeMs>> apply(const model::CursorVerdict& cursor, model::Loaded loaded) const {
+    if (cursor.connection == model::Connection::kConnected) {
+      const bool paused_too_long = !cursor.replicated && cursor.longest_pause_ms.value_or(0) > expire.count();
+      return {paused_too_long ? Expiry::kInPause : Expiry::kConnected, std::nullopt};
+    }
+    if (cursor.replicated) return {Expiry::kReplicated, std::nullopt};
+    const auto at = cursor.expiration_start_ms ? std::max(now, *cursor.expiration_start_ms + expire.count()) : now;
+    if (cursor.connection == model::Connection::kUnknown) return {Expiry::kUnknown, at};
+    if (loaded == model::Loaded::kNo) return {Expiry::kOnceLoaded, load_restarts_timer ? now + expire.count() : at};
+    return {at == now ? Expiry::kNow : Expiry::kLater, at};
+  }
 };
 
-// Adds one partition to `outcome`. Returns true if the cursor would expire now.
-bool add_partition(ExpirationOutcome& outcome, const model::CursorVerdict& cursor, bool is_unloaded, TimeMs now,
-                   Duration expire) {
-  detect::Absence absence;
-  if (is_consumerless(cursor.state) && cursor.consumers.value_or(0) == 0 && cursor.since_ms)
-    absence.present = Duration{now - *cursor.since_ms};
-  if (cursor.longest_pause_ms) absence.longest = Duration{*cursor.longest_pause_ms};
-  const auto expiry = detect::under_expiration(absence, expire);
-  if (expiry == detect::Expiry{} && !detect::may_expire_before_return(absence, expire)) return false;
-  if (cursor.replicated || (is_unloaded && !expiry.expired_in_pause)) {
-    (cursor.replicated ? outcome.replicated : outcome.unloaded) = true;
-    return false;
-  }
-  for (const auto protection : {cursor.protection, cursor.expiration_protection}) {
-    if (outcome.protection == model::Protection::kNone) outcome.protection = protection;
-  }
-  if (expiry == detect::Expiry{}) outcome.at_risk = std::max(outcome.at_risk, absence.longest);
-  if (expiry.expired_in_pause) outcome.resumed = std::max(outcome.resumed, absence.longest);
-  if (!expiry.expires_now || is_unloaded) return false;
-  outcome.deleted = std::max(outcome.deleted, absence.present);
-  return true;
+bool is_marked_to_keep(const ExpiringSubscription& entry) {
+  return entry.keep_reason || entry.protection != model::Protection::kNone;
 }
 
-// Fills in `outcomes`, which belong to one topic.
-void find_outcomes(const model::Snapshot& snapshot, const results::Evaluation& evaluation, Duration expire,
-                   std::vector<ExpirationOutcome>& outcomes) {
-  for (const auto name : evaluation.partitions_of(outcomes.front().subscription->topic)) {
-    const auto partition = evaluation.find_topic(name);
-    std::vector<std::string_view> names;
-    std::vector<ExpirationOutcome*> freeing;
-    for (auto& outcome : outcomes) {
-      const auto* cursor = partition->find(outcome.subscription->cursor);
-      if (cursor == nullptr) continue;
-      const bool expires =
-          add_partition(outcome, *cursor, partition->loaded == model::Loaded::kNo, evaluation.at_ms, expire);
-      if (!expires || outcome.protection != model::Protection::kNone) continue;
-      names.push_back(cursor->cursor);
-      freeing.push_back(&outcome);
-    }
-    if (names.empty()) continue;
-    const auto freed = freed_in_order(snapshot, partition->view.get(), names);
-    for (std::size_t i = 0; i < freed.size(); ++i) freeing[i]->frees += freed[i];
-  }
+ExpiringSubscription preview_entry_of(const results::Subscription& subscription) {
+  ExpiringSubscription entry;
+  entry.topic = results::topic_of(subscription);
+  entry.subscription = subscription.cursor;
+  entry.state = subscription.state;
+  entry.partitions = subscription.partitions.count;
+  entry.pinned_bytes = subscription.pinned_bytes;
+  entry.protection = subscription.protection;
+  if (subscription.longest_pause_ms) entry.longest_pause_seconds = *subscription.longest_pause_ms / 1000;
+  if (subscription.silence) entry.keep_reason = subscription.silence->reason;
+  return entry;
 }
 
-void add_outcome(WhatIf& result, const ExpirationOutcome& outcome) {
-  const auto& subscription = *outcome.subscription;
-  const auto add_to = [&](std::vector<Expired>& list, Duration pause) -> Expired& {
-    auto& entry = list.emplace_back();
-    entry.topic = results::topic_of(subscription);
-    entry.subscription = subscription.cursor;
-    entry.state = subscription.state;
-    entry.pause = pause;
-    entry.pinned_bytes = subscription.pinned_bytes;
-    entry.protection = outcome.protection;
-    if (subscription.silence) entry.keep_reason = subscription.silence->reason;
-    return entry;
-  };
-  if (outcome.resumed) add_to(result.resumed, *outcome.resumed).inactive_again = outcome.deleted.has_value();
-  if (outcome.deleted) {
-    const auto frees = outcome.protection == model::Protection::kNone ? outcome.frees : Freed{};
-    result.frees += add_to(result.deleted, *outcome.deleted).frees = frees;
+// Applies the policy to one partition of the topic that `entries` belong to.
+void preview_partition(const model::Snapshot& snapshot, const ExpirationPolicy& policy, const results::Topic& partition,
+                       std::span<ExpiringSubscription> entries) {
+  std::vector<std::string_view> names;
+  std::vector<ExpiringSubscription*> freeing;
+  for (auto& entry : entries) {
+    const auto* cursor = partition.find(entry.subscription);
+    if (cursor == nullptr) continue;
+    if (entry.protection == model::Protection::kNone) entry.protection = cursor->expiration_protection;
+    const auto [expiry, at] = policy.apply(*cursor, partition.loaded);
+    if (expiry == Expiry::kConnected) continue;
+    ++entry.affected_partitions;
+    entry.expiry = std::min(entry.expiry, expiry);
+    if (at) entry.expires_ms = std::min(*at, entry.expires_ms.value_or(*at));
+    // Only a topic with a finding has the ledger list that the sizes need.
+    if (expiry != Expiry::kNow || !is_finding(cursor->state) || entry.protection != model::Protection::kNone) continue;
+    names.push_back(cursor->cursor);
+    freeing.push_back(&entry);
   }
-  if (outcome.resumed || outcome.deleted) {
-    ++result.expiring;
-    if (outcome.resumed && outcome.deleted) ++result.inactive_again;
-    if (subscription.silence || outcome.protection != model::Protection::kNone) ++result.must_keep;
-  } else if (outcome.at_risk) {
-    add_to(result.at_risk, *outcome.at_risk);
-  } else if (outcome.replicated || outcome.unloaded) {
-    ++(outcome.replicated ? result.replicated : result.unloaded);
-  }
+  if (names.empty()) return;
+  const auto freed = freed_in_order(snapshot, partition.view.get(), names);
+  for (std::size_t i = 0; i < freed.size(); ++i) freeing[i]->frees += freed[i];
 }
 
-void sort_and_truncate(WhatIf& result, std::size_t max_entries) {
-  const auto longer = [](const Expired& a, const Expired& b) {
-    return std::tie(b.pause, a.topic) < std::tie(a.pause, b.topic);
-  };
-  std::stable_sort(result.resumed.begin(), result.resumed.end(), longer);
-  std::stable_sort(result.at_risk.begin(), result.at_risk.end(), longer);
-  std::stable_sort(result.deleted.begin(), result.deleted.end(),
-                   [](const auto& a, const auto& b) { return a.frees.bytes > b.frees.bytes; });
-  for (auto* list : {&result.resumed, &result.at_risk, &result.deleted}) {
-    if (list->size() <= max_entries) continue;
-    result.omitted += list->size() - max_entries;
-    list->resize(max_entries);
-  }
-}
-
-std::string lines_of(std::string_view heading, const std::vector<Expired>& expired) {
-  if (expired.empty()) return {};
-  auto text = fmt::format("\n{}\n", heading);
-  for (const auto& entry : expired) {
-    const auto protection = descriptor_of(entry.protection).reason;
-    auto kept = entry.keep_reason ? "; silenced: " + *entry.keep_reason : "";
-    if (!protection.empty()) kept = fmt::format("; protected: {}", protection);
-    text +=
-        formats::escape_unprintable(fmt::format(
-            "  {} [{}]: {}, a pause of {}; pins {}{}{}{}", entry.topic, entry.subscription, model::name_of(entry.state),
-            format_duration(entry.pause), entry.pinned_bytes ? format_bytes(*entry.pinned_bytes) : "an unknown amount",
-            protection.empty() ? ", frees " + to_text(entry.frees) : "", entry.inactive_again ? "; inactive again" : "",
-            kept)) +
-        "\n";
-  }
-  return text;
-}
-
-void write(formats::JsonWriter& json, std::string_view name, const std::vector<Expired>& expired) {
-  json.objects(name, expired, [&](const Expired& entry) {
-    json.member("topic", entry.topic);
-    json.member("subscription", entry.subscription);
-    json.member("state", model::name_of(entry.state));
-    json.member("pause_seconds", entry.pause.count() / 1000);
-    json.member("pinned_bytes", entry.pinned_bytes);
-    write_members(json, entry.frees);
-    json.member("inactive_again", entry.inactive_again);
-    json.member("silence", entry.keep_reason);
-    json.member("protection", formats::or_null(descriptor_of(entry.protection).name));
+// Returns the number of entries that were dropped.
+std::size_t sort_and_truncate(std::vector<ExpiringSubscription>& list, std::size_t max_entries) {
+  std::ranges::stable_sort(list, {}, [](const auto& entry) {
+    return std::tuple(!is_marked_to_keep(entry), entry.expires_ms, -entry.frees.bytes);
   });
+  const auto size = list.size();
+  list.resize(std::min(size, max_entries));
+  return size - list.size();
+}
+
+void add_to_preview(WhatIf& result, ExpiringSubscription entry, std::size_t max_entries) {
+  if (entry.expiry == Expiry::kConnected) return;
+  if (entry.expiry != Expiry::kReplicated) {
+    ++result.expiring;
+    if (is_marked_to_keep(entry)) ++result.must_keep;
+  }
+  result.frees += entry.frees;
+  auto& list = result.lists[entry.expiry];
+  list.push_back(std::move(entry));
+  if (list.size() / 2 > max_entries) result.omitted += sort_and_truncate(list, max_entries);
+}
+
+std::string preview_line(const ExpiringSubscription& entry) {
+  auto text = fmt::format("  {} [{}]: {}", entry.topic, entry.subscription, model::name_of(entry.state));
+  if (entry.expires_ms) {
+    const auto time = format_iso8601(*entry.expires_ms);
+    text += fmt::format(", can expire on {} at {} UTC", time.substr(0, 10), time.substr(11, 5));
+  }
+  if (entry.affected_partitions < entry.partitions)
+    text += fmt::format(" ({} of {} partitions)", entry.affected_partitions, entry.partitions);
+  if (entry.pinned_bytes) text += "; pins " + format_bytes(*entry.pinned_bytes);
+  if (entry.longest_pause_seconds)
+    text += "; its consumer has paused for " + format_duration(std::chrono::seconds{*entry.longest_pause_seconds});
+  if (entry.keep_reason) text += "; silenced: " + *entry.keep_reason;
+  if (entry.protection != model::Protection::kNone)
+    text += fmt::format("; protected: {}", descriptor_of(entry.protection).reason);
+  return formats::escape_unprintable(text) + "\n";
+}
+
+void write_preview_entry(formats::JsonWriter& json, const ExpiringSubscription& entry) {
+  json.member("topic", entry.topic);
+  json.member("subscription", entry.subscription);
+  json.member("state", model::name_of(entry.state));
+  json.member("expires_ms", entry.expires_ms);
+  json.member("partitions", entry.partitions);
+  json.member("affected_partitions", entry.affected_partitions);
+  json.member("longest_pause_seconds", entry.longest_pause_seconds);
+  json.member("pinned_bytes", entry.pinned_bytes);
+  write_members(json, entry.frees);
+  json.member("silence", entry.keep_reason);
+  json.member("protection", formats::or_null(descriptor_of(entry.protection).name));
 }
 
 }  // namespace
@@ -165,64 +157,62 @@ WhatIf what_if(const model::Snapshot& snapshot, const results::Evaluation& evalu
                std::size_t max_entries) {
   WhatIf result;
   result.expire = expire;
-  result.subscriptions = static_cast<std::size_t>(evaluation.totals().subscriptions.by_state.total());
-  const auto consumerless = model::StateSet::where(model::is_consumerless);
+  result.subscriptions = evaluation.totals().subscriptions.by_state.total();
+  result.not_evaluated = snapshot.not_seen;
+  if (const auto& coverage = evaluation.coverage; coverage.unknown > 0) {
+    result.not_evaluated.push_back(fmt::format("{} of {} could not be evaluated, so more subscriptions may expire.",
+                                               coverage.unknown, counted(coverage.listed, "topic")));
+  }
+  const ExpirationPolicy policy{evaluation.at_ms, expire, model::load_restarts_expiration(snapshot.version)};
   evaluation.subscriptions_by_topic({}, [&](std::span<const results::Subscription> subscriptions) {
-    std::vector<ExpirationOutcome> outcomes;
+    std::vector<ExpiringSubscription> entries;
     for (const auto& subscription : subscriptions) {
-      if (subscription.kind != model::CursorKind::kSubscription) continue;
-      if (subscription.longest_pause_ms) ++result.with_known_pauses;
-      if (subscription.longest_pause_ms || subscription.partitions.states.intersects(consumerless))
-        outcomes.push_back({&subscription});
+      if (subscription.kind == model::CursorKind::kSubscription) entries.push_back(preview_entry_of(subscription));
     }
-    if (outcomes.empty()) return;
-    find_outcomes(snapshot, evaluation, expire, outcomes);
-    for (const auto& outcome : outcomes) add_outcome(result, outcome);
-    const auto longest = std::max({result.resumed.size(), result.at_risk.size(), result.deleted.size()});
-    if (longest / 2 > max_entries) sort_and_truncate(result, max_entries);
+    for (const auto name : evaluation.partitions_of(subscriptions.front().topic))
+      preview_partition(snapshot, policy, *evaluation.find_topic(name), entries);
+    for (auto& entry : entries) add_to_preview(result, std::move(entry), max_entries);
   });
-  sort_and_truncate(result, max_entries);
+  for (const auto& section : kPreviewSections)
+    result.omitted += sort_and_truncate(result.lists[section.expiry], max_entries);
   return result;
 }
 
 std::string what_if_text(const WhatIf& result) {
-  auto text = fmt::format(
-      "An expiration of {} would have deleted {} of {}: {} now inactive, which frees {}, and {} that resumed later "
-      "and would have lost backlog{}.\n",
-      format_duration(result.expire), result.expiring, counted(result.subscriptions, "subscription"),
-      result.deleted.size(), to_text(result.frees), result.resumed.size(),
-      result.inactive_again > 0 ? fmt::format(" ({} of them inactive again)", result.inactive_again) : "");
+  std::string text;
   if (result.must_keep > 0) {
     text += fmt::format("Do not set this expiration time: it would delete {}.\n",
                         counted(result.must_keep, "protected or silenced subscription"));
   }
-  text += lines_of("Resumed: a consumer returned after a longer pause", result.resumed);
-  text += lines_of("Inactive: no activity seen for longer than the expiration time", result.deleted);
-  text += lines_of("At risk: 1.5 times the longest pause exceeds the expiration time", result.at_risk);
-  text += fmt::format("\nChecked {} for the risk of future expiration. The check needs two earlier pauses.\n",
-                      counted(result.with_known_pauses, "subscription"));
-  if (result.unloaded > 0)
-    text += counted(result.unloaded, "subscription") + " would not expire while the topic is unloaded.\n";
-  if (result.replicated > 0) text += counted(result.replicated, "replicated subscription") + " would not expire.\n";
-  return text;
+  text += fmt::format("This policy deletes a subscription and its unread messages after {} without a consumer.\n",
+                      format_duration(result.expire));
+  if (result.expiring > 0)
+    text += fmt::format("It puts {} of {} at risk.\n", result.expiring, counted(result.subscriptions, "subscription"));
+  if (result.frees.bytes > 0)
+    text += fmt::format("Those that can expire at once would free {}.\n", to_text(result.frees));
+  for (const auto& reason : result.not_evaluated) text += "Incomplete: " + formats::escape_unprintable(reason) + "\n";
+  for (const auto& section : kPreviewSections) {
+    const auto& list = result.lists.at(section.expiry);
+    if (!list.empty()) text += fmt::format("\n{}:\n", section.heading);
+    for (const auto& entry : list) text += preview_line(entry);
+  }
+  return text + "\nA consumer that is connected now may pause later. Ask the owners for their longest pause.\n";
 }
 
 std::string what_if_json(const WhatIf& result) {
   return formats::json_object([&](formats::JsonWriter& json) {
     json.member("expire_seconds", result.expire.count() / 1000);
-    json.member("subscriptions", static_cast<std::int64_t>(result.subscriptions));
-    json.member("expiring", static_cast<std::int64_t>(result.expiring));
-    json.member("inactive_again", static_cast<std::int64_t>(result.inactive_again));
-    json.member("protected_or_silenced", static_cast<std::int64_t>(result.must_keep));
-    json.member("with_known_pauses", static_cast<std::int64_t>(result.with_known_pauses));
+    json.member("subscriptions", result.subscriptions);
+    json.member("expiring", result.expiring);
+    json.member("protected_or_silenced", result.must_keep);
     write_members(json, {result.frees.bytes, result.frees.offloaded_bytes, true});
     json.member("frees_complete", result.frees.known);
-    write(json, "resumed", result.resumed);
-    write(json, "deleted", result.deleted);
-    write(json, "at_risk", result.at_risk);
-    json.member("unloaded", static_cast<std::int64_t>(result.unloaded));
-    json.member("replicated", static_cast<std::int64_t>(result.replicated));
-    if (result.omitted > 0) json.member("omitted", static_cast<std::int64_t>(result.omitted));
+    json.values("not_evaluated", result.not_evaluated);
+    for (const auto& section : kPreviewSections) {
+      json.objects(section.json_name, result.lists.at(section.expiry),
+                   [&](const auto& entry) { write_preview_entry(json, entry); });
+    }
+    json.member("omitted", static_cast<std::int64_t>(result.omitted));
   });
 }
 

@@ -1,8 +1,8 @@
 #pragma once
-// Simulates a subscription expiration policy against the observed periods of inactivity. Sizes are logical bytes. The
-// functions do no I/O and are thread-safe.
+// Previews a subscription expiration policy. Sizes are logical bytes. The functions do no I/O and are thread-safe.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -16,42 +16,43 @@
 
 namespace tidemark::cleanup {
 
-// A subscription that the policy affects on at least one partition.
-struct Expired {
+// What the policy does to a subscription, most urgent first. Brokers apply it to each partition separately.
+enum class Expiry {
+  kNow,         // no consumer, and nothing shows that the broker's timer is still running
+  kLater,       // no consumer
+  kOnceLoaded,  // brokers do not check unloaded topics
+  kUnknown,     // it is not known whether a consumer is connected
+  kInPause,     // connected, but an earlier pause was longer than the expiration time
+  kReplicated,  // no consumer, but brokers never expire replicated subscriptions
+  kConnected,   // not listed
+};
+
+struct ExpiringSubscription {
   std::string topic;  // without "-partition-N"
   std::string subscription;
   model::State state = model::State::kUnknown;
-  Duration pause{0};  // lower bound on the time without a consumer
+  Expiry expiry = Expiry::kConnected;  // of the most urgent partition
+  // The earliest time at which a broker could delete it from a partition. Never in the past.
+  std::optional<TimeMs> expires_ms;
+  std::int64_t partitions = 0;
+  std::int64_t affected_partitions = 0;
+  std::optional<std::int64_t> longest_pause_seconds;  // after which a consumer returned
   std::optional<std::int64_t> pinned_bytes;
-  // Bytes freed if the subscription expires now. Always 0 outside WhatIf::deleted.
-  Freed frees;
-  // True if the subscription would have expired before its consumer returned, and would also expire now.
-  bool inactive_again = false;
-  std::optional<std::string> keep_reason;                   // set if the subscription is silenced
-  model::Protection protection = model::Protection::kNone;  // a protected subscription adds nothing to the freed bytes
+  Freed frees;                             // on the partitions with Expiry::kNow; 0 if it is protected
+  std::optional<std::string> keep_reason;  // set if it is silenced
+  model::Protection protection = model::Protection::kNone;
 };
 
 struct WhatIf {
   Duration expire{0};
-  // Subscriptions that the expiration policy would have deleted before their consumer returned. Sorted by time without
-  // a consumer, longest first.
-  std::vector<Expired> resumed;
-  // Subscriptions that the expiration policy would delete now. The one that frees the most bytes comes first.
-  std::vector<Expired> deleted;
-  // Subscriptions whose longest time without a consumer came close to the expiration time.
-  std::vector<Expired> at_risk;
-  std::size_t omitted = 0;  // number of entries left out of these three lists
-  std::size_t subscriptions = 0;
-  // Number of subscriptions whose consumers have returned after at least two pauses. Only these can be in `at_risk`.
-  std::size_t with_known_pauses = 0;
-  std::size_t unloaded = 0;    // subscriptions that do not expire because their topic is unloaded
-  std::size_t replicated = 0;  // subscriptions that do not expire because they are replicated
-  // Number of distinct subscriptions that would expire now or would have expired earlier.
-  std::size_t expiring = 0;
-  // Number of subscriptions whose consumer once returned after the expiration time and is now absent that long again.
-  std::size_t inactive_again = 0;
-  std::size_t must_keep = 0;  // expiring subscriptions that are protected or silenced
+  // Each list starts with the protected and silenced subscriptions, and is then sorted by date and by size.
+  std::map<Expiry, std::vector<ExpiringSubscription>> lists;
+  std::size_t omitted = 0;  // entries left out of the lists
+  std::int64_t subscriptions = 0;
+  std::int64_t expiring = 0;   // listed subscriptions that are not replicated
+  std::int64_t must_keep = 0;  // expiring subscriptions that are protected or silenced
   Freed frees;
+  std::vector<std::string> not_evaluated;  // one sentence for each reason why subscriptions may be missing
 };
 
 // Parses an expiration time such as "7d". Fails with kConfig if it is invalid or shorter than one minute.
@@ -61,7 +62,7 @@ Result<Duration> parse_expiration(std::string_view text);
 WhatIf what_if(const model::Snapshot& snapshot, const results::Evaluation& evaluation, Duration expire,
                std::size_t max_entries = SIZE_MAX);
 
-// These functions render an expiration policy simulation as text, with unprintable characters escaped, or as JSON.
+// These functions render a preview as text, with unprintable characters escaped, or as JSON.
 std::string what_if_text(const WhatIf& result);
 std::string what_if_json(const WhatIf& result);
 

@@ -36,7 +36,8 @@ struct Cluster {
   // Adds a subscription that has been inactive for `days` and is positioned at the start of `ledger`.
   void add(const std::string& name, State state, std::int64_t days, std::int64_t ledger = 1, int consumers = 0) {
     auto verdict = report_samples::cursor(topic->name, name, state);
-    verdict.since_ms = snapshot.at_ms - days * kDay;
+    verdict.expiration_start_ms = snapshot.at_ms - days * kDay;
+    verdict.connection = consumers > 0 ? model::Connection::kConnected : model::Connection::kIdle;
     verdict.consumers = consumers;
     verdicts.push_back(verdict);
     model::CursorView cursor;
@@ -70,59 +71,110 @@ struct Cluster {
   }
 };
 
+ExpiringSubscription only(const WhatIf& result, Expiry expiry) {
+  REQUIRE(result.lists.at(expiry).size() == 1);
+  return result.lists.at(expiry)[0];
+}
+
+bool mentions(const WhatIf& result, std::string_view text) {
+  return what_if_text(result).find(text) != std::string::npos;
+}
+
 }  // namespace
 
-TEST_CASE("expiration affects inactive subscriptions and those that resumed after a longer pause") {
+TEST_CASE("the preview dates every subscription without a consumer") {
   Cluster cluster;
   cluster.add("gone", State::kAbandoned, 30);
-  cluster.add("young", State::kIdle, 5, 2);
-  cluster.add("monthly", State::kIdle, 20, 3);
-  cluster.pause("monthly", 31);
-  cluster.add("weekly", State::kOk, 0, 3, 1);
-  cluster.pause("weekly", 7);
-  const auto result = cluster.simulate(10);
-  REQUIRE((result.deleted.size() == 2 && result.resumed.size() == 1 && result.expiring == 2));
-  CHECK(result.deleted[0].subscription == "gone");
-  CHECK(result.deleted[0].pause == Duration{30 * kDay});
-  CHECK(result.deleted[0].frees.bytes == 100);
+  cluster.add("live", State::kOk, 0, 3, 1);
+  cluster.add("monthly", GENERATE(State::kOk, State::kIdle, State::kDelayed, State::kRewound, State::kUnknown), 2, 2);
+  const auto result = cluster.simulate(8);
+  CHECK(only(result, Expiry::kNow).expires_ms == 100 * kDay);
+  CHECK(only(result, Expiry::kLater).expires_ms == 106 * kDay);
   CHECK(result.frees.bytes == 100);
-  CHECK(result.resumed[0].subscription == "monthly");
-  CHECK(result.resumed[0].pause == Duration{31 * kDay});
-  CHECK((result.subscriptions == 4 && result.with_known_pauses == 2));
-  SECTION("a shorter expiration time affects more subscriptions and frees more bytes") {
-    const auto shorter = cluster.simulate(4);
-    REQUIRE((shorter.deleted.size() == 3 && shorter.resumed.size() == 2 && shorter.expiring == 4));
-    CHECK(shorter.resumed[0].subscription == "monthly");  // sorted by longest pause
-    CHECK(shorter.frees.bytes == 200);
+  CHECK(mentions(result, "It puts 2 of 3 subscriptions at risk."));
+  CHECK(mentions(result, "can expire on 1970-04-17 at 00:00 UTC"));
+  CHECK_FALSE(mentions(result, "Do not set"));
+}
+
+TEST_CASE("the preview follows the broker's conditions for expiration") {
+  Cluster cluster;
+  cluster.add("job", State::kIdle, 2);
+  SECTION("a subscription of unknown age can expire at once") {
+    cluster.verdicts[0].expiration_start_ms = std::nullopt;
+    CHECK(only(cluster.simulate(8), Expiry::kNow).expires_ms == 100 * kDay);
   }
-  SECTION("a pause equal to the expiration time does not expire") {
-    CHECK(cluster.simulate(30).deleted.empty());
-    CHECK(cluster.simulate(31).resumed.empty());
+  SECTION("only some versions restart the timer when they load the topic") {
+    cluster.topic->loaded = model::Loaded::kNo;
+    for (const auto& [version, day] : {std::pair("4.0.7", 108), {"3.0.7", 106}, {"5.0.1", 106}, {"", 106}}) {
+      cluster.snapshot.version = version;
+      CHECK(only(cluster.simulate(8), Expiry::kOnceLoaded).expires_ms == day * kDay);
+    }
+  }
+  SECTION("a replicated subscription never expires") {
+    cluster.topic->cursors[0].replicated = true;
+    cluster.verdicts[0].protection = model::Protection::kReplicated;
+    const auto result = cluster.simulate(1);
+    CHECK_FALSE(only(result, Expiry::kReplicated).expires_ms);
+    CHECK(result.must_keep == 0);
+    CHECK_FALSE(mentions(result, "0 of"));
+  }
+  SECTION("an outdated consumer count proves nothing") {
+    cluster.verdicts[0].consumers = 1;
+    cluster.verdicts[0].connection = model::Connection::kUnknown;
+    cluster.verdicts[0].state = State::kUnknown;
+    CHECK(only(cluster.simulate(8), Expiry::kUnknown).expires_ms == 106 * kDay);
+    CHECK(mentions(cluster.simulate(8), "Incomplete: 1 of 1 topic could not be evaluated"));
+  }
+  SECTION("internal cursors are left out") {
+    cluster.verdicts[0].kind = model::CursorKind::kReplicator;
+    CHECK_FALSE(mentions(cluster.simulate(1), "[job]"));
   }
 }
 
-TEST_CASE("a subscription that resumed and is inactive again appears in both lists") {
+TEST_CASE("the preview lists a connected subscription whose earlier pause was too long") {
   Cluster cluster;
-  cluster.add("again", State::kAbandoned, 14);
-  cluster.add("live", State::kOk, 0, 3, 1);
-  cluster.pause("again", 3);
-  for (const auto days : {2, 5}) {
-    const auto result = cluster.simulate(days);
-    REQUIRE((result.deleted.size() == 1 && result.expiring == 1));
-    CHECK(result.deleted[0].pause == Duration{14 * kDay});
-    CHECK(result.frees.bytes == 200);
-    CHECK(result.resumed.size() == (days == 2 ? 1 : 0));
-    CHECK(result.inactive_again == result.resumed.size());
+  cluster.add("weekly", State::kOk, 0, 3, 1);
+  cluster.pause("weekly", 7);
+  CHECK(only(cluster.simulate(6), Expiry::kInPause).longest_pause_seconds == 7 * kDay / 1000);
+  CHECK(cluster.simulate(7).expiring == 0);
+}
+
+TEST_CASE("a partitioned subscription is listed once, with the date of its first partition") {
+  Cluster all;
+  all.snapshot.topics.clear();
+  for (int i = 0; i < 3; ++i) {
+    Cluster one;
+    one.topic->name += "-partition-" + std::to_string(i);
+    one.add("half", i == 2 ? State::kOk : State::kAbandoned, 30 + i, 1, i / 2);
+    one.add("live", State::kOk, 0, 3, 1);
+    if (i == 1) one.verdicts[0].silence = model::Silence{"needed", {}};
+    all.merge(one);
   }
-  CHECK(what_if_text(cluster.simulate(2))
-            .starts_with(
-                "An expiration of 2d would have deleted 1 of 2 subscriptions: 1 now inactive, which frees 200 B, "
-                "and 1 that resumed later and would have lost backlog (1 of them inactive again).\n"));
-  SECTION("it is not listed as deleted if its topic is unloaded") {
-    cluster.topic->loaded = model::Loaded::kNo;
-    const auto result = cluster.simulate(2);
-    CHECK((result.resumed.size() == 1 && result.deleted.empty() && result.inactive_again == 0));
+  const auto result = all.simulate(40);
+  CHECK(only(result, Expiry::kLater).topic == kTopic);
+  CHECK(only(result, Expiry::kLater).expires_ms == 109 * kDay);
+  CHECK(mentions(result, "(2 of 3 partitions)"));
+  CHECK(result.must_keep == 1);
+  CHECK(all.simulate(31).frees.bytes == 200);
+  CHECK(all.simulate(10).frees.bytes == 400);
+}
+
+TEST_CASE("the preview warns about protected and silenced subscriptions, whenever they expire") {
+  Cluster cluster;
+  cluster.topic->loaded = GENERATE(model::Loaded::kYes, model::Loaded::kNo);
+  const auto days = GENERATE(1, 30);
+  SECTION("silenced") {
+    cluster.add("yearly", State::kOk, days);
+    cluster.verdicts[0].silence = model::Silence{"read once a year", {}};
+    CHECK(mentions(cluster.simulate(7), "; silenced: read once a year\n"));
   }
+  SECTION("protected") {
+    cluster.topic->name += "-DLQ";
+    cluster.add("inspector", State::kIdle, days);
+    CHECK(mentions(cluster.simulate(7), "; protected: "));
+    CHECK(cluster.simulate(7).frees.bytes == 0);
+  }
+  CHECK(what_if_text(cluster.simulate(7)).starts_with("Do not set this expiration time: it would delete 1 protected"));
 }
 
 TEST_CASE("limited lists keep their first entries and do not change the totals") {
@@ -136,129 +188,18 @@ TEST_CASE("limited lists keep their first entries and do not change the totals")
     all.merge(one);
   }
   auto expected = all.simulate(10);
-  REQUIRE(expected.deleted.size() == 20);
-  CHECK(expected.deleted[0].frees.bytes == 119);
-  expected.deleted.resize(3);
+  auto& list = expected.lists.at(Expiry::kNow);
+  REQUIRE(list.size() == 20);
+  CHECK(list[0].frees.bytes == 119);
+  list.resize(3);
   expected.omitted = 17;
-  const auto limited = what_if_json(all.simulate(10, 3));
-  CHECK(limited == what_if_json(expected));
-  CHECK(limited.ends_with(R"("omitted":17})"));
+  CHECK(what_if_json(all.simulate(10, 3)) == what_if_json(expected));
 }
 
-TEST_CASE("a subscription on a partitioned topic counts once, with the bytes of all partitions") {
-  Cluster all;
-  all.snapshot.topics.clear();
-  for (std::int64_t i = 0; i < 3; ++i) {
-    Cluster one;
-    one.topic->name += "-partition-" + std::to_string(i);
-    one.add("gone", State::kAbandoned, 30 + i);
-    one.add("monthly", State::kOk, 0, 3, 1);
-    one.pause("monthly", 20 + i);
-    all.merge(one);
-  }
-  const auto result = all.simulate(10);
-  CHECK((result.subscriptions == 2 && result.expiring == 2 && result.with_known_pauses == 1));
-  REQUIRE((result.deleted.size() == 1 && result.resumed.size() == 1));
-  CHECK(result.deleted[0].topic == kTopic);
-  CHECK(result.deleted[0].pause == Duration{32 * kDay});
-  CHECK(result.deleted[0].pinned_bytes == 3000);
-  CHECK(result.deleted[0].frees.bytes == 600);
-  CHECK(result.frees.bytes == 600);
-  CHECK(result.resumed[0].pause == Duration{22 * kDay});
-  // Brokers expire each partition separately.
-  CHECK(all.simulate(31).frees.bytes == 200);
-}
-
-TEST_CASE("a subscription that is silenced on one partition must not expire") {
-  const auto silenced = GENERATE(0, 1);
-  Cluster all;
-  all.snapshot.topics.clear();
-  for (int i = 0; i < 2; ++i) {
-    Cluster one;
-    one.topic->name += "-partition-" + std::to_string(i);
-    one.add("kept", State::kAbandoned, 30);
-    if (i == silenced) one.verdicts[0].silence = model::Silence{"needed", {}};
-    all.merge(one);
-  }
-  const auto result = all.simulate(10);
-  CHECK(result.must_keep == 1);
-  CHECK(result.deleted.at(0).keep_reason == "needed");
-}
-
-// --what-if must agree with the expiration_at_risk rule.
-TEST_CASE("a subscription whose longest pause is close to the expiration time is at risk") {
-  Cluster cluster;
-  cluster.add("weekly", State::kIdle, 2);
-  cluster.pause("weekly", 6);
-  const auto result = cluster.simulate(8);
-  REQUIRE(result.at_risk.size() == 1);
-  CHECK(result.at_risk[0].pause == Duration{6 * kDay});
-  CHECK((result.expiring == 0 && result.frees.bytes == 0));
-  CHECK(what_if_text(result).find("\nAt risk: ") != std::string::npos);
-  CHECK(cluster.simulate(9).at_risk.empty());
-  CHECK(cluster.simulate(5).at_risk.empty());  // listed as resumed instead
-}
-
-TEST_CASE("silenced subscriptions are marked in the result") {
-  Cluster cluster;
-  cluster.add("yearly", State::kAbandoned, 30);
-  cluster.verdicts[0].silence = model::Silence{"read once a year", {}};
-  const auto result = cluster.simulate(7);
-  REQUIRE(result.deleted.size() == 1);
-  CHECK(result.deleted[0].keep_reason == "read once a year");
-  CHECK(result.must_keep == 1);
-  const auto text = what_if_text(result);
-  CHECK(text.find("Do not set this expiration time: it would delete 1 protected or silenced subscription.\n") !=
-        std::string::npos);
-  CHECK(text.find("; silenced: read once a year\n") != std::string::npos);
-  CHECK(what_if_json(result).find(R"("silence":"read once a year")") != std::string::npos);
-}
-
-TEST_CASE("the text does not claim that deleting a protected subscription frees nothing") {
-  Cluster cluster;
-  cluster.add("inspector", State::kAbandoned, 30);
-  CHECK(what_if_text(cluster.simulate(7)).find(", frees ") != std::string::npos);
-  cluster.topic->name += "-DLQ";
-  cluster.verdicts[0].topic = cluster.topic->name;
-  const auto text = what_if_text(cluster.simulate(7));
-  CHECK(text.find("; protected: ") != std::string::npos);
-  CHECK(text.find(", frees ") == std::string::npos);
-}
-
-TEST_CASE("cursors that are not reported as deleted") {
-  Cluster cluster;
-  cluster.add("gone", State::kUnused, 30);
-  SECTION("replicated subscriptions") {
-    cluster.topic->cursors[0].replicated = true;
-    CHECK(cluster.simulate(7).replicated == 1);
-  }
-  SECTION("subscriptions of unloaded topics") {
-    cluster.topic->loaded = model::Loaded::kNo;
-    CHECK(cluster.simulate(7).unloaded == 1);
-  }
-  SECTION("cursors that are not subscriptions") {
-    cluster.verdicts[0].kind = model::CursorKind::kReplicator;
-    CHECK(cluster.simulate(7).subscriptions == 0);
-  }
-  SECTION("subscriptions with a connected consumer") { cluster.verdicts[0].consumers = 1; }
-  SECTION("subscriptions in the unknown state") { cluster.verdicts[0].state = State::kUnknown; }
-  CHECK(cluster.simulate(7).deleted.empty());
-}
-
-TEST_CASE("the what-if result is rendered as text and JSON") {
+TEST_CASE("the preview escapes control characters") {
   Cluster cluster;
   cluster.add(report_samples::hostile_name(), State::kAbandoned, 30);
-  cluster.add("monthly", State::kIdle, 20, 3);
-  cluster.pause("monthly", 31);
-  const auto text = what_if_text(cluster.simulate(10));
-  CHECK(
-      text.starts_with("An expiration of 10d would have deleted 2 of 2 subscriptions: 2 now inactive, which frees 200 "
-                       "B, and 1 that resumed later and would have lost backlog (1 of them inactive again).\n"));
-  CHECK(text.find("[monthly]: idle, a pause of 31d; pins ") != std::string::npos);
-  CHECK(text.find('\x1b') == std::string::npos);
-  const auto json = what_if_json(cluster.simulate(10));
-  CHECK(json.starts_with(
-      R"({"expire_seconds":864000,"subscriptions":2,"expiring":2,"inactive_again":1,"protected_or_silenced":0,"with_known_pauses":1,"frees_bytes":200,"frees_bookie_bytes":200,"frees_offloaded_bytes":0,"frees_complete":true,"resumed":[{"topic":"persistent://acme/orders/events","subscription":"monthly","state":"idle","pause_seconds":2678400,)"));
+  CHECK_FALSE(mentions(cluster.simulate(10), "\x1b"));
 }
 
 }  // namespace what_if_test

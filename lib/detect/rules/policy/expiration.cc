@@ -2,10 +2,6 @@
 
 namespace tidemark::detect {
 
-Expiry under_expiration(const Absence& absence, Duration limit) {
-  return {absence.longest && *absence.longest > limit, absence.present && *absence.present > limit};
-}
-
 Duration latest_return(Duration longest) { return longest * 3 / 2; }
 
 bool may_expire_before_return(const Absence& absence, Duration limit) {

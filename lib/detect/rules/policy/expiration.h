@@ -17,19 +17,6 @@ struct Absence {
   std::optional<Duration> longest;  // longest recent inactive period after which a consumer returned
 };
 
-// Whether a given subscriptionExpirationTimeMinutes would have deleted a subscription. Both flags can be set.
-struct Expiry {
-  bool operator==(const Expiry&) const = default;
-
-  // True if the subscription would have expired during an earlier pause, before its consumer returned.
-  bool expired_in_pause = false;
-  // True if the subscription would have expired during its current period without a consumer.
-  bool expires_now = false;
-};
-
-// Returns the effect of the expiration time `limit` on a subscription.
-Expiry under_expiration(const Absence& absence, Duration limit);
-
 // Returns how long a periodic consumer may stay away: 1.5 times its longest previous pause.
 Duration latest_return(Duration longest);
 

@@ -30,7 +30,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kInfo,
     .inputs = kPolicies,
     .description = "A namespace stores an expiration time of 0, which disables subscription expiration.",
-    .remedy = "Remove the namespace's subscription expiration time if the broker default should apply.",
+    .remedy = "Before you remove this override, preview the broker default with `tidemark plan --what-if expire=TIME`.",
     .check_cluster = check,
 };
 

@@ -34,7 +34,9 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kInfo,
     .inputs = kTopicStats | kInternalStats | kPolicies | kBrokerConfiguration,
     .description = "A namespace has abandoned subscriptions, and subscription expiration is disabled.",
-    .remedy = "Set a subscription expiration time that exceeds the longest pause of any consumer.",
+    .remedy =
+        "Fix the clients that leave subscriptions behind. Expiration also deletes needed ones, so preview it with "
+        "`tidemark plan --what-if expire=TIME`.",
     .check_cluster = check,
 };
 
