@@ -1,32 +1,32 @@
-// tidemark-cleanup applies a plan. It is a separate program so that tidemark itself never changes a cluster.
+// tidemark-cleanup applies a plan and compacts bookies. It is a separate program so that tidemark itself never changes
+// a cluster.
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
-#include <cctype>
-#include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <exception>
 #include <filesystem>
-#include <fstream>
 #include <functional>
 #include <iostream>
+#include <map>
 #include <optional>
 #include <set>
-#include <sstream>
 #include <string>
-#include <string_view>
-#include <system_error>
 #include <thread>
 #include <utility>
 
 #include "base/units.h"
 #include "cleanup/apply/executor.h"
-#include "cleanup/plan_formats.h"
+#include "cleanup/expiration_advice.h"
+#include "daemon/cleanup_tool/cleanup_settings.h"
+#include "daemon/cleanup_tool/compaction.h"
+#include "daemon/cleanup_tool/daemon_history.h"
+#include "daemon/cleanup_tool/progress_lines.h"
+#include "daemon/cleanup_tool/review.h"
 #include "daemon/cli/admin_session.h"
-#include "daemon/cli/saved_state.h"
+#include "daemon/cli/single_scan.h"
 #include "daemon/monitor/from_settings.h"
 #include "daemon/parser/command_line.h"
 #include "formats/text/escape.h"
@@ -35,9 +35,10 @@
 namespace tidemark::daemon {
 namespace {
 
+using cleanup::Outcome;
 using SteadyClock = std::chrono::steady_clock;
 
-constexpr int kIncomplete = 1;  // exit code: a check or removal failed, or the run stopped early
+constexpr int kIncomplete = 1;  // exit code: a check, removal or compaction failed, or the run stopped early
 
 std::atomic<bool> interrupted{false};
 
@@ -47,257 +48,255 @@ void on_signal(int number) {
   static_cast<void>(std::signal(number, SIG_DFL));
 }
 
+void handle_signals() {
+  for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGPIPE}) {
+    if (std::signal(number, on_signal) == SIG_IGN) static_cast<void>(std::signal(number, SIG_IGN));  // as under nohup
+  }
+}
+
 // Returns false if the user has interrupted the run.
-bool sleep_until(SteadyClock::time_point end) {
+bool sleep_for(Duration length) {
+  const auto end = SteadyClock::now() + length;
   while (!interrupted && SteadyClock::now() < end)
     std::this_thread::sleep_until(std::min(end, SteadyClock::now() + Duration{100}));
   return !interrupted;
 }
 
-Result<cleanup::Plan> load_plan(const CleanupArguments& arguments) {
-  const auto max_age = parse_duration(arguments.max_age);
-  if (!max_age) return max_age.error().at("--max-age");
-  const std::ifstream file(arguments.plan);
-  if (!file) return Error{Errc::kIo, arguments.plan + ": cannot be read: " + std::generic_category().message(errno)};
-  std::ostringstream text;
-  text << file.rdbuf();
-  auto plan = cleanup::parse_plan(text.str(), arguments.plan);
-  if (!plan) return plan;
-  const Duration age{SystemClock{}.now() - plan->created_ms};
-  if (age > *max_age) {
-    return Error{Errc::kConfig,
-                 fmt::format("{}: the plan is {} old, and the limit is {}. Write a new plan, or raise --max-age.",
-                             arguments.plan, format_duration(age), format_duration(*max_age))};
-  }
-  if (age < -std::chrono::hours{1})
-    return Error{Errc::kConfig,
-                 arguments.plan + ": 'created' is in the future. Check this machine's clock, or write a new plan."};
-  return plan;
+void print(const std::string& line) { std::cout << formats::escape_unprintable(line) << std::endl; }
+
+// Returns the daemon's state file for the cluster, or an empty string if no state directory is set.
+std::string state_file_of(const CleanupSettings& settings, const AdminSession& session) {
+  const auto& folder = settings.all.state.path;
+  const auto& name = settings.cluster.name;
+  return folder.empty() ? "" : storage::StateFolder::file_in(folder, name.empty() ? session.authority() : name);
 }
 
-// Uses the plan's URL only if no option names a cluster, so that configured credentials go only to the configured URL.
-Result<settings::Settings> settings_for(ConfigArguments common, const cleanup::Plan& plan) {
-  if (common.url.empty() && common.config.empty() && common.credentials.client_conf.empty()) {
-    if (plan.url.empty()) return Error{Errc::kConfig, "the plan has no URL. Pass --url or --config."};
-    common.url = plan.url;
-  }
-  return load_settings(common);
-}
-
-// The daemon's history of a plan's topics. It follows the state file, because a review or a cleanup can take hours.
-class DaemonHistory {
+// One run of the program. The arguments of the constructor must outlive it.
+class Cleanup {
  public:
-  // An empty `path` means that there is no state file. `plan` must outlive this object.
-  DaemonHistory(std::string path, const cleanup::Plan& plan) : path_(std::move(path)) {
-    for (const auto& removal : plan.removals) {
-      for (const auto& cursor : removal.cursors) topics_.insert(cursor.topic);
+  Cleanup(const CleanupArguments& arguments, const CleanupSettings& settings, PlanFile& file, AdminSession& session)
+      : arguments_(arguments),
+        settings_(settings),
+        file_(file),
+        plan_(file.plan),
+        session_(session),
+        cluster_(session),
+        history_(state_file_of(settings, session), settings.needs_history, plan_),
+        options_{{}, std::bind_front(&DaemonHistory::current, &history_), sleep_for} {}
+
+  // Does everything that precedes the first change to the cluster.
+  Result<void> prepare() {
+    if (auto connected = has_plan() ? connect() : Result<void>{}; !connected) return connected;
+    if (arguments_.compact) {
+      auto prepared = Compaction::prepare(session_, settings_.cluster);
+      if (!prepared) return prepared.error();
+      compaction_.emplace(std::move(*prepared));
+      if (auto disk = cleanup::fullest_disk(compaction_->bookies()); disk && disk->used_bytes) plan_.disk = disk;
     }
+    if (!arguments_.apply) return {};
+    auto audit = open_audit_log();
+    if (!audit) return audit.error();
+    const auto compaction = compaction_ ? compaction_->preview() : "";
+    if (arguments_.yes) {
+      std::cout << compaction;
+    } else {
+      Preview preview(plan_, cluster_, options_);
+      if (auto confirmed = review_and_confirm(file_, preview, compaction); !confirmed) return confirmed;
+    }
+    access_ =
+        cleanup::WriteAccess{[this](const std::string& path) { return session_.send(http::Method::kDelete, path); },
+                             std::move(*audit), arguments_.rate};
+    options_.write = &*access_;
+    return {};
   }
 
-  // Reads the state file. If that fails, the history stays as it was.
-  SavedState load() {
-    loaded_version_ = version();
-    history::History read;
-    auto state = load_saved_state(path_, read, [&](std::string_view topic) { return topics_.contains(topic); });
-    if (state.loaded) history_ = std::move(read);
-    return state;
-  }
-
-  // Reads the file again if it has changed. The result is valid until the next call.
-  const history::History& current() {
-    if (!path_.empty() && version() != loaded_version_) load();
-    return history_;
+  // Returns the exit code. `wait` limits the wait for the brokers to delete ledgers.
+  int run(Duration wait) {
+    handle_signals();
+    auto summary = has_plan() ? remove(wait) : cleanup::ExecuteSummary{};
+    if (interrupted) summary.stopped = Error{Errc::kCancelled, "interrupted"};
+    if (summary.stopped) {
+      std::cerr << "tidemark-cleanup: " << formats::escape_unprintable(summary.stopped->text())
+                << "\nRun the command again to continue.\n";
+      return kIncomplete;
+    }
+    const int status = summary.failed > 0 ? kIncomplete : static_cast<int>(kClean);
+    if (!arguments_.apply) {
+      if (compaction_) std::cout << compaction_->preview();
+      print("Dry run: nothing was changed. Add --apply to make these changes.");
+      return status;
+    }
+    const bool compacted = compaction_ && compaction_->run(access_->audit, sleep_for, std::cout);
+    if (!interrupted) print_prevention();
+    if (compaction_) std::cout << "\n" << compaction_->summary();
+    if (compacted) return status;
+    std::cout << (compaction_ ? "\nNot every bookie was compacted. Fix the problems above, and then run:\n  "
+                              : "\nBookies keep deleted data on their disks until they compact it. To force that:\n  ")
+              << settings_.compact_command() << std::endl;
+    return compaction_ ? kIncomplete : status;
   }
 
  private:
-  std::filesystem::file_time_type version() const {
-    std::error_code ignored;
-    return std::filesystem::last_write_time(path_, ignored);
+  bool has_plan() const { return !arguments_.plan.empty(); }
+
+  // Verifies the cluster, and reads the silences and the daemon's history.
+  Result<void> connect() {
+    auto silences = detect::Silences::compile(thresholds_of(settings_.all).silences);
+    if (!silences) return silences.error();
+    options_.silences = std::move(*silences);
+    if (auto connected = cluster_.connect(plan_); !connected) return connected;
+    const auto history = history_.load();
+    if (!history) return history.error();
+    print(fmt::format("Plan for {}: {} in {}.", session_.url(), counted(plan_.removals().size(), "subscription"),
+                      counted(plan_.groups.size(), "group")));
+    for (const auto protection : plan_.include)
+      print(fmt::format("The plan waives the protection {}.", descriptor_of(protection).name));
+    const auto& config = settings_.arguments.config;
+    print(config.empty()
+              ? "No configuration file was read, so no configured silence applies. Pass --config if you have one."
+              : "Configuration: " + config);
+    print(*history);
+    return {};
   }
 
-  std::string path_;
-  std::set<std::string_view> topics_;
-  std::filesystem::file_time_type loaded_version_;
-  history::History history_;
+  Result<cleanup::AuditLog> open_audit_log() const {
+    auto path = arguments_.audit_log;
+    if (path.empty()) path = (has_plan() ? arguments_.plan : "tidemark-cleanup") + ".audit.jsonl";
+    if (std::error_code ignored; std::filesystem::equivalent(path, arguments_.plan, ignored))
+      return Error{Errc::kConfig, "--audit-log: " + path + " is the plan. Choose another file."};
+    print("Audit log: " + path);
+    return cleanup::AuditLog::open(path, session_.url());
+  }
+
+  cleanup::ExecuteSummary remove(Duration wait) {
+    const auto removals = plan_.removals();
+    const auto is_checked = [&](const auto* removal) { return removal->approved || !arguments_.apply; };
+    const auto total = static_cast<std::size_t>(std::ranges::count_if(removals, is_checked));
+    ProgressLines progress(total);
+    std::size_t number = 0;
+    auto options = options_;
+    options.report = [&](const cleanup::PlannedRemoval& removal, const Outcome& outcome) {
+      if (outcome.kind == Outcome::kRemoved) removed_.insert(&removal);
+      if (outcome.kind != Outcome::kRemoved && outcome.kind != Outcome::kGone)
+        namespaces_with_leftovers_.insert(model::namespace_of(removal.topic));
+      if (!is_checked(&removal)) return;
+      print(fmt::format("[{}/{}] {}", ++number, total, outcome_text(removal, outcome)));
+      for (const auto& warning : outcome.warnings) print("    Warning: " + warning);
+      progress.advance();
+    };
+    auto summary = cleanup::execute(plan_, removals, cluster_, options);
+    std::cout << fmt::format("\n{} of {} {}, {} skipped, {} already gone, {} failed\n", summary.removed,
+                             removals.size(), arguments_.apply ? "removed" : "to be removed", summary.skipped,
+                             summary.gone, summary.failed);
+    print(cleanup::approval_text({summary.removed, summary.storage.predicted()}, summary.waiting));
+    if (summary.waiting.subscriptions > 0 && summary.removed == 0)
+      print("To approve a group, set `approved: true` in the plan, pass --approve GLOB, or use --apply on a terminal.");
+    if (arguments_.apply) {
+      wait_for_ledgers(summary.storage, wait);
+    } else if (summary.removed > 0) {
+      print(cleanup::disk_estimate_text(plan_.disk, summary.storage.predicted()));
+    }
+    return summary;
+  }
+
+  std::string outcome_text(const cleanup::PlannedRemoval& removal, const Outcome& outcome) const {
+    const auto event = !arguments_.apply && outcome.kind == Outcome::kRemoved ? "would remove" : outcome.event();
+    auto text = fmt::format("{} {} [{}]", event, removal.topic, removal.subscription);
+    if (outcome.passed_checks()) text += ": frees " + to_text(outcome.frees);
+    if (!outcome.detail.empty()) text += (outcome.passed_checks() ? "; " : ": ") + outcome.detail;
+    return text;
+  }
+
+  void wait_for_ledgers(cleanup::StorageMeter& storage, Duration wait) {
+    constexpr Duration kFirstPause{100};
+    constexpr Duration kMaxPause{3000};
+    const auto end = SteadyClock::now() + wait;
+    for (auto pause = kFirstPause; !storage.measure(cluster_); pause = std::min(2 * pause, kMaxPause)) {
+      const auto left = std::chrono::duration_cast<Duration>(end - SteadyClock::now());
+      if (left.count() <= 0 || !sleep_for(std::min(pause, left))) break;
+      if (pause == kFirstPause)
+        print(fmt::format("Waiting up to {} for the brokers to delete the ledgers.", format_duration(wait)));
+    }
+    const auto predicted = storage.predicted();
+    const auto freed = storage.freed();
+    print(fmt::format("Predicted: {} bytes, {}", predicted.bytes, to_text(predicted)));
+    print(fmt::format("Freed:     {} bytes, {}", freed.bytes, to_text(freed)));
+    if (freed.bytes < predicted.bytes)
+      print(
+          "More can follow within minutes, once the brokers have persisted the other subscriptions' positions. Only a "
+          "later compaction frees that part.");
+  }
+
+  void print_prevention() {
+    constexpr std::size_t kMaxScans = 3;
+    std::map<std::string_view, std::string> largest_by_advice;
+    std::set<std::string> namespaces;
+    for (const auto& group : plan_.groups) {
+      if (std::ranges::none_of(group.members, [&](const auto& member) { return removed_.contains(&member); })) continue;
+      largest_by_advice.try_emplace(group.prevention, group.name);
+      // Pulsar parses "persistent://a/b/c/d" as a topic in the namespace "a/b/c", which cannot have policies.
+      const bool may_be_clean = !namespaces_with_leftovers_.contains(group.ns) && !cleanup::has_three_parts(group.ns);
+      if (may_be_clean && namespaces.size() < kMaxScans) namespaces.insert(group.ns);
+    }
+    if (!largest_by_advice.empty()) std::cout << "\nTo prevent new leaks:\n";
+    for (const auto& [advice, name] : largest_by_advice) print(fmt::format("  {}: {}", name, advice));
+    for (const auto& ns : namespaces) std::cout << expiration_advice(ns) << std::flush;
+  }
+
+  // Scans the namespace, because the plan does not list every subscription without a consumer.
+  std::string expiration_advice(const std::string& ns) const {
+    auto settings = settings_.all;
+    settings.poll.load_topics = false;
+    settings.poll.ledger_list_interval = Duration{0};
+    auto cluster = settings_.cluster;
+    cluster.mode = settings::Mode::kCluster;
+    auto scan = scan_once(settings, cluster, {.tenant = "", .ns = ns, .topic = "", .current_consumers = true});
+    if (!scan) return {};
+    drop_bookie_problems(*scan);
+    const bool is_complete =
+        scan->problems.empty() && scan->snapshot->not_seen.empty() && scan->evaluation->coverage.unknown == 0;
+    if (!is_complete) return {};
+    return cleanup::expiration_advice(ns, *scan->snapshot, *scan->evaluation, options_.silences,
+                                      settings.detect.abandoned_after);
+  }
+
+  const CleanupArguments& arguments_;
+  const CleanupSettings& settings_;
+  PlanFile& file_;
+  cleanup::Plan& plan_;
+  AdminSession& session_;
+  cleanup::ClusterReader cluster_;
+  DaemonHistory history_;
+  cleanup::ExecuteOptions options_;
+  std::optional<cleanup::WriteAccess> access_;  // empty in a dry run
+  std::optional<Compaction> compaction_;
+  std::set<const cleanup::PlannedRemoval*> removed_;
+  std::set<std::string_view> namespaces_with_leftovers_;
 };
-
-// Returns an error if the user expects the daemon's history to be checked, but it cannot be read. A configuration
-// file may also be used on a host that has no state files.
-Result<void> report_history(const SavedState& state, const ConfigArguments& common) {
-  const bool requested =
-      std::ranges::any_of(common.sets, [](const auto& set) { return set.starts_with("state.path="); });
-  if (!state.loaded && (requested || !state.folder_is_unused)) {
-    return Error{Errc::kConfig,
-                 fmt::format("{}. {}. To continue without the daemon's history, pass --set state.path= instead.",
-                             state.outcome, state.advice)};
-  }
-  std::cout << formats::escape_unprintable(state.outcome)
-            << (state.loaded ? "" : ", so the daemon's history is not checked") << "." << std::endl;
-  return {};
-}
-
-std::function<bool()> rate_limiter(double per_second) {
-  const auto interval =
-      std::chrono::duration_cast<SteadyClock::duration>(std::chrono::duration<double>(1 / per_second));
-  return [interval, next = SteadyClock::now()]() mutable {
-    const bool proceed = sleep_until(next);
-    next = SteadyClock::now() + interval;
-    return proceed;
-  };
-}
-
-// Returns the next line in lower case, or nullopt at the end of the input.
-std::optional<std::string> read_answer(std::istream& in) {
-  std::string line;
-  if (!std::getline(in, line)) return std::nullopt;
-  for (auto& c : line) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return line;
-}
-
-// Shows each unapproved removal on `out` with its evidence, size and risks, and approves it if the answer on `in` is
-// "y" or "yes". Stops asking at "q" or at the end of the input. The plan file is not changed.
-void review_removals(cleanup::Plan& plan, std::istream& in, std::ostream& out) {
-  const auto total = plan.tally(false).subscriptions;
-  if (total == 0) return;
-  out << "\n"
-      << counted(total, "subscription needs", "subscriptions need")
-      << " approval. Answer y to approve one, Enter to keep it, or q to keep the rest.\n"
-         "Nothing is removed until you confirm the list at the end.\n";
-  const auto print = [&](const std::string& line) { out << formats::escape_unprintable(line) << "\n"; };
-  std::size_t number = 0;
-  for (auto& removal : plan.removals) {
-    if (removal.approved) continue;
-    out << "\n";
-    print(fmt::format("[{}/{}] {} [{}]{}", ++number, total, removal.topic, removal.subscription,
-                      removal.owner.empty() ? "" : ", owner " + removal.owner));
-    print(fmt::format("    {} Frees {}.", removal.evidence, to_text(removal.frees())));
-    if (!removal.last_consumer_text.empty()) print("    Last consumer: " + removal.last_consumer_text);
-    for (const auto& risk : removal.risks) print("    Risk: " + risk);
-    for (const auto& warning : removal.warnings) print("    Warning: " + warning);
-    out << "Approve? [y/N/q] " << std::flush;
-    const auto answer = read_answer(in);
-    if (!answer || answer == "q") break;
-    removal.approved = answer == "y" || answer == "yes";
-  }
-  out << "\n";
-}
-
-// Reads the answer to the final question. Returns true for `yes`, and asks again on `out` after `y`.
-bool read_confirmation(std::istream& in, std::ostream& out) {
-  auto answer = read_answer(in);
-  // A `y` must not confirm, because it can be a stray answer to the review. It must not discard the review either.
-  while (answer == "y") {
-    out << "Type 'yes' in full to continue, or press Enter to cancel: " << std::flush;
-    answer = read_answer(in);
-  }
-  if (!answer) out << "\n";
-  return answer == "yes";
-}
-
-// Lists the approved removals with a dry run, and asks for confirmation. `options` must have no write access.
-bool confirm(const cleanup::Plan& plan, cleanup::ClusterReader& cluster, const cleanup::ExecuteOptions& options) {
-  auto approved = plan;
-  std::erase_if(approved.removals, [](const auto& removal) { return !removal.approved; });
-  const auto preview = cleanup::execute(approved, cluster, options, std::cout);
-  std::cerr << "Remove " << counted(preview.removed, "subscription") << " and free "
-            << to_text(preview.storage.predicted())
-            << "? Unread messages cannot be recovered. Type 'yes' to continue: " << std::flush;
-  return read_confirmation(std::cin, std::cerr);
-}
-
-void report_storage(cleanup::StorageMeter& storage, cleanup::ClusterReader& cluster, Duration wait) {
-  const auto start = SteadyClock::now();
-  for (Duration pause{100}; !storage.measure(cluster); pause *= 2) {
-    const auto left = wait - std::chrono::duration_cast<Duration>(SteadyClock::now() - start);
-    if (left.count() <= 0 || !sleep_until(SteadyClock::now() + std::min(pause, left))) break;
-  }
-  const auto predicted = storage.predicted();
-  const auto freed = storage.freed();
-  std::cout << fmt::format("Predicted: {} bytes, {}\nFreed:     {} bytes, {}\n", predicted.bytes, to_text(predicted),
-                           freed.bytes, to_text(freed));
-  if (freed.bytes < predicted.bytes)
-    std::cout
-        << "More can follow within minutes, once the brokers have persisted the other subscriptions' positions.\n";
-  if (freed.bytes > 0)
-    std::cout << "Sizes count one replica. Bookies release the disk space during garbage collection.\n";
-}
-
-int execute_and_report(const CleanupArguments& arguments, const cleanup::Plan& plan, cleanup::ClusterReader& cluster,
-                       const cleanup::ExecuteOptions& options, Duration wait) {
-  for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGPIPE}) {
-    if (std::signal(number, on_signal) == SIG_IGN) static_cast<void>(std::signal(number, SIG_IGN));  // as under nohup
-  }
-  auto summary = cleanup::execute(plan, cluster, options, std::cout);
-  std::cout << fmt::format("\n{} of {} {}, {} skipped, {} already gone, {} failed", summary.removed,
-                           plan.removals.size(), arguments.apply ? "removed" : "to be removed", summary.skipped,
-                           summary.gone, summary.failed)
-            << std::endl;
-  std::cout << cleanup::approval_text({summary.removed, summary.storage.predicted()}, summary.waiting) << std::endl;
-  if (arguments.apply) report_storage(summary.storage, cluster, wait);
-  if (summary.waiting.subscriptions > 0)
-    std::cout << "To approve a subscription, set `approved: true` in the plan, or run with --apply on a terminal.\n";
-  if (!arguments.apply)
-    std::cout << "Dry run: nothing was changed. Add --apply to remove the approved subscriptions.\n";
-  if (summary.stopped)
-    std::cerr << "tidemark-cleanup: " << formats::escape_unprintable(summary.stopped->text())
-              << "\nRun the command again to continue.\n";
-  return summary.stopped || summary.failed > 0 ? kIncomplete : static_cast<int>(kClean);
-}
 
 // Returns the exit code, or an error that stopped the program before any change.
 Result<int> run_cleanup(const CleanupArguments& arguments) {
+  if (arguments.plan.empty() && !arguments.compact)
+    return Error{Errc::kConfig, "a plan or --compact is required; see tidemark-cleanup --help"};
   if (!(arguments.rate >= 0.001)) return Error{Errc::kConfig, "--rate: must be at least 0.001"};  // also rejects NaN
-  const auto wait = parse_duration(arguments.wait);
+  // A broker that does not delete the ledgers at once does so at its next retention check, within two minutes.
+  const auto* default_wait = arguments.compact ? "3m" : "30s";
+  const auto wait = parse_duration(arguments.wait.empty() ? default_wait : arguments.wait);
   if (!wait) return wait.error().at("--wait");
-  auto plan = load_plan(arguments);
-  if (!plan) return plan.error();
-  const auto settings = settings_for(arguments.common, *plan);
+  const auto max_age = parse_duration(arguments.max_age);
+  if (!max_age) return max_age.error().at("--max-age");
+  auto file = arguments.plan.empty() ? Result<PlanFile>() : PlanFile::load(arguments.plan, *max_age);
+  if (!file) return file.error();
+  const auto matches = approve_matching(arguments.approve, *file);
+  if (!matches) return matches.error();
+  const auto settings = CleanupSettings::load(arguments.common, file->plan.source);
   if (!settings) return settings.error();
-  const auto target = chosen_cluster(*settings, arguments.common);
-  if (!target) return target.error();
-  const auto silences = detect::Silences::compile(thresholds_of(*settings).silences);
-  if (!silences) return silences.error();
-  const auto created = AdminSession::create(*settings, *target);
-  if (!created) return created.error();
-  auto& session = **created;
-  cleanup::ClusterReader cluster(session);
-  if (const auto connected = cluster.connect(*plan); !connected) return connected.error();
-
-  std::cout << fmt::format("Plan for {}: {} to check.", session.url(), counted(plan->removals.size(), "subscription"))
-            << std::endl;
-  for (const auto protection : plan->include)
-    std::cout << "The plan waives the protection " << descriptor_of(protection).name << "." << std::endl;
-  if (arguments.common.config.empty())
-    std::cout << "No configuration file was read, so its silences are not checked. Pass --config if you have one."
-              << std::endl;
-  const auto& folder = settings->state.path;
-  const auto name = target->name.empty() ? session.authority() : target->name;
-  DaemonHistory history(folder.empty() ? "" : storage::StateFolder::file_in(folder, name), *plan);
-  if (folder.empty()) {
-    std::cout << "The daemon's history is not checked. If you run `tidemark serve`, pass its --config or --state."
-              << std::endl;
-  } else if (const auto usable = report_history(history.load(), arguments.common); !usable) {
-    return usable.error();
-  }
-  std::optional<cleanup::WriteAccess> access;
-  cleanup::ExecuteOptions options{*silences, std::bind_front(&DaemonHistory::current, &history), nullptr,
-                                  rate_limiter(arguments.rate)};
-  if (arguments.apply && !plan->removals.empty()) {
-    const auto path = arguments.audit_log.empty() ? arguments.plan + ".audit.jsonl" : arguments.audit_log;
-    if (std::error_code ignored; std::filesystem::equivalent(path, arguments.plan, ignored))
-      return Error{Errc::kConfig, "--audit-log: " + path + " is the plan. Choose another file."};
-    auto audit = cleanup::AuditLog::open(path, session.url());
-    if (!audit) return audit.error();
-    std::cout << "Audit log: " << path << std::endl;
-    if (!arguments.yes && isatty(STDIN_FILENO) != 0) review_removals(*plan, std::cin, std::cerr);
-    if (!arguments.yes && plan->tally(true).subscriptions > 0 && !confirm(*plan, cluster, options))
-      return Error{Errc::kConfig, "not confirmed, so nothing was changed. Pass --yes to run without a prompt."};
-    access = cleanup::WriteAccess{
-        [&session](const std::string& resource) { return session.send(http::Method::kDelete, resource); },
-        std::move(*audit)};
-    options.write = &*access;
-  }
-  return execute_and_report(arguments, *plan, cluster, options, *wait);
+  const auto session = AdminSession::create(settings->all, settings->cluster);
+  if (!session) return session.error();
+  std::cout << *matches;
+  Cleanup cleanup(arguments, *settings, *file, **session);
+  if (const auto prepared = cleanup.prepare(); !prepared) return prepared.error();
+  return cleanup.run(*wait);
 }
 
 }  // namespace

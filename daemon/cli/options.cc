@@ -1,5 +1,6 @@
 #include "daemon/cli/options.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <iostream>
 #include <utility>
@@ -10,6 +11,7 @@
 #include "daemon/monitor/from_settings.h"
 #include "formats/text/escape.h"
 #include "model/names.h"
+#include "report/text/display_text.h"
 #include "settings/client_conf.h"
 #include "settings/load.h"
 #include "settings/string_checks.h"
@@ -135,6 +137,11 @@ void validate_shards(const settings::Settings& settings, const ConfigArguments& 
 
 }  // namespace
 
+bool ConfigArguments::sets_key(std::string_view part) const {
+  return std::ranges::any_of(sets,
+                             [&](const auto& assignment) { return assignment.find(part) < assignment.find('='); });
+}
+
 Result<settings::Settings> load_settings(const ConfigArguments& common, bool need_cluster) {
   settings::Settings settings;
   settings::ValidationErrors errors;
@@ -237,6 +244,22 @@ Result<inventory::Filter> parse_filter(const FilterArguments& text) {
     return contradiction("--namespace", filter.ns, "--topic", text.topic);
   }
   return filter;
+}
+
+std::string credential_options(const CredentialArguments& credentials) {
+  const auto& oauth2 = credentials.oauth2;
+  std::string text;
+  for (const auto& [name, value] : {std::pair{" --client-conf ", credentials.client_conf},
+                                    {" --token-file ", credentials.token_file},
+                                    {" --ca-file ", credentials.ca_file},
+                                    {" --oauth2-key-file ", oauth2.key_file},
+                                    {" --oauth2-issuer-url ", oauth2.issuer_url},
+                                    {" --oauth2-audience ", oauth2.audience},
+                                    {" --oauth2-scope ", oauth2.scope},
+                                    {" --oauth2-ca-file ", oauth2.ca_file}}) {
+    if (!value.empty()) text += name + report::shell_word(value);
+  }
+  return text;
 }
 
 void print_note(std::string_view text) { std::cerr << "tidemark: " << formats::escape_unprintable(text) << "\n"; }

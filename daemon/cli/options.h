@@ -34,6 +34,9 @@ struct ConfigArguments {
   std::string url;
   std::string cluster;  // Selects a configured cluster by name or URL.
   CredentialArguments credentials = {};
+
+  // True if --set, or an option such as --state, assigns a configuration key whose name contains `part`.
+  bool sets_key(std::string_view part) const;
 };
 
 struct FilterArguments {
@@ -66,6 +69,9 @@ Result<settings::Cluster> chosen_cluster(const settings::Settings& settings, con
 
 // Returns kConfig if a name is malformed or if --tenant, --namespace and --topic contradict each other.
 Result<inventory::Filter> parse_filter(const FilterArguments& text);
+
+// Returns the credential options, quoted for a shell and each after a space. They name files, and hold no secrets.
+std::string credential_options(const CredentialArguments& credentials);
 
 // Returns kUsage for an error in the arguments or a local file, and kUnreachable for any other.
 int exit_code_of(const Error& error);

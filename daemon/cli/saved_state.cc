@@ -16,6 +16,7 @@ SavedState load_saved_state(const std::string& path, history::History& history, 
   const auto read = storage::restore(file, history, wanted);
   SavedState state;
   state.advice = "Run this command on the daemon's host as the daemon's user";
+  state.damaged = read && read->problem;
   if (!read) {
     state.outcome = read.error().text();
   } else if (read->written_ms != 0) {

@@ -7,9 +7,10 @@
 
 namespace tidemark::daemon {
 
-// The result of load_saved_state(). The texts are for the user, and are not escaped.
+// The result of load_saved_state(). `outcome` and `advice` can contain file names, so escape them before printing.
 struct SavedState {
   bool loaded = false;
+  bool damaged = false;           // part or all of the file could not be decoded
   bool folder_is_unused = false;  // no cluster has a state file in that directory
   std::string outcome;            // names the file, and gives the age of its history or the problem
   std::string advice;             // the next step if nothing was loaded

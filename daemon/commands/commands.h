@@ -46,7 +46,8 @@ struct PlanArguments {
   FilterArguments filter;
   Recording from;
   std::vector<std::string> include;
-  std::string subscription;
+  std::vector<std::string> subscriptions;
+  std::string min_bytes = "0";
   std::string what_if;
   std::string format = "yaml";
   std::string out;

@@ -1,15 +1,19 @@
 // The `plan` command. It evaluates a cluster or a recording and prints a cleanup plan without running it.
 #include <fmt/format.h>
 
+#include <filesystem>
 #include <iostream>
+#include <map>
 #include <memory>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <string_view>
 
 #include "base/units.h"
 #include "cleanup/plan_formats.h"
+#include "cleanup/plan_groups.h"
 #include "cleanup/what_if.h"
 #include "daemon/cli/admin_session.h"
 #include "daemon/cli/options.h"
@@ -18,8 +22,9 @@
 #include "daemon/cli/recording_player.h"
 #include "daemon/cli/single_scan.h"
 #include "daemon/commands/commands.h"
-#include "daemon/monitor/from_settings.h"
+#include "detect/naming/name_glob.h"
 #include "report/text/display_text.h"
+#include "storage/state_folder.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -55,26 +60,33 @@ Result<PlanInput> replay_recording(const PlanArguments& command, const settings:
   return PlanInput{played->snapshot, std::make_shared<const results::Evaluation>(std::move(played->evaluation))};
 }
 
-Result<cleanup::PlanOptions> plan_options(const PlanArguments& command, const settings::Settings& settings) {
+Result<cleanup::PlanOptions> plan_options(const PlanArguments& command) {
   cleanup::PlanOptions options;
   for (const auto& name : command.include) {
     if (const auto added = cleanup::add_included(name, options.include); !added) return added.error().at("--include");
   }
-  if (!command.subscription.empty()) options.released = command.subscription;
-  auto silences = detect::Silences::compile(thresholds_of(settings).silences);
-  if (!silences) return silences.error();
-  options.silences = std::move(*silences);
+  options.globs = command.subscriptions;
+  const auto min_bytes = parse_displayed_size(command.min_bytes);
+  if (!min_bytes) return min_bytes.error().at("--min-bytes");
+  options.min_bytes = *min_bytes;
+  if (!command.common.config.empty()) options.source.config = std::filesystem::absolute(command.common.config);
   options.require_metadata = command.from.file.empty();
-  if (command.filter.topic.empty()) options.min_expiration = settings.detect.abandoned_after;
   return options;
 }
 
-// Adds the cluster's URL and the evidence for protections that a scan does not read.
+// Adds the cluster's addresses, the state directory, and the evidence for protections that a scan does not read.
 Result<void> add_lookups(const PlanArguments& command, const settings::Settings& settings, PlanInput& input,
                          cleanup::PlanOptions& options) {
-  const auto session = AdminSession::create(settings, chosen_cluster(settings, command.common).value());
+  const auto cluster = chosen_cluster(settings, command.common).value();
+  const auto session = AdminSession::create(settings, cluster);
   if (!session) return session.error();
-  options.url = (*session)->url();
+  options.source.url = (*session)->url();
+  options.source.bookies = cluster.bookies;
+  // A configuration file may also be used on a host that has no state files.
+  const auto& state = settings.state.path;
+  const bool uses_state = command.common.sets_key("state.path") ||
+                          !storage::StateFolder::other_file(storage::StateFolder::file_in(state, "")).empty();
+  if (!state.empty() && uses_state) options.source.state = std::filesystem::absolute(state);
   auto snapshot = std::make_shared<model::Snapshot>(*input.snapshot);
   cleanup::look_up_topics(**session, *snapshot, *input.evaluation, options);
   input.snapshot = std::move(snapshot);
@@ -93,22 +105,54 @@ Result<void> write(const std::string& text, const std::string& file) {
   return out.finish();
 }
 
-std::string plan_summary(const cleanup::Plan& plan) {
-  std::set<std::pair<std::string_view, std::string_view>> skipped;  // counts all partitions of a subscription as one
-  for (const auto& entry : plan.skipped) skipped.emplace(model::without_partition(entry.topic), entry.subscription);
-  return fmt::format("{} Skipped: {}.", cleanup::approval_text(plan.tally(true), plan.tally(false)), skipped.size());
+// Returns an error if a --subscription matches no durable subscription.
+Result<void> check_globs(const std::vector<std::string>& globs, const PlanInput& input) {
+  std::set unmatched(globs.begin(), globs.end());
+  results::CursorReader cursors(*input.evaluation);
+  while (const auto* cursor = unmatched.empty() ? nullptr : cursors.next()) {
+    if (cursor->kind != model::CursorKind::kSubscription) continue;
+    std::erase_if(unmatched,
+                  [&](const auto& glob) { return detect::glob_matches(glob, cursor->cursor, cursor->group); });
+  }
+  if (unmatched.empty()) return {};
+  const bool is_complete = input.snapshot->not_seen.empty() && input.evaluation->coverage.unknown == 0;
+  return Error{
+      Errc::kConfig,
+      fmt::format("--subscription: '{}' matches no subscription{}. Check the name with `tidemark scan`.",
+                  *unmatched.begin(), is_complete ? "" : " that was read, but some topics were read only in part")};
 }
 
-// Prints how many idle and unknown subscriptions the cleanup plan omits.
-void print_omitted(const results::Evaluation& evaluation, Duration abandoned_after, bool has_history) {
-  const auto& by_state = evaluation.totals().subscriptions.by_state;
-  if (const auto idle = by_state[model::State::kIdle]) {
-    print_note(fmt::format("{} not included, because {} of inactivity is not proven{}",
-                           counted(idle, "idle subscription"), report::duration_words(abandoned_after),
-                           has_history ? "" : fmt::format(". {}", kHistoryHint)));
+// Prints the largest groups and the first reasons for skipping a subscription.
+void print_contents(const cleanup::Plan& plan) {
+  constexpr std::size_t kMaxGroups = 10;
+  constexpr std::size_t kMaxSkipped = 3;
+  const auto print = [](const std::string& line) { std::cerr << report::escape_unprintable(line) << "\n"; };
+  std::ranges::for_each(cleanup::plan_summary(plan), print);
+  for (const auto& group : plan.groups | std::views::take(kMaxGroups)) {
+    print(fmt::format("  {:>9}  {}: {}{}", to_text(group.frees), group.name, cleanup::members_text(group.members),
+                      group.overlap.empty() ? "" : ". " + group.overlap));
   }
-  if (const auto unknown = by_state[model::State::kUnknown])
-    print_note(counted(unknown, "subscription") + " could not be evaluated. See `tidemark scan`");
+  if (plan.groups.size() > kMaxGroups) print("  and " + counted(plan.groups.size() - kMaxGroups, "smaller group"));
+  std::map<std::string, std::string_view> skipped;  // counts all partitions of a subscription as one
+  for (const auto& entry : plan.skipped)
+    skipped[fmt::format("{} [{}]", model::without_partition(entry.topic), entry.subscription)] = entry.reason;
+  if (!skipped.empty()) print(fmt::format("Skipped: {}.", skipped.size()));
+  for (const auto& [name, reason] : skipped | std::views::take(kMaxSkipped))
+    print(fmt::format("  {}: {}", name, reason));
+}
+
+// Prints how many idle and unknown subscriptions the default plan omits.
+void print_omitted(const results::Evaluation& evaluation) {
+  std::size_t idle = 0;
+  evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& one) {
+    if (results::could_be_removed(one) && !cleanup::is_candidate(one)) ++idle;
+  });
+  if (idle > 0) {
+    std::cerr << "Not listed: " << counted(idle, "idle subscription")
+              << " that may have had a consumer recently. Select any by name with --subscription GLOB.\n";
+  }
+  if (const auto unknown = evaluation.totals().subscriptions.by_state[model::State::kUnknown])
+    std::cerr << counted(unknown, "subscription") << " could not be evaluated. See `tidemark scan`.\n";
 }
 
 // Parses --what-if, such as "expire=7d". Returns an empty value if the option is not given.
@@ -139,7 +183,8 @@ int run(const PlanArguments& command) {
   if (!settings) return fail(settings.error());
   auto filter = parse_filter(command.filter);
   if (!filter) return fail(filter.error());
-  auto options = plan_options(command, *settings);
+  filter->current_consumers = expire->has_value();
+  auto options = plan_options(command);
   if (!options) return fail(options.error());
   if (auto writable = OutputFile::check(command.out, {command.from.file, command.common.config}); !writable)
     return fail(writable.error());
@@ -153,27 +198,19 @@ int run(const PlanArguments& command) {
         write(json ? cleanup::what_if_json(result) + "\n" : cleanup::what_if_text(result), command.out);
     return written ? static_cast<int>(kClean) : fail(written.error());
   }
+  if (const auto matched = check_globs(options->globs, *input); !matched) return fail(matched.error());
   if (!recorded) {
     if (const auto added = add_lookups(command, *settings, *input, *options); !added) return fail(added.error());
   }
   const auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, *options);
-  if (options->released && plan.removals.empty() && plan.skipped.empty()) {
-    return fail(
-        Error{Errc::kConfig,
-              fmt::format("--subscription: {} {} durable subscription '{}'. Check both names with `tidemark scan`.",
-                          filter->topic,
-                          input->snapshot->not_seen.empty() ? "has no" : "was read only in part, and showed no",
-                          report::escape_unprintable(command.subscription))});
-  }
   if (const auto written = write(plan_text(plan, command.format), command.out); !written) return fail(written.error());
-  std::cerr << "tidemark: " << plan_summary(plan) << "\n";
-  if (options->released) {
-    for (const auto& entry : plan.skipped) print_note("Skipped: " + entry.reason);
-    for (const auto& removal : plan.removals) {
-      for (const auto& risk : removal.risks) print_note("Risk: " + risk);
-    }
-  } else {
-    print_omitted(*input->evaluation, settings->detect.abandoned_after, recorded || has_history_source(*settings));
+  print_contents(plan);
+  if (options->globs.empty()) print_omitted(*input->evaluation);
+  std::error_code ignored;
+  if (!plan.groups.empty() && command.format == "yaml" && std::filesystem::is_regular_file(command.out, ignored)) {
+    std::cerr << "\nNothing is approved yet. Next, decide on each group; nothing is removed until you confirm:\n"
+              << "  tidemark-cleanup " << report::shell_word(command.out) << " --apply --compact"
+              << credential_options(command.common.credentials) << "\n";
   }
   return kClean;
 }

@@ -62,6 +62,7 @@ inventory::Options with_overrides(inventory::Options options, const MonitorOptio
   options.single_scan = overrides.single_scan;
   if (const auto& filter = overrides.filter; !filter.tenant.empty() || !filter.ns.empty() || !filter.topic.empty())
     options.filter = filter;
+  options.filter.current_consumers = overrides.filter.current_consumers;
   if (!overrides.serving) options.memory = {};
   const auto scale = [&](Duration length) {
     return Duration{static_cast<std::int64_t>(static_cast<double>(length.count()) * overrides.time_scale)};
@@ -124,6 +125,7 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
       serving_(options.serving),
       address_(connection.seed.authority()),
       url_(connection.seed.url()),
+      bookies_(cluster.bookies),
       thresholds_(thresholds_of(settings)),
       history_options_(history_options_of(settings)),
       patterns_(std::move(patterns)),
@@ -221,7 +223,7 @@ void ClusterMonitor::evaluate(PollResult& result) {
   if (serving_) {
     auto details = std::make_shared<PollDetails>(*details_, result, history_, inventory_.state());
     details->url = url_;
-    details->silences = thresholds_.silences;
+    details->bookies = bookies_;
     result.details = details_ = std::move(details);
   }
   previous_ = result;

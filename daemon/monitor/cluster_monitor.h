@@ -143,6 +143,7 @@ class ClusterMonitor {
   bool serving_;
   std::string address_;
   std::string url_;
+  settings::Bookies bookies_;
   detect::Thresholds thresholds_;
   history::HistoryOptions history_options_;
   detect::Patterns patterns_;

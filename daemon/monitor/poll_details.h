@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "daemon/monitor/cursor_trends.h"
-#include "detect/thresholds.h"
 #include "history/history.h"
 #include "inventory/cluster_state.h"
+#include "settings/settings.h"
 
 namespace tidemark::daemon {
 
@@ -40,7 +40,7 @@ struct PollDetails {
   std::string access_description;
   std::vector<std::string> not_visible;  // see access_limits()
   std::string url;                       // the cluster's web service URL, without credentials
-  std::vector<detect::SilencePattern> silences;
+  settings::Bookies bookies;
   // The partitioned topics with a finding whose metadata has not been requested in the last day.
   std::set<std::string> unread_partitioned_topics;
 };

@@ -24,6 +24,10 @@ CLI::Option* add_text(CLI::App& command, const char* name, const char* type, std
   });
 }
 
+CLI::Option* add_globs(CLI::App& command, const char* name, std::vector<std::string>& globs, const char* help) {
+  return command.add_option(name, globs, help)->type_name("GLOB")->allow_extra_args(false)->take_all();
+}
+
 void add_credentials(CLI::App& command, CredentialArguments& credentials) {
   const auto add = [&](const char* name, const char* type, std::string& value, const char* help) {
     // The last value wins, so that the fix from an error message can be appended to the failed command.
@@ -134,9 +138,12 @@ void add_options(CLI::App& command, ScanArguments& scan) {
 }
 
 void add_options(CLI::App& command, ExplainArguments& explain) {
-  add_text(command, "topic-name", "TOPIC", explain.topic, "Topic or partition, e.g. shop/orders/created")->required();
+  add_text(command, "topic-name", "TOPIC", explain.topic, "Topic, partition or namespace, e.g. shop/orders/created")
+      ->required();
   // Pulsar allows an empty subscription name.
-  command.add_option("subscription", explain.subscription, "Name of the subscription")->type_name("NAME")->required();
+  command.add_option("subscription", explain.subscription, "Name of the subscription, or a pattern from the scan")
+      ->type_name("NAME")
+      ->required();
   add_cluster(command, explain.common);
   add_prometheus(command, explain.common);
   add_state(command, explain.common);
@@ -166,9 +173,10 @@ void add_options(CLI::App& command, PlanArguments& plan) {
   add_text(command, "--what-if", "expire=TIME", plan.what_if,
            "List the subscriptions that this expiration time would delete")
       ->excludes("--include");
-  add_text(command, "--subscription", "NAME", plan.subscription,
-           "Approve this subscription of --topic, even if it is only idle")
-      ->needs("--topic")
+  add_globs(command, "--subscription", plan.subscriptions,
+            "List only the matching subscriptions, even if they are only idle (repeatable)")
+      ->excludes("--what-if");
+  add_text(command, "--min-bytes", "SIZE", plan.min_bytes, "Leave out the groups that free less, e.g. 100MB")
       ->excludes("--what-if");
   command.add_option("--format", plan.format, "Output format (default: yaml, or text with --what-if)")
       ->check(CLI::IsMember({"yaml", "json", "markdown", "text"}));
@@ -264,13 +272,15 @@ The largest backlogs are inspected first. Ctrl-C prints the results so far.)");
 The web UI is at http://localhost:10920/, and the metrics are at /metrics.)");
   add(app.get_subcommand("explain"), R"(
   tidemark explain shop/orders/created billing http://localhost:8080
-  tidemark explain shop/orders/created billing --config tidemark.yml
+  tidemark explain shop/orders 'cache-*' --config tidemark.yml
 
 With --state or the daemon's configuration, explain uses the daemon's history.)");
   add(app.get_subcommand("plan"), R"(
-  tidemark plan http://localhost:8080 --abandoned-after 30d --out plan.yaml
-  tidemark plan http://localhost:8080 --topic shop/orders/payments --subscription old-export --out plan.yaml
-  tidemark plan http://localhost:8080 --what-if expire=7d)");
+  tidemark plan http://localhost:8080 --out plan.yaml
+  tidemark plan http://localhost:8080 --namespace shop/orders --subscription 'cache-*' --out plan.yaml
+  tidemark plan http://localhost:8080 --what-if expire=7d
+
+In a GLOB, * matches any text. To select only one group of the scan, write {id} for each *.)");
   add(app.get_subcommand("check"), R"(
   tidemark check http://localhost:8080
   tidemark check --config tidemark.yml)");
@@ -359,30 +369,39 @@ int run_command_line(int argc, const char* const* argv) {
 std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv, CleanupArguments& arguments) {
   CLI::App app{"Checks the subscriptions in a Tidemark plan again and, with --apply, removes them."};
   app.set_version_flag("--version", std::string("tidemark-cleanup " TIDEMARK_VERSION " (commit ") + kCommit + ")");
-  add_text(app, "plan", "FILE", arguments.plan, "Plan written by `tidemark plan`")->required();
-  auto* apply =
-      app.add_flag("--apply", arguments.apply,
-                   "Remove the approved subscriptions; on a terminal, ask about the others. This cannot be undone");
+  add_text(app, "plan", "FILE", arguments.plan, "Plan written by `tidemark plan`; optional with --compact");
+  auto* apply = app.add_flag(
+      "--apply", arguments.apply,
+      "Remove the approved subscriptions; on a terminal, ask about each other group. This cannot be undone");
   app.add_flag("--dry-run")->description("Only show what would be removed (the default)")->excludes(apply);
-  app.add_flag("--yes", arguments.yes, "Ask nothing, and remove only what the plan approves")->needs(apply);
-  app.add_option("--rate", arguments.rate, "Maximum subscriptions per second (default: 5)");
+  app.add_flag("--yes", arguments.yes, "Ask nothing, and remove only what the plan or --approve approves")
+      ->needs(apply);
+  add_globs(app, "--approve", arguments.approve,
+            "Approve the plan's subscriptions whose whole name matches (repeatable)")
+      ->needs("plan");
+  app.add_flag("--compact", arguments.compact, "After the removals, force a compaction on one bookie at a time");
+  app.add_option("--rate", arguments.rate, "Maximum removals per second (default: 100)");
   add_text(app, "--max-age", "TIME", arguments.max_age, "Refuse an older plan (default: 7d)");
   add_text(app, "--audit-log", "FILE", arguments.audit_log,
            "Append to this audit log (default: the plan's name + .audit.jsonl)");
-  add_text(app, "--wait", "TIME", arguments.wait, "How long to wait for the brokers to free storage (default: 30s)");
+  add_text(app, "--wait", "TIME", arguments.wait,
+           "How long to wait for the brokers to free storage (default: 30s, or 3m with --compact)");
   add_text(app, "--url", "URL", arguments.common.url,
            "Web service URL (default: from the configuration, or else the plan)");
   add_text(app, "--cluster", "NAME", arguments.common.cluster, "Select a configured cluster by name or URL");
   add_config(app, arguments.common);
-  add_state(app, arguments.common, "Also check the history that `tidemark serve` saves in this directory");
+  add_state(app, arguments.common,
+            "Check the history that `tidemark serve` saves in this directory (default: the plan's)");
   add_credentials(app, arguments.common.credentials);
   app.footer(R"(Examples:
   tidemark-cleanup plan.yaml
-  tidemark-cleanup plan.yaml --config tidemark.yml --apply
+  tidemark-cleanup plan.yaml --apply --compact
+  tidemark-cleanup plan.yaml --approve 'cache-*' --apply --yes
+  tidemark-cleanup --url http://localhost:8080 --apply --compact
 
 Exit status:
   0  Every approved subscription was removed, skipped or already gone
-  1  A check or removal failed, or the run stopped early
+  1  A check, removal or compaction failed, or the run stopped early
   2  Nothing changed: wrong arguments, plan or cluster, or no confirmation
   3  Nothing changed: the cluster did not respond or rejected the credentials)");
   try {

@@ -54,8 +54,6 @@ model::ProtectionSet read_included(Query& query) {
   return included;
 }
 
-const model::StateSet kLeftovers = model::StateSet::where(model::is_leftover);
-
 // Only the metadata of a partitioned topic shows that it is a shadow topic. `tidemark plan` reads it before it plans,
 // but the daemon may need several polls.
 cleanup::TopicLookups lookups_of(const PollDetails& details) {
@@ -71,13 +69,15 @@ std::string reason_to_skip(const results::Evaluation& evaluation, const NamePair
   const auto found = evaluation.find_subscription(names.first, names.second);
   if (!found) return "the last poll did not find this subscription; check the topic and subscription names";
   if (found->kind != model::CursorKind::kSubscription) return "the cursor is not a durable subscription";
-  if (found->partitions.states.intersects(kLeftovers)) return "the subscription does not match the other parameters";
-  return fmt::format("the state is {}, not abandoned or unused", model::name_of(counted_state(*found)));
+  if (cleanup::is_candidate(*found)) return "the subscription does not match the other parameters";
+  if (found->consumers > 0) return "a consumer is connected";
+  return fmt::format("the state is {}; to remove it anyway, run `tidemark plan --subscription`",
+                     model::name_of(counted_state(*found)));
 }
 
 // Adds the selected subscriptions that the plan does not mention to `plan.skipped`.
 void skip_unplanned(cleanup::Plan& plan, const results::Evaluation& evaluation, NamePairs selected) {
-  for (const auto& removal : plan.removals) selected.erase({removal.topic, removal.subscription});
+  for (const auto* removal : plan.removals()) selected.erase({removal->topic, removal->subscription});
   for (const auto& entry : plan.skipped)
     selected.erase(NamePair(model::without_partition(entry.topic), entry.subscription));
   for (const auto& names : selected)
@@ -99,7 +99,7 @@ http::ServerResponse get_plan(const PollResult& poll, Query& query) {
   // An unset variable in a script must not widen the plan to the whole cluster.
   for (const auto* name : {"search", "state", "namespace", "topic", "owner", "group"}) query.reject_empty(name);
   auto filter = query.subscription_filter();
-  filter.partition_states = kLeftovers;
+  filter.partition_states = model::StateSet::where(model::is_consumerless);
   NamePairs subscriptions;
   for (const auto& [topic, name] : read_pairs(query, "select", "a topic and a subscription"))
     subscriptions.emplace(model::without_partition(topic), name);
@@ -122,7 +122,7 @@ http::ServerResponse get_plan(const PollResult& poll, Query& query) {
     const NamePair group(model::namespace_of(subscription.topic), results::group_of(subscription));
     const bool selected =
         (subscriptions.empty() && groups.empty()) || subscriptions.contains(names) || groups.contains(group);
-    if (!selected) return;
+    if (!selected || !cleanup::is_candidate(subscription)) return;
     empty_groups.erase(group);
     cursors += subscription.partitions.count;
     if (cursors <= kMaxPlannedCursors) selection.insert(std::move(names));
@@ -132,13 +132,13 @@ http::ServerResponse get_plan(const PollResult& poll, Query& query) {
                                            "is {}; narrow it with namespace, topic or owner, or run `tidemark plan`",
                                            cursors, kMaxPlannedCursors));
   }
-  options.url = poll.details->url;
+  options.source.url = poll.details->url;
+  options.source.bookies = poll.details->bookies;
   options.lookups = lookups_of(*poll.details);
-  options.silences = detect::Silences::compile(poll.details->silences).value();  // validated with the configuration
   auto plan = cleanup::make_plan(*poll.snapshot, *poll.evaluation, options);
   skip_unplanned(plan, *poll.evaluation, std::move(subscriptions));
   for (const auto& [ns, group] : empty_groups)
-    plan.skipped.push_back({ns, group, "no abandoned or unused subscription of this name group matches"});
+    plan.skipped.push_back({ns, group, "no abandoned, unused or suspect subscription of this name group matches"});
   return plan_response(plan, format);
 }
 

@@ -49,7 +49,9 @@ http::ServerResponse get_subscription(const PollResult& poll, Query& query) {
   return json_response(formats::json_object([&](JsonWriter& json) {
     json.member("at_ms", evaluation.at_ms);
     json.object("subscription", [&] {
-      write_subscription(json, evaluation.find_subscription(parent, name).value(), evaluation.at_ms);
+      const auto merged = evaluation.find_subscription(parent, name).value();
+      write_subscription(json, merged, evaluation.at_ms);
+      json.member("plannable", is_plannable(merged));
     });
     json.member("partition", found->topic);
     json.objects("partitions", partitions, [&](const model::CursorVerdict& partition) {

@@ -105,6 +105,7 @@ void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors curso
   json.objects("cursors", listed, [&](const model::CursorVerdict* cursor) {
     const bool placed = view != nullptr && cursor->mark_delete;
     write_identity(json, *cursor);
+    json.member("plannable", is_plannable(*cursor));
     json.member("consumers", cursor->consumers);
     json.member("mark_delete", position_text(cursor->mark_delete));
     json.member("offset_bytes",

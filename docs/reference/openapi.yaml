@@ -147,8 +147,8 @@ paths:
         - name: sort
           in: query
           description: |
-            `state` orders by how bad the state is, and then by size. `reclaimable` ranks the candidates for cleanup above
-            all other subscriptions. Unknown values count as the smallest.
+            `state` orders by how bad the state is, and then by size. `reclaimable` is the order of `tidemark scan`.
+            Unknown values count as the smallest.
           schema: {enum: [state, reclaimable, pinned, backlog, backlog_age, age, topic, subscription], default: state}
         - name: order
           in: query
@@ -186,6 +186,7 @@ paths:
                     severity: warning
                     stale: false
                     suspect: false
+                    plannable: true
                     silenced: null
                     protected: null
                     owner: team-checkout
@@ -217,11 +218,11 @@ paths:
 
   /api/v1/plan:
     get:
-      summary: A cleanup plan for the abandoned and unused subscriptions that match all parameters.
+      summary: A cleanup plan for the abandoned, unused and suspect subscriptions that match all parameters.
       description: |
         The plan can cover up to 5,000 subscriptions, counting each partition. It contains the cluster's URL, but no
         credentials. See `docs/cleanup.md` for the formats and the protections. The plan skips unloaded topics.
-        Selecting a subscription does not approve it.
+        It approves nothing, and records no configuration or state path.
         The filters are those of `/api/v1/subscriptions`, but an empty value gets a 400 response.
       parameters:
         - $ref: "#/components/parameters/cluster"
@@ -266,12 +267,27 @@ paths:
                     type: object
                     properties: {json: {$ref: "#/components/schemas/Plan"}, yaml: {type: string}, markdown: {type: string}}
               example:
-                approved_bytes: 8000000000
-                unapproved_bytes: 0
+                summary: [The plan lists 1 subscription in 1 group. Approving all would free 8.0 GB.]
+                frees_bytes: 8000000000
+                groups:
+                  - group: checkout-7d9f8b6c5d-x2k4q
+                    namespace: shop/orders
+                    subscriptions: 1
+                    idle_not_listed: 0
+                    connected: 3
+                    evidence: 1 abandoned on 1 topic.
+                    frees_bytes: 8000000000
+                    overlap: null
+                    owner: team-checkout
+                    risks: []
+                    warnings: []
+                    prevention: Use one shared subscription name.
                 remove:
                   - topic: persistent://shop/orders/created-partition-0
                     subscription: checkout-7d9f8b6c5d-x2k4q
-                    approved: true
+                    approved: false
+                    suspect: false
+                    no_consumer_since_ms: 1766016000000
                     state: abandoned
                     owner: team-checkout
                     last_consumer: null
@@ -341,6 +357,7 @@ paths:
                     state: abandoned
                     severity: warning
                     suspect: false
+                    plannable: true
                     silenced: null
                     protected: null
                     owner: team-checkout
@@ -542,7 +559,7 @@ paths:
 
   /api/v1/what-if:
     get:
-      summary: The subscriptions that an expiration policy would delete.
+      summary: Every subscription without a consumer, and when an expiration policy could delete it.
       parameters:
         - $ref: "#/components/parameters/cluster"
         - {name: expire, in: query, required: true, schema: {type: string, pattern: "^([1-9][0-9]{0,5}[wdhm])+$"}, example: 7d}
@@ -837,8 +854,8 @@ components:
         Sizes and counts are sums over the partitions, and the other values are those of the partition in the worst state.
         The subscription is silenced or protected if any partition is.
         A collapsed group has the sizes of its matching members, and the other values of the worst one. Members on the same
-        topic pin the same messages, which count once. The group's `reclaimable_bytes` is a lower bound on what removing its
-        abandoned and unused members frees, not counting silenced or protected ones.
+        topic pin the same messages, which count once. The group's `reclaimable_bytes` is what removing its
+        plannable members frees, or its idle members if none is plannable.
       type: object
       properties:
         topic: {type: string, description: The name without `-partition-N`.}
@@ -848,6 +865,15 @@ components:
         state: {$ref: "#/components/schemas/State", description: The last known state.}
         severity: {$ref: "#/components/schemas/Severity"}
         stale: {type: boolean}
+        plannable: {type: boolean, description: "`tidemark plan` lists the subscription, or a member of the group, by default."}
+        overlap:
+          x-optional: true
+          description: The other groups that pin some of the same ledgers. Only `/api/v1/subscriptions` has this field.
+          type: [object, "null"]
+          properties:
+            groups: {type: array, items: {type: string}, description: Up to three names.}
+            group_count: {type: integer}
+            joint_bytes: {type: integer, description: The storage that removing this group and all of them frees.}
         suspect: &suspect {type: boolean, description: "The subscription is `idle`, its backlog is old, and no recent activity is known."}
         silenced: {type: [string, "null"], description: The reason of the silence that matches the subscription.}
         protected: {type: [string, "null"], description: Why cleanup must keep the subscription.}
@@ -959,6 +985,7 @@ components:
               state: {$ref: "#/components/schemas/State"}
               severity: {$ref: "#/components/schemas/Severity"}
               suspect: *suspect
+              plannable: {type: boolean, description: "As in `Subscription`, but for this partition alone."}
               silenced: *text
               protected: *text
               owner: *text
@@ -975,11 +1002,29 @@ components:
             all_partitions: {$ref: "#/components/schemas/Freed"}
 
     Plan:
-      description: Both arrays have one entry per partition.
+      description: The arrays `remove` and `skipped` have one entry per partition.
       type: object
       properties:
-        approved_bytes: {type: integer, description: The storage that the approved entries free. An unknown size counts as 0.}
-        unapproved_bytes: {type: integer, description: The additional storage that the other entries free once they are approved.}
+        summary: {type: array, items: {type: string}, description: Sentences on the freed storage and the fullest disk.}
+        frees_bytes: {type: integer, description: The storage that removing all groups frees. An unknown size counts as 0.}
+        groups:
+          description: Largest first.
+          type: array
+          items:
+            type: object
+            properties:
+              group: {type: string, description: "The name pattern, or the name of the only member."}
+              namespace: {type: string}
+              subscriptions: {type: integer}
+              idle_not_listed: {type: integer, description: Idle members that are not in the plan.}
+              connected: {type: integer, description: Subscriptions with the same name pattern that have a consumer.}
+              evidence: {type: string}
+              frees_bytes: {type: [integer, "null"], description: The storage that removing only this group frees.}
+              overlap: {type: [string, "null"], description: A sentence on the groups that pin the same ledgers.}
+              owner: *text
+              risks: {type: array, items: {type: string}}
+              warnings: {type: array, items: {type: string}}
+              prevention: {type: string}
         remove:
           type: array
           items:
@@ -987,7 +1032,9 @@ components:
             properties:
               topic: {type: string}
               subscription: {type: string}
-              approved: {type: boolean, description: "`tidemark-cleanup` removes only approved entries."}
+              approved: {type: boolean, description: Always false.}
+              suspect: {type: boolean}
+              no_consumer_since_ms: {type: integer, description: It is proven that no consumer was connected after this time.}
               state: {$ref: "#/components/schemas/State"}
               owner: *text
               last_consumer: {$ref: "#/components/schemas/LastConsumer"}
@@ -1002,12 +1049,12 @@ components:
               last_subscription: {type: boolean}
               topic_deleted: {type: [boolean, "null"]}
               reason: {type: string}
-              risks: {type: array, items: {type: string}, description: Why the entry needs approval. The same on all partitions.}
+              risks: {type: array, items: {type: string}, description: Why the subscription may still be needed. The same on all partitions.}
               warnings: {type: array, items: {type: string}, description: The same on all partitions of a subscription.}
         skipped:
           description: |
             The subscriptions that are protected, silenced or cannot be checked. It also has one entry for each `select` and
-            `select_group` that matches no abandoned or unused subscription. For a group, `topic` is the namespace and
+            `select_group` that matches no abandoned, unused or suspect subscription. For a group, `topic` is the namespace and
             `subscription` is the group.
           type: array
           items: {type: object, properties: {topic: {type: string}, subscription: {type: string}, reason: {type: string}}}
@@ -1115,20 +1162,20 @@ components:
       properties:
         expire_seconds: {type: integer}
         subscriptions: {type: integer}
-        expiring: {type: integer, description: Subscriptions that would expire now or would have expired earlier.}
-        inactive_again: {type: integer, description: Subscriptions that resumed after the expiration time and are inactive again.}
+        expiring: {type: integer, description: Subscriptions in all lists except `replicated`. Each is in one list.}
         protected_or_silenced: {type: integer, description: Subscriptions in `expiring` that are protected or silenced.}
-        with_known_pauses: {type: integer, description: Subscriptions whose pauses are known.}
         frees_bytes: {type: integer}
         frees_bookie_bytes: {type: integer}
         frees_offloaded_bytes: {type: integer}
         frees_complete: {type: boolean, description: False if the sizes are lower bounds.}
-        resumed: {$ref: "#/components/schemas/Expired", description: Would have been deleted before their consumer returned.}
-        deleted: {$ref: "#/components/schemas/Expired", description: Would be deleted now.}
-        at_risk: {$ref: "#/components/schemas/Expired", description: Their longest pause came close to the expiration time.}
-        unloaded: {type: integer}
-        replicated: {type: integer}
-        omitted: {x-optional: true, type: integer, description: Entries left out because a list has more than 1000.}
+        not_evaluated: {type: array, items: {type: string}, description: Why subscriptions may be missing.}
+        deleted: {$ref: "#/components/schemas/Expired", description: Can expire at once. Only these count as freed bytes.}
+        later: {$ref: "#/components/schemas/Expired", description: Expire unless a consumer connects first.}
+        unloaded: {$ref: "#/components/schemas/Expired", description: Expire only after the topic is loaded.}
+        unknown: {$ref: "#/components/schemas/Expired", description: May have no consumer.}
+        resumed: {$ref: "#/components/schemas/Expired", description: Are connected but would have expired during an earlier pause.}
+        replicated: {$ref: "#/components/schemas/Expired", description: Have no consumer but never expire.}
+        omitted: {type: integer, description: Entries left out because a list has more than 1000.}
     Expired:
       type: array
       items:
@@ -1137,11 +1184,13 @@ components:
           topic: {type: string, description: The name without `-partition-N`.}
           subscription: {type: string}
           state: {$ref: "#/components/schemas/State"}
-          pause_seconds: {type: integer}
+          expires_ms: {type: [integer, "null"], description: The earliest time at which a broker could delete it.}
+          partitions: {type: integer}
+          affected_partitions: {type: integer}
+          longest_pause_seconds: *integer
           pinned_bytes: *integer
           frees_bytes: *integer
           frees_bookie_bytes: *integer
           frees_offloaded_bytes: *integer
-          inactive_again: {type: boolean}
           silence: *text
           protection: {$ref: "#/components/schemas/Protection"}

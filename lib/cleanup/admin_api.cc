@@ -172,17 +172,17 @@ void look_up_topics(AdminApi& api, model::Snapshot& snapshot, const results::Eva
     if (!done && done.error().code() == Errc::kTimeout) --timeouts_left;
     return done;
   };
-  for (const auto& removal : draft.removals) {
-    const auto& topic = removal.topic;
-    if (std::ranges::none_of(removal.cursors, &PlannedCursor::unloaded) || lookups.contains(topic)) continue;
+  for (const auto* removal : draft.removals()) {
+    const auto& topic = removal->topic;
+    if (std::ranges::none_of(removal->cursors, &PlannedCursor::unloaded) || lookups.contains(topic)) continue;
     const auto done = send([&] { return read_protecting_policies(api, topic, marks, snapshot.topic_policies[topic]); });
     lookups[topic] = done ? "" : done.error().text();
   }
   // tidemark-cleanup repeats the remaining checks, and reports their failures.
   std::map<std::string_view, model::Position> slowest;  // of each loaded partition
-  for (const auto& removal : draft.removals) {
-    static_cast<void>(send([&] { return functions.mark(removal.topic, removal.subscription, marks); }));
-    for (const auto& cursor : removal.cursors) {
+  for (const auto* removal : draft.removals()) {
+    static_cast<void>(send([&] { return functions.mark(removal->topic, removal->subscription, marks); }));
+    for (const auto& cursor : removal->cursors) {
       if (cursor.unloaded) continue;
       auto& position = slowest.try_emplace(cursor.topic, cursor.mark_delete).first->second;
       position = std::min(position, cursor.mark_delete);

@@ -1,5 +1,5 @@
 #pragma once
-// Builds a cleanup plan: the subscriptions to remove, their order, and the bytes that each removal frees. Sizes are
+// Builds a cleanup plan: the groups of subscriptions that a person may approve, and what their removal frees. Sizes are
 // logical bytes (one replica), and times are on the brokers' clock. The functions do no I/O and are thread-safe.
 
 #include <cstdint>
@@ -11,12 +11,13 @@
 #include <vector>
 
 #include "base/time.h"
+#include "cleanup/disk_estimate.h"
 #include "cleanup/safeguards.h"
 #include "cleanup/topic_trim.h"
-#include "detect/naming/silences.h"
 #include "model/consumer_identity.h"
 #include "model/snapshot.h"
 #include "results/evaluation.h"
+#include "settings/settings.h"
 
 namespace tidemark::cleanup {
 
@@ -32,14 +33,14 @@ struct PlannedCursor {
   std::int64_t acked_entries = 0;                // see history::individually_acked_entries()
   std::optional<model::Position> cursor_ledger;  // the last entry of the cursor's own ledger, if it has one
   TimeMs position_ms = 0;  // when the position was read; saved only with `moved_by_ttl` or `cursor_ledger`
-  Freed frees;             // bytes freed by this removal after the approved and the earlier ones in the plan
+  Freed frees;             // bytes freed by this removal after the earlier ones in the plan
+  std::optional<std::int64_t> backlog_age_seconds;  // a lower bound
 
   // The remaining members are only displayed, and parse_plan() does not restore them.
   model::State state = model::State::kAbandoned;
   std::string evidence;  // summary of the finding, not escaped
   std::optional<std::int64_t> pinned_bytes;
-  std::optional<std::int64_t> backlog_age_seconds;  // a lower bound; it has no effect on the approval
-  bool last_subscription = false;                   // this removal leaves the topic without subscriptions
+  bool last_subscription = false;  // this removal leaves the topic without subscriptions
   // Whether the broker then deletes the topic once it is inactive. Empty if unknown.
   std::optional<bool> topic_deleted = false;
 
@@ -53,28 +54,46 @@ struct PlannedCursor {
 struct PlannedRemoval {
   std::string topic;  // without "-partition-N"
   std::string subscription;
+  std::string group;  // the name pattern
   bool approved = false;
-  bool automatic = false;              // no person gave the approval, so it does not cover the deletion of the topic
   bool has_delayed_messages = false;   // an approval covers delayed messages only if this is set
+  std::string state;                   // "suspect", or the name of a model::State
   TimeMs inactive_since_ms = 0;        // the latest possible time of the last activity
+  TimeMs no_consumer_since_ms = 0;     // it is proven that no consumer has been connected after this time
   std::vector<PlannedCursor> cursors;  // never empty
 
-  // The remaining members are only displayed.
-  std::string owner;  // empty if unknown
-  // Null and empty if the last consumer is unknown. parse_plan() restores only the text.
-  std::shared_ptr<const model::ConsumerIdentity> last_consumer;
-  std::string last_consumer_text;
-  model::Origin origin = model::Origin::kNamed;
-  std::string group;
-  std::string evidence;
+  // The remaining members are only displayed, and parse_plan() does not restore them.
+  std::string owner;                                             // empty if unknown
+  std::shared_ptr<const model::ConsumerIdentity> last_consumer;  // null if unknown
   std::string retention;           // describes the retention policy; empty if the topic inherits "no retention"
-  std::vector<std::string> risks;  // what a person accepts by approving the removal, in sentences
-  std::set<std::string> warnings;
+  std::set<std::string> risks;     // why the subscription may still be needed, in sentences
+  std::set<std::string> warnings;  // the effects on the topic if the whole plan is applied
 
   Freed frees() const;
+  Duration backlog_age() const;  // a lower bound for the partition with the oldest backlog
+};
+using Removals = std::vector<const PlannedRemoval*>;
+
+// The subscriptions that a person approves with one decision. Its texts are not escaped, and empty if unknown.
+struct PlannedGroup {
+  std::string ns;
+  std::string name;                     // see results::Group::name()
+  std::vector<PlannedRemoval> members;  // never empty
+  std::size_t not_listed = 0;           // idle subscriptions of the group that are not in the plan
+  std::size_t connected = 0;            // subscriptions of the namespace with the same name pattern and a consumer
+  std::string owner;
+  std::string last_consumer;
+  std::string overlap;  // see report::overlap_text()
+  std::vector<std::string> risks;
+  std::string prevention;
+  std::size_t approved_line = 0;  // set by parse_plan(): the line of the key `approved`, counting from 0
+
+  // parse_plan() does not restore these, because tidemark-cleanup reads them from the cluster.
+  Freed frees;  // by removing only this group
+  std::set<std::string> warnings;
 };
 
-// An abandoned or unused subscription that the plan does not remove. Each partition has its own entry.
+// A selected subscription that the plan does not remove. Each partition has its own entry.
 struct SkippedSubscription {
   std::string topic;
   std::string subscription;
@@ -90,45 +109,54 @@ struct Tally {
 // Describes in one line what the approved removals free, and how much more waits for approval.
 std::string approval_text(const Tally& approved, const Tally& waiting);
 
+// Where a plan's settings came from. It never holds a secret.
+struct PlanSource {
+  std::string url;     // the cluster's web service URL; empty if the plan was made from a recording
+  std::string config;  // absolute path of the configuration file; empty if there was none
+  std::string state;   // absolute path of the daemon's state directory; empty if none was used
+  settings::Bookies bookies;
+};
+
 struct Plan {
   TimeMs created_ms = 0;
-  std::string cluster;                   // the brokers' clusterName; empty if unknown
-  std::string url;                       // empty if the plan was made from a recording
-  model::ProtectionSet include;          // the protections that the user has waived
-  std::vector<PlannedRemoval> removals;  // grouped by owner, with the largest reclaimable size first
+  std::string cluster;  // the brokers' clusterName; empty if unknown
+  PlanSource source;
+  std::optional<FullestDisk> disk;
+  model::ProtectionSet include;      // the protections that the user has waived
+  std::vector<PlannedGroup> groups;  // largest first
   std::vector<SkippedSubscription> skipped;
-  std::vector<std::string> advice;  // lines of text on how to prevent new leaks, not escaped
+  std::vector<std::string> notes;  // lines of text on problems that the plan does not fix, not escaped
 
-  // Adds up the approved or the unapproved removals.
-  Tally tally(bool approved) const;
+  // Returns the members of all groups, in order.
+  Removals removals() const;
+  // Returns what removing all of them frees.
+  Freed frees() const;
 };
 
 // The topics that look_up_topics() has checked, without "-partition-N". The value is why a check failed, or empty.
 using TopicLookups = std::map<std::string, std::string, std::less<>>;
 
 struct PlanOptions {
-  std::string url;  // the cluster's web service URL, without credentials
+  PlanSource source;
   model::ProtectionSet include;
-  // If set, the plan covers only the subscription with this name, on any detailed topic. Its owner has released
-  // it, so it needs no minimum age and no further approval.
-  std::optional<std::string> released;
+  // If not empty, the plan covers the subscriptions whose names match, whatever their age. See detect::glob_matches().
+  std::vector<std::string> globs;
+  std::int64_t min_bytes = 0;  // see group_removals()
   // If set, the plan covers only these subscriptions, each as a topic without "-partition-N" and a name.
   std::optional<std::set<std::pair<std::string, std::string>>> selection;
-  // The configured silences. Verdicts lack them in the state `ok`, which a released subscription can have.
-  detect::Silences silences;
   TopicLookups lookups;
   // For each partition or topic, the newest sampled message that is delayed and not yet due.
   std::map<std::string, model::Position, std::less<>> last_delayed;
   // Skips topics that could be shadow topics or their sources: those whose internal-info was not read, and unloaded
   // topics without an entry in `lookups`.
   bool require_metadata = true;
-  // The shortest subscription expiration time to suggest, if above eight days. Leave it empty, for no suggestion, if
-  // the evaluation lacks some topics of a namespace: expiration could delete their protected subscriptions.
-  std::optional<Duration> min_expiration;
 };
 
-// Plans the removal of the abandoned and unused subscriptions in `evaluation` that are neither protected nor silenced.
-// Approves those that have no risk; see risks.h.
+// True if the default plan mentions the subscription, as a member of a group or as skipped.
+bool is_candidate(const results::Subscription& subscription);
+
+// Lists the abandoned, unused and suspect subscriptions in `evaluation` that are neither protected nor silenced.
+// Approves none of them.
 Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const PlanOptions& options);
 
 }  // namespace tidemark::cleanup

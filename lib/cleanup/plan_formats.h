@@ -2,23 +2,28 @@
 // Writes and reads cleanup plans. docs/cleanup.md describes the formats. The functions are thread-safe.
 
 #include <string>
+#include <vector>
 
 #include "base/result.h"
 #include "cleanup/plan.h"
 
 namespace tidemark::cleanup {
 
+// Returns sentences on what the whole plan frees, and on the fullest disk afterward. They are not escaped.
+std::vector<std::string> plan_summary(const Plan& plan);
+
 // Renders the editable plan file that tidemark-cleanup applies.
 std::string plan_yaml(const Plan& plan);
 
-// Renders a JSON object with the arrays `remove` and `skipped`, which have one entry per partition.
+// Renders a JSON object with the array `groups`, and the arrays `remove` and `skipped`. These two have one entry per
+// subscription of a topic or partition.
 std::string plan_json(const Plan& plan);
 
 // Renders one checklist per owner, for asking application teams to confirm.
 std::string plan_markdown(const Plan& plan);
 
 // Parses a plan file, apart from its `skipped` list. Returns kMalformed, naming `file` and the line, if the text is
-// truncated, has an unknown, repeated or missing key, or lists a subscription twice under `remove` or under both lists.
+// truncated, has an unknown, repeated or missing key, or lists a subscription in two groups or also under `skipped`.
 Result<Plan> parse_plan(const std::string& text, const std::string& file);
 
 }  // namespace tidemark::cleanup

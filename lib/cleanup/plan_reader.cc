@@ -9,9 +9,12 @@
 
 #include "base/text.h"
 #include "cleanup/plan_formats.h"
+#include "cleanup/plan_groups.h"
+#include "detect/naming/name_glob.h"
 #include "formats/text/escape.h"
 #include "formats/text/utf8.h"
 #include "model/names.h"
+#include "settings/string_checks.h"
 
 namespace tidemark::cleanup {
 namespace {
@@ -84,6 +87,11 @@ std::optional<std::int64_t> as_count(const std::string& text) {
   return number >= 0 ? number : std::nullopt;
 }
 
+std::optional<double> as_ratio(const std::string& text) {
+  const auto number = parse_number<double>(text);
+  return number >= 0.0 && number <= 1.0 ? number : std::nullopt;
+}
+
 std::optional<TimeMs> as_time(const std::string& text) {
   constexpr TimeMs kYear10000 = 253402300800000;
   const auto time = parse_iso8601(text);
@@ -103,9 +111,10 @@ std::vector<model::SegmentCursor> read_segments(const YAML::Node& list) {
   return segments;
 }
 
-PlannedCursor read_cursor(Fields& fields, std::string topic) {
+PlannedCursor read_cursor(Fields& fields) {
   PlannedCursor cursor;
-  cursor.topic = std::move(topic);
+  cursor.topic = fields.required("topic", as_text);
+  cursor.backlog_age_seconds = fields.optional("backlog_age_seconds", as_count);
   if (model::is_scalable(cursor.topic)) {
     cursor.segments = read_segments(fields.list("segments"));
   } else {
@@ -123,61 +132,115 @@ PlannedCursor read_cursor(Fields& fields, std::string topic) {
   return cursor;
 }
 
+// Reads one line of `cursors` as a removal with one cursor.
 PlannedRemoval read_removal(const YAML::Node& node) {
   Fields fields(node);
   PlannedRemoval removal;
-  removal.topic = fields.required("topic", as_text);
   removal.subscription = fields.required("subscription", as_text);
-  removal.owner = fields.optional("owner", as_text).value_or("");
-  removal.last_consumer_text = fields.optional("last_consumer", as_text).value_or("");
-  removal.approved = fields.required("approved", as_flag);
-  removal.automatic = fields.optional("automatic", as_flag).value_or(false) && removal.approved;
-  removal.has_delayed_messages = fields.optional("delayed_messages", as_flag).value_or(false);
-  removal.evidence = fields.optional("evidence", as_text).value_or("");
-  for (const auto& risk : fields.list("risks")) removal.risks.push_back(risk.Scalar());
-  for (const auto& warning : fields.list("warnings")) removal.warnings.insert(warning.Scalar());
+  removal.state = fields.required("state", as_text);
   removal.inactive_since_ms = fields.required("inactive_since", as_time);
-  const auto partitions = fields.list("partitions");
-  if (partitions.size() == 0 || fields.has("position")) removal.cursors.push_back(read_cursor(fields, removal.topic));
-  std::set<std::int64_t> numbers;
-  for (const auto& entry : partitions) {
-    Fields partition(entry);
-    const auto number = partition.required("partition", as_count);
-    if (!numbers.insert(number).second) reject(entry, "the partition is listed twice");
-    removal.cursors.push_back(read_cursor(partition, fmt::format("{}-partition-{}", removal.topic, number)));
-    partition.finish({"frees_bookie_bytes"});
-  }
-  for (const auto& cursor : removal.cursors) {
-    if (!is_addressable(cursor.topic, removal.subscription)) reject(node, "the topic or subscription name is invalid");
-    if (model::is_scalable(cursor.topic) && (cursor.segments.empty() || cursor.topic != removal.topic))
-      reject(node, "a scalable topic needs 'segments', and has no 'partitions'");
-    if (model::parse_topic(cursor.topic)->parent != removal.topic)
-      reject(node, "'topic' must not name a single partition");
-  }
-  fields.finish({"origin", "backlog_age_seconds", "retention", "frees_bookie_bytes"});
+  removal.no_consumer_since_ms = fields.required("no_consumer_since", as_time);
+  const auto& cursor = removal.cursors.emplace_back(read_cursor(fields));
+  if (!is_addressable(cursor.topic, removal.subscription)) reject(node, "the topic or subscription name is invalid");
+  if (model::is_scalable(cursor.topic) && cursor.segments.empty()) reject(node, "a scalable topic needs 'segments'");
+  removal.topic = model::parse_topic(cursor.topic)->parent;
+  fields.finish({"frees_bookie_bytes"});
   return removal;
+}
+
+using SubscriptionKey = std::pair<std::string, std::string>;  // a topic without "-partition-N", and a subscription
+
+// Adds the group's subscriptions to `seen`. The result has no members if all their lines were deleted.
+PlannedGroup read_group(const YAML::Node& node, std::set<SubscriptionKey>& seen) {
+  Fields fields(node);
+  PlannedGroup group;
+  group.name = fields.required("group", as_text);
+  group.ns = fields.required("namespace", as_text);
+  const bool approved = fields.required("approved", as_flag);
+  group.approved_line = static_cast<std::size_t>(node["approved"].Mark().line);
+  const auto pattern = fields.optional("pattern", as_text).value_or(group.name);
+  const bool has_delayed_messages = fields.optional("delayed_messages", as_flag).value_or(false);
+  group.not_listed = static_cast<std::size_t>(fields.optional("idle_not_listed", as_count).value_or(0));
+  group.connected = static_cast<std::size_t>(fields.optional("connected", as_count).value_or(0));
+  group.overlap = fields.optional("overlap", as_text).value_or("");
+  group.owner = fields.optional("owner", as_text).value_or("");
+  group.last_consumer = fields.optional("last_consumer", as_text).value_or("");
+  group.prevention = fields.optional("prevention", as_text).value_or("");
+  for (const auto& risk : fields.list("risks")) group.risks.push_back(risk.Scalar());
+  std::map<SubscriptionKey, std::size_t> index;
+  for (const auto& line : fields.list("cursors")) {
+    auto removal = read_removal(line);
+    removal.approved = approved;
+    removal.group = pattern;
+    removal.has_delayed_messages = has_delayed_messages;
+    // Without this check, deleting only the head of a block would give its lines the previous block's approval.
+    const bool belongs = model::namespace_of(removal.topic) == group.ns &&
+                         (group.name == removal.subscription || group.name == pattern_of(removal.subscription) ||
+                          group.name == detect::glob_of_name(removal.subscription));
+    if (!belongs)
+      reject(line, fmt::format("the subscription is not a member of the group '{}' in {}", group.name, group.ns));
+    const auto [found, is_new] = index.try_emplace({removal.topic, removal.subscription}, group.members.size());
+    if (is_new) {
+      if (!seen.insert(found->first).second) reject(line, "the subscription is listed twice");
+      group.members.push_back(std::move(removal));
+      continue;
+    }
+    auto& cursors = group.members[found->second].cursors;
+    if (std::ranges::count(cursors, removal.cursors.front().topic, &PlannedCursor::topic) > 0)
+      reject(line, "the subscription is listed twice");
+    cursors.push_back(std::move(removal.cursors.front()));
+  }
+  if (has_delayed_messages && group.members.size() > 1)
+    reject(node, "a subscription with delayed messages needs a block of its own");
+  fields.finish({"evidence", "frees_bytes", "warnings"});
+  return group;
+}
+
+settings::Bookies read_bookies(Fields fields) {
+  settings::Bookies bookies;
+  bookies.metrics_port =
+      fields.required("metrics_port", [](const auto& text) { return parse_number<std::uint16_t>(text); });
+  for (const auto& url : fields.list("urls")) {
+    if (const auto valid = settings::is_bookie_url(url.Scalar()); !valid) reject(url, valid.error().text());
+    bookies.urls.push_back(url.Scalar());
+  }
+  fields.finish({});
+  return bookies;
+}
+
+FullestDisk read_disk(Fields fields) {
+  FullestDisk disk;
+  disk.bookie = fields.required("bookie", as_text);
+  disk.usage = fields.required("usage", as_ratio);
+  disk.used_bytes = fields.optional("cluster_used_bytes", as_count);
+  disk.topic_bytes = fields.optional("cluster_topic_bytes", as_count);
+  fields.finish({});
+  return disk;
 }
 
 Plan read_plan(const YAML::Node& document) {
   if (!document.IsMap() || !document["tidemark_plan"])
     reject(document, "this is not a Tidemark plan, or it was not written with --format yaml");
   Fields fields(document);
-  if (fields.required("tidemark_plan", as_count) != 2)
+  if (fields.required("tidemark_plan", as_count) != 3)
     reject(document, "the plan was written by another version of Tidemark");
   if (fields.optional("end_of_plan", as_flag) != true)
     reject(YAML::Node(), "the plan is truncated: its last line, 'end_of_plan: true', is missing");
   Plan plan;
   plan.created_ms = fields.required("created", as_time);
   plan.cluster = fields.required("cluster", as_text);
-  plan.url = fields.required("url", as_text);
+  plan.source.url = fields.required("url", as_text);
+  plan.source.config = fields.optional("config", as_text).value_or("");
+  plan.source.state = fields.optional("state", as_text).value_or("");
+  if (fields.has("bookies")) plan.source.bookies = read_bookies(Fields(document["bookies"]));
+  if (fields.has("fullest_disk")) plan.disk = read_disk(Fields(document["fullest_disk"]));
   for (const auto& entry : fields.list("include")) {
     if (const auto added = add_included(entry.Scalar(), plan.include); !added) reject(entry, added.error().text());
   }
   if (!fields.has("remove")) reject(document, "'remove' is missing");
-  std::set<std::pair<std::string, std::string>> seen;
+  std::set<SubscriptionKey> seen;
   for (const auto& entry : fields.list("remove")) {
-    const auto& removal = plan.removals.emplace_back(read_removal(entry));
-    if (!seen.emplace(removal.topic, removal.subscription).second) reject(entry, "the subscription is listed twice");
+    if (auto group = read_group(entry, seen); !group.members.empty()) plan.groups.push_back(std::move(group));
   }
   for (const auto& entry : fields.list("skipped")) {
     Fields skipped(entry);
@@ -185,7 +248,7 @@ Plan read_plan(const YAML::Node& document) {
     if (seen.contains({std::string(model::without_partition(topic)), skipped.required("subscription", as_text)}))
       reject(entry, "the subscription is listed under both 'remove' and 'skipped'");
   }
-  fields.finish({});
+  fields.finish({"bookies", "fullest_disk"});
   return plan;
 }
 

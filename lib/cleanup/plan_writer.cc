@@ -2,12 +2,14 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <string_view>
 #include <vector>
 
 #include "base/units.h"
 #include "cleanup/plan_formats.h"
+#include "cleanup/plan_groups.h"
 #include "formats/json/json_writer.h"
 #include "formats/text/escape.h"
 #include "model/names.h"
@@ -40,12 +42,27 @@ std::string markdown_text(std::string_view text) {
   return out;
 }
 
-std::optional<std::int64_t> oldest_backlog_seconds(const PlannedRemoval& removal) {
-  return std::ranges::max_element(removal.cursors, {}, &PlannedCursor::backlog_age_seconds)->backlog_age_seconds;
+template <class Texts>
+std::string yaml_list(std::string_view key, const Texts& items) {
+  auto text = items.empty() ? "" : fmt::format("    {}:\n", key);
+  for (const auto& item : items) text += "      - " + yaml_string(item) + "\n";
+  return text;
 }
 
-std::string yaml_fields(const PlannedCursor& cursor, std::string_view separator) {
-  std::vector<std::string> fields;
+// Returns nothing for an empty value. `key` includes the indentation.
+std::string yaml_line(std::string_view key, std::string_view value) {
+  return value.empty() ? "" : fmt::format("{}: {}\n", key, yaml_string(value));
+}
+
+std::string yaml_number(std::optional<std::int64_t> number) { return number ? std::to_string(*number) : "null"; }
+
+std::string yaml_cursor(const PlannedRemoval& removal, const PlannedCursor& cursor) {
+  std::vector<std::string> fields{"subscription: " + yaml_string(removal.subscription),
+                                  "topic: " + yaml_string(cursor.topic),
+                                  "state: " + yaml_string(removal.state),
+                                  "no_consumer_since: " + yaml_string(format_iso8601(removal.no_consumer_since_ms)),
+                                  "inactive_since: " + yaml_string(format_iso8601(removal.inactive_since_ms)),
+                                  "backlog_age_seconds: " + yaml_number(cursor.backlog_age_seconds)};
   if (const auto position = cursor.position_text()) fields.push_back("position: " + yaml_string(*position));
   fields.push_back("frees_bytes: " + (cursor.frees.known ? std::to_string(cursor.frees.bytes) : "null"));
   if (cursor.frees.offloaded_bytes > 0) {
@@ -60,47 +77,88 @@ std::string yaml_fields(const PlannedCursor& cursor, std::string_view separator)
   if (cursor.cursor_ledger) fields.push_back("cursor_ledger: " + yaml_string(model::to_string(*cursor.cursor_ledger)));
   if (cursor.moved_by_ttl || cursor.cursor_ledger)
     fields.push_back("position_read: " + yaml_string(format_iso8601(cursor.position_ms)));
-  if (!cursor.segments.empty()) fields.emplace_back("segments:");
+  std::vector<std::string> segments;
+  segments.reserve(cursor.segments.size());
   for (const auto& own : cursor.segments) {
-    fields.push_back(fmt::format("  - {{segment: {}, backlog_entries: {}, had_consumer: {}}}", own.segment,
-                                 own.backlog_entries, own.had_consumer));
+    segments.push_back(fmt::format("{{segment: {}, backlog_entries: {}, had_consumer: {}}}", own.segment,
+                                   own.backlog_entries, own.had_consumer));
   }
-  return fmt::format("{}", fmt::join(fields, separator));
+  if (!segments.empty()) fields.push_back(fmt::format("segments: [{}]", fmt::join(segments, ", ")));
+  return fmt::format("      - {{{}}}\n", fmt::join(fields, ", "));
 }
 
-std::string yaml_entry(const PlannedRemoval& removal) {
-  auto text = "  - topic: " + yaml_string(removal.topic) + "\n";
-  const auto add = [&](std::string_view key, std::string_view value) {
-    text += fmt::format("    {}: {}\n", key, value);
-  };
-  const auto add_list = [&](std::string_view key, const auto& items) {
-    if (!items.empty()) text += fmt::format("    {}:\n", key);
-    for (const auto& item : items) text += "      - " + yaml_string(item) + "\n";
-  };
-  add("subscription", yaml_string(removal.subscription));
-  add("approved", removal.approved ? "true" : "false");
-  if (removal.automatic) add("automatic", "true");
-  if (removal.has_delayed_messages) add("delayed_messages", "true");
-  add_list("risks", removal.risks);
-  add_list("warnings", removal.warnings);
-  add("owner", removal.owner.empty() ? "null" : yaml_string(removal.owner));
-  if (removal.last_consumer) add("last_consumer", yaml_string(removal.last_consumer_text));
-  add("origin", model::name_of(removal.origin));
-  add("evidence", yaml_string(removal.evidence));
-  add("inactive_since", yaml_string(format_iso8601(removal.inactive_since_ms)));
-  if (const auto age = oldest_backlog_seconds(removal)) add("backlog_age_seconds", std::to_string(*age));
-  if (!removal.retention.empty()) add("retention", yaml_string(removal.retention));
-  std::string partitions;
-  for (const auto& cursor : removal.cursors) {
-    if (cursor.topic == removal.topic) {
-      text += "    " + yaml_fields(cursor, "\n    ") + "\n";
-    } else {
-      partitions += fmt::format("      - {{partition: {}, {}}}\n", cursor.topic.substr(cursor.topic.rfind('-') + 1),
-                                yaml_fields(cursor, ", "));
-    }
+// Describes the members, their ages and what they free.
+std::string evidence_of(const PlannedGroup& group, TimeMs now) {
+  auto text =
+      fmt::format("{}. {} Frees {}.", members_text(group.members), ages_text(group.members, now), to_text(group.frees));
+  std::set<std::string_view> policies;
+  for (const auto& member : group.members) policies.insert(member.retention);
+  policies.erase("");
+  return policies.empty() ? text : fmt::format("{} Retention: {}.", text, fmt::join(policies, "; "));
+}
+
+std::string yaml_block(const PlannedGroup& group, TimeMs now) {
+  auto text = yaml_line("  - group", group.name) + yaml_line("    namespace", group.ns) + "    approved: false\n";
+  if (const auto& pattern = group.members.front().group; pattern != group.name)
+    text += yaml_line("    pattern", pattern);
+  if (group.members.front().has_delayed_messages) text += "    delayed_messages: true\n";
+  text += yaml_line("    evidence", evidence_of(group, now));
+  text += fmt::format("    connected: {}\n    frees_bytes: {}\n", group.connected,
+                      group.frees.known ? std::to_string(group.frees.bytes) : "null");
+  if (group.not_listed > 0) text += fmt::format("    idle_not_listed: {}\n", group.not_listed);
+  text += yaml_line("    overlap", group.overlap) + yaml_line("    owner", group.owner) +
+          yaml_line("    last_consumer", group.last_consumer) + yaml_list("risks", group.risks) +
+          yaml_list("warnings", group.warnings) + yaml_line("    prevention", group.prevention) + "    cursors:\n";
+  for (const auto& member : group.members) {
+    for (const auto& cursor : member.cursors) text += yaml_cursor(member, cursor);
   }
-  if (!partitions.empty()) text += "    partitions:\n" + partitions;
   return text + "\n";
+}
+
+std::string yaml_settings(const Plan& plan) {
+  const auto& source = plan.source;
+  std::vector<std::string> urls;
+  std::ranges::transform(source.bookies.urls, std::back_inserter(urls), yaml_string);
+  auto text = fmt::format("url: {}\n{}{}bookies: {{metrics_port: {}, urls: [{}]}}\n", yaml_string(source.url),
+                          yaml_line("config", source.config), yaml_line("state", source.state),
+                          source.bookies.metrics_port, fmt::join(urls, ", "));
+  if (const auto& disk = plan.disk) {
+    text += fmt::format(
+        "fullest_disk: {{bookie: {}, usage: {:.4f}, cluster_used_bytes: {}, cluster_topic_bytes: {}}}\n",
+        yaml_string(disk->bookie), disk->usage, yaml_number(disk->used_bytes), yaml_number(disk->topic_bytes));
+  }
+  return text;
+}
+
+std::string markdown_block(const PlannedGroup& group, TimeMs now) {
+  auto text = fmt::format("- [ ] **{}** in {}\n", markdown_text(group.name), markdown_text(group.ns));
+  const auto add = [&](std::string_view label, std::string_view value) {
+    if (!value.empty()) text += fmt::format("  - {}{}\n", label, markdown_text(value));
+  };
+  add("", evidence_of(group, now));
+  add("", group.overlap);
+  add("Last consumer: ", group.last_consumer);
+  for (const auto& risk : group.risks) add("**Risk:** ", risk);
+  for (const auto& warning : group.warnings) add("**Warning:** ", warning);
+  add("Prevention: ", group.prevention);
+  for (const auto& member : group.members)
+    add("", fmt::format("{} on {} ({})", member.subscription, member.topic, member.state));
+  return text;
+}
+
+void write_json_group(formats::JsonWriter& json, const PlannedGroup& group, TimeMs now) {
+  json.member("group", group.name);
+  json.member("namespace", group.ns);
+  json.member("subscriptions", static_cast<std::int64_t>(group.members.size()));
+  json.member("idle_not_listed", static_cast<std::int64_t>(group.not_listed));
+  json.member("connected", static_cast<std::int64_t>(group.connected));
+  json.member("evidence", evidence_of(group, now));
+  json.member("frees_bytes", group.frees.known ? std::optional(group.frees.bytes) : std::nullopt);
+  json.member("overlap", formats::or_null(group.overlap));
+  json.member("owner", formats::or_null(group.owner));
+  json.values("risks", group.risks);
+  json.values("warnings", group.warnings);
+  json.member("prevention", group.prevention);
 }
 
 void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, const PlannedCursor& cursor) {
@@ -109,6 +167,8 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
   json.member("subscription", removal.subscription);
   json.member("approved", removal.approved);
   json.member("state", model::name_of(cursor.state));
+  json.member("suspect", removal.state == "suspect");
+  json.member("no_consumer_since_ms", removal.no_consumer_since_ms);
   json.member("owner", formats::or_null(removal.owner));
   model::write_last_consumer(json, removal.last_consumer);
   json.member("group", removal.group);
@@ -127,44 +187,55 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
 
 }  // namespace
 
+std::vector<std::string> plan_summary(const Plan& plan) {
+  if (plan.groups.empty()) return {"The plan lists no subscription to remove."};
+  const auto frees = plan.frees();
+  return {fmt::format("The plan lists {} in {}. Approving all would free {}.",
+                      counted(plan.removals().size(), "subscription"), counted(plan.groups.size(), "group"),
+                      to_text(frees)),
+          disk_estimate_text(plan.disk, frees)};
+}
+
 std::string plan_yaml(const Plan& plan) {
   std::set<std::string_view> included;
   for (const auto protection : plan.include) included.insert(descriptor_of(protection).include);
-  auto text = fmt::format(R"(# {}
-# Only approved entries are removed, and a removal cannot be undone. To approve an entry, read its
-# risks and change `approved` to true, or answer the questions that --apply asks on a terminal.
-#   tidemark-cleanup FILE           dry run
-#   tidemark-cleanup FILE --apply   remove the approved subscriptions
-tidemark_plan: 2
+  std::string text;
+  for (const auto& line : plan_summary(plan)) text += "# " + formats::escape_unprintable(line) + "\n";
+  text += fmt::format(
+      R"(# Only approved groups are removed, and a removal cannot be undone. To approve a group, answer at the
+# prompt or change `approved` to true. To keep one of its subscriptions, delete that subscription's lines.
+# A suspect has an old backlog and no known activity, but its inactivity is not proven.
+#   tidemark-cleanup FILE                     dry run
+#   tidemark-cleanup FILE --apply --compact   ask about each group, remove it, and compact the bookies
+tidemark_plan: 3
 created: "{}"
 cluster: {}
-url: {}
-include: [{}]
+{}include: [{}]
 
 remove:{}
 )",
-                          approval_text(plan.tally(true), plan.tally(false)), format_iso8601(plan.created_ms),
-                          yaml_string(plan.cluster), yaml_string(plan.url), fmt::join(included, ", "),
-                          plan.removals.empty() ? " []" : "");
-  for (const auto& removal : plan.removals) text += yaml_entry(removal);
+      format_iso8601(plan.created_ms), yaml_string(plan.cluster), yaml_settings(plan), fmt::join(included, ", "),
+      plan.groups.empty() ? " []" : "");
+  for (const auto& group : plan.groups) text += yaml_block(group, plan.created_ms);
   text += plan.skipped.empty() ? "skipped: []\n" : "skipped:\n";
   for (const auto& entry : plan.skipped) {
     text += fmt::format("  - topic: {}\n    subscription: {}\n    reason: {}\n", yaml_string(entry.topic),
                         yaml_string(entry.subscription), yaml_string(entry.reason));
   }
   text += "\n";
-  for (const auto& line : plan.advice) text += "# " + formats::escape_unprintable(line) + "\n";
+  for (const auto& line : plan.notes) text += "# " + formats::escape_unprintable(line) + "\n";
   return text + "end_of_plan: true\n";
 }
 
 std::string plan_json(const Plan& plan) {
   return formats::json_object([&](formats::JsonWriter& json) {
-    json.member("approved_bytes", plan.tally(true).frees.bytes);
-    json.member("unapproved_bytes", plan.tally(false).frees.bytes);
+    json.values("summary", plan_summary(plan));
+    json.member("frees_bytes", plan.frees().bytes);
+    json.objects("groups", plan.groups, [&](const auto& group) { write_json_group(json, group, plan.created_ms); });
     json.key("remove");
     json.begin_array();
-    for (const auto& removal : plan.removals) {
-      for (const auto& cursor : removal.cursors) write_json_entry(json, removal, cursor);
+    for (const auto* removal : plan.removals()) {
+      for (const auto& cursor : removal->cursors) write_json_entry(json, *removal, cursor);
     }
     json.end_array();
     json.objects("skipped", plan.skipped, [&](const SkippedSubscription& skipped) {
@@ -178,26 +249,17 @@ std::string plan_json(const Plan& plan) {
 std::string plan_markdown(const Plan& plan) {
   auto text = fmt::format(
       "# Subscription cleanup: {}\n\nWritten on {}. {}\n"
-      "**Unread messages cannot be recovered.** Please tick each subscription that your team no longer needs, and "
-      "clear the tick of any that it does.\n",
-      markdown_text(plan.cluster.empty() ? plan.url : plan.cluster), format_iso8601(plan.created_ms).substr(0, 10),
-      approval_text(plan.tally(true), plan.tally(false)));
-  const std::string* owner = nullptr;
-  for (const auto& removal : plan.removals) {
-    if (owner == nullptr || *owner != removal.owner) {
-      owner = &removal.owner;
-      text += fmt::format("\n## {}\n\n", owner->empty() ? "No known owner" : markdown_text(*owner));
-    }
-    text += fmt::format("- [{}] **{}** on {}\n  - {} Frees {}.\n", removal.approved ? 'x' : ' ',
-                        markdown_text(removal.subscription), markdown_text(removal.topic),
-                        markdown_text(removal.evidence), to_text(removal.frees()));
-    if (removal.last_consumer) text += "  - Last consumer: " + markdown_text(removal.last_consumer_text) + "\n";
-    if (const auto age = oldest_backlog_seconds(removal); age > 0)
-      text += "  - The oldest unread message is at least " + format_duration(std::chrono::seconds{*age}) + " old.\n";
-    if (!removal.retention.empty()) text += "  - Retention: " + removal.retention + ".\n";
-    for (const auto& risk : removal.risks) text += "  - **Risk:** " + markdown_text(risk) + "\n";
-    for (const auto& warning : removal.warnings) text += "  - **Warning:** " + markdown_text(warning) + "\n";
+      "**Unread messages cannot be recovered.** Please tick each group that your team no longer needs.\n",
+      markdown_text(plan.cluster.empty() ? plan.source.url : plan.cluster),
+      format_iso8601(plan.created_ms).substr(0, 10), markdown_text(fmt::to_string(fmt::join(plan_summary(plan), " "))));
+  std::vector<std::string_view> owners;  // in the order of their largest groups
+  std::map<std::string_view, std::string> checklists;
+  for (const auto& group : plan.groups) {
+    if (!checklists.contains(group.owner)) owners.push_back(group.owner);
+    checklists[group.owner] += markdown_block(group, plan.created_ms);
   }
+  for (const auto owner : owners)
+    text += fmt::format("\n## {}\n\n{}", owner.empty() ? "No known owner" : markdown_text(owner), checklists[owner]);
   if (!plan.skipped.empty()) text += "\n## Skipped\n\n| Topic | Subscription | Reason |\n|---|---|---|\n";
   for (const auto& entry : plan.skipped)
     text += fmt::format("| {} | {} | {} |\n", markdown_text(entry.topic), markdown_text(entry.subscription),

@@ -1,28 +1,10 @@
 #include "cleanup/risks.h"
 
 #include <algorithm>
-#include <utility>
 
-#include "detect/naming/generated.h"
 #include "history/cursor/advance_cause.h"
 
 namespace tidemark::cleanup {
-
-bool DisposableNames::contains(const model::CursorVerdict& verdict) {
-  constexpr std::size_t kMinValues = 3;
-  // The configuration can declare a name as chosen by a person, and a function keeps its name when it restarts.
-  if (verdict.origin == model::Origin::kNamed || !model::function_namespace(verdict.cursor).empty()) return false;
-  const auto name = detect::find_generated(verdict.cursor);
-  if (name.single_use.empty()) return false;
-  const auto [values, is_new] = by_namespace_.try_emplace(std::string(model::namespace_of(verdict.topic)));
-  results::CursorReader cursors(evaluation_, {.ns = values->first});
-  while (const auto* cursor = is_new ? cursors.next() : nullptr) {
-    if (cursor->kind != model::CursorKind::kSubscription) continue;
-    auto other = detect::find_generated(cursor->cursor);
-    if (!other.single_use.empty()) values->second[other.group].insert(std::move(other.single_use));
-  }
-  return values->second[name.group].size() >= kMinValues;
-}
 
 bool may_never_have_acknowledged(const model::Snapshot& snapshot, const model::TopicView& topic,
                                  const model::CursorView& cursor) {

@@ -71,7 +71,7 @@ std::optional<EmptiedTopic> emptied_topic(const model::Snapshot& snapshot, const
       loses_backlog = loses_backlog || removed.contains(cursor.name);
     }
     if (!loses_backlog) return std::nullopt;
-    return EmptiedTopic{false, true, true,
+    return EmptiedTopic{false, true,
                         "The topic loses its last backlog. Once its producers disconnect, the broker will delete the "
                         "topic with its other subscriptions, schema, permissions and policies."};
   }
@@ -81,7 +81,6 @@ std::optional<EmptiedTopic> emptied_topic(const model::Snapshot& snapshot, const
   if (policy)
     emptied.deleted =
         policy->deletes && (policy->when_caught_up || model::find_cursor(topic, "__compaction") == nullptr);
-  emptied.needs_approval = emptied.deleted != false && !has_producer;
   if (emptied.deleted == false) {
     emptied.warning += "The broker will keep the topic.";
   } else {

@@ -31,7 +31,6 @@ bool is_addressable(std::string_view topic, std::string_view subscription);
 struct EmptiedTopic {
   bool last_subscription = true;
   std::optional<bool> deleted;  // whether the broker deletes the topic once it has no producer; empty if unknown
-  bool needs_approval = false;  // false if the topic stays, or if it has a producer and nothing else to lose
   std::string warning;
 };
 // Returns nullopt if other subscriptions keep the topic after those in `removed` are gone.

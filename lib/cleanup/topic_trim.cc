@@ -5,7 +5,9 @@
 #include <map>
 #include <numeric>
 
+#include "base/rounded.h"
 #include "base/units.h"
+#include "model/policies.h"
 #include "retention/segments.h"
 #include "retention/view.h"
 
@@ -16,6 +18,7 @@ Freed& Freed::operator+=(const Freed& other) {
   constexpr auto kMax = std::numeric_limits<std::int64_t>::max();
   bytes += std::min(other.bytes, kMax - bytes);
   offloaded_bytes += std::min(other.offloaded_bytes, kMax - offloaded_bytes);
+  disk_bytes += std::min(other.disk_bytes, kMax - disk_bytes);
   known = known && other.known;
   return *this;
 }
@@ -57,8 +60,12 @@ std::vector<Freed> freed_in_order(const model::Snapshot& snapshot, const model::
                                     : retention::freed_in_order(trimmed, order);
   const auto offloaded = view->scalable ? decltype(total)(order.size())
                                         : retention::freed_in_order(retention::offloaded_part(trimmed), order);
+  const auto copies =
+      static_cast<double>(std::max<std::int64_t>(1, model::write_quorum_of(snapshot, *view).value.value_or(1)));
   for (std::size_t i = 0; i < order.size(); ++i) {
-    if (total[i]) freed[i] = {*total[i], offloaded[i].value_or(0), true};
+    if (!total[i]) continue;
+    const auto on_bookies = static_cast<double>(*total[i] - offloaded[i].value_or(0));
+    freed[i] = {*total[i], offloaded[i].value_or(0), true, rounded(on_bookies * copies)};
   }
   return freed;
 }

@@ -17,6 +17,7 @@ struct Freed {
   std::int64_t bytes = 0;
   std::int64_t offloaded_bytes = 0;  // the part of `bytes` that is in tiered storage; the rest is on bookies
   bool known = true;                 // if false, the sizes are lower bounds
+  std::int64_t disk_bytes = 0;       // the part on bookies, with all copies; an unknown write quorum counts as 1
 
   Freed& operator+=(const Freed& other);
   bool operator==(const Freed&) const = default;

@@ -19,6 +19,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   require(again.has_value(), "a rewritten plan was rejected");
   require(again->include == plan->include && again->created_ms == plan->created_ms,
           "the header changed in a round trip");
-  require(cleanup::plan_json(*again) == cleanup::plan_json(*plan), "an entry changed in a round trip");
+  require(cleanup::plan_yaml(*again) == cleanup::plan_yaml(*plan), "an entry changed in a round trip");
   return 0;
 }

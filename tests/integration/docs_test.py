@@ -90,7 +90,11 @@ def test_the_index_lists_every_page():
 
 
 def test_readme_is_short():
-    assert len((ROOT / "README.md").read_text().split()) <= 1200
+    assert len((ROOT / "README.md").read_text().split()) <= 1000
+
+
+def test_the_guides_for_a_filling_disk_are_short():
+    assert sum(len((ROOT / "docs" / name).read_text().split()) for name in ("disk-full.md", "cleanup.md")) <= 1500
 
 
 def test_the_demo_builds_every_program_that_the_readme_runs():

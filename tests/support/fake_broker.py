@@ -221,6 +221,9 @@ class Broker:
             def do_DELETE(self):
                 broker._handle(self)
 
+            def do_PUT(self):
+                broker.put(self)
+
             def log_message(self, *_):
                 pass
 
@@ -295,6 +298,9 @@ class Broker:
                     self.removed.append((topic.local, name))
                     return 204, "application/json", b""
         return 404, "application/json", b'{"reason":"Subscription not found"}'
+
+    def put(self, handler):
+        handler.send_error(501)
 
     def response_for(self, path):
         """Returns (status, content type, body) for a GET request."""

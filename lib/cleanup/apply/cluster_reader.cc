@@ -39,8 +39,8 @@ Result<void> ClusterReader::compare_topics(const Plan& plan, bool name_matches) 
   std::set<std::string_view> seen;
   std::optional<Error> doubt;
   int failures = 0;
-  for (const auto& removal : plan.removals) {
-    const auto& cursor = removal.cursors.front();
+  for (const auto* removal : plan.removals()) {
+    const auto& cursor = removal->cursors.front();
     if (!seen.insert(cursor.topic).second) continue;
     if (!cursor.topic_created_ms) {
       if (!name_matches)

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -12,27 +13,18 @@
 #include "base/url.h"
 #include "cleanup/apply/live_topic.h"
 #include "cleanup/apply/recheck.h"
-#include "formats/text/escape.h"
 #include "pulsar/internal_info.h"
 #include "pulsar/paths.h"
 
 namespace tidemark::cleanup {
 namespace {
 
-constexpr int kMaxFailedTopicsInARow = 10;
+constexpr int kMaxFailedReads = 3;  // of one topic, in a row
+constexpr std::size_t kMaxBatchSize = 50;
+constexpr Duration kMaxBatchTime = std::chrono::seconds{1};
+constexpr const char* kStillExists = "the broker accepted the removal, but the subscription exists";
 
-using Removals = std::vector<const PlannedRemoval*>;
-
-struct Outcome {
-  enum Kind { kRemoved, kSkipped, kGone, kFailed, kUnapproved } kind;
-  std::string detail;
-  std::set<std::string> warnings = {};
-
-  std::string_view event() const {
-    constexpr std::string_view kEvents[] = {"removed", "skipped", "gone", "failed", "needs approval"};
-    return kEvents[kind];
-  }
-};
+using SteadyClock = std::chrono::steady_clock;
 
 Outcome failure(const Error& error) { return {Outcome::kFailed, error.text()}; }
 
@@ -45,93 +37,15 @@ std::string subscription_path(const std::string& topic, const std::string& subsc
       topic, (model::is_scalable(topic) ? "subscriptions/" : "subscription/") + urls::percent_encode(once));
 }
 
-// Groups the removals by topic, in the order in which the topics first appear. Within a topic, the automatically
-// approved ones come first, because only a person can approve the removal that empties it. Unapproved ones come last.
-std::vector<Removals> removals_by_topic(const Plan& plan) {
-  std::vector<Removals> groups;
-  std::map<std::string_view, std::size_t> index;
-  for (const auto& removal : plan.removals) {
-    const auto [found, is_new] = index.try_emplace(removal.topic, groups.size());
-    if (is_new) groups.emplace_back();
-    groups[found->second].push_back(&removal);
-  }
-  for (auto& group : groups)
-    std::ranges::stable_sort(group, {},
-                             [](const auto* removal) { return std::pair(!removal->approved, !removal->automatic); });
-  return groups;
-}
+// The state that the topics of one run share.
+struct Run {
+  bool is_dry() const { return options.write == nullptr; }
 
-class Executor {
- public:
-  Executor(const Plan& plan, ClusterReader& cluster, const ExecuteOptions& options, std::ostream& progress)
-      : plan_(plan), cluster_(cluster), options_(options), progress_(progress) {}
-
-  ExecuteSummary run() && {
-    int failed_in_a_row = 0;
-    for (const auto& removals : removals_by_topic(plan_)) {
-      if (failed_in_a_row == kMaxFailedTopicsInARow)
-        summary_.stopped =
-            Error{Errc::kNetwork, fmt::format("stopped because {} topics in a row failed", failed_in_a_row)};
-      if (summary_.stopped) break;
-      const auto failed_before = summary_.failed;
-      process_topic(removals);
-      failed_in_a_row = summary_.failed - failed_before == removals.size() ? failed_in_a_row + 1 : 0;
-    }
-    return std::move(summary_);
-  }
-
- private:
-  bool is_dry_run() const { return options_.write == nullptr; }
-
-  bool wait_for_turn() {
-    if (!summary_.stopped && !options_.wait_for_turn()) summary_.stopped = Error{Errc::kCancelled, "interrupted"};
-    return !summary_.stopped;
-  }
-
-  void process_topic(const Removals& removals) {
-    if (!removals.front()->approved && !is_dry_run()) {  // Reading the topic could not change the result.
-      for (const auto* removal : removals) print(*removal, wait_for_approval(removal->frees()));
-      return;
-    }
-    removing_ = {};
-    for (const auto* removal : removals) {
-      if (removal->approved) removing_.leaving.insert(removal->subscription);
-    }
-    if (!wait_for_turn()) return;
-    auto topic = LiveTopic::read(cluster_, removals, !plan_.include.contains(model::Protection::kDeadLetter));
-    for (const auto* removal : removals) {
-      if (removal != removals.front() && removal->approved && !wait_for_turn()) return;
-      removing_.leaving.insert(removal->subscription);
-      const auto outcome = topic ? process(*removal, *topic, removal->approved || removal == removals.front())
-                                 : reject(*removal, failure(topic.error()));
-      if (outcome.kind == Outcome::kRemoved || outcome.kind == Outcome::kUnapproved) {
-        removing_.removed.push_back(removal->subscription);
-      } else {
-        removing_.leaving.erase(removal->subscription);
-      }
-      print(*removal, outcome);
-    }
-  }
-
-  Outcome process(const PlannedRemoval& removal, LiveTopic& topic, bool refresh) {
-    const auto exists = [&](const PlannedCursor& cursor) {
-      return topic.find(cursor.topic, removal.subscription) != nullptr;
-    };
-    if (std::ranges::none_of(removal.cursors, exists)) return reject(removal, {Outcome::kGone, {}});
-    history_ = &options_.history();  // This can take seconds, so it must precede the reading of the consumers.
-    // A plan approves a removal automatically only if the subscription has a generated, single-use name. Pulsar
-    // Functions do not use such names, so that removal can proceed even if the list of functions cannot be read.
-    const auto functions = topic.check_functions(removal.subscription);
-    if (!functions && !removal.automatic) return reject(removal, failure(functions.error()));
-    if (const auto read = refresh ? refresh_partitions(removal, topic) : Result<void>{}; !read)
-      return reject(removal, failure(read.error()));
-    auto [skip_reason, warnings] = recheck(plan_, removal, topic, removing_, options_.silences, *history_);
-    if (!skip_reason.empty()) return reject(removal, {Outcome::kSkipped, skip_reason});
-    auto outcome = remove_from_partitions(removal, topic);
-    if (!functions) warnings.insert(functions.error().text());
-    if (outcome.kind == Outcome::kRemoved || outcome.kind == Outcome::kUnapproved)
-      outcome.warnings = std::move(warnings);
-    return outcome;
+  void audit(std::string_view event, const PlannedRemoval& removal, const PlannedCursor& cursor,
+             std::string_view reason) {
+    if (is_dry()) return;
+    if (const auto written = options.write->audit.write(event, removal, cursor, reason); !written)
+      summary.stopped = written.error();
   }
 
   // Writes the outcome of a subscription that stays on all partitions to the audit log.
@@ -140,129 +54,279 @@ class Executor {
     return outcome;
   }
 
-  Outcome wait_for_approval(const Freed& frees) {
-    summary_.waiting.frees += frees;
-    return {Outcome::kUnapproved, "would free " + to_text(frees)};
+  void report(const PlannedRemoval& removal, const Outcome& outcome) {
+    std::size_t* const counters[] = {&summary.removed, &summary.skipped, &summary.gone, &summary.failed,
+                                     &summary.waiting.subscriptions};
+    ++*counters[outcome.kind];
+    if (outcome.kind == Outcome::kUnapproved) summary.waiting.frees += outcome.frees;
+    options.report(removal, outcome);
   }
 
-  Result<void> refresh_partitions(const PlannedRemoval& removal, LiveTopic& topic) const {
-    for (const auto& [name, partition] : topic.partitions()) {
-      if (is_dry_run() && !is_loaded(removal, name, partition)) continue;
-      if (auto read = topic.refresh(name); !read) return read;
+  // Waits until the rate limit allows a deletion, and updates `history`. Returns false if the run must stop.
+  bool may_continue() {
+    if (summary.stopped) return false;
+    if (!options.sleep(std::chrono::ceil<Duration>(next_deletion - SteadyClock::now()))) {
+      summary.stopped = Error{Errc::kCancelled, "interrupted"};
+    } else if (const auto latest = options.history()) {
+      history = *latest;
+    } else {
+      summary.stopped = latest.error();
     }
-    return {};
+    return !summary.stopped;
+  }
+
+  const Plan& plan;
+  const ExecuteOptions& options;
+  const history::History* history = nullptr;
+  SteadyClock::time_point next_deletion = SteadyClock::now();
+  ExecuteSummary summary = {};
+};
+
+// Removes subscriptions from one topic in batches. Each read of the topic confirms one batch and checks the next.
+class TopicCleanup {
+ public:
+  TopicCleanup(Run& run, LiveTopic topic, const Removals& removals)
+      : run_(run), topic_(std::move(topic)), removals_(removals) {
+    for (const auto& [name, partition] : topic_.partitions()) checked_views_[name] = partition.view;
+  }
+
+  void run() && {
+    // The checks of the approved removals must assume that the others stay.
+    const auto unapproved = std::ranges::partition_point(removals_, &PlannedRemoval::approved);
+    process_all({removals_.begin(), unapproved});
+    process_all({unapproved, removals_.end()});
+    finish_batch();
+  }
+
+ private:
+  void process_all(std::span<const PlannedRemoval* const> removals) {
+    for (const auto* removal : removals) removing_.expect(removal->subscription);
+    for (const auto* removal : removals) {
+      if (!run_.may_continue()) break;
+      removing_.removed.insert(removal->subscription);
+      auto outcome = process(*removal);
+      if (!outcome.passed_checks()) removing_.keep(removal->subscription);
+      batch_.emplace_back(removal, std::move(outcome));
+      if (batch_.size() == kMaxBatchSize) finish_batch();
+    }
+  }
+
+  bool exists(const PlannedRemoval& removal) const {
+    return std::ranges::any_of(
+        removal.cursors, [&](const auto& one) { return topic_.find(one.topic, removal.subscription) != nullptr; });
+  }
+
+  Outcome process(const PlannedRemoval& removal) {
+    if (!removal.approved && !run_.is_dry()) return {Outcome::kUnapproved};
+    if (!exists(removal)) return run_.reject(removal, {Outcome::kGone});
+    if (const auto read = topic_.check_functions(removal.subscription); !read)
+      return run_.reject(removal, failure(read.error()));
+    if (SteadyClock::now() >= checked_until_) finish_batch();
+    if (SteadyClock::now() >= checked_until_) read_topic();  // unless finish_batch() has just read it
+    if (read_error_) return run_.reject(removal, failure(*read_error_));
+    if (!exists(removal)) return run_.reject(removal, {Outcome::kGone});
+    auto [skip_reason, warnings] = check(removal);
+    if (!skip_reason.empty()) return run_.reject(removal, {Outcome::kSkipped, skip_reason});
+    Outcome outcome{removal.approved ? Outcome::kRemoved : Outcome::kUnapproved};
+    if (!run_.is_dry()) outcome = remove_from_partitions(removal);
+    if (outcome.passed_checks()) outcome.warnings = std::move(warnings);
+    return outcome;
+  }
+
+  Recheck check(const PlannedRemoval& removal) {
+    return recheck(run_.plan, removal, topic_, removing_, run_.options.silences, *run_.history);
   }
 
   // A topic counts as loaded only if the plan also saw it loaded, because a crashed broker's topics still look loaded.
-  static bool is_loaded(const PlannedRemoval& removal, const std::string& name, const LiveTopic::Partition& partition) {
-    const auto planned = std::ranges::find(removal.cursors, name, &PlannedCursor::topic);
-    return planned != removal.cursors.end() && !planned->unloaded &&
+  bool is_loaded(const std::string& name, const LiveTopic::Partition& partition) const {
+    const auto was_loaded = [&](const PlannedRemoval* removal) {
+      return std::ranges::any_of(removal->cursors, [&](const auto& one) { return one.topic == name && !one.unloaded; });
+    };
+    return std::ranges::any_of(removals_, was_loaded) &&
            pulsar::infer_load_state(partition.stored) == pulsar::LoadHint::kLoaded;
   }
 
-  // The plan's own size is out of date once an entry is approved, deleted or skipped, or the topic has grown.
-  Freed predict(const model::Snapshot& snapshot, const LiveTopic& topic, const PlannedCursor& cursor,
-                std::string_view subscription) const {
-    auto order = removing_.removed;
-    std::erase_if(order, [&](auto name) { return topic.find(cursor.topic, name) == nullptr; });
-    order.push_back(subscription);
-    const auto frees = freed_in_order(snapshot, topic.partitions().at(cursor.topic).view.get(), order).back();
-    return frees.known ? frees : cursor.frees;
+  // Gives up after kMaxFailedReads, so that a hung broker does not cost one timeout per subscription.
+  void read_topic() {
+    read_error_.reset();
+    checked_until_ = SteadyClock::time_point::max();
+    for (const auto& [name, partition] : topic_.partitions()) {
+      const bool must_stay_unloaded = run_.is_dry() && !is_loaded(name, partition);
+      if (const auto read = must_stay_unloaded ? Result<void>{} : topic_.refresh(name); !read) {
+        read_error_ = read.error();
+        if (++failed_reads_ < kMaxFailedReads) checked_until_ = SteadyClock::now();
+        return;
+      }
+      checked_views_[name] = partition.view;
+      for (const auto& cursor : partition.view->cursors) {
+        if (cursor.consumers > 0) run_.summary.connected.insert(cursor.name);
+      }
+    }
+    failed_reads_ = 0;
+    // The broker removes the subscription of a scalable topic even if a consumer has connected, so each gets a check.
+    const auto batch_time = model::is_scalable(removals_.front()->topic) ? Duration{0} : kMaxBatchTime;
+    if (!run_.is_dry()) checked_until_ = SteadyClock::now() + batch_time;
+  }
+
+  // Confirms the deletions of the batch, and reports its outcomes with their sizes.
+  void finish_batch() {
+    const auto views_before = checked_views_;
+    if (std::exchange(has_unconfirmed_deletions_, false)) confirm_deletions();
+    const auto snapshot = topic_.snapshot();
+    for (const auto& [name, view] : views_before) predict(snapshot, *view);
+    for (const auto& [removal, outcome] : std::exchange(batch_, {})) {
+      const bool is_deleted = removal->approved && !run_.is_dry();
+      if (outcome.passed_checks() && !is_deleted) simulated_.push_back(removal->subscription);
+      run_.report(*removal, outcome);
+    }
+  }
+
+  void confirm_deletions() {
+    read_topic();
+    if (read_error_) return;  // The broker may have deleted the topic with its last subscription.
+    for (auto& [removal, outcome] : batch_) {
+      if (outcome.kind != Outcome::kRemoved || !exists(*removal)) continue;
+      outcome = run_.reject(*removal, {Outcome::kFailed, kStillExists});
+      removing_.keep(removal->subscription);
+    }
+  }
+
+  // Adds what the batch frees on one partition to its outcomes. The plan's own sizes are out of date once a
+  // subscription stays or the topic has grown.
+  void predict(const model::Snapshot& snapshot, const model::TopicView& view) {
+    std::vector<std::string_view> order;
+    for (const auto name : simulated_) {
+      if (model::find_cursor(view, name) != nullptr) order.push_back(name);
+    }
+    std::map<std::size_t, Outcome*> outcomes;  // by index in `order`
+    for (auto& [removal, outcome] : batch_) {
+      const auto* cursor = model::find_cursor(view, removal->subscription);
+      if (cursor == nullptr || !outcome.passed_checks()) continue;
+      if (!cursor->consumers) outcome.detail = "the topic looks unloaded, so only its metadata was checked";
+      outcomes[order.size()] = &outcome;
+      order.push_back(removal->subscription);
+    }
+    const auto freed = freed_in_order(snapshot, &view, order);
+    std::set<std::string_view> removed;
+    Freed by_removed;
+    for (const auto& [index, outcome] : outcomes) {
+      outcome->frees += freed[index];
+      if (outcome->kind != Outcome::kRemoved) continue;
+      removed.insert(order[index]);
+      by_removed += freed[index];
+    }
+    if (!removed.empty()) run_.summary.storage.add(snapshot, view, removed, by_removed);
   }
 
   // Does not pause between partitions, because a consumer that returns meanwhile would lose part of its backlog.
-  Outcome remove_from_partitions(const PlannedRemoval& removal, LiveTopic& topic) {
-    Freed frees;
+  Outcome remove_from_partitions(const PlannedRemoval& removal) {
+    const std::chrono::duration<double> interval(1 / run_.options.write->deletions_per_second);
+    run_.next_deletion = SteadyClock::now() + std::chrono::ceil<SteadyClock::duration>(interval);
     std::size_t removed = 0;
-    bool metadata_only = false;
     for (const auto& cursor : removal.cursors) {
-      const auto* current = topic.find(cursor.topic, removal.subscription);
-      if (current == nullptr) continue;
-      metadata_only = metadata_only || !current->consumers;
-      const auto before = topic.snapshot();
-      const auto view_before = topic.partitions().at(cursor.topic).view;
-      const auto predicted = predict(before, topic, cursor, removal.subscription);
-      if (!is_dry_run() && removal.approved) {
-        auto outcome = unsubscribe(removal, cursor, topic);
-        audit(outcome.event(), removal, cursor, outcome.detail);
-        if (outcome.kind == Outcome::kGone) continue;
-        if (outcome.kind != Outcome::kRemoved) {
-          if (removed == 0) return outcome;
-          return {Outcome::kFailed, outcome.detail + "; already removed from " + counted(removed, "partition")};
-        }
+      if (topic_.find(cursor.topic, removal.subscription) == nullptr) continue;
+      auto outcome = unsubscribe(removal, cursor);
+      run_.audit(outcome.event(), removal, cursor, outcome.detail);
+      if (outcome.kind == Outcome::kGone) continue;
+      if (outcome.kind != Outcome::kRemoved) {
+        if (removed == 0) return outcome;
+        return {Outcome::kFailed, outcome.detail + "; already removed from " + counted(removed, "partition")};
       }
       ++removed;
-      frees += predicted;
-      if (removal.approved) summary_.storage.add(before, *view_before, removal.subscription, predicted);
     }
-    if (removed == 0) return {Outcome::kGone, {}};
-    if (!removal.approved) return wait_for_approval(frees);
-    return {Outcome::kRemoved,
-            "frees " + to_text(frees) +
-                (metadata_only ? "; the topic looks unloaded, so only its metadata was checked" : "")};
+    return {removed > 0 ? Outcome::kRemoved : Outcome::kGone};
   }
 
-  Outcome unsubscribe(const PlannedRemoval& removal, const PlannedCursor& cursor, LiveTopic& topic) {
-    if (topic.partitions().size() > 1) {  // time has passed since this partition was checked
-      if (const auto read = topic.refresh(cursor.topic); !read) return failure(read.error());
-      if (topic.find(cursor.topic, removal.subscription) == nullptr) return {Outcome::kGone, {}};
-      const auto reason = recheck(plan_, removal, topic, removing_, options_.silences, *history_).skip_reason;
-      if (!reason.empty()) return {Outcome::kSkipped, reason};
+  Outcome unsubscribe(const PlannedRemoval& removal, const PlannedCursor& cursor) {
+    // Reading or removing many partitions can take longer than a batch may.
+    if (SteadyClock::now() - topic_.partitions().at(cursor.topic).read_at > kMaxBatchTime) {
+      if (const auto read = topic_.refresh(cursor.topic); !read) return failure(read.error());
+      if (topic_.find(cursor.topic, removal.subscription) == nullptr) return {Outcome::kGone};
+      if (auto reason = check(removal).skip_reason; !reason.empty()) return {Outcome::kSkipped, reason};
     }
-    audit("removing", removal, cursor, {});
-    if (summary_.stopped) return failure(*summary_.stopped);
+    run_.audit("removing", removal, cursor, {});
+    if (run_.summary.stopped) return failure(*run_.summary.stopped);
     // Without force=true, the broker refuses if a consumer has connected since the check.
-    const auto reply = options_.write->send_delete(subscription_path(cursor.topic, removal.subscription));
-    if (reply.status == 412)
+    const auto reply = run_.options.write->send_delete(subscription_path(cursor.topic, removal.subscription));
+    if (reply.status == 412) {
+      checked_until_ = SteadyClock::now();  // The application may be returning to its other subscriptions too.
       return {Outcome::kSkipped, "the broker refused (HTTP 412), which means that a consumer has just connected"};
-    // A request that timed out may still have succeeded, so the topic's state decides.
-    const auto read = topic.refresh(cursor.topic);
-    if (!read && model::is_scalable(cursor.topic))  // its endpoint also returns 204 if it has removed nothing
-      return failure(read.error().at("cannot confirm the removal"));
-    if (read ? topic.find(cursor.topic, removal.subscription) == nullptr : reply.ok()) return {Outcome::kRemoved, {}};
+    }
+    const bool is_scalable = model::is_scalable(cursor.topic);
+    if (reply.ok() && !is_scalable) {
+      has_unconfirmed_deletions_ = true;
+      return {Outcome::kRemoved};
+    }
+    // A request that timed out may have succeeded, and a scalable topic also returns 204 if it has removed nothing.
+    const auto read = topic_.refresh(cursor.topic);
+    if (!read) return failure(reply.ok() ? read.error().at("cannot confirm the removal") : reply.error);
+    if (topic_.find(cursor.topic, removal.subscription) == nullptr) return {Outcome::kRemoved};
     // With ZooKeeper, Pulsar 5.0 fails like this until the registration of a stream consumer that has left is gone.
-    if (reply.status == 500 && model::is_scalable(cursor.topic))
+    if (reply.status == 500 && is_scalable)
       return {Outcome::kFailed,
               reply.error.text() + "; if a consumer left in the last few minutes, apply the plan again later"};
-    return {Outcome::kFailed,
-            reply.ok() ? "the broker accepted the removal, but the subscription exists" : reply.error.text()};
+    return {Outcome::kFailed, reply.ok() ? kStillExists : reply.error.text()};
   }
 
-  void audit(std::string_view event, const PlannedRemoval& removal, const PlannedCursor& cursor,
-             std::string_view reason) {
-    if (is_dry_run()) return;
-    if (const auto written = options_.write->audit.write(event, removal, cursor, reason); !written)
-      summary_.stopped = written.error();
-  }
-
-  void print(const PlannedRemoval& removal, const Outcome& outcome) {
-    std::size_t* const counters[] = {&summary_.removed, &summary_.skipped, &summary_.gone, &summary_.failed,
-                                     &summary_.waiting.subscriptions};
-    ++*counters[outcome.kind];
-    const auto event = is_dry_run() && outcome.kind == Outcome::kRemoved ? "would remove" : outcome.event();
-    progress_ << formats::escape_unprintable(fmt::format("[{}/{}] {} {} [{}]{}{}", ++printed_, plan_.removals.size(),
-                                                         event, removal.topic, removal.subscription,
-                                                         outcome.detail.empty() ? "" : ": ", outcome.detail))
-              << std::endl;
-    for (const auto& warning : outcome.warnings)
-      progress_ << "    Warning: " << formats::escape_unprintable(warning) << std::endl;
-  }
-
-  const Plan& plan_;
-  ClusterReader& cluster_;
-  const ExecuteOptions& options_;
-  std::ostream& progress_;
-  Removing removing_;                          // of the current topic
-  const history::History* history_ = nullptr;  // as of the current removal
-  std::size_t printed_ = 0;
-  ExecuteSummary summary_;
+  Run& run_;
+  LiveTopic topic_;
+  const Removals& removals_;
+  Removing removing_;
+  std::vector<std::pair<const PlannedRemoval*, Outcome>> batch_;  // not reported yet
+  std::vector<std::string_view> simulated_;  // passed the checks in an earlier batch, but were not deleted
+  std::map<std::string, std::shared_ptr<const model::TopicView>> checked_views_;  // as of the last read_topic()
+  SteadyClock::time_point checked_until_;  // a later removal needs a new read_topic()
+  std::optional<Error> read_error_;
+  int failed_reads_ = 0;
+  bool has_unconfirmed_deletions_ = false;
 };
+
+void process_topic(Run& run, ClusterReader& cluster, const Removals& removals) {
+  if (!removals.front()->approved && !run.is_dry()) {  // Reading the topic could not change the result.
+    for (const auto* removal : removals)
+      run.report(*removal, {.kind = Outcome::kUnapproved, .frees = removal->frees()});
+    return;
+  }
+  if (!run.may_continue()) return;
+  auto topic = LiveTopic::read(cluster, removals, !run.plan.include.contains(model::Protection::kDeadLetter));
+  if (topic) return TopicCleanup(run, std::move(*topic), removals).run();
+  for (const auto* removal : removals) run.report(*removal, run.reject(*removal, failure(topic.error())));
+}
 
 }  // namespace
 
-ExecuteSummary execute(const Plan& plan, ClusterReader& cluster, const ExecuteOptions& options,
-                       std::ostream& progress) {
-  return Executor(plan, cluster, options, progress).run();
+std::string_view Outcome::event() const {
+  constexpr std::string_view kEvents[] = {"removed", "skipped", "gone", "failed", "needs approval"};
+  return kEvents[kind];
+}
+
+std::vector<Removals> removals_by_topic(const Removals& removals) {
+  std::vector<Removals> topics;
+  std::map<std::string_view, std::size_t> index;
+  for (const auto* removal : removals) {
+    const auto [found, is_new] = index.try_emplace(removal->topic, topics.size());
+    if (is_new) topics.emplace_back();
+    topics[found->second].push_back(removal);
+  }
+  for (auto& topic : topics) std::ranges::stable_partition(topic, &PlannedRemoval::approved);
+  return topics;
+}
+
+ExecuteSummary execute(const Plan& plan, const Removals& removals, ClusterReader& cluster,
+                       const ExecuteOptions& options) {
+  Run run{plan, options};
+  auto& summary = run.summary;
+  int failed_in_a_row = 0;
+  for (const auto& of_topic : removals_by_topic(removals)) {
+    if (failed_in_a_row == kMaxFailedTopicsInARow)
+      summary.stopped =
+          Error{Errc::kNetwork, fmt::format("stopped because {} topics in a row failed", failed_in_a_row)};
+    if (summary.stopped) break;
+    const auto failed_before = summary.failed;
+    process_topic(run, cluster, of_topic);
+    failed_in_a_row = summary.failed - failed_before == of_topic.size() ? failed_in_a_row + 1 : 0;
+  }
+  return std::move(summary);
 }
 
 }  // namespace tidemark::cleanup

@@ -4,8 +4,10 @@
 #include <cstddef>
 #include <functional>
 #include <optional>
-#include <ostream>
+#include <set>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "cleanup/apply/audit_log.h"
 #include "cleanup/apply/cluster_reader.h"
@@ -16,19 +18,35 @@
 
 namespace tidemark::cleanup {
 
+inline constexpr int kMaxFailedTopicsInARow = 10;
+
 // The function that deletes a subscription, and the audit log. A dry run has neither.
 struct WriteAccess {
   std::function<Reply(const std::string& path)> send_delete;
   AuditLog audit;
+  double deletions_per_second = 1;  // all partitions of a subscription count as one deletion
+};
+
+// What happened to one subscription. In a dry run, kRemoved means that it would be removed. The text is not escaped.
+struct Outcome {
+  enum Kind { kRemoved, kSkipped, kGone, kFailed, kUnapproved } kind;
+  std::string detail = {};
+  std::set<std::string> warnings = {};
+  Freed frees = {};  // after the earlier removals from the same topic
+
+  // True if nothing but a missing approval would keep the subscription.
+  bool passed_checks() const { return kind == kRemoved || kind == kUnapproved; }
+  std::string_view event() const;
 };
 
 struct ExecuteOptions {
   detect::Silences silences;
-  // Returns the daemon's latest history, which may be empty. The result must be valid until the next call.
-  std::function<const history::History&()> history;
-  WriteAccess* write = nullptr;  // null for a dry run
-  // Blocks until the rate limit allows the next subscription. Returns false if the user has interrupted the run.
-  std::function<bool()> wait_for_turn;
+  // Returns the daemon's latest history, which may be empty, and must stay valid until the next call. An error stops
+  // the run.
+  std::function<Result<const history::History*>()> history;
+  std::function<bool(Duration)> sleep;  // returns false if the user has interrupted the run
+  WriteAccess* write = nullptr;         // null for a dry run
+  std::function<void(const PlannedRemoval&, const Outcome&)> report = {};
 };
 
 // Counts are subscriptions, not partitions. In a dry run, `removed` counts those that would be removed.
@@ -39,12 +57,17 @@ struct ExecuteSummary {
   std::size_t failed = 0;
   Tally waiting;  // the removals that are not approved
   StorageMeter storage;
-  std::optional<Error> stopped;  // why the run ended early
+  std::set<std::string> connected;  // the names of the subscriptions that had a consumer on the topics that were read
+  std::optional<Error> stopped;     // why the run ended early
 };
 
-// Checks each subscription again, removes it if it is approved, and writes its outcome and warnings to `progress`.
-// `cluster` must be connected. Stops early on an interrupt, if the audit log cannot be written, or if ten topics in a
-// row fail.
-ExecuteSummary execute(const Plan& plan, ClusterReader& cluster, const ExecuteOptions& options, std::ostream& progress);
+// Splits the removals by topic, in the order in which the topics first appear. A topic's approved removals come first.
+std::vector<Removals> removals_by_topic(const Removals& removals);
+
+// Checks each of the plan's `removals` again, removes it if it is approved, and reports its outcome. A classic topic
+// is read once for up to 50 removals or one second. `cluster` must be connected. Stops early on an interrupt, if the
+// history cannot be read or the audit log cannot be written, or if ten topics in a row fail.
+ExecuteSummary execute(const Plan& plan, const Removals& removals, ClusterReader& cluster,
+                       const ExecuteOptions& options);
 
 }  // namespace tidemark::cleanup

@@ -89,8 +89,7 @@ void add_flow_times(AdminApi& api, const std::string& broker, model::TopicView& 
 
 }  // namespace
 
-Result<LiveTopic> LiveTopic::read(ClusterReader& cluster, const std::vector<const PlannedRemoval*>& removals,
-                                  bool needs_messages) {
+Result<LiveTopic> LiveTopic::read(ClusterReader& cluster, const Removals& removals, bool needs_messages) {
   LiveTopic live(cluster);
   live.needs_messages_ = needs_messages;
   const auto& topic = live.topic_ = removals.front()->topic;
@@ -134,7 +133,10 @@ Result<void> LiveTopic::read_policies() {
   const bool exists = reply.status != 404 && reply.status != 412;
   // The namespace of a topic with a slash in its name usually does not exist. The topic then cannot have policies, and
   // Pulsar 3.0 responds to a request for them with HTTP 500 after 15 seconds.
-  if (!exists && has_three_parts(ns)) return {};
+  if (!exists && has_three_parts(ns)) {
+    policies_.namespaces[ns].policies_known = true;  // so that the broker's defaults apply
+    return {};
+  }
   if (exists) {
     if (!reply.ok()) return reply.error;
     auto inherited = pulsar::decode_policies(reply.body);
@@ -181,6 +183,7 @@ Result<void> LiveTopic::refresh_segments() {
   }
   auto& partition = partitions_[topic_];
   partition.view = std::make_shared<const model::TopicView>(std::move(view));
+  partition.read_at = std::chrono::steady_clock::now();
   partition.segments = std::move(*layout);
   return {};
 }
@@ -207,6 +210,7 @@ Result<void> LiveTopic::refresh(const std::string& name) {
   const auto stats = cluster_->api().read(pulsar::stats_path(name), pulsar::decode_topic_stats);
   if (!stats) return stats.error();
   partition.view = merged_view(name, shadow_source_, cursor_names, partition.stored, &*internal, &*stats);
+  partition.read_at = std::chrono::steady_clock::now();
   return {};
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <map>
 #include <memory>
 #include <optional>
@@ -23,16 +24,16 @@ class LiveTopic {
     // from the metadata store to respond.
     pulsar::InternalInfo stored;
     std::shared_ptr<const model::TopicView> view;
-    bool sampled = false;                         // whether sample_messages() has run
-    std::optional<model::Position> last_delayed;  // the newest of those messages that is not yet due
-    std::vector<pulsar::Segment> segments;        // of a scalable topic, which has no `stored` metadata
+    std::chrono::steady_clock::time_point read_at;  // when refresh() last read the consumers
+    bool sampled = false;                           // whether sample_messages() has run
+    std::optional<model::Position> last_delayed;    // the newest of those messages that is not yet due
+    std::vector<pulsar::Segment> segments;          // of a scalable topic, which has no `stored` metadata
   };
 
   // Reads the policies and metadata of the topic that all `removals` belong to. A classic topic stays unloaded. A
   // scalable topic is loaded, because only its statistics list its subscriptions. `cluster` must outlive the result.
   // Unless `needs_messages` is set, a failure to read a message is ignored.
-  static Result<LiveTopic> read(ClusterReader& cluster, const std::vector<const PlannedRemoval*>& removals,
-                                bool needs_messages);
+  static Result<LiveTopic> read(ClusterReader& cluster, const Removals& removals, bool needs_messages);
 
   // Reads a partition's positions and consumers, which loads it. The first call also reads some messages.
   Result<void> refresh(const std::string& name);

@@ -101,17 +101,36 @@ std::string activity_since(TimeMs inactive_ms, const history::History& history, 
 
 }  // namespace
 
-Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, const Removing& removing,
+void Removing::expect(std::string_view subscription) {
+  expected_.insert(subscription);
+  classified_.clear();
+}
+
+void Removing::keep(std::string_view subscription) {
+  expected_.erase(subscription);
+  removed.erase(subscription);
+  classified_.clear();
+}
+
+const std::vector<model::ProtectionSet>& Removing::protections(
+    const Plan& plan, const model::Snapshot& snapshot, const std::shared_ptr<const model::TopicView>& partition) {
+  auto& known = classified_[partition->name];
+  if (known.view != partition || known.marks.all != snapshot.protection_marks.all) {
+    const auto is_expected = [&](std::size_t i) { return expected_.contains(partition->cursors[i].name); };
+    known = {partition, snapshot.protection_marks,
+             retention::Protections(snapshot, plan.include).classify(*partition, is_expected)};
+  }
+  return known.protections;
+}
+
+Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, Removing& removing,
                 const detect::Silences& silences, const history::History& history) {
   const auto snapshot = topic.snapshot();
-  const retention::Protections classifier(snapshot, plan.include);
   // The plan can be based on statistics that were read some time before it was written.
   const auto inactive_ms = std::min(plan.created_ms, removal.inactive_since_ms + kClockToleranceMs);
-  std::set<std::string_view> removed(removing.removed.begin(), removing.removed.end());
-  removed.insert(removal.subscription);
   Recheck result;
   model::ProtectionSet protections;
-  std::string unapproved_risk;
+  bool has_delayed_messages = false;
   for (const auto& [name, partition] : topic.partitions()) {
     const auto* cursor = topic.find(name, removal.subscription);
     if (cursor == nullptr) continue;
@@ -127,23 +146,19 @@ Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic
     if (auto silence = silence_objection(silences, view, *cursor, snapshot.at_ms); !silence.empty())
       return {silence, {}};
     auto found =
-        classifier.classify(view, [&](std::size_t i) { return removing.leaving.contains(view.cursors[i].name); });
-    protections.merge(found[static_cast<std::size_t>(cursor - view.cursors.data())]);
-    if (const auto emptied = emptied_topic(snapshot, view, removed)) {
-      result.warnings.insert(emptied->warning);
-      if (emptied->needs_approval && removal.automatic)
-        unapproved_risk = emptied->warning + " To accept that, delete `automatic: true` from its entry.";
-    }
-    if (cursor->delayed_entries > 0 || partition.last_delayed > cursor->mark_delete) {
-      result.warnings.emplace(kDelayedMessagesRisk);
-      if (removal.approved && !removal.has_delayed_messages)
-        unapproved_risk =
-            fmt::format("{} To accept that, add `delayed_messages: true` to its entry.", kDelayedMessagesRisk);
-    }
+        removing.protections(plan, snapshot, partition.view)[static_cast<std::size_t>(cursor - view.cursors.data())];
+    protections.merge(found);
+    if (const auto emptied = emptied_topic(snapshot, view, removing.removed)) result.warnings.insert(emptied->warning);
+    if (cursor->delayed_entries > 0 || partition.last_delayed > cursor->mark_delete) has_delayed_messages = true;
   }
   result.skip_reason = protection_objection(protections, plan.include);
-  if (result.skip_reason.empty() && !unapproved_risk.empty())
-    result.skip_reason = "its approval does not cover a new risk. " + unapproved_risk;
+  if (!has_delayed_messages) return result;
+  result.warnings.emplace(kDelayedMessagesRisk);
+  if (result.skip_reason.empty() && !removal.has_delayed_messages) {
+    result.skip_reason =
+        "it has delayed messages that the plan did not show; to approve their loss, write a new plan with "
+        "--subscription";
+  }
   return result;
 }
 

@@ -8,17 +8,19 @@
 namespace tidemark::cleanup {
 namespace {
 
-// Returns the closed ledgers that no cursor needs once `subscription` is removed, and that it needed before.
+// Returns the closed ledgers that no cursor needs once `subscriptions` are removed, and that they needed before.
 std::vector<model::Ledger> released_ledgers(const model::Snapshot& snapshot, const model::TopicView& view,
-                                            const std::string& subscription) {
+                                            const std::set<std::string_view>& subscriptions) {
   retention::Topic topic;
   topic.behavior = retention::trim_behavior_of(snapshot.version);
   std::vector<std::size_t> cursor_of;
   if (!retention::fill_topic(snapshot, view, topic, cursor_of)) return {};
-  const auto own =
-      std::ranges::find_if(cursor_of, [&](auto index) { return view.cursors[index].name == subscription; });
+  std::vector<std::size_t> removed;
+  for (std::size_t i = 0; i < cursor_of.size(); ++i) {
+    if (subscriptions.contains(view.cursors[cursor_of[i]].name)) removed.push_back(i);
+  }
   const auto from = retention::slowest_bound(topic);
-  const auto to = retention::bound_without(topic, {static_cast<std::size_t>(own - cursor_of.begin())});
+  const auto to = retention::bound_without(topic, removed);
   auto ledgers = view.ledgers.list();
   ledgers.pop_back();
   std::erase_if(ledgers, [&](const auto& ledger) { return ledger.id < from || ledger.id >= to; });
@@ -27,12 +29,12 @@ std::vector<model::Ledger> released_ledgers(const model::Snapshot& snapshot, con
 
 }  // namespace
 
-void StorageMeter::add(const model::Snapshot& before, const model::TopicView& topic, const std::string& subscription,
-                       const Freed& frees) {
+void StorageMeter::add(const model::Snapshot& before, const model::TopicView& topic,
+                       const std::set<std::string_view>& subscriptions, const Freed& frees) {
   auto& known = topics_[topic.name];
   known.predicted += frees;
   if (topic.scalable && !known.size_before) known.size_before = topic.total_bytes;
-  for (const auto& ledger : released_ledgers(before, topic, subscription)) known.released[ledger.id] = ledger;
+  for (const auto& ledger : released_ledgers(before, topic, subscriptions)) known.released[ledger.id] = ledger;
 }
 
 bool StorageMeter::measure(ClusterReader& cluster) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 
 #include "cleanup/apply/cluster_reader.h"
@@ -12,10 +13,10 @@ namespace tidemark::cleanup {
 // Compares the storage that removals should free with what the brokers delete. Not thread-safe.
 class StorageMeter {
  public:
-  // Records that `subscription` was removed from `topic`, which should free `frees`. `before` and `topic` are from
+  // Records that `subscriptions` were removed from `topic`, which should free `frees`. `before` and `topic` are from
   // before the removal.
-  void add(const model::Snapshot& before, const model::TopicView& topic, const std::string& subscription,
-           const Freed& frees);
+  void add(const model::Snapshot& before, const model::TopicView& topic,
+           const std::set<std::string_view>& subscriptions, const Freed& frees);
 
   // Checks which of the released ledgers the brokers have deleted. Returns true once that covers the prediction.
   bool measure(ClusterReader& cluster);

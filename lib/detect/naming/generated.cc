@@ -1,6 +1,7 @@
 #include "detect/naming/generated.h"
 
 #include "detect/naming/generated_parts.h"
+#include "detect/naming/name_glob.h"
 
 namespace tidemark::detect {
 namespace {
@@ -26,17 +27,6 @@ bool has_allocated_id(std::string_view name) {
   return false;
 }
 
-// Appends a wildcard. Adjacent wildcards are merged, so "etl-*-*" becomes "etl-*".
-void add_star(std::string& group) {
-  auto end = group.size();
-  while (end > 0 && group.size() - end < 2 && !is_word(group[end - 1]) && group[end - 1] != '*') --end;
-  if (end > 0 && end < group.size() && group[end - 1] == '*') {
-    group.resize(end);
-  } else {
-    group += '*';
-  }
-}
-
 }  // namespace
 
 Generated find_generated(std::string_view name) {
@@ -44,23 +34,26 @@ Generated find_generated(std::string_view name) {
   // A program assembled a name that has such an ID, so its short numbers are node or channel numbers.
   const bool all_numbers = has_allocated_id(name);
   bool after_part = false;
+  std::size_t star_end = 0;  // the length of the group up to its last wildcard
   for (std::size_t at = 0; at < name.size();) {
     if (!is_word(name[at])) {
-      found.group += name[at++];
+      found.group += glob_of_name(name.substr(at++, 1));
       continue;
     }
     const NameScanner scanner(name, at);
     auto part = part_at(scanner, after_part);
     if (part.length == 0 && all_numbers) part = any_number_at(scanner);
+    // Adjacent wildcards are merged, so "etl-*-*" becomes "etl-*".
+    const bool extends_star = after_part && part.prefix_length == 0 && found.group.size() - star_end <= 2;
     after_part = part.length > 0;
     if (!after_part) {
       found.group += scanner.token();
       at += scanner.token().size();
       continue;
     }
-    found.group += name.substr(at, part.prefix_length);
-    add_star(found.group);
-    found.single_use += name.substr(at, part.single_use);
+    if (extends_star) found.group.resize(star_end - 1);
+    found.group.append(name.substr(at, part.prefix_length)).append("*");
+    star_end = found.group.size();
     at += part.length;
     found.any = true;
     found.run_id = found.run_id || part.kind != PartKind::kInstance;

@@ -8,14 +8,12 @@
 namespace tidemark::detect {
 
 struct Generated {
-  std::string group;  // the name with each run of generated parts replaced by '*'
+  std::string group;  // a glob: the name with each run of generated parts replaced by '*'
   bool any = false;   // the name contains a generated part
   // True if the name contains a possible job run ID, such as a UUID, a hash or a long number.
   bool run_id = false;
   // True if the name contains a date, a time or a Kubernetes CronJob timestamp.
   bool dated = false;
-  // The parts that a restart would not reuse, such as a pod suffix, a UUID or a timestamp. Empty if there are none.
-  std::string single_use;
 };
 
 // Finds the machine-generated parts of a subscription name. Runs in time linear in the length of `name`.

@@ -112,7 +112,7 @@ constexpr std::array<std::string_view, 4> kMachines{"instance", "host", "vm", "n
 Part uuid_at(const NameScanner& scanner) {
   for (const char separator : {'-', '_'}) {
     const auto length = hex_groups(scanner.rest(), separator, kUuid);
-    if (length > 0 && scanner.ends_token(length)) return {length, PartKind::kRunId, 0, length};
+    if (length > 0 && scanner.ends_token(length)) return {length, PartKind::kRunId, 0};
   }
   return {};
 }
@@ -131,9 +131,8 @@ Part timestamp_at(const NameScanner& scanner) {
   const auto date = date_length(scanner.rest());
   if (date == 0) return {};
   const auto time = time_length(scanner.rest().substr(date));
-  const bool single_use = kind == PartKind::kDate && date >= 8;  // a year and a month are more often a version
-  if (time > 0 && scanner.ends_token(date + time)) return {date + time, kind, 0, single_use ? date + time : 0};
-  return scanner.ends_token(date) ? Part{date, kind, 0, single_use ? date : 0} : Part{};
+  if (time > 0 && scanner.ends_token(date + time)) return {date + time, kind, 0};
+  return scanner.ends_token(date) ? Part{date, kind, 0} : Part{};
 }
 
 Part machine_at(const NameScanner& scanner) {

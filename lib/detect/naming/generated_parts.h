@@ -19,14 +19,7 @@ struct Part {
   std::size_t length = 0;
   PartKind kind = PartKind::kInstance;
   std::size_t prefix_length = 0;  // length of a fixed prefix to keep, such as "vmss" in vmss00001a
-  // How many of the part's leading characters a restart would change, because they are random or come from the clock.
-  // 0 if the part stays the same.
-  std::size_t single_use = 0;
 };
-
-// The `single_use` length of a part that only looks random. Comparing just its first characters keeps numbered hosts,
-// such as "srv24" and "srv25", from counting as different random values.
-inline constexpr std::size_t kGuessedRandom = 2;
 
 Part timestamp_at(const NameScanner& scanner);
 Part address_at(const NameScanner& scanner);  // matches IPv4, IPv6 and MAC addresses

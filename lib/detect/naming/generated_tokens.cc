@@ -39,12 +39,6 @@ bool is_cron_minute(std::string_view digits) {
   return digits.size() == 8 && value && *value >= 25'771'680 && *value < 34'187'040;
 }
 
-// True for a Unix time between 2017 and 2036, in seconds, milliseconds, microseconds or nanoseconds.
-bool is_unix_time(std::string_view digits) {
-  const auto start = number_of(digits.substr(0, 2));
-  return digits.size() >= 10 && digits.size() <= 19 && digits.size() % 3 == 1 && start >= 15 && start <= 20;
-}
-
 bool is_version(const NameScanner& scanner, std::string_view digits) {
   const auto before = scanner.token_before();
   if (scanner.before() == '.' && !before.empty() && is_digit(before.back())) return true;
@@ -97,12 +91,11 @@ Part pod_at(const NameScanner& scanner, bool after_part) {
   const bool hash = token.size() >= 6 && token.size() <= 10 && all<is_pod_char>(token) && !is_cron_minute(token);
   const bool number = token.size() >= 9 && token.size() <= 10 && all<is_digit>(token);
   const bool unambiguous = token.size() >= 8 || (count<is_digit>(token) > 0 && count<is_digit>(next) > 0);
-  if (has_pod_suffix && (hash || number) && unambiguous)
-    return {token.size() + 6, PartKind::kInstance, 0, token.size() + 6};
+  if (has_pod_suffix && (hash || number) && unambiguous) return {token.size() + 6, PartKind::kInstance, 0};
   if (scanner.before() != '-' || !scanner.ends_name(token.size())) return {};
   // Job, CronJob and DaemonSet pods end in a five-character suffix.
   if (is_pod_suffix(token) || (after_part && token.size() == 5 && all<is_pod_char>(token)))
-    return {token.size(), PartKind::kRunId, 0, kGuessedRandom};
+    return {token.size(), PartKind::kRunId, 0};
   // GKE node names end in an eight-digit hash and four more characters.
   const bool looks_random = count<is_digit>(token) > 0 || token.find_first_of("aeiou") == std::string_view::npos;
   const auto before = scanner.token_before();
@@ -120,8 +113,7 @@ Part allocated_id_at(const NameScanner& scanner) {
   if (has_shard && !all<is_digit>(token.substr(id.size() + 1))) return {};
   const auto next = scanner.token_after(token.size());
   const auto flag = next == "true" || next == "false" ? 1 + next.size() : 0;
-  return {token.size() + flag, has_shard ? PartKind::kInstance : PartKind::kRunId, 0,
-          is_unix_time(token) ? token.size() : 0};
+  return {token.size() + flag, has_shard ? PartKind::kInstance : PartKind::kRunId, 0};
 }
 
 Part any_number_at(const NameScanner& scanner) {
@@ -140,8 +132,7 @@ Part number_at(const NameScanner& scanner) {
   // A long number may be a Unix timestamp with fractional seconds.
   if (length >= 9) {
     const bool fraction = scanner.after(length) == '.' && all<is_digit>(scanner.token_after(length));
-    return {length + (fraction ? 1 + scanner.token_after(length).size() : 0), PartKind::kRunId, 0,
-            is_unix_time(digits) ? length : 0};
+    return {length + (fraction ? 1 + scanner.token_after(length).size() : 0), PartKind::kRunId, 0};
   }
   const auto before = scanner.token_before();
   if (is_version(scanner, digits) || is_year(digits) || is_one_of(before, kNumberedWords)) return {};
@@ -149,7 +140,7 @@ Part number_at(const NameScanner& scanner) {
   const bool in_pod = scanner.after(length) == '-' && next.size() == 5 && all<is_pod_char>(next) &&
                       scanner.ends_name(length + 6) && (is_cron_minute(digits) || is_pod_suffix(next));
   const bool last = scanner.ends_name(length) || in_pod;
-  if (last && is_cron_minute(digits)) return {length, PartKind::kDate, 0, length};
+  if (last && is_cron_minute(digits)) return {length, PartKind::kDate, 0};
   if (length >= 6) return {length, PartKind::kRunId, 0};
   if (is_instance_word(before)) return {length, PartKind::kInstance, 0};
   if (!last || is_one_of(before, kDirections)) return {};
@@ -161,7 +152,7 @@ Part anonymous_at(const NameScanner& scanner) {
   const auto text = scanner.rest();
   const auto is_base64 = [](char c) { return is_word(c) || c == '-' || c == '_'; };
   if (scanner.before() != '.' || !same_word(scanner.token_before(), "anonymous") || text.size() != 22) return {};
-  return std::ranges::all_of(text, is_base64) ? Part{22, PartKind::kInstance, 0, 22} : Part{};
+  return std::ranges::all_of(text, is_base64) ? Part{22, PartKind::kInstance, 0} : Part{};
 }
 
 Part hash_at(const NameScanner& scanner) {
@@ -170,11 +161,8 @@ Part hash_at(const NameScanner& scanner) {
   const auto digits = count<is_digit>(token);
   // Eight or more hex digits are a hash. Seven count as a short commit ID if letters and digits alternate.
   const bool hex = all<is_hex>(token) && digits >= 2 && digits < length;
-  // A restart reuses a commit ID, and the hash in a GKE node name, which four more characters follow.
-  const bool reused = length == 7 || length == 40 || (length == 8 && scanner.token_after(length).size() == 4);
-  if (hex && (length >= 8 || (length == 7 && changes_in(token) >= 2)))
-    return {length, PartKind::kRunId, 0, reused ? 0 : kGuessedRandom};
-  if (length >= 8 && changes_in(token) >= 4) return {length, PartKind::kRunId, 0, kGuessedRandom};
+  if (hex && (length >= 8 || (length == 7 && changes_in(token) >= 2))) return {length, PartKind::kRunId, 0};
+  if (length >= 8 && changes_in(token) >= 4) return {length, PartKind::kRunId, 0};
   return {};
 }
 

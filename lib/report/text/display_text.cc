@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cctype>
 
-#include "base/units.h"
 #include "formats/text/utf8.h"
 
 namespace tidemark::report {
@@ -48,15 +47,6 @@ std::string shell_word(std::string_view word) {
   std::string text = "'";
   for (const char c : escape_unprintable(word)) text += c == '\'' ? std::string("'\\''") : std::string(1, c);
   return text + "'";
-}
-
-std::string duration_words(Duration length) {
-  using namespace std::chrono_literals;
-  for (const auto& [unit, name] :
-       {std::pair<Duration, const char*>{24h, "day"}, {1h, "hour"}, {1min, "minute"}, {1s, "second"}}) {
-    if (length >= unit) return length % unit == 0s ? counted(length / unit, name) : format_duration(length);
-  }
-  return format_duration(length);
 }
 
 std::size_t columns(std::string_view text) {

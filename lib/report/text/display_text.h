@@ -5,7 +5,6 @@
 #include <string>
 #include <string_view>
 
-#include "base/time.h"
 #include "formats/text/escape.h"
 
 namespace tidemark::report {
@@ -14,9 +13,6 @@ using formats::escape_unprintable;
 
 // Quotes `word` for a POSIX shell if necessary, and escapes unprintable characters.
 std::string shell_word(std::string_view word);
-
-// Formats a configured duration for a sentence, such as "8 days". A length of mixed units looks like "1h 30m".
-std::string duration_words(Duration length);
 
 // Returns the width of `text` in terminal columns.
 std::size_t columns(std::string_view text);

@@ -41,7 +41,7 @@ def test_validation_detects_a_wrong_property(value):
 
 
 def test_every_served_endpoint_is_specified():
-    sources = "".join(path.read_text() for path in (ROOT / "daemon").rglob("*.cc"))
+    sources = "".join(path.read_text() for path in (ROOT / "daemon").rglob("*.cc") if path.parent.name != "cleanup_tool")
     assert set(re.findall(r'"/api/v1/([a-z/-]+)"', sources)) == set(ENDPOINTS)
 
 

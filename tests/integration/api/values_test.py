@@ -143,7 +143,7 @@ def test_a_filtered_group_has_only_the_sizes_of_its_matching_members(serve):
         pinned = 200 * (2 * 190 + 150)
         wait_until(lambda: group() == [(6, 4, pinned, 3 * 20000)], lambda: f"the sizes of the whole group, not {group()}")
         assert group(state="abandoned") == [(4, 4, pinned, 3 * 20000)]
-        assert group(state="idle") == [(2, 2, 200 * 2 * 20, None)]
+        assert group(state="idle") == [(2, 2, 200 * 2 * 20, 0)]
         assert group(search="x2k") == [(2, 1, 200 * 2 * 180, 0)]  # the other members need the same ledger
         assert group(search="gsd") == group(search="*G*sd") == [(3, 2, pinned, 20000)]  # only on topic c
         assert group(search="sd*gsd") == []
@@ -197,7 +197,7 @@ def test_subscription_is_explained(api):
             "Removing it frees nothing while 1 other cursor needs the same ledger. Removing all of them frees 20.0 kB.",
             "Removing all abandoned and unused subscriptions of the topic frees 40.0 kB."} <= set(explanation["evidence"])
     assert explanation["remedy"][0] == "Contact the owner, team-web."
-    assert explanation["remedy"][-1].startswith("The plan command covers all abandoned and unused subscriptions of the topic.")
+    assert "one shared subscription name" in explanation["remedy"][-1]
     for topic, name in [("parts-partition-0-DLQ", "hold"), ("orders", "live")]:
         assert api.get("subscription", topic=topic_name(topic), subscription=name)["explanation"]["commands"] == []
     assert [api.get("subscription", topic=topic_name(local), subscription="old")["partition"] for local in ("parts", "parts-partition-0")] == [
@@ -255,7 +255,9 @@ def test_plan_equals_that_of_the_command(cluster, include):
     result = run("plan", "--config", cluster.daemon.config, "--format", "json", *[f"--include={kind}" for kind in include])
     expected, actual = result.json(), cluster.api.get("plan", format="json", include=include)
     for entry in expected["remove"] + actual["remove"]:
-        del entry["reason"]  # contains the age
+        del entry["reason"], entry["no_consumer_since_ms"]  # depend on the time of the poll
+    for group in expected["groups"] + actual["groups"]:
+        del group["evidence"]
     # The two plans are made at different times, but the backlogs are weeks old.
     expected_ages, ages = ([entry.pop("backlog_age_seconds") for entry in plan["remove"]] for plan in (expected, actual))
     assert ages == pytest.approx(expected_ages, rel=0.001)
@@ -304,12 +306,13 @@ def test_namespace_with_an_empty_part_is_rejected(api, endpoint, namespace):
 
 def test_bundle_has_the_same_plan_and_risks_in_each_format(api):
     bundle = api.get("plan", format="bundle", select=topic_name("parts") + "\nold", select_group="acme/shop\nweb-*")
-    in_json, in_yaml = ({entry["subscription"]: (entry["approved"], entry.get("risks", []), entry.get("warnings", [])) for entry in plan["remove"]}
-                        for plan in (bundle["json"], yaml.safe_load(bundle["yaml"])))
-    assert (in_json, in_json.keys(), bundle["json"]["skipped"]) == (in_yaml, {"old", *WEB}, [])
-    [risk] = in_json[WEB[2]][1]
-    assert "loses its last subscription" in risk and risk in bundle["markdown"]
-    assert f"- [x] **{WEB[0]}**" in bundle["markdown"] and f"- [ ] **{WEB[2]}**" in bundle["markdown"]
+    blocks = yaml.safe_load(bundle["yaml"])["remove"]
+    in_json, in_yaml = ({group["group"]: (group["frees_bytes"], group.get("risks", []), group.get("warnings", [])) for group in groups}
+                        for groups in (bundle["json"]["groups"], blocks))
+    assert (in_json, in_json.keys(), bundle["json"]["skipped"]) == (in_yaml, {"old", "web-*"}, [])
+    [warning] = in_json["web-*"][2]
+    assert "loses its last subscription" in warning and "loses its last subscription" in bundle["markdown"]
+    assert not any(entry["approved"] for entry in blocks + bundle["json"]["remove"]) and "[x]" not in bundle["markdown"]
 
 
 def test_downloaded_plan_is_applied_and_omits_possible_shadow_sources(serve, tmp_path):
@@ -395,7 +398,7 @@ def test_explain_prints_the_explanation_of_the_api(cluster):
     assert len(timeless) >= 5
     for sentence in timeless + explanation["remedy"]:
         assert sentence in " ".join(result.out.split())
-    assert f"  tidemark plan --config {cluster.daemon.config} --topic {topic_name('web')} --out plan.yaml\n" in result.out
+    assert f"  tidemark plan --config {cluster.daemon.config} --topic {topic_name('web')} --subscription {WEB[0]} --out plan.yaml\n" in result.out
 
 
 def test_explain_and_plan_ignore_bookie_errors(broker):
@@ -404,7 +407,7 @@ def test_explain_and_plan_ignore_bookie_errors(broker):
     assert "several bookies" in run("scan", broker.url, *port).out
     for command, code in (["plan"], 0), (["explain", "acme/shop/orders", "nobody"], 2):
         result = run(*command, broker.url, *port)
-        assert (result.code, len(result.err.splitlines())) == (code, 1), result
+        assert result.code == code and "several bookies" not in result.err and "127.0.0.1" not in result.err, result
 
 
 def test_explain_fails_with_3_if_a_broker_error_may_hide_the_subscription(broker):

@@ -2,31 +2,24 @@
 import json
 import time
 
+from integration.daemon.cleanup.plan_file import suspect
 from support.fake_broker import DAY, STARTED, Broker, Subscription, Topic, iso, topic_name, topic_path
 from support.program import FAST, options, run, scan, states
-
-NO_TIMESTAMPS = dict.fromkeys(("lastConsumedFlowTimestamp", "lastMarkDeleteAdvancedTimestamp"), 0)
-
-
-def after_restart():
-    """Returns a topic that was just loaded. Its subscription's backlog is at least 38 days old."""
-    reopened = {"state": "NoLedger", "cursorLedger": -1, "cursorLedgerLastEntry": -1, "lastLedgerSwitchTimestamp": iso(time.time() - 60)}
-    return Topic("orders", Subscription("gone", backlog=120, extra_stats=NO_TIMESTAMPS, extra_cursor=reopened))
 
 
 def explain(broker, subscription):
     return " ".join(run("explain", topic_name("orders"), subscription, broker.url, *options(FAST)).out.split())
 
 
-def test_a_suspect_is_a_warning_but_is_not_planned():
-    with Broker([after_restart()]) as broker:
+def test_a_new_suspect_is_a_warning_but_is_not_planned():
+    with Broker([Topic("orders", suspect("gone", minutes=1))]) as broker:
         result = scan(broker.url)
         [cursor] = result.json()["cursors"]
         assert (result.code, cursor["state"], cursor["suspect"], cursor["severity"]) == (1, "idle", True, "warning")
         assert 38 * DAY - 2 <= cursor["backlog_age_seconds"] <= 38 * DAY + time.time() - STARTED + 2
         assert run("plan", broker.url, "--format", "json", *options(FAST)).json()["remove"] == []
         text = explain(broker, "gone")
-        assert "The oldest unacknowledged message is at least 3" in text and "after 8 days of inactivity" in text, text
+        assert "The oldest unacknowledged message is at least 3" in text and "--subscription gone" in text, text
 
 
 def test_the_plan_has_the_backlog_age():

@@ -6,8 +6,7 @@ import urllib.parse
 import pytest
 import yaml
 
-from integration.daemon.cleanup.approval_test import apply_on_terminal
-from integration.daemon.cleanup.plan_file import Cleanup
+from integration.daemon.cleanup.plan_file import QUESTION, Cleanup
 from integration.daemon.security.canary_test import with_decompressed_frames
 from support.fake_broker import NAMESPACE, Subscription, Topic, topic_name
 from support.program import FAST, Daemon, options, run
@@ -98,7 +97,7 @@ def test_commands_read_the_consumer_from_the_state_file(leak, broker, tmp_path):
     run("plan", *config, "--out", cleanup.file)
     entry, = yaml.safe_load(cleanup.file.read_text())["remove"]
     assert entry["last_consumer"].startswith(f"{TEXT}, seen 20") and entry["owner"] == "team-search"
-    assert f"Last consumer: {entry['last_consumer']}" in apply_on_terminal(cleanup, "q\n").stdout
+    assert f"Owner: team-search Consumer: {entry['last_consumer']}" in cleanup.review("q")
 
 
 def test_turning_it_off_erases_the_saved_consumers(leak, broker, serve, tmp_path):
@@ -183,5 +182,5 @@ def test_hostile_consumer_name_is_escaped_in_the_plan_and_the_prompt(broker, ser
         disconnect(subscription)
         daemon.wait_states(index="abandoned")
         cleanup.file.write_text(daemon.get("/api/v1/plan")[1])
-    prompt = apply_on_terminal(cleanup, "q\n").stdout
-    assert r'Last consumer: name=x"\n    approved: true\x1b[2J\u202e' in prompt and "Approve?" in prompt
+    prompt = cleanup.review("q")
+    assert r'Consumer: name=x"\n approved: true\x1b[2J\u202e' in prompt and QUESTION in prompt

@@ -109,7 +109,9 @@ def row_of(cursors):
 
 SUBSCRIPTIONS = {key: row_of(cursors) for key, cursors in by_subscription(CURSORS).items()}
 FINDINGS = {key: row for key, row in SUBSCRIPTIONS.items() if row.state != "ok"}
-UNGROUPED = {key: row for key, row in FINDINGS.items() if key[1] not in WEB}
+# A group of one shows what removing only that subscription frees, and no size if it must stay.
+UNGROUPED = {key: row._replace(reclaimable=None if key[1] in KEPT else freed(by_subscription(CURSORS)[key]))
+             for key, row in FINDINGS.items() if key[1] not in WEB}
 NAMESPACES = group_by(CURSORS, lambda cursor: cursor.ns)
 MEMBERS = [cursor for cursor in CURSORS if cursor.name in WEB]
 IDLE_BYTES = freed(cursor for cursor in CURSORS if cursor.state != "ok" and cursor.name not in KEPT) - reclaimable(CURSORS)
@@ -177,7 +179,9 @@ def test_table(cluster, command):
     assert dict(re.findall(r"^(\w+)  .*  ([\d.]+ k?B) +\S+%$", storage, re.M)) == {cause: size(count) for cause, count in causes.items() if count}
     lines = subscriptions.splitlines()
     rows = [(re.split(r"\s{2,}", line), below) for line, below in zip(lines, lines[1:]) if re.match("abandoned|idle", line)]
-    sizes = [float(cells[-2].split()[0]) for cells, _ in rows]
+    # A row ranks by what it frees together with the groups that share its ledgers, or by what it pins if it must stay.
+    ranks = {name: row.pinned if name in KEPT else row.reclaimable for (_, name), row in FINDINGS.items()} | {GROUP: reclaimable(MEMBERS)}
+    sizes = [(ranks[cells[2]], float(cells[-2].split()[0])) for cells, _ in rows]
     assert sizes == sorted(sizes, reverse=True)
     [(group, below)] = [row for row in rows if row[0][2] == GROUP]
     rows.remove((group, below))
@@ -185,7 +189,7 @@ def test_table(cluster, command):
     assert f"{len(WEB)} abandoned on 2 topics" in below
     suffix = {SILENCED: " (silenced)", PROTECTED: " (protected)"}
     assert sorted(pick(cells, 1, 2, 0, -4, -2, -1) for cells, _ in rows) == sorted(
-        (topic, name, row.state + suffix.get(name, ""), str(row.backlog), size(row.pinned), size(row.reclaimable))
+        (topic, name, row.state + suffix.get(name, ""), str(row.backlog), size(row.pinned), "-" if name in KEPT else size(row.reclaimable))
         for (topic, name), row in UNGROUPED.items())
     assert {pick(cells, 1, 2): pins(below) for cells, below in rows} == {key: [size(row.pinned)] for key, row in UNGROUPED.items()}
 
@@ -330,24 +334,26 @@ def test_plan(cluster, source):
         (cursor.partition, cursor.name) for cursor in CURSORS if cursor.state == "abandoned" and cursor not in planned)
     assert {name: sum(item["frees_bytes"] for item in items) for name, items in group_by(document["remove"], lambda item: item["topic"]).items()} == {
         name: freed(cursors) for name, cursors in by_partition(planned).items()}
-    assert pick(document, "approved_bytes", "unapproved_bytes") == (freed(MEMBERS), freed(planned) - freed(MEMBERS))
+    assert document["frees_bytes"] == freed(planned)
+    assert {item["group"]: item["frees_bytes"] for item in document["groups"]} == {
+        name: freed(cursors) for name, cursors in group_by(planned, lambda cursor: GROUP if cursor.name in WEB else cursor.name).items()}
     text = cluster.api("plan") if source == "serve" else cluster.run("plan").out
-    assert sorted(pick(item, "topic", "subscription") for item in yaml.safe_load(text)["remove"]) == sorted(by_subscription(planned))
-    assert (f"Approved: {len(WEB)} subscriptions, freeing {size(freed(MEMBERS))}. Waiting for approval: "
-            f"{len(by_subscription(planned)) - len(WEB)} subscriptions, freeing {size(freed(planned) - freed(MEMBERS))} more.") in text
+    assert sorted(pick(item, "topic", "subscription") for group in yaml.safe_load(text)["remove"] for item in group["cursors"]) == sorted(
+        (cursor.partition, cursor.name) for cursor in planned)
+    assert f"{len(by_subscription(planned))} subscriptions in {len(document['groups'])} groups. Approving all would free {size(freed(planned))}." in text
 
 
 def test_plan_counts_the_subscriptions_that_it_leaves_out(cluster):
     notes = cluster.run("plan").err
     assert "Skipped: 3." in notes  # "audit", SILENCED and PROTECTED
-    assert f" {counts(CURSORS)['idle']} idle subscriptions not included" in notes
+    assert f"Not listed: {counts(CURSORS)['idle']} idle subscriptions" in notes
 
 
 def test_what_if(cluster):
     # Expiration deletes silenced subscriptions too. The preview claims no bytes for a protected one.
     expired = [cursor for cursor in CURSORS if cursor.state != "ok" and cursor.name != PROTECTED]
     text = cluster.run("plan", "--what-if", "expire=2d").out
-    assert f"deleted {len(FINDINGS)} of {len(SUBSCRIPTIONS)} subscriptions: {len(FINDINGS)} now inactive, which frees {size(freed(expired))}," in text
+    assert f"It puts {len(FINDINGS)} of {len(SUBSCRIPTIONS)} subscriptions at risk." in text and f"would free {size(freed(expired))}." in text
     assert "delete 2 protected or silenced subscriptions" in text
     assert sorted(re.findall(r"^  (\S+) \[(\S+)\]: (\w+),.* pins ([\d.]+ kB)", text, re.M)) == sorted(
         (*key, row.state, size(row.pinned)) for key, row in FINDINGS.items())

@@ -39,14 +39,14 @@ class SavedState(State):
 class StateIsUsed(SavedState):
     def test_plan_uses_saved_ages(self):
         without_state = run("plan", self.broker.url, *options(FAST))
-        self.assertIn("Approved: 0 subscriptions, freeing 0 B. Waiting for approval: 0 subscriptions,", without_state.err)
-        self.assertIn("1 idle subscription not included, because 8 days of inactivity is not proven. For more history, pass --prometheus", without_state.err)
+        self.assertIn("The plan lists no subscription", without_state.err)
+        self.assertIn("Not listed: 1 idle subscription", without_state.err)
         result = self.run_command("plan")
-        self.assertEqual((result.code, len(result.err.splitlines())), (0, 2), result)
+        self.assertEqual((result.code, result.err.count("tidemark: ")), (0, 1), result)
         self.assertRegex(result.err, rf"tidemark: {self.file}: using the history that the daemon saved \S+( \S+)? ago\n")
-        self.assertIn("Waiting for approval: 1 subscription, freeing 20.0 kB more.", result.err)
+        self.assertIn("1 subscription in 1 group. Approving all would free 20.0 kB.", result.err)
         self.assertNotIn("age is an estimate", result.out)
-        self.assertIn('remove:\n  - topic: "persistent://acme/shop/orders"\n    subscription: "gone"\n', result.out)
+        self.assertIn('{subscription: "gone", topic: "persistent://acme/shop/orders", state: "abandoned",', result.out)
 
     def test_scan_reports_the_same_ages_as_the_daemon(self):
         known = cursor(self.running.wait_states(gone="abandoned"))

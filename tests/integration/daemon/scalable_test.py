@@ -5,7 +5,7 @@ import urllib.parse
 
 import pytest
 
-from integration.daemon.cleanup.plan_file import Cleanup
+from integration.daemon.cleanup.plan_file import Cleanup, cursors
 from support.fake_broker import BROKER_STATS, TOPOLOGY, Subscription, Topic, iso
 from support.fake_scalable import Cursor, ScalableBroker, Segment
 from support.program import FAST, Report, StateRecorder, options, run, scan
@@ -280,7 +280,7 @@ class TestCleanup:
         daemon.wait_states(gone="abandoned")
         daemon.end()
         [entry] = cleanup.plan(arguments=["--state", tmp_path, "--abandoned-after", "1s"], approve=False)["remove"]
-        assert (entry["topic"], entry["approved"], entry["frees_bytes"]) == (CLICKS, False, 90_000)
+        assert (entry["cursors"][0]["topic"], entry["approved"], entry["frees_bytes"]) == (CLICKS, False, 90_000)
         cleanup.apply(waiting=1)
         cleanup.edit("approved: false", "approved: true")
         assert "would remove" in cleanup.run().out and broker.methods == {"GET"}
@@ -290,7 +290,7 @@ class TestCleanup:
 
     def test_migrated_topic_is_cleaned_through_the_scalable_topic(self, broker, cleanup):
         migrate(broker, "clicks")
-        assert [(entry["topic"], entry["subscription"]) for entry in cleanup.plan()["remove"]] == [(CLICKS, "gone")]
+        assert [(entry["topic"], entry["subscription"]) for entry in cursors(cleanup.plan())] == [(CLICKS, "gone")]
         cleanup.apply(removed=1)
         assert broker.requests_to(".*/subscription/.*") == []
 
@@ -347,7 +347,7 @@ class TestCleanup:
 
     def test_plan_without_segments_is_refused(self, cleanup):
         cleanup.plan(arguments=self.RELEASED)
-        cleanup.edit(r"    segments:\n(      - .*\n)+", "")
+        cleanup.edit(r", segments: \[.*\]", "")
         cleanup.assert_refused("needs 'segments'")
 
 

@@ -46,7 +46,7 @@ def test_man_page_lists_the_documented_exit_statuses(generated, program, guide):
     (["tidemark", "serve", "--state", ""], ["state"]),
     (["tidemark", "serve", "-c", "m"], ["my plan.yaml"]),
     (["tidemark-cleanup", "m"], ["my plan.yaml"]),
-    (["tidemark-cleanup", "plan.yaml", "--ap"], ["--apply"]),
+    (["tidemark-cleanup", "plan.yaml", "--ap"], ["--apply", "--approve"]),
 ], ids=str)
 def test_bash_completion(generated, words, expected):
     script = '''. "../bash/$1"; COMP_WORDS=("$@") COMP_CWORD=$(($# - 1)); "_${1/-/_}"; printf '%s\\n' "${COMPREPLY[@]}"'''
@@ -57,7 +57,7 @@ def test_bash_completion(generated, words, expected):
 @pytest.mark.skipif(not shutil.which("zsh"), reason="zsh is not installed")
 @pytest.mark.parametrize("typed, completed", [
     ("tidemark sc", "tidemark scan"), ("tidemark scan --format=c", "tidemark scan --format=csv"),
-    ("tidemark plan --what", "tidemark plan --what-if="), ("tidemark-cleanup --ap", "tidemark-cleanup --apply")])
+    ("tidemark plan --what", "tidemark plan --what-if="), ("tidemark-cleanup --appl", "tidemark-cleanup --apply")])
 def test_zsh_completion(generated, typed, completed):
     # Completion works only in an interactive shell. There, Ctrl-T prints the command line and exits.
     (generated / ".zshrc").write_text("""fpath=($ZDOTDIR/zsh $fpath); autoload compinit; compinit -D -u

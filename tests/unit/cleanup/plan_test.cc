@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "cleanup/expiration_advice.h"
 #include "cleanup/plan_formats.h"
+#include "cleanup/plan_groups.h"
 #include "cleanup/risks.h"
 #include "support/build_evaluation.h"
 #include "support/catch.h"
@@ -23,7 +25,7 @@ model::CursorVerdict leftover(const std::string& topic, const std::string& name,
   auto verdict = report_samples::cursor(topic, name, State::kAbandoned);
   verdict.mark_delete = model::Position{1, entry};
   verdict.origin = model::Origin::kNamed;
-  verdict.group = "group-*";
+  verdict.group = pattern_of(name);
   verdict.consumers = 0;
   return verdict;
 }
@@ -70,15 +72,7 @@ bool contains(const std::string& text, const std::string& part) { return text.fi
 
 Names names_of(const Plan& plan) {
   std::vector<std::string> names;
-  for (const auto& removal : plan.removals) names.push_back(removal.subscription);
-  return names;
-}
-
-Names approved_of(const Plan& plan) {
-  Names names;
-  for (const auto& removal : plan.removals) {
-    if (removal.approved) names.push_back(removal.subscription);
-  }
+  for (const auto* removal : plan.removals()) names.push_back(removal->subscription);
   return names;
 }
 
@@ -98,50 +92,18 @@ model::TopicView& add_leftovers(Cluster& cluster, const Names& names) {
 
 }  // namespace
 
-TEST_CASE("only a group of three names that cannot come back is approved automatically") {
-  const auto approved = [](const Names& names) {
-    Cluster cluster;
-    add_leftovers(cluster, names);
-    return approved_of(cluster.plan()).size();
-  };
-  const auto numbered = [](const std::string& prefix, const std::string& suffix = "") {
-    return Names{prefix + "1" + suffix, prefix + "2" + suffix, prefix + "3" + suffix};
-  };
-  CHECK(approved(kPods) == 3);
-  CHECK(approved({kPods[0], kPods[1]}) == 0);
-  CHECK(approved({"reader-8aa60f73f6", "reader-03c1b9e27d", "reader-f41d07a5c2"}) == 3);
-  CHECK(approved({"agent-x2k9p", "agent-m4wzq", "agent-7tqbz"}) == 3);
-  CHECK(approved({"cache-srv24", "cache-srv25", "cache-srv26"}) == 0);
-  for (const std::string prefix :
-       {"etl-3f2b8c1e-9a4d-4c6b-8e2f-1a2b3c4d5e6", "export-2026-01-1", "run-176722560000", "job-2940480"}) {
-    INFO(prefix);
-    CHECK(approved(numbered(prefix)) == 3);
-  }
-  for (const std::string prefix : {"worker-", "agg-r2c4n00", "sap-471", "test-", "flink-job-", "customer-90012345",
-                                   "cache-10.0.13.", "payments-2024-0", "build-a1b2c3", "shop/fn/run-176722560000",
-                                   "by-dev-datanode-44912345678901234", "db-3f2b8c1e-9a4d-4c6b-8e2f-1a2b3c4d5e6f-"}) {
-    INFO(prefix);
-    CHECK(approved(numbered(prefix)) == 0);
-  }
-  CHECK(approved(numbered("gke-prod-pool-3f2b8c1", "-x7kq")) == 0);
-}
-
-TEST_CASE("a risk withholds the approval of a disposable name") {
+TEST_CASE("a group shows the risks of its members") {
   Cluster cluster;
   auto& topic = add_leftovers(cluster, kPods);
   auto& last = cluster.verdicts[2];
   std::string risk;
   SECTION("unconfirmed age") {
     last.relies_on_estimate = true;
-    risk = "The age is an estimate";
-  }
-  SECTION("delayed messages") {
-    last.evidence.emplace_back("delayed_entries", std::int64_t{70});
-    risk = "delayed messages";
+    risk = "For 1 of 3: The age is an estimate";
   }
   SECTION("its consumer has returned before") {
-    last.evidence.emplace_back("longest_pause_seconds", std::int64_t{7200});
-    risk = "may return";
+    last.longest_pause_ms = 7200000;
+    risk = "periodic job";
   }
   SECTION("only a producer would keep the caught-up topic") {
     topic.publishers = topic.cursors[2].backlog_entries = 1;
@@ -154,33 +116,42 @@ TEST_CASE("a risk withholds the approval of a disposable name") {
     risk = "will delete the topic with its schema";
   }
   const auto plan = cluster.plan();
-  CHECK(approved_of(plan) == Names{kPods[0], kPods[1]});
-  CHECK(contains(plan.removals.at(2).risks.at(0), risk));
-  // The three pin the same ledger.
-  CHECK(contains(plan_yaml(plan),
-                 "Approved: 2 subscriptions, freeing 0 B. Waiting for approval: 1 subscription, freeing 300 B more."));
+  CHECK(plan.groups.size() == 1);
+  CHECK(contains(plan_yaml(plan), risk));
+  CHECK(plan.frees().bytes == 300);
 }
 
-TEST_CASE("the bytes of approved removals assume that the unapproved ones stay") {
+TEST_CASE("a member with delayed messages has a block of its own") {
   Cluster cluster;
-  add_leftovers(cluster, {"billing", kPods[0], kPods[1], kPods[2]});
-  CHECK(cluster.plan().tally(true).frees.bytes == 0);
-  CHECK(cluster.plan().tally(false).frees.bytes == 300);
+  add_leftovers(cluster, kPods);
+  cluster.verdicts[2].has_delayed_messages = true;
+  const auto plan = parse_plan(plan_yaml(cluster.plan()), "plan").value();
+  REQUIRE(plan.groups.size() == 2);
+  for (const auto& group : plan.groups) {
+    CHECK(group.name == (group.members.size() == 1 ? kPods[2] : "web-*"));
+    CHECK(group.members.front().has_delayed_messages == (group.members.size() == 1));
+  }
 }
 
-TEST_CASE("the slowest cursor is removed first and frees the ledgers before the next cursor") {
+TEST_CASE("the disk estimate spreads the freed copies over the used space of all bookies") {
   Cluster cluster;
-  auto slow = leftover(kTopic, "slow", 3);
-  auto fast = leftover(kTopic, "fast", 5);
-  fast.mark_delete = model::Position{3, 5};
-  auto live = report_samples::cursor(kTopic, "live", State::kOk);
-  live.mark_delete = model::Position{4, -1};
-  cluster.topic(kTopic, {fast, live, slow});
-  const auto plan = cluster.plan();
-  REQUIRE(names_of(plan) == std::vector<std::string>{"slow", "fast"});
-  CHECK(plan.removals.at(0).frees().bytes == 200);
-  CHECK(plan.removals.at(1).frees().bytes == 100);
-  CHECK(plan.tally(false).frees == Freed{300, 0, true});
+  add_leftovers(cluster, kPods);
+  cluster.snapshot.defaults.write_quorum = 2;
+  const auto estimate = [&] { return plan_summary(cluster.plan()).back(); };
+  CHECK(contains(estimate(), "cannot be estimated"));
+  for (const double usage : {0.4, 0.8}) {
+    auto& bookie = cluster.snapshot.bookies.emplace_back();
+    bookie.name = usage > 0.5 ? "fuller" : "emptier";
+    bookie.reachable = true;
+    bookie.dir_usage_ratio["data"] = usage;
+    bookie.capacity_bytes = 1000;
+  }
+  CHECK(estimate() ==
+        "The fullest disk (fuller) is 80% full. Removal and compaction would leave it about 40% full, not counting "
+        "earlier deletions.");
+  cluster.snapshot.bookies[0].capacity_bytes.reset();
+  cluster.snapshot.filtered = true;
+  CHECK(contains(estimate(), "needs the disk size of every bookie"));
 }
 
 TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
@@ -189,9 +160,9 @@ TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
   live.mark_delete.reset();
   cluster.topic(kTopic, {leftover(kTopic, "gone", 3), live});
   const auto plan = cluster.plan();
-  CHECK(plan.removals.at(0).frees() == kUnknownSize);
-  CHECK(contains(plan_yaml(plan), "frees_bytes: null\n"));
-  CHECK(contains(plan_yaml(plan), "1 subscription, freeing an unknown amount"));
+  CHECK(plan.frees() == kUnknownSize);
+  CHECK(contains(plan_yaml(plan), "frees_bytes: null"));
+  CHECK(contains(plan_yaml(plan), "would free an unknown amount"));
 }
 
 TEST_CASE("only subscriptions confirmed as abandoned or unused are removed") {
@@ -236,50 +207,20 @@ TEST_CASE("a topic whose name is a dot segment is skipped") {
   CHECK(cluster.plan().skipped.size() == 1);
 }
 
-TEST_CASE("owners, groups and topics are sorted by reclaimable bytes") {
-  Cluster cluster;
-  const auto add = [&](const std::string& topic, const std::string& name, const char* owner, const char* group,
-                       std::int64_t bytes) {
-    auto candidate = leftover("persistent://acme/orders/" + topic, name, 1);
-    candidate.topic_reclaimable_bytes = bytes;
-    candidate.group = group;
-    if (owner != nullptr) candidate.owner = std::string(owner);
-    cluster.topic(std::string(candidate.topic), {candidate});
-  };
-  add("a", "1", "anna", "x", 10);
-  add("b", "2", nullptr, "y", 50);
-  add("c", "3", "anna", "y", 90);
-  add("d", "4", "anna", "x", 20);
-  add("e", "5", nullptr, "z", 60);
-  CHECK(names_of(cluster.plan()) == std::vector<std::string>{"3", "4", "1", "5", "2"});
-}
-
-TEST_CASE("a released subscription is approved at any age, and the others keep their ledgers") {
+TEST_CASE("a glob selects a subscription of any age, and the others keep their ledgers") {
   Cluster cluster;
   auto fast = leftover(kTopic, "fast", 0);
   fast.mark_delete = model::Position{2, 5};
   auto& topic = cluster.topic(kTopic, {fast, leftover(kTopic, "slow", 1)});
   auto& slow = cluster.verdicts[1];
   slow.state = State::kIdle;
-  cluster.options.released = "slow";
+  cluster.options.globs = {"s*"};
   REQUIRE(names_of(cluster.plan()) == Names{"slow"});
-  REQUIRE(cluster.plan().tally(true).frees.bytes == 100);
+  REQUIRE(cluster.plan().frees().bytes == 100);
   SECTION("connected") { slow.consumers = 1; }
-  SECTION("silenced") { topic.cursors[1].properties["tidemark.keep"] = "true"; }
+  SECTION("silenced") { slow.silence = model::Silence{"audit", {}}; }
   SECTION("protected") { topic.dead_letter_producer = true; }
-  SECTION("delayed messages") { slow.evidence.emplace_back("delayed_entries", std::int64_t{70}); }
-  CHECK(approved_of(cluster.plan()).empty());
-}
-
-TEST_CASE("freeing nothing is a risk if the plan frees the same bytes without the subscription") {
-  Cluster cluster;
-  auto scaled = leftover(kTopic, "scaled-to-zero", 0);
-  scaled.mark_delete = model::Position{3, 9};
-  cluster.topic(kTopic, {scaled, leftover(kTopic, "tied-a", 1), leftover(kTopic, "tied-b", 2)});
-  const auto plan = cluster.plan();
-  REQUIRE(names_of(plan) == Names{"tied-a", "tied-b", "scaled-to-zero"});
-  for (const auto& removal : plan.removals)
-    CHECK(std::ranges::count(removal.risks, kFreesNothingRisk) == (removal.subscription == "scaled-to-zero" ? 1 : 0));
+  CHECK(names_of(cluster.plan()).empty());
 }
 
 TEST_CASE("never having acknowledged is a risk") {
@@ -312,7 +253,7 @@ TEST_CASE("a missing replicated flag is not trusted after a geo-replicated topic
   topic.loaded = model::Loaded::kYes;
   topic.epoch_started_ms = topic.cursors[0].stats_at_ms = 2000;
   topic.cursors[0].created_ms = 1000;
-  CHECK(cluster.plan().removals.empty());
+  CHECK(cluster.plan().groups.empty());
   SECTION("a consumer connected since the load") { topic.cursors[0].flow_ms = 3000; }
   SECTION("created since the load") { topic.cursors[0].created_ms = 3000; }
   SECTION("included") { REQUIRE(add_included("replicated", cluster.options.include).has_value()); }
@@ -340,9 +281,8 @@ TEST_CASE("including one kind does not override the other reasons to keep a subs
   CHECK(contains(plan_yaml(cluster.plan()), "Included on request, although the subscription is replicated"));
   SECTION("shadow topic") { topic.shadow_source = "acme/orders/source"; }
   SECTION("dead letters") { topic.dead_letter_producer = true; }
-  SECTION("property") { topic.cursors[0].properties["tidemark.keep"] = "true"; }
-  SECTION("silence") { cluster.options.silences = detect::Silences::compile({{"billing", {"audit", {}}}}).value(); }
-  CHECK(cluster.plan().removals.empty());
+  SECTION("silence") { cluster.verdicts[0].silence = model::Silence{"audit", {}}; }
+  CHECK(cluster.plan().groups.empty());
 }
 
 TEST_CASE("the plan says whether the broker deletes a topic that loses its last subscription") {
@@ -358,7 +298,7 @@ TEST_CASE("the plan says whether the broker deletes a topic that loses its last 
   CHECK(says("will delete the topic"));
   cluster.snapshot.topic_policies[kTopic].retention = model::Retention{-1, -1};
   CHECK(says("will keep the topic"));
-  CHECK(says("retention: \"unlimited time, unlimited size (topic policy)\""));
+  CHECK(says("Retention: unlimited time, unlimited size (topic policy)"));
 }
 
 TEST_CASE("data in tiered storage is reported separately") {
@@ -369,8 +309,8 @@ TEST_CASE("data in tiered storage is reported separately") {
   topic.ledgers = model::Ledgers(ledgers);
   const auto plan = cluster.plan();
   CHECK(contains(plan_json(plan), R"("frees_bytes":300,"frees_bookie_bytes":200,"frees_offloaded_bytes":100)"));
-  CHECK(contains(plan_markdown(plan), "Deletes 100 B from tiered storage."));
-  CHECK(parse_plan(plan_yaml(plan), "plan").value().tally(false).frees == Freed{300, 100, true});
+  CHECK(contains(plan_markdown(plan), "deletes data from tiered storage."));
+  CHECK(parse_plan(plan_yaml(plan), "plan").value().frees() == Freed{300, 100, true});
 }
 
 TEST_CASE("untrusted text cannot add lines to a plan, and names survive a round trip") {
@@ -383,7 +323,6 @@ TEST_CASE("untrusted text cannot add lines to a plan, and names survive a round 
   kept.silence = model::Silence{evil, std::nullopt};
   cluster.topic(kTopic, {candidate, kept});
   cluster.snapshot.defaults.cluster = evil;
-  cluster.options.min_expiration = Duration{1};
   auto& finding = cluster.findings.emplace_back();
   finding.rule = "stale_topic_metadata";
   finding.summary = evil;
@@ -406,27 +345,27 @@ TEST_CASE("a plan that is cut off at any byte is rejected") {
     CHECK(parse_plan(text.substr(0, size), "plan").has_error());
 }
 
-TEST_CASE("the recommended expiration time exceeds the longest observed pause") {
+TEST_CASE("an expiration time is offered only while every subscription has a consumer") {
   Cluster cluster;
-  const auto gone = leftover(kTopic, "gone", 1);
-  cluster.topic(kTopic, {gone});
-  cluster.options.min_expiration = std::chrono::minutes{5};
-  CHECK(contains(plan_yaml(cluster.plan()), "-t 11520 'acme/orders'  # 8 days, in minutes"));
-  // 1.5 times this pause rounds up to 11 days.
-  cluster.verdicts[0].longest_pause_ms = 7 * report_samples::kDay + 1;
-  CHECK(contains(plan_yaml(cluster.plan()), "-t 15840 'acme/orders'"));
-}
-
-TEST_CASE("no expiration time is recommended for a namespace with silenced subscriptions") {
-  Cluster cluster;
-  auto yearly = leftover(kTopic, "yearly", 2);
-  yearly.mark_delete = model::Position{3, 1};
-  yearly.silence = model::Silence{"read now and then", {}};
-  cluster.topic(kTopic, {leftover(kTopic, "gone", 1), yearly});
-  cluster.options.min_expiration = std::chrono::days{8};
-  const auto text = plan_yaml(cluster.plan());
-  CHECK_FALSE(contains(text, "set-subscription-expiration-time"));
-  CHECK(contains(text, "it could delete persistent://acme/orders/events [yearly]\n"));
+  cluster.topic(kTopic, {report_samples::cursor(kTopic, "live", State::kOk)});
+  cluster.snapshot.defaults.expiration_minutes = 0;
+  auto& live = cluster.verdicts[0];
+  live.connection = model::Connection::kConnected;
+  detect::Silences silences;
+  const auto advice = [&] {
+    return expiration_advice("acme/orders", cluster.snapshot,
+                             testing::build_evaluation(cluster.verdicts, cluster.snapshot), silences,
+                             std::chrono::minutes{5});
+  };
+  CHECK(contains(advice(), "-t 11520 acme/orders\n"));
+  live.longest_pause_ms = 7 * report_samples::kDay + 1;  // 1.5 times this pause rounds up to 11 days.
+  CHECK(contains(advice(), "-t 15840 acme/orders\n"));
+  SECTION("caught up without a consumer") { live.connection = model::Connection::kIdle; }
+  SECTION("consumers unknown") { live.connection = model::Connection::kUnknown; }
+  SECTION("protected") { live.expiration_protection = Protection::kDeadLetter; }
+  SECTION("silenced") { silences = detect::Silences::compile({{"live", {"audit", {}}}}).value(); }
+  SECTION("already set") { cluster.snapshot.defaults.expiration_minutes = 90 * 1440; }
+  CHECK(advice().empty());
 }
 
 }  // namespace plan_test

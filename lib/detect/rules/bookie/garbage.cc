@@ -69,9 +69,9 @@ std::optional<std::int64_t> estimate_logs_bytes(const model::BookieView& bookie,
   return std::nullopt;
 }
 
-std::string compaction_command(const model::BookieView& bookie) {
-  return R"(curl -X PUT -d '{"forceMajor":true,"forceMinor":true}' http://)" + bookie.name + "/api/v1/bookie/gc";
-}
+// Unlike a plain request to the bookie, this checks the free space first. On BookKeeper 4.17.2, a compaction that ran
+// out of space damaged an entry log.
+constexpr const char* kCompactionCommand = "tidemark-cleanup --url BROKER_URL --apply --compact";
 
 struct GarbageState : RuleState {
   // Lower bound for the size of the entry logs. When the live data shrinks, this size stays until the bookie reports
@@ -178,7 +178,7 @@ std::string compaction_hint(const model::BookieView& bookie, const ClusterContex
   if (bookie.logs.total_bytes || !is_most_of_used_space(bookie, max_deleted)) return {};
   return fmt::format(
       " Live data was only {} at the last garbage collection. If the rest is deleted data, force a compaction: {}",
-      format_bytes(*bookie.live_bytes), compaction_command(bookie));
+      format_bytes(*bookie.live_bytes), kCompactionCommand);
 }
 
 std::vector<Garbage> find_garbage(const ClusterContext& c) {
@@ -230,7 +230,7 @@ model::Finding& add_garbage_finding(const Garbage& garbage, std::string_view exp
   finding.summary =
       fmt::format("Deleted data takes up {}{} of {} in entry logs. {}", garbage.deleted.estimated ? "about " : "",
                   format_bytes(garbage.deleted.bytes), format_bytes(stored), explanation);
-  if (is_nearly_full(bookie)) finding.summary += " Force a compaction: " + compaction_command(bookie);
+  if (is_nearly_full(bookie)) finding.summary.append(" Force a compaction: ").append(kCompactionCommand);
   finding.since_ms = garbage.since_ms;
   auto percent = usage_of(bookie);
   if (percent) *percent *= kPercent;
@@ -239,7 +239,7 @@ model::Finding& add_garbage_finding(const Garbage& garbage, std::string_view exp
                       {"stored_bytes", stored},
                       {"garbage_bytes", garbage.deleted.bytes},
                       {"estimated", garbage.deleted.estimated},
-                      {"command", compaction_command(bookie)},
+                      {"command", std::string(kCompactionCommand)},
                       {"garbage_collections", fact_of(garbage.collections)},
                       {"major_compaction_suspended", fact_of(bookie.compaction.major_suspended)},
                       {"minor_compaction_suspended", fact_of(bookie.compaction.minor_suspended)},

@@ -22,7 +22,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .inputs = kBookieMetrics | kBookieAdmin,
     .description = "A bookie's disk is full of deleted data that is not being compacted.",
-    .remedy = "Force compaction: send PUT /api/v1/bookie/gc with the body {\"forceMajor\":true,\"forceMinor\":true}.",
+    .remedy = "Force a compaction with `tidemark-cleanup --url BROKER_URL --apply --compact`.",
     .check_cluster = check,
 };
 

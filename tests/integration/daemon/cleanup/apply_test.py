@@ -8,7 +8,7 @@ import time
 import pytest
 import yaml
 
-from integration.daemon.cleanup.plan_file import abandoned, partitions
+from integration.daemon.cleanup.plan_file import abandoned, listed, partitions
 from support.fake_broker import DAY, TOPOLOGY, Broker, Subscription, Topic, iso, topic_name, topic_path
 from support.program import CLEANUP_BINARY, FAST, options, run
 from support.waiting import TIMEOUT, wait_until
@@ -32,7 +32,7 @@ def test_dry_run_removal_and_repeated_removal(cleanup, broker):
     result = cleanup.run()
     assert f"[1/1] would remove {topic_name('orders')} [gone]: frees 20.0 kB\n" in result.out, result
     assert (result.code, broker.methods, cleanup.log.exists()) == (0, {"GET"}, False)
-    assert "No configuration file was read, so its silences are not checked. Pass --config" in result.out
+    assert "No configuration file was read, so no configured silence applies. Pass --config" in result.out
     out = cleanup.apply(removed=1)
     assert "Predicted: 20000 bytes" in out and "Freed:     0 bytes" in out and "More can follow" in out  # the fake deletes no ledgers
     assert [path for path, _ in broker.requests_to(".*/subscription/.*")] == [topic_path("orders", "subscription/gone")]
@@ -51,7 +51,7 @@ def test_freed_bytes_are_measured_and_the_prediction_follows_an_edit(cleanup, br
 
     plan = cleanup.plan(Trimming("orders", abandoned("a", 150), abandoned("b", 50)))
     plan["remove"].pop()
-    plan["remove"][0]["frees_bytes"] = 1
+    plan["remove"][0]["frees_bytes"] = plan["remove"][0]["cursors"][0]["frees_bytes"] = 1
     cleanup.file.write_text(yaml.safe_dump(plan))
     assert "Predicted: 20000 bytes, 20.0 kB\nFreed:     20000 bytes, 20.0 kB\n" in cleanup.apply(removed=1)
 
@@ -96,18 +96,20 @@ def test_damaged_plan_changes_nothing(cleanup):
     original = cleanup.file.read_text()
     for pattern, replacement, message in [
             (r"(?s)skipped:.*", "", "plan.yaml: the plan is truncated"),
-            (r"\n\n  - topic: .*", "", r"plan.yaml:\d+: 'subscription' appears twice"),
-            (r"    position: .*\n", "", r"plan.yaml:\d+: 'position' is missing"),
+            (r"\n\n  - group: .*", "", r"plan.yaml:\d+: 'namespace' appears twice"),
+            (r"(?s)\n\n  - group: .*?cursors:", "", "not a member of the group 'a'"),
+            (r" position: \S+", "", r"plan.yaml:\d+: 'position' is missing"),
             ("10:79", "ten", r"plan.yaml:\d+: 'position' has an invalid value"),
-            ("owner: null", "keep: true", r"plan.yaml:\d+: unknown key 'keep'"),
-            ('"b"', '"a"', "listed twice"),
-            ("shop/orders", "shop/..", "name is invalid"),
+            ("evidence: .*", "keep: true", r"plan.yaml:\d+: unknown key 'keep'"),
+            (r".*\{subscription: .*\n", r"\g<0>\g<0>", "listed twice"),
+            (r"(?s)  - group: .*?\n\n", r"\g<0>\g<0>", "listed twice"),
+            ('shop/orders"', 'shop/.."', "name is invalid"),
             (r"include: \[", "include: [shadow", "'shadow' is not dead-letter or replicated"),
             (r"(?s).*", '{"remove": [], "skipped": []}', "--format yaml"),
             (r"include: \[", "include: [frees-nothing", "'frees-nothing' is not dead-letter or replicated"),
             (r"    approved: .*\n", "", r"plan.yaml:\d+: 'approved' is missing"),
             ("approved: true", "approved: yes", r"plan.yaml:\d+: 'approved' has an invalid value"),
-            ("tidemark_plan: 2", "tidemark_plan: 1", "another version"),
+            ("tidemark_plan: 3", "tidemark_plan: 2", "another version"),
             ("created: .*", f"created: {iso(time.time() + DAY)}", "in the future"),
             ("created: .*", f"created: {iso(time.time() - 8 * DAY)}", "raise --max-age")]:
         cleanup.file.write_text(original)
@@ -171,10 +173,10 @@ def test_protections_are_checked_again(cleanup, broker):
 def test_prediction_drops_when_the_slowest_subscription_stays(cleanup, broker, change):
     slow = abandoned("slow", 180)
     plan = cleanup.plan(Topic("orders", abandoned("fast", 50), slow))
-    assert [entry["subscription"] for entry in plan["remove"]] == ["fast", "slow"]
+    assert [group["group"] for group in plan["remove"]] == ["slow", "fast"]
     assert "Approved: 2 subscriptions, freeing 40.0 kB." in cleanup.run().out
     if change == "entry deleted":
-        del plan["remove"][1]
+        del plan["remove"][0]
         cleanup.file.write_text(yaml.safe_dump(plan))
     else:
         slow.consumers = 1
@@ -207,7 +209,7 @@ def test_every_partition_is_checked_before_any_removal(cleanup, broker):
     broker.topics[2].subscriptions[0].consumers = 0
     broker.override(topic_path("parts-partition-2", "stats"), status=503, times=1)
     cleanup.apply(failed=1)
-    cleanup.edit(r".*partition: 1,.*\n", "")
+    cleanup.edit(r'.*parts-partition-1".*\n', "")
     assert "parts-partition-1, which is not in the plan" in cleanup.apply(skipped=1)
     assert broker.methods == {"GET"}
 
@@ -224,7 +226,7 @@ def test_start_of_the_next_ledger_is_the_same_position(cleanup, broker):
 
 def test_message_expiry_is_not_activity_unless_the_topic_was_reloaded(cleanup, broker):
     cleanup.plan()
-    cleanup.edit("    position:", "    moved_by_ttl: true\n    position:")
+    cleanup.edit(" position:", " moved_by_ttl: true, position:")
     broker.topics[0].subscriptions[0].backlog -= 5
     assert "[1/1] skipped" in cleanup.run().out
     stats = broker.topics[0].stats()
@@ -308,7 +310,7 @@ def test_entry_under_both_remove_and_skipped_is_rejected(cleanup, topic):
 def test_unusual_names(cleanup, broker):
     topic = 'we"ird $(x)\'s \u00e9'
     plan = cleanup.plan(Topic(topic, *map(abandoned, HOSTILE)))
-    assert sorted(entry["subscription"] for entry in plan["remove"]) == sorted(HOSTILE)
+    assert listed(plan) == sorted(HOSTILE)
     assert "\u202e" not in cleanup.file.read_text() + cleanup.apply(removed=len(HOSTILE))
     assert sorted(broker.removed) == sorted((topic, name) for name in HOSTILE)
     assert all(re.fullmatch(r".*/subscription/[^./?]+", path) for path, _ in broker.requests_to(".*/subscription/.*"))

@@ -1,20 +1,16 @@
-"""Which plan entries start as approved, how a person approves the others, and what tidemark-cleanup then removes."""
+"""How a person approves removals in the file or with --approve, and which risks the plan shows."""
 import json
-import os
-import pty
-import subprocess
 import time
 
 import pytest
 import yaml
 
-from integration.daemon.cleanup.plan_file import PODS, abandoned, live
+from integration.daemon.cleanup.plan_file import PODS, abandoned, listed, live, rolling_deployment
 from support.fake_broker import DAY, TOPIC_PATHS, Subscription, Topic, iso, topic_name, topic_path
 from support.openapi import Api
-from support.program import CLEANUP_BINARY, FAST, options, run, scan
-from support.waiting import TIMEOUT
+from support.program import FAST, options, run, scan
 
-MAY_RETURN, ESTIMATE, DELAYED = "job may return", "age is an estimate", "delayed messages"
+MAY_RETURN, ESTIMATE, DELAYED = "monthly job", "age is an estimate", "delayed messages"
 DELETES_TOPIC = "delete the topic with its schema, permissions and policies"
 RESET = {"readPosition": "10:80"}  # the first unacknowledged message of abandoned()
 NEVER_ACKNOWLEDGED = {"lastMarkDeleteAdvancedTimestamp": 1000, "lastExpireTimestamp": 1000}  # moved only by the TTL
@@ -24,107 +20,84 @@ def named(names, **more):
     return [abandoned(name, **more) for name in names]
 
 
-def rolling_deployment():
-    """Returns a topic on which the three pods free one ledger, and `report` then frees another."""
-    return Topic("orders", *named(PODS), abandoned("report", 50), live(0))
-
-
 def approvals(plan):
-    return {entry["subscription"]: entry["approved"] for entry in plan["remove"]}
+    return {cursor["subscription"]: group["approved"] for group in plan["remove"] for cursor in group["cursors"]}
 
 
 # The subscriptions without a consumer, and a phrase for each risk that all of them must have.
-DEFAULTS = {
-    "three pods": (named(PODS), []),
-    "three UUIDs": (named(f"job-{i}f2b8c1e-9d4a-4e7b-a1c3-5f6e7d8c9b0a" for i in range(3)), []),
-    "three timestamps": (named(f"export-176000000{i}123" for i in range(3)), []),
-    "two pods": (named(PODS[:2]), [MAY_RETURN]),
-    "stable names": (named(["billing", "test", "flink-orders"]), [MAY_RETURN]),
-    "ordinals": (named(f"worker-{i}" for i in range(3)), [MAY_RETURN]),
+RISKS = {
+    "pods": (named(PODS), []),
+    "stable name": (named(["billing"]), []),
+    "used within a month": ([Subscription("billing", idle_days=20)], ["no known backlog", MAY_RETURN, ESTIMATE]),
     "unconfirmed age": (named(PODS, extra_cursor=RESET), [ESTIMATE]),
     "delayed messages": (named(PODS, extra_stats={"msgDelayed": 5}), [DELAYED]),
-    "no backlog": (named(PODS, backlog=0), [ESTIMATE, "frees nothing"]),
-    "never acknowledged": (named(["history"], extra_stats=NEVER_ACKNOWLEDGED), [MAY_RETURN, "never have acknowledged"]),
+    "no backlog": (named(PODS, backlog=0), ["no known backlog", ESTIMATE]),
+    "never acknowledged": (named(["history"], extra_stats=NEVER_ACKNOWLEDGED), ["never have acknowledged"]),
 }
 
 
-@pytest.mark.parametrize("case", DEFAULTS)
-def test_entry_starts_as_approved_only_without_a_risk(cleanup, broker, case):
-    subscriptions, risks = DEFAULTS[case]
+@pytest.mark.parametrize("case", RISKS)
+def test_plan_shows_the_risks_and_approves_nothing(cleanup, broker, case):
+    subscriptions, risks = RISKS[case]
     plan = cleanup.plan(Topic("orders", *subscriptions, live()), approve=False)
-    assert approvals(plan) == {subscription.name: not risks for subscription in subscriptions}
+    assert approvals(plan) == {subscription.name: False for subscription in subscriptions}
     for entry in plan["remove"]:
         actual = entry.get("risks", [])
         assert len(actual) == len(risks) and all(phrase in risk for phrase, risk in zip(risks, actual)), entry
-    cleanup.apply(**{"waiting" if risks else "removed": len(subscriptions)})
-    assert len(broker.removed) == (0 if risks else len(subscriptions))
-
-
-@pytest.mark.parametrize("deletes, waiting", [("true", 1), ("false", 0)])
-def test_last_subscription_needs_approval_if_the_broker_deletes_the_topic(cleanup, broker, deletes, waiting):
-    broker.configuration["brokerDeleteInactiveTopicsEnabled"] = deletes
-    plan = cleanup.plan(Topic("orders", *named(PODS)), approve=False)
-    assert [DELETES_TOPIC in entry["risks"][0] for entry in plan["remove"] if not entry["approved"]] == [True] * waiting
-    cleanup.apply(removed=3 - waiting, waiting=waiting)
+    cleanup.apply(waiting=len(subscriptions))
+    assert broker.methods == {"GET"}
 
 
 def test_approved_and_waiting_bytes_follow_an_edit(cleanup, broker):
     cleanup.plan(rolling_deployment(), approve=False)
-    totals = "Approved: 3 subscriptions, freeing 20.0 kB. Waiting for approval: 1 subscription, freeing 20.0 kB more."
-    for text in (cleanup.summary, cleanup.file.read_text(), cleanup.run().out):
-        assert totals in text
-    document = run("plan", broker.url, "--json", *options(FAST)).json()
-    assert (document["approved_bytes"], document["unapproved_bytes"]) == (20000, 20000)
-
+    for text in (cleanup.summary, cleanup.file.read_text()):
+        assert "The plan lists 4 subscriptions in 2 groups. Approving all would free 40.0 kB." in text
+    cleanup.edit("approved: false", "approved: true")
+    assert "Approved: 3 subscriptions, freeing 20.0 kB. Waiting for approval: 1 subscription, freeing 20.0 kB more." in cleanup.run().out
     cleanup.edit("approved: false", "approved: true")
     assert "Approved: 4 subscriptions, freeing 40.0 kB. Waiting for approval: 0 subscriptions, freeing 0 B more." in cleanup.run().out
-    cleanup.edit(rf'({PODS[0]}"\s+approved: )true', r"\1false")  # This pod now keeps both ledgers.
-    totals = "Approved: 3 subscriptions, freeing 0 B. Waiting for approval: 1 subscription, freeing 40.0 kB more."
-    assert totals in cleanup.run().out
-    assert totals in cleanup.apply(removed=3, waiting=1)
-    assert [subscription.name for subscription in broker.topics[0].subscriptions] == [PODS[0], "live"]
+    cleanup.edit("approved: true", "approved: false")  # The pods now keep both ledgers.
+    for out in (cleanup.run().out, cleanup.apply(removed=1, waiting=3)):
+        assert "Approved: 1 subscription, freeing 0 B. Waiting for approval: 3 subscriptions, freeing 40.0 kB more." in out
+    assert broker.removed == [("orders", "report")]
 
 
-def apply_on_terminal(cleanup, answers, *arguments):
-    controller, terminal = pty.openpty()
-    try:
-        os.write(controller, answers.encode())
-        return subprocess.run([CLEANUP_BINARY, cleanup.file, "--apply", "--rate", "1000", "--wait", "0s", *arguments],
-                              stdin=terminal, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=TIMEOUT)
-    finally:
-        os.close(controller)
-        os.close(terminal)
+def test_deleting_its_lines_keeps_a_subscription(cleanup, broker):
+    cleanup.plan(*[Topic(f"parts-partition-{i}", *named([*PODS, "report"]), live()) for i in range(2)])
+    for name in [PODS[0], "report"] * 2:
+        cleanup.edit(rf'.*subscription: "{name}".*\n', "")
+    assert "Approved: 2 subscriptions, freeing 0 B." in cleanup.apply(removed=2)
+    assert sorted(name for _, name in broker.removed) == sorted(PODS[1:] * 2)
 
 
-@pytest.mark.parametrize("answers, asked, approved", [("y\n\ny\n", "abc", "ac"), ("\nYes\nq\n", "abc", "b"), ("Q\n", "a", "")])
-@pytest.mark.parametrize("confirmation, confirmed", [("yes", True), ("no", False), ("y\nyes", True), ("y\n", False)])
-def test_terminal_review(cleanup, broker, answers, asked, approved, confirmation, confirmed):
-    cleanup.plan(Topic("pods", *named(PODS), live()), *[Topic(name, abandoned(name), live()) for name in "abc"], approve=False)
-    result = apply_on_terminal(cleanup, f"{answers}{confirmation}\n")
-    *questions, listing = result.stdout.partition("Type 'yes'")[0].split("Approve? [y/N/q]")
-    for name, question in zip(asked, questions, strict=True):
-        assert all(text in question for text in (f"{topic_name(name)} [{name}]", "Inactive for", "Frees 20.0 kB", MAY_RETURN)), question
-    expected = sorted([("pods", pod) for pod in PODS] + [(name, name) for name in approved])
-    assert sorted(line.partition("would remove ")[2].rpartition(": ")[0] for line in listing.splitlines() if "would remove" in line) == \
-        [f"{topic_name(topic)} [{name}]" for topic, name in expected]
-    assert f"Remove {len(expected)} subscriptions and free {20 + 20 * len(approved)}.0 kB?" in listing
-    assert (result.returncode, sorted(broker.removed)) == ((0, expected) if confirmed else (2, []))
+def test_approve_option_covers_whole_names_and_not_their_groups(cleanup, broker):
+    cleanup.plan(Topic("orders", *named([*PODS, "report", "reports"])), Topic("books", abandoned("report"), ns="acme/books"), approve=False)
+    out = cleanup.apply("--approve", "web-*-blgs?", "--approve", "report", removed=3, waiting=3)
+    assert sorted(broker.removed) == [("books", "report"), ("orders", "report"), ("orders", PODS[0])]
+    for match in (f"acme/shop: {PODS[0]}", "acme/books: report", "acme/shop: report"):
+        assert f"matches in {match}\n" in out
 
 
-def test_only_a_terminal_without_yes_can_approve(cleanup, broker):
+@pytest.mark.parametrize("glob", ["gon", "live", "kept"])
+def test_approve_option_without_a_match_changes_nothing(cleanup, glob):
+    cleanup.plan(Topic("orders", abandoned("gone"), abandoned("kept", properties={"tidemark.keep": "audit"}), live()))
+    cleanup.assert_refused(f"'{glob}' matches no subscription", "--approve", "gone", "--approve", glob)
+
+
+def test_recheck_wins_over_the_approve_option(cleanup, broker):
     cleanup.plan(approve=False)
-    assert "Approve?" not in apply_on_terminal(cleanup, "y\nyes\n", "--yes").stdout + cleanup.run("--apply", answer="y\nyes\n").err
-    assert broker.methods == {"GET"}
+    broker.topics[0].subscriptions[0].properties["tidemark.keep"] = "audit"
+    cleanup.apply("--approve", "gone", skipped=1)
 
 
-def release(name):
+def select(name):
     return ["--topic", topic_name("orders"), "--subscription", name]
 
 
-def test_released_subscription_is_approved_even_if_idle(cleanup, broker):
+def test_selected_subscription_is_listed_even_if_idle_but_not_approved(cleanup, broker):
     young = Subscription("young", backlog=120, idle_days=1)
-    assert approvals(cleanup.plan(Topic("orders", young, abandoned("gone", 20)), arguments=release("young"), approve=False)) == {"young": True}
-    cleanup.apply(removed=1)
+    assert approvals(cleanup.plan(Topic("orders", young, abandoned("gone", 20)), arguments=select("young"), approve=False)) == {"young": False}
+    cleanup.apply("--approve", "young", removed=1)
     assert broker.removed == [("orders", "young")]
 
 
@@ -133,38 +106,46 @@ def test_released_subscription_is_approved_even_if_idle(cleanup, broker):
     (abandoned("standby", extra_stats={"isReplicated": True}), "protected: the subscription is replicated"),
     (abandoned("kept", properties={"tidemark.keep": "audit"}), "silenced: audit"),
 ], ids=["connected", "protected", "silenced"])
-def test_release_waives_only_the_age(cleanup, subscription, reason):
-    plan = cleanup.plan(Topic("orders", subscription), arguments=release(subscription.name))
+def test_selection_waives_only_the_age(cleanup, subscription, reason):
+    plan = cleanup.plan(Topic("orders", subscription), arguments=select(subscription.name))
     assert (plan["remove"], [reason in entry["reason"] for entry in plan["skipped"]]) == ([], [True])
     assert reason in cleanup.summary
 
 
-@pytest.mark.parametrize("arguments, message", [(release("typo"), "has no durable subscription 'typo'"), (["--subscription", "gone"], "--topic")])
-def test_release_needs_an_existing_subscription_and_its_topic(broker, arguments, message):
-    result = run("plan", broker.url, *options(FAST), *arguments)
-    assert (result.code, result.out, message in result.err) == (2, "", True), result
+def test_selection_takes_several_globs_and_needs_no_topic(cleanup):
+    other = Topic("books", Subscription("young", backlog=5), Subscription("caught-up"), Subscription("younger", backlog=5), ns="acme/books")
+    plan = cleanup.plan(rolling_deployment(), other, arguments=[f"--subscription={glob}" for glob in ("web-*", "young", "caught-??")])
+    assert listed(plan) == sorted([*PODS, "young", "caught-up"])
 
 
-@pytest.mark.parametrize("risk, acceptance", [(DELAYED, "    delayed_messages: true\n"), (DELETES_TOPIC, "")], ids=["delayed messages", "topic deletion"])
-def test_new_risk_withdraws_an_automatic_approval_until_it_is_accepted(cleanup, broker, risk, acceptance):
-    broker.configuration["brokerDeleteInactiveTopicsEnabled"] = "true"
-    topic = Topic("orders", *named(PODS), live())
-    assert all(approvals(cleanup.plan(topic, approve=False)).values())
-    if risk == DELAYED:
-        topic.subscriptions[0].extra_stats["msgDelayed"] = 5
-    else:
-        topic.subscriptions.pop()
-    for out in (cleanup.run().out, cleanup.apply(removed=2, skipped=1)):
-        assert [risk in line for line in out.splitlines() if "its approval does not cover a new risk" in line] == [True]
-    cleanup.file.write_text(cleanup.file.read_text().replace("    automatic: true\n", acceptance))
-    assert risk in cleanup.apply(removed=1, gone=2).partition("Warning: ")[2]
+def test_selection_without_a_match_is_an_error(broker):
+    result = run("plan", broker.url, *options(FAST), "--subscription", "gone", "--subscription", "typo")
+    assert (result.code, result.out, "'typo' matches no subscription" in result.err) == (2, "", True), result
 
 
-@pytest.mark.parametrize("arguments", [[], release("gone")], ids=["edited", "released"])
-def test_manual_approval_does_not_cover_delayed_messages_found_later(cleanup, broker, arguments):
-    cleanup.plan(arguments=arguments)
+def test_member_with_delayed_messages_needs_its_own_approval(cleanup, broker):
+    plan = cleanup.plan(Topic("orders", abandoned(PODS[0], 50, extra_stats={"msgDelayed": 5}), *named(PODS[1:]), live()), approve=False)
+    assert [(group["group"], len(group["cursors"])) for group in plan["remove"]] == [("web-*", 2), (PODS[0], 1)]
+    cleanup.edit("approved: false", "approved: true")
+    out = cleanup.apply("--approve", "*", "--approve", "web-{id}", removed=2, waiting=1)
+    assert f"{PODS[0]} (not approved where it has delayed messages)" in out
+    assert DELAYED in cleanup.apply("--approve", PODS[0], removed=1, gone=2).partition("Warning: ")[2]
+
+
+def test_group_cannot_accept_delayed_messages(cleanup):
+    cleanup.plan(rolling_deployment())
+    cleanup.edit("approved: true", "approved: true\n    delayed_messages: true")
+    cleanup.assert_refused("needs a block of its own")
+
+
+@pytest.mark.parametrize("arguments", [[], ["--approve", "gone"]], ids=["edited", "named"])
+def test_approval_does_not_cover_delayed_messages_found_later(cleanup, broker, arguments):
+    cleanup.plan(approve=not arguments)
     broker.topics[0].subscriptions[0].extra_stats["msgDelayed"] = 5
-    assert "add `delayed_messages: true`" in cleanup.apply(skipped=1)
+    for out in (cleanup.run(*arguments).out, cleanup.apply(*arguments, skipped=1)):
+        assert "delayed messages that the plan did not show" in out
+    cleanup.plan(arguments=select("gone"))
+    cleanup.apply(removed=1)
 
 
 def test_plan_finds_delayed_messages_that_the_statistics_omit(cleanup, broker):
@@ -198,11 +179,16 @@ def test_finding_survives_a_failed_request_for_the_backlog_age(broker, status, c
     assert ["getEarliestTimeInBacklog=true" in path for path, _ in broker.requests_to(TOPIC_PATHS["stats"])] == [False, True]
 
 
-def test_web_ui_plan_has_the_ordinary_defaults(broker, serve):
+def test_web_ui_plan_approves_nothing(broker, serve):
     broker.topics = [rolling_deployment()]
     daemon = serve(broker.url)
     daemon.wait_states(report="abandoned")
-    expected = {"report": False} | dict.fromkeys(PODS, True)
-    for selection in (expected, ["report"], PODS[:1]):
+    for selection in (["report", *PODS], ["report"], PODS[:1]):
         plan = Api(f"http://{daemon.address}").get("plan", select=[f"{topic_name('orders')}\n{name}" for name in selection])
-        assert approvals(yaml.safe_load(plan)) == {name: expected[name] for name in selection}
+        assert approvals(yaml.safe_load(plan)) == dict.fromkeys(selection, False)
+
+
+def test_name_of_a_group_does_not_cover_its_member_with_delayed_messages(cleanup, broker):
+    cleanup.plan(Topic("a", abandoned("mailer")), Topic("b", abandoned("mailer", extra_stats={"msgDelayed": 5})), approve=False)
+    cleanup.apply("--approve", "mailer", removed=1, waiting=1)
+    assert broker.removed == [("a", "mailer")]

@@ -1,14 +1,12 @@
 """Evidence of use keeps a subscription out of the plan, and keeps an approved one from being removed."""
 import json
-import subprocess
 import time
 
 import pytest
 
-from integration.daemon.cleanup.plan_file import PODS, abandoned, live
+from integration.daemon.cleanup.plan_file import CONFIRMATION, PODS, abandoned, after_removal, live, save_history
 from support.fake_broker import DAY, NAMESPACE, TOPOLOGY, Subscription, Topic, iso, topic_name
-from support.program import CLEANUP_BINARY, FAST, Daemon, options, run, scan
-from support.waiting import wait_until
+from support.program import FAST, options, run, scan
 
 FUNCTION = f"{NAMESPACE}/enrich"  # the default subscription name of a function or sink
 CAUGHT_UP = "delete_when_subscriptions_caught_up"
@@ -73,12 +71,12 @@ def test_protection_applies_to_the_recheck_and_the_plan(cleanup, broker, case):
         assert f"[{name}]: {plan['skipped'][0]['reason']}" in out
 
 
-def test_unavailable_function_worker_blocks_all_but_disposable_names(cleanup, broker):
+def test_unavailable_function_worker_blocks_every_removal(cleanup, broker):
     broker.override("/admin/v3/.*", status=503, body='{"reason":"Function worker service is not done initializing."}')
     cleanup.plan(Topic("orders", *map(abandoned, [FUNCTION, "custom", *PODS]), live()))
-    out = cleanup.apply(removed=3, failed=2)
-    assert out.count("cannot check whether a function or sink uses the subscription") == 5  # two failures and three warnings
-    assert sorted(broker.removed) == [("orders", pod) for pod in sorted(PODS)]
+    out = cleanup.apply(failed=5)
+    assert out.count("cannot check whether a function or sink uses the subscription") == 5
+    assert broker.methods == {"GET"}
 
 
 @pytest.mark.parametrize("version, worker_enabled, result", [("2.8.2", "false", "removed"), ("2.8.2", "true", "failed"), ("2.8.2", None, "failed"),
@@ -104,31 +102,36 @@ def test_changed_acknowledged_ranges_keep_a_subscription(cleanup, before, after,
     assert ("the acknowledged ranges changed" in cleanup.apply(**{"skipped" if kept else "removed": 1})) == kept
 
 
-def save_history(broker, folder):
-    with Daemon(broker.url, state__path=str(folder)) as daemon:
-        wait_until(lambda: daemon.total("tidemark_state_last_write_timestamp_seconds") > 0, "the state is written")
-
-
 @pytest.mark.parametrize("returned", [True, False])
 def test_consumer_that_only_the_daemon_saw_during_the_prompt_keeps_a_subscription(cleanup, broker, tmp_path, returned):
     """The fake broker's timestamps forget a consumer when it leaves, as Pulsar's do when the topic is unloaded."""
     gone, state = abandoned("gone"), tmp_path / "state"
     cleanup.plan(Topic("orders", gone, live()))
     save_history(broker, state)
-    command = [CLEANUP_BINARY, cleanup.file, "--state", state, "--apply", "--wait", "0s"]
-    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
-        assert any("would remove" in line for line in process.stdout)
+    with cleanup.terminal("--state", state) as terminal:
+        terminal.wait_for(CONFIRMATION)
         gone.consumers = int(returned)
         save_history(broker, state)
         gone.consumers = 0
-        out, _ = process.communicate("yes\n", timeout=60)
+        out = terminal.finish("yes")
     assert ("the daemon saw it in use" in out, broker.removed) == (returned, [] if returned else [("orders", "gone")])
+
+
+@pytest.mark.parametrize("damage", [lambda file: file.unlink(), lambda file: file.write_text("damaged"), lambda file: file.write_bytes(file.read_bytes()[:100])],
+                         ids=["deleted", "overwritten", "truncated"])
+def test_run_stops_when_the_history_becomes_unreadable(cleanup, broker, tmp_path, damage):
+    cleanup.plan(Topic("orders", *map(abandoned, PODS), live()))
+    save_history(broker, tmp_path / "state")
+    [file] = tmp_path.glob("state/*.state")
+    after_removal(broker, 1, lambda: damage(file))
+    result = cleanup.run("--apply", "--yes", "--state", file.parent)
+    assert (result.code, len(broker.removed), file.name in result.err) == (1, 1, True), result
 
 
 def test_position_past_a_newer_ledger_is_not_activity_that_the_daemon_saw(cleanup, broker, tmp_path):
     """A TTL or a backlog quota moves a cursor past ledgers that were closed after its last activity."""
     cleanup.plan(Topic("orders", Subscription("gone", backlog=50, idle_days=50), live()), arguments=["--topic", topic_name("orders"), "--subscription", "gone"])
-    cleanup.edit("inactive_since: .*", f"inactive_since: {iso(time.time() - 45 * DAY)}")
+    cleanup.edit("inactive_since: [^,]*", f'inactive_since: "{iso(time.time() - 45 * DAY)}"')
     save_history(broker, tmp_path / "state")
     cleanup.apply("--state", tmp_path / "state", removed=1)
 
@@ -163,4 +166,4 @@ def test_scan_plan_preview_and_advice_agree(cleanup, broker, local, protection):
         assert {row[name]: (row["protection"], row["silence"]) for row in rows} == {"parked": (protection, None), "gone": (None, None)}
     assert [entry["subscription"] for entry in plan["skipped"]] == (["parked"] if protection else [])
     assert ("expiration_unset" in {finding["rule"] for finding in report["findings"]}) == (not protection)
-    assert ("set-subscription-expiration-time" in cleanup.file.read_text()) == (not protection)
+    assert ("set-subscription-expiration-time" in cleanup.apply(removed=len(plan["remove"]))) == (not protection)

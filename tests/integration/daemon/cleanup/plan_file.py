@@ -1,17 +1,50 @@
 """Writes, edits and applies a cleanup plan for a fake broker."""
+import contextlib
 import json
+import os
+import pty
 import re
+import subprocess
+import time
 
 import yaml
 
-from support.fake_broker import Subscription, Topic
-from support.program import FAST, options, run, run_cleanup
+from support.fake_broker import Subscription, Topic, iso
+from support.program import CLEANUP_BINARY, FAST, Daemon, options, run, run_cleanup
+from support.waiting import TIMEOUT, wait_until
 
+GB = 10**9
 PODS = [f"web-6tqg7r5tvm-{suffix}" for suffix in ("blgsd", "x2k4p", "q9z7w")]  # leftovers of a rolling deployment
+QUESTION = "Remove? [y]es, [n]o, [l]ist, [b]ack, [q]uit:"
+CONFIRMATION = "Type 'yes' to continue:"
+
+
+class LongTopic(Topic):
+    """A topic with 20 closed ledgers of 1 GB and 100 entries each."""
+
+    ids = (10, 29, 30)
+
+    def mark_delete(self, subscription):
+        return divmod(2999 - subscription.backlog, 100)
+
+    def with_ledgers(self, body):
+        return body | {"ledgers": [body["ledgers"][0] | {"ledgerId": i, "size": GB} for i in range(10, 30)] + body["ledgers"][2:]}
+
+    def internal_stats(self):
+        return self.with_ledgers(super().internal_stats()) | {"totalSize": 20 * GB}
+
+    def internal_info(self):
+        return self.with_ledgers(super().internal_info())
 
 
 def abandoned(name, backlog=120, **more):
     return Subscription(name, backlog=backlog, idle_days=30, **more)
+
+
+def suspect(name, minutes, backlog=120):
+    """Returns a subscription that has had no consumer since a broker restart `minutes` ago."""
+    reopened = {"state": "NoLedger", "cursorLedger": -1, "cursorLedgerLastEntry": -1, "lastLedgerSwitchTimestamp": iso(time.time() - 60 * minutes)}
+    return Subscription(name, backlog=backlog, extra_cursor=reopened, extra_stats={"lastConsumedFlowTimestamp": 0, "lastMarkDeleteAdvancedTimestamp": 0})
 
 
 def live(backlog=3):
@@ -22,6 +55,64 @@ def partitions(count):
     return [Topic(f"parts-partition-{i}", abandoned("gone")) for i in range(count)]
 
 
+def rolling_deployment():
+    """Returns a topic on which the three pods free one ledger, and `report` then frees another."""
+    return Topic("orders", *map(abandoned, PODS), abandoned("report", 50), live(0))
+
+
+def cursors(plan):
+    return [cursor for group in plan["remove"] for cursor in group["cursors"]]
+
+
+def listed(plan):
+    return sorted(cursor["subscription"] for cursor in cursors(plan))
+
+
+def unwrapped(text):
+    return " ".join(text.split())
+
+
+def save_history(broker, folder):
+    with Daemon(broker.url, state__path=str(folder)) as daemon:
+        wait_until(lambda: daemon.total("tidemark_state_last_write_timestamp_seconds") > 0, "the state is written")
+
+
+def after_removal(broker, count, change):
+    """Calls `change` before the broker responds to its removal number `count`."""
+    remove = broker.remove
+
+    def remove_and_change(path):
+        response = remove(path)
+        if len(broker.removed) == count:
+            change()
+        return response
+    broker.remove = remove_and_change
+
+
+class Terminal:
+    """A running tidemark-cleanup that reads its answers from a terminal."""
+
+    def __init__(self, process, keyboard, output):
+        self.process, self._keyboard, self._output = process, keyboard, output
+
+    def text(self):
+        return unwrapped(self._output.read_text())
+
+    def answer(self, *answers):
+        os.write(self._keyboard, "".join(f"{answer}\n" for answer in answers).encode())
+
+    def wait_for(self, text):
+        wait_until(lambda: text in self.text() or self.process.poll() is not None, lambda: f"{text} in {self.text()}")
+        assert text in self.text()
+
+    def finish(self, *answers, code=0):
+        """Returns the whole output. Any question after the last answer reads the end of the input."""
+        self.answer(*answers)
+        os.write(self._keyboard, b"\x04")
+        assert self.process.wait(TIMEOUT) == code, self.text()
+        return self.text()
+
+
 class Cleanup:
     """A plan file for a fake broker."""
 
@@ -30,7 +121,7 @@ class Cleanup:
         self.summary = ""
 
     def plan(self, *topics, arguments=(), approve=True):
-        """Writes the plan, approves all of its entries if `approve` is true, and returns it. Keeps standard error in `summary`."""
+        """Writes the plan, approves all of its groups if `approve` is true, and returns it. Keeps standard error in `summary`."""
         self.broker.topics = list(topics) or self.broker.topics
         result = run("plan", self.broker.url, "--out", self.file, *options(FAST), *arguments)
         assert result.code == 0, result
@@ -55,6 +146,23 @@ class Cleanup:
         assert not waiting or f"Waiting for approval: {waiting} subscription" in result.out, result
         assert result.code == (1 if failed else 0), result
         return result.out
+
+    @contextlib.contextmanager
+    def terminal(self, *arguments):
+        keyboard, terminal = pty.openpty()
+        output = self.file.with_name("terminal.txt")
+        command = [CLEANUP_BINARY, self.file, "--apply", "--wait", "0s", *arguments]
+        with output.open("w") as out, subprocess.Popen(command, stdin=terminal, stdout=out, stderr=out) as process:
+            try:
+                yield Terminal(process, keyboard, output)
+            finally:
+                process.kill()
+                os.close(keyboard)
+                os.close(terminal)
+
+    def review(self, *answers, arguments=(), code=0):
+        with self.terminal(*arguments) as terminal:
+            return terminal.finish(*answers, code=code)
 
     def assert_refused(self, message, *arguments, code=2):
         result = self.run("--apply", "--yes", *arguments)

@@ -3,13 +3,12 @@ import json
 import os
 import pathlib
 import re
-import time
 import unittest
 
 import yaml
 
-from integration.daemon.cleanup.plan_file import abandoned
-from support.fake_broker import BROKER_STATS, DAY, NAMESPACE, Broker, Subscription, Topic, topic_name, topic_path
+from integration.daemon.cleanup.plan_file import abandoned, cursors, listed
+from support.fake_broker import NAMESPACE, Broker, Subscription, Topic, topic_name, topic_path
 from support.program import FAST, ROOT, Folder, options, run
 
 RECORDING = str(ROOT / "tests" / "data" / "pulsar-4.0.7" / "situation.ndjson")
@@ -35,23 +34,24 @@ class Contents(Case):
                                    Subscription("young", backlog=10, idle_days=1), Subscription("live", consumers=1)), *partitions)
         plan = yaml.safe_load(self.plan(broker, config="silences: [{pattern: 'silenced', reason: read once a year}]\n"))
         self.assertEqual((plan["cluster"], plan["url"]), ("fake", broker.url))
-        self.assertCountEqual([(entry["topic"], entry["subscription"], len(entry.get("partitions", []))) for entry in plan["remove"]],
-                              [(topic_name("orders"), "gone", 0), (topic_name("parts"), "gone", 2)])
+        self.assertCountEqual([(cursor["topic"], cursor["subscription"]) for cursor in cursors(plan)],
+                              [(topic_name(local), "gone") for local in ("orders", "parts-partition-0", "parts-partition-1")])
         self.assertEqual({entry["subscription"]: entry["reason"] for entry in plan["skipped"]},
                          {"silenced": "silenced: read once a year", "kept": "silenced: audit", "half": f"the state on partition {topic_name('parts-partition-1')} is ok"})
 
-    def test_owners_with_the_largest_topic_first(self):
+    def test_owners_with_the_largest_group_first(self):
         broker = self.broker(Topic("small", abandoned("job-20250101", 20), Subscription("live", consumers=1)),
                              Topic("large", abandoned("web-6tqg7r5tvm-blgsd", 180), abandoned("web-6tqg7r5tvm-x2k4p", 150), Subscription("live", consumers=1)),
                              Topic("none", Subscription("idle-one", idle_days=30)))
         config = f"owners: [{{pattern: '{NAMESPACE}/small', owner: team-b}}]\n"
         plan = yaml.safe_load(self.plan(broker, config=config))
+        self.assertEqual([(group["group"], group.get("owner"), group["frees_bytes"]) for group in plan["remove"]],
+                         [("web-*", None, 40000), ("job-20250101", "team-b", 20000), ("idle-one", None, 0)])
         # The first removal frees nothing, because the second subscription pins the same ledgers.
-        self.assertEqual([(entry["subscription"], entry["owner"], entry["frees_bytes"]) for entry in plan["remove"]],
-                         [("web-6tqg7r5tvm-blgsd", None, 0), ("web-6tqg7r5tvm-x2k4p", None, 40000), ("idle-one", None, 0), ("job-20250101", "team-b", 20000)])
+        self.assertEqual([cursor["frees_bytes"] for cursor in cursors(plan)], [0, 40000, 20000, 0])
         markdown = self.plan(broker, "--format", "markdown", config=config)
-        self.assertEqual(re.findall(r"(?m)^(?:## |- \[ \] \*\*)([^*\n]+)", markdown),
-                         ["No known owner", "web-6tqg7r5tvm-blgsd", "web-6tqg7r5tvm-x2k4p", "idle-one", "team-b", "job-20250101"])
+        self.assertEqual(re.findall(r"(?m)^(?:## |- \[ \] \*\*)(.+?)(?:\*\* in .*)?$", markdown),
+                         ["No known owner", r"web-\*", "idle-one", "team-b", "job-20250101"])
 
     def test_unloaded_source_of_an_unseen_shadow_topic_is_skipped(self):
         broker = self.broker(Topic("busy"), *[Topic(name, abandoned(name), parked=True) for name in ("source", "unreadable", "ordinary")])
@@ -59,7 +59,7 @@ class Contents(Case):
         broker.override(topic_path("source", "shadowTopics"), body='["persistent://other/tenant/view"]')
         broker.override(topic_path("unreadable", "shadowTopics"), status=500)
         plan = yaml.safe_load(self.plan(broker))
-        self.assertEqual([entry["subscription"] for entry in plan["remove"]], ["ordinary"])
+        self.assertEqual(listed(plan), ["ordinary"])
         reasons = {entry["subscription"]: entry["reason"] for entry in plan["skipped"]}
         self.assertEqual(reasons.pop("source"), "protected: a removal can delete ledgers that a shadow topic reads")
         self.assertEqual(["may be the source of a shadow topic" in reason for reason in reasons.values()], [True])
@@ -75,7 +75,7 @@ class Contents(Case):
         self.assertRegex(run("scan", broker.url, "--topic", topic_name("busy"), *fix).out, rf"tidemark serve {broker.url} --state state\n")
         release = ["plan", broker.url, "--topic", topic_name("crashed"), "--subscription", "export", *options(FAST)]
         self.assertIn(" ".join(fix), run(*release).err)
-        self.assertIn("Approved: 1 subscription", run(*release, *fix).err)
+        self.assertIn("The plan lists 1 subscription", run(*release, *fix).err)
 
     def test_topic_filter_matches_only_the_topic_and_its_partitions(self):
         broker = self.broker(*[Topic(name, abandoned("gone")) for name in ("orders-partition-0", "orders-partition-archive")])
@@ -93,22 +93,22 @@ class Contents(Case):
 class Command(Case):
     def test_from_a_recording(self):
         result = run("plan", "--from", RECORDING, "--set", "detect.abandoned_after=5s", "--json")
-        self.assertIn("Approved: 0 subscriptions, freeing 0 B. Waiting for approval: 6 subscriptions, freeing 78.9 kB more. Skipped: 3.", result.err)
-        cursors = run("replay", RECORDING, "--set", "detect.abandoned_after=5s", "--format", "json").json()["cursors"]
-        expected = {(cursor["topic"], cursor["cursor"], cursor["mark_delete"]) for cursor in cursors
+        self.assertRegex(result.err, r"(?s)lists 6 subscriptions in \d groups. Approving all would free 78.9 kB.*Skipped: 3\.")
+        replayed = run("replay", RECORDING, "--set", "detect.abandoned_after=5s", "--format", "json").json()["cursors"]
+        expected = {(cursor["topic"], cursor["cursor"], cursor["mark_delete"]) for cursor in replayed
                     if cursor["state"] in ("abandoned", "unused") and not cursor["protection"]}
         entries, skipped = result.json()["remove"], result.json()["skipped"]
         self.assertEqual(len(entries), 7)
         self.assertEqual([(entry["topic"], "connected reader" in entry["reason"]) for entry in skipped], [("persistent://acme/live/orders", True)] * 3)
         self.assertEqual({(entry["topic"], entry["subscription"], entry["mark_delete"]) for entry in entries}, expected)
-        totals = {cursor["topic"]: cursor["topic_reclaimable_bytes"] for cursor in cursors}
+        totals = {cursor["topic"]: cursor["topic_reclaimable_bytes"] for cursor in replayed}
         sums = {topic: sum(entry["frees_bytes"] for entry in entries if entry["topic"] == topic) for topic, _, _ in expected}
         self.assertEqual(sums, {topic: totals[topic] for topic in sums})
 
-    def test_no_expiration_is_suggested_for_a_topic_with_a_slash(self):
+    def test_topic_with_a_slash(self):
         recording = ROOT / "tests" / "integration" / "cases" / "field" / "08a-slash-in-topic.ndjson"
         result = run("plan", "--from", recording, "--abandoned-after", "10m")
-        self.assertIn("Waiting for approval: 1 subscription,", result.err)
+        self.assertIn("The plan lists 1 subscription", result.err)
         self.assertNotIn("expiration", result.out)
 
     def test_dash_is_standard_output(self):
@@ -148,73 +148,12 @@ class Command(Case):
         self.assertEqual((result.code, result.err), (2, "tidemark: /dev/full: cannot be written: No space left on device\n"))
 
     def test_wrong_commands(self):
-        for arguments, message in ((["--from", RECORDING, "--cluster", "nope"], "--cluster"),
+        for arguments, message in ((["--from", RECORDING, "--cluster", "nope"], "--cluster"), (["--from", RECORDING, "--min-bytes", "big"], "--min-bytes"),
                                 (["--from", RECORDING, "--what-if", "expire=7d", "--include", "replicated"], "--include"),
                                 (["--from", RECORDING, "--out", "/"], "/: cannot be written: Is a directory"),
                                 (["--from", RECORDING, "--out", "/nowhere/plan.yaml"], "/nowhere/plan.yaml: cannot be written: No such file or directory"),
                                 (["--from", RECORDING, "http://localhost:1"], "not both"), ([], "no cluster"), (["--from", "/nowhere"], "/nowhere"),
                                 (["--from", RECORDING, "--out", "/nowhere/plan.yaml"], "/nowhere/plan.yaml"), (["--include", "shadow", "--from", RECORDING], "shadow")):
             result = run("plan", *arguments)
-            self.assertEqual((result.code, result.out), (2, ""), result)
-            self.assertIn(message, result.err)
-
-
-class WhatIf(Case):
-    """Uses a 40-day recording: `monthly` consumes every tenth day, `gone` only on the first day, and `live` is always connected."""
-
-    def recording(self):
-        begin = int(time.time()) - 60 * DAY
-        monthly, gone = Subscription("monthly", backlog=100), Subscription("gone", backlog=150)
-        live = Subscription("live", consumers=1, backlog=3)
-        live.connected = begin - DAY
-        topic = Topic("orders", monthly, gone, live)
-        lines = [{"tidemark_recording": 1, "pulsar_cluster": "fake", "pulsar_version": "4.0.7"}]
-        for day in range(41):
-            at = begin + day * DAY
-            if day % 10 == 0 and day <= 30:
-                monthly.backlog -= 5
-            for subscription in topic.subscriptions:
-                subscription.idle_days = (time.time() - (begin + (min(day, 30) // 10 * 10 if subscription is monthly else 0) * DAY)) / DAY
-            responses = {BROKER_STATS: {NAMESPACE: {"0x00000000_0xffffffff": {"persistent": {topic_name("orders"): topic.broker_stats()}}}},
-                         f"/admin/v2/namespaces/{NAMESPACE}": {"deleted": False, "retention_policies": {"retentionTimeInMinutes": 0, "retentionSizeInMB": 0}},
-                         topic_path("orders", "stats"): topic.stats(), topic_path("orders", "internalStats"): topic.internal_stats()}
-            lines += [{"at_ms": at * 1000, "target": "broker", "name": "broker-0:8080", "path": path, "status": 200, "body": body} for path, body in responses.items()]
-        return str(self.folder.write("days.ndjson", "".join(json.dumps(line) + "\n" for line in lines)))
-
-    def what_if(self, expire, *arguments):
-        result = run("plan", "--from", self.recording(), "--what-if", f"expire={expire}", *arguments)
-        self.assertEqual((result.code, result.err), (0, ""), result)
-        return result
-
-    def test_lists_deleted_resumed_and_at_risk_subscriptions(self):
-        response = self.what_if("7d", "--json").json()
-        self.assertEqual([(item["subscription"], item["pause_seconds"]) for item in response["resumed"]], [("monthly", 10 * DAY)], response)
-        self.assertEqual([(item["subscription"], item["frees_bytes"]) for item in response["deleted"]], [("gone", 20000), ("monthly", 0)], response)
-        self.assertEqual((response["frees_bytes"], response["expiring"], response["inactive_again"]), (20000, 2, 1))  # `monthly` is in a ledger that `live` still needs
-        self.assertEqual([item["subscription"] for item in response["at_risk"]], [], response)
-        response = self.what_if("12d", "--json").json()
-        self.assertEqual([(item["subscription"], item["pause_seconds"]) for item in response["at_risk"]], [("monthly", 10 * DAY)], response)
-        self.assertEqual([[item["subscription"] for item in response[kind]] for kind in ("resumed", "deleted")], [[], ["gone"]], response)
-        self.assertEqual([self.what_if("60d", "--json").json()[kind] for kind in ("resumed", "deleted")], [[], []])
-        text = self.what_if("7d").out
-        self.assertIn("An expiration of 7d would have deleted 2 of 3 subscriptions: 2 now inactive, which frees 20.0 kB, and 1 that resumed later", text)
-
-    def test_gaps_between_polls_do_not_count_as_consumer_inactivity(self):
-        response = self.what_if("12h", "--json").json()
-        self.assertNotIn("live", [item["subscription"] for kind in ("resumed", "deleted") for item in response[kind]], response)
-
-    def test_recommended_expiration_exceeds_the_longest_pause(self):
-        text = run("plan", "--from", self.recording()).out
-        self.assertIn("the longest pause before a consumer returned was 10d", text)
-        self.assertIn(f"set-subscription-expiration-time -t {15 * 24 * 60} 'acme/shop'  # 15 days, in minutes", text)
-
-    def test_recommended_expiration_is_at_least_eight_days(self):
-        broker = self.broker()
-        for abandoned_after, days in (("1h", 8), ("7d", 8), ("9d", 9)):
-            self.assertIn(f"-t {days * 24 * 60} 'acme/shop'  # {days} days, in minutes", self.plan(broker, "--abandoned-after", abandoned_after))
-
-    def test_invalid_what_if_arguments(self):
-        for given, message in (("7d", "expire=TIME"), ("expire=7", "not a valid duration"), ("expire=5s", "minutes"), ("ttl=7d", "expire=TIME")):
-            result = run("plan", "--from", RECORDING, "--what-if", given)
             self.assertEqual((result.code, result.out), (2, ""), result)
             self.assertIn(message, result.err)

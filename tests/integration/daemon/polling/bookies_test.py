@@ -55,7 +55,7 @@ class Bookies(unittest.TestCase):
         stuck = findings(10_000_000)["reclaim_stuck"]
         self.assertEqual(stuck["evidence"]["garbage_bytes"], 898_000_000)
         self.assertIn("compaction is suspended", stuck["summary"])
-        self.assertTrue(stuck["summary"].endswith(f"{self.bookie.url}/api/v1/bookie/gc"), stuck)
+        self.assertTrue(stuck["summary"].endswith("--apply --compact"), stuck)
         found = findings(1_000_000)
         self.assertNotIn("reclaim_stuck", found)
         self.assertNotIn("compaction", found["disk_full_forecast"]["summary"])

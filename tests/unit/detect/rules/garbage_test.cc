@@ -80,7 +80,7 @@ TEST_CASE("findings about a full disk name compaction, and one gives the command
             .summary.ends_with("awaits compaction."));
   CHECK(findings_of(evaluation, suspended ? "reclaim_stuck" : "reclaim_pending")
             .at(0)
-            .summary.ends_with("http://bookie-1:8000/api/v1/bookie/gc"));
+            .summary.ends_with("--apply --compact"));
 }
 
 }  // namespace garbage_test

@@ -14,8 +14,7 @@ TEST_CASE("reclaim_stuck fires if a full disk of garbage is not reclaimed") {
   const auto found = full.after(1, "reclaim_stuck");
   REQUIRE(found.size() == 1);
   const auto& finding = found.front();
-  const std::string command =
-      R"(curl -X PUT -d '{"forceMajor":true,"forceMinor":true}' http://bookie-1:8000/api/v1/bookie/gc)";
+  const std::string command = "tidemark-cleanup --url BROKER_URL --apply --compact";
   CHECK(finding.level == model::Level::kBookie);
   CHECK(finding.severity == model::Severity::kWarning);
   CHECK(finding.subject == "bookie-1:8000");

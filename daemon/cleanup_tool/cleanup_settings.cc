@@ -1,0 +1,91 @@
+#include "daemon/cleanup_tool/cleanup_settings.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "base/url.h"
+#include "report/text/display_text.h"
+#include "settings/load.h"
+
+namespace tidemark::daemon {
+namespace {
+
+bool is_same_server(const std::string& a, const std::string& b) {
+  const auto first = urls::parse_url(a);
+  const auto second = urls::parse_url(b);
+  return first && second && first->origin == second->origin;
+}
+
+// Adds the plan's configuration file to `arguments`. Returns the file's entry for the plan's cluster, or an empty one.
+Result<settings::Cluster> use_recorded_config(const cleanup::PlanSource& source, ConfigArguments& arguments) {
+  if (!arguments.config.empty() || source.config.empty()) return settings::Cluster{};
+  settings::ValidationErrors reported_later;
+  auto file = settings::load_file(source.config, reported_later);
+  if (!file) {
+    return Error{
+        Errc::kConfig,
+        file.error().text() + ". The plan was written with this configuration. Pass --config FILE if it is elsewhere."};
+  }
+  arguments.config = source.config;
+  if (file->clusters.empty()) return settings::Cluster{};
+  for (const auto& cluster : file->clusters) {
+    const bool is_ambiguous = file->clusters.size() > 1 && arguments.cluster.empty();
+    if (is_ambiguous && is_same_server(cluster.url, source.url)) arguments.cluster = cluster.url;
+  }
+  return chosen_cluster(*file, arguments);
+}
+
+}  // namespace
+
+Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, const cleanup::PlanSource& source) {
+  auto arguments = given;
+  const auto recorded = use_recorded_config(source, arguments);
+  if (!recorded) return recorded.error();
+  // The plan's URL applies only if no option names a cluster, so that configured credentials go to the configured URL.
+  if ((given.url + given.config + arguments.cluster + given.credentials.client_conf).empty())
+    arguments.url = source.url;
+  if ((arguments.url + arguments.config + given.credentials.client_conf).empty())
+    return Error{Errc::kConfig, "no cluster is given, and no plan has a URL. Pass --url or --config."};
+  const bool has_credentials = recorded->auth != settings::Auth{} || !recorded->tls.key_file.empty();
+  const Error other_server{Errc::kConfig, source.config +
+                                              ": the plan's configuration has credentials, which go only to its own "
+                                              "URL. To use another server, pass --config FILE and --url URL."};
+  if (has_credentials && !arguments.url.empty() && !is_same_server(recorded->url, arguments.url)) return other_server;
+  auto all = load_settings(arguments);
+  if (!all) return all.error();
+  const bool has_own_state = given.sets_key("state.path") || (!given.config.empty() && !all->state.path.empty());
+  if (!has_own_state && !source.state.empty()) all->state.path = source.state;
+  const bool needs_history = given.sets_key("state.path") || !source.state.empty();
+  auto cluster = chosen_cluster(*all, arguments);
+  if (!cluster) return cluster.error();
+  if (has_credentials && !is_same_server(recorded->url, cluster->url)) return other_server;  // changed with --set
+  const bool has_own_bookies =
+      given.sets_key(".bookies.") || (!given.config.empty() && cluster->bookies != settings::Bookies{});
+  if (!has_own_bookies) cluster->bookies = source.bookies;
+  return CleanupSettings{std::move(arguments), std::move(*all), std::move(*cluster), needs_history};
+}
+
+std::string CleanupSettings::compact_command() const {
+  std::string command = "tidemark-cleanup";
+  const auto add = [&](std::string_view option, const std::string& value) {
+    if (!value.empty()) command += fmt::format(" {} {}", option, report::shell_word(value));
+  };
+  add("--url", arguments.url);
+  add("--config", arguments.config);
+  add("--cluster", arguments.cluster);
+  const auto configured = std::ranges::find(all.clusters, cluster.url, &settings::Cluster::url);
+  const auto key = fmt::format("clusters.{}.bookies", configured - all.clusters.begin());
+  for (const auto& assignment : arguments.sets) {
+    if (assignment.starts_with("clusters.")) add("--set", assignment);
+  }
+  if (cluster.bookies != configured->bookies) {  // The bookie settings come from the plan.
+    add("--set", fmt::format("{}.metrics_port={}", key, cluster.bookies.metrics_port));
+    for (std::size_t i = 0; i < cluster.bookies.urls.size(); ++i)
+      add("--set", fmt::format("{}.urls.{}={}", key, i, cluster.bookies.urls[i]));
+  }
+  return command + credential_options(arguments.credentials) + " --apply --compact";
+}
+
+}  // namespace tidemark::daemon

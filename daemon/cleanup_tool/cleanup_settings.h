@@ -1,0 +1,27 @@
+#pragma once
+
+#include <string>
+
+#include "base/result.h"
+#include "cleanup/plan.h"
+#include "daemon/cli/options.h"
+#include "settings/settings.h"
+
+namespace tidemark::daemon {
+
+// The settings of one run of tidemark-cleanup.
+struct CleanupSettings {
+  // Uses the URL, configuration, state directory and bookies of `source`, unless `given` overrides them. Returns
+  // kConfig if the recorded configuration is missing, or if its credentials would go to another URL than its own.
+  static Result<CleanupSettings> load(const ConfigArguments& given, const cleanup::PlanSource& source);
+
+  // Returns the shell command that compacts this cluster's bookies without a plan.
+  std::string compact_command() const;
+
+  ConfigArguments arguments;  // the command line, completed with the plan's URL and paths
+  settings::Settings all;
+  settings::Cluster cluster;
+  bool needs_history = false;  // an option or the plan names a state directory, so a missing state file is an error
+};
+
+}  // namespace tidemark::daemon

@@ -1,0 +1,51 @@
+#include "daemon/cleanup_tool/daemon_history.h"
+
+#include <utility>
+
+#include "daemon/cli/saved_state.h"
+
+namespace tidemark::daemon {
+
+DaemonHistory::DaemonHistory(std::string path, bool is_required, const cleanup::Plan& plan)
+    : path_(std::move(path)), is_required_(is_required), loaded_version_(version()) {
+  for (const auto* removal : plan.removals()) {
+    for (const auto& cursor : removal->cursors) topics_.insert(cursor.topic);
+  }
+}
+
+Result<std::string> DaemonHistory::load() {
+  if (path_.empty())
+    return std::string(
+        "The daemon's history is not checked. If you run `tidemark serve`, pass its --config or --state.");
+  const auto read_version = version();
+  history::History read;
+  const auto state = load_saved_state(path_, read, [&](std::string_view topic) { return topics_.contains(topic); });
+  if (state.folder_is_unused && !is_required_) return state.outcome + ", so the daemon's history is not checked.";
+  if (!state.loaded || state.damaged) {
+    const auto problem = state.damaged ? path_ + ": the state file is damaged, or is from a newer version"
+                                       : state.outcome + ". " + state.advice;
+    return Error{
+        Errc::kConfig,
+        problem +
+            ". Pass --state DIR if the daemon's history is elsewhere, or --set state.path= to continue without it."};
+  }
+  is_required_ = true;
+  loaded_version_ = read_version;
+  history_ = std::move(read);
+  return state.outcome + ".";
+}
+
+Result<const history::History*> DaemonHistory::current() {
+  if (version() != loaded_version_) {
+    if (const auto loaded = load(); !loaded) return loaded.error();
+  }
+  return &history_;
+}
+
+DaemonHistory::Version DaemonHistory::version() const {
+  namespace fs = std::filesystem;
+  std::error_code ignored;  // A missing file has a version of its own.
+  return {fs::last_write_time(path_, ignored), fs::file_size(path_, ignored), fs::status(path_, ignored).permissions()};
+}
+
+}  // namespace tidemark::daemon

@@ -1,0 +1,42 @@
+#include "daemon/cleanup_tool/preview.h"
+
+#include "daemon/cleanup_tool/progress_lines.h"
+
+namespace tidemark::daemon {
+
+Result<Preview::Effects> Preview::of_approved(const std::set<std::string_view>& topics) {
+  auto approved = plan_.removals();
+  std::erase_if(approved, [&](const auto* removal) {
+    const bool is_wanted = topics.empty() || topics.contains(removal->topic);
+    return !removal->approved || !is_wanted;
+  });
+  ProgressLines progress(approved.size());
+  auto options = options_;
+  Effects total;
+  int failed_in_a_row = 0;
+  for (const auto& removals : cleanup::removals_by_topic(approved)) {
+    auto& effects = known_[removals];
+    if (effects.outcomes.empty()) {
+      options.report = [&](const auto& removal, const auto& outcome) {
+        effects.outcomes.emplace(&removal, outcome);
+        progress.advance();
+      };
+      const auto summary = cleanup::execute(plan_, removals, cluster_, options);
+      if (summary.stopped) return *summary.stopped;
+      effects.removed = {summary.removed, summary.storage.predicted()};
+      effects.removed.frees.known &= summary.failed == 0;
+      failed_in_a_row = summary.failed == removals.size() ? failed_in_a_row + 1 : 0;
+      if (failed_in_a_row == cleanup::kMaxFailedTopicsInARow)
+        return Error{Errc::kNetwork,
+                     "too many topics could not be checked: " + effects.outcomes.begin()->second.detail};
+      effects.connected.assign(summary.connected.begin(), summary.connected.end());
+    }
+    total.outcomes.insert(effects.outcomes.begin(), effects.outcomes.end());
+    total.removed.subscriptions += effects.removed.subscriptions;
+    total.removed.frees += effects.removed.frees;
+    total.connected.insert(total.connected.end(), effects.connected.begin(), effects.connected.end());
+  }
+  return total;
+}
+
+}  // namespace tidemark::daemon

@@ -1,0 +1,39 @@
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/result.h"
+#include "cleanup/apply/executor.h"
+
+namespace tidemark::daemon {
+
+// Tells what the approved removals of a plan would do, by dry runs. A topic is read again only if its approvals have
+// changed, so the confirmation needs no request after the last question. Not thread-safe.
+class Preview {
+ public:
+  struct Effects {
+    std::map<const cleanup::PlannedRemoval*, cleanup::Outcome> outcomes;
+    cleanup::Tally removed;
+    std::vector<std::string> connected;  // the name of each subscription on these topics that has a consumer
+  };
+
+  // The references must outlive the preview. `options` must have no write access.
+  Preview(const cleanup::Plan& plan, cleanup::ClusterReader& cluster, cleanup::ExecuteOptions options)
+      : plan_(plan), cluster_(cluster), options_(std::move(options)) {}
+
+  // Returns the effects on `topics`, or on all topics if that is empty. Fails if the daemon's history is unreadable,
+  // or if too many topics in a row cannot be checked.
+  Result<Effects> of_approved(const std::set<std::string_view>& topics = {});
+
+ private:
+  const cleanup::Plan& plan_;
+  cleanup::ClusterReader& cluster_;
+  cleanup::ExecuteOptions options_;
+  std::map<cleanup::Removals, Effects> known_;  // by the approved removals of one topic
+};
+
+}  // namespace tidemark::daemon

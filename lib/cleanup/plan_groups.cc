@@ -1,0 +1,174 @@
+#include "cleanup/plan_groups.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "base/units.h"
+#include "detect/naming/origin.h"
+#include "report/explanation.h"
+#include "report/overview.h"
+#include "results/groups.h"
+
+namespace tidemark::cleanup {
+namespace {
+
+// Names are untrusted, but none contains a NUL character; see is_addressable().
+std::string group_key(const PlannedRemoval& removal) {
+  return removal.has_delayed_messages ? removal.topic + '\0' + removal.subscription : removal.group;
+}
+
+// Ranks the groups of `removals` together with the other groups, which may pin the same ledgers.
+std::vector<std::pair<results::Group, std::vector<PlannedRemoval>>> rank(std::vector<PlannedRemoval> removals,
+                                                                         const results::Evaluation& evaluation) {
+  std::map<std::pair<std::string, std::string>, std::string> keys;                     // by topic and subscription
+  std::map<std::pair<std::string, std::string>, std::vector<PlannedRemoval>> members;  // by namespace and key
+  for (auto& removal : removals) {
+    const auto& key = keys[{removal.topic, removal.subscription}] = group_key(removal);
+    auto& of_group = members[{std::string(model::namespace_of(removal.topic)), key}];
+    of_group.push_back(std::move(removal));
+  }
+  const auto find = [&](const results::Subscription& one) {
+    return keys.find({std::string(results::topic_of(one)), std::string(one.cursor)});
+  };
+  results::GroupQuery query{.filter = {.detailed = true}};
+  query.is_listed = [&](const auto& one) { return find(one) != keys.end(); };
+  query.key_of = [&](const auto& one) {
+    return query.is_listed(one) ? find(one)->second : std::string(results::group_of(one));
+  };
+  std::vector<std::pair<results::Group, std::vector<PlannedRemoval>>> ranked;
+  for (auto& group : results::ranked_groups(evaluation, query)) {
+    auto own = members.extract({std::string(model::namespace_of(group.worst.topic)), query.key_of(group.worst)});
+    if (own) ranked.emplace_back(std::move(group), std::move(own.mapped()));
+  }
+  return ranked;
+}
+
+// Counts the subscriptions that have a consumer, by namespace and name pattern.
+class ConnectedSubscriptions {
+ public:
+  explicit ConnectedSubscriptions(const results::Evaluation& evaluation) : evaluation_(evaluation) {}
+
+  std::size_t count(const std::string& ns, const std::string& pattern) {
+    const bool is_counted = counts_.contains(ns);
+    auto& by_pattern = counts_[ns];
+    if (is_counted) return by_pattern[pattern];
+    evaluation_.for_each_subscription({.ns = ns}, [&](const results::Subscription& one) {
+      if (one.consumers > 0) ++by_pattern[pattern_of(one.cursor)];
+    });
+    return by_pattern[pattern];
+  }
+
+ private:
+  const results::Evaluation& evaluation_;
+  std::map<std::string, std::map<std::string, std::size_t>> counts_;
+};
+
+PlannedGroup describe(const results::Group& found, std::vector<PlannedRemoval> members) {
+  PlannedGroup group;
+  group.ns = model::namespace_of(found.worst.topic);
+  group.name = found.name();
+  group.frees = {found.frees_bytes.value_or(0), 0, found.frees_complete};
+  if (found.overlap) group.overlap = report::overlap_text(*found.overlap);
+  group.not_listed = found.unlisted_idle;
+  group.prevention = report::prevention_of(found.worst.origin);
+  std::set<std::string> owners;
+  TimeMs seen_ms = 0;
+  for (const auto& member : members) {
+    if (!member.owner.empty()) owners.insert(member.owner);
+    if (!member.last_consumer || member.last_consumer->seen_ms < seen_ms) continue;
+    seen_ms = member.last_consumer->seen_ms;
+    group.last_consumer = to_string(*member.last_consumer) + ", seen " + format_iso8601(seen_ms);
+  }
+  group.owner = fmt::to_string(fmt::join(owners, ", "));
+  group.members = std::move(members);
+  return group;
+}
+
+// Such as "11d", or "11d (oldest member: 38d)".
+std::string range_text(const std::set<Duration>& ages) {
+  const auto youngest = format_duration(*ages.begin());
+  const bool are_alike = *ages.rbegin() - *ages.begin() <= *ages.begin() / 10;
+  return are_alike ? youngest : fmt::format("{} (oldest member: {})", youngest, format_duration(*ages.rbegin()));
+}
+
+}  // namespace
+
+std::vector<PlannedGroup> group_removals(std::vector<PlannedRemoval> removals, const results::Evaluation& evaluation,
+                                         std::int64_t min_bytes) {
+  std::vector<PlannedRemoval> large;
+  for (auto& [found, members] : rank(std::move(removals), evaluation)) {
+    if (found.rank_bytes >= min_bytes || !found.frees_complete) std::ranges::move(members, std::back_inserter(large));
+  }
+  ConnectedSubscriptions connected(evaluation);
+  std::vector<PlannedGroup> groups;
+  // Rank them again, because the small groups now keep their ledgers.
+  for (auto& [found, members] : rank(std::move(large), evaluation)) {
+    auto& group = groups.emplace_back(describe(found, std::move(members)));
+    group.connected = connected.count(group.ns, found.worst.group);
+    if (group.connected > 0) {
+      group.risks.push_back(fmt::format(
+          "{} named {} had a consumer in this namespace when the plan was written. The listed members may be "
+          "replaced instances, or clients that are only offline.",
+          counted(group.connected, "other subscription"), found.worst.group));
+    }
+  }
+  return groups;
+}
+
+void collect_risks(PlannedGroup& group) {
+  std::map<std::string, std::size_t> risks;
+  for (const auto& member : group.members) {
+    for (const auto& risk : member.risks) ++risks[risk];
+    for (const auto& warning : member.warnings)
+      group.warnings.insert(fmt::format("{}: {}", model::without_domain(member.topic), warning));
+  }
+  for (const auto& [risk, count] : risks) {
+    const auto total = group.members.size();
+    group.risks.push_back(count == total ? risk : fmt::format("For {} of {}: {}", count, total, risk));
+  }
+}
+
+std::string pattern_of(std::string_view subscription) { return detect::OriginPatterns().of(subscription).group; }
+
+std::string members_text(std::span<const PlannedRemoval> members) {
+  std::map<std::string_view, std::size_t> by_state;
+  std::set<std::string_view> topics;
+  for (const auto& member : members) {
+    ++by_state[member.state];
+    topics.insert(model::without_domain(member.topic));
+  }
+  std::vector<std::string> counts;
+  counts.reserve(by_state.size());
+  for (const auto& [state, count] : by_state) counts.push_back(counted(count, fmt::format("{} subscription", state)));
+  return fmt::format("{} on {}{}", fmt::join(counts, " and "), *topics.begin(),
+                     topics.size() > 1 ? " and " + counted(topics.size() - 1, "other topic") : "");
+}
+
+std::string ages_text(std::span<const PlannedRemoval> members, TimeMs now) {
+  std::set<Duration> without_consumer;
+  std::set<Duration> inactive;
+  std::set<Duration> backlog;
+  for (const auto& member : members) {
+    without_consumer.emplace(now - member.no_consumer_since_ms);
+    inactive.emplace(now - member.inactive_since_ms);
+    if (const auto age = member.backlog_age(); age.count() > 0) backlog.insert(age);
+  }
+  const auto proven = std::max(Duration{0}, *without_consumer.begin());
+  const bool inactivity_is_longer = *inactive.begin() > proven * 11 / 10;
+  auto text = inactivity_is_longer ? "No activity seen for " + range_text(inactive) + ". " : "";
+  text += proven.count() > 0 ? "No consumer for at least " + range_text(without_consumer) + "."
+                             : "The time without a consumer is not proven.";
+  const bool all_have_age = std::ranges::all_of(members, [](const auto& one) { return one.backlog_age().count() > 0; });
+  if (!backlog.empty()) {
+    text += fmt::format(" {} have been unread for at least {}.", all_have_age ? "Messages" : "Some members' messages",
+                        range_text(backlog));
+  }
+  return text;
+}
+
+}  // namespace tidemark::cleanup

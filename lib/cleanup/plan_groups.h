@@ -1,0 +1,31 @@
+#pragma once
+// Arranges the removals of a plan in the groups that a person decides on. The functions do no I/O and are thread-safe.
+// Their text is not escaped.
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "cleanup/plan.h"
+
+namespace tidemark::cleanup {
+
+// Returns the groups of `removals`, largest first, without those that pin less than `min_bytes` of what the removals
+// free. A subscription with delayed messages gets a group of its own. Does not fill `risks` or `warnings` from members.
+std::vector<PlannedGroup> group_removals(std::vector<PlannedRemoval> removals, const results::Evaluation& evaluation,
+                                         std::int64_t min_bytes);
+
+// Adds each risk and warning of the group's members to the group, once.
+void collect_risks(PlannedGroup& group);
+
+// Returns the name pattern of a subscription by the built-in rules, such as "web-*".
+std::string pattern_of(std::string_view subscription);
+
+// Counts members by state and names their topics, such as "2 abandoned, 1 suspect on shop/orders/paid".
+std::string members_text(std::span<const PlannedRemoval> members);
+
+// Describes for how long the members have had no consumer at `now`, and how old their backlogs are.
+std::string ages_text(std::span<const PlannedRemoval> members, TimeMs now);
+
+}  // namespace tidemark::cleanup

@@ -1,0 +1,90 @@
+"""The disk estimate, the prevention advice and the expiration command."""
+import json
+
+import pytest
+
+from integration.daemon.cleanup.plan_file import PODS, LongTopic, abandoned, after_removal, live
+from support.fake_bookie import Bookie
+from support.fake_broker import BROKER_STATS, NAMESPACE, TOPOLOGY, Subscription, Topic, topic_name
+from support.program import run
+
+EXPIRATION = "pulsar-admin namespaces set-subscription-expiration-time"
+
+
+def test_plan_and_confirmation_estimate_the_fullest_disk(cleanup, broker):
+    """The bookies hold 70 GB. With two copies, the plan frees 38 GB and its first group 28 GB."""
+    broker.configuration.update(managedLedgerDefaultEnsembleSize="2", managedLedgerDefaultWriteQuorum="2")
+    with Bookie(50) as other, Bookie(90) as fullest:
+        cleanup.plan(LongTopic("orders", abandoned("old", 1950), abandoned("newer", 550), live()), approve=False,
+                     arguments=[f"--set=clusters.0.bookies.urls.{i}={bookie.url}" for i, bookie in enumerate([other, fullest])])
+        estimate = f"The fullest disk ({fullest.authority}) is 90% full. Removal and compaction would leave it about"
+        for text in (cleanup.summary, cleanup.file.read_text()):
+            assert f"{estimate} 41% full," in text
+        assert f"{estimate} 54% full," in cleanup.review("y", "n", "no", code=2)
+
+
+def test_no_estimate_without_bookies(cleanup):
+    cleanup.plan()
+    assert "Disk usage cannot be estimated" in cleanup.summary
+
+
+@pytest.mark.parametrize("name, advice", [(PODS[0], "one shared subscription name"), ("export-20250101", "for every run of a job"),
+                                          ("test", "For tests and debugging"), ("billing", "when an application is retired")])
+def test_prevention_depends_on_the_cause(cleanup, name, advice):
+    [group] = cleanup.plan(Topic("orders", abandoned(name), live()))["remove"]
+    assert advice in group["prevention"] and advice in cleanup.apply(removed=1)
+
+
+def test_expiration_is_offered_only_after_the_removals_and_for_a_clean_namespace(cleanup):
+    cleanup.plan(Topic("orders", abandoned("gone"), live()), Topic("books", abandoned("gone"), Subscription("monthly"), ns="acme/books"))
+    assert EXPIRATION not in cleanup.summary + cleanup.file.read_text() + cleanup.run().out
+    assert [line.strip() for line in cleanup.apply(removed=2).splitlines() if EXPIRATION in line] == [f"{EXPIRATION} -t 11520 {NAMESPACE}"]
+
+
+LEFT = {
+    "connected and marked": Topic("other", Subscription("monthly", consumers=1, properties={"tidemark.keep": "monthly"})),
+    "caught up": Topic("other", Subscription("monthly", idle_days=5)),
+    "idle": Topic("other", Subscription("nightly", backlog=5)),
+    "unloaded": Topic("other", Subscription("monthly"), parked=True),
+    "dead letters": Topic("orders-DLQ", abandoned("parked")),
+    "connected to dead letters": Topic("orders-DLQ", live()),
+}
+
+
+@pytest.mark.parametrize("case", LEFT)
+def test_subscription_outside_the_plan_withholds_the_expiration(cleanup, broker, case):
+    broker.topics.append(LEFT[case])
+    broker.loaded = {topic.local for topic in broker.topics if not topic.parked}
+    cleanup.plan(arguments=["--topic", topic_name("orders")])
+    assert EXPIRATION not in cleanup.apply(removed=1)
+
+
+def test_silenced_subscription_withholds_the_expiration_even_if_connected(cleanup, broker, tmp_path):
+    config = tmp_path / "tidemark.yml"
+    config.write_text("silences: [{pattern: billing, reason: monthly}]\n")
+    cleanup.plan(arguments=["--config", config])
+    assert EXPIRATION not in cleanup.apply(removed=1)
+
+
+def test_unapproved_subscription_withholds_the_expiration(cleanup):
+    cleanup.plan(Topic("orders", abandoned("gone"), abandoned("monthly")), approve=False)
+    assert EXPIRATION not in cleanup.apply("--approve", "gone", removed=1, waiting=1)
+
+
+@pytest.mark.parametrize("path, response", [(TOPOLOGY["topics"], {"status": 403}), (f"{BROKER_STATS}|.*/payments/.*", {"status": 403}),
+                                            (TOPOLOGY["policies"], {"body": '{"subscription_expiration_time_minutes": 90000}'})],
+                         ids=["topic list", "topic", "already set"])
+def test_incomplete_scan_or_an_existing_policy_withholds_the_expiration(cleanup, broker, path, response):
+    cleanup.plan()
+    after_removal(broker, 1, lambda: broker.override(path, **response))
+    assert EXPIRATION not in cleanup.apply(removed=1)
+
+
+@pytest.mark.parametrize("consumers", [0, 1])
+def test_expiration_does_not_rely_on_outdated_broker_stats(cleanup, broker, consumers):
+    job = Subscription("job", consumers=1)
+    cleanup.plan(Topic("orders", abandoned("gone"), live()), Topic("other", job))
+    broker.override(BROKER_STATS, body=json.dumps(broker.broker_stats()))
+    job.consumers = consumers
+    assert (EXPIRATION in cleanup.apply(removed=1)) == bool(consumers)
+    assert ("[job]" in run("plan", broker.url, "--what-if", "expire=8d").out) != bool(consumers)

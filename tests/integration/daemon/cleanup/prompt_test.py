@@ -1,0 +1,127 @@
+"""tidemark-cleanup asks about each group on a terminal."""
+import re
+import signal
+
+import pytest
+
+from integration.daemon.cleanup.plan_file import CONFIRMATION, PODS, QUESTION, abandoned, live, rolling_deployment
+from support.fake_broker import Subscription, Topic
+from support.waiting import TIMEOUT
+
+
+@pytest.fixture
+def three_groups(cleanup):
+    cleanup.plan(*[Topic(name, abandoned(name), live()) for name in "abc"], approve=False)
+    return cleanup
+
+
+def asked(text):
+    return "".join(re.findall(r"\[\d/3\] (\w) in acme/shop", text))
+
+
+def removed(broker):
+    return "".join(name for _, name in broker.removed)
+
+
+@pytest.mark.parametrize("answers, groups, approved", [
+    ("y,n,y", "abc", "ac"),
+    ("No, Yes ,Q", "abc", "b"),
+    (",maybe,yy,n,y,quit", "abc", "b"),
+    ("y,b,n,y,n", "ababc", "b"),
+    ("back,y,q", "aab", "a"),
+    ("y,n,y,back,n", "abcc", "a"),
+], ids=["letters", "words", "invalid", "back", "back at the start", "back from the confirmation"])
+def test_answers(three_groups, broker, answers, groups, approved):
+    text = three_groups.review(*answers.split(","), "yes")
+    assert (asked(text), removed(broker)) == (groups, approved)
+    confirmation = text.rpartition(QUESTION)[2]
+    assert re.findall(r"To remove: (\w)", confirmation) == list(approved)
+    assert re.search(rf"Remove {len(approved)} subscriptions? and free {20 * len(approved)}.0 kB\?", confirmation)
+
+
+@pytest.mark.parametrize("answers, confirmed", [(["y", "yes"], True), (["no"], False), (["y", ""], False), ([], False)])
+def test_only_a_full_yes_confirms(three_groups, broker, answers, confirmed):
+    three_groups.review("y", "q", *answers, code=0 if confirmed else 2)
+    assert removed(broker) == "a" * confirmed
+
+
+def test_only_a_terminal_without_yes_can_approve(three_groups, broker):
+    assert QUESTION not in three_groups.review("y", "yes", arguments=["--yes"]) + three_groups.run("--apply", answer="y\nyes\n").err
+    assert broker.methods == {"GET"}
+
+
+def test_question_describes_the_group_as_it_is_now(cleanup, broker):
+    topic = rolling_deployment()
+    topic.subscriptions[0].extra_cursor["readPosition"] = "10:80"
+    cleanup.plan(topic, approve=False)
+    topic.subscriptions[1].consumers = 1
+    topic.subscriptions.append(Subscription("web-6tqg7r5tvm-zq9fd", consumers=1))
+    pods, members, report, _ = cleanup.review("l", "y", "n", "yes").split(QUESTION)
+    for text in ("web-* in acme/shop", "3 abandoned subscriptions on acme/shop/orders", "Connected: 2 subscriptions", f"Kept: {PODS[1]}: 1 consumer",
+                 "without a consumer is not proven", "unread for at least 38d", "Owner: unknown", "Frees: 0 B", "Risk: For 1 of 3: The age is an estimate"):
+        assert text in pods
+    assert re.findall(r"(\S+) on acme/shop/orders: abandoned", members) == sorted(PODS)
+    assert "Connected: 0 subscriptions" in report and re.search("No activity seen for (29d 23h|30d). The time without a consumer is not proven", report) and "Risk:" not in report
+    assert broker.removed == [("orders", PODS[0]), ("orders", PODS[2])]
+
+
+def test_question_mentions_members_that_are_connected_to_other_topics(cleanup):
+    cleanup.plan(*[Topic(f"device{i}", abandoned(pod) if i else Subscription(pod, consumers=1)) for i, pod in enumerate(PODS)], approve=False)
+    assert "; 1 in the whole namespace when the plan was written" in cleanup.review("q")
+
+
+@pytest.mark.parametrize("answer, frees", [("y", "20.0 kB, given your other answers"), ("n", "0 B")])
+def test_size_depends_on_the_earlier_answers(cleanup, answer, frees):
+    cleanup.plan(rolling_deployment(), approve=False)
+    assert f"Frees: {frees}" in cleanup.review(answer, "y", "yes").split(QUESTION)[1]
+
+
+def test_answers_survive_an_interrupt(three_groups, broker):
+    with three_groups.terminal() as terminal:
+        terminal.answer("y", "n")
+        terminal.wait_for("[3/3]")
+        terminal.process.send_signal(signal.SIGINT)
+        terminal.process.wait(TIMEOUT)
+    assert broker.methods == {"GET"}
+    assert (asked(three_groups.review("y", "yes")), removed(broker)) == ("c", "ac")
+
+
+@pytest.mark.parametrize("answers, prompt", [("y", "[2/3]"), ("yq", CONFIRMATION)], ids=["question", "confirmation"])
+def test_edit_during_the_review_stops_the_run_and_is_kept(three_groups, broker, answers, prompt):
+    with three_groups.terminal() as terminal:
+        terminal.answer(*answers)
+        terminal.wait_for(prompt)
+        three_groups.edit(r'.*subscription: "a".*\n', "")
+        edited = three_groups.file.read_text()
+        assert "was edited during the review" in terminal.finish("yes", code=2)
+    assert (broker.methods, three_groups.file.read_text()) == ({"GET"}, edited)
+
+
+def test_member_that_was_shown_as_kept_stays(cleanup, broker):
+    cleanup.plan(rolling_deployment(), approve=False)
+    delayed = broker.topics[0].subscriptions[0]
+    delayed.extra_stats = {"msgDelayed": 5}
+    with cleanup.terminal() as terminal:
+        terminal.answer("y", "n")
+        terminal.wait_for("Remove 2 subscriptions")
+        delayed.extra_stats = {}
+        terminal.finish("yes")
+    assert (len(broker.removed), delayed in broker.topics[0].subscriptions) == (2, True)
+
+
+def test_groups_are_asked_about_again_if_all_were_declined(three_groups, broker):
+    three_groups.review("n", "n", "n")
+    assert (asked(three_groups.review("n", "y", "n", "yes")), removed(broker)) == ("abc", "b")
+
+
+def test_failed_check_is_not_shown_as_zero(three_groups, broker):
+    broker.override(".*/internalStats", status=500)
+    text = three_groups.review("y", "q", "no", code=2)
+    assert all(part in text for part in ("Connected: unknown", "Frees: an unknown amount", "Remove 1 subscription and free an unknown amount")), text
+
+
+def test_wildcard_does_not_override_a_declined_group(three_groups, broker):
+    three_groups.review("n", "q")
+    assert "declined at the prompt" in three_groups.apply("--approve", "?", removed=2, waiting=1)
+    assert removed(broker) == "bc"
+    three_groups.apply("--approve", "a", removed=1, waiting=2)
