@@ -40,7 +40,8 @@ def download_plan(browser):
 
 
 def planned(path):
-    return {(entry["topic"], entry["subscription"]) for entry in yaml.safe_load(path.read_text())["remove"]}
+    return {(entry["topic"].partition("-partition-")[0], entry["subscription"])
+            for group in yaml.safe_load(path.read_text())["remove"] for entry in group["cursors"]}
 
 
 class Browser:

@@ -14,7 +14,7 @@ from support.program import ROOT, parse_metrics, run_cleanup
 from support.waiting import TIMEOUT
 from ui.browser import DEMO_PAGES, GROUP_TOPIC, LEAK, download_plan, fragment, planned
 
-PAGE_CONTENT = {"overview": "Largest leaks", "subscriptions": "dashboard-trial", "subscription": "No consumer is connected",
+PAGE_CONTENT = {"overview": "Largest subscription groups", "subscriptions": "dashboard-trial", "subscription": "No consumer is connected",
                 "topic": "Oldest: ledger", "findings": "disk_full_forecast", "bookies": "All bookies", "status": "Whole cluster"}
 UNITS = {"B": 1, "kB": 1e3, "MB": 1e6, "GB": 1e9}
 
@@ -76,7 +76,7 @@ def test_overview_leads_to_a_plan_for_the_largest_leak(browser, demo):
     assert "team-clicks" in browser.wait_text(".card", "What to do")
     assert browser.run("return Object.values(Chart.instances).map((chart) => chart.data.datasets[0].data.length > 10)") == [True, True]
     browser.click("#plan")
-    assert "could not be read" not in browser.wait_text("dialog", "Waiting for approval: 1 subscription,")
+    assert "could not be read" not in browser.wait_text("dialog", "lists 1 subscription in")
     path = download_plan(browser)
     assert planned(path) == {(LEAK["topic"], LEAK["subscription"])}
     dry_run = run_cleanup(str(path))
@@ -102,7 +102,6 @@ def test_overview_accounts_for_the_used_disk_space(browser, demo):
     for title, key in {"Largest namespaces": "namespaces", "Largest owners": "owners", "Largest topics": "largest_topics"}.items():
         assert sizes(title) == close_to([share["topic_bytes"] for share in storage[key][:6]])
     assert "Abandoned or stuck cursors" in browser.wait_text(".sizes li", "team-clicks")
-    assert "Largest idle subscriptions" not in browser.texts("h2")
 
 
 def test_search_and_filters_are_in_the_url(browser, demo):
@@ -160,7 +159,7 @@ def test_group_expands_and_plan_covers_only_the_selection(browser, demo, axe_vio
     browser.click("input[aria-label='Select report-*']")
     browser.click("input[aria-label='Select dashboard-trial']")
     browser.click("#plan", "2 selected rows")
-    assert "Waiting for approval: 1 subscription," in browser.wait_text("dialog", f"Approved: {count} subscriptions,")
+    assert f"{count + 1} subscriptions in 2 groups" in browser.wait_text("dialog", "report-* in ")
     assert axe_violations() == []
     assert planned(download_plan(browser)) == members | {(LEAK["topic"], LEAK["subscription"])}
 
@@ -199,7 +198,7 @@ def test_topic_shows_what_a_selection_frees(browser, demo):
     browser.wait_text(".selection", "Removing 1 subscription frees 0 B")
     assert not browser.all(".ledger-bar .freed")
     browser.click("button", "Clear selection")
-    browser.click("button", "Select abandoned and unused")
+    browser.click("button", "Select cleanup candidates")
     assert size_in(browser.wait_text(".selection", "subscriptions frees")) == pytest.approx(topic["reclaimable_bytes"], rel=0.01)
     browser.open(browser.driver.current_url)
     assert len(browser.all(".ledger-bar .freed")) == len(browser.all(".ledger-bar .warning")) > 0

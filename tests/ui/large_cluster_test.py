@@ -30,7 +30,7 @@ def url(cluster):
 
 
 @pytest.mark.parametrize("page, text", [
-    (fragment(""), "Largest leaks"),
+    (fragment(""), "Largest subscription groups"),
     (fragment("subscriptions"), "Rows 1–50 of"),
     (fragment("subscriptions", sort="age", offset=9000), "Rows 9,001–9,050 of"),
     (fragment("findings"), "and no consumer is connected"),

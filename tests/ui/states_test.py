@@ -2,10 +2,12 @@
 import json
 import re
 import threading
+import time
 
 import pytest
 
-from support.fake_broker import BROKER_STATS, Broker, Subscription, Topic, topic_path
+from support.fake_broker import BROKER_STATS, DAY, Broker, Subscription, Topic, iso, topic_path
+from support.program import FAST, options, run
 from support.waiting import TIMEOUT
 from ui.browser import download_plan, fragment, planned
 
@@ -92,7 +94,7 @@ def test_partitioned_topic_switches_partitions(browser, broker, show):
     browser.click("select[aria-label=Partition] option", "partition-1")
     browser.wait_text(".ledger-range", "Oldest: ledger 20")
     browser.click("#plan")
-    browser.wait_text("dialog", "Approved: 0 subscriptions, freeing 0 B. Waiting for approval: 1 subscription, freeing 40.0 kB more.")
+    browser.wait_text("dialog", "1 subscription in 1 group. Approving all would free 40.0 kB.")
 
 
 @pytest.mark.parametrize("backlog, retention, tone, legend, freed", [
@@ -143,10 +145,9 @@ def test_first_day_shows_the_fullest_disk_and_the_idle_subscriptions(browser, br
                                              "Confirmed reclaimable 0 B Idle subscriptions would free 60.0 kB more"]
         browser.wait_text(".stat:is(.warning, .critical)", "Fullest disk")
         assert storage["not_seen"] and browser.texts(".sentences li") == [text.replace("`", "") for text in storage["not_seen"]]
-        assert "Largest leaks" not in browser.texts("h2")
-        rows = browser.texts("[aria-label='Largest idle subscriptions'] tbody tr")
-        assert [row.partition(" acme/")[0] for row in rows] == ["nightly 38.0 kB", "hourly 4.0 kB"]
-        assert re.search(r"suspect ≥ 3\dd", rows[0]) and "suspect" not in rows[1]
+        rows = browser.texts("[aria-label='Largest subscription groups'] tbody tr")
+        assert [row.partition(" acme/")[0] for row in rows] == ["nightly idle suspect", "hourly idle"]
+        assert re.search(r"≥ 3\dd.* 38.0 kB", rows[0])
         browser.wait_text(".empty", "Not enough history")
         browser.wait_text(".sizes li", "Idle subscriptions 42.0 kB")
         assert axe_violations() == []
@@ -160,10 +161,33 @@ def test_plan_shows_its_risks_and_warnings_above_the_download(browser, broker, s
     broker.topics = [Topic(f"orders-{i}", Subscription("gone", backlog=120, idle_days=30)) for i in range(5)]
     show(broker.url, fragment("subscriptions"))
     browser.click("#plan")
-    warning = browser.wait_text("dialog .notice:has(+ .actions) li", "The topic loses its last subscription")
-    assert warning.count("gone on acme/shop/orders-") == 3 and "and 2 more" in warning
-    browser.wait_text("dialog .notice:has(+ .actions) li", "A periodic or stopped job may return")
+    assert "last subscription" in browser.wait_text("dialog .table:has(+ .actions) tr", "gone in acme/shop")
+    browser.wait_text(".dialog-body > :last-child", "tidemark-cleanup plan.yaml --apply --compact")
     assert axe_violations() == []
+
+
+def test_pages_show_the_groups_of_the_scan_and_plan_a_suspect(browser, broker, show, axe_violations):
+    def suspect(name, backlog):
+        return Subscription(name, backlog=backlog, extra_stats={clock: 0 for clock in Subscription("any").stats() if clock.startswith("last")},
+                            extra_cursor={"state": "NoLedger", "cursorLedger": -1, "lastLedgerSwitchTimestamp": iso(time.time() - 2 * DAY)})
+    live = Subscription("live", consumers=1, backlog=3)
+    broker.topics = [*(Topic(f"prices-{i}", suspect(f"worker-{i}", 190), live) for i in range(3)),
+                     Topic("dead", Subscription("retired", backlog=190, idle_days=30), parked=True),
+                     Topic("orders", *(Subscription(name, backlog=120, idle_days=30) for name in ("debug", "export")), live),
+                     Topic("small", Subscription("hourly", backlog=20), live)]
+    broker.loaded = ["prices-0", "prices-1", "prices-2", "orders", "small"]
+    scanned = re.findall(r"^\w.*? (worker-\*|retired|debug|export|hourly) ", run("scan", broker.url, "--all", *options(FAST)).out, re.M)
+    assert len(scanned) == 5
+    daemon = show(broker.url)
+    browser.wait_text(".notice", "The largest suspect is worker-* in acme/shop. Removing it frees 60.0 kB.")
+    for page in "", fragment("subscriptions"):
+        browser.open(f"http://{daemon.address}/{page}")
+        browser.wait(lambda: [row.split()[0] for row in browser.texts("tbody tr")[:5]] == scanned, f"the rows are {scanned}")
+        browser.wait_text("td", "0 B 20.0 kB together with export")
+    assert not browser.all("input[aria-label='Select hourly']") and axe_violations() == []
+    browser.click("input[aria-label='Select worker-*']")
+    browser.click("#plan", "1 selected row")
+    assert {name for _, name in planned(download_plan(browser))} == {"worker-0", "worker-1", "worker-2"}
 
 
 def test_download_is_the_previewed_plan(browser, broker, show):
@@ -172,7 +196,7 @@ def test_download_is_the_previewed_plan(browser, broker, show):
     broker.topics = [leaking("previewed")]
     daemon = show(broker.url, fragment("subscriptions"))
     browser.click("#plan")
-    browser.wait_text("dialog", "Waiting for approval: 1 subscription,")
+    browser.wait_text("dialog", "lists 1 subscription in")
     broker.topics = [*broker.topics, leaking("later")]
     browser.wait(lambda: len(json.loads(daemon.get("/api/v1/plan?format=json")[1])["remove"]) == 2, "a new plan has both subscriptions")
     assert planned(download_plan(browser)) == {(broker.topics[0].name, "previewed")}

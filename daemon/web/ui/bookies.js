@@ -112,7 +112,7 @@ export async function bookiesPage({ api, params }) {
   const [{ bookies, at_ms: nowMs }, { findings }, leaks] = await Promise.all([
     api.get("bookies"),
     api.get("findings/search", { level: "bookie", limit: 1000 }),
-    loadLeaks(api, 1),
+    loadLeaks(api),
   ]);
   if (!bookies.length) {
     return [

@@ -33,12 +33,12 @@ export const badge = (tone, text, title) => el(`span.badge.${tone}`, { title }, 
 export const stateTone = ({ state, severity }) => ({ ok: "good", unknown: "neutral" })[state] ?? severity;
 
 /** Shows why cleanup keeps a subscription. Returns false if it is neither protected nor silenced. */
-export const keptBadge = (cursor) =>
+const keptBadge = (cursor) =>
   cursor.protected != null
     ? badge("neutral", "protected", cursor.protected)
     : cursor.silenced != null && badge("neutral", "silenced", cursor.silenced);
 
-export const suspectBadge = (cursor) =>
+const suspectBadge = (cursor) =>
   cursor.suspect &&
   badge("warning", "suspect", "The backlog is old and no recent use is known. Inactivity is not proven.");
 
@@ -54,9 +54,16 @@ export const stateBadges = (cursor) =>
     keptBadge(cursor),
   );
 
-/** True for an abandoned or unused subscription that is neither silenced nor protected. A plan may still skip it. */
-export const isRemovable = (cursor) =>
-  (cursor.state === "abandoned" || cursor.state === "unused") && cursor.silenced == null && cursor.protected == null;
+/** Names the groups that pin the same ledgers as a group, and gives their joint size. */
+export const overlapNote = ({ overlap }) =>
+  overlap &&
+  el(
+    "div.muted.overlap",
+    `${format.bytes(overlap.joint_bytes)} together with `,
+    overlap.groups.map((group, i) => [i > 0 && ", ", name(group)]),
+    overlap.group_count > overlap.groups.length &&
+      ` and ${format.number(overlap.group_count - overlap.groups.length)} more`,
+  );
 
 /** Shows a sentence from the API, in which backticks mark code. */
 export const prose = (text) => text.split("`").map((part, i) => (i % 2 ? el("code", part) : part));
@@ -73,9 +80,20 @@ export const backlogAge = (row) =>
 /** Formats one of a subscription's sizes, with a tilde if it is an estimate. */
 export const size = (row, bytes) => (row.sizes_estimated && bytes ? "~\u00a0" : "") + format.bytes(bytes);
 
+/** Shows what removing a row frees. The size is muted if a cleanup plan does not list the row. */
+export const reclaimable = (row) => [
+  el(row.plannable ? "strong" : "span.muted", size(row, row.reclaimable_bytes)),
+  overlapNote(row),
+];
+
 /** Says how old a subscription's sizes are. Returns false if they are current. */
 export const sizeAge = (row) =>
   row.size_age_seconds != null && `${format.duration(row.size_age_seconds * 1000)}\u00a0ago`;
+
+export const pinned = (row) => [
+  size(row, row.pinned_bytes),
+  sizeAge(row) && el("div.muted", { title: "When the sizes were measured" }, sizeAge(row)),
+];
 
 export const heading = (title, subtitle, ...actions) =>
   el(

@@ -1,19 +1,19 @@
-// The largest leaks, or the largest idle subscriptions. A leak is an abandoned or unused subscription, or a name group.
+// The rows of `tidemark scan`: subscriptions that have a finding, by name group, largest first.
 import {
   backlogAge,
   card,
   empty,
   inactiveFor,
-  keptBadge,
   link,
-  meter,
   muted,
   name,
   namespaceLink,
   notice,
   ownerLink,
-  sizeAge,
-  suspectBadge,
+  pinned,
+  reclaimable,
+  size,
+  stateBadges,
   table,
   topicLink,
 } from "./components.js";
@@ -22,63 +22,48 @@ import * as format from "./format.js";
 import { planButton } from "./plan.js";
 import { href } from "./route.js";
 
-const FILTER = { state: "abandoned,unused", sort: "reclaimable" };
-export const IDLE = { state: "idle", sort: "pinned" };
+const FINDING_STATES = "abandoned,unused,idle,stalled,ack_hole,unacked_blocked,lagging,delayed,rewound";
+const ROWS = 8;
 
-export const loadLeaks = (api, limit, filter = FILTER) =>
-  api.get("subscriptions", { ...filter, collapse: true, limit });
+export const loadLeaks = (api) =>
+  api.get("subscriptions", { state: FINDING_STATES, sort: "reclaimable", collapse: true, limit: ROWS });
 
-export const leaksHref = (params) => href("subscriptions", { ...FILTER, ...params });
-
-const leakHref = ({ members, state, namespace, group, topic, subscription }) =>
-  members > 1
-    ? leaksHref({ ...(state === "idle" && IDLE), namespace, group })
-    : href("subscription", { topic, subscription });
+const leakHref = ({ members, namespace, group, topic, subscription }) =>
+  members > 1 ? href("subscriptions", { namespace, group }) : href("subscription", { topic, subscription });
 
 const leakLink = (leak) => link(leakHref(leak), name(leak.members > 1 ? leak.group : leak.subscription));
 
-/** One sentence about the largest leak. With `totalBytes`, it also gives the leak's share. */
-export function largestLeak({ subscriptions: [leak] }, totalBytes) {
-  if (!leak?.reclaimable_bytes || (leak.members === 1 && keptBadge(leak))) return null;
+/** One sentence about the largest group that a cleanup plan lists. */
+export function largestLeak({ subscriptions }) {
+  const leak = subscriptions.find((row) => row.plannable);
+  const bytes = leak?.reclaimable_bytes || leak?.overlap?.joint_bytes;
+  if (!bytes) return null;
   return notice(
     "warning",
     el(
       "span",
-      "The largest leak is ",
+      `The largest ${leak.suspect ? "suspect" : "leak"} is `,
       el("strong", leakLink(leak)),
       " in ",
       name(leak.namespace),
       leak.owner && [", owned by ", el("strong", name(leak.owner))],
-      ". It holds ",
-      el("strong", format.bytes(leak.reclaimable_bytes)),
-      totalBytes > leak.reclaimable_bytes
-        ? `, ${format.percent(leak.reclaimable_bytes / totalBytes, 0)} of all`
-        : " of",
-      " reclaimable storage.",
+      ". Removing it ",
+      !leak.reclaimable_bytes && `and ${format.count(leak.overlap.group_count, "other group")} `,
+      "frees ",
+      el("strong", size(leak, bytes)),
+      ".",
     ),
     link(leakHref(leak), "See what to do"),
   );
 }
 
-/** Lists a response of loadLeaks(). Idle subscriptions get no cleanup plan, because they may still be needed. */
-export function leakCard(api, { subscriptions: leaks, total_subscriptions: total }) {
-  if (!leaks.length)
-    return card("Largest leaks", null, empty("No confirmed leaks", "No subscription is known to be abandoned."));
-  const isIdle = leaks[0].state === "idle";
-  const title = isIdle ? "Largest idle subscriptions" : "Largest leaks";
-  const bytes = (leak) => (isIdle ? leak.pinned_bytes : leak.reclaimable_bytes);
-  const size = (leak) =>
-    keptBadge(leak) || [
-      sizeAge(leak) && muted(`${sizeAge(leak)}: `),
-      format.bytes(bytes(leak)),
-      meter(bytes(leak) / bytes(leaks[0]), isIdle ? "idle" : "warning"),
-    ];
+/** Lists a response of loadLeaks(). */
+export function leakCard(api, { subscriptions: leaks }) {
+  const title = "Largest subscription groups";
+  if (!leaks.length) return card(title, null, empty("No confirmed leaks", "No subscription is known to be abandoned."));
   return card(
     title,
-    [
-      link(leaksHref(isIdle && IDLE), total > 1 ? `Show all ${format.number(total)}` : "Show all"),
-      isIdle ? "They may still be needed." : planButton(api, "Cleanup plan…", {}),
-    ],
+    [link(href("subscriptions"), "Show all"), planButton(api, "Cleanup plan…", {})],
     table(
       title,
       [
@@ -86,7 +71,7 @@ export function leakCard(api, { subscriptions: leaks, total_subscriptions: total
           title: "Subscription",
           cell: (leak) => [leakLink(leak), leak.members > 1 && muted(` ×${format.number(leak.members)}`)],
         },
-        { title: isIdle ? "Pinned" : "Reclaimable", kind: "number", cell: size },
+        { title: "State", cell: stateBadges },
         {
           title: "Topic",
           kind: "quiet",
@@ -94,7 +79,9 @@ export function leakCard(api, { subscriptions: leaks, total_subscriptions: total
         },
         { title: "Owner", kind: "quiet", cell: (leak) => ownerLink(leak.owner) },
         { title: "Inactive for", kind: "number", cell: inactiveFor },
-        { title: "Backlog age", kind: "number", cell: (leak) => [suspectBadge(leak), " ", backlogAge(leak)] },
+        { title: "Backlog age", kind: "number", cell: backlogAge },
+        { title: "Pinned", kind: "number", cell: pinned },
+        { title: "Reclaimable", kind: "number", cell: reclaimable },
       ],
       leaks,
     ),

@@ -4,7 +4,7 @@ import { forecastSeries, limitSeries, timeChart, USAGE_AXIS } from "./charts.js"
 import { card, empty, name, stat } from "./components.js";
 import { el } from "./dom.js";
 import * as format from "./format.js";
-import { IDLE, largestLeak, leakCard, leaksHref, loadLeaks } from "./leaks.js";
+import { largestLeak, leakCard, loadLeaks } from "./leaks.js";
 import { href } from "./route.js";
 import { causeCard, diskUseCard, shareCards } from "./storage.js";
 
@@ -65,7 +65,7 @@ function stats(overview, bookies, diskFindings) {
         idle > 0 && `Idle subscriptions would free ${format.bytes(idle)} more`,
         subscriptions.unknown > 0 && `${format.count(subscriptions.unknown, "subscription")} could not be evaluated`,
       ].map((line) => line && el("div", line)),
-      { target: leaksHref(!confirmed && { state: "abandoned,unused,idle" }) },
+      { target: href("subscriptions") },
     ),
     stat(
       "Critical findings",
@@ -131,18 +131,15 @@ export async function overviewPage({ api }) {
     api.get("overview"),
     api.get("bookies"),
     api.get("findings/search", { rule: "disk_full_forecast" }),
-    loadLeaks(api, TABLE_ROWS),
+    loadLeaks(api),
   ]);
-  const { storage, subscriptions } = overview;
-  // Confirming a leak takes days. Until then, the idle subscriptions are the only candidates.
-  const showsIdle = subscriptions.idle > 0 && storage.idle_reclaimable_bytes >= (storage.reclaimable_bytes ?? 0);
+  const { storage } = overview;
   return [
     el("h1.visually-hidden", "Overview"),
     stats(overview, bookies, diskFindings),
-    largestLeak(leaks, storage.reclaimable_bytes),
+    largestLeak(leaks),
     el("div.columns", diskUseCard(storage), causeCard(storage)),
-    (leaks.total > 0 || !showsIdle) && leakCard(api, leaks),
-    showsIdle && leakCard(api, await loadLeaks(api, TABLE_ROWS, IDLE)),
+    leakCard(api, leaks),
     storage.topic_bytes > 0 && el("div.columns.three", shareCards(storage, TABLE_ROWS)),
     trendCard(overview),
   ];

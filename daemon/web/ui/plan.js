@@ -1,125 +1,80 @@
 // The dialog that previews a cleanup plan and offers it for download. The server writes the plan and applies its protections.
-import { command, empty, muted, name, notice, prose, sum, table } from "./components.js";
+import { badge, command, empty, muted, name, notice, prose, table } from "./components.js";
 import { el, replace } from "./dom.js";
 import * as format from "./format.js";
 
 const LISTED_ENTRIES = 100;
-const NAMED_PER_WARNING = 3;
 const MAX_URL_LENGTH = 8000; // the default limit of common reverse proxies
 
-/** Merges the entries for the partitions of a topic. */
-function bySubscription(entries) {
-  const merged = new Map();
-  for (const entry of entries) {
-    const topic = entry.topic.replace(/-partition-\d+$/, "");
-    const key = `${topic}\n${entry.subscription}`;
-    const earlier = merged.get(key)?.frees_bytes;
-    merged.set(key, {
-      ...entry,
-      topic,
-      frees_bytes: earlier == null ? entry.frees_bytes : earlier + entry.frees_bytes,
-    });
-  }
-  return [...merged.values()];
-}
-
-const entryTable = (title, entries, ...columns) =>
-  entries.length > 0 && [
+const limitedTable = (title, rows, columns) =>
+  rows.length > 0 && [
     el(
       "h3",
       title,
-      entries.length > LISTED_ENTRIES && muted(` (the first ${LISTED_ENTRIES} of ${format.number(entries.length)})`),
+      rows.length > LISTED_ENTRIES && muted(` (the first ${LISTED_ENTRIES} of ${format.number(rows.length)})`),
     ),
-    table(
-      title,
-      [
-        { title: "Subscription", cell: (entry) => name(entry.subscription) },
-        { title: "Topic", cell: (entry) => name(format.shortTopic(entry.topic)) },
-        ...columns,
-      ],
-      entries.slice(0, LISTED_ENTRIES),
-    ),
+    table(title, columns, rows.slice(0, LISTED_ENTRIES)),
   ];
 
-/** Lists each distinct risk and warning once, with the subscriptions that it applies to. */
-function warningList(entries) {
-  const affected = new Map();
-  for (const entry of entries) {
-    for (const warning of [...entry.risks, ...entry.warnings]) {
-      if (!affected.has(warning)) affected.set(warning, []);
-      affected.get(warning).push(entry);
-    }
-  }
-  const item = ([warning, matching]) =>
-    el(
-      "li",
-      el("strong", warning),
-      matching
-        .slice(0, NAMED_PER_WARNING)
-        .map((entry) => el("div", name(entry.subscription), " on ", name(format.shortTopic(entry.topic)))),
-      matching.length > NAMED_PER_WARNING &&
-        el("div", `and ${format.number(matching.length - NAMED_PER_WARNING)} more, which the plan file lists`),
-    );
-  // The most widespread come first, because a warning that contains a size applies to few subscriptions.
-  const items = [...affected].sort((a, b) => b[1].length - a[1].length).map(item);
-  return items.length > 0 && notice("warning", el("ul.warnings", { "aria-label": "Warnings", tabindex: 0 }, items));
+/** Shows one row for all partitions of a skipped subscription. */
+function skippedTable(entries) {
+  const topicOf = (entry) => entry.topic.replace(/-partition-\d+$/, "");
+  const merged = new Map(entries.map((entry) => [selectorOf(topicOf(entry), entry.subscription), entry]));
+  return limitedTable(
+    "Skipped",
+    [...merged.values()],
+    [
+      { title: "Subscription", cell: (entry) => name(entry.subscription) },
+      { title: "Topic", cell: (entry) => name(format.shortTopic(topicOf(entry))) },
+      { title: "Reason", cell: (entry) => prose(entry.reason) },
+    ],
+  );
 }
+
+const groupDetails = (group) =>
+  [
+    [el("strong", name(group.group)), " in ", name(group.namespace)],
+    group.evidence,
+    group.overlap,
+    group.connected + group.idle_not_listed > 0 &&
+      `Not in the plan: ${format.number(group.connected)} connected and ${format.number(group.idle_not_listed)} idle.`,
+    ...[...group.risks, ...group.warnings].map((text) => [badge("warning", "risk"), " ", prose(text)]),
+    group.prevention && muted("Prevention: ", prose(group.prevention)),
+  ].map((line) => line && el("div", line));
 
 async function preview(api, filter) {
   if (api.url("plan", filter).href.length > MAX_URL_LENGTH)
     throw new Error("Too many rows are selected. Select fewer, or use a filter instead.");
   // The files come with the preview. A second request could see a later poll, and remove more than the preview shows.
   const { json: plan, ...files } = await api.get("plan", { ...filter, format: "bundle" });
-  const [removed, skipped] = [bySubscription(plan.remove), bySubscription(plan.skipped)];
-  const skippedTable = entryTable("Skipped", skipped, { title: "Reason", cell: (entry) => prose(entry.reason) });
-  if (!removed.length) {
+  if (!plan.groups.length) {
     return [
-      empty("Nothing to remove", "A plan removes only abandoned and unused subscriptions that are not protected."),
-      skippedTable,
+      empty("Nothing to remove", "A plan lists only abandoned, unused and suspect subscriptions that are not protected."),
+      skippedTable(plan.skipped),
     ];
   }
-  const tally = (approved) => {
-    const freed = removed.filter((entry) => entry.approved === approved).map((entry) => entry.frees_bytes);
-    return [
-      el("strong", format.count(freed.length, "subscription")),
-      `, freeing ${freed.includes(null) ? "at least " : ""}`,
-      el("strong", format.bytes(sum(freed))),
-    ];
-  };
   const download = (kind, text, file, label) =>
     el(`a.button.${kind}`, { href: URL.createObjectURL(new Blob([text])), download: file }, label);
   return [
-    el(
-      "p.lead",
-      "Approved: ",
-      tally(true),
-      ". Waiting for approval: ",
-      tally(false),
-      " more.",
-      skipped.length > 0 && ` Skipped: ${format.number(skipped.length)}.`,
-    ),
-    warningList(removed),
+    el("p.lead", plan.summary.join(" ")),
+    limitedTable("Groups", plan.groups, [
+      { title: "Group", cell: groupDetails },
+      { title: "Owner", cell: (group) => (group.owner ? name(group.owner) : muted("Unknown")) },
+      { title: "Frees", kind: "number.strong", cell: (group) => format.bytes(group.frees_bytes) },
+    ]),
+    skippedTable(plan.skipped),
     el(
       "div.actions",
       download("primary", files.yaml, "plan.yaml", "Download plan"),
       download("", files.markdown, "plan.md", "Download checklist for owners"),
     ),
-    el("p", "Downloading changes nothing in Pulsar. Review the file, and check it with a dry run:"),
-    command("tidemark-cleanup plan.yaml"),
     el(
       "p",
-      "Then add --apply. It asks about each subscription that waits for approval. ",
+      "Downloading changes nothing in Pulsar. This command asks about each group before it removes any. ",
+      prose("Add the daemon's `--config` or `--state`, so that it also checks the history. "),
       el("strong", "An unsubscribe cannot be undone."),
     ),
-    skippedTable,
-    entryTable(
-      "To remove",
-      removed.sort((a, b) => b.frees_bytes - a.frees_bytes),
-      { title: "Owner", cell: (entry) => (entry.owner ? name(entry.owner) : muted("Unknown")) },
-      { title: "Last consumer", cell: ({ last_consumer: last }) => (last?.name ? name(last.name) : muted("Unknown")) },
-      { title: "Approved", cell: (entry) => (entry.approved ? "Yes" : "No") },
-      { title: "Frees", kind: "number", cell: (entry) => format.bytes(entry.frees_bytes) },
-    ),
+    command("tidemark-cleanup plan.yaml --apply --compact"),
   ];
 }
 

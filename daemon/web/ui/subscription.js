@@ -7,7 +7,6 @@ import {
   empty,
   heading,
   inactiveFor,
-  isRemovable,
   link,
   name,
   notice,
@@ -99,7 +98,7 @@ export async function subscriptionPage({ api, params }) {
   const partitioned = details.partition !== row.topic;
   // If the address names one partition, the explanation covers only that partition.
   const partition = params.topic !== row.topic && format.shortTopic(details.partition);
-  const removable = isRemovable(row);
+  const removable = row.plannable;
   const ledgers = href("topic", { topic: details.partition, remove: removable ? row.subscription : null });
   return [
     heading(
@@ -134,7 +133,7 @@ export async function subscriptionPage({ api, params }) {
       stat(
         sizeAge(row) ? `Reclaimable ${sizeAge(row)}` : "Reclaimable",
         size(row, row.reclaimable_bytes),
-        removable ? "Show which ledgers" : "Not a candidate for removal",
+        removable ? "Show which ledgers" : "If removed; the default plan keeps it",
         { target: removable && ledgers },
       ),
       stat("Inactive for", inactiveFor(row), `Consumers: ${format.number(row.consumers)}`),

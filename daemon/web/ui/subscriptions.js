@@ -6,7 +6,6 @@ import {
   filterSelect,
   heading,
   inactiveFor,
-  isRemovable,
   link,
   muted,
   name,
@@ -15,8 +14,8 @@ import {
   PAGE_SIZE,
   pager,
   pastLastPage,
-  size,
-  sizeAge,
+  pinned,
+  reclaimable,
   stateBadges,
   subscriptionLink,
   table,
@@ -28,6 +27,7 @@ import { planButton, selectorOf } from "./plan.js";
 import { currentRoute, href, hrefWith } from "./route.js";
 
 const MAX_ROWS = 10000; // the API's limit for offset
+const DEFAULT_SORT = "reclaimable"; // the order of `tidemark scan`
 const SEARCH_DELAY_MS = 250;
 const STATES = [
   "abandoned",
@@ -106,7 +106,7 @@ function stateChips({ subscriptions: counts, findings_by_rule: rules }, filter) 
 
 function sortable(params, key, title, kind, cell) {
   const initial = key === "topic" || key === "subscription" ? "asc" : "desc";
-  const order = (params.sort ?? "state") === key && (params.order ?? initial);
+  const order = (params.sort ?? DEFAULT_SORT) === key && (params.order ?? initial);
   const target = hrefWith({ sort: key, order: order === initial ? { asc: "desc", desc: "asc" }[order] : null });
   return { title: el("a", { id: `sort-${key}`, href: target }, title), kind, cell, sorted: order && `${order}ending` };
 }
@@ -129,7 +129,6 @@ function nameCell(row, rerender) {
 
 function selectionColumn(rows, redraw) {
   const checkbox = (id, label, targets) =>
-    targets.length > 0 &&
     el("input", {
       id: `select-${id}`,
       type: "checkbox",
@@ -140,13 +139,12 @@ function selectionColumn(rows, redraw) {
         redraw();
       },
     });
-  const selectable = rows.filter(isRemovable);
+  const selectable = rows.filter((row) => row.plannable);
   return (
     selectable.length > 0 && {
       kind: "checkbox",
-      title: checkbox("all", "Select all abandoned and unused subscriptions on this page", selectable),
-      cell: (row) =>
-        checkbox(keyOf(row), `Select ${isGroup(row) ? row.group : row.subscription}`, [row].filter(isRemovable)),
+      title: checkbox("all", "Select all rows on this page", selectable),
+      cell: (row) => row.plannable && checkbox(keyOf(row), `Select ${isGroup(row) ? row.group : row.subscription}`, [row]),
     }
   );
 }
@@ -182,7 +180,7 @@ async function withMembers(api, query, rows) {
 }
 
 export async function subscriptionsPage({ api, params, rerender }) {
-  const { search, state, namespace, owner, topic, group, sort, order, offset } = params;
+  const { search, state, namespace, owner, topic, group, sort = DEFAULT_SORT, order, offset } = params;
   const filter = { search, state, namespace, owner, topic, group };
   if (shownFilter !== JSON.stringify([api.cluster, filter])) {
     shownFilter = JSON.stringify([api.cluster, filter]);
@@ -230,15 +228,8 @@ export async function subscriptionsPage({ api, params, rerender }) {
                 sortable(params, "age", "Inactive for", "number", inactiveFor),
                 sortable(params, "backlog", "Backlog", "number", (row) => format.shortNumber(row.backlog_entries)),
                 sortable(params, "backlog_age", "Backlog age", "number", backlogAge),
-                sortable(params, "pinned", "Pinned", "number", (row) => [
-                  size(row, row.pinned_bytes),
-                  sizeAge(row) && el("div.muted", { title: "When the sizes were measured" }, sizeAge(row)),
-                ]),
-                sortable(params, "reclaimable", "Reclaimable", "number.strong", (row) =>
-                  isGroup(row) || isRemovable(row)
-                    ? size(row, row.reclaimable_bytes)
-                    : muted(size(row, row.reclaimable_bytes)),
-                ),
+                sortable(params, "pinned", "Pinned", "number", pinned),
+                sortable(params, "reclaimable", "Reclaimable", "number", reclaimable),
               ],
               rows,
               (row) => (row.isMember ? "member" : ""),

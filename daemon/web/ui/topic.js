@@ -3,7 +3,6 @@ import {
   card,
   empty,
   heading,
-  isRemovable,
   muted,
   name,
   namespaceLink,
@@ -115,14 +114,14 @@ const lane = (cursor, share) =>
       );
 
 function selectionSummary(api, topic, remove, select) {
-  const leftovers = topic.cursors.filter(isRemovable).map((cursor) => cursor.subscription);
+  const leftovers = topic.cursors.filter((cursor) => cursor.plannable).map((cursor) => cursor.subscription);
   const button = (label, names) =>
     el("button", { id: "select-leftovers", type: "button", onclick: () => select(names) }, label);
   if (!topic.selection) {
     return el(
       "div.selection",
       el("span", { role: "status" }, muted("Select subscriptions to see what removing them together would free.")),
-      leftovers.length > 0 && button("Select abandoned and unused", leftovers),
+      leftovers.length > 0 && button("Select cleanup candidates", leftovers),
     );
   }
   const { partition, all_partitions: all } = topic.selection;
