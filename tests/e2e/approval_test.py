@@ -1,11 +1,9 @@
-"""Which subscriptions a cleanup removes by default, which need approval, and which it keeps even if they are approved.
-
-A test that expects disposable names to stay also has a control topic with the same names, from which they must be removed.
-"""
+"""Which subscriptions a plan lists, what it tells the reviewer, and which ones the cleanup keeps even if they are approved."""
 import contextlib
 import datetime
 import signal
 import time
+import uuid
 
 import pulsar
 import pytest
@@ -23,6 +21,7 @@ PODS = ["cache-6tqg7r5tvm-blgsd", "cache-6tqg7r5tvm-x2k9p", "cache-6tqg7r5tvm-q7
 SHORT = 3  # seconds; the threshold of tests that only need the subscriptions to be abandoned
 LONG = 15  # seconds; the threshold of tests that must write a plan before it has passed
 TOPIC_DELETION = "delete the topic"
+EXPIRATION_COMMAND = "set-subscription-expiration-time"
 
 
 @pytest.fixture(scope="module")
@@ -40,7 +39,7 @@ class Namespace:
     def __init__(self, admin, clients, name, file):
         self.admin, self.clients, self.name, self.file = admin, clients, name, file
         admin.make_namespace(name)
-        self.set_topic_deletion(None)  # otherwise, a topic's last subscription always needs approval
+        self.set_topic_deletion(None)  # otherwise, a topic disappears with its last subscription
 
     def set_topic_deletion(self, mode):
         self.admin.set_policy(self.name, "inactiveTopicPolicies", {
@@ -92,13 +91,13 @@ class Namespace:
         return wait_until(complete, lambda: f"a plan with {listed}: {self.file.read_text()}", 90, every=1)
 
     def cleanup(self, *arguments):
-        result = run_cleanup(self.file, "--rate", "100", *arguments)
+        result = run_cleanup(self.file, *arguments)
         print(self.file.read_text(), result.out)
         assert result.code == 0, result
         return result.out
 
-    def apply(self, wait="0s"):
-        return self.cleanup("--apply", "--yes", "--wait", wait)
+    def apply(self, *arguments, wait="0s"):
+        return self.cleanup("--apply", "--yes", "--wait", wait, *arguments)
 
 
 @pytest.fixture
@@ -113,29 +112,24 @@ def confirms_ages(version):
 
 
 @pytest.fixture
-def automatic_approval(version):
+def confirmed_ages(version):
     if not confirms_ages(version):
-        pytest.skip("a scan of this version confirms no age, so it approves no removal automatically")
+        pytest.skip("a scan of this version confirms no age")
 
 
 def on(local, names):
     return {(local, name) for name in names}
 
 
+def random_names(prefix, count):
+    return [f"{prefix}-{uuid.uuid4()}" for _ in range(count)]
+
+
 def wait_until_older(seconds, since):
     wait_until(lambda: time.time() - since > seconds, f"{seconds} seconds have passed", seconds + 60)
 
 
-def test_disposable_names_are_removed_only_with_a_confirmed_age(namespace, version):
-    namespace.leak("clicks", PODS)
-    plan = namespace.wait_for_plan(on("clicks", PODS))
-    namespace.apply()
-    assert namespace.subscriptions("clicks") == (set() if confirms_ages(version) else set(PODS))
-    assert all("estimate" in plan.risks(key) for key in plan.entries.keys() - plan.approved)
-
-
-@pytest.mark.usefixtures("automatic_approval")
-def test_default_plan_removes_replaced_pods_and_a_stable_name_needs_approval(namespace, admin, clients):
+def test_each_approved_group_frees_its_predicted_size(namespace, admin, clients):
     admin.call("DELETE", f"namespaces/{namespace.name}/inactiveTopicPolicies")
     current = "cache-8fd4c7b9d6-m4vtj"
     topic = namespace.leak("clicks", [*PODS, "exporter", current])
@@ -147,32 +141,101 @@ def test_default_plan_removes_replaced_pods_and_a_stable_name_needs_approval(nam
         stored = namespace.stored_bytes("clicks")
         plan = namespace.wait_for_plan(on("clicks", [*PODS, "exporter"]))
 
-        out = namespace.apply(wait="60s")
+        out = namespace.apply("--approve", "cache-*", wait="60s")
         assert namespace.subscriptions("clicks") == {"exporter", current}
-        assert plan.approved == on("clicks", PODS) and "may return" in plan.risks(("clicks", "exporter"))
+        assert [group["group"] for group in plan.groups] == ["cache-*", "exporter"] and "monthly job" in plan.risks(("clicks", "exporter"))
         assert predicted_and_freed(out) == (first, first)
-        assert sum(plan.entries[key]["frees_bytes"] for key in plan.approved) == first == stored - namespace.stored_bytes("clicks")
-        assert "Waiting for approval: 1 subscription" in out
+        assert plan.groups[0]["frees_bytes"] == first == stored - namespace.stored_bytes("clicks")
+        assert "Waiting for approval: 1 subscription" in out and EXPIRATION_COMMAND not in out
 
         plan.approve_all()
         out = namespace.apply(wait="60s")
         assert namespace.subscriptions("clicks") == {current}
         assert predicted_and_freed(out) == (sum(others), sum(others))
-        assert plan.entries["clicks", "exporter"]["frees_bytes"] == sum(others) == stored - first - namespace.stored_bytes("clicks") > 0
+        assert plan.frees_bytes(("clicks", "exporter")) == sum(others) == stored - first - namespace.stored_bytes("clicks") > 0
+        assert EXPIRATION_COMMAND in out
 
 
-@pytest.mark.usefixtures("automatic_approval")
-def test_common_words_and_numbers_do_not_make_a_name_disposable(namespace):
-    names = ["invoicing", "invoicing-v3", "us-east-2-invoicing", "retail/prod/score-orders", "flink-sessions", "spark-nightly-load",
-             "ab-test-assignments", "dev-rel-newsletter", "demo-bookings", "beam-alignment", "my-subscription", "airflow-sensor",
-             "ledger-2023", "ledger-2024", "ledger-2025", "erp-4711", "worker-0", "worker-1", "worker-2"]
-    namespace.leak("backlog", names + PODS, acknowledged=0)
-    namespace.leak("caught-up", names, acknowledged=2, entries=2)
-    stable = on("backlog", names) | on("caught-up", names)
-    plan = namespace.wait_for_plan(stable | on("backlog", PODS))
+@pytest.mark.parametrize("case", ["offline-device", "connected-elsewhere"])
+def test_generated_names_of_a_running_application_stay_without_approval(namespace, clients, case):
+    """Permanent IDs look like the names of replaced pods."""
+    offline = random_names("client", 3)
+    topic = namespace.leak("commands", offline)
+    local, online = ("commands", random_names("client", 3)) if case == "offline-device" else ("orders", offline)
+    with contextlib.ExitStack() as consumers:
+        for name in online:
+            consumers.callback(clients.live(namespace.topic(local), name).close)
+        namespace.wait_for_broker_stats(local, dict.fromkeys(online, 1))
+        plan = namespace.wait_for_plan(on("commands", offline))
+        namespace.apply()
+    assert "3 other subscriptions named client-* had a consumer" in plan.risks(("commands", offline[0]))
+    assert namespace.subscriptions("commands") >= set(offline)
+    for name in offline:
+        consume_and_disconnect(clients, topic, name, ENTRIES - 5)
+
+
+def test_deleted_line_keeps_the_subscription_of_a_checkpointed_job(namespace, clients):
+    """The job takes a new name on each start. Only its last subscription keeps the messages after its checkpoint."""
+    *earlier, last = names = random_names("spark-pulsar", 3)
+    topic = namespace.leak("clicks", names)
+    consume_and_disconnect(clients, topic, last, 20)
+    plan = namespace.wait_for_plan(on("clicks", names))
     namespace.apply()
-    assert namespace.subscriptions("backlog") == namespace.subscriptions("caught-up") == set(names)
-    assert [key for key in stable if "may return" not in plan.risks(key)] == []
+    assert len(plan.groups) == 1 and namespace.subscriptions("clicks") == set(names)
+
+    plan.approve(on("clicks", earlier))
+    predicted, freed = predicted_and_freed(namespace.apply(wait="60s"))
+    assert predicted == freed > 0 and namespace.subscriptions("clicks") == {last}
+    clients.reader(topic, read=ENTRIES - 20).close()
+
+
+def test_crowded_topic_frees_its_predicted_size(namespace, admin):
+    """The removals take several batches, and the members pin different ledgers."""
+    names = sorted(random_names("web", 130))
+    topic = namespace.leak("clicks", names, acknowledged=0)
+    closed = admin.internal_stats(topic)["ledgers"][:-1]
+    for index, name in enumerate(names):
+        admin.reset_cursor(topic, name, closed[index * len(closed) // len(names)]["ledgerId"], 5)
+    stored, size = namespace.stored_bytes("clicks"), sum(ledger["size"] for ledger in closed)
+    plan = namespace.wait_for_plan(on("clicks", names))
+    assert [(group["group"], group["frees_bytes"]) for group in plan.groups] == [("web-*", size)]
+    assert predicted_and_freed(namespace.apply("--approve", "web-*", wait="60s")) == (size, size)
+    assert not namespace.subscriptions("clicks") and namespace.stored_bytes("clicks") == stored - size
+
+
+def test_leak_on_an_unloaded_topic_is_ranked_by_its_size(namespace, admin, clients):
+    """Its name also occurs on a small loaded topic, and the scan's table has no room for all groups."""
+    big = namespace.leak("big", ["export"], acknowledged=0, entries=0)
+    clients.publish(big, 21, size=100_000)
+    size = admin.internal_stats(big)["ledgers"][0]["size"]
+    namespace.leak("tiny", ["export"], acknowledged=0, entries=1)
+    for index in range(30):
+        namespace.leak(f"other-{index}", ["job" + "x" * index], acknowledged=0, entries=21)
+    admin.unload_and_wait(big)
+    table = run("scan", admin.url, "--namespace", namespace.name).out.partition("\nSubscriptions")[2]
+    assert "export" in table.partition("job")[0], table
+    largest = namespace.plan("--namespace", namespace.name, "--subscription", "*", after=3600).groups[0]
+    assert largest["group"] == "export" and largest["frees_bytes"] >= size
+
+
+@pytest.mark.usefixtures("confirmed_ages")
+def test_suspect_is_listed_once_it_has_provably_had_no_consumer(namespace, admin):
+    """After an unload, the backlog is old, but a consumer may only be reconnecting."""
+    topic, key = namespace.leak("orders", ["exporter"]), ("orders", "exporter")
+    namespace.wait_for_plan({key}, after=LONG)
+    unloaded = time.time()
+    admin.unload(topic)
+    stored = namespace.stored_bytes("orders")  # loads the topic
+    wait_until_older(3, since=unloaded)  # longer than the broker's statistics interval
+    early = namespace.plan(after=LONG)
+    selected = namespace.plan("--topic", topic, "--subscription", "exporter", after=LONG)
+    assert time.time() - unloaded < LONG, "the machine is too slow for this test"
+    assert not early.entries and selected.state(key) == "suspect"
+
+    plan = namespace.wait_for_plan({key}, after=LONG)
+    assert time.time() - unloaded >= LONG and "No consumer for at least" in plan.group_of[key]["evidence"]
+    predicted, freed = predicted_and_freed(namespace.apply("--approve", "exporter", wait="60s"))
+    assert predicted == freed == stored - namespace.stored_bytes("orders") > 0
 
 
 def test_released_subscription_is_removed_while_it_is_idle(namespace, clients):
@@ -187,13 +250,14 @@ def test_released_subscription_is_removed_while_it_is_idle(namespace, clients):
 
         stored = namespace.stored_bytes("orders")
         plan = namespace.plan("--topic", topic, "--subscription", "released", after=3600)
-        assert plan.approved == set(plan.entries) == {("orders", "released")}
+        assert set(plan.entries) == {("orders", "released")}
+        plan.approve_all()
         predicted, freed = predicted_and_freed(namespace.apply(wait="60s"))
         assert namespace.subscriptions("orders") == {"other", "connected"}
         assert predicted == freed == stored - namespace.stored_bytes("orders") > 0
 
 
-@pytest.mark.usefixtures("automatic_approval")
+@pytest.mark.usefixtures("confirmed_ages")
 def test_consumer_of_a_quiet_topic_can_restart(namespace, clients):
     """The broker's timestamps are older than the threshold, although the consumers have only just disconnected."""
     quiet = namespace.leak("quiet", PODS, acknowledged=0, entries=5)
@@ -212,24 +276,22 @@ def test_consumer_of_a_quiet_topic_can_restart(namespace, clients):
     plan.approve_all()
     namespace.apply()
     assert (namespace.subscriptions("quiet"), namespace.subscriptions("control")) == (set(PODS), set())
-    assert plan.approved == on("control", PODS)
+    assert set(plan.entries) == on("control", PODS)
     for name in PODS:
         with contextlib.closing(clients.subscribe(quiet, name)) as consumer:
             receive(consumer, ENTRIES)
 
 
-@pytest.mark.usefixtures("automatic_approval")
-def test_recent_cursor_reset_prevents_automatic_approval(namespace, admin):
+def test_recent_cursor_reset_leaves_the_age_unconfirmed(namespace, admin, version):
     """A reset sets no timestamp. Some jobs commit their progress with resets, and operators use them for a replay."""
     acknowledged = {"committed": 2, "never-connected": 0, "rewound": 15, "control": 2}
     for local, count in acknowledged.items():
-        namespace.leak(local, PODS, count)
+        namespace.leak(local, [local], count)
     created = time.time()
 
     def reset(local, entry):
         topic = namespace.topic(local)
-        for name in PODS:
-            admin.reset_cursor(topic, name, admin.internal_stats(topic)["ledgers"][0]["ledgerId"], entry)
+        admin.reset_cursor(topic, local, admin.internal_stats(topic)["ledgers"][0]["ledgerId"], entry)
 
     for step in 1, 2, 3:
         wait_until_older(step * (LONG + 2) / 3, since=created)
@@ -239,14 +301,12 @@ def test_recent_cursor_reset_prevents_automatic_approval(namespace, admin):
     reset("rewound", 1)
     plan = namespace.plan(after=LONG)
     assert time.time() - last_commit < LONG, "the machine is too slow for this test"
-    namespace.apply()
-    assert {local: namespace.subscriptions(local) for local in acknowledged} == {**dict.fromkeys(acknowledged, set(PODS)), "control": set()}
-    assert all("estimate" in plan.risks(key) for key in plan.entries.keys() - plan.approved)
+    confirmed = [key for key in plan.entries if "estimate" not in plan.risks(key)]
+    assert confirmed == ([("control", "control")] if confirms_ages(version) else []), plan
 
 
 @pytest.mark.parametrize("case", ["dispatched", "reloaded", "never-dispatched"])
-@pytest.mark.usefixtures("automatic_approval")
-def test_delayed_messages_prevent_automatic_approval(namespace, admin, clients, case):
+def test_delayed_messages_need_their_own_approval(namespace, admin, clients, case):
     """The broker counts delayed messages only after it has tried to dispatch them, and forgets the count on a reload."""
     topic = namespace.leak("reminders", PODS, acknowledged=0, entries=0)
     consumers = [clients.subscribe(topic, name, shared=True) for name in PODS if case != "never-dispatched"]
@@ -262,10 +322,14 @@ def test_delayed_messages_prevent_automatic_approval(namespace, admin, clients, 
     namespace.leak("control", PODS)
 
     plan = namespace.wait_for_plan(on("reminders", PODS) | on("control", PODS))
-    namespace.apply()
+    plan.approve(on("control", PODS))
+    namespace.apply("--approve", "cache-*")
     assert (namespace.subscriptions("reminders"), namespace.subscriptions("control")) == (set(PODS), set())
-    assert plan.approved == on("control", PODS)
-    assert all("delayed" in plan.risks(key) for key in on("reminders", PODS))
+    assert all("delayed" in plan.risks(key) and len(plan.group_of[key]["cursors"]) == 1 for key in on("reminders", PODS))
+
+    plan.approve({("reminders", PODS[0])})
+    namespace.apply("--approve", PODS[1])
+    assert namespace.subscriptions("reminders") == {PODS[2]}
 
 
 def test_connected_reader_keeps_its_ledgers(namespace, clients):
@@ -311,7 +375,8 @@ def test_topic_deletion_is_announced_even_if_the_plan_did_not_expect_it(namespac
         lines = out.splitlines()
         warned = [removal for removal, following in zip(lines, lines[1:]) if TOPIC_DELETION in following]
         assert [local for local in ("alone", "later") if any(namespace.topic(local) in line for line in warned)] == ["alone", "later"]
-    assert TOPIC_DELETION in plan.risks(("alone", "exporter")) and TOPIC_DELETION not in plan.risks(("later", "exporter"))
+    (group,) = plan.groups
+    assert [warning.partition(":")[0] for warning in group["warnings"] if TOPIC_DELETION in warning] == [f"{namespace.name}/alone"]
     wait_until(lambda: not namespace.exists("alone") and not namespace.exists("later"), "the broker deletes both topics")
 
 
@@ -370,7 +435,7 @@ def test_ttl_and_a_reload_do_not_hide_a_consumer(namespace, admin, clients):
         downloaded_plan(lambda _: True)
         for topic in topics.values():
             expire(topic)
-        downloaded_plan(lambda entry: entry.get("moved_by_ttl")).approve_all()
+        downloaded_plan(lambda cursors: cursors[0].get("moved_by_ttl")).approve_all()
 
     consume_and_disconnect(clients, topics["returned"], "billing", 20)
     admin.unload(topics["returned"])

@@ -18,7 +18,7 @@ ENTRIES = 45  # two closed ledgers and an open one
 NAMES = ["plain", "two\nlines", "a+b", "a b", "50%off", "team/a", "été", "-f", "v1.2"]
 POD = "web-6tqg7r5tvm-blgsd"
 # The subscriptions that the reviewer does not approve, and the risk that the plan must list for each.
-UNAPPROVED = {("staggered", "scaled-to-zero"): "frees nothing", ("history", "old"): "never have acknowledged"}
+UNAPPROVED = {("staggered", "scaled-to-zero"): "no known backlog", ("history", "archive"): "never have acknowledged"}
 
 
 class Scenario:
@@ -40,7 +40,7 @@ class Scenario:
             self.skipped_by_plan.add(("source", "old"))
             self.skipped_by_cleanup.add(("marked", "old"))
             self.unloaded.append("source")
-        subscriptions = self.ordinary | self.skipped_by_plan | self.skipped_by_cleanup | {("history", "old")}
+        subscriptions = self.ordinary | self.skipped_by_plan | self.skipped_by_cleanup | {("history", "archive")}
         for local, name in subscriptions - {("replicated", "old")}:
             clients.subscribe(self.topic(local), name).close()
         if self.modern:
@@ -116,7 +116,7 @@ def check_cleanup(scenario, folder, route, *credentials):
 
     def cleanup(*arguments):
         with route():
-            result = run_cleanup(file, "--rate", "100", "--wait", "90s", *credentials, *arguments)
+            result = run_cleanup(file, "--wait", "90s", *credentials, *arguments)
         print(result.out)
         assert result.code == 0, result
         return result.out
@@ -127,7 +127,6 @@ def check_cleanup(scenario, folder, route, *credentials):
     plan = plan_of(scenario.namespace, planned | scenario.skipped_by_plan | UNAPPROVED.keys())
     print(file.read_text())
     assert plan.entries.keys() == planned | UNAPPROVED.keys()
-    assert not plan.approved  # one pod name is not a group
     assert all(risk in plan.risks(key) for key, risk in UNAPPROVED.items())
     plan.approve(planned)
 
@@ -142,9 +141,9 @@ def check_cleanup(scenario, folder, route, *credentials):
     if scenario.modern:
         admin.call("PUT", f"{path_of_subscription(topic('marked'), 'old')}/properties", {"tidemark.keep": "audit"})
     expected = scenario.stored_bytes()
-    for (local, name), entry in plan.entries.items():
-        if local in expected and (local, name) in planned:
-            expected[local] -= sum(part["frees_bytes"] for part in entry.get("partitions", [entry]))
+    for local, name in planned:
+        if local in expected:
+            expected[local] -= plan.frees_bytes((local, name))
 
     out = cleanup("--apply", "--yes")
     assert f"{len(scenario.ordinary)} of {len(plan.entries)} removed, {len(scenario.skipped_by_cleanup)} skipped" in out
@@ -155,7 +154,7 @@ def check_cleanup(scenario, folder, route, *credentials):
     assert f"{len(scenario.ordinary)} already gone" in cleanup("--apply", "--yes")
 
     returned.close()
-    for local, name in scenario.skipped_by_plan | scenario.skipped_by_cleanup | {("history", "old")}:
+    for local, name in scenario.skipped_by_plan | scenario.skipped_by_cleanup | {("history", "archive")}:
         assert name in admin.subscriptions(topic(local))
         with contextlib.closing(clients.subscribe(topic(local), name)) as consumer:
             receive(consumer, ENTRIES)
@@ -198,7 +197,7 @@ def test_unusual_topics(standalone, admin, clients, tmp_path):
     plan = wait_for_plan(file, len(producers), standalone.url, "--tenant", "unusual", "--abandoned-after", "3s")
     assert {local: "migrated" in reason for (local, _), reason in plan.skipped.items()} == ({"terminated": True} if migrated else {})
     plan.approve_all()
-    planned = sum(entry["frees_bytes"] for entry in plan.entries.values())
+    planned = sum(map(plan.frees_bytes, plan.entries))
     result = run_cleanup(file, "--apply", "--yes")
     print(file.read_text(), result.out)
     assert f"{count} of {count} removed" in result.out, result

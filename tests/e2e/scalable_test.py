@@ -93,7 +93,7 @@ def test_approved_plan_removes_them_and_live_consumers_miss_nothing(world, tmp_p
     file = tmp_path / "plan.yaml"
     result = run("plan", world.cluster.brokers[0].url, "--state", world.state, "--abandoned-after", "20s", "--out", file)
     plan = Plan(file)
-    assert (set(plan.entries), plan.approved) == ({(topic.rpartition("/")[2], name) for topic, name in ABANDONED}, set()), (result, plan)
+    assert set(plan.entries) == {(topic.rpartition("/")[2], name) for topic, name in ABANDONED}, (result, plan)
     plan.approve_all()
 
     def apply():
@@ -129,7 +129,7 @@ def test_consumer_that_came_and_went_after_the_plan_keeps_its_subscription(world
                and Plan(file).entries, "the subscription is planned", 60, every=1)
     visit(20)
     world.clients.publish(topic, 200)
-    result = run_cleanup(file, "--apply", "--yes", "--wait", "0s")
+    result = run_cleanup(file, "--approve", "job", "--apply", "--yes", "--wait", "0s")
     assert "a consumer was connected at" in result.out and "0 of 1 removed" in result.out, result
 
 

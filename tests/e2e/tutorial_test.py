@@ -90,11 +90,11 @@ def running_demo(command, log, until):
 
 
 def run_in_one_shell(commands, folder):
-    """Returns (output, exit status) of each command block. Standard input is a terminal that approves one removal and confirms."""
+    """Returns (output, exit status) of each command block. Standard input is a terminal that approves two groups and confirms."""
     script = "".join(f'{block}\necho "<exit $?>"\n' for block in commands)
     controller, terminal = pty.openpty()
     with open(controller, "wb", buffering=0) as keyboard, open(terminal, "rb") as stdin:
-        keyboard.write(b"y\nyes\n" + b"\n" * 10)  # declines unexpected questions, so that they do not block the test
+        keyboard.write(b"y\ny\nyes\n" + b"q\n" * 10)  # quits at unexpected questions, so that they do not block the test
         output = subprocess.run(["bash", "-o", "pipefail", "-c", script], cwd=ROOT, env={**os.environ, "TMPDIR": str(folder)}, stdin=stdin,
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=600).stdout
     print(output)
