@@ -5,6 +5,7 @@
 #   build     compiler and libraries (the default)
 #   test      test frameworks, Prometheus and Alertmanager
 #   pulsar    Java, Maven, Python, curl and jq, to run and query real Pulsar brokers
+#   aged      libfaketime and pexpect, to test the cleanup on a cluster with weeks of history
 #   lint      formatter and static analyzers
 #   node      Node.js and npm, to validate the Grafana dashboards and to run an OpenID Connect server
 #   browser   Chromium and Selenium, to test the web UI
@@ -29,6 +30,7 @@ declare -A groups=(
   [test]="libcatch2-dev|catch2 ca-certificates curl git jq openssl python3-pytest python3-pytest-xdist python3-venv
     python3-jsonschema python3-yaml"
   [pulsar]="openjdk-21-jre-headless|openjdk-17-jre-headless maven ca-certificates curl jq python3-venv"
+  [aged]="libfaketime python3-pexpect"
   [lint]="clang-format-19 clang-tidy-19 git pyflakes3 shellcheck"
   [node]="nodejs npm"
   [browser]="chromium chromium-driver fonts-inter python3-pil python3-selenium"

@@ -29,6 +29,7 @@ Added by --all:
   tutorial     the commands of docs/tutorial.md, on the real broker of deploy/demo.sh --pulsar
   versions     all real-broker tests on every supported Pulsar version
   cluster      a real cluster with several brokers and bookies, on Pulsar 4.0 and 5.0
+  aged         scan, plan and cleanup with their defaults, on a real cluster that is 45 days old
   faults       one instance, shards and sidecars on a real cluster while bundles move and processes fail
   tls          a real two-broker cluster with TLS and JWT, on Pulsar 4.0 and 5.0
   oauth2       a real broker with a real OpenID Connect server (needs npm)
@@ -99,6 +100,7 @@ stage_ui() {
 stage_tutorial() { run_e2e tutorial; }
 stage_versions() { run_e2e versions; }
 stage_cluster() { run_e2e cluster; }
+stage_aged() { deploy/install.sh aged && run_e2e aged; }
 stage_faults() { run_e2e faults; }
 stage_tls() { run_e2e tls; }
 stage_oauth2() { { command -v npm >/dev/null || deploy/install.sh node; } && run_e2e oauth2; }

@@ -5,7 +5,6 @@ recovers without intervention.
 """
 import contextlib
 import shlex
-import subprocess
 import time
 
 import pytest
@@ -14,6 +13,7 @@ from e2e.infra import monitor
 from e2e.infra.background import Background
 from e2e.infra.client import Admin, Clients
 from e2e.infra.cluster import Cluster
+from support.program import options, run_cleanup
 from support.waiting import wait_until
 
 pytestmark = pytest.mark.cluster
@@ -133,14 +133,16 @@ def filled(cluster):
             yield daemon, bookie_log
 
 
-def test_full_bookie_stays_read_only_until_the_suggested_remedy_is_applied(version):
+def test_full_bookie_stays_read_only_until_the_suggested_remedy_is_applied(version, tmp_path):
     with Cluster(version, disks_mb=(272, 1024, 1024), copies=2) as cluster, filled(cluster) as (daemon, bookie_log):
         evidence = bookie_log.wait_for("reclaim_stuck", 180)["evidence"]
         assert bookie_log.first.get("reclaim_pending", 0) < bookie_log.first["reclaim_stuck"], bookie_log.first
         assert (evidence["major_compaction_suspended"], evidence["minor_compaction_suspended"], evidence["isForceGCAllowWhenNoSpace"]) == (True, True, False)
         assert evidence["garbage_bytes"] > 0.5 * evidence["stored_bytes"] > 0, evidence
         assert "bookie_read_only" in bookie_log.latest
-        subprocess.run(shlex.split(evidence["command"]), check=True, timeout=60)
+        program, *arguments = shlex.split(evidence["command"].replace("BROKER_URL", cluster.brokers[0].url))
+        result = run_cleanup(*arguments, *options(cluster.bookie_settings()), "--yes", "--audit-log", tmp_path / "audit.jsonl")
+        assert (program, result.code) == ("tidemark-cleanup", 0), result
         bookie_log.wait_resolved("reclaim_stuck", 120)
         check_recovery(daemon, bookie_log)
 

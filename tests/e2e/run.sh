@@ -10,6 +10,7 @@ Usage: tests/e2e/run.sh COMMAND [VERSION...] [PYTEST_OPTION...]
   smoke     scan and reclaimable bytes on one standalone broker
   versions  all standalone tests, by default on every supported Pulsar version
   cluster   several brokers and bookies: failures, sidecars, full disks, scalable topics and slow rules
+  aged      scan, plan and cleanup with their defaults, on a cluster that is 45 days old
   faults    one instance, shards and sidecars while bundles move and processes are paused or killed
   tls       two brokers and a proxy with TLS and JWT, in every access mode
   bench     scan compared with a curl and jq loop on 1,000 leaking topics
@@ -31,10 +32,10 @@ command=$1 requested=() versions=(4.0.7)
 shift
 while [[ ${1:-} == [0-9]* ]]; do requested+=("$1") && shift; done
 case $command in
-  smoke | faults | oauth2 | prometheus | release | tutorial) marker=$command ;;
+  smoke | aged | faults | oauth2 | prometheus | release | tutorial) marker=$command ;;
   cluster | tls) marker=$command versions=(4.0.7 5.0.1) ;;
   versions)
-    marker="not cluster and not faults and not oauth2 and not prometheus and not release and not tls and not tutorial"
+    marker="not aged and not cluster and not faults and not oauth2 and not prometheus and not release and not tls and not tutorial"
     versions=(4.0.7 2.8.2 2.10.5 3.0.7 4.2.4 5.0.1)
     ;;
   bench | fetch | record) ;;

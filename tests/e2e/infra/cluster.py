@@ -6,15 +6,17 @@ import contextlib
 import json
 import os
 import pathlib
+import re
 import shutil
 import signal
 import socket
 import subprocess
 import tempfile
+import urllib.request
 
 import pytest
 
-from e2e.infra.client import Admin, Clients, get, path_of
+from e2e.infra.client import REQUEST_TIMEOUT, Admin, Clients, get, path_of
 from e2e.infra.jvm import data_directory, fetch_jars, java_command, java_for, print_log_tail, write_settings
 from e2e.infra.security import Certificate, Tokens
 from support.processes import free_ports, kill_group, start_process
@@ -132,7 +134,28 @@ class Bookie(Process):
     def __init__(self, index, folder, host, port, http_port, command):
         self.url = f"http://{host}:{http_port}"
         self.address = f"{host}:{port}"
-        super().__init__(f"bookie {index}", folder, command, lambda: get(f"{self.url}/api/v1/bookie/is_ready") is not None)
+        super().__init__(f"bookie {index}", folder, command, lambda: self.status() in (0, 1))
+
+    def status(self):
+        """Returns 1 if the bookie is writable, 0 if it is read-only, -1 if it is not registered, and None without a response."""
+        found = re.search(r"(?m)^bookie_SERVER_STATUS\S* (-?\d)", get(f"{self.url}/metrics") or "")
+        return int(found[1]) if found else None
+
+    def reported_usage(self):
+        """Returns the used fraction of the ledger disk at the bookie's last disk check."""
+        return float(re.search(r"(?m)^bookie_ledger_dir_\S+ (\S+)", get(f"{self.url}/metrics"))[1]) / 100
+
+    def api(self, path, body=None):
+        """Returns the decoded response of /api/v1/bookie/PATH. With a body, the request is a PUT."""
+        data = json.dumps(body).encode() if body else None
+        request = urllib.request.Request(f"{self.url}/api/v1/bookie/{path}", data, method="PUT" if body else "GET")
+        with urllib.request.urlopen(request, timeout=REQUEST_TIMEOUT) as response:
+            return json.load(response)
+
+    def restart_with(self, **settings):
+        file = self.folder / "conf"
+        write_settings(file, {**dict(line.split("=", 1) for line in file.read_text().splitlines()), **settings})
+        self.restart()
 
 
 class ClusterBroker(Process):
@@ -172,6 +195,10 @@ class Cluster:
     secure    Configures brokers as the official Helm chart does with TLS and JWT enabled: each has its own address, and all use
               the same plain and TLS ports. See the attributes `certificate` and `tokens`.
     """
+
+    bookie_defaults = BOOKIE
+    broker_defaults = BROKER
+    launcher = ()  # a command prefix for ZooKeeper and the brokers
 
     def __init__(self, version, disks_mb=(None,), brokers=2, copies=1, secure=False, bookie_config=None, broker_config=None):
         self.version = version
@@ -285,8 +312,21 @@ class Cluster:
 
     def bookie_files(self):
         """Returns the allocated bytes of every file on the bookies' tmpfs disks, by path."""
-        disks = pathlib.Path(f"/proc/{self._disks.pid}/root{self.folder}/disks")
-        return {path: 512 * path.stat().st_blocks for path in disks.glob("*/ledgers/**/*") if path.is_file()}
+        return {path: 512 * path.stat().st_blocks for path in self._disks_path().glob("*/ledgers/**/*") if path.is_file()}
+
+    def disk_usage(self, index):
+        """Returns the used fraction of a bookie's tmpfs disk."""
+        space = shutil.disk_usage(self._disks_path() / str(index))
+        return space.used / space.total
+
+    def resize_disk(self, index, usage=1.0, extra_bytes=0):
+        """Resizes a bookie's tmpfs disk, so that its files take up the fraction `usage`, and then adds `extra_bytes`."""
+        size = int(shutil.disk_usage(self._disks_path() / str(index)).used / usage) + extra_bytes
+        subprocess.run([*enter_command(self._disks.pid), "mount", "--options-mode=ignore", "-o", f"remount,size={size}",
+                        self.folder / "disks" / str(index)], check=True)
+
+    def _disks_path(self):
+        return pathlib.Path(f"/proc/{self._disks.pid}/root{self.folder}/disks")
 
     def _processes(self):
         return [*self.brokers, *self.bookies, *filter(None, (self.proxy, self.zookeeper, self._disks))]
@@ -301,7 +341,7 @@ class Cluster:
         write_settings(folder / "zoo.cfg", {"tickTime": 2000, "dataDir": folder / "data", "clientPortAddress": "127.0.0.1", "clientPort": port,
                                             "admin.enableServer": "false", "maxClientCnxns": 0})
         command = java_command(self._java, self.jars, 128, 64, "org.apache.zookeeper.server.quorum.QuorumPeerMain", str(folder / "zoo.cfg"))
-        return Process("ZooKeeper", folder, command, lambda: listens(port))
+        return Process("ZooKeeper", folder, [*self.launcher, *command], lambda: listens(port))
 
     def _write_metadata(self):
         log = self.folder / "metadata.log"
@@ -327,8 +367,8 @@ class Cluster:
     def _make_bookie(self, index, host, port):
         folder = self._folder(f"bookie-{index}")
         disk = self.folder / "disks" / str(index) if self.disks_mb[index] else folder
-        write_settings(folder / "conf", {**BOOKIE, "advertisedAddress": host, "bookiePort": port,
-                                         "httpServerHost": host, "httpServerPort": self.bookie_http_port,
+        write_settings(folder / "conf", {**self.bookie_defaults, "advertisedAddress": host, "bookiePort": port,
+                                         "httpServerHost": host, "httpServerPort": self.bookie_http_port, "prometheusStatsHttpAddress": host,
                                          "prometheusStatsHttpPort": self.bookie_http_port, "zkServers": self._zookeeper_address,
                                          "journalDirectory": folder / "journal", "ledgerDirectories": disk / "ledgers",
                                          **self.bookie_config})
@@ -349,12 +389,12 @@ class Cluster:
     def _make_broker(self, index, listener):
         folder = self._folder(f"broker-{index}")
         store = f"zk:{self._zookeeper_address}"
-        config = {**BROKER, **listener, "bindAddress": listener["advertisedAddress"], "clusterName": ClusterBroker.cluster,
+        config = {**self.broker_defaults, **listener, "bindAddress": listener["advertisedAddress"], "clusterName": ClusterBroker.cluster,
                   "metadataStoreUrl": store, "configurationMetadataStoreUrl": store, "managedLedgerDefaultEnsembleSize": self.copies,
                   "managedLedgerDefaultWriteQuorum": self.copies, "managedLedgerDefaultAckQuorum": self.copies, **self.broker_config}
         write_settings(folder / "conf", config)
         command = java_command(self._java, self.jars, 400, 256, "org.apache.pulsar.PulsarBrokerStarter", "-c", str(folder / "conf"))
-        return ClusterBroker(index, folder, self.version, config, self.token, command)
+        return ClusterBroker(index, folder, self.version, config, self.token, [*self.launcher, *command])
 
 
 def start_all(processes):

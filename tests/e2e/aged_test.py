@@ -1,0 +1,73 @@
+"""From a filling disk to a recovered one in three commands, with default thresholds and no history, two days after a broker restart."""
+import fnmatch
+import re
+import sys
+
+import pytest
+
+from e2e.aged.cluster import aged_cluster
+from e2e.aged.history import INVOICES, MONTHLY_JOB, NEEDED, OLD_LEAKS, TOPICS
+from e2e.infra.client import Admin, Clients, receive
+from support.program import CLEANUP_BINARY, options, run
+
+pytestmark = pytest.mark.aged
+
+MAX_QUESTIONS = 8  # including the confirmation
+QUESTION = "Remove? [y]es, [n]o, [l]ist, [b]ack, [q]uit: "
+CONFIRMATION = "Type 'yes' to continue: "
+
+
+def is_leak(pattern, namespace):
+    return any(topic.startswith(f"persistent://{namespace}/") and fnmatch.fnmatchcase(name, pattern) for topic, name in OLD_LEAKS)
+
+
+def clean_up_on_terminal(plan):
+    """Answers like an operator who knows the applications. Returns the number of questions."""
+    import pexpect  # Other stages collect this module without installing pexpect.
+
+    with pexpect.spawn(CLEANUP_BINARY, [str(plan), "--apply", "--compact"], encoding="utf-8", timeout=600, dimensions=(50, 120)) as cleanup:
+        cleanup.logfile_read = sys.stdout
+        questions = 1
+        while cleanup.expect_exact([QUESTION, CONFIRMATION]) == 0:
+            [group] = re.findall(r"(?m)^\[\d+/\d+\] (\S+) in (\w+/\w+)", cleanup.before)
+            cleanup.sendline("y" if is_leak(*group) else "n")
+            questions += 1
+        cleanup.sendline("yes")
+        cleanup.expect(pexpect.EOF)
+        assert cleanup.wait() == 0
+    return questions
+
+
+def subscriptions_of(admin, topic):
+    try:
+        return admin.subscriptions(topic.name)
+    except RuntimeError as error:
+        assert ": 404 " in str(error)  # The broker deletes an unused topic after its last subscription.
+        return []
+
+
+def test_three_commands_recover_the_disks(version, tmp_path):
+    with aged_cluster(version, tmp_path) as cluster:
+        admin = Admin(cluster.brokers[0])
+        target = [admin.url, *options(cluster.bookie_settings())]
+        scan = run("scan", *target)
+        print(scan.out)
+        assert scan.code < 2, scan
+
+        document = run("plan", *target, "--format", "json").json()
+        rows = document["remove"]
+        missing = OLD_LEAKS - {(row["topic"].partition("-partition-")[0], row["subscription"]) for row in rows}
+        assert not missing, f"missing: {missing}; skipped: {document['skipped']}"
+        assert not any(row["approved"] for row in rows)
+
+        plan = run("plan", *target, "--out", tmp_path / "plan.yaml")
+        assert plan.code == 0, plan
+        assert clean_up_on_terminal(tmp_path / "plan.yaml") <= MAX_QUESTIONS
+        assert max(cluster.disk_usage(0), cluster.disk_usage(1)) < 0.3
+
+        left = {(topic.name, name) for topic in TOPICS for name in subscriptions_of(admin, topic)}
+        assert NEEDED <= left
+        assert not OLD_LEAKS & left
+        unread_days = MONTHLY_JOB.first % MONTHLY_JOB.every
+        with Clients(cluster.brokers[0]) as clients:
+            receive(clients.subscribe(INVOICES.name, MONTHLY_JOB.name, shared=True), unread_days * INVOICES.messages_per_day)

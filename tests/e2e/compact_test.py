@@ -1,0 +1,127 @@
+"""tidemark-cleanup --compact on real bookies. Each test follows the step that the program prints, and reads the remaining messages back."""
+import re
+
+import pytest
+
+from e2e.infra.client import Admin, Clients, receive
+from e2e.infra.jvm import version_tuple
+from e2e.infra.stock import StockCluster
+from support.program import options, run_cleanup
+from support.waiting import wait_until
+
+pytestmark = pytest.mark.cluster
+
+DELETED, KEPT = "persistent://acme/compact/deleted", "persistent://acme/compact/kept"
+MESSAGES = 400
+PAIR_BYTES = 250_000  # one message of each topic
+LOG_BYTES = StockCluster.bookie_defaults["logSizeLimit"]
+READ_ONLY, WRITABLE = 0, 1
+
+
+class Disk:
+    """The disk of a cluster's only bookie."""
+
+    def __init__(self, cluster, audit_log):
+        self.cluster, self.audit_log = cluster, audit_log
+        self.bookie, self.admin = cluster.bookies[0], Admin(cluster.brokers[0])
+        self.kept = []
+
+    def fill(self, live_share, **size):
+        """Mixes two topics in every entry log, resizes the disk, and deletes one topic."""
+        for topic in (DELETED, KEPT):
+            self.admin.make_topic(topic)
+            self.admin.make_subscription(topic, "reader")
+        self.kept = [str(i).encode().ljust(int(live_share * PAIR_BYTES)) for i in range(MESSAGES)]
+        with Clients(self.cluster.brokers[0]) as clients:
+            deleted, kept = clients.producer(DELETED), clients.producer(KEPT)
+            for body in self.kept:
+                deleted.send(bytes(PAIR_BYTES - len(body)))
+                kept.send(body)
+        self.admin.unload(KEPT)
+        self.bookie.restart()  # flushes the write cache
+        self.cluster.resize_disk(0, **size)
+        self.admin.remove_topic(DELETED)
+
+    def compact(self, expected_code):
+        result = run_cleanup("--url", self.admin.url, *options(self.cluster.bookie_settings()), "--compact", "--apply", "--yes",
+                             "--audit-log", self.audit_log)
+        print(result)
+        assert result.code == expected_code, result
+        return result.out
+
+    def restart_as_advised(self, output):
+        self.bookie.restart_with(**dict(re.findall(r"(\w+)=(true|0\.\d+)", output)))
+
+    def wait_read_only(self):
+        wait_until(lambda: self.bookie.status() == READ_ONLY, "the bookie is read-only")
+
+    def check_recovery(self, below):
+        output = self.compact(0)
+        assert self.cluster.disk_usage(0) < below
+        assert int(re.search(r"-> (\d+)%\n", output)[1]) == pytest.approx(100 * self.cluster.disk_usage(0), abs=1)
+        assert self.bookie.status() == WRITABLE
+        with Clients(self.cluster.brokers[0]) as clients:
+            intact = [message.data() for message in receive(clients.subscribe(KEPT, "reader"), MESSAGES)] == self.kept
+        assert intact
+        return output
+
+
+@pytest.fixture
+def disk(version, tmp_path):
+    with StockCluster(version, disks_mb=(1024,), brokers=1, bookie_config={"diskCheckInterval": 2000}) as cluster:
+        Admin(cluster.brokers[0]).make_namespace("acme/compact")
+        yield Disk(cluster, tmp_path / "audit.jsonl")
+
+
+def test_suspended_compaction_is_resumed(disk):
+    def suspended():
+        return disk.bookie.api("gc/suspend_compaction")["isMajorGcSuspended"] == "true"
+
+    disk.fill(0.2, usage=0.92)
+    wait_until(suspended, "major compaction is suspended")
+    assert "will be resumed" in disk.check_recovery(below=0.3)
+    assert not suspended()
+
+
+def test_step_for_a_bookie_without_admin_api(disk):
+    disk.fill(0.2, usage=0.88)
+    disk.bookie.restart_with(httpServerEnabled="false")
+    disk.restart_as_advised(disk.compact(1))
+    disk.check_recovery(below=0.3)
+
+
+def test_step_for_too_little_room(disk):
+    disk.fill(0.3, extra_bytes=LOG_BYTES // 16)
+    disk.wait_read_only()
+    advised_mb = float(re.search(r"Too little room.* until ([\d.]+) MB is free, then restart", disk.compact(1))[1])
+    assert "No space left" not in disk.bookie.log_path.read_text()
+    disk.cluster.resize_disk(0, extra_bytes=int(advised_mb * 1e6))
+    disk.bookie.restart()
+    disk.check_recovery(below=0.35)
+
+
+def test_minor_compaction_makes_room_on_a_read_only_bookie(disk):
+    disk.fill(0.1, extra_bytes=LOG_BYTES // 3)
+    disk.wait_read_only()
+    assert "minor compaction" in disk.check_recovery(below=0.2)
+
+
+def test_step_for_entry_logs_with_mostly_live_data(disk):
+    disk.fill(0.65, usage=0.88)
+    disk.restart_as_advised(disk.compact(0))
+    assert disk.cluster.disk_usage(0) > 0.8
+    disk.check_recovery(below=0.65)
+
+
+def test_step_for_a_skipped_compaction(disk, version):
+    disk.fill(0.3, usage=0.92)
+    if version_tuple(version) >= (2, 11):  # Older bookies skip it because the disk is nearly full.
+        disk.bookie.restart_with(majorCompactionInterval=0, forceAllowCompaction="false")
+    disk.restart_as_advised(disk.compact(1))
+    disk.check_recovery(below=0.7)
+
+
+def test_bookie_that_keeps_forcing_its_own_compaction(disk):
+    disk.fill(0.9, usage=0.92)
+    disk.bookie.restart_with(isForceGCAllowWhenNoSpace="true", diskCheckInterval=10)
+    disk.check_recovery(below=0.95)
