@@ -280,7 +280,7 @@ def test_plan_covers_only_the_selection(api, parameters, removed, frees):
     ("select", topic_name("orders"), "gonne", {}, "did not find this subscription"),
     ("select", topic_name("ordres"), "gone", {}, "did not find this subscription"),
     ("select", topic_name("audit", "acme/books"), HOSTILE, {}, "the state is idle"),
-    ("select", topic_name("healthy", "acme/books"), "billing", {}, "the state is ok"),
+    ("select", topic_name("healthy", "acme/books"), "billing", {}, "a consumer is connected"),
     ("select", topic_name("orders"), "gone", {"owner": "team-web"}, "does not match the other parameters"),
     ("select", topic_name("audit", "acme/books"), "yearly", {}, "read once a year"),
     ("select_group", "acme/shop", "wbe-*", {}, "name group"),
