@@ -7,7 +7,11 @@
 #include <boost/asio/experimental/channel.hpp>
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <boost/beast/http/message.hpp>
+#include <boost/beast/http/string_body.hpp>
+#include <boost/beast/http/write.hpp>
 #include <chrono>
+#include <sstream>
 #include <utility>
 
 #include "base/log.h"
@@ -26,6 +30,9 @@ namespace {
 
 namespace asio = boost::asio;
 using Clock = std::chrono::steady_clock;
+
+// Beast throws an exception for a header value of about 64 KiB.
+constexpr std::size_t kMaxAuthorizationBytes = std::size_t{63} << 10;
 
 // Warns, once per process, if credentials for `origin` leave this host without TLS.
 void warn_if_unencrypted(const urls::Origin& origin) {
@@ -61,24 +68,35 @@ struct Call {
     }
     if (has_control_character(options.authorization))
       return Error{Errc::kConfig, where() + ": credentials contain a line break or control character"};
+    if (options.authorization.size() > kMaxAuthorizationBytes)
+      return Error{Errc::kConfig, where() + ": credentials are longer than 63 KiB; check the token or password"};
     return {};
   }
 
   std::string request() const {
+    using boost::beast::http::field;
     const bool usual_port = origin.port == (origin.tls ? 443 : 80);
     auto host = origin.authority();
     if (usual_port) host.resize(host.rfind(':'));
-    std::string text =
-        method() + " " + path + " HTTP/1.1\r\nHost: " + host + "\r\nUser-Agent: tidemark\r\nAccept: */*\r\n";
-    text += options.accept_gzip ? "Accept-Encoding: gzip\r\n" : "Accept-Encoding: identity\r\n";
-    if (!options.authorization.empty()) text += "Authorization: " + options.authorization + "\r\n";
+    boost::beast::http::request<boost::beast::http::string_body> message;
+    message.method_string(method());
+    message.target(path);
+    message.set(field::host, host);
+    message.set(field::user_agent, "tidemark");
+    message.set(field::accept, "*/*");
+    message.set(field::accept_encoding, options.accept_gzip ? "gzip" : "identity");
+    if (!options.authorization.empty()) message.set(field::authorization, options.authorization);
     if (!form.empty()) {
-      text +=
-          "Content-Type: application/x-www-form-urlencoded\r\nContent-Length: " + std::to_string(form.size()) + "\r\n";
+      message.set(field::content_type, "application/x-www-form-urlencoded");
+      message.body() = form;
+    } else if (!options.json.empty()) {
+      message.set(field::content_type, "application/json");
+      message.body() = options.json;
     }
-    if (!options.json.empty())
-      text += "Content-Type: application/json\r\nContent-Length: " + std::to_string(options.json.size()) + "\r\n";
-    return text + "\r\n" + form + options.json;
+    message.prepare_payload();
+    std::ostringstream text;
+    text << message;
+    return std::move(text).str();
   }
 
   // Returns the deadline for the next read or write.

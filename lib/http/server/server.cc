@@ -1,6 +1,5 @@
 #include "http/server/server.h"
 
-#include <fmt/format.h>
 #include <netinet/tcp.h>
 
 #include <algorithm>
@@ -10,6 +9,8 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <boost/beast/core/buffers_to_string.hpp>
+#include <boost/beast/http/chunk_encode.hpp>
 #include <boost/beast/http/empty_body.hpp>
 #include <boost/beast/http/parser.hpp>
 #include <boost/beast/http/rfc7230.hpp>
@@ -220,6 +221,12 @@ asio::awaitable<bool> Session::send(ServerResponse response, bool header_only) {
   co_return co_await std::move(job);
 }
 
+// Returns `piece` in the chunked transfer encoding. An empty piece ends the body.
+std::string encode_chunk(std::string_view piece) {
+  if (piece.empty()) return beast::buffers_to_string(beast::http::make_chunk_last());
+  return beast::buffers_to_string(beast::http::make_chunk(asio::buffer(piece)));
+}
+
 // Sends the body of a streamed response. Returns false if it is incomplete.
 asio::awaitable<bool> Session::send_pieces(std::function<std::string()> next_piece) {
   const auto deadline_ms = SystemClock().steady() + limits.streaming.count();
@@ -229,7 +236,7 @@ asio::awaitable<bool> Session::send_pieces(std::function<std::string()> next_pie
   try {
     do {
       co_await async::offload(limits.workers, produce);
-      const auto bytes = accepts_chunks ? fmt::format("{:x}\r\n{}\r\n", piece.size(), piece) : piece;
+      const auto bytes = accepts_chunks ? encode_chunk(piece) : piece;
       sent = co_await write(bytes);
       if (!piece.empty() && SystemClock().steady() >= deadline_ms) sent = false;
     } while (sent && !piece.empty());

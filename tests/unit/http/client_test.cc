@@ -227,6 +227,18 @@ TEST_CASE("the request line and headers are serialized") {
                                      "\r\nUser-Agent: tidemark\r\nAccept: */*\r\nAccept-Encoding: identity\r\n\r\n");
 }
 
+TEST_CASE("credentials that do not fit in a header are a configuration error") {
+  Io io;
+  ScriptedServer server(io, {{"HTTP/1.1 204 No Content\r\n\r\n"}});
+  auto client = Client::create(io.executor(), TlsOptions{}).value();
+  GetOptions options;
+  options.authorization = "Bearer " + std::string(70'000, 'x');
+  const auto got = io.run(client->get(server.origin(), "/", options));
+  REQUIRE_FALSE(got.has_value());
+  CHECK(got.error().code() == Errc::kConfig);
+  CHECK(server.connections() == 0);
+}
+
 TEST_CASE("host names are resolved") {
   Pair pair;
   const auto got = pair.io.run(pair.client->get({false, "localhost", pair.server->port()}, "/", GetOptions{}));
