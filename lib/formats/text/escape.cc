@@ -111,6 +111,7 @@ std::string one_line(std::string_view text) {
 }
 
 std::string escape_name(std::string_view name) {
+  if (std::ranges::all_of(name, [](char c) { return c >= ' ' && c <= '~' && c != '\\'; })) return std::string(name);
   std::string out;
   out.reserve(name.size());
   while (!name.empty()) {

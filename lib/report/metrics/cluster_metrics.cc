@@ -1,12 +1,11 @@
 #include "report/metrics/cluster_metrics.h"
 
-#include <fmt/format.h>
+#include <prometheus/text_serializer.h>
 
 #include <algorithm>
-#include <array>
-#include <charconv>
-#include <cmath>
 #include <functional>
+#include <sstream>
+#include <utility>
 
 #include "formats/text/escape.h"
 #include "report/metrics/metric_families.h"
@@ -57,27 +56,24 @@ MetricSource make_source(const ClusterPart& part, MetricLimits limits) {
   return source;
 }
 
-void write_families(std::string& out, std::span<const FamilyDefinition> definitions,
-                    const std::vector<MetricSource>& sources) {
-  for (const auto& [name, help, collect] : definitions) {
-    const auto header =
-        fmt::format("# HELP {0} {1}\n# TYPE {0} {2}\n", name, help, name.ends_with("_total") ? "counter" : "gauge");
-    out += header;
-    Samples samples{name, out};
-    for (const auto& source : sources) collect(samples, source);
-    if (out.ends_with(header)) out.resize(out.size() - header.size());
-  }
+prometheus::MetricFamily collect_family(const FamilyDefinition& definition, const std::vector<MetricSource>& sources) {
+  using prometheus::MetricType;
+  prometheus::MetricFamily family;
+  family.name = definition.name;
+  family.help = definition.help;
+  family.type = definition.name.ends_with("_total") ? MetricType::Counter : MetricType::Gauge;
+  Samples samples{family};
+  for (const auto& source : sources) definition.collect(samples, source);
+  return family;
 }
 
-void append_label_value(std::string& out, std::string_view value) {
-  const auto needs_backslash = [](char c) { return c == '"' || c == '\\'; };
-  if (std::ranges::all_of(value, [&](char c) { return c >= ' ' && c <= '~' && !needs_backslash(c); })) {
-    out += value;
-    return;
-  }
-  for (const char c : formats::escape_name(value)) {
-    if (needs_backslash(c)) out += '\\';
-    out += c;
+// Serializes one family at a time, because a MetricFamily takes several times the memory of its text.
+void write_families(std::ostream& out, std::span<const FamilyDefinition> definitions,
+                    const std::vector<MetricSource>& sources) {
+  for (const auto& definition : definitions) {
+    std::vector<prometheus::MetricFamily> batch;
+    const auto& family = batch.emplace_back(collect_family(definition, sources));
+    if (!family.metric.empty()) prometheus::TextSerializer{}.Serialize(out, batch);
   }
 }
 
@@ -85,30 +81,18 @@ void append_label_value(std::string& out, std::string_view value) {
 
 LabelSet LabelSet::with(std::string_view name, std::string_view value) const {
   if (value.empty()) return *this;
-  std::string text;
-  text.reserve(labels.size() + name.size() + value.size() + 4);
-  text.append(labels).append(labels.empty() ? "" : ",").append(name).append("=\"");
-  append_label_value(text, value);
-  text += '"';
-  return {std::move(text)};
+  LabelSet extended;
+  extended.labels.reserve(labels.size() + 1);
+  extended.labels.assign(labels.begin(), labels.end());
+  // prometheus-cpp passes invalid UTF-8 through, and Prometheus would reject the whole scrape.
+  extended.labels.push_back({std::string(name), formats::escape_name(value)});
+  return extended;
 }
 
 void Samples::add(const LabelSet& set, double value) {
-  text += name;
-  if (!set.labels.empty()) text.append("{").append(set.labels).append("}");
-  text += ' ';
-  if (std::isnan(value)) {
-    text += "NaN";
-  } else if (std::isinf(value)) {
-    text += value > 0 ? "+Inf" : "-Inf";
-  } else {
-    constexpr int kPrecision = 16;  // as in prometheus-cpp
-    std::array<char, 32> digits{};
-    text.append(
-        digits.data(),
-        std::to_chars(digits.data(), digits.data() + digits.size(), value, std::chars_format::general, kPrecision).ptr);
-  }
-  text += '\n';
+  auto& metric = family.metric.emplace_back();
+  metric.label = set.labels;
+  metric.gauge.value = metric.counter.value = value;  // The family's type selects the value that is serialized.
 }
 
 LabelSet MetricSource::namespace_labels(std::string_view ns) const {
@@ -120,15 +104,17 @@ std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, Metric
   std::vector<MetricSource> sources;
   sources.reserve(parts.size());
   for (const auto& part : parts) sources.push_back(make_source(part, limits));
-  std::string out;
-  out.reserve(expected_bytes + expected_bytes / 8);
+  std::string buffer;
+  buffer.reserve(expected_bytes + expected_bytes / 8);
+  std::ostringstream out(std::move(buffer));
+  out.exceptions(std::ios::badbit);  // Otherwise a failed allocation would silently truncate the text.
   write_families(out, freshness_families(), sources);
   std::erase_if(sources, [](const MetricSource& source) { return source.evaluation == nullptr; });
   for (const auto families :
        {poll_families(), finding_families(), namespace_families(), cursor_families(), bookie_families()}) {
     write_families(out, families, sources);
   }
-  return out;
+  return std::move(out).str();
 }
 
 }  // namespace tidemark::report

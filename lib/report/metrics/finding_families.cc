@@ -1,22 +1,11 @@
 // Metrics for findings. Most alerts are based on them.
 #include <array>
 #include <string>
-#include <variant>
 
 #include "report/metrics/metric_families.h"
 
 namespace tidemark::report {
 namespace {
-
-// Returns the evidence field `name`, or an empty string if it is missing or is not text.
-std::string_view evidence_text(const model::Finding& finding, std::string_view name) {
-  for (const auto& [key, value] : finding.evidence) {
-    if (key != name) continue;
-    if (const auto* text = std::get_if<std::string>(&value)) return *text;
-    if (const auto* text = std::get_if<std::string_view>(&value)) return *text;
-  }
-  return {};
-}
 
 LabelSet object_labels(const model::Finding& finding, const MetricSource& source) {
   using model::Level;
@@ -25,7 +14,7 @@ LabelSet object_labels(const model::Finding& finding, const MetricSource& source
     return source.cluster.with(model::name_of(finding.level), finding.subject);
   if (!finding.topic) return source.namespace_labels(finding.ns.value_or(""));
   std::string_view group;
-  auto owner = evidence_text(finding, "owner");
+  std::string_view owner = finding.owner;
   const auto topic = finding.cursor ? source.evaluation->find_topic(*finding.topic) : nullptr;
   if (const auto* cursor = topic ? topic->find(*finding.cursor) : nullptr) {
     group = cursor->group.empty() ? cursor->cursor : std::string_view(cursor->group);
@@ -45,7 +34,7 @@ void single_findings(Samples& out, const MetricSource& source) {
   std::map<decltype(LabelSet::labels), int> series;
   for (const auto& finding : source.evaluation->findings) {
     if (++per_rule[finding.rule] > source.limits.max_finding_series) continue;
-    const auto set = object_labels(finding, source).with("cause", evidence_text(finding, "cause"));
+    const auto set = object_labels(finding, source).with("cause", finding.cause);
     ++series[set.with("rule", finding.rule).with("severity", model::name_of(finding.severity)).labels];
   }
   for (const auto& [labels, count] : series) out.add({labels}, count);

@@ -3,6 +3,9 @@
 // and regenerate docs/reference/metrics.md. Dashboards and alerts depend on the names.
 // Never use the labels `cluster`, `namespace`, `type` or `owner`: scrape configurations commonly overwrite them.
 
+#include <prometheus/client_metric.h>
+#include <prometheus/metric_family.h>
+
 #include <cstddef>
 #include <map>
 #include <optional>
@@ -19,17 +22,15 @@
 namespace tidemark::report {
 
 struct LabelSet {
-  std::string labels;  // in the text format, such as: name="value",other="value"
+  std::vector<prometheus::ClientMetric::Label> labels;
 
   // Returns a copy with one more label, with unprintable characters escaped. An empty value adds no label.
   LabelSet with(std::string_view name, std::string_view value) const;
 };
 
-// Appends the samples of one metric family to `text`, in the Prometheus text format. The prometheus-cpp serializer
-// needs a copy of every label for every sample, which is too slow for tens of thousands of series in each poll.
+// Adds samples to a gauge or counter family.
 struct Samples {
-  std::string_view name;
-  std::string& text;
+  prometheus::MetricFamily& family;
 
   void add(const LabelSet& set, double value);
   template <class Number>

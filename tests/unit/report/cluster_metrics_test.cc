@@ -278,6 +278,15 @@ TEST_CASE("control characters in names are escaped in label values") {
   for (const char c : text) REQUIRE((c == '\n' || static_cast<unsigned char>(c) >= ' '));
 }
 
+TEST_CASE("label values are valid UTF-8, and large integers keep every digit") {
+  auto cursor = report_samples::cursor("persistent://acme/orders/a", "é\xff\"\\\n", model::State::kAbandoned);
+  cursor.pinned_bytes = std::int64_t{9'007'199'254'740'991};
+  const auto text = rendered(report_samples::snapshot(), report_samples::evaluation_of({cursor}));
+  const std::string line_end = R"(subscription="é\\xff\"\\\\\\n"} 9007199254740991)";
+  CHECK(text.find(line_end + "\n") != std::string::npos);
+  CHECK(text.find('\xff') == std::string::npos);
+}
+
 TEST_CASE("every family has a sample and no family uses a reserved label") {
   auto cursors = report_samples::cursors();
   for (auto& cursor : cursors) cursor.offloaded = model::OffloadedBytes{1, 1, 1};
