@@ -14,7 +14,7 @@ add_subdirectory(simulation/soak)
 add_subdirectory(fuzz)
 add_subdirectory(bench)
 
-# The asan stage does not run these programs, and they take minutes to compile with the sanitizers.
+# The sanitizers stage does not run these programs, and they take minutes to compile with the sanitizers.
 if(TIDEMARK_SANITIZE MATCHES address)
   set_target_properties(poll_recording report_samples soak_node year PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()

@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # Static checks of the tracked files.
 #
-# Usage: tests/lint.sh [CHECK...]    The default is every check except tidy.
+# Usage: tests/lint.sh [CHECK...]    The default is format, shell, python and coroutines.
 #   format      clang-format
 #   shell       shellcheck
 #   python      pyflakes
 #   coroutines  clang-tidy's coroutine checks on the modules that define a coroutine
-#   tidy        all clang-tidy checks on lib/ and daemon/; also proves that each file compiles without a unity build
+#   tidy        all clang-tidy checks on lib/ and daemon/, one module at a time
+#   tidy-files  the same, one file at a time; also finds unused using-declarations and missing includes
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 
@@ -15,13 +16,17 @@ in_batches() { xargs -r -d '\n' -P "$(nproc)" -n "$@"; }
 
 clang_tidy() { in_batches 1 clang-tidy-19 --quiet "$@" 2>&1 | sed -E '/^[0-9]+ warnings? generated/d'; }
 
-# Checks the unity build's files, so that Asio is parsed once per module instead of once per source file.
-check_coroutines() {
-  cmake --preset tidy -B build/lint -DCMAKE_UNITY_BUILD=ON >/dev/null || return
-  git grep -lwE 'co_(await|return)' 'lib/*.cc' 'daemon/*.cc' | grep -rlFf - --include='unity_*.cxx' build/lint | sort |
-    clang_tidy -p build/lint --checks='-*,*coroutine*'
+# tidy_modules CHECKS: checks the modules of the source files read from standard input. It uses the unity build's files,
+# so that the headers are parsed once per module instead of once per source file.
+tidy_modules() {
+  local file
+  cmake --preset tidy -B build/lint -DCMAKE_UNITY_BUILD=ON >/dev/null </dev/null || return
+  while read -r file; do
+    grep -rlF "/$file\"" --include='unity_*.cxx' build/lint || echo "$file"
+  done | sort -u | clang_tidy -p build/lint --checks="$1"
 }
 
+sources=('lib/*.cc' 'daemon/*.cc')
 (($#)) || set -- format shell python coroutines
 failed=0
 for check in "$@"; do
@@ -30,9 +35,10 @@ for check in "$@"; do
     format) git ls-files '*.cc' '*.h' | in_batches 40 clang-format-19 --dry-run -Werror ;;
     shell) git ls-files '*.sh' .ci 'deploy/release/deb/p*' | in_batches 40 shellcheck ;;
     python) git ls-files '*.py' | in_batches 40 pyflakes3 ;;
-    coroutines) check_coroutines ;;
-    tidy) cmake --preset tidy >/dev/null && git ls-files 'lib/*.cc' 'daemon/*.cc' | clang_tidy -p build/tidy ;;
-    *) echo "Unknown check '$check'. Use format, shell, python, coroutines or tidy." >&2 && exit 2 ;;
+    coroutines) git grep -lwE 'co_(await|return)' "${sources[@]}" | tidy_modules '-*,*coroutine*' ;;
+    tidy) git ls-files "${sources[@]}" | tidy_modules -bugprone-suspicious-include ;; # a unity file includes .cc files
+    tidy-files) cmake --preset tidy >/dev/null && git ls-files "${sources[@]}" | clang_tidy -p build/tidy ;;
+    *) echo "Unknown check '$check'. Use format, shell, python, coroutines, tidy or tidy-files." >&2 && exit 2 ;;
   esac || failed=1
 done
 exit "$failed"

@@ -14,7 +14,7 @@ jobs:
   publish:
     needs: test
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120
     permissions:
       contents: write
       packages: write
@@ -22,8 +22,8 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      # This stage runs deploy/release.sh and tests its results.
-      - run: .ci/container --privileged tests/run.sh release
+      # This stage runs deploy/release.sh for both architectures and tests its results.
+      - run: .ci/container --privileged tests/run.sh --extended release
       - run: deploy/publish.sh "$GITHUB_REF_NAME"
         env:
           GH_TOKEN: ${{ github.token }}

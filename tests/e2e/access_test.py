@@ -1,5 +1,9 @@
-"""Direct, proxy, load balancer and tenant admin access to two brokers with TLS and JWT."""
+"""Direct, proxy, load balancer and tenant admin access to two brokers with TLS and JWT.
+
+The brokers also have plain ports, and the broker list contains only those.
+"""
 import contextlib
+import pathlib
 
 import pytest
 
@@ -8,10 +12,11 @@ from e2e.infra.client import Admin, get
 from e2e.infra.load_guard import LoadGuard, fingerprint
 from e2e.infra.network import only_route_to
 from e2e.infra.plan import Plan
-from support.program import Report, options, run, run_cleanup
+from support.helm import TLS_EXAMPLE, mount_volumes, render
+from support.program import Daemon, Report, options, run, run_cleanup
 from support.waiting import wait_until
 
-pytestmark = pytest.mark.tls
+pytestmark = pytest.mark.cluster
 
 
 @pytest.fixture
@@ -30,12 +35,78 @@ def connect(secure_cluster, request, tmp_path):
     return connected
 
 
+@pytest.fixture
+def settings(secure_cluster, tmp_path):
+    (tmp_path / "token").write_text(secure_cluster.token)
+    return {"clusters.0.auth.token_file": tmp_path / "token", "clusters.0.tls.ca_file": secure_cluster.certificate.path,
+            **secure_cluster.bookie_settings()}
+
+
+def abandoned(report):
+    return {key for key, cursor in report.cursors.items() if cursor["state"] == "abandoned"}
+
+
 def states(report):
     return {key: cursor["state"] for key, cursor in report.cursors.items() if key[1] in ("old", "live")}
 
 
 def expected_states(topics):
     return {**{(topic, "old"): "abandoned" for topic in topics.loaded + topics.unloaded}, **{(topic, "live"): "ok" for topic in topics.loaded}}
+
+
+@pytest.mark.parametrize("entry_broker", [0, 1])
+def test_scan_finds_every_abandoned_subscription_and_no_live_one(secure_cluster, secure_topics, settings, entry_broker):
+    result = monitor.scan(secure_cluster.brokers[entry_broker].tls_url, *options(settings))
+    assert result.code == 1, result
+    report = Report(result.json())
+    assert abandoned(report) == {(topic, "old") for topic in secure_topics.loaded + secure_topics.unloaded}
+    for topic in secure_topics.loaded:
+        assert report.state(topic, "live") == "ok"
+        assert not report.rules_of(topic, "live")
+    assert report.document["coverage"]["unknown"] == 0
+    secure_cluster.tokens.assert_not_in(result.out, result.err)
+
+
+def test_check_succeeds(secure_cluster, secure_topics, settings):
+    result = run("check", secure_cluster.brokers[0].tls_url, *options(settings))
+    assert result.code == 0, result.out
+
+
+def test_daemon_finds_every_abandoned_subscription_without_loading_topics(secure_cluster, secure_topics, settings):
+    expected = {(topic, "old") for topic in secure_topics.loaded + secure_topics.unloaded}
+    with monitor.daemon(secure_cluster.brokers[0].tls_url, settings=settings) as daemon:
+        daemon.wait_ready()
+        daemon.follow(lambda report: abandoned(report) == expected, "all eight subscriptions are abandoned", polls=2)
+        assert daemon.total("tidemark_up") == 1
+    assert not secure_cluster.loaded_topics() & set(secure_topics.unloaded)
+
+
+def test_configuration_rendered_from_the_helm_example(secure_cluster, secure_topics, tmp_path):
+    addresses = f"pulsar.url={secure_cluster.brokers[0].tls_url},pulsar.bookies.metricsPort={secure_cluster.bookie_http_port}"
+    objects = render(*TLS_EXAMPLE, "--set", addresses)
+    secrets = {"pulsar-token-admin": {"TOKEN": secure_cluster.token}, "pulsar-ca-tls": {"ca.crt": secure_cluster.certificate.path.read_text()}}
+
+    def arguments(pod):
+        return mount_volumes(pod["spec"]["containers"][0], pod["spec"]["volumes"], objects, secrets, tmp_path)
+
+    helm_test = run(*arguments(objects["Pod/tidemark-test"]))
+    assert helm_test.code == 0, helm_test
+
+    config = pathlib.Path(arguments(objects["StatefulSet/tidemark"]["spec"]["template"])[-1]).read_text()
+    expected = {(topic, "old") for topic in secure_topics.loaded + secure_topics.unloaded}
+    # The subscriptions are only seconds old, so the default threshold of eight days is overridden.
+    overrides = {"listen": "127.0.0.1:0", "web.probe_listen": "127.0.0.1:0", "detect.abandoned_after": "5s"}
+    with Daemon(None, config=config, overrides=overrides) as daemon:
+        daemon.wait_ready(120)
+        wait_until(lambda: abandoned(daemon.report()) == expected, "all eight subscriptions are abandoned", deadline=200)
+        assert daemon.total("tidemark_up") == 1
+
+
+@pytest.mark.parametrize("missing, error", [("auth.token_file", "401"), ("tls.ca_file", "certificate")])
+def test_scan_fails_without_credentials(secure_cluster, settings, missing, error):
+    del settings[f"clusters.0.{missing}"]
+    result = monitor.scan(secure_cluster.brokers[0].tls_url, *options(settings))
+    assert result.code == 3 and error in result.err, result
 
 
 @pytest.mark.parametrize("role", ["admin", "tenant_admin"])

@@ -10,7 +10,7 @@ from e2e.aged.history import INVOICES, MONTHLY_JOB, NEEDED, OLD_LEAKS, TOPICS
 from e2e.infra.client import Admin, Clients, receive
 from support.program import CLEANUP_BINARY, options, run
 
-pytestmark = pytest.mark.aged
+pytestmark = [pytest.mark.cluster, pytest.mark.single_version]
 
 MAX_QUESTIONS = 8  # including the confirmation
 QUESTION = "Remove? [y]es, [n]o, [l]ist, [b]ack, [q]uit: "

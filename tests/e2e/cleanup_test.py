@@ -238,7 +238,7 @@ def secure_cluster(version):
         yield running
 
 
-@pytest.mark.tls
+@pytest.mark.cluster
 @pytest.mark.parametrize("access, role", [("proxy", "admin"), ("proxy", "tenant_admin"), ("direct", "admin")])
 def test_cleanup_with_tls_and_tokens(secure_cluster, request, tmp_path, access, role):
     proxy = request.getfixturevalue("proxy") if access == "proxy" else None

@@ -23,7 +23,8 @@ from support.program import FULL_REPORT, Report
 from support.prometheus import Prometheus
 from support.waiting import wait_until
 
-pytestmark = [pytest.mark.faults, pytest.mark.skipif(not shutil.which("prometheus"), reason="prometheus is not installed")]
+pytestmark = [pytest.mark.cluster, pytest.mark.single_version,
+              pytest.mark.skipif(not shutil.which("prometheus"), reason="prometheus is not installed")]
 
 NAMESPACES = ("acme/orders", "acme/audit")  # one for each shard
 GONE = "gone"  # the abandoned subscription of every topic

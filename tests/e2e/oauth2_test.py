@@ -21,7 +21,7 @@ from support.program import BUILD_DIR, Report, run
 from support.security import Authority
 from support.waiting import wait_until
 
-pytestmark = [pytest.mark.oauth2, pytest.mark.single_version]
+pytestmark = pytest.mark.single_version
 
 AUDIENCE = "urn:pulsar:test"
 ADMIN_TOOL_VERSION = "4.0.8"

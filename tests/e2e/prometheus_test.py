@@ -10,7 +10,7 @@ from support.program import Report
 from support.prometheus import Prometheus
 from support.waiting import wait_until
 
-pytestmark = pytest.mark.prometheus
+pytestmark = pytest.mark.single_version
 
 SCRAPE = 5  # seconds
 PARENT = "persistent://public/default/orders"

@@ -8,18 +8,17 @@ usage() {
 Usage: tests/e2e/run.sh COMMAND [VERSION...] [PYTEST_OPTION...]
 
   smoke     scan and reclaimable bytes on one standalone broker
-  versions  all standalone tests, by default on every supported Pulsar version
-  cluster   several brokers and bookies: failures, sidecars, full disks, scalable topics and slow rules
-  aged      scan, plan and cleanup with their defaults, on a cluster that is 45 days old
-  faults    one instance, shards and sidecars while bundles move and processes are paused or killed
-  tls       two brokers and a proxy with TLS and JWT, in every access mode
+  versions  all tests on a standalone broker, on Pulsar 2.8, 4.0 and 5.0
+  cluster   all tests with separate brokers and bookies, on Pulsar 4.0 and where 5.0 differs
   bench     scan compared with a curl and jq loop on 1,000 leaking topics
-  oauth2    an OpenID Connect server, and the fixes that authentication errors suggest
-  prometheus  history from a Prometheus that scrapes a restarting broker
-  tutorial  deploy/demo.sh --pulsar and the commands of docs/tutorial.md
   release   the tarball in dist/, in an otherwise empty root, against a broker with TLS
   fetch     download Pulsar, its client library and, if needed, a newer Java without running tests
   record    regenerate the recordings in tests/data/pulsar-VERSION
+
+Useful pytest options:
+  --extended    add the remaining Pulsar versions
+  -k aged_test  select one module
+  -n 0          run one module at a time
 
 TIDEMARK_BUILD_DIR selects the build (default: build/default).
 Downloads are stored in TIDEMARK_CACHE (default: ~/.cache/tidemark).
@@ -31,13 +30,11 @@ TEXT
 command=$1 requested=() versions=(4.0.7)
 shift
 while [[ ${1:-} == [0-9]* ]]; do requested+=("$1") && shift; done
+# The tests mostly wait for the broker, so several modules run at once. Each needs up to 3 GB of memory.
 case $command in
-  smoke | aged | faults | oauth2 | prometheus | release | tutorial) marker=$command ;;
-  cluster | tls) marker=$command versions=(4.0.7 5.0.1) ;;
-  versions)
-    marker="not aged and not cluster and not faults and not oauth2 and not prometheus and not release and not tls and not tutorial"
-    versions=(4.0.7 2.8.2 2.10.5 3.0.7 4.2.4 5.0.1)
-    ;;
+  smoke | release) options=(-m "$command") requested=("${requested[@]:-${versions[0]}}") ;;
+  versions) options=(-m "not cluster and not release" -n 4 --dist loadgroup) ;;
+  cluster) options=(-m cluster -n 3 --dist loadgroup) ;;
   bench | fetch | record) ;;
   *) usage ;;
 esac
@@ -56,5 +53,5 @@ case $command in
   fetch) for version in "${versions[@]}"; do "$here/infra/jars.sh" "$version" && "$here/infra/java.sh" "$version" || exit; done ;;
   bench) exec /usr/bin/python3 -m bench.scan_bench "${versions[0]}" "$@" ;;
   record) exec /usr/bin/python3 -m e2e.record "${requested[@]}" ;;
-  *) exec /usr/bin/python3 -m pytest "$here" -v -ra --tb=short -m "$marker" "${versions[@]/#/--pulsar=}" "$@" ;;
+  *) exec /usr/bin/python3 -m pytest "$here" -v -ra --tb=short "${options[@]}" "${requested[@]/#/--pulsar=}" "$@" ;;
 esac

@@ -17,8 +17,6 @@ from support.processes import free_ports, kill_group, start_process
 from support.program import BUILD_DIR, ROOT
 from support.waiting import wait_until
 
-pytestmark = pytest.mark.tutorial
-
 PAYMENTS, CLICKS, DEAD_LETTERS = (f"persistent://shop/{name}" for name in ("orders/payments", "web/clicks", "orders/payments-billing-DLQ"))
 LIVE = {PAYMENTS: "billing", CLICKS: "analytics"}
 

@@ -9,7 +9,7 @@ import yaml
 
 from support.helm import CHART, render, run_tool, tool
 from support.program import ROOT
-from support.release import DIST, HOST_ARCH, PROCESSORS, VERSION, Root, needs_root, output_of, unpack_tarball
+from support.release import ARCHITECTURES, DIST, HOST_ARCH, PROCESSORS, VERSION, Root, needs_root, output_of, unpack_tarball
 
 CONFIG = "/etc/tidemark/tidemark.yml"
 UNIT = "/usr/lib/systemd/system/tidemark.service"
@@ -49,7 +49,7 @@ def assert_installed(root, zsh_folder):
 
 def test_checksums_cover_exactly_the_expected_files():
     expected = {f"tidemark-{VERSION}.tgz", "third-party-licenses.txt"}
-    for arch in PROCESSORS:
+    for arch in ARCHITECTURES:
         expected |= {f"tidemark-{VERSION}.linux-{arch}.tar.gz", deb(arch).name, rpm(arch).name}
     assert {path.name for path in DIST.iterdir()} == expected | {"sha256sums.txt"}
     assert set(output_of("sha256sum", "--check", "sha256sums.txt", cwd=DIST).splitlines()) == {f"{name}: OK" for name in expected}
@@ -69,7 +69,7 @@ def test_tarball_has_the_licenses_of_the_bundled_libraries(tmp_path):
         assert any(name in section for section in sections), name
 
 
-@pytest.mark.parametrize("arch", PROCESSORS)
+@pytest.mark.parametrize("arch", ARCHITECTURES)
 def test_lintian_finds_no_error_except_static_linking(arch):
     result = subprocess.run(["lintian", "--fail-on", "none", deb(arch)], capture_output=True, text=True, timeout=600)
     assert result.returncode == 0, result.stderr

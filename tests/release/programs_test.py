@@ -9,14 +9,14 @@ import pytest
 
 from support.fake_broker import Broker
 from support.program import ROOT
-from support.release import HOST_ARCH, PROCESSORS, VERSION, Root, needs_root, output_of, unpack_tarball
+from support.release import ARCHITECTURES, HOST_ARCH, PROCESSORS, VERSION, Root, needs_root, output_of, unpack_tarball
 from support.security import Authority
 
 HOST = "broker.test"
 UNTRUSTED = "certificate cannot be verified"
 
 
-@pytest.fixture(scope="module", params=PROCESSORS)
+@pytest.fixture(scope="module", params=ARCHITECTURES)
 def arch(request):
     return request.param
 

@@ -16,6 +16,7 @@ DIST = ROOT / "dist"
 VERSION = subprocess.check_output([ROOT / "deploy/release/version.sh"], text=True).strip()
 PROCESSORS = {"amd64": "x86_64", "arm64": "aarch64"}
 HOST_ARCH = next(arch for arch, processor in PROCESSORS.items() if processor == platform.machine())
+ARCHITECTURES = os.environ.get("TIDEMARK_ARCHITECTURES", "").split() or list(PROCESSORS)  # the arguments of deploy/release.sh
 CHROOT = shutil.which("chroot", path="/usr/sbin:/usr/bin")
 
 needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="chroot needs root")

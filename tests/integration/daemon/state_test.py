@@ -8,11 +8,14 @@ import subprocess
 import time
 import unittest
 
+import pytest
+
 from support.fake_broker import BROKER_STATS, Broker, Subscription, Topic, topic_path
 from support.program import SANITIZED, Daemon, Folder, run
+from support.state_file import with_format
 from support.waiting import wait_until
 
-KILLS = int(os.environ.get("TIDEMARK_KILLS", 50))
+MANY_KILLS = int(os.environ.get("TIDEMARK_KILLS", 100))
 FILE = "fake.state"
 NAMED = "    name: fake"
 
@@ -229,9 +232,12 @@ class StorageErrors(State):
     def test_an_empty_file(self):
         self.damaged(lambda good: b"", "is truncated")
 
-    def test_a_newer_version(self):
-        name = self.damaged(lambda good: good[:16] + bytes([good[16] ^ 64]) + good[17:24] + bytes([good[24], good[25], good[26] ^ 64, good[27]]) + good[28:],
-                            "has format version", "and older")
+    def test_an_older_format(self):
+        name = self.damaged(lambda good: with_format(good, 8), "from another Tidemark version", "has the older format 8", ".older-2")
+        self.assertTrue(name.startswith(FILE + ".older-2"), name)
+
+    def test_a_newer_format(self):
+        name = self.damaged(lambda good: with_format(good, 200), "from another Tidemark version", "has the newer format 200")
         self.assertTrue(name.startswith(FILE + ".newer-2"), name)
 
     def test_temporary_write_failure(self):
@@ -253,10 +259,17 @@ class StorageErrors(State):
 
 class Kills(State):
     def test_state_survives_sigkill_at_random_times(self):
+        self.kill_repeatedly(50)
+
+    @pytest.mark.slow
+    def test_state_survives_many_kills(self):
+        self.kill_repeatedly(MANY_KILLS)
+
+    def kill_repeatedly(self, kills):
         """After each kill the file must be intact and at most one poll old."""
-        generator = random.Random(KILLS)
+        generator = random.Random(kills)
         written = None
-        for _ in range(KILLS // 5 if SANITIZED else KILLS):
+        for _ in range(kills // 5 if SANITIZED else kills):
             daemon = self.daemon(poll__interval="100ms").__enter__()
             try:
                 logged = wait_until(lambda d=daemon: d.log_lines(FILE) or None, "the state is read")[0]

@@ -57,7 +57,8 @@ check "programs" "bin/busybox usr/bin/tidemark usr/bin/tidemark-cleanup" \
 check "CA certificates" 1 "$(grep -c -m 1 'BEGIN CERTIFICATE' "$files/etc/ssl/certs/ca-certificates.crt")"
 
 for program in tidemark tidemark-cleanup; do
-  check "$program --version" "$program $(deploy/release/version.sh) (commit ${commit:0:12})" "$(inside $program --version 2>&1)"
+  version=$(inside $program --version 2>&1) || true # programs from build/image may include uncommitted changes
+  check "$program --version" "$program $(deploy/release/version.sh) (commit ${commit:0:12})" "${version/-dirty/}"
 done
 check "user" tidemark "$(inside busybox id -un)"
 check "entry point" '["tidemark"]' "$(config Entrypoint)"

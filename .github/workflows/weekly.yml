@@ -1,0 +1,33 @@
+name: Weekly
+
+on:
+  schedule:
+    - cron: "17 2 * * 0"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  extended:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 240
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [unit, integration, pulsar, sanitizers, lint, simulation, slow, ui, versions, cluster, release, tidy]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      # Debian has no micromamba, and without it the tests that need Helm or Kubernetes are skipped.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: ${{ github.workspace }}/build/tools/micromamba
+          init-shell: none
+          post-cleanup: none
+      # GCC 12's sanitizers crash with the runner's wider address randomization.
+      - run: sudo sysctl vm.mmap_rnd_bits=28
+      - run: >-
+          .ci/container --privileged
+          sh -c 'cp build/tools/micromamba /usr/local/bin && tests/run.sh --extended ${{ matrix.stage }}'
