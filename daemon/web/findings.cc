@@ -58,7 +58,7 @@ struct Match {
 // Findings without a namespace, such as those of bookies and brokers, rank first within a severity.
 std::int64_t pinned_bytes_of(const model::Finding& finding) {
   if (!finding.ns) return std::numeric_limits<std::int64_t>::max();
-  return finding.evidence.get<std::int64_t>("pinned_bytes").value_or(0);
+  return finding.pinned_bytes;
 }
 
 }  // namespace

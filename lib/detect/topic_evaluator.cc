@@ -322,6 +322,7 @@ void TopicEvaluator::annotate(const history::Topic& topic_history, model::Findin
   const auto annotations = annotations_of(cursor != nullptr ? *cursor : kNoCursor, history);
   const auto consumer = history != nullptr ? history->last_consumer_identity() : nullptr;
   auto owner = annotations.owner.empty() ? patterns_.owners.by_pattern(subject, consumer.get()) : annotations.owner;
+  finding.owner = owner.value_or("");
   if (owner) finding.evidence.emplace_back("owner", std::move(*owner));
   const auto protection = cursor != nullptr
                               ? result_.cursors[static_cast<std::size_t>(cursor - topic_->cursors.data())].protection

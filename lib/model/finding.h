@@ -216,6 +216,14 @@ struct Finding {
   // True if `rule` is a cursor state, such as "abandoned".
   bool is_state() const { return state_named(rule).has_value(); }
 
+  // Copies the evidence, cause, owner and pinned bytes of the cursor whose state this finding reports.
+  void copy_details(const CursorVerdict& verdict) {
+    evidence = verdict.evidence;
+    cause = verdict.evidence.get<std::string_view>("cause").value_or("");
+    owner = verdict.owner.value_or("");
+    pinned_bytes = verdict.pinned_bytes.value_or(0);
+  }
+
   std::string rule;  // name of the rule or cursor state that produced the finding
   Level level = Level::kCursor;
   Severity severity = Severity::kInfo;
@@ -224,9 +232,17 @@ struct Finding {
   std::optional<std::string> ns;
   std::string subject;  // display name of the affected object
   std::optional<TimeMs> since_ms;
-  std::string summary;  // one line of text for the operator
-  Evidence evidence;
+  std::string summary;      // one line of text for the operator
+  Evidence evidence;        // for display only; a value that code depends on is also a member below
   std::string tenant = {};  // set at the tenant level, where `subject` may also name the monitored part
+  std::string cause = {};   // set by rules with several causes; the `cause` label of tidemark_finding
+  std::string owner = {};   // empty if unknown
+  // The size of the problem, which orders the findings in a scan: the affected bytes, or the usage of the disk.
+  std::optional<std::int64_t> bytes = {};
+  std::optional<double> usage_percent = {};
+  std::int64_t pinned_bytes = 0;  // bytes that the cursor is known to pin, which order the findings in the web UI
+  bool is_silenced = false;
+  bool is_protected = false;  // a Protection applies, so the remedy is to keep the subscription
 };
 
 // A cursor that had a finding and has since been deleted. The reclaimable and freed byte counts are set only for

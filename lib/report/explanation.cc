@@ -61,8 +61,6 @@ std::string remedy_of_state(State state, std::string_view topic, const model::Ev
   return {};
 }
 
-bool is_silenced(const model::Finding& finding) { return finding.evidence.contains("silence"); }
-
 // `scope` is a --topic or --namespace option.
 std::vector<std::string> removal_commands(std::string_view plan_command, const std::string& scope,
                                           const std::string& glob) {
@@ -247,7 +245,7 @@ class Explainer {
       if (finding.cursor != verdict_.cursor || finding.topic != verdict_.topic) continue;
       if (finding.is_state()) continue;
       add("{} (rule {})", finding.summary, finding.rule);
-      if (!verdict_.silence && !is_silenced(finding)) other_remedies_.push_back(remedy_of(finding));
+      if (!verdict_.silence && !finding.is_silenced) other_remedies_.push_back(remedy_of(finding));
     }
   }
 
@@ -308,9 +306,8 @@ std::string_view prevention_of(model::Origin origin) {
 }
 
 std::string remedy_of(const model::Finding& finding) {
-  if (is_silenced(finding)) return "No action is needed, because the finding is silenced.";
-  if (finding.evidence.contains("protection"))
-    return "Keep the subscription while the reason for its protection applies.";
+  if (finding.is_silenced) return "No action is needed, because the finding is silenced.";
+  if (finding.is_protected) return "Keep the subscription while the reason for its protection applies.";
   if (const auto state = model::state_named(finding.rule))
     return remedy_of_state(*state, finding.topic.value_or(""), finding.evidence);
   const auto* found = detect::find_rule(finding.rule);

@@ -383,6 +383,7 @@ void apply_protection(model::Finding& finding, model::Protection protection) {
   const auto& descriptor = descriptor_of(protection);
   if (descriptor.mutes_finding) finding.severity = model::Severity::kInfo;
   finding.summary.append(" Protected: ").append(descriptor.reason).append(".");
+  finding.is_protected = true;
   finding.evidence.emplace_back("protection", descriptor.name);
 }
 
@@ -399,7 +400,7 @@ model::Finding finding_of(const model::CursorVerdict& verdict) {
   finding.summary = verdict.state == State::kUnknown
                         ? "Last known state; no current broker data is available to confirm it."
                         : summary_of(verdict);
-  finding.evidence = verdict.evidence;
+  finding.copy_details(verdict);
   apply_protection(finding, verdict.protection);
   if (verdict.silence) apply_silence(finding, *verdict.silence);
   return finding;

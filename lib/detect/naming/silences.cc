@@ -50,6 +50,7 @@ std::vector<std::string> Silences::ended(TimeMs now) const {
 }
 
 void apply_silence(model::Finding& finding, const model::Silence& silence) {
+  finding.is_silenced = true;
   finding.severity = model::Severity::kInfo;
   finding.summary += " Silenced";
   if (silence.until_ms) finding.summary += " until " + day_text(*silence.until_ms);

@@ -292,13 +292,10 @@ struct Repeats {
 std::vector<Repeats> other_findings(const results::Evaluation& evaluation, bool merge) {
   std::vector<Repeats> list;
   std::map<std::tuple<std::string_view, model::Severity, std::string>, std::size_t> index;
-  const auto size_of = [](const model::Finding& finding) {
-    return std::pair(finding.evidence.get<std::int64_t>("bytes"), finding.evidence.get<double>("usage_percent"));
-  };
+  const auto size_of = [](const model::Finding& finding) { return std::pair(finding.bytes, finding.usage_percent); };
   for (const auto& finding : evaluation.findings) {
     if (finding.is_state()) continue;
-    const auto [found, is_new] = index.try_emplace(
-        {finding.rule, finding.severity, finding.evidence.get<std::string>("cause").value_or("")}, list.size());
+    const auto [found, is_new] = index.try_emplace({finding.rule, finding.severity, finding.cause}, list.size());
     if (is_new || !merge) {
       list.push_back({&finding});
       continue;

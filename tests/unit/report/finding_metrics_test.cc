@@ -31,10 +31,10 @@ TEST_CASE("tidemark_finding has the labels of the affected object") {
   tenant.tenant = "t";
   auto ns = finding(Level::kNamespace, "t/n (on broker-0:8080)");
   ns.ns = "t/n";
-  ns.evidence = {{"cause", std::string_view("unloaded")}};
+  ns.cause = "unloaded";
   auto topic = finding(Level::kTopic, "persistent://t/n/x");
   topic.topic = topic.subject;
-  topic.evidence = {{"owner", std::string("team")}};
+  topic.owner = "team";
   const std::vector<std::pair<model::Finding, std::string>> cases{
       {finding(Level::kCluster, "prod"), ""},
       {finding(Level::kBroker, "broker-0:8080"), R"(broker="broker-0:8080",)"},

@@ -76,7 +76,7 @@ TEST_CASE("docs/reference/metrics.md is current") {
     auto& finding = evaluation.findings.emplace_back();
     finding.level = level;
     finding.subject = "host";
-    finding.evidence = {{"cause", std::string("pinned")}};
+    finding.cause = "pinned";
   }
   report::CardinalityLimiter limiter;
   const auto snapshot = report_samples::snapshot();

@@ -194,7 +194,8 @@ TEST_CASE("findings with the same cause are merged into the largest, and no warn
     auto& finding = evaluation.findings.emplace_back();
     finding.rule = rule;
     finding.subject = "topic-" + std::to_string(bytes);
-    finding.evidence = {{"cause", cause}, {"bytes", bytes}};
+    finding.cause = cause;
+    finding.bytes = bytes;
     return finding;
   };
   for (const auto bytes : {1, 9, 2}) add("held_without_cursor", "retention", bytes);

@@ -43,6 +43,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     finding.summary = summary_of(bookie) + compaction_hint(bookie, c);
     auto percent = usage_of(bookie);
     if (percent) *percent *= kPercent;
+    finding.usage_percent = percent;
     finding.evidence = {{"stuck", is_stuck(bookie)},
                         {"usage_percent", fact_of(percent)},
                         {"writable_dirs", fact_of<std::int64_t>(bookie.writable_dirs)},

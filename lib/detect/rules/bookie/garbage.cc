@@ -234,6 +234,7 @@ model::Finding& add_garbage_finding(const Garbage& garbage, std::string_view exp
   finding.since_ms = garbage.since_ms;
   auto percent = usage_of(bookie);
   if (percent) *percent *= kPercent;
+  finding.usage_percent = percent;
   finding.evidence = {{"usage_percent", fact_of(percent)},
                       {"live_bytes", garbage.live_bytes},
                       {"stored_bytes", stored},

@@ -109,6 +109,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
   const auto sums = sum(orphans);
   auto& finding = out.add(c.snapshot.cluster);
   finding.summary = summary_of(orphans.size(), sums);
+  finding.bytes = sums.bytes;
   finding.evidence = {{"ledgers", static_cast<std::int64_t>(orphans.size())},
                       {"bytes", sums.bytes},
                       {"physical_bytes", sums.physical_bytes},

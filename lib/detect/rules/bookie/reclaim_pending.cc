@@ -16,7 +16,9 @@ constexpr Duration kHour{3600000};
 
 void pending_on_bookie(const Garbage& garbage, TimeMs now, RuleOutput& out) {
   const auto report = [&](std::string_view cause, std::string_view explanation) {
-    add_garbage_finding(garbage, explanation, out).evidence.emplace_back("cause", cause);
+    auto& finding = add_garbage_finding(garbage, explanation, out);
+    finding.cause = cause;
+    finding.evidence.emplace_back("cause", finding.cause);
   };
   if (is_suspended(garbage.bookie) == true) return report("suspended", "Compaction is suspended.");
   if (garbage.predates_monitoring || had_two_gc_runs(garbage, now))
@@ -73,7 +75,8 @@ void pending_after_removals(const ClusterContext& c, std::int64_t bookies_with_g
                                 format_stored_bytes(to_free, offloaded),
                                 trimmed ? "Brokers have deleted the ledgers, and bookies are reclaiming the space."
                                         : fmt::format("Brokers have deleted {} so far.", format_bytes(freed)));
-  finding.evidence = {{"cause", std::string_view(trimmed ? "reclaiming" : "trim")},
+  finding.cause = trimmed ? "reclaiming" : "trim";
+  finding.evidence = {{"cause", finding.cause},
                       {"removed_subscriptions", removals.subscriptions},
                       {"topics", static_cast<std::int64_t>(removals.by_topic.size())},
                       {"to_free_bytes", to_free},

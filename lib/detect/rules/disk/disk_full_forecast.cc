@@ -94,6 +94,7 @@ std::optional<TimeMs> full_without(const ClusterContext& c, const model::BookieV
 }
 
 void add_facts(model::Finding& finding, const model::DiskForecast& forecast) {
+  finding.usage_percent = forecast.usage * kPercent;
   finding.evidence = {{"directory", forecast.dir},
                       {"usage_percent", forecast.usage * kPercent},
                       {"limit_percent", forecast.limit * kPercent},
@@ -150,7 +151,9 @@ void add_near_limit(const ClusterContext& c, const model::BookieView& bookie, st
                                 usage * kPercent, limit * kPercent);
   if (std::ranges::none_of(c.evaluation.disks, is_this_disk))
     finding.summary += " There is not enough history for a forecast.";
-  finding.evidence = {{"cause", std::string_view("near_limit")},
+  finding.usage_percent = usage * kPercent;
+  finding.cause = "near_limit";
+  finding.evidence = {{"cause", finding.cause},
                       {"directory", std::string(dir)},
                       {"usage_percent", usage * kPercent},
                       {"limit_percent", limit * kPercent}};
@@ -162,6 +165,7 @@ void add_held(const model::BookieView& bookie, const model::DiskForecast& disk, 
       "{} is {:.1f}% full. Its growth has slowed, but it was recently forecast to reach its limit of {:.0f}%, and no "
       "space has been freed since.",
       disk_name(bookie, disk.dir), disk.usage * kPercent, disk.limit * kPercent);
+  finding.usage_percent = disk.usage * kPercent;
   finding.evidence = {
       {"directory", disk.dir}, {"usage_percent", disk.usage * kPercent}, {"limit_percent", disk.limit * kPercent}};
 }

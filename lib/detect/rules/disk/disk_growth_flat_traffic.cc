@@ -438,17 +438,20 @@ void check(const ClusterContext& c, RuleOutput& out) {
     const auto cause = holds ? static_cast<GrowthCause>(held.cause) : growth->cause;
     auto& finding = out.add(bookie.empty() ? c.snapshot.cluster : bookie);
     finding.level = bookie.empty() ? model::Level::kCluster : model::Level::kBookie;
+    finding.cause = name_of(cause);
     finding.since_ms = holds ? held.since.ms : growth->from_ms;
     finding.summary = holds ? describe_held(held, c.snapshot.at_ms) : describe_growth(*growth);
     if (cause == GrowthCause::kUnexplained && !sees_all_topics(c.snapshot)) {
       finding.severity = model::Severity::kInfo;
-      finding.evidence = {{"cause", std::string("unattributed")}};
+      finding.cause = "unattributed";
+      finding.evidence = {{"cause", finding.cause}};
       finding.summary += " This instance monitors only part of the topics; the dashboards show the cause.";
     } else if (holds) {
-      finding.evidence = {{"cause", std::string(name_of(cause))}};
+      finding.evidence = {{"cause", finding.cause}};
       finding.summary += fmt::format(" Main cause: {}.", kCauseTexts.at(static_cast<std::size_t>(cause)));
     } else {
       finding.severity = severity_of(*growth);
+      finding.usage_percent = growth->usage * kPercent;
       finding.evidence = evidence_of(*growth);
       finding.summary += " " + describe_cause(*growth);
     }

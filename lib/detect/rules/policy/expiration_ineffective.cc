@@ -128,7 +128,8 @@ void report(const ClusterContext& c, const std::string& ns, std::string_view cau
   auto& finding = out.add_namespace(ns);
   finding.since_ms = group.inactive_since + *expiration.value * 60000;
   finding.summary = summary_of(cause, group, *expiration.value);
-  finding.evidence = {{"cause", std::string(cause)},
+  finding.cause = cause;
+  finding.evidence = {{"cause", finding.cause},
                       {"reloads", group.loads},
                       {"subscriptions", std::ssize(group.subscriptions)},
                       {"expiration_minutes", *expiration.value},

@@ -26,7 +26,8 @@ struct Audit {
 void report(const Audit& audit, std::string_view cause, std::string summary, const model::Evidence& facts) {
   auto& finding = audit.out.add_namespace(audit.name);
   finding.summary = std::move(summary);
-  finding.evidence = {{"cause", std::string(cause)}};
+  finding.cause = cause;
+  finding.evidence = {{"cause", finding.cause}};
   for (const auto& [name, value] : facts) finding.evidence.emplace_back(name, value);
 }
 

@@ -117,7 +117,8 @@ void report(const std::string& ns, const std::string& cause, const Worst& worst,
       "Found overdue {} data in {}. The oldest data is at least {} old, but its topic should keep it for at most {}.",
       cause, counted(worst.topics, "topic"), format_duration(Duration{old.seen_ms - old.at}),
       format_duration(old.allowed));
-  finding.evidence = {{"cause", cause},
+  finding.cause = cause;
+  finding.evidence = {{"cause", finding.cause},
                       {"oldest_ms", old.at},
                       {"allowed_seconds", std::chrono::duration_cast<std::chrono::seconds>(old.allowed).count()},
                       {"topics", worst.topics},

@@ -24,6 +24,7 @@ void check(const TopicContext& c, RuleOutput& out) {
     finding.evidence = {{"mark_delete", model::to_string(position)},
                         {"first_ledger_id", ledgers.list().front().id},
                         {"moved_back_ms", *context.history.moved_back_ms}};
+    finding.pinned_bytes = context.pin.bytes.value_or(0);
     if (context.pin.bytes) finding.evidence.emplace_back("pinned_bytes", *context.pin.bytes);
   }
 }

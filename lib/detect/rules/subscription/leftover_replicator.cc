@@ -43,6 +43,7 @@ void check(const TopicContext& c, RuleOutput& out) {
         fmt::format("Replicator cursor remains although the namespace no longer replicates to cluster {}.", cluster);
     finding.evidence = {{"cluster", std::string(cluster)},
                         {"replication_clusters", fmt::format("{}", fmt::join(clusters, ", "))}};
+    finding.pinned_bytes = context.pin.bytes.value_or(0);
     if (context.pin.bytes) finding.evidence.emplace_back("pinned_bytes", *context.pin.bytes);
   }
 }

@@ -24,7 +24,10 @@ void check(const TopicContext& c, RuleOutput& out) {
                         {"cursor_state", context.cursor.cursor_state},
                         {"cursor_ledger", context.cursor.cursor_ledger}};
     const auto before = retention::pinned(c.topic.ledgers, *from).bytes;
-    if (before && context.pin.bytes) finding.evidence.emplace_back("bytes", *before - *context.pin.bytes);
+    if (before && context.pin.bytes) {
+      finding.bytes = *before - *context.pin.bytes;
+      finding.evidence.emplace_back("bytes", *finding.bytes);
+    }
   }
 }
 

@@ -48,7 +48,9 @@ void report(const TopicContext& c, const Cause& cause, std::int64_t bytes, Facts
   auto& finding = out.add_topic(c.topic);
   finding.severity = cause.severity;
   finding.summary = fmt::format("{} {}", format_stored_bytes(bytes, offloaded), cause.text);
-  finding.evidence = {{"cause", std::string(cause.name)}, {"bytes", bytes}};
+  finding.cause = cause.name;
+  finding.bytes = bytes;
+  finding.evidence = {{"cause", finding.cause}, {"bytes", bytes}};
   if (offloaded > 0) finding.evidence.emplace_back("offloaded_bytes", offloaded);
   facts(finding.evidence);
 }
@@ -219,10 +221,10 @@ void check_partitioned_topics(const ClusterContext& c, RuleOutput& out) {
       finding.ns = model::namespace_of(topic.name);
       finding.summary = fmt::format("On {} partitions, {}{} {}", partitions.size(), estimated ? "an estimated " : "",
                                     format_bytes(bytes), cause.text);
-      finding.evidence = {{"cause", std::string(cause.name)},
-                          {"bytes", bytes},
-                          {"partitions", std::ssize(partitions)},
-                          {"estimated", estimated}};
+      finding.cause = cause.name;
+      finding.bytes = bytes;
+      finding.evidence = {
+          {"cause", finding.cause}, {"bytes", bytes}, {"partitions", std::ssize(partitions)}, {"estimated", estimated}};
     }
   }
 }

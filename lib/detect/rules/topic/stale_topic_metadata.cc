@@ -57,6 +57,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
       auto& finding = out.add_namespace(ns);
       finding.since_ms = before.at_ms;
       finding.summary = summary_of(static_cast<ListFault>(i), names.size());
+      finding.cause = model::kListFaults.at(i);
       finding.evidence = {
           {"cause", model::kListFaults.at(i)},
           {"topics", static_cast<std::int64_t>(names.size())},

@@ -77,7 +77,7 @@ struct BookieBench {
 inline std::string cause(const std::vector<model::Finding>& found) {
   if (found.empty()) return "";
   for (const auto& [name, value] : found.front().evidence) {
-    if (name == "cause") return std::string(std::get<std::string_view>(value));
+    if (name == "cause") return std::get<std::string>(value);
   }
   return "none";
 }

@@ -95,9 +95,24 @@ struct TopicBench {
   }
 };
 
+// Fails if a rule displays a value but does not set the member that metrics and sorting use.
+inline void check_members_match_evidence(const model::Finding& finding) {
+  INFO(finding.rule);
+  const auto& shown = finding.evidence;
+  const std::string literal_cause(shown.get<std::string_view>("cause").value_or(""));
+  CHECK(finding.cause == shown.get<std::string>("cause").value_or(literal_cause));
+  CHECK(finding.owner == shown.get<std::string>("owner").value_or(""));
+  CHECK(finding.bytes == shown.get<std::int64_t>("bytes"));
+  CHECK(finding.usage_percent == shown.get<double>("usage_percent"));
+  CHECK(finding.pinned_bytes == shown.get<std::int64_t>("pinned_bytes").value_or(0));
+  CHECK(finding.is_silenced == shown.contains("silence"));
+  CHECK(finding.is_protected == shown.contains("protection"));
+}
+
 inline std::vector<model::Finding> findings_of(const results::Evaluation& evaluation, const std::string& rule) {
   std::vector<model::Finding> found;
   for (const auto& finding : evaluation.findings) {
+    check_members_match_evidence(finding);
     if (finding.rule == rule) found.push_back(finding);
   }
   return found;
