@@ -22,8 +22,7 @@ Result<std::string> DaemonHistory::load() {
   const auto state = load_saved_state(path_, read, [&](std::string_view topic) { return topics_.contains(topic); });
   if (state.folder_is_unused && !is_required_) return state.outcome + ", so the daemon's history is not checked.";
   if (!state.loaded || state.damaged) {
-    const auto problem = state.damaged ? path_ + ": the state file is damaged, or is from a newer version"
-                                       : state.outcome + ". " + state.advice;
+    const auto problem = state.damaged ? path_ + ": the state file is damaged" : state.outcome + ". " + state.advice;
     return Error{
         Errc::kConfig,
         problem +

@@ -16,6 +16,11 @@ SavedState load_saved_state(const std::string& path, history::History& history, 
   const auto read = storage::restore(file, history, wanted);
   SavedState state;
   state.advice = "Run this command on the daemon's host as the daemon's user";
+  if (read && read->other_format && read->written_ms == 0) {
+    state.outcome = path + ": " + *read->problem;
+    state.advice = "Use the same Tidemark version for the daemon and this command";
+    return state;
+  }
   state.damaged = read && read->problem;
   if (!read) {
     state.outcome = read.error().text();

@@ -71,7 +71,11 @@ void log_restore(const std::string& path, bool named, const ReadResult& read, Ti
     fields += fmt::format(" written={} age_seconds={}", format_iso8601(restored.written_ms),
                           (now - restored.written_ms) / 1000);
   }
-  if (restored.problem) {
+  if (restored.other_format) {
+    log::warning("state", fmt::format("State file is from another Tidemark version; keeping it as a backup and "
+                                      "starting a new one. path={} error=\"{}\" backup={}",
+                                      path, *restored.problem, backup(restored.backup_path)));
+  } else if (restored.problem) {
     log::warning("state",
                  fmt::format("State file could not be fully restored. {} lost_topics={} error=\"{}\" backup={}", fields,
                              restored.lost, *restored.problem, backup(restored.backup_path)));

@@ -137,6 +137,7 @@ Result<Restored> restore(StateFile& file, history::History& history, const Topic
   restored.cursors = history.cursors();
   if (!wanted && found->topics > restored.topics) restored.lost = found->topics - restored.topics;
   restored.written_ms = found->any ? found->written_ms : 0;
+  restored.other_format = found->other_format;
   restored.torn = found->torn;
   restored.problem = std::move(found->problem);
   restored.backup_path = std::move(found->backup_path);

@@ -83,17 +83,17 @@ struct StateFile::Reader {
 
   // Passes every readable record of the state file to `visitor`. Returns false on an I/O error.
   bool run() {
-    while (at < size && newer == 0) {
+    while (at < size) {
       const auto bytes = read(at, kFrameHeaderBytes);
       if (!bytes) return false;
       const auto head = read_frame_header(*bytes);
-      if (head && head->format > kStateFormat) newer = head->format;
-      if (newer != 0) break;
-      if (!head || head->format == 0) {
+      if (!head) {
         if (!skip(bytes->size() < kFrameHeaderBytes && kFrameMark.starts_with(bytes->substr(0, kFrameMark.size()))))
           return false;
         continue;
       }
+      format = head->format;
+      if (format != kStateFormat) break;
       if (!read_frame(*head)) return false;
     }
     return true;
@@ -107,9 +107,9 @@ struct StateFile::Reader {
   std::int64_t first = 0;  // file offset at which the data of the first poll ends
   std::uint64_t next = 0;  // expected sequence number of the next frame
   std::uint64_t next_good = 0;
-  std::uint32_t newer = 0;
-  int damaged = 0;    // number of corrupt regions
-  bool torn = false;  // the last corrupt region is a frame truncated by the end of the file
+  std::uint32_t format = kStateFormat;  // of the last frame; reading stops at any other format
+  int damaged = 0;                      // number of corrupt regions
+  bool torn = false;                    // the last corrupt region is a frame truncated by the end of the file
   ReadResult found;
 
  private:
@@ -195,14 +195,18 @@ Result<StateFile::ReadResult> StateFile::read(StateVisitor& visitor) {
   Reader reader(file_, info.st_size, visitor);
   if (!reader.run()) return io_error(options_.path, "cannot be read");
   auto found = std::move(reader.found);
-  // A crash can leave the last write incomplete, so do not report that as corruption.
-  found.torn = reader.newer == 0 && reader.good != 0 && reader.good != info.st_size &&
-               (reader.damaged == 0 || (reader.damaged == 1 && reader.torn));
-  if (reader.newer != 0) {
-    found.backup_path = create_backup("newer");
-    found.problem = fmt::format("has format version {}, but Tidemark {} supports only {} and older", reader.newer,
+  if (reader.format != kStateFormat) {
+    const auto* relation = reader.format < kStateFormat ? "older" : "newer";
+    found.other_format = true;
+    found.backup_path = create_backup(relation);
+    found.problem = fmt::format("has the {} format {}, but Tidemark {} reads only format {}", relation, reader.format,
                                 options_.version, kStateFormat);
-  } else if (!found.torn && (reader.damaged != 0 || reader.good == 0)) {
+    return found;
+  }
+  // A crash can leave the last write incomplete, so do not report that as corruption.
+  found.torn =
+      reader.good != 0 && reader.good != info.st_size && (reader.damaged == 0 || (reader.damaged == 1 && reader.torn));
+  if (!found.torn && (reader.damaged != 0 || reader.good == 0)) {
     found.backup_path = create_backup("damaged");
     found.problem = reader.damaged != 0 ? "is damaged in " + counted(reader.damaged, "place") : "is truncated";
   } else {

@@ -45,9 +45,10 @@ class StateFile {
     bool any = false;                    // at least one record was read
     TimeMs written_ms = 0;               // time of the last poll with a readable frame
     std::uint64_t topics = 0;            // topic count recorded by the last complete poll
-    std::optional<std::string> problem;  // set if the file is corrupt or has a newer format
+    std::optional<std::string> problem;  // set if the file is corrupt or has another format
+    bool other_format = false;           // the problem is a format other than kStateFormat
     bool torn = false;                   // the last write was incomplete, as after a crash
-    std::string backup_path;             // where a corrupt or newer-format state file was backed up
+    std::string backup_path;             // where a file with a problem was backed up
   };
 
   explicit StateFile(Options options) : options_(std::move(options)) {}
@@ -55,8 +56,8 @@ class StateFile {
   StateFile(const StateFile&) = delete;
   StateFile& operator=(const StateFile&) = delete;
 
-  // Passes all readable records to `visitor`. A corrupt or newer-format file is backed up and then replaced by the next
-  // write. Returns kIo if the file exists but cannot be read.
+  // Passes all readable records to `visitor`. A file that is corrupt or has another format is backed up and then
+  // replaced by the next write. Returns kIo if the file exists but cannot be read.
   Result<ReadResult> read(StateVisitor& visitor);
 
   // Takes over the open file of `before`, the instance used until a configuration reload. Call instead of read(). If

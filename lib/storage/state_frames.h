@@ -13,8 +13,9 @@
 
 namespace tidemark::storage {
 
-// State file format version. Increment it whenever the record encoding changes; see docs/development/state-format.md.
-constexpr std::uint32_t kStateFormat = 8;
+// The only state file format that is read or written. Increment it whenever the record encoding changes; see
+// docs/development/state-format.md.
+constexpr std::uint32_t kStateFormat = 9;
 
 // Metadata of a frame, which is one compressed block of records in the state file. Stored before the records.
 struct FrameInfo {

@@ -3,6 +3,7 @@ import signal
 
 from support.fake_broker import BROKER_STATS
 from support.program import FAST, options, run
+from support.state_file import with_format
 from state_test import FILE, State, cursor
 
 NO_HISTORY = "using idle times from the brokers"
@@ -112,6 +113,7 @@ class StateIsNotModified(SavedState):
         self.check_corrupted(self.write(lambda good: b"?" * 99), "is damaged in 1 place; " + NO_HISTORY)
 
     def test_a_newer_format(self):
-        def newer(good):
-            return good[:16] + bytes([good[16] ^ 64]) + good[17:26] + bytes([good[26] ^ 64]) + good[27:]
-        self.check_corrupted(self.write(newer), "has format version", NO_HISTORY)
+        self.check_corrupted(self.write(lambda good: with_format(good, 200)), "has the newer format 200", NO_HISTORY)
+
+    def test_an_older_format(self):
+        self.check_corrupted(self.write(lambda good: with_format(good, 8)), "has the older format 8", "Use the same Tidemark version", NO_HISTORY)

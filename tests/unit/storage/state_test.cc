@@ -253,23 +253,22 @@ TEST_CASE("last-seen times do not advance past a corrupt frame") {
   for (const auto& [name, topic] : all_of(again)) CHECK(topic.topic_level.seen_ms == kStart);
 }
 
-TEST_CASE("a file with a newer format is backed up and reported") {
-  Recorded recorded(2);
-  auto bytes = bytes_of(recorded.path);
-  std::string newer;
-  storage::put_frame({kStart, 0, "blue", "9.0", true, 0}, "", newer);
-  constexpr auto kNewer = storage::kStateFormat + 1;
-  for (const auto at : {16U, 26U})  // offsets of the format version and its checksum
-    newer[at] = static_cast<char>(newer[at] ^ static_cast<char>(kNewer ^ storage::kStateFormat));
-  newer += bytes;
-  write_bytes(recorded.path, newer);
-  const auto restored = check_recovery(recorded);
-  REQUIRE(restored.problem.has_value());
-  CHECK(*restored.problem == fmt::format("has format version {}, but Tidemark 1.2.3 supports only {} and older", kNewer,
-                                         storage::kStateFormat));
-  CHECK(restored.topics == 0);
-  CHECK(restored.backup_path.find("blue.state.newer-20") != std::string::npos);
-  CHECK(bytes_of(restored.backup_path) == newer);
+TEST_CASE("a file of another format is not read, and its backup survives the next write") {
+  for (const auto& [format, relation] :
+       {std::pair(storage::kStateFormat - 1, "older"), std::pair(storage::kStateFormat + 1, "newer")}) {
+    Recorded recorded(2);
+    auto bytes = bytes_of(recorded.path);
+    for (const auto at : {16U, 26U})  // offsets of the format version and its checksum
+      bytes[at] = static_cast<char>(bytes[at] ^ static_cast<char>(format ^ storage::kStateFormat));
+    write_bytes(recorded.path, bytes);
+    const auto restored = check_recovery(recorded);
+    CHECK(restored.other_format);
+    CHECK(restored.problem == fmt::format("has the {} format {}, but Tidemark 1.2.3 reads only format {}", relation,
+                                          format, storage::kStateFormat));
+    CHECK(restored.topics == 0);
+    CHECK(restored.backup_path.starts_with(fmt::format("{}.{}-20", recorded.path, relation)));
+    CHECK(bytes_of(restored.backup_path) == bytes);
+  }
 }
 
 namespace {
@@ -278,8 +277,8 @@ model::ConsumerIdentity sample_consumer() {
   return {"worker-1", "/10.0.0.7:41000", "Pulsar-Java-v4.0.7", "etl", {{"team", "search"}}, kStart + 3 * kDay};
 }
 
-// Writes the contents of the files in tests/data/state: one abandoned cursor and one that is active daily.
-void write_sample_file(const std::string& path) {
+// Saves and returns the history of one abandoned cursor and one that is active daily.
+history::History write_sample_file(const std::string& path) {
   history::History history;
   storage::StateFile file(options(path));
   OneCursor seen;
@@ -313,53 +312,47 @@ void write_sample_file(const std::string& path) {
     }
     REQUIRE(testing::save_state(file, history, now).has_value());
   }
+  return history;
+}
+
+// Returns the uncompressed records of a state file, which do not depend on the version of zstd.
+std::string records_of(std::string_view file) {
+  std::string records;
+  const auto append = [&](const storage::FrameInfo&, const storage::Record& record) {
+    storage::put_record(record, records);
+  };
+  while (const auto head = storage::read_frame_header(file)) {
+    REQUIRE(storage::read_frame_body(file.substr(storage::kFrameHeaderBytes, head->size), append).has_value());
+    file.remove_prefix(storage::kFrameHeaderBytes + head->size);
+  }
+  return records;
 }
 
 }  // namespace
 
-TEST_CASE("files of all formats are read") {
-  if (const char* to = std::getenv("TIDEMARK_WRITE_STATE"))
-    write_sample_file(fmt::format("{}/format-{}.state", to, storage::kStateFormat));
-  for (std::uint32_t format = 1; format <= storage::kStateFormat; ++format) {
-    history::History history;
-    storage::StateFile file(options(fmt::format("{}/state/format-{}.state", TIDEMARK_TEST_DATA, format)));
-    INFO(file.path());
-    const auto restored = storage::restore(file, history);
-    REQUIRE(restored.has_value());
-    CHECK_FALSE(restored->problem.has_value());
-    CHECK(restored->written_ms == kStart + 3 * kDay);
-    REQUIRE(restored->cursors == 2);
-    const auto topic = history.all_of("persistent://acme/shop/orders");
-    REQUIRE(topic.has_value());
-    CHECK(topic->topic_level.seen_ms == kStart + 3 * kDay);
-    CHECK(topic->topic_level.no_producer_since() == kStart);
-    REQUIRE(topic->topic_level.last_ledger().has_value() == (format >= 2));
-    if (format >= 2) CHECK(topic->topic_level.last_ledger()->bytes == 500);
-    const auto& abandoned = *topic->find("gone");
-    const bool has_findings = format >= 3;
-    CHECK(topic->topic_level.last_findings.size() == static_cast<std::size_t>(has_findings));
-    REQUIRE(abandoned.last_findings.size() == static_cast<std::size_t>(has_findings));
-    if (has_findings)
-      CHECK(abandoned.last_findings[0] ==
-            history::LastFinding{"dangling_position", model::Severity::kWarning, kStart + kMinute});
-    CHECK(abandoned.frozen_since_ms == kStart);
-    CHECK(abandoned.first_position_ms == kStart);
-    CHECK(abandoned.position_ms == kStart + 3 * kDay);
-    CHECK(abandoned.mark_delete == model::Position{101, 19});
-    CHECK(abandoned.position_epoch == 2);
-    CHECK(abandoned.state == model::State::kAbandoned);
-    CHECK(abandoned.severity == model::Severity::kWarning);
-    CHECK(abandoned.state_since_ms == kStart + kHour);
-    CHECK(abandoned.pin_bytes == 2301);
-    CHECK_FALSE(abandoned.activity.has_value());
-    const auto& worker = *topic->find("worker");
-    CHECK(worker.consumer_seen_ms == kStart + 3 * kDay);
-    REQUIRE((worker.last_consumer_identity() != nullptr) == (format >= 7));
-    if (format >= 7) CHECK(*worker.last_consumer_identity() == sample_consumer());
-    CHECK(worker.activity->latest == kStart + 3 * kDay);
-    CHECK(worker.mark_delete == model::Position{102, 3});
-    CHECK(worker.activity_gaps.longest_gap() == Duration{kDay});
+TEST_CASE("the format matches the sample file") {
+  const Folder folder;
+  auto expected = write_sample_file(folder / "blue.state");
+  const auto written = bytes_of(folder / "blue.state");
+  const std::string data = TIDEMARK_TEST_DATA;
+  auto sample = options(data + "/state/sample.state");
+  sample.read_only = true;
+  if (std::getenv("TIDEMARK_WRITE_STATE") != nullptr) {
+    write_bytes(sample.path, written);
+    write_bytes(data + "/../fuzz/corpus/state_file/sample", written);
+    write_bytes(data + "/../fuzz/corpus/state_file/records", records_of(written));
   }
+  INFO("See 'Changing the format' in docs/development/state-format.md.");
+  const bool same_records = records_of(written) == records_of(bytes_of(sample.path));
+  CHECK(same_records);
+  history::History history;
+  storage::StateFile file(sample);
+  const auto restored = storage::restore(file, history);
+  REQUIRE(restored.has_value());
+  CHECK_FALSE(restored->problem.has_value());
+  CHECK(restored->written_ms == kStart + 3 * kDay);
+  CHECK(restored->cursors == 2);
+  check_same(expected, history);
 }
 
 TEST_CASE("undecodable records in a valid frame are reported") {

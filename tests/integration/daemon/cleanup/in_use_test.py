@@ -7,6 +7,7 @@ import pytest
 from integration.daemon.cleanup.plan_file import CONFIRMATION, PODS, abandoned, after_removal, live, save_history
 from support.fake_broker import DAY, NAMESPACE, TOPOLOGY, Subscription, Topic, iso, topic_name
 from support.program import FAST, options, run, scan
+from support.state_file import with_format
 
 FUNCTION = f"{NAMESPACE}/enrich"  # the default subscription name of a function or sink
 CAUGHT_UP = "delete_when_subscriptions_caught_up"
@@ -126,6 +127,16 @@ def test_run_stops_when_the_history_becomes_unreadable(cleanup, broker, tmp_path
     after_removal(broker, 1, lambda: damage(file))
     result = cleanup.run("--apply", "--yes", "--state", file.parent)
     assert (result.code, len(broker.removed), file.name in result.err) == (1, 1, True), result
+
+
+def test_history_in_an_older_format_is_refused_and_left_alone(cleanup, broker, tmp_path):
+    cleanup.plan(Topic("orders", abandoned("gone"), live()))
+    save_history(broker, tmp_path / "state")
+    [file] = tmp_path.glob("state/*.state")
+    older = with_format(file.read_bytes(), 8)
+    file.write_bytes(older)
+    cleanup.assert_refused("has the older format 8.*Use the same Tidemark version", "--state", file.parent)
+    assert [found.read_bytes() for found in tmp_path.glob("state/*.state*")] == [older]
 
 
 def test_position_past_a_newer_ledger_is_not_activity_that_the_daemon_saw(cleanup, broker, tmp_path):
