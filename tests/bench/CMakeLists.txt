@@ -1,10 +1,9 @@
 # ctest only checks that the benchmarks run. To measure, use an optimized build, for example:
-#   make_broker_stats --mb 220 --out FILE && broker_stats_bench FILE
+#   cd tests && python3 -m bench.write_broker_stats 100000 FILE && broker_stats_bench FILE
 function(bench_program name)
   tidemark_test_program(${name} SRCS ${name}.cc ${ARGN})
 endfunction()
 
-bench_program(make_broker_stats)
 bench_program(broker_stats_bench DEPS pulsar)
 bench_program(evaluate_bench DEPS detect)
 bench_program(history_bench DEPS detect)
@@ -12,7 +11,7 @@ bench_program(history_bench DEPS detect)
 bench_program(state_bench DEPS storage)
 
 set(input ${CMAKE_CURRENT_BINARY_DIR}/smoke.json)
-add_test(NAME bench_input COMMAND make_broker_stats --mb 2 --seed 1 --out ${input})
+add_test(NAME bench_input COMMAND python3 -B -m bench.write_broker_stats 1000 ${input} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/tests)
 add_test(NAME bench_smoke COMMAND broker_stats_bench --no-jq ${input})
 set_tests_properties(bench_input PROPERTIES FIXTURES_SETUP bench_input)
 set_tests_properties(bench_smoke PROPERTIES FIXTURES_REQUIRED bench_input)
