@@ -1,4 +1,5 @@
 """Restores cursor ages from a real Prometheus. A slow, unreachable or invalid Prometheus does not affect monitoring."""
+import contextlib
 import json
 import subprocess
 import time
@@ -6,8 +7,8 @@ import unittest
 
 import pytest
 
-from support.fake_broker import DAY, Broker, Subscription, Topic, refusing_url, topic_path
-from support.program import Daemon, Folder, run, scan
+from support.fake_broker import DAY, Broker, Subscription, Topic, iso, refusing_url, topic_path
+from support.program import Daemon, Folder, parse_metrics, run, run_cleanup, scan
 from support.prometheus import Prometheus
 
 LATEST = 'tidemark_cursor_last_activity_timestamp_seconds{bound="latest",subscription="gone"}'
@@ -122,6 +123,52 @@ class FromPrometheus(unittest.TestCase):
     def test_series_of_another_cluster_are_ignored(self):
         result = scan(self.broker.url, "--set", "clusters.0.name=other", detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url)
         self.assertLess(cursor(result.json())["age_seconds"]["low"], DAY, result)
+
+
+def test_time_without_acknowledgments_is_not_restored_as_inactivity(tmp_path):
+    """Connected consumers acknowledge nothing for 30 days. The topic reloads, and a new instance starts before they return."""
+    began = time.time()
+    stuck = [Subscription(f"worker-{prefix}-4b1c-4e7a-9d3f-5a6b7c8d9e0f", consumers=1, backlog=120, idle_days=30,
+                          extra_cursor={"readPosition": "11:100"}, extra_stats={"msgOutCounter": 200, "lastConsumedFlowTimestamp": int(began * 1000)})
+             for prefix in ("9e3779b1", "3c6ef362", "daa66d13")]
+    for subscription in stuck:
+        subscription.connected = began - 31 * DAY
+    gone = Subscription("gone", backlog=120, idle_days=30)  # shows that the restore works
+    with Broker([Topic("orders", Subscription("live", consumers=1), gone, *stuck)]) as broker, contextlib.ExitStack() as stack:
+        with Daemon(broker.url) as daemon:
+            daemon.wait_states(gone="abandoned", **{subscription.name: "unacked_blocked" for subscription in stuck})
+            prometheus = stack.enter_context(Prometheus(tmp_path, [f"127.0.0.1:{daemon.port}"]))
+            prometheus.wait_for(f"max_over_time(timestamp({LATEST})[1h:15s])")
+        for subscription in gone, *stuck:
+            subscription.consumers = 0
+            subscription.extra_stats = {key: 0 for key in subscription.stats() if key.startswith("last")} | {"type": "None"}
+            subscription.extra_cursor = {"state": "NoLedger", "cursorLedger": -1, "cursorLedgerLastEntry": -1, "readPosition": "10:80",
+                                         "lastLedgerSwitchTimestamp": iso(time.time())}
+
+        report = scan(broker.url, "--prometheus", prometheus.url).json()
+        plan = tmp_path / "plan.yaml"
+        run("plan", broker.url, "--prometheus", prometheus.url, "--out", plan)
+        plan.write_text(plan.read_text().replace("approved: false", "approved: true"))
+        result = run_cleanup(plan, "--apply", "--yes", "--wait", "1s")
+
+    assert cursor(report)["state"] == "abandoned"
+    assert [name for _, name in broker.removed] == ["gone"], result
+    for subscription in stuck:
+        found = cursor(report, subscription.name)
+        assert found["state"] == "idle"
+        assert found["age_seconds"]["low"] <= time.time() - began
+
+
+def test_age_metric_exports_only_confirmed_ages():
+    """A cursor that has read nothing after its mark-delete position may have been reset at any time."""
+    reset = Subscription("reset", backlog=120, idle_days=30, extra_cursor={"readPosition": "10:80"})
+    with Broker([Topic("orders", Subscription("live", consumers=1), Subscription("gone", backlog=120, idle_days=30), reset)]) as broker:
+        report = scan(broker.url).json()
+        samples = parse_metrics(run("scan", broker.url, "--format", "prometheus").out)
+    ages = {labels["subscription"]: value for name, labels, value in samples if name == "tidemark_cursor_age_seconds"}
+    assert cursor(report)["age_confirmed"] and not cursor(report, "reset")["age_confirmed"]
+    assert ages["gone"] == pytest.approx(30 * DAY, abs=120)
+    assert ages.get("reset", 0) < DAY
 
 
 @pytest.mark.slow
