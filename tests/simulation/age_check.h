@@ -30,7 +30,7 @@
 
 namespace tidemark::testing {
 
-// Activity that leaves no trace in any response. Except for kResetBeforeHistory, these cases apply only if Tidemark
+// Activity that leaves no trace in any response. Except for the last two, these cases apply only if Tidemark
 // had already inspected the subscription. Before that, it has no reason to assume that nothing happened.
 enum class NoTrace {
   // A consumer connects and leaves between two polls and acknowledges nothing. The topic is unloaded, or its broker
@@ -44,9 +44,12 @@ enum class NoTrace {
   kResetInPlace,
   // The cursor ledger rolls over between a reset and Tidemark's first inspection, and the topic stays loaded.
   kResetBeforeHistory,
+  // A consumer receives messages without acknowledging them, and no poll sees it. Only its last flow request has a
+  // timestamp, so the time that it stays after that leaves no trace. See AgeCheck::Poll::has_silent_consumers.
+  kSilentConsumer,
 };
-inline constexpr std::array<std::string_view, 4> kNoTraceNames{"visit_then_unload", "write_then_crash",
-                                                               "reset_in_place", "reset_before_history"};
+inline constexpr std::array<std::string_view, 5> kNoTraceNames{
+    "visit_then_unload", "write_then_crash", "reset_in_place", "reset_before_history", "silent_consumer"};
 
 // Formats a cursor's state, position and evidence on one line.
 inline std::string text_of(const model::CursorVerdict& verdict) {
@@ -54,6 +57,7 @@ inline std::string text_of(const model::CursorVerdict& verdict) {
   if (verdict.last_state) text += "(" + std::string(model::name_of(*verdict.last_state)) + ")";
   text += " " + std::string(model::name_of(verdict.evidence_kind));
   if (verdict.since_ms) text += " since=" + std::to_string(*verdict.since_ms);
+  if (verdict.confirmed_since_ms) text += " confirmed_since=" + std::to_string(*verdict.confirmed_since_ms);
   if (verdict.mark_delete) text += " mark_delete=" + model::to_string(*verdict.mark_delete);
   if (verdict.consumers) text += " consumers=" + std::to_string(*verdict.consumers);
   if (verdict.pinned_entries) text += " pinned=" + std::to_string(*verdict.pinned_entries);
@@ -111,6 +115,9 @@ class AgeCheck {
     TimeMs started_ms = 0;  // On the cluster's clock.
     Duration skew{0};       // Tidemark's time minus the cluster's time.
     bool requests_failed = false;
+    // Enables NoTrace::kSilentConsumer. Leave it off if such consumers stay until their queue is full, which is a
+    // trace.
+    bool has_silent_consumers = false;
   };
   struct Violation {
     std::string topic;
@@ -157,6 +164,7 @@ class AgeCheck {
     bool inspected = false;
     bool info = false;
     bool requests_failed = false;
+    bool has_silent_consumers = false;
   };
   struct Record {
     std::int64_t poll = 0;  // Number of the last poll that listed the subscription.
@@ -194,7 +202,9 @@ class AgeCheck {
   static Reading reading_of(const sim::World& world, const sim::Topic* topic, const AgeReport& report, const Poll& poll,
                             Record& record) {
     const auto is_new = [](TimeMs& before, TimeMs at) { return at != 0 && std::exchange(before, at) != at; };
-    Reading reading{.until_ms = poll.started_ms, .requests_failed = poll.requests_failed};
+    Reading reading{.until_ms = poll.started_ms,
+                    .requests_failed = poll.requests_failed,
+                    .has_silent_consumers = poll.has_silent_consumers};
     // A simulation step that runs during the poll dates its events up to a quarter of a step earlier.
     const auto step_ms = world.step_length().count();
     if (world.now() / step_ms != poll.started_ms / step_ms) reading.until_ms -= step_ms / 4;
@@ -233,9 +243,14 @@ class AgeCheck {
     }
     if (!reading.inspected && !(seen && reading.consumers)) return;
     record.disconnected_ms = left_ms;
+    if (acked_ms <= left_ms) record.count(acked_ms, "a consumer acknowledged");
+    const bool left_unacknowledged = subscription.cursor.read_index() > subscription.cursor.index();
+    if (reading.has_silent_consumers && !seen && topic.loaded() && left_unacknowledged) {
+      record.count(std::min(subscription.flow_ms, left_ms), "a consumer requested messages");
+      return record.ignore(left_ms, NoTrace::kSilentConsumer);
+    }
     // A simulated consumer leaves before the step publishes its entries, which are dated back to the previous step.
     record.count(left_ms - step_ms * 3 / 2, "a consumer was connected");
-    if (acked_ms <= left_ms) record.count(acked_ms, "a consumer acknowledged");
   }
 
   static void follow_resets(const sim::Topic& topic, const sim::SimSubscription& subscription, const Reading& reading,

@@ -19,12 +19,11 @@ constexpr std::size_t kSlowBroker = 1;
 DiskSimulation::DiskSimulation(std::uint64_t seed, Leak leak)
     : seed_(seed),
       leak_(leak),
-      world_(world_options(seed, leak)),
+      cluster_({world_options(seed, leak), sim::Scenarios::none()}, clock_),
       injector_(seed),
       patterns_(*detect::Patterns::compile({})),
       caches_(world_.bookies().list().size(), model::ReadCache{0, 0, 0, 0}) {
   add_disk_scenario(world_, leak);
-  source_ = std::make_unique<DirectSource>(world_, kPollInterval);
 }
 
 bool DiskSimulation::leak_started() const { return world_.now() >= kYearBegins + kLeakDay * kDayMs; }
@@ -38,7 +37,7 @@ void DiskSimulation::run(int days, const PollCallback& on_poll) {
       continue;
     }
     ++polls_;
-    const auto seen = source_->poll(at, injected, injector_);
+    const auto seen = source_.poll(at, injected, injector_);
     testing::Poll snapshot = *seen;
     add_policies(snapshot);
     add_bookies(snapshot);
@@ -75,6 +74,8 @@ std::int64_t DiskSimulation::leaked_bytes() const {
 }
 
 void DiskSimulation::add_policies(testing::Poll& snapshot) const {
+  // The quotas exist only in the snapshot. Dating them after the topic stats keeps those from overriding them.
+  for (auto& [name, ns] : snapshot.namespaces) ns.quota_since_ms = sim::kNever;
   snapshot.namespaces[kQuotaNamespace].quota =
       model::BacklogQuota{kQuotaBytes, false, std::nullopt, false, true, false};
   const auto leaking = snapshot.namespaces.find(kLeakingNamespace);
@@ -93,6 +94,7 @@ void DiskSimulation::add_policies(testing::Poll& snapshot) const {
 
 // Adds the data that Tidemark would read from the bookies' metrics and admin API.
 void DiskSimulation::add_bookies(testing::Poll& snapshot) {
+  snapshot.bookies.clear();
   const auto& bookies = world_.bookies().list();
   for (std::size_t i = 0; i < bookies.size(); ++i) {
     auto view = view_of(bookies[i], snapshot.at_ms);

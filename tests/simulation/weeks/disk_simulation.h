@@ -10,10 +10,10 @@
 #include <utility>
 #include <vector>
 
-#include "direct_source.h"
 #include "disk_scenarios.h"
 #include "fault_injector.h"
 #include "history/history.h"
+#include "inventory_source.h"
 #include "simulation/age_check.h"
 #include "support/evaluate.h"
 
@@ -48,12 +48,14 @@ class DiskSimulation {
 
   std::uint64_t seed_;
   Leak leak_;
-  sim::World world_;
+  test::VirtualClock clock_{kYearBegins};
+  test::FaultyCluster cluster_;
+  sim::World& world_ = cluster_.world();
   FaultInjector injector_;
   history::History history_;
   detect::Thresholds thresholds_;
   detect::Patterns patterns_;
-  std::unique_ptr<DirectSource> source_;
+  InventorySource source_{cluster_, clock_, kPollInterval, thresholds_.abandoned_after};
   std::vector<model::ReadCache> caches_;  // One entry per bookie.
   std::map<TimeMs, std::int64_t> leaked_;
   testing::AgeCheck ages_;

@@ -12,7 +12,8 @@ constexpr std::int64_t kMaxPhaseMs = 240'000;
 
 std::string_view name_of(Fault fault) { return kNames.at(static_cast<std::size_t>(fault)); }
 
-FaultInjector::FaultInjector(std::uint64_t seed) : random_(sim::mix(seed ^ 0x5)), moves_(sim::mix(seed ^ 0x6)) {
+FaultInjector::FaultInjector(std::uint64_t seed, const FaultRates& rates)
+    : rates_(rates), random_(sim::mix(seed ^ 0x5)), moves_(sim::mix(seed ^ 0x6)) {
   skew_ = Duration{random_.between(-kMaxSkewMs, kMaxSkewMs)};
 }
 
@@ -26,21 +27,23 @@ InjectedFaults FaultInjector::next(sim::World& world) {
   InjectedFaults injected;
   injected.phase = Duration{random_.between(0, kMaxPhaseMs)};
   restart_crashed(world);
-  if (happens(0.0003, Fault::kOutage)) outage_polls_ = static_cast<int>(random_.between(6, 150));
-  injected.lost = happens(0.01, Fault::kLostPoll);
-  if (happens(0.005, Fault::kBrokerError)) injected.failing_broker = random_.next() % world.brokers().size();
-  if (happens(0.02, Fault::kErrors)) injected.errors = 0.3;
-  if (happens(0.01, Fault::kTruncated)) injected.truncated = 0.2;
-  if (happens(0.0005, Fault::kClockJump)) skew_ = Duration{random_.between(-kMaxSkewMs, kMaxSkewMs)};
+  if (happens(rates_.outage, Fault::kOutage))
+    outage_polls_ = static_cast<int>(random_.between(rates_.min_outage_polls, rates_.max_outage_polls));
+  injected.lost = happens(rates_.lost_poll, Fault::kLostPoll);
+  if (happens(rates_.broker_error, Fault::kBrokerError))
+    injected.failing_broker = random_.next() % world.brokers().size();
+  if (happens(rates_.errors, Fault::kErrors)) injected.errors = 0.3;
+  if (happens(rates_.truncated, Fault::kTruncated)) injected.truncated = 0.2;
+  if (happens(rates_.clock_jump, Fault::kClockJump)) skew_ = Duration{random_.between(-kMaxSkewMs, kMaxSkewMs)};
   injected.skew = skew_;
-  injected.moves_bundle = happens(0.01, Fault::kBundleMove);
-  if (happens(0.001, Fault::kUnloadStorm)) {
+  injected.moves_bundle = happens(rates_.bundle_move, Fault::kBundleMove);
+  if (happens(rates_.unload_storm, Fault::kUnloadStorm)) {
     const auto broker = random_.next() % world.brokers().size();
     for (const auto* topic : world.topics()) {
       if (world.owner_of(*topic) == broker) world.unload(*world.find(topic->name()));
     }
   }
-  if (!crashed_ && happens(0.0005, Fault::kCrash)) {
+  if (!crashed_ && happens(rates_.crash, Fault::kCrash)) {
     const auto broker = random_.next() % world.brokers().size();
     if (world.brokers()[broker].up()) {
       crashed_ = broker;

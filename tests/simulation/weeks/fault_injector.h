@@ -1,6 +1,5 @@
 #pragma once
-// Chooses the network, clock and broker faults for each poll. They depend only on the seed, so every SnapshotSource
-// gets the same faults.
+// Chooses the network, clock and broker faults for each poll. They depend only on the seed.
 
 #include <array>
 #include <cstdint>
@@ -40,9 +39,24 @@ struct InjectedFaults {
   bool fails_requests() const { return lost || failing_broker || errors > 0 || truncated > 0; }
 };
 
+// The probability of each fault per poll.
+struct FaultRates {
+  double outage = 0.0003;
+  int min_outage_polls = 6;
+  int max_outage_polls = 150;
+  double lost_poll = 0.01;
+  double broker_error = 0.005;
+  double errors = 0.02;
+  double truncated = 0.01;
+  double clock_jump = 0.0005;
+  double bundle_move = 0.01;
+  double unload_storm = 0.001;
+  double crash = 0.0005;
+};
+
 class FaultInjector {
  public:
-  explicit FaultInjector(std::uint64_t seed);
+  explicit FaultInjector(std::uint64_t seed, const FaultRates& rates = {});
 
   // Returns the faults for the next poll, and applies broker crashes and topic unloads to `world`.
   InjectedFaults next(sim::World& world);
@@ -56,6 +70,7 @@ class FaultInjector {
   bool happens(double probability, Fault fault);
   void restart_crashed(sim::World& world);
 
+  FaultRates rates_;
   sim::Random random_;
   sim::Random moves_;
   std::array<std::int64_t, kFaults> counts_{};

@@ -10,17 +10,19 @@ const std::string kService = "pulsar:8080";
 
 constexpr Duration kResponseTime{20};
 
-inventory::Options options_of(Duration interval) {
+inventory::Options options_of(Duration interval, Duration abandoned_after) {
   inventory::Options options;
   options.seed = kService;
   options.interval = interval;
+  options.abandoned_after = abandoned_after;
   return options;
 }
 
 }  // namespace
 
-InventorySource::InventorySource(test::FaultyCluster& cluster, test::VirtualClock& clock, Duration interval)
-    : cluster_(cluster), clock_(clock), inventory_(options_of(interval)) {}
+InventorySource::InventorySource(test::FaultyCluster& cluster, test::VirtualClock& clock, Duration interval,
+                                 Duration abandoned_after)
+    : cluster_(cluster), clock_(clock), inventory_(options_of(interval, abandoned_after)) {}
 
 std::shared_ptr<const testing::Poll> InventorySource::poll(TimeMs at, const InjectedFaults& injected,
                                                            FaultInjector& injector) {

@@ -2,19 +2,25 @@
 // Polls the simulated cluster through the production Inventory, using its request scheduler and JSON decoders but no
 // HTTP.
 
+#include <memory>
+
+#include "fault_injector.h"
 #include "inventory/inventory.h"
-#include "snapshot_source.h"
 #include "support/faulty_cluster.h"
+#include "support/poll.h"
 #include "support/virtual_clock.h"
 
 namespace tidemark::weeks {
 
-class InventorySource final : public SnapshotSource {
+class InventorySource {
  public:
   // `cluster` and its `clock` must outlive the source. poll() advances the clock.
-  InventorySource(test::FaultyCluster& cluster, test::VirtualClock& clock, Duration interval);
-  std::shared_ptr<const testing::Poll> poll(TimeMs at, const InjectedFaults& injected,
-                                            FaultInjector& injector) override;
+  InventorySource(test::FaultyCluster& cluster, test::VirtualClock& clock, Duration interval, Duration abandoned_after);
+
+  // Advances the cluster to the time `at` and returns its snapshot. `at` must increase with every call.
+  std::shared_ptr<const testing::Poll> poll(TimeMs at, const InjectedFaults& injected, FaultInjector& injector);
+
+  inventory::Inventory& inventory() { return inventory_; }
 
  private:
   void set_faults(const InjectedFaults& injected);

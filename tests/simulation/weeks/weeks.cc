@@ -13,7 +13,6 @@
 
 #include "age_scenarios.h"
 #include "base/units.h"
-#include "direct_source.h"
 #include "inventory_source.h"
 #include "oracle.h"
 #include "support/evaluate.h"
@@ -36,7 +35,6 @@ constexpr const char* kUsage = R"(Usage: weeks [OPTION VALUE]...
   --seed S                    First seed (default 1)
   --seeds N                   Number of consecutive seeds to run (default 1)
   --weeks, --days, --hours N  Simulated time per seed (default 10 weeks)
-  --source inventory|direct   Poll through Inventory (default) or read the simulator directly
   --size full|small|ages      A small cluster has fewer healthy topics; ages has only the age scenarios (default full)
   --start-day N               Run the cluster for N days before Tidemark starts and the simulated time begins
   --restart-days N            Restart Tidemark without history every N days
@@ -50,7 +48,6 @@ struct Options {
   std::uint64_t seed = 1;
   int seeds = 1;
   Duration length = 10 * kWeek;
-  bool use_inventory = true;
   Size size = Size::kFull;
   Duration late_start{0};
   Duration restart_every{0};  // 0 disables restarts.
@@ -87,7 +84,6 @@ sim::ClusterOptions cluster_options(const Options& options, std::uint64_t seed) 
   result.world.start_ms = kStart;
   result.world.step = kInterval;
   result.world.brokers = 3;
-  result.world.cache_broker_stats = options.use_inventory;
   result.world.settings.ledgers.max_rollover = std::chrono::hours{12};
   result.scenarios = options.size == Size::kAges ? sim::Scenarios::none() : sim::all_scenarios();
   if (options.size == Size::kSmall) {
@@ -154,8 +150,7 @@ class Run {
     for (std::size_t i = 0; i < totals.no_trace.size(); ++i) totals.no_trace.at(i) += oracle_.no_trace_counts().at(i);
     totals.polls += polls_;
     totals.evaluated += oracle_.cursors_evaluated();
-    totals.failed_requests +=
-        direct_source_ != nullptr ? failed_before_ + direct_source_->failed_requests() : cluster_.faults().hits();
+    totals.failed_requests += cluster_.faults().hits();
     totals.min_cursors = std::min(totals.min_cursors, oracle_.max_cursors());
     totals.min_topics = std::min(totals.min_topics, oracle_.max_topics());
     totals.max_history_bytes = std::max(totals.max_history_bytes, max_bytes_);
@@ -168,14 +163,7 @@ class Run {
   void start_tidemark() {
     history_.emplace();
     oracle_.forget_history();
-    if (options_.use_inventory) {
-      source_ = std::make_unique<InventorySource>(cluster_, clock_, kInterval);
-      return;
-    }
-    if (direct_source_ != nullptr) failed_before_ += direct_source_->failed_requests();
-    auto source = std::make_unique<DirectSource>(cluster_.world(), kInterval);
-    direct_source_ = source.get();
-    source_ = std::move(source);
+    source_.emplace(cluster_, clock_, kInterval, thresholds_.abandoned_after);
   }
 
   void poll(TimeMs due) {
@@ -267,11 +255,9 @@ class Run {
   Oracle oracle_;
   std::optional<history::History> history_;
   detect::Patterns patterns_;
-  std::unique_ptr<SnapshotSource> source_;
-  const DirectSource* direct_source_ = nullptr;
+  std::optional<InventorySource> source_;
   std::map<std::string, std::set<std::string>> rules_;
   std::int64_t polls_ = 0;
-  std::int64_t failed_before_ = 0;  // Failed requests of the direct source before the last restart.
   std::size_t max_bytes_ = 0;
   Memory first_week_;
   std::string watched_;
@@ -292,11 +278,6 @@ std::optional<Options> parse(int count, char** argv) {
     if (key == "--size") {
       options.size = value == "small" ? Size::kSmall : value == "ages" ? Size::kAges : Size::kFull;
       if (options.size == Size::kFull && value != "full") return std::nullopt;
-      continue;
-    }
-    if (key == "--source") {
-      options.use_inventory = value == "inventory";
-      if (!options.use_inventory && value != "direct") return std::nullopt;
       continue;
     }
     char* end = nullptr;
@@ -324,8 +305,7 @@ std::optional<Options> parse(int count, char** argv) {
 }
 
 void print(const Options& options, const Totals& totals) {
-  std::cout << fmt::format("source={} first_seed={} seeds={} duration={}\n",
-                           options.use_inventory ? "inventory" : "direct", options.seed, options.seeds,
+  std::cout << fmt::format("first_seed={} seeds={} duration={}\n", options.seed, options.seeds,
                            format_duration(options.length));
   std::cout << fmt::format("clusters of at least {} topics and {} cursors; {} polls, {} cursor evaluations\n",
                            totals.min_topics, totals.min_cursors, totals.polls, totals.evaluated);
