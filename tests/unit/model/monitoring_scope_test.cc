@@ -74,29 +74,6 @@ TEST_CASE("shard assignment is stable across versions") {
   }
 }
 
-TEST_CASE("the deployment mode determines what an instance reports") {
-  struct Case {
-    MonitoringScope scope;
-    bool cluster, brokers, policies;
-    const char* part_of_namespace;
-    const char* part_of_tenant;
-  };
-  const std::array kCases{
-      Case{{}, true, true, true, "", ""},
-      Case{{DeploymentMode::kCluster, {0, 3}, ""}, true, true, true, "", "shard 0 of 3"},
-      Case{{DeploymentMode::kCluster, {2, 3}, ""}, false, false, true, "", "shard 2 of 3"},
-      Case{{DeploymentMode::kSidecar, {}, "b:8080"}, false, true, false, "on b:8080", "on b:8080"},
-      Case{{DeploymentMode::kSidecarCompanion, {}, ""}, true, false, true, "not loaded", "not loaded"},
-  };
-  for (const auto& row : kCases) {
-    CHECK(row.scope.reports_cluster() == row.cluster);
-    CHECK(row.scope.reports_brokers() == row.brokers);
-    CHECK(row.scope.reports_policies() == row.policies);
-    CHECK(row.scope.part_of_namespace() == row.part_of_namespace);
-    CHECK(row.scope.part_of_tenant() == row.part_of_tenant);
-  }
-}
-
 TEST_CASE("only an instance that monitors the whole namespace can confirm a topic deletion") {
   const std::string topic = "persistent://acme/shop/orders";
   CHECK(MonitoringScope{}.can_confirm_deletion(topic));

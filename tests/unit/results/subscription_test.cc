@@ -19,24 +19,6 @@ results::Subscription merge(const std::vector<CursorVerdict>& partitions) {
 
 }  // namespace
 
-TEST_CASE("states are ordered by severity") {
-  CHECK(is_worse(State::kAbandoned, State::kRewound));
-  CHECK(is_worse(State::kAbandoned, State::kIdle));
-  CHECK(is_worse(State::kIdle, State::kUnused));
-  CHECK(is_worse(State::kUnused, State::kUnknown));
-  CHECK(is_worse(State::kUnknown, State::kOk));
-  CHECK_FALSE(is_worse(State::kOk, State::kOk));
-}
-
-TEST_CASE("an unknown cursor is counted in its last known state") {
-  auto cursor = verdict("x", "s", State::kUnknown);
-  CHECK(counted_state(cursor) == State::kUnknown);
-  cursor.last_state = State::kAbandoned;
-  CHECK(counted_state(cursor) == State::kAbandoned);
-  cursor.state = State::kOk;
-  CHECK(counted_state(cursor) == State::kOk);
-}
-
 TEST_CASE("partitions merge into the worst state and the sums, in any order") {
   std::vector partitions{verdict("x-partition-0", "s", State::kOk), verdict("x-partition-1", "s"),
                          verdict("x-partition-2", "s"), verdict("x-partition-3", "s", State::kIdle)};

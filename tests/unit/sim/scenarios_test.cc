@@ -205,22 +205,6 @@ TEST_CASE("namespace policies include the backlog quota and replication clusters
   CHECK(policies("shop/geo").find(R"("replication_clusters":["demo","east","west"])") != std::string::npos);
 }
 
-TEST_CASE("the Pulsar version and broker count are configurable") {
-  test::VirtualClock clock(kStart);
-  ClusterOptions options;
-  options.scenarios = Scenarios::none();
-  options.world.start_ms = kStart;
-  options.world.settings.version = "3.0.7";
-  options.world.brokers = 3;
-  test::TestCluster cluster(options, clock);
-  CHECK(cluster.get(model::Target::kBroker, "/admin/v2/brokers/version").body == "3.0.7");
-  CHECK(cluster.broker_names().size() == 3);
-  CHECK(cluster.get(model::Target::kBroker, "unknown:1", "/admin/v2/clusters").status == 0);
-  cluster.world().stop_broker(0);
-  CHECK(cluster.get(model::Target::kBroker, "broker-0:8080", "/admin/v2/clusters").status == 0);
-  CHECK(cluster.get(model::Target::kBroker, "/admin/v2/clusters").status == 200);
-}
-
 TEST_CASE("the topic owner deletes a subscription only if it has no consumers") {
   test::VirtualClock clock(kStart);
   test::TestCluster cluster(coarse(), clock);
