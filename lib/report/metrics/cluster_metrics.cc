@@ -1,10 +1,12 @@
 #include "report/metrics/cluster_metrics.h"
 
+#include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
 
 #include <algorithm>
 #include <functional>
-#include <sstream>
+#include <ostream>
+#include <streambuf>
 #include <utility>
 
 #include "formats/text/escape.h"
@@ -56,24 +58,47 @@ MetricSource make_source(const ClusterPart& part, MetricLimits limits) {
   return source;
 }
 
-prometheus::MetricFamily collect_family(const FamilyDefinition& definition, const std::vector<MetricSource>& sources) {
-  using prometheus::MetricType;
-  prometheus::MetricFamily family;
-  family.name = definition.name;
-  family.help = definition.help;
-  family.type = definition.name.ends_with("_total") ? MetricType::Counter : MetricType::Gauge;
-  Samples samples{family};
-  for (const auto& source : sources) definition.collect(samples, source);
-  return family;
-}
+// Appends a stream's output to a string. prometheus-cpp writes label values one character at a time, and
+// std::stringbuf would call memcpy() for each one.
+class StringAppender final : public std::streambuf {
+ public:
+  explicit StringAppender(std::string& text) : text_(text) {}
+
+ private:
+  std::streamsize xsputn(const char* data, std::streamsize size) override {
+    if (size == 1) {
+      text_.push_back(*data);
+    } else {
+      text_.append(data, static_cast<std::size_t>(size));
+    }
+    return size;
+  }
+
+  int_type overflow(int_type c) override {
+    if (c != traits_type::eof()) text_.push_back(traits_type::to_char_type(c));
+    return traits_type::not_eof(c);
+  }
+
+  std::string& text_;
+};
 
 // Serializes one family at a time, because a MetricFamily takes several times the memory of its text.
-void write_families(std::ostream& out, std::span<const FamilyDefinition> definitions,
+void write_families(std::string& text, std::span<const FamilyDefinition> definitions,
                     const std::vector<MetricSource>& sources) {
-  for (const auto& definition : definitions) {
-    std::vector<prometheus::MetricFamily> batch;
-    const auto& family = batch.emplace_back(collect_family(definition, sources));
-    if (!family.metric.empty()) prometheus::TextSerializer{}.Serialize(out, batch);
+  StringAppender appender(text);
+  std::ostream out(&appender);
+  out.exceptions(std::ios::badbit);  // Otherwise a failed allocation would silently truncate the text.
+  std::vector<prometheus::MetricFamily> batch(1);
+  auto& family = batch.front();
+  for (const auto& [name, help, collect] : definitions) {
+    Samples samples{family.metric};
+    for (const auto& source : sources) collect(samples, source);
+    if (samples.count == 0) continue;
+    family.metric.resize(samples.count);
+    family.name = name;
+    family.help = help;
+    family.type = name.ends_with("_total") ? prometheus::MetricType::Counter : prometheus::MetricType::Gauge;
+    prometheus::TextSerializer{}.Serialize(out, batch);
   }
 }
 
@@ -90,8 +115,10 @@ LabelSet LabelSet::with(std::string_view name, std::string_view value) const {
 }
 
 void Samples::add(const LabelSet& set, double value) {
-  auto& metric = family.metric.emplace_back();
-  metric.label = set.labels;
+  if (count == metrics.size()) metrics.emplace_back();
+  auto& metric = metrics[count++];
+  metric.label.resize(set.labels.size());  // Assigning a longer vector would free the existing strings.
+  std::ranges::copy(set.labels, metric.label.begin());
   metric.gauge.value = metric.counter.value = value;  // The family's type selects the value that is serialized.
 }
 
@@ -104,17 +131,15 @@ std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, Metric
   std::vector<MetricSource> sources;
   sources.reserve(parts.size());
   for (const auto& part : parts) sources.push_back(make_source(part, limits));
-  std::string buffer;
-  buffer.reserve(expected_bytes + expected_bytes / 8);
-  std::ostringstream out(std::move(buffer));
-  out.exceptions(std::ios::badbit);  // Otherwise a failed allocation would silently truncate the text.
+  std::string out;
+  out.reserve(expected_bytes + expected_bytes / 8);
   write_families(out, freshness_families(), sources);
   std::erase_if(sources, [](const MetricSource& source) { return source.evaluation == nullptr; });
   for (const auto families :
        {poll_families(), finding_families(), namespace_families(), cursor_families(), bookie_families()}) {
     write_families(out, families, sources);
   }
-  return std::move(out).str();
+  return out;
 }
 
 }  // namespace tidemark::report

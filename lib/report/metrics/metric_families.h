@@ -4,7 +4,6 @@
 // Never use the labels `cluster`, `namespace`, `type` or `owner`: scrape configurations commonly overwrite them.
 
 #include <prometheus/client_metric.h>
-#include <prometheus/metric_family.h>
 
 #include <cstddef>
 #include <map>
@@ -28,9 +27,11 @@ struct LabelSet {
   LabelSet with(std::string_view name, std::string_view value) const;
 };
 
-// Adds samples to a gauge or counter family.
+// Collects the samples of one gauge or counter family in the first `count` elements of `metrics`. Existing elements
+// are overwritten, which reuses the memory of their labels.
 struct Samples {
-  prometheus::MetricFamily& family;
+  std::vector<prometheus::ClientMetric>& metrics;
+  std::size_t count = 0;
 
   void add(const LabelSet& set, double value);
   template <class Number>
