@@ -207,7 +207,7 @@ def test_plan_skips_a_selected_subscription_that_is_in_use(browser, broker, show
     show(broker.url, fragment("topic", topic=broker.topics[0].name, remove=["gone", "live"]))
     browser.wait_text(".selection", "A cleanup plan skips 1 selected subscription that may still be in use.")
     browser.click("#plan")
-    browser.wait_text("dialog tr", "live acme/shop/orders the state is ok")
+    browser.wait_text("dialog tr", "live acme/shop/orders a consumer is connected")
 
 
 def test_waits_for_the_first_poll(browser, broker, show, axe_violations):
