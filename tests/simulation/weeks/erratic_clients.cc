@@ -37,6 +37,10 @@ struct Subscription {
     topic.find(name)->cursor.read_up_to(topic.ledger().end_index());
     disconnect();
   }
+  // Without a backlog, a reset would look like the broker's own move to a new ledger.
+  void skip_backlog() const {
+    if (topic.find(name)->cursor.backlog(topic.ledger()) > 0) topic.reset(name, topic.ledger().end_index(), at);
+  }
   void recreate() const {
     topic.unsubscribe(name, at);
     create();
@@ -60,7 +64,7 @@ constexpr auto kWhileDisconnected = std::to_array<Action>({
     {"visit", [](const auto& s) { s.visit(0); }},
     {"visit and acknowledge", [](const auto& s) { s.visit(5); }},
     {"publish", [](const auto& s) { s.topic.publish(60, 1024, s.at, s.at); }},
-    {"reset to the end", [](const auto& s) { s.topic.reset(s.name, s.topic.ledger().end_index(), s.at); }},
+    {"skip the backlog", [](const auto& s) { s.skip_backlog(); }},
     {"recreate", [](const auto& s) { s.recreate(); }},
 });
 
