@@ -12,7 +12,8 @@ namespace {
 namespace asio = boost::asio;
 
 asio::awaitable<std::shared_ptr<const Pages>> render(std::vector<PublishedCluster> clusters,
-                                                     report::MetricLimits limits, std::size_t previous_bytes) {
+                                                     report::MetricLimits limits,
+                                                     std::shared_ptr<const Pages> previous) {
   if (clusters.empty()) co_return nullptr;
   std::vector<report::ClusterPart> parts;
   for (const auto& cluster : clusters) {
@@ -20,8 +21,9 @@ asio::awaitable<std::shared_ptr<const Pages>> render(std::vector<PublishedCluste
     parts.push_back({cluster.result.snapshot.get(), evaluation, cluster.limiter.get()});
   }
   auto pages = std::make_shared<Pages>();
-  pages->metrics = report::render_cluster_metrics(parts, limits, previous_bytes);
-  pages->metrics_gzip = formats::GzipPrefix(pages->metrics);
+  const report::RenderedMetrics none;
+  pages->metrics = report::update_cluster_metrics(parts, limits, previous ? previous->metrics : none);
+  pages->metrics_gzip = formats::GzipPrefix(pages->metrics.text);
   pages->clusters = std::move(clusters);
   co_return pages;
 }
@@ -43,7 +45,7 @@ asio::awaitable<void> PageCache::publish(std::vector<PublishedCluster> clusters,
   if (clusters_.empty()) pending_ = pending;
   limits_ = limits;
   for (auto& cluster : clusters_) cluster.expired = is_expired(cluster);
-  auto job = render(clusters_, limits_, pages_ ? pages_->metrics.size() : 0);
+  auto job = render(clusters_, limits_, pages_);
   auto rendered = co_await asio::co_spawn(worker_, std::move(job), asio::use_awaitable);
   assert(io_thread_.is_owner());
   pending_ = std::move(pending);

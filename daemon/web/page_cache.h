@@ -28,7 +28,7 @@ struct PublishedCluster {
 // The immutable data from which HTTP responses are built.
 struct Pages {
   TimeMs version = SystemClock().steady();  // see http::ServerResponse::data_version
-  std::string metrics;
+  report::RenderedMetrics metrics;
   formats::GzipPrefix metrics_gzip;
   std::vector<PublishedCluster> clusters;
 };

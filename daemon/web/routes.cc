@@ -145,7 +145,7 @@ http::ServerResponse metrics(const RouteContext& context, const http::ServerRequ
   http::ServerResponse response;
   response.content_type = "text/plain; version=0.0.4; charset=utf-8";
   response.gzip_body = request.accepts_gzip;
-  response.body = {pages, response.gzip_body ? &pages->metrics_gzip.start() : &pages->metrics};
+  response.body = {pages, response.gzip_body ? &pages->metrics_gzip.start() : &pages->metrics.text};
   response.body_suffix = response.gzip_body ? pages->metrics_gzip.finish(self_metrics) : self_metrics;
   response.data_version = pages->version;
   return response;

@@ -34,6 +34,7 @@ HEADERS = {
     "boost/beast": {"async", "http", "sim"},
     "boost/crc.hpp": {"sim", "storage"},
     "boost/container/": {"formats", "history"},
+    "boost/container_hash/": {"report"},
     "boost/endian/": {"storage"},
     "boost/flyweight.hpp": {"inventory"},
     "boost/pfr/": {"model", "results"},

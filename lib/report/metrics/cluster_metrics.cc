@@ -4,6 +4,7 @@
 #include <prometheus/text_serializer.h>
 
 #include <algorithm>
+#include <boost/container_hash/hash.hpp>
 #include <functional>
 #include <ostream>
 #include <streambuf>
@@ -82,9 +83,23 @@ class StringAppender final : public std::streambuf {
   std::string& text_;
 };
 
+std::size_t hash_of(const prometheus::MetricFamily& family) {
+  const std::hash<std::string> hash_text;
+  auto hash = hash_text(family.name);
+  for (const auto& metric : family.metric) {
+    for (const auto& [name, value] : metric.label) {
+      boost::hash_combine(hash, hash_text(name));
+      boost::hash_combine(hash, hash_text(value));
+    }
+    boost::hash_combine(hash, metric.gauge.value);
+  }
+  return hash;
+}
+
 // Serializes one family at a time, because a MetricFamily takes several times the memory of its text.
-void write_families(std::string& text, std::span<const FamilyDefinition> definitions,
-                    const std::vector<MetricSource>& sources) {
+void write_families(RenderedMetrics& rendered, std::span<const FamilyDefinition> definitions,
+                    const std::vector<MetricSource>& sources, const RenderedMetrics& previous) {
+  auto& text = rendered.text;
   StringAppender appender(text);
   std::ostream out(&appender);
   out.exceptions(std::ios::badbit);  // Otherwise a failed allocation would silently truncate the text.
@@ -98,7 +113,14 @@ void write_families(std::string& text, std::span<const FamilyDefinition> definit
     family.name = name;
     family.help = help;
     family.type = name.ends_with("_total") ? prometheus::MetricType::Counter : prometheus::MetricType::Gauge;
-    prometheus::TextSerializer{}.Serialize(out, batch);
+    const auto hash = hash_of(family);
+    const auto offset = text.size();
+    if (const auto unchanged = previous.families.find(hash); unchanged != previous.families.end()) {
+      text.append(previous.text, unchanged->second.offset, unchanged->second.size);
+    } else {
+      prometheus::TextSerializer{}.Serialize(out, batch);
+    }
+    rendered.families[hash] = {offset, text.size() - offset};
   }
 }
 
@@ -126,18 +148,22 @@ LabelSet MetricSource::namespace_labels(std::string_view ns) const {
   return cluster.with("tenant", ns.substr(0, ns.find('/'))).with("pulsar_namespace", ns);
 }
 
-std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits,
-                                   std::size_t expected_bytes) {
+std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits) {
+  return update_cluster_metrics(parts, limits, {}).text;
+}
+
+RenderedMetrics update_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits,
+                                       const RenderedMetrics& previous) {
   std::vector<MetricSource> sources;
   sources.reserve(parts.size());
   for (const auto& part : parts) sources.push_back(make_source(part, limits));
-  std::string out;
-  out.reserve(expected_bytes + expected_bytes / 8);
-  write_families(out, freshness_families(), sources);
+  RenderedMetrics out;
+  out.text.reserve(previous.text.size() + previous.text.size() / 8);
+  write_families(out, freshness_families(), sources, previous);
   std::erase_if(sources, [](const MetricSource& source) { return source.evaluation == nullptr; });
   for (const auto families :
        {poll_families(), finding_families(), namespace_families(), cursor_families(), bookie_families()}) {
-    write_families(out, families, sources);
+    write_families(out, families, sources, previous);
   }
   return out;
 }

@@ -2,6 +2,7 @@
 // Renders the metrics that describe Pulsar clusters. The daemon does this once per poll and caches the text.
 
 #include <cstddef>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -29,10 +30,23 @@ struct ClusterPart {
   CardinalityLimiter* limiter = nullptr;
 };
 
+// Metrics in the Prometheus text format, with the location of each family.
+struct RenderedMetrics {
+  struct Range {
+    std::size_t offset = 0;
+    std::size_t size = 0;
+  };
+  std::string text;
+  std::map<std::size_t, Range> families;  // by the hash of the family's name and samples
+};
+
 // Returns the metrics of all clusters in the Prometheus text format, which allows each metric family only once. Each
-// ClusterPart::limiter records which cursors were exported, to keep their series stable across polls. A good
-// `expected_bytes` avoids copying the text as it grows.
-std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits,
-                                   std::size_t expected_bytes = 0);
+// ClusterPart::limiter records which cursors were exported, to keep their series stable across polls.
+std::string render_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits);
+
+// Produces the same text as render_cluster_metrics(), but copies each unchanged family from `previous`. Serializing
+// a family takes several times as long as building it.
+RenderedMetrics update_cluster_metrics(const std::vector<ClusterPart>& parts, MetricLimits limits,
+                                       const RenderedMetrics& previous);
 
 }  // namespace tidemark::report

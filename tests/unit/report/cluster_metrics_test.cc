@@ -287,6 +287,30 @@ TEST_CASE("label values are valid UTF-8, and large integers keep every digit") {
   CHECK(text.find('\xff') == std::string::npos);
 }
 
+TEST_CASE("updated metrics equal newly rendered metrics after each kind of change") {
+  const auto snapshot = report_samples::snapshot();
+  auto cursors = report_samples::cursors();
+  cursors.push_back(report_samples::cursor("persistent://acme/orders/z", "left", model::State::kAbandoned));
+  RenderedMetrics metrics;
+  const auto update_changes_text = [&] {
+    CardinalityLimiter limiter;
+    const auto evaluation = sample_evaluation(cursors);
+    const auto previous = metrics;
+    metrics = update_cluster_metrics({{&snapshot, &evaluation, &limiter}}, {}, previous);
+    CHECK(metrics.text == rendered(snapshot, evaluation));
+    return metrics.text != previous.text;
+  };
+  cursors.back().pinned_bytes = 1;
+  CHECK(update_changes_text());
+  CHECK_FALSE(update_changes_text());
+  cursors.back().pinned_bytes = 1000;
+  CHECK(update_changes_text());
+  cursors.back().cursor = "renamed";
+  CHECK(update_changes_text());
+  cursors.pop_back();
+  CHECK(update_changes_text());
+}
+
 TEST_CASE("every family has a sample and no family uses a reserved label") {
   auto cursors = report_samples::cursors();
   for (auto& cursor : cursors) cursor.offloaded = model::OffloadedBytes{1, 1, 1};
