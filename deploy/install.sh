@@ -14,6 +14,7 @@
 #   release   tools for deploy/release.sh; cross-amd64 and cross-arm64 add those for another architecture
 #   packages  tools that check the release artifacts
 #   coverage  gcovr
+#   fuzz      Clang and libFuzzer
 set -euo pipefail
 umask 022 # sudo keeps a stricter umask, which would make the installed files readable only by root
 
@@ -41,6 +42,7 @@ declare -A groups=(
   [cross-arm64]="g++-aarch64-linux-gnu qemu-user"
   [packages]="debootstrap lintian man-db zsh"
   [coverage]="gcovr"
+  [fuzz]="clang-19 libclang-rt-19-dev llvm-19"
 )
 
 # Installing these packages would start a server, so only the programs are unpacked, into /usr/local/bin.

@@ -1,7 +1,5 @@
-# Every target has a test that replays its corpus. With TIDEMARK_FUZZ (clang-19 and libclang-rt-19-dev) it is
-# also built for libFuzzer:
-#   cmake --preset fuzz && cmake --build --preset fuzz --target fuzz_splitter
-#   build/fuzz/bin/fuzz_splitter -max_total_time=300 tests/fuzz/corpus/splitter
+# Every target has a test that replays its corpus. With TIDEMARK_FUZZ it is also built for libFuzzer:
+#   tests/fuzz/run.sh 300 splitter
 function(fuzz_target name)
   tidemark_test_program(${name}_corpus SRCS ${name}_fuzz.cc run_corpus.cc ${ARGN})
   if(TIDEMARK_FUZZ)
