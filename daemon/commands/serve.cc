@@ -10,6 +10,10 @@
 #include "daemon/commands/commands.h"
 #include "daemon/server/service.h"
 
+// Ends the process with an error if memory has leaked. Null unless the program is linked with LeakSanitizer.
+// NOLINTNEXTLINE(bugprone-reserved-identifier,readability-identifier-naming): defined by the sanitizer
+extern "C" [[gnu::weak]] void __lsan_do_leak_check();
+
 namespace tidemark::daemon {
 
 int run(const ServeArguments& arguments) {
@@ -39,6 +43,8 @@ int run(const ServeArguments& arguments) {
   // Service shutdown has already waited for the state files to be written. Exit without running destructors, which
   // could block on a running rule evaluation or a hung disk.
   std::fflush(nullptr);
+  // std::_Exit() also skips the exit handler that checks for leaks.
+  if (__lsan_do_leak_check != nullptr) __lsan_do_leak_check();
   std::_Exit(service.failed() ? kUnreachable : kClean);
 }
 

@@ -23,6 +23,10 @@ SANITIZED = bool(os.environ.get("TIDEMARK_SANITIZE"))
 os.environ.pop("PULSAR_TOKEN", None)  # keeps a developer's own token out of the tests
 # By default ThreadSanitizer sets the exit code in an exit handler, which `tidemark serve` skips.
 os.environ.setdefault("TSAN_OPTIONS", "halt_on_error=1")
+# By default these sanitizers exit with 1, which tests expect from a command that reports findings.
+SANITIZER_EXIT_CODE = 23
+for variable in ("ASAN_OPTIONS", "UBSAN_OPTIONS"):
+    os.environ[variable] = f"{os.environ.get(variable, '')}:exitcode={SANITIZER_EXIT_CODE}"
 
 # Settings for fake brokers: a short poll interval and high request rate limits.
 FAST = {"poll.interval": "300ms", "poll.topic_requests_per_second": "1000", "poll.metadata_requests_per_second": "1000"}
@@ -43,6 +47,7 @@ class Result:
     def __init__(self, process, began):
         self.code, self.out, self.err = process.returncode, process.stdout, process.stderr
         self.began, self.ended = began, time.time()
+        assert self.code != SANITIZER_EXIT_CODE, f"a sanitizer reported an error:\n{self.err}"
 
     def json(self):
         try:
