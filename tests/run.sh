@@ -25,8 +25,8 @@ Added by .ci/run and --all:
   lint         clang-format, shellcheck, pyflakes, and clang-tidy's coroutine checks
 
 Added by --all:
-  simulation   simulated weeks of traffic and faults, disk forecasts, and the soak test
-               + the long simulations
+  simulation   simulated weeks of traffic and faults, and disk forecasts
+               + the long simulations and the soak test
   slow         slow integration tests: 100 kills, OpenAPI, alerts, dashboards, Helm (needs PyPI, npm and micromamba)
                + 1,000 kills, and the daemon's benchmarks
   ui           the web UI in headless Chromium (needs npm)
@@ -128,7 +128,7 @@ stage_lint() { deploy/install.sh build lint && tests/lint.sh; }
 stage_simulation() {
   build default || return
   check run_ctest -L simulation -LE extended
-  check run_pytest tests/simulation
+  check_if_extended run_pytest tests/simulation
   check_if_extended run_ctest -L extended
 }
 
