@@ -101,6 +101,7 @@ struct CursorView {
   std::optional<TimeMs> modified_ms;
   // `created_ms` on the metadata store's clock. It tells subscriptions of the same name apart.
   std::optional<TimeMs> metadata_created_ms;
+  std::optional<TimeMs> copied_ms;  // see pulsar::InfoCursor::copied_ms
 
   // For replicators: whether the connection to the remote cluster is up.
   std::optional<bool> connected;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/optional_time.h"
 #include "pulsar/fields.h"
 #include "pulsar/internal_stats.h"
 
@@ -27,6 +28,7 @@ struct RangeParts {
 };
 
 struct PartialCursor : InfoCursor {
+  std::int64_t version = 0;
   PositionParts stored;
   std::vector<RangeParts> ranges;
 };
@@ -34,10 +36,35 @@ struct PartialCursor : InfoCursor {
 struct Partition {};
 
 struct PartialInfo : InternalInfo {
+  std::int64_t version = 0;
   std::vector<PartialCursor> read;
   std::optional<Partition> partitions;
   std::optional<PositionParts> terminated_at;
 };
+
+// A migration from ZooKeeper to Oxia (PIP-454) keeps each record's version, but sets both of its dates to the time of
+// the copy. Observed on 5.0.1.
+template <class Record>
+bool is_unmodified_copy(const Record& record) {
+  return record.version > 0 && record.created_ms && record.created_ms == record.modified_ms;
+}
+
+// Replaces the dates of the cursors that were copied together with their topic.
+void mark_copies(PartialInfo& info) {
+  constexpr Duration kSameMoment{5000};
+  constexpr Duration kMaxMigrationTime = std::chrono::minutes{5};  // a later copy counts as a new subscription
+  const bool has_older_ledger =
+      !info.ledgers.empty() && is_before(info.ledgers.front().closed_ms + kSameMoment, info.created_ms);
+  if (!has_older_ledger && !is_unmodified_copy(info)) return;
+  for (auto& cursor : info.read) {
+    const auto window = is_unmodified_copy(cursor) ? kMaxMigrationTime : kSameMoment;
+    const bool was_copied = is_after(cursor.created_ms, info.created_ms - kMaxMigrationTime) &&
+                            is_before(cursor.created_ms, info.created_ms + window);
+    if (!was_copied) continue;
+    cursor.copied_ms = std::exchange(cursor.created_ms, std::nullopt);
+    if (cursor.modified_ms == cursor.copied_ms) cursor.modified_ms.reset();
+  }
+}
 
 const Shape<PartialInfo>& info_shape() {
   using P = PositionParts;
@@ -50,6 +77,7 @@ const Shape<PartialInfo>& info_shape() {
   static const auto cursor_properties =
       Shape<C>().value<&C::compacted_ledger>("CompactedTopicLedger").set<set_replicated<C>>(kReplicatedProperty);
   static const auto cursor = Shape<C>()
+                                 .value<&C::version>("version")
                                  .object<&C::stored>("markDelete", position)
                                  .value<&C::cursor_ledger>("cursorsLedgerId")
                                  .list<&C::ranges>("individualDeletedMessages", range)
@@ -61,6 +89,7 @@ const Shape<PartialInfo>& info_shape() {
   static const auto properties = Shape<I>().value<&I::shadow_source>("PULSAR.SHADOW_SOURCE");
   static const Shape<Partition> no_fields;
   static const auto shape = Shape<I>()
+                                .value<&I::version>("version")
                                 .set<set_iso<&I::created_ms, I>>("creationDate")
                                 .set<set_iso<&I::modified_ms, I>>("modificationDate")
                                 .list<&I::ledgers>("ledgers", ledger)
@@ -96,6 +125,7 @@ Result<InternalInfo> decode_internal_info(std::string_view body) {
   if (done.has_error()) return done.error();
   if (!info.ledgers.empty() && !info.ledgers.back().entries) info.ledgers.back().closed_ms.reset();
   info.terminated = info.terminated_at.has_value();
+  mark_copies(info);
   for (auto& cursor : info.read) info.cursors.push_back(finished(std::move(cursor)));
   decode_names(info.cursors);
   return InternalInfo(std::move(info));

@@ -215,7 +215,9 @@ class CursorMerger {
       auto& entry = listed(cursor.name, at);
       auto& view = entry.view;
       if (!entry.durability_known && view.kind == CursorKind::kReader) view.kind = kind_of(cursor.name);
-      view.created_ms = view.metadata_created_ms = cursor.created_ms;
+      view.created_ms = cursor.created_ms;
+      view.copied_ms = cursor.copied_ms;
+      view.metadata_created_ms = cursor.copied_ms ? cursor.copied_ms : cursor.created_ms;
       view.modified_ms = cursor.modified_ms;
       view.replicated = view.replicated || cursor.replicated;
       stored_position(cursor, view);
