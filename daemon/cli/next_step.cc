@@ -46,7 +46,7 @@ std::optional<std::string> largest_crashed_topic(const results::Evaluation& eval
   std::optional<std::string> topic;
   const auto unknown = model::StateSet::where([](model::State state) { return state == model::State::kUnknown; });
   evaluation.for_each_subscription({.states = unknown}, [&](const results::Subscription& one) {
-    const auto bytes = one.evidence.get<std::int64_t>("max_pinned_bytes").value_or(0);
+    const auto bytes = one.max_pinned_bytes.value_or(0);
     if (bytes <= min_bytes || is_muted(one)) return;
     min_bytes = bytes;
     topic = results::topic_of(one);

@@ -36,8 +36,8 @@ void restore_recent_topics(history::History& history, Duration max_age, inventor
     restored.messages_in = unpacked.topic_level.messages_in();
     restored.last_ledger = unpacked.topic_level.last_ledger();
     for (auto& [name, cursor] : unpacked.cursors) {
-      if (cursor.removed_ms) continue;
-      restored.has_delayed_messages = restored.has_delayed_messages || cursor.delayed_entries.value_or(0) > 0;
+      if (cursor.lifetime.removed_ms) continue;
+      restored.has_delayed_messages = restored.has_delayed_messages || cursor.backlog.delayed.value_or(0) > 0;
       restored.cursors.push_back(std::move(name));
     }
     inventory.restore_topic(std::move(restored));

@@ -63,10 +63,10 @@ std::vector<model::CursorVerdict> tracked_cursors(const results::Evaluation& eva
 
 Samples saved_samples(const history::CursorHistory& history) {
   Samples samples;
-  for (auto saved = history.pinned_bytes.newest(); saved; saved = history.pinned_bytes.before(saved->at - 1)) {
+  for (auto saved = history.pinned.samples.newest(); saved; saved = history.pinned.samples.before(saved->at - 1)) {
     model::CursorVerdict known;
     known.pinned_bytes = saved->value;
-    if (saved->at >= history.frozen_since_ms) known.mark_delete = history.mark_delete;
+    if (!is_before(saved->at, history.position.unchanged_since_ms)) known.mark_delete = history.position.mark_delete;
     samples.insert(samples.begin(), sample_of(known, saved->at));
   }
   return samples;

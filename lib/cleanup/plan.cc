@@ -10,7 +10,7 @@
 #include "cleanup/risks.h"
 #include "detect/cursor/verdict.h"
 #include "detect/naming/name_glob.h"
-#include "history/cursor/advance_cause.h"
+#include "history/cursor/observation.h"
 #include "model/names.h"
 #include "model/policies.h"
 #include "model/snapshot.h"
@@ -62,7 +62,7 @@ std::string_view state_label(const results::Subscription& subscription) {
 bool may_hide_resets(const model::CursorVerdict& verdict) {
   constexpr TimeMs kMaxLoadTimeMs = 10000;  // from the start of a topic's load to the opening of its cursors
   if (!verdict.suspect || !verdict.no_consumer_since_ms) return false;
-  return !verdict.since_ms || *verdict.since_ms > *verdict.no_consumer_since_ms + kMaxLoadTimeMs;
+  return !verdict.inactivity.since_ms || *verdict.inactivity.since_ms > *verdict.no_consumer_since_ms + kMaxLoadTimeMs;
 }
 
 class Planner {
@@ -165,7 +165,8 @@ class Planner {
 
   void add_cursor(const model::CursorVerdict& verdict, const model::TopicView* topic, Candidate& candidate) const {
     auto& removal = candidate.removal;
-    removal.inactive_since_ms = std::max(removal.inactive_since_ms, verdict.since_ms.value_or(snapshot_.at_ms));
+    removal.inactive_since_ms =
+        std::max(removal.inactive_since_ms, verdict.inactivity.since_ms.value_or(snapshot_.at_ms));
     removal.no_consumer_since_ms =
         std::max(removal.no_consumer_since_ms, verdict.no_consumer_since_ms.value_or(snapshot_.at_ms));
     auto& planned = removal.cursors.emplace_back();

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "history/cursor/advance_cause.h"
+#include "history/cursor/observation.h"
 
 namespace tidemark::cleanup {
 

@@ -34,7 +34,7 @@ void add_retained_findings(const TopicContext& c, std::vector<model::Finding>& f
   for (std::size_t i = 0; i < c.verdicts.size(); ++i) {
     if (c.verdicts[i].state != model::State::kUnknown) continue;
     ++unknown;
-    retain(c.cursors[i].history.last_findings, &c.topic.cursors[i]);
+    retain(c.cursors[i].history.verdict.findings, &c.topic.cursors[i]);
   }
   if (unknown > 0 && unknown == c.verdicts.size()) retain(c.history.topic_level.last_findings, nullptr);
 }
@@ -43,7 +43,7 @@ void store_findings(const model::TopicView& topic, std::span<const model::Findin
                     const history::History::OpenTopic& unpacked) {
   unpacked.topic.topic_level.last_findings.clear();
   for (auto* history : unpacked.cursors) {
-    if (history != nullptr) history->last_findings.clear();
+    if (history != nullptr) history->verdict.findings.clear();
   }
   for (const auto& finding : findings) {
     const history::LastFinding last{finding.rule, finding.severity, finding.since_ms.value_or(0)};
@@ -51,7 +51,7 @@ void store_findings(const model::TopicView& topic, std::span<const model::Findin
       unpacked.topic.topic_level.last_findings.push_back(last);
     } else if (const auto* cursor = model::find_cursor(topic, *finding.cursor)) {
       auto* history = unpacked.cursors[static_cast<std::size_t>(cursor - topic.cursors.data())];
-      if (history != nullptr) history->last_findings.push_back(last);
+      if (history != nullptr) history->verdict.findings.push_back(last);
     }
   }
 }

@@ -64,7 +64,9 @@ bool RowReuse::has_same_context(std::string_view topic) const {
 bool RowReuse::has_steady_cursors(const results::Topic& topic, const history::Topic& history) const {
   const auto is_ok = [](const auto& verdict) { return verdict.state == model::State::kOk; };
   // Deleted and untracked cursors are counted against the history limits in every poll.
-  const auto is_live = [](const auto& cursor) { return !cursor.second.removed_ms && !cursor.second.untracked; };
+  const auto is_live = [](const auto& cursor) {
+    return !cursor.second.lifetime.removed_ms && !cursor.second.lifetime.untracked;
+  };
   return has_only_broker_stats(snapshot_, *topic.view) && std::ranges::all_of(topic.cursors, is_ok) &&
          std::ranges::all_of(topic.view->cursors, is_caught_up) && std::ranges::all_of(history.cursors, is_live) &&
          !history.topic_level.reclaim;

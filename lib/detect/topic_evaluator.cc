@@ -3,13 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <numeric>
 #include <utility>
 
 #include "base/log.h"
-#include "detect/cursor/states.h"
 #include "detect/cursor/verdict.h"
 #include "detect/removed.h"
 #include "detect/retained_findings.h"
@@ -31,26 +29,6 @@ using model::State;
 
 // An empty history for Pulsar readers, whose cursors are not tracked between polls.
 const history::CursorHistory kNoHistory;
-
-constexpr std::array<std::pair<State, bool (*)(const CursorContext&)>, 10> kStateConditions{{
-    {State::kUnknown, states::is_unknown},
-    {State::kRewound, states::is_rewound},
-    {State::kDelayed, states::is_delayed},
-    {State::kAbandoned, states::is_abandoned},
-    {State::kIdle, states::is_idle},
-    {State::kUnused, states::is_unused},
-    {State::kUnackedBlocked, states::is_unacked_blocked},
-    {State::kAckHole, states::is_ack_hole},
-    {State::kStalled, states::is_stalled},
-    {State::kLagging, states::is_lagging},
-}};
-
-State state_of(const CursorContext& c) {
-  for (const auto& [state, holds] : kStateConditions) {
-    if (holds(c)) return state;
-  }
-  return State::kOk;
-}
 
 bool build_trim_view(const model::Snapshot& snapshot, const model::TopicView& topic,
                      const history::TopicHistory& topic_history, TrimView& view) {
@@ -76,7 +54,8 @@ void record_backlog_counter(const CursorContext& c, history::CursorHistory& hist
   const auto acked = c.hole ? c.hole->acked_entries_behind : 0;
   constexpr double kSecondsBetweenRequests = 5;  // generous, because traffic comes in bursts
   const auto in_flight = std::ceil(kSecondsBetweenRequests * std::max(c.topic.rate_in, cursor.rate_out));
-  history.compare_counter({at, *cursor.backlog_entries - (*c.pin.entries - acked), *c.pin.entries, acked}, in_flight);
+  history.backlog.compare_counter({at, *cursor.backlog_entries - (*c.pin.entries - acked), *c.pin.entries, acked},
+                                  history.position.unchanged_since_ms, in_flight);
 }
 
 // `tied` holds indices into `verdicts`.
@@ -114,53 +93,52 @@ void fill_offloaded(const TrimView& trim, const std::vector<std::size_t>& remova
 // Fills `verdict` with the cursor's last known state and severity. Used when this poll could not determine the state.
 void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
   const auto& history = c.history;
-  verdict.last_state = history.state;
-  verdict.severity = history.severity;
-  verdict.suspect = history.state == State::kIdle && history.severity == model::Severity::kWarning;
-  verdict.drain = history.drain;
-  verdict.state_since_ms = history.state_since_ms;
+  verdict.last_state = history.verdict.state;
+  verdict.severity = history.verdict.severity;
+  verdict.suspect = history.verdict.state == State::kIdle && history.verdict.severity == model::Severity::kWarning;
+  verdict.drain = history.verdict.drain;
+  verdict.state_since_ms = history.verdict.state_since_ms.get();
   // A cursor that was used within detect.abandoned_after cannot still be abandoned or unused, so it is kept as idle.
   // That activity can come from a poll, from the broker's timestamps or from another instance's metrics.
-  const bool used_recently = c.activity.earliest > c.now - c.thresholds.abandoned_after.count();
-  if (model::is_leftover(history.state) && used_recently) {
+  const bool used_recently = c.is_recent(c.inactivity.used_ms);
+  if (model::is_leftover(history.verdict.state) && used_recently) {
     verdict.last_state = State::kIdle;
     verdict.severity = model::descriptor_of(State::kIdle).severity;
   }
   // After Tidemark restarts, report the saved mark-delete position until a new one is read. Omit it if the topic was
   // unloaded after a position was read, because the cursor may have moved.
   const bool may_have_moved = c.topic.loaded == model::Loaded::kNo && c.cursor.position_at_ms != 0;
-  if (verdict.mark_delete || !history.mark_delete || may_have_moved) return;
-  verdict.mark_delete = history.mark_delete;
-  verdict.pinned_bytes = history.pin_bytes;
-  if (history.offloaded.pinned > 0)
-    verdict.offloaded =
-        history.leftover ? history.offloaded : model::OffloadedBytes{.pinned = history.offloaded.pinned};
+  if (verdict.mark_delete || !history.position.mark_delete || may_have_moved) return;
+  verdict.mark_delete = history.position.mark_delete;
+  verdict.pinned_bytes = history.pinned.bytes;
+  if (history.pinned.offloaded.pinned > 0)
+    verdict.offloaded = history.pinned.leftover ? history.pinned.offloaded
+                                                : model::OffloadedBytes{.pinned = history.pinned.offloaded.pinned};
   verdict.stale = true;
-  if (history.pin_bytes && history.position_ms != 0) verdict.measured_ms = history.position_ms;
-  if (!history.leftover) return;
-  verdict.reclaimable_bytes = history.leftover->reclaimable_bytes;
-  verdict.topic_reclaimable_bytes = history.leftover->topic_reclaimable_bytes;
+  if (history.pinned.bytes) verdict.measured_ms = history.position.read_ms.get();
+  if (!history.pinned.leftover) return;
+  verdict.reclaimable_bytes = history.pinned.leftover->reclaimable_bytes;
+  verdict.topic_reclaimable_bytes = history.pinned.leftover->topic_reclaimable_bytes;
 }
 
 void store_verdict(const CursorContext& c, const model::CursorVerdict& verdict, model::Severity severity,
                    history::CursorHistory& history) {
   if (c.pins_fresh && c.pin.bytes) {
-    history.pin_bytes = c.pin.bytes;
-    history.offloaded.pinned = c.pin.offloaded_bytes;
-    history.pinned_bytes.add({c.snapshot.at_ms, *c.pin.bytes}, c.thresholds.abandoned_after);
+    history.pinned.bytes = c.pin.bytes;
+    history.pinned.offloaded.pinned = c.pin.offloaded_bytes;
+    history.pinned.samples.add({c.snapshot.at_ms, *c.pin.bytes}, c.thresholds.abandoned_after);
   }
   if (verdict.state == State::kUnknown) return;
-  if (log::debug_enabled() && (!history.evaluated || history.state != verdict.state)) {
+  if (log::debug_enabled() && history.verdict.state != verdict.state) {
     log::debug("detect",
                formats::escape_unprintable(fmt::format(
                    "Cursor state changed. topic=\"{}\" cursor=\"{}\" from={} to={}", c.topic.name, c.cursor.name,
-                   history.evaluated ? name_of(history.state) : "none", name_of(verdict.state))));
+                   history.verdict.is_known() ? name_of(history.verdict.state) : "none", name_of(verdict.state))));
   }
-  history.evaluated = true;
-  history.state = verdict.state;
-  history.state_since_ms = *verdict.state_since_ms;
-  history.severity = severity;
-  history.drain = verdict.drain;
+  history.verdict.state = verdict.state;
+  history.verdict.state_since_ms = *verdict.state_since_ms;
+  history.verdict.severity = severity;
+  history.verdict.drain = verdict.drain;
 }
 
 }  // namespace
@@ -193,8 +171,11 @@ void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topi
                                            thresholds_));
     if (history == nullptr) continue;
     record_backlog_counter(cursors_.back(), *history);
+    for (const auto* rule : all_rules()) {
+      if (rule->update_cursor != nullptr) rule->update_cursor(cursors_.back(), history->rules);
+    }
     const auto annotations = annotations_of(topic_->cursors[i], history);
-    history->annotations =
+    history->verdict.annotations =
         annotations == history::SubscriptionAnnotations{} ? std::nullopt : std::optional(annotations);
   }
   account_for_removals(unpacked.topic, snapshot_.at_ms);
@@ -246,7 +227,7 @@ std::vector<model::Finding> TopicEvaluator::commit(const history::History::OpenT
     if (history == nullptr) continue;
     store_verdict(cursors_[i], result_.cursors[i], unmuted_severities_[i], *history);
     const auto protection = result_.cursors[i].protection;
-    history->protection = descriptor_of(protection).mutes_finding ? protection : model::Protection::kNone;
+    history->verdict.protection = descriptor_of(protection).mutes_finding ? protection : model::Protection::kNone;
   }
   if (slowest_)
     track_leftovers({*topic_, trim_, leftovers_, cursors_, result_.cursors}, unpacked.cursors,
@@ -271,26 +252,26 @@ std::vector<model::Finding> TopicEvaluator::commit(const history::History::OpenT
 // `history` apply until the topic stats are fetched again.
 history::SubscriptionAnnotations TopicEvaluator::annotations_of(const model::CursorView& cursor,
                                                                 const history::CursorHistory* history) const {
-  if (cursor.stats_at_ms == 0 && history != nullptr && history->annotations) return *history->annotations;
+  if (cursor.stats_at_ms == 0 && history != nullptr && history->verdict.annotations)
+    return *history->verdict.annotations;
   return {Silences::keep_reason(cursor.properties),
           Owners::by_property(&cursor.properties, ns_properties_).value_or("")};
 }
 
 void TopicEvaluator::classify(const CursorContext& c, model::CursorVerdict& verdict) {
-  const auto state = c.cursor.kind == model::CursorKind::kReader ? State::kOk : state_of(c);
   verdict.topic = topic_->name;
   verdict.cursor = c.cursor.name;
-  fill_verdict(c, state, verdict);
+  fill_verdict(c, verdict);
+  const auto state = verdict.state;
   escalate_replicator_stall(c, disk_full_ms_, verdict);
   if (state == State::kUnknown) {
-    if (c.history.evaluated) retain_last_verdict(c, verdict);
+    if (c.history.verdict.is_known()) retain_last_verdict(c, verdict);
   } else if (&c.history != &kNoHistory) {
-    verdict.state_since_ms =
-        c.history.evaluated && c.history.state == state ? c.history.state_since_ms : snapshot_.at_ms;
+    verdict.state_since_ms = c.was(state) ? c.history.verdict.state_since_ms.value_or(c.now) : snapshot_.at_ms;
   }
   // Most subscriptions are healthy and connected. A copy of their consumers in the results would cost too much memory.
   if (counted_state(verdict) != State::kOk || verdict.consumers == 0)
-    verdict.last_consumer = c.history.last_consumer_identity();
+    verdict.last_consumer = c.history.consumers.last();
   unmuted_severities_.push_back(verdict.severity);
   annotate(c.cursor, annotations_of(c.cursor, &c.history), verdict);
 }
@@ -320,7 +301,7 @@ void TopicEvaluator::annotate(const history::Topic& topic_history, model::Findin
   const auto* cursor = finding.cursor ? model::find_cursor(*topic_, *finding.cursor) : nullptr;
   const auto* history = cursor != nullptr ? topic_history.find(cursor->name) : nullptr;
   const auto annotations = annotations_of(cursor != nullptr ? *cursor : kNoCursor, history);
-  const auto consumer = history != nullptr ? history->last_consumer_identity() : nullptr;
+  const auto consumer = history != nullptr ? history->consumers.last() : nullptr;
   auto owner = annotations.owner.empty() ? patterns_.owners.by_pattern(subject, consumer.get()) : annotations.owner;
   finding.owner = owner.value_or("");
   if (owner) finding.evidence.emplace_back("owner", std::move(*owner));
@@ -340,7 +321,7 @@ void TopicEvaluator::fill_protections() {
   if (std::ranges::none_of(result_.cursors, is_inactive)) return;
   for (std::size_t i = 0; i < cursors_.size(); ++i) {
     if (is_inactive(result_.cursors[i]) && cursors_[i].cursor.stats_at_ms == 0)
-      result_.cursors[i].protection = cursors_[i].history.protection;
+      result_.cursors[i].protection = cursors_[i].history.verdict.protection;
   }
   const auto found = protections_.classify(*topic_, [&](std::size_t i) { return is_plannable(result_.cursors[i]); });
   for (std::size_t i = 0; i < cursors_.size(); ++i) {
@@ -454,7 +435,8 @@ void TopicEvaluator::fill_reclaimable() {
   for (const auto i : slowest) {
     auto& verdict = result_.cursors[i];
     if (verdict.mark_delete) verdict.reclaimable_bytes = slowest_->bytes;
-    if (retained && is_inactive(i)) verdict.evidence.emplace_back("kept_by_retention", true);
+    verdict.kept_by_retention = retained && is_inactive(i);
+    if (verdict.kept_by_retention) verdict.evidence.emplace_back("kept_by_retention", true);
     verdict.tie = tie;
   }
   const auto together = retention::reclaimable_together(trim_.topic, removable);

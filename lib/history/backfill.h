@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "history/cursor/cursor_history.h"
 #include "history/series/series.h"
+#include "model/ages.h"
 
 namespace tidemark::history {
 
@@ -36,8 +36,8 @@ struct TrendBackfill {
 };
 
 struct Backfill {
-  // By topic and then by subscription.
-  std::map<std::string, std::map<std::string, Inactivity>, std::less<>> inactivity;
+  // What the broker metrics alone show, by topic and then by subscription.
+  std::map<std::string, std::map<std::string, model::Inactivity>, std::less<>> inactivity;
   std::optional<TrendBackfill> trends;
   CountBackfill exported_counts;  // by topic, as exported by any Tidemark instance
 };

@@ -5,7 +5,6 @@
 #include <tuple>
 #include <utility>
 
-#include "history/cursor/age.h"
 #include "model/consumer_identity.h"
 #include "model/policies.h"
 
@@ -14,22 +13,32 @@ namespace {
 
 DrainPolicies drains_of(const model::Snapshot& snapshot, const model::TopicView& topic) {
   DrainPolicies drains{model::ttl_seconds_of(snapshot, topic).value.value_or(0),
-                       model::quota_of(snapshot, topic).limits, model::expiry_check(snapshot.defaults)};
+                       model::quota_of(snapshot, topic).limits};
+  if (!drains.quota.evicts_by_size && !drains.quota.evicts_by_age) return drains;
   for (const auto& cursor : topic.cursors) {
-    if (!drains.quota || cursor.kind == model::CursorKind::kReader || !cursor.mark_delete ||
-        cursor.position_is_lower_bound)
-      continue;
+    if (cursor.kind == model::CursorKind::kReader || !has_exact_position(cursor)) continue;
     const auto position = topic.ledgers.normalise(*cursor.mark_delete);
     drains.slowest = std::min(position, drains.slowest.value_or(position));
   }
   return drains;
 }
 
+// Returns null if `map` is null or lacks the key.
+template <class Map>
+const typename Map::mapped_type* find_in(const Map* map, const std::string& key) {
+  if (map == nullptr) return nullptr;
+  const auto found = map->find(key);
+  return found != map->end() ? &found->second : nullptr;
+}
+
 using Named = std::pair<std::string, CursorHistory>;
 
 bool by_name(const Named& a, const Named& b) {
-  return std::tuple(std::string_view(a.first), a.second.removed_ms) <
-         std::tuple(std::string_view(b.first), b.second.removed_ms);
+  const auto key = [](const Named& named) {
+    const auto removed_ms = named.second.lifetime.removed_ms;
+    return std::tuple(std::string_view(named.first), removed_ms.has_value(), removed_ms.value_or(0));
+  };
+  return key(a) < key(b);
 }
 
 // Estimated packed size of a new topic or cursor, in bytes.
@@ -147,9 +156,9 @@ void History::Walk::add_missing(const model::TopicView& topic) {
     auto* history = seen_[i];
     // A recreated subscription starts with empty history. The deleted subscription's history is kept separately if it
     // is needed to report the freed storage.
-    const bool recreated = history != nullptr && history->removed_ms;
-    if (recreated && !history->leftover) *history = CursorHistory{};
-    if (history == nullptr || history->removed_ms) fresh.push_back(cursor.name);
+    const bool recreated = history != nullptr && history->lifetime.removed_ms;
+    if (recreated && !history->pinned.leftover) *history = CursorHistory{};
+    if (history == nullptr || history->lifetime.removed_ms) fresh.push_back(cursor.name);
   }
   for (const auto name : fresh) open_.cursors.emplace_back(name, CursorHistory{});
   if (open_.cursors.size() == known) return;
@@ -163,10 +172,10 @@ void History::Walk::add_missing(const model::TopicView& topic) {
 void History::Walk::enforce_memory_limit(const model::TopicView& topic) {
   auto available = history_.available_bytes();
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
-    if (seen_[i] == nullptr || seen_[i]->seen_ms != 0) continue;
+    if (seen_[i] == nullptr || seen_[i]->lifetime.seen_ms) continue;
     const auto needed = estimated_size(topic.cursors[i].name);
-    seen_[i]->untracked = current_ == nullptr || needed > available;
-    if (seen_[i]->untracked) {
+    seen_[i]->lifetime.untracked = current_ == nullptr || needed > available;
+    if (seen_[i]->lifetime.untracked) {
       ++history_.overflow_.cursors;
       history_.memory_full_ = true;
     } else {
@@ -179,83 +188,78 @@ void History::Walk::enforce_memory_limit(const model::TopicView& topic) {
 void History::Walk::mark_removed(const model::TopicView& topic) {
   if (topic.cursors.empty() && newest_list(topic) == 0) return;
   for (auto& [name, history] : open_.cursors) {
-    if (history.seen_ms != snapshot_.at_ms && !history.removed_ms) history.removed_ms = snapshot_.at_ms;
+    if (history.lifetime.seen_ms != snapshot_.at_ms && !history.lifetime.removed_ms)
+      history.lifetime.removed_ms = snapshot_.at_ms;
   }
 }
 
-// Restores a cursor's idle time and state from metrics read back from Prometheus. Increments `unrestored_` if a new
-// cursor has no consumers and no metrics to restore.
-void History::Walk::apply_exported(const model::TopicView& topic, const model::CursorView& cursor, bool had_position,
-                                   CursorHistory& history) {
-  if (history.untracked || (had_position && history_.exported_.topics.empty())) return;
-  auto& topics = history_.exported_.topics;
-  const auto of_topic = topics.find(topic.name);
-  if (of_topic == topics.end() || !of_topic->second.cursors.contains(cursor.name)) {
-    if (history.mark_delete && !had_position && cursor.consumers.value_or(0) == 0) ++history_.unrestored_;
-    return;
+void History::Walk::add_prometheus_results(Observation& seen) const {
+  if (const auto* topic = find_in(&history_.exported_.topics, seen.topic.name)) {
+    seen.taken_over_ms = topic->taken_over_ms;
+    if (const auto* exports = find_in(&topic->cursors, seen.cursor.name)) seen.exports = *exports;
   }
-  auto& [queried_ms, cursors] = of_topic->second;
-  const auto& exports = cursors.at(cursor.name);
-  history.handed_over = !exports.empty() && is_finding(exports.front().state);
-  if (const auto missed = missed_activity(history, topic, cursor, exports))
-    history.record_activity(*missed, history_.options_);
-  // Restoring a cursor's idle time requires its current position. Until that is read, restore only whether the cursor
-  // was abandoned or unused.
-  const bool positioned = history.mark_delete && cursor.mark_delete;
-  if (!positioned && cursor.segments.empty()) return restore_state(history, exports.front());
-  restore_activity(history, topic, cursor, exports, queried_ms);
-  cursors.erase(cursor.name);
-  if (cursors.empty()) topics.erase(of_topic);
+  if (const auto* traced = find_in(find_in(&history_.backfill_.inactivity, seen.topic.name), seen.cursor.name))
+    seen.by_broker_metrics = *traced;
 }
 
-void History::Walk::apply_backfill(const model::TopicView& topic, const model::CursorView& cursor,
-                                   CursorHistory& history) const {
-  const auto& topics = history_.backfill_.inactivity;
-  const auto of_topic = topics.find(topic.name);
-  // Activity that polling observed is more reliable, because polling also compares cursor positions.
-  if (of_topic == topics.end() || history.activity || !of_topic->second.contains(cursor.name)) return;
-  const auto& found = of_topic->second.at(cursor.name);
-  // A result in the state file may reach further back than Prometheus does now. Keep it unless a consumer came later.
-  if (history.inactivity && history.inactivity->since_ms <= found.since_ms &&
-      found.consumer_ms <= history.inactivity->since_ms)
-    return;
-  history.inactivity = found;
+// A cursor's exports stay queued until its position is read, because only that shows whether they still apply.
+void History::Walk::finish_restore(const Observation& seen, CursorHistory& history) {
+  const auto& newest = seen.exports.front();
+  history.lifetime.handed_over = is_finding(newest.state);
+  const bool was_compared = history.position.read_ms && (seen.cursor.mark_delete || seen.topic.scalable);
+  if (was_compared && seen.taken_over_ms) {
+    auto& topics = history_.exported_.topics;
+    const auto topic = topics.find(seen.topic.name);
+    topic->second.cursors.erase(seen.cursor.name);
+    if (topic->second.cursors.empty()) topics.erase(topic);
+  } else if (!history.verdict.is_known() && is_leftover(newest.state)) {
+    // Keep reporting the finding meanwhile.
+    history.verdict.state = newest.state;
+    history.verdict.severity = model::descriptor_of(newest.state).severity;
+    history.verdict.state_since_ms = newest.state_since_ms;
+  }
+}
+
+// Polls in which the topic's broker did not respond count as a gap too. A consumer count is valid for two intervals.
+bool History::Walk::follows_gap() const {
+  const auto& topic = open_.topic_level;
+  const auto max_gap = std::max(kMaxMonitoringGap, 2 * snapshot_.interval);
+  const auto watched_ms =
+      earlier_of(response_time(topic.seen_ms), response_time(topic.monitored_ms()) + 2 * snapshot_.interval);
+  return is_before(watched_ms + max_gap, snapshot_.at_ms);
 }
 
 void History::Walk::update_last_consumer(const model::CursorView& cursor, CursorHistory& history) const {
   if (!cursor.consumer_identity) return;
   // Consumers must not use up the memory that detection needs for new cursors.
   const bool has_room = history_.bytes_ < history_.options_.max_bytes / 2;
-  history.remember_consumer(has_room ? *cursor.consumer_identity : model::ConsumerIdentity{});
+  history.consumers.remember(has_room ? *cursor.consumer_identity : model::ConsumerIdentity{}, snapshot_.at_ms);
 }
 
 History::OpenTopic History::Walk::observe(const model::TopicView& topic) {
   store_current();
   open(topic);
-  auto& [cursors, topic_level] = open_;
   add_missing(topic);
-  const auto monitored_ms = topic_level.monitored_ms();
+  const bool had_gap = follows_gap();
   observe_topic_level(topic);
   const auto drains = drains_of(snapshot_, topic);
-  const auto max_gap = std::max(kExportGap, 2 * snapshot_.interval).count();
-  // Polls in which the topic's broker did not respond count as a monitoring gap.
-  const bool had_gap =
-      monitored_ms != 0 && topic_level.monitored_ms() - monitored_ms > max_gap + snapshot_.interval.count();
   for (std::size_t i = 0; i < topic.cursors.size(); ++i) {
     if (seen_[i] == nullptr) continue;
     auto& history = *seen_[i];
-    const bool had_position = history.mark_delete.has_value();
-    if (history.seen_ms != 0 && (had_gap || snapshot_.at_ms - history.seen_ms > max_gap))
-      history.record_monitoring_gap(snapshot_.at_ms);
-    history.observe(topic, topic.cursors[i], history_.options_, snapshot_.at_ms, drains);
-    update_last_consumer(topic.cursors[i], history);
-    keep_bounds(history, topic, topic.cursors[i]);
-    apply_exported(topic, topic.cursors[i], had_position, history);
-    apply_backfill(topic, topic.cursors[i], history);
-    if (topic.scalable) legacy_.apply(topic, topic.cursors[i], history);
+    Observation seen{topic, topic.cursors[i], snapshot_.at_ms, drains, had_gap};
+    add_prometheus_results(seen);
+    if (topic.scalable) legacy_.pass_on(seen, history.consumers);
+    const bool awaits_position = !history.position.mark_delete && !history.lifetime.untracked;
+    history.observe(seen, history_.options_);
+    update_last_consumer(seen.cursor, history);
+    if (!seen.exports.empty()) {
+      finish_restore(seen, history);
+    } else if (awaits_position && history.position.mark_delete && !has_consumer(seen.cursor)) {
+      ++history_.unrestored_;
+    }
     if (topic.segment_of.empty()) continue;
-    legacy_.add(topic, topic.cursors[i], history);
-    history.evaluated = false;  // its deletion is reported for the scalable topic
+    legacy_.add(seen, history);
+    history.verdict.state = model::State::kUnknown;  // its deletion is reported for the scalable topic
   }
   mark_removed(topic);
   return {open_, seen_};
@@ -292,7 +296,7 @@ void History::erase_consumers() {
   Topic open;
   for (auto& topic : topics_) {
     topic.unpack(open);
-    for (auto& [name, cursor] : open.cursors) erased_consumers_ |= !std::exchange(cursor.last_consumer, {}).empty();
+    for (auto& [name, cursor] : open.cursors) erased_consumers_ |= cursor.consumers.forget();
     repack(topic, open);
   }
 }
@@ -319,8 +323,8 @@ std::optional<Topic> History::all_of(std::string_view topic) const {
 void History::drop_cursors(std::vector<Named>& cursors, TimeMs now) {
   std::erase_if(cursors, [&](const auto& cursor) {
     const auto& [name, history] = cursor;
-    if (!history.removed_ms) return history.untracked;
-    return now - *history.removed_ms > options_.keep_removed.count() ||
+    if (!history.lifetime.removed_ms) return history.lifetime.untracked;
+    return now - *history.lifetime.removed_ms > options_.keep_removed.count() ||
            !evictor_.retain(TombstoneEvictor::rank_of(history, now), TombstoneEvictor::weight_of(name));
   });
 }

@@ -91,9 +91,9 @@ class History {
     void enforce_memory_limit(const model::TopicView& topic);
     void mark_removed(const model::TopicView& topic);
     void update_last_consumer(const model::CursorView& cursor, CursorHistory& history) const;
-    void apply_backfill(const model::TopicView& topic, const model::CursorView& cursor, CursorHistory& history) const;
-    void apply_exported(const model::TopicView& topic, const model::CursorView& cursor, bool had_position,
-                        CursorHistory& history);
+    bool follows_gap() const;
+    void add_prometheus_results(Observation& seen) const;
+    void finish_restore(const Observation& seen, CursorHistory& history);
 
     History& history_;
     const model::Snapshot& snapshot_;

@@ -5,10 +5,10 @@
 namespace tidemark::history {
 
 TombstoneEvictor::Rank TombstoneEvictor::rank_of(const CursorHistory& removed, TimeMs now) {
-  const auto at = removed.removed_ms.value_or(now);
+  const auto at = removed.lifetime.removed_ms.value_or(now);
   if (now - at >= kShowRemoved.count()) return {Rank::Priority::kNone, at};
-  if (removed.leftover) return {Rank::Priority::kReclaim, at};
-  const bool finding = removed.evaluated && is_finding(removed.state);
+  if (removed.pinned.leftover) return {Rank::Priority::kReclaim, at};
+  const bool finding = is_finding(removed.verdict.state);
   return {finding ? Rank::Priority::kFinding : Rank::Priority::kNone, at};
 }
 

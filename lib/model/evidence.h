@@ -43,6 +43,11 @@ class Evidence {
   bool contains(std::string_view name) const { return std::ranges::count(*this, name, &value_type::first) > 0; }
 
   void emplace_back(std::string_view name, Fact fact) { mutable_facts().emplace_back(name, std::move(fact)); }
+  // Adds nothing if the value is unknown.
+  template <class Optional>
+  void add_known(std::string_view name, const Optional& value) {
+    if (value) emplace_back(name, *value);
+  }
   void reserve(std::size_t count) { mutable_facts().reserve(count); }
 
  private:

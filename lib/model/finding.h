@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "base/time.h"
+#include "model/ages.h"
 #include "model/compact/optional_int64.h"
 #include "model/compact/shared_optional.h"
 #include "model/evidence.h"
@@ -60,6 +61,18 @@ struct MergedPartitions {
   bool unsized = false;       // the backlog or pinned bytes of one that is not `ok` are unknown
 };
 
+// What distinguishes a cursor from others in the same state. It selects the summary and the remedy.
+enum class Symptom : std::uint8_t {
+  kNone,
+  kTopicUnloaded,     // unknown or unused, because the position or the backlog cannot be read
+  kLacksSegments,     // unused
+  kNoAcknowledgment,  // unacked_blocked, although the broker still delivers
+  kOpenTransaction,   // stalled
+  kDisconnected,      // stalled replicator
+  kNotConsuming,      // lagging, although nothing is published
+  kNoPermits,         // the same, with consumers that have no permits
+};
+
 // The state of one cursor and the measurements that support it. An empty optional means the value is unknown. All
 // names point into the results::Evaluation that the verdict comes from.
 struct CursorVerdict {
@@ -79,12 +92,15 @@ struct CursorVerdict {
   bool replicated = false;            // the broker reports the subscription as replicated
   bool has_delayed_messages = false;  // the broker has reported messages that are not yet due
   bool on_shadow_topic = false;       // the pinned bytes belong to the source topic, so totals must not count them
-  EvidenceKind evidence_kind = EvidenceKind::kBounded;
-  bool stale = false;  // true if the cursor's values come from an earlier poll
+  Symptom symptom = Symptom::kNone;
+  bool kept_by_retention = false;  // the retention policy would keep its backlog after a removal
+  bool stale = false;              // true if the cursor's values come from an earlier poll
   // True if this poll restored the cursor's finding from metrics stored in Prometheus.
   bool handed_over = false;
-  // True if `since_ms` is an estimate, and its confirmed part is shorter than detect.abandoned_after.
+  // True if the inactivity is an estimate, and its confirmed part is shorter than detect.abandoned_after.
   bool relies_on_estimate = false;
+  // True if the consumers cannot be counted, so that the inactivity from before is only assumed to continue.
+  bool assumes_inactivity = false;
   // True for an `idle` subscription whose backlog is older than detect.abandoned_after, with no known activity in that
   // time. This is no proof of inactivity.
   bool suspect = false;
@@ -97,18 +113,13 @@ struct CursorVerdict {
   std::string group;
   SharedOptional<std::string> owner;
   SharedOptional<Silence> silence;  // set if the finding is silenced
-  // Time of the cursor's last activity. If the exact time is unknown, this is the latest time that the evidence
-  // suggests.
-  OptionalInt64 since_ms;
-  // Set if `since_ms` is an estimate. The cursor is known to have been inactive since this later time.
-  OptionalInt64 confirmed_since_ms;
+  Inactivity inactivity;
+  DisplayedAge age;
   OptionalInt64 no_consumer_since_ms;  // it is proven that no consumer has been connected after this time
   OptionalInt64 state_since_ms;        // when the cursor entered its current state
   OptionalInt64 created_ms;
   // The broker's timer for subscription expiration started at or after this time. Empty while a consumer is connected.
   OptionalInt64 expiration_start_ms;
-  OptionalInt64 age_low_ms;
-  OptionalInt64 age_high_ms;
   OptionalInt64 backlog_age_ms;  // a lower bound on the age of the oldest unacknowledged message
   // When the byte counts below were measured. Set only if they come from an earlier poll and may have changed since.
   OptionalInt64 measured_ms;
@@ -121,6 +132,8 @@ struct CursorVerdict {
   OptionalInt64 pinned_bytes;
   // Replaces `pinned_bytes` on an unloaded topic, and leaves out the last ledger, whose size is unknown.
   OptionalInt64 min_pinned_bytes;
+  // Set if the position is only a lower bound, as after a crash. It also leaves out the last ledger.
+  OptionalInt64 max_pinned_bytes;
   // Bytes that would be freed by removing this cursor together with any equally slow cursors.
   OptionalInt64 reclaimable_bytes;
   // Bytes freed by removing all of the topic's abandoned and unused cursors, except silenced and protected ones.
@@ -191,12 +204,12 @@ inline bool must_not_expire(const CursorVerdict& verdict) {
           (is_muted(verdict) && verdict.protection != Protection::kReplicated));
 }
 
-// Returns a lower bound on the time since the cursor's last activity, if one is known.
+// Returns the length of the cursor's DisplayedAge, if it is known.
 inline std::optional<Duration> age_of(const CursorVerdict& verdict, TimeMs now) {
-  // age_low_ms is 0 for a cursor without backlog, so fall back to the time since its last activity.
-  if (verdict.age_low_ms.value_or(0) <= 0 && verdict.since_ms)
-    return Duration{std::max<TimeMs>(0, now - *verdict.since_ms)};
-  return verdict.age_low_ms ? std::optional(Duration{*verdict.age_low_ms}) : std::nullopt;
+  // age.low_ms is 0 for a cursor without backlog, so fall back to the time since its last activity.
+  if (verdict.age.low_ms.value_or(0) <= 0 && verdict.age.since_ms)
+    return Duration{std::max<TimeMs>(0, now - *verdict.age.since_ms)};
+  return verdict.age.low_ms ? std::optional(Duration{*verdict.age.low_ms}) : std::nullopt;
 }
 
 // Returns the other cursors that must also be deleted to free this cursor's bytes. Long lists are truncated.
@@ -219,7 +232,7 @@ struct Finding {
   // Copies the evidence, cause, owner and pinned bytes of the cursor whose state this finding reports.
   void copy_details(const CursorVerdict& verdict) {
     evidence = verdict.evidence;
-    cause = verdict.evidence.get<std::string_view>("cause").value_or("");
+    if (verdict.symptom == Symptom::kOpenTransaction) cause = "open_transaction";
     owner = verdict.owner.value_or("");
     pinned_bytes = verdict.pinned_bytes.value_or(0);
   }

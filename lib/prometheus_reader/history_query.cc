@@ -120,7 +120,7 @@ history::ExportedCursors ExportResponses::cursors(TimeMs now) const {
     }
     if (has(ExportQuery::kAcked)) exported.acked_entries = rounded(value(ExportQuery::kAcked));
     exported.state = part.state;
-    exported.state_since_ms = time_of(part.state_since);
+    if (part.state != model::State::kUnknown) exported.state_since_ms = time_of(part.state_since);
     auto& topic = found.topics[part.topic];
     topic.queried_ms = now;
     topic.cursors[part.cursor].push_back(exported);

@@ -42,7 +42,7 @@ std::optional<CurrentState> current_state(const model::Snapshot& snapshot, const
   CurrentState current;
   if (topic.loaded == model::Loaded::kNo) {
     current.at = snapshot.at_ms;
-    current.reload_ms = cursor.modified_ms;
+    current.reload_ms = later_of(cursor.modified_ms, cursor.copied_ms).get();
     set_stored_backlog(snapshot, topic, cursor, current);
   } else {
     if (cursor.consumers != 0 || !cursor.backlog_entries || cursor.stats_at_ms == 0) return std::nullopt;
@@ -157,10 +157,10 @@ void InactivitySearch::add_results(history::Backfill& backfill, Duration clock_o
   for (const auto& [key, trace] : traces_) {
     auto found = trace.tracer.result();
     if (!found) continue;
-    const auto to_local = [&](TimeMs& at) { at = std::min(at, now_) - clock_offset.count(); };
+    const auto to_local = [&](OptionalTime& at) { at = not_after(at, now_) - clock_offset; };
     to_local(found->since_ms);
     to_local(found->confirmed_since_ms);
-    if (found->consumer_ms) to_local(*found->consumer_ms);
+    to_local(found->used_ms);
     backfill.inactivity[key.first][key.second] = *found;
   }
 }

@@ -68,12 +68,12 @@ void InactivityTracer::add_samples(std::span<const TimeSeries* const> window) {
   }
 }
 
-std::optional<history::Inactivity> InactivityTracer::result() const {
+std::optional<model::Inactivity> InactivityTracer::result() const {
   if (!has_samples_) return std::nullopt;
-  history::Inactivity inactivity;
+  model::Inactivity inactivity;
   inactivity.since_ms = std::max(since_ms_, last_change_ms_);
-  inactivity.confirmed_since_ms = std::max(inactivity.since_ms, bridged_gap_ms_.value_or(0));
-  if (const auto at = std::max(connected_ms_, flow_ms_); at > 0) inactivity.consumer_ms = at;
+  inactivity.confirmed_since_ms = later_of(inactivity.since_ms, bridged_gap_ms_);
+  if (const auto at = std::max(connected_ms_, flow_ms_); at > 0) inactivity.used_ms = at;
   return inactivity;
 }
 

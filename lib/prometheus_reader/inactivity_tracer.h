@@ -9,7 +9,7 @@
 #include <span>
 #include <vector>
 
-#include "history/cursor/cursor_history.h"
+#include "model/ages.h"
 #include "prometheus_reader/promql.h"
 
 namespace tidemark::prometheus_reader {
@@ -40,7 +40,7 @@ class InactivityTracer {
   // True if older samples cannot change the result.
   bool finished() const { return blocked_ || since_ms_ <= last_change_ms_; }
   // Returns the period of inactivity found so far, or nullopt if there were no samples.
-  std::optional<history::Inactivity> result() const;
+  std::optional<model::Inactivity> result() const;
 
  private:
   // Consecutive backlog samples of one series, with no gap or topic reload between them.

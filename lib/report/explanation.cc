@@ -18,7 +18,7 @@ namespace {
 
 using model::State;
 
-std::string remedy_of_state(State state, std::string_view topic, const model::Evidence& evidence) {
+std::string remedy_of_state(State state, std::string_view topic, model::Symptom symptom = {}) {
   switch (state) {
     case State::kAbandoned:
     case State::kUnused:
@@ -49,7 +49,7 @@ std::string remedy_of_state(State state, std::string_view topic, const model::Ev
       return "The storage is freed after the delayed messages are acknowledged. If the topic has a message TTL, check "
              "that it is longer than the delay.";
     case State::kUnknown:
-      if (evidence.get<bool>("topic_loaded") == false || evidence.contains("max_pinned_bytes")) {
+      if (symptom == model::Symptom::kTopicUnloaded) {
         return "The topic looks unloaded, so the subscription's position or backlog is unknown. To load the topic, add "
                "--set poll.load_topics=true, or run `pulsar-admin topics stats` and wait a minute. If the state stays "
                "unknown, run `tidemark check`.";
@@ -154,10 +154,10 @@ class Explainer {
     if (verdict_.drain == model::Drain::kEviction) add("Only backlog quota eviction advances the cursor.");
     if (!is_consumerless(state_)) return;
     const auto source = fact<std::string_view>("not_active_after_source");
-    if (source && verdict_.since_ms && *verdict_.since_ms < evaluation_.at_ms) {
-      add("There has been no activity for {} {} (source: {}).", verdict_.confirmed_since_ms ? "about" : "at least",
-          time_since(*verdict_.since_ms), *source == "observed" ? "Tidemark's own polls" : *source);
-      if (const auto confirmed = verdict_.confirmed_since_ms) {
+    if (source && verdict_.age.since_ms && *verdict_.age.since_ms < evaluation_.at_ms) {
+      add("There has been no activity for {} {} (source: {}).", verdict_.age.confirmed_since_ms ? "about" : "at least",
+          time_since(*verdict_.age.since_ms), *source == "observed" ? "Tidemark's own polls" : *source);
+      if (const auto confirmed = verdict_.age.confirmed_since_ms) {
         add("{} is confirmed. A waiting consumer or a cursor reset may have gone unnoticed.",
             *confirmed < evaluation_.at_ms ? "Only the last " + time_since(*confirmed) + " of that age"
                                            : "None of that age");
@@ -180,7 +180,7 @@ class Explainer {
       add("It has no cursor on the newest segments, so its backlog leaves out their unread messages.");
     if (model::is_scalable(verdict_.topic) && verdict_.consumers > 0)
       add("On a scalable topic, Tidemark cannot check whether its consumers acknowledge messages.");
-    if (fact<bool>("kept_by_retention"))
+    if (verdict_.kept_by_retention)
       add("The retention policy would keep its backlog after a removal. To free that storage, lower the retention "
           "too.");
     if (verdict_.measured_ms)
@@ -227,7 +227,7 @@ class Explainer {
     }
     const bool needs_no_action = verdict_.state == State::kDelayed || verdict_.state == State::kRewound;
     if (!needs_no_action || other_remedies_.empty())
-      out_.remedy.emplace_back(remedy_of_state(verdict_.state, verdict_.topic, verdict_.evidence));
+      out_.remedy.emplace_back(remedy_of_state(verdict_.state, verdict_.topic, verdict_.symptom));
     if (is_consumerless(verdict_.state)) {
       out_.remedy.emplace_back(prevention_of(verdict_.origin));
       out_.commands = removal_commands(plan_command, "--topic " + shell_word(results::topic_of(verdict_)),
@@ -308,8 +308,7 @@ std::string_view prevention_of(model::Origin origin) {
 std::string remedy_of(const model::Finding& finding) {
   if (finding.is_silenced) return "No action is needed, because the finding is silenced.";
   if (finding.is_protected) return "Keep the subscription while the reason for its protection applies.";
-  if (const auto state = model::state_named(finding.rule))
-    return remedy_of_state(*state, finding.topic.value_or(""), finding.evidence);
+  if (const auto state = model::state_named(finding.rule)) return remedy_of_state(*state, finding.topic.value_or(""));
   const auto* found = detect::find_rule(finding.rule);
   return std::string(found != nullptr ? found->remedy : std::string_view());
 }

@@ -91,11 +91,11 @@ std::string age_text(const model::CursorVerdict& verdict, TimeMs now) {
   const auto age = age_of(verdict, now);
   if (!age) return "-";
   // Showing a cursor's age as ">= 0s" would say nothing, so show its upper bound instead.
-  const bool unproven = age->count() <= 0 && verdict.age_high_ms.value_or(0) > 0;
-  if (unproven) return "<= " + format_duration(Duration{*verdict.age_high_ms});
+  const bool unproven = age->count() <= 0 && verdict.age.high_ms.value_or(0) > 0;
+  if (unproven) return "<= " + format_duration(Duration{*verdict.age.high_ms});
   if (age->count() <= 0 && verdict.state == model::State::kIdle) return "-";
-  if (verdict.confirmed_since_ms) return "~ " + format_duration(*age);
-  return (verdict.evidence_kind == model::EvidenceKind::kBounded ? ">= " : "") + format_duration(*age);
+  if (verdict.age.confirmed_since_ms) return "~ " + format_duration(*age);
+  return (verdict.age.evidence_kind == model::EvidenceKind::kBounded ? ">= " : "") + format_duration(*age);
 }
 
 std::string age_text(const results::Group& group) {
@@ -145,7 +145,7 @@ std::vector<std::string> details_of(const results::Subscription& subscription, T
     details.push_back("reclaimable " +
                       bytes_text(subscription.reclaimable_bytes, offloaded_of(subscription).reclaimable));
   }
-  if (subscription.evidence.contains("kept_by_retention"))
+  if (subscription.kept_by_retention)
     details.emplace_back("the retention policy would keep its backlog after a removal");
   if (subscription.tie && subscription.protection == model::Protection::kNone) {
     details.push_back((model::is_scalable(subscription.topic) ? "the same data is also needed by "

@@ -27,8 +27,8 @@ void add_member(Group& group, const Subscription& member, bool is_listed, TimeMs
   group.severity = std::max(group.severity, member.severity);
   group.backlog_entries = plus(group.backlog_entries, member.backlog_entries);
   group.backlog_age_ms = std::max(group.backlog_age_ms, member.backlog_age_ms.get());
-  group.bounded = group.bounded || member.evidence_kind == model::EvidenceKind::kBounded;
-  group.estimated = group.estimated || member.confirmed_since_ms;
+  group.bounded = group.bounded || member.age.evidence_kind == model::EvidenceKind::kBounded;
+  group.estimated = group.estimated || member.age.confirmed_since_ms;
   if (const auto age = age_of(member, now)) {
     group.min_age = std::min(group.min_age.value_or(*age), *age);
     group.max_age = std::max(group.max_age.value_or(*age), *age);

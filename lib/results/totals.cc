@@ -69,7 +69,7 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
     }
     has_leftovers = true;
     if (counted_state(cursor) == State::kAbandoned)
-      sum.oldest_abandoned_ms = earlier(sum.oldest_abandoned_ms, cursor.since_ms.get());
+      sum.oldest_abandoned_ms = earlier(sum.oldest_abandoned_ms, cursor.inactivity.since_ms.get());
   }
   if (has_leftovers && !sum.reclaimable_bytes) sum.unsized_topics = 1;
   if (sum.reclaimable_bytes > max_reclaimable) sum.reclaimable_bytes = max_reclaimable;

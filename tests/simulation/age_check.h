@@ -55,9 +55,10 @@ inline constexpr std::array<std::string_view, 5> kNoTraceNames{
 inline std::string text_of(const model::CursorVerdict& verdict) {
   std::string text(model::name_of(verdict.state));
   if (verdict.last_state) text += "(" + std::string(model::name_of(*verdict.last_state)) + ")";
-  text += " " + std::string(model::name_of(verdict.evidence_kind));
-  if (verdict.since_ms) text += " since=" + std::to_string(*verdict.since_ms);
-  if (verdict.confirmed_since_ms) text += " confirmed_since=" + std::to_string(*verdict.confirmed_since_ms);
+  text += " " + std::string(model::name_of(verdict.age.evidence_kind));
+  if (verdict.inactivity.since_ms) text += " since=" + std::to_string(*verdict.inactivity.since_ms);
+  if (verdict.inactivity.confirmed_since_ms)
+    text += " confirmed_since=" + std::to_string(*verdict.inactivity.confirmed_since_ms);
   if (verdict.mark_delete) text += " mark_delete=" + model::to_string(*verdict.mark_delete);
   if (verdict.consumers) text += " consumers=" + std::to_string(*verdict.consumers);
   if (verdict.pinned_entries) text += " pinned=" + std::to_string(*verdict.pinned_entries);
@@ -98,9 +99,11 @@ inline std::vector<AgeReport> age_reports(const results::Evaluation& evaluation)
       if (cursor.kind != model::CursorKind::kSubscription) continue;
       AgeReport report{topic.name,      cursor.name,     cursor.consumers.value_or(0), cursor.consumers_at_ms,
                        inspected_at_ms, topic.info_at_ms};
-      if (const auto* verdict = result->find(cursor.name); verdict->since_ms && is_consumerless(verdict->state)) {
+      if (topic.loaded == model::Loaded::kNo) report.consumers_at_ms = topic.absent_at_ms;  // a count of zero
+      if (const auto* verdict = result->find(cursor.name);
+          verdict->inactivity.since_ms && is_consumerless(verdict->state)) {
         report.verdict = verdict;
-        report.confirmed_since_ms = verdict->confirmed_since_ms.value_or(*verdict->since_ms);
+        report.confirmed_since_ms = verdict->inactivity.confirmed_since_ms.value_or(evaluation.at_ms);
       }
       reports.push_back(std::move(report));
     }

@@ -6,7 +6,7 @@
 
 #include "base/units.h"
 #include "cleanup/safeguards.h"
-#include "history/cursor/advance_cause.h"
+#include "history/cursor/source.h"
 #include "retention/protection.h"
 
 namespace tidemark::cleanup {
@@ -56,11 +56,11 @@ std::string change_since(TimeMs inactive_ms, Duration plan_age, const PlannedCur
   if (cursor.kind != model::CursorKind::kSubscription)
     return fmt::format("it is a {} cursor", model::name_of(cursor.kind));
   if (cursor.consumers > 0) return counted(*cursor.consumers, "consumer is", "consumers are") + " connected";
-  if (cursor.flow_ms > inactive_ms) return "a consumer was connected at " + format_iso8601(*cursor.flow_ms);
+  if (is_after(cursor.flow_ms, inactive_ms)) return "a consumer was connected at " + format_iso8601(*cursor.flow_ms);
   if (partition.view->scalable) return change_of_segments(plan_age, planned, partition, cursor.segments);
   if (planned.topic_created_ms && planned.topic_created_ms != partition.stored.created_ms)
     return "the topic was deleted and created again";
-  if (cursor.created_ms > inactive_ms) return "the subscription was deleted and created again";
+  if (is_after(cursor.created_ms, inactive_ms)) return "the subscription was deleted and created again";
   if (!cursor.mark_delete) return "the current mark-delete position is unknown";
   if (!has_moved(planned, partition, cursor)) {
     const auto acked = history::individually_acked_entries(partition.view->ledgers, cursor);
@@ -75,7 +75,7 @@ std::string change_since(TimeMs inactive_ms, Duration plan_age, const PlannedCur
   }
   if (planned.moved_by_ttl && cursor.mark_delete > planned.mark_delete && history::last_advance_was_expiry(cursor)) {
     const auto loaded_ms = partition.view->epoch_started_ms;
-    if (loaded_ms && *loaded_ms <= planned.position_ms) return {};
+    if (is_at_or_before(loaded_ms, planned.position_ms)) return {};
     return "the TTL moved the position and the topic may have been loaded again, which would hide a consumer; write a "
            "new plan";
   }
@@ -90,13 +90,13 @@ std::string activity_since(TimeMs inactive_ms, const history::History& history, 
   const auto topic = history.all_of(partition);
   const auto* cursor = topic ? topic->find(subscription) : nullptr;
   if (cursor == nullptr) return {};
-  // Only observed activity counts. `activity_at_ms` also rises when a TTL or a backlog quota moves the cursor.
-  const auto active_ms =
-      std::max(cursor->consumer_seen_ms.value_or(0), cursor->activity.value_or(history::Interval{}).earliest) +
-      history.clock().ahead.count();
-  if (active_ms <= inactive_ms) return {};
+  const auto inactivity = cursor->inactivity();
+  // change_since() has read the metadata itself, and knows from the plan whether a TTL moves the cursor.
+  if (inactivity.used_source == history::kStoredMetadataId) return {};
+  const auto active_ms = inactivity.used_ms + history.clock().ahead;
+  if (!is_after(active_ms, inactive_ms)) return {};
   return fmt::format("the daemon saw it in use at or after {}; write a new plan with the daemon's history",
-                     format_iso8601(active_ms));
+                     format_iso8601(*active_ms));
 }
 
 }  // namespace

@@ -3,38 +3,29 @@
 
 #include "detect/cursor/message_age.h"
 #include "detect/cursor/states.h"
-#include "history/cursor/advance_cause.h"
 
 namespace tidemark::detect::states {
 namespace {
 
-bool candidate(const CursorContext& c) { return c.cursor.kind == model::CursorKind::kSubscription && c.consumerless(); }
+bool candidate(const CursorContext& c) { return c.is_subscription() && c.consumerless(); }
 
-// Returns the latest time at which a client is known to have used the cursor. A topic load is not a use.
-std::optional<TimeMs> last_known_use(const CursorContext& c) {
-  const auto& cursor = c.cursor;
-  auto used = c.activity.earliest;
-  if (c.history.activity) used = std::max(used, std::optional(c.history.activity->latest));
-  // An individually acknowledged entry was published, and therefore used, after the ledger before it was closed.
-  if (!cursor.acked.empty())
-    used = std::max(used, history::previous_ledger_close(c.topic.ledgers, cursor.acked.back().through));
-  // An admin reset sets no timestamp, but it writes to the cursor ledger. A rollover writes only entry 0.
-  const bool drained = cursor.expired_ms || c.history.expiry_moved_ms || c.history.eviction_moved_ms;
-  if (cursor.cursor_state == "Open" && cursor.cursor_ledger_last_entry > 0 && !drained)
-    used = std::max(used, cursor.ledger_switched_ms);
-  return used;
+bool is_long_inactive(const CursorContext& c) {
+  return candidate(c) && c.inactive_for(c.thresholds.abandoned_after) && !c.within_usual_gap();
 }
 
 bool has_no_recent_use(const CursorContext& c) {
-  return last_known_use(c) <= c.now - c.thresholds.abandoned_after.count() && !c.within_usual_gap();
+  return !c.is_recent(c.inactivity.possible_use_ms) && !c.within_usual_gap();
 }
 
 }  // namespace
 
+bool is_leftover_of_unknown_size(const CursorContext& c) {
+  return c.is_stored() && c.cursor.mark_delete && !c.pins && c.age_is_confirmed() && is_long_inactive(c);
+}
+
 bool is_abandoned(const CursorContext& c) {
-  if (c.is_leftover_of_unknown_size()) return c.cursor.position_is_lower_bound || c.has_backlog() == true;
-  return candidate(c) && c.pins_fresh && c.pins == true && c.inactive_for(c.thresholds.abandoned_after) &&
-         !c.within_usual_gap();
+  if (is_leftover_of_unknown_size(c)) return c.cursor.position_is_lower_bound || c.has_backlog() == true;
+  return c.pins_now() == true && is_long_inactive(c);
 }
 
 bool is_idle(const CursorContext& c) { return candidate(c) && c.has_backlog() == true; }
@@ -43,13 +34,15 @@ bool is_suspect(const CursorContext& c) {
   return backlog_age(c, model::State::kIdle) >= c.thresholds.abandoned_after && has_no_recent_use(c);
 }
 
-std::optional<TimeMs> no_consumer_since(const CursorContext& c) {
+OptionalTime no_consumer_since(const CursorContext& c) {
   if (!candidate(c)) return std::nullopt;
-  auto since = c.activity.confirmed.value_or(c.now);
+  OptionalTime since = c.inactivity.confirmed_since_ms.value_or(c.now);
   // The broker does not record when a consumer leaves. One that acknowledges nothing may have stayed until polling
   // began.
-  if (c.cursor.flow_ms) since = std::max(since, c.history.first_position_ms);
-  return std::min(since, history::no_consumer_since(c.topic, c.cursor).value_or(c.now));
+  if (c.cursor.flow_ms) since = later_of(since, c.history.coverage.first_check_ms);
+  // A subscription has no type until its first consumer after the load connects.
+  if (c.cursor.type == "None") since = earlier_of(since, not_before(c.topic.epoch_started_ms, c.cursor.created_ms));
+  return earlier_of(since, history::clean_unload_ms(c.topic, c.cursor));
 }
 
 bool is_dormant(const CursorContext& c) {
@@ -59,9 +52,7 @@ bool is_dormant(const CursorContext& c) {
 }
 
 bool is_unused(const CursorContext& c) {
-  if (c.is_leftover_of_unknown_size()) return true;
-  return candidate(c) && c.pins_fresh && c.pins == false && c.inactive_for(c.thresholds.abandoned_after) &&
-         !c.within_usual_gap();
+  return is_leftover_of_unknown_size(c) || (c.pins_now() == false && is_long_inactive(c));
 }
 
 }  // namespace tidemark::detect::states

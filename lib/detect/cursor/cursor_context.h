@@ -6,21 +6,13 @@
 
 #include "base/time.h"
 #include "detect/thresholds.h"
-#include "history/cursor/age.h"
-#include "history/cursor/cursor_history.h"
+#include "history/cursor/source.h"
 #include "history/topic/topic_history.h"
 #include "model/finding.h"
 #include "model/snapshot.h"
 #include "retention/pins.h"
 
 namespace tidemark::detect {
-
-// Evidence of a message's age: it was published at or before `at` and was last seen at `seen_ms`.
-struct Oldest {
-  TimeMs at = 0;
-  std::string_view source;
-  TimeMs seen_ms = 0;
-};
 
 // Holds references: must not outlive the snapshot, history and thresholds it was built from.
 struct CursorContext {
@@ -31,11 +23,12 @@ struct CursorContext {
   const Thresholds& thresholds;
 
   TimeMs now = 0;
-  history::LastActivity activity;
-  retention::Pin pin;
-  std::optional<model::Hole> hole;
+  history::SourcedInactivity inactivity = {};
+  model::PositionAge position_age = {};
+  retention::Pin pin = {};
+  std::optional<model::Hole> hole = {};
   // Whether the cursor keeps any entries from being deleted. Empty if unknown.
-  std::optional<bool> pins;
+  std::optional<bool> pins = {};
   // True if the consumer count was confirmed within the last two poll intervals.
   bool consumers_fresh = false;
   // True if the backlog count is at most two poll intervals old.
@@ -49,21 +42,30 @@ struct CursorContext {
   // True if `pins` is recent: the position is fresh, or the topic is scalable and its backlog counts are.
   bool pins_fresh = false;
   // The oldest unacknowledged message. Empty if there is no backlog, the position is outdated, or nothing dates it.
-  std::optional<Oldest> oldest = {};
+  std::optional<model::MessageAge> oldest = {};
 
-  bool consumerless() const { return consumers_fresh && cursor.consumers.value_or(0) == 0; }
+  bool is_subscription() const { return cursor.kind == model::CursorKind::kSubscription; }
+  bool is_replicator() const { return cursor.kind == model::CursorKind::kReplicator; }
+  bool is_unloaded() const { return topic.loaded == model::Loaded::kNo; }
+  // True if the topic is unloaded and was read since, so that the cursor cannot have moved after that read.
+  bool is_stored() const { return is_unloaded() && topic.read_since_absent; }
+  bool consumerless() const { return consumers_fresh && !history::has_consumer(cursor); }
+  // True if `state` is the cursor's last known state.
+  bool was(model::State state) const { return history.verdict.state == state; }
+  // True if `at` is within the last detect.abandoned_after.
+  bool is_recent(OptionalTime at) const { return is_after(at + thresholds.abandoned_after, now); }
+  // Returns `pins` if it is recent.
+  std::optional<bool> pins_now() const { return pins_fresh ? pins : std::nullopt; }
+  std::int64_t delayed_entries() const { return history.backlog.delayed.value_or(0); }
   // True if nothing shows activity within the last `length`.
-  bool inactive_for(Duration length) const;
+  bool inactive_for(Duration length) const { return is_at_or_before(inactivity.since_ms + length, now); }
   // True if the cursor is known to have had no activity for detect.abandoned_after.
   bool age_is_confirmed() const;
-  // True for a subscription on an unloaded topic whose backlog is known only as a range, but whose age is confirmed.
-  bool is_leftover_of_unknown_size() const;
   // True if the current inactivity is at most 1.5 times the cursor's longest recent pause.
   bool within_usual_gap() const;
   // True if the mark-delete position had been unchanged for `length` when it was last read. The time since that read
-  // counts only if the topic is unloaded.
+  // counts only if the topic is unloaded. False if the position is outdated.
   bool stationary_for(Duration length) const;
-  std::optional<TimeMs> frozen_since() const;
   // Whether the cursor has unacknowledged entries. Uses the mark-delete position if it is up to date, otherwise the
   // backlog count from the broker. Empty if neither is available.
   std::optional<bool> has_backlog() const;

@@ -10,47 +10,38 @@ namespace {
 // Hysteresis: a lagging cursor recovers only when its backlog falls below this fraction of the threshold.
 constexpr double kLagHysteresis = 0.8;
 
-bool was_lagging(const CursorContext& c) { return c.history.evaluated && c.history.state == model::State::kLagging; }
-
 bool can_lag(const CursorContext& c) {
-  if (c.cursor.kind == model::CursorKind::kReplicator) return c.backlog_fresh;
-  return c.cursor.kind == model::CursorKind::kSubscription && c.consumers_fresh && c.backlog_fresh;
-}
-
-// True if there are no delayed messages, or their count was read together with the backlog count. Subtracting an older
-// count from the backlog would make newly published delayed messages look like consumer lag.
-bool counts_are_comparable(const CursorContext& c) {
-  const bool some_delayed = c.history.delayed_entries.value_or(0) > 0 || c.cursor.delayed_entries.value_or(0) > 0;
-  return !some_delayed || c.cursor.stats_at_ms == c.cursor.backlog_at_ms;
+  return c.backlog_fresh && (c.is_subscription() ? c.consumers_fresh : c.is_replicator());
 }
 
 // Returns by how many entries the broker's backlog counter exceeded the backlog computed from the cursor's position.
 std::int64_t overcounted_entries(const CursorContext& c) {
-  const auto& check = c.history.counter;
+  const auto& check = c.history.backlog.counter;
   if (check.at != c.cursor.position_at_ms) return 0;
-  return std::max<std::int64_t>(0, c.position_fresh ? check.excess : c.history.counter_error);
+  return std::max<std::int64_t>(0, c.position_fresh ? check.excess : c.history.backlog.counter_error);
 }
 
 }  // namespace
 
 bool is_lagging(const CursorContext& c) {
   // A consumer that waits for a transaction is not slow. It becomes `stalled` after detect.stuck_after.
-  if (waits_for_transaction(c, Duration{1})) return false;
+  if (!can_lag(c) || waits_for_transaction(c, Duration{1})) return false;
   // Keep the previous poll's result until one response has both the backlog and the number of delayed messages.
-  if (!counts_are_comparable(c)) return can_lag(c) && was_lagging(c);
+  const bool was_lagging = c.was(model::State::kLagging);
+  const auto due = c.history.backlog.due_entries(c.cursor);
+  if (!due) return was_lagging;
   // Measure detect.lag_window back from when the backlog was last read, so that time without data does not count.
-  const auto start = c.history.backlog.before(c.cursor.backlog_at_ms - c.thresholds.lag_window.count());
-  if (!can_lag(c) || !start || !c.cursor.backlog_entries) return false;
-  const auto left = static_cast<double>(*c.cursor.backlog_entries - c.history.delayed_entries.value_or(0));
-  const double factor = was_lagging(c) ? kLagHysteresis : 1;
+  const auto start = c.history.backlog.samples.before(c.cursor.backlog_at_ms - c.thresholds.lag_window.count());
+  if (!start) return false;
+  const auto left = static_cast<double>(*due);
+  const double factor = was_lagging ? kLagHysteresis : 1;
   const auto actual = left - static_cast<double>(overcounted_entries(c));
   if (actual <= 0 || left < factor * static_cast<double>(start->value)) return false;
   // Convert published messages to entries, the unit of the backlog.
   const auto published = c.topic.messages_in.value_or(0) - start->counter;
   const auto entries = static_cast<double>(published) * c.topic.entries_per_message.value_or(1);
-  if (entries <= 0) return true;
   const auto window_ms = static_cast<double>(c.cursor.backlog_at_ms - start->at);
-  return actual / entries * window_ms > factor * static_cast<double>(c.thresholds.lag_floor.count());
+  return actual * window_ms > entries * factor * static_cast<double>(c.thresholds.lag_floor.count());
 }
 
 }  // namespace tidemark::detect::states

@@ -10,18 +10,20 @@ namespace tidemark::detect {
 
 // Dates the message by the times that the broker's TTL and quota checks use. Returns nullopt if there is no backlog,
 // the position is outdated, or no timestamp is available.
-std::optional<Oldest> oldest_unacknowledged(const CursorContext& c, const history::TopicHistory& topic_history);
+std::optional<model::MessageAge> oldest_unacknowledged(const CursorContext& c,
+                                                       const history::TopicHistory& topic_history);
 
 // Like oldest_unacknowledged(), but also uses every other sign that the message existed earlier.
-std::optional<Oldest> earliest_sign_of_backlog(const CursorContext& c, const history::TopicHistory& topic_history);
+std::optional<model::MessageAge> earliest_sign_of_backlog(const CursorContext& c,
+                                                          const history::TopicHistory& topic_history);
 
 // Returns a lower bound on the age of the oldest unacknowledged message, which is 0 if nothing dates it. For a cursor
 // that can advance unnoticed, this is the age when its position was read.
 Duration backlog_age(const CursorContext& c, model::State state);
 
 // Returns an upper bound on the ledger's close time, from its metadata or from history. Empty for the last ledger.
-std::optional<Oldest> closed_by(const model::TopicView& topic, const history::TopicHistory& topic_history,
-                                const model::Ledger& ledger);
+std::optional<model::MessageAge> closed_by(const model::TopicView& topic, const history::TopicHistory& topic_history,
+                                           const model::Ledger& ledger);
 
 // Returns how long past the TTL the broker may keep messages, as of `until`. Pulsar waits for 1.5 times the TTL if a
 // subscription has consumers and fewer than 1000 backlog entries. A consumer that disconnected within the last expiry

@@ -5,7 +5,8 @@
 namespace tidemark::detect::states {
 
 bool is_rewound(const CursorContext& c) {
-  return c.history.rewound_ms && c.now - *c.history.rewound_ms < c.thresholds.stuck_after.count();
+  const auto& setback = c.history.position.setback;
+  return !setback.during_reload && is_after(setback.at + c.thresholds.stuck_after, c.now);
 }
 
 }  // namespace tidemark::detect::states

@@ -17,12 +17,24 @@ bool is_ack_hole(const CursorContext& c);
 bool is_stalled(const CursorContext& c);
 bool is_lagging(const CursorContext& c);
 
+// True for a subscription on an unloaded topic whose backlog is known only as a range, but whose age is confirmed.
+bool is_leftover_of_unknown_size(const CursorContext& c);
+
+// True for the states in which a cursor has a backlog that it should be consuming, but does not advance.
+bool is_stuck(model::State state);
+
+// True if the backlog has grown since the cursor reached its position.
+bool has_growing_backlog(const CursorContext& c);
+
+// True for the subscription types in which all consumers receive messages.
+bool is_shared(const model::CursorView& cursor);
+
 // For an `idle` subscription, true if its backlog is older than detect.abandoned_after and no activity is known in that
 // time. Activity that left no trace is possible, so this is weaker than is_abandoned().
 bool is_suspect(const CursorContext& c);
 
 // Returns the time after which the subscription has provably had no consumer, or nullopt if it may have one now.
-std::optional<TimeMs> no_consumer_since(const CursorContext& c);
+OptionalTime no_consumer_since(const CursorContext& c);
 
 // True if the subscription has had no consumer for an hour, or for detect.abandoned_after if that is shorter, and no
 // activity within detect.abandoned_after is known.
@@ -33,7 +45,7 @@ bool delivery_is_blocked(const CursorContext& c);
 
 // Returns since when connected consumers have acknowledged nothing although the subscription had a backlog. Returns
 // nullopt unless they have received some of it.
-std::optional<TimeMs> unacknowledged_since(const CursorContext& c);
+OptionalTime unacknowledged_since(const CursorContext& c);
 
 // True if a consumer that is eligible for dispatch has available permits. Failover standby consumers are ignored.
 bool has_available_permits(const model::CursorView& cursor);

@@ -6,22 +6,18 @@
 namespace tidemark::detect::states {
 namespace {
 
-bool holds_unacked(const model::Consumer& consumer) {
-  return consumer.unacked_messages > 0 && (consumer.blocked || consumer.available_permits <= 0);
-}
+bool is_stopped(const model::Consumer& consumer) { return consumer.blocked || consumer.available_permits <= 0; }
+bool holds_unacked(const model::Consumer& consumer) { return consumer.unacked_messages > 0 && is_stopped(consumer); }
 
 // In a Key_Shared subscription one blocked consumer is enough, because no other consumer receives its keys.
 bool consumers_are_blocked(const model::CursorView& cursor) {
   const auto& list = cursor.consumer_list;
-  if (cursor.type == "Key_Shared") return std::any_of(list.begin(), list.end(), holds_unacked);
-  const auto stopped = [](const auto& consumer) { return consumer.blocked || consumer.available_permits <= 0; };
-  return std::all_of(list.begin(), list.end(), stopped) && std::any_of(list.begin(), list.end(), holds_unacked);
+  return std::ranges::any_of(list, holds_unacked) &&
+         (cursor.type == "Key_Shared" || std::ranges::all_of(list, is_stopped));
 }
 
 bool can_be_stuck(const CursorContext& c) {
-  const bool frozen = c.position_fresh && c.pins == true && c.stationary_for(c.thresholds.stuck_after);
-  return frozen &&
-         (c.cursor.kind == model::CursorKind::kSubscription || c.cursor.kind == model::CursorKind::kReplicator);
+  return c.pins == true && c.stationary_for(c.thresholds.stuck_after) && (c.is_subscription() || c.is_replicator());
 }
 
 // A long transaction may hold the missing acknowledgments. Short ones cannot explain a lasting hole, even if they
@@ -35,7 +31,7 @@ bool has_long_transaction(const CursorContext& c) {
 // entries that they dispatch, so their read position shows the same.
 bool has_delivered_backlog(const CursorContext& c) {
   const auto& cursor = c.cursor;
-  if (cursor.type == "Shared" || cursor.type == "Key_Shared") return cursor.unacked_messages > 0;
+  if (is_shared(cursor)) return cursor.unacked_messages > 0;
   return cursor.messages_out > 0 && cursor.read_position &&
          model::entries_between(c.topic.ledgers, model::with_bounded_entry(*cursor.mark_delete), true,
                                 model::with_bounded_entry(*cursor.read_position)) > 1;
@@ -44,36 +40,43 @@ bool has_delivered_backlog(const CursorContext& c) {
 bool acknowledges_nothing(const CursorContext& c) {
   const auto since = unacknowledged_since(c);
   // A restart of the consumer does not end the state. An acknowledgment does.
-  const bool continues =
-      c.history.state == model::State::kUnackedBlocked && c.history.frozen_since_ms <= c.history.state_since_ms;
-  return since && (continues || c.cursor.position_at_ms - *since >= c.thresholds.stuck_after.count()) && !is_stalled(c);
+  const bool continues = c.was(model::State::kUnackedBlocked) &&
+                         !is_after(c.history.position.unchanged_since_ms, c.history.verdict.state_since_ms);
+  const bool has_lasted =
+      continues ? since.has_value() : is_at_or_before(since + c.thresholds.stuck_after, c.cursor.position_at_ms);
+  return has_lasted && !is_stalled(c);
 }
 
 }  // namespace
+
+bool is_stuck(model::State state) {
+  return state == model::State::kUnackedBlocked || state == model::State::kAckHole || state == model::State::kStalled;
+}
 
 bool delivery_is_blocked(const CursorContext& c) {
   const bool flagged = c.cursor.blocked_on_unacked && c.cursor.unacked_messages > 0;
   return flagged || (c.details_fresh && consumers_are_blocked(c.cursor));
 }
 
-std::optional<TimeMs> unacknowledged_since(const CursorContext& c) {
+OptionalTime unacknowledged_since(const CursorContext& c) {
   const auto& cursor = c.cursor;
-  if (cursor.kind != model::CursorKind::kSubscription || cursor.consumers.value_or(0) == 0 || !c.details_fresh ||
-      !c.position_fresh || !c.oldest || !has_delivered_backlog(c))
-    return std::nullopt;
+  const bool is_known = c.details_fresh && c.position_fresh && c.oldest;
+  if (!is_known || !history::has_consumer(cursor) || !has_delivered_backlog(c)) return std::nullopt;
   // A hole consists of acknowledgments, and a transaction can hold some. A delayed message is old when it is delivered.
-  if (c.hole || has_long_transaction(c) || c.history.delayed_entries > 0) return std::nullopt;
+  if (c.hole || has_long_transaction(c) || c.delayed_entries() > 0) return std::nullopt;
   // The backlog is sampled only while a consumer is connected, which also covers one that keeps reconnecting.
   auto connected = cursor.connected_since_ms.value_or(c.now);
-  if (const auto sample = c.history.backlog.oldest()) connected = std::min(connected, sample->at);
-  const bool seen_to_move = c.history.frozen_since_ms != c.history.first_position_ms;
-  const auto moved = cursor.mark_delete_advanced_ms.value_or(seen_to_move ? c.history.frozen_since_ms : 0);
-  return std::max({connected, moved, c.oldest->at});
+  if (const auto sample = c.history.backlog.samples.oldest()) connected = std::min(connected, sample->at);
+  const auto& position = c.history.position;
+  const auto seen_ms = position.was_seen_to_move() ? position.unchanged_since_ms : std::nullopt;
+  return later_of(std::max(connected, c.oldest->published_ms),
+                  OptionalTime(cursor.mark_delete_advanced_ms).or_else(seen_ms));
 }
 
 bool is_unacked_blocked(const CursorContext& c) {
   // If dispatch has just resumed after a stall, the consumers may have had no time to acknowledge anything.
-  if (c.history.state == model::State::kStalled && c.history.dispatch_unchanged_since_ms == c.history.dispatch_ms)
+  if (c.history.verdict.state == model::State::kStalled &&
+      c.history.dispatch.unchanged_since_ms == c.history.dispatch.read_ms)
     return false;
   return (can_be_stuck(c) && delivery_is_blocked(c)) || acknowledges_nothing(c);
 }
@@ -81,7 +84,7 @@ bool is_unacked_blocked(const CursorContext& c) {
 bool is_ack_hole(const CursorContext& c) {
   if (!can_be_stuck(c) || !c.hole || has_long_transaction(c)) return false;
   // Two kinds of holes are expected: delayed messages, and those left when Pulsar 2.x acknowledges replication markers.
-  const bool delayed = c.history.delayed_entries.value_or(0) >= c.hole->entries;
+  const bool delayed = c.history.backlog.delayed.value_or(0) >= c.hole->entries;
   const bool markers = c.cursor.replicated && c.snapshot.version.starts_with("2.");
   return !delayed && !markers;
 }

@@ -1,14 +1,13 @@
 #pragma once
-// Builds the evaluation result and the finding for a cursor whose state has been decided.
+// Decides a cursor's state, and builds its evaluation result and its finding.
 
 #include "detect/cursor/cursor_context.h"
 #include "model/finding.h"
 
 namespace tidemark::detect {
 
-// Fills in `verdict`, the evaluation result for a cursor classified as `state`. The caller sets the names, reclaimable
-// bytes, origin and owner.
-void fill_verdict(const CursorContext& c, model::State state, model::CursorVerdict& verdict);
+// Fills in the cursor's state and measurements. The caller sets the names, reclaimable bytes, origin and owner.
+void fill_verdict(const CursorContext& c, model::CursorVerdict& verdict);
 
 // Raises a stalled replicator to critical if its backlog is growing and a disk is forecast to fill up.
 void escalate_replicator_stall(const CursorContext& c, std::optional<TimeMs> disk_full_ms,

@@ -97,6 +97,8 @@ struct Rule {
   void (*update)(const UpdateContext&) = nullptr;
   // Optional callback that records data about one topic. Called before check_topic.
   void (*update_topic)(const UpdateContext&, const model::TopicView&) = nullptr;
+  // Optional callback that updates the rule's own member of a durable cursor's RuleMemory. Called before check_topic.
+  void (*update_cursor)(const CursorContext&, history::RuleMemory&) = nullptr;
   // Checks one topic, after the state of each cursor is determined. The caller applies the configured owners and
   // silences to the findings. Per-topic callbacks are skipped for healthy topics while only their traffic
   // changes; see RowReuse.

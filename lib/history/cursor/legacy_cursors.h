@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "history/cursor/age.h"
+#include "history/cursor/cursor_history.h"
 
 namespace tidemark::history {
 
@@ -15,15 +15,15 @@ namespace tidemark::history {
 class LegacyCursors {
  public:
   // Call for each cursor of a view with TopicView::segment_of, after its history has been updated.
-  void add(const model::TopicView& segment, const model::CursorView& cursor, const CursorHistory& history);
-  // Call for each cursor of a scalable topic, after add() for its legacy segments.
-  void apply(const model::TopicView& topic, const model::CursorView& cursor, CursorHistory& history) const;
+  void add(const Observation& segment, const CursorHistory& history);
+  // Call for each cursor of a scalable topic, after add() for its legacy segments and before its history is updated.
+  void pass_on(Observation& scalable, ConsumerHistory& consumers) const;
 
  private:
   struct Merged {
+    model::Inactivity inactivity;
     std::size_t segments = 0;
-    LastActivity activity;
-    std::shared_ptr<const model::ConsumerIdentity> consumer;
+    std::shared_ptr<const model::ConsumerIdentity> consumer = {};
   };
 
   std::map<std::pair<std::string, std::string>, Merged> cursors_;  // by scalable topic and subscription

@@ -2,7 +2,7 @@
 // Compact binary encoding of history, used both in memory and in the state file.
 //
 // A record is a bit mask of the fields that differ from their defaults, followed by those fields as zigzag varints.
-// Times and positions are delta-encoded. An idle cursor takes about 60 bytes instead of 800. The poll time has a
+// Times and positions are delta-encoded. An idle cursor takes about 150 bytes instead of 1,300. The poll time has a
 // reserved code, so an unchanged topic encodes to the same bytes in every poll and need not be written again.
 //
 // A type lists up to 128 fields in `template <class Archive> void fields(Archive&)`, which serves both Packer and
@@ -16,7 +16,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/time.h"
+#include "base/optional_time.h"
 #include "model/position.h"
 
 namespace tidemark::history {
@@ -101,13 +101,10 @@ class Packer {
   void near(const std::optional<std::int64_t>& value, std::int64_t other) {
     if (presence(value.has_value())) next_to(*value, other);
   }
-  void near_count(std::uint64_t value, std::uint64_t other) {
-    if (presence(value != other)) varint(value);
-  }
   void time(TimeMs value) {
     if (presence(value != 0)) next_time(value);
   }
-  void time(const std::optional<TimeMs>& value) {
+  void time(OptionalTime value) {
     if (presence(value.has_value())) next_time(*value);
   }
   void position(const std::optional<model::Position>& value) {
@@ -221,12 +218,17 @@ class Unpacker {
   void near(std::optional<std::int64_t>& value, std::int64_t other) {
     if (presence()) next_to(value.emplace(), other);
   }
-  void near_count(std::uint64_t& value, std::uint64_t other) { value = presence() ? varint() : other; }
   void time(TimeMs& value) {
     if (presence()) next_time(value);
   }
   void time(std::optional<TimeMs>& value) {
     if (presence()) next_time(value.emplace());
+  }
+  void time(OptionalTime& value) {
+    if (!presence()) return;
+    TimeMs at = 0;
+    next_time(at);
+    value = at;
   }
   void position(std::optional<model::Position>& value) {
     if (presence()) value = next_position();

@@ -59,7 +59,7 @@ PackedTopic::Change PackedTopic::pack(Topic& topic, Packer& packer, std::string&
   const auto cursors_offset = scratch.size();
   for (auto& [name, history] : topic.cursors) {
     packer.begin();
-    history.fields(packer, poll_ms);
+    history.fields(packer);
     put_text(name, scratch);
     packer.end(scratch);
   }
@@ -98,7 +98,7 @@ bool PackedTopic::unpack(Topic& topic, Duration shift) const {
     unpacker.begin();
     std::destroy_at(&history);
     std::construct_at(&history);
-    history.fields(unpacker, seen_ms);
+    history.fields(unpacker);
   }
   return !unpacker.failed() && unpacker.at_end();
 }

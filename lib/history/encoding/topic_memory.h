@@ -61,8 +61,7 @@ class PackedTopic {
   // corrupt.
   bool unpack(Topic& topic, Duration shift = Duration{0}) const;
 
-  // Update the topic-level history without decoding the cursors, whose timestamps advance as in seen_again(). Call
-  // pack() first: before state format 5, the encoding of cursor times depends on the topic record.
+  // Update the topic-level history without decoding the cursors, whose timestamps advance as in seen_again().
   // unpack_topic_level() returns the encoded cursors, which must be passed to pack_topic_level().
   std::string_view unpack_topic_level(TopicHistory& topic_level) const;
   Change pack_topic_level(TopicHistory& topic_level, std::string_view encoded_cursors, Packer& packer,

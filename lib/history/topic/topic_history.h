@@ -81,8 +81,7 @@ class TopicHistory {
     archive.number(last_bytes_);
     archive.list(last_findings,
                  [](Archive& nested, LastFinding& item, const auto& /*before*/) { item.fields(nested); });
-    // The cursor records follow. This lets PackedTopic replace this record without encoding them again. After
-    // appending a field, call restart_times() again.
+    // The cursor records follow. This lets PackedTopic replace this record without encoding them again.
     archive.restart_times();
   }
 

@@ -55,28 +55,29 @@ void group_offloaded(Samples& out, const MetricSource& source) {
   for (const auto& [key, group] : source.groups) add_offloaded(out, group.second, group.first.offloaded.reclaimable);
 }
 
-template <auto field>
-void cursor_age(Samples& out, const MetricSource& source) {
-  for (const auto& [cursor, labels] : source.cursors) out.add(labels, seconds((cursor->*field).get()));
+void confirmed_age(Samples& out, const MetricSource& source) {
+  const auto now = source.evaluation->at_ms;
+  for (const auto& [cursor, labels] : source.cursors) {
+    const bool is_caught_up = cursor->pinned_entries.value_or(cursor->backlog_entries.value_or(1)) == 0;
+    out.add(labels, seconds(elapsed_ms(is_caught_up ? now : cursor->inactivity.confirmed_since_ms, now)));
+  }
+}
+
+void backlog_age(Samples& out, const MetricSource& source) {
+  for (const auto& [cursor, labels] : source.cursors) out.add(labels, seconds(cursor->backlog_age_ms.get()));
 }
 
 // Exports each cursor's last activity time. Other Tidemark instances read it back from Prometheus, so it is converted
 // to the brokers' clock, which they all share.
 void last_activity(Samples& out, const MetricSource& source) {
-  const auto clock_offset = source.snapshot->clock_offset.count();
+  const auto clock_offset = source.snapshot->clock_offset;
   for (const auto& [cursor, labels] : source.cursors) {
-    // An exported last activity time implies that the cursor has been inactive since. That is not proven for a cursor
-    // in state `unknown` that had no backlog, so skip it.
-    const bool unproven = cursor->state == model::State::kUnknown && cursor->pinned_bytes.value_or(1) == 0;
-    if (!cursor->since_ms || unproven) continue;
-    // Another instance restores this value as a fact, so it must not be an estimate.
-    const auto latest = cursor->confirmed_since_ms.value_or(*cursor->since_ms);
-    // The age of a cursor without a backlog is reported as 0. That shows activity only while a consumer is connected.
-    if (cursor->age_high_ms > 0 || (cursor->age_high_ms && cursor->consumers > 0)) {
-      const auto earliest = std::min(latest, source.evaluation->at_ms - *cursor->age_high_ms);
-      out.add(labels.with("bound", "earliest"), seconds(earliest + clock_offset));
-    }
-    out.add(labels.with("bound", "latest"), seconds(latest + clock_offset));
+    // Another instance restores these values as facts, so they must not be estimates. It also takes the time of the
+    // last sample as the end of this instance's monitoring.
+    const auto& inactivity = cursor->inactivity;
+    if (!inactivity.confirmed_since_ms || cursor->assumes_inactivity) continue;
+    out.add(labels.with("bound", "earliest"), seconds((inactivity.used_ms + clock_offset).get()));
+    out.add(labels.with("bound", "latest"), seconds((inactivity.confirmed_since_ms + clock_offset).get()));
   }
 }
 
@@ -122,11 +123,10 @@ void group_subscriptions(Samples& out, const MetricSource& source) {
 
 constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_cursor_age_seconds",
-     "Proven lower bound on how long the cursor has been inactive. 0 if the cursor has no backlog.",
-     cursor_age<&model::CursorVerdict::age_low_ms>},
+     "Proven lower bound on how long the cursor has been inactive. 0 if the cursor has no backlog.", confirmed_age},
     {"tidemark_cursor_backlog_age_seconds",
      "Lower bound on the age of the cursor's oldest unacknowledged message. Absent if the cursor has no backlog.",
-     cursor_age<&model::CursorVerdict::backlog_age_ms>},
+     backlog_age},
     {"tidemark_cursor_last_activity_timestamp_seconds",
      "Earliest and latest possible time of the cursor's last activity, on the brokers' clock.", last_activity},
     {"tidemark_cursor_state_since_timestamp_seconds", "Time when the cursor was first seen in its current state.",

@@ -174,7 +174,7 @@ constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
      "Bytes freed so far by the abandoned and unused subscriptions deleted in the last 24 hours.",
      removed_bytes<&model::RemovedCursor::freed_bytes>},
     {"tidemark_oldest_abandoned_timestamp_seconds",
-     "Time of the last activity of the oldest abandoned subscription that is neither silenced nor protected.",
+     "Estimated time of the last activity of the oldest abandoned subscription that is neither silenced nor protected.",
      oldest_abandoned},
 });
 

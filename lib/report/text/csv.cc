@@ -60,11 +60,11 @@ void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor) 
   row.raw(model::name_of(cursor.origin))
       .text(cursor.group.empty() ? cursor.cursor : cursor.group)
       .text(cursor.owner.value_or(""));
-  row.number(cursor.since_ms.get())
+  row.number(cursor.age.since_ms.get())
       .number(cursor.created_ms.get())
-      .seconds(cursor.age_low_ms)
-      .seconds(cursor.age_high_ms);
-  row.raw(model::name_of(cursor.evidence_kind)).position(cursor.mark_delete).position(cursor.last_confirmed);
+      .seconds(cursor.age.low_ms)
+      .seconds(cursor.age.high_ms);
+  row.raw(model::name_of(cursor.age.evidence_kind)).position(cursor.mark_delete).position(cursor.last_confirmed);
   row.number(cursor.consumers).number(cursor.backlog_entries.get()).number(cursor.pinned_entries.get());
   row.number(cursor.pinned_bytes.get())
       .number(cursor.reclaimable_bytes.get())
@@ -80,7 +80,7 @@ void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor) 
   row.split(results::split_storage(cursor.pinned_bytes, offloaded.pinned));
   row.split(results::split_storage(cursor.reclaimable_bytes, offloaded.reclaimable));
   row.split(results::split_storage(cursor.topic_reclaimable_bytes, offloaded.topic_reclaimable));
-  row.raw(descriptor_of(cursor.protection).name).raw(cursor.confirmed_since_ms ? "false" : "true");
+  row.raw(descriptor_of(cursor.protection).name).raw(cursor.age.confirmed_since_ms ? "false" : "true");
   row.seconds(cursor.backlog_age_ms).raw(cursor.suspect ? "true" : "false").number(cursor.measured_ms.get());
   out += kLineEnd;
 }

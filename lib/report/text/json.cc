@@ -88,16 +88,16 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   model::write_last_consumer(json, cursor.last_consumer);
   write_silence(json, cursor.silence);
   json.member("protection", formats::or_null(descriptor_of(cursor.protection).name));
-  json.member("since_ms", cursor.since_ms.get());
+  json.member("since_ms", cursor.age.since_ms.get());
   json.member("created_ms", cursor.created_ms.get());
   json.object("age_seconds", [&] {
-    json.member("low", seconds(cursor.age_low_ms));
-    json.member("high", seconds(cursor.age_high_ms));
+    json.member("low", seconds(cursor.age.low_ms));
+    json.member("high", seconds(cursor.age.high_ms));
   });
-  json.member("age_confirmed", !cursor.confirmed_since_ms);
+  json.member("age_confirmed", !cursor.age.confirmed_since_ms);
   json.member("backlog_age_seconds", seconds(cursor.backlog_age_ms));
   json.member("suspect", cursor.suspect);
-  json.member("evidence", model::name_of(cursor.evidence_kind));
+  json.member("evidence", model::name_of(cursor.age.evidence_kind));
   json.member("mark_delete", position_text(cursor.mark_delete));
   json.member("last_confirmed", position_text(cursor.last_confirmed));
   json.member("consumers", cursor.consumers);

@@ -18,8 +18,11 @@ using model::CursorVerdict;
 // swapped with 0, and a non-zero age with its start time. Applying the function twice restores the verdict.
 void swap_relative_times(CursorVerdict& verdict, TimeMs now) {
   const auto is_zero_or_now = [now](model::OptionalInt64 value) { return value && (*value == 0 || *value == now); };
-  if (is_zero_or_now(verdict.since_ms)) verdict.since_ms = now - *verdict.since_ms;
-  for (auto* age : {&verdict.age_low_ms, &verdict.age_high_ms, &verdict.backlog_age_ms}) {
+  if (is_zero_or_now(verdict.age.since_ms)) verdict.age.since_ms = now - *verdict.age.since_ms;
+  for (auto* at : {&verdict.inactivity.used_ms, &verdict.inactivity.since_ms, &verdict.inactivity.confirmed_since_ms}) {
+    if (is_zero_or_now(at->get())) *at = now - **at;
+  }
+  for (auto* age : {&verdict.age.low_ms, &verdict.age.high_ms, &verdict.backlog_age_ms}) {
     if (*age && !is_zero_or_now(*age)) *age = now - **age;
   }
 }

@@ -50,7 +50,8 @@ struct Totals {
 // When a subscription's inactivity began, according to one instance.
 struct InactiveSince {
   InactiveSince(const model::CursorVerdict& verdict, TimeMs now)
-      : estimated_ms(verdict.since_ms.value_or(now)), confirmed_ms(verdict.confirmed_since_ms.value_or(estimated_ms)) {}
+      : estimated_ms(verdict.inactivity.since_ms.value_or(now)),
+        confirmed_ms(verdict.inactivity.confirmed_since_ms.value_or(now)) {}
 
   TimeMs estimated_ms;
   TimeMs confirmed_ms;

@@ -27,8 +27,8 @@ TEST_CASE("a cursor becomes abandoned after it is observed idle for abandoned_af
   const auto evaluation = bench.poll(kStart + 8 * kDay, {101, 19});
   const auto& cursor = evaluation.cursors.at(0);
   CHECK(cursor.state == State::kAbandoned);
-  CHECK(cursor.evidence_kind == model::EvidenceKind::kObserved);
-  CHECK(cursor.age_low_ms == 8 * kDay);
+  CHECK(cursor.age.evidence_kind == model::EvidenceKind::kObserved);
+  CHECK(cursor.age.low_ms == 8 * kDay);
   CHECK(cursor.pinned_entries == 230);
   CHECK(cursor.pinned_bytes == 2300);
   CHECK(cursor.reclaimable_bytes == 2000);
@@ -42,8 +42,8 @@ TEST_CASE("broker timestamps can prove abandonment in the first poll") {
   bench.seen.cursor.flow_ms = kStart - 40 * kDay;
   const auto cursor = bench.poll(kStart, {101, 19}).cursors.at(0);
   CHECK(cursor.state == State::kAbandoned);
-  CHECK(cursor.evidence_kind == model::EvidenceKind::kBounded);
-  CHECK(cursor.age_low_ms == 40 * kDay);
+  CHECK(cursor.age.evidence_kind == model::EvidenceKind::kBounded);
+  CHECK(cursor.age.low_ms == 40 * kDay);
 }
 
 TEST_CASE("activity ends the abandoned state") {
@@ -73,7 +73,7 @@ TEST_CASE("an inactive cursor without backlog is ok, then unused") {
   CHECK(bench.state(kStart, {103, 49}) == State::kOk);
   const auto evaluation = bench.poll(kStart + 8 * kDay, {103, 49});
   CHECK(evaluation.cursors.at(0).state == State::kUnused);
-  CHECK(evaluation.cursors.at(0).age_low_ms == 0);
+  CHECK(evaluation.cursors.at(0).age.low_ms == 0);
   CHECK(has_finding(evaluation, "unused"));
 }
 
@@ -156,7 +156,7 @@ TEST_CASE("after a restart, a cursor keeps its verdict until its topic is read")
   CHECK(cursor.state == State::kUnknown);
   CHECK(cursor.last_state == State::kAbandoned);
   CHECK(cursor.stale);
-  CHECK(cursor.since_ms == before.since_ms);
+  CHECK(cursor.age.since_ms == before.age.since_ms);
   CHECK(cursor.mark_delete == before.mark_delete);
   CHECK(cursor.pinned_bytes == before.pinned_bytes);
   CHECK(cursor.reclaimable_bytes == before.reclaimable_bytes);
@@ -269,7 +269,7 @@ TEST_CASE("an unload changes neither verdict nor age") {
   bench.seen.cursor.type = "None";
   const auto cursor = bench.poll(kStart + 9 * kDay + 2 * kMinute, {101, 19}).cursors.at(0);
   CHECK(cursor.state == State::kAbandoned);
-  CHECK(cursor.age_low_ms == 9 * kDay + 2 * kMinute);
+  CHECK(cursor.age.low_ms == 9 * kDay + 2 * kMinute);
 }
 
 TEST_CASE("an abandoned cursor that only the TTL advances has info severity") {
@@ -405,7 +405,7 @@ TEST_CASE("a deleted cursor with a finding is reported as removed") {
     evaluation = bench.poll(gone + kMinute, {101, 19});
     CHECK(evaluation.removed.size() == 1);
     CHECK(evaluation.cursors.at(0).state == State::kIdle);
-    CHECK(evaluation.cursors.at(0).age_low_ms == 0);
+    CHECK(evaluation.cursors.at(0).age.low_ms == 0);
   }
 }
 
@@ -488,7 +488,7 @@ TEST_CASE("a cursor that does not fit in the history is evaluated as newly seen"
     for (int day = 0; day < 3; ++day) {
       const auto cursor = bench.poll(kStart + day * kDay, {101, 19}).cursors.at(0);
       CHECK(cursor.state == State::kAbandoned);
-      CHECK(cursor.evidence_kind == model::EvidenceKind::kBounded);
+      CHECK(cursor.age.evidence_kind == model::EvidenceKind::kBounded);
       CHECK(cursor.reclaimable_bytes == 2000);
     }
   }

@@ -42,7 +42,7 @@ TEST_CASE("a hole that persists for stuck_after is reported as ack_hole") {
   CHECK(cursor.hole->entries == 10);
   CHECK(cursor.hole->acked_entries_behind == 70);
   CHECK(cursor.hole->holder == "c-2");
-  CHECK(cursor.age_low_ms == 30 * kMinute);
+  CHECK(cursor.age.low_ms == 30 * kMinute);
   CHECK(has_finding(evaluation, "ack_hole"));
 
   SECTION("the cursor advances") { CHECK(bench.state(kStart + 31 * kMinute, {101, 20}, 2) == State::kOk); }
@@ -126,7 +126,7 @@ TEST_CASE("a subscription is stalled if nothing is dispatched despite available 
     const auto verdict = later();
     CHECK(verdict.state == State::kStalled);
     CHECK(fact(verdict, "false_block") == model::Fact{false});
-    CHECK(verdict.age_low_ms == 30 * kMinute);
+    CHECK(verdict.age.low_ms == 30 * kMinute);
   }
   SECTION("a spurious blocked flag on the subscription appears in the evidence") {
     cursor.blocked_on_unacked = true;
@@ -189,7 +189,7 @@ TEST_CASE("a subscription is stalled if nothing is dispatched despite available 
     const auto kept = bench.poll(kStart + 50 * kMinute, {101, 19}, 1, false).cursors.at(0);
     CHECK(kept.state == State::kUnknown);
     CHECK(kept.last_state == State::kStalled);
-    CHECK(kept.age_low_ms == 50 * kMinute);  // the age is the time since the position last moved
+    CHECK(kept.age.low_ms == 50 * kMinute);  // the age is the time since the position last moved
     cursor.consumers_at_ms = cursor.backlog_at_ms = kStart + 51 * kMinute;
     cursor.backlog_entries = 0;
     CHECK(bench.poll(kStart + 51 * kMinute, {101, 19}, 1, false).cursors.at(0).state == State::kOk);

@@ -49,14 +49,13 @@ void poll(history::History& history, TimeMs now, const std::vector<std::shared_p
     auto walk = testing::start_walk(history, snapshot);
     for (const auto& topic : topics) {
       for (auto* cursor : walk.observe(*topic).cursors) {
-        cursor->evaluated = true;
-        cursor->state = model::State::kIdle;
+        cursor->verdict.state = model::State::kIdle;
       }
     }
   }
   history.for_each_missing(now, [now](std::string_view, history::Topic& past) {
     for (auto& [name, cursor] : past.cursors) {
-      if (!cursor.removed_ms) cursor.removed_ms = now;
+      if (!cursor.lifetime.removed_ms) cursor.lifetime.removed_ms = now;
     }
   });
   history.evict_expired(now);
@@ -86,7 +85,7 @@ TEST_CASE("cursor churn stays within the limits and preserves live cursors") {
   }
   CHECK(history.cursors() >= 500);
   CHECK(history.bytes() < early_bytes + early_bytes / 5);
-  CHECK(testing::find_cursor(history, kTopic, "old")->first_position_ms == kStart);
+  CHECK(testing::find_cursor(history, kTopic, "old")->position.first_read_ms == kStart);
   const auto overflow = history.release_overflow();
   CHECK(overflow.evicted > 400 * 50 - 500 - 200);
   CHECK(overflow.cursors == 0);
@@ -106,7 +105,7 @@ TEST_CASE("topic churn stays within the limits") {
     CHECK(history.cursors() <= 1000);
   }
   CHECK(history.bytes() < 500 * 600);
-  CHECK(testing::find_cursor(history, kTopic, "old")->first_position_ms == kStart);
+  CHECK(testing::find_cursor(history, kTopic, "old")->position.first_read_ms == kStart);
   CHECK(testing::find_cursor(history, "persistent://acme/shop/t2990", "s1"));
 }
 
@@ -125,12 +124,12 @@ TEST_CASE("deleted cursors that track reclaimed bytes are evicted last") {
   auto view = topic_of(topic, {"leftover"}, kStart);
   testing::Poll snapshot;
   snapshot.at_ms = kStart;
-  testing::start_walk(history, snapshot).observe(*view).cursors[0]->leftover.emplace();
+  testing::start_walk(history, snapshot).observe(*view).cursors[0]->pinned.leftover.emplace();
   for (int i = 1; i < 200; ++i) {
     const auto now = kStart + i * kMinute;
     poll(history, now, {topic_of(topic, names("s" + std::to_string(i) + "-", 20), now)});
   }
-  CHECK(testing::find_cursor(history, kTopic, "leftover")->removed_ms == kStart + kMinute);
+  CHECK(testing::find_cursor(history, kTopic, "leftover")->lifetime.removed_ms == kStart + kMinute);
   // After a day the deleted cursor is no longer reported and loses its priority.
   for (int i = 0; i < 10; ++i) {
     const auto now = kStart + 2 * kDay + i * kMinute;
@@ -165,8 +164,8 @@ TEST_CASE("new cursors are untracked while the memory limit is reached") {
   const auto dropped_counts = history.release_overflow();
   CHECK(dropped_counts.cursors > 1000);
   CHECK(dropped_counts.topics > 0);
-  CHECK(testing::find_cursor(history, topic, "old")->first_position_ms == kStart);
-  CHECK(testing::find_cursor(history, topic, "s101-0")->first_position_ms == kStart + kMinute);
+  CHECK(testing::find_cursor(history, topic, "old")->position.first_read_ms == kStart);
+  CHECK(testing::find_cursor(history, topic, "s101-0")->position.first_read_ms == kStart + kMinute);
   CHECK_FALSE(testing::find_cursor(history, topic, "s159-0"));
 
   testing::Poll snapshot;
@@ -176,9 +175,9 @@ TEST_CASE("new cursors are untracked while the memory limit is reached") {
     auto walk = testing::start_walk(history, snapshot);
     const auto seen = walk.observe(*view).cursors;
     REQUIRE(seen.size() == listed.size());
-    CHECK(seen.back()->untracked);
-    CHECK(seen.back()->first_position_ms == snapshot.at_ms);  // an untracked cursor is new in every poll
-    CHECK_FALSE(seen.front()->untracked);
+    CHECK(seen.back()->lifetime.untracked);
+    CHECK(seen.back()->position.first_read_ms == snapshot.at_ms);  // an untracked cursor is new in every poll
+    CHECK_FALSE(seen.front()->lifetime.untracked);
   }
   CHECK(history.release_unrestored_count() < listed.size());  // untracked cursors do not trigger Prometheus queries
 
@@ -210,7 +209,7 @@ TEST_CASE("deleted cursors are evicted for live ones unless they track reclaimed
   {
     testing::Poll snapshot;
     snapshot.at_ms = kStart;
-    testing::start_walk(history, snapshot).observe(*view).cursors[0]->leftover.emplace();
+    testing::start_walk(history, snapshot).observe(*view).cursors[0]->pinned.leftover.emplace();
   }
   poll(history, kStart + kMinute, {topic_of(topic, names("first-", 400), kStart + kMinute)});
   CHECK(history.release_overflow().cursors > 0);

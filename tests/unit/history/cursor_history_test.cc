@@ -14,7 +14,11 @@ using history::SampleWindow;
 namespace {
 
 void observe(CursorHistory& history, const OneCursor& seen) {
-  history.observe(seen.topic, seen.cursor, {}, seen.cursor.position_at_ms);
+  history.observe({seen.topic, seen.cursor, seen.cursor.position_at_ms}, {});
+}
+
+bool was_rewound(const CursorHistory& history) {
+  return history.position.setback.at && !history.position.setback.during_reload;
 }
 
 }  // namespace
@@ -23,16 +27,16 @@ TEST_CASE("an advance is dated by the broker timestamp or the interval between p
   CursorHistory history;
   OneCursor seen;
   observe(history, seen.at(kStart, {101, 19}));
-  CHECK_FALSE(history.activity);
-  CHECK(history.first_position_ms == kStart);
+  CHECK_FALSE(history.coverage.use_end_ms);
+  CHECK(history.position.first_read_ms == kStart);
   observe(history, seen.at(kStart + kHour, {101, 40}));
-  REQUIRE(history.activity);
-  CHECK(history.activity->earliest == kStart);
-  CHECK(history.activity->latest == kStart + kHour);
+  REQUIRE(history.coverage.use_end_ms);
+  CHECK(history.inactivity().used_ms == kStart);
+  CHECK(history.coverage.use_end_ms == kStart + kHour);
   seen.cursor.mark_delete_advanced_ms = kStart + kHour + kMinute;
   observe(history, seen.at(kStart + 2 * kHour, {101, 41}));
-  CHECK(history.activity->earliest == kStart + kHour + kMinute);
-  CHECK(history.activity->latest == kStart + 2 * kHour);  // the consumer may have stayed until this poll
+  CHECK(history.inactivity().used_ms == kStart + kHour + kMinute);
+  CHECK(history.coverage.use_end_ms == kStart + 2 * kHour);  // the consumer may have stayed until this poll
 }
 
 TEST_CASE("an advance is not dated by stats that are older than the position") {
@@ -43,17 +47,8 @@ TEST_CASE("an advance is not dated by stats that are older than the position") {
   seen.cursor.mark_delete_advanced_ms = kStart + kMinute;
   seen.cursor.stats_at_ms = seen.cursor.consumers_at_ms = kStart + 2 * kMinute;
   observe(history, seen);
-  REQUIRE(history.activity);
-  CHECK(history.activity->latest == kStart + kHour);
-}
-
-TEST_CASE("an abandoned subscription of unknown size keeps its estimated age across a monitoring gap") {
-  CursorHistory history;
-  history.state = model::State::kAbandoned;
-  history.no_activity_since_ms = kStart - 20 * kDay;
-  history.record_monitoring_gap(kStart);
-  CHECK(history.no_activity_since_ms == kStart - 20 * kDay);
-  CHECK(history.unobserved_until_ms == kStart);
+  REQUIRE(history.coverage.use_end_ms);
+  CHECK(history.coverage.use_end_ms == kStart + kHour);
 }
 
 TEST_CASE("an admin reset by a connector that never connects is activity") {
@@ -61,8 +56,8 @@ TEST_CASE("an admin reset by a connector that never connects is activity") {
   OneCursor seen;
   observe(history, seen.at(kStart, {101, 19}));
   observe(history, seen.at(kStart + kHour, {102, 5}));
-  REQUIRE(history.activity);
-  CHECK(history.activity->latest == kStart + kHour);
+  REQUIRE(history.coverage.use_end_ms);
+  CHECK(history.coverage.use_end_ms == kStart + kHour);
 }
 
 TEST_CASE("crossing a ledger boundary without consuming is not activity") {
@@ -70,8 +65,26 @@ TEST_CASE("crossing a ledger boundary without consuming is not activity") {
   OneCursor seen;
   observe(history, seen.at(kStart, {101, 99}));
   observe(history, seen.at(kStart + kHour, {102, -1}));
-  CHECK_FALSE(history.activity);
-  CHECK(history.frozen_since_ms == kStart);
+  CHECK_FALSE(history.coverage.use_end_ms);
+  CHECK(history.position.unchanged_since_ms == kStart);
+}
+
+TEST_CASE("consuming whole ledgers that are deleted before the next poll is activity") {
+  CursorHistory history;
+  OneCursor seen;
+  observe(history, seen.at(kStart, {101, 99}));
+  seen.topic.ledgers = model::Ledgers{{{104, 0, 0, {}, false}}};
+  observe(history, seen.at(kStart + kHour, {104, -1}));
+  CHECK(history.inactivity().since_ms == kStart + kHour);
+}
+
+TEST_CASE("a new request for messages is activity even if the broker dates it before the previous poll") {
+  CursorHistory history;
+  OneCursor seen;
+  for (const auto now : {kStart, kStart + kDay}) observe(history, seen.at(now, {101, 19}));
+  seen.cursor.flow_ms = kStart + kDay - 500;
+  observe(history, seen.at(kStart + kDay + kMinute, {101, 19}));
+  CHECK(history.inactivity().since_ms == seen.cursor.flow_ms);
 }
 
 TEST_CASE("an advance caused by the TTL is not activity") {
@@ -82,20 +95,20 @@ TEST_CASE("an advance caused by the TTL is not activity") {
   seen.cursor.expired_ms = kStart + 50 * kMinute;
   seen.cursor.mark_delete_advanced_ms = kStart + 50 * kMinute + 90;
   observe(history, seen.at(kStart + kHour, {101, 49}));
-  CHECK_FALSE(history.activity);
-  CHECK(history.expiry_moved_ms == kStart + kHour);
+  CHECK_FALSE(history.coverage.use_end_ms);
+  CHECK(history.position.expiry_moved_ms == kStart + kHour);
 
   SECTION("an advance with a connected consumer is activity") {
     seen.cursor.expired_total = 60;
     seen.cursor.expired_ms = kStart + 110 * kMinute;
     seen.cursor.mark_delete_advanced_ms = kStart + 110 * kMinute;
     observe(history, seen.at(kStart + 2 * kHour, {101, 79}, 1));
-    CHECK(history.activity);
+    CHECK(history.coverage.use_end_ms);
   }
   SECTION("an advance without newly expired messages is activity") {
     seen.cursor.mark_delete_advanced_ms = kStart + 110 * kMinute;
     observe(history, seen.at(kStart + 2 * kHour, {101, 79}));
-    CHECK(history.activity);
+    CHECK(history.coverage.use_end_ms);
   }
 }
 
@@ -112,8 +125,8 @@ TEST_CASE("a TTL advance is recognized across a topic reload") {
   SECTION("by matching timestamps") { seen.cursor.mark_delete_advanced_ms = kStart + 50 * kMinute + 90; }
   SECTION("by the expired counter") { seen.cursor.mark_delete_advanced_ms = kStart + 40 * kMinute; }
   observe(history, seen.at(kStart + kHour, {101, 49}));
-  CHECK_FALSE(history.activity);
-  CHECK(history.expiry_moved_ms == kStart + kHour);
+  CHECK_FALSE(history.coverage.use_end_ms);
+  CHECK(history.position.expiry_moved_ms == kStart + kHour);
 }
 
 TEST_CASE("TTL advances are still assumed after a reload resets the expired counter") {
@@ -122,12 +135,12 @@ TEST_CASE("TTL advances are still assumed after a reload resets the expired coun
   observe(history, seen.at(kStart, {101, 19}));
   seen.cursor.expired_total = 30;
   observe(history, seen.at(kStart + kHour, {101, 49}));
-  REQUIRE(history.expiry_moved_ms);
+  REQUIRE(history.position.expiry_moved_ms);
   ++seen.topic.epoch;
   seen.cursor.expired_total = 0;
   observe(history, seen.at(kStart + 2 * kHour, {101, 79}));
-  CHECK_FALSE(history.activity);
-  CHECK(history.expiry_moved_ms == kStart + 2 * kHour);
+  CHECK_FALSE(history.coverage.use_end_ms);
+  CHECK(history.position.expiry_moved_ms == kStart + 2 * kHour);
 }
 
 TEST_CASE("an advance across a reload is activity only if no TTL applies") {
@@ -135,16 +148,16 @@ TEST_CASE("an advance across a reload is activity only if no TTL applies") {
   CursorHistory history;
   const bool expires = GENERATE(true, false);
   const DrainPolicies drains{expires ? 3600 : 0, {}};
-  history.observe(seen.topic, seen.at(kStart, {101, 19}).cursor, {}, kStart, drains);
+  history.observe({seen.topic, seen.at(kStart, {101, 19}).cursor, kStart, drains}, {});
   ++seen.topic.epoch;
-  history.observe(seen.topic, seen.at(kStart + kHour, {101, 49}).cursor, {}, kStart + kHour, drains);
-  CHECK(history.activity.has_value() == !expires);
+  history.observe({seen.topic, seen.at(kStart + kHour, {101, 49}).cursor, kStart + kHour, drains}, {});
+  CHECK(history.coverage.use_end_ms.has_value() == !expires);
 }
 
 TEST_CASE("with a TTL a new position is ignored until matching topic stats arrive") {
   OneCursor seen;
   CursorHistory history;
-  const auto poll = [&](TimeMs now) { history.observe(seen.topic, seen.cursor, {}, now, DrainPolicies{3600, {}}); };
+  const auto poll = [&](TimeMs now) { history.observe({seen.topic, seen.cursor, now, DrainPolicies{3600, {}}}, {}); };
   seen.at(kStart, {101, 19});
   poll(kStart);
   seen.at(kStart + kHour, {101, 49});
@@ -153,21 +166,21 @@ TEST_CASE("with a TTL a new position is ignored until matching topic stats arriv
   for (const auto loaded : {model::Loaded::kYes, model::Loaded::kUnknown}) {
     seen.topic.loaded = loaded;
     poll(kStart + kHour);
-    CHECK(history.mark_delete == model::Position{101, 19});
-    CHECK_FALSE(history.activity);
+    CHECK(history.position.mark_delete == model::Position{101, 19});
+    CHECK_FALSE(history.coverage.use_end_ms);
   }
   seen.topic.loaded = model::Loaded::kYes;
   seen.at(kStart + 2 * kHour, {101, 59});
   seen.cursor.expired_total = 40;
   poll(kStart + 2 * kHour);
-  CHECK_FALSE(history.activity);
-  CHECK(history.expiry_moved_ms == kStart + 2 * kHour);
+  CHECK_FALSE(history.coverage.use_end_ms);
+  CHECK(history.position.expiry_moved_ms == kStart + 2 * kHour);
 }
 
 TEST_CASE("expired messages counted between position reads explain the next advance") {
   OneCursor seen;
   CursorHistory history;
-  const auto poll = [&](TimeMs now) { history.observe(seen.topic, seen.cursor, {}, now, DrainPolicies{3600, {}}); };
+  const auto poll = [&](TimeMs now) { history.observe({seen.topic, seen.cursor, now, DrainPolicies{3600, {}}}, {}); };
   seen.at(kStart, {101, 19});
   poll(kStart);
   // Messages expired, but this poll read only the counter and not the position.
@@ -176,8 +189,8 @@ TEST_CASE("expired messages counted between position reads explain the next adva
   poll(kStart + kHour);
   seen.at(kStart + 2 * kHour, {101, 49});
   poll(kStart + 2 * kHour);
-  CHECK_FALSE(history.activity);
-  CHECK(history.expiry_moved_ms == kStart + 2 * kHour);
+  CHECK_FALSE(history.coverage.use_end_ms);
+  CHECK(history.position.expiry_moved_ms == kStart + 2 * kHour);
 }
 
 TEST_CASE("advancing further than the expired count is activity") {
@@ -188,7 +201,7 @@ TEST_CASE("advancing further than the expired count is activity") {
   seen.cursor.expired_ms = kStart + 50 * kMinute;
   seen.cursor.mark_delete_advanced_ms = kStart + 40 * kMinute;
   observe(history, seen.at(kStart + kHour, {101, 49}));
-  CHECK(history.activity);
+  CHECK(history.coverage.use_end_ms);
 }
 
 TEST_CASE("moving back is a rewind unless the topic was reloaded") {
@@ -197,31 +210,29 @@ TEST_CASE("moving back is a rewind unless the topic was reloaded") {
   observe(history, seen.at(kStart, {102, 19}));
   SECTION("rewind") {
     observe(history, seen.at(kStart + kHour, {101, 19}));
-    CHECK(history.rewound_ms == kStart + kHour);
-    CHECK(history.rewound_from == model::Position{102, 19});
-    CHECK(history.activity);
-    CHECK_FALSE(history.recovered_from);
+    CHECK(history.position.setback.at == kStart + kHour);
+    CHECK(history.position.setback.from == model::Position{102, 19});
+    CHECK(history.coverage.use_end_ms);
+    CHECK_FALSE(history.position.setback.during_reload);
     observe(history, seen.at(kStart + 2 * kHour, {101, 20}));
-    CHECK_FALSE(history.rewound_ms);
-    CHECK_FALSE(history.rewound_from);
+    CHECK_FALSE(was_rewound(history));
   }
   SECTION("the reload is detected before the position is read again") {
     ++seen.topic.epoch;
     seen.cursor.consumers_at_ms = kStart + kMinute;
-    history.observe(seen.topic, seen.cursor, {}, kStart + kMinute);
+    history.observe({seen.topic, seen.cursor, kStart + kMinute}, {});
     observe(history, seen.at(kStart + kHour, {101, 19}));
-    CHECK_FALSE(history.rewound_ms);
-    CHECK_FALSE(history.activity);
+    CHECK_FALSE(was_rewound(history));
+    CHECK_FALSE(history.coverage.use_end_ms);
   }
   SECTION("the position is lost in a reload") {
     ++seen.topic.epoch;
     observe(history, seen.at(kStart + kHour, {101, 19}));
-    CHECK_FALSE(history.rewound_ms);
-    CHECK_FALSE(history.rewound_from);
-    CHECK_FALSE(history.activity);
-    CHECK(history.recovered_from == model::Position{102, 19});
+    CHECK_FALSE(was_rewound(history));
+    CHECK_FALSE(history.coverage.use_end_ms);
+    CHECK(history.position.setback.from == model::Position{102, 19});
     observe(history, seen.at(kStart + 2 * kHour, {101, 20}));
-    CHECK_FALSE(history.recovered_from);
+    CHECK_FALSE(history.position.setback.during_reload);
   }
 }
 
@@ -229,8 +240,8 @@ TEST_CASE("a connected consumer counts as activity") {
   CursorHistory history;
   OneCursor seen;
   observe(history, seen.at(kStart, {101, 19}, 2));
-  CHECK(history.consumer_seen_ms == kStart);
-  CHECK(history.activity->latest == kStart);
+  CHECK(history.consumers.connected_ms == kStart);
+  CHECK(history.coverage.use_end_ms == kStart);
 }
 
 TEST_CASE("a disconnect is dated between the two polls") {
@@ -238,10 +249,10 @@ TEST_CASE("a disconnect is dated between the two polls") {
   OneCursor seen;
   observe(history, seen.at(kStart, {101, 19}, 1));
   observe(history, seen.at(kStart + 6 * kHour, {101, 19}));
-  CHECK(history.activity->earliest == kStart);
-  CHECK(history.activity->latest == kStart + 6 * kHour);
+  CHECK(history.inactivity().used_ms == kStart);
+  CHECK(history.coverage.use_end_ms == kStart + 6 * kHour);
   observe(history, seen.at(kStart + 7 * kHour, {101, 19}));
-  CHECK(history.activity->latest == kStart + 6 * kHour);
+  CHECK(history.coverage.use_end_ms == kStart + 6 * kHour);
 }
 
 TEST_CASE("a flow timestamp is activity only if it is later than the previous poll") {
@@ -249,13 +260,13 @@ TEST_CASE("a flow timestamp is activity only if it is later than the previous po
   OneCursor seen;
   seen.cursor.flow_ms = kStart - kDay;
   observe(history, seen.at(kStart, {101, 19}));
-  CHECK_FALSE(history.activity);
+  CHECK_FALSE(history.coverage.use_end_ms);
   observe(history, seen.at(kStart + kHour, {101, 19}));
-  CHECK_FALSE(history.activity);
+  CHECK_FALSE(history.coverage.use_end_ms);
   seen.cursor.flow_ms = kStart + 90 * kMinute;
   observe(history, seen.at(kStart + 2 * kHour, {101, 19}));
-  REQUIRE(history.activity);
-  CHECK(history.activity->earliest == kStart + 90 * kMinute);
+  REQUIRE(history.coverage.use_end_ms);
+  CHECK(history.inactivity().used_ms == kStart + 90 * kMinute);
 }
 
 TEST_CASE("the delayed count survives a reload until the cursor moves") {
@@ -266,15 +277,15 @@ TEST_CASE("the delayed count survives a reload until the cursor moves") {
   observe(history, seen.at(kStart, {101, 19}));
   seen.cursor.delayed_entries = 0;  // the topic is being unloaded
   observe(history, seen.at(kStart + kMinute, {101, 19}));
-  CHECK(history.delayed_entries == 20);
+  CHECK(history.backlog.delayed == 20);
   ++seen.topic.epoch;
   seen.cursor.type = "None";
   observe(history, seen.at(kStart + kHour, {101, 19}));
-  CHECK(history.delayed_entries == 20);
+  CHECK(history.backlog.delayed == 20);
   observe(history, seen.at(kStart + kHour + kMinute, {101, 19}));
-  CHECK(history.delayed_entries == 20);
+  CHECK(history.backlog.delayed == 20);
   observe(history, seen.at(kStart + 2 * kHour, {101, 25}));
-  CHECK(history.delayed_entries != 20);
+  CHECK(history.backlog.delayed != 20);
 }
 
 TEST_CASE("a lower delayed count is accepted while a consumer is connected") {
@@ -284,7 +295,7 @@ TEST_CASE("a lower delayed count is accepted while a consumer is connected") {
   observe(history, seen.at(kStart, {101, 19}));
   seen.cursor.delayed_entries = 5;
   observe(history, seen.at(kStart + kMinute, {101, 19}, 1));
-  CHECK(history.delayed_entries == 5);
+  CHECK(history.backlog.delayed == 5);
 }
 
 TEST_CASE("older and repeated responses are ignored") {
@@ -293,8 +304,8 @@ TEST_CASE("older and repeated responses are ignored") {
   observe(history, seen.at(kStart + kHour, {101, 40}));
   observe(history, seen.at(kStart, {101, 19}));
   observe(history, seen.at(kStart + kHour, {101, 60}));
-  CHECK(history.mark_delete == model::Position{101, 40});
-  CHECK_FALSE(history.activity);
+  CHECK(history.position.mark_delete == model::Position{101, 40});
+  CHECK_FALSE(history.coverage.use_end_ms);
 }
 
 TEST_CASE("a position that is only a lower bound is ignored") {
@@ -303,21 +314,21 @@ TEST_CASE("a position that is only a lower bound is ignored") {
   observe(history, seen.at(kStart, {102, 40}));
   seen.cursor.position_is_lower_bound = true;
   observe(history, seen.at(kStart + kHour, {101, -1}));
-  CHECK(history.mark_delete == model::Position{102, 40});
-  CHECK_FALSE(history.rewound_ms);
+  CHECK(history.position.mark_delete == model::Position{102, 40});
+  CHECK_FALSE(was_rewound(history));
 }
 
-TEST_CASE("ActivityGaps returns the longest of the last eight pauses") {
-  history::ActivityGaps activity_gaps;
+TEST_CASE("Pauses returns the longest of the last eight pauses") {
+  history::Pauses pauses;
   const Duration merge{kHour};
-  activity_gaps.add(kStart, merge);
-  activity_gaps.add(kStart + 10 * kMinute, merge);
-  activity_gaps.add(kStart + kDay, merge);
-  CHECK_FALSE(activity_gaps.longest_gap());
-  activity_gaps.add(kStart + 8 * kDay, merge);
-  CHECK(activity_gaps.longest_gap() == Duration{7 * kDay});
-  for (int day = 9; day <= 16; ++day) activity_gaps.add(kStart + day * kDay, merge);
-  CHECK(activity_gaps.longest_gap() == Duration{kDay});
+  pauses.add(kStart, kStart, merge);
+  pauses.add(kStart + 10 * kMinute, kStart + 10 * kMinute, merge);
+  pauses.add(kStart + kDay, kStart + kDay, merge);
+  CHECK_FALSE(pauses.longest());
+  pauses.add(kStart + 8 * kDay, kStart + 8 * kDay, merge);
+  CHECK(pauses.longest() == Duration{7 * kDay});
+  for (int day = 9; day <= 16; ++day) pauses.add(kStart + day * kDay, kStart + day * kDay, merge);
+  CHECK(pauses.longest() == Duration{kDay});
 }
 
 TEST_CASE("a consumer that stays connected between polls records no pause") {
@@ -325,7 +336,7 @@ TEST_CASE("a consumer that stays connected between polls records no pause") {
   OneCursor seen;
   seen.cursor.connected_since_ms = kStart - kHour;
   for (int week = 0; week < 4; ++week) observe(history, seen.at(kStart + week * 7 * kDay, {101, 10 + week}, 1));
-  CHECK_FALSE(history.activity_gaps.longest_gap());
+  CHECK_FALSE(history.pauses.longest());
   SECTION("a pause ends at the consumer's connection time") {
     for (int time = 0; time < 2; ++time) {
       const auto left = kStart + (30 + time * 10) * kDay;
@@ -334,12 +345,12 @@ TEST_CASE("a consumer that stays connected between polls records no pause") {
       seen.cursor.connected_since_ms = left + 3 * kDay;
       observe(history, seen.at(left + 8 * kDay, {102, time * 2 + 1}, 1));
     }
-    CHECK(history.activity_gaps.longest_gap() == Duration{3 * kDay});
+    CHECK(history.pauses.longest() == Duration{3 * kDay});
   }
   SECTION("poll times are used if the connection time is unknown") {
     seen.cursor.connected_since_ms.reset();
     for (int week = 4; week < 7; ++week) observe(history, seen.at(kStart + week * 7 * kDay, {102, week}, 1));
-    CHECK(history.activity_gaps.longest_gap() == Duration{7 * kDay});
+    CHECK(history.pauses.longest() == Duration{7 * kDay});
   }
 }
 
@@ -351,34 +362,34 @@ TEST_CASE("backlog quota eviction is not activity") {
   quota.evicts_by_size = true;
   std::optional<model::Position> slowest;
   const auto poll = [&](TimeMs now, model::Position position, int consumers = 0) {
-    history.observe(seen.topic, seen.at(now, position, consumers).cursor, {}, now, {0, quota, Duration{0}, slowest});
+    history.observe({seen.topic, seen.at(now, position, consumers).cursor, now, {0, quota, slowest}}, {});
   };
   seen.topic.cursors = {seen.cursor};
   poll(kStart, {101, 9});
   seen.topic.backlog_bytes = 2200;
   SECTION("the slowest cursor advances near the quota without consumers") {
     poll(kStart + kHour, {101, 29});
-    CHECK_FALSE(history.activity);
-    CHECK(history.eviction_moved_ms == kStart + kHour);
+    CHECK_FALSE(history.coverage.use_end_ms);
+    CHECK(history.position.eviction_moved_ms == kStart + kHour);
   }
   SECTION("the backlog is far below the quota") {
     seen.topic.backlog_bytes = 1900;
     poll(kStart + kHour, {101, 29});
-    CHECK(history.activity);
+    CHECK(history.coverage.use_end_ms);
   }
   SECTION("another cursor is slower") {
     slowest = model::Position{101, 3};
     poll(kStart + kHour, {101, 29});
-    CHECK(history.activity);
+    CHECK(history.coverage.use_end_ms);
   }
   SECTION("a consumer is connected") {
     poll(kStart + kHour, {101, 29}, 1);
-    CHECK(history.activity);
+    CHECK(history.coverage.use_end_ms);
   }
   SECTION("the policy holds producers instead") {
     quota.evicts_by_size = false;
     poll(kStart + kHour, {101, 29});
-    CHECK(history.activity);
+    CHECK(history.coverage.use_end_ms);
   }
   SECTION("a time quota evicts whole ledgers") {
     quota = {};
@@ -388,8 +399,8 @@ TEST_CASE("backlog quota eviction is not activity") {
         {{101, 100, 1000, kStart - kHour, false}, {102, 100, 1000, {}, false}, {103, 50, 500, {}, false}}};
     SECTION("position at the end of the evicted ledger") { poll(kStart + kHour, {101, 99}); }
     SECTION("position at the start of the next ledger") { poll(kStart + kHour, {102, -1}); }
-    CHECK_FALSE(history.activity);
-    CHECK(history.eviction_moved_ms == kStart + kHour);
+    CHECK_FALSE(history.coverage.use_end_ms);
+    CHECK(history.position.eviction_moved_ms == kStart + kHour);
   }
   SECTION("a time quota does not explain the advance") {
     quota = {};
@@ -402,7 +413,7 @@ TEST_CASE("backlog quota eviction is not activity") {
       quota.seconds = 60;
       poll(kStart + kHour, {101, 50});
     }
-    CHECK(history.activity);
+    CHECK(history.coverage.use_end_ms);
   }
 }
 
@@ -412,10 +423,10 @@ TEST_CASE("passing entries younger than the TTL across a reload is activity") {
   seen.topic.ledgers = model::Ledgers{
       {{101, 100, 1000, kStart - kMinute, false}, {102, 100, 1000, {}, false}, {103, 50, 500, {}, false}}};
   const DrainPolicies drains{2 * 3600, {}};
-  history.observe(seen.topic, seen.at(kStart, {101, 19}).cursor, {}, kStart, drains);
+  history.observe({seen.topic, seen.at(kStart, {101, 19}).cursor, kStart, drains}, {});
   ++seen.topic.epoch;
-  history.observe(seen.topic, seen.at(kStart + kHour, {102, 5}).cursor, {}, kStart + kHour, drains);
-  CHECK(history.activity);
+  history.observe({seen.topic, seen.at(kStart + kHour, {102, 5}).cursor, kStart + kHour, drains}, {});
+  CHECK(history.coverage.use_end_ms);
 }
 
 TEST_CASE("SampleWindow keeps a sample that is at least one window old") {
@@ -437,42 +448,42 @@ TEST_CASE("SampleWindow keeps a sample that is at least one window old") {
   CHECK_FALSE(samples.newest());
 }
 
-TEST_CASE("ActivityGaps does not count continuous activity as a pause") {
-  history::ActivityGaps activity_gaps;
+TEST_CASE("Pauses does not count continuous activity as a pause") {
+  history::Pauses pauses;
   const Duration merge{kHour};
   // Activity every five minutes, with two gaps of two hours.
   auto now = kStart;
   for (const auto length : {9 * kDay, 9 * kDay, kDay}) {
-    for (const auto until = now + length; now < until; now += 5 * kMinute) activity_gaps.add(now, merge);
+    for (const auto until = now + length; now < until; now += 5 * kMinute) pauses.add(now, now, merge);
     now += 2 * kHour;
   }
-  REQUIRE(activity_gaps.longest_gap());
-  CHECK(*activity_gaps.longest_gap() <= Duration{2 * kHour + 5 * kMinute});
+  REQUIRE(pauses.longest());
+  CHECK(*pauses.longest() <= Duration{2 * kHour + 5 * kMinute});
 }
 
 TEST_CASE("an advance just before an unload is attributed to the TTL") {
   OneCursor seen;
   CursorHistory history;
   seen.cursor.expired_total = 5000;
-  history.observe(seen.topic, seen.at(kStart, {101, 19}).cursor, {}, kStart, DrainPolicies{3600, {}});
+  history.observe({seen.topic, seen.at(kStart, {101, 19}).cursor, kStart, DrainPolicies{3600, {}}}, {});
   // The position comes from metadata; the topic stats predate the unload.
   seen.topic.loaded = model::Loaded::kNo;
   seen.at(kStart + kHour, {101, 49});
   seen.cursor.stats_at_ms = kStart;
-  history.observe(seen.topic, seen.cursor, {}, kStart + kHour, DrainPolicies{3600, {}});
-  CHECK_FALSE(history.activity);
-  CHECK(history.expiry_moved_ms == kStart + kHour);
+  history.observe({seen.topic, seen.cursor, kStart + kHour, DrainPolicies{3600, {}}}, {});
+  CHECK_FALSE(history.coverage.use_end_ms);
+  CHECK(history.position.expiry_moved_ms == kStart + kHour);
 }
 
 TEST_CASE("a decrease of the expired counter is treated as a reload") {
   OneCursor seen;
   CursorHistory history;
   seen.cursor.expired_total = 13142;
-  history.observe(seen.topic, seen.at(kStart, {101, 19}).cursor, {}, kStart, DrainPolicies{3600, {}});
+  history.observe({seen.topic, seen.at(kStart, {101, 19}).cursor, kStart, DrainPolicies{3600, {}}}, {});
   seen.cursor.expired_total = 30;
-  history.observe(seen.topic, seen.at(kStart + kHour, {101, 49}).cursor, {}, kStart + kHour, DrainPolicies{3600, {}});
-  CHECK_FALSE(history.activity);
-  CHECK(history.expiry_moved_ms == kStart + kHour);
+  history.observe({seen.topic, seen.at(kStart + kHour, {101, 49}).cursor, kStart + kHour, DrainPolicies{3600, {}}}, {});
+  CHECK_FALSE(history.coverage.use_end_ms);
+  CHECK(history.position.expiry_moved_ms == kStart + kHour);
 }
 
 }  // namespace cursor_history_test

@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "history/cursor/age.h"
+#include "history/cursor/source.h"
 #include "history/history.h"
 #include "support/catch.h"
 #include "support/poll.h"
@@ -25,8 +25,8 @@ history::ExportedCursors exports_of(std::vector<Exported> exports, TimeMs querie
   return exported;
 }
 
-history::LastActivity activity_of(const history::History& history, const OneCursor& seen) {
-  return history::last_activity(*testing::find_cursor(history, seen.topic.name, "sub"), seen.topic, seen.cursor);
+history::SourcedInactivity activity_of(const history::History& history, const OneCursor& seen) {
+  return testing::find_cursor(history, seen.topic.name, "sub")->inactivity();
 }
 
 testing::Poll snapshot_of(const OneCursor& seen, TimeMs now) {
@@ -39,7 +39,7 @@ testing::Poll snapshot_of(const OneCursor& seen, TimeMs now) {
 }
 
 // Returns the activity bounds of a new cursor after restoring the given exported samples.
-history::LastActivity after(const OneCursor& seen, std::vector<Exported> exports) {
+history::SourcedInactivity after(const OneCursor& seen, std::vector<Exported> exports) {
   history::History history;
   history.expect(exports_of(std::move(exports), kStart));
   testing::observe_poll(history, snapshot_of(seen, seen.cursor.position_at_ms));
@@ -57,14 +57,14 @@ OneCursor idle_cursor() {
 
 TEST_CASE("an exported age is restored if the position is unchanged") {
   const auto known = after(idle_cursor(), {{kStart - kMinute, kPosition, kStart - 21 * kDay, kStart - 20 * kDay}});
-  CHECK(known.latest == kStart - 20 * kDay);
-  CHECK(known.latest_source == "Prometheus history");
-  CHECK(known.earliest == kStart - 21 * kDay);
+  CHECK(known.since_ms == kStart - 20 * kDay);
+  CHECK(history::source_name(known.since_source) == "Prometheus history");
+  CHECK(known.used_ms == kStart - 21 * kDay);
 }
 
 TEST_CASE("an exported age is restored for an equivalent position") {
   const auto known = after(idle_cursor().at(kStart, {102, -1}), {{kStart, {{101, 99}}, {}, kStart - 20 * kDay}});
-  CHECK(known.latest == kStart - 20 * kDay);
+  CHECK(known.since_ms == kStart - 20 * kDay);
 }
 
 TEST_CASE("simultaneous exports with different positions are both ignored") {
@@ -72,8 +72,8 @@ TEST_CASE("simultaneous exports with different positions are both ignored") {
   auto there = here;
   there.mark_delete->entry_id += 1;
   const auto alone = after(idle_cursor(), {});
-  CHECK(after(idle_cursor(), {here, there}).latest == alone.latest);
-  CHECK(after(idle_cursor(), {there, here}).latest == alone.latest);
+  CHECK(after(idle_cursor(), {here, there}).since_ms == alone.since_ms);
+  CHECK(after(idle_cursor(), {there, here}).since_ms == alone.since_ms);
 }
 
 TEST_CASE("shift moves all exported timestamps") {
@@ -87,80 +87,79 @@ TEST_CASE("shift moves all exported timestamps") {
 }
 
 TEST_CASE("an export with a different position invalidates itself and older exports") {
-  CHECK(after(idle_cursor(), {{kStart - kMinute, {{101, 18}}, {}, kStart - 20 * kDay}}).latest == kStart);
+  CHECK(after(idle_cursor(), {{kStart - kMinute, {{101, 18}}, {}, kStart - 20 * kDay}}).since_ms == kStart);
   CHECK(after(idle_cursor(), {{kStart - kMinute, {{101, 18}}, {}, kStart - kDay},
                               {kStart - 2 * kMinute, kPosition, {}, kStart - 20 * kDay}})
-            .latest == kStart);
+            .since_ms == kStart);
 }
 
 TEST_CASE("an export without a position can only prove activity") {
   const Exported before{kStart - 10 * kMinute, kPosition, {}, kStart - 20 * kDay};
   SECTION("the exporter saw a client") {
     const Exported between{kStart - kMinute, {}, kStart - 2 * kMinute, kStart - 2 * kMinute};
-    CHECK(after(idle_cursor(), {between, before}).latest == kStart);
+    CHECK(after(idle_cursor(), {between, before}).since_ms == kStart);
   }
   SECTION("the exporter saw no client") {
     const Exported between{kStart - kMinute, {}, {}, kStart - 9 * kMinute};
-    CHECK(after(idle_cursor(), {between, before}).latest == kStart - 20 * kDay);
-    CHECK(after(idle_cursor(), {between}).latest == kStart);
+    CHECK(after(idle_cursor(), {between, before}).since_ms == kStart - 20 * kDay);
+    CHECK(after(idle_cursor(), {between}).since_ms == kStart);
   }
 }
 
 TEST_CASE("only broker timestamps can bridge a monitoring gap") {
   const std::vector<Exported> exports{{kStart - 3 * kDay, kPosition, {}, kStart - 20 * kDay}};
   auto seen = idle_cursor();
-  CHECK(after(seen, exports).latest == kStart);
+  CHECK(after(seen, exports).since_ms == kStart);
   SECTION("no consumer flow since the export") {
     seen.cursor.flow_ms = kStart - 20 * kDay;
-    CHECK(after(seen, exports).latest == kStart - 20 * kDay);
+    CHECK(after(seen, exports).since_ms == kStart - 20 * kDay);
   }
   SECTION("consumer flow after the export") {
     seen.cursor.flow_ms = kStart - kDay;
-    CHECK(after(seen, exports).latest == kStart - kDay);
+    CHECK(after(seen, exports).since_ms == kStart - kDay);
   }
   SECTION("topic loaded before the export") {
     seen.cursor.cursor_state = "NoLedger";
     seen.topic.epoch_started_ms = kStart - 4 * kDay;
-    CHECK(after(seen, exports).latest == kStart - 20 * kDay);
-    CHECK(after(seen, exports).confirmed == kStart);  // the age of the backlog is unknown
+    CHECK(after(seen, exports).since_ms == kStart - 20 * kDay);
+    CHECK(after(seen, exports).confirmed_since_ms == kStart);  // the age of the backlog is unknown
   }
   SECTION("topic loaded after the export") {
     seen.cursor.cursor_state = "NoLedger";
     seen.topic.epoch_started_ms = kStart - 2 * kDay;
-    CHECK(after(seen, exports).latest == kStart - 2 * kDay);
+    CHECK(after(seen, exports).since_ms == kStart - 2 * kDay);
   }
 }
 
 TEST_CASE("idle periods from consecutive exporters are joined") {
   const std::vector<Exported> exports{{kStart, kPosition, {}, kStart - 2 * kDay},
                                       {kStart - 2 * kDay, kPosition, {}, kStart - 20 * kDay}};
-  CHECK(after(idle_cursor(), exports).latest == kStart - 20 * kDay);
+  CHECK(after(idle_cursor(), exports).since_ms == kStart - 20 * kDay);
 }
 
 TEST_CASE("activity between two exporters ends the idle period") {
   const auto activity_ms = kStart - 2 * kDay + 5 * kMinute;
   const std::vector<Exported> exports{{kStart, kPosition, activity_ms, activity_ms},
                                       {kStart - 2 * kDay, kPosition, {}, kStart - 20 * kDay}};
-  CHECK(after(idle_cursor(), exports).latest == activity_ms);
+  CHECK(after(idle_cursor(), exports).since_ms == activity_ms);
 }
 
 TEST_CASE("an older export does not override a newer one") {
   const std::vector<Exported> exports{{kStart, kPosition, {}, kStart - kDay},
                                       {kStart - 2 * kDay, kPosition, {}, kStart - 20 * kDay}};
-  CHECK(after(idle_cursor(), exports).latest == kStart - kDay);
+  CHECK(after(idle_cursor(), exports).since_ms == kStart - kDay);
 }
 
 TEST_CASE("a recreated subscription does not inherit the exported age") {
   auto seen = idle_cursor();
   seen.cursor.created_ms = kStart - kDay;
-  CHECK(after(seen, {{kStart, kPosition, {}, kStart - 20 * kDay}}).latest == kStart);
+  CHECK(after(seen, {{kStart, kPosition, {}, kStart - 20 * kDay}}).since_ms == kStart);
 }
 
 TEST_CASE("an export that dates the first consumer just before the creation is used") {
   auto seen = idle_cursor();
   seen.cursor.created_ms = kStart - 20 * kDay + 6;
-  CHECK(after(seen, {{kStart - kMinute, kPosition, {}, kStart - 20 * kDay}}).latest <= kStart - 19 * kDay);
-  CHECK(after(seen, {{kStart - kMinute, kPosition, {}, kStart - 20 * kDay}}).latest_source == "Prometheus history");
+  CHECK(after(seen, {{kStart - kMinute, kPosition, {}, kStart - 20 * kDay}}).since_ms == seen.cursor.created_ms);
 }
 
 TEST_CASE("a topic that moves back takes over the activity that another instance saw") {
@@ -170,13 +169,24 @@ TEST_CASE("a topic that moves back takes over the activity that another instance
   testing::observe_poll(history, snapshot_of(seen, kStart));
   const auto back = kStart + 10 * kMinute;
   seen.at(back, kPosition);
-  history.expect(exports_of({{back - kMinute, kPosition, kStart + 4 * kMinute, kStart + 5 * kMinute}}, back));
+  history.expect(
+      exports_of({{back - kMinute, kPosition, kStart + 4 * kMinute, kStart + 5 * kMinute, model::State::kIdle}}, back));
   testing::observe_poll(history, snapshot_of(seen, back));
-  CHECK(activity_of(history, seen).latest == kStart + 5 * kMinute);
+  CHECK(activity_of(history, seen).since_ms == kStart + 5 * kMinute);
+}
+
+TEST_CASE("a consumer that was connected at the last scrape may have stayed until the handover") {
+  const auto scraped_ms = kStart - 10 * kMinute;
+  const Exported stuck{scraped_ms, kPosition, scraped_ms, scraped_ms, model::State::kUnackedBlocked};
+  auto seen = idle_cursor();
+  SECTION("without timestamps") {}
+  SECTION("with timestamps that do not show the consumer") { seen.cursor.flow_ms = kStart - 30 * kDay; }
+  CHECK(after(seen, {stuck}).since_ms == kStart);
 }
 
 TEST_CASE("observed activity overrides an exported age") {
-  CHECK(after(idle_cursor().at(kStart, kPosition, 1), {{kStart, kPosition, {}, kStart - 20 * kDay}}).latest == kStart);
+  CHECK(after(idle_cursor().at(kStart, kPosition, 1), {{kStart, kPosition, {}, kStart - 20 * kDay}}).since_ms ==
+        kStart);
 }
 
 TEST_CASE("exports date an advance that happened while another instance monitored the topic") {
@@ -189,13 +199,19 @@ TEST_CASE("exports date an advance that happened while another instance monitore
   seen.at(back, kPosition).cursor.mark_delete.reset();  // broker stats arrive before the position
   testing::observe_poll(history, snapshot_of(seen, back));
   testing::observe_poll(history, snapshot_of(seen.at(back + kMinute, kPosition), back + kMinute));
-  CHECK(activity_of(history, seen).latest == (position == kPosition ? kStart + kDay : back + kMinute));
+  CHECK(activity_of(history, seen).since_ms == (position == kPosition ? kStart + kDay : back + kMinute));
 }
 
-TEST_CASE("an exported age is restored when the position arrives much later") {
+TEST_CASE("an exported age is not restored if the topic is first seen long after the query") {
   auto seen = idle_cursor().at(kStart + kHour, kPosition);
   seen.topic.broker_stats_at_ms = kStart + kHour;
-  CHECK(after(seen, {{kStart, kPosition, {}, kStart - 20 * kDay}}).latest == kStart - 20 * kDay);
+  CHECK(after(seen, {{kStart, kPosition, {}, kStart - 20 * kDay}}).since_ms == kStart + kHour);
+}
+
+TEST_CASE("an exported age is not restored after a consumer has read to the end of ledgers that are now deleted") {
+  const Exported exported{kStart - kMinute, {{90, 9}}, {}, kStart - 20 * kDay, model::State::kAbandoned};
+  const auto position = GENERATE(model::Position{90, 99}, model::Position{95, 99}, model::Position{101, -1});
+  CHECK(after(idle_cursor().at(kStart, position), {exported}).since_ms == kStart);
 }
 
 TEST_CASE("exports fetched before a topic moved to this instance are discarded") {
@@ -207,12 +223,13 @@ TEST_CASE("exports fetched before a topic moved to this instance are discarded")
   const auto activity_ms = kStart + 5 * kMinute;
   const auto seen = idle_cursor().at(activity_ms, kPosition);
   testing::observe_poll(history, snapshot_of(seen, activity_ms));
-  CHECK(activity_of(history, seen).latest == activity_ms);
+  CHECK(activity_of(history, seen).since_ms == activity_ms);
   CHECK(history.release_unrestored_count() == 1);
   // A new query returns the other instance's last sample, which shows recent activity.
-  history.expect(exports_of({{activity_ms, kPosition, {}, activity_ms - kMinute}}, activity_ms + kMinute));
+  history.expect(
+      exports_of({{activity_ms, kPosition, {}, activity_ms - kMinute, model::State::kIdle}}, activity_ms + kMinute));
   testing::observe_poll(history, snapshot_of(seen, activity_ms + kMinute));
-  CHECK(activity_of(history, seen).latest == activity_ms - kMinute);
+  CHECK(activity_of(history, seen).since_ms == activity_ms - kMinute);
 }
 
 TEST_CASE("an exported age stays queued only while its topic is monitored") {
@@ -225,19 +242,19 @@ TEST_CASE("an exported age stays queued only while its topic is monitored") {
     for (auto now = kStart; now < kStart + kHour; now += kMinute) sample(seen.topic.broker_stats_at_ms = now);
     seen.at(kStart + kHour, kPosition);
     sample(kStart + kHour);
-    CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
+    CHECK(activity_of(history, seen).since_ms == kStart - 20 * kDay);
   }
   SECTION("the topic is unloaded") {
     for (auto now = kStart; now < kStart + kHour; now += kMinute) sample(seen.topic.absent_at_ms = now);
     seen.at(kStart + kHour, kPosition);
     sample(kStart + kHour);
-    CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
+    CHECK(activity_of(history, seen).since_ms == kStart - 20 * kDay);
   }
   SECTION("the broker is unreachable for an hour") {
     for (auto now = kStart; now < kStart + kHour; now += kMinute) sample(now);
     seen.at(kStart + kHour, kPosition);
     sample(seen.topic.broker_stats_at_ms = kStart + kHour);
-    CHECK(activity_of(history, seen).latest == kStart + kHour);
+    CHECK(activity_of(history, seen).since_ms == kStart + kHour);
   }
   SECTION("the subscription is deleted and recreated") {
     auto without = snapshot_of(seen, kStart);
@@ -247,7 +264,7 @@ TEST_CASE("an exported age stays queued only while its topic is monitored") {
     testing::observe_poll(history, without);
     seen.at(kStart + kMinute, kPosition);
     sample(seen.topic.broker_stats_at_ms = kStart + kMinute);
-    CHECK(activity_of(history, seen).latest == kStart + kMinute);
+    CHECK(activity_of(history, seen).since_ms == kStart + kMinute);
   }
 }
 
@@ -255,13 +272,13 @@ TEST_CASE("a later query does not replace queued exports") {
   history::History history;
   auto seen = idle_cursor();
   seen.cursor.mark_delete.reset();
-  for (const auto now : {kStart, kStart + kHour}) {
+  for (auto now = kStart; now <= kStart + kHour; now += 10 * kMinute) {
     history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay}}, now));
     testing::observe_poll(history, snapshot_of(seen, seen.topic.broker_stats_at_ms = now));
   }
   seen.at(kStart + kHour + kMinute, kPosition);
   testing::observe_poll(history, snapshot_of(seen, kStart + kHour + kMinute));
-  CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
+  CHECK(activity_of(history, seen).since_ms == kStart - 20 * kDay);
 }
 
 TEST_CASE("exports fetched before a clock jump are discarded") {
@@ -274,7 +291,7 @@ TEST_CASE("exports fetched before a clock jump are discarded") {
   history.adjust_to_clock({kStart, Duration{0}});
   seen.at(kStart, kPosition);
   testing::observe_poll(history, snapshot_of(seen, seen.topic.broker_stats_at_ms = kStart));
-  CHECK(activity_of(history, seen).latest == kStart);
+  CHECK(activity_of(history, seen).since_ms == kStart);
 }
 
 TEST_CASE("new cursors without consumers or exports are counted once") {
@@ -288,7 +305,7 @@ TEST_CASE("new cursors without consumers or exports are counted once") {
   // A later query still restores the age of a cursor whose position is already known.
   history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay}}, kStart + kMinute));
   testing::observe_poll(history, snapshot);
-  CHECK(testing::find_cursor(history, seen.topic.name, "sub")->confirmed_since_ms == kStart - 20 * kDay);
+  CHECK(testing::find_cursor(history, seen.topic.name, "sub")->inactivity().confirmed_since_ms == kStart - 20 * kDay);
 }
 
 TEST_CASE("an exported abandoned state is adopted before the position is read") {
@@ -299,16 +316,16 @@ TEST_CASE("an exported abandoned state is adopted before the position is read") 
   history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay, state, kStart - 12 * kDay}}, kStart));
   testing::observe_poll(history, snapshot_of(seen, kStart));
   auto known = *testing::find_cursor(history, seen.topic.name, "sub");
-  CHECK(known.evaluated == (state == model::State::kAbandoned));
-  if (known.evaluated) {
-    CHECK(known.state == state);
-    CHECK(known.severity == model::Severity::kWarning);
-    CHECK(known.state_since_ms == kStart - 12 * kDay);
+  CHECK(known.verdict.is_known() == (state == model::State::kAbandoned));
+  if (known.verdict.is_known()) {
+    CHECK(known.verdict.state == state);
+    CHECK(known.verdict.severity == model::Severity::kWarning);
+    CHECK(known.verdict.state_since_ms == kStart - 12 * kDay);
   }
   // The age is restored once the position is known.
   seen.at(kStart + kMinute, kPosition);
   testing::observe_poll(history, snapshot_of(seen, kStart + kMinute));
-  CHECK(activity_of(history, seen).latest == kStart - 20 * kDay);
+  CHECK(activity_of(history, seen).since_ms == kStart - 20 * kDay);
 }
 
 TEST_CASE("merged exports are sorted newest first") {

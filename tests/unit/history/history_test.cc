@@ -1,6 +1,5 @@
 #include "history/history.h"
 
-#include "history/cursor/age.h"
 #include "support/catch.h"
 #include "support/poll.h"
 #include "unit/history/find_cursor.h"
@@ -53,7 +52,7 @@ TEST_CASE("a cursor keeps its history across a long monitoring gap") {
   OneCursor seen;
   testing::observe_poll(history, snapshot_of(seen.at(kStart, {101, 19}), kStart));
   testing::observe_poll(history, snapshot_of(seen.at(kStart + 100 * kDay, {101, 19}), kStart + 100 * kDay));
-  CHECK(testing::find_cursor(history, "persistent://acme/shop/orders", "sub")->frozen_since_ms == kStart);
+  CHECK(testing::find_cursor(history, "persistent://acme/shop/orders", "sub")->position.unchanged_since_ms == kStart);
 }
 
 TEST_CASE("polls without a broker response count as a monitoring gap") {
@@ -68,9 +67,8 @@ TEST_CASE("polls without a broker response count as a monitoring gap") {
       history, snapshot_of(seen, seen.topic.broker_stats_at_ms = back));  // new broker stats, but old topic stats
   seen.at(back + kMinute, {103, 49}).cursor.flow_ms.reset();              // the topic was reloaded during the gap
   testing::observe_poll(history, snapshot_of(seen, back + kMinute));
-  const auto known =
-      history::last_activity(*testing::find_cursor(history, seen.topic.name, "sub"), seen.topic, seen.cursor);
-  CHECK(known.latest == (back == kStart + kHour ? back : kStart - 20 * kDay));
+  const auto known = testing::find_cursor(history, seen.topic.name, "sub")->inactivity();
+  CHECK(known.since_ms == (back == kStart + kHour ? back : kStart - 20 * kDay));
 }
 
 TEST_CASE("idle time survives a long monitoring gap only if the cursor had a backlog") {
@@ -82,7 +80,7 @@ TEST_CASE("idle time survives a long monitoring gap only if the cursor had a bac
   const auto poll = [&](TimeMs now, int consumers) {
     testing::observe_poll(history, snapshot_of(seen.at(now, {101, 19}, consumers), now));
     const auto known = *testing::find_cursor(history, "persistent://acme/shop/orders", "sub");
-    return history::last_activity(known, seen.topic, seen.cursor);
+    return known.inactivity();
   };
   poll(kStart, 1);
   poll(kStart + kMinute, 0);
@@ -90,11 +88,11 @@ TEST_CASE("idle time survives a long monitoring gap only if the cursor had a bac
   {
     const auto snapshot = snapshot_of(seen, left);
     auto walk = testing::start_walk(history, snapshot);
-    walk.observe(*snapshot.topics[0]).cursors[0]->pin_bytes = pinned;  // normally set by the evaluator
+    walk.observe(*snapshot.topics[0]).cursors[0]->pinned.bytes = pinned;  // normally set by the evaluator
   }
   const auto back = poll(left + away, 0);
-  CHECK(back.latest == (pinned > 0 || away < kHour ? left : left + away));
-  CHECK(back.earliest == kStart);
+  CHECK(back.since_ms == (pinned > 0 || away < kHour ? left : left + away));
+  CHECK(back.used_ms == kStart);
 }
 
 TEST_CASE("a deleted cursor is evicted while its topic still exists") {
@@ -105,7 +103,7 @@ TEST_CASE("a deleted cursor is evicted while its topic still exists") {
   const auto poll = [&](TimeMs now) { testing::observe_poll(history, snapshot_of(seen.at(now, {101, 19}), now)); };
   poll(kStart + kDay);
   poll(kStart + 31 * kDay);
-  CHECK(testing::find_cursor(history, "persistent://acme/shop/orders", "sub")->removed_ms == kStart + kDay);
+  CHECK(testing::find_cursor(history, "persistent://acme/shop/orders", "sub")->lifetime.removed_ms == kStart + kDay);
   poll(kStart + 31 * kDay + 1);
   CHECK_FALSE(testing::find_cursor(history, "persistent://acme/shop/orders", "sub"));
   CHECK(history.cursors() == 1);
@@ -121,11 +119,11 @@ TEST_CASE("cursors are not marked deleted before the topic's first response") {
   topic->name = seen.topic.name;
   blank.topics = {topic};
   testing::observe_poll(history, blank);
-  CHECK_FALSE(testing::find_cursor(history, seen.topic.name, "sub")->removed_ms.has_value());
+  CHECK_FALSE(testing::find_cursor(history, seen.topic.name, "sub")->lifetime.removed_ms.has_value());
   blank.at_ms += kMinute;
   topic->broker_stats_at_ms = blank.at_ms;
   testing::observe_poll(history, blank);
-  CHECK(testing::find_cursor(history, seen.topic.name, "sub")->removed_ms == blank.at_ms);
+  CHECK(testing::find_cursor(history, seen.topic.name, "sub")->lifetime.removed_ms == blank.at_ms);
 }
 
 TEST_CASE("the history of an idle cursor does not grow over time") {

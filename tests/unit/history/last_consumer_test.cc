@@ -37,7 +37,7 @@ struct Polls {
   }
 
   auto last(const std::string& name = "sub") const {
-    return testing::find_cursor(history, seen.topic.name, name).value().last_consumer_identity();
+    return testing::find_cursor(history, seen.topic.name, name).value().consumers.last();
   }
 };
 

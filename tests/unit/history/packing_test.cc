@@ -3,7 +3,7 @@
 #include <map>
 #include <random>
 
-#include "history/cursor/age.h"
+#include "history/cursor/source.h"
 #include "history/history.h"
 #include "support/catch.h"
 #include "support/poll.h"
@@ -29,27 +29,27 @@ struct Unpacked {
     for (const auto& cursor : topic.cursors) {
       if (cursor.kind == model::CursorKind::kReader) continue;
       auto& known = cursors[cursor.name];
-      if (known.removed_ms) known = CursorHistory{};
-      known.observe(topic, cursor, {}, now, drains);
-      history::keep_bounds(known, topic, cursor);
+      if (known.lifetime.removed_ms) known = CursorHistory{};
+      known.observe({topic, cursor, now, drains}, {});
     }
     for (auto& [name, known] : cursors) {
-      if (known.seen_ms != now && !known.removed_ms) known.removed_ms = now;
+      if (known.lifetime.seen_ms != now && !known.lifetime.removed_ms) known.lifetime.removed_ms = now;
     }
   }
 };
 
 // Sets the fields that the evaluator normally sets.
 void set_evaluation(CursorHistory& history, TimeMs now, std::int64_t number) {
-  history.evaluated = true;
-  history.state = static_cast<model::State>(number % 9);
-  history.severity = static_cast<model::Severity>(number % 3);
-  history.drain = static_cast<model::Drain>(number % 3);
-  history.state_since_ms = now - number;
-  history.pin_bytes = number * 1000;
-  history.pinned_bytes.add({now, number * 1000, 0}, Duration{kHour});
-  history.compare_counter({now, number % 5 - 2, number, 0});
-  history.last_findings = {{"dangling_position", static_cast<model::Severity>(number % 3), now - number}};
+  history.verdict.state = static_cast<model::State>(number % 9);
+  history.verdict.severity = static_cast<model::Severity>(number % 3);
+  history.verdict.drain = static_cast<model::Drain>(number % 3);
+  history.verdict.state_since_ms = now - number;
+  history.pinned.bytes = number * 1000;
+  history.pinned.samples.add({now, number * 1000, 0}, Duration{kHour});
+  history.backlog.compare_counter({now, number % 5 - 2, number, 0}, {}, 0);
+  const history::ExpiredCounter expired{now, 3, number};
+  history.rules = {{expired, now - 1, now - 2}, {expired, number, 1, number, 2, now - 3}, {4, now - 4}};
+  history.verdict.findings = {{"dangling_position", static_cast<model::Severity>(number % 3), now - number}};
 }
 
 }  // namespace
@@ -64,7 +64,7 @@ TEST_CASE("packing after every poll loses no history") {
       const auto topic = generator.at(now);
       const auto snapshot = snapshot_of(topic, now);
       INFO("seed " << seed << " poll " << poll);
-      plain.observe(*topic, now, history::DrainPolicies{3600, model::BacklogQuota{}, Duration{5 * kMinute}});
+      plain.observe(*topic, now, history::DrainPolicies{3600, model::BacklogQuota{}});
       {
         auto walk = testing::start_walk(history, snapshot);
         const auto seen = walk.observe(*topic);
@@ -89,24 +89,25 @@ TEST_CASE("extreme integers survive a round trip") {
   constexpr auto kMax = std::numeric_limits<std::int64_t>::max();
   for (const auto number : {kMin, kMin + 1, std::int64_t{-1}, std::int64_t{0}, std::int64_t{1}, kMax}) {
     CursorHistory history;
-    history.position_ms = number;
-    history.mark_delete = model::Position{number, -number - 1};
-    history.activity = history::Interval{number, number / 2};
-    history.pin_bytes = number;
-    history.leftover = history::Leftover{number, {}, number, number / 2, number};
-    history.annotations = history::SubscriptionAnnotations{std::string(200, 'k'), "team-ä"};
-    history.position_epoch = static_cast<std::uint64_t>(number);
+    history.position.read_ms = kStart;
+    history.position.first_read_ms = number;
+    history.position.mark_delete = model::Position{number, -number - 1};
+    history.coverage.use_end_ms = number / 2;
+    history.pinned.bytes = number;
+    history.pinned.leftover = history::Leftover{number, {}, number, number / 2, number};
+    history.verdict.annotations = history::SubscriptionAnnotations{std::string(200, 'k'), "team-ä"};
+    history.rules.ttl_overdue.expired.epoch = static_cast<std::uint64_t>(number);
     std::string bytes;
     history::Packer packer;
     packer.start(kStart);
     packer.begin();
-    history.fields(packer, kStart);
+    history.fields(packer);
     packer.end(bytes);
     history::Unpacker unpacker(bytes);
     unpacker.start(kStart);
     unpacker.begin();
     CursorHistory again;
-    again.fields(unpacker, kStart);
+    again.fields(unpacker);
     CHECK_FALSE(unpacker.failed());
     CHECK(unpacker.at_end());
     CHECK(again == history);
@@ -134,20 +135,21 @@ TEST_CASE("a record has up to 128 members") {
 
 TEST_CASE("truncated and corrupt records are decoded safely") {
   CursorHistory history;
-  history.mark_delete = model::Position{101, 19};
-  for (int i = 0; i < 5; ++i) history.activity_gaps.add(kStart + i * kDay, Duration{kHour});
+  history.position.read_ms = kStart;
+  history.position.mark_delete = model::Position{101, 19};
+  for (int i = 0; i < 5; ++i) history.pauses.add(kStart + i * kDay, kStart + i * kDay, Duration{kHour});
   std::string bytes;
   history::Packer packer;
   packer.start(kStart);
   packer.begin();
-  history.fields(packer, kStart);
+  history.fields(packer);
   packer.end(bytes);
   for (std::size_t size = 0; size < bytes.size(); ++size) {
     history::Unpacker unpacker(std::string_view(bytes).substr(0, size));
     unpacker.start(kStart);
     unpacker.begin();
     CursorHistory cut;
-    cut.fields(unpacker, kStart);
+    cut.fields(unpacker);
     CHECK(unpacker.failed());
   }
   std::mt19937_64 rng(7);
@@ -158,8 +160,8 @@ TEST_CASE("truncated and corrupt records are decoded safely") {
     unpacker.start(kStart);
     unpacker.begin();
     CursorHistory any;
-    any.fields(unpacker, kStart);
-    CHECK(any.state <= model::State::kOk);
+    any.fields(unpacker);
+    CHECK(any.verdict.state <= model::State::kOk);
   }
 }
 

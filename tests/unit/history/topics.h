@@ -1,7 +1,17 @@
 #pragma once
 // Test fixture: a topic with three ledgers and one cursor.
 
+#include <ostream>
+
+#include "base/optional_time.h"
 #include "model/snapshot.h"
+
+namespace tidemark {
+
+// Lets Catch2 print the value in a failed check.
+inline std::ostream& operator<<(std::ostream& out, OptionalTime at) { return at ? out << *at : out << "unknown"; }
+
+}  // namespace tidemark
 
 namespace tidemark::testing {
 

@@ -260,14 +260,13 @@ TEST_CASE("the sample cluster has exactly the expected series") {
   }
 }
 
-TEST_CASE("the last activity of an unknown cursor is exported only if it has a backlog") {
-  const std::int64_t pinned = GENERATE(0, 500);
+TEST_CASE("the last activity is not exported while inactivity is only assumed") {
   auto cursor = report_samples::cursor("persistent://acme/orders/a", "left", model::State::kUnknown);
-  cursor.last_state = pinned > 0 ? model::State::kAbandoned : model::State::kUnused;
-  cursor.since_ms = kNow - 20 * kDay;
-  cursor.pinned_bytes = pinned;
+  cursor.last_state = model::State::kAbandoned;
+  cursor.inactivity.confirmed_since_ms = kNow - 20 * kDay;
+  cursor.assumes_inactivity = GENERATE(false, true);
   const MetricsText metrics(rendered(report_samples::snapshot(), report_samples::evaluation_of({cursor})));
-  CHECK(metrics.has("tidemark_cursor_last_activity_timestamp_seconds") == (pinned > 0));
+  CHECK(metrics.has("tidemark_cursor_last_activity_timestamp_seconds") != cursor.assumes_inactivity);
 }
 
 TEST_CASE("control characters in names are escaped in label values") {
@@ -426,25 +425,21 @@ TEST_CASE("an expired cluster exports only its snapshot time and configuration")
 TEST_CASE("the last activity is exported with the bounds that are known") {
   struct Row {
     const char* description;
-    std::optional<TimeMs> since;
-    std::optional<std::int64_t> age_high;
+    model::Inactivity inactivity;
     std::optional<double> earliest;
     std::optional<double> latest;
-    int consumers = 0;
   };
   const std::vector<Row> rows{
-      {"nothing known", std::nullopt, std::nullopt, std::nullopt, std::nullopt},
-      {"a lower bound only", kNow - 5000, std::nullopt, std::nullopt, 1736467195},
-      {"both", kNow - 5000, 8000, 1736467192, 1736467195},
-      {"no backlog: age 0 does not imply recent activity", kNow - 5000, 0, std::nullopt, 1736467195},
-      {"no backlog, but a connected consumer", kNow - 5000, 0, 1736467195, 1736467195, 1},
+      {"nothing known", {}, std::nullopt, std::nullopt},
+      {"no known use", {{}, kNow - 5000, kNow - 5000}, std::nullopt, 1736467195},
+      {"both", {kNow - 8000, kNow - 5000, kNow - 5000}, 1736467192, 1736467195},
+      {"only the confirmed part of an estimate", {{}, kNow - 9000, kNow - 5000}, std::nullopt, 1736467195},
+      {"only an estimate", {{}, kNow - 9000, {}}, std::nullopt, std::nullopt},
   };
   for (const auto& row : rows) {
     INFO(row.description);
     auto cursor = report_samples::cursor("persistent://t/n/x", "s", model::State::kIdle);
-    cursor.since_ms = row.since;
-    cursor.age_high_ms = row.age_high;
-    cursor.consumers = row.consumers;
+    cursor.inactivity = row.inactivity;
     const auto evaluation = report_samples::evaluation_of({cursor});
     const MetricsText metrics(rendered(report_samples::snapshot(), evaluation));
     const auto value = [&metrics](const std::string& bound) -> std::optional<double> {

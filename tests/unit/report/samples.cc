@@ -85,7 +85,7 @@ void add_edge_cases(std::vector<CursorVerdict>& out) {
   auto replicator = cursor(kept_topic, "pulsar.repl.eu", State::kRewound);
   replicator.kind = model::CursorKind::kReplicator;
   replicator.pinned_bytes = 50;
-  replicator.evidence_kind = model::EvidenceKind::kBounded;
+  replicator.age.evidence_kind = model::EvidenceKind::kBounded;
   out.push_back(std::move(replicator));
 }
 
@@ -101,7 +101,7 @@ void add_findings(const std::vector<CursorVerdict>& verdicts, results::Evaluatio
     finding.cursor = verdict.cursor;
     finding.ns = "acme/orders";
     finding.subject = *finding.topic + " [" + *finding.cursor + "]";
-    finding.since_ms = verdict.since_ms;
+    finding.since_ms = verdict.age.since_ms;
     finding.summary = "summary of " + *finding.cursor;
     finding.evidence = {{"text", std::string("a \"b\"")},
                         {"count", std::int64_t{9007199254740993}},
@@ -151,11 +151,12 @@ model::CursorVerdict cursor(const std::string& topic, const std::string& name, S
   verdict.state = state;
   verdict.severity = model::descriptor_of(state).severity;
   verdict.group = name;
-  verdict.evidence_kind = model::EvidenceKind::kObserved;
-  verdict.since_ms = kNow - 9 * kDay;
+  verdict.age.evidence_kind = model::EvidenceKind::kObserved;
+  verdict.age.since_ms = kNow - 9 * kDay;
+  verdict.inactivity = {*verdict.age.since_ms - 1500, *verdict.age.since_ms, *verdict.age.since_ms};
   verdict.state_since_ms = kNow - kDay;
-  verdict.age_low_ms = 9 * kDay;
-  verdict.age_high_ms = 9 * kDay + 1500;
+  verdict.age.low_ms = 9 * kDay;
+  verdict.age.high_ms = 9 * kDay + 1500;
   verdict.backlog_age_ms = 10 * kDay;
   verdict.mark_delete = model::Position{101, -1};
   verdict.last_confirmed = model::Position{107, 3};

@@ -234,9 +234,9 @@ TEST_CASE("ages are formatted as exact values, bounds or ranges") {
   };
   for (const auto& row : rows) {
     auto cursor = report_samples::cursor("persistent://t/n/x", "s", State::kIdle);
-    cursor.age_low_ms = row.low;
-    cursor.since_ms = row.since;
-    cursor.evidence_kind = row.kind;
+    cursor.age.low_ms = row.low;
+    cursor.age.since_ms = row.since;
+    cursor.age.evidence_kind = row.kind;
     CHECK(age_text(cursor, kNow) == row.text);
   }
   results::Group group;

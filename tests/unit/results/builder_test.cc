@@ -91,8 +91,8 @@ TEST_CASE("a repeated topic ages with the poll time and outlives the previous ev
   results::Builder first(*previous, nullptr, 5, SIZE_MAX);
   for (auto topic : {leak("a", 1), leak("c", 1), leak("d", 1), leak("e", 1), leak("f", 1)}) {
     topic.cursors[0].state = State::kOk;
-    topic.cursors[0].since_ms = kNow;
-    topic.cursors[0].age_high_ms = 500;
+    topic.cursors[0].age.since_ms = kNow;
+    topic.cursors[0].age.high_ms = 500;
     topic.totals.topics.published_bytes_per_second = 10;
     topic.totals.topics.stored[kRetention] = topic.totals.topics.stored.estimated = 3;
     topic.totals.topics.extra_copies_bytes = 6;
@@ -117,8 +117,8 @@ TEST_CASE("a repeated topic ages with the poll time and outlives the previous ev
   second.repeat(&traffic, {});
   for (auto topic : {leak("e", 1), leak("f", 2)}) {
     topic.cursors[0].state = State::kOk;
-    topic.cursors[0].since_ms = evaluation.at_ms;
-    topic.cursors[0].age_high_ms = 1500;
+    topic.cursors[0].age.since_ms = evaluation.at_ms;
+    topic.cursors[0].age.high_ms = 1500;
     topic.totals.topics.stored[kRetention] = topic.totals.topics.stored.estimated = 50;
     topic.totals.topics.extra_copies_bytes = 100;
     second.start(topic.name);
@@ -132,7 +132,7 @@ TEST_CASE("a repeated topic ages with the poll time and outlives the previous ev
   CHECK(subscriptions_of(evaluation) == "b:s c:s d:s e:s f:s");
   CHECK((evaluation.reused_topics == 1 && evaluation.traffic_topics == 1));
   const auto repeated = evaluation.find_subscription(topic_name("c"), "s").value();
-  CHECK((repeated.since_ms == evaluation.at_ms && repeated.age_high_ms == 1500));
+  CHECK((repeated.age.since_ms == evaluation.at_ms && repeated.age.high_ms == 1500));
   const auto& totals = evaluation.totals().topics;
   const auto stored = 3 + 7 + 50 + 50;
   CHECK((totals.stored[kRetention] == stored && totals.stored.estimated == stored));

@@ -203,7 +203,8 @@ TEST_CASE("a verdict is read as it was added") {
   // Packing stores times relative to the poll time.
   for (const TimeMs time : {TimeMs{-1}, TimeMs{0}, TimeMs{1}, kNow - 1, kNow, kNow + 1}) {
     auto& cursor = cursors.emplace_back(verdict("c", std::to_string(cursors.size() + 10)));
-    cursor.since_ms = cursor.age_low_ms = cursor.age_high_ms = time;
+    cursor.inactivity = {time, time, time};
+    cursor.age.since_ms = cursor.age.low_ms = cursor.age.high_ms = time;
   }
   const auto evaluation = build(cursors, every_storage());
   results::CursorReader reader(evaluation);
@@ -230,12 +231,12 @@ TEST_CASE("totals count the bytes that several cursors pin once, and a partition
   cursors[0].topic_reclaimable_bytes = cursors[1].topic_reclaimable_bytes = 900;
   cursors[1].pinned_bytes = 3000;
   cursors[1].offloaded = model::OffloadedBytes{300, 100, 200};
-  cursors[1].since_ms = kNow - 20 * kDay;
+  cursors[1].inactivity.since_ms = kNow - 20 * kDay;
   cursors[2].kind = model::CursorKind::kReader;
   cursors[2].pinned_bytes = 9000;
   cursors[3].kind = model::CursorKind::kReplicator;
   cursors[4].silence = model::Silence{"kept", {}};
-  cursors[4].since_ms = kNow - 30 * kDay;
+  cursors[4].inactivity.since_ms = kNow - 30 * kDay;
   cursors[6].on_shadow_topic = true;
   cursors[7].pinned_bytes = std::nullopt;
   cursors[7].stale = true;

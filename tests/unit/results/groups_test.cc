@@ -82,12 +82,12 @@ TEST_CASE("a group counts each subscription and each topic once") {
   for (auto& cursor : cursors) cursor.backlog_entries = 1;
   cursors[0].owner = cursors[2].owner = std::string("team");
   cursors[1].pinned_bytes = 500;
-  cursors[1].since_ms = kNow - 20 * kDay;
+  cursors[1].age.since_ms = kNow - 20 * kDay;
   cursors[3].state = State::kIdle;
   cursors[3].silence = model::Silence{"kept", {}};
   cursors[3].pinned_bytes = 5000;
   cursors[4].protection = model::Protection::kDeadLetter;
-  cursors[4].evidence_kind = model::EvidenceKind::kBounded;
+  cursors[4].age.evidence_kind = model::EvidenceKind::kBounded;
   const auto evaluation = build(cursors, every_storage());
 
   const auto groups = find_groups(evaluation, {});

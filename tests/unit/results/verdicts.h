@@ -28,10 +28,11 @@ inline CursorVerdict verdict(const std::string& topic, const std::string& name, 
   result.cursor = intern(name);
   result.state = state;
   result.severity = descriptor_of(state).severity;
-  result.evidence_kind = model::EvidenceKind::kObserved;
+  result.age.evidence_kind = model::EvidenceKind::kObserved;
   result.connection = state == State::kOk ? model::Connection::kConnected : model::Connection::kIdle;
   if (state != State::kOk) result.group = name;
-  result.since_ms = kNow - 9 * kDay;
+  result.inactivity.since_ms = kNow - 9 * kDay;
+  result.age.since_ms = kNow - 9 * kDay;
   result.pinned_bytes = 1000;
   return result;
 }

@@ -303,12 +303,11 @@ history::History write_sample_file(const std::string& path) {
       const auto walked = walk.observe(*topic);
       walked.topic.topic_level.last_findings = {{"held_without_cursor", model::Severity::kInfo, 0}};
       auto& abandoned = *walked.cursors[0];
-      abandoned.last_findings = {{"dangling_position", model::Severity::kWarning, kStart + kMinute}};
-      abandoned.evaluated = true;
-      abandoned.state = model::State::kAbandoned;
-      abandoned.severity = model::Severity::kWarning;
-      abandoned.state_since_ms = kStart + kHour;
-      abandoned.pin_bytes = 2301;
+      abandoned.verdict.findings = {{"dangling_position", model::Severity::kWarning, kStart + kMinute}};
+      abandoned.verdict.state = model::State::kAbandoned;
+      abandoned.verdict.severity = model::Severity::kWarning;
+      abandoned.verdict.state_since_ms = kStart + kHour;
+      abandoned.pinned.bytes = 2301;
     }
     REQUIRE(testing::save_state(file, history, now).has_value());
   }

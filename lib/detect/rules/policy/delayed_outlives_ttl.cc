@@ -13,45 +13,70 @@ namespace {
 
 constexpr Duration kReportLossFor{24LL * 3600000};
 
-std::optional<history::Expiry::Loss> recent_loss(const CursorContext& c) {
-  const auto loss = c.history.expiry ? c.history.expiry->loss() : std::nullopt;
-  return loss && c.now - loss->at <= kReportLossFor.count() ? loss : std::nullopt;
+using Memory = history::RuleMemory::DelayedOutlivesTtl;
+
+std::int64_t recently_lost(const Memory& own, TimeMs now) {
+  return is_at_or_before(now, own.lost_ms + kReportLossFor) ? own.lost : 0;
+}
+
+// Returns how many of the `expired` messages are certain to have been delayed messages that were never delivered.
+std::int64_t undelivered(const Memory& before, const Memory& now, std::int64_t expired) {
+  if (!now.sent || now.sent != before.sent) return 0;
+  if (before.delayed - now.delayed == expired) return expired;
+  return before.due == 0 ? std::min(expired, before.delayed) : 0;
+}
+
+void update_cursor(const CursorContext& c, history::RuleMemory& memory) {
+  auto& own = memory.delayed_outlives_ttl;
+  const auto& cursor = c.cursor;
+  if (!c.history.backlog.has_ttl || !history::is_new_response(cursor.stats_at_ms, own.expired.read_ms)) return;
+  const auto before = own;
+  const auto expired = own.expired.advance(c.topic, cursor).value_or(0);
+  // A subscription without a type has no dispatcher yet, and reports no delayed messages.
+  const bool is_reliable =
+      cursor.delayed_entries && cursor.type != "None" && cursor.backlog_at_ms == cursor.stats_at_ms;
+  own.sent = is_reliable ? cursor.messages_out : std::nullopt;
+  own.delayed = cursor.delayed_entries.value_or(0);
+  own.due = std::max<std::int64_t>(0, cursor.backlog_entries.value_or(0) - own.delayed);
+  if (const auto lost = undelivered(before, own, expired); lost > 0) {
+    own.lost = lost + recently_lost(before, cursor.stats_at_ms);
+    own.lost_ms = cursor.stats_at_ms;
+  }
 }
 
 // Returns since when the cursor has had a backlog without advancing. On a quiet topic, it stops before the backlog
 // begins.
-std::optional<TimeMs> waiting_since(const CursorContext& c) {
-  const auto stopped_ms = c.history.frozen_since_ms;
-  if (!c.position_fresh || stopped_ms == 0) return std::nullopt;
-  if (c.history.backlog_at_stop != 0) return stopped_ms;
-  return c.oldest ? std::optional(std::max(stopped_ms, c.oldest->at)) : std::nullopt;
+OptionalTime waiting_since(const CursorContext& c) {
+  const auto stopped_ms = c.history.position.unchanged_since_ms;
+  if (!c.position_fresh) return std::nullopt;
+  if (c.history.backlog.at_stop != 0) return stopped_ms;
+  return c.oldest ? not_before(stopped_ms, c.oldest->published_ms) : std::nullopt;
 }
 
 void check_cursor(const CursorContext& c, std::chrono::seconds ttl, RuleOutput& out) {
   if (c.cursor.kind != model::CursorKind::kSubscription) return;
-  const auto lost = recent_loss(c);
-  const auto delayed = c.history.delayed_entries.value_or(0);
+  const auto& own = c.history.rules.delayed_outlives_ttl;
+  const auto lost = recently_lost(own, c.now);
+  const auto delayed = c.history.backlog.delayed.value_or(0);
   const Duration waited{c.now - waiting_since(c).value_or(c.now)};
-  if (!lost && (delayed == 0 || waited < Duration{ttl} * 3 / 4)) return;
+  if (lost == 0 && (delayed == 0 || waited < Duration{ttl} * 3 / 4)) return;
   auto& finding = out.add_cursor(c.topic, c.cursor);
-  if (lost) {
+  if (lost > 0) {
     finding.severity = model::Severity::kCritical;
-    finding.since_ms = lost->at;
-    finding.summary = counted(lost->messages, "delayed message") + " expired before delivery.";
+    finding.since_ms = own.lost_ms.get();
+    finding.summary = counted(lost, "delayed message") + " expired before delivery.";
   } else {
     finding.since_ms = c.now - waited.count();
     finding.summary = fmt::format("{} may expire before delivery. The backlog is at least {} old, and the TTL is {}.",
                                   counted(delayed, "delayed message"), format_duration(waited), format_duration(ttl));
   }
-  finding.evidence = {{"expired_undelivered", lost ? lost->messages : 0},
-                      {"delayed", delayed},
-                      {"position_unchanged_since_ms", c.history.frozen_since_ms},
-                      {"ttl_seconds", ttl.count()}};
+  finding.evidence = {{"expired_undelivered", lost}, {"delayed", delayed}, {"ttl_seconds", ttl.count()}};
+  finding.evidence.add_known("position_unchanged_since_ms", c.history.position.unchanged_since_ms);
 }
 
 void check(const TopicContext& c, RuleOutput& out) {
-  // Only cursors with a TTL have an expiry history. Testing for it is faster than resolving the policy.
-  if (std::ranges::none_of(c.cursors, [](const auto& cursor) { return cursor.history.expiry.has_value(); })) return;
+  // This test is faster than resolving the policy.
+  if (std::ranges::none_of(c.cursors, [](const auto& cursor) { return cursor.history.backlog.has_ttl; })) return;
   const auto ttl = model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0);
   if (c.topic.system || ttl == 0) return;
   for (const auto& cursor : c.cursors) check_cursor(cursor, std::chrono::seconds{ttl}, out);
@@ -66,6 +91,7 @@ extern constexpr Rule kRule{
     .inputs = kTopicStats | kInternalStats | kPolicies,
     .description = "Delayed messages are about to expire, or have expired, before delivery.",
     .remedy = "Raise the TTL above the longest delivery delay.",
+    .update_cursor = update_cursor,
     .check_topic = check,
 };
 

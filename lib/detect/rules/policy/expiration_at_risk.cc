@@ -18,8 +18,8 @@ bool can_expire(const TopicContext& c, const CursorContext& context) {
 
 Absence absence_of(const CursorContext& context) {
   Absence absence;
-  if (context.activity.latest) absence.present = Duration{context.now - *context.activity.latest};
-  absence.longest = context.history.activity_gaps.longest_gap();
+  if (context.inactivity.since_ms) absence.present = Duration{context.now - *context.inactivity.since_ms};
+  absence.longest = context.history.pauses.longest();
   return absence;
 }
 
@@ -35,7 +35,7 @@ void check(const TopicContext& c, RuleOutput& out) {
     const auto absence = absence_of(context);
     if (!may_expire_before_return(absence, limit)) continue;
     auto& finding = out.add_cursor(c.topic, context.cursor);
-    finding.since_ms = context.activity.latest;
+    finding.since_ms = context.inactivity.since_ms.get();
     const auto latest = latest_return(*absence.longest);
     finding.summary =
         fmt::format("The consumer's longest pause was {} ({} with a 50% margin). The subscription expires after {}.",
@@ -44,7 +44,7 @@ void check(const TopicContext& c, RuleOutput& out) {
                         {"latest_return_seconds", latest.count() / 1000},
                         {"expiration_minutes", *expiration.value},
                         {"expiration_source", std::string(model::name_of(expiration.source))},
-                        {"expires_ms", *context.activity.latest + Duration{limit}.count()}};
+                        {"expires_ms", *context.inactivity.since_ms + Duration{limit}.count()}};
   }
 }
 

@@ -33,11 +33,20 @@ struct Cause {
   std::int64_t loads = 0;  // topic loads since the subscription's last activity
 };
 
+void update_cursor(const CursorContext& c, history::RuleMemory& memory) {
+  auto& own = memory.expiration_ineffective;
+  const auto active_ms = c.history.coverage.use_end_ms.value_or(own.active_ms.value_or(c.now));
+  if (own.active_ms != active_ms) own = {c.topic.epoch, active_ms};
+}
+
 // Returns how often the topic was loaded since the subscription's last activity. Returns at least 1 if the topic's load
 // time is later than that activity.
 std::int64_t loads_since(const Survivor& survivor, const history::Topic& topic_history) {
   const auto* known = topic_history.find(survivor.cursor.name);
-  const auto counted = known != nullptr ? static_cast<std::int64_t>(survivor.topic.epoch - known->active_epoch) : 0;
+  const auto counted =
+      known != nullptr
+          ? static_cast<std::int64_t>(survivor.topic.epoch - known->rules.expiration_ineffective.active_epoch)
+          : 0;
   const bool by_timestamp =
       survivor.topic.epoch_started_ms && *survivor.topic.epoch_started_ms > survivor.inactive_since;
   return std::max<std::int64_t>(counted, by_timestamp ? 1 : 0);
@@ -62,8 +71,9 @@ TimeMs seen_ms(const model::Snapshot& snapshot, const model::TopicView& topic, c
 }
 
 bool is_inactive(const model::CursorVerdict& verdict) {
-  return is_consumerless(verdict.state) && verdict.kind == model::CursorKind::kSubscription && verdict.since_ms &&
-         !verdict.silence && (!is_muted(verdict) || verdict.protection == model::Protection::kReplicated);
+  return is_consumerless(verdict.state) && verdict.kind == model::CursorKind::kSubscription &&
+         verdict.inactivity.since_ms && !verdict.silence &&
+         (!is_muted(verdict) || verdict.protection == model::Protection::kReplicated);
 }
 
 struct Group {
@@ -100,7 +110,7 @@ void collect_survivors(const ClusterContext& c, const model::TopicView& topic,
   for (std::size_t i = 0; i < verdicts.size(); ++i) {
     const auto& cursor = topic.cursors[i];
     if (!is_inactive(verdicts[i])) continue;
-    const auto since = *verdicts[i].since_ms;
+    const auto since = *verdicts[i].inactivity.since_ms;
     if (seen_ms(c.snapshot, topic, cursor) - since <= allowed.count()) continue;
     if (!topic_history) topic_history = c.history.all_of(topic.name).value_or(history::Topic{});
     const Survivor survivor{topic, cursor, since, allowed};
@@ -153,6 +163,7 @@ extern constexpr Rule kRule{
     .inputs = kTopicStats | kInternalStats | kPolicies | kBrokerConfiguration,
     .description = "Inactive subscriptions still exist after their expiration time.",
     .remedy = "Delete the subscriptions explicitly. The evidence field `cause` says why the broker does not.",
+    .update_cursor = update_cursor,
     .check_cluster = check,
 };
 

@@ -13,42 +13,46 @@
 namespace tidemark::detect::rules::ttl_overdue {
 namespace {
 
-// Returns the latest time at which the broker had expired none of the subscription's messages for a whole expiry check
-// interval. Returns nullopt if that is unknown. Messages may have expired since then.
-std::optional<TimeMs> nothing_expired_until(const CursorContext& c) {
-  const auto& expiry = c.history.expiry;
-  if (c.topic.loaded == model::Loaded::kNo || !expiry || expiry->at_ms() == 0) return std::nullopt;
-  if (c.now - expiry->at_ms() > (c.topic.refresh_interval + 2 * c.snapshot.interval).count()) return std::nullopt;
-  const auto until = expiry->nothing_expired_ms(model::expiry_check(c.snapshot.defaults));
-  if (until == 0) return std::nullopt;
-  return until;
+void update_cursor(const CursorContext& c, history::RuleMemory& memory) {
+  auto& own = memory.ttl_overdue;
+  const auto at = c.cursor.stats_at_ms;
+  if (!c.history.backlog.has_ttl) {
+    own = {};
+  } else if (history::is_new_response(at, own.expired.read_ms)) {
+    if (own.expired.advance(c.topic, c.cursor) != 0) own.unchanged_since_ms = at;
+    if (own.expired.total > 0) own.nothing_expired_ms = {};
+    if (is_at_or_before(own.unchanged_since_ms + model::expiry_check(c.snapshot.defaults), at))
+      own.nothing_expired_ms = at;
+  }
 }
 
 void check_cursor(const CursorContext& c, const history::TopicHistory& topic_history, std::chrono::seconds ttl,
                   RuleOutput& out) {
-  if (c.cursor.kind != model::CursorKind::kSubscription) return;
-  const auto unchanged_until = nothing_expired_until(c);
-  const auto oldest = unchanged_until ? oldest_unacknowledged(c, topic_history) : std::nullopt;
+  const auto& own = c.history.rules.ttl_overdue;
+  const bool is_current =
+      is_at_or_before(c.now, own.expired.read_ms + c.topic.refresh_interval + 2 * c.snapshot.interval);
+  if (!c.is_subscription() || c.is_unloaded() || !is_current || !own.nothing_expired_ms) return;
+  const auto oldest = oldest_unacknowledged(c, topic_history);
   if (!oldest) return;
-  const auto until = std::min(*unchanged_until, oldest->seen_ms);
+  const auto until = std::min(*own.nothing_expired_ms, oldest->seen_ms);
   const Duration allowed = ttl + expiry_grace(c, ttl, until) + model::expiry_check(c.snapshot.defaults);
-  if (until - oldest->at <= allowed.count()) return;
+  if (until - oldest->published_ms <= allowed.count()) return;
   auto& finding = out.add_cursor(c.topic, c.cursor);
-  finding.since_ms = oldest->at + allowed.count();
+  finding.since_ms = oldest->published_ms + allowed.count();
   finding.summary =
       fmt::format("The oldest unacknowledged message is at least {} old and has not expired, although the TTL is {}.",
-                  format_duration(Duration{oldest->seen_ms - oldest->at}), format_duration(ttl));
-  finding.evidence = {{"oldest_ms", oldest->at},
+                  format_duration(Duration{oldest->seen_ms - oldest->published_ms}), format_duration(ttl));
+  finding.evidence = {{"oldest_ms", oldest->published_ms},
                       {"oldest_source", std::string(oldest->source)},
                       {"ttl_seconds", ttl.count()},
-                      {"expired", c.history.expiry->expired()},
-                      {"expired_unchanged_since_ms", c.history.expiry->unchanged_since_ms()},
+                      {"expired", own.expired.total},
+                      {"expired_unchanged_since_ms", own.unchanged_since_ms.value_or(until)},
                       {"connected", !c.consumerless()}};
 }
 
 void check(const TopicContext& c, RuleOutput& out) {
-  // Only cursors with a TTL have an expiry history. Testing for it is faster than resolving the policy.
-  if (std::ranges::none_of(c.cursors, [](const auto& cursor) { return cursor.history.expiry.has_value(); })) return;
+  // This test is faster than resolving the policy.
+  if (std::ranges::none_of(c.cursors, [](const auto& cursor) { return cursor.history.backlog.has_ttl; })) return;
   const auto ttl = model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0);
   if (c.topic.system || ttl == 0) return;
   for (const auto& cursor : c.cursors) check_cursor(cursor, c.history.topic_level, std::chrono::seconds{ttl}, out);
@@ -63,6 +67,7 @@ extern constexpr Rule kRule{
     .inputs = kTopicStats | kInternalStats | kInternalInfo | kPolicies | kBrokerConfiguration,
     .description = "Messages are older than their TTL, but the broker is not expiring them.",
     .remedy = "Check the broker log for expiry errors and check the producers' clocks.",
+    .update_cursor = update_cursor,
     .check_topic = check,
 };
 

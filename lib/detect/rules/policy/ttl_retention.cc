@@ -65,8 +65,9 @@ std::optional<OverdueData> oldest_unacknowledged_of(const auto& c, const model::
     const auto oldest = oldest_unacknowledged(context, topic_history.topic_level);
     if (!oldest) continue;
     const auto allowed = *lifetime.unacknowledged + expiry_grace(context, lifetime.ttl, oldest->seen_ms);
-    if (oldest->seen_ms - oldest->at <= allowed.count() || (worst && worst->at <= oldest->at)) continue;
-    worst = OverdueData{oldest->at, oldest->seen_ms, allowed, &topic, cursor.name};
+    if (oldest->seen_ms - oldest->published_ms <= allowed.count() || (worst && worst->at <= oldest->published_ms))
+      continue;
+    worst = OverdueData{oldest->published_ms, oldest->seen_ms, allowed, &topic, cursor.name};
   }
   return worst;
 }
@@ -81,8 +82,8 @@ std::optional<OverdueData> oldest_acknowledged_of(const auto& c, const model::To
   const bool fresh = c.snapshot.at_ms - seen <= (topic.refresh_interval + 2 * c.snapshot.interval).count();
   if (!fresh || seen - since < 2000 * retention_check_seconds(c.snapshot)) return std::nullopt;
   const auto closed = closed_by(topic, topic_history, topic.ledgers.list().front());
-  if (!closed || seen - closed->at <= allowed.count()) return std::nullopt;
-  return OverdueData{closed->at, seen, allowed, &topic, {}};
+  if (!closed || seen - closed->published_ms <= allowed.count()) return std::nullopt;
+  return OverdueData{closed->published_ms, seen, allowed, &topic, {}};
 }
 
 // Returns true if the topic's oldest ledger may be older than its TTL or retention allows. This cheap check avoids

@@ -10,7 +10,8 @@ void check(const TopicContext& c, RuleOutput& out) {
   for (const auto& context : c.cursors) {
     if (context.cursor.kind == model::CursorKind::kReader || !context.backlog_fresh) continue;
     const auto reported = *context.cursor.backlog_entries;
-    const auto off_by = context.history.counter.at == context.cursor.position_at_ms ? context.history.counter_error : 0;
+    const auto off_by =
+        context.history.backlog.counter.at == context.cursor.position_at_ms ? context.history.backlog.counter_error : 0;
     if (reported >= 0 && off_by == 0) continue;
     auto& finding = out.add_cursor(c.topic, context.cursor);
     finding.evidence = {{"backlog_entries", reported}};

@@ -11,19 +11,19 @@ void check(const TopicContext& c, RuleOutput& out) {
   const auto& ledgers = c.topic.ledgers;
   if (ledgers.empty()) return;
   for (const auto& context : c.cursors) {
-    if (context.cursor.kind == model::CursorKind::kReader || !context.history.moved_back_ms ||
+    if (context.cursor.kind == model::CursorKind::kReader || !context.history.position.setback.at ||
         !context.position_fresh || context.pins != true)
       continue;
     const auto& position = *context.cursor.mark_delete;
     if (position.ledger_id >= ledgers.list().front().id) continue;
     auto& finding = out.add_cursor(c.topic, context.cursor);
-    finding.since_ms = context.history.moved_back_ms;
+    finding.since_ms = context.history.position.setback.at.get();
     finding.summary =
         fmt::format("Cursor moved back to {}, before the oldest remaining ledger {}, and pins the whole topic.",
                     model::to_string(position), ledgers.list().front().id);
     finding.evidence = {{"mark_delete", model::to_string(position)},
                         {"first_ledger_id", ledgers.list().front().id},
-                        {"moved_back_ms", *context.history.moved_back_ms}};
+                        {"moved_back_ms", *context.history.position.setback.at}};
     finding.pinned_bytes = context.pin.bytes.value_or(0);
     if (context.pin.bytes) finding.evidence.emplace_back("pinned_bytes", *context.pin.bytes);
   }

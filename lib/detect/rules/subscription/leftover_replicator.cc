@@ -20,7 +20,7 @@ std::string_view cluster_of(std::string_view cursor, std::string_view prefix) {
 // Returns true if the broker still runs the replicator and it was connected within the last day.
 bool may_reconnect(const CursorContext& context) {
   if (!context.cursor.connected) return false;
-  const auto since = context.history.disconnected_since_ms;
+  const auto since = context.history.dispatch.disconnected_since_ms;
   return *context.cursor.connected || !since || context.now - *since < kOneDay.count();
 }
 
@@ -34,8 +34,7 @@ void check(const TopicContext& c, RuleOutput& out) {
     if (cursor.kind != model::CursorKind::kReplicator || may_reconnect(context)) continue;
     // Skip a replicator that appeared after the namespace policies were fetched: they may not list its remote cluster
     // yet.
-    if (context.history.first_position_ms == 0 || context.history.first_position_ms > ns->second.policies_at_ms)
-      continue;
+    if (!is_at_or_before(context.history.position.first_read_ms, ns->second.policies_at_ms)) continue;
     const auto cluster = cluster_of(cursor.name, c.snapshot.defaults.cursor_names.replicator_prefix);
     if (cluster.empty() || std::find(clusters.begin(), clusters.end(), cluster) != clusters.end()) continue;
     auto& finding = out.add_cursor(c.topic, cursor);

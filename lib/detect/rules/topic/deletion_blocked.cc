@@ -44,9 +44,9 @@ bool has_only_leftovers(const TopicContext& c) {
 std::optional<TimeMs> caught_up_since(const CursorContext& context) {
   if (context.cursor.kind != CursorKind::kSubscription || !context.position_fresh || context.pins != false)
     return std::nullopt;
-  const auto stationary = context.frozen_since();
-  if (!context.activity.latest || !stationary) return std::nullopt;
-  return std::max(*context.activity.latest, *stationary);
+  const auto stationary = context.position_age.unchanged_since_ms;
+  if (!context.inactivity.since_ms || !stationary) return std::nullopt;
+  return std::max(*context.inactivity.since_ms, *stationary);
 }
 
 std::optional<InactivityBound> inactive_since(const TopicContext& c) {

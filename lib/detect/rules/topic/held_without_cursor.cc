@@ -131,7 +131,7 @@ bool released_recently(const TopicContext& c, std::int64_t ledger) {
   if (oldest && oldest->value <= ledger) return true;
   const auto& removed = c.history.cursors;
   if (std::any_of(removed.begin(), removed.end(),
-                  [&](const auto& context) { return context.second.removed_ms >= since; }))
+                  [&](const auto& context) { return is_at_or_before(since, context.second.lifetime.removed_ms); }))
     return true;
   const auto slowest = retention::slowest_bound(c.trim->topic);
   return std::any_of(c.topic.cursors.begin(), c.topic.cursors.end(), [&](const auto& cursor) {

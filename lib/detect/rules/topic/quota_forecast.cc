@@ -46,7 +46,7 @@ std::int64_t bytes_of(double millionths, std::int64_t limit) {
 // The cursor with the topic's oldest unacknowledged message.
 struct Holder {
   const CursorContext* cursor = nullptr;
-  Oldest oldest;
+  model::MessageAge oldest;
 };
 
 Holder oldest_of(const TopicContext& c) {
@@ -54,16 +54,17 @@ Holder oldest_of(const TopicContext& c) {
   for (const auto& candidate : c.cursors) {
     if (candidate.cursor.kind == model::CursorKind::kReader) continue;
     const auto oldest = oldest_unacknowledged(candidate, c.history.topic_level);
-    if (oldest && (holder.cursor == nullptr || oldest->at < holder.oldest.at)) holder = {&candidate, *oldest};
+    if (oldest && (holder.cursor == nullptr || oldest->published_ms < holder.oldest.published_ms))
+      holder = {&candidate, *oldest};
   }
   return holder;
 }
 
 // Returns the TTL, or nullopt if none is set or it is not being enforced. Brokers may take 1.5 times the TTL to expire
 // a message.
-std::optional<Duration> enforced_ttl(const TopicContext& c, const Oldest& oldest) {
+std::optional<Duration> enforced_ttl(const TopicContext& c, const model::MessageAge& oldest) {
   const Duration ttl = std::chrono::seconds{model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0)};
-  if (ttl <= Duration{0} || c.snapshot.at_ms - oldest.at > (3 * ttl / 2).count()) return std::nullopt;
+  if (ttl <= Duration{0} || c.snapshot.at_ms - oldest.published_ms > (3 * ttl / 2).count()) return std::nullopt;
   return ttl;
 }
 
@@ -72,7 +73,7 @@ bool ttl_bounds(const TopicContext& c, double used) {
   const auto [holder, oldest] = oldest_of(c);
   if (holder == nullptr) return false;
   const auto ttl = enforced_ttl(c, oldest);
-  const auto age = static_cast<double>(c.snapshot.at_ms - oldest.at);
+  const auto age = static_cast<double>(c.snapshot.at_ms - oldest.published_ms);
   return ttl && used * static_cast<double>(ttl->count()) < kMillion * age;
 }
 
@@ -152,18 +153,18 @@ void check_age_quota(const TopicContext& c, RuleOutput& out) {
   const auto quota = model::quota_of(c.snapshot, c.topic);
   const std::chrono::seconds max_age{quota.limits.seconds.value_or(0)};
   if (max_age.count() <= 0 || quota.limits.evicts_by_age) return;
-  const auto reached_ms = oldest.at + Duration{max_age}.count();
+  const auto reached_ms = oldest.published_ms + Duration{max_age}.count();
   const auto remaining = reached_ms - c.snapshot.at_ms;
-  const auto since = holder->history.frozen_since_ms;
-  const bool stationary = since != 0 && remaining <= c.snapshot.at_ms - since && !holder->within_usual_gap();
+  const auto since = holder->history.position.unchanged_since_ms;
+  const bool stationary = is_at_or_before(since + Duration{remaining}, c.snapshot.at_ms) && !holder->within_usual_gap();
   const auto ttl = enforced_ttl(c, oldest);
   if (remaining > 0 && (!stationary || (ttl && *ttl <= max_age))) return;
   auto& finding = out.add_topic(c.topic);
-  if (since != 0) finding.since_ms = since;
+  finding.since_ms = since.get();
   finding.evidence = {{"quota", std::string_view("age")},
                       {"limit_seconds", max_age.count()},
                       {"limit_source", std::string(model::name_of(quota.age_source))},
-                      {"oldest_ms", oldest.at},
+                      {"oldest_ms", oldest.published_ms},
                       {"oldest_source", std::string(oldest.source)},
                       {"subscription", holder->cursor.name},
                       {"reached", remaining <= 0},
@@ -177,7 +178,7 @@ void check_age_quota(const TopicContext& c, RuleOutput& out) {
           : fmt::format(
                 "Subscription {} is not advancing. Its backlog is {} old and the quota is {}, so producers will be "
                 "blocked or rejected in {}.",
-                holder->cursor.name, format_duration(Duration{c.snapshot.at_ms - oldest.at}), limit,
+                holder->cursor.name, format_duration(Duration{c.snapshot.at_ms - oldest.published_ms}), limit,
                 format_duration(Duration{remaining}));
 }
 

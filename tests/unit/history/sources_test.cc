@@ -1,22 +1,24 @@
-#include "history/cursor/age.h"
-
+#include "history/cursor/source.h"
 #include "support/catch.h"
 #include "unit/history/topics.h"
 
-namespace age_test {
+namespace sources_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
 
 namespace {
 
-history::LastActivity without_history(const OneCursor& seen) {
-  return history::last_activity({}, seen.topic, seen.cursor);
+history::SourcedInactivity without_history(const OneCursor& seen) {
+  history::CursorHistory history;
+  history.observe({seen.topic, seen.cursor, kStart}, {});
+  return history.inactivity(history::backlog_start(seen.topic, seen.cursor));
 }
 
 // A consumer stopped 20 days ago in ledger 101, and the backlog began in the same ledger a day later.
 struct Stopped : OneCursor {
   history::CursorHistory history;
+  bool follows_gap = false;  // applies to the next poll
 
   Stopped() {
     topic.ledgers = model::Ledgers{{{101, 100, 1000, kStart - 19 * kDay, false}, {102, 50, 500, {}, false}}};
@@ -34,15 +36,14 @@ struct Stopped : OneCursor {
     topic.ledgers = model::Ledgers{{{101, 100, 1000, closed_ms, false}, {102, 50, 500, {}, false}}};
   }
 
-  history::LastActivity poll(TimeMs now, const history::DrainPolicies& drains = {}) {
+  history::SourcedInactivity poll(TimeMs now, const history::DrainPolicies& drains = {}) {
     at(now, *cursor.mark_delete);
     if (topic.loaded == model::Loaded::kNo) {
       cursor.stats_at_ms = 0;
       topic.absent_at_ms = now;
     }
-    history.observe(topic, cursor, {}, now, drains);
-    history::keep_bounds(history, topic, cursor);
-    return history::last_activity(history, topic, cursor);
+    history.observe({topic, cursor, now, drains, std::exchange(follows_gap, false)}, {});
+    return history.inactivity(history::backlog_start(topic, cursor));
   }
 };
 
@@ -54,9 +55,9 @@ TEST_CASE("broker timestamps bound the last activity") {
   seen.cursor.flow_ms = kStart - 2 * kDay;
   seen.cursor.mark_delete_advanced_ms = kStart - kDay;
   const auto bounds = without_history(seen);
-  CHECK(bounds.latest == kStart - kDay);
-  CHECK(bounds.latest_source == "lastMarkDeleteAdvancedTimestamp");
-  CHECK(bounds.earliest == kStart - kDay);
+  CHECK(bounds.since_ms == kStart - kDay);
+  CHECK(history::source_name(bounds.since_source) == "broker timestamps");
+  CHECK(bounds.used_ms == kStart - kDay);
 }
 
 TEST_CASE("an advance caused by expiry does not prove client activity") {
@@ -66,8 +67,8 @@ TEST_CASE("an advance caused by expiry does not prove client activity") {
   seen.cursor.mark_delete_advanced_ms = kStart - kDay;
   seen.cursor.expired_ms = kStart - kDay + 80;
   const auto bounds = without_history(seen);
-  CHECK(bounds.latest == kStart - kDay);
-  CHECK(bounds.earliest == kStart - 9 * kDay);
+  CHECK(bounds.since_ms == kStart - kDay);
+  CHECK(bounds.used_ms == kStart - 9 * kDay);
 }
 
 TEST_CASE("without broker timestamps the topic load time bounds the last activity") {
@@ -76,15 +77,15 @@ TEST_CASE("without broker timestamps the topic load time bounds the last activit
   seen.topic.epoch_started_ms = kStart - 3 * kDay;
   SECTION("the cursor never moved") {
     seen.cursor.cursor_state = "NoLedger";
-    CHECK(without_history(seen).latest == kStart - 3 * kDay);
+    CHECK(without_history(seen).since_ms == kStart - 3 * kDay);
   }
   SECTION("the cursor ledger has only its initial write") {
     seen.cursor.cursor_ledger_last_entry = 1;
-    CHECK(without_history(seen).latest == kStart - 3 * kDay);
+    CHECK(without_history(seen).since_ms == kStart - 3 * kDay);
   }
   SECTION("later cursor ledger writes remove the bound") {
     seen.cursor.cursor_ledger_last_entry = 2;
-    CHECK_FALSE(without_history(seen).latest);
+    CHECK(without_history(seen).since_ms == kStart);
   }
 }
 
@@ -96,8 +97,8 @@ TEST_CASE("a subscription that was never used is idle since its creation") {
   seen.cursor.ledger_switched_ms = kStart - kHour;
   seen.cursor.created_ms = kStart - kHour + 5;  // the two creation timestamps differ slightly
   const auto bounds = without_history(seen);
-  CHECK(bounds.latest == kStart - kHour + 5);
-  CHECK(bounds.earliest == kStart - kHour + 5);
+  CHECK(bounds.since_ms == kStart - kHour + 5);
+  CHECK(bounds.used_ms == kStart - kHour + 5);
 }
 
 TEST_CASE("the metadata modification date bounds activity on an unloaded topic") {
@@ -108,10 +109,10 @@ TEST_CASE("the metadata modification date bounds activity on an unloaded topic")
   seen.cursor.modified_ms = kStart - 20 * kDay;
   seen.cursor.created_ms = kStart - 90 * kDay;
   auto bounds = without_history(seen);
-  CHECK(bounds.latest == kStart - 20 * kDay);
-  CHECK(bounds.earliest == kStart - 90 * kDay);
+  CHECK(bounds.since_ms == kStart - 20 * kDay);
+  CHECK(bounds.used_ms == kStart - 90 * kDay);
   seen.cursor.cursor_ledger = 7;
-  CHECK_FALSE(without_history(seen).latest);
+  CHECK(without_history(seen).since_ms == kStart);
 }
 
 TEST_CASE("cursor metadata that was never rewritten gives no upper bound") {
@@ -121,38 +122,37 @@ TEST_CASE("cursor metadata that was never rewritten gives no upper bound") {
   seen.cursor.stats_at_ms = 0;
   seen.cursor.modified_ms = seen.cursor.created_ms = kStart - 90 * kDay;
   const auto bounds = without_history(seen);
-  CHECK_FALSE(bounds.latest);
-  CHECK(bounds.earliest == kStart - 90 * kDay);
+  CHECK(bounds.since_ms == kStart);
+  CHECK(bounds.used_ms == kStart - 90 * kDay);
 }
 
 TEST_CASE("the previous ledger's close time is a lower bound on the last activity") {
   OneCursor seen;
   seen.topic.ledgers = model::Ledgers{{{101, 100, 1000, kStart - 5 * kDay, false}, {102, 50, 500, {}, false}}};
   seen.at(kStart, {102, 3});
-  CHECK(without_history(seen).earliest == kStart - 5 * kDay);
+  CHECK(without_history(seen).used_ms == kStart - 5 * kDay);
   seen.at(kStart, {102, -1});
-  CHECK_FALSE(without_history(seen).earliest);
+  CHECK_FALSE(without_history(seen).used_ms);
 }
 
 TEST_CASE("activity bounds survive a topic reload") {
   OneCursor seen;
   history::CursorHistory history;
   const auto poll = [&] {
-    history.observe(seen.topic, seen.cursor, {}, seen.cursor.position_at_ms);
-    history::keep_bounds(history, seen.topic, seen.cursor);
-    return history::last_activity(history, seen.topic, seen.cursor);
+    history.observe({seen.topic, seen.cursor, seen.cursor.position_at_ms}, {});
+    return history.inactivity(history::backlog_start(seen.topic, seen.cursor));
   };
   seen.cursor.flow_ms = kStart - 9 * kDay;
   seen.at(kStart, {101, 19});
-  CHECK(poll().latest == kStart - 9 * kDay);
+  CHECK(poll().since_ms == kStart - 9 * kDay);
   ++seen.topic.epoch;
   seen.topic.epoch_started_ms = kStart + kHour;
   seen.cursor.flow_ms.reset();
   seen.at(kStart + 2 * kHour, {101, 19});
-  CHECK(poll().latest == kStart - 9 * kDay);
+  CHECK(poll().since_ms == kStart - 9 * kDay);
   // A connecting consumer replaces the stored bounds.
   seen.at(kStart + 3 * kHour, {101, 19}, 1);
-  CHECK(poll().latest == kStart + 3 * kHour);
+  CHECK(poll().since_ms == kStart + 3 * kHour);
 }
 
 TEST_CASE("without broker evidence the bounds come from observed polls") {
@@ -160,14 +160,14 @@ TEST_CASE("without broker evidence the bounds come from observed polls") {
   history::CursorHistory history;
   seen.cursor.cursor_ledger_last_entry = 9;
   seen.at(kStart, {101, 19});
-  history.observe(seen.topic, seen.cursor, {}, kStart);
-  CHECK(history::last_activity(history, seen.topic, seen.cursor).latest == kStart);
+  history.observe({seen.topic, seen.cursor, kStart}, {});
+  CHECK(history.inactivity(history::backlog_start(seen.topic, seen.cursor)).since_ms == kStart);
   seen.cursor.mark_delete_advanced_ms = kStart - 9 * kDay;  // an admin reset does not update this timestamp
   seen.at(kStart + kHour, {101, 30});
-  history.observe(seen.topic, seen.cursor, {}, kStart + kHour);
-  const auto after = history::last_activity(history, seen.topic, seen.cursor);
-  CHECK(after.latest == kStart + kHour);
-  CHECK(after.earliest == kStart);
+  history.observe({seen.topic, seen.cursor, kStart + kHour}, {});
+  const auto after = history.inactivity(history::backlog_start(seen.topic, seen.cursor));
+  CHECK(after.since_ms == kStart + kHour);
+  CHECK(after.used_ms == kStart);
 }
 
 TEST_CASE("broker timestamps older than the position give no upper bound") {
@@ -176,8 +176,8 @@ TEST_CASE("broker timestamps older than the position give no upper bound") {
   seen.at(kStart, {102, 3});
   seen.cursor.mark_delete_advanced_ms = kStart - 9 * kDay;
   const auto bounds = without_history(seen);
-  CHECK_FALSE(bounds.latest);
-  CHECK(bounds.earliest == kStart - kMinute);
+  CHECK(bounds.since_ms == kStart);
+  CHECK(bounds.used_ms == kStart - kMinute);
 }
 
 TEST_CASE("timestamps give no age above that of the oldest unacknowledged message") {
@@ -195,8 +195,8 @@ TEST_CASE("timestamps give no age above that of the oldest unacknowledged messag
     seen.cursor.read_position = {102, 0};
     seen.cursor.earliest_publish_ms = kStart - 15 * kDay;
   }
-  CHECK(without_history(seen).latest == expected);
-  CHECK(without_history(seen).confirmed == expected);
+  CHECK(without_history(seen).since_ms == expected);
+  CHECK(without_history(seen).confirmed_since_ms == expected);
 }
 
 TEST_CASE("an age from timestamps is unconfirmed without the age of a backlog") {
@@ -211,15 +211,15 @@ TEST_CASE("an age from timestamps is unconfirmed without the age of a backlog") 
     seen.close_first_ledger(expected = kStart - kHour);
     seen.at(kStart, {101, 99});
   }
-  CHECK(without_history(seen).latest == expected);
-  CHECK_FALSE(without_history(seen).confirmed);
+  CHECK(without_history(seen).since_ms == expected);
+  CHECK(without_history(seen).confirmed_since_ms == kStart);
 }
 
 TEST_CASE("an age from timestamps is unconfirmed if something suggests a cursor reset") {
   Stopped seen;
   seen.close_first_ledger(kStart - 21 * kDay);
   seen.cursor.read_position = {102, 50};
-  REQUIRE(without_history(seen).confirmed == kStart - 20 * kDay);
+  REQUIRE(without_history(seen).confirmed_since_ms == kStart - 20 * kDay);
   SECTION("an old message is marked as never dispatched") { seen.cursor.read_position = {101, 20}; }
   SECTION("the cursor ledger was written without an acknowledgment") { seen.cursor.mark_delete_advanced_ms.reset(); }
   SECTION("the cursor ledger was written after a later rollover") { seen.cursor.ledger_switched_ms = kStart - kHour; }
@@ -232,8 +232,8 @@ TEST_CASE("an age from timestamps is unconfirmed if something suggests a cursor 
     seen.cursor.ledger_switched_ms = kStart - 2 * kDay;
     seen.cursor.cursor_ledger_last_entry = 0;
   }
-  CHECK(without_history(seen).latest == kStart - 20 * kDay);
-  CHECK_FALSE(without_history(seen).confirmed);
+  CHECK(without_history(seen).since_ms == kStart - 20 * kDay);
+  CHECK(without_history(seen).confirmed_since_ms == kStart);
 }
 
 TEST_CASE("a consumer that left messages unacknowledged may have stayed until the first one that it did not receive") {
@@ -241,14 +241,14 @@ TEST_CASE("a consumer that left messages unacknowledged may have stayed until th
   seen.topic.ledgers = model::Ledgers{
       {{101, 100, 1000, kStart - 21 * kDay, false}, {102, 100, 1000, kStart - kDay, false}, {103, 50, 500, {}, false}}};
   seen.cursor.read_position = {102, 50};
-  REQUIRE(without_history(seen).confirmed == kStart - 20 * kDay);
+  REQUIRE(without_history(seen).confirmed_since_ms == kStart - 20 * kDay);
   SECTION("it acknowledged later messages") {
     seen.cursor.acked_ranges = 1;
-    CHECK(without_history(seen).confirmed == kStart - kDay);
+    CHECK(without_history(seen).confirmed_since_ms == kStart - kDay);
   }
   SECTION("it received messages long after its last request") {
     seen.cursor.read_position = {103, 5};
-    CHECK_FALSE(without_history(seen).confirmed);
+    CHECK(without_history(seen).confirmed_since_ms == kStart);
   }
 }
 
@@ -258,13 +258,13 @@ TEST_CASE("the rollover of an idle cursor ledger is not activity") {
   seen.cursor.ledger_switched_ms = seen.cursor.modified_ms = kStart - kHour;
   seen.cursor.cursor_ledger = 8;
   seen.cursor.cursor_ledger_last_entry = 0;
-  CHECK(seen.poll(kStart).confirmed == kStart - 19 * kDay);
-  CHECK(without_history(seen).confirmed == kStart - 19 * kDay);
+  CHECK(seen.poll(kStart).confirmed_since_ms == kStart - 19 * kDay);
+  CHECK(without_history(seen).confirmed_since_ms == kStart - 19 * kDay);
   // No consumer has connected since the topic was loaded.
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
   seen.topic.epoch_started_ms = kStart - 40 * kDay;
-  CHECK(without_history(seen).latest == kStart - 19 * kDay);
-  CHECK_FALSE(without_history(seen).confirmed);
+  CHECK(without_history(seen).since_ms == kStart - 19 * kDay);
+  CHECK(without_history(seen).confirmed_since_ms == kStart);
 }
 
 TEST_CASE("a modification date from before the topic's last load proves nothing") {
@@ -273,9 +273,9 @@ TEST_CASE("a modification date from before the topic's last load proves nothing"
   seen.cursor.cursor_ledger = -1;
   seen.cursor.modified_ms = kStart - 10 * kDay;
   seen.topic.modified_ms = kStart - 11 * kDay;
-  CHECK(without_history(seen).confirmed == kStart - 10 * kDay);
+  CHECK(without_history(seen).confirmed_since_ms == kStart - 10 * kDay);
   seen.topic.modified_ms = kStart - 9 * kDay;
-  CHECK_FALSE(without_history(seen).latest);
+  CHECK(without_history(seen).since_ms == kStart);
 }
 
 TEST_CASE("watching a topic stay unloaded after a crash counts as inactivity") {
@@ -284,21 +284,21 @@ TEST_CASE("watching a topic stay unloaded after a crash counts as inactivity") {
   seen.topic.read_since_absent = seen.cursor.position_is_lower_bound = true;
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
   seen.poll(kStart);
-  CHECK(seen.poll(kStart + 9 * kDay).confirmed == kStart);
+  CHECK(seen.poll(kStart + 9 * kDay).confirmed_since_ms == kStart);
   const auto later = kStart + 10 * kDay;
   SECTION("a load that no poll saw restarts it") {
     seen.topic.modified_ms = later - kHour;
-    CHECK(seen.poll(later).confirmed == later);
+    CHECK(seen.poll(later).confirmed_since_ms == later);
   }
   SECTION("the topic is loaded") {
     seen.topic.loaded = model::Loaded::kYes;
     seen.cursor.position_is_lower_bound = false;
     seen.cursor.cursor_state = "NoLedger";
     seen.cursor.ledger_switched_ms = later - kHour;
-    SECTION("without a consumer") { CHECK(seen.poll(later).confirmed == kStart); }
+    SECTION("without a consumer") { CHECK(seen.poll(later).confirmed_since_ms == kStart); }
     SECTION("by a consumer that has left again") {
       seen.cursor.flow_ms = later - kHour;
-      CHECK(seen.poll(later).latest >= later - kHour);
+      CHECK(seen.poll(later).since_ms.get().value() >= later - kHour);
     }
   }
 }
@@ -309,8 +309,13 @@ TEST_CASE("a crash can hide an acknowledgment, so the age before it is an estima
   seen.topic.loaded = model::Loaded::kNo;
   seen.topic.read_since_absent = true;
   const auto bounds = seen.poll(kStart + kHour);
-  CHECK(bounds.latest == kStart - 19 * kDay);
-  CHECK(bounds.confirmed == kStart + kHour);
+  CHECK(bounds.since_ms == kStart - 19 * kDay);
+  CHECK(bounds.confirmed_since_ms == kStart + kHour);
+  // The next load shows that the cursor had not moved.
+  seen.topic.loaded = model::Loaded::kYes;
+  seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
+  ++seen.topic.epoch;
+  CHECK(seen.poll(kStart + 2 * kHour).confirmed_since_ms == kStart - 19 * kDay);
 }
 
 TEST_CASE("polling sees activity that leaves the position unchanged") {
@@ -328,7 +333,7 @@ TEST_CASE("polling sees activity that leaves the position unchanged") {
     seen.cursor.cursor_state = "NoLedger";
     ++seen.topic.epoch;
   }
-  CHECK(seen.poll(kStart + kHour).latest > kStart);
+  CHECK(seen.poll(kStart + kHour).since_ms.get().value() > kStart);
 }
 
 TEST_CASE("a consumer may have stayed connected until the end of a monitoring gap") {
@@ -339,20 +344,20 @@ TEST_CASE("a consumer may have stayed connected until the end of a monitoring ga
   seen.cursor.mark_delete = {102, 49};
   seen.cursor.read_position = {102, 50};
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = kStart + kHour;
-  seen.history.record_monitoring_gap(end);
-  CHECK(seen.poll(end).latest == end - kMinute);
+  seen.follows_gap = true;
+  CHECK(seen.poll(end).since_ms == end - kMinute);
 }
 
 TEST_CASE("older timestamps do not override a consumer that was seen before a monitoring gap") {
   Stopped seen;
-  seen.history.observe(seen.at(kStart, {101, 19}, /*consumers=*/1).topic, seen.cursor, {}, kStart);
+  seen.history.observe({seen.at(kStart, {101, 19}, /*consumers=*/1).topic, seen.cursor, kStart}, {});
   seen.poll(kStart + kMinute);
   const auto end = kStart + kHour;
-  seen.history.record_monitoring_gap(end);
+  seen.follows_gap = true;
   const auto bounds = seen.poll(end);
-  CHECK(bounds.earliest == kStart);
-  CHECK(bounds.latest == end);
-  CHECK(bounds.confirmed == end);
+  CHECK(bounds.used_ms == kStart);
+  CHECK(bounds.since_ms == end);
+  CHECK(bounds.confirmed_since_ms == end);
 }
 
 TEST_CASE("a timestamp that is first read after a monitoring gap does not override a consumer that was seen later") {
@@ -361,47 +366,89 @@ TEST_CASE("a timestamp that is first read after a monitoring gap does not overri
   const auto poll_broker_stats = [&](TimeMs now, int consumers) {
     seen.cursor.consumers = consumers;
     seen.cursor.consumers_at_ms = now;
-    seen.history.observe(seen.topic, seen.cursor, {}, now);
+    seen.history.observe({seen.topic, seen.cursor, now}, {});
   };
   const auto connected = kStart + 10 * kMinute;
   poll_broker_stats(connected, 1);
   poll_broker_stats(connected + kMinute, 0);
   const auto end = kStart + kHour;
-  seen.history.record_monitoring_gap(end);
+  seen.follows_gap = true;
   seen.cursor.flow_ms = kStart + kMinute;
-  CHECK(seen.poll(end).latest >= connected);
+  CHECK(seen.poll(end).since_ms.get().value() >= connected);
 }
 
 TEST_CASE("a cursor that moved back during a topic reload may have been reset") {
   Stopped seen;
-  CHECK(seen.poll(kStart).confirmed == kStart - 19 * kDay);
+  CHECK(seen.poll(kStart).confirmed_since_ms == kStart - 19 * kDay);
   const auto loaded = kStart + kHour;
   ++seen.topic.epoch;
   seen.topic.epoch_started_ms = seen.cursor.ledger_switched_ms = loaded;
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
   seen.cursor.cursor_state = "NoLedger";
   seen.cursor.mark_delete = {101, 2};
-  CHECK(seen.poll(loaded + kHour).confirmed >= loaded);
+  CHECK(seen.poll(loaded + kHour).confirmed_since_ms.get().value() >= loaded);
 }
 
 TEST_CASE("an age stays only as an estimate if a consumer could have come and gone unseen") {
   Stopped seen;
   seen.poll(kStart);
-  seen.history.pin_bytes = 1000;
+  seen.history.pinned.bytes = 1000;
   const auto end = kStart + 2 * kDay;
   ++seen.topic.epoch;
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
   seen.cursor.cursor_state = "NoLedger";
   seen.cursor.ledger_switched_ms = end - kMinute;
-  SECTION("a monitoring gap and a reload") { seen.history.record_monitoring_gap(end); }
+  SECTION("a monitoring gap and a reload") { seen.follows_gap = true; }
   SECTION("a TTL and a reload") {
     seen.cursor.mark_delete = {101, 50};
     seen.cursor.expired_total = 31;
     seen.cursor.expired_ms = seen.cursor.mark_delete_advanced_ms = end - kMinute;
   }
   const auto bounds = seen.poll(end, {3600, {}, {}});
-  CHECK(bounds.latest == kStart - 19 * kDay);
-  CHECK(bounds.confirmed >= end - kMinute);
+  CHECK(bounds.since_ms == kStart - 19 * kDay);
+  CHECK(bounds.confirmed_since_ms.get().value() >= end - kMinute);
 }
 
-}  // namespace age_test
+TEST_CASE("an abandoned subscription of unknown size keeps its estimated age across a monitoring gap") {
+  Stopped seen;
+  seen.poll(kStart);
+  seen.history.verdict.state = model::State::kAbandoned;
+  seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
+  seen.follows_gap = true;
+  const auto inactivity = seen.poll(kStart + kDay);
+  CHECK(inactivity.since_ms == kStart - 19 * kDay);
+  CHECK(inactivity.confirmed_since_ms == kStart + kDay);
+}
+
+TEST_CASE("a message that arrives after the first poll withdraws an age that only timestamps supported") {
+  Stopped seen;
+  seen.topic.ledgers = model::Ledgers{{{101, 20, 200, {}, false}}};
+  CHECK(seen.poll(kStart).since_ms == kStart - 20 * kDay);
+  seen.close_first_ledger(kStart + kMinute);
+  CHECK(seen.poll(kStart + 2 * kMinute).since_ms == kStart);
+}
+
+TEST_CASE("inactivity does not start while the last count showed a consumer") {
+  Stopped seen;
+  seen.at(kStart, {101, 19}, /*consumers=*/1);
+  for (const auto now : {kStart, kStart + 10 * kMinute}) seen.history.observe({seen.topic, seen.cursor, now}, {});
+  CHECK(seen.history.inactivity().since_ms == kStart + 10 * kMinute);
+  // After a restart of Tidemark, an unloaded topic has no count.
+  seen.topic.loaded = model::Loaded::kNo;
+  seen.cursor.consumers.reset();
+  for (const auto now : {kStart + 11 * kMinute, kStart + 12 * kMinute})
+    seen.history.observe({seen.topic, seen.cursor, seen.topic.absent_at_ms = now}, {});
+  CHECK(seen.history.inactivity().since_ms == kStart + 11 * kMinute);
+}
+
+TEST_CASE("the date of a copied record is no use, even after the signs of the copy are gone") {
+  Stopped seen;
+  seen.poll(kStart);
+  seen.cursor.copied_ms = seen.cursor.metadata_created_ms = kStart + kMinute;
+  seen.cursor.created_ms = seen.cursor.modified_ms = std::nullopt;
+  CHECK(seen.poll(kStart + kHour).confirmed_since_ms == kStart - 19 * kDay);
+  std::swap(seen.cursor.created_ms, seen.cursor.copied_ms);
+  CHECK(seen.poll(kStart + 2 * kHour).confirmed_since_ms == kStart - 19 * kDay);
+}
+
+}  // namespace sources_test

@@ -1,0 +1,72 @@
+#include "history/cursor/observation.h"
+
+#include <algorithm>
+
+namespace tidemark::history {
+
+bool last_advance_was_expiry(const model::CursorView& cursor) {
+  constexpr Duration kSameAdvance{1000};  // the broker's two timestamps differ by about 100 ms
+  const OptionalTime advanced = cursor.mark_delete_advanced_ms;
+  return is_at_or_before(advanced - kSameAdvance, cursor.expired_ms) &&
+         is_at_or_before(cursor.expired_ms, advanced + kSameAdvance);
+}
+
+OptionalTime last_acknowledgment_ms(const model::CursorView& cursor) {
+  return last_advance_was_expiry(cursor) ? std::nullopt : cursor.mark_delete_advanced_ms;
+}
+
+OptionalTime previous_ledger_close(const model::Ledgers& ledgers, const model::Position& position) {
+  const auto next = std::ranges::lower_bound(ledgers.list(), position.ledger_id, {}, &model::Ledger::id);
+  return next != ledgers.list().begin() ? (next - 1)->closed_ms : std::nullopt;
+}
+
+OptionalTime written_after(const model::Ledgers& ledgers, const model::Position& position) {
+  return position.entry_id >= 0 ? previous_ledger_close(ledgers, position) : std::nullopt;
+}
+
+std::int64_t individually_acked_entries(const model::Ledgers& ledgers, const model::CursorView& cursor) {
+  constexpr std::int64_t kMaxPerRange = std::int64_t{1} << 40;  // keeps the sum from overflowing
+  const bool truncated = cursor.acked.size() >= model::kMaxAckRanges;
+  auto entries =
+      truncated ? std::clamp<std::int64_t>(cursor.acked_ranges - std::ssize(cursor.acked), 0, kMaxPerRange) : 0;
+  for (const auto& [after, through] : cursor.acked) {
+    const auto from = model::with_bounded_entry(std::max(after, cursor.mark_delete.value_or(after)));
+    entries += std::clamp<std::int64_t>(model::entries_between(ledgers, from, true, model::with_bounded_entry(through)),
+                                        0, kMaxPerRange);
+  }
+  return entries;
+}
+
+bool wrote_to_cursor_ledger(const model::CursorView& cursor, const model::Position& before, OptionalTime before_ms) {
+  // The broker limits the rate of these writes, and repeats the last one within
+  // managedLedgerCursorPositionFlushSeconds.
+  constexpr Duration kMaxFlushDelay = std::chrono::minutes{2};
+  if (cursor.cursor_state != "Open" || cursor.cursor_ledger < 0) return false;
+  // Entry 0 of a cursor ledger repeats the position that the cursor had when the ledger was opened.
+  const auto known_entry = cursor.cursor_ledger == before.ledger_id ? before.entry_id : 0;
+  const bool may_be_flush = is_after(cursor.mark_delete_advanced_ms, before_ms - kMaxFlushDelay);
+  return cursor.cursor_ledger_last_entry > known_entry + (may_be_flush ? 1 : 0);
+}
+
+// A topic that closes cleanly rewrites the metadata of its cursors. A killed broker skips that write (observed on
+// 4.0.7), so a modification date from before the topic's last load proves nothing.
+OptionalTime clean_unload_ms(const model::TopicView& topic, const model::CursorView& cursor) {
+  const bool is_closed = topic.loaded == model::Loaded::kNo && cursor.cursor_ledger == -1;
+  const bool was_rewritten =
+      cursor.modified_ms != cursor.created_ms && !is_before(cursor.modified_ms, topic.modified_ms);
+  return is_closed && was_rewritten ? cursor.modified_ms : std::nullopt;
+}
+
+BacklogStart backlog_start(const model::TopicView& topic, const model::CursorView& cursor) {
+  const auto* ledger = has_exact_position(cursor) ? topic.ledgers.of_next_entry(*cursor.mark_delete) : nullptr;
+  if (ledger == nullptr) return {};
+  auto opened = previous_ledger_close(topic.ledgers, {ledger->id, 0});
+  if (topic.ledger_open && ledger == &topic.ledgers.list().back())
+    opened = opened.or_else(topic.last_ledger_created_ms);
+  const auto published = has_matching_stats(cursor) ? cursor.earliest_publish_ms : std::nullopt;
+  // The producer sets the publish time, so it counts only within the lifetime of the ledger.
+  const auto existed = not_before(clean_unload_ms(topic, cursor).or_else(published), opened);
+  return {opened, earlier_of(existed, ledger->closed_ms)};
+}
+
+}  // namespace tidemark::history

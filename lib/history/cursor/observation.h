@@ -1,0 +1,86 @@
+#pragma once
+// What one poll knows about one cursor, and what its responses show without any history. Times are on the local clock.
+// The functions are thread-safe.
+
+#include <cstdint>
+#include <optional>
+#include <span>
+
+#include "base/optional_time.h"
+#include "history/cursor/exported.h"
+#include "model/ages.h"
+#include "model/snapshot.h"
+
+namespace tidemark::history {
+
+// The effective topic policies that allow the broker to discard backlog.
+struct DrainPolicies {
+  std::int64_t ttl_seconds = 0;  // 0 if there is no TTL
+  model::BacklogQuota quota = {};
+  std::optional<model::Position> slowest = {};  // normalised position of the slowest durable cursor, if a quota evicts
+};
+
+// Holds references: must not outlive the poll.
+struct Observation {
+  const model::TopicView& topic;
+  const model::CursorView& cursor;
+  TimeMs now = 0;
+  DrainPolicies drains = {};
+  bool follows_gap = false;  // the topic was not monitored for longer than kMaxMonitoringGap before this poll
+
+  // What Tidemark instances exported to Prometheus, newest first.
+  std::span<const Exported> exports = {};
+  OptionalTime taken_over_ms = {};            // see ExportedTopic
+  model::Inactivity by_broker_metrics = {};   // what the brokers' metrics in Prometheus show
+  model::Inactivity on_legacy_segments = {};  // see LegacyCursors
+
+  bool is_unloaded() const { return topic.loaded == model::Loaded::kNo; }
+  // True if the topic is unloaded, and its stored metadata was read since.
+  bool is_stored() const { return is_unloaded() && topic.read_since_absent; }
+  // True if the topic was not closed cleanly. Only the cursor ledger, which no response shows, has the position.
+  bool has_crashed() const { return is_stored() && cursor.cursor_ledger != -1; }
+};
+
+// Converts the time of a response, which the views set to 0 if there was none.
+inline OptionalTime response_time(TimeMs at_ms) { return at_ms != 0 ? OptionalTime(at_ms) : std::nullopt; }
+// True if there is a response, and it is newer than the `known` one. Views repeat a response until it is refreshed.
+inline bool is_new_response(TimeMs at_ms, OptionalTime known) { return at_ms > known.value_or(0); }
+
+inline bool has_consumer(const model::CursorView& cursor) { return cursor.consumers.value_or(0) > 0; }
+inline bool has_exact_position(const model::CursorView& cursor) {
+  return cursor.mark_delete && !cursor.position_is_lower_bound;
+}
+// True if the topic stats are not older than the position, so that their timestamps apply to it.
+inline bool has_matching_stats(const model::CursorView& cursor) { return cursor.stats_at_ms >= cursor.position_at_ms; }
+
+// True if the cursor's last advance happened within a second of its last message expiry.
+bool last_advance_was_expiry(const model::CursorView& cursor);
+// Returns the broker's time of the cursor's last advance, unless message expiry caused it.
+OptionalTime last_acknowledgment_ms(const model::CursorView& cursor);
+
+// Returns the close time of the last listed ledger before the one that contains `position`. The entry at `position`
+// was written after that time.
+OptionalTime previous_ledger_close(const model::Ledgers& ledgers, const model::Position& position);
+// Like previous_ledger_close(), but empty if `position` is the start of a ledger, which holds no entry.
+OptionalTime written_after(const model::Ledgers& ledgers, const model::Position& position);
+
+// Counts the individually acknowledged entries after the mark-delete position. Each range beyond model::kMaxAckRanges
+// counts as one entry.
+std::int64_t individually_acked_entries(const model::Ledgers& ledgers, const model::CursorView& cursor);
+
+// True if a client has written to the cursor ledger, whose last entry was `before` when it was read at `before_ms`.
+// `before` has a negative ledger ID if there was no such ledger. With an unchanged mark-delete position, this shows a
+// reset to that position.
+bool wrote_to_cursor_ledger(const model::CursorView& cursor, const model::Position& before, OptionalTime before_ms);
+
+// Returns when the topic was closed cleanly. Empty if it is loaded, or if its broker may have crashed.
+OptionalTime clean_unload_ms(const model::TopicView& topic, const model::CursorView& cursor);
+
+// When the cursor's oldest unacknowledged message reached the broker. Both bounds are empty without a known backlog.
+struct BacklogStart {
+  OptionalTime earliest;
+  OptionalTime latest;
+};
+BacklogStart backlog_start(const model::TopicView& topic, const model::CursorView& cursor);
+
+}  // namespace tidemark::history

@@ -1,0 +1,61 @@
+#include "history/cursor/parts/backlog.h"
+
+#include <algorithm>
+#include <cassert>
+#include <cstdlib>
+#include <utility>
+
+namespace tidemark::history {
+
+void BacklogHistory::observe(const Observation& seen, bool has_moved, Duration lag_window) {
+  const auto& cursor = seen.cursor;
+  has_ttl = seen.drains.ttl_seconds > 0;
+  if (has_moved) delayed = at_stop = std::nullopt;
+  if (is_new_response(cursor.stats_at_ms, stats_ms_)) observe_stats(cursor);
+  if (cursor.backlog_entries && is_new_response(cursor.backlog_at_ms, counted_ms_)) sample(seen, lag_window);
+}
+
+void BacklogHistory::observe_stats(const model::CursorView& cursor) {
+  stats_ms_ = cursor.stats_at_ms;
+  // A reloaded topic reports 0 delayed messages until a consumer connects, so accept a lower count only with consumers.
+  const auto lowest_credible = has_consumer(cursor) ? 0 : delayed.value_or(0);
+  if (cursor.delayed_entries.value_or(-1) >= lowest_credible) delayed = cursor.delayed_entries;
+  if (!has_ttl || !cursor.earliest_publish_ms) return;
+  oldest_publish_ms = cursor.earliest_publish_ms;
+  oldest_reported_ms = stats_ms_;
+}
+
+void BacklogHistory::sample(const Observation& seen, Duration lag_window) {
+  const auto& cursor = seen.cursor;
+  counted_ms_ = cursor.backlog_at_ms;
+  at_stop = at_stop.value_or(*cursor.backlog_entries);
+  const bool is_consumed = cursor.kind == model::CursorKind::kReplicator || has_consumer(cursor);
+  const auto due = is_consumed ? due_entries(cursor) : 0;
+  if (!due) return;
+  if (*due <= 0) return samples.clear();
+  const auto published = seen.topic.messages_in.value_or(0);
+  const bool was_reloaded = published < samples.newest().value_or(Sample{}).counter;
+  if (was_reloaded) samples.clear();
+  samples.add({cursor.backlog_at_ms, *due, published}, lag_window);
+}
+
+std::optional<std::int64_t> BacklogHistory::due_entries(const model::CursorView& cursor) const {
+  const bool has_delayed = std::max(delayed.value_or(0), cursor.delayed_entries.value_or(0)) > 0;
+  if (has_delayed && cursor.stats_at_ms != cursor.backlog_at_ms) return std::nullopt;
+  return cursor.backlog_entries.value_or(0) - delayed.value_or(0);
+}
+
+void BacklogHistory::compare_counter(const CounterCheck& check, OptionalTime moved_ms, double in_flight) {
+  assert(check.at);
+  if (is_at_or_before(check.at, counter.at)) return;
+  const auto before = std::exchange(counter, check);
+  const bool is_comparable = check.acked == before.acked && (check.excess > 0) == (before.excess > 0);
+  const auto smallest = std::min(std::llabs(check.excess), std::llabs(before.excess));
+  const auto published = std::llabs(check.behind - before.behind);
+  const bool is_steady = static_cast<double>(std::llabs(check.excess - before.excess)) <= in_flight;
+  const bool is_clear =
+      is_after(moved_ms, before.at) ? is_steady && static_cast<double>(smallest) > in_flight : smallest > published;
+  counter_error = is_comparable && is_clear ? check.excess : 0;
+}
+
+}  // namespace tidemark::history

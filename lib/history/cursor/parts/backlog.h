@@ -1,0 +1,74 @@
+#pragma once
+// Follows a cursor's backlog. All counts are entries.
+
+#include <cstdint>
+#include <optional>
+
+#include "history/cursor/observation.h"
+#include "history/series/sample_window.h"
+
+namespace tidemark::history {
+
+// A comparison of the broker's backlog counter with the backlog computed from positions.
+struct CounterCheck {
+  OptionalTime at;
+  std::int64_t excess = 0;  // the broker's counter minus the computed backlog
+  std::int64_t behind = 0;  // entries after the mark-delete position
+  std::int64_t acked = 0;   // individually acknowledged entries among them
+
+  bool operator==(const CounterCheck&) const = default;
+};
+
+struct BacklogHistory {
+  // The backlog without its delayed entries, while a consumer or replicator works on it. Each sample also holds the
+  // topic's published-message counter.
+  SampleWindow samples;
+  std::optional<std::int64_t> at_stop;  // the backlog when the current position was first read
+  std::optional<std::int64_t> delayed;  // the last reliable number of delayed entries
+  bool has_ttl = false;
+  // With a TTL: the publish time of the oldest message, and when the broker reported it.
+  OptionalTime oldest_publish_ms;
+  OptionalTime oldest_reported_ms;
+  CounterCheck counter;
+  std::int64_t counter_error = 0;  // the confirmed error of the broker's counter
+
+  void observe(const Observation& seen, bool has_moved, Duration lag_window);
+
+  // Returns the backlog without its delayed entries. Empty if the two counts come from different responses, because
+  // newly published delayed messages would then look like consumer lag.
+  std::optional<std::int64_t> due_entries(const model::CursorView& cursor) const;
+
+  // Records the error of the broker's counter once two consecutive checks confirm it. The error must exceed the number
+  // of entries published between the checks. If the cursor has moved since the previous check, as `moved_ms` shows,
+  // the error must instead be steady and exceed `in_flight`, the number of entries that can arrive or be acknowledged
+  // between the two requests of one check.
+  void compare_counter(const CounterCheck& check, OptionalTime moved_ms, double in_flight);
+
+  bool operator==(const BacklogHistory&) const = default;
+
+  template <class Archive>
+  void fields(Archive& archive) {
+    archive.time(counted_ms_);
+    archive.number(at_stop);
+    archive.flag(has_ttl);
+    samples.fields(archive);
+    archive.time(stats_ms_);
+    archive.number(delayed);
+    archive.time(counter.at);
+    archive.number(counter.excess);
+    archive.number(counter.behind);
+    archive.number(counter.acked);
+    archive.number(counter_error);
+    archive.time(oldest_reported_ms);
+    archive.time(oldest_publish_ms);
+  }
+
+ private:
+  void observe_stats(const model::CursorView& cursor);
+  void sample(const Observation& seen, Duration lag_window);
+
+  OptionalTime counted_ms_;
+  OptionalTime stats_ms_;
+};
+
+}  // namespace tidemark::history

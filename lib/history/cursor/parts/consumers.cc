@@ -1,0 +1,68 @@
+#include "history/cursor/parts/consumers.h"
+
+#include <algorithm>
+#include <cassert>
+#include <tuple>
+#include <utility>
+
+namespace tidemark::history {
+
+ConsumerChange ConsumerHistory::observe(const Observation& seen, OptionalTime checked_ms) {
+  const auto& cursor = seen.cursor;
+  const OptionalTime flow_ms = cursor.flow_ms;
+  ConsumerChange change{{}, counted_ms, flow_ms && flow_ms != flow_ms_};
+  // Finding a topic unloaded is a count of zero.
+  const auto count_ms =
+      seen.is_unloaded() ? std::max(seen.topic.absent_at_ms, cursor.consumers_at_ms) : cursor.consumers_at_ms;
+  if (is_new_response(count_ms, counted_ms)) {
+    if (is_connected()) change.present_ms = connected_ms;
+    counted_ms = count_ms;
+    if (has_consumer(cursor)) change.present_ms = connected_ms = counted_ms;
+  }
+  if (is_new_response(cursor.stats_at_ms, stats_ms_)) {
+    // A clock that is behind can date a new request before the previous stats, which did not show it.
+    constexpr Duration kMaxSkew = std::chrono::minutes{5};
+    const auto unseen_ms = earlier_of(stats_ms_, later_of(stats_ms_ - kMaxSkew, flow_ms_ + kClockError));
+    if (change.has_new_request && is_after(flow_ms, unseen_ms.or_else(checked_ms)))
+      change.present_ms = later_of(change.present_ms, flow_ms);
+    stats_ms_ = cursor.stats_at_ms;
+    flow_ms_ = flow_ms;
+  }
+  assert(!is_before(counted_ms, change.previous_count_ms));
+  return change;
+}
+
+std::shared_ptr<const model::ConsumerIdentity> ConsumerHistory::last() const {
+  if (last_.empty()) return nullptr;
+  auto consumer = std::make_shared<model::ConsumerIdentity>(model::decode_consumer(last_));
+  consumer->seen_ms = later_of(last_seen_ms_, connected_ms).value_or(consumer->seen_ms);
+  return consumer;
+}
+
+void ConsumerHistory::remember(model::ConsumerIdentity consumer, TimeMs seen_ms) {
+  // Broker stats have no role, so keep the one from earlier topic stats.
+  const auto known = model::decode_consumer(last_);
+  const bool is_same = std::tie(consumer.name, consumer.address) == std::tie(known.name, known.address);
+  if (is_same && consumer.role.empty()) consumer.role = known.role;
+  last_ = model::encode_consumer(consumer);
+  // Broker stats lag, so they can name a consumer that the topic stats show as gone.
+  last_seen_ms_ = is_connected() ? OptionalTime{} : seen_ms;
+}
+
+bool ConsumerHistory::forget() { return !std::exchange(last_, {}).empty(); }
+
+void Pauses::add(TimeMs from, TimeMs until, Duration merge) {
+  assert(from <= until);
+  if (is_after(from, last_use_ms_ + merge)) {
+    if (lengths_.size() == lengths_.capacity()) lengths_.erase(lengths_.begin());
+    lengths_.emplace_back(from - *last_use_ms_);
+  }
+  last_use_ms_ = later_of(last_use_ms_, until);
+}
+
+std::optional<Duration> Pauses::longest() const {
+  if (lengths_.size() < 2) return std::nullopt;
+  return std::ranges::max(lengths_);
+}
+
+}  // namespace tidemark::history

@@ -1,0 +1,77 @@
+#pragma once
+// Follows the consumers of a subscription: when they were connected, who they were, and how long they usually pause.
+
+#include <boost/container/static_vector.hpp>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "history/cursor/evidence.h"
+#include "history/cursor/observation.h"
+#include "model/consumer_identity.h"
+
+namespace tidemark::history {
+
+// What a poll shows about consumers that the previous one did not.
+struct ConsumerChange {
+  OptionalTime present_ms;         // the latest time at which a consumer was connected, if one came, stayed or left
+  OptionalTime previous_count_ms;  // when the consumers were counted before this poll
+  bool has_new_request = false;    // lastConsumedFlowTimestamp has changed
+};
+
+struct ConsumerHistory {
+  OptionalTime counted_ms;
+  OptionalTime connected_ms;  // the last count that found a consumer
+
+  // A request for messages counts as new if it follows the previous stats or, without any, `checked_ms`.
+  ConsumerChange observe(const Observation& seen, OptionalTime checked_ms);
+  bool is_connected() const { return is_at_or_before(counted_ms, connected_ms); }
+
+  // Returns the last consumer with the time when it was last seen, or null if it is unknown.
+  std::shared_ptr<const model::ConsumerIdentity> last() const;
+  void remember(model::ConsumerIdentity consumer, TimeMs seen_ms);
+  // Returns true if there was a consumer to forget.
+  bool forget();
+
+  bool operator==(const ConsumerHistory&) const = default;
+
+  template <class Archive>
+  void fields(Archive& archive) {
+    archive.time(counted_ms);
+    archive.time(connected_ms);
+    archive.similar_text(last_);
+    archive.time(last_seen_ms_);
+    archive.time(stats_ms_);
+    archive.time(flow_ms_);
+  }
+
+ private:
+  std::string last_;           // in the form of model::encode_consumer(); empty if unknown
+  OptionalTime last_seen_ms_;  // set if `connected_ms` does not show it
+  OptionalTime stats_ms_;
+  OptionalTime flow_ms_;  // lastConsumedFlowTimestamp as of `stats_ms_`
+};
+
+// The most recent pauses between the uses of a cursor.
+class Pauses {
+ public:
+  // Records a use that lasted from `from` to `until`. A pause of at most `merge` before it is ignored.
+  void add(TimeMs from, TimeMs until, Duration merge);
+  // Returns the longest of the last eight pauses, or nullopt if there were fewer than two.
+  std::optional<Duration> longest() const;
+
+  bool operator==(const Pauses&) const = default;
+
+  template <class Archive>
+  void fields(Archive& archive) {
+    archive.time(last_use_ms_);
+    archive.list(lengths_,
+                 [](Archive& nested, Duration& item, const Duration& before) { nested.next_to(item, before); });
+  }
+
+ private:
+  boost::container::static_vector<Duration, 8> lengths_;  // oldest first
+  OptionalTime last_use_ms_;
+};
+
+}  // namespace tidemark::history

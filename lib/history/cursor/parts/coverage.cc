@@ -1,0 +1,23 @@
+#include "history/cursor/parts/coverage.h"
+
+#include <cassert>
+
+namespace tidemark::history {
+
+Check Coverage::observe(const Observation& seen, OptionalTime position_ms, const Use& use) {
+  assert(!is_after(use.earliest, use.latest));
+  use_end_ms = later_of(use_end_ms, not_after(use.latest, seen.now));
+  if (seen.follows_gap) gap_end_ms = seen.now;
+  const auto at = seen.has_crashed() ? response_time(seen.cursor.position_at_ms) : position_ms;
+  if (!at || is_at_or_before(at, check_ms)) return {};
+
+  // A load adds a ledger, which changes the topic's modification date.
+  const bool was_loaded_since = !seen.is_stored() || is_after(seen.topic.modified_ms, check_ms);
+  const Check check{at, check_ms, was_unloaded && !was_loaded_since};
+  first_check_ms = first_check_ms.or_else(at);
+  check_ms = at;
+  was_unloaded = seen.is_stored();
+  return check;
+}
+
+}  // namespace tidemark::history

@@ -1,0 +1,44 @@
+#pragma once
+// Records which times Tidemark's own polls have covered for a cursor.
+//
+// Every poll counts the consumers. A check is less frequent: it reads the position or, for an unloaded topic, the
+// stored metadata. Only a check shows whether a client came and left between two polls.
+
+#include "history/cursor/evidence.h"
+#include "history/cursor/observation.h"
+
+namespace tidemark::history {
+
+struct Check {
+  OptionalTime at;  // empty if the poll made no check
+  OptionalTime previous_ms;
+  bool stayed_unloaded = false;  // no broker has loaded the topic between the two checks
+};
+
+struct Coverage {
+  OptionalTime first_check_ms;
+  OptionalTime check_ms;
+  OptionalTime gap_end_ms;  // polls have counted the consumers without a gap since then
+  OptionalTime use_end_ms;  // the last use that polls saw had ended by then
+  bool was_unloaded = false;
+
+  // `position_ms` is set if the poll has read a new position. `use` is what it saw a client do.
+  Check observe(const Observation& seen, OptionalTime position_ms, const Use& use);
+
+  // Limits a use that a response dates. Polls date all uses after the first check, and do not depend on the broker's
+  // clock.
+  Use before_polls(OptionalTime used_ms) const { return {not_after(used_ms, first_check_ms)}; }
+
+  bool operator==(const Coverage&) const = default;
+
+  template <class Archive>
+  void fields(Archive& archive) {
+    archive.time(use_end_ms);
+    archive.time(gap_end_ms);
+    archive.time(first_check_ms);
+    archive.time(check_ms);
+    archive.flag(was_unloaded);
+  }
+};
+
+}  // namespace tidemark::history

@@ -1,0 +1,29 @@
+#include "history/cursor/parts/cursor_ledger.h"
+
+#include <utility>
+
+namespace tidemark::history {
+
+Use CursorLedgerHistory::observe(const Observation& seen, const PositionChange& change) {
+  const auto& cursor = seen.cursor;
+  if (!change.read_ms || cursor.cursor_state.empty() || seen.is_unloaded()) return {};
+  const auto before = std::exchange(*this, {});
+  read_ms_ = change.read_ms;
+  epoch_ = seen.topic.epoch;
+  last_entry_ = {cursor.cursor_ledger, cursor.cursor_ledger_last_entry};
+  is_open_ = cursor.cursor_state == "Open";
+  may_be_switching_ = before.is_open_;
+  if (!before.read_ms_ || before.epoch_ != epoch_) return {};
+
+  const bool persists_nothing = !is_open_ && last_entry_ == before.last_entry_;
+  if (before.unsaved_from_) {
+    if (persists_nothing) unsaved_from_ = before.unsaved_from_;
+    return {};  // a write is the broker catching up
+  }
+  if (persists_nothing && change.entries > 0) unsaved_from_ = change.previous;
+  const bool was_reset =
+      cursor.mark_delete == change.previous && wrote_to_cursor_ledger(cursor, before.last_entry_, before.read_ms_);
+  return was_reset ? Use{before.read_ms_, read_ms_} : Use{};
+}
+
+}  // namespace tidemark::history

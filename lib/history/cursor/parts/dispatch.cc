@@ -1,0 +1,23 @@
+#include "history/cursor/parts/dispatch.h"
+
+#include <utility>
+
+namespace tidemark::history {
+
+void DispatchHistory::observe(const Observation& seen) {
+  const auto& cursor = seen.cursor;
+  if (cursor.connected == true) disconnected_since_ms = {};
+  if (cursor.connected == false)
+    disconnected_since_ms = disconnected_since_ms.or_else(response_time(cursor.backlog_at_ms));
+
+  const auto at = cursor.position_at_ms;
+  if (!cursor.read_position || !is_new_response(at, read_ms) || cursor.stats_at_ms != at) return;
+  read_ms = at;
+  const Progress progress{seen.topic.epoch, cursor.read_position, cursor.messages_out};
+  if (std::exchange(progress_, progress) != progress) unchanged_since_ms = at;
+  const bool waits = seen.topic.open_transactions > 0 && has_unread_entries(seen.topic, cursor);
+  transaction_wait_since_ms =
+      waits ? not_before(transaction_wait_since_ms.or_else(at), unchanged_since_ms) : std::nullopt;
+}
+
+}  // namespace tidemark::history

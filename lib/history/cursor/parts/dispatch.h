@@ -1,0 +1,48 @@
+#pragma once
+// Measures for how long the broker has sent nothing to a cursor's consumers or to its remote cluster.
+
+#include <cstdint>
+#include <optional>
+
+#include "history/cursor/observation.h"
+
+namespace tidemark::history {
+
+struct DispatchHistory {
+  OptionalTime read_ms;
+  OptionalTime unchanged_since_ms;  // a topic reload resets the broker's counters and restarts this time
+  // Since when every inspection found an open transaction, undispatched entries and no progress.
+  OptionalTime transaction_wait_since_ms;
+  OptionalTime disconnected_since_ms;  // set while a replicator is disconnected
+
+  void observe(const Observation& seen);
+
+  bool operator==(const DispatchHistory&) const = default;
+
+  template <class Archive>
+  void fields(Archive& archive) {
+    archive.time(read_ms);
+    archive.time(unchanged_since_ms);
+    archive.time(transaction_wait_since_ms);
+    archive.time(disconnected_since_ms);
+    archive.count(progress_.epoch);
+    archive.position(progress_.read_position);
+    archive.number(progress_.messages_out);
+  }
+
+ private:
+  struct Progress {
+    std::uint64_t epoch = 0;
+    std::optional<model::Position> read_position;
+    std::optional<std::int64_t> messages_out;
+
+    bool operator==(const Progress&) const = default;
+  } progress_;
+};
+
+// True if the topic has entries at or after the cursor's read position.
+inline bool has_unread_entries(const model::TopicView& topic, const model::CursorView& cursor) {
+  return cursor.read_position && cursor.read_position <= topic.last_confirmed;
+}
+
+}  // namespace tidemark::history

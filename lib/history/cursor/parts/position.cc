@@ -1,0 +1,150 @@
+#include "history/cursor/parts/position.h"
+
+#include <algorithm>
+#include <cassert>
+#include <iterator>
+#include <utility>
+
+namespace tidemark::history {
+namespace {
+
+bool evicts_by_size(const model::BacklogQuota& quota) { return quota.evicts_by_size && quota.bytes; }
+
+// The broker evicts only from the slowest cursor: down to 90% of a size quota, or by whole ledgers for a time quota.
+bool was_evicted(const Observation& seen) {
+  constexpr double kEvictedDownTo = 0.8;  // leaves a margin for uneven entry sizes
+  const auto& quota = seen.drains.quota;
+  const auto position = seen.topic.ledgers.normalise(*seen.cursor.mark_delete);
+  if (position > seen.drains.slowest.value_or(position)) return false;
+  const auto backlog_bytes = static_cast<double>(seen.topic.backlog_bytes.value_or(-1));
+  if (evicts_by_size(quota) && backlog_bytes >= kEvictedDownTo * static_cast<double>(*quota.bytes)) return true;
+  const auto closed_ms = previous_ledger_close(seen.topic.ledgers, position);
+  return quota.evicts_by_age && quota.seconds && position.entry_id < 0 &&
+         is_at_or_before(closed_ms + std::chrono::seconds{*quota.seconds}, seen.cursor.position_at_ms);
+}
+
+// Only topic stats from the same poll can tell a client's advance from one by the TTL or the quota.
+bool must_wait_for_stats(const Observation& seen) {
+  const bool is_drained = seen.drains.ttl_seconds > 0 || evicts_by_size(seen.drains.quota);
+  const bool has_older_stats = is_before(response_time(seen.cursor.stats_at_ms), seen.cursor.position_at_ms);
+  return is_drained && has_older_stats && !seen.is_unloaded();
+}
+
+// The broker's timestamp gives only the start of the use, because an admin reset may have followed.
+void date_advance(const model::CursorView& cursor, PositionChange& change) {
+  const auto acknowledged_ms = last_acknowledgment_ms(cursor);
+  change.is_dated = is_after(acknowledged_ms, change.previous_ms) && is_at_or_before(acknowledged_ms, change.read_ms);
+  change.use = {change.is_dated ? acknowledged_ms : change.previous_ms, change.read_ms};
+}
+
+}  // namespace
+
+PositionChange PositionHistory::observe(const Observation& seen, const ClientSigns& clients) {
+  return seen.cursor.segments.empty() ? observe_mark_delete(seen, clients) : observe_segments(seen);
+}
+
+bool PositionHistory::predates_polls(const model::CursorView& cursor) const {
+  return !mark_delete || (cursor.mark_delete == mark_delete && !was_seen_to_move());
+}
+
+void PositionHistory::record_read(TimeMs at, bool has_moved) {
+  assert(!is_at_or_before(at, read_ms));
+  read_ms = at;
+  first_read_ms = first_read_ms.or_else(at);
+  unchanged_since_ms = has_moved ? at : unchanged_since_ms.or_else(at);
+}
+
+bool PositionHistory::expired_counter_continues(const Observation& seen) const {
+  return is_same_load(seen) && seen.cursor.expired_total.value_or(0) >= expired_total_;
+}
+
+std::int64_t PositionHistory::newly_expired(const Observation& seen) const {
+  return seen.cursor.expired_total.value_or(0) - (expired_counter_continues(seen) ? expired_total_ : 0);
+}
+
+// Expiry explains an advance if at least `entries` messages expired. The counter can be too low, and a topic reload
+// resets it. Expiry is then assumed unless the skipped entries are younger than the TTL.
+bool PositionHistory::was_expired(const Observation& seen, std::int64_t entries, OptionalTime last_use_ms) const {
+  const auto& cursor = seen.cursor;
+  const auto expired = newly_expired(seen);
+  if (expired >= entries) return true;
+  const std::chrono::seconds ttl{seen.drains.ttl_seconds};
+  if (is_after(written_after(seen.topic.ledgers, *cursor.mark_delete) + ttl, cursor.position_at_ms)) return false;
+  if (expired > 0 && last_advance_was_expiry(cursor)) return true;
+  const bool was_draining = expiry_moved_ms && !is_after(last_use_ms, expiry_moved_ms);
+  return !expired_counter_continues(seen) && (ttl.count() > 0 || was_draining);
+}
+
+void PositionHistory::record_advance(const Observation& seen, const ClientSigns& clients, PositionChange& change) {
+  setback = {};
+  if (!clients.is_present && was_expired(seen, change.entries, clients.last_use_ms)) {
+    expiry_moved_ms = change.read_ms;
+    change.may_hide_use =
+        newly_expired(seen) < change.entries - change.entries / 10;  // a reset may have skipped the rest
+  } else if (!clients.is_present && was_evicted(seen)) {
+    eviction_moved_ms = change.read_ms;
+  } else {
+    return date_advance(seen.cursor, change);
+  }
+  // The broker's move hides a consumer's acknowledgments if a topic load has also erased the timestamps.
+  if (!expired_counter_continues(seen)) change.may_hide_use = true;
+}
+
+PositionChange PositionHistory::observe_mark_delete(const Observation& seen, const ClientSigns& clients) {
+  const auto& cursor = seen.cursor;
+  const auto& ledgers = seen.topic.ledgers;
+  const bool is_new = is_new_response(cursor.position_at_ms, read_ms) && has_exact_position(cursor);
+  if (!is_new || seen.has_crashed() || must_wait_for_stats(seen)) return {};
+
+  PositionChange change{cursor.position_at_ms, read_ms, mark_delete};
+  const Use between_reads{change.previous_ms, change.read_ms};
+  const auto acked = individually_acked_entries(ledgers, cursor);
+  if (mark_delete) change.entries = model::entries_between(ledgers, *mark_delete, at_end_, *cursor.mark_delete);
+  // The entries that the cursor has passed cannot be counted once their ledgers are deleted.
+  if (cursor.mark_delete->ledger_id > backlog_ledger_.value_or(INT64_MAX))
+    change.entries = std::max<std::int64_t>(1, change.entries);
+  if (change.entries > 0) {
+    record_advance(seen, clients, change);
+  } else if (change.entries < 0) {
+    // In a topic reload, the broker can lose a position that it had not persisted. That looks like a reset.
+    setback = {change.read_ms, mark_delete, seen.topic.epoch != epoch_};
+    change.may_hide_use = setback.during_reload;
+    if (!setback.during_reload) change.use = between_reads;
+  } else if (mark_delete && acked > acked_entries) {
+    change.use = between_reads;
+  }
+
+  record_read(cursor.position_at_ms, change.entries != 0);
+  mark_delete = cursor.mark_delete;
+  acked_entries = acked;
+  at_end_ = model::at_end_of_ledger(ledgers, *mark_delete);
+  const auto* next = ledgers.of_next_entry(*mark_delete);
+  backlog_ledger_ = next != nullptr ? std::optional(next->id) : std::nullopt;
+  epoch_ = seen.topic.epoch;
+  expired_total_ = cursor.expired_total.value_or(0);
+  return change;
+}
+
+PositionChange PositionHistory::observe_segments(const Observation& seen) {
+  using model::SegmentProgress;
+  const auto& cursor = seen.cursor;
+  if (!is_new_response(cursor.backlog_at_ms, read_ms)) return {};
+
+  PositionChange change{cursor.backlog_at_ms, read_ms};
+  const auto progress = read_ms ? progress_between(segments_, cursor.segments) : SegmentProgress::kNone;
+  const bool has_moved = progress != SegmentProgress::kNone;
+  if (progress == SegmentProgress::kClient) change.use = {change.previous_ms, change.read_ms};
+  if (progress == SegmentProgress::kExpiry) expiry_moved_ms = change.read_ms;
+  change.may_hide_use = has_moved || may_hide_consumer(segments_, cursor.segments);
+
+  record_read(cursor.backlog_at_ms, has_moved || has_consumer(cursor));
+  auto earlier = std::exchange(segments_, {});
+  if (!seen.topic.has_unseen_segments) earlier.clear();
+  constexpr auto kId = &model::SegmentCursor::segment;
+  std::ranges::set_union(cursor.segments, earlier, std::back_inserter(segments_), {}, kId, kId);
+  for (auto& item : segments_)
+    item = {item.segment, item.backlog_entries, item.messages_in, item.had_consumer, item.read_ahead, item.created};
+  return change;
+}
+
+}  // namespace tidemark::history

@@ -1,0 +1,103 @@
+#pragma once
+// Follows a cursor's mark-delete position from poll to poll, and tells who moved it.
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "history/cursor/evidence.h"
+#include "history/cursor/observation.h"
+
+namespace tidemark::history {
+
+// The comparison of a newly read position with the previous one.
+struct PositionChange {
+  OptionalTime read_ms = {};      // empty if the poll has no new position
+  OptionalTime previous_ms = {};  // empty if there is nothing to compare it with
+  std::optional<model::Position> previous = {};
+  std::int64_t entries = 0;   // how far the cursor moved; negative if it moved back
+  Use use = {};               // when a client moved it
+  bool is_dated = false;      // `use.earliest` is the time of an acknowledgment
+  bool may_hide_use = false;  // a client could have moved it too
+};
+
+// What else is known about clients when a position is compared.
+struct ClientSigns {
+  bool is_present = false;  // a consumer is connected, or has requested messages since the previous stats
+  OptionalTime last_use_ms;
+};
+
+struct PositionHistory {
+  std::optional<model::Position> mark_delete;
+  OptionalTime first_read_ms;
+  OptionalTime unchanged_since_ms;  // when the current position was first read
+  OptionalTime read_ms;
+  std::int64_t acked_entries = 0;  // individually acknowledged entries after the position
+
+  // The last advances that the broker made by itself.
+  OptionalTime expiry_moved_ms;
+  OptionalTime eviction_moved_ms;
+
+  // The last move backwards. An advance clears it.
+  struct Setback {
+    OptionalTime at = {};
+    std::optional<model::Position> from = {};
+    bool during_reload = false;  // if false, it was a seek or reset
+
+    bool operator==(const Setback&) const = default;
+  } setback;
+
+  PositionChange observe(const Observation& seen, const ClientSigns& clients);
+  bool was_seen_to_move() const { return unchanged_since_ms != first_read_ms; }
+  // True if the cursor reached its position before polls could tell who moved it.
+  bool predates_polls(const model::CursorView& cursor) const;
+
+  bool operator==(const PositionHistory&) const = default;
+
+  template <class Archive>
+  void fields(Archive& archive) {
+    archive.time(read_ms);
+    if (!read_ms) return;
+    archive.time(unchanged_since_ms);
+    archive.time(first_read_ms);
+    archive.position(mark_delete);
+    archive.number(acked_entries);
+    archive.time(expiry_moved_ms);
+    archive.time(eviction_moved_ms);
+    archive.time(setback.at);
+    archive.position(setback.from);
+    archive.flag(setback.during_reload);
+    archive.flag(at_end_);
+    archive.number(backlog_ledger_);
+    archive.count(epoch_);
+    archive.number(expired_total_);
+    archive.list(segments_, [](Archive& nested, model::SegmentCursor& item, const model::SegmentCursor& before) {
+      nested.next_to(item.segment, before.segment);
+      nested.next_to(item.backlog_entries, 0);
+      nested.next_to(item.messages_in, 0);
+      nested.next_enum(item.had_consumer, true);
+      nested.next_to(item.read_ahead, 0);
+      nested.next_to(item.created, before.created);
+    });
+  }
+
+ private:
+  PositionChange observe_mark_delete(const Observation& seen, const ClientSigns& clients);
+  PositionChange observe_segments(const Observation& seen);
+  void record_advance(const Observation& seen, const ClientSigns& clients, PositionChange& change);
+  bool was_expired(const Observation& seen, std::int64_t entries, OptionalTime last_use_ms) const;
+  bool expired_counter_continues(const Observation& seen) const;
+  std::int64_t newly_expired(const Observation& seen) const;
+  bool is_same_load(const Observation& seen) const { return seen.topic.epoch == epoch_ && !seen.is_unloaded(); }
+  void record_read(TimeMs at, bool has_moved);
+
+  // These are as of `read_ms`.
+  bool at_end_ = false;                         // `mark_delete` was the last entry of its ledger
+  std::optional<std::int64_t> backlog_ledger_;  // the ledger of the oldest unacknowledged entry
+  std::uint64_t epoch_ = 0;                     // the topic's reload count
+  std::int64_t expired_total_ = 0;              // the expired-message counter
+  // On a scalable topic, these take the place of `mark_delete`. Only what progress_between() needs is kept.
+  std::vector<model::SegmentCursor> segments_;
+};
+
+}  // namespace tidemark::history

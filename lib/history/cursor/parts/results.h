@@ -1,0 +1,103 @@
+#pragma once
+// What the last evaluation concluded about a cursor. It is reported again while the cursor cannot be read.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/optional_time.h"
+#include "history/series/sample_window.h"
+#include "history/topic/last_finding.h"
+#include "model/ledgers.h"
+#include "model/protection.h"
+#include "model/states.h"
+
+namespace tidemark::history {
+
+// Bytes that deleting an abandoned or unused subscription is expected to free, as of its last evaluation.
+struct Leftover {
+  std::optional<std::int64_t> reclaimable_bytes;  // bytes freed by deleting only this subscription
+  // Bytes freed by deleting all abandoned and unused subscriptions of the topic.
+  std::optional<std::int64_t> topic_reclaimable_bytes;
+  // Bytes freed by deleting only the cursors that are further behind than this subscription.
+  std::optional<std::int64_t> ahead_bytes;
+  // Bytes that earlier subscription deletions on the topic were expected to free.
+  std::int64_t due_before = 0;
+  // The part of the topic's total freed bytes that is not credited to deleting this subscription, such as bytes freed
+  // by earlier deletions.
+  std::int64_t settled_before = 0;
+
+  bool operator==(const Leftover&) const = default;
+
+  template <class Archive>
+  void fields(Archive& archive) {
+    archive.number(reclaimable_bytes);
+    archive.number(topic_reclaimable_bytes);
+    archive.number(ahead_bytes);
+    archive.next_to(due_before, 0);
+    archive.next_to(settled_before, 0);
+  }
+};
+
+// Cached subscription properties. They are only available from per-topic stats, which are not fetched in every poll.
+struct SubscriptionAnnotations {
+  std::string keep_reason;  // from the `tidemark.keep` property; empty if not set
+  std::string owner;        // from the subscription's or namespace's `owner` property; empty if not set
+
+  bool operator==(const SubscriptionAnnotations&) const = default;
+
+  template <class Archive>
+  void fields(Archive& archive) {
+    archive.next_text(keep_reason);
+    archive.next_text(owner);
+  }
+};
+
+struct LastVerdict {
+  model::State state = model::State::kUnknown;  // the last known state; kUnknown if there has been none
+  OptionalTime state_since_ms;
+  model::Severity severity = model::Severity::kInfo;
+  model::Drain drain = model::Drain::kNone;
+  // These two apply after a restart, until the topic stats are read.
+  std::optional<SubscriptionAnnotations> annotations;
+  model::Protection protection = model::Protection::kNone;
+  std::vector<LastFinding> findings;  // of cursor-level rules
+
+  bool is_known() const { return state != model::State::kUnknown; }
+
+  bool operator==(const LastVerdict&) const = default;
+
+  template <class Archive>
+  void fields(Archive& archive) {
+    archive.enumeration(state, model::State::kOk);
+    archive.time(state_since_ms);
+    archive.enumeration(severity, model::Severity::kCritical);
+    archive.enumeration(drain, model::Drain::kEviction);
+    archive.part(annotations);
+    archive.enumeration(protection, model::Protection::kMaybeReplicated);
+    archive.list(findings, [](Archive& nested, LastFinding& item, const auto& /*before*/) { item.fields(nested); });
+  }
+};
+
+// The bytes that a cursor keeps from being deleted.
+struct PinnedStorage {
+  std::optional<std::int64_t> bytes;  // the last known value
+  SampleWindow samples;               // over detect.abandoned_after
+  std::optional<Leftover> leftover;   // kept after the subscription's deletion
+  model::OffloadedBytes offloaded;    // the parts of `bytes` and `leftover` that are in tiered storage
+
+  bool operator==(const PinnedStorage&) const = default;
+
+  template <class Archive>
+  void fields(Archive& archive) {
+    samples.fields(archive);
+    archive.near(bytes, samples.newest().value_or(Sample{}).value);
+    archive.part(leftover);
+    archive.number(offloaded.pinned);
+    archive.number(offloaded.reclaimable);
+    archive.number(offloaded.topic_reclaimable);
+  }
+};
+
+}  // namespace tidemark::history

@@ -1,0 +1,86 @@
+#pragma once
+// Storage for what single rules remember about a cursor. Only the rule that a member is named after reads or writes
+// it, through Rule::update_cursor. The types are declared here because they are part of the state file.
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+#include "history/cursor/observation.h"
+
+namespace tidemark::history {
+
+// The broker's count of a subscription's expired messages since the topic was loaded.
+struct ExpiredCounter {
+  OptionalTime read_ms;
+  std::uint64_t epoch = 0;
+  std::int64_t total = 0;
+
+  // Reads the counter from new topic stats. Returns its increase, or nullopt if it is new or a reload has reset it.
+  std::optional<std::int64_t> advance(const model::TopicView& topic, const model::CursorView& cursor) {
+    const auto reported = std::max<std::int64_t>(0, cursor.expired_total.value_or(0));
+    const auto before = std::exchange(*this, {cursor.stats_at_ms, topic.epoch, reported});
+    if (!before.read_ms || before.epoch != epoch || total < before.total) return std::nullopt;
+    return total - before.total;
+  }
+
+  bool operator==(const ExpiredCounter&) const = default;
+
+  template <class Archive>
+  void fields(Archive& archive) {
+    archive.time(read_ms);
+    archive.count(epoch);
+    archive.number(total);
+  }
+};
+
+struct RuleMemory {
+  struct TtlOverdue {
+    ExpiredCounter expired;
+    OptionalTime unchanged_since_ms;
+    // The last poll that found no expiry during a whole check interval. A reload keeps it, and an expiry clears it.
+    OptionalTime nothing_expired_ms;
+
+    bool operator==(const TtlOverdue&) const = default;
+  } ttl_overdue;
+
+  struct DelayedOutlivesTtl {
+    ExpiredCounter expired;
+    // Messages in the previous stats. `sent` is empty if the counts were unreliable.
+    std::int64_t delayed = 0;
+    std::int64_t due = 0;
+    std::optional<std::int64_t> sent;
+    // Delayed messages that expired before delivery, and when that was last seen.
+    std::int64_t lost = 0;
+    OptionalTime lost_ms;
+
+    bool operator==(const DelayedOutlivesTtl&) const = default;
+  } delayed_outlives_ttl;
+
+  struct ExpirationIneffective {
+    std::uint64_t active_epoch = 0;  // the topic's reload count at the last use or, without one, the first poll
+    OptionalTime active_ms;
+
+    bool operator==(const ExpirationIneffective&) const = default;
+  } expiration_ineffective;
+
+  bool operator==(const RuleMemory&) const = default;
+
+  template <class Archive>
+  void fields(Archive& archive) {
+    archive.count(expiration_ineffective.active_epoch);
+    archive.time(expiration_ineffective.active_ms);
+    ttl_overdue.expired.fields(archive);
+    archive.time(ttl_overdue.unchanged_since_ms);
+    archive.time(ttl_overdue.nothing_expired_ms);
+    delayed_outlives_ttl.expired.fields(archive);
+    archive.number(delayed_outlives_ttl.delayed);
+    archive.number(delayed_outlives_ttl.due);
+    archive.number(delayed_outlives_ttl.sent);
+    archive.number(delayed_outlives_ttl.lost);
+    archive.time(delayed_outlives_ttl.lost_ms);
+  }
+};
+
+}  // namespace tidemark::history

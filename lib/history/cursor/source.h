@@ -1,0 +1,46 @@
+#pragma once
+// A source of evidence is a pure function from one poll to facts. Each file in sources/ defines one as
+// `sources::FILE_NAME::kSource`, and the build registers it. See docs/development/evidence.md.
+
+#include <span>
+#include <string_view>
+
+#include "history/cursor/cursor_history.h"
+
+namespace tidemark::history {
+
+// How a poll differs from the previous ones.
+struct Changes {
+  Use use;  // the last use that any of the comparisons shows
+  PositionChange position;
+  Check check;
+};
+
+// Holds references: must not outlive the poll.
+struct SourceInput {
+  const Observation& seen;
+  const Changes& changes;
+  const CursorHistory& history;  // includes this poll's responses, and the facts of the sources with a lower ID
+};
+
+struct Source {
+  SourceId id;            // unique; sources run in ascending order
+  std::string_view name;  // shown to operators as the source of an age
+  Facts (*facts)(const SourceInput&);
+};
+
+// The sources that other code refers to.
+inline constexpr SourceId kPollsId = 0;
+inline constexpr std::string_view kObserved = "observed";
+inline constexpr SourceId kStoredMetadataId = 10;
+
+// Returns the sources in the order of their IDs. Thread-safe.
+std::span<const Source> all_sources();
+// Returns an empty name if no source has this ID. Thread-safe.
+std::string_view source_name(SourceId id);
+
+// Returns the last use that another observer reports. If the cursor's own evidence has missed that use, it says nothing
+// about the use's end, so the other observer's bound applies.
+Use reported_use(const CursorHistory& history, OptionalTime earliest, OptionalTime latest);
+
+}  // namespace tidemark::history

@@ -1,0 +1,117 @@
+// The timestamps that a broker keeps for a loaded topic. They show when messages last moved. A topic load erases them,
+// and neither an admin reset nor a consumer that waits on a quiet topic sets one.
+
+#include "history/cursor/source.h"
+
+namespace tidemark::history::sources::broker_timestamps {
+namespace {
+
+constexpr Duration kMaxWriteDelay{10000};  // from an event to the ledger write that it causes
+
+bool has_open_ledger(const model::CursorView& cursor) { return cursor.cursor_state == "Open"; }
+
+// Pulsar 4.0.7 rolls a cursor ledger over every managedLedgerCursorRolloverTimeInSeconds (4 hours) even without a
+// write. An older rollover must have been caused by a write.
+bool may_be_idle_rollover(const model::CursorView& cursor) {
+  constexpr Duration kMaxLedgerAge = std::chrono::hours{5};
+  return has_open_ledger(cursor) && cursor.cursor_ledger_last_entry == 0 &&
+         is_after(cursor.ledger_switched_ms + kMaxLedgerAge, cursor.position_at_ms);
+}
+
+// Returns the time after which no messages have moved. `acknowledged_ms` is a lower bound on the last acknowledgment.
+OptionalTime last_traffic_ms(const Observation& seen, OptionalTime acknowledged_ms) {
+  const auto& cursor = seen.cursor;
+  if (const auto stamped = later_of(cursor.flow_ms, cursor.mark_delete_advanced_ms)) return stamped;
+  // No consumer has been active since the cursor was opened. An admin reset shows as an extra cursor ledger entry.
+  const bool was_written = cursor.cursor_state != "NoLedger" && cursor.cursor_ledger_last_entry > 1;
+  if (was_written || !cursor.mark_delete) return {};
+  const auto loaded_ms = not_before(seen.topic.epoch_started_ms, cursor.created_ms);
+  const auto opened_ms = OptionalTime(cursor.ledger_switched_ms).or_else(loaded_ms);
+  return may_be_idle_rollover(cursor) && !is_after(acknowledged_ms, loaded_ms) ? earlier_of(opened_ms, loaded_ms)
+                                                                               : opened_ms;
+}
+
+model::Position last_dispatched(const model::CursorView& cursor) {
+  return {cursor.read_position->ledger_id, model::with_bounded_entry(*cursor.read_position).entry_id - 1};
+}
+
+// The read position stays where dispatch stopped until the next consumer connects, whereas a reset moves it to the
+// first unacknowledged message. A consumer would have received that message if it existed at the time.
+bool read_position_suggests_use(const Observation& seen, OptionalTime traffic_ms, OptionalTime backlog_ms) {
+  const auto& cursor = seen.cursor;
+  const auto& ledgers = seen.topic.ledgers;
+  if (!cursor.flow_ms || !cursor.read_position) return false;
+  const auto dispatched = last_dispatched(cursor);
+  if (ledgers.normalise(dispatched) > ledgers.normalise(*cursor.mark_delete))
+    return is_after(previous_ledger_close(ledgers, dispatched), traffic_ms + kMaxWriteDelay);
+  return has_open_ledger(cursor) && is_before(backlog_ms, traffic_ms);
+}
+
+// True if the cursor ledger or the dispatch counter shows something that no acknowledgment explains.
+bool counters_suggest_use(const model::CursorView& cursor, OptionalTime traffic_ms) {
+  constexpr std::int64_t kReceiverQueueSize = 1000;  // the clients' default
+  // A consumer that has filled its queue without ever acknowledging can stay connected without a trace.
+  const bool has_acknowledged = cursor.mark_delete_advanced_ms || cursor.acked_ranges > 0;
+  if (!has_acknowledged && cursor.messages_out.value_or(0) >= kReceiverQueueSize) return true;
+  if (!has_open_ledger(cursor)) return false;
+  // Creating a subscription writes entries 0 and 1.
+  const bool was_reopened = is_after(cursor.ledger_switched_ms, cursor.created_ms + kMaxWriteDelay);
+  if (!has_acknowledged && cursor.cursor_ledger_last_entry > (was_reopened ? 0 : 1)) return true;
+  // Without a consumer since the load, resets are the likely use, so a rollover may hide one.
+  if (cursor.flow_ms && may_be_idle_rollover(cursor)) return false;
+  return is_after(later_of(cursor.ledger_switched_ms, cursor.modified_ms), traffic_ms + kMaxWriteDelay);
+}
+
+// Returns when a message arrived that a waiting consumer would have taken. A consumer that left a hole did not
+// acknowledge the oldest message, but it would have received the next unread one.
+OptionalTime first_untaken_message_ms(const Observation& seen, OptionalTime backlog_ms) {
+  const auto& cursor = seen.cursor;
+  if (!cursor.flow_ms || cursor.acked_ranges <= 0) return backlog_ms;
+  const auto* unread = cursor.read_position ? seen.topic.ledgers.of_next_entry(last_dispatched(cursor)) : nullptr;
+  return unread != nullptr ? not_before(unread->closed_ms, backlog_ms) : std::nullopt;
+}
+
+Facts signs_of_use(const SourceInput& in) {
+  const auto& cursor = in.seen.cursor;
+  const auto& position = in.history.position;
+  const auto acknowledged_ms = position.predates_polls(cursor) ? last_acknowledgment_ms(cursor) : std::nullopt;
+  Facts facts{.uses = {in.history.coverage.before_polls(later_of(cursor.flow_ms, acknowledged_ms))}};
+  // An admin reset writes to the cursor ledger, as the TTL and the quota do. A rollover writes only entry 0.
+  const auto drained_ms = later_of(cursor.expired_ms, later_of(position.expiry_moved_ms, position.eviction_moved_ms));
+  if (has_open_ledger(cursor) && cursor.cursor_ledger_last_entry > 0 && !drained_ms)
+    facts.possible_use_ms = cursor.ledger_switched_ms;
+  return facts;
+}
+
+Facts facts(const SourceInput& in) {
+  const auto& seen = in.seen;
+  const auto& cursor = seen.cursor;
+  const auto& evidence = in.history.evidence;
+  const auto stats_ms = response_time(cursor.stats_at_ms);
+  const auto position_ms = response_time(cursor.position_at_ms);
+  // On a scalable topic, the timestamps of one segment say nothing about the others.
+  if (!stats_ms || seen.is_unloaded() || seen.topic.scalable) return {};
+  auto facts = signs_of_use(in);
+
+  const auto acknowledged_ms = written_after(seen.topic.ledgers, cursor.mark_delete.value_or(model::Position{-1, -1}));
+  const auto traffic_ms = not_before(last_traffic_ms(seen, acknowledged_ms), cursor.created_ms);
+  const bool missed_a_use = is_after(acknowledged_ms, traffic_ms) || evidence.has_use_after(traffic_ms);
+  if (!traffic_ms || missed_a_use) return facts;
+  facts.quiet.push_back({traffic_ms, later_of(stats_ms, position_ms.or_else(seen.now)), Certainty::kNoTraffic});
+
+  const auto backlog_ms = backlog_start(seen.topic, cursor).latest;
+  if (!backlog_ms || is_at_or_before(traffic_ms, evidence.timestamps_doubted_ms())) return facts;
+  if (read_position_suggests_use(seen, traffic_ms, backlog_ms) || counters_suggest_use(cursor, traffic_ms)) {
+    facts.timestamps_doubted_ms = position_ms;
+  } else {
+    const auto proven_ms = not_before(first_untaken_message_ms(seen, backlog_ms), traffic_ms);
+    facts.quiet.push_back({proven_ms, earlier_of(stats_ms, position_ms), Certainty::kProven});
+  }
+  return facts;
+}
+
+}  // namespace
+
+extern constexpr Source kSource{.id = 20, .name = "broker timestamps", .facts = facts};
+
+}  // namespace tidemark::history::sources::broker_timestamps

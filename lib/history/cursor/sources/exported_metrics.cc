@@ -1,0 +1,68 @@
+// The confirmed inactivity that an earlier run or another Tidemark instance exported to Prometheus. It still applies if
+// the cursor is unchanged.
+#include <algorithm>
+
+#include "history/cursor/source.h"
+
+namespace tidemark::history::sources::exported_metrics {
+namespace {
+
+// True if the cursor has moved, or has acknowledged entries behind a hole, since the export.
+bool has_changed_since(const Exported& exported, const SourceInput& in) {
+  const auto& cursor = in.seen.cursor;
+  const auto& ledgers = in.seen.topic.ledgers;
+  const auto& position = in.history.position;
+  if (!exported.mark_delete) return false;
+  // The history counts one entry for each range beyond model::kMaxAckRanges, and the export counts none.
+  const auto unlisted_ranges = std::max<std::int64_t>(0, cursor.acked_ranges - std::ssize(cursor.acked));
+  // If the exported ledger is gone, only the state shows whether it had more entries.
+  const bool was_caught_up = exported.state == model::State::kUnused || exported.state == model::State::kOk;
+  return position.acked_entries - unlisted_ranges > exported.acked_entries ||
+         model::entries_between(ledgers, model::with_bounded_entry(*exported.mark_delete), was_caught_up,
+                                *position.mark_delete) != 0;
+}
+
+// A consumer that was connected at the last scrape may have stayed until any later time.
+bool may_have_had_consumer(const Exported& exported) {
+  return !is_consumerless(exported.state) && is_after(exported.latest + kMaxMonitoringGap, exported.at);
+}
+
+// A short restart or handover counts as continuous monitoring.
+OptionalTime monitored_until(const Exported& exported, const SourceInput& in) {
+  const auto until = exported.at + kMaxMonitoringGap;
+  const auto compared_ms = in.history.position.read_ms;
+  const auto taken_over_ms = not_before(in.seen.taken_over_ms, in.history.coverage.gap_end_ms);
+  return is_at_or_before(taken_over_ms, until) ? compared_ms : not_after(compared_ms, exported.at);
+}
+
+Facts facts(const SourceInput& in) {
+  const auto exports = in.seen.exports;
+  if (exports.empty()) return {};
+  const auto* last_used = &exports.front();
+  OptionalTime changed_ms;
+  for (const auto& exported : exports) {
+    if (later_of(last_used->earliest, exported.earliest) != last_used->earliest) last_used = &exported;
+    if (in.history.position.mark_delete && has_changed_since(exported, in))
+      changed_ms = later_of(changed_ms, exported.at);
+  }
+  const auto use_end_ms = may_have_had_consumer(*last_used) ? last_used->at + kMaxMonitoringGap : last_used->latest;
+  Facts facts{.uses = {reported_use(in.history, last_used->earliest, use_end_ms)}};
+
+  // A scalable topic has no position that could confirm an export.
+  const bool is_scalable = in.seen.topic.scalable;
+  for (const auto& exported : exports) {
+    const bool is_unchanged = (exported.mark_delete || is_scalable) && !is_at_or_before(exported.at, changed_ms);
+    const bool missed_a_use = is_after(last_used->earliest, exported.latest + kClockError) ||
+                              in.history.evidence.has_use_after(exported.latest);
+    if (!is_unchanged || missed_a_use || may_have_had_consumer(exported)) continue;
+    facts.quiet.push_back(
+        {exported.latest, monitored_until(exported, in), is_scalable ? Certainty::kLikely : Certainty::kProven});
+  }
+  return facts;
+}
+
+}  // namespace
+
+extern constexpr Source kSource{.id = 30, .name = "Prometheus history", .facts = facts};
+
+}  // namespace tidemark::history::sources::exported_metrics

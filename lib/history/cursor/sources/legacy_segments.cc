@@ -1,0 +1,19 @@
+// The partitions of a classic topic that was migrated to a scalable one. They still report positions and timestamps.
+
+#include "history/cursor/source.h"
+
+namespace tidemark::history::sources::legacy_segments {
+namespace {
+
+Facts facts(const SourceInput& in) {
+  const auto& [used_ms, since_ms, confirmed_ms] = in.seen.on_legacy_segments;
+  if (!since_ms || in.history.evidence.has_use_after(since_ms)) return {};
+  return {.uses = {reported_use(in.history, used_ms, since_ms)},
+          .quiet = {{since_ms, in.seen.now, Certainty::kLikely}, {confirmed_ms, in.seen.now, Certainty::kProven}}};
+}
+
+}  // namespace
+
+extern constexpr Source kSource{.id = 50, .name = "the topic before its migration", .facts = facts};
+
+}  // namespace tidemark::history::sources::legacy_segments

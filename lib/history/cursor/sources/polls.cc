@@ -1,0 +1,40 @@
+// Tidemark's own polls: a cursor was quiet between two checks that show no client.
+
+#include "history/cursor/source.h"
+
+namespace tidemark::history::sources::polls {
+namespace {
+
+// A consumer that came and left unseen would probably have acknowledged some of a backlog, unless all of it is delayed.
+// An abandoned subscription has a backlog even if its size is unknown.
+bool had_backlog(const CursorHistory& history) {
+  const auto state = history.verdict.state;
+  return state == model::State::kAbandoned || (history.pinned.bytes.value_or(0) > 0 && state != model::State::kDelayed);
+}
+
+Facts facts(const SourceInput& in) {
+  const auto& [use, position, check] = in.changes;
+  const auto& coverage = in.history.coverage;
+  // Polls date a use only roughly if they are far apart. Its end is left open, so that other sources can date it.
+  const bool is_rough = is_after(use.latest, use.earliest + kMaxMonitoringGap);
+  Facts facts{.uses = {is_rough ? Use{use.earliest} : use}, .possible_use_ms = use.latest};
+  if (!check.at) return facts;
+
+  const auto unused_from = [&](OptionalTime at) { return later_of(at, coverage.use_end_ms); };
+  const auto watched_from = [&](OptionalTime at) { return not_before(unused_from(at), coverage.gap_end_ms); };
+  const auto likely_ms = had_backlog(in.history) ? unused_from(check.previous_ms) : watched_from(check.previous_ms);
+  facts.quiet.push_back({likely_ms, check.at, Certainty::kLikely});
+  if (!position.may_hide_use) {
+    const auto compared_ms = position.previous_ms.or_else(check.previous_ms);
+    facts.quiet.push_back({watched_from(compared_ms), position.read_ms, Certainty::kProven});
+  }
+  // An unloaded topic has no clients, whether or not polls were watching.
+  if (check.stayed_unloaded) facts.quiet.push_back({unused_from(check.previous_ms), check.at, Certainty::kProven});
+  return facts;
+}
+
+}  // namespace
+
+extern constexpr Source kSource{.id = kPollsId, .name = kObserved, .facts = facts};
+
+}  // namespace tidemark::history::sources::polls

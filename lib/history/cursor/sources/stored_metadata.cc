@@ -1,0 +1,36 @@
+// The metadata store: the dates of a cursor's record, and the close times of the topic's ledgers.
+
+#include "history/cursor/source.h"
+
+namespace tidemark::history::sources::stored_metadata {
+namespace {
+
+Facts facts(const SourceInput& in) {
+  const auto& topic = in.seen.topic;
+  const auto& cursor = in.seen.cursor;
+  if (!cursor.mark_delete) return {};
+
+  // Creating a subscription is a use. An entry is acknowledged after it is written. Until polls have seen who
+  // moves the cursor, a move by the TTL or a quota counts too, which errs towards a lower age.
+  Facts facts{.uses = {{in.history.lifetime.is_copy ? std::nullopt : cursor.created_ms}}};
+  const auto acknowledged_ms = written_after(topic.ledgers, *cursor.mark_delete);
+  if (in.history.position.predates_polls(cursor))
+    facts.uses.push_back(in.history.coverage.before_polls(acknowledged_ms));
+  if (!cursor.acked.empty()) facts.possible_use_ms = previous_ledger_close(topic.ledgers, cursor.acked.back().through);
+  if (!in.seen.is_unloaded()) return facts;
+
+  // A copy does not show how the topic was closed. But an acknowledgment would have opened a cursor ledger.
+  const bool is_untouched_copy = !cursor.modified_ms && cursor.cursor_ledger == -1;
+  const auto unchanged_ms = is_untouched_copy ? cursor.copied_ms : clean_unload_ms(topic, cursor);
+  if (is_after(acknowledged_ms, unchanged_ms) || in.history.evidence.has_use_after(unchanged_ms)) return facts;
+  const auto backlog_ms = backlog_start(topic, cursor).latest;
+  const auto certainty = backlog_ms && !is_untouched_copy ? Certainty::kProven : Certainty::kNoTraffic;
+  facts.quiet.push_back({not_before(unchanged_ms, backlog_ms), cursor.position_at_ms, certainty});
+  return facts;
+}
+
+}  // namespace
+
+extern constexpr Source kSource{.id = kStoredMetadataId, .name = "stored metadata", .facts = facts};
+
+}  // namespace tidemark::history::sources::stored_metadata

@@ -1,0 +1,47 @@
+#pragma once
+// The three ages of a cursor. They answer different questions, so none converts to another: a connected consumer that
+// acknowledges nothing has an old position and an old backlog, but no inactivity. Times are on the local clock.
+
+#include <string_view>
+
+#include "base/optional_time.h"
+#include "model/compact/optional_int64.h"
+#include "model/states.h"
+
+namespace tidemark::model {
+
+// How long no client has used a cursor. history::ActivityEvidence::inactivity() derives it. Those times that are
+// known are in the order `used_ms` <= `since_ms` <= `confirmed_since_ms`.
+struct Inactivity {
+  OptionalTime used_ms;             // a client used the cursor at or after this time
+  OptionalTime since_ms;            // the estimate: no source shows a use after this time
+  OptionalTime confirmed_since_ms;  // it is proven that no client has used the cursor after this time
+
+  bool operator==(const Inactivity&) const = default;
+};
+
+// How long a cursor's mark-delete position has not moved.
+struct PositionAge {
+  OptionalTime moved_ms;            // it moved, or was created, at or after this time
+  OptionalTime unchanged_since_ms;  // it has not moved after this time
+};
+
+// How old a message is, such as the oldest one of a backlog.
+struct MessageAge {
+  TimeMs published_ms = 0;  // it was published at or before this time
+  std::string_view source;  // a string literal that names the evidence
+  TimeMs seen_ms = 0;       // when the message was last known to exist
+};
+
+// The age that reports show beside a cursor's state: the position age of a stuck cursor, and otherwise the inactivity.
+// Its meaning depends on the state, so it is only for display and sorting.
+struct DisplayedAge {
+  OptionalInt64 since_ms;
+  OptionalInt64 confirmed_since_ms;  // set only if `since_ms` is an estimate
+  // Bounds on the age. Both are 0 for a cursor without a backlog.
+  OptionalInt64 low_ms;
+  OptionalInt64 high_ms;
+  EvidenceKind evidence_kind = EvidenceKind::kBounded;
+};
+
+}  // namespace tidemark::model
