@@ -1,0 +1,158 @@
+// Properties of the evidence model, on random facts. Times are small integers, so that facts often touch or overlap.
+#include "history/cursor/evidence.h"
+
+#include <algorithm>
+#include <random>
+#include <vector>
+
+#include "history/encoding/packing.h"
+#include "support/catch.h"
+
+namespace evidence_test {
+
+using namespace tidemark;
+using history::ActivityEvidence;
+using history::Certainty;
+
+namespace {
+
+constexpr TimeMs kNow = 40;
+constexpr unsigned kSeeds = 3000;
+// Four separate periods of this length do not fit before kNow, so none is forgotten.
+constexpr TimeMs kLongPeriod = 10;
+
+struct SourcedFacts {
+  history::Facts facts;
+  history::SourceId source;
+};
+
+struct RandomFacts {
+  std::mt19937 rng;
+  std::vector<SourcedFacts> all;
+  OptionalTime backlog_ms;
+
+  explicit RandomFacts(unsigned seed, TimeMs min_length = kLongPeriod) : rng(seed) {
+    for (auto i = roll(1, 60 / min_length); i > 0; --i) {
+      const auto from = roll(1, kNow - min_length);
+      const history::Quiet quiet{from, from + roll(min_length, 3 * min_length), static_cast<Certainty>(roll(0, 2))};
+      all.push_back({{.quiet = {quiet}}, source()});
+    }
+    for (auto i = roll(0, 2); i > 0; --i) all.push_back(use());
+    std::ranges::shuffle(all, rng);
+    if (roll(0, 1) == 1) backlog_ms = roll(1, kNow);
+  }
+
+  TimeMs roll(TimeMs min, TimeMs max) { return std::uniform_int_distribution<TimeMs>(min, max)(rng); }
+  history::SourceId source() { return static_cast<history::SourceId>(roll(0, 3)); }
+  SourcedFacts use() {
+    history::Use use{roll(1, kNow)};
+    if (roll(0, 1) == 1) use.latest = *use.earliest + roll(0, 5);
+    return {{.uses = {use}}, source()};
+  }
+
+  ActivityEvidence merged() const {
+    ActivityEvidence evidence;
+    for (const auto& one : all) evidence.add(one.facts, one.source, kNow);
+    return evidence;
+  }
+  history::SourcedInactivity inactivity() const { return merged().inactivity(kNow, backlog_ms); }
+
+  // The definition of an age: step back from kNow while some fact covers the millisecond and no use can follow it.
+  TimeMs age_by_definition(Certainty weakest, TimeMs limit = 0) const {
+    for (auto at = kNow;; --at) {
+      bool is_quiet = false;
+      bool may_be_used = false;
+      for (const auto& one : all) {
+        for (const auto& quiet : one.facts.quiet)
+          is_quiet |= quiet.certainty <= weakest && *quiet.from < at && at <= *quiet.to;
+        for (const auto& use : one.facts.uses) may_be_used |= use.latest.value_or(*use.earliest) >= at;
+      }
+      if (!is_quiet || may_be_used || at <= limit) return kNow - at;
+    }
+  }
+  TimeMs estimate_by_definition() const {
+    return std::max(age_by_definition(Certainty::kLikely),
+                    age_by_definition(Certainty::kNoTraffic, backlog_ms.value_or(0)));
+  }
+};
+
+TimeMs age(OptionalTime since) { return kNow - since.value_or(kNow); }
+
+void require_no_higher(const model::Inactivity& after, const model::Inactivity& before) {
+  REQUIRE(age(after.since_ms) <= age(before.since_ms));
+  REQUIRE(age(after.confirmed_since_ms) <= age(before.confirmed_since_ms));
+}
+
+}  // namespace
+
+TEST_CASE("an age is the unbroken quiet period since the last use") {
+  unsigned estimates = 0;
+  for (unsigned seed = 0; seed < kSeeds; ++seed) {
+    CAPTURE(seed);
+    const RandomFacts facts(seed);
+    const auto found = facts.inactivity();
+    REQUIRE(age(found.confirmed_since_ms) == facts.age_by_definition(Certainty::kProven));
+    REQUIRE(age(found.since_ms) == facts.estimate_by_definition());
+    if (is_before(found.since_ms, found.confirmed_since_ms)) ++estimates;
+  }
+  CHECK(estimates > kSeeds / 20);
+}
+
+TEST_CASE("neither the order nor the repetition of facts matters") {
+  for (unsigned seed = 0; seed < kSeeds; ++seed) {
+    CAPTURE(seed);
+    RandomFacts facts(seed);
+    const auto before = facts.inactivity();
+    facts.all.push_back(facts.all.front());
+    std::ranges::shuffle(facts.all, facts.rng);
+    REQUIRE(facts.inactivity() == before);
+  }
+}
+
+TEST_CASE("dropping a quiet period never raises an age") {
+  for (unsigned seed = 0; seed < kSeeds; ++seed) {
+    CAPTURE(seed);
+    RandomFacts facts(seed);
+    for (auto& one : facts.all) {
+      const auto before = facts.inactivity();
+      one.facts.quiet.clear();
+      require_no_higher(facts.inactivity(), before);
+    }
+  }
+}
+
+TEST_CASE("adding a use never raises an age") {
+  for (unsigned seed = 0; seed < kSeeds; ++seed) {
+    CAPTURE(seed);
+    RandomFacts facts(seed);
+    const auto before = facts.inactivity();
+    const auto place = facts.roll(0, std::ssize(facts.all));
+    facts.all.insert(facts.all.begin() + place, facts.use());
+    require_no_higher(facts.inactivity(), before);
+  }
+}
+
+TEST_CASE("forgetting the oldest of many separate periods never raises an age") {
+  for (unsigned seed = 0; seed < kSeeds; ++seed) {
+    CAPTURE(seed);
+    const RandomFacts facts(seed, /*min_length=*/2);
+    REQUIRE(age(facts.inactivity().confirmed_since_ms) <= facts.age_by_definition(Certainty::kProven));
+    REQUIRE(age(facts.inactivity().since_ms) <= facts.estimate_by_definition());
+  }
+}
+
+TEST_CASE("saving and loading evidence changes nothing") {
+  for (unsigned seed = 0; seed < kSeeds; ++seed) {
+    CAPTURE(seed);
+    RandomFacts facts(seed, /*min_length=*/2);
+    facts.all.push_back({{.possible_use_ms = facts.roll(1, kNow), .timestamps_doubted_ms = facts.roll(1, kNow)}, 0});
+    auto saved = facts.merged();
+    std::string bytes;
+    history::Packer().first_record(saved, bytes, kNow);
+    ActivityEvidence loaded;
+    REQUIRE(history::Unpacker(bytes).first_record(loaded, kNow));
+    REQUIRE(loaded == saved);
+  }
+}
+
+}  // namespace evidence_test
