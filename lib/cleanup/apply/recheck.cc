@@ -92,8 +92,9 @@ std::string activity_since(TimeMs inactive_ms, const history::History& history, 
   if (cursor == nullptr) return {};
   const auto inactivity = cursor->inactivity();
   // change_since() has read the metadata itself, and knows from the plan whether a TTL moves the cursor.
-  if (inactivity.used_source == history::kStoredMetadataId) return {};
-  const auto active_ms = inactivity.used_ms + history.clock().ahead;
+  const bool is_from_metadata = inactivity.used_source == history::kStoredMetadataId;
+  const auto active_ms =
+      (is_from_metadata ? cursor->consumers.connected_ms : inactivity.used_ms) + history.clock().ahead;
   if (!is_after(active_ms, inactive_ms)) return {};
   return fmt::format("the daemon saw it in use at or after {}; write a new plan with the daemon's history",
                      format_iso8601(*active_ms));

@@ -23,7 +23,7 @@ CursorHistory history_of_successor(const CursorHistory& old, const model::Cursor
 void CursorHistory::observe(const Observation& seen, const HistoryOptions& options) {
   const auto& cursor = seen.cursor;
   if (lifetime.was_replaced_by(cursor)) *this = history_of_successor(*this, cursor);
-  lifetime.observe(seen);
+  const bool has_new_creation_date = lifetime.observe(seen);
 
   const auto visit = consumers.observe(seen, coverage.first_check_ms);
   const auto move = position.observe(seen, {has_consumer(cursor) || visit.has_new_request, coverage.use_end_ms});
@@ -39,7 +39,7 @@ void CursorHistory::observe(const Observation& seen, const HistoryOptions& optio
     // A disconnect sets no timestamp, so a consumer may have stayed until the next count.
     if (!is_before(use.latest, visit.previous_count_ms)) use.latest = later_of(use.latest, consumers.counted_ms);
   }
-  const Changes changes{use, move, coverage.observe(seen, move.read_ms, use)};
+  const Changes changes{use, move, coverage.observe(seen, move.read_ms, use), has_new_creation_date};
   for (const auto& source : all_sources()) evidence.add(source.facts({seen, changes, *this}), source.id, seen.now);
 }
 

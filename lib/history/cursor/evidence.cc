@@ -15,6 +15,7 @@ void ActivityEvidence::SourcedTime::raise_to(SourcedTime other) {
 }
 
 void ActivityEvidence::merge(Period added, Periods& periods) const {
+  assert(added.from <= added.to);
   if (is_before(added.to, used_until_.at)) return;
   const auto first = std::ranges::find_if(periods, [&](const Period& period) { return period.to >= added.from; });
   const auto last = std::find_if(first, periods.end(), [&](const Period& period) { return period.from > added.to; });

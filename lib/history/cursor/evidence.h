@@ -128,5 +128,7 @@ class ActivityEvidence {
 // Two times that are this close can describe the same event, because the offset of a broker's clock is known only to
 // about a second.
 inline constexpr Duration kClockError{2000};
+// A larger difference between two clocks is measured and corrected.
+inline constexpr Duration kMaxClockSkew = std::chrono::minutes{5};
 
 }  // namespace tidemark::history

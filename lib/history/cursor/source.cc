@@ -32,9 +32,15 @@ std::string_view source_name(SourceId id) {
   return found != all.end() ? found->name : std::string_view();
 }
 
-Use reported_use(const CursorHistory& history, OptionalTime earliest, OptionalTime latest) {
-  const bool was_missed = is_after(earliest, history.inactivity().since_ms + kClockError);
+Use reported_use(const CursorHistory& history, OptionalTime earliest, OptionalTime latest, Duration tolerance) {
+  const bool was_missed = is_after(earliest, history.inactivity().since_ms + tolerance);
   return {earliest, was_missed ? latest : std::nullopt};
+}
+
+Facts use_before_polls(const CursorHistory& history, OptionalTime used_ms) {
+  const auto first_check_ms = history.coverage.first_check_ms;
+  if (!used_ms || is_after(used_ms, first_check_ms + kClockError)) return {.possible_use_ms = used_ms};
+  return {.uses = {reported_use(history, not_after(used_ms, first_check_ms), first_check_ms, kMaxClockSkew)}};
 }
 
 }  // namespace tidemark::history

@@ -14,6 +14,7 @@ struct Changes {
   Use use;  // the last use that any of the comparisons shows
   PositionChange position;
   Check check;
+  bool has_new_creation_date = false;
 };
 
 // Holds references: must not outlive the poll.
@@ -39,8 +40,13 @@ std::span<const Source> all_sources();
 // Returns an empty name if no source has this ID. Thread-safe.
 std::string_view source_name(SourceId id);
 
-// Returns the last use that another observer reports. If the cursor's own evidence has missed that use, it says nothing
-// about the use's end, so the other observer's bound applies.
-Use reported_use(const CursorHistory& history, OptionalTime earliest, OptionalTime latest);
+// Returns a use at or after `earliest`. If the stored evidence calls that time quiet, it is wrong. The use then lasts
+// until `latest`, which cuts the wrong period off. `tolerance` allows for the error of `earliest`.
+Use reported_use(const CursorHistory& history, OptionalTime earliest, OptionalTime latest,
+                 Duration tolerance = kClockError);
+
+// Returns the facts for a use that a broker's response dates at or after `used_ms`. Polls find the uses after their
+// first check without the broker's clock, so a later `used_ms` counts only as a possible use.
+Facts use_before_polls(const CursorHistory& history, OptionalTime used_ms);
 
 }  // namespace tidemark::history

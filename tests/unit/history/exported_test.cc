@@ -184,6 +184,12 @@ TEST_CASE("a consumer that was connected at the last scrape may have stayed unti
   CHECK(after(seen, {stuck}).since_ms == kStart);
 }
 
+TEST_CASE("a consumer that came and left during the first poll overrides an exported age") {
+  auto seen = idle_cursor();
+  seen.cursor.flow_ms = kStart + kMinute;
+  CHECK(after(seen, {{kStart - kMinute, kPosition, {}, kStart - 20 * kDay}}).since_ms == kStart);
+}
+
 TEST_CASE("observed activity overrides an exported age") {
   CHECK(after(idle_cursor().at(kStart, kPosition, 1), {{kStart, kPosition, {}, kStart - 20 * kDay}}).since_ms ==
         kStart);

@@ -451,4 +451,38 @@ TEST_CASE("the date of a copied record is no use, even after the signs of the co
   CHECK(seen.poll(kStart + 2 * kHour).confirmed_since_ms == kStart - 19 * kDay);
 }
 
+TEST_CASE("a reset to the same position is seen while a TTL applies and the topic stats fail") {
+  Stopped seen;
+  seen.poll(kStart, {3600});
+  seen.cursor.position_at_ms = kStart + kMinute;
+  ++seen.cursor.cursor_ledger_last_entry;
+  seen.history.observe({seen.topic, seen.cursor, kStart + kMinute, {3600}}, {});
+  CHECK(seen.history.inactivity().since_ms == kStart + kMinute);
+}
+
+TEST_CASE("a close time that is read late disproves the age from timestamps") {
+  Stopped seen;
+  seen.cursor.mark_delete = {102, 3};
+  seen.close_first_ledger(std::nullopt);
+  CHECK(seen.poll(kStart).since_ms == kStart - 20 * kDay);
+  seen.close_first_ledger(kStart - 9 * kDay);
+  CHECK(seen.poll(kStart + kMinute).since_ms == kStart);
+}
+
+TEST_CASE("one response with an impossible time does not erase an age") {
+  Stopped seen;
+  seen.poll(kStart);
+  const auto advanced_ms = std::exchange(seen.cursor.mark_delete_advanced_ms, kStart + 100 * kDay);
+  seen.poll(kStart + kMinute);
+  seen.cursor.mark_delete_advanced_ms = advanced_ms;
+  CHECK(seen.poll(kStart + 2 * kMinute).confirmed_since_ms == kStart - 19 * kDay);
+}
+
+TEST_CASE("polls measure the age of a subscription whose creation date is in the future") {
+  Stopped seen;
+  seen.cursor.created_ms = seen.cursor.metadata_created_ms = kStart + 100 * kDay;
+  seen.poll(kStart);
+  CHECK(seen.poll(kStart + 10 * kDay).confirmed_since_ms == kStart);
+}
+
 }  // namespace sources_test

@@ -20,9 +20,8 @@ ConsumerChange ConsumerHistory::observe(const Observation& seen, OptionalTime ch
     if (has_consumer(cursor)) change.present_ms = connected_ms = counted_ms;
   }
   if (is_new_response(cursor.stats_at_ms, stats_ms_)) {
-    // A clock that is behind can date a new request before the previous stats, which did not show it.
-    constexpr Duration kMaxSkew = std::chrono::minutes{5};
-    const auto unseen_ms = earlier_of(stats_ms_, later_of(stats_ms_ - kMaxSkew, flow_ms_ + kClockError));
+    // If the broker's clock is behind, a new request can have a time from before the previous stats.
+    const auto unseen_ms = earlier_of(stats_ms_, later_of(stats_ms_ - kMaxClockSkew, flow_ms_ + kClockError));
     if (change.has_new_request && is_after(flow_ms, unseen_ms.or_else(checked_ms)))
       change.present_ms = later_of(change.present_ms, flow_ms);
     stats_ms_ = cursor.stats_at_ms;

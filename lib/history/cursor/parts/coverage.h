@@ -25,10 +25,6 @@ struct Coverage {
   // `position_ms` is set if the poll has read a new position. `use` is what it saw a client do.
   Check observe(const Observation& seen, OptionalTime position_ms, const Use& use);
 
-  // Limits a use that a response dates. Polls date all uses after the first check, and do not depend on the broker's
-  // clock.
-  Use before_polls(OptionalTime used_ms) const { return {not_after(used_ms, first_check_ms)}; }
-
   bool operator==(const Coverage&) const = default;
 
   template <class Archive>

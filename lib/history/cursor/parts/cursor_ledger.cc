@@ -1,20 +1,23 @@
 #include "history/cursor/parts/cursor_ledger.h"
 
+#include <cassert>
 #include <utility>
 
 namespace tidemark::history {
 
 Use CursorLedgerHistory::observe(const Observation& seen, const PositionChange& change) {
   const auto& cursor = seen.cursor;
-  if (!change.read_ms || cursor.cursor_state.empty() || seen.is_unloaded()) return {};
+  const bool is_new = is_new_response(cursor.position_at_ms, read_ms_) && has_exact_position(cursor);
+  if (!is_new || cursor.cursor_state.empty() || seen.is_unloaded()) return {};
   const auto before = std::exchange(*this, {});
-  read_ms_ = change.read_ms;
+  read_ms_ = cursor.position_at_ms;
   epoch_ = seen.topic.epoch;
   last_entry_ = {cursor.cursor_ledger, cursor.cursor_ledger_last_entry};
   is_open_ = cursor.cursor_state == "Open";
   may_be_switching_ = before.is_open_;
   if (!before.read_ms_ || before.epoch_ != epoch_) return {};
 
+  assert(is_before(before.read_ms_, read_ms_));
   const bool persists_nothing = !is_open_ && last_entry_ == before.last_entry_;
   if (before.unsaved_from_) {
     if (persists_nothing) unsaved_from_ = before.unsaved_from_;

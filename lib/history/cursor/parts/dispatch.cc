@@ -1,5 +1,6 @@
 #include "history/cursor/parts/dispatch.h"
 
+#include <cassert>
 #include <utility>
 
 namespace tidemark::history {
@@ -18,6 +19,7 @@ void DispatchHistory::observe(const Observation& seen) {
   const bool waits = seen.topic.open_transactions > 0 && has_unread_entries(seen.topic, cursor);
   transaction_wait_since_ms =
       waits ? not_before(transaction_wait_since_ms.or_else(at), unchanged_since_ms) : std::nullopt;
+  assert(!is_before(transaction_wait_since_ms, unchanged_since_ms));
 }
 
 }  // namespace tidemark::history

@@ -1,8 +1,10 @@
 #pragma once
 // Tells a cursor from an earlier one of the same name, and records when polls listed it.
 
+#include <cassert>
 #include <cstdint>
 #include <optional>
+#include <utility>
 
 #include "history/cursor/observation.h"
 
@@ -12,8 +14,6 @@ struct Lifetime {
   std::optional<std::int64_t> identity;  // CursorView::metadata_created_ms, which a new subscription does not share
   OptionalTime seen_ms;                  // last poll that listed the cursor
   OptionalTime removed_ms;               // first poll that found the cursor deleted
-  // The creation date is that of a copy. The signs of that disappear when the broker rewrites the metadata.
-  bool is_copy = false;
 
   // These two describe the current poll, and are not saved.
   bool untracked = false;    // the memory limit is reached, so the history will be discarded after the poll
@@ -24,10 +24,12 @@ struct Lifetime {
     return identity && cursor.metadata_created_ms.value_or(*identity) != *identity && !cursor.copied_ms;
   }
 
-  void observe(const Observation& seen) {
+  // Returns true unless an earlier poll has read the same creation date.
+  bool observe(const Observation& seen) {
+    assert(!removed_ms);
     seen_ms = seen.now;
-    if (seen.cursor.metadata_created_ms) identity = seen.cursor.metadata_created_ms;
-    if (seen.cursor.copied_ms) is_copy = true;
+    const auto created_ms = seen.cursor.metadata_created_ms;
+    return !created_ms || std::exchange(identity, created_ms) != created_ms;
   }
 
   bool operator==(const Lifetime&) const = default;
@@ -37,7 +39,6 @@ struct Lifetime {
     archive.time(seen_ms);
     archive.time(removed_ms);
     archive.number(identity);
-    archive.flag(is_copy);
   }
 };
 

@@ -94,7 +94,7 @@ PositionChange PositionHistory::observe_mark_delete(const Observation& seen, con
   const auto& cursor = seen.cursor;
   const auto& ledgers = seen.topic.ledgers;
   const bool is_new = is_new_response(cursor.position_at_ms, read_ms) && has_exact_position(cursor);
-  if (!is_new || seen.has_crashed() || must_wait_for_stats(seen)) return {};
+  if (!is_new || seen.has_crashed() || must_wait_for_stats(seen)) return {.previous = mark_delete};
 
   PositionChange change{cursor.position_at_ms, read_ms, mark_delete};
   const Use between_reads{change.previous_ms, change.read_ms};

@@ -57,7 +57,7 @@ bool counters_suggest_use(const model::CursorView& cursor, OptionalTime traffic_
   // Creating a subscription writes entries 0 and 1.
   const bool was_reopened = is_after(cursor.ledger_switched_ms, cursor.created_ms + kMaxWriteDelay);
   if (!has_acknowledged && cursor.cursor_ledger_last_entry > (was_reopened ? 0 : 1)) return true;
-  // Without a consumer since the load, resets are the likely use, so a rollover may hide one.
+  // A rollover can hide a reset. It is harmless only if a consumer shows that the client does not commit by resets.
   if (cursor.flow_ms && may_be_idle_rollover(cursor)) return false;
   return is_after(later_of(cursor.ledger_switched_ms, cursor.modified_ms), traffic_ms + kMaxWriteDelay);
 }
@@ -75,11 +75,13 @@ Facts signs_of_use(const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   const auto& position = in.history.position;
   const auto acknowledged_ms = position.predates_polls(cursor) ? last_acknowledgment_ms(cursor) : std::nullopt;
-  Facts facts{.uses = {in.history.coverage.before_polls(later_of(cursor.flow_ms, acknowledged_ms))}};
+  auto facts = use_before_polls(in.history, later_of(cursor.flow_ms, acknowledged_ms));
+  // Responses are dated at the start of their poll, so a request during the first poll looks later than its check.
+  facts.uses.push_back({not_after(cursor.flow_ms, in.history.coverage.first_check_ms)});
   // An admin reset writes to the cursor ledger, as the TTL and the quota do. A rollover writes only entry 0.
   const auto drained_ms = later_of(cursor.expired_ms, later_of(position.expiry_moved_ms, position.eviction_moved_ms));
   if (has_open_ledger(cursor) && cursor.cursor_ledger_last_entry > 0 && !drained_ms)
-    facts.possible_use_ms = cursor.ledger_switched_ms;
+    facts.possible_use_ms = later_of(facts.possible_use_ms, cursor.ledger_switched_ms);
   return facts;
 }
 

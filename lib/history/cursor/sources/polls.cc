@@ -13,7 +13,9 @@ bool had_backlog(const CursorHistory& history) {
 }
 
 Facts facts(const SourceInput& in) {
-  const auto& [use, position, check] = in.changes;
+  const auto& use = in.changes.use;
+  const auto& position = in.changes.position;
+  const auto& check = in.changes.check;
   const auto& coverage = in.history.coverage;
   // Polls date a use only roughly if they are far apart. Its end is left open, so that other sources can date it.
   const bool is_rough = is_after(use.latest, use.earliest + kMaxMonitoringGap);

@@ -10,13 +10,15 @@ Facts facts(const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   if (!cursor.mark_delete) return {};
 
-  // Creating a subscription is a use. An entry is acknowledged after it is written. Until polls have seen who
-  // moves the cursor, a move by the TTL or a quota counts too, which errs towards a lower age.
-  Facts facts{.uses = {{in.history.lifetime.is_copy ? std::nullopt : cursor.created_ms}}};
+  // An entry is acknowledged after it is written. Until polls have seen who moves the cursor, a move by the TTL or a
+  // quota counts too, which errs towards a lower age.
   const auto acknowledged_ms = written_after(topic.ledgers, *cursor.mark_delete);
-  if (in.history.position.predates_polls(cursor))
-    facts.uses.push_back(in.history.coverage.before_polls(acknowledged_ms));
+  auto facts =
+      use_before_polls(in.history, in.history.position.predates_polls(cursor) ? acknowledged_ms : std::nullopt);
   if (!cursor.acked.empty()) facts.possible_use_ms = previous_ledger_close(topic.ledgers, cursor.acked.back().through);
+  // Creating a subscription is a use. It is reported once, because the date of a copied record looks like a creation
+  // after the broker has rewritten the metadata.
+  if (in.changes.has_new_creation_date) facts.uses.push_back({cursor.created_ms});
   if (!in.seen.is_unloaded()) return facts;
 
   // A copy does not show how the topic was closed. But an acknowledgment would have opened a cursor ledger.
