@@ -28,6 +28,13 @@ bool loaded_since(const model::TopicView& topic, TimeMs at) {
   return by(topic.epoch_started_ms) || (topic.ledger_open && by(topic.last_ledger_created_ms));
 }
 
+// True if the topic's size comes from broker stats that may predate its last topic stats. By default, a broker caches
+// its broker stats for one minute.
+bool may_be_outdated(const model::TopicView& topic) {
+  const Duration after_topic_stats{topic.broker_stats_at_ms - topic.stats_at_ms};
+  return after_topic_stats > Duration{0} && after_topic_stats < std::chrono::minutes{1};
+}
+
 }  // namespace
 
 std::int64_t Growth::grown() const { return wrapping_add(newest_.total, -1, first_.total); }
@@ -49,6 +56,7 @@ void Growth::observe(const model::TopicView& topic, Duration window, Duration ma
   const auto at = std::max(topic.broker_stats_at_ms, topic.stats_at_ms);
   if (!topic.total_bytes || !topic.bytes_in || at <= newest_.at) return;
   const Sample now{at, *topic.total_bytes, stored_bytes(topic)};
+  if (now.total < newest_.total && may_be_outdated(topic)) return;
   const bool read = at - topic.internal_at_ms <= max_gap.count();
   const bool continuous = at - newest_.at <= max_gap.count() || (read && loaded_since(topic, newest_.at));
   const bool comparable = continuous && topic.epoch == epoch_ && now.published >= newest_.published;
