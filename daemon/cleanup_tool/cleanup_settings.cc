@@ -49,9 +49,9 @@ Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, cons
   if ((arguments.url + arguments.config + given.credentials.client_conf).empty())
     return Error{Errc::kConfig, "no cluster is given, and no plan has a URL. Pass --url or --config."};
   const bool has_credentials = recorded->auth != settings::Auth{} || !recorded->tls.key_file.empty();
-  const Error other_server{Errc::kConfig, source.config +
-                                              ": the plan's configuration has credentials, which go only to its own "
-                                              "URL. To use another server, pass --config FILE and --url URL."};
+  Error other_server{Errc::kConfig, source.config +
+                                        ": the plan's configuration has credentials, which go only to its own "
+                                        "URL. To use another server, pass --config FILE and --url URL."};
   if (has_credentials && !arguments.url.empty() && !is_same_server(recorded->url, arguments.url)) return other_server;
   auto all = load_settings(arguments);
   if (!all) return all.error();
