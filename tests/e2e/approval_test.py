@@ -328,6 +328,10 @@ def test_delayed_messages_need_their_own_approval(namespace, admin, clients, cas
     assert all("delayed" in plan.risks(key) and len(plan.group_of[key]["cursors"]) == 1 for key in on("reminders", PODS))
 
     plan.approve({("reminders", PODS[0])})
+    namespace.apply("--approve", PODS[1])  # In this plan, the name also matches a subscription of the other topic.
+    assert namespace.subscriptions("reminders") == set(PODS[1:])
+
+    namespace.wait_for_plan(on("reminders", PODS[1:]))
     namespace.apply("--approve", PODS[1])
     assert namespace.subscriptions("reminders") == {PODS[2]}
 

@@ -60,6 +60,8 @@ def world(tmp_path_factory):
                 clients.publish(topic, 200)
             admin.call("POST", f"{path_of(MIGRATED)}/migrate")
             clients.connect("stream", MIGRATED, "live-stream")
+            # Until now, this subscription had no consumer, and on a slow machine it was rightly reported as abandoned.
+            daemon.follow(lambda report: report.state(MIGRATED, "live-stream") == "ok", "the new consumer is seen", 120)
             with StateRecorder(daemon) as seen:
                 before = daemon.follow(lambda report: abandoned(report) == ABANDONED, "the subscriptions are abandoned", 180)[-1]
                 admin.call("POST", f"{path_of(SPLIT)}/split/0")

@@ -8,14 +8,15 @@ from e2e.states.scenario import Scenario, CursorState
 class Rewound(Scenario):
     def play(self):
         topic = self.new_topic("replays", ["keeper", "seeker", "reset-and-read", "reset-and-left"], 70)  # "keeper" retains the old ledgers
-        seeker = self.clients.subscribe(topic, "seeker")
-        seeker.acknowledge_cumulative(receive(seeker, 45)[-1])
         ledger = self.admin.internal_stats(topic)["ledgers"][0]["ledgerId"]
         for name in ("reset-and-read", "reset-and-left"):
             self.abandon(topic, name, 45)
-        self.expect([CursorState(topic, "seeker", ("ok", "lagging"), pinned_entries=25, consumers=1)] + [
-                   CursorState(topic, name, "idle", pinned_entries=25, consumers=0) for name in ("reset-and-read", "reset-and-left")])
+        self.expect([CursorState(topic, name, "idle", pinned_entries=25, consumers=0) for name in ("reset-and-read", "reset-and-left")])
 
+        # The seeker connects last, because it counts as blocked once it has held messages for detect.stuck_after.
+        seeker = self.clients.subscribe(topic, "seeker")
+        seeker.acknowledge_cumulative(receive(seeker, 45)[-1])
+        self.expect([CursorState(topic, "seeker", ("ok", "lagging"), pinned_entries=25, consumers=1)])
         seeker.seek(pulsar.MessageId.earliest)
         self.expect([CursorState(topic, "seeker", "rewound", pinned_entries=70)])
         seeker.acknowledge_cumulative(receive(seeker, 70)[-1])
