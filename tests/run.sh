@@ -144,7 +144,13 @@ stage_slow() {
 
 stage_ui() { install_node && deploy/install.sh browser && build default tidemark tidemark-cleanup && run_pytest tests/ui; }
 stage_versions() { install_node && run_e2e versions "${e2e_options[@]}"; }
-stage_cluster() { deploy/install.sh aged && run_e2e cluster "${e2e_options[@]}"; }
+
+stage_cluster() {
+  deploy/install.sh aged || return
+  check run_e2e cluster "${e2e_options[@]}" -k "not ReadCacheThrash"
+  # This scenario must cause 200 cache misses per second, so it cannot share the CPU with other clusters.
+  check run_e2e cluster "${e2e_options[@]}" -k ReadCacheThrash -n 0
+}
 
 stage_release() {
   local architectures=(amd64 arm64)
