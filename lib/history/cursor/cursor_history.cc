@@ -53,7 +53,7 @@ SourcedInactivity CursorHistory::inactivity(const BacklogStart& backlog_start) c
   current.add({.quiet = {{unchecked_ms, now, Certainty::kLikely},
                          {not_before(unchecked_ms, coverage.gap_end_ms), now, Certainty::kProven}}},
               kPollsId, now);
-  return current.inactivity(now, backlog_start.latest.or_else(backlog_start.earliest));
+  return current.inactivity(now, not_after(backlog_start.estimate(), backlog.began_ms));
 }
 
 }  // namespace tidemark::history

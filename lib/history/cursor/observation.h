@@ -80,6 +80,8 @@ OptionalTime clean_unload_ms(const model::TopicView& topic, const model::CursorV
 struct BacklogStart {
   OptionalTime earliest;
   OptionalTime latest;
+
+  OptionalTime estimate() const { return latest.or_else(earliest); }
 };
 BacklogStart backlog_start(const model::TopicView& topic, const model::CursorView& cursor);
 

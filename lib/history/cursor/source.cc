@@ -43,4 +43,13 @@ Facts use_before_polls(const CursorHistory& history, OptionalTime used_ms) {
   return {.uses = {reported_use(history, not_after(used_ms, first_check_ms), first_check_ms, kMaxClockSkew)}};
 }
 
+// The TTL and the backlog quota write to the cursor ledger too. A rollover writes only entry 0.
+OptionalTime possible_reset_ms(const SourceInput& in) {
+  const auto& cursor = in.seen.cursor;
+  const auto& position = in.history.position;
+  const auto drained_ms = later_of(cursor.expired_ms, later_of(position.expiry_moved_ms, position.eviction_moved_ms));
+  const bool was_written = cursor.cursor_state == "Open" && cursor.cursor_ledger_last_entry > 0;
+  return was_written && !drained_ms ? cursor.ledger_switched_ms : std::nullopt;
+}
+
 }  // namespace tidemark::history

@@ -45,8 +45,11 @@ std::string_view source_name(SourceId id);
 Use reported_use(const CursorHistory& history, OptionalTime earliest, OptionalTime latest,
                  Duration tolerance = kClockError);
 
-// Returns the facts for a use that a broker's response dates at or after `used_ms`. Polls find the uses after their
-// first check without the broker's clock, so a later `used_ms` counts only as a possible use.
+// Returns the facts for a use at or after `used_ms`, a time from a broker's clock. It is a Use if it precedes the first
+// check by polls. Otherwise it is only a possible use, because polls see later uses and do not depend on that clock.
 Facts use_before_polls(const CursorHistory& history, OptionalTime used_ms);
+
+// Returns a time after which a client probably wrote to the cursor ledger. That write is the only trace of a reset.
+OptionalTime possible_reset_ms(const SourceInput& in);
 
 }  // namespace tidemark::history

@@ -2,7 +2,7 @@
 // Compact binary encoding of history, used both in memory and in the state file.
 //
 // A record is a bit mask of the fields that differ from their defaults, followed by those fields as zigzag varints.
-// Times and positions are delta-encoded. An idle cursor takes about 150 bytes instead of 1,300. The poll time has a
+// Times and positions are delta-encoded. The poll time has a
 // reserved code, so an unchanged topic encodes to the same bytes in every poll and need not be written again.
 //
 // A type lists up to 128 fields in `template <class Archive> void fields(Archive&)`, which serves both Packer and

@@ -93,6 +93,21 @@ TEST_CASE("an export with a different position invalidates itself and older expo
             .since_ms == kStart);
 }
 
+TEST_CASE("an export is ignored if the cursor ledger shows a reset that the exporter had not yet read") {
+  const std::vector<Exported> exports{{kStart - kMinute, kPosition, {}, kStart - 20 * kDay}};
+  auto seen = idle_cursor();
+  seen.cursor.ledger_switched_ms = kStart - 2 * kMinute;
+  seen.cursor.cursor_ledger_last_entry = 0;  // a rollover
+  CHECK(after(seen, exports).since_ms == kStart - 20 * kDay);
+  seen.cursor.cursor_ledger_last_entry = 1;
+  CHECK(after(seen, exports).since_ms == after(seen, {}).since_ms);
+}
+
+TEST_CASE("a position that has changed since the export is a possible use") {
+  const auto known = after(idle_cursor(), {{kStart - kMinute, {{101, 18}}, {}, kStart - 20 * kDay}});
+  CHECK(known.possible_use_ms == kStart - kMinute);
+}
+
 TEST_CASE("an export without a position can only prove activity") {
   const Exported before{kStart - 10 * kMinute, kPosition, {}, kStart - 20 * kDay};
   SECTION("the exporter saw a client") {

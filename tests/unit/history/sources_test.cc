@@ -36,6 +36,15 @@ struct Stopped : OneCursor {
     topic.ledgers = model::Ledgers{{{101, 100, 1000, closed_ms, false}, {102, 50, 500, {}, false}}};
   }
 
+  void unload(TimeMs now) {
+    ++topic.epoch;
+    topic.loaded = model::Loaded::kNo;
+    topic.read_since_absent = true;
+    cursor.cursor_ledger = -1;
+    cursor.modified_ms = now;
+    cursor.flow_ms = cursor.mark_delete_advanced_ms = std::nullopt;
+  }
+
   history::SourcedInactivity poll(TimeMs now, const history::DrainPolicies& drains = {}) {
     at(now, *cursor.mark_delete);
     if (topic.loaded == model::Loaded::kNo) {
@@ -222,6 +231,7 @@ TEST_CASE("an age from timestamps is unconfirmed if something suggests a cursor 
   REQUIRE(without_history(seen).confirmed_since_ms == kStart - 20 * kDay);
   SECTION("an old message is marked as never dispatched") { seen.cursor.read_position = {101, 20}; }
   SECTION("the cursor ledger was written without an acknowledgment") { seen.cursor.mark_delete_advanced_ms.reset(); }
+  SECTION("the cursor advanced without a consumer") { seen.cursor.flow_ms.reset(); }
   SECTION("the cursor ledger was written after a later rollover") { seen.cursor.ledger_switched_ms = kStart - kHour; }
   SECTION("the cursor ledger was written once after a load") {
     seen.cursor.mark_delete_advanced_ms.reset();
@@ -250,6 +260,17 @@ TEST_CASE("a consumer that left messages unacknowledged may have stayed until th
     seen.cursor.read_position = {103, 5};
     CHECK(without_history(seen).confirmed_since_ms == kStart);
   }
+}
+
+TEST_CASE("a consumer that never acknowledged may have stayed with a full queue of any size") {
+  Stopped seen;
+  seen.cursor.mark_delete_advanced_ms.reset();
+  seen.cursor.cursor_ledger_last_entry = 1;
+  seen.cursor.messages_out = 0;
+  REQUIRE(without_history(seen).confirmed_since_ms == kStart - 19 * kDay);
+  seen.cursor.messages_out = 2;
+  CHECK(without_history(seen).since_ms == kStart - 19 * kDay);
+  CHECK(without_history(seen).confirmed_since_ms == kStart);
 }
 
 TEST_CASE("the rollover of an idle cursor ledger is not activity") {
@@ -387,6 +408,26 @@ TEST_CASE("a cursor that moved back during a topic reload may have been reset") 
   seen.cursor.cursor_state = "NoLedger";
   seen.cursor.mark_delete = {101, 2};
   CHECK(seen.poll(loaded + kHour).confirmed_since_ms.get().value() >= loaded);
+}
+
+TEST_CASE("a cursor that moved back before a clean unload was reset") {
+  Stopped seen;
+  seen.poll(kStart);
+  seen.cursor.mark_delete = {101, 2};
+  seen.unload(kStart + kMinute);
+  CHECK(seen.poll(kStart + 2 * kMinute).since_ms == kStart + 2 * kMinute);
+}
+
+TEST_CASE("an unload does not change the estimate on a broker that reports no close times") {
+  Stopped seen;
+  seen.close_first_ledger(std::nullopt);
+  seen.cursor.backlog_entries = 130;
+  auto expected = kStart - 20 * kDay;
+  SECTION("the backlog has no date") {}
+  SECTION("the backlog has a publish time") { seen.cursor.earliest_publish_ms = expected = kStart - kDay; }
+  REQUIRE(seen.poll(kStart).since_ms == expected);
+  seen.unload(kStart + kMinute);
+  CHECK(seen.poll(kStart + 2 * kMinute).since_ms == expected);
 }
 
 TEST_CASE("an age stays only as an estimate if a consumer could have come and gone unseen") {

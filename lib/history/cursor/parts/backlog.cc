@@ -6,11 +6,24 @@
 #include <utility>
 
 namespace tidemark::history {
+namespace {
+
+// Pulsar 2.x reports no close times, so a backlog can be as old as its subscription.
+OptionalTime start_of_unconsumed_backlog(const Observation& seen) {
+  if (has_consumer(seen.cursor) || seen.cursor.backlog_entries.value_or(0) <= 0) return {};
+  return backlog_start(seen.topic, seen.cursor).estimate().or_else(seen.cursor.created_ms);
+}
+
+}  // namespace
 
 void BacklogHistory::observe(const Observation& seen, bool has_moved, Duration lag_window) {
   const auto& cursor = seen.cursor;
   has_ttl = seen.drains.ttl_seconds > 0;
-  if (has_moved) delayed = at_stop = std::nullopt;
+  if (has_moved) {
+    delayed = at_stop = std::nullopt;
+    began_ms = {};
+  }
+  if (!seen.is_unloaded()) began_ms = start_of_unconsumed_backlog(seen);
   if (is_new_response(cursor.stats_at_ms, stats_ms_)) observe_stats(cursor);
   if (cursor.backlog_entries && is_new_response(cursor.backlog_at_ms, counted_ms_)) sample(seen, lag_window);
 }

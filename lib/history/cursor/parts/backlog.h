@@ -25,6 +25,8 @@ struct BacklogHistory {
   SampleWindow samples;
   std::optional<std::int64_t> at_stop;  // the backlog when the current position was first read
   std::optional<std::int64_t> delayed;  // the last reliable number of delayed entries
+  // When the backlog began, as estimated while the topic was loaded. Stored metadata often dates it less precisely.
+  OptionalTime began_ms;
   bool has_ttl = false;
   // With a TTL: the publish time of the oldest message, and when the broker reported it.
   OptionalTime oldest_publish_ms;
@@ -61,6 +63,7 @@ struct BacklogHistory {
     archive.number(counter_error);
     archive.time(oldest_reported_ms);
     archive.time(oldest_publish_ms);
+    archive.time(began_ms);
   }
 
  private:

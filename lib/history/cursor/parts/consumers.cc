@@ -11,7 +11,7 @@ ConsumerChange ConsumerHistory::observe(const Observation& seen, OptionalTime ch
   const auto& cursor = seen.cursor;
   const OptionalTime flow_ms = cursor.flow_ms;
   ConsumerChange change{{}, counted_ms, flow_ms && flow_ms != flow_ms_};
-  // Finding a topic unloaded is a count of zero.
+  // An unloaded topic has no consumers.
   const auto count_ms =
       seen.is_unloaded() ? std::max(seen.topic.absent_at_ms, cursor.consumers_at_ms) : cursor.consumers_at_ms;
   if (is_new_response(count_ms, counted_ms)) {

@@ -106,10 +106,11 @@ PositionChange PositionHistory::observe_mark_delete(const Observation& seen, con
   if (change.entries > 0) {
     record_advance(seen, clients, change);
   } else if (change.entries < 0) {
-    // In a topic reload, the broker can lose a position that it had not persisted. That looks like a reset.
+    // In a crash, the broker can lose a position that it had not persisted. After the next load, that looks like a
+    // reset. A topic that was closed cleanly has stored its position.
     setback = {change.read_ms, mark_delete, seen.topic.epoch != epoch_};
-    change.may_hide_use = setback.during_reload;
-    if (!setback.during_reload) change.use = between_reads;
+    change.may_hide_use = setback.during_reload && !seen.is_stored();
+    if (!change.may_hide_use) change.use = between_reads;
   } else if (mark_delete && acked > acked_entries) {
     change.use = between_reads;
   }

@@ -49,10 +49,11 @@ bool read_position_suggests_use(const Observation& seen, OptionalTime traffic_ms
 
 // True if the cursor ledger or the dispatch counter shows something that no acknowledgment explains.
 bool counters_suggest_use(const model::CursorView& cursor, OptionalTime traffic_ms) {
-  constexpr std::int64_t kReceiverQueueSize = 1000;  // the clients' default
-  // A consumer that has filled its queue without ever acknowledging can stay connected without a trace.
-  const bool has_acknowledged = cursor.mark_delete_advanced_ms || cursor.acked_ranges > 0;
-  if (!has_acknowledged && cursor.messages_out.value_or(0) >= kReceiverQueueSize) return true;
+  // Without a consumer, an advance was a skip or an expiry. Its write to the cursor ledger can hide a later reset.
+  const bool has_acknowledged = (cursor.flow_ms && cursor.mark_delete_advanced_ms) || cursor.acked_ranges > 0;
+  // A consumer that has filled its queue without ever acknowledging can stay connected without a trace. No response
+  // shows the size of that queue.
+  if (!has_acknowledged && cursor.messages_out.value_or(0) > 0) return true;
   if (!has_open_ledger(cursor)) return false;
   // Creating a subscription writes entries 0 and 1.
   const bool was_reopened = is_after(cursor.ledger_switched_ms, cursor.created_ms + kMaxWriteDelay);
@@ -78,10 +79,7 @@ Facts signs_of_use(const SourceInput& in) {
   auto facts = use_before_polls(in.history, later_of(cursor.flow_ms, acknowledged_ms));
   // Responses are dated at the start of their poll, so a request during the first poll looks later than its check.
   facts.uses.push_back({not_after(cursor.flow_ms, in.history.coverage.first_check_ms)});
-  // An admin reset writes to the cursor ledger, as the TTL and the quota do. A rollover writes only entry 0.
-  const auto drained_ms = later_of(cursor.expired_ms, later_of(position.expiry_moved_ms, position.eviction_moved_ms));
-  if (has_open_ledger(cursor) && cursor.cursor_ledger_last_entry > 0 && !drained_ms)
-    facts.possible_use_ms = later_of(facts.possible_use_ms, cursor.ledger_switched_ms);
+  facts.possible_use_ms = later_of(facts.possible_use_ms, possible_reset_ms(in));
   return facts;
 }
 

@@ -47,13 +47,17 @@ Facts facts(const SourceInput& in) {
   }
   const auto use_end_ms = may_have_had_consumer(*last_used) ? last_used->at + kMaxMonitoringGap : last_used->latest;
   Facts facts{.uses = {reported_use(in.history, last_used->earliest, use_end_ms)}};
+  if (in.seen.drains.ttl_seconds == 0) facts.possible_use_ms = changed_ms;
+
+  // An exported age includes the time since its instance last read the position, so it can have missed a reset.
+  const auto used_ms = later_of(last_used->earliest, possible_reset_ms(in));
 
   // A scalable topic has no position that could confirm an export.
   const bool is_scalable = in.seen.topic.scalable;
   for (const auto& exported : exports) {
     const bool is_unchanged = (exported.mark_delete || is_scalable) && !is_at_or_before(exported.at, changed_ms);
-    const bool missed_a_use = is_after(last_used->earliest, exported.latest + kClockError) ||
-                              in.history.evidence.has_use_after(exported.latest);
+    const bool missed_a_use =
+        is_after(used_ms, exported.latest + kClockError) || in.history.evidence.has_use_after(exported.latest);
     if (!is_unchanged || missed_a_use || may_have_had_consumer(exported)) continue;
     facts.quiet.push_back(
         {exported.latest, monitored_until(exported, in), is_scalable ? Certainty::kLikely : Certainty::kProven});

@@ -17,7 +17,7 @@ Facts facts(const SourceInput& in) {
   const auto& position = in.changes.position;
   const auto& check = in.changes.check;
   const auto& coverage = in.history.coverage;
-  // Polls date a use only roughly if they are far apart. Its end is left open, so that other sources can date it.
+  // If the two polls around a use are far apart, report only its start. Another source may know when it ended.
   const bool is_rough = is_after(use.latest, use.earliest + kMaxMonitoringGap);
   Facts facts{.uses = {is_rough ? Use{use.earliest} : use}, .possible_use_ms = use.latest};
   if (!check.at) return facts;
