@@ -13,6 +13,13 @@ bool is_long_inactive(const CursorContext& c) {
   return candidate(c) && c.inactive_for(c.thresholds.abandoned_after) && !c.within_usual_gap();
 }
 
+// Only the topic stats show a consumer that came and left without acknowledging. An existing finding outlasts their
+// failure, but a new one waits for them.
+bool awaits_topic_stats(const CursorContext& c) {
+  const bool stats_have_stopped = c.history.dispatch.read_ms && !c.details_fresh && !c.is_unloaded();
+  return stats_have_stopped && !is_leftover(c.history.verdict.state);
+}
+
 bool has_no_recent_use(const CursorContext& c) {
   return !c.is_recent(c.inactivity.possible_use_ms) && !c.within_usual_gap();
 }
@@ -25,7 +32,7 @@ bool is_leftover_of_unknown_size(const CursorContext& c) {
 
 bool is_abandoned(const CursorContext& c) {
   if (is_leftover_of_unknown_size(c)) return c.cursor.position_is_lower_bound || c.has_backlog() == true;
-  return c.pins_now() == true && is_long_inactive(c);
+  return c.pins_now() == true && is_long_inactive(c) && !awaits_topic_stats(c);
 }
 
 bool is_idle(const CursorContext& c) { return candidate(c) && c.has_backlog() == true; }

@@ -208,6 +208,34 @@ TEST_CASE("a position flagged as outdated does not clear the last state") {
   CHECK(cursor.last_state == State::kAbandoned);
 }
 
+TEST_CASE("acknowledgments in the broker stats end the abandoned state before the position is read again") {
+  Bench bench;
+  make_abandoned(bench);
+  const auto now = kStart + 9 * kDay + kMinute;
+  auto& cursor = bench.seen.cursor;
+  cursor.consumers_at_ms = cursor.backlog_at_ms = now;
+  cursor.position_outdated = true;
+  cursor.backlog_entries = 100;
+  cursor.acked_ranges = 1;
+  const auto verdict = bench.poll(now, {}, 0, /*fetched=*/false).cursors.at(0);
+  CHECK(verdict.state == State::kIdle);
+  CHECK(verdict.age.low_ms == 0);
+}
+
+TEST_CASE("a subscription does not become abandoned while its topic stats fail") {
+  Bench bench;
+  auto& cursor = bench.seen.cursor;
+  cursor.read_position = {101, 20};
+  const auto state_without_stats = [&](TimeMs now) {
+    cursor.position_at_ms = cursor.consumers_at_ms = now;
+    return bench.poll(now, {}, 0, /*fetched=*/false).cursors.at(0).state;
+  };
+  bench.poll(kStart, {101, 19});
+  CHECK(state_without_stats(kStart + 9 * kDay) == State::kIdle);
+  CHECK(bench.state(kStart + 10 * kDay, {101, 19}) == State::kAbandoned);
+  CHECK(state_without_stats(kStart + 11 * kDay) == State::kAbandoned);
+}
+
 TEST_CASE("a position contradicted by newer broker stats cannot prove abandonment") {
   Bench bench;
   bench.poll(kStart, {101, 19});
