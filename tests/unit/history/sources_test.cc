@@ -510,6 +510,15 @@ TEST_CASE("a close time that is read late disproves the age from timestamps") {
   CHECK(seen.poll(kStart + kMinute).since_ms == kStart);
 }
 
+TEST_CASE("a response from before a backward clock step leaves no hole in the evidence") {
+  Stopped seen;
+  seen.poll(kStart);
+  seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
+  seen.at(kStart + kHour + kMinute, {101, 19});
+  seen.history.observe({seen.topic, seen.cursor, kStart + kHour}, {});
+  CHECK(seen.poll(kStart + 2 * kHour).confirmed_since_ms == kStart - 19 * kDay);
+}
+
 TEST_CASE("one response with an impossible time does not erase an age") {
   Stopped seen;
   seen.poll(kStart);

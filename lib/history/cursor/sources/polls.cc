@@ -27,7 +27,7 @@ Facts facts(const SourceInput& in) {
   const auto likely_ms = had_backlog(in.history) ? unused_from(check.previous_ms) : watched_from(check.previous_ms);
   facts.quiet.push_back({likely_ms, check.at, Certainty::kLikely});
   if (!position.may_hide_use) {
-    const auto compared_ms = position.previous_ms.or_else(check.previous_ms);
+    const auto compared_ms = earlier_of(position.previous_ms, check.previous_ms);
     facts.quiet.push_back({watched_from(compared_ms), position.read_ms, Certainty::kProven});
   }
   // An unloaded topic has no clients, whether or not polls were watching.
