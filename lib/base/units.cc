@@ -6,9 +6,11 @@
 #include <array>
 #include <charconv>
 #include <limits>
+#include <span>
 #include <utility>
 
 #include "base/rounded.h"
+#include "base/syntax.h"
 #include "base/text.h"
 
 namespace tidemark {
@@ -27,8 +29,8 @@ bool consume_quantity(std::string_view& text, std::int64_t& number, std::string_
   const auto got = std::from_chars(text.data(), text.data() + text.size(), number);
   if (got.ec != std::errc{} || number < 0) return false;
   text.remove_prefix(static_cast<std::size_t>(got.ptr - text.data()));
-  std::size_t length = 0;
-  while (length < text.size() && ((text[length] | 0x20) >= 'a' && (text[length] | 0x20) <= 'z')) ++length;
+  static const Syntax letters("[A-Za-z]*");
+  const auto length = letters.prefix_length(text);
   unit = text.substr(0, length);
   text.remove_prefix(length);
   return true;
@@ -37,8 +39,9 @@ bool consume_quantity(std::string_view& text, std::int64_t& number, std::string_
 // Returns the bytes in a unit such as "K", "KB" or "KiB", or 0 if the unit is unknown.
 std::int64_t bytes_per_unit(std::string_view unit) {
   if (unit.empty() || unit == "B") return 1;
+  static const Syntax multiple("[KMGT](B|iB)?");
+  if (!multiple.matches(unit)) return 0;
   const auto power = std::string_view("KMGT").find(unit.front());
-  if (power == std::string_view::npos || (unit.size() > 1 && unit.substr(1) != "B" && unit.substr(1) != "iB")) return 0;
   return std::int64_t{1024} << (10 * power);
 }
 
@@ -90,19 +93,12 @@ std::string format_duration(Duration length) {
   auto rest = length.count();
   if (rest < 0) return "-" + format_duration(-length);
   if (rest < 1000) return fmt::format("{}ms", rest);
-  std::string text;
-  int parts = 0;
-  for (const auto& unit : kTimeUnits) {
-    if (unit.name == "w" || unit.name == "ms") continue;
-    const auto count = rest / unit.factor;
-    if (count == 0) {
-      if (parts > 0) break;
-      continue;
-    }
-    text += fmt::format("{}{}{}", text.empty() ? "" : " ", count, unit.name);
-    rest -= count * unit.factor;
-    if (++parts == 2) break;
-  }
+  const auto shown = std::span(kTimeUnits).subspan(1, 4);  // days to seconds
+  auto unit = std::ranges::find_if(shown, [&](const Unit& candidate) { return candidate.factor <= rest; });
+  auto text = fmt::format("{}{}", rest / unit->factor, unit->name);
+  rest %= unit->factor;
+  ++unit;
+  if (unit != shown.end() && rest >= unit->factor) text += fmt::format(" {}{}", rest / unit->factor, unit->name);
   return text;
 }
 

@@ -2,9 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-#include <cctype>
-
+#include "base/syntax.h"
 #include "base/url.h"
 #include "formats/json/sax_reader.h"
 
@@ -13,21 +11,14 @@ namespace {
 
 // Returns `name` if it is safe inside shell and jq quotes, and otherwise the placeholder.
 std::string quotable_or(const std::string& name, const char* placeholder) {
-  const bool safe = std::ranges::all_of(name, [](unsigned char c) {
-    return std::isalnum(c) != 0 || std::string_view("-_.:=@/").find(static_cast<char>(c)) != std::string_view::npos;
-  });
-  return safe && !name.empty() && name.size() <= 200 && name.front() != '-' ? name : placeholder;
+  static const Syntax safe("[[:alnum:]_.:=@/-]{1,200}");
+  return safe.matches(name) && !name.starts_with('-') ? name : placeholder;
 }
 
 // Returns the tenant whose admins may request `path`, or an empty string if the path requires a super-user.
 std::string tenant_in_path(std::string_view path) {
-  for (const std::string_view prefix :
-       {"/admin/v2/namespaces/", "/admin/v2/persistent/", "/admin/v2/schemas/", "/admin/v2/tenants/"}) {
-    if (!path.starts_with(prefix)) continue;
-    path.remove_prefix(prefix.size());
-    return urls::form_decode(path.substr(0, path.find_first_of("/?")));
-  }
-  return {};
+  static const Syntax tenant_path("/admin/v2/(?:namespaces|persistent|schemas|tenants)/([^/?]*).*");
+  return urls::form_decode(tenant_path.capture(path));
 }
 
 std::string explain_permission(std::string_view path, const std::string& role) {

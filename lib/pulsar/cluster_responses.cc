@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "base/syntax.h"
 #include "base/text.h"
 #include "formats/json/sax_reader.h"
 #include "formats/json/shape.h"
@@ -214,14 +215,8 @@ std::string decode_version(std::string_view body) {
 }
 
 bool is_version(std::string_view text) {
-  constexpr std::size_t kMaxVersionLength = 64;
-  const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
-  const auto is_allowed = [&](char c) {
-    return is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
-           std::string_view(".-_+").find(c) != std::string_view::npos;
-  };
-  return !text.empty() && text.size() <= kMaxVersionLength && is_digit(text.front()) &&
-         std::all_of(text.begin(), text.end(), is_allowed);
+  static const Syntax version("[0-9][[:alnum:]._+-]{0,63}");
+  return version.matches(text);
 }
 
 Result<model::NamespaceView> decode_policies(std::string_view body) {

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
 #include <utility>
 #include <vector>
 
+#include "base/syntax.h"
 #include "base/text.h"
 #include "base/url.h"
 #include "model/names.h"
@@ -270,13 +270,8 @@ std::string topic_resource_path(std::string_view topic, std::string_view resourc
 std::string ledger_list_path() { return std::string(kLedgerList) + "?print_metadata=true&decode_meta=true"; }
 std::string ledger_list_path(int page) { return ledger_list_path() + "&page=" + std::to_string(page); }
 std::optional<int> page_of(std::string_view path) {
-  constexpr std::string_view kPage = "page=";
-  const auto at = path.find(kPage);
-  if (at == std::string_view::npos || at == 0 || (path[at - 1] != '?' && path[at - 1] != '&')) return std::nullopt;
-  const auto text = path.substr(at + kPage.size());
-  int page = 0;
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), page);
-  return parsed.ec == std::errc{} ? std::optional(page) : std::nullopt;
+  static const Syntax with_page(R"(.*?[?&]page=(-?\d+).*)");
+  return parse_number<int>(with_page.capture(path));
 }
 std::string bookies_registered_path(bool read_only) {
   return std::string(kRegistered) + (read_only ? "?type=ro" : "?type=rw");

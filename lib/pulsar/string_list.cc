@@ -27,29 +27,13 @@ Result<void> StringListReader::feed(std::string_view chunk) {
       sink_(std::move(*name));
       continue;
     }
-    switch (c) {
-      case ' ':
-      case '\t':
-      case '\r':
-      case '\n':
-        break;
-      case '[':
-        if (started_) return malformed(c);
-        started_ = true;
-        break;
-      case '"':
-        if (!started_ || ended_) return malformed(c);
-        in_string_ = true;
-        item_.clear();
-        break;
-      case ',':
-      case ']':
-        if (!started_ || ended_) return malformed(c);
-        ended_ = c == ']';
-        break;
-      default:
-        return malformed(c);
-    }
+    if (std::string_view(" \t\r\n").find(c) != std::string_view::npos) continue;
+    const std::string_view expected = started_ ? "\",]" : "[";
+    if (ended_ || expected.find(c) == std::string_view::npos) return malformed(c);
+    started_ = true;
+    ended_ = c == ']';
+    in_string_ = c == '"';
+    item_.clear();
   }
   return {};
 }

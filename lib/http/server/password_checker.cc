@@ -6,10 +6,9 @@
 #include <strings.h>
 
 #include <algorithm>
-#include <cctype>
 #include <memory>
 
-#include "base/text.h"
+#include "base/syntax.h"
 #include "formats/text/base64.h"
 
 namespace tidemark::http {
@@ -30,12 +29,9 @@ bool same_hash(std::string_view a, std::string_view b) {
 }  // namespace
 
 bool is_bcrypt_hash(std::string_view text) {
-  // The format is "$2y$", a two-digit cost, "$", and 53 characters of salt and hash.
-  if (text.size() != 60 || text[6] != '$') return false;
-  const auto cost = parse_number<int>(text.substr(4, 2)).value_or(0);
-  const auto is_digit = [](unsigned char c) { return std::isalnum(c) != 0 || c == '.' || c == '/'; };
-  return (text.starts_with("$2a$") || text.starts_with("$2b$") || text.starts_with("$2y$")) && cost >= 4 &&
-         cost <= 31 && std::ranges::all_of(text.substr(7), is_digit);
+  // The format is "$2y$", a cost from 04 to 31, "$", and 53 characters of salt and hash.
+  static const Syntax bcrypt(R"(\$2[aby]\$(0[4-9]|[12]\d|3[01])\$[[:alnum:]./]{53})");
+  return bcrypt.matches(text);
 }
 
 bool PasswordChecker::is_cached(std::string_view authorization) const {
