@@ -1,6 +1,7 @@
 // Matchers for Kubernetes pod suffixes, numbers and hashes in subscription names.
 #include <array>
 
+#include "base/syntax.h"
 #include "detect/naming/generated_parts.h"
 
 namespace tidemark::detect {
@@ -8,6 +9,14 @@ namespace {
 
 // True for the characters that Kubernetes uses in random name suffixes.
 bool is_pod_char(char c) { return std::string_view("bcdfghjklmnpqrstvwxz2456789").find(c) != std::string_view::npos; }
+
+bool could_be_pod_suffix(std::string_view token) { return token.size() == 5 && all<is_pod_char>(token); }
+
+// Returns the token after the next `length` characters and a dash if it could be a pod suffix, or an empty string.
+std::string_view pod_suffix_after(const NameScanner& scanner, std::size_t length) {
+  const auto next = scanner.token_after(length);
+  return scanner.after(length) == '-' && could_be_pod_suffix(next) ? next : std::string_view{};
+}
 
 // Common words without vowels. With a version number ("http2") they could be mistaken for a pod suffix.
 constexpr std::array<std::string_view, 14> kVowelless{"http", "https", "mqtt",  "mqtts", "grpc", "sftp", "smtp",
@@ -35,8 +44,8 @@ bool is_instance_word(std::string_view word) {
 
 // A Kubernetes CronJob appends the scheduled time in Unix minutes to job names. Accepts the years 2019 to 2034.
 bool is_cron_minute(std::string_view digits) {
-  const auto value = number_of(digits);
-  return digits.size() == 8 && value && *value >= 25'771'680 && *value < 34'187'040;
+  const auto value = parse_number<int>(digits).value_or(0);
+  return digits.size() == 8 && value >= 25'771'680 && value < 34'187'040;
 }
 
 bool is_version(const NameScanner& scanner, std::string_view digits) {
@@ -72,10 +81,10 @@ Part counted_token(std::string_view token) {
 // True if `token` looks like the random five-character suffix of a Kubernetes pod name.
 // About 22% of pod suffixes have no digit. To distinguish those from abbreviations, a rare letter is required.
 bool is_pod_suffix(std::string_view token) {
-  if (token.size() != 5 || !all<is_pod_char>(token)) return false;
+  if (!could_be_pod_suffix(token)) return false;
   const auto letters = leading_letters(token);
   auto stem = token.substr(0, letters);
-  if (stem.size() > 1 && stem.size() < 5 && stem.back() == 'v') stem.remove_suffix(1);
+  if (stem.size() < 5 && stem.ends_with('v')) stem.remove_suffix(1);
   if (is_one_of(token.substr(0, letters), kVowelless) || is_one_of(stem, kVowelless)) return false;
   if (letters == 5) return token.find_first_of("jqxzvw") != std::string_view::npos;
   return letters != 1 || !all<is_digit>(token.substr(1));  // v2459 or t4545 is more likely a version or model number
@@ -85,17 +94,17 @@ bool is_pod_suffix(std::string_view token) {
 
 Part pod_at(const NameScanner& scanner, bool after_part) {
   const auto token = scanner.token();
-  const auto next = scanner.after(token.size()) == '-' ? scanner.token_after(token.size()) : std::string_view{};
-  const bool has_pod_suffix = next.size() == 5 && all<is_pod_char>(next) && scanner.ends_token(token.size() + 6);
+  const auto suffix = pod_suffix_after(scanner, token.size());
   // Deployment pods end in a template hash (a number on old Kubernetes versions) and a five-character suffix.
-  const bool hash = token.size() >= 6 && token.size() <= 10 && all<is_pod_char>(token) && !is_cron_minute(token);
-  const bool number = token.size() >= 9 && token.size() <= 10 && all<is_digit>(token);
-  const bool unambiguous = token.size() >= 8 || (count<is_digit>(token) > 0 && count<is_digit>(next) > 0);
-  if (has_pod_suffix && (hash || number) && unambiguous) return {token.size() + 6, PartKind::kInstance, 0};
+  if (!suffix.empty() && token.size() <= 10) {
+    const bool hash = token.size() >= 6 && all<is_pod_char>(token) && !is_cron_minute(token);
+    const bool number = token.size() >= 9 && all<is_digit>(token);
+    const bool unambiguous = token.size() >= 8 || (count<is_digit>(token) > 0 && count<is_digit>(suffix) > 0);
+    if ((hash || number) && unambiguous) return {token.size() + 6, PartKind::kInstance, 0};
+  }
   if (scanner.before() != '-' || !scanner.ends_name(token.size())) return {};
   // Job, CronJob and DaemonSet pods end in a five-character suffix.
-  if (is_pod_suffix(token) || (after_part && token.size() == 5 && all<is_pod_char>(token)))
-    return {token.size(), PartKind::kRunId, 0};
+  if (is_pod_suffix(token) || (after_part && could_be_pod_suffix(token))) return {token.size(), PartKind::kRunId, 0};
   // GKE node names end in an eight-digit hash and four more characters.
   const bool looks_random = count<is_digit>(token) > 0 || token.find_first_of("aeiou") == std::string_view::npos;
   const auto before = scanner.token_before();
@@ -136,9 +145,9 @@ Part number_at(const NameScanner& scanner) {
   }
   const auto before = scanner.token_before();
   if (is_version(scanner, digits) || is_year(digits) || is_one_of(before, kNumberedWords)) return {};
-  const auto next = scanner.token_after(length);
-  const bool in_pod = scanner.after(length) == '-' && next.size() == 5 && all<is_pod_char>(next) &&
-                      scanner.ends_name(length + 6) && (is_cron_minute(digits) || is_pod_suffix(next));
+  const auto suffix = pod_suffix_after(scanner, length);
+  const bool in_pod =
+      !suffix.empty() && scanner.ends_name(length + 6) && (is_cron_minute(digits) || is_pod_suffix(suffix));
   const bool last = scanner.ends_name(length) || in_pod;
   if (last && is_cron_minute(digits)) return {length, PartKind::kDate, 0};
   if (length >= 6) return {length, PartKind::kRunId, 0};
@@ -149,10 +158,9 @@ Part number_at(const NameScanner& scanner) {
 
 // Matches Spring's anonymous consumer groups: "anonymous." followed by 22 characters of URL-safe base64.
 Part anonymous_at(const NameScanner& scanner) {
-  const auto text = scanner.rest();
-  const auto is_base64 = [](char c) { return is_word(c) || c == '-' || c == '_'; };
-  if (scanner.before() != '.' || !same_word(scanner.token_before(), "anonymous") || text.size() != 22) return {};
-  return std::ranges::all_of(text, is_base64) ? Part{22, PartKind::kInstance, 0} : Part{};
+  if (scanner.before() != '.' || !same_word(scanner.token_before(), "anonymous")) return {};
+  static const Syntax id(R"([-\w\x80-\xff]{22})");
+  return id.matches(scanner.rest()) ? Part{22, PartKind::kInstance, 0} : Part{};
 }
 
 Part hash_at(const NameScanner& scanner) {

@@ -1,10 +1,9 @@
 #pragma once
 // Splits subscription names into tokens of letters and digits. Non-ASCII bytes count as letters, so non-Latin words
-// stay intact. std::regex is avoided because it is about a hundred times slower.
+// stay intact.
 
 #include <algorithm>
 #include <cstddef>
-#include <optional>
 #include <string_view>
 
 #include "base/text.h"
@@ -37,15 +36,9 @@ bool is_one_of(std::string_view text, const Words& words) {
   return std::ranges::any_of(words, [text](std::string_view word) { return same_word(text, word); });
 }
 
-// Parses a number of up to nine digits. Returns nullopt for any other text.
-inline std::optional<int> number_of(std::string_view text) {
-  if (!all<is_digit>(text) || text.size() > 9) return std::nullopt;
-  return parse_number<int>(text);
-}
-
 inline bool is_year(std::string_view digits) {
-  const auto value = number_of(digits);
-  return digits.size() == 4 && value && *value >= 1990 && *value <= 2099;
+  const auto value = parse_number<int>(digits).value_or(0);
+  return digits.size() == 4 && value >= 1990 && value <= 2099;
 }
 
 // Gives access to the text around the start of a token. Must not outlive the name it refers to.
