@@ -5,6 +5,7 @@
 #include <array>
 #include <cmath>
 
+#include "base/syntax.h"
 #include "base/url.h"
 #include "bookie/ledger_list.h"
 #include "formats/json/json_writer.h"
@@ -28,12 +29,11 @@ std::string raw_text(std::string_view raw) {
 // Replaces the directory in a disk usage metric name, for example "_data_ledgers" with "dir_1".
 std::string metric_name(std::string_view name, AnonymousNames& names) {
   constexpr std::string_view kUsage = "_usage";
-  for (const std::string_view prefix : {"bookie_ledger_dir_", "bookie_index_dir_", "bookie_dir_"}) {
-    if (!name.starts_with(prefix) || !name.ends_with(kUsage) || name.size() <= prefix.size() + kUsage.size()) continue;
-    const auto dir = name.substr(prefix.size(), name.size() - prefix.size() - kUsage.size());
-    return std::string(prefix) + names.replace(NameKind::kDirectory, dir) + std::string(kUsage);
-  }
-  return std::string(name);
+  static const Syntax disk_usage("bookie_(?:ledger_|index_)?dir_(.+)_usage");
+  const auto dir = disk_usage.capture(name);
+  if (dir.empty()) return std::string(name);
+  const auto prefix = name.substr(0, name.size() - dir.size() - kUsage.size());
+  return std::string(prefix) + names.replace(NameKind::kDirectory, dir) + std::string(kUsage);
 }
 
 std::string metric_labels(std::string_view labels) {

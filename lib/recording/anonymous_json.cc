@@ -36,26 +36,11 @@ FieldRule rule_for_key(Shape shape, std::string_view key) {
 }
 
 FieldRule rule_for_response(Endpoint endpoint) {
+  if (const auto kind = kind_listed_by(endpoint)) return named(*kind);
+  if (is_configuration(endpoint)) return map_of(Shape::kConfiguration);
   switch (endpoint) {
-    case Endpoint::kClusters:
-      return named(NameKind::kCluster);
-    case Endpoint::kBrokers:
-      return named(NameKind::kHost);
-    case Endpoint::kTenants:
-      return named(NameKind::kTenant);
-    case Endpoint::kNamespaces:
-      return named(NameKind::kNamespace);
-    case Endpoint::kTopics:
-    case Endpoint::kPartitionedTopics:
-    case Endpoint::kScalableTopics:
-      return named(NameKind::kTopic);
-    case Endpoint::kFunctions:
-      return named(NameKind::kCursor);
     case Endpoint::kBrokerStats:
       return map_of(NameKind::kNamespace, Shape::kNamespaces);
-    case Endpoint::kRuntimeConfiguration:
-    case Endpoint::kBookieConfiguration:
-      return map_of(Shape::kConfiguration);
     case Endpoint::kBookiesRegistered:
       return map_of(NameKind::kHost);
     case Endpoint::kLoadedTopics:  // never written to recordings

@@ -6,6 +6,7 @@
 #include <array>
 #include <optional>
 
+#include "base/syntax.h"
 #include "base/url.h"
 #include "model/names.h"
 
@@ -31,10 +32,6 @@ constexpr std::string_view kPendingAck = "__transaction_pending_ack";
 constexpr std::string_view kReplicatorPrefix = "pulsar.repl";
 
 bool is_reserved(std::string_view name) { return std::ranges::find(kReservedNames, name) != kReservedNames.end(); }
-
-bool is_number(std::string_view text) {
-  return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
-}
 
 }  // namespace
 
@@ -66,11 +63,10 @@ std::string AnonymousNames::host(std::string_view name) {
   if (const auto scheme = name.find("://"); scheme != std::string_view::npos) {
     return std::string(name.substr(0, scheme + 3)) + host(name.substr(scheme + 3));
   }
-  const auto colon = name.rfind(':');
-  const bool has_port = colon != std::string_view::npos && colon > 0 && is_number(name.substr(colon + 1)) &&
-                        (name.find(':') == colon || name[colon - 1] == ']');
-  if (!has_port) return numbered("host", name);
-  return numbered("host", name.substr(0, colon)) + std::string(name.substr(colon));
+  static const Syntax with_port(R"((?:[^:]+|.*\])(:\d+))");  // an IPv6 address has a port only after a bracket
+  const auto port = with_port.capture(name);
+  name.remove_suffix(port.size());
+  return numbered("host", name).append(port);
 }
 
 // Anonymizes the part of a topic name after the namespace. Keeps the prefixes and suffixes that mark partitions,
@@ -81,10 +77,9 @@ std::string AnonymousNames::local_part(std::string_view name) {
     const auto result = first.find(':') == std::string_view::npos ? local_part(first) : host(first);
     return result + "/" + local_part(name.substr(slash + 1));
   }
-  constexpr std::string_view kPartition = "-partition-";
-  const auto partition = name.rfind(kPartition);
-  if (partition != std::string_view::npos && is_number(name.substr(partition + kPartition.size()))) {
-    return local_part(name.substr(0, partition)) + std::string(name.substr(partition));
+  static const Syntax partition(R"(.*(-partition-\d+))");
+  if (const auto suffix = partition.capture(name); !suffix.empty()) {
+    return local_part(name.substr(0, name.size() - suffix.size())).append(suffix);
   }
   if (const auto suffix = model::dead_letter_suffix(name); !suffix.empty()) {
     return local_part(name.substr(0, name.size() - suffix.size())).append(suffix);

@@ -169,14 +169,14 @@ Result<model::Exchange> RecordingReader::parse_line(std::string_view line, const
     if (!members->contains(wanted)) return Error{Errc::kMalformed, where + ": missing field " + wanted};
   }
   model::Exchange exchange;
-  const auto at = parse_number<std::int64_t>((*members)["at_ms"]);
-  const auto status = parse_number<std::int64_t>((*members)["status"]);
-  if (!at || *at < 0 || !status || *status < 0 || *status > 999) {
+  const auto at = parse_number<std::int64_t>((*members)["at_ms"]).value_or(-1);
+  const auto status = parse_number<int>((*members)["status"]).value_or(-1);
+  if (at < 0 || status < 0 || status > 999) {
     return Error{Errc::kMalformed,
                  where + ": at_ms must be a non-negative integer and status must be between 0 and 999"};
   }
-  exchange.at_ms = *at;
-  exchange.status = static_cast<int>(*status);
+  exchange.at_ms = at;
+  exchange.status = status;
   const auto target = text_or_empty((*members)["target"]);
   if (target != "broker" && target != "bookie")
     return Error{Errc::kMalformed, where + ": target must be 'broker' or 'bookie'"};
@@ -209,7 +209,7 @@ Result<void> RecordingReader::read_file(const std::string& path,
   TimeMs newest = 0;
   while (std::getline(file, line)) {
     ++number;
-    if (!line.empty() && line.back() == '\r') line.pop_back();
+    if (line.ends_with('\r')) line.pop_back();
     if (line.empty()) continue;
     if (!has_header) {
       has_header = true;

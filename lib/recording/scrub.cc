@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -25,14 +26,6 @@ constexpr std::array<std::string_view, 3> kNameMaps{"subscriptions", "cursors", 
 template <std::size_t N>
 bool has(const std::array<std::string_view, N>& names, std::string_view name) {
   return std::find(names.begin(), names.end(), name) != names.end();
-}
-
-bool is_list(pulsar::Endpoint endpoint) {
-  using pulsar::Endpoint;
-  return endpoint == Endpoint::kClusters || endpoint == Endpoint::kBrokers || endpoint == Endpoint::kTenants ||
-         endpoint == Endpoint::kNamespaces || endpoint == Endpoint::kTopics ||
-         endpoint == Endpoint::kPartitionedTopics || endpoint == Endpoint::kScalableTopics ||
-         endpoint == Endpoint::kFunctions;
 }
 
 // SAX handler that copies a JSON document without its sensitive values, such as client addresses and passwords.
@@ -113,8 +106,20 @@ bool is_configuration(pulsar::Endpoint endpoint) {
   return endpoint == pulsar::Endpoint::kRuntimeConfiguration || endpoint == pulsar::Endpoint::kBookieConfiguration;
 }
 
+std::optional<NameKind> kind_listed_by(pulsar::Endpoint endpoint) {
+  using pulsar::Endpoint;
+  static const std::map<Endpoint, NameKind> lists{
+      {Endpoint::kClusters, NameKind::kCluster},     {Endpoint::kBrokers, NameKind::kHost},
+      {Endpoint::kTenants, NameKind::kTenant},       {Endpoint::kNamespaces, NameKind::kNamespace},
+      {Endpoint::kTopics, NameKind::kTopic},         {Endpoint::kPartitionedTopics, NameKind::kTopic},
+      {Endpoint::kScalableTopics, NameKind::kTopic}, {Endpoint::kFunctions, NameKind::kCursor},
+  };
+  const auto found = lists.find(endpoint);
+  return found != lists.end() ? std::optional(found->second) : std::nullopt;
+}
+
 Result<std::string> scrub(pulsar::Endpoint endpoint, std::string_view json) {
-  if (is_list(endpoint)) {
+  if (kind_listed_by(endpoint)) {
     if (auto names = pulsar::decode_string_list(json); !names) return names.error();
   }
   Scrubber scrubber(is_configuration(endpoint));

@@ -1,11 +1,13 @@
 #pragma once
 // Removes client addresses, roles, passwords and client metadata from responses before they are recorded.
 
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "base/result.h"
 #include "pulsar/paths.h"
+#include "recording/anonymous_names.h"
 
 namespace tidemark::recording {
 
@@ -15,5 +17,8 @@ Result<std::string> scrub(pulsar::Endpoint endpoint, std::string_view json);
 
 // True for the broker and bookie configuration endpoints, whose responses contain secrets.
 bool is_configuration(pulsar::Endpoint endpoint);
+
+// Returns the kind of names that `endpoint` lists, or nullopt if its response is not a list of names.
+std::optional<NameKind> kind_listed_by(pulsar::Endpoint endpoint);
 
 }  // namespace tidemark::recording
