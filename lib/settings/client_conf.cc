@@ -4,6 +4,7 @@
 #include <strings.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <sstream>
 
@@ -84,7 +85,9 @@ std::string path_of_file_url(const std::string& text) {
 
 Error expected_params(const std::string& form) { return {Errc::kConfig, "expected " + form}; }
 
-Result<void> read_oauth2_params(formats::FlatObject& params, Auth& auth) {
+Result<void> read_oauth2_params(const std::string& text, Cluster& cluster) {
+  auto params = parse_auth_params(text);
+  auto& auth = cluster.auth;
   auth.oauth2.issuer_url = params["issuerUrl"];
   auth.oauth2.audience = params["audience"];
   auth.oauth2.scope = params["scope"];
@@ -105,7 +108,9 @@ Result<void> read_oauth2_params(formats::FlatObject& params, Auth& auth) {
   return expected_params(R"({"privateKey":"file:///PATH","issuerUrl":"URL","audience":"AUDIENCE"})");
 }
 
-Result<void> read_token_params(const std::string& text, formats::FlatObject& params, Auth& auth) {
+Result<void> read_token_params(const std::string& text, Cluster& cluster) {
+  auto params = parse_auth_params(text);
+  auto& auth = cluster.auth;
   if (text.starts_with("file:")) {
     auth.token_file = path_of_file_url(text);
   } else {
@@ -115,17 +120,16 @@ Result<void> read_token_params(const std::string& text, formats::FlatObject& par
   return {};
 }
 
-// Applies authParams for one of the four supported plugins.
-Result<void> read_auth_params(const std::string& plugin, const std::string& text, Cluster& cluster) {
+Result<void> read_basic_params(const std::string& text, Cluster& cluster) {
   auto params = parse_auth_params(text);
-  if (plugin == "AuthenticationToken") return read_token_params(text, params, cluster.auth);
-  if (plugin == "AuthenticationOAuth2") return read_oauth2_params(params, cluster.auth);
-  if (plugin == "AuthenticationBasic") {
-    cluster.auth.basic.user = params["userId"];
-    cluster.auth.inline_secrets.password = params["password"];
-    if (!params["userId"].empty() && !params["password"].empty()) return {};
-    return expected_params(R"({"userId":"USER","password":"PASSWORD"})");
-  }
+  cluster.auth.basic.user = params["userId"];
+  cluster.auth.inline_secrets.password = params["password"];
+  if (!params["userId"].empty() && !params["password"].empty()) return {};
+  return expected_params(R"({"userId":"USER","password":"PASSWORD"})");
+}
+
+Result<void> read_tls_params(const std::string& text, Cluster& cluster) {
+  auto params = parse_auth_params(text);
   if (!text.empty()) {
     cluster.tls.cert_file = path_of_file_url(params["tlsCertFile"]);
     cluster.tls.key_file = path_of_file_url(params["tlsKeyFile"]);
@@ -133,6 +137,17 @@ Result<void> read_auth_params(const std::string& plugin, const std::string& text
   if (!cluster.tls.cert_file.empty() && !cluster.tls.key_file.empty()) return {};
   return expected_params("tlsCertFile:PATH,tlsKeyFile:PATH");
 }
+
+struct AuthPlugin {
+  std::string_view name;
+  Result<void> (*read_params)(const std::string& text, Cluster& cluster);
+};
+constexpr auto kAuthPlugins = std::to_array<AuthPlugin>({
+    {"AuthenticationToken", read_token_params},
+    {"AuthenticationOAuth2", read_oauth2_params},
+    {"AuthenticationBasic", read_basic_params},
+    {"AuthenticationTls", read_tls_params},
+});
 
 }  // namespace
 
@@ -174,13 +189,13 @@ Result<Cluster> parse_client_conf(std::string_view text, const std::string& path
     if (cluster == Cluster{}) return invalid("webServiceUrl", "not set; pass the client.conf that pulsar-admin uses");
     return cluster;
   }
-  if (plugin != "AuthenticationToken" && plugin != "AuthenticationOAuth2" && plugin != "AuthenticationBasic" &&
-      plugin != "AuthenticationTls") {
+  const auto* supported = std::ranges::find(kAuthPlugins, plugin, &AuthPlugin::name);
+  if (supported == kAuthPlugins.end()) {
     return invalid("authPlugin",
                    "unsupported plugin; use AuthenticationToken, AuthenticationOAuth2, AuthenticationTls or "
                    "AuthenticationBasic");
   }
-  if (auto read = read_auth_params(plugin, properties["authParams"].value, cluster); !read)
+  if (auto read = supported->read_params(properties["authParams"].value, cluster); !read)
     return invalid("authParams", read.error().text());
   for (const auto& file : {cluster.auth.token_file, cluster.auth.oauth2.key_file}) {
     if (const auto valid = is_file_name(file); !valid) return invalid("authParams", valid.error().text());

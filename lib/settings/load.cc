@@ -15,6 +15,8 @@
 #include <system_error>
 #include <vector>
 
+#include "base/syntax.h"
+#include "base/text.h"
 #include "settings/keys.h"
 
 namespace tidemark::settings {
@@ -120,13 +122,13 @@ class Reader {
   void read_member(const YAML::Node& key, const YAML::Node& value, const Location& location,
                    const std::vector<std::string>& names, std::map<std::string, int>& lines) {
     if (!key.IsScalar())
-      return add_error(key.Mark(), location.path.empty() ? "" : location.text(),
+      return add_error(key.Mark(), display_path(location.path, location.index),
                        "a key must be a string, not " + std::string(kind_of(key)));
     const auto& name = key.Scalar();
     const bool known = name != "[]" && std::find(names.begin(), names.end(), name) != names.end();
     // An unknown key may be a misspelled required key, so suppress further errors for this section.
     if (!known) {
-      return add_error(key.Mark(), location.path.empty() ? "" : location.text(),
+      return add_error(key.Mark(), display_path(location.path, location.index),
                        unknown_key(location.path, location.index, name).text());
     }
     const auto inner = location.member(name);
@@ -176,13 +178,12 @@ std::string without_quote(const std::string& message) { return message.substr(0,
 
 // Finds the first tab used as indentation. This mistake is common, and yaml-cpp's error for it is misleading.
 YAML::Mark find_tab(const std::string& text) {
+  std::istringstream lines(text);
   YAML::Mark mark;
-  bool indenting = true;
-  for (const char c : text) {
-    if (indenting && c == '\t') return mark;
-    indenting = c == '\n' || (indenting && c == ' ');
-    mark.line += c == '\n' ? 1 : 0;
-    mark.column = c == '\n' ? 0 : mark.column + 1;
+  for (std::string line; std::getline(lines, line); ++mark.line) {
+    const auto indent = std::min(line.find_first_not_of(' '), line.size());
+    mark.column = static_cast<int>(indent);
+    if (line[indent] == '\t') return mark;
   }
   return YAML::Mark::null_mark();
 }
@@ -215,9 +216,10 @@ std::string find_location(const std::string& text, const std::string& key) {
     auto mark = YAML::Mark::null_mark();
     std::istringstream steps(key);
     for (std::string step; std::getline(steps, step, '.');) {
-      const bool numbered = node.IsSequence() && !step.empty() && step.find_first_not_of("0123456789") == step.npos;
+      const auto index = parse_number<std::size_t>(step);
+      const bool numbered = node.IsSequence() && index;
       if (!numbered && !node.IsMap()) break;
-      const auto next = numbered ? node[std::stoul(step)] : node[step];
+      const auto next = numbered ? node[*index] : node[step];
       if (!next) break;
       mark = next.Mark();
       node.reset(next);
@@ -250,10 +252,8 @@ Result<std::string> read_file(const std::string& path) {
 }
 
 bool is_binary(std::string_view text) {
-  return std::any_of(text.begin(), text.end(), [](char c) {
-    const auto byte = static_cast<unsigned char>(c);
-    return (byte < 0x20 && c != '\n' && c != '\r' && c != '\t') || byte == 0x7f;
-  });
+  static const Syntax plain_text(R"([[:^cntrl:]\n\r\t]*)");
+  return !plain_text.matches(text);
 }
 
 }  // namespace

@@ -3,13 +3,12 @@
 
 #include <algorithm>
 
+#include "base/syntax.h"
 #include "settings/keys.h"
 #include "settings/suggest.h"
 
 namespace tidemark::settings {
 namespace {
-
-constexpr std::size_t kMaxNameLength = 32;
 
 // Splits a key path such as "clusters[].url" into "clusters", "[]" and "url".
 std::vector<std::string_view> parts_of(std::string_view path) {
@@ -34,9 +33,8 @@ std::string secret_advice(std::string_view name) {
 }
 
 bool is_plain(std::string_view name) {
-  return name.size() <= kMaxNameLength && std::all_of(name.begin(), name.end(), [](char c) {
-           return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' || c == '-';
-         });
+  static const Syntax key_name("[a-z0-9_-]{0,32}");
+  return key_name.matches(name);
 }
 
 // Returns the path of a key with this name in any section. A match usually means the YAML is wrongly indented.

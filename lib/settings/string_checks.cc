@@ -2,10 +2,10 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <string>
 
 #include "base/pattern.h"
+#include "base/syntax.h"
 #include "base/text.h"
 #include "base/time.h"
 #include "base/url.h"
@@ -100,8 +100,8 @@ Result<void> is_date(std::string_view text) {
 }
 
 Result<void> is_shard(std::string_view text) {
-  const bool digits = std::all_of(text.begin(), text.end(), [](char c) { return c >= '0' && c <= '9'; });
-  if (digits && !text.empty() && text.size() <= 3) return {};
+  static const Syntax index("[0-9]{1,3}");
+  if (index.matches(text)) return {};
   return invalid_string(fmt::format("{} is not a valid shard index; use an integer from 0 to 999", in_quotes(text)));
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "base/text.h"
+
 namespace tidemark::settings {
 namespace {
 
@@ -40,20 +42,15 @@ std::optional<std::string> nearest(std::string_view text, const std::vector<std:
       best = &word;
     }
   }
-  for (const auto& word : words) {
-    const bool is_start = text.size() >= kMinPrefixLength && word.compare(0, text.size(), text) == 0;
-    if (best == nullptr && is_start) best = &word;
-  }
-  if (best == nullptr) return std::nullopt;
-  return *best;
+  if (best != nullptr) return *best;
+  const auto completed = std::ranges::find_if(words, [&](const auto& word) { return word.starts_with(text); });
+  if (text.size() < kMinPrefixLength || completed == words.end()) return std::nullopt;
+  return *completed;
 }
 
 std::string in_quotes(std::string_view text) {
-  std::string out = "'";
-  for (const char c : text.substr(0, kMaxQuoteLength)) {
-    const auto byte = static_cast<unsigned char>(c);
-    out += byte < 0x20 || byte == 0x7f ? ' ' : c;
-  }
+  auto out = std::string("'").append(text.substr(0, kMaxQuoteLength));
+  std::ranges::replace_if(out, [](char c) { return has_control_character({&c, 1}); }, ' ');
   if (text.size() > kMaxQuoteLength) out += "...";
   return out + "'";
 }

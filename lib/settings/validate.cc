@@ -74,7 +74,7 @@ void check_scope(const Cluster& cluster, const std::string& location, Validator&
     validator.reject({location + ".mode", location + ".shards"},
                      location + ".shards: sharding requires 'mode: cluster'");
   }
-  if (is_shard(cluster.shard) && !cluster.shard.empty() && std::stoi(cluster.shard) >= cluster.shards) {
+  if (is_shard(cluster.shard) && std::stoi(cluster.shard) >= cluster.shards) {
     validator.reject(
         {location + ".shard", location + ".shards"},
         fmt::format("{}.shard: must be between 0 and {}, got {}", location, cluster.shards - 1, cluster.shard));
