@@ -3,8 +3,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <ranges>
 #include <set>
+#include <span>
 #include <vector>
 
 #include "base/url.h"
@@ -42,30 +44,67 @@ class Request {
     const bool lists_functions = path_.starts_with("/admin/v3/functions/") || path_.starts_with("/admin/v3/sinks/");
     if (lists_functions && parts_.size() == 5) return json("[]");
     if (parts_.size() < 3 || parts_[0] != "admin" || parts_[1] != "v2") return not_found();
-    const std::string& kind = parts_[2];
     if (method_ != "GET" && method_ != "HEAD") return delete_subscription();
-    if (kind == "clusters" && parts_.size() == 3) return json(list_response({world_.settings().cluster}));
-    if (kind == "brokers") return brokers();
-    if (kind == "tenants" && parts_.size() == 3) return tenants();
-    if (kind == "namespaces") return namespaces();
-    if (kind == "bookies" && parts_.size() == 4 && parts_[3] == "all") return json(bookies_response(world_));
-    if (kind == "broker-stats" && parts_.size() == 4 && parts_[3] == "topics")
-      return json(world_.broker_stats(broker_));
-    if (kind == "persistent") return persistent();
+    const bool in_namespace = parts_[2] == "persistent" && parts_.size() >= 5;
+    if (in_namespace && !world_.namespaces().contains(namespace_name())) return reason(404, "Namespace not found");
+    const auto fits = [](std::string_view expected, std::string_view part) {
+      return expected == "*" || expected == part;
+    };
+    for (const auto& [pattern, handler] : routes()) {
+      if (std::ranges::equal(pattern, std::span(parts_).subspan(2), fits)) return (this->*handler)();
+    }
     return not_found();
   }
 
  private:
-  Reply not_found() const { return error_page(404, "Not Found", path_); }
+  struct Route {
+    std::vector<std::string> pattern;  // the path segments after /admin/v2; "*" matches any segment
+    Reply (Request::*handler)() const;
+  };
 
+  // The first matching route handles a GET request.
+  static const std::vector<Route>& routes() {
+    static const std::vector<Route> all{
+        {split("clusters"), &Request::clusters},
+        {split("brokers"), &Request::brokers},
+        {split("brokers/version"), &Request::version},
+        {split("brokers/ready"), &Request::ready},
+        {split("brokers/*"), &Request::brokers},
+        {split("brokers/configuration/runtime"), &Request::configuration},
+        {split("broker-stats/topics"), &Request::broker_stats},
+        {split("bookies/all"), &Request::bookies},
+        {split("tenants"), &Request::tenants},
+        {split("namespaces/*"), &Request::namespaces},
+        {split("namespaces/*/*"), &Request::policies},
+        {split("persistent/*/*"), &Request::topic_list},
+        {split("persistent/*/*/partitioned"), &Request::partitioned_list},
+        {split("persistent/*/*/*/internal-info"), &Request::internal_info},
+        {split("persistent/*/*/*/partitions"), &Request::partitions},
+        {split("persistent/*/*/*/retention"), &Request::topic_policy},
+        {split("persistent/*/*/*/messageTTL"), &Request::topic_policy},
+        {split("persistent/*/*/*/inactiveTopicPolicies"), &Request::topic_policy},
+        {split("persistent/*/*/*/stats"), &Request::loaded_topic_endpoint},
+        {split("persistent/*/*/*/internalStats"), &Request::loaded_topic_endpoint},
+        {split("persistent/*/*/*/subscriptions"), &Request::loaded_topic_endpoint},
+    };
+    return all;
+  }
+
+  std::string namespace_name() const { return parts_[3] + '/' + parts_[4]; }
+  std::string topic_name() const { return "persistent://" + namespace_name() + '/' + parts_[5]; }
+
+  Reply not_found() const { return error_page(404, "Not Found", path_); }
+  Reply clusters() const { return json(list_response({world_.settings().cluster})); }
+  Reply version() const { return {200, "text/plain", world_.settings().version}; }
+  Reply ready() const { return {200, "text/plain", "ok"}; }
+  Reply configuration() const { return json(runtime_configuration_response(world_)); }
+  Reply broker_stats() const { return json(world_.broker_stats(broker_)); }
+  Reply bookies() const { return json(bookies_response(world_)); }
+  // Simulated topics have no policies of their own, as with topicLevelPoliciesEnabled=false.
+  Reply topic_policy() const { return reason(405, "Topic level policies is disabled"); }
+
+  // Lists the running brokers. The simulator ignores the cluster name.
   Reply brokers() const {
-    if (parts_.size() == 4 && parts_[3] == "version") return {200, "text/plain", world_.settings().version};
-    if (parts_.size() == 4 && parts_[3] == "ready") return {200, "text/plain", "ok"};
-    if (parts_.size() == 5 && parts_[3] == "configuration" && parts_[4] == "runtime") {
-      return json(runtime_configuration_response(world_));
-    }
-    if (parts_.size() > 4) return not_found();
-    // brokers/CLUSTER lists the running brokers. The simulator ignores the cluster name.
     std::vector<std::string> up;
     for (const auto& broker : world_.brokers()) {
       if (broker.up()) up.push_back(broker.address());
@@ -80,39 +119,22 @@ class Request {
   }
 
   Reply namespaces() const {
-    if (parts_.size() == 4) {
-      std::vector<std::string> names;
-      for (const auto& [ns, policies] : world_.namespaces()) {
-        if (ns.compare(0, parts_[3].size() + 1, parts_[3] + '/') == 0) names.push_back(ns);
-      }
-      if (names.empty()) return reason(404, "Tenant does not exist");
-      return json(list_response(names));
+    std::vector<std::string> names;
+    for (const auto& [ns, policies] : world_.namespaces()) {
+      if (ns.compare(0, parts_[3].size() + 1, parts_[3] + '/') == 0) names.push_back(ns);
     }
-    if (parts_.size() != 5) return not_found();
-    const std::string ns = parts_[3] + '/' + parts_[4];
+    if (names.empty()) return reason(404, "Tenant does not exist");
+    return json(list_response(names));
+  }
+
+  Reply policies() const {
+    const auto ns = namespace_name();
     if (world_.namespaces().count(ns) == 0) return reason(404, "Namespace does not exist");
     return json(policies_response(world_, ns));
   }
 
-  Reply persistent() {
-    if (parts_.size() < 5) return not_found();
-    const std::string ns = parts_[3] + '/' + parts_[4];
-    if (world_.namespaces().count(ns) == 0) return reason(404, "Namespace not found");
-    if (parts_.size() == 5) return topic_list(ns);
-    if (parts_.size() == 6 && parts_[5] == "partitioned") return partitioned_list(ns);
-    if (parts_.size() != 7) return not_found();
-    const std::string topic = "persistent://" + ns + '/' + parts_[5];
-    if (parts_[6] == "internal-info") return internal_info(topic);
-    if (parts_[6] == "partitions") return partitions(topic);
-    // Simulated topics have no policies of their own, as with topicLevelPoliciesEnabled=false.
-    if (parts_[6] == "retention" || parts_[6] == "messageTTL" || parts_[6] == "inactiveTopicPolicies")
-      return reason(405, "Topic level policies is disabled");
-    if (parts_[6] == "stats" || parts_[6] == "internalStats" || parts_[6] == "subscriptions")
-      return loaded_topic_endpoint(topic);
-    return not_found();
-  }
-
-  Reply topic_list(const std::string& ns) const {
+  Reply topic_list() const {
+    const auto ns = namespace_name();
     const bool with_system = query_.find("includeSystemTopic=true") != std::string_view::npos;
     std::vector<std::string> names;
     for (const auto* topic : world_.topics()) {
@@ -121,7 +143,8 @@ class Request {
     return json(list_response(names));
   }
 
-  Reply partitioned_list(const std::string& ns) const {
+  Reply partitioned_list() const {
+    const auto ns = namespace_name();
     std::vector<std::string> names;
     const std::string prefix = "persistent://" + ns + '/';
     for (const auto& [parent, count] : world_.partitioned()) {
@@ -130,7 +153,8 @@ class Request {
     return json(list_response(names));
   }
 
-  Reply partitions(const std::string& name) const {
+  Reply partitions() const {
+    const auto name = topic_name();
     const auto known = world_.partitioned().find(name);
     const int count = known != world_.partitioned().end() ? known->second : 0;
     if (count == 0 && world_.find(name) == nullptr) return reason(404, "Topic " + name + " not found");
@@ -138,7 +162,8 @@ class Request {
   }
 
   // Any broker serves internal-info from the metadata store without loading the topic.
-  Reply internal_info(const std::string& name) const {
+  Reply internal_info() const {
+    const auto name = topic_name();
     if (world_.partitioned().count(name) > 0) {
       return json(partitioned_internal_info_response(world_, name, world_.now()));
     }
@@ -151,7 +176,7 @@ class Request {
   Reply delete_subscription() {
     if (method_ != "DELETE" || parts_.size() != 8 || parts_[6] != "subscription")
       return error_page(405, "Method Not Allowed", path_);
-    const std::string name = "persistent://" + parts_[3] + '/' + parts_[4] + '/' + parts_[5];
+    const auto name = topic_name();
     auto* topic = world_.find(name);
     if (topic == nullptr) return reason(404, "Topic " + name + " not found");
     if (const auto owner = world_.owner_of(*topic); owner != broker_) return redirect(owner);
@@ -171,7 +196,8 @@ class Request {
   }
 
   // Handles the endpoints that load the topic. Brokers that do not own the topic redirect the request.
-  Reply loaded_topic_endpoint(const std::string& name) {
+  Reply loaded_topic_endpoint() const {
+    const auto name = topic_name();
     auto* topic = world_.find(name);
     if (topic == nullptr) return reason(404, "Topic " + name + " not found");
     const std::size_t owner = world_.owner_of(*topic);
