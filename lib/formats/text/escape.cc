@@ -39,14 +39,15 @@ bool is_hidden(char32_t value) {
                              [value](const Range& range) { return range.first <= value && value <= range.last; });
 }
 
+// The characters that are escaped with a single letter, and those letters in the same order.
+constexpr std::u32string_view kLetterEscaped = U"\\\n\r\t";
+constexpr std::string_view kEscapeLetters = "\\nrt";
+
 void append_escaped(std::string& out, char32_t value) {
   const auto number = static_cast<std::uint32_t>(value);
-  if (value == '\n') {
-    out += "\\n";
-  } else if (value == '\r') {
-    out += "\\r";
-  } else if (value == '\t') {
-    out += "\\t";
+  if (const auto at = kLetterEscaped.find(value); at != std::u32string_view::npos) {
+    out += '\\';
+    out += kEscapeLetters[at];
   } else if (value < 0x80) {
     fmt::format_to(std::back_inserter(out), "\\x{:02x}", number);
   } else if (value <= 0xFFFF) {
@@ -61,14 +62,13 @@ void append_unescaped(std::string& out, std::string_view& escape) {
   const auto letter = escape.empty() ? '\0' : escape[0];
   const auto digits = letter == 'x' ? 2U : letter == 'u' ? 4U : letter == 'U' ? 8U : 0U;
   const auto number = escape.size() > digits ? parse_number<std::uint32_t>(escape.substr(1, digits), 16) : std::nullopt;
-  const std::string_view letters = "\\nrt";
-  const auto plain = escape.empty() ? std::string_view::npos : letters.find(letter);
+  const auto plain = kEscapeLetters.find(letter);
   if (number && letter == 'x') {
     out += static_cast<char>(*number);
   } else if (number && *number <= 0x10FFFF) {
     append_utf8(out, *number);
   } else if (plain != std::string_view::npos) {
-    out += "\\\n\r\t"[plain];
+    out += static_cast<char>(kLetterEscaped[plain]);
   } else {
     out += '\\';
     return;
