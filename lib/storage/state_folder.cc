@@ -11,12 +11,10 @@
 #include <system_error>
 #include <utility>
 
+#include "base/url.h"
+
 namespace tidemark::storage {
 namespace {
-
-bool is_plain(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_' || c == '.';
-}
 
 // Leaves space for backup suffixes within the 255-byte file name limit.
 constexpr std::size_t kMaxNameLength = 160;
@@ -63,11 +61,10 @@ StateFolder::StateFolder(StateFolder&& other) noexcept
 
 // Percent-encodes a cluster name for use as a file name, so that the path cannot escape the state directory.
 std::string StateFolder::file_in(const std::string& folder, std::string_view cluster) {
-  std::string name;
-  for (const char c : cluster) {
-    const bool plain = is_plain(c) && (c != '.' || !name.empty());
-    name += plain ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  }
+  auto name = urls::percent_encode(cluster);
+  // '~' is reserved for the checksum.
+  for (auto at = name.find('~'); at != std::string::npos; at = name.find('~', at)) name.replace(at, 1, "%7E");
+  if (name.starts_with('.')) name.replace(0, 1, "%2E");
   if (name.size() > kMaxNameLength) name = name.substr(0, kMaxNameLength) + checksum_of(cluster);
   return fmt::format("{}/{}.state", folder, name);
 }
