@@ -4,6 +4,7 @@
 
 #include "daemon/monitor/access_text.h"
 #include "daemon/monitor/cluster_monitor.h"
+#include "detect/reconstruction/reconstruction.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/trend/traffic.h"
 #include "model/names.h"
@@ -40,16 +41,6 @@ std::set<std::string> unread_among(const results::Evaluation& evaluation, const 
   return found;
 }
 
-// Series::points() weights each sample by the time until the next one, so it omits the latest sample. A chart of
-// disk usage must end at the current usage, where the forecast starts.
-std::vector<history::Point> points_with_latest(const history::Series* series) {
-  if (series == nullptr) return {};
-  auto points = series->points();
-  if (points.empty() || points.back().at < series->last_ms())
-    points.push_back({series->last_ms(), series->last_value()});
-  return points;
-}
-
 }  // namespace
 
 PollDetails::PollDetails(const PollDetails& previous, const PollResult& result, const history::History& history,
@@ -60,12 +51,16 @@ PollDetails::PollDetails(const PollDetails& previous, const PollResult& result, 
       not_visible(access_limits(state)),
       unread_partitioned_topics(unread_among(*result.evaluation, state)) {
   series[detect::kPublished] = detect::points_in(history.series(), detect::kPublished);
-  const auto copy_usage = [&](const std::string& name) {
-    series[name] = points_with_latest(history.series().find(name));
+  // A chart of disk usage must end at the current usage, where the forecast starts.
+  const auto copy = [&](const std::string& name) {
+    if (const auto* measured = history.series().find(name)) series[name] = measured->points_with_latest();
+    const auto earlier = history.series().reconstructed(name);
+    reconstructed[name].assign(earlier.begin(), earlier.end());
   };
-  copy_usage(detect::kAllDisks);
+  copy(detect::kPublishedToBacklogs);
+  copy(detect::kAllDisks);
   for (const auto& bookie : result.snapshot->bookies) {
-    for (const auto& [dir, ratio] : detect::all_directories(bookie)) copy_usage(detect::disk_series(bookie.name, dir));
+    for (const auto& [dir, ratio] : detect::all_directories(bookie)) copy(detect::disk_series(bookie.name, dir));
   }
 }
 

@@ -6,6 +6,7 @@
 
 #include "daemon/web/endpoints.h"
 #include "daemon/web/json_values.h"
+#include "detect/reconstruction/reconstruction.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/disk/write_stop.h"
 #include "detect/trend/traffic.h"
@@ -63,6 +64,8 @@ void write_bookie(JsonWriter& json, const PollResult& poll, const model::BookieV
     json.member("index", index);
     json.member("usage_ratio", disk.second);
     write_series(json, "history", poll.details->points(detect::disk_series(bookie.name, disk.first)), detect::kMillion);
+    write_series(json, "reconstructed_history",
+                 poll.details->reconstructed.at(detect::disk_series(bookie.name, disk.first)), detect::kMillion);
     write_forecast(json, *poll.evaluation, bookie.name, disk.first);
   });
 }
@@ -98,6 +101,9 @@ void write_growth(JsonWriter& json, const model::DiskGrowth* growth) {
 void write_disk_trends(JsonWriter& json, const PollResult& poll) {
   write_series(json, "disk_usage_ratio", poll.details->points(detect::kAllDisks), detect::kMillion);
   write_series(json, "published_bytes_per_second", poll.details->points(detect::kPublished), 1);
+  const auto& reconstructed = poll.details->reconstructed;
+  write_series(json, "reconstructed_disk_usage_ratio", reconstructed.at(detect::kAllDisks), detect::kMillion);
+  write_series(json, "reconstructed_published_bytes_per_second", reconstructed.at(detect::kPublishedToBacklogs), 1);
   write_growth(json, poll.evaluation->cluster_growth());
   const auto* bookie = first_read_only(poll);
   json.object_or_null("first_read_only", bookie, [&] { write_bookie(json, poll, *bookie); });

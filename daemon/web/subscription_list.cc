@@ -103,6 +103,7 @@ Row row_of(results::Group group) {
 void write_row(JsonWriter& json, const Row& row, TimeMs now) {
   write_subscription(json, row.worst, now, &row.members);
   json.member("plannable", row.listed > 0);
+  json.member("growth_bytes_per_day", row.growth_bytes_per_day);
   json.object_or_null("overlap", row.overlap, [&] {
     json.values("groups", row.overlap->names);
     json.member("group_count", static_cast<std::int64_t>(row.overlap->count));

@@ -562,7 +562,7 @@ groups:
           and on (pulsar_cluster) (
             min by (pulsar_cluster, bookie) (last_over_time(tidemark_bookie_full_timestamp_seconds{bound="earliest"}[5m]))
               - on (pulsar_cluster) group_left () max by (pulsar_cluster) (last_over_time(tidemark_snapshot_timestamp_seconds[5m])) < 10 * 86400
-            and on (pulsar_cluster, bookie) object:tidemark_finding:recent{rule="disk_full_forecast", cause=""}
+            and on (pulsar_cluster, bookie) object:tidemark_finding:recent{rule="disk_full_forecast", severity!="info", cause=""}
           )
         for: 15m
         keep_firing_for: 3h
@@ -581,7 +581,7 @@ groups:
 
       - alert: TidemarkDiskFullSoon
         expr: object:tidemark_finding:recent{rule="disk_full_forecast", severity="critical"}
-        for: 10m
+        for: 1m # A fast fill leaves only minutes.
         keep_firing_for: 6h # Lower traffic at night can push the forecast beyond 24 hours.
         labels:
           severity: critical
@@ -630,7 +630,7 @@ groups:
         expr: |
           object:tidemark_finding:recent{rule="writable_bookies_low", severity="warning"}
           unless on (pulsar_cluster) (
-            object:tidemark_finding:recent{rule="disk_full_forecast", cause=""}
+            object:tidemark_finding:recent{rule="disk_full_forecast", severity!="info", cause=""}
             unless on (pulsar_cluster) object:tidemark_finding:recent{rule=~"bookie_read_only|bookie_unregistered"}
           )
         for: 15m

@@ -91,6 +91,8 @@ paths:
                   - {rule: abandoned, severity: warning, count: 41}
                 disk_usage_ratio: [[1767139200000, 0.52], [1767225600000, 0.56]]
                 published_bytes_per_second: [[1767139200000, 1210000], [1767225600000, 1190000]]
+                reconstructed_disk_usage_ratio: [[1767052800000, 0.48]]
+                reconstructed_published_bytes_per_second: [[1767052800000, 900000]]
                 disk_growth:
                   from_ms: 1766620800000
                   ratio_per_day: 0.041
@@ -111,6 +113,7 @@ paths:
                       index: false
                       usage_ratio: 0.56
                       history: [[1767139200000, 0.52], [1767225600000, 0.56]]
+                      reconstructed_history: [[1767052800000, 0.48]]
                       forecast:
                         from_ms: 1766620800000
                         grows: true
@@ -739,6 +742,8 @@ components:
             properties: {rule: {type: string}, severity: {$ref: "#/components/schemas/Severity"}, count: {type: integer}}
         disk_usage_ratio: {$ref: "#/components/schemas/Series", description: The usage of all ledger disks together.}
         published_bytes_per_second: {$ref: "#/components/schemas/Series"}
+        reconstructed_disk_usage_ratio: {$ref: "#/components/schemas/Series", description: The earlier usage as estimated from ledgers.}
+        reconstructed_published_bytes_per_second: {$ref: "#/components/schemas/Series", description: Covers only the topics of that estimate.}
         disk_growth:
           description: Null unless the disks are growing. The bytes include all replicas.
           type: [object, "null"]
@@ -837,8 +842,9 @@ components:
               index: {type: boolean}
               usage_ratio: {type: number}
               history: {$ref: "#/components/schemas/Series"}
+              reconstructed_history: {$ref: "#/components/schemas/Series", description: The earlier usage as estimated from ledgers.}
               forecast:
-                description: Null until `detect.disk_min_history` has been observed. It is then unknown whether the disk is filling.
+                description: Null while the history is too short. It is then unknown whether the disk is filling.
                 type: [object, "null"]
                 properties:
                   from_ms: {type: integer}
@@ -866,6 +872,10 @@ components:
         severity: {$ref: "#/components/schemas/Severity"}
         stale: {type: boolean}
         plannable: {type: boolean, description: "`tidemark plan` lists the subscription, or a member of the group, by default."}
+        growth_bytes_per_day:
+          x-optional: true
+          description: What an old backlog adds to the bookies in one copy, estimated from its ledgers. Only `/api/v1/subscriptions` has this field.
+          type: [integer, "null"]
         overlap:
           x-optional: true
           description: The other groups that pin some of the same ledgers. Only `/api/v1/subscriptions` has this field.

@@ -165,7 +165,7 @@ void restore_counts(const UpdateContext& c, const history::CountBackfill& counts
 
 void add_history_source(const history::TimeSeriesStore& store, model::Finding& finding) {
   const auto* backfilled = store.find(kBackfilled.name(finding.rule));
-  if (backfilled != nullptr && finding.since_ms < backfilled->last_ms())
+  if (backfilled != nullptr && finding.since_ms < backfilled->last_ms() && !finding.evidence.contains("history_source"))
     finding.evidence.emplace_back("history_source", std::string("Prometheus"));
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "detect/backfill.h"
+#include "detect/reconstruction/reconstruction.h"
 #include "detect/removed.h"
 #include "detect/row_reuse.h"
 #include "detect/rules/bookie/bookie_status.h"
@@ -33,7 +34,6 @@ std::vector<model::DiskForecast> update_history(const model::Snapshot& snapshot,
   // Forecast disk usage before evaluating topics, because it affects the severity of stalled replicators. The forecast
   // therefore uses the namespace sizes from the previous poll.
   auto forecasts = forecast_disks(snapshot, store, thresholds);
-  update_filling_state(forecasts, snapshot, thresholds, store);
   observe_bookies(snapshot, thresholds, store);
   return forecasts;
 }
@@ -138,6 +138,25 @@ void commit_totals(const model::Snapshot& snapshot, const Thresholds& thresholds
   observe_stored(evaluation, thresholds, history.series());
 }
 
+// Extends the time series into the past: first from Prometheus, and before that from ledgers and creation dates.
+void extend_history(const model::Snapshot& snapshot, const Thresholds& thresholds, history::History& history,
+                    results::Evaluation& evaluation) {
+  auto& store = history.series();
+  const auto backfill = history.release_backfill();
+  restore_counts({snapshot, thresholds, store, evaluation}, backfill.exported_counts);
+  if (backfill.trends) backfill_trends({snapshot, thresholds, store, evaluation}, *backfill.trends);
+
+  const ClusterContext context{snapshot, evaluation, history, store, thresholds};
+  Reconstruction past;
+  reconstruct_storage(context, past);
+  const bool affects_disks =
+      backfill.trends || !past.series.empty() || !store.reconstructed(kPublishedToBacklogs).empty();
+  reconstruct_counts(context, past);
+  store.set_reconstructed(std::move(past.series));
+  std::ranges::move(past.not_seen, std::back_inserter(evaluation.storage.not_seen));
+  if (affects_disks) evaluation.disks = forecast_disks(snapshot, store, thresholds);
+}
+
 void run_cluster_rules(const ClusterContext& context, results::Evaluation& evaluation) {
   std::vector<model::Finding> findings;
   for (const auto* rule : all_rules()) {
@@ -171,13 +190,8 @@ results::Evaluation evaluate(const model::Snapshot& snapshot, model::TopicSource
   TopicPass(snapshot, topics, history, patterns, thresholds, options, evaluation).run();
   commit_totals(snapshot, thresholds, history, evaluation);
   account_for_disks(snapshot, history.series(), evaluation);
-  const auto backfill = history.release_backfill();
-  restore_counts({snapshot, thresholds, history.series(), evaluation}, backfill.exported_counts);
-  if (backfill.trends) {
-    backfill_trends({snapshot, thresholds, history.series(), evaluation}, *backfill.trends);
-    evaluation.disks = forecast_disks(snapshot, history.series(), thresholds);
-    update_filling_state(evaluation.disks, snapshot, thresholds, history.series());
-  }
+  extend_history(snapshot, thresholds, history, evaluation);
+  update_filling_state(evaluation.disks, snapshot, thresholds, history.series());
   run_cluster_rules({snapshot, evaluation, history, history.series(), thresholds}, evaluation);
   for (const auto* rule : all_rules()) {
     if (rule->remember != nullptr) rule->remember({snapshot, thresholds, history.series(), evaluation});

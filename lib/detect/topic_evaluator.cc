@@ -8,11 +8,13 @@
 #include <utility>
 
 #include "base/log.h"
+#include "base/rounded.h"
 #include "detect/cursor/verdict.h"
 #include "detect/removed.h"
 #include "detect/retained_findings.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/registry.h"
+#include "detect/storage/backlog_growth.h"
 #include "detect/storage/topic_storage.h"
 #include "detect/topic_totals.h"
 #include "formats/text/escape.h"
@@ -206,6 +208,7 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
     add_storage_evidence(verdict);
     has_state_finding = true;
   }
+  if (has_state_finding && slowest_) fill_growth();
   const auto* trim = slowest_ ? &trim_ : nullptr;
   const TopicContext context{snapshot_, *topic_, thresholds_, cursors_, result_.cursors, trim, topic_history, store_};
   // A topic rule is about one managed ledger and its limits, such as a quota. A scalable topic consists of several.
@@ -368,6 +371,18 @@ void TopicEvaluator::fill_inactive_bytes() {
   }
   const auto together = retention::reclaimable_together(trim_.topic, inactive);
   for (const auto i : inactive) result_.cursors[trim_.cursor_of[i]].topic_inactive_bytes = together;
+}
+
+void TopicEvaluator::fill_growth() {
+  const auto* slowest = slowest_cursor(result_.cursors);
+  if (slowest == nullptr) return;
+  const auto growth = backlog_growth(snapshot_, *topic_, *trim_.topic.ledgers, *slowest, thresholds_);
+  if (!growth) return;
+  for (auto& verdict : result_.cursors) {
+    const bool is_old = Duration{verdict.backlog_age_ms.value_or(0)} >= thresholds_.disk_min_history;
+    if (&verdict == slowest || (is_old && holds_position(verdict)))
+      verdict.growth_bytes_per_day = std::min(rounded(growth->bytes_per_day), kMaxTopicBytes);
+  }
 }
 
 // Does for a scalable topic what fill_reclaimable() does from ledgers and positions.

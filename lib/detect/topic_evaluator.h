@@ -38,6 +38,7 @@ class TopicEvaluator {
   void fill_protections();
   void fill_reclaimable();
   void fill_inactive_bytes();
+  void fill_growth();
   void estimate_reclaimable();
   void fill_storage_owners();
 

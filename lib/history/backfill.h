@@ -12,9 +12,6 @@
 
 namespace tidemark::history {
 
-// Samples by the name of the object that they describe, oldest first.
-using PointsByName = std::map<std::string, std::vector<Point>>;
-
 // The numbers of subscriptions without and with a consumer.
 struct CountBackfill {
   PointsByName idle;

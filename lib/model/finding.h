@@ -144,6 +144,8 @@ struct CursorVerdict {
   // an abandoned, unused or idle subscription. See results::TrimOrder.
   OptionalInt64 freed_if_kept_bytes;
   OptionalInt64 freed_by_all_bytes;
+  // How fast an old backlog adds data to the bookies, estimated from its ledgers.
+  OptionalInt64 growth_bytes_per_day;
   // Set if the topic has ledgers in tiered storage. The byte counts above include them.
   SharedOptional<OffloadedBytes> offloaded;
   // The topic's slowest cursors, if there are several and this cursor is one of them. Otherwise null.
@@ -303,6 +305,8 @@ struct DiskForecast {
   double filling_share = 0;  // fraction of the disk growth that will level off because of retention or TTL
   // True if the disk is forecast to fill. Stays true for a few days after such a forecast, unless space is freed.
   bool fills = false;
+  bool reconstructed = false;  // the trend begins with usage that is estimated from ledgers
+  bool provisional = false;    // the trend is too short or too small for an alert
 };
 
 // Disk growth of one bookie or of all bookies, split by cause. Byte counts are physical (all replicas).
@@ -334,8 +338,9 @@ struct DiskGrowth {
   double published_end = 0;
   std::optional<double> dispatched_start;
   std::optional<double> dispatched_end;
-  bool attributed = true;     // false if other instances monitor some topics, whose growth then counts as unexplained
-  bool flat_traffic = false;  // true if the publish rate did not rise enough to explain the disk growth
+  bool attributed = true;      // false if other instances monitor some topics, whose growth then counts as unexplained
+  bool flat_traffic = false;   // true if the publish rate did not rise enough to explain the disk growth
+  bool reconstructed = false;  // the period begins with usage that is estimated from ledgers
 };
 
 // The trend in the number of subscriptions without a consumer in a topic, namespace or tenant.
@@ -352,6 +357,7 @@ struct CountGrowth {
   double connected_rise = 0;  // increase in the number of subscriptions that have a consumer
   // True if the number of subscriptions without a consumer is rising, and faster than the number with a consumer.
   bool grows = false;
+  bool reconstructed = false;  // the trend begins with counts that are estimated from creation dates
 };
 
 // Ledgers that have no known reference but cannot be proven to be orphans.

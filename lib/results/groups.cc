@@ -73,6 +73,9 @@ void add_topic(const Evaluation& evaluation, std::string_view topic, const std::
   }
   for (const auto& [group, sizes] : on_topic) {
     group->pinned += sizes;
+    const auto growth_of = [](const auto& member) { return member.second->growth_bytes_per_day.get(); };
+    const auto fastest = growth_of(*std::ranges::max_element(groups.at(group), {}, growth_of));
+    group->growth_bytes_per_day = plus(group->growth_bytes_per_day, fastest);
     ++group->topics;
     auto& largest = group->largest_topics;
     largest.emplace_back(sizes.pinned_bytes, model::without_partition(topic));
@@ -230,6 +233,7 @@ Group group_of_one(const Subscription& subscription, TimeMs now) {
   group.pinned.pinned_bytes = plus(subscription.pinned_bytes, subscription.min_pinned_bytes);
   group.pinned.pinned_complete = !subscription.partitions.unsized;
   group.frees_bytes = subscription.reclaimable_bytes;
+  group.growth_bytes_per_day = subscription.growth_bytes_per_day;
   if (is_finding(counted_state(subscription))) group.rank_bytes = known_pinned_bytes(subscription);
   return group;
 }

@@ -51,6 +51,7 @@ struct Group {
   std::optional<std::int64_t> backlog_age_ms;  // of the member with the oldest backlog
   // Members on the same topic pin the same messages, so each topic counts once.
   PinnedTotals pinned;
+  std::optional<std::int64_t> growth_bytes_per_day;  // of the topics where it is known; see model::CursorVerdict
   std::size_t topics = 0;
   // The pinned bytes and names of up to kMaxTopics topics, largest first.
   std::vector<std::pair<std::optional<std::int64_t>, std::string_view>> largest_topics;

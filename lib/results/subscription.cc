@@ -25,7 +25,7 @@ void add_partition(Subscription& to, const model::CursorVerdict& other) {
   using Verdict = model::CursorVerdict;
   for (const auto member :
        {&Verdict::backlog_entries, &Verdict::pinned_entries, &Verdict::pinned_bytes, &Verdict::min_pinned_bytes,
-        &Verdict::reclaimable_bytes, &Verdict::topic_reclaimable_bytes}) {
+        &Verdict::reclaimable_bytes, &Verdict::topic_reclaimable_bytes, &Verdict::growth_bytes_per_day}) {
     to.*member = plus(to.*member, other.*member);
   }
   if (other.consumers) to.consumers = to.consumers.value_or(0) + *other.consumers;

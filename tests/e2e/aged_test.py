@@ -2,6 +2,7 @@
 import fnmatch
 import re
 import sys
+import time
 
 import pytest
 
@@ -19,6 +20,16 @@ CONFIRMATION = "Type 'yes' to continue: "
 
 def is_leak(pattern, namespace):
     return any(topic.startswith(f"persistent://{namespace}/") and fnmatch.fnmatchcase(name, pattern) for topic, name in OLD_LEAKS)
+
+
+def true_days_left(usage):
+    """Backlogs are almost all of the used space, so their messages serve as the unit of size."""
+    stored = per_day = 0
+    for topic in TOPICS:
+        unread_days = max(one.first % one.every if one.every else one.last for one in topic.subscriptions)
+        stored += (unread_days - topic.last) * topic.messages_per_day
+        per_day += 0 if topic.last else topic.messages_per_day
+    return (0.95 - usage) / usage * stored / per_day
 
 
 def clean_up_on_terminal(plan):
@@ -53,6 +64,11 @@ def test_three_commands_recover_the_disks(version, tmp_path):
         scan = run("scan", *target)
         print(scan.out)
         assert scan.code < 2, scan
+
+        findings = {finding["rule"]: finding for finding in run("scan", *target, "--format", "json").json()["findings"]}
+        assert {"disk_full_forecast", "disk_growth_flat_traffic", "subscription_count_growth"} <= findings.keys()
+        days_left = (findings["disk_full_forecast"]["evidence"]["full_ms"] / 1000 - time.time()) / 86400
+        assert days_left == pytest.approx(true_days_left(cluster.disk_usage(0)), rel=0.3)
 
         document = run("plan", *target, "--format", "json").json()
         rows = document["remove"]

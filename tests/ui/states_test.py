@@ -6,6 +6,8 @@ import time
 
 import pytest
 
+from support.aged_topic import AgedTopic
+from support.fake_bookie import Bookie
 from support.fake_broker import BROKER_STATS, DAY, Broker, Subscription, Topic, iso, topic_path
 from support.program import FAST, options, run
 from support.waiting import TIMEOUT
@@ -54,6 +56,15 @@ def test_names_with_html_are_shown_as_text(browser, broker, show):
     shows_both("#page")
     browser.click("#plan")
     shows_both("dialog")
+
+
+def test_the_first_poll_draws_the_reconstructed_weeks(browser, broker, show):
+    broker.topics = [AgedTopic("orders", Subscription("debug", backlog=200, idle_days=20))]
+    with Bookie(85) as bookie:
+        show(broker.url, url_settings=f"    bookies: {{urls: ['{bookie.url}']}}")
+        browser.wait_text(".legend", "Estimated from ledgers")
+        browser.wait_text("td", "2.0 GB")
+        assert browser.run("return Object.values(Chart.instances).at(-1).scales.x.min") / 1000 < time.time() - 13 * DAY
 
 
 def test_long_names_wrap_only_at_separators(browser, broker, show):

@@ -1,5 +1,5 @@
 // The bookies with their disks, and the usage and forecast of the selected bookie.
-import { forecastSeries, limitSeries, timeChart, USAGE_AXIS } from "./charts.js";
+import { forecastSeries, limitSeries, reconstructedSeries, timeChart, USAGE_AXIS } from "./charts.js";
 import { badge, card, empty, heading, meter, muted, name, notice, table } from "./components.js";
 import { el } from "./dom.js";
 import { findingList } from "./findings.js";
@@ -39,7 +39,8 @@ function forecastText({ forecast, usage_ratio: usage }, bookie) {
   if (usage >= bookie.limit_ratio) return el("strong", "Reached");
   if (!forecast) return muted("Not enough history");
   if (!forecast.grows) return muted("Not growing");
-  if (!forecast.within_horizon || !forecast.full_ms) return muted("Not soon");
+  if (!forecast.full_ms) return muted("Levels off");
+  if (!forecast.within_horizon) return [format.time(forecast.full_ms), muted(" (uncertain)")];
   return [
     format.time(forecast.full_ms),
     forecast.full_earliest_ms &&
@@ -89,11 +90,12 @@ function bookieTable(bookies, shown, findingsOf, nowMs) {
 }
 
 function usageChart(bookie, nowMs) {
-  if (!bookie.disks.some((disk) => disk.history.length > 1))
+  if (!bookie.disks.some((disk) => disk.history.length + disk.reconstructed_history.length > 1))
     return empty("No history yet", bookie.problem ?? "The chart fills in while Tidemark runs.");
   const watched = diskToWatch(bookie);
   const series = [
     { label: watched.directory, tone: "warning", points: watched.history, fill: "origin" },
+    reconstructedSeries(watched.reconstructed_history, watched.history, "warning"),
     ...forecastSeries(watched, bookie.limit_ratio, nowMs),
     ...bookie.disks
       .filter((disk) => disk !== watched)

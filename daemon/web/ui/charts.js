@@ -132,6 +132,16 @@ export function forecastSeries(disk, limitRatio, nowMs) {
   ];
 }
 
+/** Returns the series of estimated usage, joined to the first `measured` point. */
+export const reconstructedSeries = (points, measured, tone) => ({
+  label: "Estimated from ledgers",
+  tone,
+  thin: true,
+  dashed: true,
+  fill: "origin",
+  points: points.length ? [...points, ...measured.slice(0, 1)] : [],
+});
+
 /** Returns a horizontal line at a bookie's usage limit that spans the given series. */
 export function limitSeries(limitRatio, series) {
   const times = series.flatMap((line) => line.points.map(([ms]) => ms));

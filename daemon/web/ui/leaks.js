@@ -80,6 +80,7 @@ export function leakCard(api, { subscriptions: leaks }) {
         { title: "Owner", kind: "quiet", cell: (leak) => ownerLink(leak.owner) },
         { title: "Inactive for", kind: "number", cell: inactiveFor },
         { title: "Backlog age", kind: "number", cell: backlogAge },
+        { title: "Growth per day", kind: "number", cell: (leak) => format.bytes(leak.growth_bytes_per_day) },
         { title: "Pinned", kind: "number", cell: pinned },
         { title: "Reclaimable", kind: "number", cell: reclaimable },
       ],

@@ -1,6 +1,6 @@
 // The overview: how full the disks are, where the space went, and where to start.
 import { diskToWatch, readOnlyIn, urgencyTone } from "./bookies.js";
-import { forecastSeries, limitSeries, timeChart, USAGE_AXIS } from "./charts.js";
+import { forecastSeries, limitSeries, reconstructedSeries, timeChart, USAGE_AXIS } from "./charts.js";
 import { card, empty, name, stat } from "./components.js";
 import { el } from "./dom.js";
 import * as format from "./format.js";
@@ -34,16 +34,24 @@ function fullestDiskStat(disks, diskFindings, nowMs) {
 }
 
 /** Returns the value and note for a cluster in which no bookie has a time at which it becomes read-only. */
-function withoutForecast(bookies, disks) {
+function withoutForecast(bookies, disks, nowMs) {
+  const fullTime = (forecast) => forecast.full_ms ?? Number.MAX_VALUE;
+  const [first] = disks
+    .map((disk) => disk.forecast)
+    .filter((forecast) => forecast?.grows)
+    .sort((a, b) => fullTime(a) - fullTime(b));
+  if (first) {
+    const outlook = first.full_ms ? `limit in about ${format.duration(Math.max(0, first.full_ms - nowMs))}` : "should level off";
+    return ["Growing", `${format.percent(first.ratio_per_day, 2)} per day; ${outlook}`];
+  }
   if (!bookies.length || bookies.some((bookie) => !bookie.reachable || !bookie.disks.length))
     return ["Unknown", "Bookie metrics are missing"];
   if (disks.some((disk) => !disk.forecast)) return ["Unknown", "Not enough history"];
-  if (disks.some((disk) => disk.forecast.grows)) return ["Growing", "No time can be forecast yet"];
   return ["Not growing", "No disk has a rising trend"];
 }
 
 function forecastStat({ first_read_only: bookie, at_ms: nowMs }, bookies, disks) {
-  if (!bookie) return stat("Disk forecast", ...withoutForecast(bookies, disks), { target: href("bookies") });
+  if (!bookie) return stat("Disk forecast", ...withoutForecast(bookies, disks, nowMs), { target: href("bookies") });
   const options = { tone: urgencyTone(bookie, nowMs), target: href("bookies") };
   if (bookie.status === "read_only") return stat("A bookie rejects writes", "Read-only", name(bookie.name), options);
   return stat("First bookie read-only in", readOnlyIn(bookie, nowMs), name(bookie.name), options);
@@ -80,16 +88,20 @@ function stats(overview, bookies, diskFindings) {
 const roundUp = (value) =>
   [1, 2.5, 5, 10].map((factor) => factor * 10 ** Math.floor(Math.log10(value))).find((round) => round >= value);
 
+const coversAnHour = (points) => points.at(-1)?.[0] - points[0]?.[0] >= format.HOUR_MS;
+
 function trendCard(overview) {
   const {
     first_read_only: bookie,
     disk_growth: growth,
     disk_usage_ratio: usage,
     published_bytes_per_second: published,
+    reconstructed_disk_usage_ratio: earlierUsage,
+    reconstructed_published_bytes_per_second: earlierPublished,
   } = overview;
   const title = "Disk usage and publish rate";
   // A line over a few minutes is always flat, which would suggest that the disks are not filling.
-  if (![usage, published].some((points) => points.at(-1)?.[0] - points[0]?.[0] >= format.HOUR_MS)) {
+  if (!(bookie?.writes_stop_ms || [usage, published, earlierUsage].some(coversAnHour))) {
     return card(
       title,
       null,
@@ -105,20 +117,29 @@ function trendCard(overview) {
     disk && { label: `Bookie ${bookie.name}`, tone: "warning", points: disk.history },
     disk && forecastSeries(disk, bookie.limit_ratio, overview.at_ms),
     { label: "All ledger disks", tone: "info", points: usage, fill: "origin" },
+    reconstructedSeries(earlierUsage, usage, "info"),
     { label: "Publish rate (right axis)", tone: "retained", points: published, axis: "right", thin: true },
+    {
+      label: "Topics with old backlogs (right axis)",
+      tone: "retained",
+      points: earlierPublished,
+      axis: "right",
+      thin: true,
+      dashed: true,
+    },
   ]
     .flat()
     .filter(Boolean);
   const rateAxis = {
     format: (rate) => `${format.bytes(rate).replace(".0", "")}/s`,
-    max: roundUp(1.5 * Math.max(5, ...published.map(([, rate]) => rate))),
+    max: roundUp(1.5 * Math.max(5, ...[...published, ...earlierPublished].map(([, rate]) => rate))),
   };
   const note =
     growth &&
     `Usage is growing${growth.flat_traffic ? " while traffic is flat" : ""}, mainly from ${GROWTH_CAUSES[growth.cause]}.`;
   return card(
     title,
-    note,
+    [note, earlierUsage.length > 0 && " The estimated past covers only the topics with old backlogs."],
     timeChart(`${title} over time`, [...series, disk && limitSeries(bookie.limit_ratio, series)], {
       y: USAGE_AXIS,
       right: rateAxis,

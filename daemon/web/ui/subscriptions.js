@@ -228,6 +228,7 @@ export async function subscriptionsPage({ api, params, rerender }) {
                 sortable(params, "age", "Inactive for", "number", inactiveFor),
                 sortable(params, "backlog", "Backlog", "number", (row) => format.shortNumber(row.backlog_entries)),
                 sortable(params, "backlog_age", "Backlog age", "number", backlogAge),
+                { title: "Growth per day", kind: "number", cell: (row) => format.bytes(row.growth_bytes_per_day) },
                 sortable(params, "pinned", "Pinned", "number", pinned),
                 sortable(params, "reclaimable", "Reclaimable", "number", reclaimable),
               ],

@@ -2,6 +2,7 @@
 // Keeps a trend finding for as long as its cause persists. A trend near its threshold, or under a weekly cycle, is
 // detected only in some polls, so the finding is held in between. After a cleanup, the old samples would show the trend
 // for days, so they are ignored from then on.
+// A trend that is mostly reconstructed is not held, because it must end with the data from which it was estimated.
 
 #include <algorithm>
 #include <cstdint>

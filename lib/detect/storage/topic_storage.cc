@@ -18,23 +18,6 @@ std::int64_t backlog_of(const CursorVerdict& verdict) {
   return std::max(verdict.pinned_entries.value_or(0), verdict.backlog_entries.value_or(0));
 }
 
-StorageCause backlog_cause(const CursorVerdict& verdict) {
-  if (verdict.kind == model::CursorKind::kReplicator) return StorageCause::kReplication;
-  switch (counted_state(verdict)) {
-    case State::kIdle:
-    case State::kRewound:
-      return StorageCause::kIdle;
-    case State::kUnknown:
-      return verdict.consumers.value_or(0) > 0 ? StorageCause::kLagging : StorageCause::kIdle;
-    case State::kOk:
-    case State::kLagging:
-    case State::kDelayed:
-      return StorageCause::kLagging;
-    default:
-      return StorageCause::kPinned;
-  }
-}
-
 // `rank` is lowest for the slowest cursor. Among equals, a leak wins over a cursor that may still advance.
 template <class Rank>
 const CursorVerdict* slowest_by(std::span<const CursorVerdict> cursors, bool positioned, Rank rank) {
@@ -132,6 +115,23 @@ results::StoredBytes divide(const EvaluatedTopic& c, std::int64_t total) {
 }
 
 }  // namespace
+
+StorageCause backlog_cause(const CursorVerdict& verdict) {
+  if (verdict.kind == model::CursorKind::kReplicator) return StorageCause::kReplication;
+  switch (counted_state(verdict)) {
+    case State::kIdle:
+    case State::kRewound:
+      return StorageCause::kIdle;
+    case State::kUnknown:
+      return verdict.consumers.value_or(0) > 0 ? StorageCause::kLagging : StorageCause::kIdle;
+    case State::kOk:
+    case State::kLagging:
+    case State::kDelayed:
+      return StorageCause::kLagging;
+    default:
+      return StorageCause::kPinned;
+  }
+}
 
 const CursorVerdict* slowest_cursor(std::span<const CursorVerdict> cursors) {
   const auto* positioned = slowest_by(cursors, true, [](const auto& cursor) { return *cursor.mark_delete; });

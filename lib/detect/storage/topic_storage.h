@@ -29,4 +29,7 @@ const model::CursorVerdict* slowest_cursor(std::span<const model::CursorVerdict>
 // Sets `stored`, `extra_copies_bytes`, `unknown_size` and `unknown_last_ledger` in `totals`.
 void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals);
 
+// Returns the cause of a topic's backlog if `verdict` is its slowest cursor.
+results::StorageCause backlog_cause(const model::CursorVerdict& verdict);
+
 }  // namespace tidemark::detect

@@ -11,12 +11,6 @@ using Points = std::span<const history::Point>;
 // Disk or quota usage within 5 percentage points of its limit counts as near the limit. The value is in millionths.
 constexpr double kNearLimit = 50000;
 
-std::int64_t highest(Points points) {
-  std::int64_t max = 0;
-  for (const auto& point : points) max = std::max(max, point.value);
-  return max;
-}
-
 // Returns true if the recent rise in usage is normal fluctuation. The rise must be less than twice the largest past
 // fluctuation. Usage must also be below the earlier peak plus that fluctuation.
 bool is_fluctuation(Points points, Points recent, std::int64_t highest_before, Duration length) {
@@ -47,15 +41,30 @@ bool is_usual(Points points, Points recent, Duration length, bool fills) {
   return !fills && is_fluctuation(points, recent, highest(before), length);
 }
 
-// Returns the window lengths to test for recent growth. Short windows detect fast growth early; each needs 8 samples.
-std::vector<Duration> recent_lengths(Points points, const Thresholds& thresholds) {
-  std::vector<Duration> lengths;
+// Returns the samples from the last one at which at most 5% of the rise to the current value had occurred.
+Points since_low(Points points) {
   const auto low = lowest(points) + (points.back().value - lowest(points)) / 20;
   const auto began =
       std::find_if(points.rbegin(), points.rend(), [&](const auto& point) { return point.value <= low; });
+  return from(points, began->at);
+}
+
+// Returns the samples since usage last fell by kMinUsageRise.
+Points since_last_drop(Points points) {
+  auto low = points.back().value;
+  const auto peak = std::find_if(points.rbegin(), points.rend(), [&](const auto& point) {
+    low = std::min(low, point.value);
+    return static_cast<double>(point.value - low) >= kMinUsageRise;
+  });
+  return {peak.base(), points.end()};
+}
+
+// Returns the window lengths to test for recent growth. Short windows detect fast growth early; each needs 8 samples.
+std::vector<Duration> recent_lengths(Points points, const Thresholds& thresholds) {
+  std::vector<Duration> lengths;
   // Test the whole period of rising usage only if it exceeds five days (by default). A shorter rise may only be a busy
   // working week.
-  const Duration rises{points.back().at - began->at};
+  const Duration rises{points.back().at - since_low(points).front().at};
   if (rises > thresholds.disk_min_history * 5 / 3) lengths.push_back(rises);
   for (auto length = thresholds.disk_min_history; criteria_over(length, thresholds).points >= 8; length /= 2)
     lengths.push_back(length);
@@ -163,6 +172,12 @@ Points until(Points points, TimeMs at) {
 
 std::int64_t lowest(Points points) { return std::ranges::min(points, {}, &history::Point::value).value; }
 
+std::int64_t highest(Points points) {
+  std::int64_t max = 0;
+  for (const auto& point : points) max = std::max(max, point.value);
+  return max;
+}
+
 std::int64_t max_fluctuation(Points points, Duration length) {
   std::int64_t max = 0;
   std::size_t first = 0;
@@ -212,6 +227,34 @@ std::vector<Trend> recent_trends(Points points, double limit, bool fills, const 
     if (const auto trend = ongoing_growth(recent, length, thresholds)) slopes.push_back(*trend);
   }
   return slopes;
+}
+
+std::optional<Trend> provisional_trend(Points points, const Thresholds& thresholds) {
+  // Deleted data accumulates for a day between two major compactions.
+  const auto trend =
+      trend_of(points, {.min_span = std::chrono::hours{30}, .min_rise = kMinUsageRise / 20, .points = 8});
+  if (!trend || !trend->grows || !still_rises(points, *trend)) return std::nullopt;
+  return slowed_down(*trend, points, thresholds);
+}
+
+std::optional<Trend> fast_trend(Points latest, TimeMs watched_ms, double limit) {
+  constexpr std::size_t kMinPoints = 6;
+  const auto rising = since_low(since_last_drop(latest));
+  const auto [began_ms, start] = rising.front();
+  const auto usage = rising.back().value;
+  const bool knows_peaks = Duration{began_ms - watched_ms} >= std::chrono::hours{3};
+  // While the usual peaks are unknown, the rise must have used two thirds of the free space.
+  const auto room = limit - static_cast<double>(usage);
+  const auto min_rise = knows_peaks ? std::min(room, 2 * kNearLimit) : 2 * room;
+  if (static_cast<double>(usage - start) < std::max(min_rise, kMinUsageRise)) return std::nullopt;
+  // A slow rise can precede the fast one, so the rate is that of the last third.
+  const auto last_third = rising.last(std::min(rising.size(), std::max(kMinPoints, rising.size() / 3)));
+  auto trend = trend_of(last_third, {.points = kMinPoints});
+  // The median slope is about zero after a single step, or once the rise has ended.
+  if (!trend || trend->rise < static_cast<double>(usage - start) / 10) return std::nullopt;
+  trend->from_ms = began_ms;
+  trend->grows = true;
+  return trend;
 }
 
 bool was_cleaned_up(Points points, const Trend& trend, double limit) {

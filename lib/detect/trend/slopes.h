@@ -22,6 +22,9 @@ std::span<const history::Point> until(std::span<const history::Point> points, Ti
 // Returns the minimum value. `points` must not be empty.
 std::int64_t lowest(std::span<const history::Point> points);
 
+// Returns the maximum value, or 0 if there are no points.
+std::int64_t highest(std::span<const history::Point> points);
+
 // Returns the criteria for detecting a trend in a window of `length`. They require 24 samples, or 90% of the samples
 // that fit in the window if that is fewer.
 TrendCriteria criteria_over(Duration length, const Thresholds& thresholds);
@@ -47,6 +50,13 @@ std::vector<Trend> recent_trends(std::span<const history::Point> points, double 
 // cleanup is a drop more than twice as large as any other; a daily or weekly cycle has several similar drops. It must
 // also be sudden or start within 10 percentage points of `limit`.
 std::vector<Trend> refill_trends(std::span<const history::Point> points, double limit, const Thresholds& thresholds);
+
+// Returns the trend of usage that has grown steadily for more than a day, however little.
+std::optional<Trend> provisional_trend(std::span<const history::Point> points, const Thresholds& thresholds);
+
+// Returns the trend of the current rise in `latest`, the samples of the last minutes or hours, if it is large or has
+// used most of the space below `limit`. Usage has been sampled since `watched_ms`. `latest` must not be empty.
+std::optional<Trend> fast_trend(std::span<const history::Point> latest, TimeMs watched_ms, double limit);
 
 // Returns true if a cleanup has undone at least half of the rise of `trend`, and usage has stayed that low.
 bool was_cleaned_up(std::span<const history::Point> points, const Trend& trend, double limit);

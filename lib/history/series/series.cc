@@ -112,6 +112,12 @@ std::vector<Point> Series::points() const {
   return points;
 }
 
+std::vector<Point> Series::points_with_latest() const {
+  auto all = points();
+  if (all.empty() || all.back().at < last_.at) all.push_back(last_);
+  return all;
+}
+
 bool Series::is_flat() const {
   const auto same = [this](const Run& run) { return run.value == last_.value; };
   return std::all_of(runs_.begin(), runs_.end(), same) && (seen_ms_ == 0 || open_point().value == last_.value);

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <span>
 #include <string>
 #include <string_view>
@@ -20,6 +21,9 @@ struct Point {
 
   bool operator==(const Point&) const = default;
 };
+
+// Samples by the name of the object that they describe, oldest first.
+using PointsByName = std::map<std::string, std::vector<Point>>;
 
 class Series {
  public:
@@ -38,6 +42,9 @@ class Series {
   // Returns the downsampled series, oldest first. Each time slot with data yields one point, including the current
   // slot.
   std::vector<Point> points() const;
+
+  // points() weights each sample by the time until the next one, so it omits the latest sample. This appends it.
+  std::vector<Point> points_with_latest() const;
 
   // Adds `by` to all timestamps.
   void shift(Duration by);

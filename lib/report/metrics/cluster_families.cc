@@ -120,7 +120,7 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
      disk_usage},
     {"tidemark_bookie_dir_usage_limit_ratio", "Disk usage at which a directory counts as full.", disk_limit},
     {"tidemark_bookie_dir_usage_slope_per_second",
-     "Trend of tidemark_bookie_dir_usage_ratio. Absent until detect.disk_min_history has passed.", disk_slope},
+     "Trend of tidemark_bookie_dir_usage_ratio. Absent while the history is too short.", disk_slope},
     {"tidemark_bookie_full_timestamp_seconds",
      "Earliest, expected and latest time when a growing ledger or index directory reaches its usage limit.",
      disk_full_time},

@@ -38,16 +38,6 @@ std::string paragraph(const std::string& text, const TableOptions& options) {
   return wrap(escape_unprintable(text), options.width);
 }
 
-std::string trend_text(const model::BookieView& bookie, const results::Evaluation& evaluation) {
-  if (const auto* forecast = detect::forecast_of(bookie, evaluation.disks); forecast != nullptr && forecast->full_ms) {
-    const Duration left{std::max<TimeMs>(0, *forecast->full_ms - evaluation.at_ms)};
-    return "The limit is forecast to be reached in " + format_duration(left) + ".";
-  }
-  const auto trends = std::ranges::count(evaluation.disks, bookie.name, &model::DiskForecast::bookie);
-  const bool has_trend = trends >= std::ssize(detect::all_directories(bookie));
-  return has_trend ? "It is not forecast to fill up." : "There is not enough history for a forecast.";
-}
-
 std::string fullest_disk_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
   const auto usage = [](const model::BookieView& bookie) {
     return bookie.reachable ? std::max(detect::usage_of(bookie), detect::index_usage_of(bookie)) : std::nullopt;
@@ -58,11 +48,11 @@ std::string fullest_disk_text(const model::Snapshot& snapshot, const results::Ev
   const bool has_finding = std::ranges::any_of(evaluation.findings, [&](const model::Finding& finding) {
     return finding.subject == fullest->name && finding.severity > model::Severity::kInfo;
   });
-  return fmt::format("Fullest disk: {:.1f}% on {}{}, with a limit of {:g}%. {}{}", 100 * *usage(*fullest),
-                     fullest->name, usage(*fullest) > detect::usage_of(*fullest) ? " (index)" : "",
-                     100 * detect::usage_limit_of(*fullest),
-                     read_only ? "The bookie is read-only." : trend_text(*fullest, evaluation),
-                     has_finding ? " See docs/disk-full.md." : "");
+  return fmt::format(
+      "Fullest disk: {:.1f}% on {}{}, with a limit of {:g}%. {}{}", 100 * *usage(*fullest), fullest->name,
+      usage(*fullest) > detect::usage_of(*fullest) ? " (index)" : "", 100 * detect::usage_limit_of(*fullest),
+      read_only ? "The bookie is read-only." : detect::outlook_text(*fullest, evaluation.disks, evaluation.at_ms),
+      has_finding ? " See docs/disk-full.md." : "");
 }
 
 std::string disk_use_text(const results::DiskUse& disks) {
@@ -262,6 +252,9 @@ Section subscriptions_section(const results::Evaluation& evaluation, const Table
         group.members.total() > 1 ? group_row(group, options) : subscription_row(group, evaluation.at_ms, options);
     row.values.push_back(size_cell(group, group.pinned.pinned_bytes, group.pinned.pinned_complete));
     row.values.push_back(size_cell(group, group.frees_bytes, group.frees_complete));
+    if (group.growth_bytes_per_day > 0)
+      row.notes[0].insert(0, fmt::format("grows {} per day{}", bytes_text(group.growth_bytes_per_day),
+                                         row.notes[0].empty() ? "" : "; "));
     if (group.overlap) row.notes.push_back(overlap_text(*group.overlap));
     if (narrow) {
       row.notes[0] = "on " + row.names[0] + (row.notes[0].empty() ? "" : ": ") + row.notes[0];
@@ -273,11 +266,15 @@ Section subscriptions_section(const results::Evaluation& evaluation, const Table
   // Always show the first row, the one that pins the most, and the first of each kind of warning. A removal frees
   // nothing under a long retention, and a stuck consumer can still be small.
   const auto pins_most = std::ranges::max_element(groups, {}, [](const auto& one) { return one.pinned.pinned_bytes; });
+  constexpr std::ptrdiff_t kLeaksShown = 6;  // The findings about a filling disk must not displace its causes.
+  const bool has_estimate = std::ranges::any_of(evaluation.disks, &model::DiskForecast::reconstructed);
   std::set<std::pair<model::State, model::CursorKind>> shown;
   const auto priority_of = [&](const results::Group& group) {
     const bool new_warning =
         group.severity > model::Severity::kInfo && shown.emplace(counted_state(group.worst), group.worst.kind).second;
-    return &group == groups.data() || &group == &*pins_most || new_warning ? Priority::kAlways : Priority::kNormal;
+    const bool is_large_leak = has_estimate && group.listed > 0 && &group - groups.data() < kLeaksShown;
+    return is_large_leak || &group == groups.data() || &group == &*pins_most || new_warning ? Priority::kAlways
+                                                                                            : Priority::kNormal;
   };
   return with_rows({"Subscriptions", header}, groups, options, priority_of, make_row);
 }

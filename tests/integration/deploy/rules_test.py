@@ -44,7 +44,7 @@ FINDING_ALERTS = {
     "TidemarkDiskGrowthFlatTraffic": ("disk_growth_flat_traffic", "warning", BOOKIE, 30, 125),
     "TidemarkDiskNearLimit": ("disk_full_forecast", "warning", BOOKIE | {"cause": "near_limit"}, 5, 65),
     "TidemarkDiskFullForecast": ("disk_full_forecast", "warning", BOOKIE, 30, 185),
-    "TidemarkDiskFullSoon": ("disk_full_forecast", "critical", BOOKIE, 10, 365),
+    "TidemarkDiskFullSoon": ("disk_full_forecast", "critical", BOOKIE, 1, 365),
     "TidemarkReclaimStuck": ("reclaim_stuck", "warning", BOOKIE, 15, 20),
     "TidemarkReadCacheThrash": ("read_cache_thrash", "warning", BOOKIE, 15, 35),
     "TidemarkWritableBookiesLow": ("writable_bookies_low", "warning", CLUSTER, 15, 365),

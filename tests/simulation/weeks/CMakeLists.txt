@@ -19,6 +19,7 @@ endfunction()
 
 # tests/run.sh --all. Together, these must take at most five minutes on two cores.
 labeled_test(simulation year_healthy year --days 63 --leak none)
+labeled_test(simulation year_late_start year --days 32 --leak none --forget-every 4) # starts on each day of the week
 foreach(leak pinned replication full)
   labeled_test(simulation year_${leak} year --days 0 --leak ${leak})
 endforeach()

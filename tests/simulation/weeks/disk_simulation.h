@@ -29,6 +29,9 @@ class DiskSimulation {
   using PollCallback = std::function<void(TimeMs at, const results::Evaluation& evaluation)>;
   void run(int days, const PollCallback& on_poll);
 
+  // Continues like a daemon that starts now without a state file.
+  void forget_history() { history_ = history::History(); }
+
   std::int64_t polls() const { return polls_; }
   // Returns the time and description of each confirmed age that exceeded the true age.
   const std::vector<std::pair<TimeMs, std::string>>& age_violations() const { return age_violations_; }

@@ -2,7 +2,7 @@
 // produce warnings. Each leak must be reported in time, with the right cause and without resolving its alert early.
 // Exits with 1 on any violation.
 //
-// Usage: year [--seed S] [--days HEALTHY_DAYS] [--leak NAME|all|none]
+// Usage: year [--seed S] [--days HEALTHY_DAYS] [--leak NAME|all|none] [--forget-every DAYS]
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -74,6 +74,7 @@ constexpr std::array<KeepsFiring, 12> kKeepsFiring{{
 struct Options {
   std::uint64_t seed = 1;
   int days = 365;
+  int forget_every = 0;  // If set, the healthy run loses its history at this interval in days.
   std::string leak = "all";
 };
 
@@ -184,11 +185,18 @@ struct Report {
 void run_year(const Options& options, Checker& checker, Report& report) {
   DiskSimulation year(options.seed, Leak::kNone);
   TimeMs before = 0;
+  TimeMs started = kYearBegins;
   year.run(options.days, [&](TimeMs at, const results::Evaluation& evaluation) {
     checker.expect_healthy(at, evaluation, INT64_MAX);
+    if (options.forget_every > 0 && at - started >= options.forget_every * kDayMs) {
+      year.forget_history();
+      started = at;
+    }
     std::set<std::pair<std::string, std::string>> now;
     for (const auto& finding : evaluation.findings) {
       if (!is_tested(finding.rule)) continue;
+      if (finding.rule == "disk_full_forecast" || finding.evidence.contains("history_source"))
+        checker.fail(at, "healthy", finding.summary);
       auto label = cause_of(finding);
       label += (label.empty() ? "" : " ") + std::string(model::name_of(finding.severity));
       now.emplace(finding.rule, std::move(label));
@@ -332,6 +340,8 @@ std::optional<Options> parse(int count, char** argv) {
     if (*argv[i + 1] == '\0' || *end != '\0') return std::nullopt;
     if (key == "--seed") {
       options.seed = number;
+    } else if (key == "--forget-every") {
+      options.forget_every = static_cast<int>(number);
     } else if (key == "--days") {
       options.days = static_cast<int>(number);
     } else {
@@ -346,7 +356,7 @@ std::optional<Options> parse(int count, char** argv) {
 int main(int count, char** argv) {
   const auto options = parse(count, argv);
   if (!options) {
-    std::cerr << "usage: year [--seed S] [--days D] [--leak NAME]\n";
+    std::cerr << "usage: year [--seed S] [--days D] [--leak NAME] [--forget-every D]\n";
     return 2;
   }
   Checker checker;

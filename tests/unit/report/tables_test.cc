@@ -136,12 +136,13 @@ TEST_CASE("the fullest disk is never called safe without a forecast") {
   auto evaluation = report_samples::evaluation();
   const auto disk_line = [&] { return line_with(findings_table(snapshot, evaluation, {}), {"Fullest disk"}); };
   evaluation.disks[0].to_ms = report_samples::kNow;
-  CHECK(
-      contains(disk_line(), "81.2% on bookie-0:8000, with a limit of 95%. The limit is forecast to be reached in 5d."));
+  CHECK(contains(disk_line(), "81.2% on bookie-0:8000, with a limit of 95%. Usage of /data/"));
+  CHECK(contains(disk_line(), "The limit is forecast to be reached in 5d."));
   evaluation.disks[0].full_ms.reset();
+  evaluation.disks[0].grows = false;
   CHECK(contains(disk_line(), "not enough history"));  // for the other directory
   snapshot.bookies[0].dir_usage_ratio.erase("/data/a");
-  CHECK(contains(disk_line(), "It is not forecast to fill up."));
+  CHECK(contains(disk_line(), "Usage has no lasting upward trend."));
   snapshot.bookies[0].index_usage_ratio = {{"index:/data/c", 0.9}};
   CHECK(contains(disk_line(), "90.0% on bookie-0:8000 (index)"));
 }

@@ -10,10 +10,12 @@
 
 #include "base/rounded.h"
 #include "base/units.h"
+#include "detect/reconstruction/reconstruction.h"
 #include "detect/rules/bookie/garbage.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/disk/stored.h"
+#include "detect/rules/disk/temporary_growth.h"
 #include "detect/rules/disk/write_stop.h"
 #include "detect/rules/rule.h"
 #include "model/policies.h"
@@ -112,8 +114,8 @@ void add_facts(model::Finding& finding, const model::DiskForecast& forecast) {
 std::string summary_of(const model::BookieView& bookie, const model::DiskForecast& forecast,
                        std::optional<TimeMs> stop_ms, TimeMs now) {
   const auto when = [&](TimeMs at) { return at > now ? "in " + format_duration(Duration{at - now}) : "by now"; };
-  const auto growth = fmt::format("{} is {:.1f}% full and growing {:.2f}% per day.", disk_name(bookie, forecast.dir),
-                                  forecast.usage * kPercent, forecast.per_day * kPercent);
+  const auto growth = fmt::format("{} is {:.1f}% full and growing {}.", disk_name(bookie, forecast.dir),
+                                  forecast.usage * kPercent, growth_rate_text(forecast));
   const auto* effect = bookie.when_full.read_only.value_or(true) ? "becomes read-only" : "shuts down";
   const auto limit = forecast.limit * kPercent;
   if (stop_ms == forecast.full_ms)
@@ -137,6 +139,7 @@ void add_forecast(const ClusterContext& c, const model::BookieView& bookie, cons
   const auto stop_ms = write_stop_ms(bookie, c.evaluation.disks);
   finding.evidence.emplace_back("writes_stop_ms", fact_of(stop_ms));
   finding.summary = summary_of(bookie, forecast, stop_ms, now);
+  if (forecast.reconstructed) mark_as_ledger_estimate(c.snapshot, finding);
   if (!worst) return;
   finding.evidence.emplace_back("worst_group", std::string(worst->name));
   finding.evidence.emplace_back("worst_group_physical_bytes", worst->bytes);
@@ -146,17 +149,22 @@ void add_forecast(const ClusterContext& c, const model::BookieView& bookie, cons
 void add_near_limit(const ClusterContext& c, const model::BookieView& bookie, std::string_view dir, double usage,
                     model::Finding& finding) {
   const auto limit = usage_limit_of(bookie);
-  const auto is_this_disk = [&](const auto& disk) { return disk.bookie == bookie.name && disk.dir == dir; };
   finding.summary = fmt::format("{} is {:.1f}% full, and its limit is {:.0f}%.", disk_name(bookie, dir),
                                 usage * kPercent, limit * kPercent);
-  if (std::ranges::none_of(c.evaluation.disks, is_this_disk))
-    finding.summary += " There is not enough history for a forecast.";
   finding.usage_percent = usage * kPercent;
   finding.cause = "near_limit";
   finding.evidence = {{"cause", finding.cause},
                       {"directory", std::string(dir)},
                       {"usage_percent", usage * kPercent},
                       {"limit_percent", limit * kPercent}};
+  const auto is_this_disk = [&](const auto& disk) { return disk.bookie == bookie.name && disk.dir == dir; };
+  const auto disk = std::ranges::find_if(c.evaluation.disks, is_this_disk);
+  if (disk == c.evaluation.disks.end()) {
+    finding.summary += " There is not enough history for a forecast.";
+  } else if (disk->grows) {
+    finding.summary += " " + outlook_text(bookie, {disk, 1}, c.snapshot.at_ms);
+    finding.evidence.emplace_back("full_ms", fact_of(disk->full_ms));
+  }
 }
 
 // A slow trend crosses the forecast horizon back and forth, and a weekend can hide it for days.
@@ -168,6 +176,22 @@ void add_held(const model::BookieView& bookie, const model::DiskForecast& disk, 
   finding.usage_percent = disk.usage * kPercent;
   finding.evidence = {
       {"directory", disk.dir}, {"usage_percent", disk.usage * kPercent}, {"limit_percent", disk.limit * kPercent}};
+}
+
+// Reports a date that is near, although its trend is too short or too small for an alert.
+void add_early_notice(const ClusterContext& c, const model::BookieView& bookie, RuleOutput& out) {
+  const auto* disk = growing_disk_of(bookie, c.evaluation.disks);
+  if (disk == nullptr || disk->full_ms.value_or(INT64_MAX) > c.snapshot.at_ms + kForecastNotice.count()) return;
+  if (is_mostly_retention(c.snapshot, c.store, disk->from_ms)) return;
+  auto& finding = out.add(bookie.name);
+  finding.severity = model::Severity::kInfo;
+  finding.since_ms = disk->from_ms;
+  add_facts(finding, *disk);
+  finding.summary = fmt::format(
+      "{} is {:.1f}% full. {} It is too early for an alert, because the trend covers only {}.",
+      disk_name(bookie, disk->dir), disk->usage * kPercent, outlook_text(bookie, c.evaluation.disks, c.snapshot.at_ms),
+      format_duration(Duration{disk->to_ms - disk->from_ms}));
+  if (disk->reconstructed) mark_as_ledger_estimate(c.snapshot, finding);
 }
 
 void update(const UpdateContext& c) {
@@ -192,7 +216,10 @@ void check(const ClusterContext& c, RuleOutput& out) {
     const bool is_near_limit = fullest && (since_ms != 0 || fullest->second >= usage_limit_of(bookie) - kNearLimit);
     const auto fills = [&](const auto& disk) { return disk.bookie == bookie.name && disk.fills; };
     const auto held = std::ranges::find_if(c.evaluation.disks, fills);
-    if (held == c.evaluation.disks.end() && forecast == nullptr && !is_near_limit) continue;
+    if (held == c.evaluation.disks.end() && forecast == nullptr && !is_near_limit) {
+      add_early_notice(c, bookie, out);
+      continue;
+    }
     auto& finding = out.add(bookie.name);
     if (forecast != nullptr) {
       add_forecast(c, bookie, *forecast, worst, finding);

@@ -11,6 +11,7 @@
 
 #include "base/rounded.h"
 #include "base/units.h"
+#include "detect/reconstruction/reconstruction.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/disk/stored.h"
@@ -88,12 +89,12 @@ class GrowthAnalyzer {
 
   // Returns the samples of the time series `name` between `growth.from_ms` and `growth.to_ms`.
   Points points_of(const std::string& name, const DiskGrowth& growth) const {
-    return points_in(store_, name, growth.from_ms, growth.to_ms);
+    return extended_points(store_, name, growth.from_ms, growth.to_ms);
   }
 
   // Returns the samples of the time series `name` since the last cleanup that ended a finding for `bookie`.
   Points after_cleanup(const std::string& name, std::string_view bookie) const {
-    return points_in(store_, name, kHeld.load(store_, bookie).removed.ms);
+    return extended_points(store_, name, kHeld.load(store_, bookie).removed.ms);
   }
 
   // Fits a line to a namespace's size samples after extending the first one back to `growth.from_ms`. Data that the
@@ -101,7 +102,7 @@ class GrowthAnalyzer {
   std::optional<Line> line_since_start(Points points, const DiskGrowth& growth) const {
     const auto first = points.front();
     if (first.at > growth.from_ms) {
-      auto before = points_in(store_, kAllDisks, growth.from_ms, first.at - 1);
+      auto before = extended_points(store_, kAllDisks, growth.from_ms, first.at - 1);
       for (auto& point : before) point.value = first.value;
       points.insert(points.begin(), before.begin(), before.end());
     }
@@ -123,9 +124,15 @@ class GrowthAnalyzer {
 
   // Fills in the publish and dispatch rates. Returns false if there are too few traffic samples.
   bool add_traffic(DiskGrowth& growth, double usage_start) const {
-    const auto published = points_of(kPublished, growth);
+    const auto criteria = criteria_over(thresholds_.disk_min_history, thresholds_);
+    auto published = points_of(kPublished, growth);
+    auto trend = trend_of(published, criteria);
+    // The two rates cover different topics, so they cannot be joined.
+    if (!trend) {
+      published = points_of(kPublishedToBacklogs, growth);
+      trend = trend_of(published, criteria);
+    }
     const auto fit = line_of(published);
-    const auto trend = trend_of(published, criteria_over(thresholds_.disk_min_history, thresholds_));
     if (!fit || !trend) return false;
     growth.published_start = std::max(0.0, fit->start);
     growth.published_end = std::max(0.0, fit->end);
@@ -139,13 +146,16 @@ class GrowthAnalyzer {
   }
 
   // Returns a namespace's growth in physical bytes by cause, or nullopt if its policies are unknown.
-  std::optional<ByCause> namespace_growth(const std::string& name, const model::NamespaceView& ns, const Points& stored,
-                                          DiskGrowth& growth, bool fills) const {
+  std::optional<ByCause> namespace_growth(const std::string& name, const model::NamespaceView& ns, DiskGrowth& growth,
+                                          bool fills) const {
     const auto copies = ns.write_quorum ? ns.write_quorum : snapshot_.defaults.write_quorum;
     const auto retention = model::retention_of(ns, snapshot_.defaults).value;
     if (!copies || *copies < 1 || !retention) return std::nullopt;
+    const auto stored = points_in(store_, total_series(name), growth.from_ms, growth.to_ms);
     const auto rise = [&](StorageCause cause) {
-      return *copies * part_growth(backlog_series(cause, name), stored, growth);
+      const auto series = backlog_series(cause, name);
+      const auto earlier = line_of(points_of(kEarlierBacklog.name(series), growth)).value_or(Line{});
+      return *copies * (rounded(earlier.rise()) + part_growth(series, stored, growth));
     };
     ByCause causes{};
     const auto idle = rise(StorageCause::kIdle);
@@ -166,14 +176,13 @@ class GrowthAnalyzer {
     const auto filling = temporary_growths(snapshot_, store_, growth.from_ms);
     bool any = false;
     for (const auto& [name, ns] : snapshot_.namespaces) {
-      const auto stored = points_of(total_series(name), growth);
-      const auto fit = line_of(stored);
+      const auto fit = line_of(points_of(total_series(name), growth));
       if (!fit) continue;
       any = true;
       const bool fills = std::any_of(filling.begin(), filling.end(), [&](const auto& item) {
         return item.acknowledged && item.ns == std::string_view(name);
       });
-      const auto causes = namespace_growth(name, ns, stored, growth, fills);
+      const auto causes = namespace_growth(name, ns, growth, fills);
       if (!causes && fit->rise() > 0) return false;
       if (!causes) continue;
       for (std::size_t i = 0; i < causes->size(); ++i) growth.by_cause.at(i) += causes->at(i);
@@ -242,6 +251,7 @@ class GrowthAnalyzer {
     DiskGrowth growth;
     growth.from_ms = trend.from_ms;
     growth.to_ms = trend.to_ms;
+    growth.reconstructed = is_reconstructed_at(store_, kAllDisks, growth.from_ms);
     const auto fit = line_of(points_of(kAllDisks, growth));
     if (!fit) return std::nullopt;
     growth.usage = cluster_usage(snapshot_).value_or(fit->end / kMillion);
@@ -284,6 +294,9 @@ class GrowthAnalyzer {
     growth.bookie = bookie.name;
     growth.from_ms = trend->from_ms;
     growth.to_ms = trend->to_ms;
+    growth.reconstructed = is_reconstructed_at(store_, disk_series(forecast.bookie, forecast.dir), growth.from_ms);
+    if (growth.reconstructed && cluster == nullptr)
+      return std::nullopt;  // Ledgers show only the growth of all bookies.
     growth.usage = forecast.usage;
     growth.rise = fit->rise() / kMillion;
     growth.per_day = trend->per_day.middle / kMillion;
@@ -455,6 +468,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
       finding.evidence = evidence_of(*growth);
       finding.summary += " " + describe_cause(*growth);
     }
+    if (!holds && growth->reconstructed) mark_as_ledger_estimate(c.snapshot, finding);
   }
 }
 
@@ -484,6 +498,10 @@ void remember(const UpdateContext& c) {
   const auto* cluster = growth_of(c.evaluation, "");
   for (const auto& bookie : subjects_of(c.snapshot)) {
     const auto* growth = growth_of(c.evaluation, bookie);
+    // Suspects are not in pinned_bytes(), so their removal would not end a held finding. They are abandoned by the time
+    // that three quarters of the period are measured.
+    if (growth != nullptr && is_reconstructed_at(c.store, kAllDisks, (3 * growth->from_ms + growth->to_ms) / 4))
+      continue;
     const auto* usage = c.store.find(usage_series(c.snapshot, bookie));
     auto held = kHeld.load(c.store, bookie);
     if (usage == nullptr || (!is_leak(growth) && !held.is_held(c.snapshot.at_ms, window))) continue;

@@ -1,14 +1,18 @@
 #include "detect/rules/disk/disks.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cstddef>
 #include <map>
+#include <numeric>
 #include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 
 #include "base/rounded.h"
+#include "base/units.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/disk/temporary_growth.h"
 #include "detect/rules/held_trend.h"
@@ -25,6 +29,12 @@ constexpr StateTable<HeldTrend> kFilling{"held_forecast"};
 constexpr Duration kImminent = std::chrono::hours{24};
 // Has a sample for the last poll in which a disk of the bookie was forecast to be full within kImminent.
 constexpr SeriesTable kLastImminent{"disk_imminent"};
+
+// The key is a disk_series(). Holds the same usage with one point per poll, for at most about three hours.
+constexpr SeriesTable kLatestUsage{"latest"};
+// The key is a disk_series(). Holds the peaks from which usage fell again, which the means of that series hide.
+constexpr SeriesTable kUsualPeaks{"peaks"};
+constexpr Duration kPeakWindow = 2 * kOneDay;  // two major compactions
 
 using PointSpan = std::span<const history::Point>;
 
@@ -146,28 +156,118 @@ bool was_filling(const model::DiskForecast& forecast, TimeMs now, const Threshol
   return held.is_held(now, hold_window(held, thresholds)) && rounded(forecast.usage * kMillion) >= held.floor;
 }
 
-// Fills in the forecast from the trend that reaches the limit first. Returns false if the history is too short.
-bool choose_trend(model::DiskForecast& forecast, PointSpan points, const ForecastInput& input) {
-  auto long_term = long_term_trend(points, input.thresholds);
-  if (!long_term) return false;
-  if (long_term->grows && was_cleaned_up(points, *long_term, forecast.limit * kMillion)) long_term->grows = false;
-  const auto blank = forecast;
-  apply_trend(forecast, *long_term, input);
-  // The long-term trend can cross its horizon from poll to poll. That must not switch the recent trends on and off.
-  const bool fills =
-      is_within_horizon(forecast) || was_filling(forecast, input.snapshot.at_ms, input.thresholds, input.store);
-  auto trends = recent_trends(points, forecast.limit * kMillion, fills, input.thresholds);
-  for (const auto& refill : refill_trends(points, forecast.limit * kMillion, input.thresholds))
-    trends.push_back(refill);
-  for (const auto& recent : trends) {
-    if (is_re_replication(from(points, recent.from_ms), input)) continue;
-    auto candidate = blank;
-    apply_trend(candidate, recent, input);
-    if (is_within_horizon(candidate) && (!is_within_horizon(forecast) || candidate.full_ms < forecast.full_ms))
-      forecast = std::move(candidate);
-  }
-  return true;
+void observe_latest(const model::Snapshot& snapshot, const std::string& series, double usage, double limit,
+                    history::TimeSeriesStore& store) {
+  const auto resolution = std::min<Duration>(snapshot.interval, std::chrono::minutes{1});
+  store.add(kLatestUsage.name(series), snapshot.at_ms, rounded(usage * kMillion), resolution * history::Series::kSlots);
+  const auto peak = static_cast<double>(highest(points_in(store, kLatestUsage.name(series))));
+  const bool has_fallen = peak - usage * kMillion >= kMinUsageRise;
+  const bool was_outage = limit * kMillion - peak < kMinUsageRise;
+  if (has_fallen && !was_outage) store.add(kUsualPeaks.name(series), snapshot.at_ms, rounded(peak), kPeakWindow);
 }
+
+// Orders forecasts: those that justify an alert come first, then the earlier date, and then any growth.
+bool is_more_urgent(const model::DiskForecast& a, const model::DiskForecast& b) {
+  const auto rank = [](const auto& one) {
+    return std::tuple(!is_within_horizon(one), one.full_ms.value_or(INT64_MAX), !one.grows);
+  };
+  return rank(a) < rank(b);
+}
+
+// Tries the trends of one disk over several periods, and keeps the most urgent forecast.
+class TrendChooser {
+ public:
+  // `blank` names the disk and has its usage and limit.
+  TrendChooser(model::DiskForecast blank, const ForecastInput& input) : blank_(std::move(blank)), input_(input) {}
+
+  // Returns nullopt if the history is too short to tell whether the disk grows.
+  std::optional<model::DiskForecast> choose() && {
+    const auto measured = lasting_trend(points_);
+    if (measured) best_ = forecast_from(*measured);
+    if (!input_.store.reconstructed(series_).empty()) try_reconstructed(!measured);
+    if (measured) try_recent();
+    const bool may_grow = !best_ || (!best_->grows && best_->per_day_low > 0 && measured->rise < kMinUsageRise);
+    if (may_grow) try_provisional();
+    try_fast();
+    return std::move(best_);
+  }
+
+ private:
+  std::optional<Trend> lasting_trend(PointSpan points) const {
+    auto trend = long_term_trend(points, input_.thresholds);
+    if (trend && trend->grows && was_cleaned_up(points, *trend, limit_)) trend->grows = false;
+    return trend;
+  }
+
+  model::DiskForecast forecast_from(const Trend& trend) const {
+    auto forecast = blank_;
+    forecast.reconstructed = is_reconstructed_at(input_.store, series_, trend.from_ms);
+    apply_trend(forecast, trend, input_);
+    return forecast;
+  }
+
+  void offer(model::DiskForecast candidate) {
+    if (is_more_urgent(candidate, best_.value_or(blank_))) best_ = std::move(candidate);
+  }
+
+  // With `shorter_periods`, a leak that began late in the window gets its full rate. Later, try_recent() does that.
+  void try_reconstructed(bool shorter_periods) {
+    constexpr double kClearlyFaster = 1.2;
+    const auto points = extended_points(input_.store, series_);
+    const auto& thresholds = input_.thresholds;
+    double fastest = 0;
+    for (const auto length :
+         {thresholds.disk_window, thresholds.disk_window / 2, thresholds.disk_min_history * 9 / 8}) {
+      const auto trend = lasting_trend(from(points, points.back().at - length.count())).value_or(Trend{});
+      if (trend.grows && trend.per_day.middle > kClearlyFaster * fastest) {
+        fastest = trend.per_day.middle;
+        offer(forecast_from(trend));
+      }
+      if (!shorter_periods) return;
+    }
+  }
+
+  // Uses only measured samples, because a reconstruction does not show the usual fluctuation.
+  void try_recent() {
+    // The long-term trend can cross its horizon from poll to poll. That must not switch the recent trends on and off.
+    const bool fills =
+        is_within_horizon(*best_) || was_filling(blank_, input_.snapshot.at_ms, input_.thresholds, input_.store);
+    const auto known_rate = best_->grows ? best_->per_day : 0;
+    auto trends = recent_trends(points_, limit_, fills, input_.thresholds);
+    std::ranges::copy(refill_trends(points_, limit_, input_.thresholds), std::back_inserter(trends));
+    for (const auto& recent : trends) {
+      if (is_re_replication(from(points_, recent.from_ms), input_)) continue;
+      auto candidate = forecast_from(recent);
+      // The busy hours of one day say nothing about a distant date.
+      const bool is_new_growth =
+          Duration{recent.to_ms - recent.from_ms} > kOneDay && candidate.per_day > 1.5 * known_rate;
+      if (is_within_horizon(candidate) || is_new_growth) offer(std::move(candidate));
+    }
+  }
+
+  void try_fast() {
+    const auto* latest = input_.store.find(kLatestUsage.name(series_));
+    const auto peak = highest(points_in(input_.store, kUsualPeaks.name(series_), input_.read_ms - kPeakWindow.count()));
+    if (latest == nullptr || static_cast<double>(latest->last_value() - peak) < kMinUsageRise) return;
+    const auto trend = fast_trend(latest->points_with_latest(), input_.store.find(series_)->first().at, limit_);
+    if (trend) offer(forecast_from(*trend));
+  }
+
+  void try_provisional() {
+    const auto trend = provisional_trend(points_, input_.thresholds);
+    if (!trend) return;
+    auto candidate = forecast_from(*trend);
+    candidate.provisional = true;
+    offer(std::move(candidate));
+  }
+
+  const model::DiskForecast blank_;
+  const ForecastInput input_;
+  const double limit_ = blank_.limit * kMillion;
+  const std::string series_ = disk_series(blank_.bookie, blank_.dir);
+  const std::vector<history::Point> points_ = points_in(input_.store, series_);
+  std::optional<model::DiskForecast> best_;
+};
 
 }  // namespace
 
@@ -234,7 +334,10 @@ std::int64_t copied_bytes(PointSpan points) {
 }
 
 bool is_within_horizon(const model::DiskForecast& forecast) {
-  return forecast.full_ms && *forecast.full_ms - forecast.to_ms <= forecast.to_ms - forecast.from_ms;
+  constexpr Duration kAboutAWeek = std::chrono::hours{160};
+  const Duration observed{forecast.to_ms - forecast.from_ms};
+  const auto horizon = observed >= kAboutAWeek ? std::max(observed, kForecastNotice) : observed;
+  return !forecast.provisional && forecast.full_ms && Duration{*forecast.full_ms - forecast.to_ms} <= horizon;
 }
 
 void update_filling_state(std::vector<model::DiskForecast>& forecasts, const model::Snapshot& snapshot,
@@ -246,8 +349,10 @@ void update_filling_state(std::vector<model::DiskForecast>& forecasts, const mod
     const auto window = hold_window(held, thresholds);
     const auto usage = rounded(forecast.usage * kMillion);
     std::optional<DetectedTrend> trend;
-    if (is_within_horizon(forecast)) {
-      const auto points = points_in(store, disk_series(forecast.bookie, forecast.dir));
+    const auto series = disk_series(forecast.bookie, forecast.dir);
+    if (is_within_horizon(forecast) &&
+        !is_reconstructed_at(store, series, std::midpoint(forecast.from_ms, forecast.to_ms))) {
+      const auto points = store.find(series)->points_with_latest();
       const bool is_long = Duration{forecast.to_ms - forecast.from_ms} > thresholds.disk_min_history / 2 ||
                            (held.is_held(now, window) && held.cause == kLongTrend);
       const auto rise = usage - lowest(from(points, forecast.from_ms));
@@ -256,8 +361,7 @@ void update_filling_state(std::vector<model::DiskForecast>& forecasts, const mod
                             is_long ? kLongTrend : kShortTrend};
     }
     if (held.update(now, window, usage, trend)) kFilling.save(store, filling_key(forecast), now, held);
-    if (!trend) continue;
-    if (Duration{*forecast.full_ms - now} < kImminent)
+    if (is_within_horizon(forecast) && Duration{*forecast.full_ms - now} < kImminent)
       store.add(kLastImminent.name(forecast.bookie), now, 1, kImminent);
   }
 }
@@ -270,12 +374,38 @@ bool is_imminent(const model::DiskForecast& forecast, TimeMs now, const history:
 
 const model::DiskForecast* forecast_of(const model::BookieView& bookie,
                                        std::span<const model::DiskForecast> forecasts) {
-  const model::DiskForecast* first = nullptr;
+  const auto* first = growing_disk_of(bookie, forecasts);
+  return first != nullptr && is_within_horizon(*first) ? first : nullptr;
+}
+
+const model::DiskForecast* growing_disk_of(const model::BookieView& bookie,
+                                           std::span<const model::DiskForecast> forecasts) {
+  static const model::DiskForecast kNotGrowing;
+  const auto* first = &kNotGrowing;
   for (const auto& item : forecasts) {
-    if (item.bookie != bookie.name || !is_within_horizon(item)) continue;
-    if (first == nullptr || item.full_ms < first->full_ms) first = &item;
+    if (item.bookie == bookie.name && is_more_urgent(item, *first)) first = &item;
   }
-  return first;
+  return first != &kNotGrowing ? first : nullptr;
+}
+
+std::string growth_rate_text(const model::DiskForecast& forecast) {
+  const auto per_day = forecast.per_day * kPercent;
+  return per_day > kPercent ? fmt::format("{:.0f}% per hour", per_day / 24) : fmt::format("{:.2f}% per day", per_day);
+}
+
+std::string outlook_text(const model::BookieView& bookie, std::span<const model::DiskForecast> forecasts, TimeMs now) {
+  const auto* disk = growing_disk_of(bookie, forecasts);
+  if (disk == nullptr) {
+    const auto trends = std::ranges::count(forecasts, bookie.name, &model::DiskForecast::bookie);
+    return trends >= std::ssize(all_directories(bookie)) ? "Usage has no lasting upward trend."
+                                                         : "There is not enough history for a forecast.";
+  }
+  const auto subject = all_directories(bookie).size() > 1 ? "Usage of " + disk->dir : "Usage";
+  const auto rate = fmt::format("{} is growing {}{}", subject, growth_rate_text(*disk),
+                                disk->reconstructed ? " (estimated from ledgers)" : "");
+  if (!disk->full_ms) return rate + ", but should level off below the limit.";
+  return fmt::format("{}. The limit is forecast to be reached in {}.", rate,
+                     format_duration(Duration{std::max<TimeMs>(0, *disk->full_ms - now)}));
 }
 
 std::optional<TimeMs> first_full_ms(std::span<const model::BookieView> bookies,
@@ -298,7 +428,9 @@ void observe_disks(const model::Snapshot& snapshot, const Thresholds& thresholds
   for (const auto& bookie : snapshot.bookies) {
     if (!bookie.reachable) continue;
     for (const auto& [dir, ratio] : all_directories(bookie)) {
-      store.add(disk_series(bookie.name, dir), snapshot.at_ms, rounded(ratio * kMillion), thresholds.disk_window);
+      const auto name = disk_series(bookie.name, dir);
+      store.add(name, snapshot.at_ms, rounded(ratio * kMillion), thresholds.disk_window);
+      observe_latest(snapshot, name, ratio, usage_limit_of(bookie), store);
     }
   }
 }
@@ -316,8 +448,9 @@ std::vector<model::DiskForecast> forecast_disks(const model::Snapshot& snapshot,
       forecast.dir = dir;
       forecast.usage = ratio;
       forecast.limit = usage_limit_of(bookie);
-      if (choose_trend(forecast, series->points(), {snapshot, store, thresholds, bookie, series->last_ms()}))
-        forecasts.push_back(std::move(forecast));
+      auto chosen =
+          TrendChooser(std::move(forecast), {snapshot, store, thresholds, bookie, series->last_ms()}).choose();
+      if (chosen) forecasts.push_back(std::move(*chosen));
     }
   }
   return forecasts;

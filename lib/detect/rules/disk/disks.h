@@ -54,8 +54,11 @@ void observe_disks(const model::Snapshot& snapshot, const Thresholds& thresholds
 // Returns true if the forecast is for an index directory.
 inline bool is_index(const model::DiskForecast& forecast) { return forecast.dir.starts_with(model::kIndexDirPrefix); }
 
-// Returns true if the disk will be full within the forecast horizon: a trend observed for N days is extrapolated at
-// most N days ahead.
+// A disk that is forecast to be full within this time has a finding.
+inline constexpr Duration kForecastNotice = std::chrono::days{10};
+
+// Returns true if the forecast justifies an alert. A trend observed for N days is trusted N days ahead, or for
+// kForecastNotice once it covers a weekly cycle.
 bool is_within_horizon(const model::DiskForecast& forecast);
 
 // Sets DiskForecast::fills for disks that are forecast to fill up. When that is no longer forecast, the flag stays set
@@ -73,12 +76,24 @@ bool is_imminent(const model::DiskForecast& forecast, TimeMs now, const history:
 // one.
 const model::DiskForecast* forecast_of(const model::BookieView& bookie, std::span<const model::DiskForecast> forecasts);
 
+// Like forecast_of(), but falls back to a forecast beyond the horizon, and then to a disk that grows without a date.
+// Returns nullptr if no disk of the bookie is known to grow.
+const model::DiskForecast* growing_disk_of(const model::BookieView& bookie,
+                                           std::span<const model::DiskForecast> forecasts);
+
+// Formats the rate of a forecast, such as "2.50% per day" or "40% per hour".
+std::string growth_rate_text(const model::DiskForecast& forecast);
+
+// Returns a sentence with the rate and the date of the bookie's growing_disk_of(), or with the reason that there is
+// none.
+std::string outlook_text(const model::BookieView& bookie, std::span<const model::DiskForecast> forecasts, TimeMs now);
+
 // Returns the earliest time at which any disk will be full, or nullopt if none fills within its forecast horizon.
 std::optional<TimeMs> first_full_ms(std::span<const model::BookieView> bookies,
                                     std::span<const model::DiskForecast> forecasts);
 
-// Returns a forecast for each directory with at least detect.disk_min_history of samples. It uses the long-term trend,
-// unless a recent trend that is not caused by re-replication fills the disk sooner.
+// Returns a forecast for each directory that is known to grow or has detect.disk_min_history of samples. It uses the
+// long-term trend, unless a reconstructed or more recent one fills the disk sooner.
 std::vector<model::DiskForecast> forecast_disks(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
                                                 const Thresholds& thresholds);
 

@@ -52,7 +52,7 @@ std::vector<TemporaryGrowth> temporary_growths(const model::Snapshot& snapshot, 
       const auto ends = began_at(points) + *lifetime;
       if (ends > snapshot.at_ms) found.push_back({ends, static_cast<double>(bytes), name, acknowledged});
     };
-    const auto stored = points_in(store, total_series(name), from);
+    const auto stored = extended_points(store, total_series(name), from);
     const auto kept = points_in(store, acknowledged_series(name), from);
     const auto retained_growth = std::max<std::int64_t>(0, growth_of(kept));
     all += std::max<std::int64_t>(0, growth_of(stored));
@@ -63,6 +63,16 @@ std::vector<TemporaryGrowth> temporary_growths(const model::Snapshot& snapshot, 
   for (auto& growth : found) growth.share /= static_cast<double>(all);
   std::sort(found.begin(), found.end(), [](const auto& a, const auto& b) { return a.ends_ms < b.ends_ms; });
   return found;
+}
+
+bool is_mostly_retention(const model::Snapshot& snapshot, const history::TimeSeriesStore& store, TimeMs from) {
+  std::int64_t all = 0;
+  std::int64_t retained = 0;
+  for (const auto& [name, ns] : snapshot.namespaces) {
+    all += std::max<std::int64_t>(0, growth_of(extended_points(store, total_series(name), from)));
+    if (lifetime_ms(snapshot, ns, true)) retained += growth_of(points_in(store, acknowledged_series(name), from));
+  }
+  return 2 * retained > all;
 }
 
 }  // namespace tidemark::detect

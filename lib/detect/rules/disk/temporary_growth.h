@@ -26,4 +26,8 @@ struct TemporaryGrowth {
 std::vector<TemporaryGrowth> temporary_growths(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
                                                TimeMs from);
 
+// True if most of the topics' growth since `from` is acknowledged data under a retention time. Such data rises in a new
+// cluster and in every working week, and then levels off.
+bool is_mostly_retention(const model::Snapshot& snapshot, const history::TimeSeriesStore& store, TimeMs from);
+
 }  // namespace tidemark::detect

@@ -102,9 +102,10 @@ bool is_steady(const Lows& lows, const Trend& trend) {
   return rises(1) && rises(2) && rises(3);
 }
 
-// Returns the trend of a subscription count since `from_ms`. Returns nullopt if the samples cover less than half of
-// detect.growth_window or have barely changed.
-std::optional<Trend> count_trend(const history::Series& series, TimeMs from_ms, const Thresholds& thresholds) {
+// Returns the samples of a subscription count since `from_ms`, or none if they cover less than half of
+// detect.growth_window.
+std::vector<history::Point> measured_counts(const history::Series& series, TimeMs from_ms,
+                                            const Thresholds& thresholds) {
   const auto slot_ms = std::max<std::int64_t>(thresholds.growth_window.count() / history::Series::kSlots, 1);
   const auto stored = series.points();
   const auto all = from(stored, from_ms);
@@ -112,8 +113,23 @@ std::optional<Trend> count_trend(const history::Series& series, TimeMs from_ms, 
   // timestamp.
   const bool observed =
       !all.empty() && series.last_ms() - all.front().at + slot_ms / 2 >= thresholds.growth_window.count() / 2;
-  if (!observed) return std::nullopt;
-  const auto points = downsample(all, slot_ms);
+  return observed ? downsample(all, slot_ms) : std::vector<history::Point>{};
+}
+
+// Returns the reconstructed counts since `from_ms`, followed by the measured ones at the same resolution.
+std::vector<history::Point> extended_counts(const history::TimeSeriesStore& store, const std::string& key,
+                                            TimeMs from_ms) {
+  const auto earlier = from(store.reconstructed(key), from_ms);
+  if (earlier.size() < 2) return {};
+  std::vector points(earlier.begin(), earlier.end());
+  for (const auto& point : points_in(store, key)) {
+    if (point.at - points.back().at >= earlier[1].at - earlier[0].at) points.push_back(point);
+  }
+  return points;
+}
+
+// Returns nullopt if the counts are too few or have barely changed.
+std::optional<Trend> count_trend(std::span<const history::Point> points) {
   const auto [min, max] =
       std::minmax_element(points.begin(), points.end(), [](const auto& a, const auto& b) { return a.value < b.value; });
   if (points.empty() || static_cast<double>(max->value - min->value) < kMinRise * 0.9) return std::nullopt;
@@ -135,15 +151,30 @@ bool explains(const Trend& connected, const Trend& idle) {
 
 // Returns true if the count has fallen below an earlier quarter's lowest count, as after a cleanup that this instance
 // did not record. The slope ignores a recent drop.
-bool has_dropped(const history::Series& series, TimeMs from_ms) {
-  const auto points = series.points();
-  return static_cast<double>(series.last_value()) < std::ranges::max(lows_of(from(points, from_ms)));
+bool has_dropped(std::int64_t count, std::span<const history::Point> points) {
+  return static_cast<double>(count) < std::ranges::max(lows_of(points));
+}
+
+// Returns the rising trend that creation dates show, unless the samples of `series` would have shown it too.
+std::optional<Trend> reconstructed_trend(const history::Series& series, std::span<const history::Point> points,
+                                         const Thresholds& thresholds) {
+  const auto trend = count_trend(points);
+  if (!trend || !trend->grows || has_dropped(series.last_value(), points)) return std::nullopt;
+  const Duration measured{series.last_ms() - series.first().at};
+  const auto expected_rise = trend->per_day.middle * static_cast<double>(measured.count()) / kDayMs;
+  return measured > thresholds.growth_window / 2 && expected_rise >= 2 * kMinRise ? std::nullopt : trend;
 }
 
 std::optional<model::CountGrowth> growth_of(model::Level level, std::string_view name, const history::Series& series,
                                             const history::TimeSeriesStore& store, const Thresholds& thresholds) {
-  const auto from_ms = kHeld.load(store, count_series(kIdleCount, level, name)).removed.ms;
-  const auto trend = count_trend(series, from_ms, thresholds);
+  const auto key = count_series(kIdleCount, level, name);
+  if (series.is_flat() && store.reconstructed(key).empty()) return std::nullopt;
+  const auto from_ms = kHeld.load(store, key).removed.ms;
+  auto trend = count_trend(measured_counts(series, from_ms, thresholds));
+  const bool is_measured = trend && trend->grows && !has_dropped(series.last_value(), points_in(store, key, from_ms));
+  const auto estimate =
+      is_measured ? std::nullopt : reconstructed_trend(series, extended_counts(store, key, from_ms), thresholds);
+  if (estimate) trend = estimate;
   if (!trend) return std::nullopt;
   model::CountGrowth growth;
   growth.level = level;
@@ -155,9 +186,11 @@ std::optional<model::CountGrowth> growth_of(model::Level level, std::string_view
   growth.per_day_low = trend->per_day.low;
   growth.per_day = trend->per_day.middle;
   growth.per_day_high = trend->per_day.high;
-  growth.grows = trend->grows && !has_dropped(series, from_ms);
+  growth.reconstructed = estimate.has_value();
+  growth.grows = is_measured || growth.reconstructed;
   const auto* connected = growth.grows ? store.find(count_series(kConnectedCount, level, name)) : nullptr;
-  const auto connected_trend = connected != nullptr ? count_trend(*connected, from_ms, thresholds) : std::nullopt;
+  const auto connected_trend =
+      connected != nullptr ? count_trend(measured_counts(*connected, from_ms, thresholds)) : std::nullopt;
   if (!connected_trend) return growth;
   growth.connected_rise = connected_trend->rise;
   growth.grows = !explains(*connected_trend, *trend);
@@ -189,7 +222,7 @@ std::vector<model::CountGrowth> count_growths(const model::Snapshot& snapshot, c
       return;
     for (const auto level : kLevels) {
       const auto front = count_series(kIdleCount, level, "");
-      if (!key.starts_with(front) || series.is_flat()) continue;
+      if (!key.starts_with(front)) continue;
       auto growth = growth_of(level, key.substr(front.size()), series, store, thresholds);
       if (growth) growths.push_back(std::move(*growth));
     }
@@ -233,6 +266,9 @@ void check(const ClusterContext& c, RuleOutput& out) {
                         {"per_day", growth.per_day},
                         {"per_day_high", growth.per_day_high},
                         {"connected_rise", growth.connected_rise}};
+    if (!growth.reconstructed) continue;
+    finding.summary += " This is an estimate from their creation dates.";
+    finding.evidence.emplace_back("history_source", std::string("creation dates"));
   }
 }
 
@@ -240,6 +276,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
 void remember(const UpdateContext& c) {
   const auto window = c.thresholds.growth_window;
   for (const auto& growth : c.evaluation.counts) {
+    if (growth.reconstructed) continue;
     const auto key = count_series(kIdleCount, growth.level, growth.name);
     auto held = kHeld.load(c.store, key);
     if (!growth.grows && !held.is_held(c.snapshot.at_ms, window)) continue;

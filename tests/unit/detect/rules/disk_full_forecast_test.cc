@@ -157,6 +157,61 @@ TEST_CASE("disk_full_forecast fires only for disks that are filling") {
   }
 }
 
+TEST_CASE("a growing disk has a rate and a date before it has an alert") {
+  struct Row {
+    double days;
+    double from;
+    double per_day;
+    std::optional<model::Severity> severity;
+  };
+  using enum model::Severity;
+  for (const auto& row :
+       {Row{7, 50, 3, kWarning}, Row{4, 59, 3, kInfo}, Row{2, 65, 3, kInfo}, Row{4, 50, 2, {}}, Row{14, 50, 0.1, {}}}) {
+    INFO(row.days << " days from " << row.from);
+    DiskBench bench;
+    const auto found = bench.after(row.days, [&](double day) { return row.from + row.per_day * day; });
+    CHECK((found.empty() ? std::nullopt : std::optional(found[0].severity)) == row.severity);
+    const auto full_day = static_cast<double>(bench.evaluation.disks.at(0).full_ms.value() - kStart) / kDay;
+    CHECK(is_near(full_day * row.per_day, 95 - row.from, 1));
+    const auto text = detect::outlook_text(bench.bookie, bench.evaluation.disks, bench.evaluation.at_ms);
+    CHECK(text.find("per day. The limit is forecast to be reached in") != std::string::npos);
+  }
+}
+
+TEST_CASE("a fast fill is critical minutes before writes stop, but compaction cycles are not") {
+  struct Row {
+    const char* name;
+    std::function<double(int minute)> usage;
+    std::optional<int> min_notice;  // in minutes; empty if there must be no forecast
+  };
+  const auto cycle = [](int minute) { return 70 + minute % 60 / 4.0; };
+  const std::vector<Row> rows{
+      {"21 minutes under a new daemon", [](int minute) { return 23 + 3.43 * minute; }, 6},
+      {"21 minutes after a quiet night", [](int minute) { return 23 + 3.43 * std::max(0, minute - 500); }, 9},
+      {"eight hours", [](int minute) { return 47 + 0.1 * minute; }, 90},
+      {"compaction stops", [&](int minute) { return minute < 300 ? cycle(minute) : 70 + (minute - 300) / 4.0; }, 20},
+      {"hourly compaction", cycle, {}},
+      {"compaction every six minutes", [](int minute) { return 84 + minute % 6; }, {}},
+      {"compaction every four hours", [](int minute) { return 70 + minute % 240 / 16.0; }, {}},
+      {"a single step", [](int minute) { return (minute < 30 ? 50 : 85) + minute / 1000.0; }, {}},
+  };
+  for (const auto& row : rows) {
+    INFO(row.name);
+    TopicBench bench;
+    bench.snapshot.bookies = {bookie(1)};
+    int forecasts = 0;
+    int notice = 0;
+    for (int minute = 0; minute < 720 && row.usage(minute) < 95; ++minute) {
+      bench.snapshot.bookies[0].dir_usage_ratio["_data"] = row.usage(minute) / 100;
+      const auto found = findings_of(bench.poll(kStart + minute * kMinute), "disk_full_forecast");
+      forecasts += found.empty() ? 0 : 1;
+      notice = !found.empty() && found[0].severity == model::Severity::kCritical ? notice + 1 : 0;
+    }
+    CHECK(notice >= row.min_notice.value_or(0));
+    if (!row.min_notice) CHECK(forecasts == 0);
+  }
+}
+
 TEST_CASE("a disk forecast ends within hours of a cleanup") {
   const auto usage = [](double day) { return day < 12 ? 50 + 3.5 * day : 65; };
   CHECK(DiskBench{}.after(11.9, usage).size() == 1);
