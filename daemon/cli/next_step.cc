@@ -70,6 +70,7 @@ std::string next_step(const results::Evaluation& evaluation, bool requests_faile
     return "\n" + report::wrap("Next, force a compaction to free the deleted data:", width) +
            wrapped_command("tidemark-cleanup", compaction_arguments(arguments), width);
   }
+  if (evaluation.outage) return suggest("scan", "Next, " + evaluation.outage->remedy + ". Then scan again:");
   bool can_plan = false;
   // The plan skips a subscription that has only its last known state.
   evaluation.for_each_subscription(

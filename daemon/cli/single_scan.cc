@@ -122,9 +122,12 @@ Result<PollResult> scan_once(const settings::Settings& settings, const settings:
     return result;
   if (interrupted) return Error{Errc::kCancelled, "scan interrupted; no results"};
   const auto& cluster_state = running->inventory().state();
-  if (!result.reached()) return Error{Errc::kNetwork, first_problem(result)};
+  const auto with_cause = [&outage = result.evaluation->outage](const Error& error) {
+    return outage ? Error{error.code(), error.text() + ". " + outage->cause} : error;
+  };
+  if (!result.reached()) return with_cause({Errc::kNetwork, first_problem(result)});
   for (const auto& notice : access_notices(cluster_state)) print_note(notice);
-  if (auto error = empty_scan_error(cluster_state.options.filter, result)) return *error;
+  if (auto error = empty_scan_error(cluster_state.options.filter, result)) return with_cause(*error);
   return result;
 }
 

@@ -102,7 +102,8 @@ class EndpointObserver final : public collect::Observer {
   std::map<Endpoint, Responses> responses_;
 };
 
-std::string describe_failure(const EndpointObserver::Responses& responses) {
+// `problem` is the error of a failed request, with the broker's reason, or empty.
+std::string describe_failure(const EndpointObserver::Responses& responses, const std::string& problem) {
   if (!responses.error.empty()) return report::escape_unprintable(responses.error);
   if (responses.denials > 0 && responses.status == 200) {
     return fmt::format("{}: access to some resources was denied ({})", responses.denial_status,
@@ -110,21 +111,25 @@ std::string describe_failure(const EndpointObserver::Responses& responses) {
   }
   if (*responses.status == 401) return "401: the token is missing, invalid or not authorized";
   if (*responses.status == 403) return "403: the role lacks permission for this endpoint";
-  return std::to_string(*responses.status);
+  return problem.empty() ? std::to_string(*responses.status) : problem;
 }
 
-void print_endpoint(const EndpointInfo& info, const EndpointObserver& observer, int& failures) {
+void print_endpoint(const EndpointInfo& info, const EndpointObserver& observer, const collect::Problems& problems,
+                    int& failures) {
   const auto* responses = observer.find(info.endpoint);
   if (responses == nullptr) {
     std::cout << fmt::format("  -     {:<30} not tested; the poll did not need this endpoint\n", info.title);
     return;
   }
-  if (responses->succeeded() && responses->denials == 0) {
+  const auto failed =
+      std::ranges::find_if(problems, [&](const auto& one) { return one.first.endpoint == info.endpoint; });
+  const auto problem = failed == problems.end() ? "" : failed->second;
+  if (responses->succeeded() && responses->denials == 0 && problem.empty()) {
     std::cout << fmt::format("  ok    {}\n", info.title);
     return;
   }
   ++failures;
-  std::cout << fmt::format("  FAIL  {:<30} {}\n        impact: {}\n", info.title, describe_failure(*responses),
+  std::cout << fmt::format("  FAIL  {:<30} {}\n        impact: {}\n", info.title, describe_failure(*responses, problem),
                            info.impact);
 }
 
@@ -152,6 +157,35 @@ void print_restore(const ClusterMonitor& monitor, const PollResult& result, int&
     std::cout << (labels.empty() ? "  -     Prometheus has no broker metrics for this cluster\n"
                                  : fmt::format("  ok    broker metrics in Prometheus: {{{}}}\n", labels));
   }
+}
+
+void print_bookies(const settings::Cluster& cluster, const PollResult& result, int& failures) {
+  for (const auto& bookie : result.snapshot->bookies) {
+    const auto problem = report::escape_unprintable(bookie.problem);
+    if (bookie.reachable) {
+      std::cout << fmt::format("  ok    bookie {}: metrics readable\n", bookie.name);
+    } else if (bookie.down || !cluster.bookies.urls.empty()) {
+      ++failures;
+      std::cout << fmt::format("  FAIL  bookie {}: {}\n", bookie.name, problem);
+    } else {
+      std::cout << fmt::format(
+          "  -     bookie {}: {}; set bookies.urls or bookies.metrics_port if its metrics are elsewhere\n", bookie.name,
+          problem);
+    }
+  }
+  if (const auto problem = result.problems.find(kBookiesProblem); problem != result.problems.end())
+    std::cout << fmt::format("  -     {}\n", problem->second);
+}
+
+// Fails if the cluster cannot create ledgers.
+void print_outage(const PollResult& result, int& failures) {
+  const auto& evaluation = *result.evaluation;
+  const auto shortage = std::ranges::find(evaluation.findings, "writable_bookies_low", &model::Finding::rule);
+  const bool is_critical = shortage != evaluation.findings.end() && shortage->severity == model::Severity::kCritical;
+  if (!is_critical && !evaluation.outage) return;
+  ++failures;
+  std::cout << "  FAIL  critical: "
+            << report::escape_unprintable(is_critical ? shortage->summary : evaluation.outage->cause) << "\n";
 }
 
 // The monitor and event loop used to check one cluster.
@@ -203,7 +237,7 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
     const bool optional = info.endpoint >= Endpoint::kScalableTopics && info.endpoint <= Endpoint::kSegmentStats;
     if (optional && (responses == nullptr || responses->status == 404)) continue;
     if (lists_endpoints && info.endpoint != unused_endpoint && !state.access.lacks(info.endpoint))
-      print_endpoint(info, check.observer, failures);
+      print_endpoint(info, check.observer, result.problems, failures);
   }
   for (const auto& broker : result.snapshot->brokers) {
     if (broker.partial) ++failures;
@@ -212,17 +246,8 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
                              broker.problem.empty() ? counted(broker.topics, "topic") + " loaded"
                                                     : report::escape_unprintable(broker.problem));
   }
-  for (const auto& bookie : result.snapshot->bookies) {
-    const bool configured = !cluster.bookies.urls.empty();
-    if (configured && !bookie.reachable) ++failures;
-    const auto* mark = bookie.reachable ? "ok  " : (configured ? "FAIL" : "-   ");
-    const auto* hint = configured ? "" : "; set bookies.urls or bookies.metrics_port if its metrics are elsewhere";
-    std::cout << fmt::format("  {}  bookie {}: {}\n", mark, bookie.name,
-                             bookie.reachable ? "metrics readable" : report::escape_unprintable(bookie.problem) + hint);
-  }
-  if (const auto problem = result.problems.find(kBookiesProblem); problem != result.problems.end()) {
-    std::cout << fmt::format("  -     {}\n", problem->second);
-  }
+  print_bookies(cluster, result, failures);
+  print_outage(result, failures);
   print_restore(*running, result, failures);
   if (lists_endpoints) print_first_denial(result, check.observer);
   std::cout << std::flush;

@@ -97,20 +97,21 @@ int run(const ExplainArguments& arguments) {
   for (const auto& line : result->problem_lines()) print_note(line);
   auto found = result->evaluation->find_subscription(topic, arguments.subscription);
   // The scan includes the scalable topic only if the given topic has been migrated to it.
-  if (!found) found = result->evaluation->find_subscription(model::scalable_name_of(topic), arguments.subscription);
+  if (const auto migrated = model::scalable_name_of(topic); !found && result->evaluation->find_topic(migrated))
+    found = result->evaluation->find_subscription(migrated, arguments.subscription);
   for (const auto& line : result->snapshot->not_seen) print_note(line);
   const auto groups =
       found ? std::vector<results::Group>() : matching_groups(*result->evaluation, arguments.subscription);
   if (!found && groups.empty()) {
-    result->problems.erase(kRestoreProblem);  // Only a failed broker request can hide a subscription.
-    return fail(Error{
-        result->problem_lines().empty() ? Errc::kConfig : Errc::kNetwork,
-        filter->ns.empty()
-            ? fmt::format("found no subscription '{}' on {}; list them with `pulsar-admin topics subscriptions`",
-                          arguments.subscription, topic)
-            : fmt::format(
-                  "no idle, unused or abandoned subscription in {} matches '{}'; list them with `tidemark scan --all`",
-                  filter->ns, arguments.subscription)});
+    const auto no_match = fmt::format(
+        "no idle, unused or abandoned subscription in {} matches '{}'; list them with `tidemark scan --all`",
+        filter->ns, arguments.subscription);
+    const auto error = filter->ns.empty() ? found.error()
+                                          : result->evaluation->not_found(
+                                                {}, fmt::format("a match for '{}'", arguments.subscription), no_match);
+    // Broker stats lack the newest subscriptions, so any failed broker request can hide one.
+    result->problems.erase(kRestoreProblem);
+    return fail(Error{result->problem_lines().empty() ? error.code() : Errc::kNetwork, error.text()});
   }
   const auto plan_command = plan_command_of(arguments.reusable);
   if (found) {

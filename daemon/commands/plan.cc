@@ -115,11 +115,11 @@ Result<void> check_globs(const std::vector<std::string>& globs, const PlanInput&
                   [&](const auto& glob) { return detect::glob_matches(glob, cursor->cursor, cursor->group); });
   }
   if (unmatched.empty()) return {};
-  const bool is_complete = input.snapshot->not_seen.empty() && input.evaluation->coverage.unknown == 0;
-  return Error{
-      Errc::kConfig,
-      fmt::format("--subscription: '{}' matches no subscription{}. Check the name with `tidemark scan`.",
-                  *unmatched.begin(), is_complete ? "" : " that was read, but some topics were read only in part")};
+  const auto& glob = *unmatched.begin();
+  return input.evaluation
+      ->not_found({}, fmt::format("a match for '{}'", glob),
+                  fmt::format("'{}' matches no subscription. Check the name with `tidemark scan`.", glob))
+      .at("--subscription");
 }
 
 // Prints the largest groups and the first reasons for skipping a subscription.
@@ -153,6 +153,12 @@ void print_omitted(const results::Evaluation& evaluation) {
   }
   if (const auto unknown = evaluation.totals().subscriptions.by_state[model::State::kUnknown])
     std::cerr << counted(unknown, "subscription") << " could not be evaluated. See `tidemark scan`.\n";
+}
+
+// An empty plan must not look like a cluster without leaks.
+void print_gaps(const results::Evaluation& evaluation) {
+  if (evaluation.storage.lacks_topics()) print_note("The plan is incomplete, because some topics could not be read.");
+  if (const auto& outage = evaluation.outage) print_note(fmt::format("{} First, {}.", outage->cause, outage->remedy));
 }
 
 // Parses --what-if, such as "expire=7d". Returns an empty value if the option is not given.
@@ -205,6 +211,7 @@ int run(const PlanArguments& command) {
   const auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, *options);
   if (const auto written = write(plan_text(plan, command.format), command.out); !written) return fail(written.error());
   print_contents(plan);
+  print_gaps(*input->evaluation);
   if (options->globs.empty()) print_omitted(*input->evaluation);
   std::error_code ignored;
   if (!plan.groups.empty() && command.format == "yaml" && std::filesystem::is_regular_file(command.out, ignored)) {

@@ -40,7 +40,10 @@ int run(const ScanArguments& arguments) {
   } else if (result->interrupted) {
     std::cerr << "tidemark: scan interrupted; the results are partial\n";
   }
-  return exit_status(printable, output);
+  const int status = exit_status(printable, output);
+  const bool is_inconclusive =
+      result->evaluation->is_mostly_unknown() || !result->snapshot->metadata_store_symptom.empty();
+  return status == kClean && is_inconclusive ? kPartial : status;
 }
 
 }  // namespace tidemark::daemon

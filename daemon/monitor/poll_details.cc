@@ -16,6 +16,7 @@ std::vector<RecentError> with_errors_of(const PollResult& result, std::vector<Re
   constexpr std::size_t kMaxErrors = 50;
   const auto now = result.snapshot->at_ms;
   auto lines = result.problem_lines();
+  if (result.evaluation->outage) lines.insert(lines.begin(), result.evaluation->outage->cause);
   lines.resize(std::min(lines.size(), kMaxErrors));
   for (auto& line : lines) {
     const auto known = std::ranges::find(errors, line, &RecentError::message);

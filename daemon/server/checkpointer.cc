@@ -155,6 +155,11 @@ asio::awaitable<void> Checkpointer::finish(ClusterMonitor* monitor, TimeMs at) {
   if (unsaved) co_await save(monitor, at);
 }
 
+std::string Checkpointer::problem() const {
+  const auto cause = logged_timeout_ ? file_->path() + ": the disk does not respond" : logged_error_;
+  return cause.empty() ? cause : "Cannot write the state file, so a restart would lose recent history: " + cause;
+}
+
 asio::awaitable<void> Checkpointer::read(Self self, history::HistoryOptions options) {
   auto job = read_job(self->file_, options);
   auto read = co_await asio::co_spawn(self->context_.disk, std::move(job), asio::use_awaitable);

@@ -41,6 +41,9 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
   // already done so for the poll that started at `at`.
   boost::asio::awaitable<void> finish(ClusterMonitor* monitor, TimeMs at);
 
+  // Returns why the state file cannot be written at present, or an empty string if it can.
+  std::string problem() const;
+
  private:
   using Self = std::shared_ptr<Checkpointer>;  // Keeps the checkpointer alive during a disk operation.
   static boost::asio::awaitable<void> read(Self self, history::HistoryOptions options);

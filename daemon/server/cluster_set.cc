@@ -96,12 +96,22 @@ boost::asio::awaitable<void> ClusterSet::poll_loop(Cluster* cluster) {
     record_poll(*cluster, std::move(result));
     co_await publish();
     if (options.on_poll) options.on_poll(monitor.name(), cluster->published.result);
-    if (checkpointer != nullptr) co_await checkpointer->save(&monitor, poll_ms);
+    if (checkpointer != nullptr) co_await checkpoint(cluster, poll_ms);
     auto delay = std::chrono::ceil<Duration>(next_poll - std::chrono::steady_clock::now());
     if (options.pause) delay = options.pause(delay);
     if (delay.count() > 0) co_await timers_.sleep_for(delay);
   }
   if (save_on_stop_ && checkpointer != nullptr && poll_ms != 0) co_await checkpointer->finish(&monitor, poll_ms);
+}
+
+boost::asio::awaitable<void> ClusterSet::checkpoint(Cluster* cluster, TimeMs poll_ms) {
+  co_await cluster->checkpointer->save(cluster->monitor.get(), poll_ms);
+  auto problem = cluster->checkpointer->problem();
+  auto& published = cluster->published;
+  if (problem == published.state_problem) co_return;
+  published.state_problem = std::move(problem);
+  published.state_problem_ms = poll_ms;
+  co_await publish();
 }
 
 void ClusterSet::record_poll(Cluster& cluster, PollResult result) {

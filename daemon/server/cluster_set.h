@@ -49,6 +49,7 @@ class ClusterSet {
 
   ClusterSet(ServiceContext& context, settings::Settings settings);
   boost::asio::awaitable<void> poll_loop(Cluster* cluster);
+  boost::asio::awaitable<void> checkpoint(Cluster* cluster, TimeMs poll_ms);
   void record_poll(Cluster& cluster, PollResult result);
   bool detect_clock_step();
   // Serves each monitored cluster's latest poll result over HTTP, and drops the metrics of clusters that are no longer

@@ -17,6 +17,7 @@ void PollLog::update(const ClusterMonitor& monitor, const PollResult& result) {
   cluster_ = monitor.name();
   log_limits(monitor.history_use(), result);
   log_problems(result.problems);
+  log_outage(result.evaluation->outage.value_or(results::Outage{}).cause);
   log_access(result);
   log_clocks(result);
   for (const auto& message : monitor.expired_silences(result.snapshot->at_ms)) {
@@ -62,6 +63,10 @@ void PollLog::log_problems(const collect::Problems& problems) {
                                   formats::one_line(key.server), key.kind()));
     return true;
   });
+}
+
+void PollLog::log_outage(const std::string& cause) {
+  if (std::exchange(outage_, cause) != cause && !cause.empty()) log::warning("poll", cause + " cluster=" + cluster_);
 }
 
 void PollLog::log_access(const PollResult& result) {

@@ -20,9 +20,11 @@ class PollLog {
  private:
   void log_limits(const report::HistoryUsage& use, const PollResult& result);
   void log_problems(const collect::Problems& problems);
+  void log_outage(const std::string& cause);
   void log_access(const PollResult& result);
   void log_clocks(const PollResult& result);
 
+  std::string outage_;  // the cause in the previous poll; empty if there was no outage
   std::string cluster_;
   std::set<collect::ProblemKey> problems_;  // Keys of the PollResult::problems that have been logged.
   // When each memory limit, such as "history", was last reached. Prevents repeated warnings.

@@ -3,6 +3,7 @@
 #include "detect/rules/disk/disks.h"
 
 #include <algorithm>
+#include <array>
 
 #include "daemon/web/endpoints.h"
 #include "daemon/web/json_values.h"
@@ -43,9 +44,10 @@ void write_forecast(JsonWriter& json, const results::Evaluation& evaluation, std
 }
 
 std::optional<std::string_view> status_name(const model::BookieView& bookie) {
-  if (!bookie.status) return std::nullopt;
-  if (bookie.status == detect::kUnregistered) return "unregistered";
-  return bookie.status == detect::kReadOnly ? "read_only" : "writable";
+  // In the order of model::BookieState.
+  constexpr std::array<std::optional<std::string_view>, 5> kNames{std::nullopt, "writable", "read_only", "unregistered",
+                                                                  "not_responding"};
+  return kNames.at(static_cast<std::size_t>(bookie.state()));
 }
 
 void write_bookie(JsonWriter& json, const PollResult& poll, const model::BookieView& bookie) {

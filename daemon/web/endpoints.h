@@ -42,5 +42,9 @@ void write_disk_trends(formats::JsonWriter& json, const PollResult& poll);
 
 http::ServerResponse json_response(std::string json);
 http::ServerResponse error_response(int status, const std::string& message);
+// Responds to an error of Evaluation::not_found(): with 404 if the object is absent, and with 503 if that is unknown.
+inline http::ServerResponse not_found_response(const Error& error) {
+  return error_response(error.code() == Errc::kConfig ? 404 : 503, error.text());
+}
 
 }  // namespace tidemark::daemon::web

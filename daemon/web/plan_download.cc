@@ -67,6 +67,7 @@ cleanup::TopicLookups lookups_of(const PollDetails& details) {
 
 std::string reason_to_skip(const results::Evaluation& evaluation, const NamePair& names) {
   const auto found = evaluation.find_subscription(names.first, names.second);
+  if (!found && found.error().code() != Errc::kConfig) return found.error().text();
   if (!found) return "the last poll did not find this subscription; check the topic and subscription names";
   if (found->kind != model::CursorKind::kSubscription) return "the cursor is not a durable subscription";
   if (cleanup::is_candidate(*found)) return "the subscription does not match the other parameters";

@@ -13,7 +13,11 @@ const char* mode_name(model::DeploymentMode mode) {
   return mode == model::DeploymentMode::kSidecar ? "sidecar" : "sidecar_companion";
 }
 
-void write_problems(JsonWriter& json, const PollResult& poll) {
+void write_problems(JsonWriter& json, const PublishedCluster& cluster) {
+  const auto& poll = cluster.result;
+  auto errors = poll.details->errors;
+  if (!cluster.state_problem.empty())
+    errors.insert(errors.begin(), {cluster.state_problem, cluster.state_problem_ms, poll.snapshot->at_ms});
   json.objects("brokers", poll.snapshot->brokers, [&](const model::BrokerView& broker) {
     json.member("name", broker.name);
     json.member("reachable", broker.reachable);
@@ -21,7 +25,7 @@ void write_problems(JsonWriter& json, const PollResult& poll) {
     json.member("topics", broker.topics);
     json.member("problem", or_null(broker.problem));
   });
-  json.objects("errors", poll.details->errors, [&](const RecentError& error) {
+  json.objects("errors", errors, [&](const RecentError& error) {
     json.member("message", error.message);
     json.member("first_ms", error.first_ms);
     json.member("last_ms", error.last_ms);
@@ -56,7 +60,7 @@ void write_poll(JsonWriter& json, const PublishedCluster& cluster) {
   });
   json.member("inspection_queue_length", snapshot.inspection_queue_length);
   json.member("omitted_topics", poll.evaluation->omitted.topics);
-  write_problems(json, poll);
+  write_problems(json, cluster);
 }
 
 }  // namespace

@@ -40,7 +40,7 @@ http::ServerResponse get_subscription(const PollResult& poll, Query& query) {
   if (const auto error = query.error()) return error_response(400, *error);
   const auto& evaluation = *poll.evaluation;
   const auto found = evaluation.find_subscription(topic, name);
-  if (!found) return error_response(404, "the last poll found no subscription '" + name + "' on " + topic);
+  if (!found) return not_found_response(found.error());
   const auto parent = model::without_partition(topic);
   std::vector<model::CursorVerdict> partitions;
   results::CursorReader cursors(evaluation, {.topic = std::string(parent), .name = name});

@@ -189,9 +189,13 @@ http::ServerResponse get_topic(const PollResult& poll, Query& query) {
       return std::tie(partition.pinned.reclaimable_bytes, partition.pinned.pinned_bytes);
     });
   }
-  if (shown == partitions.end()) return error_response(404, "the last poll did not find the topic " + topic);
-  if (!missing.empty())
-    return error_response(404, "remove: the topic has no subscription '" + std::string(*missing.begin()) + "'");
+  if (shown == partitions.end())
+    return not_found_response(
+        poll.evaluation->not_found(topic, topic, "the last poll did not find the topic " + topic));
+  if (!missing.empty()) {
+    const auto object = "subscription '" + std::string(*missing.begin()) + "'";
+    return not_found_response(poll.evaluation->not_found(topic, object, "remove: the topic has no " + object));
+  }
 
   return json_response(formats::json_object([&](JsonWriter& json) {
     json.member("at_ms", poll.evaluation->at_ms);

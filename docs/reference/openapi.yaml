@@ -777,7 +777,7 @@ components:
       description: Where the space on the bookies went. Only `disks` counts all copies, and only the reclaimable sizes include tiered storage.
       type: object
       properties:
-        topic_bytes: {type: integer, description: The data of all monitored topics.}
+        topic_bytes: {type: [integer, "null"], description: The data of all monitored topics. Null if none could be read.}
         by_cause: {$ref: "#/components/schemas/StorageByCause"}
         estimated_bytes: {type: integer, description: The part of `topic_bytes` whose cause is estimated without the topic's ledger list.}
         unmeasured_topics: {type: integer, description: Topics and partitions that are missing from `topic_bytes`.}
@@ -790,10 +790,10 @@ components:
           properties:
             capacity_bytes: {type: integer}
             used_bytes: {type: integer, description: "The sum of `topic_bytes`, `deleted_bytes` and `remainder_bytes`."}
-            topic_bytes: {type: integer, description: Each topic's data times its write quorum.}
+            topic_bytes: {type: [integer, "null"], description: Each topic's data times its write quorum.}
             deleted_bytes: {type: [integer, "null"], description: "Deleted data that awaits compaction. If null, it is part of the remainder."}
             deleted_is_estimate: {type: boolean}
-            remainder_bytes: {type: integer, description: "Everything else, such as indexes and journals. It can be negative."}
+            remainder_bytes: {type: [integer, "null"], description: "Everything else, such as indexes and journals. It can be negative. Null if a topic could not be read."}
         namespaces: {$ref: "#/components/schemas/StorageShares"}
         owners: {$ref: "#/components/schemas/StorageShares"}
         largest_topics: {$ref: "#/components/schemas/StorageShares"}
@@ -828,7 +828,7 @@ components:
         name: {type: string}
         reachable: {type: boolean}
         problem: *text
-        status: {enum: [writable, read_only, unregistered, null]}
+        status: {enum: [writable, read_only, unregistered, not_responding, null]}
         capacity_bytes: *integer
         live_bytes: *integer
         limit_ratio: {type: number, description: The usage above which a disk counts as full.}

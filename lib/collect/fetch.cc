@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "collect/denial.h"
+#include "formats/text/escape.h"
 #include "pulsar/paths.h"
 
 namespace tidemark::collect {
@@ -42,6 +43,19 @@ Error with_size_advice(const inventory::Request& request, const Error& error) {
 }  // namespace
 
 namespace asio = boost::asio;
+
+// The body is {"reason":"TEXT"}. For an exception, TEXT is a banner, "Message: ..." and a stack trace, which makes the
+// body longer than Head::reason. It therefore cannot be parsed as JSON.
+std::string reason_of(const http::Head& head) {
+  constexpr std::size_t kMaxBytes = 300;
+  for (const std::string_view marker : {"Message: ", R"("reason":")", R"("reason": ")"}) {
+    const auto start = head.reason.find(marker);
+    if (start == std::string::npos) continue;
+    const auto text = std::string_view(head.reason).substr(start + marker.size(), kMaxBytes);
+    return formats::one_line(text.substr(0, std::min({text.find("\\n"), text.find('\n'), text.find("\"}")})));
+  }
+  return {};
+}
 
 Fetcher::Fetcher(http::Client& client, http::Credentials credentials, urls::Origin seed,
                  std::map<std::string, urls::Origin> bookies, settings::Poll options)
@@ -97,7 +111,10 @@ Error Fetcher::status_error(const inventory::Request& request, const http::Head&
             ". If the URL leads to only one broker, as kubectl port-forward does, use the Pulsar proxy's URL instead"};
   }
   auto text = name_of(method) + " " + url_of(request) + ": " + std::to_string(head.status);
-  if (head.status != 401 && head.status != 403) return {Errc::kHttpStatus, text};
+  if (head.status != 401 && head.status != 403) {
+    const auto reason = reason_of(head);
+    return {Errc::kHttpStatus, reason.empty() ? text : text + ", " + reason};
+  }
   if (request.target == model::Target::kBroker)
     text += ", " + explain_denial(request.path, head, credentials_.identity(), SystemClock().now());
   return {head.status == 401 ? Errc::kUnauthorized : Errc::kForbidden, text};
@@ -107,7 +124,7 @@ asio::awaitable<Result<http::GetOptions>> Fetcher::options_for(inventory::Reques
   http::GetOptions options;
   // The broker's configuration includes its own client token, which may be the same token that Tidemark uses.
   options.mask_credentials = request.endpoint == pulsar::Endpoint::kRuntimeConfiguration;
-  options.total = options.idle = options_.request_timeout;
+  options.total = options.idle = request.probe ? options_.request_timeout / 10 : options_.request_timeout;
   options.connect = std::min(options.connect, options_.request_timeout);
   options.max_body = static_cast<std::size_t>(options_.max_response_bytes);
   if (inventory::is_streamed(request.endpoint)) {

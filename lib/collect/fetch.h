@@ -16,6 +16,10 @@
 
 namespace tidemark::collect {
 
+// Returns the first line of the explanation in a Pulsar error response, escaped and at most 300 bytes long before that.
+// Returns an empty string for any other body, such as an HTML page. Thread-safe.
+std::string reason_of(const http::Head& head);
+
 // Sends requests to brokers and bookies. Only brokers receive credentials. I/O thread only.
 //
 // This is the redirect policy of both programs; see SECURITY.md. A redirect is never followed from HTTPS to HTTP. If
@@ -47,7 +51,8 @@ class Fetcher {
   // The request's URL for use in messages. The query is omitted because it could contain secrets.
   std::string url_of(const inventory::Request& request) const;
 
-  // Returns the error for an unexpected HTTP status. For 401 and 403 from a broker, it gives the cause and the fix.
+  // Returns the error for an unexpected HTTP status, with the server's reason. For 401 and 403 from a broker, it gives
+  // the cause and the fix.
   Error status_error(const inventory::Request& request, const http::Head& head,
                      http::Method method = http::Method::kGet) const;
 

@@ -50,13 +50,15 @@ int normalized_status(Endpoint endpoint, int status) {
 }
 
 // HTTP 404 is normal for a topic that was just deleted, and for a bookie whose admin API is disabled.
-bool is_expected(const inventory::Request& request, int status) {
+bool is_expected(const inventory::Request& request, const model::Exchange& exchange) {
+  const int status = exchange.status;
   const auto endpoint = request.endpoint;
   if (is_topic_policy(endpoint)) return status == 200 || inventory::means_no_topic_policy(status);
   if (endpoint == Endpoint::kFunctions) return status == 200 || pulsar::means_no_function_worker(status);
   // A broker with scalableTopicsEnabled=false does not have this endpoint.
   if (endpoint == Endpoint::kScalableTopics) return status == 200 || status == 404;
-  if (normalized_status(endpoint, status) != 404) return status == 200;
+  if (endpoint == Endpoint::kInternalInfo && inventory::may_mean_no_topic(exchange)) return true;
+  if (status != 404) return status == 200;
   if (request.target == model::Target::kBookie) return endpoint != Endpoint::kBookieMetrics;
   return endpoint == Endpoint::kStats || endpoint == Endpoint::kInternalStats || is_metadata(endpoint);
 }
@@ -96,6 +98,7 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) 
   deadline_ms_ = started_ms_ + options_.time_budget.count();
   new_problems_.clear();
   attempted_.clear();
+  timeouts_.clear();
   inventory_.begin_poll(at);
   co_await poll_topology();
   co_await poll_broker_stats();
@@ -131,12 +134,17 @@ void Poller::apply_access_mode() {
 }
 
 // These requests are sent only for their side effect, so they are not recorded.
-asio::awaitable<void> Poller::send_preloads(Request next) {
-  const auto requests = inventory_.scheduler().preloads_before(next);
-  for (const auto& request : requests) {
+asio::awaitable<void> Poller::send_preloads(Request next, NamespaceTimeouts* timeouts) {
+  auto requests = inventory_.scheduler().preloads_before(next);
+  for (auto& request : requests) {
+    if (timeouts->has_given_up(request.ns)) break;
+    request.probe = timeouts->needs_probe(request.ns);
     const auto outcome = co_await fetch_buffered(request);
+    timeouts->on_result(request, outcome.exchange, inventory_.options().request_timeout);
     inventory_.ingest_preload(outcome.exchange, request);
-    if (!inventory_.scheduler().should_send(next)) report(request, outcome.error);
+    // A server error has the reason why the namespace cannot be read, which a later timeout lacks.
+    if (outcome.exchange.status >= 500 || outcome.exchange.timed_out || !inventory_.scheduler().should_send(next))
+      report(request, outcome.error);
   }
 }
 
@@ -224,6 +232,7 @@ asio::awaitable<void> Poller::poll_topics() {
 asio::awaitable<void> Poller::drain_queue(std::string queue) {
   auto& scheduler = inventory_.scheduler();
   auto& limiter = limiter_of(queue);
+  auto& timeouts = timeouts_[queue];
   observer_.on_progress(queue, 0, queue_length(scheduler, queue));
   // A one-time scan has no deadline, so it must give up on a broker that stopped responding.
   while (!should_stop() && !(inventory_.options().single_scan && limiter.is_unresponsive())) {
@@ -232,13 +241,18 @@ asio::awaitable<void> Poller::drain_queue(std::string queue) {
     if (requests.empty()) break;
     // Topic policy requests are not in the queue's length, so they must not count as progress either.
     const auto taken = queued - queue_length(scheduler, queue);
+    bool inspecting = false;
     for (auto& request : requests) {
-      co_await send_preloads(request);
-      if (!scheduler.should_send(request)) continue;
+      co_await send_preloads(request, &timeouts);
+      // Only a complete inspection moves a topic to the end of the next poll's queue.
+      if (!scheduler.should_send(request) || (timeouts.has_given_up(request.ns) && !inspecting)) continue;
+      inspecting = request.endpoint == Endpoint::kInternalStats;
       request.name = scheduler.server_for(request);
+      request.probe = timeouts.needs_probe(request.ns);
       co_await wait_for_slot(&limiter);
       if (stopped_) co_return;
-      co_await send_buffered(std::move(request));
+      const auto exchange = co_await send_buffered(request);
+      timeouts.on_result(request, exchange, inventory_.options().request_timeout);
     }
     observer_.on_progress(queue, taken, queue_length(scheduler, queue));
   }
@@ -280,7 +294,9 @@ asio::awaitable<Poller::Outcome> Poller::fetch(Request request, http::BodySink s
     const auto& exchange = outcome.exchange;
     const bool rejected = exchange.status == 429;
     // Policies come from the broker's memory, so fast responses would hide that the other requests have slowed down.
-    if ((exchange.took && !(is_topic_policy(request.endpoint) && !outcome.error)) || rejected)
+    // A failed probe is a fault of its namespace.
+    const bool shows_load = outcome.error ? !request.probe : !is_topic_policy(request.endpoint);
+    if ((exchange.took && shows_load) || rejected)
       limiter.on_response(normalized_status(request.endpoint, exchange.status), exchange.took.value_or(Duration{0}));
     if (!rejected || retries == 0 || limiter.is_unresponsive()) co_return outcome;
     co_await wait_for_slot(&limiter);
@@ -311,7 +327,8 @@ asio::awaitable<Poller::Outcome> Poller::fetch_once(Request request, http::BodyS
   observer_.on_response(request.endpoint, head->status, took);
   if (request.target == model::Target::kBroker && head->date)
     inventory_.on_server_time(request.name, *head->date, at_ + elapsed, at_ + elapsed + took.count());
-  if (!is_expected(request, head->status)) outcome.error = fetcher_.status_error(request, *head);
+  outcome.exchange.reason = reason_of(*head);
+  if (!is_expected(request, outcome.exchange)) outcome.error = fetcher_.status_error(request, *head);
   co_return outcome;
 }
 
@@ -337,20 +354,20 @@ asio::awaitable<Poller::Outcome> Poller::fetch_buffered(Request request) {
   co_return outcome;
 }
 
-asio::awaitable<void> Poller::send_buffered(Request request) {
+asio::awaitable<model::Exchange> Poller::send_buffered(Request request) {
   const bool may_retry = inventory_.options().single_scan && request.endpoint == Endpoint::kInternalStats;
   for (int retries = may_retry ? pulsar::kIncompleteStatsRetries : 0;; --retries) {
-    const auto outcome = co_await fetch_buffered(request);
-    const auto& exchange = outcome.exchange;
+    auto outcome = co_await fetch_buffered(request);
+    auto& exchange = outcome.exchange;
     report(request, outcome.error);
     const auto ingested = inventory_.ingest(exchange, request);
     if (ingested || ingested.error().code() != Errc::kTruncated || retries == 0) {
       observer_.on_exchange(exchange);
       report(request, with_url(request, ingested));
-      co_return;
+      co_return std::move(exchange);
     }
     co_await timers_.sleep_for(pulsar::kIncompleteStatsRetryDelay);
-    if (stopped_) co_return;
+    if (stopped_) co_return std::move(exchange);
   }
 }
 

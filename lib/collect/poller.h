@@ -16,6 +16,7 @@
 #include "base/thread_checker.h"
 #include "collect/adaptive_rate_limiter.h"
 #include "collect/fetch.h"
+#include "collect/namespace_timeouts.h"
 #include "collect/observer.h"
 #include "inventory/inventory.h"
 #include "model/snapshot.h"
@@ -75,12 +76,12 @@ class Poller {
   boost::asio::awaitable<std::optional<std::int64_t>> count_loaded_topics(std::string broker);
   boost::asio::awaitable<void> poll_bookies();
   boost::asio::awaitable<void> poll_topics();
-  boost::asio::awaitable<void> send_preloads(Request next);
+  boost::asio::awaitable<void> send_preloads(Request next, NamespaceTimeouts* timeouts);
   void apply_access_mode();
   boost::asio::awaitable<void> drain_queue(std::string queue);
   boost::asio::awaitable<void> send_all(std::vector<Request> requests, std::int64_t concurrency);
   boost::asio::awaitable<void> send_from(std::shared_ptr<std::deque<Request>> requests);
-  boost::asio::awaitable<void> send_buffered(Request request);
+  boost::asio::awaitable<model::Exchange> send_buffered(Request request);
   boost::asio::awaitable<void> stream_topic_list(Request request);
   boost::asio::awaitable<void> stream_broker_stats(Request request);
   boost::asio::awaitable<Outcome> fetch(Request request, http::BodySink sink);
@@ -100,6 +101,7 @@ class Poller {
   PollOptions options_;
   async::Timers timers_;
   std::map<std::string, AdaptiveRateLimiter> limiters_;
+  std::map<std::string, NamespaceTimeouts> timeouts_;  // of this poll, by request queue
   Problems problems_;
   Problems new_problems_;
   std::set<ProblemKey> attempted_;  // the servers and endpoints contacted in this poll

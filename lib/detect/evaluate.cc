@@ -11,6 +11,7 @@
 #include "detect/row_reuse.h"
 #include "detect/rules/bookie/bookie_status.h"
 #include "detect/rules/bookie/garbage.h"
+#include "detect/rules/bookie/outage.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/disk/stored.h"
 #include "detect/rules/registry.h"
@@ -189,6 +190,7 @@ results::Evaluation evaluate(const model::Snapshot& snapshot, model::TopicSource
   evaluation.disks = update_history(snapshot, thresholds, history);
   TopicPass(snapshot, topics, history, patterns, thresholds, options, evaluation).run();
   commit_totals(snapshot, thresholds, history, evaluation);
+  evaluation.outage = find_outage(snapshot, evaluation.storage);
   account_for_disks(snapshot, history.series(), evaluation);
   extend_history(snapshot, thresholds, history, evaluation);
   update_filling_state(evaluation.disks, snapshot, thresholds, history.series());

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 #include <utility>
 
 #include "base/units.h"
@@ -17,6 +18,7 @@ using pulsar::Endpoint;
 constexpr Duration kAdminApiInterval{3600000};
 // Time allowed for a bookie's first disk check after it starts. The default diskCheckInterval is 10 seconds.
 constexpr Duration kFirstDiskCheck{60000};
+constexpr Duration kPauseAfterTimeout = std::chrono::minutes{10};
 constexpr int kWritable = 1;
 constexpr int kUnregistered = -1;
 constexpr double kNearlyFull = 0.8;
@@ -31,6 +33,8 @@ bool may_be_suspended(const model::BookieView& view) {
   return view.status == 0 ||
          std::any_of(dirs.begin(), dirs.end(), [](const auto& dir) { return dir.second >= kNearlyFull; });
 }
+
+bool reports_unregistered(const model::BookieView& view) { return view.reachable && view.status == kUnregistered; }
 
 // Describes a failed request for bookie metrics.
 std::string problem_of(const model::Exchange& exchange) {
@@ -73,6 +77,39 @@ void Bookies::restore(const std::string& name, int status, TimeMs since_ms) {
   view.name = name;
   view.status = status;
   view.status_since_ms = since_ms;
+  any_responded_ = true;
+}
+
+void Bookies::expect(const std::vector<std::string>& ids) {
+  registrations_.expect(ids);
+  const auto before = std::exchange(listed_hosts_, {});
+  for (const auto& id : ids) listed_hosts_.emplace(host_of(id));
+  std::erase_if(bookies_, [&](const auto& item) {
+    return before.contains(host_of(item.first)) && !listed_hosts_.contains(host_of(item.first));
+  });
+}
+
+bool Bookies::may_query_metadata_store() const {
+  const auto has_lost_store = [](const auto& item) {
+    return item.second.blocked || reports_unregistered(item.second.view);
+  };
+  return store_suspected_ms_ != now_ && now_ >= queries_resume_ms_ && std::ranges::none_of(bookies_, has_lost_store);
+}
+
+std::string Bookies::metadata_store_symptom() const {
+  const auto all = std::views::values(bookies_);
+  const auto responding = std::ranges::count_if(all, &model::BookieView::reachable, &Bookie::view);
+  if (2 * std::ranges::count_if(all, reports_unregistered, &Bookie::view) > responding)
+    return "running bookies are not registered in it";
+  // A bookie that stays silent for longer may have failed by itself.
+  if (now_ < queries_resume_ms_ && std::ranges::any_of(all, &Bookie::blocked)) return "a bookie timed out reading it";
+  return {};
+}
+
+bool Bookies::has_unwritable() const {
+  return std::ranges::any_of(std::views::values(bookies_), [&](const Bookie& bookie) {
+    return (bookie.silent && any_responded_) || bookie.view.status.value_or(kWritable) != kWritable;
+  });
 }
 
 bool Bookies::is_due(const Bookie& bookie, Endpoint endpoint) const {
@@ -101,15 +138,17 @@ std::vector<Request> Bookies::due(const std::vector<std::string>& names) {
   return requests;
 }
 
-// Asks one bookie's admin API which bookies are registered in the cluster. This happens hourly, and in every poll while
-// a bookie is unreachable.
+// Asks one bookie's admin API which bookies are registered in the cluster. The request can block that bookie, so
+// it is sent only while another bookie is unreachable for an unknown reason.
 void Bookies::add_registrations(std::vector<Request>& requests, const std::vector<std::string>& names) {
   if (registrations_requested_ms_ == now_) return;
   const auto is_unreachable = [&](const std::string& name) { return !bookies_.at(name).view.reachable; };
-  const bool due = registrations_requested_ms_ == 0 || now_ - registrations_requested_ms_ >= kAdminApiInterval.count();
-  if (!due && std::none_of(names.begin(), names.end(), is_unreachable)) return;
+  const auto is_unexplained = [&](const std::string& name) {
+    return is_unreachable(name) && registrations_.missing_since_ms(name) == 0;
+  };
+  if (std::ranges::none_of(names, is_unexplained) || !may_query_metadata_store()) return;
   for (const auto& name : names) {
-    if (is_unreachable(name) || !bookies_.at(name).info || names.size() < 2) continue;
+    if (is_unreachable(name) || !bookies_.at(name).info) continue;
     registrations_requested_ms_ = now_;
     for (const bool read_only : {false, true}) {
       requests.push_back(
@@ -128,6 +167,11 @@ Result<void> Bookies::ingest_registered(const model::Exchange& exchange) {
 }
 
 Result<void> Bookies::ingest(const model::Exchange& exchange, Endpoint endpoint) {
+  const bool queries_store = endpoint == Endpoint::kBookiesRegistered || endpoint == Endpoint::kLedgerList;
+  if (queries_store && exchange.timed_out && bookies_.contains(exchange.name)) {
+    bookies_.at(exchange.name).blocked = true;
+    queries_resume_ms_ = now_ + kPauseAfterTimeout.count();
+  }
   if (endpoint == Endpoint::kBookiesRegistered) return ingest_registered(exchange);
   if (std::ranges::count(kBookieEndpoints, endpoint) == 0) return {};
   auto& bookie = bookies_[exchange.name];
@@ -140,6 +184,10 @@ Result<void> Bookies::ingest(const model::Exchange& exchange, Endpoint endpoint)
 
 Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exchange) {
   auto& before = bookie.view;
+  // A service mesh responds with HTTP 502 to 504 in place of a bookie that is down.
+  bookie.silent = exchange.status == 0 || exchange.status >= 502;
+  // A refused connection shows that the blocked process has ended.
+  if (!exchange.timed_out) bookie.blocked = false;
   if (exchange.status != 200) {
     before.reachable = false;
     before.problem = problem_of(exchange);
@@ -165,7 +213,7 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
   if (!view.status) view.status = before.status;
   view.status_since_ms = view.status == before.status && before.status_since_ms != 0 ? before.status_since_ms : now_;
   view.name = exchange.name;
-  view.reachable = true;
+  view.reachable = any_responded_ = true;
   view.usage_threshold = before.usage_threshold;
   view.when_full = before.when_full;
   view.compaction = before.compaction;
@@ -221,6 +269,7 @@ bool Bookies::is_only_bookie_on_host(std::string_view name) const {
 
 model::BookieView Bookies::view_of(const Bookie& bookie) const {
   auto view = bookie.view;
+  view.down = bookie.silent && any_responded_;
   const auto missing_since = registrations_.missing_since_ms(view.name);
   if (!view.reachable && missing_since != 0 && is_only_bookie_on_host(view.name)) {
     view.status = kUnregistered;

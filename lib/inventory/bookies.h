@@ -1,9 +1,13 @@
 #pragma once
 // Schedules bookie requests and keeps each bookie's latest status. Metrics are read in every poll, and the optional
 // admin API normally once an hour.
+//
+// A bookie's HTTP server handles one request at a time. list_bookies and ledger/list wait for the metadata store, so
+// during its outage they block the bookie's metrics and liveness probe. All other requests read only local data.
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -25,8 +29,19 @@ class Bookies {
   // Restores a bookie's last `bookie_SERVER_STATUS` value, and the time it changed, from saved state.
   void restore(const std::string& name, int status, TimeMs since_ms);
 
-  // Adds the bookie IDs that the brokers list. This reveals bookies that were already down when Tidemark started.
-  void expect(const std::vector<std::string>& names) { registrations_.expect(names); }
+  // Sets the bookie IDs that the brokers list, and drops the bookies that have left the list.
+  void expect(const std::vector<std::string>& ids);
+  // Whether views() has one entry for each bookie that the brokers list.
+  bool has_all() const { return !bookies_.empty() && bookies_.size() == listed_hosts_.size(); }
+
+  // Call after begin_poll() if the brokers cannot read the metadata store.
+  void suspect_metadata_store() { store_suspected_ms_ = now_; }
+  // Whether a bookie may get a request that waits for the metadata store. Call after this poll's metrics.
+  bool may_query_metadata_store() const;
+  // Returns a clause that says why the bookies appear to have lost the metadata store, or an empty string.
+  std::string metadata_store_symptom() const;
+  // Whether a bookie is read-only, unregistered or down.
+  bool has_unwritable() const;
 
   // Returns the metrics and admin API requests to send now to the bookies in `names` ("host:port"). A request is
   // returned at most once per poll.
@@ -43,6 +58,8 @@ class Bookies {
  private:
   struct Bookie {
     model::BookieView view;
+    bool silent = false;   // the last request for its metrics got no response from the bookie itself
+    bool blocked = false;  // a query of the metadata store timed out, and the bookie has not responded since
     std::map<pulsar::Endpoint, TimeMs> requested_ms;
     // A restarted bookie reports itself as writable before it has checked its disks. This is when that state was first
     // seen, or 0 if the bookie is not in it.
@@ -69,6 +86,10 @@ class Bookies {
   std::map<std::string, Bookie> bookies_;
   Registrations registrations_;
   TimeMs registrations_requested_ms_ = 0;
+  std::multiset<std::string, std::less<>> listed_hosts_;
+  bool any_responded_ = false;  // ever, which includes the restored state
+  TimeMs store_suspected_ms_ = 0;
+  TimeMs queries_resume_ms_ = 0;  // end of the pause after a query of the metadata store has timed out
 };
 
 }  // namespace tidemark::inventory

@@ -1,6 +1,7 @@
 #include "inventory/inventory.h"
 
 #include <algorithm>
+#include <array>
 #include <functional>
 
 #include "base/log.h"
@@ -147,6 +148,28 @@ Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& 
   return exchange.status == 200 ? if_decoded(pulsar::decode_partitions(exchange.body), record) : Result<void>{};
 }
 
+// Whether the metadata store is the likely cause if a broker's request for `route` times out. A broker caches its
+// lists, so the first sign of an outage is usually the internal-info of a loaded topic, which needs no bookie.
+bool waits_for_metadata_store(ClusterState& state, const pulsar::Route& route) {
+  constexpr std::array kLists{Endpoint::kClusters, Endpoint::kBrokers, Endpoint::kBookies, Endpoint::kTenants,
+                              Endpoint::kNamespaces};
+  if (route.endpoint != Endpoint::kInternalInfo) return std::ranges::count(kLists, route.endpoint) > 0;
+  const auto* topic = state.topics.find(route.topic);
+  const auto was_read = [&](const auto* entry) { return entry->info.at_ms == state.now; };
+  return topic != nullptr && topic->broker_stats.at_ms == state.now && !state.bookies.has_unwritable() &&
+         std::ranges::none_of(state.topics.entries(), was_read);
+}
+
+// Looks for signs of a metadata store outage in a broker's response.
+void watch_metadata_store(ClusterState& state, const model::Exchange& exchange, const pulsar::Route& route) {
+  constexpr std::array kErrors{"ConnectionLoss", "SessionExpired", "Session expired"};
+  const auto is_in_reason = [&](const char* error) { return exchange.reason.find(error) != std::string::npos; };
+  const bool timed_out = exchange.timed_out && waits_for_metadata_store(state, route);
+  if (!timed_out && std::ranges::none_of(kErrors, is_in_reason)) return;
+  state.metadata_failed_ms = state.now;
+  state.bookies.suspect_metadata_store();
+}
+
 // Drops the state of brokers, namespaces and topics that are no longer part of the cluster.
 void drop_unlisted(ClusterState& state) {
   const auto& listed = state.topology.brokers();
@@ -229,13 +252,15 @@ std::shared_ptr<const model::Snapshot> Inventory::end_poll() {
 
 Result<void> Inventory::ingest(const model::Exchange& exchange, const pulsar::Route& route) {
   if (!scheduler_) state_.access.replay(exchange.per_topic);
-  if (route.endpoint == Endpoint::kLedgerList) {
+  if (exchange.target == model::Target::kBookie) {
+    auto result = state_.bookies.ingest(exchange, route.endpoint);
+    if (route.endpoint != Endpoint::kLedgerList) return result;
     return if_decoded(state_.ledger_scan.ingest_page(exchange), [&](bool last_page) {
       if (last_page) begin_ledger_audit(state_);
       if (last_page && scheduler_) scheduler_->queue_ledger_references();
     });
   }
-  if (exchange.target == model::Target::kBookie) return state_.bookies.ingest(exchange, route.endpoint);
+  watch_metadata_store(state_, exchange, route);
   if (route.endpoint == Endpoint::kTopics) return ingest_buffered_topic_list(*this, exchange, route);
   if (is_streamed(route.endpoint)) return ingest_buffered_broker_stats(*this, exchange);
   state_.brokers.record_timing(exchange, /*streamed=*/false);
@@ -291,6 +316,7 @@ void Inventory::ingest_listed_topic(const std::string& topic) {
 
 void Inventory::end_topic_list(const model::Exchange& exchange, const pulsar::Route& route, bool valid) {
   const bool complete = valid && exchange.status == 200;
+  watch_metadata_store(state_, exchange, route);
   state_.topics.end_list(route.ns, complete);
   if (complete) state_.list_check.ingest_topics(route.ns, state_.now);
   state_.topology.on_result(exchange, route, valid);

@@ -30,7 +30,10 @@ void Registrations::update_missing(TimeMs now) {
   known_.merge(all);
 }
 
-void Registrations::mark_registered(std::string_view name) { missing_.erase(std::string(host_of(name))); }
+void Registrations::mark_registered(std::string_view name) {
+  known_.emplace(host_of(name));
+  missing_.erase(std::string(host_of(name)));
+}
 
 TimeMs Registrations::missing_since_ms(std::string_view name) const {
   const auto found = missing_.find(host_of(name));

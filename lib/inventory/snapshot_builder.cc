@@ -86,6 +86,21 @@ void apply_per_topic_access(const ClusterState& state, model::Snapshot& snapshot
   snapshot.brokers = {server};
 }
 
+void add_bookies(const ClusterState& state, model::Snapshot& snapshot) {
+  snapshot.bookies = state.bookies.views();
+  snapshot.has_all_bookies = state.bookies.has_all();
+  // If no server at all responds, the fault is more likely in Tidemark's own network.
+  if (snapshot.reached_ms == state.now || std::ranges::any_of(snapshot.bookies, &model::BookieView::reachable)) return;
+  for (auto& bookie : snapshot.bookies) bookie.down = false;
+}
+
+std::string metadata_store_symptom(const ClusterState& state, const model::Snapshot& snapshot) {
+  // Broker stats come from memory. If they fail too, the broker itself is at fault.
+  if (state.metadata_failed_ms == state.now && std::ranges::all_of(snapshot.brokers, &model::BrokerView::reachable))
+    return "the brokers respond, but cannot read it";
+  return state.bookies.metadata_store_symptom();
+}
+
 }  // namespace
 
 std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
@@ -107,7 +122,10 @@ std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
   snapshot->clock_measured = state.clocks.measured();
   snapshot->brokers = state.brokers.views(state.clocks);
   if (state.access.is_per_topic()) apply_per_topic_access(state, *snapshot);
-  snapshot->bookies = state.bookies.views();
+  add_bookies(state, *snapshot);
+  snapshot->has_unread_lists = state.topology.has_unread_lists();
+  snapshot->metadata_store_symptom = metadata_store_symptom(state, *snapshot);
+  snapshot->largest_by_ledgers = state.ledger_scan.largest_topics();
   snapshot->ledgers = state.ledger_scan.result();
   snapshot->ledgers_before = state.ledger_scan.previous_result();
   snapshot->triggered_topic_loads = state.triggered_topic_loads;

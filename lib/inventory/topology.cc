@@ -60,6 +60,7 @@ void Topology::begin_poll(TimeMs now) {
     with_partitioned_ = !options_.single_scan && options_.scope.discovers() && now >= next_partitioned_ms_;
     if (with_partitioned_) next_partitioned_ms_ = now + kPartitionedListInterval.count();
     requested_.clear();
+    unread_lists_.clear();
     failed_.clear();
     return;
   }
@@ -76,6 +77,12 @@ void Topology::begin_poll(TimeMs now) {
 void Topology::on_result(const model::Exchange& exchange, const pulsar::Route& route, bool valid) {
   const auto status = exchange.status;
   if (route.endpoint == Endpoint::kTenants) tenants_denied_ = status == 401 || status == 403;
+  // A tenant admin needs no tenant list.
+  const bool is_list = route.endpoint == Endpoint::kNamespaces || route.endpoint == Endpoint::kTopics ||
+                       (route.endpoint == Endpoint::kTenants && !tenants_denied_);
+  const bool answered = status == 200 ? valid : status == 404;
+  unread_lists_.erase(exchange.path);
+  if (is_list && !answered) unread_lists_.insert(exchange.path);
   // A sidecar does not list namespaces. HTTP 404 for the policies shows that the namespace does not exist, so the
   // broker defaults apply.
   if (status == 404 && route.endpoint == Endpoint::kPolicies && is_v1_namespace(route.ns) && !lists(route.ns))

@@ -61,6 +61,8 @@ class Topology {
   bool has_broker_list() const { return has_broker_list_; }
   // Whether the namespaces of at least one tenant have been listed.
   bool has_namespace_list() const { return !namespaces_of_.empty(); }
+  // Whether a list of tenants, namespaces or topics has failed in this refresh round, so that topics may be missing.
+  bool has_unread_lists() const { return !unread_lists_.empty(); }
   const std::vector<std::string>& bookies() const { return bookies_; }
   // A host that runs several bookies, or "". The default metrics port reaches only one of those bookies.
   const std::string& shared_bookie_host() const { return shared_bookie_host_; }
@@ -104,9 +106,10 @@ class Topology {
   std::size_t budget_ = 0;           // topology requests that may still be sent in this poll
   std::set<std::string> requested_;  // admin API paths already requested in this topology refresh
   std::set<std::string> failed_;
-  std::string probed_;         // path of the failed request that was retried last
-  bool probing_ = false;       // whether this poll retries a failed topology request
-  std::string reported_name_;  // the cluster name that Pulsar reports; empty until known
+  std::set<std::string> unread_lists_;  // request paths
+  std::string probed_;                  // path of the failed request that was retried last
+  bool probing_ = false;                // whether this poll retries a failed topology request
+  std::string reported_name_;           // the cluster name that Pulsar reports; empty until known
   std::string label_;
   bool has_broker_list_ = false;
   bool tenants_denied_ = false;

@@ -21,7 +21,8 @@ struct Exchange {
   std::string body;                   // response body; empty if it was decoded while streaming
   std::optional<Duration> took = {};  // request duration; empty if not measured
   bool timed_out = false;
-  bool per_topic = false;  // topics were being read one by one, because broker stats were unavailable
+  bool per_topic = false;   // topics were being read one by one, because broker stats were unavailable
+  std::string reason = {};  // the explanation in an error response; empty if it has none, and in a recording
 };
 
 }  // namespace tidemark::model

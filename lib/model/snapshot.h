@@ -333,7 +333,18 @@ struct FullDiskPolicy {
 // Starts the name of every index directory, because the same path can also be a ledger directory.
 inline constexpr std::string_view kIndexDirPrefix = "index:";
 
+// Whether a bookie accepts writes, and why not.
+enum class BookieState { kUnknown, kWritable, kReadOnly, kUnregistered, kNotResponding };
+
 struct BookieView {
+  // A bookie stays read-only or unregistered until it reports otherwise, but is writable only while it reports that.
+  BookieState state() const {
+    if (status == 0) return BookieState::kReadOnly;
+    if (status == -1) return BookieState::kUnregistered;
+    if (down) return BookieState::kNotResponding;
+    return reachable && status ? BookieState::kWritable : BookieState::kUnknown;
+  }
+
   std::string name;
   bool reachable = false;
   std::string problem;
@@ -354,6 +365,9 @@ struct BookieView {
   EntryLogs logs;
   ReadCache read_cache;
   Compaction compaction;
+  // The bookie does not respond, although it or another bookie has. If none ever has, as through a port-forward, the
+  // silence says nothing about the bookie.
+  bool down = false;
 };
 
 struct Coverage {
@@ -392,6 +406,10 @@ struct Snapshot {
   BrokerDefaults defaults;
   std::vector<BrokerView> brokers;
   std::vector<BookieView> bookies;
+  bool has_all_bookies = false;        // `bookies` has one entry for each bookie in the brokers' list
+  bool has_unread_lists = false;       // a list of tenants, namespaces or topics could not be read
+  std::string metadata_store_symptom;  // a clause that says why the store appears to be down; empty if it does not
+  std::vector<TopicLedgers> largest_by_ledgers;  // from the latest ledger list, largest first; empty if there is none
   std::shared_ptr<const LedgerScanResult> ledgers;         // latest scan of all BookKeeper ledgers; may be null
   std::shared_ptr<const LedgerScanResult> ledgers_before;  // previous ledger scan; may be null
 

@@ -23,6 +23,12 @@ struct StoredLedger {
   std::optional<TimeMs> created_ms;
 };
 
+// The size of a topic according to the bookies' ledger list, which needs no broker.
+struct TopicLedgers {
+  std::string topic;       // without "-partition-N"
+  std::int64_t bytes = 0;  // one replica of its closed data ledgers
+};
+
 // The reason a ledger appears to be unreferenced.
 enum class Unreferenced : std::uint8_t {
   kUnproven,      // the metadata of the ledger's owner could not be read

@@ -64,6 +64,8 @@ std::vector<results::Group> largest_first(const results::Evaluation& evaluation)
 std::string headline(const results::Evaluation& evaluation) {
   const auto& totals = evaluation.totals();
   const auto& pinned = totals.pinned;
+  const bool found_none = pinned.reclaimable_bytes.value_or(0) + pinned.idle_reclaimable_bytes == 0;
+  if (found_none && evaluation.is_mostly_unknown()) return "The reclaimable space is unknown.";
   auto text = format_stored_bytes(pinned.reclaimable_bytes.value_or(0), pinned.offloaded.reclaimable);
   text += " confirmed reclaimable";
   if (pinned.unsized_topics > 0)

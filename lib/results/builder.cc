@@ -211,6 +211,7 @@ void Builder::finish(const model::Snapshot& snapshot) && {
   }
   for (const auto& [name, topics] : snapshot.unanalyzed_topics) add_coverage(name, topics, 0);
   out_.storage = std::move(storage_).finish(out_);
+  out_.storage.has_unread_lists = snapshot.has_unread_lists;
 }
 
 }  // namespace tidemark::results

@@ -1,5 +1,7 @@
 #include "results/evaluation.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "results/packed/topic_row.h"
@@ -124,12 +126,30 @@ void Evaluation::for_each_subscription(const Filter& filter,
   subscriptions_by_topic(filter, [&](auto subscriptions) { std::ranges::for_each(subscriptions, std::cref(visit)); });
 }
 
-std::optional<Subscription> Evaluation::find_subscription(std::string_view topic, std::string_view name) const {
+Result<Subscription> Evaluation::find_subscription(std::string_view topic, std::string_view name) const {
   std::optional<Subscription> found;
-  if (topic.empty() || name.empty()) return found;
-  for_each_subscription({.topic = std::string(topic), .name = std::string(name)},
-                        [&](const auto& one) { found = one; });
-  return found;
+  if (!topic.empty() && !name.empty())
+    for_each_subscription({.topic = std::string(topic), .name = std::string(name)},
+                          [&](const auto& one) { found = one; });
+  if (found) return std::move(*found);
+  const auto object = fmt::format("subscription '{}' on {}", name, topic);
+  return not_found(topic, object, "found no " + object + "; list them with `pulsar-admin topics subscriptions`");
+}
+
+Error Evaluation::not_found(std::string_view topic, std::string_view object, std::string absence) const {
+  const auto is_unread = [&](std::string_view name) { return find_topic(name)->totals.topics.evaluated == 0; };
+  const bool has_unread = topic.empty() ? coverage.unknown > 0 : std::ranges::any_of(partitions_of(topic), is_unread);
+  if (!has_unread && !storage.has_unread_lists) return {Errc::kConfig, std::move(absence)};
+  const auto advice = outage ? fmt::format("{} Next, {}.", outage->cause, outage->remedy) : "See `tidemark scan`.";
+  return {Errc::kNetwork,
+          fmt::format("cannot tell whether {} exists, because some topics could not be read. {}", object, advice)};
+}
+
+bool Evaluation::is_mostly_unknown() const {
+  // System topics stay readable during an outage, and are half of the topics in a small cluster.
+  const auto application_topics = coverage.listed - totals_.topics.system;
+  return 2 * coverage.unknown > coverage.listed ||
+         2 * std::min(coverage.unknown, storage.unmeasured_topics) > application_topics;
 }
 
 CursorReader::CursorReader(const Evaluation& evaluation, Filter filter)

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/result.h"
 #include "model/finding.h"
 #include "results/subscription.h"
 #include "results/totals.h"
@@ -52,6 +53,12 @@ struct OmittedFindings {
   std::map<std::pair<std::string, model::Severity>, std::int64_t> by_rule;
 };
 
+// A failure of the cluster that must be repaired before a cleanup can work.
+struct Outage {
+  std::string cause;   // whole sentences
+  std::string remedy;  // an instruction without a capital letter or a period
+};
+
 // The complete result of one poll. It is immutable once detect::evaluate() has returned it, so threads can share it.
 // The names in everything that it returns are valid as long as it, or a copy of it, exists.
 class Evaluation : public model::Measurements {
@@ -78,13 +85,19 @@ class Evaluation : public model::Measurements {
   void subscriptions_by_topic(const Filter& filter,
                               const std::function<void(std::span<const Subscription>)>& visit) const;
   void for_each_subscription(const Filter& filter, const std::function<void(const Subscription&)>& visit) const;
-  // If `topic` names a partition, the result covers only that partition. Returns nullopt if there is no such cursor.
-  std::optional<Subscription> find_subscription(std::string_view topic, std::string_view name) const;
+  // If `topic` names a partition, the result covers only that partition. Fails with not_found().
+  Result<Subscription> find_subscription(std::string_view topic, std::string_view name) const;
+  // Returns the error for a search without a result in `topic`, or in all topics if that is empty. It is kConfig with
+  // the text `absence` only if those topics were read. Otherwise it is kNetwork, and says why `object` may still exist.
+  Error not_found(std::string_view topic, std::string_view object, std::string absence) const;
+  // Whether more than half of the topics could not be evaluated.
+  bool is_mostly_unknown() const;
 
   TimeMs at_ms = 0;
   std::vector<model::Finding> findings;  // highest severity first
   OmittedFindings omitted;
   Storage storage;
+  std::optional<Outage> outage;
   std::vector<model::RemovedCursor> removed;  // cursors deleted within the last day
   model::Coverage coverage;
   std::map<std::string, model::Coverage> coverage_by_namespace;

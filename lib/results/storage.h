@@ -72,25 +72,48 @@ struct StorageShare {
   StoredBytes stored;
 };
 
-// The used space of all ledger disks, counting all copies. `used_bytes` is exactly the sum of the three parts.
+// A sum of sizes, some of which may not have been read. It does not convert to a number, so that no output can show
+// a failed read as 0 bytes.
+class MeasuredBytes {
+ public:
+  MeasuredBytes() = default;
+  MeasuredBytes(std::int64_t bytes, bool complete) : bytes_(bytes), complete_(complete) {}
+
+  // Returns the bytes that were read, or nullopt if there are none and a size is missing.
+  std::optional<std::int64_t> at_least() const;
+  // Returns "2.0 GB", "at least 2.0 GB" or "an unknown amount".
+  std::string text() const;
+
+ private:
+  std::int64_t bytes_ = 0;
+  bool complete_ = false;
+};
+
+// The used space of all ledger disks, counting all copies. If there is a remainder, the parts add up to `used_bytes`.
 struct DiskUse {
   std::int64_t capacity_bytes = 0;
   std::int64_t used_bytes = 0;
-  std::int64_t topic_bytes = 0;  // each topic's data times its write quorum
+  MeasuredBytes topic_bytes;  // each topic's data times its write quorum
   // Deleted ledgers in entry logs that await compaction. Empty if the bookies report too little to tell.
   std::optional<std::int64_t> deleted_bytes;
   bool deleted_is_estimate = false;
   // Everything else, such as indexes, journals, compacted ledgers and other files on the same disks. It is negative if
-  // the bookies have not yet written all topic data to their ledger disks.
-  std::int64_t remainder_bytes = 0;
+  // the bookies have not yet written all topic data to their ledger disks. Empty if a topic could not be read.
+  std::optional<std::int64_t> remainder_bytes;
 };
 
 struct Storage {
+  // Whether whole topics may be missing from `stored`.
+  bool lacks_topics() const { return unmeasured_topics > 0 || has_unread_lists; }
+  // Qualifies a sum over the topics in `stored`.
+  MeasuredBytes measured(std::int64_t bytes) const { return {bytes, !lacks_topics() && unmeasured_last_ledgers == 0}; }
+
   StoredBytes stored;  // of all monitored topics
   // The number of topics and partitions whose size is unknown, and of those for which only the size of the last ledger
   // is unknown. `stored` lacks these bytes.
   std::int64_t unmeasured_topics = 0;
   std::int64_t unmeasured_last_ledgers = 0;
+  bool has_unread_lists = false;  // see model::Snapshot
   // Largest first, and only those that store data. The owner with an empty name has all data without a known owner.
   std::vector<StorageShare> namespaces;
   std::vector<StorageShare> owners;

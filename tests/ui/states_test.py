@@ -142,6 +142,18 @@ def test_read_only_bookie_comes_first(browser, broker, show, axe_violations):
         assert axe_violations() == []
 
 
+def test_dead_bookie_is_not_writable(browser, broker, show, axe_violations):
+    broker.configuration["managedLedgerDefaultEnsembleSize"] = "2"
+    with Bookie(50) as first, Bookie(50) as second:
+        daemon = show(broker.url, url_settings=f"    bookies: {{urls: ['{first.url}', '{second.url}']}}")
+        second.override(".*", raw=b"")
+        browser.wait_text(".notice.critical", "Only 1 of 2 bookies can accept writes")
+        browser.open(f"http://{daemon.address}/#/bookies")
+        browser.wait_text(".page-heading", "1 of 2 are writable")
+        assert "writable" not in browser.wait_text("tbody tr:first-child", f"{second.authority} not responding")
+        assert axe_violations() == []
+
+
 def test_first_day_shows_the_fullest_disk_and_the_idle_subscriptions(browser, broker, show, axe_violations):
     """After a broker restart, the activity timestamps are 0 and only the age of a backlog is known."""
     restarted = {clock: 0 for clock in Subscription("any").stats() if clock.startswith("last")}

@@ -7,7 +7,7 @@ import * as format from "./format.js";
 import { largestLeak, loadLeaks } from "./leaks.js";
 import { href } from "./route.js";
 
-const isStopped = (bookie) => bookie.status === "read_only" || bookie.status === "unregistered";
+const isStopped = (bookie) => bookie.status != null && bookie.status !== "writable";
 const stopTime = (bookie) => (isStopped(bookie) ? 0 : (bookie.writes_stop_ms ?? Number.MAX_VALUE));
 const highestUsage = (bookie) => Math.max(0, ...bookie.disks.map((disk) => disk.usage_ratio));
 const fullTime = (disk) => (disk.forecast?.within_horizon && disk.forecast.full_ms) || Number.MAX_VALUE;
@@ -31,8 +31,9 @@ export function urgencyTone(bookie, nowMs) {
 const statusBadges = (bookie) =>
   el(
     "span.badges",
-    bookie.status && badge(isStopped(bookie) ? "critical" : "good", bookie.status.replace("_", "-")),
-    !bookie.reachable && badge("warning", "not responding", bookie.problem),
+    ![null, "not_responding"].includes(bookie.status) &&
+      badge(isStopped(bookie) ? "critical" : "good", bookie.status.replace("_", "-")),
+    !bookie.reachable && badge(isStopped(bookie) ? "critical" : "warning", "not responding", bookie.problem),
   );
 
 function forecastText({ forecast, usage_ratio: usage }, bookie) {
@@ -110,11 +111,24 @@ function usageChart(bookie, nowMs) {
   });
 }
 
+/** Returns a notice if the cluster has too few writable bookies. */
+export async function loadShortage(api) {
+  const { findings } = await api.get("findings/search", { rule: "writable_bookies_low" });
+  return findings.filter(({ severity }) => severity === "critical").map(({ summary }) => notice("critical", summary));
+}
+
+function writableText(bookies) {
+  const count = (status) => bookies.filter((bookie) => bookie.status === status).length;
+  if (count(null) === bookies.length) return "It is unknown which bookies are writable";
+  return `${count("writable")} of ${bookies.length} are writable${count(null) ? `, and ${count(null)} unknown` : ""}`;
+}
+
 export async function bookiesPage({ api, params }) {
-  const [{ bookies, at_ms: nowMs }, { findings }, leaks] = await Promise.all([
+  const [{ bookies, at_ms: nowMs }, { findings }, leaks, shortage] = await Promise.all([
     api.get("bookies"),
     api.get("findings/search", { level: "bookie", limit: 1000 }),
     loadLeaks(api),
+    loadShortage(api),
   ]);
   if (!bookies.length) {
     return [
@@ -128,13 +142,13 @@ export async function bookiesPage({ api, params }) {
   bookies.sort((a, b) => stopTime(a) - stopTime(b) || highestUsage(b) - highestUsage(a));
   const shown = bookies.find((bookie) => bookie.name === params.bookie) ?? bookies[0];
   const findingsOf = (bookie) => findings.filter((finding) => finding.subject === bookie.name);
-  const writable = bookies.filter((bookie) => bookie.status === "writable").length;
   return [
     heading(
       "Bookies",
-      `${writable} of ${bookies.length} are writable. Disk sizes include all replicas.`,
+      `${writableText(bookies)}. Disk sizes include all replicas.`,
       el("a.button", { href: href("subscriptions", { sort: "pinned" }) }, "Show what pins the most storage"),
     ),
+    ...shortage,
     params.bookie &&
       params.bookie !== shown.name &&
       notice("warning", el("span", "Bookie ", name(params.bookie), " is not monitored by this instance.")),

@@ -1,5 +1,5 @@
 // The overview: how full the disks are, where the space went, and where to start.
-import { diskToWatch, readOnlyIn, urgencyTone } from "./bookies.js";
+import { diskToWatch, loadShortage, readOnlyIn, urgencyTone } from "./bookies.js";
 import { forecastSeries, limitSeries, reconstructedSeries, timeChart, USAGE_AXIS } from "./charts.js";
 import { card, empty, name, stat } from "./components.js";
 import { el } from "./dom.js";
@@ -148,15 +148,17 @@ function trendCard(overview) {
 }
 
 export async function overviewPage({ api }) {
-  const [overview, { bookies }, { findings: diskFindings }, leaks] = await Promise.all([
+  const [overview, { bookies }, { findings: diskFindings }, leaks, shortage] = await Promise.all([
     api.get("overview"),
     api.get("bookies"),
     api.get("findings/search", { rule: "disk_full_forecast" }),
     loadLeaks(api),
+    loadShortage(api),
   ]);
   const { storage } = overview;
   return [
     el("h1.visually-hidden", "Overview"),
+    ...shortage,
     stats(overview, bookies, diskFindings),
     largestLeak(leaks),
     el("div.columns", diskUseCard(storage), causeCard(storage)),

@@ -44,12 +44,14 @@ const estimateNote = ({ estimated_bytes: bytes }) => bytes > 0 && `; the cause o
 function diskParts({ used_bytes: used, topic_bytes: topics, deleted_bytes: deleted, ...disks }) {
   const row = (label, bytes, note) => sizeRow(label, bytes, used, [{ label, tone: "neutral", bytes }], note);
   const deletedLabel = disks.deleted_is_estimate ? "Deleted data (estimated)" : "Deleted data";
+  const topicsNote =
+    disks.remainder_bytes == null ? "Some topics could not be read" : "Each topic's data times its write quorum";
   const remainderNote =
     disks.remainder_bytes < 0
       ? "Negative, for example while writes are not yet flushed"
       : "Everything else, such as indexes, journals and other files";
   return [
-    row("Topic data, all copies", topics, "Each topic's data times its write quorum"),
+    row("Topic data, all copies", topics, topicsNote),
     row(deletedLabel, deleted, deleted == null ? "Unknown, so it is part of the remainder" : "Awaits compaction"),
     row("Remainder", disks.remainder_bytes, remainderNote),
   ];

@@ -1,6 +1,7 @@
 #include "detect/storage/cluster_storage.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <optional>
@@ -14,14 +15,36 @@
 namespace tidemark::detect {
 namespace {
 
-void add_unseen_topics(const model::Snapshot& snapshot, results::Storage& storage) {
+// The bookies' ledger list gives the sizes that the brokers cannot. It is not read by default, because that can exhaust
+// a small bookie's memory.
+void add_ledger_ranking(const model::Snapshot& snapshot, results::Evaluation& evaluation) {
+  auto& not_seen = evaluation.storage.not_seen;
+  std::vector<std::string> topics;
+  topics.reserve(snapshot.largest_by_ledgers.size());
+  for (const auto& [topic, bytes] : snapshot.largest_by_ledgers) topics.push_back(topic + " " + format_bytes(bytes));
+  const auto can_list = [](const auto& bookie) {
+    return bookie.state() == model::BookieState::kReadOnly && bookie.capacity_bytes;
+  };
+  if (!topics.empty()) {
+    not_seen.push_back(
+        fmt::format("Largest topics by their closed ledgers on the bookies: {}.", fmt::join(topics, ", ")));
+  } else if (std::ranges::any_of(snapshot.bookies, can_list)) {
+    not_seen.emplace_back("To rank the topics by the bookies' ledger list, add --set poll.ledger_list_interval=1h.");
+  }
+}
+
+void add_unseen_topics(const model::Snapshot& snapshot, results::Evaluation& evaluation) {
+  auto& storage = evaluation.storage;
   auto& not_seen = storage.not_seen;
+  if (evaluation.outage) not_seen.push_back(evaluation.outage->cause);
+  if (storage.has_unread_lists) not_seen.emplace_back("Topics may be missing, because some could not be listed.");
   if (const auto brokers = std::ranges::count_if(snapshot.brokers, &model::BrokerView::partial)) {
     not_seen.push_back(fmt::format("Topic sizes may be missing or outdated: the statistics of {} of {} are incomplete.",
                                    brokers, counted(snapshot.brokers.size(), "broker")));
   }
   if (storage.unmeasured_topics > 0)
     not_seen.push_back(fmt::format("The size of {} could not be read.", counted(storage.unmeasured_topics, "topic")));
+  if (storage.lacks_topics()) add_ledger_ranking(snapshot, evaluation);
   not_seen.insert(not_seen.end(), snapshot.not_seen.begin(), snapshot.not_seen.end());
   if (storage.unmeasured_last_ledgers > 0) {
     not_seen.push_back(fmt::format("The last ledger of {} is not counted: only a loaded topic reports its size.",
@@ -55,7 +78,7 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
   results::DiskUse disks;
   disks.capacity_bytes = capacity_of(snapshot);
   disks.used_bytes = rounded(cluster_usage(snapshot).value_or(0) * static_cast<double>(disks.capacity_bytes));
-  disks.topic_bytes = topics.stored.total() + topics.extra_copies_bytes;
+  disks.topic_bytes = evaluation.storage.measured(topics.stored.total() + topics.extra_copies_bytes);
   std::size_t silent = 0;
   for (const auto& bookie : snapshot.bookies) {
     const auto deleted = deleted_bytes_of(bookie, store, uncounted);
@@ -63,12 +86,14 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
     if (deleted) disks.deleted_bytes = disks.deleted_bytes.value_or(0) + deleted->bytes;
     disks.deleted_is_estimate = disks.deleted_is_estimate || !deleted || deleted->estimated;
   }
+  const auto topic_bytes = disks.topic_bytes.at_least();
+  if (!topic_bytes || evaluation.storage.lacks_topics()) return disks;
   if (silent > 0) {
     not_seen.push_back(fmt::format(
         "The remainder includes any deleted data on {} of {}, because no garbage collection has measured it yet.",
         silent, counted(snapshot.bookies.size(), "bookie")));
   }
-  disks.remainder_bytes = disks.used_bytes - disks.topic_bytes - disks.deleted_bytes.value_or(0);
+  disks.remainder_bytes = disks.used_bytes - *topic_bytes - disks.deleted_bytes.value_or(0);
   return disks;
 }
 
@@ -77,7 +102,7 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
 void account_for_disks(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
                        results::Evaluation& evaluation) {
   auto& storage = evaluation.storage;
-  add_unseen_topics(snapshot, storage);
+  add_unseen_topics(snapshot, evaluation);
   const auto reason = why_not_comparable(snapshot, evaluation);
   if (!snapshot.scope.is_whole_cluster()) {
     storage.not_seen.emplace_back("Used disk space is broken down only in the dashboards, which add up all instances.");

@@ -57,12 +57,36 @@ void LedgerScan::drop_before(TimeMs at) {
 
 void LedgerScan::add(Page page) {
   list_complete_ = page.last;
-  if (list_complete_) list_complete_ms_ = now_;
   ++next_page_;
   for (auto& ledger : page.ledgers) {
     auto& of_topic = pass_.by_topic[ledger.topic];
     of_topic.push_back(std::move(ledger));
   }
+  if (!list_complete_) return;
+  list_complete_ms_ = now_;
+  rank_topics();
+}
+
+void LedgerScan::rank_topics() {
+  constexpr std::size_t kMaxTopics = 5;
+  constexpr std::int64_t kMaxBytes = std::int64_t{1} << 60;  // keeps forged sizes from overflowing
+  std::map<std::string_view, std::int64_t> sizes;
+  for (const auto& [topic, ledgers] : pass_.by_topic) {
+    if (!options_.filter.matches_topic(topic)) continue;
+    std::set<std::int64_t> seen;  // a ledger can appear on two pages of the list
+    for (const auto& ledger : ledgers) {
+      const bool has_data = ledger.use == model::LedgerUse::kData && ledger.bytes > 0;
+      if (!has_data || !seen.insert(ledger.id).second) continue;
+      auto& size = sizes[model::without_partition(topic)];
+      size += std::min(*ledger.bytes, kMaxBytes - size);
+    }
+  }
+  std::vector<model::TopicLedgers> topics;
+  topics.reserve(sizes.size());
+  for (const auto& [topic, bytes] : sizes) topics.push_back({std::string(topic), bytes});
+  std::ranges::stable_sort(topics, std::greater{}, &model::TopicLedgers::bytes);
+  topics.resize(std::min(topics.size(), kMaxTopics));
+  largest_topics_ = topics;
 }
 
 std::optional<Request> LedgerScan::next_page(const std::vector<std::string>& bookies) {

@@ -38,6 +38,8 @@ class LedgerScan {
   TimeMs began_ms() const { return pass_.at_ms; }
   // The listed ledgers by topic. Ledgers whose metadata names no topic have the key "".
   const std::map<std::string, std::vector<model::StoredLedger>>& ledgers() const { return pass_.by_topic; }
+  // The largest monitored topics in the latest complete ledger list, largest first.
+  const std::vector<model::TopicLedgers>& largest_topics() const { return largest_topics_; }
 
   // The topics for which the scan still needs an internal-info, schema or internalStats response.
   struct Pending {
@@ -86,6 +88,7 @@ class LedgerScan {
   void begin();
   void drop_before(TimeMs at);
   void add(Page page);
+  void rank_topics();
   void on_page_failure();
 
   const Options& options_;
@@ -100,6 +103,7 @@ class LedgerScan {
   int failures_ = 0;        // consecutive failed page requests
   std::size_t bookie_ = 0;  // index of the bookie that serves the ledger list
   Pass pass_;
+  std::vector<model::TopicLedgers> largest_topics_;
   std::shared_ptr<const model::LedgerScanResult> result_;
   std::shared_ptr<const model::LedgerScanResult> previous_result_;
   // The next three members are kept outside the per-scan state `pass_`, because a recording can hold their responses

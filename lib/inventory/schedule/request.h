@@ -1,5 +1,7 @@
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <string>
 
 #include "model/exchange.h"
@@ -12,6 +14,7 @@ struct Request : pulsar::Route {
   model::Target target = model::Target::kBroker;
   std::string name;  // "host:port" of the broker or bookie
   std::string path;
+  bool probe = false;  // similar requests have timed out, so this one has a short timeout
 };
 
 inline Request topic_request(pulsar::Endpoint endpoint, const std::string& broker, std::string_view topic,
@@ -24,6 +27,15 @@ inline Request topic_request(pulsar::Endpoint endpoint, const std::string& broke
 inline bool is_streamed(pulsar::Endpoint endpoint) {
   using pulsar::Endpoint;
   return endpoint == Endpoint::kBrokerStats || endpoint == Endpoint::kLoadedTopics || endpoint == Endpoint::kTopics;
+}
+
+// Whether an internal-info response can mean that the topic does not exist. Brokers then return HTTP 500 instead of
+// 404, usually without a reason.
+inline bool may_mean_no_topic(const model::Exchange& exchange) {
+  constexpr std::array kPhrases{"NotFound", "not found", "NoNode", "not exist"};
+  const auto is_in_reason = [&](const char* phrase) { return exchange.reason.find(phrase) != std::string::npos; };
+  if (exchange.status != 500) return exchange.status == 404;
+  return exchange.reason.empty() || std::ranges::any_of(kPhrases, is_in_reason);
 }
 
 // Describes a request that did not return HTTP 200.

@@ -44,6 +44,15 @@ std::vector<Request> RequestScheduler::broker_stats_requests() const {
   return requests;
 }
 
+std::optional<Request> RequestScheduler::next_ledger_page() {
+  if (!state_.bookies.may_query_metadata_store()) return std::nullopt;
+  auto bookies = state_.topology.bookies();
+  for (const auto& bookie : state_.bookies.views()) {
+    if (bookie.down) std::erase(bookies, bookie.name);
+  }
+  return state_.ledger_scan.next_page(bookies);
+}
+
 void RequestScheduler::rebuild_queues() {
   policies_.begin_poll();
   inspections_.clear();

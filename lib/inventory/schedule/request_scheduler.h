@@ -27,7 +27,7 @@ class RequestScheduler {
     if (state_.options.filter.current_consumers) return {};
     return state_.bookies.due(state_.topology.bookies());
   }
-  std::optional<Request> next_ledger_page() { return state_.ledger_scan.next_page(state_.topology.bookies()); }
+  std::optional<Request> next_ledger_page();
 
   // One request per broker for the topics that it has loaded. Usually empty in the per-topic access modes.
   std::vector<Request> broker_stats_requests() const;

@@ -259,14 +259,21 @@ void TopicIngester::update_load_hint(TopicCacheEntry& entry, const pulsar::Inter
 
 void TopicIngester::ingest_failure(TopicCacheEntry& entry, const model::Exchange& exchange, pulsar::Endpoint endpoint) {
   using pulsar::Endpoint;
-  // internal-info returns 404 or 500 for a deleted topic. A new topic list can confirm the deletion.
-  if (endpoint == Endpoint::kInternalInfo && (exchange.status == 404 || exchange.status == 500)) {
+  // Without writable bookies, internal-info also returns HTTP 500 for a topic that exists.
+  const bool may_be_deleted = endpoint == Endpoint::kInternalInfo && may_mean_no_topic(exchange) &&
+                              (exchange.status == 404 || !state_.bookies.has_unwritable());
+  if (may_be_deleted) {  // A new topic list can confirm the deletion.
     state_.topology.refresh_soon();
     if (entry.rare().not_found_since_ms == 0) entry.mutable_rare().not_found_since_ms = state_.now;
     entry.mutable_rare().not_found_ms = state_.now;
   }
   if (state_.options.replay) return;
-  if (endpoint == Endpoint::kInternalInfo) return schedule_after_info(entry, state_.now, intervals_);
+  if (endpoint == Endpoint::kInternalInfo) {
+    schedule_after_info(entry, state_.now, intervals_);
+    // The topic must not stay unknown for long after an outage has ended.
+    if (!may_be_deleted) entry.mutable_rare().info_schedule.interval = std::min(intervals_.info, intervals_.anomaly);
+    return;
+  }
   if (endpoint == Endpoint::kStats && entry.stats.at_ms == state_.now) return;  // only the backlog's age is missing
   if (endpoint == Endpoint::kStats) return schedule_after_inspection(entry, state_.now, intervals_);
   // Only a topic's first failure counts toward pausing requests to its broker, so that a permanently broken topic does

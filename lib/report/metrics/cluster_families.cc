@@ -8,10 +8,16 @@
 namespace tidemark::report {
 namespace {
 
-template <auto field>
-void per_bookie(Samples& out, const MetricSource& source) {
+void bookie_up(Samples& out, const MetricSource& source) {
   for (const auto& bookie : source.snapshot->bookies)
-    out.add(source.cluster.with("bookie", bookie.name), bookie.*field);
+    out.add(source.cluster.with("bookie", bookie.name), bookie.reachable);
+}
+
+void bookie_state(Samples& out, const MetricSource& source) {
+  for (const auto& bookie : source.snapshot->bookies) {
+    if (bookie.state() != model::BookieState::kNotResponding)
+      out.add(source.cluster.with("bookie", bookie.name), bookie.status);
+  }
 }
 
 LabelSet disk_labels(const MetricSource& source, std::string_view bookie, std::string_view dir) {
@@ -51,9 +57,10 @@ void disk_used(Samples& out, const MetricSource& source) {
   const auto& disks = storage.disks ? storage.disks : storage.shared_disks;
   const auto& topics = source.evaluation->totals().topics;
   if (!disks && !source.snapshot->scope.is_whole_cluster())
-    out.add(source.cluster.with("part", "topics"), topics.stored.total() + topics.extra_copies_bytes);
+    out.add(source.cluster.with("part", "topics"),
+            storage.measured(topics.stored.total() + topics.extra_copies_bytes).at_least());
   if (!disks) return;
-  out.add(source.cluster.with("part", "topics"), disks->topic_bytes);
+  out.add(source.cluster.with("part", "topics"), disks->topic_bytes.at_least());
   out.add(source.cluster.with("part", "deleted"), disks->deleted_bytes);
   out.add(source.cluster.with("part", "remainder"), disks->remainder_bytes);
 }
@@ -111,10 +118,10 @@ void memory_limited_topics(Samples& out, const MetricSource& source) {
 
 constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_bookie_up",
-     "1 if the last poll read the bookie's metrics. If 0, its other series keep their last known values.",
-     per_bookie<&model::BookieView::reachable>},
-    {"tidemark_bookie_state", "State of the bookie: 1 writable, 0 read-only, -1 unregistered.",
-     per_bookie<&model::BookieView::status>},
+     "1 if the last poll read the bookie's metrics. If 0, its disk series keep their last known values.", bookie_up},
+    {"tidemark_bookie_state",
+     "State of the bookie: 1 writable, 0 read-only, -1 unregistered. Absent if a writable bookie stops responding.",
+     bookie_state},
     {"tidemark_bookie_dir_usage_ratio",
      "Disk usage of a ledger or index directory, from 0 to 1. Index directories have the prefix index: in dir.",
      disk_usage},

@@ -209,7 +209,6 @@ void write_omitted(JsonWriter& json, const results::OmittedFindings& omitted) {
 }
 
 void write_stored(JsonWriter& json, const results::StoredBytes& stored) {
-  json.member("topic_bytes", stored.total());
   json.object("by_cause", [&] {
     for (const auto& cause : results::kStorageCauses) json.member(cause.name, stored[cause.cause]);
   });
@@ -219,6 +218,7 @@ void write_stored(JsonWriter& json, const results::StoredBytes& stored) {
 void write_shares(JsonWriter& json, std::string_view name, const std::vector<results::StorageShare>& shares) {
   json.objects(name, shares, [&](const results::StorageShare& share) {
     json.member("name", formats::or_null(share.name));
+    json.member("topic_bytes", share.stored.total());
     write_stored(json, share.stored);
   });
 }
@@ -227,7 +227,7 @@ void write_disk_use(JsonWriter& json, const std::optional<results::DiskUse>& dis
   json.object_or_null("disks", disks, [&] {
     json.member("capacity_bytes", disks->capacity_bytes);
     json.member("used_bytes", disks->used_bytes);
-    json.member("topic_bytes", disks->topic_bytes);
+    json.member("topic_bytes", disks->topic_bytes.at_least());
     json.member("deleted_bytes", disks->deleted_bytes);
     json.member("deleted_is_estimate", disks->deleted_is_estimate);
     json.member("remainder_bytes", disks->remainder_bytes);
@@ -239,6 +239,7 @@ void write_disk_use(JsonWriter& json, const std::optional<results::DiskUse>& dis
 void write_storage(JsonWriter& json, const results::Evaluation& evaluation) {
   const auto& storage = evaluation.storage;
   json.object("storage", [&] {
+    json.member("topic_bytes", storage.measured(storage.stored.total()).at_least());
     write_stored(json, storage.stored);
     json.member("unmeasured_topics", storage.unmeasured_topics);
     json.member("unmeasured_last_ledgers", storage.unmeasured_last_ledgers);

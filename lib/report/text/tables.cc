@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cctype>
 #include <map>
 #include <set>
 #include <tuple>
@@ -56,18 +57,20 @@ std::string fullest_disk_text(const model::Snapshot& snapshot, const results::Ev
 }
 
 std::string disk_use_text(const results::DiskUse& disks) {
-  auto text =
-      fmt::format("All disks: {} of {} used. {} is topic data with all its copies", format_bytes(disks.used_bytes),
-                  format_bytes(disks.capacity_bytes), format_bytes(disks.topic_bytes));
+  auto topics = disks.topic_bytes.text();
+  topics[0] = static_cast<char>(std::toupper(topics[0]));
+  auto text = fmt::format("All disks: {} of {} used. {} is topic data with all its copies",
+                          format_bytes(disks.used_bytes), format_bytes(disks.capacity_bytes), topics);
   if (disks.deleted_bytes) {
     text += fmt::format(", {}{} awaited compaction at the last garbage collection",
                         disks.deleted_is_estimate ? "about " : "", format_bytes(*disks.deleted_bytes));
   }
+  if (!disks.remainder_bytes) return text + ".";
   if (disks.remainder_bytes < 0)
     return text + fmt::format(". These figures exceed the used space by {}, so some copies are overcounted.",
-                              format_bytes(-disks.remainder_bytes));
+                              format_bytes(-*disks.remainder_bytes));
   return text + fmt::format(", and {} is a remainder, such as indexes and newly deleted data.",
-                            format_bytes(disks.remainder_bytes));
+                            format_bytes(*disks.remainder_bytes));
 }
 
 std::string share_text(std::int64_t bytes, std::int64_t total) {
@@ -134,7 +137,7 @@ std::string storage_text(const results::Storage& storage, const TableOptions& op
   const auto& stored = storage.stored;
   std::string text;
   if (stored.total() > 0) {
-    auto heading = fmt::format("Topic data: {} in one copy", format_bytes(stored.total()));
+    auto heading = fmt::format("Topic data: {} in one copy", storage.measured(stored.total()).text());
     if (stored.estimated > 0)
       heading += fmt::format("; for {} of it, the cause is estimated", format_bytes(stored.estimated));
     text = title(heading, options) + causes_table(stored, options);

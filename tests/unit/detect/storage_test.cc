@@ -175,7 +175,7 @@ TEST_CASE("used disk space is topic data times the write quorum, deleted data an
     const auto storage = bench.poll(kStart).storage;
     const auto disks = storage.disks.value();
     CHECK((disks.capacity_bytes == 200'000 && disks.used_bytes == 30'000));
-    CHECK((disks.topic_bytes == 5000 && disks.deleted_bytes == 8000 && disks.remainder_bytes == 17'000));
+    CHECK((disks.topic_bytes.at_least() == 5000 && disks.deleted_bytes == 8000 && disks.remainder_bytes == 17'000));
     CHECK((!disks.deleted_is_estimate && storage.not_seen.empty()));
   }
   SECTION("a bookie does not report deleted data") {

@@ -154,9 +154,8 @@ TEST_CASE("an unreachable bookie is unregistered once another bookie stops listi
   const auto status_of = [&](std::size_t i) { return bookies.views().at(i).status; };
   const std::string all = R"({"a:3181":null,"b:3181":null})";
   const std::string c = R"({"c:3181":null})";
-  CHECK(poll(kStart, "abc", all, c) == "aa");
-  // Bookie lists are read hourly while all bookies respond.
-  CHECK(poll(kStart + kMinute, "abc", all, c).empty());
+  // Bookie lists are not needed while all bookies respond.
+  CHECK(poll(kStart, "abc", all, c).empty());
   CHECK(poll(kStart + 2 * kMinute, "ab", all, c) == "aa");
   CHECK(status_of(2) == 1);  // the bookie's metadata store session has not expired yet
   CHECK(poll(kStart + 3 * kMinute, "ab", all, "{ }") == "aa");

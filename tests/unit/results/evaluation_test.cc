@@ -59,9 +59,9 @@ TEST_CASE("partitions are merged although other topics sort between them") {
   CHECK((whole.partitions.count == 4 && whole.pinned_bytes == 4000));
   const auto one = evaluation.find_subscription(topic_name("a-partition-1"), "s").value();
   CHECK((one.state == State::kIdle && one.partitions.count == 1 && one.pinned_bytes == 1000));
-  CHECK_FALSE(evaluation.find_subscription(topic_name("a-partition-1"), "only"));
-  CHECK_FALSE(evaluation.find_subscription(topic_name("a"), ""));
-  CHECK_FALSE(evaluation.find_subscription("", "s"));
+  CHECK_FALSE(evaluation.find_subscription(topic_name("a-partition-1"), "only").has_value());
+  CHECK_FALSE(evaluation.find_subscription(topic_name("a"), "").has_value());
+  CHECK_FALSE(evaluation.find_subscription("", "s").has_value());
 
   // A match on a later partition still includes the earlier ones.
   std::int32_t partitions = 0;

@@ -153,7 +153,9 @@ void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& 
   }
 }
 
-std::int64_t uncounted_live_bytes(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+std::optional<std::int64_t> uncounted_live_bytes(const model::Snapshot& snapshot,
+                                                 const results::Evaluation& evaluation) {
+  if (evaluation.storage.lacks_topics() && evaluation.is_mostly_unknown()) return std::nullopt;
   const auto& topics = evaluation.totals().topics;
   auto bytes = topics.stored.total() + topics.extra_copies_bytes;
   for (const auto& bookie : snapshot.bookies) bytes -= std::min(bytes, bookie.live_bytes.value_or(0));
@@ -161,8 +163,10 @@ std::int64_t uncounted_live_bytes(const model::Snapshot& snapshot, const results
 }
 
 std::optional<DeletedBytes> deleted_bytes_of(const model::BookieView& bookie, const history::TimeSeriesStore& store,
-                                             std::int64_t uncounted) {
-  return deleted_bytes(bookie, kGarbage.load(store, bookie.name), uncounted);
+                                             std::optional<std::int64_t> uncounted) {
+  const auto deleted = deleted_bytes(bookie, kGarbage.load(store, bookie.name), uncounted.value_or(0));
+  // An estimate would count the new data of unread topics as deleted.
+  return deleted && deleted->estimated && !uncounted ? std::nullopt : deleted;
 }
 
 std::string compaction_hint(const model::BookieView& bookie, const ClusterContext& c) {
@@ -174,7 +178,7 @@ std::string compaction_hint(const model::BookieView& bookie, const ClusterContex
     return " Most of the used space is deleted data that awaits compaction.";
   // The estimate misses data that was written before the bookie's last restart.
   const auto max_deleted =
-      std::min(max_logs_bytes(bookie), *used) - static_cast<double>(*bookie.live_bytes + uncounted);
+      std::min(max_logs_bytes(bookie), *used) - static_cast<double>(*bookie.live_bytes + uncounted.value_or(0));
   if (bookie.logs.total_bytes || !is_most_of_used_space(bookie, max_deleted)) return {};
   return fmt::format(
       " Live data was only {} at the last garbage collection. If the rest is deleted data, force a compaction: {}",
@@ -186,7 +190,7 @@ std::vector<Garbage> find_garbage(const ClusterContext& c) {
   const auto uncounted = uncounted_live_bytes(c.snapshot, c.evaluation);
   for (const auto& bookie : c.snapshot.bookies) {
     const auto state = kGarbage.load(c.store, bookie.name);
-    const auto deleted = deleted_bytes(bookie, state, uncounted);
+    const auto deleted = deleted_bytes_of(bookie, c.store, uncounted);
     if (state.since.ms == 0 || !deleted || !bookie.logs.reclaimed_bytes) continue;
     // The timer is updated before the topics are known, so it can count new data as garbage.
     const auto new_bytes = deleted_bytes(bookie, state)->bytes - deleted->bytes;

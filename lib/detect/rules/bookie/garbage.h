@@ -19,13 +19,15 @@ struct DeletedBytes {
 
 // Returns the topic data, per bookie and with all copies, that the bookies do not count as live yet. They measure live
 // data only during garbage collection, so an estimate would otherwise take newer data for deleted data.
-std::int64_t uncounted_live_bytes(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
+// Empty if most topics could not be read.
+std::optional<std::int64_t> uncounted_live_bytes(const model::Snapshot& snapshot,
+                                                 const results::Evaluation& evaluation);
 
 // Returns how much deleted data the bookie's closed entry logs held at its last garbage collection. Needs no history,
 // but uses what observe_garbage() has stored. Returns nullopt if the bookie reports too little: before its first
 // garbage collection, and before 4.18 often after a restart. `uncounted` is uncounted_live_bytes().
 std::optional<DeletedBytes> deleted_bytes_of(const model::BookieView& bookie, const history::TimeSeriesStore& store,
-                                             std::int64_t uncounted = 0);
+                                             std::optional<std::int64_t> uncounted = 0);
 
 // Returns sentences, each preceded by a space, for a finding about a full disk if deleted data fills it or may fill it.
 // Otherwise returns an empty string.

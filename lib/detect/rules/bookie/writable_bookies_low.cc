@@ -5,59 +5,18 @@
 #include <string>
 
 #include "base/units.h"
-#include "detect/rules/constants.h"
+#include "detect/rules/bookie/outage.h"
 #include "detect/rules/disk/write_stop.h"
 #include "detect/rules/rule.h"
 
 namespace tidemark::detect::rules::writable_bookies_low {
 namespace {
 
-// Grace period for unregistered bookies, because a bookie is briefly unregistered while it starts.
-constexpr Duration kStartupGrace{5LL * 60000};
-
-struct Bookies {
-  std::int64_t all = 0;
-  std::int64_t read_only = 0;
-  std::int64_t unregistered = 0;
-  std::int64_t unreachable = 0;  // unreachable bookies, which are assumed to be writable
-  std::int64_t filling = 0;      // writable bookies whose writes are forecast to stop
-
-  std::int64_t lost() const { return read_only + unregistered; }
-  std::int64_t writable() const { return all - lost(); }
-};
-
-Bookies count(const ClusterContext& c) {
-  Bookies bookies;
-  for (const auto& bookie : c.snapshot.bookies) {
-    ++bookies.all;
-    if (bookie.status == kReadOnly) {
-      ++bookies.read_only;
-    } else if (bookie.status == kUnregistered && c.snapshot.at_ms - bookie.status_since_ms >= kStartupGrace.count()) {
-      ++bookies.unregistered;
-    } else {
-      bookies.unreachable += bookie.reachable ? 0 : 1;
-      bookies.filling += will_stop_writes(bookie, c.evaluation.disks) ? 1 : 0;
-    }
-  }
-  return bookies;
-}
-
-struct Ensemble {
-  std::optional<std::int64_t> size;
-  std::string too_large;  // a namespace whose ensemble size exceeds the number of bookies
-};
-
-// Returns the largest configured ensemble size, ignoring namespaces that need more bookies than exist.
-Ensemble largest_ensemble(const model::Snapshot& snapshot, std::int64_t bookies) {
-  Ensemble largest{snapshot.defaults.ensemble, {}};
-  for (const auto& [name, ns] : snapshot.namespaces) {
-    if (ns.ensemble <= bookies) {
-      largest.size = std::max(largest.size, ns.ensemble);
-    } else if (largest.too_large.empty()) {
-      largest.too_large = name;
-    }
-  }
-  return largest;
+// Counts the bookies that may be writable, but whose writes are forecast to stop.
+std::int64_t count_filling(const ClusterContext& c) {
+  return std::ranges::count_if(c.snapshot.bookies, [&](const auto& bookie) {
+    return bookie.status.value_or(1) == 1 && !bookie.down && will_stop_writes(bookie, c.evaluation.disks);
+  });
 }
 
 // Returns the names of the topics that could not create a ledger.
@@ -73,47 +32,45 @@ std::vector<std::string_view> failing_topics(const model::Snapshot& snapshot, co
   return failing;
 }
 
-std::string summary_of(const Bookies& bookies, std::optional<std::int64_t> ensemble,
-                       std::span<const std::string_view> failing) {
+std::string summary_of(const WriteCapacity& bookies, std::int64_t filling, std::span<const std::string_view> failing) {
+  if (bookies.is_short()) return bookies.shortage_text();
   if (!failing.empty())
     return fmt::format("{} cannot create a ledger{} {}.", counted(failing.size(), "topic"),
                        failing.size() > 1 ? ", including" : ":", failing.front());
   const auto all = counted(bookies.all, "bookie");
-  if (bookies.writable() < *ensemble) {
-    return fmt::format("Only {} of {} can accept writes, but the ensemble size is {}.", bookies.writable(), all,
-                       *ensemble);
-  }
-  if (bookies.writable() - bookies.filling < *ensemble && bookies.filling > 0) {
+  if (filling > bookies.spare()) {
     return fmt::format("{} of {} can accept writes, but {} will run out of disk space. The ensemble size is {}.",
-                       bookies.writable(), all, bookies.filling, *ensemble);
+                       bookies.writable(), all, filling, *bookies.ensemble);
   }
   return fmt::format("Only {} of {} can accept writes. Writes will fail if one more bookie is lost.",
                      bookies.writable(), all);
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
-  const auto bookies = count(c);
+  const WriteCapacity bookies(c.snapshot);
+  const auto filling = count_filling(c);
   const auto failing = failing_topics(c.snapshot, c.evaluation);
-  const auto [ensemble, too_large] = largest_ensemble(c.snapshot, bookies.all);
-  // If fewer bookies are known than the default ensemble size, the bookie list must be incomplete.
-  const bool countable = ensemble && bookies.all >= *ensemble;
-  const bool low = !failing.empty() || (countable && bookies.writable() < *ensemble);
+  const bool low = !failing.empty() || bookies.is_short();
   // A small cluster may have no spare bookie by design, so warn only after one has been lost.
-  const bool no_spare = countable && bookies.lost() > 0 && bookies.writable() == *ensemble;
-  const bool shortage_forecast = countable && bookies.filling > 0 && bookies.writable() - bookies.filling < *ensemble;
+  const bool no_spare = bookies.lost() > 0 && bookies.spare() == 0;
+  const bool shortage_forecast = bookies.spare() && filling > bookies.spare();
   if (!low && !no_spare && !shortage_forecast) return;
   auto& finding = out.add(c.snapshot.cluster);
   if (!low) finding.severity = model::Severity::kWarning;
-  finding.summary = summary_of(bookies, ensemble, failing);
+  finding.summary = summary_of(bookies, filling, failing);
+  if (c.evaluation.outage) finding.summary += " " + c.evaluation.outage->cause;
   finding.evidence = {{"bookies", bookies.all},
                       {"writable", bookies.writable()},
                       {"read_only", bookies.read_only},
                       {"unregistered", bookies.unregistered},
-                      {"unreachable", bookies.unreachable},
-                      {"filling", bookies.filling},
-                      {"ensemble_size", fact_of(ensemble)},
+                      {"unreachable", bookies.not_responding},
+                      {"filling", filling},
+                      {"ensemble_size", fact_of(bookies.ensemble)},
                       {"topics_without_ledger", std::ssize(failing)}};
-  if (!too_large.empty()) finding.evidence.emplace_back("ensemble_too_large", too_large);
+  if (!bookies.too_large.empty()) finding.evidence.emplace_back("ensemble_too_large", bookies.too_large);
+  if (c.snapshot.largest_by_ledgers.empty()) return;
+  finding.evidence.emplace_back("largest_topic", c.snapshot.largest_by_ledgers.front().topic);
+  finding.evidence.emplace_back("largest_topic_bytes", c.snapshot.largest_by_ledgers.front().bytes);
 }
 
 }  // namespace
@@ -124,7 +81,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kCritical,
     .inputs = kBookieMetrics | kPolicies | kBrokerConfiguration,
     .description = "Fewer bookies are writable than the ensemble size requires, or this is about to happen.",
-    .remedy = "Restore the read-only or unregistered bookies, or add bookies.",
+    .remedy = "Restore the bookies that are down, read-only or unregistered, or add bookies.",
     .needs_topic = [](const TopicContext& c) { return c.topic.last_ledger_failed; },
     .check_cluster = check,
 };

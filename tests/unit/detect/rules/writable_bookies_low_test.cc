@@ -21,6 +21,7 @@ model::BookieView bookie(int number, int state) {
   view.name = "bookie-" + std::to_string(number) + ":8000";
   view.reachable = state != kUnreachable && state != kNeverSeen;
   view.status_since_ms = kStart - (state == kStarts ? kMinute : kHour);
+  view.down = state == kUnreachable;
   if (state == kUnreachable) view.status = 1;
   if (state == kStarts) view.status = -1;
   if (state <= 1) view.status = state;
@@ -55,11 +56,12 @@ TEST_CASE("writable_bookies_low compares writable bookies with the ensemble size
       {"one read-only of three", {1, 1, 0}, 3, critical},
       {"one read-only of four", {1, 1, 1, 0}, 3, warning},
       {"one unregistered of four", {1, 1, 1, -1}, 3, warning},
-      {"one that starts, of four", {1, 1, 1, kStarts}, 3, none},
+      {"one that starts, of four", {1, 1, 1, kStarts}, 3, warning},
       {"one read-only of five", {1, 1, 1, 1, 0}, 3, none},
       {"one unregistered of three", {1, 1, -1}, 3, critical},
-      {"one that starts, of three", {1, 1, kStarts}, 3, none},
-      {"one is replaced, of four", {1, 1, 1, kUnreachable}, 3, none},
+      {"one that starts, of three", {1, 1, kStarts}, 3, critical},
+      {"one is down, of four", {1, 1, 1, kUnreachable}, 3, warning},
+      {"two are down, of three", {1, kUnreachable, kUnreachable}, 2, critical},
       {"metrics of no bookie can be read", {kNeverSeen, kNeverSeen, kNeverSeen}, 3, none},
       {"the configuration names one bookie of many", {1}, 3, none},
       {"the configuration names one bookie of many, and that is full", {0}, 3, none},

@@ -1,0 +1,37 @@
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "base/time.h"
+#include "model/exchange.h"
+#include "pulsar/paths.h"
+
+namespace tidemark::collect {
+
+// Limits the time that one request queue spends on unreadable namespaces in one poll. Without writable bookies, Pulsar
+// 4 cannot load a namespace's __change_events topic, and every request about its other topics then hangs.
+// Not thread-safe.
+class NamespaceTimeouts {
+ public:
+  // Records the result of a request about a topic. `timeout` is poll.request_timeout.
+  void on_result(const pulsar::Route& route, const model::Exchange& exchange, Duration timeout);
+
+  // Whether the remaining requests about `ns` should be left out.
+  bool has_given_up(const std::string& ns) const;
+  // Whether requests about `ns` should have a short timeout: none has succeeded, and another namespace is unreadable.
+  bool needs_probe(const std::string& ns) const { return unreadable_ > 0 && !find(ns).was_read; }
+
+ private:
+  struct Namespace {
+    bool was_read = false;  // a request about a topic other than a system topic has succeeded
+    int timeouts = 0;       // since the last such success
+  };
+
+  Namespace find(const std::string& ns) const;
+
+  std::map<std::string, Namespace> namespaces_;
+  int unreadable_ = 0;  // namespaces that timed out before any success
+};
+
+}  // namespace tidemark::collect

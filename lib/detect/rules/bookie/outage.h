@@ -1,0 +1,38 @@
+#pragma once
+// Decides whether the cluster can create ledgers, and what to repair if it cannot. All functions are thread-safe.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "model/snapshot.h"
+#include "results/evaluation.h"
+
+namespace tidemark::detect {
+
+// The numbers of bookies by model::BookieState, and how many a new ledger needs.
+struct WriteCapacity {
+  explicit WriteCapacity(const model::Snapshot& snapshot);
+
+  std::int64_t lost() const { return read_only + unregistered + not_responding; }
+  // An upper bound, because it includes the bookies whose state is unknown.
+  std::int64_t writable() const { return all - lost(); }
+  // How many more bookies can be lost. Negative if too few are writable, and empty if that cannot be told.
+  std::optional<std::int64_t> spare() const;
+  bool is_short() const { return spare().value_or(0) < 0; }
+  // Describes the shortage in whole sentences. Requires is_short().
+  std::string shortage_text() const;
+
+  std::int64_t all = 0;
+  std::int64_t read_only = 0;
+  std::int64_t unregistered = 0;
+  std::int64_t not_responding = 0;
+  bool has_all_bookies = false;          // see model::Snapshot
+  std::optional<std::int64_t> ensemble;  // the largest configured ensemble size, except that of `too_large`
+  std::string too_large;                 // a namespace whose ensemble size exceeds the number of bookies
+};
+
+// Returns nullopt if a cleanup can proceed. It can on read-only bookies, as long as the topics are readable.
+std::optional<results::Outage> find_outage(const model::Snapshot& snapshot, const results::Storage& storage);
+
+}  // namespace tidemark::detect

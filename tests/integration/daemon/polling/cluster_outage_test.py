@@ -1,0 +1,172 @@
+"""What Tidemark requests and reports while bookies are down or read-only, or the metadata store is down."""
+import contextlib
+import json
+
+import pytest
+
+from support.fake_bookie import Bookie
+from support.fake_broker import BROKER_STATS, TOPOLOGY, Broker, Subscription, Topic, topic_name
+from support.program import options, run, scan, states
+from support.waiting import wait_until
+
+STORE_QUERIES = "/api/v1/(bookie/list_bookies|ledger/list)"
+NO_BOOKIES = "Not enough non-faulty bookies available"
+DEAD = {"raw": b""}
+
+
+def server_error(message):
+    reason = f"\n --- An unexpected error occurred in the server ---\n\nMessage: {message}\n\nStacktrace:\n\n" + "\tat Frame\n" * 500
+    return {"status": 500, "body": json.dumps({"reason": reason})}
+
+
+@pytest.fixture
+def bookies(broker):
+    broker.configuration = {"managedLedgerDefaultEnsembleSize": "2", "managedLedgerDefaultWriteQuorum": "2"}
+    with contextlib.ExitStack() as stack:
+        yield [stack.enter_context(Bookie(50)) for _ in range(3)]
+
+
+def urls_of(bookies):
+    return {f"clusters.0.bookies.urls.{i}": bookie.url for i, bookie in enumerate(bookies)}
+
+
+def set_status(bookies, status):
+    for bookie in bookies:
+        bookie.override("/metrics", body=f"bookie_SERVER_STATUS {status}\nbookie_ledger_dir_disk0_usage 96\n", content_type="text/plain")
+
+
+def shortage(report):
+    return next((finding["severity"] for finding in report["findings"] if finding["rule"] == "writable_bookies_low"), None)
+
+
+def active_errors(daemon):
+    poll = json.loads(daemon.get("/api/v1/status")[1])["clusters"][0]["poll"]
+    return " ".join(error["message"] for error in poll["errors"] if error["active"]) if poll else ""
+
+
+@pytest.mark.parametrize("count, fault, severity", [
+    (1, DEAD, "warning"), (2, DEAD, "critical"), (2, {"status": 503}, "critical"), (2, {"status": 403}, None), (3, DEAD, None)])
+def test_one_scan_counts_the_bookies_that_do_not_respond_while_others_do(broker, bookies, count, fault, severity):
+    for bookie in bookies[:count]:
+        bookie.override(".*", **fault)
+    assert shortage(scan(broker.url, **urls_of(bookies)).json()) == severity
+    checked = run("check", broker.url, *options(urls_of(bookies)))
+    assert ("FAIL  critical: Only 1 of 3 bookies" in checked.out) == (severity == "critical"), checked
+
+
+def test_all_bookies_stop_responding(broker, bookies, serve):
+    daemon = serve(broker.url, overrides=urls_of(bookies))
+    daemon.wait_total(2, "tidemark_bookie_state")
+    for bookie in bookies:
+        bookie.override(".*", **DEAD)
+    daemon.wait_polls()
+    assert daemon.total("tidemark_finding", rule="writable_bookies_low", severity="critical") == 1
+    assert daemon.values("tidemark_bookie_state") == []
+    assert {bookie["status"] for bookie in json.loads(daemon.get("/api/v1/bookies")[1])["bookies"]} == {"not_responding"}
+    for bookie in bookies:
+        bookie.clear_overrides()
+    wait_until(lambda: not shortage(daemon.findings()), "the finding resolves")
+
+
+def test_brokers_list_fewer_bookies_than_the_ensemble_size(broker, bookies):
+    broker.override(TOPOLOGY["bookies"], body=json.dumps({"bookies": [{"bookieId": "127.0.0.1:3181"}]}))
+    assert shortage(scan(broker.url, clusters__0__bookies__metrics_port=bookies[0].port).json()) == "critical"
+
+
+def test_healthy_bookies_get_no_query_of_the_metadata_store(broker, bookies):
+    scan(broker.url, **urls_of(bookies))
+    assert all(bookie.requests and not bookie.requests_to(STORE_QUERIES) for bookie in bookies)
+
+
+@pytest.mark.parametrize("witness", ["bookies", "broker"])
+def test_metadata_store_outage_is_named_and_bookies_are_spared(broker, bookies, witness):
+    if witness == "bookies":
+        set_status(bookies, -1)
+    else:
+        broker.override(TOPOLOGY["tenants"], **server_error("KeeperErrorCode = ConnectionLoss for /admin/policies"))
+    bookies[0].override(".*", **DEAD)
+    for command in "scan", "check":
+        result = run(command, broker.url, *options({**urls_of(bookies), "poll.ledger_list_interval": "1h"}))
+        assert result.code == 1 and "The metadata store appears to be down" in result.out, result
+    assert not any(bookie.requests_to(STORE_QUERIES) for bookie in bookies)
+
+
+def test_metadata_store_outage_before_the_bookies_notice_it(broker):
+    broker.override(".*/internal-info", hang=True)
+    result = run("scan", broker.url, "--fail-on", "never", "--set", "poll.request_timeout=2s")
+    assert result.code == 4 and "Next, check the metadata store" in result.out, result
+
+
+@pytest.mark.parametrize("dead", [0, 1], ids=["ledger list", "bookie list"])
+def test_query_that_timed_out_is_not_repeated(broker, bookies, serve, dead):
+    for bookie in bookies:
+        bookie.override(STORE_QUERIES, hang=True)
+    for bookie in bookies[:dead]:
+        bookie.override(".*", **DEAD)
+    daemon = serve(broker.url, overrides=urls_of(bookies), poll__request_timeout="1s", poll__ledger_list_interval="1h")
+    wait_until(lambda: daemon.log_lines("The metadata store appears to be down"), "the cause is logged")
+    daemon.wait_polls(3)
+    assert sorted(len(bookie.requests_to(STORE_QUERIES)) for bookie in bookies) == [0, 0, 1 + dead]
+
+
+@pytest.mark.parametrize("path, fault", [
+    (".*/internal-info", server_error(NO_BOOKIES)), (".*/internal-info", {"status": 500}), (TOPOLOGY["topics"], {"status": 503})],
+    ids=["reason", "no reason", "topic list"])
+def test_unread_topic_is_neither_empty_nor_absent(broker, bookies, path, fault):
+    broker.loaded = ["payments"]
+    broker.override(path, **fault)
+    set_status(bookies, 0)
+    cluster = [broker.url, *options(urls_of(bookies))]
+    table = run("scan", *cluster).out
+    assert "At least 80.0 kB is topic data" in table and "remainder" not in table and "#if-topics-cannot-be-read" in table
+    assert (f"500, {NO_BOOKIES}\n" in table) == ("body" in fault)
+    for result in run("explain", "acme/shop/orders", "gone", *cluster), run("plan", *cluster, "--subscription", "gone"):
+        assert result.code == 3 and "bookies are read-only" in result.err and "no subscription" not in result.err, result
+
+
+def test_no_topic_can_be_read(broker, bookies, serve):
+    broker.loaded = []
+    broker.override(".*/internal-info", status=500)
+    result = scan(broker.url, **urls_of(bookies))
+    storage = result.json()["storage"]
+    assert (result.code, storage["topic_bytes"], storage["disks"]["topic_bytes"], storage["disks"]["remainder_bytes"]) == (4, None, None, None)
+    assert "0 B" not in run("scan", broker.url, *options(urls_of(bookies))).out
+    daemon = serve(broker.url, overrides=urls_of(bookies))
+    daemon.wait_ready()
+    assert daemon.values("tidemark_disk_used_bytes") == []
+    assert daemon.get(f"/api/v1/subscription?topic={topic_name('orders')}&subscription=gone")[0] == 503
+
+
+@pytest.mark.parametrize("namespaces", [1, 5])
+def test_scan_gives_up_on_namespaces_that_hang_and_reads_the_others(broker, namespaces):
+    broker.loaded = []
+    broker.topics = [Topic(f"t{i}", ns=f"acme/hung{n}") for n in range(namespaces) for i in range(20)]
+    broker.topics.append(Topic("orders", Subscription("gone", backlog=120), parked=True))
+    broker.override(".*/hung./.*/internal-info", hang=True)
+    result = scan(broker.url, poll__request_timeout="3s")
+    assert ("orders", "gone") in states(result.json()), result
+    assert len(broker.requests_to(".*/hung./.*/internal-info")) <= 2 * namespaces
+    assert result.ended - result.began < 3 * 3
+
+
+@pytest.mark.parametrize("readable, code", [(1, 4), (4, 0)])
+def test_exit_status_depends_on_the_share_of_evaluated_topics(broker, readable, code):
+    broker.topics = [Topic(f"t{i}", Subscription("live", consumers=1)) for i in range(5)]
+    broker.loaded = [topic.local for topic in broker.topics[:readable]]
+    with Broker([]) as failed:
+        failed.override(BROKER_STATS, status=503)
+        broker.brokers = [broker.authority, failed.authority]
+        assert scan(broker.url).code == code
+
+
+def test_status_shows_a_state_file_that_cannot_be_written(broker, serve, tmp_path):
+    folder = tmp_path / "state"
+    daemon = serve(broker.url, state__path=folder)
+    daemon.wait_polls(2)
+    assert active_errors(daemon) == ""
+    folder.rename(tmp_path / "moved")
+    folder.touch()
+    wait_until(lambda: "Cannot write the state file" in active_errors(daemon), "the status has the error")
+    folder.unlink()
+    (tmp_path / "moved").rename(folder)
+    wait_until(lambda: not active_errors(daemon), "the error ends")
