@@ -256,7 +256,8 @@ def bookies():
     return build_dashboard(
         "Bookies", "Bookie disk usage, its forecast and the causes of its growth.", VARIABLES,
         [fullest_disk(), time_until_first_full_disk(),
-         stat_panel("Bookies not writable", "Bookies that are read-only or unregistered.", f"sum({state} != bool 1)",
+         stat_panel("Bookies not writable", "Bookies that are read-only, unregistered or down.",
+                    f"sum({state} != bool 1 or (1 - {reachable} and on () {state}))",
                     color="green", steps={1: "red"}),
          stat_panel("Bookies not responding", "Bookies whose metrics could not be read. Other panels show their last known values.",
                     f"sum(1 - {reachable})", color="green", steps={1: "orange"})],

@@ -632,6 +632,7 @@ groups:
           unless on (pulsar_cluster) (
             object:tidemark_finding:recent{rule="disk_full_forecast", severity!="info", cause=""}
             unless on (pulsar_cluster) object:tidemark_finding:recent{rule=~"bookie_read_only|bookie_unregistered"}
+            unless on (pulsar_cluster) tidemark_bookie_up == 0
           )
         for: 15m
         keep_firing_for: 6h # A restarted bookie reports no disk usage for a while.

@@ -179,6 +179,9 @@ SCENARIOS = {
     "last spare bookie is lost while a disk fills": ("TidemarkWritableBookiesLow", CLUSTER | {"rule": "writable_bookies_low"}, [15], [14], [
         *filling_disk(), constant("tidemark_finding", 1, rule="writable_bookies_low", severity="warning"),
         constant("tidemark_finding", 1, rule="bookie_unregistered", severity="critical", bookie="other")]),
+    "last spare bookie stops responding while a disk fills": ("TidemarkWritableBookiesLow", CLUSTER | {"rule": "writable_bookies_low"}, [15], [14], [
+        *filling_disk(), constant("tidemark_finding", 1, rule="writable_bookies_low", severity="warning"),
+        constant("tidemark_bookie_up", 0, bookie="other")]),
     "bookie starts": ("TidemarkBookieUnregistered", BOOKIE, [], range(10), [
         series("tidemark_finding", "1x1 stale", rule="bookie_unregistered", severity="critical", **BOOKIE)]),
     "target is down in a job shared with other programs": ("TidemarkDown", TARGET, [17], [10, 15, 38], [
