@@ -89,8 +89,10 @@ void apply_per_topic_access(const ClusterState& state, model::Snapshot& snapshot
 void add_bookies(const ClusterState& state, model::Snapshot& snapshot) {
   snapshot.bookies = state.bookies.views();
   snapshot.has_all_bookies = state.bookies.has_all();
-  // If no server at all responds, the fault is more likely in Tidemark's own network.
-  if (snapshot.reached_ms == state.now || std::ranges::any_of(snapshot.bookies, &model::BookieView::reachable)) return;
+  // If no server at all responds, the fault is more likely in Tidemark's own network. A scan may also use the state
+  // file of a daemon that runs in another network.
+  const bool network_works = snapshot.reached_ms == state.now && !state.options.single_scan;
+  if (network_works || std::ranges::any_of(snapshot.bookies, &model::BookieView::reachable)) return;
   for (auto& bookie : snapshot.bookies) bookie.down = false;
 }
 

@@ -15,6 +15,7 @@
 #include "detect/storage/topic_storage.h"
 #include "detect/trend/slopes.h"
 #include "model/policies.h"
+#include "results/unread_backlogs.h"
 
 namespace tidemark::detect {
 namespace {
@@ -25,6 +26,16 @@ double in_days(Duration length) { return static_cast<double>(length.count()) / k
 
 bool covers_all_topics(const model::Snapshot& snapshot) {
   return snapshot.scope.is_whole_cluster() && !snapshot.filtered;
+}
+
+bool has_unread_topics(const ClusterContext& c) {
+  return c.evaluation.storage.lacks_topics() || std::ranges::any_of(c.snapshot.brokers, &model::BrokerView::partial) ||
+         results::count_unread_backlogs(c.evaluation) > 0;
+}
+
+// True if the topic has an old backlog, but its ledgers do not count as growth.
+bool is_left_out(const results::TopicPtr& topic) {
+  return std::ranges::any_of(topic->cursors, [](const auto& cursor) { return cursor.growth_bytes_per_day == 0; });
 }
 
 struct GrowingBacklog : BacklogGrowth {
@@ -117,6 +128,7 @@ class StorageReconstructor {
       fills_ = per_day * std::min(shortest.days_left, horizon) >= free_bytes_;
       if (fills_ || shortest.days_left > horizon) return;
       per_day -= shortest.bytes_per_day * shortest.share;
+      free_bytes_ -= shortest.bytes_per_day * shortest.share * shortest.days_left;
     }
   }
 
@@ -220,6 +232,13 @@ void reconstruct_storage(const ClusterContext& c, Reconstruction& out) {
   if (measured >= c.thresholds.disk_window - 2 * c.thresholds.disk_window / history::Series::kSlots) return;
   StorageReconstructor(c, out).run();
   if (measured >= c.thresholds.disk_min_history) return;
+  if (const auto unread = results::count_unread_backlogs(c.evaluation)) {
+    out.not_seen.push_back(
+        fmt::format("The past growth of {} is unknown: the cursor positions were not read.", counted(unread, "topic")));
+  }
+  if (out.series.empty() && std::ranges::any_of(c.evaluation.detailed_topics(), is_left_out))
+    out.not_seen.emplace_back(
+        "An old backlog gives no forecast if its topic has no producer or a policy limits its size.");
   if (const auto undated = std::ranges::count_if(c.evaluation.detailed_topics(), lacks_close_times)) {
     out.not_seen.push_back(
         fmt::format("The past growth of {} is unknown: ledger close times are missing, as on Pulsar 2.x.",
@@ -227,13 +246,13 @@ void reconstruct_storage(const ClusterContext& c, Reconstruction& out) {
   }
 }
 
-void mark_as_ledger_estimate(const model::Snapshot& snapshot, model::Finding& finding) {
+void mark_as_ledger_estimate(const ClusterContext& c, model::Finding& finding) {
   finding.evidence.emplace_back("history_source", std::string("ledgers"));
   finding.summary +=
       " This is an estimate from the ledgers of old backlogs; past traffic is known only for those topics.";
-  if (!covers_all_topics(snapshot))
+  if (!covers_all_topics(c.snapshot) || has_unread_topics(c))
     finding.summary += " Only part of the cluster's topics was read, so the growth may be faster.";
-  if (capacity_of(snapshot) == 0)
+  if (capacity_of(c.snapshot) == 0)
     finding.summary += " The disk size is unknown, so the growth is slower if the disk also holds other data.";
 }
 

@@ -31,6 +31,6 @@ void reconstruct_storage(const ClusterContext& c, Reconstruction& out);
 void reconstruct_counts(const ClusterContext& c, Reconstruction& out);
 
 // Says in the summary and the evidence of a disk finding that it is an estimate, and what that estimate lacks.
-void mark_as_ledger_estimate(const model::Snapshot& snapshot, model::Finding& finding);
+void mark_as_ledger_estimate(const ClusterContext& c, model::Finding& finding);
 
 }  // namespace tidemark::detect

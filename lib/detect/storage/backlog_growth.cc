@@ -40,20 +40,26 @@ bool is_within_retention(const model::Retention& retention, const BacklogSize& s
          size.bytes / (1 << 20) < limit(retention.megabytes);
 }
 
-double days_until(std::optional<std::int64_t> limit, double value, double per_day) {
-  // An eviction trims a backlog to 90% of its quota, and brokers delete whole ledgers.
+// Brokers expire whole ledgers, so the oldest close time of a capped backlog stays some hours below its age limit.
+double days_until_age(std::optional<std::int64_t> limit_seconds, const BacklogSize& size) {
+  if (limit_seconds <= 0) return kUnlimited;
+  const auto days = (static_cast<double>(*limit_seconds) - size.seconds) * 1000 / kDayMs;
+  return days <= 1 ? 0 : days;
+}
+
+// An eviction trims a backlog to 90% of its quota, or further to the end of a ledger.
+double days_until_size(std::optional<std::int64_t> limit_bytes, const BacklogSize& size, double bytes_per_day) {
   constexpr double kReached = 0.85;
-  if (limit <= 0) return kUnlimited;
-  const auto max = static_cast<double>(*limit);
-  return value >= kReached * max ? 0 : (max - value) / std::max(per_day, 1.0);
+  if (limit_bytes <= 0) return kUnlimited;
+  const auto max = static_cast<double>(*limit_bytes);
+  return size.bytes >= kReached * max ? 0 : (max - size.bytes) / std::max(bytes_per_day, 1.0);
 }
 
 double days_until_capped(const model::Snapshot& snapshot, const model::TopicView& topic, const BacklogSize& size,
                          double bytes_per_day) {
   const auto quota = model::quota_of(snapshot, topic).limits;
-  return std::min({days_until(model::ttl_seconds_of(snapshot, topic).value, size.seconds, kDayMs / 1000),
-                   days_until(quota.seconds, size.seconds, kDayMs / 1000),
-                   days_until(quota.bytes, size.bytes, bytes_per_day)});
+  return std::min({days_until_age(model::ttl_seconds_of(snapshot, topic).value, size),
+                   days_until_age(quota.seconds, size), days_until_size(quota.bytes, size, bytes_per_day)});
 }
 
 }  // namespace

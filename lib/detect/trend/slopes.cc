@@ -237,24 +237,41 @@ std::optional<Trend> provisional_trend(Points points, const Thresholds& threshol
   return slowed_down(*trend, points, thresholds);
 }
 
-std::optional<Trend> fast_trend(Points latest, TimeMs watched_ms, double limit) {
+std::optional<Trend> current_rise(Points latest) {
   constexpr std::size_t kMinPoints = 6;
   const auto rising = since_low(since_last_drop(latest));
-  const auto [began_ms, start] = rising.front();
-  const auto usage = rising.back().value;
-  const bool knows_peaks = Duration{began_ms - watched_ms} >= std::chrono::hours{3};
-  // While the usual peaks are unknown, the rise must have used two thirds of the free space.
-  const auto room = limit - static_cast<double>(usage);
-  const auto min_rise = knows_peaks ? std::min(room, 2 * kNearLimit) : 2 * room;
-  if (static_cast<double>(usage - start) < std::max(min_rise, kMinUsageRise)) return std::nullopt;
+  const auto rise = static_cast<double>(rising.back().value - rising.front().value);
+  if (rise < kMinUsageRise / 2) return std::nullopt;
   // A slow rise can precede the fast one, so the rate is that of the last third.
   const auto last_third = rising.last(std::min(rising.size(), std::max(kMinPoints, rising.size() / 3)));
   auto trend = trend_of(last_third, {.points = kMinPoints});
   // The median slope is about zero after a single step, or once the rise has ended.
-  if (!trend || trend->rise < static_cast<double>(usage - start) / 10) return std::nullopt;
-  trend->from_ms = began_ms;
+  if (!trend || trend->rise < rise / 10) return std::nullopt;
+  trend->from_ms = rising.front().at;
+  trend->rise = rise;
   trend->grows = true;
   return trend;
+}
+
+std::optional<Trend> fast_trend(Points latest, TimeMs watched_ms, double limit) {
+  const auto trend = current_rise(latest);
+  if (!trend) return std::nullopt;
+  const bool knows_peaks = Duration{trend->from_ms - watched_ms} >= std::chrono::hours{3};
+  // While the usual peaks are unknown, the rise must have used two thirds of the free space.
+  const auto room = limit - static_cast<double>(latest.back().value);
+  const auto min_rise = knows_peaks ? std::min(room, 2 * kNearLimit) : 2 * room;
+  return trend->rise >= std::max(min_rise, kMinUsageRise) ? trend : std::nullopt;
+}
+
+double weekly_rate(Points points, const Thresholds& thresholds) {
+  const auto rate_over = [&](Duration length) {
+    const auto first = from(points, points.back().at - length.count()).front();
+    const std::chrono::duration<double, std::chrono::days::period> span =
+        Duration{std::max<TimeMs>(1, points.back().at - first.at)};
+    return static_cast<double>(points.back().value - first.value) / span.count();
+  };
+  const auto weekly = rate_over(std::chrono::weeks{1});
+  return rate_over(thresholds.disk_min_history) >= weekly / 8 ? weekly : 0;
 }
 
 bool was_cleaned_up(Points points, const Trend& trend, double limit) {

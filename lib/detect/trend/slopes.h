@@ -58,6 +58,13 @@ std::optional<Trend> provisional_trend(std::span<const history::Point> points, c
 // used most of the space below `limit`. Usage has been sampled since `watched_ms`. `latest` must not be empty.
 std::optional<Trend> fast_trend(std::span<const history::Point> latest, TimeMs watched_ms, double limit);
 
+// Like fast_trend(), but for any clear rise. The next compaction may undo it.
+std::optional<Trend> current_rise(std::span<const history::Point> latest);
+
+// Returns the mean growth per day over the last week of `points`, which must not be empty. Unlike a median slope, it
+// does not vanish after a quiet weekend. Returns 0 if growth has nearly stopped for detect.disk_min_history.
+double weekly_rate(std::span<const history::Point> points, const Thresholds& thresholds);
+
 // Returns true if a cleanup has undone at least half of the rise of `trend`, and usage has stayed that low.
 bool was_cleaned_up(std::span<const history::Point> points, const Trend& trend, double limit);
 

@@ -111,6 +111,8 @@ TEST_CASE("ledgers date a full disk unless a limit stops the growth first") {
   const std::vector<Variant> variants{
       {"a leak of four days", [](auto& b) { b.backlog_days = 4; }},
       {"a distant TTL", [](auto& b) { b.ns.ttl_seconds = 30 * kDaySeconds; }},
+      {"a TTL that begins a day too late", [](auto& b) { b.backlog_days = 26, b.ns.ttl_seconds = 30 * kDaySeconds; }},
+      {"a quiet weekend", [](auto& b) { b.edit_ledger = [](auto& l) { *l.bytes /= l.id < 105 ? 1 : 1000; }; }, 4.7},
       {"a shorter retention", [](auto& b) { b.ns.retention = model::Retention{1440, -1}; }},
       {"one copy", [](auto& b) { b.ns.write_quorum = 1; }, 6},
       {"a smaller disk", [](auto& b) { b.snapshot.bookies[0].capacity_bytes = 70 * kGb; }, 2.1},
@@ -185,6 +187,18 @@ TEST_CASE("a reconstruction says what it lacks") {
     const auto result = bench.scan();
     CHECK(lacks(result, "3.0 GB per day"));
     CHECK(says(result, "disk_full_forecast", "The disk size is unknown"));
+  }
+  SECTION("a producer") {
+    bench.topic.publishers = 0;
+    CHECK(lacks(bench.scan(), "has no producer"));
+  }
+  SECTION("cursor positions") {
+    bench.topic.cursors[0].mark_delete.reset();
+    CHECK(lacks(bench.scan(), "positions were not read"));
+  }
+  SECTION("the topics of a broker") {
+    bench.snapshot.brokers.emplace_back().partial = true;
+    CHECK(says(bench.scan(), "disk_full_forecast", "the growth may be faster"));
   }
   SECTION("the topics of other shards") {
     bench.snapshot.scope.shard = {0, 2};

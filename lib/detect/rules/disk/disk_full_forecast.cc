@@ -139,7 +139,7 @@ void add_forecast(const ClusterContext& c, const model::BookieView& bookie, cons
   const auto stop_ms = write_stop_ms(bookie, c.evaluation.disks);
   finding.evidence.emplace_back("writes_stop_ms", fact_of(stop_ms));
   finding.summary = summary_of(bookie, forecast, stop_ms, now);
-  if (forecast.reconstructed) mark_as_ledger_estimate(c.snapshot, finding);
+  if (forecast.reconstructed) mark_as_ledger_estimate(c, finding);
   if (!worst) return;
   finding.evidence.emplace_back("worst_group", std::string(worst->name));
   finding.evidence.emplace_back("worst_group_physical_bytes", worst->bytes);
@@ -182,7 +182,7 @@ void add_held(const model::BookieView& bookie, const model::DiskForecast& disk, 
 void add_early_notice(const ClusterContext& c, const model::BookieView& bookie, RuleOutput& out) {
   const auto* disk = growing_disk_of(bookie, c.evaluation.disks);
   if (disk == nullptr || disk->full_ms.value_or(INT64_MAX) > c.snapshot.at_ms + kForecastNotice.count()) return;
-  if (is_mostly_retention(c.snapshot, c.store, disk->from_ms)) return;
+  if (may_end_with_compaction(*disk) || is_mostly_retention(c.snapshot, c.store, disk->from_ms)) return;
   auto& finding = out.add(bookie.name);
   finding.severity = model::Severity::kInfo;
   finding.since_ms = disk->from_ms;
@@ -191,7 +191,7 @@ void add_early_notice(const ClusterContext& c, const model::BookieView& bookie, 
       "{} is {:.1f}% full. {} It is too early for an alert, because the trend covers only {}.",
       disk_name(bookie, disk->dir), disk->usage * kPercent, outlook_text(bookie, c.evaluation.disks, c.snapshot.at_ms),
       format_duration(Duration{disk->to_ms - disk->from_ms}));
-  if (disk->reconstructed) mark_as_ledger_estimate(c.snapshot, finding);
+  if (disk->reconstructed) mark_as_ledger_estimate(c, finding);
 }
 
 void update(const UpdateContext& c) {

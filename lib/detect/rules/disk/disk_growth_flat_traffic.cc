@@ -468,7 +468,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
       finding.evidence = evidence_of(*growth);
       finding.summary += " " + describe_cause(*growth);
     }
-    if (!holds && growth->reconstructed) mark_as_ledger_estimate(c.snapshot, finding);
+    if (!holds && growth->reconstructed) mark_as_ledger_estimate(c, finding);
   }
 }
 

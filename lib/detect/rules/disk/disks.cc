@@ -187,7 +187,7 @@ class TrendChooser {
     if (!input_.store.reconstructed(series_).empty()) try_reconstructed(!measured);
     if (measured) try_recent();
     const bool may_grow = !best_ || (!best_->grows && best_->per_day_low > 0 && measured->rise < kMinUsageRise);
-    if (may_grow) try_provisional();
+    if (may_grow) offer_provisional(provisional_trend(points_, input_.thresholds));
     try_fast();
     return std::move(best_);
   }
@@ -215,10 +215,12 @@ class TrendChooser {
     constexpr double kClearlyFaster = 1.2;
     const auto points = extended_points(input_.store, series_);
     const auto& thresholds = input_.thresholds;
+    const auto weekly = shorter_periods ? weekly_rate(points, thresholds) : 0;
     double fastest = 0;
     for (const auto length :
          {thresholds.disk_window, thresholds.disk_window / 2, thresholds.disk_min_history * 9 / 8}) {
-      const auto trend = lasting_trend(from(points, points.back().at - length.count())).value_or(Trend{});
+      auto trend = lasting_trend(from(points, points.back().at - length.count())).value_or(Trend{});
+      if (weekly > kClearlyFaster * trend.per_day.middle) trend.per_day = {trend.per_day.low, weekly, weekly};
       if (trend.grows && trend.per_day.middle > kClearlyFaster * fastest) {
         fastest = trend.per_day.middle;
         offer(forecast_from(trend));
@@ -249,12 +251,13 @@ class TrendChooser {
     const auto* latest = input_.store.find(kLatestUsage.name(series_));
     const auto peak = highest(points_in(input_.store, kUsualPeaks.name(series_), input_.read_ms - kPeakWindow.count()));
     if (latest == nullptr || static_cast<double>(latest->last_value() - peak) < kMinUsageRise) return;
-    const auto trend = fast_trend(latest->points_with_latest(), input_.store.find(series_)->first().at, limit_);
+    const auto points = latest->points_with_latest();
+    const auto trend = fast_trend(points, input_.store.find(series_)->first().at, limit_);
     if (trend) offer(forecast_from(*trend));
+    if (!best_.value_or(blank_).grows) offer_provisional(current_rise(points));
   }
 
-  void try_provisional() {
-    const auto trend = provisional_trend(points_, input_.thresholds);
+  void offer_provisional(const std::optional<Trend>& trend) {
     if (!trend) return;
     auto candidate = forecast_from(*trend);
     candidate.provisional = true;
@@ -340,6 +343,10 @@ bool is_within_horizon(const model::DiskForecast& forecast) {
   return !forecast.provisional && forecast.full_ms && Duration{*forecast.full_ms - forecast.to_ms} <= horizon;
 }
 
+bool may_end_with_compaction(const model::DiskForecast& forecast) {
+  return forecast.provisional && Duration{forecast.to_ms - forecast.from_ms} < kOneDay;
+}
+
 void update_filling_state(std::vector<model::DiskForecast>& forecasts, const model::Snapshot& snapshot,
                           const Thresholds& thresholds, history::TimeSeriesStore& store) {
   const auto now = snapshot.at_ms;
@@ -404,8 +411,10 @@ std::string outlook_text(const model::BookieView& bookie, std::span<const model:
   const auto rate = fmt::format("{} is growing {}{}", subject, growth_rate_text(*disk),
                                 disk->reconstructed ? " (estimated from ledgers)" : "");
   if (!disk->full_ms) return rate + ", but should level off below the limit.";
-  return fmt::format("{}. The limit is forecast to be reached in {}.", rate,
-                     format_duration(Duration{std::max<TimeMs>(0, *disk->full_ms - now)}));
+  const auto left = format_duration(Duration{std::max<TimeMs>(0, *disk->full_ms - now)});
+  if (may_end_with_compaction(*disk))
+    return fmt::format("{}. Unless a compaction frees space, the limit is reached in {}.", rate, left);
+  return fmt::format("{}. The limit is forecast to be reached in {}.", rate, left);
 }
 
 std::optional<TimeMs> first_full_ms(std::span<const model::BookieView> bookies,

@@ -61,6 +61,9 @@ inline constexpr Duration kForecastNotice = std::chrono::days{10};
 // kForecastNotice once it covers a weekly cycle.
 bool is_within_horizon(const model::DiskForecast& forecast);
 
+// True if the rise is so short and small that it may be the usual one between two compactions.
+bool may_end_with_compaction(const model::DiskForecast& forecast);
+
 // Sets DiskForecast::fills for disks that are forecast to fill up. When that is no longer forecast, the flag stays set
 // for up to detect.disk_min_history plus one day, so that a quiet weekend does not clear it. It clears earlier if usage
 // drops by more than half of its rise and more than its normal fluctuation.

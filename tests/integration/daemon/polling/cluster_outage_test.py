@@ -159,6 +159,23 @@ def test_exit_status_depends_on_the_share_of_evaluated_topics(broker, readable, 
         assert scan(broker.url).code == code
 
 
+def test_scan_that_reads_no_position_is_not_clean(broker):
+    broker.topics = [Topic(f"t{i}", Subscription("gone", backlog=120)) for i in range(3)]
+    broker.loaded = [topic.local for topic in broker.topics]
+    broker.override(".*/internal(Stats|-info).*", status=500)
+    result = run("scan", broker.url)
+    assert result.code == 4 and "The reclaimable space is unknown" in result.out, result
+
+
+def test_scan_with_a_state_file_and_no_route_to_the_bookies(broker, bookies, serve, tmp_path):
+    daemon = serve(broker.url, overrides=urls_of(bookies), state__path=tmp_path / "state")
+    daemon.wait_polls(2)
+    daemon.end()
+    for bookie in bookies:
+        bookie.override(".*", **DEAD)
+    assert shortage(scan(broker.url, state__path=tmp_path / "state", **urls_of(bookies)).json()) is None
+
+
 def test_status_shows_a_state_file_that_cannot_be_written(broker, serve, tmp_path):
     folder = tmp_path / "state"
     daemon = serve(broker.url, state__path=folder)

@@ -178,6 +178,18 @@ TEST_CASE("a growing disk has a rate and a date before it has an alert") {
   }
 }
 
+TEST_CASE("a rise of one hour has a rate and a date") {
+  TopicBench bench;
+  bench.snapshot.bookies = {bookie(1)};
+  Evaluated result;
+  for (int minute = 0; minute <= 60; ++minute) {
+    bench.snapshot.bookies[0].dir_usage_ratio["_data"] = 0.70 + 0.0005 * minute;
+    result = bench.poll(kStart + minute * kMinute);
+  }
+  CHECK_THAT(detect::outlook_text(bench.snapshot.bookies[0], result.disks, result.at_ms),
+             Catch::Contains("72.00% per day. Unless a compaction frees space, the limit is reached in 7h"));
+}
+
 TEST_CASE("a fast fill is critical minutes before writes stop, but compaction cycles are not") {
   struct Row {
     const char* name;
