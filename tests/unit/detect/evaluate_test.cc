@@ -218,7 +218,7 @@ TEST_CASE("acknowledgments in the broker stats end the abandoned state before th
   cursor.backlog_entries = 100;
   cursor.acked_ranges = 1;
   const auto verdict = bench.poll(now, {}, 0, /*fetched=*/false).cursors.at(0);
-  CHECK(verdict.state == State::kIdle);
+  CHECK(counted_state(verdict) == State::kIdle);
   CHECK(verdict.age.low_ms == 0);
 }
 
