@@ -219,7 +219,8 @@ int run(const PlanArguments& command) {
               << "  tidemark-cleanup " << report::shell_word(command.out) << " --apply --compact"
               << credential_options(command.common.credentials) << "\n";
   }
-  return kClean;
+  const bool is_inconclusive = input->evaluation->outage && input->evaluation->is_mostly_unknown();
+  return plan.groups.empty() && is_inconclusive ? kPartial : kClean;
 }
 
 }  // namespace tidemark::daemon

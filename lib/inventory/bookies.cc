@@ -118,6 +118,8 @@ bool Bookies::is_due(const Bookie& bookie, Endpoint endpoint) const {
   if (requested->second == now_) return false;
   // A bookie that just started has no disk usage metrics yet, but its admin API already reports free space.
   if (endpoint == Endpoint::kBookieInfo && bookie.info && !bookie.blank_dirs.empty()) return true;
+  // An operator ends a read-only state by raising the limit or by enlarging the disk.
+  if (requested->second < bookie.view.status_since_ms) return true;
   if (endpoint == Endpoint::kBookieSuspension && may_be_suspended(bookie.view)) return true;
   return endpoint == Endpoint::kBookieMetrics || now_ - requested->second >= kAdminApiInterval.count();
 }

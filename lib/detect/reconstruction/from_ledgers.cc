@@ -76,10 +76,9 @@ class StorageReconstructor {
     find_disks();
     find_backlogs();
     if (!is_sized_ && !backlogs_.empty()) {
-      out_.not_seen.push_back(
-          fmt::format("By their ledgers, old backlogs add {} per day to each bookie. The disk size is unknown, so no "
-                      "forecast from them is exact.",
-                      format_bytes(rounded(bytes_per_day()))));
+      out_.not_seen.push_back(fmt::format(
+          "Old backlogs add about {} per day to each bookie. An exact date needs the disk size, which is unknown.",
+          format_bytes(rounded(bytes_per_day()))));
     }
     drop_passing_growth();
     if (!backlogs_.empty()) add_series();
@@ -88,7 +87,7 @@ class StorageReconstructor {
  private:
   void find_disks() {
     for (const auto& bookie : c_.snapshot.bookies) {
-      if (bookie.status.value_or(1) != 1) continue;
+      if (bookie.status.value_or(1) != 1 || bookie.down) continue;
       ++writable_;
       const auto bytes = bookie.capacity_bytes ? static_cast<double>(*bookie.capacity_bytes) : smallest_capacity(c_);
       if (!mean_usage(bookie) || bytes <= 0) continue;
@@ -249,11 +248,11 @@ void reconstruct_storage(const ClusterContext& c, Reconstruction& out) {
 void mark_as_ledger_estimate(const ClusterContext& c, model::Finding& finding) {
   finding.evidence.emplace_back("history_source", std::string("ledgers"));
   finding.summary +=
-      " This is an estimate from the ledgers of old backlogs; past traffic is known only for those topics.";
+      " This is an estimate from the ledgers of topics with old backlogs. Past traffic is known only for those topics.";
   if (!covers_all_topics(c.snapshot) || has_unread_topics(c))
     finding.summary += " Only part of the cluster's topics was read, so the growth may be faster.";
   if (capacity_of(c.snapshot) == 0)
-    finding.summary += " The disk size is unknown, so the growth is slower if the disk also holds other data.";
+    finding.summary += " The disk size is unknown, so the estimate assumes that the disk holds only topic data.";
 }
 
 }  // namespace tidemark::detect

@@ -55,6 +55,7 @@ void add_unseen_topics(const model::Snapshot& snapshot, results::Evaluation& eva
 // Returns why the disks cannot be compared with the topics, or nullopt if they can.
 std::optional<std::string> why_not_comparable(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
   if (snapshot.filtered) return "these results cover only part of the cluster's topics";
+  if (snapshot.bookies.empty() && evaluation.outage) return "the list of bookies could not be read";
   if (snapshot.bookies.empty()) return "no bookie was found; set clusters[].bookies.urls";
   for (const auto& bookie : snapshot.bookies) {
     if (!bookie.reachable) return fmt::format("the metrics of bookie {} could not be read", bookie.name);

@@ -49,11 +49,13 @@ std::string fullest_disk_text(const model::Snapshot& snapshot, const results::Ev
   const bool has_finding = std::ranges::any_of(evaluation.findings, [&](const model::Finding& finding) {
     return finding.subject == fullest->name && finding.severity > model::Severity::kInfo;
   });
-  return fmt::format(
-      "Fullest disk: {:.1f}% on {}{}, with a limit of {:g}%. {}{}", 100 * *usage(*fullest), fullest->name,
-      usage(*fullest) > detect::usage_of(*fullest) ? " (index)" : "", 100 * detect::usage_limit_of(*fullest),
-      read_only ? "The bookie is read-only." : detect::outlook_text(*fullest, evaluation.disks, evaluation.at_ms),
-      has_finding ? " See docs/disk-full.md." : "");
+  auto outlook = detect::outlook_text(*fullest, evaluation.disks, evaluation.at_ms);
+  if (snapshot.filtered && std::ranges::any_of(evaluation.disks, &model::DiskForecast::reconstructed))
+    outlook += " This counts only the selected topics, so the disk may fill sooner.";
+  return fmt::format("Fullest disk: {:.1f}% on {}{}, with a limit of {:g}%. {}{}", 100 * *usage(*fullest),
+                     fullest->name, usage(*fullest) > detect::usage_of(*fullest) ? " (index)" : "",
+                     100 * detect::usage_limit_of(*fullest), read_only ? "The bookie is read-only." : outlook,
+                     has_finding ? " See docs/disk-full.md." : "");
 }
 
 std::string disk_use_text(const results::DiskUse& disks) {

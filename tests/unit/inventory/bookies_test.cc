@@ -265,7 +265,8 @@ TEST_CASE("disk usage of a just-started bookie comes from its admin API") {
   CHECK(poll(kStart + kMinute, kJustStarted) == std::vector{Endpoint::kBookieMetrics, Endpoint::kBookieInfo});
   CHECK(usage() == std::map<std::string, double>{{"_a", 0.75}});
   CHECK(bookies.views().at(0).status == 0);  // free space does not prove that the bookie is writable
-  CHECK(poll(kStart + 2 * kMinute, metrics(1, "75.2", 1)) == std::vector{Endpoint::kBookieMetrics});
+  CHECK(poll(kStart + 2 * kMinute, metrics(1, "75.2", 1)).size() == 4);  // the status has changed
+  CHECK(poll(kStart + 2 * kMinute + 1, metrics(1, "75.2", 1)) == std::vector{Endpoint::kBookieMetrics});
   CHECK(usage().at("_a") == 0.752);
   // Total disk usage cannot be attributed to two directories.
   CHECK(poll(kStart + 3 * kMinute, kJustStarted + "bookie_ledger_dir__b_usage 0.0\n").size() == 2);

@@ -159,6 +159,22 @@ def test_exit_status_depends_on_the_share_of_evaluated_topics(broker, readable, 
         assert scan(broker.url).code == code
 
 
+def test_empty_plan_during_an_outage_is_not_a_success(broker, bookies):
+    broker.loaded = []
+    broker.override(".*/internal-info", **server_error(NO_BOOKIES))
+    set_status(bookies, 0)
+    assert run("plan", broker.url, *options(urls_of(bookies))).code == 4
+
+
+def test_limit_is_read_again_when_a_bookie_becomes_writable(broker, bookies, serve):
+    set_status(bookies, 0)
+    daemon = serve(broker.url, overrides=urls_of(bookies))
+    daemon.wait_polls(2)
+    bookies[0].clear_overrides()
+    daemon.wait_polls(3)
+    assert [len(bookie.requests_to(".*/server_config")) for bookie in bookies] == [2, 1, 1]
+
+
 def test_scan_that_reads_no_position_is_not_clean(broker):
     broker.topics = [Topic(f"t{i}", Subscription("gone", backlog=120)) for i in range(3)]
     broker.loaded = [topic.local for topic in broker.topics]
