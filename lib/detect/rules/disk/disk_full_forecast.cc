@@ -127,6 +127,14 @@ std::string summary_of(const model::BookieView& bookie, const model::DiskForecas
                      growth, reaches);
 }
 
+void add_worst_group(const ClusterContext& c, const model::BookieView& bookie, const model::DiskForecast& forecast,
+                     const std::optional<Group>& worst, model::Finding& finding) {
+  if (!worst) return;
+  finding.evidence.emplace_back("worst_group", std::string(worst->name));
+  finding.evidence.emplace_back("worst_group_physical_bytes", worst->bytes);
+  finding.evidence.emplace_back("full_without_worst_group_ms", fact_of(full_without(c, bookie, forecast, *worst)));
+}
+
 void add_forecast(const ClusterContext& c, const model::BookieView& bookie, const model::DiskForecast& forecast,
                   const std::optional<Group>& worst, model::Finding& finding) {
   const auto now = c.snapshot.at_ms;
@@ -140,10 +148,7 @@ void add_forecast(const ClusterContext& c, const model::BookieView& bookie, cons
   finding.evidence.emplace_back("writes_stop_ms", fact_of(stop_ms));
   finding.summary = summary_of(bookie, forecast, stop_ms, now);
   if (forecast.reconstructed) mark_as_ledger_estimate(c, finding);
-  if (!worst) return;
-  finding.evidence.emplace_back("worst_group", std::string(worst->name));
-  finding.evidence.emplace_back("worst_group_physical_bytes", worst->bytes);
-  finding.evidence.emplace_back("full_without_worst_group_ms", fact_of(full_without(c, bookie, forecast, *worst)));
+  add_worst_group(c, bookie, forecast, worst, finding);
 }
 
 void add_near_limit(const ClusterContext& c, const model::BookieView& bookie, std::string_view dir, double usage,
@@ -179,7 +184,8 @@ void add_held(const model::BookieView& bookie, const model::DiskForecast& disk, 
 }
 
 // Reports a date that is near, although its trend is too short or too small for an alert.
-void add_early_notice(const ClusterContext& c, const model::BookieView& bookie, RuleOutput& out) {
+void add_early_notice(const ClusterContext& c, const model::BookieView& bookie, const std::optional<Group>& worst,
+                      RuleOutput& out) {
   const auto* disk = growing_disk_of(bookie, c.evaluation.disks);
   if (disk == nullptr || disk->full_ms.value_or(INT64_MAX) > c.snapshot.at_ms + kForecastNotice.count()) return;
   if (may_end_with_compaction(*disk) || is_mostly_retention(c.snapshot, c.store, disk->from_ms)) return;
@@ -192,6 +198,7 @@ void add_early_notice(const ClusterContext& c, const model::BookieView& bookie, 
       disk_name(bookie, disk->dir), disk->usage * kPercent, outlook_text(bookie, c.evaluation.disks, c.snapshot.at_ms),
       format_duration(Duration{disk->to_ms - disk->from_ms}));
   if (disk->reconstructed) mark_as_ledger_estimate(c, finding);
+  add_worst_group(c, bookie, *disk, worst, finding);
 }
 
 void update(const UpdateContext& c) {
@@ -206,7 +213,8 @@ void update(const UpdateContext& c) {
 
 // A bookie gets at most one finding. A forecast takes precedence, because it says when the disk will be full.
 void check(const ClusterContext& c, RuleOutput& out) {
-  const auto worst = std::ranges::any_of(c.evaluation.disks, is_within_horizon) ? worst_group(c) : std::nullopt;
+  const auto worst =
+      std::ranges::any_of(c.evaluation.disks, &model::DiskForecast::grows) ? worst_group(c) : std::nullopt;
   for (const auto& bookie : c.snapshot.bookies) {
     if (bookie.status == kReadOnly || bookie.status == kUnregistered) continue;  // these have their own rules
     const auto* forecast = forecast_of(bookie, c.evaluation.disks);
@@ -217,7 +225,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     const auto fills = [&](const auto& disk) { return disk.bookie == bookie.name && disk.fills; };
     const auto held = std::ranges::find_if(c.evaluation.disks, fills);
     if (held == c.evaluation.disks.end() && forecast == nullptr && !is_near_limit) {
-      add_early_notice(c, bookie, out);
+      add_early_notice(c, bookie, worst, out);
       continue;
     }
     auto& finding = out.add(bookie.name);
