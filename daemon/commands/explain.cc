@@ -46,13 +46,13 @@ void print_explanation(model::State state, std::string_view scope, std::string_v
 // Returns the group that has the name `glob`, or else the groups with a member that `glob` matches.
 std::vector<results::Group> matching_groups(const results::Evaluation& evaluation, const std::string& glob) {
   std::set<std::string> names;
-  evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& one) {
+  evaluation.for_each_subscription({.notable = true}, [&](const results::Subscription& one) {
     if (detect::glob_matches(glob, one.cursor, one.group)) names.insert(one.group);
   });
   for (const auto& exact : {glob, detect::glob_of_name(glob)}) {
     if (names.contains(exact)) names = {exact};
   }
-  auto groups = results::ranked_groups(evaluation, {results::with_findings()});
+  auto groups = results::ranked_groups(evaluation, {.filter = {.notable = true}});
   std::erase_if(groups, [&](const auto& group) { return !names.contains(group.worst.group); });
   return groups;
 }

@@ -47,7 +47,7 @@ void store_findings(const model::TopicView& topic, std::span<const model::Findin
   }
   for (const auto& finding : findings) {
     const history::LastFinding last{finding.rule, finding.severity, finding.since_ms.value_or(0)};
-    if (!finding.cursor) {
+    if (finding.affected_cursor().empty()) {
       unpacked.topic.topic_level.last_findings.push_back(last);
     } else if (const auto* cursor = model::find_cursor(topic, *finding.cursor)) {
       auto* history = unpacked.cursors[static_cast<std::size_t>(cursor - topic.cursors.data())];

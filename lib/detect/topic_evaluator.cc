@@ -290,7 +290,7 @@ void TopicEvaluator::annotate(const model::CursorView& cursor, const history::Su
   auto origin = patterns_.origins.of(cursor.name);
   verdict.origin = origin.origin;
   verdict.group = std::move(origin.group);
-  if (!is_finding(counted_state(verdict)) && !matters_for_expiration) return;
+  if (!is_notable(verdict) && !matters_for_expiration) return;
   const Subject subject(topic_->name, cursor.name);
   if (!verdict.owner) verdict.owner = patterns_.owners.by_pattern(subject, verdict.last_consumer.get());
   verdict.silence = patterns_.silences.find(annotations.keep_reason, subject, snapshot_.at_ms);
@@ -299,9 +299,10 @@ void TopicEvaluator::annotate(const model::CursorView& cursor, const history::Su
 
 // Applies the owner, protection and silence of the topic or cursor to a rule's finding.
 void TopicEvaluator::annotate(const history::Topic& topic_history, model::Finding& finding) const {
-  const Subject subject(topic_->name, finding.cursor.value_or(""));
+  const auto name = finding.affected_cursor();
+  const Subject subject(topic_->name, name);
   static const model::CursorView kNoCursor;
-  const auto* cursor = finding.cursor ? model::find_cursor(*topic_, *finding.cursor) : nullptr;
+  const auto* cursor = model::find_cursor(*topic_, name);
   const auto* history = cursor != nullptr ? topic_history.find(cursor->name) : nullptr;
   const auto annotations = annotations_of(cursor != nullptr ? *cursor : kNoCursor, history);
   const auto consumer = history != nullptr ? history->consumers.last() : nullptr;

@@ -12,7 +12,7 @@ constexpr std::int64_t kHalfSecondMs = 500;  // the Date header is truncated to 
 constexpr std::int64_t kToleratedMs = 1500;
 
 void shift(std::optional<TimeMs>& at, Duration offset) {
-  if (at) *at -= offset.count();
+  if (at > 0) *at -= offset.count();
 }
 
 }  // namespace
@@ -43,15 +43,20 @@ Duration ClockOffset::value() const {
 }
 
 void to_local_time(model::TopicView& view, Duration offset) {
-  for (auto* at : {&view.epoch_started_ms, &view.last_ledger_created_ms, &view.modified_ms}) shift(*at, offset);
+  for (auto* at : {&view.epoch_started_ms, &view.last_ledger_created_ms, &view.modified_ms, &view.compacted_ms})
+    shift(*at, offset);
   auto ledgers = view.ledgers.list();
   for (auto& ledger : ledgers) shift(ledger.closed_ms, offset);
   view.ledgers = model::Ledgers(std::move(ledgers));
   for (auto& cursor : view.cursors) {
     for (auto* at : {&cursor.ledger_switched_ms, &cursor.flow_ms, &cursor.mark_delete_advanced_ms, &cursor.expired_ms,
                      &cursor.earliest_publish_ms, &cursor.connected_since_ms, &cursor.created_ms, &cursor.modified_ms,
-                     &cursor.copied_ms}) {
+                     &cursor.copied_ms, &cursor.dispatched_ms}) {
       shift(*at, offset);
+    }
+    for (auto& consumer : cursor.consumer_list) {
+      shift(consumer.connected_ms, offset);
+      shift(consumer.acked_ms, offset);
     }
   }
 }

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,6 +39,11 @@ std::string owner_in_metadata(const ConsumerIdentity& consumer);
 std::vector<std::string> fields_of(const ConsumerIdentity& consumer);
 // Returns those fields, separated by commas.
 std::string to_string(const ConsumerIdentity& consumer);
+
+// Returns nullopt if `consumer` is null.
+inline std::optional<std::string> name_of(const std::shared_ptr<const ConsumerIdentity>& consumer) {
+  return consumer ? std::optional(consumer->name) : std::nullopt;
+}
 
 // Writes the member `last_consumer` of the JSON outputs to a formats::JsonWriter.
 void write_last_consumer(auto& json, const std::shared_ptr<const ConsumerIdentity>& consumer) {

@@ -33,7 +33,6 @@ struct Hole {
   std::int64_t entries = 0;
   std::int64_t holes = 0;                 // number of acknowledgment holes in the subscription
   std::int64_t acked_entries_behind = 0;  // entries acknowledged after the mark-delete position
-  std::optional<std::string> holder;      // the consumer that holds the unacknowledged entries, if known
   // True if the broker lists an acknowledged range that it should have discarded or that is impossible: one that ends
   // at or before the mark-delete position, or before its own start.
   bool inconsistent_ranges = false;
@@ -65,9 +64,13 @@ struct MergedPartitions {
 enum class Symptom : std::uint8_t {
   kNone,
   kTopicUnloaded,     // unknown or unused, because the position or the backlog cannot be read
+  kUnverified,        // unknown; see is_unverified()
+  kUnjudged,          // ok; see is_unjudged()
   kLacksSegments,     // unused
   kNoAcknowledgment,  // unacked_blocked, although the broker still delivers
   kOpenTransaction,   // stalled
+  kCompactionFails,   // stalled
+  kBookiesDown,       // stalled subscription, while bookies do not respond
   kDisconnected,      // stalled replicator
   kNotConsuming,      // lagging, although nothing is published
   kNoPermits,         // the same, with consumers that have no permits
@@ -109,6 +112,9 @@ struct CursorVerdict {
   bool dormant = false;
   std::optional<int> consumers;
   std::shared_ptr<const ConsumerIdentity> last_consumer;  // null if no consumer was seen
+  // The connected consumer that holds the unacknowledged messages. Null unless the statistics single one out. Only its
+  // name and, with poll.remember_consumers, its address are set.
+  std::shared_ptr<const ConsumerIdentity> holder;
   // Group name shared by subscriptions with similar generated names. Empty for a healthy cursor with a consumer.
   std::string group;
   SharedOptional<std::string> owner;
@@ -130,7 +136,8 @@ struct CursorVerdict {
   OptionalInt64 backlog_entries;
   OptionalInt64 pinned_entries;
   OptionalInt64 pinned_bytes;
-  // Replaces `pinned_bytes` on an unloaded topic, and leaves out the last ledger, whose size is unknown.
+  // Replaces `pinned_bytes` on an unloaded topic, and leaves out the last ledger, whose size is unknown. For an
+  // unverified subscription, it is the backlog at the stored position, which may have been consumed since.
   OptionalInt64 min_pinned_bytes;
   // Set if the position is only a lower bound, as after a crash. It also leaves out the last ledger.
   OptionalInt64 max_pinned_bytes;
@@ -151,13 +158,25 @@ struct CursorVerdict {
   // The topic's slowest cursors, if there are several and this cursor is one of them. Otherwise null.
   std::shared_ptr<const Tie> tie;
   SharedOptional<Hole> hole;
-  Evidence evidence;  // values that justify the cursor state; empty if the state is `ok`
+  Evidence evidence;  // values that justify the cursor state; empty for a healthy cursor
 };
 
 // Returns the cursor state to report. While the state is unknown, returns the last known state. This keeps alerts
 // firing during a broker outage.
 inline State counted_state(const CursorVerdict& verdict) {
   return verdict.state == State::kUnknown ? verdict.last_state.value_or(State::kUnknown) : verdict.state;
+}
+
+// True for an `ok` cursor with an old backlog that was not observed for long enough to tell whether it is catching up.
+inline bool is_unjudged(const CursorVerdict& verdict) { return verdict.symptom == Symptom::kUnjudged; }
+
+// True for an `unknown` subscription whose broker could not be read. Its backlog age and known_pinned_bytes() come from
+// the stored position. It may have consumers, so no plan lists it.
+inline bool is_unverified(const CursorVerdict& verdict) { return verdict.symptom == Symptom::kUnverified; }
+
+// True if reports list the cursor: it has a finding, or a backlog that is not known to be harmless.
+inline bool is_notable(const CursorVerdict& verdict) {
+  return is_finding(counted_state(verdict)) || is_unjudged(verdict) || is_unverified(verdict);
 }
 
 // True if the backlog and pinned bytes of a merged subscription leave out a partition.
@@ -230,6 +249,10 @@ inline OffloadedBytes offloaded_of(const CursorVerdict& verdict) {
 struct Finding {
   // True if `rule` is a cursor state, such as "abandoned".
   bool is_state() const { return state_named(rule).has_value(); }
+
+  // Returns the cursor whose silence, protection and history apply, or "". A finding about a topic can name a cursor as
+  // its cause, but the decision to keep that cursor must not mute it.
+  std::string affected_cursor() const { return level == Level::kTopic ? "" : cursor.value_or(""); }
 
   // Copies the evidence, cause, owner and pinned bytes of the cursor whose state this finding reports.
   void copy_details(const CursorVerdict& verdict) {

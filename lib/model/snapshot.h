@@ -42,8 +42,10 @@ struct Consumer {
   std::string name;
   std::int64_t available_permits = 0;
   std::int64_t unacked_messages = 0;
-  bool blocked = false;                     // the consumer has reached its limit of unacknowledged messages
-  std::optional<TimeMs> connected_ms = {};  // on the broker's clock
+  bool blocked = false;  // the consumer has reached its limit of unacknowledged messages
+  std::optional<TimeMs> connected_ms = {};
+  std::optional<TimeMs> acked_ms = {};  // its last acknowledgment
+  std::string address = {};
 };
 
 struct CursorView {
@@ -90,6 +92,7 @@ struct CursorView {
 
   // Activity timestamps that the broker keeps in memory. A topic reload resets them.
   std::optional<TimeMs> flow_ms;
+  std::optional<TimeMs> dispatched_ms;  // the last dispatch to a consumer that is still connected; 0 if there was none
   std::optional<TimeMs> mark_delete_advanced_ms;
   std::optional<TimeMs> expired_ms;
   std::optional<std::int64_t> expired_total;  // messages expired since the topic was loaded
@@ -184,6 +187,9 @@ struct TopicView {
   std::int64_t ended_transactions = 0;      // transactions committed or aborted since the topic was loaded
   std::optional<std::int64_t> quota_bytes;  // effective backlog quota from topic stats; -1 means unlimited
   std::optional<std::int64_t> quota_seconds;
+  // The last successful compaction, or 0 if there was none since the topic was loaded. Pulsar 2.8 does not report it.
+  std::optional<TimeMs> compacted_ms;
+  bool last_compaction_failed = false;
   std::optional<TimeMs> last_ledger_created_ms;
   bool last_ledger_failed = false;  // true if the broker failed to create a ledger and the topic has no open ledger
 
@@ -191,6 +197,8 @@ struct TopicView {
   // `read_since_absent` is true if the topic's stored cursor positions have been read since the unload.
   TimeMs absent_at_ms = 0;
   bool read_since_absent = false;
+  // True if the topic may be loaded on a broker that sent no statistics.
+  bool owner_unreachable = false;
 
   // Interval between requests for this topic's stats, or for its internal-info if it is unloaded. 0 if no requests are
   // scheduled, as when replaying a recording.

@@ -12,6 +12,8 @@ const Shape<StatsSubscription>& subscription_shape() {
   using C = model::Consumer;
   static const auto consumer = Shape<C>()
                                    .value<&C::name>("consumerName")
+                                   .value<&C::address>("address")
+                                   .set<set_ms<&C::acked_ms, C>>("lastAckedTimestamp")
                                    .value<&C::available_permits>("availablePermits")
                                    .value<&C::unacked_messages>("unackedMessages")
                                    .value<&C::blocked>("blockedConsumerOnUnackedMsgs")
@@ -31,6 +33,7 @@ const Shape<StatsSubscription>& subscription_shape() {
                                 .value<&S::rate_out>("msgRateOut")
                                 .value<&S::messages_out>("msgOutCounter")
                                 .value<&S::active_consumer>("activeConsumerName")
+                                .value<&S::dispatched_ms>("lastConsumedTimestamp")
                                 .set<set_ms<&S::flow_ms, S>>("lastConsumedFlowTimestamp")
                                 .set<set_ms<&S::mark_delete_advanced_ms, S>>("lastMarkDeleteAdvancedTimestamp")
                                 .set<set_ms<&S::expired_ms, S>>("lastExpireTimestamp")
@@ -52,6 +55,9 @@ void classify_producer(TopicStats& self, const Scalar& value) {
 Result<TopicStats> decode_topic_stats(std::string_view body) {
   static const auto publisher = Shape<TopicStats>().set<classify_producer>("producerName");
   using T = TopicStats;
+  static const auto compaction = Shape<T>()
+                                     .value<&T::compacted_ms>("lastCompactionSucceedTimestamp")
+                                     .set<set_ms<&T::compaction_failed_ms, T>>("lastCompactionFailedTimestamp");
   static const auto shape =
       Shape<T>()
           .value<&T::storage_bytes>("storageSize")
@@ -65,6 +71,7 @@ Result<TopicStats> decode_topic_stats(std::string_view body) {
           .value<&T::aborted_transactions>("abortedTxnCount")
           .value<&T::quota_bytes>("backlogQuotaLimitSize")
           .value<&T::quota_seconds>("backlogQuotaLimitTime")
+          .flat("compaction", compaction)
           .named<&T::subscriptions, &StatsSubscription::name>("subscriptions", subscription_shape())
           .required()
           .named<&T::replicators, &Replicator::cluster>("replication", replicator_shape());

@@ -30,7 +30,8 @@ struct StatsSubscription {
   double rate_out = 0;
   std::int64_t messages_out = 0;
   std::string active_consumer;
-  std::optional<TimeMs> flow_ms;  // when a consumer last requested messages
+  std::optional<TimeMs> flow_ms;        // when a consumer last requested messages
+  std::optional<TimeMs> dispatched_ms;  // see model::CursorView
   std::optional<TimeMs> mark_delete_advanced_ms;
   std::optional<TimeMs> expired_ms;           // when the TTL last expired messages
   std::optional<TimeMs> earliest_publish_ms;  // publish time of the oldest backlog message, if requested
@@ -51,6 +52,8 @@ struct TopicStats {
   // Effective backlog quotas, reported by Pulsar 3.0 and later. -1 means unlimited.
   std::optional<std::int64_t> quota_bytes;
   std::optional<std::int64_t> quota_seconds;
+  std::optional<TimeMs> compacted_ms;  // see model::TopicView
+  std::optional<TimeMs> compaction_failed_ms;
   std::vector<StatsSubscription> subscriptions;
   std::vector<Replicator> replicators;
   std::string shadow_source;          // source topic if a shadow replicator publishes to this topic

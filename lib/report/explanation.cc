@@ -75,8 +75,8 @@ class Explainer {
       : evaluation_(evaluation), verdict_(verdict), state_(counted_state(verdict)) {}
 
   Explanation explain(std::string_view plan_command) && {
-    out_.summary = is_finding(state_) ? detect::finding_of(verdict_).summary
-                                      : std::string(model::descriptor_of(verdict_.state).description);
+    out_.summary = is_notable(verdict_) ? detect::finding_of(verdict_).summary
+                                        : std::string(model::descriptor_of(verdict_.state).description);
     if (const auto& partitions = verdict_.partitions; partitions.count > 1) {
       add("The subscription is in this state on {} of {} partitions. Consumers, backlog and sizes are totals. "
           "Positions and times are those of {}.",
@@ -145,8 +145,7 @@ class Explainer {
       add("Entry {} is not acknowledged, although {}.", model::to_string(verdict_.hole->first),
           counted(verdict_.hole->acked_entries_behind, "later entry is", "later entries are"));
     }
-    if (const auto holder = fact<std::string>("holder"))
-      add("The consumer {} holds the most unacknowledged messages.", *holder);
+    if (verdict_.holder) add("The consumer {} holds unacknowledged messages.", verdict_.holder->name);
   }
 
   void add_activity() {

@@ -55,7 +55,7 @@ std::string names_text(const std::vector<Name>& names, std::size_t count) {
 std::vector<results::Group> largest_first(const results::Evaluation& evaluation) {
   std::vector<results::Group> groups;
   const auto add_single = [&](const auto& one) { groups.push_back(results::group_of_one(one, evaluation.at_ms)); };
-  auto grouped = results::ranked_groups(evaluation, {results::with_findings(), add_single});
+  auto grouped = results::ranked_groups(evaluation, {{.notable = true}, add_single});
   std::ranges::move(grouped, std::back_inserter(groups));
   std::ranges::sort(groups, results::ranks_before);
   return groups;
@@ -115,6 +115,8 @@ std::string bytes_text(std::optional<std::int64_t> bytes, std::int64_t offloaded
 
 std::string state_text(const results::Subscription& subscription) {
   std::string text{model::name_of(counted_state(subscription))};
+  if (is_unverified(subscription)) return text + " (unverified)";
+  if (is_unjudged(subscription)) return "old backlog";
   if (subscription.state == model::State::kUnknown) text += " (last known)";
   if (subscription.protection != model::Protection::kNone) return text + " (protected)";
   if (subscription.silence) return text + " (silenced)";

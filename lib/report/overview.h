@@ -11,7 +11,7 @@
 
 namespace tidemark::report {
 
-// Returns the name groups and the other subscriptions that have a finding, in the order of results::ranks_before(). A
+// Returns the name groups and the other subscriptions that are notable, in the order of results::ranks_before(). A
 // subscription that is in no group is a group with one member. The result points into `evaluation`.
 std::vector<results::Group> largest_first(const results::Evaluation& evaluation);
 
@@ -32,6 +32,7 @@ std::string bytes_text(std::optional<std::int64_t> bytes, std::int64_t offloaded
 inline constexpr const char* kSuspectMark = " (suspect)";
 
 // Returns the state name, followed by "(last known)", "(protected)", "(silenced)" or "(suspect)" where that applies.
+// An unverified subscription has "(unverified)", and an unjudged one is an "old backlog".
 std::string state_text(const results::Subscription& subscription);
 
 // Describes the coverage, such as "Evaluated 98 of 100 topics and partitions; 2 unknown (public/default 2)."

@@ -22,7 +22,8 @@ std::size_t memory_of(const model::TopicView& topic) {
   for (const auto& cursor : topic.cursors) {
     bytes += sizeof cursor + kBytesPerVerdict + 4 * cursor.name.size() + cursor.acked.size() * sizeof(model::AckRange) +
              topic.name.size() / 256 * 1024;  // A cursor's finding repeats the topic's name.
-    for (const auto& consumer : cursor.consumer_list) bytes += sizeof consumer + consumer.name.size();
+    for (const auto& consumer : cursor.consumer_list)
+      bytes += sizeof consumer + consumer.name.size() + consumer.address.size();
     for (const auto& [key, value] : cursor.properties) bytes += 100 + key.size() + value.size();
   }
   return bytes;

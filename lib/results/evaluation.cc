@@ -13,13 +13,11 @@ namespace {
 // Checks the conditions that need no verdicts. Every row with a matching cursor passes. A matching subscription has at
 // least one partition that passes.
 bool may_match(const Filter& filter, const TopicRow& row) {
-  static const auto kConsumerless = model::StateSet::where(model::is_consumerless);
   const auto has_any = [&](model::StateSet states) { return states.empty() || states.intersects(row.states); };
-  const bool needs_consumerless = !filter.group.empty();
-  if (!has_any(filter.states) || (needs_consumerless && !has_any(kConsumerless)) || (filter.detailed && !row.detailed))
-    return false;
+  const bool needs_notable = filter.notable || !filter.group.empty();
+  if (!has_any(filter.states) || (needs_notable && !row.notable) || (filter.detailed && !row.detailed)) return false;
   // The worst partition passes the checks above, but another one may be in `partition_states`.
-  if (filter.states.empty() && !needs_consumerless && !has_any(filter.partition_states)) return false;
+  if (filter.states.empty() && !needs_notable && !has_any(filter.partition_states)) return false;
   const auto topic = row.name();
   if (!filter.matches_topic(topic)) return false;
   if (filter.name.empty() && filter.search.empty()) return true;

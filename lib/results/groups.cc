@@ -234,7 +234,7 @@ Group group_of_one(const Subscription& subscription, TimeMs now) {
   group.pinned.pinned_complete = !subscription.partitions.unsized;
   group.frees_bytes = subscription.reclaimable_bytes;
   group.growth_bytes_per_day = subscription.growth_bytes_per_day;
-  if (is_finding(counted_state(subscription))) group.rank_bytes = known_pinned_bytes(subscription);
+  if (is_notable(subscription)) group.rank_bytes = known_pinned_bytes(subscription);
   return group;
 }
 

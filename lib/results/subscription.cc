@@ -55,7 +55,7 @@ void add_partition(Subscription& to, const model::CursorVerdict& other) {
 std::string_view group_of(const Subscription& subscription) {
   const bool grouped =
       subscription.kind == model::CursorKind::kSubscription && is_consumerless(counted_state(subscription));
-  return grouped ? subscription.group : std::string_view();
+  return grouped || is_unverified(subscription) ? subscription.group : std::string_view();
 }
 
 std::weak_ordering compare_urgency(const Subscription& a, const Subscription& b) {
@@ -71,9 +71,10 @@ void PartitionMerger::add(const model::CursorVerdict& partition) {
   auto partitions = merged.partitions;
   const auto state = counted_state(partition);
   const auto merged_state = partitions.count > 0 ? counted_state(merged) : state;
-  const bool is_worst = state != merged_state ? is_worse(state, merged_state)
-                                              : std::pair(partition.severity, partition.pinned_bytes) >
-                                                    std::pair(merged.severity, worst_pinned_bytes);
+  const bool is_worst = state != merged_state
+                            ? is_worse(state, merged_state)
+                            : std::tuple(partition.severity, is_notable(partition), partition.pinned_bytes) >
+                                  std::tuple(merged.severity, is_notable(merged), worst_pinned_bytes);
   if (partitions.count == 0 || is_worst) {
     const auto earlier = std::exchange(merged, partition);
     if (partitions.count > 0) add_partition(merged, earlier);
@@ -102,7 +103,7 @@ bool Filter::matches_names(std::string_view topic_name, std::string_view cursor)
 }
 
 bool Filter::matches(const model::CursorVerdict& verdict) const {
-  return (states.empty() || states.contains(counted_state(verdict))) &&
+  return (!notable || is_notable(verdict)) && (states.empty() || states.contains(counted_state(verdict))) &&
          (partition_states.empty() || partition_states.intersects(verdict.partitions.states)) &&
          (owner.empty() || verdict.owner == owner) && (group.empty() || group_of(verdict) == group) &&
          matches_names(verdict.topic, verdict.cursor) && matches_topic(verdict.topic);

@@ -21,7 +21,7 @@ inline std::string_view topic_of(const Subscription& subscription) {
   return model::without_partition(subscription.topic);
 }
 
-// Returns the name group of a subscription that is abandoned, unused or idle. Otherwise returns an empty string.
+// Returns the name group of a subscription that is abandoned, unused, idle or unverified. Otherwise returns "".
 std::string_view group_of(const Subscription& subscription);
 
 // Returns `greater` if `a` needs attention before `b`. Findings that are not muted come first, then the worse state,
@@ -29,7 +29,7 @@ std::string_view group_of(const Subscription& subscription);
 std::weak_ordering compare_urgency(const Subscription& a, const Subscription& b);
 
 // Merges the cursors of one subscription. The partition with the worst state represents it. Among equal states, the
-// higher severity wins, and then the most pinned bytes.
+// higher severity wins, then an unjudged backlog, and then the most pinned bytes.
 struct PartitionMerger {
   void add(const model::CursorVerdict& partition);
 
@@ -58,6 +58,7 @@ struct Filter {
   // Skips the topics that have no finding, or whose findings were omitted because of memory.max_bytes. This bounds the
   // memory of what a caller collects. See Evaluation::detailed_topics().
   bool detailed = false;
+  bool notable = false;  // selects the cursors for which model::is_notable() holds
 };
 
 // Selects the states that are findings.

@@ -40,6 +40,22 @@ model::PositionAge position_age_of(const model::CursorView& cursor, const histor
           earlier_of(position.unchanged_since_ms, advanced_ms.or_else(loaded_ms))};
 }
 
+// Returns since when the broker's times show a backlog and no advance. A time of 0 means "not since the cursor was
+// opened". The backlog must be as old, because a skip, a reset and sometimes the first acknowledgment set no time.
+OptionalTime waiting_since(const CursorContext& c) {
+  const auto& cursor = c.cursor;
+  if (c.topic.stats_at_ms < cursor.position_at_ms || c.history.position.was_seen_to_move()) return {};
+  // A rollover overwrites the cursor's own time. A consumer connects only to an open cursor.
+  const auto opened_ms = earlier_of(earlier_of(cursor.ledger_switched_ms, cursor.connected_since_ms),
+                                    not_before(cursor.created_ms, c.topic.epoch_started_ms.value_or(c.now)));
+  const auto unmoved_ms = later_of(opened_ms.or_else(c.now), cursor.mark_delete_advanced_ms);
+  const auto waiting_ms = not_before(c.backlog_since_ms(), unmoved_ms);
+  if (cursor.kind == model::CursorKind::kCompaction)
+    return not_before(c.topic.last_compaction_failed ? unmoved_ms : waiting_ms, c.topic.compacted_ms.value_or(c.now));
+  // A deduplication snapshot moves its cursor to the newest entry. No time shows the advance of a replicator.
+  return history::has_consumer(cursor) || cursor.kind == model::CursorKind::kDedup ? waiting_ms : std::nullopt;
+}
+
 void pin_by_segments(CursorContext& c) {
   // A segment that was not seen may hold a backlog.
   if (c.cursor.backlog_entries == 0 && c.topic.has_unseen_segments) return;
@@ -109,6 +125,8 @@ CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::
   context.pins_fresh = context.position_fresh;
   if (!cursor.segments.empty()) pin_by_segments(context);
   context.oldest = earliest_sign_of_backlog(context, topic_history);
+  auto& unchanged_ms = context.position_age.unchanged_since_ms;
+  unchanged_ms = earlier_of(unchanged_ms, waiting_since(context));
   return context;
 }
 

@@ -56,6 +56,10 @@ struct CursorContext {
   bool is_recent(OptionalTime at) const { return is_after(at + thresholds.abandoned_after, now); }
   // Returns `pins` if it is recent.
   std::optional<bool> pins_now() const { return pins_fresh ? pins : std::nullopt; }
+  // When the oldest unacknowledged message was published, at the latest.
+  OptionalTime backlog_since_ms() const { return oldest ? OptionalTime(oldest->published_ms) : std::nullopt; }
+  // True if a condition that polls have observed `since` then already held when the position was first read.
+  bool predates_polls(OptionalTime since) const { return is_at_or_before(since, history.position.first_read_ms); }
   std::int64_t delayed_entries() const { return history.backlog.delayed.value_or(0); }
   // True if nothing shows activity within the last `length`.
   bool inactive_for(Duration length) const { return is_at_or_before(inactivity.since_ms + length, now); }

@@ -22,9 +22,12 @@ bool had_backlog_for(const CursorContext& c, Duration length) {
 // its position, use the time for which it has replicated nothing. A topic load disconnects it briefly, so count only
 // the time since the load.
 bool was_stopped_before_first_poll(const CursorContext& c, Duration length) {
-  if (!is_at_or_before(c.history.dispatch.disconnected_since_ms, c.history.position.first_read_ms)) return false;
-  const auto waiting_ms = c.oldest ? not_before(c.topic.epoch_started_ms, c.oldest->published_ms) : std::nullopt;
-  return is_at_or_before(waiting_ms + length, c.cursor.position_at_ms) || c.stationary_for(length);
+  const auto waiting_ms = not_before(c.topic.epoch_started_ms, c.backlog_since_ms().or_else(c.now));
+  const bool has_waited = is_at_or_before(waiting_ms + length, c.cursor.position_at_ms);
+  if (c.predates_polls(c.history.dispatch.disconnected_since_ms)) return has_waited || c.stationary_for(length);
+  // A cursor without a cursor ledger has not moved since the load, so every message since then has added to its
+  // backlog.
+  return has_waited && c.cursor.cursor_state == "NoLedger" && c.topic.messages_in > 0;
 }
 
 bool replicator_stalled(const CursorContext& c) {
@@ -39,17 +42,23 @@ bool stuck_for_long(const CursorContext& c) {
   return c.pins == true && c.stationary_for(c.thresholds.internal_stuck_after) && !c.within_usual_gap();
 }
 
-// Without a compaction threshold, compaction is triggered manually, so only a time limit applies.
-bool compaction_stalled(const CursorContext& c) {
-  const auto threshold = model::compaction_threshold_of(c.snapshot, c.topic).value.value_or(0);
-  if (threshold <= 0) return stuck_for_long(c);
-  return c.pin.bytes.value_or(0) > kOverdueFactor * threshold && c.stationary_for(c.thresholds.stuck_after);
+std::int64_t compaction_threshold(const CursorContext& c) {
+  return model::compaction_threshold_of(c.snapshot, c.topic).value.value_or(0);
 }
 
-// Deduplication snapshots are triggered by entry count, so on a quiet topic the cursor may not move for months.
-bool dedup_stalled(const CursorContext& c) {
-  const auto interval = c.snapshot.defaults.dedup_interval_entries.value_or(kDefaultDedupInterval);
-  return c.pin.entries.value_or(0) > kOverdueFactor * interval && c.stationary_for(c.thresholds.stuck_after);
+// True if no size triggers the broker's task, as with manual compaction, so that only a time limit applies.
+bool runs_on_demand(const CursorContext& c) {
+  if (c.cursor.kind == model::CursorKind::kCompaction) return compaction_threshold(c) <= 0;
+  return c.cursor.kind == model::CursorKind::kSystem;
+}
+
+// True if the backlog is large enough that the cursor should advance. On a quiet topic, compaction and deduplication
+// snapshots may not be due for months.
+bool has_work_due(const CursorContext& c) {
+  if (c.cursor.kind == model::CursorKind::kCompaction) return c.pin.bytes > kOverdueFactor * compaction_threshold(c);
+  if (c.cursor.kind == model::CursorKind::kDedup)
+    return c.pin.entries > kOverdueFactor * c.snapshot.defaults.dedup_interval_entries.value_or(kDefaultDedupInterval);
+  return c.pins_now() == true;
 }
 
 bool has_permits(const model::Consumer& consumer) { return consumer.available_permits > 0; }
@@ -58,11 +67,20 @@ bool has_undispatched_entries(const CursorContext& c) {
   return history::has_unread_entries(c.topic, c.cursor) && c.cursor.backlog_entries.value_or(0) > c.delayed_entries();
 }
 
+// Returns since when the broker's times show a consumer, a backlog and no dispatch. The time of the last dispatch
+// covers only the connected consumers, so an advance counts too.
+OptionalTime undispatched_since(const CursorContext& c) {
+  const auto& cursor = c.cursor;
+  if (c.delayed_entries() > 0) return {};  // the age of the backlog does not tell when it became due
+  const auto ready_ms = later_of(cursor.connected_since_ms.value_or(c.now), c.backlog_since_ms().or_else(c.now));
+  return not_before(cursor.dispatched_ms, later_of(ready_ms, cursor.mark_delete_advanced_ms));
+}
+
 // True if a consumer is ready for entries that the broker has not dispatched, and has been from `since` for `length`.
 bool awaits_dispatch(const CursorContext& c, OptionalTime since, Duration length) {
   if (!c.details_fresh || !c.position_fresh || c.cursor.rate_out > 0) return false;
-  return is_at_or_before(since + length, c.history.dispatch.read_ms) && has_undispatched_entries(c) &&
-         has_available_permits(c.cursor);
+  return is_at_or_before(dispatch_stopped_ms(c, since) + length, c.history.dispatch.read_ms) &&
+         has_undispatched_entries(c) && has_available_permits(c.cursor);
 }
 
 bool dispatch_stalled(const CursorContext& c) {
@@ -73,6 +91,10 @@ bool dispatch_stalled(const CursorContext& c) {
 }
 
 }  // namespace
+
+OptionalTime dispatch_stopped_ms(const CursorContext& c, OptionalTime observed_ms) {
+  return c.predates_polls(observed_ms) ? earlier_of(observed_ms, undispatched_since(c)) : observed_ms;
+}
 
 bool has_growing_backlog(const CursorContext& c) {
   const auto entries = c.cursor.backlog_entries.value_or(0);
@@ -95,21 +117,18 @@ bool has_available_permits(const model::CursorView& cursor) {
 }
 
 bool is_stalled(const CursorContext& c) {
-  switch (c.cursor.kind) {
-    case model::CursorKind::kSubscription:
-      return dispatch_stalled(c);
-    case model::CursorKind::kReplicator:
-      return replicator_stalled(c);
-    case model::CursorKind::kCompaction:
-      return compaction_stalled(c);
-    case model::CursorKind::kDedup:
-      return dedup_stalled(c);
-    case model::CursorKind::kSystem:
-      return stuck_for_long(c);
-    case model::CursorKind::kReader:
-      break;
-  }
-  return false;
+  if (c.is_subscription()) return dispatch_stalled(c);
+  if (c.is_replicator()) return replicator_stalled(c);
+  if (runs_on_demand(c)) return stuck_for_long(c);
+  return has_work_due(c) && c.stationary_for(c.thresholds.stuck_after);
+}
+
+bool is_unjudged(const CursorContext& c) {
+  const bool was_observed = had_backlog_for(c, std::max(c.thresholds.stuck_after, c.thresholds.lag_window));
+  if (was_observed || runs_on_demand(c) || !has_work_due(c)) return false;
+  // The backlog's age is only a lower bound. It can be as old as the position.
+  const auto since_ms = earlier_of(c.backlog_since_ms(), c.position_age.unchanged_since_ms);
+  return is_at_or_before(since_ms + c.thresholds.stuck_after, c.cursor.position_at_ms);
 }
 
 }  // namespace tidemark::detect::states

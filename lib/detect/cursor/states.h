@@ -17,6 +17,18 @@ bool is_ack_hole(const CursorContext& c);
 bool is_stalled(const CursorContext& c);
 bool is_lagging(const CursorContext& c);
 
+// For a cursor that is otherwise `ok`, true if its backlog may be older than detect.stuck_after, and polls have not
+// observed it for long enough to rule out `stalled` and `lagging`.
+bool is_unjudged(const CursorContext& c);
+
+// Returns when a pause in dispatch began that polls have seen since `observed_ms`. The broker's times extend a pause
+// that was already there at the first poll.
+OptionalTime dispatch_stopped_ms(const CursorContext& c, OptionalTime observed_ms);
+
+// Returns the consumer that holds the subscription's oldest messages, or null if the statistics single none out. The
+// result points into `c.cursor`.
+const model::Consumer* find_holder(const CursorContext& c);
+
 // True for a subscription on an unloaded topic whose backlog is known only as a range, but whose age is confirmed.
 bool is_leftover_of_unknown_size(const CursorContext& c);
 

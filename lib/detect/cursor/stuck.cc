@@ -1,5 +1,6 @@
 // The `unacked_blocked` and `ack_hole` states: unacknowledged messages keep the mark-delete position from advancing.
 #include <algorithm>
+#include <tuple>
 
 #include "detect/cursor/states.h"
 
@@ -60,7 +61,7 @@ bool delivery_is_blocked(const CursorContext& c) {
 
 OptionalTime unacknowledged_since(const CursorContext& c) {
   const auto& cursor = c.cursor;
-  const bool is_known = c.details_fresh && c.position_fresh && c.oldest;
+  const bool is_known = c.details_fresh && c.position_fresh;
   if (!is_known || !history::has_consumer(cursor) || !has_delivered_backlog(c)) return std::nullopt;
   // A hole consists of acknowledgments, and a transaction can hold some. A delayed message is old when it is delivered.
   if (c.hole || has_long_transaction(c) || c.delayed_entries() > 0) return std::nullopt;
@@ -69,8 +70,28 @@ OptionalTime unacknowledged_since(const CursorContext& c) {
   if (const auto sample = c.history.backlog.samples.oldest()) connected = std::min(connected, sample->at);
   const auto& position = c.history.position;
   const auto seen_ms = position.was_seen_to_move() ? position.unchanged_since_ms : std::nullopt;
-  return later_of(std::max(connected, c.oldest->published_ms),
-                  OptionalTime(cursor.mark_delete_advanced_ms).or_else(seen_ms));
+  return not_before(c.backlog_since_ms(),
+                    later_of(connected, OptionalTime(cursor.mark_delete_advanced_ms).or_else(seen_ms)));
+}
+
+// A busy consumer can have more messages in flight than a hung one, so the last acknowledgment counts before the
+// number.
+const model::Consumer* find_holder(const CursorContext& c) {
+  const auto& cursor = c.cursor;
+  const auto max_pause = std::min<Duration>(std::chrono::minutes{1}, c.thresholds.stuck_after);
+  const auto holds = [&](const model::Consumer& one) {
+    return one.unacked_messages > 0 || (one.name == cursor.active_consumer && has_delivered_backlog(c));
+  };
+  const auto is_silent = [&](const model::Consumer& one) {
+    return !is_after(later_of(one.acked_ms, one.connected_ms) + max_pause, cursor.stats_at_ms);
+  };
+  const auto candidates = std::ranges::count_if(cursor.consumer_list, holds);
+  if (candidates == 0) return nullptr;
+  const auto& first = *std::ranges::max_element(cursor.consumer_list, {}, [&](const model::Consumer& one) {
+    return std::tuple(holds(one), is_silent(one), one.unacked_messages);
+  });
+  const bool is_in_order = first.acked_ms && !c.hole;
+  return is_silent(first) || (candidates == 1 && !is_in_order) ? &first : nullptr;
 }
 
 bool is_unacked_blocked(const CursorContext& c) {

@@ -60,6 +60,11 @@ std::string_view template_of(State state, Symptom symptom) {
   static const std::map<std::pair<State, Symptom>, std::string_view> kTemplates{
       {{State::kUnknown, Symptom::kNone}, kRetained},
       {{State::kUnknown, Symptom::kTopicUnloaded}, kRetained},
+      {{State::kUnknown, Symptom::kUnverified},
+       "Unverified: the topic's broker could not be read. The stored position leaves {stored} in closed ledgers, but "
+       "consumers may have advanced since."},
+      {{State::kOk, Symptom::kUnjudged},
+       "Pins {pinned} of backlog. There is not enough history to tell whether the cursor is catching up."},
       {{State::kRewound, Symptom::kNone}, "Cursor was moved back by a seek or reset. Pins {pinned}."},
       {{State::kDelayed, Symptom::kNone}, "Backlog consists of delayed messages that are not yet due. Pins {pinned}."},
       {{State::kAbandoned, Symptom::kNone}, "{inactive} Pins {pinned}."},
@@ -76,6 +81,11 @@ std::string_view template_of(State state, Symptom symptom) {
       {{State::kAckHole, Symptom::kNone},
        "{hole} back {acknowledged}. Cursor has not advanced for {age} and pins {pinned}."},
       {{State::kStalled, Symptom::kNone}, "Cursor has a backlog but has not advanced for {age}. Pins {pinned}.{disks}"},
+      {{State::kStalled, Symptom::kCompactionFails},
+       "The last topic compaction failed. Cursor has not advanced for {age} and pins {pinned}."},
+      {{State::kStalled, Symptom::kBookiesDown},
+       "Cursor has a backlog but has not advanced for {age}. Pins {pinned}. The backlog may be on the bookies that are "
+       "down."},
       {{State::kStalled, Symptom::kDisconnected},
        "Replicator has a backlog and is disconnected from the remote cluster. Pins {pinned}.{disks}"},
       {{State::kStalled, Symptom::kOpenTransaction},
@@ -103,7 +113,7 @@ std::string summary_of(const model::CursorVerdict& verdict) {
       fmt::arg("backlog", counted(verdict.backlog_entries.value_or(0), "entry", "entries")),
       fmt::arg("hole", counted(hole.entries, "unacknowledged entry holds", "unacknowledged entries hold")),
       fmt::arg("acknowledged", counted(hole.acked_entries_behind, "acknowledged entry", "acknowledged entries")),
-      fmt::arg("disks", disks));
+      fmt::arg("stored", format_bytes(known_pinned_bytes(verdict))), fmt::arg("disks", disks));
 }
 
 }  // namespace tidemark::detect

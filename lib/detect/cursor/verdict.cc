@@ -1,6 +1,7 @@
 #include "detect/cursor/verdict.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
@@ -10,6 +11,7 @@
 #include "detect/cursor/summary.h"
 #include "detect/naming/silences.h"
 #include "history/cursor/observation.h"
+#include "model/consumer_identity.h"
 #include "model/policies.h"
 
 namespace tidemark::detect {
@@ -46,7 +48,9 @@ void show_position_age(const CursorContext& c, model::CursorVerdict& verdict) {
   const auto& [moved_ms, unchanged_ms] = c.position_age;
   const auto unacknowledged_ms = verdict.state != State::kStalled ? states::unacknowledged_since(c) : std::nullopt;
   verdict.age = displayed_age(c, moved_ms, earlier_of(unchanged_ms, unacknowledged_ms));
-  if (is_before(unacknowledged_ms, unchanged_ms)) verdict.age.evidence_kind = model::EvidenceKind::kBounded;
+  const bool is_lower_bound = is_before(
+      verdict.age.since_ms.get(), earlier_of(c.history.position.unchanged_since_ms, c.cursor.mark_delete_advanced_ms));
+  if (is_lower_bound) verdict.age.evidence_kind = model::EvidenceKind::kBounded;
 }
 
 void show_inactivity(const CursorContext& c, model::CursorVerdict& verdict) {
@@ -82,12 +86,15 @@ std::optional<TimeMs> outdated_measurement_ms(const CursorContext& c) {
   return unchanged ? std::nullopt : at.get();
 }
 
-// Returns the name of the consumer with the most unacknowledged messages, if any.
-std::optional<std::string> holder_of(const model::CursorView& cursor) {
-  const auto largest = std::ranges::max_element(cursor.consumer_list, {}, &model::Consumer::unacked_messages);
-  if (largest == cursor.consumer_list.end() || largest->unacked_messages <= 0 || largest->name.empty())
-    return std::nullopt;
-  return largest->name;
+std::shared_ptr<const model::ConsumerIdentity> holder_of(const CursorContext& c) {
+  const auto* consumer = states::find_holder(c);
+  if (consumer == nullptr || consumer->name.empty()) return nullptr;
+  auto holder = std::make_shared<model::ConsumerIdentity>();
+  holder->name = consumer->name;
+  holder->seen_ms = c.cursor.stats_at_ms;
+  const bool remembers_consumers = c.history.consumers.last() != nullptr;
+  if (remembers_consumers) holder->address = consumer->address;
+  return holder;
 }
 
 model::Evidence facts_of(const CursorContext& c, const model::CursorVerdict& verdict) {
@@ -110,6 +117,7 @@ model::Evidence facts_of(const CursorContext& c, const model::CursorVerdict& ver
   facts.add_known("delayed_entries", c.history.backlog.delayed);
   if (c.is_unloaded()) facts.emplace_back("topic_loaded", false);
   if (c.cursor.lacks_segments && c.consumerless()) facts.emplace_back("lacks_segments", true);
+  facts.add_known("holder", name_of(verdict.holder));
   facts.add_known("max_pinned_bytes", verdict.max_pinned_bytes);
   facts.add_known("min_pinned_bytes", verdict.min_pinned_bytes);
   return facts;
@@ -138,6 +146,29 @@ void describe_unknown(const CursorContext& c, model::CursorVerdict& verdict) {
   if (states::is_stuck(c.history.verdict.state)) show_position_age(c, verdict);
 }
 
+// Any broker can read a topic's stored metadata, so it is available when the topic's owner is not.
+bool has_only_stored_position(const CursorContext& c) {
+  return c.topic.owner_unreachable && c.is_subscription() && c.cursor.mark_delete && !c.history.verdict.is_known() &&
+         states::is_unknown(c);
+}
+
+void describe_unverified(const CursorContext& c, model::CursorVerdict& verdict) {
+  describe_unknown(c, verdict);
+  verdict.symptom = Symptom::kUnverified;
+  const auto& ledgers = c.topic.ledgers;
+  verdict.pinned_bytes = {};
+  verdict.min_pinned_bytes = retention::pinned_at_least(ledgers, *c.cursor.mark_delete).bytes;
+  if (const auto* oldest = ledgers.of_next_entry(*c.cursor.mark_delete))
+    verdict.backlog_age_ms = elapsed_ms(oldest->closed_ms, c.now);
+  verdict.evidence.emplace_back("unverified", true);
+  verdict.evidence.add_known("stored_backlog_bytes", verdict.min_pinned_bytes);
+}
+
+void describe_unjudged(const CursorContext& /*c*/, model::CursorVerdict& verdict) {
+  verdict.symptom = Symptom::kUnjudged;
+  verdict.evidence.emplace_back("unjudged", true);
+}
+
 void describe_abandoned(const CursorContext& c, model::CursorVerdict& verdict) {
   if (verdict.drain == model::Drain::kTtl && !pins_more_than_before(c)) verdict.severity = model::Severity::kInfo;
 }
@@ -153,15 +184,21 @@ void describe_unused(const CursorContext& c, model::CursorVerdict& verdict) {
   if (c.cursor.lacks_segments) verdict.symptom = Symptom::kLacksSegments;
 }
 
-void describe_hole(const CursorContext& c, model::CursorVerdict& verdict) {
-  verdict.evidence.add_known("holder", holder_of(c.cursor));
-}
-
 void describe_blocked(const CursorContext& c, model::CursorVerdict& verdict) {
   const bool is_blocked = states::delivery_is_blocked(c);
   if (!is_blocked) verdict.symptom = Symptom::kNoAcknowledgment;
   verdict.evidence.emplace_back("delivery_blocked", is_blocked);
-  verdict.evidence.add_known("holder", holder_of(c.cursor));
+}
+
+// A broker cannot dispatch a ledger whose bookies are all down. Which bookies store the backlog is not known.
+void describe_down_bookies(const CursorContext& c, model::CursorVerdict& verdict) {
+  std::vector<std::string_view> names;
+  for (const auto& bookie : c.snapshot.bookies) {
+    if (bookie.down) names.push_back(bookie.name);
+  }
+  if (names.empty()) return;
+  verdict.symptom = Symptom::kBookiesDown;
+  verdict.evidence.emplace_back("bookies_down", fmt::to_string(fmt::join(names, ", ")));
 }
 
 void describe_stall(const CursorContext& c, model::CursorVerdict& verdict) {
@@ -170,11 +207,13 @@ void describe_stall(const CursorContext& c, model::CursorVerdict& verdict) {
   facts.add_known("connected", c.cursor.connected);
   facts.add_known("disconnected_since_ms", c.history.dispatch.disconnected_since_ms);
   if (c.cursor.connected == false) verdict.symptom = Symptom::kDisconnected;
+  if (c.cursor.kind == model::CursorKind::kCompaction && c.topic.last_compaction_failed)
+    verdict.symptom = Symptom::kCompactionFails;
   if (!c.is_subscription()) return;
   facts.emplace_back("false_block", false_block(c.cursor));
   facts.emplace_back("read_position", model::to_string(c.cursor.read_position.value_or(model::Position{})));
-  facts.add_known("nothing_dispatched_since_ms", c.history.dispatch.unchanged_since_ms);
-  if (!states::waits_for_transaction(c, c.thresholds.stuck_after)) return;
+  facts.add_known("nothing_dispatched_since_ms", states::dispatch_stopped_ms(c, c.history.dispatch.unchanged_since_ms));
+  if (!states::waits_for_transaction(c, c.thresholds.stuck_after)) return describe_down_bookies(c, verdict);
   verdict.symptom = Symptom::kOpenTransaction;
   facts.emplace_back("cause", std::string_view("open_transaction"));
   facts.emplace_back("open_transactions", c.topic.open_transactions);
@@ -209,6 +248,7 @@ struct StateRule {
 constexpr auto kStateRules = std::to_array<StateRule>({
     {State::kOk, [](const CursorContext& c) { return c.cursor.kind == model::CursorKind::kReader; }, show_inactivity,
      describe_reader},
+    {State::kUnknown, has_only_stored_position, show_inactivity, describe_unverified},
     {State::kUnknown, states::is_unknown, show_inactivity, describe_unknown},
     {State::kRewound, states::is_rewound, show_inactivity, describe_nothing},
     {State::kDelayed, states::is_delayed, show_inactivity, describe_nothing},
@@ -216,9 +256,10 @@ constexpr auto kStateRules = std::to_array<StateRule>({
     {State::kIdle, states::is_idle, show_inactivity, describe_idle},
     {State::kUnused, states::is_unused, show_inactivity, describe_unused},
     {State::kUnackedBlocked, states::is_unacked_blocked, show_position_age, describe_blocked},
-    {State::kAckHole, states::is_ack_hole, show_position_age, describe_hole},
+    {State::kAckHole, states::is_ack_hole, show_position_age, describe_nothing},
     {State::kStalled, states::is_stalled, show_position_age, describe_stall},
     {State::kLagging, states::is_lagging, show_inactivity, describe_lag},
+    {State::kOk, states::is_unjudged, show_inactivity, describe_unjudged},
     {State::kOk, [](const CursorContext&) { return true; }, show_inactivity, describe_nothing},
 });
 
@@ -258,10 +299,8 @@ void fill_position(const CursorContext& c, model::CursorVerdict& verdict) {
   fill_sizes(c, verdict);
   if (!c.pin.bytes && c.is_unloaded())
     verdict.min_pinned_bytes = retention::pinned_at_least(c.topic.ledgers, *position).bytes;
-  if (auto hole = c.hole) {
-    hole->holder = holder_of(c.cursor);
-    verdict.hole = std::move(*hole);
-  }
+  verdict.hole = c.hole;
+  verdict.holder = holder_of(c);
 }
 
 }  // namespace

@@ -15,6 +15,7 @@
   RULE(growth_without_publishers) \
   RULE(leftover_replicator)       \
   RULE(expiration_at_risk)        \
+  RULE(quota_eviction)            \
   RULE(quota_forecast)            \
   RULE(policy_audit)              \
   RULE(ttl_retention)             \

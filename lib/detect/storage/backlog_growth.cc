@@ -47,12 +47,10 @@ double days_until_age(std::optional<std::int64_t> limit_seconds, const BacklogSi
   return days <= 1 ? 0 : days;
 }
 
-// An eviction trims a backlog to 90% of its quota, or further to the end of a ledger.
 double days_until_size(std::optional<std::int64_t> limit_bytes, const BacklogSize& size, double bytes_per_day) {
-  constexpr double kReached = 0.85;
   if (limit_bytes <= 0) return kUnlimited;
   const auto max = static_cast<double>(*limit_bytes);
-  return size.bytes >= kReached * max ? 0 : (max - size.bytes) / std::max(bytes_per_day, 1.0);
+  return size.bytes >= kHeldAtQuota * max ? 0 : (max - size.bytes) / std::max(bytes_per_day, 1.0);
 }
 
 double days_until_capped(const model::Snapshot& snapshot, const model::TopicView& topic, const BacklogSize& size,

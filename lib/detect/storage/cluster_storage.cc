@@ -47,8 +47,8 @@ void add_unseen_topics(const model::Snapshot& snapshot, results::Evaluation& eva
   if (storage.lacks_topics()) add_ledger_ranking(snapshot, evaluation);
   not_seen.insert(not_seen.end(), snapshot.not_seen.begin(), snapshot.not_seen.end());
   if (storage.unmeasured_last_ledgers > 0) {
-    not_seen.push_back(fmt::format("The last ledger of {} is not counted: only a loaded topic reports its size.",
-                                   counted(storage.unmeasured_last_ledgers, "unloaded topic")));
+    not_seen.push_back(fmt::format("The last ledger of {} is not counted: the stored metadata does not have its size.",
+                                   counted(storage.unmeasured_last_ledgers, "topic")));
   }
 }
 

@@ -59,10 +59,10 @@ bool lacks_backlog_age(const TopicCacheEntry& entry, TimeMs now, const Options& 
     if (ledger == nullptr) return false;
     const auto cutoff_ms = now - (item.consumers.empty() ? options.abandoned_after : options.stuck_after).count();
     if (!item.consumers.empty()) {
-      // The consumers may be receiving messages without acknowledging them.
+      // The consumers may be receiving nothing, or acknowledging nothing.
       const auto connected_long = [&](const auto& consumer) { return consumer.connected_ms <= cutoff_ms; };
-      return item.messages_out > 0 && item.mark_delete_advanced_ms <= cutoff_ms &&
-             ledger->closed_ms.value_or(now) > cutoff_ms && std::ranges::any_of(item.consumers, connected_long);
+      return item.mark_delete_advanced_ms <= cutoff_ms && ledger->closed_ms.value_or(now) > cutoff_ms &&
+             std::ranges::any_of(item.consumers, connected_long);
     }
     return !ledger->closed_ms ||
            (ledger->closed_ms > cutoff_ms && std::max(item.flow_ms, item.mark_delete_advanced_ms) <= cutoff_ms);

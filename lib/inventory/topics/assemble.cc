@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/optional_time.h"
 #include "inventory/clock_offset.h"
 
 namespace tidemark::inventory {
@@ -44,30 +45,29 @@ void copy_counters(const auto& source, TopicView& view) {
 void fill_counters(const TopicCacheEntry& entry, const TopicResponses& responses, TopicView& view) {
   if (responses.broker_stats != nullptr) copy_counters(*responses.broker_stats, view);
   const auto* stats = responses.stats;
-  if (stats != nullptr && entry.stats.at_ms >= entry.broker_stats.at_ms) copy_counters(*stats, view);
-  if (stats != nullptr) {
-    view.open_transactions = stats->open_transactions;
-    view.ended_transactions = stats->committed_transactions + stats->aborted_transactions;
-    view.quota_bytes = stats->quota_bytes;
-    view.quota_seconds = stats->quota_seconds;
-    view.dead_letter_producer = stats->dead_letter_producer;
-    if (view.shadow_source.empty()) view.shadow_source = stats->shadow_source;
-  }
+  if (stats == nullptr) return;
+  if (entry.stats.at_ms >= entry.broker_stats.at_ms) copy_counters(*stats, view);
+  view.compacted_ms = stats->compacted_ms;
+  view.last_compaction_failed = is_after(stats->compaction_failed_ms, stats->compacted_ms);
+  view.open_transactions = stats->open_transactions;
+  view.ended_transactions = stats->committed_transactions + stats->aborted_transactions;
+  view.quota_bytes = stats->quota_bytes;
+  view.quota_seconds = stats->quota_seconds;
+  view.dead_letter_producer = stats->dead_letter_producer;
+  if (view.shadow_source.empty()) view.shadow_source = stats->shadow_source;
   // The broker resets its entry and message counters when it loads the topic. Their ratio within one poll is therefore
   // the average number of entries per message.
   const auto* internal = responses.internal;
-  if (stats != nullptr && internal != nullptr && entry.stats.at_ms == entry.internal.at_ms && stats->messages_in > 0) {
+  if (internal != nullptr && entry.stats.at_ms == entry.internal.at_ms && stats->messages_in > 0) {
     view.entries_per_message = static_cast<double>(internal->entries_added) / static_cast<double>(stats->messages_in);
   }
 }
 
-void fill_internal(const TopicResponses& responses, TopicView& view) {
-  const auto* internal = responses.internal;
-  if (internal == nullptr || view.loaded == Loaded::kNo) return;
-  view.last_confirmed = internal->last_confirmed;
-  view.ledger_open = internal->state == "LedgerOpened";
-  view.last_ledger_created_ms = internal->last_ledger_created_ms;
-  view.last_ledger_failed = internal->state == "ClosedLedger" && internal->last_ledger_failed_ms.has_value();
+void fill_internal(const pulsar::InternalStats& internal, TopicView& view) {
+  view.last_confirmed = internal.last_confirmed;
+  view.ledger_open = internal.state == "LedgerOpened";
+  view.last_ledger_created_ms = internal.last_ledger_created_ms;
+  view.last_ledger_failed = internal.state == "ClosedLedger" && internal.last_ledger_failed_ms.has_value();
 }
 
 // Returns a time at or after the topic's last load. A load opens a new ledger and resets entriesAddedCounter, so it
@@ -85,23 +85,20 @@ std::optional<TimeMs> load_ms_by_ledgers(const TopicView& view, std::int64_t ent
 
 // A load opens every cursor. Only a cursor without a cursor ledger is certain to keep that time, because a rollover
 // overwrites it.
-void fill_load_time(const TopicResponses& responses, TopicView& view) {
+void fill_load_time(const pulsar::InternalStats& internal, TopicView& view) {
   constexpr TimeMs kMaxCreationMs = 2000;  // from opening a new cursor to storing its metadata
-  if (responses.internal == nullptr || view.loaded == Loaded::kNo) return;
-  const auto not_after = [&](std::optional<TimeMs> at) {
-    if (at) view.epoch_started_ms = std::min(*at, view.epoch_started_ms.value_or(*at));
+  OptionalTime loaded_ms;
+  for (const auto& cursor : view.cursors) loaded_ms = earlier_of(loaded_ms, cursor.ledger_switched_ms);
+  const auto rolled_over = [](const model::CursorView& cursor) {
+    return cursor.cursor_state == "Open" && cursor.cursor_ledger_last_entry == 0;
   };
-  bool rolled_over = false;
-  for (const auto& cursor : view.cursors) {
-    not_after(cursor.ledger_switched_ms);
-    rolled_over = rolled_over || (cursor.cursor_state == "Open" && cursor.cursor_ledger_last_entry == 0);
-  }
   const auto shows_load = [](const model::CursorView& cursor) {
     return cursor.cursor_state == "NoLedger" &&
            cursor.created_ms.value_or(0) + kMaxCreationMs < cursor.ledger_switched_ms;
   };
-  if (rolled_over && std::ranges::none_of(view.cursors, shows_load))
-    not_after(load_ms_by_ledgers(view, responses.internal->entries_added));
+  if (std::ranges::any_of(view.cursors, rolled_over) && std::ranges::none_of(view.cursors, shows_load))
+    loaded_ms = earlier_of(loaded_ms, load_ms_by_ledgers(view, internal.entries_added));
+  view.epoch_started_ms = loaded_ms.get();
 }
 
 // Whether a broker has the topic loaded. Returns kUnknown unless the responses prove one or the other.
@@ -162,21 +159,28 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
   view.read_since_absent =
       !context.has_broker_stats || (entry.missing_since_ms && entry.info.at_ms >= *entry.missing_since_ms);
   view.epoch = entry.epoch;
-  if (responses.info != nullptr) view.modified_ms = responses.info->modified_ms;
-  if (responses.info != nullptr) view.metadata_created_ms = responses.info->created_ms;
-  if (responses.info != nullptr) view.shadow_source = responses.info->shadow_source;
-  view.terminated = (responses.info != nullptr && responses.info->terminated) ||
-                    (responses.internal != nullptr && responses.internal->state == "Terminated");
+  view.owner_unreachable = view.loaded == Loaded::kUnknown && !entry.missing_since_ms;
+  if (const auto* info = responses.info) {
+    view.modified_ms = info->modified_ms;
+    view.metadata_created_ms = info->created_ms;
+    view.shadow_source = info->shadow_source;
+    view.terminated = info->terminated;
+  }
   if (view.shadow_source.empty()) view.shadow_source = entry.rare().parent_shadow_source.unpack();
-  if (responses.internal != nullptr)
-    view.shadow_topics = pulsar::shadow_topics(*responses.internal, context.cursor_names.replicator_prefix);
+  if (const auto* internal = responses.internal) {
+    if (internal->state == "Terminated") view.terminated = true;
+    view.shadow_topics = pulsar::shadow_topics(*internal, context.cursor_names.replicator_prefix);
+  }
   view.ledgers = known_ledgers(entry, responses, view.loaded);
   view.deleted_ledgers = entry.rare().deleted_ledgers.unpack();
   fill_counters(entry, responses, view);
-  fill_internal(responses, view);
   merge_cursors(entry, responses, context, view);
-  if (view.loaded == Loaded::kNo) disconnect_consumers(view);
-  fill_load_time(responses, view);
+  if (view.loaded == Loaded::kNo) {
+    disconnect_consumers(view);
+  } else if (responses.internal != nullptr) {
+    fill_internal(*responses.internal, view);
+    fill_load_time(*responses.internal, view);
+  }
   const auto offset = context.clocks != nullptr ? context.clocks->of(entry.owner) : Duration{0};
   if (offset != Duration{0}) to_local_time(view, offset);
 }

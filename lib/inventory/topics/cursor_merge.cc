@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/optional_time.h"
 #include "inventory/topics/assemble.h"
 #include "inventory/topics/name_lookup.h"
 #include "model/consumer_identity.h"
@@ -24,11 +25,9 @@ bool looks_non_durable(const pulsar::InternalCursor& cursor) {
 }
 
 std::optional<TimeMs> connected_since(const pulsar::StatsSubscription& subscription) {
-  std::optional<TimeMs> earliest;
-  for (const auto& consumer : subscription.consumers) {
-    if (consumer.connected_ms) earliest = std::min(earliest.value_or(*consumer.connected_ms), *consumer.connected_ms);
-  }
-  return earliest;
+  OptionalTime earliest;
+  for (const auto& consumer : subscription.consumers) earliest = earlier_of(earliest, consumer.connected_ms);
+  return earliest.get();
 }
 
 // Consumer details come from the per-topic stats, which are read rarely. They stay valid while the broker stats show
@@ -156,6 +155,7 @@ class CursorMerger {
       view.messages_out = subscription.messages_out;
       view.active_consumer = subscription.active_consumer;
       view.replicated = subscription.replicated;
+      view.dispatched_ms = subscription.dispatched_ms;
       view.flow_ms = subscription.flow_ms;
       view.mark_delete_advanced_ms = subscription.mark_delete_advanced_ms;
       view.expired_ms = subscription.expired_ms;

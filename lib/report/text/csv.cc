@@ -6,6 +6,7 @@
 
 #include "detect/cursor/verdict.h"
 #include "formats/text/escape.h"
+#include "model/consumer_identity.h"
 
 namespace tidemark::report {
 namespace {
@@ -71,7 +72,7 @@ void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor) 
       .number(cursor.topic_reclaimable_bytes.get());
   row.number(std::optional(cursor.tie ? cursor.tie->count - 1 : 0));
   row.position(hole ? std::optional(hole->first) : std::nullopt);
-  row.number(hole ? std::optional(hole->entries) : std::nullopt).text(hole ? hole->holder.value_or("") : "");
+  row.number(hole ? std::optional(hole->entries) : std::nullopt).text(name_of(cursor.holder).value_or(""));
   row.raw(cursor.stale ? "true" : "false")
       .text(is_finding(counted_state(cursor)) ? detect::finding_of(cursor).summary : "");
   row.text(cursor.silence ? cursor.silence->reason : std::string_view{});

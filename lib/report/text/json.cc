@@ -31,14 +31,15 @@ void write_evidence(JsonWriter& json, std::string_view name, const model::Eviden
   });
 }
 
-void write_hole(JsonWriter& json, const model::SharedOptional<model::Hole>& hole) {
+void write_hole(JsonWriter& json, const model::CursorVerdict& cursor) {
+  const auto& hole = cursor.hole;
   json.object_or_null("hole", hole, [&] {
     json.member("first", model::to_string(hole->first));
     json.member("last", model::to_string(hole->last));
     json.member("entries", hole->entries);
     json.member("holes", hole->holes);
     json.member("acked_entries_behind", hole->acked_entries_behind);
-    json.member("holder", hole->holder);
+    json.member("holder", name_of(cursor.holder));
     json.member("inconsistent_ranges", hole->inconsistent_ranges);
   });
 }
@@ -104,7 +105,7 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   write_bytes(json, cursor);
   json.member("sizes_estimated", has_estimated_sizes(cursor));
   json.member("measured_ms", cursor.measured_ms.get());
-  write_hole(json, cursor.hole);
+  write_hole(json, cursor);
   json.member("stale", cursor.stale);
   write_evidence(json, "evidence_facts", cursor.evidence);
   json.end_object();

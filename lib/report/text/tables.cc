@@ -215,7 +215,7 @@ std::string size_cell(const results::Group& group, std::optional<std::int64_t> b
 TableRow group_row(const results::Group& group, const TableOptions& options) {
   const auto& worst = group.worst;
   TableRow row;
-  row.head = model::name_of(counted_state(worst));
+  row.head = is_unverified(worst) ? state_text(worst) : std::string(model::name_of(counted_state(worst)));
   row.head += worst.suspect ? kSuspectMark : "";
   row.severity = group.severity;
   row.names = {group_topics_text(group, options), worst.group};

@@ -110,7 +110,7 @@ TEST_CASE("an unloaded topic counts without its last ledger") {
     const auto evaluation = bench.poll(kStart);
     CHECK(causes_of(evaluation) == Causes{{"idle", 1500}, {"partial_ledger", 500}});
     CHECK(evaluation.storage.unmeasured_last_ledgers == 1);
-    CHECK(mentions(evaluation.storage, "The last ledger of 1 unloaded topic"));
+    CHECK(mentions(evaluation.storage, "The last ledger of 1 topic"));
     CHECK(evaluation.totals().pinned.idle_reclaimable_bytes == 2000);
   }
   SECTION("a crash left the position unknown") {

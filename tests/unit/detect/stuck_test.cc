@@ -41,7 +41,7 @@ TEST_CASE("a hole that persists for stuck_after is reported as ack_hole") {
   REQUIRE(cursor.hole.has_value());
   CHECK(cursor.hole->entries == 10);
   CHECK(cursor.hole->acked_entries_behind == 70);
-  CHECK(cursor.hole->holder == "c-2");
+  CHECK(name_of(cursor.holder) == "c-2");
   CHECK(cursor.age.low_ms == 30 * kMinute);
   CHECK(has_finding(evaluation, "ack_hole"));
 

@@ -2,6 +2,7 @@
 
 #include <sstream>
 
+#include "model/consumer_identity.h"
 #include "support/catch.h"
 #include "unit/report/samples.h"
 
@@ -57,7 +58,8 @@ TEST_CASE("CSV fields are quoted and protected against formula injection") {
 TEST_CASE("CSV has one CRLF-terminated row per cursor") {
   auto cursor = report_samples::cursor("persistent://t/n/x", "s", model::State::kAckHole);
   cursor.mark_delete = model::Position{101, -1};
-  cursor.hole = model::Hole{{100, 15}, {100, 19}, 5, 1, 90, std::string("-consumer")};
+  cursor.hole = model::Hole{{100, 15}, {100, 19}, 5, 1, 90};
+  cursor.holder = std::make_shared<model::ConsumerIdentity>(model::ConsumerIdentity{"-consumer", "", "", "", {}});
   cursor.tie = report_samples::tie({"a", "b", "s"});
   cursor.created_ms = std::nullopt;
   cursor.offloaded = model::OffloadedBytes{.pinned = 600};

@@ -66,7 +66,7 @@ void add_edge_cases(std::vector<CursorVerdict>& out) {
   auto hostile = cursor(hostile_topic(), hostile_name(), State::kIdle);
   hostile.evidence.emplace_back("note", hostile_name());
   hostile.group = hostile_name();
-  hostile.hole = model::Hole{{100, 15}, {100, 19}, 5, 1, 90, std::nullopt};
+  hostile.hole = model::Hole{{100, 15}, {100, 19}, 5, 1, 90};
   out.push_back(std::move(hostile));
 
   const std::string kept_topic = "persistent://beta/jobs/kept";

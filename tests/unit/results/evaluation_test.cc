@@ -1,6 +1,7 @@
 #include "results/evaluation.h"
 
 #include "model/compact/verdict_codec.h"
+#include "model/consumer_identity.h"
 #include "unit/results/verdicts.h"
 
 namespace evaluation_test {
@@ -190,7 +191,8 @@ TEST_CASE("a verdict is read as it was added") {
   full.longest_pause_ms = kDay;
   full.mark_delete = model::Position{101, -1};
   full.offloaded = model::OffloadedBytes{3, 2, 1};
-  full.hole = model::Hole{{100, 15}, {100, 19}, 5, 1, 90, std::string("consumer")};
+  full.hole = model::Hole{{100, 15}, {100, 19}, 5, 1, 90};
+  full.holder = std::make_shared<model::ConsumerIdentity>(model::ConsumerIdentity{"consumer", "", "", "", {}});
   // The members of "b" must not keep values from the topic that was unpacked before it.
   std::vector cursors{full,
                       verdict("b", "equal-1", State::kOk),

@@ -1,4 +1,4 @@
-// Quotas with the eviction policy do not affect producers and are ignored.
+// Quotas with the eviction policy do not affect producers; see quota_eviction.cc.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,12 +10,14 @@
 #include "detect/rules/constants.h"
 #include "detect/rules/rule.h"
 #include "detect/trend/slopes.h"
+#include "model/consumer_identity.h"
 #include "model/policies.h"
 
 namespace tidemark::detect::rules::quota_forecast {
 namespace {
 
 constexpr double kMaxForecastMs = 3650 * kDayMs;
+constexpr const char* kBlocksProducers = "blocks_producers";
 constexpr SeriesTable kUsage{"quota"};  // backlog size per topic, in millionths of the quota
 
 bool size_blocks_producers(const model::BacklogQuota& quota) { return quota.bytes > 0 && !quota.evicts_by_size; }
@@ -89,6 +91,15 @@ std::optional<Trend> trend_reaching_quota(std::span<const history::Point> points
   return std::ranges::max(slopes, {}, [](const Trend& candidate) { return candidate.per_day.middle; });
 }
 
+// Producers are already failing, so the consumer is named without waiting for detect.stuck_after.
+void add_blocker(const model::CursorVerdict& cursor, model::Finding& finding) {
+  finding.cursor = cursor.cursor;
+  finding.pinned_bytes = known_pinned_bytes(cursor);
+  if (!cursor.holder) return;
+  finding.summary += fmt::format(" Its consumer {} holds unacknowledged messages.", cursor.holder->name);
+  finding.evidence.emplace_back("holder", cursor.holder->name);
+}
+
 // Names the cursor with the largest backlog, which is the backlog that a size quota limits. It can be an internal
 // cursor that the topic's statistics do not list.
 void add_largest_backlog(const TopicContext& c, model::Finding& finding) {
@@ -100,6 +111,7 @@ void add_largest_backlog(const TopicContext& c, model::Finding& finding) {
                                  largest->kind == model::CursorKind::kSubscription ? "subscription" : "internal cursor",
                                  largest->cursor, others > 0 ? " and " + counted(others, "other cursor") : "");
   finding.evidence.emplace_back("subscription", std::string(largest->cursor));
+  if (finding.cause == kBlocksProducers) add_blocker(*largest, finding);
 }
 
 void check_size_quota(const TopicContext& c, RuleOutput& out) {
@@ -125,7 +137,9 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
                       {"backlog_bytes", c.topic.backlog_bytes.value_or(0)},
                       {"used_percent", used / kMillion * 100},
                       {"reached", reached}};
+  finding.bytes = c.topic.backlog_bytes;
   if (reached) {
+    finding.cause = kBlocksProducers;
     finding.summary =
         fmt::format("Backlog has reached the quota of {}. Producers are blocked or rejected.", format_bytes(limit));
     return add_largest_backlog(c, finding);
@@ -170,16 +184,18 @@ void check_age_quota(const TopicContext& c, RuleOutput& out) {
                       {"reached", remaining <= 0},
                       {"reached_ms", reached_ms}};
   const auto limit = format_duration(max_age);
-  finding.summary =
-      remaining <= 0
-          ? fmt::format(
-                "The backlog of subscription {} has reached the age quota of {}. Producers are blocked or rejected.",
-                holder->cursor.name, limit)
-          : fmt::format(
-                "Subscription {} is not advancing. Its backlog is {} old and the quota is {}, so producers will be "
-                "blocked or rejected in {}.",
-                holder->cursor.name, format_duration(Duration{c.snapshot.at_ms - oldest.published_ms}), limit,
-                format_duration(Duration{remaining}));
+  if (remaining <= 0) {
+    finding.cause = kBlocksProducers;
+    finding.summary = fmt::format(
+        "The backlog of subscription {} has reached the age quota of {}. Producers are blocked or rejected.",
+        holder->cursor.name, limit);
+    return add_blocker(c.verdicts[static_cast<std::size_t>(holder - c.cursors.data())], finding);
+  }
+  finding.summary = fmt::format(
+      "Subscription {} is not advancing. Its backlog is {} old and the quota is {}, so producers will be "
+      "blocked or rejected in {}.",
+      holder->cursor.name, format_duration(Duration{c.snapshot.at_ms - oldest.published_ms}), limit,
+      format_duration(Duration{remaining}));
 }
 
 void check(const TopicContext& c, RuleOutput& out) {

@@ -1,0 +1,71 @@
+// No admin response counts evictions, so this rule reports the backlogs that stay at an evicting quota.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "base/units.h"
+#include "detect/rules/constants.h"
+#include "detect/rules/rule.h"
+#include "detect/storage/topic_storage.h"
+#include "model/policies.h"
+
+namespace tidemark::detect::rules::quota_eviction {
+namespace {
+
+// Returns 0 if there is no limit.
+double share_of(std::int64_t used, std::optional<std::int64_t> limit) {
+  return limit > 0 ? static_cast<double>(used) / static_cast<double>(*limit) : 0;
+}
+
+model::Evidence& report(const TopicContext& c, const model::CursorVerdict& cursor, double share,
+                        const std::string& quota, RuleOutput& out) {
+  auto& finding = out.add_cursor(c.topic, *model::find_cursor(c.topic, cursor.cursor));
+  finding.bytes = finding.pinned_bytes = known_pinned_bytes(cursor);
+  finding.summary = fmt::format(
+      "The backlog of {} is at {:.0f}% of the {} per partition. Unread messages beyond it are lost "
+      "(consumer_backlog_eviction).",
+      cursor.cursor, share * 100, quota);
+  finding.evidence = {{"policy", std::string_view("consumer_backlog_eviction")}, {"used_percent", share * 100}};
+  return finding.evidence;
+}
+
+void check(const TopicContext& c, RuleOutput& out) {
+  // Brokers enforce no quota on unloaded topics and system topics.
+  if (c.topic.loaded == model::Loaded::kNo || c.topic.system) return;
+  const auto quota = model::quota_of(c.snapshot, c.topic);
+  const auto& limits = quota.limits;
+  const auto* slowest = slowest_cursor(c.verdicts);
+  const auto largest_bytes = c.topic.backlog_bytes.value_or(0);
+  for (const auto& cursor : c.verdicts) {
+    // The broker counts a backlog only for the cursors that deliver messages.
+    if (cursor.backlog_entries <= 0 || cursor.kind == model::CursorKind::kReader) continue;
+    // Every poll reads the size of the largest backlog. The other sizes are from the topic's last inspection.
+    const auto bytes = &cursor == slowest ? largest_bytes : std::min(largest_bytes, known_pinned_bytes(cursor));
+    const auto by_size = share_of(bytes, limits.bytes);
+    const auto by_age = share_of(cursor.backlog_age_ms.value_or(0) / 1000, limits.seconds);
+    if (limits.evicts_by_size && by_size >= kHeldAtQuota) {
+      auto& facts = report(c, cursor, by_size, "quota of " + format_bytes(*limits.bytes), out);
+      facts.add_known("limit_bytes", limits.bytes);
+      facts.emplace_back("limit_source", std::string_view(name_of(quota.size_source)));
+    } else if (limits.evicts_by_age && by_age >= kHeldAtQuota) {
+      auto& facts =
+          report(c, cursor, by_age, "age quota of " + format_duration(std::chrono::seconds{*limits.seconds}), out);
+      facts.add_known("limit_seconds", limits.seconds);
+      facts.emplace_back("limit_source", std::string_view(name_of(quota.age_source)));
+    }
+  }
+}
+
+}  // namespace
+
+extern constexpr Rule kRule{
+    .name = "quota_eviction",
+    .level = model::Level::kTopic,
+    .severity = model::Severity::kWarning,
+    .inputs = kBrokerStats | kPolicies | kBrokerConfiguration,
+    .description = "A backlog is at 85% or more of a quota that discards unread messages.",
+    .remedy = "Start or speed up the consumers, or raise the quota. Remove the subscription if it is no longer needed.",
+    .check_topic = check,
+};
+
+}  // namespace tidemark::detect::rules::quota_eviction
