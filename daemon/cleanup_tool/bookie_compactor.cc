@@ -16,7 +16,7 @@
 namespace tidemark::daemon {
 namespace {
 
-constexpr const char* kCollectorsPath = "/api/v1/bookie/gc_details";
+std::string collectors_path() { return pulsar::fixed_path(pulsar::Endpoint::kBookieCollectors); }
 
 template <class Decode>
 auto decode_reply(const cleanup::Reply& reply, Decode decode) -> decltype(decode(reply.body)) {
@@ -26,7 +26,7 @@ auto decode_reply(const cleanup::Reply& reply, Decode decode) -> decltype(decode
 
 Result<void> read_admin_api(AdminSession& session, BookieReading& reading) {
   const auto get = [&](const std::string& path) { return session.get_from_bookie(reading.view.name, path); };
-  const auto reply = get(kCollectorsPath);
+  const auto reply = get(collectors_path());
   const bool serves_only_metrics = reply.status == 404 || reply.status == 405;
   if (serves_only_metrics) {
     return Error{Errc::kConfig,
@@ -128,7 +128,7 @@ Result<void> BookieCompactor::wait(Duration patience) {
   };
   for (int failures = 0;;) {
     const auto now =
-        decode_reply(context_.session.get_from_bookie(bookie_.view.name, kCollectorsPath), bookie::decode_collectors);
+        decode_reply(context_.session.get_from_bookie(bookie_.view.name, collectors_path()), bookie::decode_collectors);
     if (now && std::ranges::equal(before, *now, has_ended)) {
       bookie_.collectors = *now;
       return {};

@@ -16,7 +16,7 @@ BY_NAMESPACE = "pulsar_namespace"
 BY_CURSOR = "topic, subscription"
 BY_GROUP = "pulsar_namespace, group"
 BY_DIRECTORY = "bookie, dir"
-STORAGE_CAUSES = ("pinned", "idle", "lagging", "replication", "retention", "open_ledger", "partial_ledger", "awaiting_trim", "unknown")
+STORAGE_CAUSES = ("pinned", "idle", "lagging", "replication", "retention", "open_ledger", "partial_ledger", "awaiting_trim", "compacted", "unknown")
 
 
 def cluster(metric, *matchers):
@@ -175,8 +175,8 @@ def overview():
                     total("namespace_unmeasured_topics"), "locale", steps={1: "orange"})],
         "Where the disk space went",
         [graph_panel("Used disk space", "All ledger disks of the cluster: topic data times its write quorum, deleted data that awaits "
-                     "compaction, and the remainder. Deleted data may be an estimate. Empty if the disks cannot be compared with the "
-                     "topics; the web UI then gives the reason.",
+                     "compaction, unreferenced data that is live but in no topic, and the remainder. Deleted data may be an estimate. "
+                     "Empty if the disks cannot be compared with the topics; the web UI then gives the reason.",
                      Query("{{part}}", used_disk_space(), "decbytes"), stacked=True),
          topic_data_by_cause()],
         [storage_table("Topic data by namespace", "One copy of each namespace's data on the bookies, by cause.", BY_NAMESPACE, "Namespace",

@@ -368,8 +368,9 @@ groups:
           runbook_url: https://runbooks.example.com/tidemark/storage.md#quota_forecast
           ui_url: https://tidemark.example.com/#/topic?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}
 
+      # Only confirmed orphans have no cause. The other findings may be about data that was just deleted.
       - alert: TidemarkOrphanLedgers
-        expr: object:tidemark_finding:recent{rule="orphan_ledgers", severity="warning"}
+        expr: object:tidemark_finding:recent{rule="orphan_ledgers", severity="warning", cause=""}
         for: 1h
         keep_firing_for: 6h # After a restart, Tidemark must scan all ledgers twice.
         labels:
@@ -604,10 +605,10 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            The disk of bookie {{ $labels.bookie }} in cluster {{ $labels.pulsar_cluster }} is full of deleted data.
+            Bookie {{ $labels.bookie }} in cluster {{ $labels.pulsar_cluster }} does not free the space of deleted data.
           description: >-
-            Compaction is suspended because the disk is full. The bookie cannot free the space until you force a
-            compaction.
+            {{ if eq $labels.cause "collector_stopped" }}Its garbage collector has stopped. Restart the bookie.
+            {{- else }}Compaction is suspended because the disk is full. Force a compaction.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#reclaim_stuck
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 

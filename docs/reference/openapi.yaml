@@ -74,14 +74,14 @@ paths:
                 storage:
                   topic_bytes: 1000000000000
                   by_cause: &causes {pinned: 850000000000, idle: 50000000000, lagging: 12000000000, replication: 0, retention: 80000000000,
-                                     open_ledger: 7000000000, partial_ledger: 1000000000, awaiting_trim: 0, unknown: 0}
+                                     open_ledger: 7000000000, partial_ledger: 1000000000, awaiting_trim: 0, compacted: 0, unknown: 0}
                   estimated_bytes: 0
                   unmeasured_topics: 0
                   unmeasured_last_ledgers: 0
                   reclaimable_bytes: 640000000000
                   idle_reclaimable_bytes: 48000000000
                   disks: {capacity_bytes: 4000000000000, used_bytes: 2240000000000, topic_bytes: 2000000000000,
-                          deleted_bytes: 210000000000, deleted_is_estimate: false, remainder_bytes: 30000000000}
+                          deleted_bytes: 210000000000, deleted_is_estimate: false, unreferenced_bytes: 0, remainder_bytes: 30000000000}
                   namespaces: [{name: shop/orders, topic_bytes: 1000000000000, by_cause: *causes, estimated_bytes: 0}]
                   owners: [{name: team-checkout, topic_bytes: 1000000000000, by_cause: *causes, estimated_bytes: 0}]
                   largest_topics: [{name: "persistent://shop/orders/created", topic_bytes: 1000000000000, by_cause: *causes, estimated_bytes: 0}]
@@ -789,10 +789,11 @@ components:
           type: [object, "null"]
           properties:
             capacity_bytes: {type: integer}
-            used_bytes: {type: integer, description: "The sum of `topic_bytes`, `deleted_bytes` and `remainder_bytes`."}
+            used_bytes: {type: integer, description: "The sum of `topic_bytes`, `deleted_bytes`, `unreferenced_bytes` and `remainder_bytes`."}
             topic_bytes: {type: [integer, "null"], description: Each topic's data times its write quorum.}
             deleted_bytes: {type: [integer, "null"], description: "Deleted data that awaits compaction. If null, it is part of the remainder."}
             deleted_is_estimate: {type: boolean}
+            unreferenced_bytes: {type: [integer, "null"], description: "Live on the bookies, but in no topic. If null, it is part of the remainder."}
             remainder_bytes: {type: [integer, "null"], description: "Everything else, such as indexes and journals. It can be negative. Null if a topic could not be read."}
         namespaces: {$ref: "#/components/schemas/StorageShares"}
         owners: {$ref: "#/components/schemas/StorageShares"}
@@ -810,6 +811,7 @@ components:
         open_ledger: {type: integer, description: Acknowledged data that waits for a ledger rollover.}
         partial_ledger: {type: integer, description: Acknowledged data that shares a ledger with a backlog.}
         awaiting_trim: {type: integer, description: Acknowledged data that the broker has not deleted yet.}
+        compacted: {type: integer, description: The compacted ledgers of compacted topics.}
         unknown: {type: integer, description: Data of topics whose cursors or policy could not be read.}
     StorageShares:
       description: The namespaces, owners or topics that store data, largest first.

@@ -1,5 +1,8 @@
 #include "bookie/admin_api.h"
 
+#include <algorithm>
+#include <chrono>
+#include <map>
 #include <utility>
 
 #include "base/text.h"
@@ -23,16 +26,24 @@ void set_ratio(Configuration& self, const Scalar& value) {
 // Bookies encode booleans as strings.
 template <auto Member, class T>
 void set_flag(T& self, const Scalar& value) {
-  const auto text = value.as_text();
-  self.*Member = value.as_bool();
-  if (text == "true" || text == "True" || text == "TRUE") self.*Member = true;
-  if (text == "false" || text == "False" || text == "FALSE") self.*Member = false;
+  static const std::map<std::string_view, bool> flags{{"true", true},   {"True", true},   {"TRUE", true},
+                                                      {"false", false}, {"False", false}, {"FALSE", false}};
+  const auto flag = flags.find(value.as_text().value_or(""));
+  self.*Member = flag != flags.end() ? flag->second : value.as_bool();
 }
 
-void set_max_log_bytes(Configuration& self, const Scalar& value) {
+std::optional<std::int64_t> positive_integer(const Scalar& value) {
   const auto text = value.as_text();
-  const auto bytes = text ? parse_number<std::int64_t>(*text) : value.as_integer();
-  self.max_log_bytes = bytes > 0 ? bytes : std::nullopt;
+  const auto number = text ? parse_number<std::int64_t>(*text) : value.as_integer();
+  return number > 0 ? number : std::nullopt;
+}
+
+void set_max_log_bytes(Configuration& self, const Scalar& value) { self.max_log_bytes = positive_integer(value); }
+
+template <auto Member, class Unit>
+void set_interval(Configuration& self, const Scalar& value) {
+  constexpr Unit kMax = std::chrono::days{365};  // keeps sums of times from overflowing
+  if (const auto count = positive_integer(value)) self.*Member = std::min(Unit{*count}, kMax);
 }
 
 const Shape<Configuration>& configuration_shape() {
@@ -43,6 +54,8 @@ const Shape<Configuration>& configuration_shape() {
                                 .set<set_flag<&C::forced_when_full, C>>("isForceGCAllowWhenNoSpace")
                                 .set<set_flag<&C::read_only_on_any_disk, C>>("readOnlyModeOnAnyDiskFullEnabled")
                                 .set<set_flag<&C::read_only_mode, C>>("readOnlyModeEnabled")
+                                .set<set_interval<&C::gc_pause, Duration>>("gcWaitTime")
+                                .set<set_interval<&C::minor_interval, std::chrono::seconds>>("minorCompactionInterval")
                                 .set<set_max_log_bytes>("logSizeLimit");
   return shape;
 }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "base/time.h"
 
 namespace tidemark::bookie {
 
@@ -20,6 +21,8 @@ struct Configuration {
   std::optional<bool> read_only_on_any_disk;        // readOnlyModeOnAnyDiskFullEnabled
   std::optional<bool> read_only_mode;               // readOnlyModeEnabled
   std::optional<std::int64_t> max_log_bytes;        // logSizeLimit: the size at which an entry log is closed
+  std::optional<Duration> gc_pause;                 // gcWaitTime: the time between two garbage collections
+  std::optional<Duration> minor_interval;           // minorCompactionInterval
 };
 
 // Decodes GET /api/v1/config/server_config. The response lists only explicitly set keys. It is the only source of the

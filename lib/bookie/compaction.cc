@@ -39,6 +39,8 @@ Result<std::vector<Collector>> decode_collectors(std::string_view body) {
                                .value<&Collector::forced>("forceCompacting")
                                .value<&Collector::in_major>("majorCompacting")
                                .value<&Collector::in_minor>("minorCompacting")
+                               .value<&Collector::major_ms>("lastMajorCompactionTime")
+                               .value<&Collector::minor_ms>("lastMinorCompactionTime")
                                .value<&Collector::major_runs>("majorCompactionCounter");
   static const auto shape = formats::Shape<CollectorList>().list<&CollectorList::items>("items", item);
   const auto object = R"({"items":)" + std::string(body) + "}";  // read_shape() accepts no top-level array

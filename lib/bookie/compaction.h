@@ -1,6 +1,6 @@
 #pragma once
-// Decodes the responses that tidemark-cleanup needs to force a compaction. The functions are thread-safe, and fail with
-// kMalformed or kTruncated for invalid JSON.
+// Decodes the responses about a bookie's garbage collection and compaction. The functions are thread-safe, and fail
+// with kMalformed or kTruncated for invalid JSON.
 
 #include <cstdint>
 #include <string_view>
@@ -29,8 +29,12 @@ struct Collector {
   // Major compactions that have ended since the bookie started, even if they failed. BookKeeper 4.14 and older report
   // the sum over all directories.
   std::int64_t major_runs = 0;
+  // When the last compaction of each kind ended, in Unix milliseconds. Until then, the bookie's start.
+  std::int64_t major_ms = 0;
+  std::int64_t minor_ms = 0;
 
-  bool is_busy() const { return forced || in_major || in_minor; }
+  bool is_compacting() const { return in_major || in_minor; }
+  bool is_busy() const { return forced || is_compacting(); }
 };
 
 // Decodes GET /api/v1/bookie/gc_details. Fails with kMalformed if it lists no directory.

@@ -38,6 +38,7 @@ struct Sums {
   Sum logs;
   Sum reclaimed;
   Sum collections;
+  Sum collecting_ms;
   Sum hits;
   Sum misses;
   Sum fills;
@@ -62,6 +63,7 @@ constexpr std::array kSummed{
     Summed{"bookie_RECLAIMED_DELETION_SPACE_BYTES", false, &Sums::reclaimed},
     Summed{"bookie_RECLAIMED_COMPACTION_SPACE_BYTES", false, &Sums::reclaimed},
     Summed{"bookie_THREAD_RUNTIME_count", true, &Sums::collections},
+    Summed{"bookie_THREAD_RUNTIME_sum", true, &Sums::collecting_ms},
     Summed{"bookie_read_cache_hits", false, &Sums::hits},
     Summed{"bookie_read_cache_hits_count", true, &Sums::hits},  // metric name in BookKeeper 4.14
     Summed{"bookie_read_cache_misses", false, &Sums::misses},
@@ -87,6 +89,9 @@ class MetricsDecoder {
       ingest(sample, 0, 1e6, metrics_.view.writable_dirs);
     } else if (sample.name == "bookie_index_writable_dirs") {
       ingest(sample, 0, 1e6, metrics_.view.writable_index_dirs);
+    } else if (sample.name == kStartTimeMetric) {
+      constexpr std::int64_t kMaxSeconds = 100'000'000'000;
+      metrics_.view.started_ms = 1000 * std::clamp<std::int64_t>(rounded(sample.value), 0, kMaxSeconds);
     } else if (const auto dir = directory_of(sample.name, "bookie_ledger_dir_"); !dir.empty()) {
       ingest_usage(sample, std::string(dir), metrics_.view.dir_usage_ratio, metrics_.blank_dirs);
     } else if (const auto index = directory_of(sample.name, "bookie_index_dir_"); !index.empty()) {
@@ -101,8 +106,8 @@ class MetricsDecoder {
     auto& view = metrics_.view;
     if (sums_.collected) view.live_bytes = sums_.live.known();
     view.recovered_bytes = recovered_bytes();
-    view.logs = {sums_.total.known(), sums_.reclaimed.known(), sums_.collections.known(), sums_.logs.known(),
-                 sums_.written.known()};
+    view.logs = {sums_.total.known(),   sums_.reclaimed.known(), sums_.collections.known(),  sums_.logs.known(),
+                 sums_.written.known(), sums_.added.known(),     sums_.collecting_ms.known()};
     view.read_cache = {sums_.hits.known(), sums_.misses.known(), sums_.fills.known(), sums_.entries.known()};
     view.reachable = true;
     return std::move(metrics_);

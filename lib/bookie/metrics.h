@@ -13,6 +13,9 @@
 
 namespace tidemark::bookie {
 
+// The only decoded metric that comes from the JVM instead of BookKeeper.
+inline constexpr std::string_view kStartTimeMetric = "process_start_time_seconds";
+
 // Maximum number of ledger directories, and of index directories, per bookie. Further ones are counted and ignored.
 inline constexpr std::size_t kMaxDirs = 256;
 

@@ -78,10 +78,11 @@ bool RowReuse::has_plain_traffic(const results::Topic& result) const {
   const auto has_old_rate = [&](const auto& cursor) {
     return cursor.rate_out != 0 && cursor.backlog_at_ms != snapshot_.at_ms;
   };
-  // The stored bytes of a shadow topic, or of a topic with offloaded ledgers, differ from its storage size.
+  // The stored bytes of a shadow topic, or of a topic with offloaded or compacted ledgers, differ from its storage
+  // size.
   const auto& stored = result.totals.topics.stored;
   return topic.total_bytes > 0 && topic.total_bytes == stored[stored.largest_cause()] && topic.backlog_bytes == 0 &&
-         std::ranges::none_of(topic.cursors, has_old_rate);
+         topic.compacted_bytes == 0 && std::ranges::none_of(topic.cursors, has_old_rate);
 }
 
 }  // namespace tidemark::detect

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/units.h"
+#include "bookie/compaction.h"
 #include "bookie/metrics.h"
 
 namespace tidemark::inventory {
@@ -60,7 +61,7 @@ Result<void> check_metrics(const bookie::Metrics& metrics) {
 // The endpoints to request from each bookie, in order. The admin API is used only after valid metrics show that the
 // server is a bookie.
 constexpr std::array kBookieEndpoints{Endpoint::kBookieMetrics, Endpoint::kBookieConfiguration, Endpoint::kBookieInfo,
-                                      Endpoint::kBookieSuspension};
+                                      Endpoint::kBookieSuspension, Endpoint::kBookieCollectors};
 
 }  // namespace
 
@@ -121,6 +122,8 @@ bool Bookies::is_due(const Bookie& bookie, Endpoint endpoint) const {
   // An operator ends a read-only state by raising the limit or by enlarging the disk.
   if (requested->second < bookie.view.status_since_ms) return true;
   if (endpoint == Endpoint::kBookieSuspension && may_be_suspended(bookie.view)) return true;
+  // An outdated response would make a long compaction look like a stopped garbage collector.
+  if (endpoint == Endpoint::kBookieCollectors && bookie.view.collector.compacted_ms) return true;
   return endpoint == Endpoint::kBookieMetrics || now_ - requested->second >= kAdminApiInterval.count();
 }
 
@@ -181,6 +184,8 @@ Result<void> Bookies::ingest(const model::Exchange& exchange, Endpoint endpoint)
   if (endpoint == Endpoint::kBookieMetrics) return ingest_metrics(bookie, exchange);
   if (endpoint == Endpoint::kBookieInfo) return ingest_info(bookie, exchange);
   if (endpoint == Endpoint::kBookieSuspension) return ingest_suspension(bookie, exchange);
+  if (exchange.status != 200) return {};
+  if (endpoint == Endpoint::kBookieCollectors) return ingest_collectors(bookie, exchange);
   return ingest_configuration(bookie, exchange);
 }
 
@@ -219,6 +224,7 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
   view.usage_threshold = before.usage_threshold;
   view.when_full = before.when_full;
   view.compaction = before.compaction;
+  view.collector = before.collector;
   // Keep the ledger directory names only if all of the bookie's metrics were valid. Otherwise some may be missing.
   if (decoded->unchecked() && decoded->invalid_values == 0) bookie.blank_dirs = std::move(decoded->blank_dirs);
   before = std::move(view);
@@ -226,7 +232,6 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
 }
 
 Result<void> Bookies::ingest_configuration(Bookie& bookie, const model::Exchange& exchange) {
-  if (exchange.status != 200) return {};
   const auto decoded = bookie::decode_configuration(exchange.body);
   if (!decoded) return decoded.error();
   bookie.view.usage_threshold = decoded->disk_usage_threshold;
@@ -234,6 +239,19 @@ Result<void> Bookies::ingest_configuration(Bookie& bookie, const model::Exchange
   bookie.view.compaction.suspends_at = decoded->disk_usage_warn_threshold;
   bookie.view.compaction.forced_when_full = decoded->forced_when_full;
   bookie.view.compaction.max_log_bytes = decoded->max_log_bytes;
+  bookie.view.collector.pause = decoded->gc_pause;
+  bookie.view.collector.minor_interval = decoded->minor_interval;
+  return {};
+}
+
+Result<void> Bookies::ingest_collectors(Bookie& bookie, const model::Exchange& exchange) {
+  const auto dirs = bookie::decode_collectors(exchange.body);
+  if (!dirs) return dirs.error();
+  const auto earliest = [&](auto time_of) { return std::ranges::min(*dirs | std::views::transform(time_of)); };
+  auto& collector = bookie.view.collector;
+  collector.compacted_ms = earliest([](const auto& dir) { return std::max(dir.major_ms, dir.minor_ms); });
+  collector.major_compacted_ms = earliest([](const auto& dir) { return dir.major_runs > 0 ? dir.major_ms : 0; });
+  collector.compacting = std::ranges::any_of(*dirs, &bookie::Collector::is_compacting);
   return {};
 }
 

@@ -1,6 +1,6 @@
 #pragma once
-// Schedules bookie requests and keeps each bookie's latest status. Metrics are read in every poll, and the optional
-// admin API normally once an hour.
+// Schedules bookie requests and keeps each bookie's latest status. Metrics and gc_details are read in every poll, and
+// the rest of the optional admin API normally once an hour.
 //
 // A bookie's HTTP server handles one request at a time. list_bookies and ledger/list wait for the metadata store, so
 // during its outage they block the bookie's metrics and liveness probe. All other requests read only local data.
@@ -79,6 +79,7 @@ class Bookies {
   Result<void> ingest_metrics(Bookie& bookie, const model::Exchange& exchange);
   Result<void> ingest_info(Bookie& bookie, const model::Exchange& exchange);
   static Result<void> ingest_configuration(Bookie& bookie, const model::Exchange& exchange);
+  static Result<void> ingest_collectors(Bookie& bookie, const model::Exchange& exchange);
   static Result<void> ingest_suspension(Bookie& bookie, const model::Exchange& exchange);
   model::BookieView view_of(const Bookie& bookie) const;
 

@@ -177,7 +177,8 @@ struct TopicView {
   std::optional<Position> last_confirmed;
   std::optional<std::int64_t> total_bytes;    // storageSize, counting one replica
   std::optional<std::int64_t> backlog_bytes;  // backlogSize of the slowest durable cursor
-  std::optional<std::int64_t> messages_in;    // messages published since the topic was loaded
+  std::int64_t compacted_bytes = 0;  // one replica of the compacted ledger, which `total_bytes` and `ledgers` omit
+  std::optional<std::int64_t> messages_in;  // messages published since the topic was loaded
   std::optional<std::int64_t> bytes_in;
   // Average number of entries per message. It is below 1 if producers batch messages.
   std::optional<double> entries_per_message;
@@ -313,6 +314,8 @@ struct EntryLogs {
   std::optional<std::int64_t> collections;      // garbage collection runs since the bookie started
   std::optional<std::int64_t> count;            // number of entry logs
   std::optional<std::int64_t> written_bytes;    // bytes added since the bookie started, also to open entry logs
+  std::optional<std::int64_t> written_entries;  // the number of entries in `written_bytes`
+  std::optional<std::int64_t> collecting_ms;    // total duration of the runs in `collections`
 };
 
 // Read-ahead cache counters since the bookie started. Up to BookKeeper 4.14, hits include write cache hits.
@@ -330,6 +333,16 @@ struct Compaction {
   std::optional<bool> forced_when_full;       // bookie setting isForceGCAllowWhenNoSpace
   std::optional<double> suspends_at;          // disk usage ratio (0 to 1) above which major compaction is suspended
   std::optional<std::int64_t> max_log_bytes;  // bookie setting logSizeLimit
+};
+
+// Garbage collector status and settings from the bookie admin API. Times are on the bookie's clock, and are those of
+// the ledger directory that is furthest behind.
+struct GarbageCollector {
+  std::optional<Duration> pause;             // bookie setting gcWaitTime
+  std::optional<Duration> minor_interval;    // bookie setting minorCompactionInterval
+  std::optional<TimeMs> compacted_ms;        // end of the last compaction of either kind, or the bookie's start
+  std::optional<TimeMs> major_compacted_ms;  // end of the last major compaction; 0 if there was none since the start
+  bool compacting = false;
 };
 
 // Bookie settings that decide the effect of a full disk. A field is empty unless the bookie reports it as set.
@@ -373,6 +386,8 @@ struct BookieView {
   EntryLogs logs;
   ReadCache read_cache;
   Compaction compaction;
+  GarbageCollector collector;
+  std::optional<TimeMs> started_ms;  // start of the process, on the bookie's clock
   // The bookie does not respond, although it or another bookie has. If none ever has, as through a port-forward, the
   // silence says nothing about the bookie.
   bool down = false;

@@ -125,6 +125,7 @@ constexpr auto kEndpoints = std::to_array<EndpointNames>({
     {Endpoint::kBookieConfiguration, "bookie_configuration", "/api/v1/config/server_config"},
     {Endpoint::kBookieInfo, "bookie_info", "/api/v1/bookie/info"},
     {Endpoint::kBookieSuspension, "bookie_suspension", "/api/v1/bookie/gc/suspend_compaction"},
+    {Endpoint::kBookieCollectors, "bookie_collectors", "/api/v1/bookie/gc_details"},
     {Endpoint::kLedgerList, "ledger_list"},
     {Endpoint::kBookiesRegistered, "bookies_registered"},
     {Endpoint::kOther, "other"},

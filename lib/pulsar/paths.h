@@ -42,6 +42,7 @@ enum class Endpoint {
   kBookieConfiguration,
   kBookieInfo,
   kBookieSuspension,   // whether a bookie has suspended compaction
+  kBookieCollectors,   // the state of a bookie's garbage collectors
   kLedgerList,         // all ledgers of the cluster, served by any bookie
   kBookiesRegistered,  // registered bookies, served by any bookie
   kOther,              // unrecognized path; ignored when replaying a recording

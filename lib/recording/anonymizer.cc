@@ -8,6 +8,7 @@
 #include "base/syntax.h"
 #include "base/url.h"
 #include "bookie/ledger_list.h"
+#include "bookie/metrics.h"
 #include "formats/json/json_writer.h"
 #include "formats/json/sax_reader.h"
 #include "formats/prometheus/metrics_reader.h"
@@ -129,7 +130,9 @@ std::string anonymous_metrics(std::string_view text, AnonymousNames& names) {
   std::string out;
   formats::MetricsReader reader(text);
   while (const auto sample = reader.next()) {
-    if (!sample->name.starts_with("bookie_") && !sample->name.starts_with("bookkeeper_")) continue;
+    if (!sample->name.starts_with("bookie_") && !sample->name.starts_with("bookkeeper_") &&
+        sample->name != bookie::kStartTimeMetric)
+      continue;
     out += metric_name(sample->name, names) + metric_labels(sample->labels) + " " + metric_value(sample->value) + "\n";
   }
   return out;

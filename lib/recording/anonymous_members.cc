@@ -57,6 +57,7 @@ constexpr std::string_view kCopied =
     "lastConsumedTimestamp lastExpireTimestamp lastLedgerCreatedTimestamp lastLedgerCreationFailureTimestamp "
     "lastLedgerSwitchTimestamp lastMarkDeleteAdvancedTimestamp lastOffloadFailureTimeStamp lastOffloadLedgerId "
     "lastOffloadSuccessTimeStamp lastPublishTimeStamp ledgerId ledgers limit limitSize limitTime "
+    "lastMajorCompactionTime lastMinorCompactionTime majorCompacting majorCompactionCounter minorCompacting "
     "managedLedgerMaxMarkDeleteRate markDelete markDeletePosition maxInactiveDurationSeconds "
     "max_subscriptions_per_topic max_topics_per_namespace max_unacked_messages_per_consumer "
     "max_unacked_messages_per_subscription messageAckRate message_age message_ttl_in_seconds "

@@ -22,6 +22,7 @@ enum class StorageCause : std::uint8_t {
   kOpenLedger,
   kPartialLedger,
   kAwaitingTrim,
+  kCompacted,
   kUnknown,
 };
 
@@ -34,7 +35,7 @@ struct StorageCauseDescriptor {
   std::string_view description;  // a phrase without a capital letter or a period
 };
 
-inline constexpr std::array<StorageCauseDescriptor, 9> kStorageCauses{{
+inline constexpr std::array<StorageCauseDescriptor, 10> kStorageCauses{{
     {StorageCause::kPinned, "pinned", "backlog of abandoned or stuck cursors"},
     {StorageCause::kIdle, "idle", "backlog of subscriptions without a consumer"},
     {StorageCause::kLagging, "lagging", "backlog of consumers or internal cursors"},
@@ -43,6 +44,7 @@ inline constexpr std::array<StorageCauseDescriptor, 9> kStorageCauses{{
     {StorageCause::kOpenLedger, "open_ledger", "acknowledged, waits for a ledger rollover"},
     {StorageCause::kPartialLedger, "partial_ledger", "acknowledged, shares a ledger with a backlog"},
     {StorageCause::kAwaitingTrim, "awaiting_trim", "acknowledged, not yet deleted by the broker"},
+    {StorageCause::kCompacted, "compacted", "latest message per key of a compacted topic"},
     {StorageCause::kUnknown, "unknown", "the cursors or the policy could not be read"},
 }};
 
@@ -97,7 +99,11 @@ struct DiskUse {
   // Deleted ledgers in entry logs that await compaction. Empty if the bookies report too little to tell.
   std::optional<std::int64_t> deleted_bytes;
   bool deleted_is_estimate = false;
-  // Everything else, such as indexes, journals, compacted ledgers and other files on the same disks. It is negative if
+  // Live on the bookies at their last garbage collection, but in no topic: orphan ledgers, and ledgers that were
+  // deleted since. Empty if a topic could not be read, other instances monitor some, or the bookies report too little
+  // to tell.
+  std::optional<std::int64_t> unreferenced_bytes;
+  // Everything else, such as indexes, journals and other files on the same disks. It is negative if
   // the bookies have not yet written all topic data to their ledger disks. Empty if a topic could not be read.
   std::optional<std::int64_t> remainder_bytes;
 };

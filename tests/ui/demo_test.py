@@ -97,7 +97,7 @@ def test_overview_accounts_for_the_used_disk_space(browser, demo):
     storage = api(demo, "overview")["storage"]
     fullest = max(api(demo, "bookies")["bookies"], key=lambda bookie: max(disk["usage_ratio"] for disk in bookie["disks"]))
     assert re.fullmatch(rf"Fullest disk [\d.]+% Limit 95%, on {fullest['name']}", browser.texts("#page .stat")[0])
-    assert sizes("Used disk space") == close_to([storage["disks"][part] for part in ("topic_bytes", "deleted_bytes", "remainder_bytes")])
+    assert sizes("Used disk space") == close_to([storage["disks"][part] for part in ("topic_bytes", "deleted_bytes", "unreferenced_bytes", "remainder_bytes")])
     assert sizes("Topic data by cause") == close_to(sorted(filter(None, storage["by_cause"].values()), reverse=True))
     for title, key in {"Largest namespaces": "namespaces", "Largest owners": "owners", "Largest topics": "largest_topics"}.items():
         assert sizes(title) == close_to([share["topic_bytes"] for share in storage[key][:6]])

@@ -14,6 +14,7 @@ const CAUSES = [
   ["open_ledger", "Acknowledged, in open ledgers", "open-ledger"],
   ["partial_ledger", "Acknowledged, shares a ledger with a backlog", "partial-ledger"],
   ["awaiting_trim", "Acknowledged, not yet deleted", "awaiting-trim"],
+  ["compacted", "Compacted ledgers", "retained.striped"],
   ["unknown", "Unknown cause", "neutral.striped"],
 ];
 
@@ -53,6 +54,7 @@ function diskParts({ used_bytes: used, topic_bytes: topics, deleted_bytes: delet
   return [
     row("Topic data, all copies", topics, topicsNote),
     row(deletedLabel, deleted, deleted == null ? "Unknown, so it is part of the remainder" : "Awaits compaction"),
+    row("Live, but in no topic", disks.unreferenced_bytes, "Newly deleted data or orphan ledgers"),
     row("Remainder", disks.remainder_bytes, remainderNote),
   ];
 }

@@ -10,6 +10,7 @@
 #include "base/rounded.h"
 #include "base/units.h"
 #include "detect/rules/bookie/garbage.h"
+#include "detect/rules/bookie/stopped_collector.h"
 #include "detect/rules/disk/disks.h"
 
 namespace tidemark::detect {
@@ -72,17 +73,32 @@ std::optional<std::string> why_not_comparable(const model::Snapshot& snapshot, c
   return std::nullopt;
 }
 
+// Returns the bookie's live data without the entry headers, which the size of a topic does not include.
+std::int64_t live_payload_bytes(const model::BookieView& bookie) {
+  constexpr double kHeaderBytes = 40;  // size, ledger ID, entry ID, last confirmed entry, ledger length and CRC32C
+  const auto headers = kHeaderBytes * static_cast<double>(bookie.logs.written_entries.value_or(0));
+  const auto written = std::max({1.0, headers, static_cast<double>(bookie.logs.written_bytes.value_or(0))});
+  return rounded(static_cast<double>(bookie.live_bytes.value_or(0)) * (1 - headers / written));
+}
+
 results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
                           const results::Evaluation& evaluation, std::vector<std::string>& not_seen) {
-  const auto& topics = evaluation.totals().topics;
+  const auto stopped = find_stopped_collectors(snapshot, evaluation);
   const auto uncounted = uncounted_live_bytes(snapshot, evaluation);
   results::DiskUse disks;
   disks.capacity_bytes = capacity_of(snapshot);
   disks.used_bytes = rounded(cluster_usage(snapshot).value_or(0) * static_cast<double>(disks.capacity_bytes));
-  disks.topic_bytes = evaluation.storage.measured(topics.stored.total() + topics.extra_copies_bytes);
+  disks.topic_bytes = evaluation.storage.measured(evaluation.totals().topics.disk_bytes());
   std::size_t silent = 0;
+  double live = 0;
   for (const auto& bookie : snapshot.bookies) {
-    const auto deleted = deleted_bytes_of(bookie, store, uncounted);
+    auto deleted = deleted_bytes_of(bookie, store, uncounted);
+    auto payload = live_payload_bytes(bookie);
+    if (const auto collector = stopped.find(bookie.name); collector != stopped.end()) {
+      deleted = {collector->second.deleted_bytes.value_or(0), true};
+      payload = std::min(payload, collector->second.live_bytes);
+    }
+    live += static_cast<double>(payload);
     silent += deleted ? 0U : 1U;
     if (deleted) disks.deleted_bytes = disks.deleted_bytes.value_or(0) + deleted->bytes;
     disks.deleted_is_estimate = disks.deleted_is_estimate || !deleted || deleted->estimated;
@@ -94,7 +110,13 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
         "The remainder includes any deleted data on {} of {}, because no garbage collection has measured it yet.",
         silent, counted(snapshot.bookies.size(), "bookie")));
   }
-  disks.remainder_bytes = disks.used_bytes - *topic_bytes - disks.deleted_bytes.value_or(0);
+  const auto unexplained = disks.used_bytes - *topic_bytes - disks.deleted_bytes.value_or(0);
+  const auto unreferenced = std::max<std::int64_t>(0, std::min(rounded(live) - *topic_bytes, unexplained));
+  const bool all_measured =
+      std::ranges::all_of(snapshot.bookies, [](const auto& one) { return one.live_bytes.has_value(); });
+  if (snapshot.scope.is_whole_cluster())
+    disks.unreferenced_bytes = results::MeasuredBytes(unreferenced, all_measured).at_least();
+  disks.remainder_bytes = unexplained - disks.unreferenced_bytes.value_or(0);
   return disks;
 }
 

@@ -157,8 +157,13 @@ void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals) {
   const auto size = std::max<std::int64_t>(0, by_metadata ? listed.bytes : *topic.total_bytes);
   const auto total = std::clamp<std::int64_t>(size - listed.offloaded_bytes, 0, kMaxTopicBytes);
   totals.stored = divide(c, total);
+  const auto compacted = std::min(topic.compacted_bytes, kMaxTopicBytes);
+  totals.stored[StorageCause::kCompacted] = compacted;
+  const auto extra = [&](std::int64_t quorum) { return std::clamp<std::int64_t>(quorum, 1, kMaxCopies) - 1; };
   const auto copies = model::write_quorum_of(c.snapshot, topic).value.value_or(1);
-  totals.extra_copies_bytes = total * (std::clamp<std::int64_t>(copies, 1, kMaxCopies) - 1);
+  // The compactor ignores persistence policies and uses the broker's default write quorum.
+  totals.extra_copies_bytes =
+      total * extra(copies) + compacted * extra(c.snapshot.defaults.write_quorum.value_or(copies));
 }
 
 }  // namespace tidemark::detect

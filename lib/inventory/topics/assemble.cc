@@ -168,8 +168,10 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
   }
   if (view.shadow_source.empty()) view.shadow_source = entry.rare().parent_shadow_source.unpack();
   if (const auto* internal = responses.internal) {
-    if (internal->state == "Terminated") view.terminated = true;
+    view.terminated = view.terminated || internal->state == "Terminated";
     view.shadow_topics = pulsar::shadow_topics(*internal, context.cursor_names.replicator_prefix);
+    view.compacted_bytes =
+        std::max<std::int64_t>(0, internal->compacted_ledger.value_or(model::Ledger{}).bytes.value_or(0));
   }
   view.ledgers = known_ledgers(entry, responses, view.loaded);
   view.deleted_ledgers = entry.rare().deleted_ledgers.unpack();

@@ -57,11 +57,11 @@ void disk_used(Samples& out, const MetricSource& source) {
   const auto& disks = storage.disks ? storage.disks : storage.shared_disks;
   const auto& topics = source.evaluation->totals().topics;
   if (!disks && !source.snapshot->scope.is_whole_cluster())
-    out.add(source.cluster.with("part", "topics"),
-            storage.measured(topics.stored.total() + topics.extra_copies_bytes).at_least());
+    out.add(source.cluster.with("part", "topics"), storage.measured(topics.disk_bytes()).at_least());
   if (!disks) return;
   out.add(source.cluster.with("part", "topics"), disks->topic_bytes.at_least());
   out.add(source.cluster.with("part", "deleted"), disks->deleted_bytes);
+  out.add(source.cluster.with("part", "unreferenced"), disks->unreferenced_bytes);
   out.add(source.cluster.with("part", "remainder"), disks->remainder_bytes);
 }
 
@@ -132,8 +132,8 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
      "Earliest, expected and latest time when a growing ledger or index directory reaches its usage limit.",
      disk_full_time},
     {"tidemark_disk_used_bytes",
-     "Used space of all ledger disks: all copies of topic data, deleted data that awaits compaction, and the "
-     "remainder, which includes the topics of other shards or sidecars.",
+     "Used space of all ledger disks: all copies of topic data, deleted data that awaits compaction, unreferenced "
+     "data that is live but in no topic, and the remainder, which includes the topics of other shards or sidecars.",
      disk_used},
     {"tidemark_disk_growth_bytes_per_second",
      "Disk growth of all bookies by cause, including replicas. Absent while usage is not growing.", growth_by_cause},

@@ -231,6 +231,7 @@ void write_disk_use(JsonWriter& json, const std::optional<results::DiskUse>& dis
     json.member("topic_bytes", disks->topic_bytes.at_least());
     json.member("deleted_bytes", disks->deleted_bytes);
     json.member("deleted_is_estimate", disks->deleted_is_estimate);
+    json.member("unreferenced_bytes", disks->unreferenced_bytes);
     json.member("remainder_bytes", disks->remainder_bytes);
   });
 }

@@ -67,6 +67,8 @@ std::string disk_use_text(const results::DiskUse& disks) {
     text += fmt::format(", {}{} awaited compaction at the last garbage collection",
                         disks.deleted_is_estimate ? "about " : "", format_bytes(*disks.deleted_bytes));
   }
+  if (disks.unreferenced_bytes > 0)
+    text += fmt::format(", {} is live but in no topic", format_bytes(*disks.unreferenced_bytes));
   if (!disks.remainder_bytes) return text + ".";
   if (disks.remainder_bytes < 0)
     return text + fmt::format(". These figures exceed the used space by {}, so some copies are overcounted.",

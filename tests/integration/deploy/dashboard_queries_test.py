@@ -74,7 +74,8 @@ def test_demo_fills_every_panel_and_matches_the_json_api(tmp_path):
         assert_storage(view, report["storage"])
         disks = report["storage"]["disks"]
         assert view.values("overview/Used disk space") == {
-            ("topics",): disks["topic_bytes"], ("deleted",): disks["deleted_bytes"], ("remainder",): disks["remainder_bytes"]}
+            ("topics",): disks["topic_bytes"], ("deleted",): disks["deleted_bytes"], ("unreferenced",): disks["unreferenced_bytes"],
+            ("remainder",): disks["remainder_bytes"]}
         assert_headlines(View(prometheus, "demo", tenant="iot"), [cursor for cursor in cursors if namespace_of(cursor).startswith("iot/")])
         for names in (["shop/clicks", "iot/gps"], ["shop/core"]):  # shop/core is healthy and must show 0.
             assert_headlines(View(prometheus, "demo", namespace=f"({'|'.join(names)})"),

@@ -45,10 +45,10 @@ REMOVED = {"topic": (TEXT,), "cursor": (TEXT,), "state": (STATES,), "removed_ms"
            "pinned_bytes": (INTEGER, NULL), "reclaimable_bytes": (INTEGER, NULL), "topic_reclaimable_bytes": (INTEGER, NULL),
            "removed_reclaimable_bytes": (INTEGER, NULL), "freed_bytes": (INTEGER, NULL), "freed_open_bytes": (INTEGER, NULL),
            **{f"{size}_{part}_bytes": (INTEGER, NULL) for size in ("removed_reclaimable", "freed") for part in ("bookie", "offloaded")}}
-CAUSES = "pinned", "idle", "lagging", "replication", "retention", "open_ledger", "partial_ledger", "awaiting_trim", "unknown"
+CAUSES = "pinned", "idle", "lagging", "replication", "retention", "open_ledger", "partial_ledger", "awaiting_trim", "compacted", "unknown"
 STORED = {"topic_bytes": (INTEGER,), "by_cause": ({cause: (INTEGER,) for cause in CAUSES},), "estimated_bytes": (INTEGER,)}
 DISKS = {**{f"{part}_bytes": (INTEGER,) for part in ("capacity", "used", "topic", "remainder")},
-         "deleted_bytes": (INTEGER, NULL), "deleted_is_estimate": (BOOLEAN,)}
+         "deleted_bytes": (INTEGER, NULL), "unreferenced_bytes": (INTEGER, NULL), "deleted_is_estimate": (BOOLEAN,)}
 STORAGE = {**STORED, "unmeasured_topics": (INTEGER,), "unmeasured_last_ledgers": (INTEGER,), "reclaimable_bytes": (INTEGER, NULL),
            "idle_reclaimable_bytes": (INTEGER,), "disks": (DISKS, NULL), "not_seen": ([TEXT],),
            **{shares: ([{"name": (TEXT, NULL), **STORED}],) for shares in ("namespaces", "owners", "largest_topics")}}

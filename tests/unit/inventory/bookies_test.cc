@@ -112,7 +112,7 @@ TEST_CASE("the bookie admin API is requested hourly, even after a failure") {
     return endpoints;
   };
   const std::vector<Endpoint> all{Endpoint::kBookieMetrics, Endpoint::kBookieConfiguration, Endpoint::kBookieInfo,
-                                  Endpoint::kBookieSuspension};
+                                  Endpoint::kBookieSuspension, Endpoint::kBookieCollectors};
   CHECK(kinds(kStart) == all);
   REQUIRE(ingest(bookies, kStart, Endpoint::kBookieConfiguration, "<html>", 404).has_value());
   CHECK(kinds(kStart + kMinute) == std::vector{Endpoint::kBookieMetrics});

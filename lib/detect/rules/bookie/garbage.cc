@@ -6,9 +6,11 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "base/rounded.h"
 #include "base/units.h"
+#include "detect/rules/bookie/stopped_collector.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/disk/disks.h"
 
@@ -86,7 +88,7 @@ struct GarbageState : RuleState {
   Timestamp since;
   std::optional<std::int64_t> reclaimed_at_start;
   std::optional<std::int64_t> collections_at_start;
-  std::int64_t predates_monitoring = 0;  // 1 if Garbage::predates_monitoring is true
+  std::int64_t predates_monitoring = 0;  // 1 if most of the used space was already garbage in the first poll
 
   auto fields() {
     return std::tie(stored_bytes, reclaimed_bytes, usage, dirs, since, reclaimed_at_start, collections_at_start,
@@ -141,6 +143,91 @@ void update_timer(const model::BookieView& bookie, TimeMs now, GarbageState& sta
   }
 }
 
+// Returns whether entry log compaction is suspended, or nullopt if the bookie does not report it.
+std::optional<bool> is_suspended(const model::BookieView& bookie) {
+  const auto& compaction = bookie.compaction;
+  if (const auto either = std::max(compaction.major_suspended, compaction.minor_suspended)) return either;
+  return compaction.forced_when_full == true ? std::optional(false) : std::nullopt;
+}
+
+// The timer is updated before the topics are known, so it can count new data as garbage. `garbage.deleted` does not.
+bool is_half_garbage(const Garbage& garbage, const GarbageState& state) {
+  const auto& bookie = garbage.bookie;
+  if (state.since.ms == 0 || !garbage.deleted || !bookie.logs.reclaimed_bytes) return false;
+  const auto new_bytes = deleted_bytes(bookie, state)->bytes - garbage.deleted->bytes;
+  return new_bytes <= 0 || garbage.deleted->bytes >= *bookie.live_bytes + new_bytes;
+}
+
+// Returns true if garbage collection has run twice per directory. Uses elapsed time if the bookie has no run counter.
+bool had_two_gc_runs(const Garbage& garbage, Duration elapsed) {
+  const auto dirs = std::max<std::int64_t>(1, std::ssize(garbage.bookie.dir_usage_ratio));
+  return garbage.collections ? *garbage.collections >= 2 * dirs : elapsed >= kTwoGcRuns;
+}
+
+// Returns true if a full disk has suspended compaction, so that the space will not be reclaimed automatically.
+bool is_reclaim_stuck(const Garbage& garbage, const GarbageState& state, Duration elapsed) {
+  const auto suspended = is_suspended(garbage.bookie);
+  if (!is_nearly_full(garbage.bookie) || suspended == false) return false;
+  if (state.predates_monitoring != 0 || elapsed >= kMaxWait) return true;
+  return had_two_gc_runs(garbage, elapsed) && (suspended || elapsed >= kMinorCompaction);
+}
+
+constexpr std::string_view kSuspended = "compaction_suspended";
+
+// Returns the cause, and a sentence about it, for entry logs that have been at least half garbage for `elapsed`.
+std::pair<std::string_view, std::string_view> explain_garbage(const Garbage& garbage, const GarbageState& state,
+                                                              Duration elapsed) {
+  if (is_suspended(garbage.bookie) == true) return {kSuspended, "Compaction is suspended."};
+  if (garbage.stuck) return {kSuspended, "The full disk has probably suspended compaction."};
+  if (state.predates_monitoring != 0 || had_two_gc_runs(garbage, elapsed))
+    return {"garbage", "The space is waiting for compaction."};
+  return {"reclaiming", "Garbage collection is in progress."};
+}
+
+void describe_half_garbage(Garbage& garbage, const GarbageState& state, TimeMs now) {
+  const auto& bookie = garbage.bookie;
+  // Time during which the bookie is unreachable does not count, because it may be reclaiming space.
+  const Duration elapsed{state.updated_ms - state.since.ms};
+  garbage.since_ms = now - elapsed.count();
+  if (bookie.logs.collections && state.collections_at_start)
+    garbage.collections = *bookie.logs.collections - *state.collections_at_start;
+  garbage.stuck = is_reclaim_stuck(garbage, state, elapsed);
+  const auto [cause, explanation] = explain_garbage(garbage, state, elapsed);
+  const auto [bytes, estimated] = *garbage.deleted;
+  garbage.cause = cause;
+  garbage.summary = fmt::format("Deleted data takes up {}{} of {} in entry logs. {}", estimated ? "about " : "",
+                                format_bytes(bytes), format_bytes(*bookie.live_bytes + bytes), explanation);
+}
+
+void describe_suspension(Garbage& garbage) {
+  garbage.cause = kSuspended;
+  garbage.summary =
+      fmt::format("{} compaction is suspended.", garbage.bookie.compaction.major_suspended == true ? "Major" : "Minor");
+}
+
+void add_remedy(Garbage& garbage) {
+  garbage.command = kCompactionCommand;
+  if (is_nearly_full(garbage.bookie)) {
+    garbage.summary += " To free deleted data, run: " + *garbage.command;
+  } else if (garbage.cause == kSuspended) {
+    // BookKeeper resumes by itself only after the disk was full (apache/bookkeeper#4018).
+    garbage.command = resume_command(garbage.bookie.name);
+    garbage.summary += " Resume it: " + *garbage.command;
+  }
+}
+
+Garbage garbage_of_stopped(const model::BookieView& bookie, const StoppedCollector& collector, TimeMs now) {
+  Garbage garbage{
+      .bookie = bookie, .deleted = {}, .stuck = true, .cause = "collector_stopped", .since_ms = collector.since_ms};
+  if (collector.deleted_bytes) garbage.deleted = {*collector.deleted_bytes, true};
+  garbage.summary = fmt::format(
+      "No garbage collection has finished for about {}. The disk is {:.0f}% full, and those of the other bookies "
+      "{:.0f}%. Restart the bookie.",
+      format_duration(Duration{now - collector.since_ms}), mean_usage(bookie).value_or(0) * kPercent,
+      collector.peer_usage * kPercent);
+  return garbage;
+}
+
 }  // namespace
 
 void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& store) {
@@ -156,8 +243,7 @@ void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& 
 std::optional<std::int64_t> uncounted_live_bytes(const model::Snapshot& snapshot,
                                                  const results::Evaluation& evaluation) {
   if (evaluation.storage.lacks_topics() && evaluation.is_mostly_unknown()) return std::nullopt;
-  const auto& topics = evaluation.totals().topics;
-  auto bytes = topics.stored.total() + topics.extra_copies_bytes;
+  auto bytes = evaluation.totals().topics.disk_bytes();
   for (const auto& bookie : snapshot.bookies) bytes -= std::min(bytes, bookie.live_bytes.value_or(0));
   return bytes / std::max<std::int64_t>(1, std::ssize(snapshot.bookies));
 }
@@ -185,71 +271,56 @@ std::string compaction_hint(const model::BookieView& bookie, const ClusterContex
       format_bytes(*bookie.live_bytes), kCompactionCommand);
 }
 
+std::string resume_command(std::string_view bookie) {
+  auto url = fmt::format("http://{}/api/v1/bookie/gc/resume_compaction", bookie);
+  std::erase(url, '\'');  // the name comes from the cluster, and must not end the quotes
+  return R"(curl --fail -X PUT -d '{"resumeMajor":true,"resumeMinor":true}' ')" + url + "'";
+}
+
 std::vector<Garbage> find_garbage(const ClusterContext& c) {
   std::vector<Garbage> found;
   const auto uncounted = uncounted_live_bytes(c.snapshot, c.evaluation);
+  const auto stopped = find_stopped_collectors(c.snapshot, c.evaluation);
   for (const auto& bookie : c.snapshot.bookies) {
     const auto state = kGarbage.load(c.store, bookie.name);
-    const auto deleted = deleted_bytes_of(bookie, c.store, uncounted);
-    if (state.since.ms == 0 || !deleted || !bookie.logs.reclaimed_bytes) continue;
-    // The timer is updated before the topics are known, so it can count new data as garbage.
-    const auto new_bytes = deleted_bytes(bookie, state)->bytes - deleted->bytes;
-    if (new_bytes > 0 && deleted->bytes < *bookie.live_bytes + new_bytes) continue;
-    // Time during which the bookie is unreachable does not count toward the age of its garbage, because the bookie may
-    // be reclaiming space.
-    const auto since_ms = state.since.ms + c.snapshot.at_ms - state.updated_ms;
-    found.push_back({bookie, *bookie.live_bytes, *deleted, since_ms, {}, state.predates_monitoring != 0});
-    if (bookie.logs.collections && state.collections_at_start)
-      found.back().collections = *bookie.logs.collections - *state.collections_at_start;
+    Garbage garbage{bookie, deleted_bytes_of(bookie, c.store, uncounted)};
+    if (const auto collector = stopped.find(bookie.name); collector != stopped.end()) {
+      found.push_back(garbage_of_stopped(bookie, collector->second, c.snapshot.at_ms));
+      continue;
+    }
+    if (is_half_garbage(garbage, state)) {
+      describe_half_garbage(garbage, state, c.snapshot.at_ms);
+    } else if (is_suspended(bookie) == true) {
+      describe_suspension(garbage);
+    } else {
+      continue;
+    }
+    add_remedy(garbage);
+    found.push_back(std::move(garbage));
   }
   return found;
 }
 
-std::optional<bool> is_suspended(const model::BookieView& bookie) {
-  const auto& compaction = bookie.compaction;
-  if (compaction.major_suspended || compaction.minor_suspended)
-    return compaction.major_suspended.value_or(false) || compaction.minor_suspended.value_or(false);
-  return compaction.forced_when_full == true ? std::optional(false) : std::nullopt;
-}
-
-bool had_two_gc_runs(const Garbage& garbage, TimeMs now) {
-  const auto dirs = std::max<std::size_t>(1, garbage.bookie.dir_usage_ratio.size());
-  if (garbage.collections) return *garbage.collections >= static_cast<std::int64_t>(2 * dirs);
-  return now - garbage.since_ms >= kTwoGcRuns.count();
-}
-
-bool is_reclaim_stuck(const Garbage& garbage, TimeMs now) {
-  const auto& bookie = garbage.bookie;
-  const auto suspended = is_suspended(bookie);
-  if (!is_nearly_full(bookie) || suspended == false) return false;
-  const Duration elapsed{now - garbage.since_ms};
-  if (garbage.predates_monitoring || elapsed >= kMaxWait) return true;
-  return had_two_gc_runs(garbage, now) && (suspended || elapsed >= kMinorCompaction);
-}
-
-model::Finding& add_garbage_finding(const Garbage& garbage, std::string_view explanation, RuleOutput& out) {
+void add_garbage_finding(const Garbage& garbage, RuleOutput& out) {
   const auto& bookie = garbage.bookie;
   auto& finding = out.add(bookie.name);
-  const auto stored = garbage.live_bytes + garbage.deleted.bytes;
-  finding.summary =
-      fmt::format("Deleted data takes up {}{} of {} in entry logs. {}", garbage.deleted.estimated ? "about " : "",
-                  format_bytes(garbage.deleted.bytes), format_bytes(stored), explanation);
-  if (is_nearly_full(bookie)) finding.summary.append(" Force a compaction: ").append(kCompactionCommand);
+  finding.cause = garbage.cause;
+  finding.summary = garbage.summary;
   finding.since_ms = garbage.since_ms;
-  auto percent = usage_of(bookie);
-  if (percent) *percent *= kPercent;
-  finding.usage_percent = percent;
-  finding.evidence = {{"usage_percent", fact_of(percent)},
-                      {"live_bytes", garbage.live_bytes},
-                      {"stored_bytes", stored},
-                      {"garbage_bytes", garbage.deleted.bytes},
-                      {"estimated", garbage.deleted.estimated},
-                      {"command", std::string(kCompactionCommand)},
+  if (const auto usage = usage_of(bookie)) finding.usage_percent = *usage * kPercent;
+  finding.evidence = {{"cause", finding.cause},
+                      {"usage_percent", fact_of(finding.usage_percent)},
+                      {"live_bytes", fact_of(bookie.live_bytes)},
+                      {"command", fact_of(garbage.command)},
                       {"garbage_collections", fact_of(garbage.collections)},
                       {"major_compaction_suspended", fact_of(bookie.compaction.major_suspended)},
                       {"minor_compaction_suspended", fact_of(bookie.compaction.minor_suspended)},
                       {"isForceGCAllowWhenNoSpace", fact_of(bookie.compaction.forced_when_full)}};
-  return finding;
+  if (!garbage.deleted) return;
+  finding.bytes = garbage.deleted->bytes;
+  finding.evidence.emplace_back("stored_bytes", bookie.live_bytes.value_or(0) + garbage.deleted->bytes);
+  finding.evidence.emplace_back("garbage_bytes", garbage.deleted->bytes);
+  finding.evidence.emplace_back("estimated", garbage.deleted->estimated);
 }
 
 }  // namespace tidemark::detect

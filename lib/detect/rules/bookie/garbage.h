@@ -33,37 +33,29 @@ std::optional<DeletedBytes> deleted_bytes_of(const model::BookieView& bookie, co
 // Otherwise returns an empty string.
 std::string compaction_hint(const model::BookieView& bookie, const ClusterContext& c);
 
-// A bookie whose entry logs are at least half garbage.
-struct Garbage {
-  // Refers into the cluster snapshot, which must outlive this struct.
-  const model::BookieView& bookie;
-  std::int64_t live_bytes = 0;
-  DeletedBytes deleted;
-  // Time since which the bookie has reclaimed no significant disk space.
-  TimeMs since_ms = 0;
-  // Number of garbage collection runs on the bookie since `since_ms`.
-  std::optional<std::int64_t> collections;
-  // True if most of the used disk space was already garbage in the first poll, so that `since_ms` is too late.
-  bool predates_monitoring = false;
-};
-
 // Updates the garbage estimate of every reachable bookie.
 void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& store);
 
-// Returns the bookies whose entry logs are at least half garbage, in snapshot order.
+// Returns the shell command that lifts a suspension on the bookie "host:port". A nearly full bookie suspends again.
+std::string resume_command(std::string_view bookie);
+
+// Why a bookie has not freed the space of deleted ledgers.
+struct Garbage {
+  const model::BookieView& bookie;  // refers into the cluster snapshot, which must outlive this struct
+  std::optional<DeletedBytes> deleted;
+  bool stuck = false;  // true for reclaim_stuck, false for reclaim_pending
+  std::string_view cause = {};
+  std::string summary = {};
+  std::optional<std::string> command = {};  // the remedy, if it is a shell command
+  // Time since which the bookie has reclaimed no significant disk space, and its garbage collections since then.
+  std::optional<TimeMs> since_ms = {};
+  std::optional<std::int64_t> collections = {};
+};
+
+// Returns, in snapshot order, each bookie whose garbage collector has stopped, whose compaction is suspended, or whose
+// entry logs are at least half garbage.
 std::vector<Garbage> find_garbage(const ClusterContext& c);
 
-// Returns whether entry log compaction is suspended, or nullopt if the bookie does not report it.
-std::optional<bool> is_suspended(const model::BookieView& bookie);
-
-// Returns true if garbage collection has run twice per directory. Uses elapsed time if the bookie has no run counter.
-bool had_two_gc_runs(const Garbage& garbage, TimeMs now);
-
-// Returns true if a full disk has suspended compaction, so that the space will not be reclaimed automatically.
-bool is_reclaim_stuck(const Garbage& garbage, TimeMs now);
-
-// Adds a finding that reports how much deleted ledger data a bookie still stores. `explanation` says why. If the
-// disk is nearly full, the summary ends with the command that forces a compaction.
-model::Finding& add_garbage_finding(const Garbage& garbage, std::string_view explanation, RuleOutput& out);
+void add_garbage_finding(const Garbage& garbage, RuleOutput& out);
 
 }  // namespace tidemark::detect

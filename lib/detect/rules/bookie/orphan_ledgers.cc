@@ -1,10 +1,13 @@
-// A ledger is orphaned when its reference is removed but its deletion fails. Two scans are required because every
-// ledger is briefly unreferenced while it is created or deleted.
+// A ledger is orphaned when its reference is removed but its deletion fails. Only two scans confirm it, because
+// every ledger is briefly unreferenced while it is created or deleted.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <limits>
+#include <ranges>
 #include <string>
 #include <vector>
 
@@ -26,58 +29,55 @@ bool is_proven(const UnreferencedLedger& unreferenced, TimeMs at_ms) {
   return unreferenced.why != Unreferenced::kUnproven && model::is_settled(unreferenced.ledger, at_ms);
 }
 
-const UnreferencedLedger* find(const model::LedgerScanResult& pass, std::int64_t id) {
-  const auto at = std::ranges::lower_bound(pass.unreferenced, id, {}, [](const auto& one) { return one.ledger.id; });
-  return at != pass.unreferenced.end() && at->ledger.id == id ? &*at : nullptr;
+using Orphans = std::vector<const UnreferencedLedger*>;
+
+// Returns the old ledgers that one scan shows to be unreferenced, sorted by ID.
+Orphans orphans_of(const model::LedgerScanResult& scan) {
+  Orphans orphans;
+  for (const auto& unreferenced : scan.unreferenced) {
+    if (is_proven(unreferenced, scan.at_ms)) orphans.push_back(&unreferenced);
+  }
+  return orphans;
 }
 
-// Returns the ledgers that are unreferenced in both scans, largest first. Ledgers of unknown size come last.
-std::vector<const UnreferencedLedger*> orphans_of(const model::LedgerScanResult& now,
-                                                  const model::LedgerScanResult& before) {
-  std::vector<const UnreferencedLedger*> orphans;
-  if (now.at_ms - before.at_ms < kMinScanGap.count()) return orphans;
-  for (const auto& unreferenced : now.unreferenced) {
-    const auto* then = find(before, unreferenced.ledger.id);
-    if (then != nullptr && is_proven(unreferenced, now.at_ms) && is_proven(*then, before.at_ms))
-      orphans.push_back(&unreferenced);
-  }
-  std::stable_sort(orphans.begin(), orphans.end(),
-                   [](const auto* a, const auto* b) { return b->ledger.bytes < a->ledger.bytes; });
-  return orphans;
+Orphans in_both(const Orphans& now, const Orphans& before) {
+  const auto id_of = [](const auto* orphan) { return orphan->ledger.id; };
+  Orphans both;
+  std::ranges::set_intersection(now, before, std::back_inserter(both), {}, id_of, id_of);
+  return both;
 }
 
 struct Sums {
   std::int64_t bytes = 0;
   std::int64_t physical_bytes = 0;
   std::int64_t unsized = 0;
-  std::int64_t topic_deleted = 0;
-  std::int64_t cursor_deleted = 0;
+  std::array<std::int64_t, 4> by_reason{};
   std::array<std::int64_t, 6> by_use{};
   std::int64_t oldest_ms = std::numeric_limits<std::int64_t>::max();
 
   std::int64_t of(LedgerUse use) const { return by_use.at(static_cast<std::size_t>(use)); }
+  std::int64_t of(Unreferenced why) const { return by_reason.at(static_cast<std::size_t>(why)); }
 };
 
-Sums sum(const std::vector<const UnreferencedLedger*>& orphans) {
+Sums sum(const Orphans& orphans) {
   Sums sums;
   for (const auto* orphan : orphans) {
     const auto& ledger = orphan->ledger;
     sums.bytes += ledger.bytes.value_or(0);
     sums.physical_bytes += ledger.bytes.value_or(0) * ledger.copies;
     sums.unsized += ledger.bytes ? 0 : 1;
-    sums.topic_deleted += orphan->why == Unreferenced::kTopicDeleted ? 1 : 0;
-    sums.cursor_deleted += orphan->why == Unreferenced::kCursorDeleted ? 1 : 0;
+    ++sums.by_reason.at(static_cast<std::size_t>(orphan->why));
     ++sums.by_use.at(static_cast<std::size_t>(ledger.use));
     sums.oldest_ms = std::min(sums.oldest_ms, *ledger.created_ms);
   }
   return sums;
 }
 
-std::string format_ids(const std::vector<const UnreferencedLedger*>& orphans) {
-  std::string text;
-  for (std::size_t i = 0; i < std::min(orphans.size(), kMaxListed); ++i)
-    text += fmt::format("{}{}", i == 0 ? "" : ", ", orphans[i]->ledger.id);
-  return text;
+std::string format_ids(const Orphans& orphans) {
+  std::vector<std::int64_t> ids;
+  std::ranges::transform(orphans | std::views::take(kMaxListed), std::back_inserter(ids),
+                         [](const auto* orphan) { return orphan->ledger.id; });
+  return fmt::to_string(fmt::join(ids, ", "));
 }
 
 std::string summary_of(std::size_t count, const Sums& sums) {
@@ -86,30 +86,40 @@ std::string summary_of(std::size_t count, const Sums& sums) {
                      format_bytes(sums.physical_bytes), open);
 }
 
-std::optional<model::UnattributedLedgers> unattributed_ledgers(const model::Snapshot& snapshot) {
-  if (!snapshot.ledgers) return std::nullopt;
-  model::UnattributedLedgers sums;
-  for (const auto& [ledger, why] : snapshot.ledgers->unreferenced) {
-    const bool young = ledger.created_ms && !model::is_settled(ledger, snapshot.ledgers->at_ms);
-    if (why != Unreferenced::kUnproven || young) continue;
+// The ledgers without a known reference that are not proven to be orphans.
+struct Doubtful {
+  model::UnattributedLedgers unattributed;
+  std::int64_t physical_bytes = 0;  // also of the ledgers that are only too young to be orphans
+};
+
+Doubtful doubtful_ledgers(const model::LedgerScanResult& scan) {
+  Doubtful doubtful;
+  auto& sums = doubtful.unattributed;
+  for (const auto& [ledger, why] : scan.unreferenced) {
+    const bool young = ledger.created_ms && !model::is_settled(ledger, scan.at_ms);
+    const bool checked = why != Unreferenced::kUnproven;
+    // An old, checked ledger is an orphan. A young, unchecked one is normal, because its topic is not read for it.
+    if (young != checked) continue;
+    doubtful.physical_bytes += ledger.bytes.value_or(0) * ledger.copies;
+    if (young) continue;
     ++sums.count;
     sums.bytes += ledger.bytes.value_or(0);
     if (ledger.created_ms) sums.oldest_ms = std::min(sums.oldest_ms.value_or(*ledger.created_ms), *ledger.created_ms);
   }
-  return sums;
+  return doubtful;
 }
 
-void check(const ClusterContext& c, RuleOutput& out) {
-  out.measurements.unattributed_ledgers = unattributed_ledgers(c.snapshot);
+void report_orphans(const ClusterContext& c, Orphans orphans, RuleOutput& out) {
   const auto& now = c.snapshot.ledgers;
   const auto& before = c.snapshot.ledgers_before;
-  if (!now || !before) return;
-  const auto orphans = orphans_of(*now, *before);
+  const bool confirmed = before && now->at_ms - before->at_ms >= kMinScanGap.count();
+  if (confirmed) orphans = in_both(orphans, orphans_of(*before));
   if (orphans.empty()) return;
+  std::ranges::stable_sort(orphans, std::greater{}, [](const auto* orphan) { return orphan->ledger.bytes; });
   const auto sums = sum(orphans);
   auto& finding = out.add(c.snapshot.cluster);
   finding.summary = summary_of(orphans.size(), sums);
-  finding.bytes = sums.bytes;
+  finding.bytes = sums.physical_bytes;
   finding.evidence = {{"ledgers", static_cast<std::int64_t>(orphans.size())},
                       {"bytes", sums.bytes},
                       {"physical_bytes", sums.physical_bytes},
@@ -119,13 +129,79 @@ void check(const ClusterContext& c, RuleOutput& out) {
                       {"schema", sums.of(LedgerUse::kSchema)},
                       {"compacted", sums.of(LedgerUse::kCompacted)},
                       {"delayed_index", sums.of(LedgerUse::kDelayedIndex)},
-                      {"topic_gone", sums.topic_deleted},
-                      {"cursor_gone", sums.cursor_deleted},
+                      {"topic_gone", sums.of(Unreferenced::kTopicDeleted)},
+                      {"cursor_gone", sums.of(Unreferenced::kCursorDeleted)},
                       {"oldest_ms", sums.oldest_ms},
                       {"ledger_ids", format_ids(orphans)},
                       {"largest_ledger_topic", orphans.front()->ledger.topic},
-                      {"scanned_ms", now->at_ms},
-                      {"scanned_before_ms", before->at_ms}};
+                      {"confirmed", confirmed},
+                      {"scanned_ms", now->at_ms}};
+  if (confirmed) {
+    finding.evidence.emplace_back("scanned_before_ms", before->at_ms);
+  } else {
+    finding.cause = "unconfirmed";
+    finding.evidence.emplace_back("cause", finding.cause);
+    finding.summary += " This is unconfirmed until a second ledger list, an hour later, agrees.";
+  }
+}
+
+// An explanation for data that is live on the bookies, but in no topic.
+struct Cause {
+  std::string_view name;
+  std::string_view text;
+};
+
+constexpr Cause kNotCompacted{"uncollected",
+                              "It may be newly deleted data or orphan ledgers. Force a compaction, or scan with --set "
+                              "poll.ledger_list_interval=1h."};
+constexpr Cause kNotListed{
+    "unlisted", "To tell orphan ledgers from newly deleted data, scan with --set poll.ledger_list_interval=1h."};
+constexpr Cause kNotInList{
+    "uncollected",
+    "The ledger list has no orphans of that size, so it is probably newly deleted data. Force a compaction."};
+constexpr Cause kUnattributed{"unattributed",
+                              "Its ledgers are less than a day old, or their owner is unknown. Do not delete them."};
+
+// Reports `bytes` of results::DiskUse::unreferenced_bytes if they are a large part of the disks. A small part is
+// normal, because brokers delete ledgers between any two garbage collections.
+void report_unreferenced(const ClusterContext& c, const Cause& cause, std::int64_t bytes, RuleOutput& out) {
+  const auto& storage = c.evaluation.storage;
+  const auto disks = storage.disks.value_or(results::DiskUse{});
+  if (bytes <= std::max(disks.used_bytes / 10, disks.capacity_bytes / 20)) return;
+  auto& finding = out.add(c.snapshot.cluster);
+  // The last ledger of an unloaded topic has an unknown size, and could explain the bytes.
+  const bool all_measured = storage.unmeasured_last_ledgers == 0;
+  if (!all_measured || bytes < disks.used_bytes / 2) finding.severity = model::Severity::kInfo;
+  finding.cause = cause.name;
+  finding.bytes = bytes;
+  finding.summary = fmt::format("{} {} is live on the bookies, but in no topic. {}", all_measured ? "About" : "Up to",
+                                format_bytes(bytes), cause.text);
+  finding.evidence = {{"cause", finding.cause},
+                      {"physical_bytes", bytes},
+                      {"unmeasured_last_ledgers", storage.unmeasured_last_ledgers}};
+}
+
+// Returns true if a bookie reports that it has finished no major compaction, such as a forced one, in the last hour.
+bool lacks_recent_compaction(const model::Snapshot& snapshot) {
+  constexpr Duration kRecent = std::chrono::hours{1};
+  return std::ranges::any_of(snapshot.bookies, [&](const auto& bookie) {
+    return bookie.collector.major_compacted_ms.value_or(snapshot.at_ms) < snapshot.at_ms - kRecent.count();
+  });
+}
+
+void check(const ClusterContext& c, RuleOutput& out) {
+  const auto unreferenced = c.evaluation.storage.disks.value_or(results::DiskUse{}).unreferenced_bytes.value_or(0);
+  const auto& scan = c.snapshot.ledgers;
+  if (!scan)
+    return report_unreferenced(c, lacks_recent_compaction(c.snapshot) ? kNotCompacted : kNotListed, unreferenced, out);
+
+  const auto orphans = orphans_of(*scan);
+  const auto doubtful = doubtful_ledgers(*scan);
+  const auto rest = unreferenced - sum(orphans).physical_bytes;
+  out.measurements.unattributed_ledgers = doubtful.unattributed;
+  report_orphans(c, orphans, out);
+  report_unreferenced(c, kUnattributed, std::min(rest, doubtful.physical_bytes), out);
+  report_unreferenced(c, kNotInList, rest - doubtful.physical_bytes, out);
 }
 
 }  // namespace
@@ -134,9 +210,11 @@ extern constexpr Rule kRule{
     .name = "orphan_ledgers",
     .level = model::Level::kCluster,
     .severity = model::Severity::kWarning,
-    .inputs = kLedgerList | kInternalStats | kInternalInfo | kTopicList,
-    .description = "BookKeeper holds ledgers that no topic, cursor or schema referred to in two consecutive scans.",
-    .remedy = "Verify that each listed ledger is unreferenced before deleting it with the BookKeeper shell.",
+    .inputs = kBookieMetrics | kLedgerList | kInternalStats | kInternalInfo | kTopicList,
+    .description = "BookKeeper holds ledgers that no topic, cursor or schema is known to refer to.",
+    .remedy =
+        "Set `poll.ledger_list_interval` to list the ledgers. Verify that each listed ledger is unreferenced before "
+        "deleting it with the BookKeeper shell.",
     .check_cluster = check,
 };
 

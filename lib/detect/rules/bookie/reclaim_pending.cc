@@ -2,6 +2,7 @@
 // data, and compaction rewrites the rest.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 #include <string_view>
 
@@ -13,18 +14,6 @@ namespace tidemark::detect::rules::reclaim_pending {
 namespace {
 
 constexpr Duration kHour{3600000};
-
-void pending_on_bookie(const Garbage& garbage, TimeMs now, RuleOutput& out) {
-  const auto report = [&](std::string_view cause, std::string_view explanation) {
-    auto& finding = add_garbage_finding(garbage, explanation, out);
-    finding.cause = cause;
-    finding.evidence.emplace_back("cause", finding.cause);
-  };
-  if (is_suspended(garbage.bookie) == true) return report("suspended", "Compaction is suspended.");
-  if (garbage.predates_monitoring || had_two_gc_runs(garbage, now))
-    return report("garbage", "The space is waiting for compaction.");
-  report("reclaiming", "Garbage collection is in progress.");
-}
 
 // Recently deleted subscriptions whose disk space is still being reclaimed. `by_topic` holds only each topic's earliest
 // deletion, because its byte counts include the later ones.
@@ -88,9 +77,10 @@ void pending_after_removals(const ClusterContext& c, std::int64_t bookies_with_g
 
 void check(const ClusterContext& c, RuleOutput& out) {
   const auto bookies = find_garbage(c);
-  pending_after_removals(c, std::ssize(bookies), out);
+  pending_after_removals(c, std::ranges::count_if(bookies, [](const auto& one) { return one.since_ms.has_value(); }),
+                         out);
   for (const auto& garbage : bookies) {
-    if (!is_reclaim_stuck(garbage, c.snapshot.at_ms)) pending_on_bookie(garbage, c.snapshot.at_ms, out);
+    if (!garbage.stuck) add_garbage_finding(garbage, out);
   }
 }
 
@@ -101,9 +91,10 @@ extern constexpr Rule kRule{
     .level = model::Level::kBookie,
     .severity = model::Severity::kInfo,
     .inputs = kBookieMetrics | kTopicStats | kInternalStats,
-    .description = "Storage was released, but the bookies have not reclaimed the disk space yet.",
+    .description = "The bookies have not reclaimed released storage yet, or a bookie has suspended compaction.",
     .remedy =
-        "Wait for ledger trimming, garbage collection and compaction. If `cause` is `suspended`, resume compaction.",
+        "Wait for ledger trimming, garbage collection and compaction. If `cause` is `compaction_suspended`, resume "
+        "compaction.",
     .check_cluster = check,
 };
 

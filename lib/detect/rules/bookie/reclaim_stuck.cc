@@ -6,11 +6,7 @@ namespace {
 
 void check(const ClusterContext& c, RuleOutput& out) {
   for (const auto& garbage : find_garbage(c)) {
-    if (!is_reclaim_stuck(garbage, c.snapshot.at_ms)) continue;
-    const auto* explanation = is_suspended(garbage.bookie)
-                                  ? "No space is being reclaimed because compaction is suspended."
-                                  : "No space is being reclaimed. The full disk has probably suspended compaction.";
-    add_garbage_finding(garbage, explanation, out);
+    if (garbage.stuck) add_garbage_finding(garbage, out);
   }
 }
 
@@ -21,8 +17,11 @@ extern constexpr Rule kRule{
     .level = model::Level::kBookie,
     .severity = model::Severity::kWarning,
     .inputs = kBookieMetrics | kBookieAdmin,
-    .description = "A bookie's disk is full of deleted data that is not being compacted.",
-    .remedy = "Force a compaction with `tidemark-cleanup --url BROKER_URL --apply --compact`.",
+    .description =
+        "A bookie's disk is full of deleted data that is not being compacted, or its garbage collector has stopped.",
+    .remedy =
+        "Force a compaction with `tidemark-cleanup --url BROKER_URL --apply --compact`. If `cause` is "
+        "`collector_stopped`, restart the bookie first.",
     .check_cluster = check,
 };
 

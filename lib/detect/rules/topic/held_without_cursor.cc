@@ -30,6 +30,8 @@ constexpr Cause kRolloverOverdue{
     "rollover_overdue", Severity::kWarning,
     "of acknowledged data remains in an open ledger whose rollover is overdue. Unload the topic to close it."};
 constexpr Cause kRetention{"retention", Severity::kInfo, "of acknowledged data is kept by the retention policy."};
+constexpr Cause kCompacted{"compacted", Severity::kInfo,
+                           "is in the compacted ledger, which keeps the latest message of every key."};
 constexpr Cause kBoundary{"boundary", Severity::kInfo,
                           "remains until the next publish because a cursor is on the last entry of a closed ledger."};
 constexpr Cause kReader{"reader", Severity::kWarning,
@@ -39,12 +41,16 @@ constexpr Cause kUnloaded{"unloaded", Severity::kWarning,
 constexpr Cause kPendingTrim{"pending_trim", Severity::kInfo,
                              "was released recently and will be deleted at the next retention check."};
 
+bool is_reportable(std::int64_t bytes, const Thresholds& thresholds) {
+  return bytes >= std::max<std::int64_t>(1, thresholds.held_min_bytes);
+}
+
 // Reports `bytes` of acknowledged data that are still stored for `cause`, unless that is below detect.held_min_bytes.
 // `facts` adds evidence to the finding. `offloaded` is the part of `bytes` that is in tiered storage.
 template <class Facts>
 void report(const TopicContext& c, const Cause& cause, std::int64_t bytes, Facts facts, RuleOutput& out,
             std::int64_t offloaded = 0) {
-  if (bytes <= 0 || bytes < c.thresholds.held_min_bytes) return;
+  if (!is_reportable(bytes, c.thresholds)) return;
   auto& finding = out.add_topic(c.topic);
   finding.severity = cause.severity;
   finding.summary = fmt::format("{} {}", format_stored_bytes(bytes, offloaded), cause.text);
@@ -190,6 +196,7 @@ void add_boundary_cursors(const TopicContext& c, model::Evidence& evidence) {
 }
 
 void check(const TopicContext& c, RuleOutput& out) {
+  report(c, kCompacted, c.topic.compacted_bytes, [](model::Evidence&) {}, out);
   if (!c.trim || !is_fresh(c)) return;
   auto held = retention::unpinned(c.trim->topic);
   retained(c, held, out);
@@ -208,11 +215,12 @@ void check_partitioned_topics(const ClusterContext& c, RuleOutput& out) {
   for (const auto& topic : c.evaluation.storage.largest_topics) {
     const auto partitions = c.evaluation.partitions_of(topic.name);
     for (const auto& [cause, of_storage] : {std::pair(kRetention, results::StorageCause::kRetention),
+                                            std::pair(kCompacted, results::StorageCause::kCompacted),
                                             std::pair(kOpenLedger, results::StorageCause::kOpenLedger)}) {
-      const auto is_large = [&](std::int64_t bytes) { return bytes > 0 && bytes >= c.thresholds.held_min_bytes; };
       const auto bytes = topic.stored[of_storage];
-      if (partitions.size() < 2 || !is_large(bytes) || std::ranges::any_of(partitions, [&](auto partition) {
-            return is_large(c.evaluation.find_topic(partition)->totals.topics.stored[of_storage]);
+      if (partitions.size() < 2 || !is_reportable(bytes, c.thresholds) ||
+          std::ranges::any_of(partitions, [&](auto partition) {
+            return is_reportable(c.evaluation.find_topic(partition)->totals.topics.stored[of_storage], c.thresholds);
           }))
         continue;
       const bool estimated = topic.stored.estimated > 0;

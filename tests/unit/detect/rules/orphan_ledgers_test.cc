@@ -80,12 +80,15 @@ TEST_CASE("a ledger is an orphan if it is unreferenced and a day old in two scan
   }
 }
 
-TEST_CASE("orphan_ledgers requires two scans at least an hour apart") {
+TEST_CASE("orphan ledgers are unconfirmed until two scans are an hour apart") {
   const auto item = unreferenced(7, kFirst - 2 * kDay);
+  const auto cause_after = [&](const auto& before) {
+    return findings_of(evaluated(before, pass(kSecond, {item})), "orphan_ledgers").at(0).cause;
+  };
   CHECK(findings_of(evaluated(nullptr, nullptr), "orphan_ledgers").empty());
-  CHECK(findings_of(evaluated(nullptr, pass(kSecond, {item})), "orphan_ledgers").empty());
-  CHECK(findings_of(evaluated(pass(kSecond - kHour + 1, {item}), pass(kSecond, {item})), "orphan_ledgers").empty());
-  CHECK(findings_of(evaluated(pass(kSecond - kHour, {item}), pass(kSecond, {item})), "orphan_ledgers").size() == 1);
+  CHECK(cause_after(nullptr) == "unconfirmed");
+  CHECK(cause_after(pass(kSecond - kHour + 1, {item})) == "unconfirmed");
+  CHECK(cause_after(pass(kSecond - kHour, {item})).empty());
 }
 
 TEST_CASE("orphan ledgers are reported in one finding, largest first") {
@@ -114,7 +117,7 @@ TEST_CASE("orphan ledgers are reported in one finding, largest first") {
   CHECK(fact<std::string>(finding, "ledger_ids") == "42, 31, 50");
 }
 
-TEST_CASE("unproven ledgers are counted as unattributed without a finding") {
+TEST_CASE("unproven ledgers are counted as unattributed, not as orphans") {
   CHECK_FALSE(evaluated(nullptr, nullptr).unattributed_ledgers);
   const auto old = kFirst - 2 * kDay;
   auto undated = unreferenced(9, 0, kUnproven, {});
@@ -122,7 +125,7 @@ TEST_CASE("unproven ledgers are counted as unattributed without a finding") {
   const std::vector<model::UnreferencedLedger> all{unreferenced(7, old), unreferenced(8, old, kUnproven, 300), undated,
                                                    unreferenced(10, kSecond - kHour, kUnproven)};
   const auto evaluation = evaluated(nullptr, pass(kSecond, all));
-  CHECK(findings_of(evaluation, "orphan_ledgers").empty());
+  CHECK(fact<std::string>(findings_of(evaluation, "orphan_ledgers").at(0), "ledger_ids") == "7");
   CHECK(evaluation.unattributed_ledgers == model::UnattributedLedgers{2, 300, old});
 }
 

@@ -12,7 +12,9 @@ TEST_CASE("reclaim_pending reports why garbage has not been reclaimed") {
     const char* pending;  // expected cause; empty for no finding
   };
   const std::vector<Row> rows{
-      {"most data is live", [](auto& b) { b.live_bytes = 41 * kGb; }, ""},
+      {"most data is live", [](auto& b) { b.live_bytes = 41 * kGb, b.compaction = {}; }, ""},
+      {"most data is live, but compaction is suspended", [](auto& b) { b.live_bytes = 41 * kGb; },
+       "compaction_suspended"},
       {"the disk is not full: its logs wait for compaction",
        [](auto& b) {
          b.dir_usage_ratio["_a"] = 0.8;
@@ -28,11 +30,12 @@ TEST_CASE("reclaim_pending reports why garbage has not been reclaimed") {
        },
        "garbage"},
       {"its compaction is suspended, and its disk is not full any more", [](auto& b) { b.dir_usage_ratio["_a"] = 0.8; },
-       "suspended"},
-      {"usage is below a custom suspension threshold", [](auto& b) { b.compaction.suspends_at = 0.93; }, "suspended"},
-      {"garbage is a small part of the disk", [](auto& b) { b.capacity_bytes = 2000 * kGb; }, ""},
-      {"live bytes are unknown", [](auto& b) { b.live_bytes.reset(); }, ""},
-      {"reclaimed bytes are unknown", [](auto& b) { b.logs.reclaimed_bytes.reset(); }, ""},
+       "compaction_suspended"},
+      {"usage is below a custom suspension threshold", [](auto& b) { b.compaction.suspends_at = 0.93; },
+       "compaction_suspended"},
+      {"garbage is a small part of the disk", [](auto& b) { b.capacity_bytes = 2000 * kGb, b.compaction = {}; }, ""},
+      {"live bytes are unknown", [](auto& b) { b.live_bytes.reset(), b.compaction = {}; }, ""},
+      {"reclaimed bytes are unknown", [](auto& b) { b.logs.reclaimed_bytes.reset(), b.compaction = {}; }, ""},
   };
   for (const auto& row : rows) {
     INFO(row.why);
@@ -48,6 +51,7 @@ TEST_CASE("a drop in disk usage lowers the garbage estimate") {
   (void)bench.run();
   bench.free();
   bench.bookie().dir_usage_ratio["_a"] = 0.0010;
+  bench.bookie().compaction = {};
   const auto evaluation = bench.run();
   CHECK(findings_of(evaluation, "reclaim_pending").empty());
 }

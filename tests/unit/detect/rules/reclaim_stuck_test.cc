@@ -9,7 +9,7 @@ TEST_CASE("reclaim_stuck fires if a full disk of garbage is not reclaimed") {
   BookieBench full;
   CHECK(full.after(3, "reclaim_stuck").empty());
   full.free();
-  CHECK(cause(full.after(1, "reclaim_pending")) == "suspended");
+  CHECK(cause(full.after(1, "reclaim_pending")) == "compaction_suspended");
   CHECK(full.after(1, "reclaim_stuck").empty());
   const auto found = full.after(1, "reclaim_stuck");
   REQUIRE(found.size() == 1);
@@ -20,8 +20,8 @@ TEST_CASE("reclaim_stuck fires if a full disk of garbage is not reclaimed") {
   CHECK(finding.subject == "bookie-1:8000");
   CHECK(finding.since_ms == kStart + 3 * kRun);
   CHECK(finding.summary ==
-        "Deleted data takes up about 79.9 GB of 80.0 GB in entry logs. No space is being reclaimed because "
-        "compaction is suspended. Force a compaction: " +
+        "Deleted data takes up about 79.9 GB of 80.0 GB in entry logs. Compaction is suspended. "
+        "To free deleted data, run: " +
             command);
   CHECK(fact<std::int64_t>(finding, "live_bytes") == kGb / 10);
   CHECK(fact<std::int64_t>(finding, "stored_bytes") == 80 * kGb);
@@ -32,6 +32,7 @@ TEST_CASE("reclaim_stuck fires if a full disk of garbage is not reclaimed") {
 
   full.bookie().logs.reclaimed_bytes = 79 * kGb;
   full.bookie().dir_usage_ratio["_a"] = 0.13;
+  full.bookie().compaction.major_suspended = full.bookie().compaction.minor_suspended = false;
   const auto freed = full.run();
   CHECK(findings_of(freed, "reclaim_stuck").empty());
   CHECK(findings_of(freed, "reclaim_pending").empty());
@@ -70,7 +71,7 @@ TEST_CASE("reclaim_stuck does not fire while space is steadily reclaimed") {
   for (int i = 0; i < 8; ++i) {
     const auto evaluation = bench.run();
     CHECK(findings_of(evaluation, "reclaim_stuck").empty());
-    CHECK(cause(findings_of(evaluation, "reclaim_pending")) == "suspended");
+    CHECK(cause(findings_of(evaluation, "reclaim_pending")) == "compaction_suspended");
     *bench.bookie().logs.reclaimed_bytes += 5 * kGb;
   }
 }

@@ -1,0 +1,155 @@
+"""Changes one detail of the field cases about disk space that no backlog explains, and checks the diagnosis."""
+import json
+import pathlib
+import re
+
+import pytest
+
+from support.program import run
+
+MINUTE, DAY = 60_000, 86_400_000
+MB = 10**6
+RUNS = 'bookie_THREAD_RUNTIME_count{success="true"'
+LIVE = "bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES"
+USAGE = "bookie_ledger_dir__data_ledgers_usage"
+BOOKIES = (1, 2, 3)
+
+
+class Case:
+    """An editable recording of one poll. The methods that edit it return the case."""
+
+    def __init__(self, prefix):
+        [file] = pathlib.Path(__file__).parent.glob(f"field/{prefix}-*.ndjson")
+        self.header, *self.lines = map(json.loads, file.read_text().splitlines())
+        self.now = self.lines[0]["at_ms"]
+
+    def select(self, path, *bookies):
+        found = [line for line in self.lines if path in line["path"] and (not bookies or line["name"] in [f"bookie-{i}:8000" for i in bookies])]
+        assert found
+        return found
+
+    def drop(self, path, *bookies):
+        for line in self.select(path, *bookies):
+            self.lines.remove(line)
+        return self
+
+    def update(self, path, *bookies, **fields):
+        for line in self.select(path, *bookies):
+            (line["body"][0] if path == "gc_details" else line["body"]).update(fields)
+        return self
+
+    def metric(self, prefix, value, *bookies):
+        for line in self.select("/metrics", *bookies):
+            others = re.sub(rf"(?m)^{re.escape(prefix)}.*\n?", "", line["body"])
+            line["body"] = f"{prefix}{'}' * prefix.count('{')} {value}\n{others}"
+        return self
+
+    def restart(self, *bookies):
+        return self.metric("process_start_time_seconds", self.now / 1000 - 600, *bookies).metric(RUNS, 0, *bookies).metric(LIVE, 0, *bookies)
+
+    def compacted(self, ago_ms, runs=1):
+        body = [{"lastMajorCompactionTime": self.now - ago_ms, "majorCompactionCounter": runs}]
+        self.lines += [{**line, "path": "/api/v1/bookie/gc_details", "body": body} for line in self.select("/metrics")]
+        return self
+
+    def shift(self, ms):
+        for line in self.lines:
+            line["at_ms"] += ms
+        return self
+
+    def without_orphans(self):
+        self.select("page=1")[0]["body"] = {}
+        return self
+
+    def replay(self, folder, rule):
+        """Returns the storage totals and the rule's findings."""
+        (folder / "case.ndjson").write_text("".join(json.dumps(line) + "\n" for line in (self.header, *self.lines)))
+        result = run("replay", folder / "case.ndjson", "--format", "json").json()
+        if disks := result["storage"]["disks"]:
+            parts = [disks[f"{part}_bytes"] or 0 for part in ("topic", "deleted", "unreferenced", "remainder")]
+            assert disks["remainder_bytes"] is None or sum(parts) == disks["used_bytes"]
+        return result["storage"], [finding for finding in result["findings"] if finding["rule"] == rule]
+
+
+COLLECTORS = {
+    "two bookies": (lambda case: case.drop("/", 2), [3]),
+    "two have stopped": (lambda case: case.drop("gc_details", 2).metric(RUNS, 90, 2).metric(USAGE, 80, 2), [2, 3]),
+    "no admin API": (lambda case: case.drop("/api/v1"), [3]),
+    "a larger disk": (lambda case: case.update("bookie/info", 3, totalSpace=5000 * MB).metric(USAGE, 16.3, 3), [3]),
+    "a forced run is queued": (lambda case: case.update("gc_details", 3, forceCompacting=True), [3]),
+    "the disk has filled up": (lambda case: case.metric(USAGE, 96, 3).update("suspend", 3, isMinorGcSuspended="true"), [3]),
+    "the others have restarted": (lambda case: case.restart(1, 2), [3]),
+    "it has restarted": (lambda case: case.restart(3), []),
+    "it collects without compacting": (lambda case: case.metric(RUNS, 113, 3), []),
+    "it has just compacted": (lambda case: case.update("gc_details", 3, lastMinorCompactionTime=case.now - MINUTE), []),
+    "a long compaction is running": (lambda case: case.update("gc_details", 3, majorCompacting=True), []),
+    "its runs were slow": (lambda case: case.metric(RUNS.replace("count", "sum"), 110 * MINUTE, 3), []),
+    "a longer gcWaitTime": (lambda case: case.update("server_config", 3, gcWaitTime="970000"), []),
+    "a smaller disk": (lambda case: case.update("bookie/info", 3, totalSpace=270 * MB), []),
+    "the local clock is ahead": (lambda case: case.metric(RUNS, 115, 3).shift(9 * DAY), []),
+}
+
+
+@pytest.mark.parametrize("change, stopped", COLLECTORS.values(), ids=COLLECTORS)
+def test_stopped_collector(tmp_path, change, stopped):
+    _, found = change(Case("27a")).replay(tmp_path, "reclaim_stuck")
+    assert [(one["subject"], one["evidence"]["cause"]) for one in found] == [(f"bookie-{i}:8000", "collector_stopped") for i in stopped]
+
+
+@pytest.mark.parametrize("outdated_live_bytes", [106 * MB, 700 * MB])
+def test_data_of_a_stopped_collector_counts_as_deleted(tmp_path, outdated_live_bytes):
+    storage, [found] = Case("27a").metric(LIVE, outdated_live_bytes, 3).replay(tmp_path, "reclaim_stuck")
+    assert [found["evidence"]["garbage_bytes"], storage["disks"]["deleted_bytes"]] == pytest.approx([600 * MB] * 2, rel=0.03)
+    assert storage["disks"]["unreferenced_bytes"] < MB
+
+
+SUSPENSIONS = {
+    "minor only": (lambda case: case.update("suspend", 3, isMinorGcSuspended="true", isMajorGcSuspended="false"), "Minor .*resume_compaction"),
+    "no collection yet": (lambda case: case.restart(3), "Major .*//bookie-3:8000/api/v1/bookie/gc/resume_compaction"),
+    "it would suspend again": (lambda case: case.metric(USAGE, 92, 3), "Major .*--compact$"),
+    "resumed": (lambda case: case.update("suspend", 3, isMajorGcSuspended="false"), "$"),
+}
+
+
+@pytest.mark.parametrize("change, summary", SUSPENSIONS.values(), ids=SUSPENSIONS)
+def test_suspended_compaction(tmp_path, change, summary):
+    _, found = change(Case("29a")).replay(tmp_path, "reclaim_pending")
+    assert re.match(summary, "".join(one["summary"] for one in found if one["subject"] == "bookie-3:8000"))
+
+
+UNREFERENCED = {
+    "one list": (lambda case: case, ["unconfirmed"]),
+    "the ledgers are new": (lambda case: case.shift(-60 * DAY), ["unattributed"]),
+    "the ledgers were deleted": (lambda case: case.without_orphans().compacted(MINUTE), ["uncollected"]),
+    "no recent compaction": (lambda case: case.drop("ledger/list").compacted(DAY), ["uncollected"]),
+    "no compaction since the start": (lambda case: case.drop("ledger/list").compacted(MINUTE, runs=0), ["uncollected"]),
+    "just compacted": (lambda case: case.drop("ledger/list").compacted(MINUTE), ["unlisted"]),
+    "other files": (lambda case: case.drop("ledger/list").metric(LIVE, MB), []),
+    "nearly empty disks": (lambda case: case.drop("ledger/list").update("bookie/info", totalSpace=50_000 * MB).metric(USAGE, 1), []),
+    "unread topics": (lambda case: case.drop("ledger/list").drop("broker-stats").drop("/readings/"), []),
+}
+
+
+@pytest.mark.parametrize("change, causes", UNREFERENCED.values(), ids=UNREFERENCED)
+def test_live_data_in_no_topic(tmp_path, change, causes):
+    _, found = change(Case("26a")).replay(tmp_path, "orphan_ledgers")
+    assert [one["evidence"]["cause"] for one in found] == causes
+    assert all(one["evidence"]["physical_bytes"] == pytest.approx(1200 * MB, rel=0.02) for one in found)
+
+
+def test_unreferenced_bytes_are_unknown_before_a_garbage_collection(tmp_path):
+    storage, _ = Case("26a").restart(*BOOKIES).replay(tmp_path, "orphan_ledgers")
+    assert storage["disks"]["unreferenced_bytes"] is None
+
+
+def test_headers_of_small_entries_are_not_unreferenced(tmp_path):
+    case = Case("29a").metric(LIVE, 430 * MB).metric(USAGE, 42).metric("bookie_WRITE_BYTES", 100 * MB)
+    assert case.replay(tmp_path, "orphan_ledgers")[1]
+    assert not case.metric('bookie_BOOKIE_ADD_ENTRY_count{success="true"', 10**6).replay(tmp_path, "orphan_ledgers")[1]
+
+
+def test_compacted_ledger_is_topic_data(tmp_path):
+    storage, orphans = Case("25a").replay(tmp_path, "orphan_ledgers")
+    assert storage["largest_topics"][0]["by_cause"]["compacted"] == storage["by_cause"]["compacted"] == 600384824
+    assert storage["disks"]["topic_bytes"] == 2 * storage["topic_bytes"]
+    assert not orphans
