@@ -28,35 +28,40 @@ report::TableOptions terminal_options() {
 }
 
 void print_findings(const PrintablePoll& printable, const OutputArguments& output) {
+  const auto& evaluation = printable.situation.evaluation;
   if (output.format == "json") {
-    auto json = report::findings_stream(printable.evaluation, report::HealthyCursors::kInclude, printable.interrupted);
+    auto json = report::findings_stream(evaluation, report::HealthyCursors::kInclude,
+                                        ranked_actions(printable.situation), printable.interrupted);
     for (auto piece = json.next_piece(); !piece.empty(); piece = json.next_piece()) std::cout << piece;
     std::cout << "\n";
   } else if (output.format == "csv") {
     if (!printable.continuation) std::cout << report::csv_header();
-    report::write_csv_rows(std::cout, printable.evaluation);
+    report::write_csv_rows(std::cout, evaluation);
   } else if (output.format == "prometheus") {
     report::CardinalityLimiter limiter;
-    std::cout << report::render_cluster_metrics({{&printable.snapshot, &printable.evaluation, &limiter}},
+    std::cout << report::render_cluster_metrics({{&printable.situation.snapshot, &evaluation, &limiter}},
                                                 printable.limits);
   } else {
     auto options = terminal_options();
     options.all = output.all;
+    // A redirected first screen is read by a person too, such as in a pod's log. --all keeps its lines whole.
+    constexpr std::size_t kRedirectedWidth = 100;
+    if (options.width == 0 && !output.all) options.width = kRedirectedWidth;
     options.problems = printable.problems;
     options.interrupted = printable.interrupted;
-    if (printable.continuation) std::cout << "\n";
-    std::cout << report::findings_table(printable.snapshot, printable.evaluation, options);
+    std::cout << report::findings_table(printable.situation, options);
   }
   std::cout << std::flush;
 }
 
 int exit_status(const PrintablePoll& printable, const OutputArguments& output) {
+  const auto& evaluation = printable.situation.evaluation;
   if (!std::cout) return fail(Error{Errc::kIo, "standard output: write failed; check for a full disk"});
   if (printable.interrupted) return kUnreachable;
   // "never" is not a severity, so with `--fail-on never` no finding affects the exit code.
   const auto min_severity = model::severity_named(output.fail_on);
   const bool found =
-      min_severity && std::any_of(printable.evaluation.findings.begin(), printable.evaluation.findings.end(),
+      min_severity && std::any_of(evaluation.findings.begin(), evaluation.findings.end(),
                                   [&](const auto& finding) { return finding.severity >= *min_severity; });
   if (found) return kFindings;
   return output.strict && printable.partial ? kPartial : kClean;

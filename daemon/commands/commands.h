@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "daemon/cli/next_step.h"
 #include "daemon/cli/options.h"
+#include "report/actions/command.h"
 
 namespace tidemark::daemon {
 
@@ -24,7 +24,7 @@ struct ScanArguments {
   ConfigArguments common;
   FilterArguments filter;
   OutputArguments output;
-  ReusableArguments reusable;
+  report::Invocation invocation;
 };
 int run(const ScanArguments& arguments);
 
@@ -32,7 +32,7 @@ struct ExplainArguments {
   ConfigArguments common;
   std::string topic;
   std::string subscription;
-  ReusableArguments reusable;
+  report::Invocation invocation;
 };
 int run(const ExplainArguments& arguments);
 
@@ -42,6 +42,7 @@ struct CheckArguments {
 int run(const CheckArguments& arguments);
 
 struct PlanArguments {
+  report::Invocation invocation;
   ConfigArguments common;
   FilterArguments filter;
   Recording from;

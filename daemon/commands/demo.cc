@@ -1,5 +1,6 @@
 // `tidemark demo` runs the real daemon against a simulated Pulsar cluster.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -21,6 +22,7 @@
 #include "daemon/cli/output.h"
 #include "daemon/commands/commands.h"
 #include "daemon/server/service.h"
+#include "report/answer.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
 #include "report/text/table_layout.h"
@@ -117,7 +119,10 @@ class Demo {
     const auto addresses = front.bookie_urls();
     for (std::size_t i = 0; i < names.size(); ++i)
       options.bookies[names[i]] = urls::parse_url(addresses[i]).value().origin;
-    options.on_poll = [this](const std::string&, const PollResult& result) { evaluation_ = result.evaluation; };
+    options.on_poll = [this](const std::string&, const PollResult& result) {
+      evaluation_ = result.evaluation;
+      snapshot_ = result.snapshot;
+    };
     options.on_listening = [this](std::uint16_t port) { url_ = fmt::format("http://127.0.0.1:{}/", port); };
     if (playback_clock_) {
       options.time_scale = playback_clock_->factor();
@@ -174,7 +179,8 @@ class Demo {
     const auto print = [&](std::string_view rule, std::string_view subject, const std::string& summary) {
       std::cout << fmt::format("{}: {}\n", rule, subject) << report::wrap(summary, width, 4);
     };
-    const auto headline = report::subscriptions_text(*evaluation_) + " " + report::headline(*evaluation_);
+    const auto headline = fmt::format("{} {}", fmt::join(report::answer_lines(*snapshot_, *evaluation_), " "),
+                                      report::subscriptions_text(*evaluation_));
     std::cout << "\n" << report::wrap(headline, width) << "\n";
     const auto largest = report::largest_first(*evaluation_);
     const auto is_single = [](const results::Group& group) { return group.members.total() == 1; };
@@ -200,6 +206,7 @@ class Demo {
   std::optional<sim::SimulatedCluster> cluster_;
   std::optional<Service> service_;
   std::shared_ptr<const results::Evaluation> evaluation_;
+  std::shared_ptr<const model::Snapshot> snapshot_;
   std::string url_;
   bool serving_ = false;
 };

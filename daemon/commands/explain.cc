@@ -19,13 +19,6 @@
 namespace tidemark::daemon {
 namespace {
 
-std::string plan_command_of(const ReusableArguments& reusable) {
-  std::string command = "tidemark plan";
-  for (const auto& [name, value] : reusable.at("plan"))
-    command += (name.empty() ? "" : " " + name) + " " + report::shell_word(value);
-  return command;
-}
-
 void print_explanation(model::State state, std::string_view scope, std::string_view name,
                        const report::Explanation& explanation) {
   const auto width = terminal_options().width;
@@ -39,8 +32,7 @@ void print_explanation(model::State state, std::string_view scope, std::string_v
             << report::wrap(report::escape_unprintable(explanation.summary), width);
   print_list("Evidence:", explanation.evidence);
   print_list("Remedy:", explanation.remedy);
-  if (!explanation.commands.empty()) std::cout << "\nThese commands change nothing in the cluster:\n";
-  for (const auto& command : explanation.commands) std::cout << "  " << command << "\n";
+  for (const auto& command : explanation.commands) std::cout << "\nNext step:\n  " << command << "\n";
 }
 
 // Returns the group that has the name `glob`, or else the groups with a member that `glob` matches.
@@ -113,14 +105,14 @@ int run(const ExplainArguments& arguments) {
     result->problems.erase(kRestoreProblem);
     return fail(Error{result->problem_lines().empty() ? error.code() : Errc::kNetwork, error.text()});
   }
-  const auto plan_command = plan_command_of(arguments.reusable);
+  const report::Situation situation{*result->snapshot, *result->evaluation, arguments.invocation};
   if (found) {
     print_explanation(found->state, found->partitions.count > 1 ? results::topic_of(*found) : found->topic,
-                      found->cursor, report::explain(*result->evaluation, *found, plan_command));
+                      found->cursor, report::explain(situation, *found));
   }
   for (const auto& group : groups) {
     print_explanation(group.worst.state, model::namespace_of(group.worst.topic), group.name(),
-                      report::explain(group, plan_command));
+                      report::explain(situation, group));
     std::cout << "\n";
   }
   if (!std::cout.flush()) return fail(Error{Errc::kIo, "cannot write to standard output"});

@@ -23,6 +23,7 @@
 #include "daemon/cli/single_scan.h"
 #include "daemon/commands/commands.h"
 #include "detect/naming/name_glob.h"
+#include "report/actions/steps.h"
 #include "report/text/display_text.h"
 #include "storage/state_folder.h"
 
@@ -161,6 +162,14 @@ void print_gaps(const results::Evaluation& evaluation) {
   if (const auto& outage = evaluation.outage) print_note(fmt::format("{} First, {}.", outage->cause, outage->remedy));
 }
 
+// Ends an empty plan with the first action that is not another plan.
+void print_other_action(const report::Situation& situation) {
+  auto actions = report::ranked_actions(situation);
+  std::erase_if(actions, [](const auto& action) { return action.loses == report::steps::kUnreadLost; });
+  if (!actions.empty())
+    std::cerr << "\nNext step:\n" << report::actions_text({actions.data(), 1}, terminal_options().width);
+}
+
 // Parses --what-if, such as "expire=7d". Returns an empty value if the option is not given.
 Result<std::optional<Duration>> what_if_expiration(const PlanArguments& command) {
   if (command.what_if.empty() && command.format == "text")
@@ -219,6 +228,7 @@ int run(const PlanArguments& command) {
               << "  tidemark-cleanup " << report::shell_word(command.out) << " --apply --compact"
               << credential_options(command.common.credentials) << "\n";
   }
+  if (plan.groups.empty() && !recorded) print_other_action({*input->snapshot, *input->evaluation, command.invocation});
   const bool is_inconclusive = input->evaluation->outage && input->evaluation->is_mostly_unknown();
   return plan.groups.empty() && is_inconclusive ? kPartial : kClean;
 }

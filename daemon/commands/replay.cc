@@ -27,14 +27,18 @@ int run(const ReplayArguments& arguments) {
   auto filter = parse_filter(arguments.filter);
   if (!filter) return fail(filter.error());
   const auto printable = [&](const ReplayResult& played) {
-    return PrintablePoll{
-        *played.snapshot,           played.evaluation, {}, played.partial(), arguments.each && played.polls > 1,
-        metric_limits_of(*settings)};
+    return PrintablePoll{{*played.snapshot, played.evaluation},
+                         {},
+                         played.partial(),
+                         arguments.each && played.polls > 1,
+                         metric_limits_of(*settings)};
   };
   auto recording = arguments.recording;
   recording.report_all_held = !has_held_threshold(arguments.common);
   const auto played = play(recording, *settings, *filter, [&](const ReplayResult& poll) {
-    if (arguments.each) print_findings(printable(poll), output);
+    if (!arguments.each) return;
+    if (output.format == "table") std::cout << "\nPoll of " << format_iso8601(poll.evaluation.at_ms) << "\n";
+    print_findings(printable(poll), output);
   });
   if (!played) return fail_recording(played.error());
   if (!arguments.each) print_findings(printable(*played), output);

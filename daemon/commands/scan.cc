@@ -1,7 +1,6 @@
 // `tidemark scan` polls a cluster once and prints the findings.
 #include <iostream>
 
-#include "daemon/cli/next_step.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output.h"
 #include "daemon/cli/single_scan.h"
@@ -25,21 +24,19 @@ int run(const ScanArguments& arguments) {
   if (arguments.output.format != "table") {
     for (const auto& line : problems) print_note(line);
   }
+  const report::Situation situation{*result->snapshot, *result->evaluation, arguments.invocation, !problems.empty(),
+                                    settings->state.path.empty()};
   const PrintablePoll printable{
-      *result->snapshot,           *result->evaluation, problems, result->partial() || !problems.empty(), false,
-      metric_limits_of(*settings), result->interrupted};
+      situation,          problems, result->partial() || !problems.empty(), false, metric_limits_of(*settings),
+      result->interrupted};
   // Without broker stats, a failed request can hide any number of subscriptions, so the scan must not look clean.
   // A failed Prometheus query hides no subscription.
   const bool request_failed = problems.size() > result->problems.count(kRestoreProblem);
   auto output = arguments.output;
   output.strict = output.strict || (result->access != inventory::AccessMode::kDirect && request_failed);
   print_findings(printable, output);
-  if (arguments.output.format == "table") {
-    std::cout << next_step(*result->evaluation, !problems.empty(), arguments.reusable, terminal_options().width)
-              << std::flush;
-  } else if (result->interrupted) {
+  if (result->interrupted && output.format != "table")
     std::cerr << "tidemark: scan interrupted; the results are partial\n";
-  }
   const int status = exit_status(printable, output);
   const bool is_inconclusive =
       result->evaluation->is_mostly_unknown() || !result->snapshot->metadata_store_symptom.empty();

@@ -220,16 +220,16 @@ void add_options(CLI::App& command, DemoArguments& demo) {
 
 // Returns the arguments given to `command` that each other command accepts too. They are safe to print: options and
 // configuration keys only name the files that hold secrets, and a URL with a password is rejected.
-ReusableArguments reusable_arguments(const CLI::App& command) {
-  ReusableArguments reusable;
+report::Invocation invocation_of(const CLI::App& command) {
+  report::Invocation invocation;
   for (const auto* other : command.get_parent()->get_subcommands({})) {
-    auto& given = reusable[other->get_name()];
+    auto& given = invocation.by_command[other->get_name()];
     for (const auto* option : command.get_options()) {
       const auto name = option->get_name();
       if (name == "--format" || other->get_option_no_throw(name) == nullptr) continue;
       for (const auto& value : option->results()) {
         if (option->get_positional()) {
-          given.insert(given.begin(), GivenArgument{"", value});
+          given.insert(given.begin(), report::GivenArgument{"", value});
         } else if (option->get_expected_max() == 0) {
           if (option->as<bool>()) given.push_back({name, ""});
         } else if (!value.empty()) {
@@ -238,7 +238,7 @@ ReusableArguments reusable_arguments(const CLI::App& command) {
       }
     }
   }
-  return reusable;
+  return invocation;
 }
 
 // Adds the examples and exit statuses that follow the options in the help.
@@ -299,7 +299,7 @@ void add_command(CLI::App& app, int& status, const char* name, const char* help)
   add_config(command, arguments->common);
   add_options(command, *arguments);
   command.callback([&, arguments] {
-    if constexpr (requires { arguments->reusable; }) arguments->reusable = reusable_arguments(command);
+    if constexpr (requires { arguments->invocation; }) arguments->invocation = invocation_of(command);
     status = run(*arguments);
   });
 }

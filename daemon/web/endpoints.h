@@ -11,6 +11,7 @@
 #include "daemon/web/query.h"
 #include "formats/json/json_writer.h"
 #include "http/server/server.h"
+#include "report/actions/actions.h"
 
 namespace tidemark::daemon {
 struct PublishedCluster;
@@ -36,6 +37,11 @@ http::ServerResponse get_plan(const PollResult& poll, Query& query);
 // `pending` names the clusters whose first poll has not ended.
 http::ServerResponse get_status(std::span<const PublishedCluster> clusters, const std::vector<std::string>& pending,
                                 TimeMs now);
+
+// The commands have a placeholder, because the daemon does not know how its users reach the cluster.
+inline report::Situation situation_of(const PollResult& poll) {
+  return {*poll.snapshot, *poll.evaluation, {{}, {{"--config", "CONFIG_FILE"}}}, !poll.problems.empty()};
+}
 
 // Writes the members of /api/v1/overview that describe disks and throughput.
 void write_disk_trends(formats::JsonWriter& json, const PollResult& poll);

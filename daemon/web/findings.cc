@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "daemon/web/endpoints.h"
+#include "daemon/web/finding_groups.h"
 #include "daemon/web/json_values.h"
 #include "detect/rules/registry.h"
 #include "report/explanation.h"
@@ -50,11 +51,6 @@ struct FindingFilter {
   bool cursor_states;
 };
 
-struct Match {
-  const model::Finding* finding = nullptr;
-  std::int64_t pinned_bytes = 0;
-};
-
 // Findings without a namespace, such as those of bookies and brokers, rank first within a severity.
 std::int64_t pinned_bytes_of(const model::Finding& finding) {
   if (!finding.ns) return std::numeric_limits<std::int64_t>::max();
@@ -70,14 +66,10 @@ http::ServerResponse search_findings(const PollResult& poll, Query& query) {
   if (const auto error = query.error()) return error_response(400, *error);
   if (!filter.rule.empty() && !model::state_named(filter.rule) && detect::find_rule(filter.rule) == nullptr)
     return error_response(404, "rule must be the name of a rule or cursor state; see docs/reference/rules.md");
-  std::vector<Match> matches;
-  matches.reserve(poll.evaluation->findings.size());  // growing would double the peak memory
-  for (const auto& finding : poll.evaluation->findings) {
-    if (filter.matches(finding)) matches.push_back({&finding, pinned_bytes_of(finding)});
-  }
-  std::ranges::sort(matches, [](const Match& a, const Match& b) {
-    return std::tie(b.finding->severity, b.pinned_bytes, a.finding) <
-           std::tie(a.finding->severity, a.pinned_bytes, b.finding);
+  auto matches = finding_groups(*poll.evaluation, [&](const auto& finding) { return filter.matches(finding); });
+  std::ranges::sort(matches, [](const FindingGroup& a, const FindingGroup& b) {
+    return std::tuple(b.largest->severity, pinned_bytes_of(*b.largest), a.largest) <
+           std::tuple(a.largest->severity, pinned_bytes_of(*a.largest), b.largest);
   });
   const auto rest = std::span(matches).subspan(std::min(offset, matches.size()));
   const auto page = rest.first(std::min(limit, rest.size()));
@@ -86,9 +78,11 @@ http::ServerResponse search_findings(const PollResult& poll, Query& query) {
     json.member("total", static_cast<std::int64_t>(matches.size()));
     json.member("offset", static_cast<std::int64_t>(offset));
     json.member("limit", static_cast<std::int64_t>(limit));
-    json.objects("findings", page, [&](const Match& match) {
-      report::write_finding_members(json, *match.finding, "subscription");
-      json.member("remedy", report::remedy_of(*match.finding));
+    json.objects("findings", page, [&](const FindingGroup& match) {
+      report::write_finding_members(json, *match.largest, "subscription");
+      json.member("remedy", report::remedy_of(*match.largest));
+      json.member("count", match.count);
+      json.member("group", match.pattern);
     });
   }));
 }

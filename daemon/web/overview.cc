@@ -4,7 +4,9 @@
 #include <vector>
 
 #include "daemon/web/endpoints.h"
+#include "daemon/web/finding_groups.h"
 #include "daemon/web/json_values.h"
+#include "report/answer.h"
 #include "report/text/json.h"
 
 namespace tidemark::daemon::web {
@@ -58,7 +60,8 @@ void write_finding_counts(JsonWriter& json, const results::Evaluation& evaluatio
   using model::Severity;
   std::map<Severity, std::int64_t> by_severity{{Severity::kInfo, 0}, {Severity::kWarning, 0}, {Severity::kCritical, 0}};
   std::map<std::pair<Severity, std::string_view>, std::int64_t, std::greater<>> by_rule;
-  for (const auto& finding : evaluation.findings) ++by_rule[{finding.severity, finding.rule}];
+  for (const auto& group : finding_groups(evaluation, [](const auto&) { return true; }))
+    ++by_rule[{group.largest->severity, group.largest->rule}];
   for (const auto& [key, count] : evaluation.omitted.by_rule) by_rule[{key.second, key.first}] += count;
   json.objects("findings_by_rule", by_rule, [&](const auto& entry) {
     json.member("rule", entry.first.second);
@@ -78,6 +81,8 @@ http::ServerResponse get_overview(const PollResult& poll, Query& query) {
   const auto& evaluation = *poll.evaluation;
   return json_response(formats::json_object([&](JsonWriter& json) {
     json.member("at_ms", evaluation.at_ms);
+    json.values("answer", report::answer_lines(*poll.snapshot, evaluation));
+    report::write_actions(json, ranked_actions(situation_of(poll)));
     write_totals(json, evaluation.totals());
     json.member("pinned_complete", evaluation.totals().pinned.pinned_complete);
     json.member("reclaimable_offloaded_bytes", evaluation.totals().pinned.offloaded.reclaimable);

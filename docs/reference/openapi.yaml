@@ -66,6 +66,8 @@ paths:
               schema: {$ref: "#/components/schemas/Overview"}
               example:
                 at_ms: 1767225600000
+                answer: ["Disk 56% full on bookie-0:8000; read-only in about 10 days."]
+                actions: []
                 pinned_bytes: 912000000000
                 pinned_complete: true
                 reclaimable_bytes: 640000000000
@@ -438,7 +440,9 @@ paths:
   /api/v1/findings/search:
     get:
       summary: One page of findings with their remedies, highest severity first.
-      description: Within a severity, findings without a namespace come first, and then those with the most pinned bytes.
+      description: >-
+        The largest finding stands for those on the other partitions of its topic, or on the other members of its name group.
+        Within a severity, findings without a namespace come first, and then those with the most pinned bytes.
       parameters:
         - $ref: "#/components/parameters/cluster"
         - {name: severity, in: query, schema: {$ref: "#/components/schemas/Severity"}}
@@ -481,6 +485,8 @@ paths:
                         summary: {type: string}
                         evidence: {$ref: "#/components/schemas/Facts"}
                         remedy: {type: string}
+                        count: {type: integer, description: The number of findings that this one stands for.}
+                        group: {type: string, description: The name group. Empty if there is none.}
               example:
                 at_ms: 1767225600000
                 total: 1
@@ -498,6 +504,8 @@ paths:
                     summary: Disk is 56.0% full and growing 4.10% per day. The bookie becomes read-only at 95%, expected in 9d 13h.
                     evidence: {directory: /data/ledgers, usage_percent: 56.0, full_ms: 1768050000000}
                     remedy: Remove the subscriptions that pin the most storage, reduce retention or add capacity.
+                    count: 1
+                    group: ""
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -517,6 +525,7 @@ paths:
                 type: object
                 properties:
                   at_ms: {type: integer}
+                  actions: {$ref: "#/components/schemas/Actions"}
                   cursors: {type: array, items: {$ref: "#/components/schemas/Cursor"}}
                   findings: {type: array, items: {$ref: "#/components/schemas/Finding"}}
                   omitted:
@@ -721,10 +730,27 @@ components:
                 type: object
                 properties: {message: {type: string}, first_ms: {type: integer}, last_ms: {type: integer}, active: {type: boolean}}
 
+    Actions:
+      description: Up to 20 actions. Those that block writes come first. The others are ranked by `frees_bytes`, or else by `held_bytes`.
+      type: array
+      items:
+        type: object
+        properties:
+          cause: {type: string}
+          object: {type: string}
+          summary: {type: string, description: "What to do, and what that frees and loses."}
+          blocks_writes: {type: boolean, description: The cause makes producers fail now.}
+          held_bytes: {type: integer, description: "The disk space that the cause is known to take, counting all copies."}
+          frees_bytes: {type: [integer, "null"], description: The disk space that the action frees after a compaction. Null if unknown.}
+          loses: {type: string, description: Empty if nothing is lost.}
+          command: {type: string}
+
     Overview:
       type: object
       properties:
         at_ms: {type: integer}
+        answer: {type: array, items: {type: string}, description: The opening lines of `tidemark scan`.}
+        actions: {$ref: "#/components/schemas/Actions"}
         pinned_bytes: *integer
         pinned_complete: {type: boolean, description: False if `pinned_bytes` is a lower bound.}
         reclaimable_bytes: *integer
@@ -735,7 +761,7 @@ components:
           type: object
           properties: {critical: {type: integer}, warning: {type: integer}, info: {type: integer}}
         findings_by_rule:
-          description: Highest severity first.
+          description: Counted as in /api/v1/findings/search. Highest severity first.
           type: array
           items:
             type: object

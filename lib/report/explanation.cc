@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
 
 #include "base/units.h"
@@ -10,6 +11,7 @@
 #include "detect/naming/name_glob.h"
 #include "detect/rules/registry.h"
 #include "model/consumer_identity.h"
+#include "report/actions/steps.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
 
@@ -18,54 +20,51 @@ namespace {
 
 using model::State;
 
-std::string remedy_of_state(State state, std::string_view topic, model::Symptom symptom = {}) {
-  switch (state) {
-    case State::kAbandoned:
-    case State::kUnused:
-      return fmt::format(
-          "Remove the subscription if it is no longer needed; its unread messages cannot be recovered. To keep it, "
-          "{}add a silence.",
-          model::is_scalable(topic) ? "" : "set its tidemark.keep property or ");
-    case State::kIdle:
-      return "Check whether the consumer is meant to be running. If the subscription is no longer needed, remove it; "
-             "its unread messages cannot be recovered.";
-    case State::kUnackedBlocked:
-      return "Make the client acknowledge the messages that it receives. A Flink job does that only at a checkpoint, "
-             "so "
-             "enable checkpointing. If the consumer hangs, restart it so that its messages are redelivered.";
-    case State::kAckHole:
-      return "Restart the consumer that holds the unacknowledged message. Make the client acknowledge or negatively "
-             "acknowledge every message.";
-    case State::kStalled:
-      return "Search the broker log for the topic name. For a replicator, restore the connection to the remote "
-             "cluster, unless that cluster was removed from replication. For a subscription, check for open "
-             "transactions and dispatch rate limits.";
-    case State::kLagging:
-      return "Add consumers or speed up message processing. If the consumers have available permits, check the "
-             "dispatch rate limits.";
-    case State::kRewound:
-      return "No action is needed if the seek or reset was intended.";
-    case State::kDelayed:
-      return "The storage is freed after the delayed messages are acknowledged. If the topic has a message TTL, check "
-             "that it is longer than the delay.";
-    case State::kUnknown:
-      if (symptom == model::Symptom::kTopicUnloaded) {
-        return "The topic looks unloaded, so the subscription's position or backlog is unknown. To load the topic, add "
-               "--set poll.load_topics=true, or run `pulsar-admin topics stats` and wait a minute. If the state stays "
-               "unknown, run `tidemark check`.";
-      }
-      return "Run `tidemark check` to find out why the data is missing.";
-    case State::kOk:
-      break;
-  }
-  return {};
+// General advice on a state. The step for a particular subscription is its Action.
+std::string_view advice_on(State state) {
+  constexpr auto kRemove = "Remove the subscription if it is no longer needed, or add a silence to keep it.";
+  static const std::map<State, std::string_view> kAdvice{
+      {State::kOk, "Compare the backlog with that of a later scan."},
+      {State::kAbandoned, kRemove},
+      {State::kUnused, kRemove},
+      {State::kIdle, "Check whether the consumer is meant to be running."},
+      {State::kUnackedBlocked,
+       "Make the client acknowledge the messages that it receives. A Flink job does that only at a checkpoint, so "
+       "enable checkpointing."},
+      {State::kAckHole, "Make the client acknowledge or negatively acknowledge every message."},
+      {State::kStalled,
+       "For a replicator, restore the connection to the remote cluster, unless that cluster was removed from "
+       "replication. For a subscription, check the bookies, open transactions and dispatch rate limits."},
+      {State::kLagging,
+       "Add consumers or speed up message processing. If the consumers have available permits, check the dispatch "
+       "rate limits."},
+      {State::kRewound, "No action is needed if the seek or reset was intended."},
+      {State::kDelayed, "If the topic has a message TTL, check that it is longer than the delay."},
+      {State::kUnknown, "If the state stays unknown, run `tidemark check`."}};
+  return kAdvice.at(state);
 }
 
-// `scope` is a --topic or --namespace option.
-std::vector<std::string> removal_commands(std::string_view plan_command, const std::string& scope,
-                                          const std::string& glob) {
-  return {fmt::format("{} {} --subscription {} --out plan.yaml", plan_command, scope, shell_word(glob)),
-          "tidemark-cleanup plan.yaml"};
+// Adds the group's action, and then the advice that goes with it.
+void add_remedy(const Situation& situation, const results::Group& group, Explanation& out) {
+  const auto& worst = group.worst;
+  const auto action = action_for(situation, group);
+  out.remedy = {description_of(action)};
+  out.commands = {action.command.text()};
+  if (worst.owner && group.has_one_owner) out.remedy.push_back(fmt::format("Contact the owner, {}.", *worst.owner));
+  if (worst.protection != model::Protection::kNone) {
+    out.remedy.push_back(fmt::format("It is protected: {}.", descriptor_of(worst.protection).reason));
+  } else if (worst.silence) {
+    out.remedy.push_back(fmt::format("Its finding is silenced with the reason \"{}\".", worst.silence->reason));
+  } else if (action.loses == steps::kUnreadLost) {
+    out.remedy.push_back(
+        fmt::format("A job that runs rarely, such as a monthly one, looks the same. To keep it, {}add a silence.",
+                    model::is_scalable(worst.topic) ? "" : "set its tidemark.keep property or "));
+    out.remedy.emplace_back(prevention_of(worst.origin));
+  } else if (!is_consumerless(worst.state)) {
+    out.remedy.emplace_back(advice_on(worst.state));
+  }
+  if (worst.consumers > 0)
+    out.remedy.emplace_back("Do not remove the subscription: it is in use, and its messages would be lost.");
 }
 
 // Writes the sentences about one subscription. The arguments must outlive it.
@@ -74,7 +73,7 @@ class Explainer {
   Explainer(const results::Evaluation& evaluation, const model::CursorVerdict& verdict)
       : evaluation_(evaluation), verdict_(verdict), state_(counted_state(verdict)) {}
 
-  Explanation explain(std::string_view plan_command) && {
+  Explanation explain(const Situation& situation) && {
     out_.summary = is_notable(verdict_) ? detect::finding_of(verdict_).summary
                                         : std::string(model::descriptor_of(verdict_.state).description);
     if (const auto& partitions = verdict_.partitions; partitions.count > 1) {
@@ -92,7 +91,8 @@ class Explainer {
     add_activity();
     add_storage();
     add_findings();
-    add_remedy(plan_command);
+    if (verdict_.state != State::kOk || is_unjudged(verdict_) || !other_remedies_.empty())
+      add_remedy(situation, results::group_of_one(verdict_, evaluation_.at_ms), out_);
     for (const auto& remedy : other_remedies_) out_.remedy.emplace_back(remedy);
     return std::move(out_);
   }
@@ -194,48 +194,13 @@ class Explainer {
           counted(verdict_.tie->count - 1, "other cursor needs", "other cursors need"), freed);
     } else {
       add("Removing only this subscription frees {}.", *verdict_.reclaimable_bytes > 0 ? freed : "nothing");
+      if (verdict_.reclaimable_bytes > known_pinned_bytes(verdict_))
+        add("That exceeds what it pins, because the broker deletes whole ledgers.");
     }
     if (verdict_.topic_reclaimable_bytes.value_or(0) > 0 &&
         (verdict_.tie || verdict_.topic_reclaimable_bytes != verdict_.reclaimable_bytes)) {
       add("Removing all abandoned and unused subscriptions of the topic frees {}.",
           bytes_text(verdict_.topic_reclaimable_bytes, offloaded.topic_reclaimable));
-    }
-  }
-
-  void add_remedy(std::string_view plan_command) {
-    if (verdict_.protection != model::Protection::kNone) {
-      out_.remedy.push_back(
-          fmt::format("Keep the subscription. It is protected: {}.", descriptor_of(verdict_.protection).reason));
-      return;
-    }
-    if (verdict_.silence) {
-      out_.remedy.push_back(fmt::format("Keep the subscription. Its finding is silenced with the reason \"{}\".",
-                                        verdict_.silence->reason));
-      return;
-    }
-    if (verdict_.state == State::kOk) return;
-    const bool is_warning = model::descriptor_of(verdict_.state).severity != model::Severity::kInfo;
-    if (verdict_.owner && (is_warning || is_consumerless(verdict_.state)))
-      out_.remedy.push_back(fmt::format("Contact the owner, {}.", *verdict_.owner));
-    const bool used_elsewhere = is_leftover(verdict_.state) ? !is_plannable(verdict_) : verdict_.consumers > 0;
-    if (is_consumerless(verdict_.state) && used_elsewhere) {
-      out_.remedy.emplace_back(
-          "Do not remove the subscription: it is not abandoned on all partitions, so a plan skips it. Check that its "
-          "consumers subscribe to every partition.");
-      return;
-    }
-    const bool needs_no_action = verdict_.state == State::kDelayed || verdict_.state == State::kRewound;
-    if (!needs_no_action || other_remedies_.empty())
-      out_.remedy.emplace_back(remedy_of_state(verdict_.state, verdict_.topic, verdict_.symptom));
-    if (is_consumerless(verdict_.state)) {
-      out_.remedy.emplace_back(prevention_of(verdict_.origin));
-      out_.commands = removal_commands(plan_command, "--topic " + shell_word(results::topic_of(verdict_)),
-                                       detect::glob_of_name(verdict_.cursor));
-    } else if (is_warning) {
-      if (verdict_.kind == model::CursorKind::kSubscription)
-        out_.remedy.emplace_back("Do not remove the subscription: it is in use, and its messages would be lost.");
-      out_.commands = {fmt::format("pulsar-admin {}topics stats {}",
-                                   model::is_scalable(verdict_.topic) ? "scalable-" : "", shell_word(verdict_.topic))};
     }
   }
 
@@ -257,12 +222,11 @@ class Explainer {
 
 }  // namespace
 
-Explanation explain(const results::Evaluation& evaluation, const results::Subscription& subscription,
-                    std::string_view plan_command) {
-  return Explainer(evaluation, subscription).explain(plan_command);
+Explanation explain(const Situation& situation, const results::Subscription& subscription) {
+  return Explainer(situation.evaluation, subscription).explain(situation);
 }
 
-Explanation explain(const results::Group& group, std::string_view plan_command) {
+Explanation explain(const Situation& situation, const results::Group& group) {
   const auto& worst = group.worst;
   Explanation out;
   out.summary = members_text(group) + ".";
@@ -279,13 +243,9 @@ Explanation explain(const results::Group& group, std::string_view plan_command) 
                                        format_bytes(*group.frees_bytes)));
   }
   if (group.overlap) out.evidence.push_back(overlap_text(*group.overlap));
-  if (group.listed + group.unlisted_idle == 0) return out;
-  out.remedy = {
-      "Remove the subscriptions if they are no longer needed; their unread messages cannot be recovered. The "
-      "plan below lists every member without a consumer, however recently it was used.",
-      std::string(prevention_of(worst.origin))};
-  out.commands = removal_commands(plan_command, "--namespace " + shell_word(model::namespace_of(worst.topic)),
-                                  detect::glob_of_group(worst.group));
+  add_remedy(situation, group, out);
+  if (group.unlisted_idle > 0)
+    out.remedy.emplace_back("The plan below lists every member without a consumer, however recently it was used.");
   return out;
 }
 
@@ -307,7 +267,7 @@ std::string_view prevention_of(model::Origin origin) {
 std::string remedy_of(const model::Finding& finding) {
   if (finding.is_silenced) return "No action is needed, because the finding is silenced.";
   if (finding.is_protected) return "Keep the subscription while the reason for its protection applies.";
-  if (const auto state = model::state_named(finding.rule)) return remedy_of_state(*state, finding.topic.value_or(""));
+  if (const auto state = model::state_named(finding.rule)) return std::string(advice_on(*state));
   const auto* found = detect::find_rule(finding.rule);
   return std::string(found != nullptr ? found->remedy : std::string_view());
 }

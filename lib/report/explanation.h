@@ -6,23 +6,23 @@
 #include <string_view>
 #include <vector>
 
-#include "results/groups.h"
+#include "report/actions/actions.h"
 
 namespace tidemark::report {
 
 struct Explanation {
   std::string summary;
   std::vector<std::string> evidence;
-  std::vector<std::string> remedy;    // empty if no action is needed
-  std::vector<std::string> commands;  // shell commands for the remedy; none of them changes the cluster
+  // The action and its effect, followed by general advice. Empty if no action is needed.
+  std::vector<std::string> remedy;
+  std::vector<std::string> commands;  // the action's shell command, if there is an action
 };
 
-// `subscription` must come from `evaluation`. `plan_command` is the start of a `tidemark plan` command for the cluster.
-Explanation explain(const results::Evaluation& evaluation, const results::Subscription& subscription,
-                    std::string_view plan_command);
+// `subscription` must come from the situation's evaluation.
+Explanation explain(const Situation& situation, const results::Subscription& subscription);
 
 // Explains one of the results::ranked_groups().
-Explanation explain(const results::Group& group, std::string_view plan_command);
+Explanation explain(const Situation& situation, const results::Group& group);
 
 // Returns how to keep the kind of client that the subscription's name suggests from leaking subscriptions.
 std::string_view prevention_of(model::Origin origin);

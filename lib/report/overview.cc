@@ -50,6 +50,37 @@ std::string names_text(const std::vector<Name>& names, std::size_t count) {
   return text;
 }
 
+std::vector<std::string> details_of(const results::Subscription& subscription, TimeMs now) {
+  constexpr Duration kOldSize = std::chrono::minutes{2};
+  std::vector<std::string> details;
+  if (subscription.drain == model::Drain::kTtl) details.emplace_back("only message TTL advances the cursor");
+  if (subscription.drain == model::Drain::kEviction)
+    details.emplace_back("only backlog quota eviction advances the cursor");
+  if (offloaded_of(subscription).reclaimable > 0) {
+    details.push_back("reclaimable " +
+                      bytes_text(subscription.reclaimable_bytes, offloaded_of(subscription).reclaimable));
+  }
+  if (subscription.kept_by_retention) details.emplace_back(kKeptByRetention);
+  if (subscription.tie && subscription.protection == model::Protection::kNone) {
+    details.push_back((model::is_scalable(subscription.topic) ? "the same data is also needed by "
+                                                              : "the oldest ledger is also needed by ") +
+                      names_text(tied_with(subscription), subscription.tie->count - 1));
+  }
+  if (const auto& partitions = subscription.partitions; partitions.count > 1) {
+    details.push_back(fmt::format("{} on {} of {} partitions", model::name_of(counted_state(subscription)),
+                                  partitions.in_state, partitions.count));
+  }
+  if (const Duration age{now - subscription.measured_ms.value_or(now)}; age >= kOldSize)
+    details.push_back(fmt::format("sizes measured {} ago", coarse(age)));
+  if (subscription.holder) details.push_back("held by " + holder_text(*subscription.holder));
+  if (subscription.owner) {
+    details.push_back("owner " + *subscription.owner);
+  } else if (const auto& consumer = subscription.last_consumer; consumer && subscription.consumers <= 0) {
+    details.push_back("last " + holder_text(*consumer));
+  }
+  return details;
+}
+
 }  // namespace
 
 std::vector<results::Group> largest_first(const results::Evaluation& evaluation) {
@@ -61,30 +92,15 @@ std::vector<results::Group> largest_first(const results::Evaluation& evaluation)
   return groups;
 }
 
-std::string headline(const results::Evaluation& evaluation) {
-  const auto& totals = evaluation.totals();
-  const auto& pinned = totals.pinned;
-  const bool found_none = pinned.reclaimable_bytes.value_or(0) + pinned.idle_reclaimable_bytes == 0;
-  if (found_none && evaluation.is_mostly_unknown()) return "The reclaimable space is unknown.";
-  auto text = format_stored_bytes(pinned.reclaimable_bytes.value_or(0), pinned.offloaded.reclaimable);
-  text += " confirmed reclaimable";
-  if (pinned.unsized_topics > 0)
-    text += fmt::format(", and an unknown amount on {}", counted(pinned.unsized_topics, "topic"));
-  if (pinned.idle_reclaimable_bytes > 0) {
-    text += fmt::format("; {}{} more if the idle subscriptions are removed", pinned.pinned_complete ? "" : "at least ",
-                        format_bytes(pinned.idle_reclaimable_bytes));
-  }
-  return text + ".";
-}
-
 std::string subscriptions_text(const results::Evaluation& evaluation) {
   results::StateCounts internal;
   evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& one) {
     if (one.kind != model::CursorKind::kSubscription) ++internal[counted_state(one)];
   });
   const auto& counts = evaluation.totals().subscriptions.by_state;
-  std::string text = evaluation.coverage.unknown == 0 ? "No subscriptions seen" : "No subscription could be evaluated";
-  if (counts.total() > 0) text = fmt::format("{} of {}", counts_text(counts), counted(counts.total(), "subscription"));
+  std::string text =
+      evaluation.coverage.unknown == 0 ? "Subscriptions: none seen" : "Subscriptions: none could be evaluated";
+  if (counts.total() > 0) text = "Subscriptions: " + counts_text(counts);
   if (internal.total() > 0) text += "; internal cursors: " + counts_text(internal);
   return text + ".";
 }
@@ -101,12 +117,9 @@ std::string age_text(const model::CursorVerdict& verdict, TimeMs now) {
 }
 
 std::string age_text(const results::Group& group) {
-  if (!group.min_age || !group.max_age || group.max_age->count() <= 0) return "-";
-  const auto shortest = coarse(*group.min_age);
-  const auto longest = coarse(*group.max_age);
-  const auto range = shortest == longest ? shortest : shortest + " to " + longest;
-  if (group.estimated) return "~ " + range;
-  return (group.bounded ? ">= " : "") + range;
+  if (group.min_age <= Duration{0}) return "-";
+  if (group.estimated) return "~ " + coarse(*group.min_age);
+  return ">= " + coarse(*group.min_age);
 }
 
 std::string bytes_text(std::optional<std::int64_t> bytes, std::int64_t offloaded) {
@@ -139,35 +152,8 @@ std::string coverage_text(const results::Evaluation& evaluation) {
   return names.empty() ? text + "." : fmt::format("{} ({}).", text, names_text(names, names.size()));
 }
 
-std::vector<std::string> details_of(const results::Subscription& subscription, TimeMs now) {
-  constexpr Duration kOldSize = std::chrono::minutes{2};
-  std::vector<std::string> details;
-  if (subscription.drain == model::Drain::kTtl) details.emplace_back("only message TTL advances the cursor");
-  if (subscription.drain == model::Drain::kEviction)
-    details.emplace_back("only backlog quota eviction advances the cursor");
-  if (offloaded_of(subscription).reclaimable > 0) {
-    details.push_back("reclaimable " +
-                      bytes_text(subscription.reclaimable_bytes, offloaded_of(subscription).reclaimable));
-  }
-  if (subscription.kept_by_retention)
-    details.emplace_back("the retention policy would keep its backlog after a removal");
-  if (subscription.tie && subscription.protection == model::Protection::kNone) {
-    details.push_back((model::is_scalable(subscription.topic) ? "the same data is also needed by "
-                                                              : "the oldest ledger is also needed by ") +
-                      names_text(tied_with(subscription), subscription.tie->count - 1));
-  }
-  if (const auto& partitions = subscription.partitions; partitions.count > 1) {
-    details.push_back(fmt::format("{} on {} of {} partitions", model::name_of(counted_state(subscription)),
-                                  partitions.in_state, partitions.count));
-  }
-  if (const Duration age{now - subscription.measured_ms.value_or(now)}; age >= kOldSize)
-    details.push_back(fmt::format("sizes measured {} ago", coarse(age)));
-  if (subscription.owner) {
-    details.push_back("owner " + *subscription.owner);
-  } else if (const auto& consumer = subscription.last_consumer) {
-    details.push_back(fmt::format("last consumer {} at {}", consumer->name, consumer->address));
-  }
-  return details;
+std::string holder_text(const model::ConsumerIdentity& consumer) {
+  return "consumer " + consumer.name + (consumer.address.empty() ? "" : " at " + consumer.address);
 }
 
 std::string reason_text(const results::Subscription& subscription, TimeMs now) {

@@ -15,15 +15,12 @@ namespace tidemark::report {
 // subscription that is in no group is a group with one member. The result points into `evaluation`.
 std::vector<results::Group> largest_first(const results::Evaluation& evaluation);
 
-// Such as "800.0 MB reclaimable; 74.0 MB more if the idle subscriptions are removed."
-std::string headline(const results::Evaluation& evaluation);
-
-// Such as "3 abandoned, 97 ok of 100 subscriptions."
+// Such as "Subscriptions: 3 abandoned, 97 ok."
 std::string subscriptions_text(const results::Evaluation& evaluation);
 
 // Formats a cursor's age as "8d 2h", as ">= 8d 2h" for a lower bound, or as "-" if it is unknown.
 std::string age_text(const model::CursorVerdict& verdict, TimeMs now);
-// Formats the shortest and longest inactive time of a group's subscriptions, such as ">= 8d to 41d".
+// Formats the time for which all of a group's subscriptions have been inactive, such as ">= 8d".
 std::string age_text(const results::Group& group);
 
 // Returns "-" for an unknown size.
@@ -38,9 +35,12 @@ std::string state_text(const results::Subscription& subscription);
 // Describes the coverage, such as "Evaluated 98 of 100 topics and partitions; 2 unknown (public/default 2)."
 std::string coverage_text(const results::Evaluation& evaluation);
 
-// Returns the details of a subscription that matter for cleanup, such as "owner team-a".
-std::vector<std::string> details_of(const results::Subscription& subscription, TimeMs now);
-// Explains the state of a subscription that has a finding, followed by its details_of().
+inline constexpr const char* kKeptByRetention = "the retention policy would keep its backlog after a removal";
+
+// Such as "consumer sender-1 at /10.0.0.7:41234".
+std::string holder_text(const model::ConsumerIdentity& consumer);
+
+// Explains the state of a subscription that has a finding, followed by details such as "owner team-a".
 std::string reason_text(const results::Subscription& subscription, TimeMs now);
 
 // Such as "Shares ledgers with debug. Removing them together frees 20.0 GB."

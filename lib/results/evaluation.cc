@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "results/packed/topic_row.h"
 #include "results/unread_backlogs.h"
@@ -81,6 +82,17 @@ std::vector<std::string_view> Evaluation::partitions_of(std::string_view topic) 
     if (model::without_partition(row.name()) == parent) names.push_back(row.name());
   }
   return names;
+}
+
+void Evaluation::for_each_topic(const std::string& ns,
+                                const std::function<void(std::string_view, const TopicTotals&)>& visit) const {
+  Totals totals;
+  StorageOwners owners;
+  const auto parts = candidates({.ns = ns});
+  for (const auto& row : std::views::join(parts)) {
+    row.read_totals(totals, owners);
+    visit(row.name(), totals.topics);
+  }
 }
 
 std::map<std::string_view, ConnectionCounts> Evaluation::connections_by_topic(std::int32_t min_idle) const {

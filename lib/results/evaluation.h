@@ -77,6 +77,9 @@ class Evaluation : public model::Measurements {
   // Returns the sorted names of the topic's partitions, or its own name if it is not partitioned. `topic` may name any
   // one of the partitions.
   std::vector<std::string_view> partitions_of(std::string_view topic) const;
+  // Calls `visit` with the name and the totals of each partition and non-partitioned topic of a namespace.
+  void for_each_topic(const std::string& ns,
+                      const std::function<void(std::string_view, const TopicTotals&)>& visit) const;
   // Returns the connection counts of the partitions and topics with at least `min_idle` idle subscriptions.
   std::map<std::string_view, ConnectionCounts> connections_by_topic(std::int32_t min_idle) const;
 

@@ -40,12 +40,12 @@ inline constexpr std::array<StorageCauseDescriptor, 10> kStorageCauses{{
     {StorageCause::kIdle, "idle", "backlog of subscriptions without a consumer"},
     {StorageCause::kLagging, "lagging", "backlog of consumers or internal cursors"},
     {StorageCause::kReplication, "replication", "backlog of geo-replication"},
-    {StorageCause::kRetention, "retention", "acknowledged, kept by a retention policy"},
-    {StorageCause::kOpenLedger, "open_ledger", "acknowledged, waits for a ledger rollover"},
-    {StorageCause::kPartialLedger, "partial_ledger", "acknowledged, shares a ledger with a backlog"},
-    {StorageCause::kAwaitingTrim, "awaiting_trim", "acknowledged, not yet deleted by the broker"},
-    {StorageCause::kCompacted, "compacted", "latest message per key of a compacted topic"},
-    {StorageCause::kUnknown, "unknown", "the cursors or the policy could not be read"},
+    {StorageCause::kRetention, "retention", "acknowledged data that a retention policy keeps"},
+    {StorageCause::kOpenLedger, "open_ledger", "acknowledged data that waits for a ledger rollover"},
+    {StorageCause::kPartialLedger, "partial_ledger", "acknowledged data that shares a ledger with a backlog"},
+    {StorageCause::kAwaitingTrim, "awaiting_trim", "acknowledged data that the broker has not yet deleted"},
+    {StorageCause::kCompacted, "compacted", "the latest message per key of compacted topics"},
+    {StorageCause::kUnknown, "unknown", "topic data whose cursors or policy could not be read"},
 }};
 
 inline const StorageCauseDescriptor& descriptor_of(StorageCause cause) {
@@ -130,6 +130,8 @@ struct Storage {
   std::optional<DiskUse> shared_disks;
   // One sentence for each part of the storage that could not be measured, with the reason.
   std::vector<std::string> not_seen;
+  // The sentences of `not_seen` about data that is part of the remainder. They matter only if that is large.
+  std::vector<std::string> remainder_notes;
 };
 
 }  // namespace tidemark::results

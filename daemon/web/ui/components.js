@@ -88,11 +88,11 @@ export const reclaimable = (row) => [
 
 /** Says how old a subscription's sizes are. Returns false if they are current. */
 export const sizeAge = (row) =>
-  row.size_age_seconds != null && `${format.duration(row.size_age_seconds * 1000)}\u00a0ago`;
+  row.size_age_seconds != null && `measured ${format.duration(row.size_age_seconds * 1000)}\u00a0ago`;
 
 export const pinned = (row) => [
   size(row, row.pinned_bytes),
-  sizeAge(row) && el("div.muted", { title: "When the sizes were measured" }, sizeAge(row)),
+  sizeAge(row) && el("div.muted", sizeAge(row)),
 ];
 
 export const heading = (title, subtitle, ...actions) =>
@@ -117,6 +117,15 @@ export const stat = (label, value, note, { tone = "", target } = {}) =>
 export const empty = (title, ...content) => el("div.empty", el("strong", title), el("p", content));
 
 export const notice = (tone, ...content) => el(`div.notice.${tone}`, content);
+
+/** Explains the placeholder in the commands, if one has it. */
+export const configHint = (commands) =>
+  commands.some((text) => text.includes("--config CONFIG_FILE")) &&
+  el(
+    "p.muted",
+    prose("Replace `CONFIG_FILE` with the path of the daemon's configuration file. "),
+    prose("If there is none, pass the Pulsar URL and credentials instead of `--config`."),
+  );
 
 export const swatch = (tone) => el(`span.swatch.${tone}`);
 

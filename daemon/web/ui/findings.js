@@ -21,7 +21,8 @@ import { el } from "./dom.js";
 import * as format from "./format.js";
 import { href, hrefWith } from "./route.js";
 
-function subjectOf({ level, subject, namespace, topic, subscription }) {
+function subjectOf({ level, subject, namespace, topic, subscription, group, count }) {
+  if (group && count > 1) return [link(href("subscriptions", { namespace, group }), name(group)), muted(" in "), namespaceLink(namespace)];
   if (topic && subscription) return [subscriptionLink(topic, subscription), muted(" on "), topicLink(topic)];
   if (topic) return topicLink(topic);
   if (namespace) return namespaceLink(namespace);
@@ -54,7 +55,7 @@ export const findingList = (findings) =>
         el(
           "div",
           el("p", el("strong", finding.rule), subjectOf(finding)),
-          el("p", finding.summary),
+          el("p", finding.count > 1 && muted(`The largest of ${format.number(finding.count)}: `), finding.summary),
           finding.remedy !== findings[i - 1]?.remedy && el("p.muted", prose(finding.remedy)),
           evidenceOf(finding),
         ),

@@ -8,11 +8,9 @@ import {
   muted,
   name,
   namespaceLink,
-  notice,
   ownerLink,
   pinned,
   reclaimable,
-  size,
   stateBadges,
   table,
   topicLink,
@@ -32,30 +30,6 @@ const leakHref = ({ members, namespace, group, topic, subscription }) =>
   members > 1 ? href("subscriptions", { namespace, group }) : href("subscription", { topic, subscription });
 
 const leakLink = (leak) => link(leakHref(leak), name(leak.members > 1 ? leak.group : leak.subscription));
-
-/** One sentence about the largest group that a cleanup plan lists. */
-export function largestLeak({ subscriptions }) {
-  const leak = subscriptions.find((row) => row.plannable);
-  const bytes = leak?.reclaimable_bytes || leak?.overlap?.joint_bytes;
-  if (!bytes) return null;
-  return notice(
-    "warning",
-    el(
-      "span",
-      `The largest ${leak.suspect ? "suspect" : "leak"} is `,
-      el("strong", leakLink(leak)),
-      " in ",
-      name(leak.namespace),
-      leak.owner && [", owned by ", el("strong", name(leak.owner))],
-      ". Removing it ",
-      !leak.reclaimable_bytes && `and ${format.count(leak.overlap.group_count, "other group")} `,
-      "frees ",
-      el("strong", size(leak, bytes)),
-      ".",
-    ),
-    link(leakHref(leak), "See what to do"),
-  );
-}
 
 /** Lists a response of loadLeaks(). */
 export function leakCard(api, { subscriptions: leaks }) {

@@ -1,10 +1,10 @@
 // The overview: how full the disks are, where the space went, and where to start.
 import { diskToWatch, loadShortage, readOnlyIn, urgencyTone } from "./bookies.js";
 import { forecastSeries, limitSeries, reconstructedSeries, timeChart, USAGE_AXIS } from "./charts.js";
-import { card, empty, name, stat } from "./components.js";
+import { card, command, empty, name, stat, configHint } from "./components.js";
 import { el } from "./dom.js";
 import * as format from "./format.js";
-import { largestLeak, leakCard, loadLeaks } from "./leaks.js";
+import { leakCard, loadLeaks } from "./leaks.js";
 import { href } from "./route.js";
 import { causeCard, diskUseCard, shareCards } from "./storage.js";
 
@@ -19,6 +19,23 @@ const GROWTH_CAUSES = {
   retention_filling: "data kept by retention policies",
   re_replication: "ledgers copied from other bookies",
 };
+
+const ACTIONS_SHOWN = 3;
+
+/** The opening lines and the first actions of `tidemark scan`. */
+function answerCard({ answer: [first, ...rest], actions }) {
+  const shown = actions.slice(0, ACTIONS_SHOWN);
+  return el(
+    "section.card.answer",
+    el("h2", first),
+    rest.map((line) => el("p", line)),
+    el(
+      "ol",
+      shown.map((action) => el("li", el("p", action.summary), command(action.command))),
+    ),
+    configHint(shown.map((action) => action.command)),
+  );
+}
 
 function fullestDiskStat(disks, diskFindings, nowMs) {
   const [disk] = disks.toSorted((a, b) => b.usage_ratio - a.usage_ratio);
@@ -66,19 +83,19 @@ function stats(overview, bookies, diskFindings) {
     fullestDiskStat(disks, diskFindings, overview.at_ms),
     forecastStat(overview, bookies, disks),
     stat(
-      "Confirmed reclaimable",
-      format.bytes(confirmed),
+      "Reclaimable, one copy",
+      format.bytes(idle > 0 ? confirmed + idle : confirmed),
       [
         offloaded > 0 && `${format.bytes(offloaded)} of it is offloaded`,
-        idle > 0 && `Idle subscriptions would free ${format.bytes(idle)} more`,
+        idle > 0 && `${format.bytes(idle)} of it from idle subscriptions`,
         subscriptions.unknown > 0 && `${format.count(subscriptions.unknown, "subscription")} could not be evaluated`,
       ].map((line) => line && el("div", line)),
       { target: href("subscriptions") },
     ),
     stat(
-      "Critical findings",
-      format.number(findings.critical),
-      `${format.count(findings.warning, "warning")}, ${format.number(findings.info)} informational`,
+      "Warnings and critical findings",
+      format.number(findings.critical + findings.warning),
+      `${format.number(findings.critical)} critical`,
       { tone: findings.critical ? "critical" : "", target: href("findings") },
     ),
   );
@@ -159,8 +176,8 @@ export async function overviewPage({ api }) {
   return [
     el("h1.visually-hidden", "Overview"),
     ...shortage,
+    answerCard(overview),
     stats(overview, bookies, diskFindings),
-    largestLeak(leaks),
     el("div.columns", diskUseCard(storage), causeCard(storage)),
     leakCard(api, leaks),
     storage.topic_bytes > 0 && el("div.columns.three", shareCards(storage, TABLE_ROWS)),

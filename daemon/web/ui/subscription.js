@@ -18,6 +18,7 @@ import {
   stateTone,
   table,
   topicLink,
+  configHint,
 } from "./components.js";
 import { el } from "./dom.js";
 import { findingList } from "./findings.js";
@@ -125,13 +126,13 @@ export async function subscriptionPage({ api, params }) {
         { target: row.owner && href("subscriptions", { owner: row.owner }) },
       ),
       stat(
-        sizeAge(row) ? `Pinned ${sizeAge(row)}` : "Pinned",
+        sizeAge(row) ? `Pinned, ${sizeAge(row)}` : "Pinned",
         size(row, row.pinned_bytes),
         `Backlog entries: ${format.number(row.backlog_entries)}` +
           (row.backlog_age_seconds ? `, age ${backlogAge(row)}` : ""),
       ),
       stat(
-        sizeAge(row) ? `Reclaimable ${sizeAge(row)}` : "Reclaimable",
+        sizeAge(row) ? `Reclaimable, ${sizeAge(row)}` : "Reclaimable",
         size(row, row.reclaimable_bytes),
         removable ? "Show which ledgers" : "If removed; the default plan keeps it",
         { target: removable && ledgers },
@@ -150,12 +151,7 @@ export async function subscriptionPage({ api, params }) {
         null,
         explanation.remedy.length ? sentences("ol", explanation.remedy.map(prose)) : empty("No action is needed"),
         explanation.commands.map(command),
-        explanation.commands.some((text) => text.includes("--config CONFIG_FILE")) &&
-          el(
-            "p.muted",
-            prose("Replace `CONFIG_FILE` with the path of the daemon's configuration file. "),
-            prose("If there is none, pass the Pulsar URL and credentials instead of `--config`."),
-          ),
+        configHint(explanation.commands),
       ),
     ),
     historyCards(

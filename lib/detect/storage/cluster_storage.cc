@@ -50,6 +50,7 @@ void add_unseen_topics(const model::Snapshot& snapshot, results::Evaluation& eva
   if (storage.unmeasured_last_ledgers > 0) {
     not_seen.push_back(fmt::format("The last ledger of {} is not counted: the stored metadata does not have its size.",
                                    counted(storage.unmeasured_last_ledgers, "topic")));
+    storage.remainder_notes.push_back(not_seen.back());
   }
 }
 
@@ -82,7 +83,8 @@ std::int64_t live_payload_bytes(const model::BookieView& bookie) {
 }
 
 results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
-                          const results::Evaluation& evaluation, std::vector<std::string>& not_seen) {
+                          results::Evaluation& evaluation) {
+  auto& not_seen = evaluation.storage.not_seen;
   const auto stopped = find_stopped_collectors(snapshot, evaluation);
   const auto uncounted = uncounted_live_bytes(snapshot, evaluation);
   results::DiskUse disks;
@@ -109,6 +111,7 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
     not_seen.push_back(fmt::format(
         "The remainder includes any deleted data on {} of {}, because no garbage collection has measured it yet.",
         silent, counted(snapshot.bookies.size(), "bookie")));
+    evaluation.storage.remainder_notes.push_back(not_seen.back());
   }
   const auto unexplained = disks.used_bytes - *topic_bytes - disks.deleted_bytes.value_or(0);
   const auto unreferenced = std::max<std::int64_t>(0, std::min(rounded(live) - *topic_bytes, unexplained));
@@ -129,11 +132,11 @@ void account_for_disks(const model::Snapshot& snapshot, const history::TimeSerie
   const auto reason = why_not_comparable(snapshot, evaluation);
   if (!snapshot.scope.is_whole_cluster()) {
     storage.not_seen.emplace_back("Used disk space is broken down only in the dashboards, which add up all instances.");
-    if (!reason) storage.shared_disks = disk_use(snapshot, store, evaluation, storage.not_seen);
+    if (!reason) storage.shared_disks = disk_use(snapshot, store, evaluation);
   } else if (reason) {
     storage.not_seen.push_back(fmt::format("Used disk space is not broken down: {}.", *reason));
   } else {
-    storage.disks = disk_use(snapshot, store, evaluation, storage.not_seen);
+    storage.disks = disk_use(snapshot, store, evaluation);
   }
 }
 

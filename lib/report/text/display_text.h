@@ -14,6 +14,12 @@ using formats::escape_unprintable;
 // Quotes `word` for a POSIX shell if necessary, and escapes unprintable characters.
 std::string shell_word(std::string_view word);
 
+// Drops "persistent://". Tidemark and pulsar-admin accept the short form too.
+inline std::string short_topic_name(std::string_view topic) {
+  constexpr std::string_view kScheme = "persistent://";
+  return std::string(topic.substr(topic.starts_with(kScheme) ? kScheme.size() : 0));
+}
+
 // Returns the width of `text` in terminal columns.
 std::size_t columns(std::string_view text);
 

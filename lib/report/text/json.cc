@@ -6,6 +6,7 @@
 
 #include "formats/json/json_writer.h"
 #include "model/consumer_identity.h"
+#include "report/actions/actions.h"
 
 namespace tidemark::report {
 namespace {
@@ -268,12 +269,27 @@ void write_finding_members(JsonWriter& json, const model::Finding& finding, std:
   write_evidence(json, "evidence", finding.evidence);
 }
 
-JsonStream findings_stream(const results::Evaluation& evaluation, HealthyCursors healthy, bool interrupted) {
+void write_actions(JsonWriter& json, const std::vector<Action>& actions) {
+  json.objects("actions", actions, [&](const Action& action) {
+    json.member("cause", action.cause);
+    json.member("object", action.object);
+    json.member("summary", description_of(action));
+    json.member("blocks_writes", action.blocks_writes);
+    json.member("held_bytes", action.size.held_bytes);
+    json.member("frees_bytes", action.size.frees_bytes);
+    json.member("loses", action.loses);
+    json.member("command", action.command.text());
+  });
+}
+
+JsonStream findings_stream(const results::Evaluation& evaluation, HealthyCursors healthy, std::vector<Action> actions,
+                           bool interrupted) {
   JsonStream stream;
-  stream.add([&evaluation, interrupted](JsonWriter& json) {
+  stream.add([&evaluation, interrupted, actions = std::move(actions)](JsonWriter& json) {
     json.begin_object();
     if (interrupted) json.member("partial", true);
     json.member("at_ms", evaluation.at_ms);
+    write_actions(json, actions);
   });
   results::Filter filter;
   if (healthy == HealthyCursors::kOmit)

@@ -7,6 +7,7 @@
 
 #include "formats/json/json_stream.h"
 #include "formats/json/json_writer.h"
+#include "report/actions/action.h"
 #include "results/evaluation.h"
 
 namespace tidemark::report {
@@ -22,13 +23,16 @@ void write_finding_members(formats::JsonWriter& json, const model::Finding& find
 // Writes the member `storage` into the JSON object that is open.
 void write_storage(formats::JsonWriter& json, const results::Evaluation& evaluation);
 
+// Writes the member `actions` into the JSON object that is open.
+void write_actions(formats::JsonWriter& json, const std::vector<Action>& actions);
+
 enum class HealthyCursors { kOmit, kInclude };
 
-// Returns the complete evaluation as {at_ms, cursors, findings, removed, storage, coverage}. The result of an
+// Returns the complete evaluation as {at_ms, actions, cursors, findings, removed, storage, coverage}. The result of an
 // `interrupted` scan also has "partial": true. A cursor is healthy if its last known state is `ok`. `evaluation` must
 // outlive the stream.
 formats::JsonStream findings_stream(const results::Evaluation& evaluation, HealthyCursors healthy,
-                                    bool interrupted = false);
+                                    std::vector<Action> actions = {}, bool interrupted = false);
 
 // Returns one page of matching cursors as {at_ms, cursors, total, offset, limit, coverage}. `evaluation` must
 // outlive the stream.

@@ -92,17 +92,23 @@ std::string colored(std::string line, std::size_t head_bytes, model::Severity se
   return line.insert(0, color_of(severity));
 }
 
-// Removes optional columns until the table fits. The first row is the header.
+// Removes the optional columns that are empty, and then more of them until the table fits. The first row is the header.
 void omit_columns(std::vector<TableRow>& rows, const std::vector<std::string>& optional, std::size_t width) {
-  for (const auto& title : optional) {
-    const auto widths = measure(rows);
-    if (widths.head + sum_of(widths.names) + sum_of(widths.values) <= width) return;
-    const auto& titles = rows.front().values;
-    const auto index = std::ranges::find(titles, title) - titles.begin();
-    for (auto& row : rows) {
-      if (index < std::ssize(row.values)) row.values.erase(row.values.begin() + index);
+  const auto omit_if = [&](auto is_dispensable) {
+    for (const auto& title : optional) {
+      const auto& titles = rows.front().values;
+      const auto index = std::ranges::find(titles, title) - titles.begin();
+      if (index == std::ssize(titles) || !is_dispensable(static_cast<std::size_t>(index))) continue;
+      for (auto& row : rows) row.values.erase(row.values.begin() + index);
     }
-  }
+  };
+  omit_if([&](std::size_t index) {
+    return std::all_of(rows.begin() + 1, rows.end(), [&](const auto& row) { return row.values[index].empty(); });
+  });
+  omit_if([&](std::size_t) {
+    const auto widths = measure(rows);
+    return width > 0 && widths.head + sum_of(widths.names) + sum_of(widths.values) > width;
+  });
 }
 
 }  // namespace
@@ -110,7 +116,7 @@ void omit_columns(std::vector<TableRow>& rows, const std::vector<std::string>& o
 std::string lay_out(const TableHeader& header, std::vector<TableRow> rows, std::size_t width, bool color) {
   rows.insert(rows.begin(), TableRow{header.head, model::Severity::kInfo, header.names, header.values, {}});
   for (auto& row : rows) escape(row);
-  if (width > 0) omit_columns(rows, header.optional, width);
+  omit_columns(rows, header.optional, width);
   auto widths = measure(rows);
   const auto fixed = widths.head + sum_of(widths.values);
   const bool in_one_line =

@@ -1,13 +1,12 @@
 #pragma once
-// The terminal report: a headline, the disks, storage by cause, subscriptions, other findings and coverage. Names are
+// The terminal report: the answer, the causes, the subscriptions, other findings and the actions. Names are
 // untrusted input and are escaped. The functions are thread-safe.
 
 #include <cstddef>
 #include <string>
 #include <vector>
 
-#include "model/snapshot.h"
-#include "results/evaluation.h"
+#include "report/actions/actions.h"
 
 namespace tidemark::report {
 
@@ -19,7 +18,6 @@ struct TableOptions {
   bool interrupted = false;           // Marks the report as the partial result of an interrupted scan.
 };
 
-std::string findings_table(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
-                           const TableOptions& options);
+std::string findings_table(const Situation& situation, const TableOptions& options);
 
 }  // namespace tidemark::report

@@ -38,17 +38,18 @@ bool contains(const std::string& text, const std::string& words) { return text.f
 
 std::string table_of(const results::Evaluation& evaluation,
                      const TableOptions& options = {.all = true, .problems = {}}) {
-  return findings_table(report_samples::snapshot(), evaluation, options);
+  return findings_table({report_samples::snapshot(), evaluation}, options);
 }
 
 }  // namespace
 
 TEST_CASE("the table shows groups, subscriptions, other findings and coverage") {
   const auto text = table_of(report_samples::evaluation());
-  CHECK(
-      text.starts_with("1.6 kB confirmed reclaimable, and an unknown amount on 1 topic. Incomplete: 2 of 7 topics not "
-                       "evaluated; no complete statistics from 1 broker; no disk usage from 1 bookie.\n"));
-  CHECK(contains(text, "6 abandoned, 1 idle, 1 unused, 1 unknown of 9 subscriptions; internal cursors: 1 rewound."));
+  CHECK(text.starts_with("Disk 81% full on bookie-0:8000"));
+  CHECK(contains(
+      text,
+      "Incomplete: 2 of 7 topics not evaluated; no complete statistics from 1 broker; no disk usage from 1 bookie.\n"));
+  CHECK(contains(text, "Subscriptions: 6 abandoned, 1 idle, 1 unused, 1 unknown; internal cursors: 1 rewound."));
   const auto group = line_with(text, {"worker-*", "acme/orders"});
   for (const auto* cell : {"abandoned", " 9d ", "3.0 kB", "900 B"}) {
     INFO(group);
@@ -69,7 +70,7 @@ TEST_CASE("the table shows groups, subscriptions, other findings and coverage") 
   CHECK(contains(line_with(text, {"pulsar.repl.eu"}), ">= 9d"));
   std::size_t previous = 0;
   for (const auto* part :
-       {"Fullest disk", "Topic data", "billing", "worker-*", "spark-7", "Other findings", "Evaluated"}) {
+       {"CAUSE", "Topic data", "billing", "worker-*", "spark-7", "Other findings", "Evaluated", "Next steps"}) {
     INFO(part);
     CHECK(std::exchange(previous, text.find(part)) < text.find(part));
   }
@@ -85,7 +86,7 @@ TEST_CASE("silenced subscriptions are marked") {
   for (auto& cursor : cursors) {
     if (cursor.cursor == "billing" || cursor.cursor == "worker-4") cursor.silence = model::Silence{"kept", {}};
   }
-  const auto text = table_of(report_samples::evaluation(cursors), {});
+  const auto text = table_of(report_samples::evaluation(cursors));
   CHECK(contains(line_with(text, {"billing"}), "abandoned (silenced)"));
   CHECK(contains(text, "3 abandoned, 1 unused on 2 topics; 1 silenced"));
 }
@@ -98,9 +99,9 @@ TEST_CASE("a group shows an owner only if all members have the same owner") {
     cursor.owner = std::string("team-a");
     last = &cursor;
   }
-  CHECK(contains(table_of(report_samples::evaluation(cursors), {}), "3 abandoned, 1 unused on 2 topics; owner team-a"));
+  CHECK(contains(table_of(report_samples::evaluation(cursors)), "3 abandoned, 1 unused on 2 topics; owner team-a"));
   last->owner = std::string("team-b");
-  CHECK_FALSE(contains(table_of(report_samples::evaluation(cursors), {}), "owner team-a"));
+  CHECK_FALSE(contains(table_of(report_samples::evaluation(cursors)), "owner team-a"));
 }
 
 TEST_CASE("no line is wider than the terminal") {
@@ -109,6 +110,7 @@ TEST_CASE("no line is wider than the terminal") {
   for (std::size_t width = 10; width <= 200; width += width < 40 ? 3 : 10) {
     options.width = width;
     for (const auto& line : lines_of(table_of(report_samples::evaluation(), options))) {
+      if (line.starts_with("Next steps") && width < 80) break;  // The words of a command are never shortened.
       INFO(width << ": " << line);
       CHECK(columns(line) <= width);
       CHECK(escape_unprintable(line) == line);
@@ -116,7 +118,7 @@ TEST_CASE("no line is wider than the terminal") {
   }
 }
 
-TEST_CASE("at 80 columns a row keeps its sizes and its backlog age") {
+TEST_CASE("at 80 columns a row keeps its size, its topic and its backlog age") {
   const std::string topic = "logistics/warehouse-europe/shipment-status-updates";
   auto cursor = report_samples::cursor("persistent://" + topic, "billing", State::kIdle);
   cursor.suspect = true;
@@ -126,17 +128,16 @@ TEST_CASE("at 80 columns a row keeps its sizes and its backlog age") {
   TableOptions options;
   options.width = 80;
   const auto text = table_of(report_samples::evaluation_of({cursor}), options);
-  line_with(text, {"idle (suspect)", "billing", " 9d ", ">= 30d", "1.0 kB", "0 B"});
-  CHECK(contains(text, "on " + topic + ": sizes measured"));
-  CHECK(contains(text, "may still be needed"));
+  line_with(text, {"suspect", "billing", ">= 30d", "1.0 kB"});
+  CHECK(contains(text, "TOPIC: " + topic));
 }
 
 TEST_CASE("the fullest disk is never called safe without a forecast") {
   auto snapshot = report_samples::snapshot();
   auto evaluation = report_samples::evaluation();
-  const auto disk_line = [&] { return line_with(findings_table(snapshot, evaluation, {}), {"Fullest disk"}); };
+  const auto disk_line = [&] { return line_with(findings_table({snapshot, evaluation}, {}), {"% full on"}); };
   evaluation.disks[0].to_ms = report_samples::kNow;
-  CHECK(contains(disk_line(), "81.2% on bookie-0:8000, with a limit of 95%. Usage of /data/"));
+  CHECK(contains(disk_line(), "81% full on bookie-0:8000. Usage of /data/"));
   CHECK(contains(disk_line(), "The limit is forecast to be reached in 5d."));
   evaluation.disks[0].full_ms.reset();
   evaluation.disks[0].grows = false;
@@ -144,7 +145,7 @@ TEST_CASE("the fullest disk is never called safe without a forecast") {
   snapshot.bookies[0].dir_usage_ratio.erase("/data/a");
   CHECK(contains(disk_line(), "Usage has no lasting upward trend."));
   snapshot.bookies[0].index_usage_ratio = {{"index:/data/c", 0.9}};
-  CHECK(contains(disk_line(), "90.0% on bookie-0:8000 (index)"));
+  CHECK(contains(disk_line(), "Index disk 90% full on bookie-0:8000"));
 }
 
 TEST_CASE("color adds only escape sequences to the text") {
@@ -162,9 +163,9 @@ TEST_CASE("color adds only escape sequences to the text") {
 
 TEST_CASE("the table for an empty cluster reports no findings") {
   const auto text = table_of({}, {});
-  CHECK(contains(text, "No subscriptions seen."));
+  CHECK(contains(text, "Subscriptions: none seen."));
   CHECK(contains(text, "No findings in the data that was read."));
-  CHECK(contains(text, "Evaluated 0 of 0 topics and partitions; 0 unknown."));
+  CHECK(contains(table_of({}), "Evaluated 0 of 0 topics and partitions; 0 unknown."));
 }
 
 TEST_CASE("a truncated section keeps the largest rows and each kind of warning") {
@@ -183,9 +184,9 @@ TEST_CASE("a truncated section keeps the largest rows and each kind of warning")
   const auto text = table_of(evaluation, {});
   CHECK(contains(text, " s1 "));  // the only warning
   CHECK(contains(text, " s2 "));  // frees little, but pins the most
-  CHECK(contains(text, "Subscriptions: 14 of 30 shown; --all lists everything"));
+  CHECK((contains(text, "--all adds") && lines_of(text).size() <= 30));
   CHECK(contains(text, " s29 "));
-  CHECK_FALSE(contains(text, " s17 "));
+  CHECK_FALSE(contains(text, " s7 "));
   CHECK(contains(table_of(evaluation), " s0 "));
 }
 
@@ -205,6 +206,7 @@ TEST_CASE("findings with the same cause are merged into the largest, and no warn
   auto text = table_of(evaluation, {});
   CHECK(text.find("topic-9 (and 2 more)") < text.find("topic-5 "));
   CHECK((contains(text, "topic-5 ") && !contains(text, "topic-1 ") && contains(table_of(evaluation), "topic-1 ")));
+  evaluation.storage.has_unread_lists = true;
   evaluation.storage.not_seen.assign(40, "This line leaves no room.");
   text = table_of(evaluation, {});
   CHECK((contains(text, "urgent_2") && !contains(text, "held_without_cursor")));
@@ -244,9 +246,6 @@ TEST_CASE("ages are formatted as exact values, bounds or ranges") {
   CHECK(age_text(group) == "-");
   group.min_age = Duration{8 * kDay + 7'200'000};
   group.max_age = Duration{41 * kDay + 7'200'000};
-  CHECK(age_text(group) == "8d to 41d");
-  group.bounded = true;
-  group.max_age = group.min_age;
   CHECK(age_text(group) == ">= 8d");
 }
 

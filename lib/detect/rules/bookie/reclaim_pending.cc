@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string_view>
 
 #include "base/units.h"
@@ -24,10 +25,10 @@ struct Removals {
 
 Removals pending_removals(const results::Evaluation& evaluation, TimeMs now) {
   Removals removals;
-  std::map<std::string_view, std::int64_t> counts;
+  std::map<std::string_view, std::set<std::pair<std::string_view, std::string_view>>> subscriptions;  // by partition
   for (const auto& cursor : evaluation.removed) {
     if (cursor.removed_reclaimable_bytes.value_or(0) <= 0) continue;
-    ++counts[cursor.topic];
+    subscriptions[cursor.topic].emplace(model::without_partition(cursor.topic), cursor.cursor);
     auto& first = removals.by_topic[cursor.topic];
     if (first == nullptr || cursor.removed_ms < first->removed_ms) first = &cursor;
   }
@@ -36,7 +37,9 @@ Removals pending_removals(const results::Evaluation& evaluation, TimeMs now) {
     const bool trimmed = first.freed_bytes.value_or(0) >= *first.removed_reclaimable_bytes;
     return trimmed && now - first.removed_ms >= kHour.count();
   });
-  for (const auto& [topic, first] : removals.by_topic) removals.subscriptions += counts[topic];
+  decltype(subscriptions)::mapped_type pending;
+  for (const auto& [topic, first] : removals.by_topic) pending.merge(subscriptions[topic]);
+  removals.subscriptions = std::ssize(pending);
   return removals;
 }
 

@@ -1,0 +1,47 @@
+#include "daemon/web/finding_groups.h"
+
+#include <algorithm>
+#include <ranges>
+#include <tuple>
+
+namespace tidemark::daemon::web {
+namespace {
+
+// A topic with a finding is one of the detailed_topics(), so the evaluation owns the pattern.
+std::string_view pattern_of(const results::Evaluation& evaluation, const model::Finding& finding) {
+  if (!finding.is_state()) return {};
+  const auto* cursor = evaluation.find_topic(finding.topic.value())->find(finding.cursor.value());
+  return cursor != nullptr ? results::group_of(*cursor) : std::string_view();
+}
+
+auto key_of(const FindingGroup& group) {
+  const auto& finding = *group.largest;
+  std::pair<std::string_view, std::string_view> object{finding.subject, {}};
+  if (finding.topic) object.first = model::without_partition(*finding.topic);
+  if (finding.cursor) object.second = *finding.cursor;
+  if (!group.pattern.empty()) object = {finding.ns.value(), group.pattern};
+  return std::tuple(object, std::tie(finding.rule, finding.severity, finding.cause));
+}
+
+}  // namespace
+
+std::vector<FindingGroup> finding_groups(const results::Evaluation& evaluation,
+                                         const std::function<bool(const model::Finding&)>& matches) {
+  std::vector<FindingGroup> groups;
+  groups.reserve(evaluation.findings.size());  // growing would double the peak memory
+  for (const auto& finding : evaluation.findings | std::views::filter(matches))
+    groups.push_back({&finding, pattern_of(evaluation, finding)});
+  std::ranges::sort(groups, {}, [](const FindingGroup& one) {
+    return std::tuple(key_of(one), -one.largest->pinned_bytes, one.largest);
+  });
+  auto end = groups.begin();
+  for (auto first = groups.begin(); first != groups.end(); ++end) {
+    const auto last = std::ranges::upper_bound(first, groups.end(), key_of(*first), {}, key_of);
+    *end = {first->largest, first->pattern, last - first};
+    first = last;
+  }
+  groups.erase(end, groups.end());
+  return groups;
+}
+
+}  // namespace tidemark::daemon::web

@@ -1,0 +1,111 @@
+#include "report/actions/actions.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <boost/algorithm/string/trim.hpp>
+#include <tuple>
+
+#include "base/units.h"
+#include "report/actions/sources.h"
+#include "report/disk_space.h"
+#include "report/text/display_text.h"
+#include "report/text/table_layout.h"
+
+namespace tidemark::report {
+namespace {
+
+// Adds the actions for the causes that are part of normal operation, on the largest topics.
+void add_topic_actions(const Situation& situation, std::vector<Action>& out) {
+  using enum results::StorageCause;
+  const auto& evaluation = situation.evaluation;
+  const bool at_risk = is_disk_at_risk(situation.snapshot, evaluation);
+  // Without enough writable bookies, an unloaded topic cannot be loaded again.
+  const bool can_reload = std::ranges::all_of(
+      situation.snapshot.bookies, [](const auto& bookie) { return bookie.state() == model::BookieState::kWritable; });
+  for (const auto& topic : evaluation.storage.largest_topics) {
+    const auto subject = topic_subject(evaluation, topic.name);
+    const auto add = [&](results::StorageCause cause, const Step& step) {
+      const auto bytes = topic.stored[cause];
+      if (is_minor(bytes, evaluation.storage.stored.total())) return;
+      out.push_back(make_action(step, subject, {disk_bytes(evaluation, topic.name, bytes)}, situation.invocation));
+    };
+    add(kAwaitingTrim, steps::kTrim);
+    add(kCompacted, steps::kInspectCompacted);
+    if (!at_risk) {
+      constexpr std::int64_t kLargeBytes = 1 << 30;
+      if (const auto open = disk_bytes(evaluation, topic.name, topic.stored[kOpenLedger]); open >= kLargeBytes)
+        out.push_back(make_action(steps::kAwaitRollover, subject, {open, 0}, situation.invocation));
+      continue;
+    }
+    if (can_reload) add(kOpenLedger, steps::kCloseLedger);
+    const auto is_about_backlog = [&](const Action& action) {
+      return action.object.ends_with(" on " + subject.object);
+    };
+    if (std::ranges::any_of(out, is_about_backlog)) continue;
+    add(kLagging, steps::kInspectBacklog);
+    add(kReplication, steps::kRestoreReplication);
+  }
+}
+
+void add_cluster_actions(const Situation& situation, std::vector<Action>& out) {
+  const auto& evaluation = situation.evaluation;
+  if (const auto& outage = evaluation.outage) {
+    out.push_back(make_action(steps::kEndOutage, {"the cluster", outage->remedy}, {}, situation.invocation));
+    out.back().blocks_writes = true;
+  } else if (situation.requests_failed) {
+    const auto unread = disk_bytes(evaluation, results::StorageCause::kUnknown);
+    out.push_back(make_action(steps::kCheck, {"the cluster"}, {unread}, situation.invocation));
+  } else if (situation.is_unmonitored) {
+    out.push_back(make_action(steps::kMonitor, {"the cluster"}, {}, situation.invocation));
+  }
+}
+
+}  // namespace
+
+Subject topic_subject(const results::Evaluation& evaluation, std::string_view topic) {
+  const auto* stats = evaluation.find_topic(topic) ? "topics stats" : "topics partitioned-stats";
+  return {.object = short_topic_name(topic),
+          .target = std::string(topic),
+          .options = model::is_scalable(topic) ? "scalable-topics stats" : stats};
+}
+
+std::vector<Action> ranked_actions(const Situation& situation) {
+  std::vector<Action> actions;
+  add_backlog_actions(situation, actions);
+  add_retention_actions(situation, actions);
+  add_topic_actions(situation, actions);
+  add_bookie_actions(situation, actions);
+  add_cluster_actions(situation, actions);
+  std::ranges::stable_sort(actions, std::greater{}, [](const Action& action) {
+    return std::tuple(action.blocks_writes, action.size.rank_bytes(), action.size.held_bytes);
+  });
+  actions.resize(std::min(actions.size(), kMaxActions));
+  return actions;
+}
+
+std::string description_of(const Action& action) {
+  const auto& [held, frees] = action.size;
+  std::string size;
+  if (frees > 0) {
+    size = fmt::format(" Frees about {} on disk.", format_bytes(*frees));
+  } else if (held > 0) {
+    size = fmt::format(" Affects {} on disk{}.", format_bytes(held), frees ? ", but frees nothing by itself" : "");
+  }
+  return boost::trim_copy(
+      fmt::format("{}{} {}", action.summary, size, action.is_manual ? "The command only inspects." : action.loses));
+}
+
+std::string actions_text(std::span<const Action> actions, std::size_t width) {
+  constexpr std::size_t kIndent = 4;
+  std::string text;
+  int number = 0;
+  for (const auto& action : actions) {
+    const auto sentences = escape_unprintable(description_of(action));
+    text += wrap(sentences, width, kIndent).replace(0, kIndent, fmt::format("{:2}. ", ++number));
+    text += action.command.wrapped(width, kIndent + 2);
+  }
+  return text;
+}
+
+}  // namespace tidemark::report

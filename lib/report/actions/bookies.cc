@@ -1,0 +1,83 @@
+// The actions for the disk space that is not topic data.
+#include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
+#include <initializer_list>
+
+#include "detect/rules/bookie/garbage.h"
+#include "report/actions/sources.h"
+#include "report/disk_space.h"
+#include "report/text/display_text.h"
+
+namespace tidemark::report {
+namespace {
+
+using model::Finding;
+
+// Returns the findings of the rules whose names start with `rule`, with one of the `causes`.
+std::vector<const Finding*> findings_of(const Situation& situation, std::string_view rule,
+                                        std::initializer_list<std::string_view> causes) {
+  std::vector<const Finding*> found;
+  for (const auto& finding : situation.evaluation.findings) {
+    if (finding.rule.starts_with(rule) && std::ranges::count(causes, finding.cause) > 0) found.push_back(&finding);
+  }
+  return found;
+}
+
+std::int64_t bytes_of(const std::vector<const Finding*>& findings) {
+  std::int64_t bytes = 0;
+  for (const auto* finding : findings) bytes += finding->bytes.value_or(0);
+  return bytes;
+}
+
+// A compaction also ends a suspension, but does not reach a garbage collector that has stopped.
+void add_compaction(const Situation& situation, std::vector<Action>& out) {
+  const auto& evaluation = situation.evaluation;
+  const auto disks = evaluation.storage.disks.value_or(results::DiskUse{});
+  auto garbage = findings_of(situation, "reclaim_", {"compaction_suspended", "garbage", "reclaiming", ""});
+  std::erase_if(garbage, [](const Finding* finding) { return finding->level != model::Level::kBookie; });
+  const auto stopped = bytes_of(findings_of(situation, "reclaim_", {"collector_stopped"}));
+  const auto deleted = std::max(disks.deleted_bytes.value_or(0) - stopped, bytes_of(garbage));
+  // Until the next garbage collection, newly deleted ledgers look like orphans.
+  const auto uncollected = bytes_of(findings_of(situation, "orphan_ledgers", {"uncollected"}));
+  const bool has_finding = !garbage.empty() || uncollected > 0;
+  const bool is_needed = is_disk_at_risk(situation.snapshot, evaluation) && !is_minor(deleted, disks.used_bytes);
+  if (!has_finding && !is_needed) return;
+  ActionSize size{deleted + uncollected, deleted + uncollected};
+  // Without a measurement, the deleted data is part of the remainder.
+  if (size.held_bytes == 0) size = {std::max<std::int64_t>(0, disks.remainder_bytes.value_or(0))};
+  const auto& step = uncollected > deleted ? steps::kCollectGarbage : steps::kCompactBookies;
+  out.push_back(make_action(step, {"the bookies"}, size, situation.invocation));
+  const bool is_stuck = std::ranges::count(garbage, "reclaim_stuck", &Finding::rule) > 0;
+  out.back().blocks_writes = is_stuck && std::ranges::count(situation.snapshot.bookies, model::BookieState::kReadOnly,
+                                                            &model::BookieView::state) > 0;
+}
+
+}  // namespace
+
+void add_bookie_actions(const Situation& situation, std::vector<Action>& out) {
+  const auto add = [&](const Step& step, const std::string& object, ActionSize size) {
+    out.push_back(make_action(step, {object}, size, situation.invocation));
+  };
+  add_compaction(situation, out);
+  for (const auto* finding : findings_of(situation, "reclaim_", {"collector_stopped"}))
+    add(steps::kRestartBookie, finding->subject, {finding->bytes.value_or(0), finding->bytes});
+  // The bookie would suspend it again while the disk is nearly full.
+  const bool at_risk = is_disk_at_risk(situation.snapshot, situation.evaluation);
+  for (const auto* finding : findings_of(situation, "reclaim_pending", {"compaction_suspended"})) {
+    if (at_risk) break;
+    const auto command =
+        boost::replace_all_copy(escape_unprintable(detect::resume_command(finding->subject)), "' '", "'\n'");
+    out.push_back(make_action(steps::kResumeCompaction, {.object = finding->subject, .options = command},
+                              {0, finding->bytes}, situation.invocation));
+  }
+  const auto unlisted = bytes_of(findings_of(situation, "orphan_ledgers", {"uncollected", "unlisted"}));
+  if (unlisted > 0 && !situation.snapshot.ledgers) add(steps::kListLedgers, "the bookies", {unlisted});
+  if (const auto orphans = bytes_of(findings_of(situation, "orphan_ledgers", {"unconfirmed", "unattributed", ""})))
+    add(steps::kInspectOrphans, "the bookies", {orphans});
+  if (at_risk) {
+    const auto disks = situation.evaluation.storage.disks.value_or(results::DiskUse{});
+    add(steps::kAddSpace, "the bookies", {std::max<std::int64_t>(0, disks.remainder_bytes.value_or(0))});
+  }
+}
+
+}  // namespace tidemark::report

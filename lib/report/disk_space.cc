@@ -1,0 +1,91 @@
+#include "report/disk_space.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <numeric>
+
+#include "base/rounded.h"
+#include "detect/rules/disk/disks.h"
+
+namespace tidemark::report {
+
+std::int64_t disk_bytes(const results::TopicTotals& topics, std::int64_t bytes) {
+  const auto one_copy = static_cast<double>(std::max<std::int64_t>(1, topics.stored.total()));
+  const auto copies = 1 + static_cast<double>(topics.extra_copies_bytes) / one_copy;
+  return rounded(copies * std::max(0.0, static_cast<double>(bytes)));
+}
+
+std::int64_t disk_bytes(const results::Evaluation& evaluation, std::string_view topic, std::int64_t bytes) {
+  results::TopicTotals totals;
+  for (const auto name : evaluation.partitions_of(topic)) totals += evaluation.find_topic(name)->totals.topics;
+  return disk_bytes(totals, bytes);
+}
+
+std::int64_t disk_bytes(const results::Evaluation& evaluation, results::StorageCause cause) {
+  std::int64_t bytes = 0;
+  for (const auto& [name, ns] : evaluation.namespaces()) bytes += disk_bytes(ns.topics, ns.topics.stored[cause]);
+  return bytes;
+}
+
+std::vector<DiskShare> disk_shares(const results::Evaluation& evaluation) {
+  const auto disks = evaluation.storage.disks.value_or(results::DiskUse{});
+  std::vector<DiskShare> shares{
+      {"deleted", "deleted data that awaits compaction", disks.deleted_bytes.value_or(0)},
+      {"unreferenced", "live on the bookies, but in no topic", disks.unreferenced_bytes.value_or(0)},
+      {"remainder",
+       disks.unreferenced_bytes ? "not live: indexes, deleted data or other files"
+                                : "in no topic: indexes, deleted data or other files",
+       disks.remainder_bytes.value_or(0)}};
+  for (const auto& [cause, name, description] : results::kStorageCauses)
+    shares.push_back({name, description, disk_bytes(evaluation, cause)});
+  if (!disks.remainder_bytes)
+    shares.push_back(
+        {"unexplained", "unexplained, because some topics were not read", disks.used_bytes - total_of(shares)});
+  std::erase_if(shares, [](const DiskShare& share) { return share.bytes <= 0; });
+  std::ranges::stable_sort(shares, std::greater{}, &DiskShare::bytes);
+  return shares;
+}
+
+std::int64_t total_of(std::span<const DiskShare> shares) {
+  return std::transform_reduce(shares.begin(), shares.end(), std::int64_t{0}, std::plus{},
+                               [](const DiskShare& share) { return share.bytes; });
+}
+
+std::string share_text(std::int64_t bytes, std::int64_t total) {
+  const auto percent = std::min(100.0, 100 * static_cast<double>(bytes) / static_cast<double>(total));
+  return percent < 1 ? "<1%" : fmt::format("{:.0f}%", percent);
+}
+
+bool is_disk_at_risk(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+  constexpr double kMargin = 0.15;
+  return std::ranges::any_of(snapshot.bookies, [&](const model::BookieView& bookie) {
+    const bool is_near_limit =
+        std::max(detect::usage_of(bookie), detect::index_usage_of(bookie)) >= detect::usage_limit_of(bookie) - kMargin;
+    return is_near_limit || detect::forecast_of(bookie, evaluation.disks) != nullptr;
+  });
+}
+
+std::optional<double> FullestDisk::usage_without(std::int64_t freed) const {
+  const auto total = used_bytes.value_or(topic_bytes.value_or(0));
+  if (total <= 0) return std::nullopt;
+  return usage * (1 - std::min(1.0, static_cast<double>(freed) / static_cast<double>(total)));
+}
+
+std::optional<FullestDisk> fullest_disk(std::span<const model::BookieView> bookies) {
+  FullestDisk fullest;
+  double used_bytes = 0;
+  bool has_all_sizes = true;
+  for (const auto& bookie : bookies) {
+    const auto mean = detect::mean_usage(bookie);
+    if (!mean || !bookie.capacity_bytes) has_all_sizes = false;
+    used_bytes += mean.value_or(0) * static_cast<double>(bookie.capacity_bytes.value_or(0));
+    const auto usage = detect::usage_of(bookie).value_or(0);
+    if (mean && usage > fullest.usage) fullest = {bookie.name, usage, {}, {}};
+  }
+  if (fullest.bookie.empty()) return std::nullopt;
+  if (has_all_sizes) fullest.used_bytes = rounded(used_bytes);
+  return fullest;
+}
+
+}  // namespace tidemark::report

@@ -1,0 +1,59 @@
+#pragma once
+// Relates topic data to the bookies' disks. "Disk bytes" count all copies. The functions are thread-safe.
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "model/snapshot.h"
+#include "results/evaluation.h"
+
+namespace tidemark::report {
+
+// Converts one copy of data to disk bytes, with the mean write quorum of `topics`. Negative sizes count as 0.
+std::int64_t disk_bytes(const results::TopicTotals& topics, std::int64_t bytes);
+// The same for data of `topic`, which may be partitioned.
+std::int64_t disk_bytes(const results::Evaluation& evaluation, std::string_view topic, std::int64_t bytes);
+// Returns the disk bytes of one cause on all topics.
+std::int64_t disk_bytes(const results::Evaluation& evaluation, results::StorageCause cause);
+
+// True for at most 1% of `total`. The first screen leaves out such details.
+inline bool is_minor(std::int64_t bytes, std::int64_t total) { return bytes <= total / 100; }
+
+// One cause of the used disk space.
+struct DiskShare {
+  std::string_view name;
+  std::string_view description;
+  std::int64_t bytes = 0;
+};
+
+// Returns the causes that take up space, largest first. Without results::Storage::disks, they are only topic data.
+std::vector<DiskShare> disk_shares(const results::Evaluation& evaluation);
+// Returns the sum of the disk_shares().
+std::int64_t total_of(std::span<const DiskShare> shares);
+// Such as "82%" or "<1%". `total` must be positive.
+std::string share_text(std::int64_t bytes, std::int64_t total);
+
+// True if a disk is forecast to fill, or is within 15 percentage points of its limit.
+bool is_disk_at_risk(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
+
+struct FullestDisk {
+  // Returns the usage after `freed` disk bytes are deleted and compacted, or nullopt if the used space is unknown.
+  // Assumes that every disk loses the same share of its data: usage * (1 - freed / used_bytes).
+  std::optional<double> usage_without(std::int64_t freed) const;
+
+  std::string bookie;
+  double usage = 0;  // of its fullest ledger directory, from 0 to 1
+  // The used space of all bookies, if they report their disk sizes. Otherwise the estimate needs `topic_bytes`: the
+  // data of all the cluster's topics, with all copies.
+  std::optional<std::int64_t> used_bytes;
+  std::optional<std::int64_t> topic_bytes;
+};
+
+// Returns nullopt if no bookie reports its usage. Does not set `topic_bytes`.
+std::optional<FullestDisk> fullest_disk(std::span<const model::BookieView> bookies);
+
+}  // namespace tidemark::report

@@ -1,0 +1,118 @@
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "base/units.h"
+#include "report/disk_space.h"
+#include "report/overview.h"
+#include "report/text/display_text.h"
+#include "report/text/section.h"
+#include "report/text/table_layout.h"
+
+namespace tidemark::report {
+namespace {
+
+// Formats one of the group's sizes, marked as a lower bound or an estimate where that applies.
+std::string size_cell(const results::Group& group, std::optional<std::int64_t> bytes, bool is_complete) {
+  if (bytes.value_or(0) == 0) return is_complete ? bytes_text(bytes) : "-";
+  if (!is_complete) return ">= " + bytes_text(bytes);
+  return (has_estimated_sizes(group.worst) ? "~ " : "") + bytes_text(bytes);
+}
+
+std::vector<std::string> value_cells(const results::Group& group, TimeMs now) {
+  const std::string bound = has_partial_sums(group.worst) ? ">= " : "";
+  return {group.has_one_owner ? group.worst.owner.value_or("") : "",
+          group.members.total() > 1 ? age_text(group) : age_text(group.worst, now),
+          group.backlog_entries ? bound + std::to_string(*group.backlog_entries) : "-",
+          group.backlog_age_ms > 0 ? ">= " + format_duration(Duration{*group.backlog_age_ms}) : "-",
+          group.growth_bytes_per_day > 0 ? "+" + bytes_text(group.growth_bytes_per_day) : "",
+          size_cell(group, group.pinned.pinned_bytes, group.pinned.pinned_complete),
+          size_cell(group, group.frees_bytes, group.frees_complete)};
+}
+
+// Returns the row with all topic names and notes.
+TableRow full_row(const results::Group& group, TimeMs now) {
+  auto worst = group.worst;
+  if (group.overlap) worst.tie = nullptr;  // The note on the overlap names the same subscriptions.
+  TableRow row{state_text(worst), group.severity, {}, value_cells(group, now), {}};
+  if (group.members.total() == 1) {
+    row.names.emplace_back(worst.partitions.count == 1 ? worst.topic : results::topic_of(worst));
+    row.notes = {reason_text(worst, now)};
+  } else {
+    const auto topics = std::views::values(group.largest_topics);
+    row.names = {fmt::to_string(fmt::join(topics, ", "))};
+    if (group.topics > topics.size()) row.names[0] += fmt::format(" and {} more", group.topics - topics.size());
+    row.notes = {members_text(group)};
+  }
+  row.names.emplace_back(group.name());
+  if (group.overlap) row.notes.push_back(overlap_text(*group.overlap));
+  return row;
+}
+
+// True if the reclaimable bytes say enough about the group's size.
+bool frees_most(const results::Group& group) { return group.frees_bytes >= group.pinned.pinned_bytes.value_or(0) / 2; }
+
+// Returns one line. A note follows only where the sizes would mislead, or to name the consumer at fault.
+TableRow short_row(const results::Group& group, TimeMs now) {
+  const auto& worst = group.worst;
+  TableRow row{state_text(worst), group.severity, {}, value_cells(group, now), {}};
+  if (row.head.ends_with(kSuspectMark)) row.head = "suspect";
+  if (is_unverified(worst)) row.head = "unverified";
+  row.names = {short_topic_name(results::topic_of(worst)), std::string(group.name())};
+  if (group.topics > 1) row.names[0] = fmt::format("{} ({} topics)", model::namespace_of(worst.topic), group.topics);
+  if (std::cmp_greater(group.members.total(), std::max<std::size_t>(1, group.topics)))
+    row.names[1] += fmt::format(" ({})", group.members.total());
+  if (worst.holder) row.notes.push_back("held by " + holder_text(*worst.holder));
+  if (worst.kept_by_retention) row.notes.emplace_back(kKeptByRetention);
+  if (const auto offloaded = std::max(group.pinned.offloaded.pinned, offloaded_of(worst).pinned))
+    row.notes.push_back("pins " + bytes_text(group.pinned.pinned_bytes, offloaded));
+  if (group.overlap && !frees_most(group)) row.notes.push_back(overlap_text(*group.overlap));
+  return row;
+}
+
+// A removal frees nothing under a long retention, and a stuck consumer can still be small. So besides the largest
+// suspects, the screen always has the group that pins the most, and the first of each kind of warning.
+std::vector<Priority> priorities_of(const std::vector<results::Group>& groups) {
+  constexpr std::size_t kLargest = 8;
+  const auto pins_most = std::ranges::max_element(groups, {}, [](const auto& one) { return one.pinned.pinned_bytes; });
+  std::set<std::pair<model::State, model::CursorKind>> kinds;
+  std::vector<Priority> priorities;
+  for (const auto& group : groups) {
+    const bool is_new_warning =
+        group.severity > model::Severity::kInfo && kinds.emplace(counted_state(group.worst), group.worst.kind).second;
+    const bool is_among_largest = priorities.size() < (group.listed + group.suspects > 0 ? kLargest : 3);
+    const bool is_essential = is_new_warning || is_among_largest || &group == &*pins_most;
+    priorities.push_back(is_essential ? Priority::kAlways : Priority::kNormal);
+  }
+  return priorities;
+}
+
+}  // namespace
+
+Section subscriptions_section(const results::Evaluation& evaluation, const TableOptions& options) {
+  auto ranked = largest_first(evaluation);
+  Section section{priorities_of(ranked), {}};
+  section.text = [&, groups = std::move(ranked), counts = subscriptions_text(evaluation)](const auto& shown) {
+    if (groups.empty()) return title(counts, options);
+    TableHeader header{"STATE",
+                       {"TOPIC", "SUBSCRIPTION"},
+                       {"OWNER", "AGE", "BACKLOG", "BACKLOG AGE", "PER DAY", "PINNED", "RECLAIMABLE"},
+                       {"BACKLOG", "AGE", "PER DAY", "OWNER", "RECLAIMABLE"}};
+    if (std::ranges::all_of(shown, [&](auto index) { return frees_most(groups[index]); }))
+      header.optional = {"BACKLOG", "PINNED", "AGE", "PER DAY", "OWNER"};
+    std::vector<TableRow> rows;
+    rows.reserve(shown.size());
+    for (const auto index : shown)
+      rows.push_back((options.all ? full_row : short_row)(groups[index], evaluation.at_ms));
+    auto heading = counts + " Sizes count one copy.";
+    if (const auto hidden = groups.size() - shown.size())
+      heading += fmt::format(" --all adds {}.", counted(hidden, "row"));
+    return title(heading, options) + lay_out(header, std::move(rows), options.width, options.color);
+  };
+  return section;
+}
+
+}  // namespace tidemark::report

@@ -1,0 +1,65 @@
+"""The first screen of each field report fits, and its first action addresses the real cause."""
+import json
+import pathlib
+
+import pytest
+
+from support.program import run
+
+FIELD = pathlib.Path(__file__).parent / "field"
+# The cause of the first action, and a part of its summary or command.
+FIRST_ACTIONS = {
+    "03a": ("protected", "only inspects"),
+    "04a": ("stalled", "open transaction"),
+    "06a": ("no_consumer", "Frees about 20.6 kB"),
+    "07a": ("no_consumer", "blocks producers"),
+    "10a": ("capacity", "add disk space"),
+    "11a": ("retention", "get-retention"),
+    "12a": ("open_ledger", "partitioned-stats"),
+    "14a": ("replication", "pulsar.repl.west"),
+    "16a": ("deleted", "--compact"),
+    "16b": ("deleted", "--compact"),
+    "17a": ("deduplication", "blocks producers"),
+    "20a": ("outage", "make the bookies writable"),
+    "21a": ("stalled", "Start bookie"),
+    "22a": ("unacknowledged", "printer-0"),
+    "23a": ("unacknowledged", "sender-1"),
+    "24a": ("topic_compaction", "topics compact"),
+    "25a": ("compacted", "crm/state/profiles"),
+    "26a": ("orphan_ledgers", "1.2 GB"),
+    "27a": ("collector_stopped", "bookie-3"),
+    "28a": ("idle", "indexer"),
+}
+
+
+def replay(name, *arguments):
+    [recording] = FIELD.glob(f"{name}*.ndjson")
+    expectation = recording.with_suffix(".expect.json")
+    return run("replay", recording, *(json.loads(expectation.read_text())["args"] if expectation.exists() else []), *arguments)
+
+
+@pytest.mark.parametrize("name", FIRST_ACTIONS)
+def test_the_first_action_addresses_the_cause(name):
+    cause, words = FIRST_ACTIONS[name]
+    actions = replay(name, "--format", "json").json()["actions"]
+    first = f"{actions[0]['summary']} {actions[0]['command']}"
+    assert actions[0]["cause"] == cause and words in first, actions
+    assert not any(option in action["command"] for action in actions for option in ("--yes", "--approve"))
+
+    screen = replay(name).out
+    assert f"Next steps 1. {first}" in " ".join(screen.replace("\\\n", "").split())
+    assert len(screen.splitlines()) <= 30 and max(map(len, screen.splitlines())) <= 100, screen
+
+
+@pytest.mark.parametrize("arguments", [[], ["--all"]])
+def test_the_row_names_the_consumer_that_holds_the_hole(arguments):
+    screen = replay("wrong-consumer", *arguments).out
+    assert "sender-1" in screen.partition("\nSubscriptions")[2].partition("\n\n")[0] and "sender-0" not in screen
+
+
+def test_a_suspended_compaction_has_a_command_on_the_screen():
+    assert "resume_compaction" in replay("29a").out.partition("Next steps")[2]
+
+
+def test_no_compaction_is_promised_to_help_a_stopped_collector():
+    assert "A compaction would" in replay("16a").out and "A compaction would" not in replay("27a").out

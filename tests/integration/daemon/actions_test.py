@@ -1,0 +1,107 @@
+"""Every output has the same actions, ranked by the disk space that they free."""
+import contextlib
+import json
+
+import pytest
+
+from support.aged_topic import BYTES_PER_DAY, DAYS, AgedTopic
+from support.fake_broker import TOPOLOGY, Broker, Subscription, Topic
+from support.program import Daemon, options, run
+
+FOREVER = {"retentionTimeInMinutes": -1, "retentionSizeInMB": -1}
+TWO_COPIES = {"persistence": {"bookkeeperEnsemble": 2, "bookkeeperWriteQuorum": 2}}
+ARCHIVE_BYTES = DAYS * BYTES_PER_DAY
+
+
+class Archive(AgedTopic):
+    SIZES = AgedTopic.SIZES | {"backlogSize": 0}
+
+
+def leak(name, backlog=120, **more):
+    return Subscription(name, backlog=backlog, idle_days=30, **more)
+
+
+@contextlib.contextmanager
+def cluster(topics, percent, **policies):
+    """Yields the broker, and the arguments for a scan. The archive fills the disk to `percent`."""
+    total = 2 * ARCHIVE_BYTES * 100 // percent
+    with Broker(topics) as broker, Broker([]) as bookie:
+        bookie.override("/metrics", content_type="text/plain", body=f"bookie_SERVER_STATUS 1\nbookie_ledger_dir__a_usage {percent}\n")
+        bookie.override("/api/v1/bookie/info", body=json.dumps({"freeSpace": total - 2 * ARCHIVE_BYTES, "totalSpace": total}))
+        broker.override(TOPOLOGY["policies"], body=json.dumps(TWO_COPIES | policies))
+        yield broker, [broker.url, *options({"clusters.0.bookies.urls.0": bookie.url})]
+
+
+def actions_of(*arguments):
+    return run("scan", *arguments, "--format", "json").json()["actions"]
+
+
+@pytest.mark.parametrize("level", ["topic", "namespace", "broker"])
+def test_retention_is_lowered_where_it_is_set(level):
+    archive = Archive("archive")
+    topics = [archive, Topic("orders", leak("gone"), ns="acme/other")]
+    with cluster(topics, 93, **({"retention_policies": FOREVER} if level == "namespace" else {})) as (broker, target):
+        if level == "topic":
+            archive.policies["retention"] = FOREVER
+        if level == "broker":
+            broker.configuration = {"defaultRetentionTimeInMinutes": "-1", "defaultRetentionSizeInMB": "-1"}
+        first = actions_of(*target)[0]
+    group, name = ("topicPolicies", archive.name) if level == "topic" else ("namespaces", "acme/shop")
+    assert first["command"].startswith(f"pulsar-admin {group} set-retention --time -1 --size ") and first["command"].endswith(name)
+    assert f"set on the {level}" in first["summary"] and first["loses"]
+    assert first["frees_bytes"] == pytest.approx(2 * ARCHIVE_BYTES * 3 / 4, rel=0.05)
+
+
+def test_retention_is_left_alone_while_the_disk_has_room():
+    with cluster([Archive("archive"), Topic("orders", leak("gone"), ns="acme/other")], 40, retention_policies=FOREVER) as (_, target):
+        actions = actions_of(*target)
+    assert [action["cause"] for action in actions[:2]] == ["no_consumer", "retention"]
+    assert not any("set-retention" in action["command"] for action in actions)
+
+
+def test_a_new_retention_exceeds_the_backlog_quota():
+    quota = {"destination_storage": {"limitSize": 20_000 << 20, "limitTime": -1, "policy": "producer_request_hold"}}
+    with cluster([Archive("archive")], 93, retention_policies=FOREVER, backlog_quota_map=quota) as (_, target):
+        assert "--size 20001M" in actions_of(*target)[0]["command"]
+
+
+def test_groups_that_share_ledgers_have_one_action_with_their_joint_size():
+    topic = Topic("orders", leak("export", 190), leak("debug", 180), Subscription("live", consumers=1, backlog=3))
+    with cluster([topic], 40) as (broker, target):
+        first = actions_of(*target)[0]
+        assert first["frees_bytes"] == 2 * 20_000
+        assert first["object"] == "'export' on acme/shop/orders and 1 more group"
+        assert first["command"] == f"tidemark plan {' '.join(target)} --out plan.yaml"
+
+
+def test_a_protected_subscription_is_only_inspected():
+    with Broker([Topic("orders", leak("monthly", properties={"tidemark.keep": "monthly job"}))]) as broker:
+        first = actions_of(broker.url)[0]
+        assert (first["cause"], first["frees_bytes"]) == ("protected", None)
+        assert first["command"] == "pulsar-admin topics stats persistent://acme/shop/orders"
+        assert first["command"] in run("plan", broker.url).err
+
+
+def test_the_outputs_share_an_action():
+    with Broker([Topic("orders", Subscription("it's {0}", backlog=120, idle_days=1))]) as broker:
+        threshold = {"detect.abandoned_after": "90d"}
+        first = actions_of(broker.url, *options(threshold))[0]
+        explanation = run("explain", "acme/shop/orders", "it's {0}", broker.url, *options(threshold)).out
+        assert first["cause"] == "idle" and first["summary"] in explanation and first["command"] in explanation
+        with Daemon(broker.url, overrides=threshold) as daemon:
+            daemon.wait_ready()
+            daemon.wait_polls(3)
+            overview = json.loads(daemon.request("/api/v1/overview")[-1])
+        assert overview["actions"][0]["summary"] == first["summary"]
+        assert run("scan", broker.url, *options(threshold)).out.startswith("\n".join(overview["answer"]))
+
+
+def test_the_findings_page_counts_groups():
+    topics = [Topic(f"orders-partition-{i}", leak("export"), *(leak(f"cache-{pod}") for pod in range(3))) for i in range(4)]
+    with Broker(topics) as broker, Daemon(broker.url) as daemon:
+        daemon.wait_ready()
+        daemon.wait_polls(3)
+        page = json.loads(daemon.request("/api/v1/findings/search?rule=abandoned")[-1])
+        overview = json.loads(daemon.request("/api/v1/overview")[-1])
+    assert sorted((row["group"], row["count"]) for row in page["findings"]) == [("cache-*", 12), ("export", 4)]
+    assert {"rule": "abandoned", "severity": "warning", "count": 2} in overview["findings_by_rule"]
