@@ -58,7 +58,7 @@ bool has_work_due(const CursorContext& c) {
   if (c.cursor.kind == model::CursorKind::kCompaction) return c.pin.bytes > kOverdueFactor * compaction_threshold(c);
   if (c.cursor.kind == model::CursorKind::kDedup)
     return c.pin.entries > kOverdueFactor * c.snapshot.defaults.dedup_interval_entries.value_or(kDefaultDedupInterval);
-  return c.pins_now() == true;
+  return c.pins == true;
 }
 
 bool has_permits(const model::Consumer& consumer) { return consumer.available_permits > 0; }
@@ -124,8 +124,8 @@ bool is_stalled(const CursorContext& c) {
 }
 
 bool is_unjudged(const CursorContext& c) {
-  const bool was_observed = had_backlog_for(c, std::max(c.thresholds.stuck_after, c.thresholds.lag_window));
-  if (was_observed || runs_on_demand(c) || !has_work_due(c)) return false;
+  const bool was_observed = had_backlog_for(c, c.thresholds.lag_window);
+  if (was_observed || !c.position_fresh || runs_on_demand(c) || !has_work_due(c)) return false;
   // The backlog's age is only a lower bound. It can be as old as the position.
   const auto since_ms = earlier_of(c.backlog_since_ms(), c.position_age.unchanged_since_ms);
   return is_at_or_before(since_ms + c.thresholds.stuck_after, c.cursor.position_at_ms);

@@ -20,6 +20,16 @@ void log_inspection(std::string_view topic, const char* reason) {
   log::debug("schedule", "Inspecting topic. topic=\"" + formats::escape_unprintable(topic) + "\" reason=" + reason);
 }
 
+// Whether a scan reaches only some brokers, as through a port-forward, so that only the stored metadata shows the other
+// topics. A broker that times out is excluded, because it can block the metadata requests too.
+bool reaches_only_some_brokers(const ClusterState& state) {
+  const auto refuses = [](const model::BrokerView& broker) {
+    return !broker.reachable && broker.request_timeouts == 0;
+  };
+  return state.options.single_scan && state.brokers.reached_ms() == state.now &&
+         std::ranges::any_of(state.brokers.views(state.clocks), refuses);
+}
+
 // Returns why a topic is in a broker's queue. docs/troubleshooting.md lists the values.
 const char* queue_reason(const TopicCacheEntry& entry) {
   if (entry.missing_since_ms) return "load_topics";
@@ -132,7 +142,9 @@ void RequestScheduler::queue_infos() {
     const bool unloaded = entry->missing_since_ms && (entry->listed_ms != 0 || !state_.topics.has_current_list(*entry));
     const bool refresh = unloaded && (schedule.requested_ms < *entry->missing_since_ms || expired);
     // A topic that looks unhealthy needs internal-info for its cursor creation times and ledger close times.
-    const bool needs_times = entry->is_candidate() && (schedule.requested_ms == 0 || (schedule.forced && expired));
+    const bool is_unreported = entry->broker_stats.at_ms == 0 && reaches_only_some_brokers(state_);
+    const bool needs_times =
+        (entry->is_candidate() || is_unreported) && (schedule.requested_ms == 0 || (schedule.forced && expired));
     if (refresh || (needs_times && !entry->inspection_deferred && !is_paused(entry->owner))) infos_.push_back(entry);
   }
   std::ranges::stable_sort(infos_, {}, [](const auto* entry) {
@@ -213,7 +225,7 @@ bool RequestScheduler::should_send(const Request& request) const {
   const bool per_topic = state_.access.is_per_topic();
   const auto& loads = state_.namespace_loads;
   const bool skips = state_.options.skip_unloaded_namespaces || loads.preload_failed(request.ns);
-  if (skips && loads.is_unloaded(request.ns, per_topic))
+  if (skips && loads.is_unloaded(request.ns, per_topic || reaches_only_some_brokers(state_)))
     return request.endpoint == Endpoint::kInternalInfo && request.topic == loads.events_topic(request.ns);
   const bool loads_topic = request.endpoint == Endpoint::kStats || request.endpoint == Endpoint::kInternalStats;
   return !per_topic || !loads_topic || sweep_.should_request(request);

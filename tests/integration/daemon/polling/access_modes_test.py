@@ -114,6 +114,24 @@ def test_port_forward_to_one_broker_is_partial(broker):
 
 
 @pytest.mark.parametrize("mode", ["direct", "proxy", "tenant-admin"])
+def test_subscriptions_of_an_unreachable_broker_are_listed_as_unverified(broker, mode):
+    pods = [f"cache-7f9c6bd8d4-{pod}" for pod in ("x2k9p", "b7qzm")]
+    broker.topics = [broker.topics[1], Topic("far", *(Subscription(name, backlog=120) for name in pods), first_ledger=500)]
+    target = [broker.url, *restrict(broker, mode), *options({**FAST, "poll.interval": "60s"})]
+    broker.topics.pop()  # the unloaded topic
+    other = refusing_url().removeprefix("http://")
+    broker.brokers = [broker.brokers[0] if mode == "proxy" else broker.authority, other]
+    redirect(broker, "far", f"http://{other}")
+
+    rows = [row for row in run("scan", *target, "--format", "json").json()["cursors"] if row["evidence_facts"].get("unverified")]
+    assert {row["cursor"]: row["state"] for row in rows} == dict.fromkeys(pods, "unknown")
+    assert all(row["backlog_age_seconds"] > DAY and row["evidence_facts"]["stored_backlog_bytes"] >= 120 * Topic.SIZE for row in rows)
+    table = run("scan", *target, "--all").out
+    assert any("(unverified)" in line and "cache-*" in line for line in table.splitlines()) and "unloaded" not in table, table
+    assert "cursors:" not in run("plan", *target, "--subscription", "cache-*").out.partition("skipped:")[0]
+
+
+@pytest.mark.parametrize("mode", ["direct", "proxy", "tenant-admin"])
 def test_missing_prometheus_does_not_change_the_result(broker, mode):
     result = scan(broker.url, *restrict(broker, mode), "--fail-on", "never", "--prometheus", refusing_url())
     assert (result.code, states(result.json())) == (0, EXPECTED) and "cannot read history from Prometheus" in result.err, result
