@@ -303,12 +303,12 @@ void TopicEvaluator::annotate(const history::Topic& topic_history, model::Findin
   const Subject subject(topic_->name, name);
   static const model::CursorView kNoCursor;
   const auto* cursor = model::find_cursor(*topic_, name);
-  const auto* history = cursor != nullptr ? topic_history.find(cursor->name) : nullptr;
+  const auto* history = topic_history.find(name);
   const auto annotations = annotations_of(cursor != nullptr ? *cursor : kNoCursor, history);
   const auto consumer = history != nullptr ? history->consumers.last() : nullptr;
   auto owner = annotations.owner.empty() ? patterns_.owners.by_pattern(subject, consumer.get()) : annotations.owner;
   finding.owner = owner.value_or("");
-  if (owner) finding.evidence.emplace_back("owner", std::move(*owner));
+  finding.evidence.add_known("owner", owner);
   const auto protection = cursor != nullptr
                               ? result_.cursors[static_cast<std::size_t>(cursor - topic_->cursors.data())].protection
                               : model::Protection::kNone;
@@ -461,10 +461,9 @@ void TopicEvaluator::fill_reclaimable() {
   fill_inactive_bytes();
   if (removable.empty()) return;
   const auto copies = model::write_quorum_of(snapshot_, *topic_).value;
-  if (!copies || *copies < 1) return;
+  if (copies.value_or(0) < 1) return;
   const auto physical = retention::reclaimable_together(trim_.topic, removable, *copies);
-  if (!physical) return;
-  for (const auto i : removable) verdict_at(i).evidence.emplace_back("topic_reclaimable_physical_bytes", *physical);
+  for (const auto i : removable) verdict_at(i).evidence.add_known("topic_reclaimable_physical_bytes", physical);
 }
 
 }  // namespace tidemark::detect

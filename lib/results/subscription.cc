@@ -21,6 +21,9 @@ bool contains_ignoring_case(std::string_view text, std::string_view wanted) {
   return true;
 }
 
+// An empty member of a Filter accepts any value.
+bool accepts(std::string_view wanted, std::string_view value) { return wanted.empty() || value == wanted; }
+
 void add_partition(Subscription& to, const model::CursorVerdict& other) {
   using Verdict = model::CursorVerdict;
   for (const auto member :
@@ -38,7 +41,7 @@ void add_partition(Subscription& to, const model::CursorVerdict& other) {
   to.connection = std::max(to.connection, other.connection);
   to.longest_pause_ms = std::max(to.longest_pause_ms, other.longest_pause_ms);
   to.backlog_age_ms = std::max(to.backlog_age_ms, other.backlog_age_ms);
-  if (other.measured_ms && (!to.measured_ms || other.measured_ms < to.measured_ms)) to.measured_ms = other.measured_ms;
+  to.measured_ms = earlier_of(to.measured_ms.get(), other.measured_ms.get()).get();
   if (!to.tie && other.reclaimable_bytes > 0) to.tie = other.tie;
   const auto seen_ms = [](const Verdict& one) { return one.last_consumer ? one.last_consumer->seen_ms : 0; };
   // The owner can come from the consumer, so the two must be taken from the same partition.
@@ -68,9 +71,9 @@ std::weak_ordering compare_urgency(const Subscription& a, const Subscription& b)
 }
 
 void PartitionMerger::add(const model::CursorVerdict& partition) {
-  auto partitions = merged.partitions;
   const auto state = counted_state(partition);
-  const auto merged_state = partitions.count > 0 ? counted_state(merged) : state;
+  const auto merged_state = counted_state(merged);
+  auto partitions = merged.partitions;
   const bool is_worst = state != merged_state
                             ? is_worse(state, merged_state)
                             : std::tuple(partition.severity, is_notable(partition), partition.pinned_bytes) >
@@ -91,21 +94,21 @@ void PartitionMerger::add(const model::CursorVerdict& partition) {
 }
 
 bool Filter::matches_topic(std::string_view topic_name) const {
-  if (!topic.empty() && topic_name != topic && model::without_partition(topic_name) != topic) return false;
+  if (!accepts(topic, topic_name) && model::without_partition(topic_name) != topic) return false;
   if (tenant.empty() && ns.empty()) return true;
   const auto parts = model::parse_topic(topic_name).value_or(model::TopicName{});
-  return (tenant.empty() || parts.tenant == tenant) && (ns.empty() || parts.ns == ns);
+  return accepts(tenant, parts.tenant) && accepts(ns, parts.ns);
 }
 
 bool Filter::matches_names(std::string_view topic_name, std::string_view cursor) const {
-  return (name.empty() || cursor == name) && (search.empty() || contains_ignoring_case(cursor, search) ||
-                                              contains_ignoring_case(model::without_partition(topic_name), search));
+  return accepts(name, cursor) && (search.empty() || contains_ignoring_case(cursor, search) ||
+                                   contains_ignoring_case(model::without_partition(topic_name), search));
 }
 
 bool Filter::matches(const model::CursorVerdict& verdict) const {
   return (!notable || is_notable(verdict)) && (states.empty() || states.contains(counted_state(verdict))) &&
          (partition_states.empty() || partition_states.intersects(verdict.partitions.states)) &&
-         (owner.empty() || verdict.owner == owner) && (group.empty() || group_of(verdict) == group) &&
+         accepts(owner, verdict.owner.value_or("")) && accepts(group, group_of(verdict)) &&
          matches_names(verdict.topic, verdict.cursor) && matches_topic(verdict.topic);
 }
 

@@ -20,10 +20,6 @@ T& add_members(T& sum, const T& other) {
   return sum;
 }
 
-std::optional<TimeMs> earlier(std::optional<TimeMs> a, std::optional<TimeMs> b) {
-  return a && b ? std::min(a, b) : std::max(a, b);
-}
-
 }  // namespace
 
 bool could_be_removed(const CursorVerdict& subscription) {
@@ -69,7 +65,7 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
     }
     has_leftovers = true;
     if (counted_state(cursor) == State::kAbandoned)
-      sum.oldest_abandoned_ms = earlier(sum.oldest_abandoned_ms, cursor.inactivity.since_ms.get());
+      sum.oldest_abandoned_ms = earlier_of(sum.oldest_abandoned_ms, cursor.inactivity.since_ms).get();
   }
   if (has_leftovers && !sum.reclaimable_bytes) sum.unsized_topics = 1;
   if (sum.reclaimable_bytes > max_reclaimable) sum.reclaimable_bytes = max_reclaimable;
@@ -82,7 +78,7 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
 PinnedTotals& PinnedTotals::operator+=(const PinnedTotals& other) {
   pinned_bytes = plus(pinned_bytes, other.pinned_bytes);
   reclaimable_bytes = plus(reclaimable_bytes, other.reclaimable_bytes);
-  oldest_abandoned_ms = earlier(oldest_abandoned_ms, other.oldest_abandoned_ms);
+  oldest_abandoned_ms = earlier_of(oldest_abandoned_ms, other.oldest_abandoned_ms).get();
   idle_reclaimable_bytes += other.idle_reclaimable_bytes;
   add_members(offloaded, other.offloaded);
   pinned_complete = pinned_complete && other.pinned_complete;

@@ -50,7 +50,7 @@ OptionalTime waiting_since(const CursorContext& c) {
   const auto stopped_ms = c.history.position.unchanged_since_ms;
   if (!c.position_fresh) return std::nullopt;
   if (c.history.backlog.at_stop != 0) return stopped_ms;
-  return c.oldest ? not_before(stopped_ms, c.oldest->published_ms) : std::nullopt;
+  return not_before(stopped_ms, c.backlog_since_ms().or_else(c.now));
 }
 
 void check_cursor(const CursorContext& c, std::chrono::seconds ttl, RuleOutput& out) {

@@ -11,9 +11,7 @@ void check(const TopicContext& c, RuleOutput& out) {
   const auto& ledgers = c.topic.ledgers;
   if (ledgers.empty()) return;
   for (const auto& context : c.cursors) {
-    if (context.cursor.kind == model::CursorKind::kReader || !context.history.position.setback.at ||
-        !context.position_fresh || context.pins != true)
-      continue;
+    if (!context.history.position.setback.at || context.pins_now() != true) continue;
     const auto& position = *context.cursor.mark_delete;
     if (position.ledger_id >= ledgers.list().front().id) continue;
     auto& finding = out.add_cursor(c.topic, context.cursor);
@@ -25,7 +23,7 @@ void check(const TopicContext& c, RuleOutput& out) {
                         {"first_ledger_id", ledgers.list().front().id},
                         {"moved_back_ms", *context.history.position.setback.at}};
     finding.pinned_bytes = context.pin.bytes.value_or(0);
-    if (context.pin.bytes) finding.evidence.emplace_back("pinned_bytes", *context.pin.bytes);
+    finding.evidence.add_known("pinned_bytes", context.pin.bytes);
   }
 }
 

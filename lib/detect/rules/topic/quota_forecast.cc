@@ -48,7 +48,7 @@ std::int64_t bytes_of(double millionths, std::int64_t limit) {
 // The cursor with the topic's oldest unacknowledged message.
 struct Holder {
   const CursorContext* cursor = nullptr;
-  model::MessageAge oldest;
+  model::MessageAge oldest{INT64_MAX, {}};
 };
 
 Holder oldest_of(const TopicContext& c) {
@@ -56,8 +56,7 @@ Holder oldest_of(const TopicContext& c) {
   for (const auto& candidate : c.cursors) {
     if (candidate.cursor.kind == model::CursorKind::kReader) continue;
     const auto oldest = oldest_unacknowledged(candidate, c.history.topic_level);
-    if (oldest && (holder.cursor == nullptr || oldest->published_ms < holder.oldest.published_ms))
-      holder = {&candidate, *oldest};
+    if (oldest && oldest->published_ms < holder.oldest.published_ms) holder = {&candidate, *oldest};
   }
   return holder;
 }
