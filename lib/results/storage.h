@@ -128,6 +128,8 @@ struct Storage {
   // Set instead of `disks` by the shard or companion that reads the bookies. Its remainder includes the topics of the
   // other instances, so it is only exported to Prometheus, whose recording rules subtract them.
   std::optional<DiskUse> shared_disks;
+  // Set instead of `disks` if a disk size is unknown. Its capacity, used space and remainder are too rough to be shown.
+  std::optional<DiskUse> unsized_disks;
   // One sentence for each part of the storage that could not be measured, with the reason.
   std::vector<std::string> not_seen;
   // The sentences of `not_seen` about data that is part of the remainder. They matter only if that is large.

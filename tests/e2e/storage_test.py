@@ -121,7 +121,7 @@ def scanned(request):
 
 def test_topic_bytes_match_the_broker_apart_from_the_unmeasured_ledger(scanned):
     assert scanned.unmeasured > 0.02 * sum(scanned.sizes.values())  # otherwise the tolerance would hide it
-    assert scanned.storage["topic_bytes"] == pytest.approx(sum(scanned.sizes.values()) - scanned.unmeasured, rel=0.02)
+    assert scanned.storage["topic_bytes"] == pytest.approx(sum(scanned.sizes.values()) + scanned.compacted - scanned.unmeasured, rel=0.02)
     assert scanned.storage["unmeasured_last_ledgers"] >= 1  # system topics can be unloaded too
     assert scanned.storage["unmeasured_topics"] == 0
 
@@ -132,6 +132,7 @@ def test_causes_add_up_and_the_leaks_are_the_largest(scanned):
     # Without history, a leak cannot be confirmed as abandoned after a restart.
     assert max(causes, key=causes.get) == "idle"
     assert causes["idle"] == pytest.approx(sum(sizes[topic] for topic in (*LEAKS, COMPACTED, UNLOADED)) - scanned.unmeasured, rel=0.02)
+    assert causes["compacted"] == pytest.approx(scanned.compacted, rel=0.02)
     assert causes["retention"] == pytest.approx(sizes[RETAINED], rel=0.02)
     assert causes["open_ledger"] == pytest.approx(sum(sizes[topic] for topic in PARTITIONS), rel=0.02)
     assert [namespace["name"] for namespace in scanned.storage["namespaces"]][:4] == ["acme/orders", "acme/audit", "acme/archive", "acme/clicks"]
@@ -140,7 +141,7 @@ def test_causes_add_up_and_the_leaks_are_the_largest(scanned):
 def test_files_on_the_bookies_explain_the_remainder(scanned):
     disks, used = scanned.storage["disks"], sum(scanned.files.values())
     assert disks["used_bytes"] == pytest.approx(used, rel=0.01)
-    assert disks["used_bytes"] == disks["topic_bytes"] + disks["deleted_bytes"] + disks["remainder_bytes"]
+    assert disks["used_bytes"] == disks["topic_bytes"] + disks["deleted_bytes"] + disks["unreferenced_bytes"] + disks["remainder_bytes"]
     assert disks["topic_bytes"] == pytest.approx(COPIES * scanned.storage["topic_bytes"], rel=0.001)
     assert disks["deleted_is_estimate"] == scanned.estimates
     # An estimate does not know how full each bookie's open entry log is.
@@ -148,4 +149,4 @@ def test_files_on_the_bookies_explain_the_remainder(scanned):
     assert scanned.deleted > 2 * tolerance
     assert disks["deleted_bytes"] == pytest.approx(scanned.deleted, abs=tolerance)
     indexes = sum(size for path, size in scanned.files.items() if path.parent.name != "current" or path.suffix != ".log")
-    assert disks["remainder_bytes"] == pytest.approx(indexes + COPIES * (scanned.unmeasured + scanned.compacted), abs=tolerance)
+    assert disks["unreferenced_bytes"] + disks["remainder_bytes"] == pytest.approx(indexes + COPIES * scanned.unmeasured, abs=tolerance)

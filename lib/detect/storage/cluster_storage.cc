@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <numeric>
 #include <optional>
 #include <string>
 
@@ -54,7 +55,7 @@ void add_unseen_topics(const model::Snapshot& snapshot, results::Evaluation& eva
   }
 }
 
-// Returns why the disks cannot be compared with the topics, or nullopt if they can.
+// Returns why the disks cannot be compared with the topics, or nullopt if they can. Ignores the disk sizes.
 std::optional<std::string> why_not_comparable(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
   if (snapshot.filtered) return "these results cover only part of the cluster's topics";
   if (snapshot.bookies.empty() && evaluation.outage) return "the list of bookies could not be read";
@@ -62,8 +63,6 @@ std::optional<std::string> why_not_comparable(const model::Snapshot& snapshot, c
   for (const auto& bookie : snapshot.bookies) {
     if (!bookie.reachable) return fmt::format("the metrics of bookie {} could not be read", bookie.name);
     if (!mean_usage(bookie)) return fmt::format("bookie {} reports no disk usage", bookie.name);
-    if (bookie.capacity_bytes.value_or(0) <= 0)
-      return fmt::format("bookie {} reports no disk size; that needs httpServerEnabled=true", bookie.name);
   }
   for (const auto& share : evaluation.storage.namespaces) {
     const auto ns = snapshot.namespaces.find(share.name);
@@ -82,14 +81,28 @@ std::int64_t live_payload_bytes(const model::BookieView& bookie) {
   return rounded(static_cast<double>(bookie.live_bytes.value_or(0)) * (1 - headers / written));
 }
 
+// Returns only the size and the used space. Without the disk sizes, the live data stands in for the used space.
+results::DiskUse disk_space(const model::Snapshot& snapshot) {
+  constexpr double kMinUsage = 1e-6;
+  const auto usage = cluster_usage(snapshot).value_or(0);
+  results::DiskUse disks;
+  disks.capacity_bytes = capacity_of(snapshot);
+  if (disks.capacity_bytes <= 0) {
+    const auto live =
+        std::transform_reduce(snapshot.bookies.begin(), snapshot.bookies.end(), 0.0, std::plus{},
+                              [](const auto& bookie) { return static_cast<double>(bookie.live_bytes.value_or(0)); });
+    disks.capacity_bytes = rounded(live / std::max(usage, kMinUsage));
+  }
+  disks.used_bytes = rounded(usage * static_cast<double>(disks.capacity_bytes));
+  return disks;
+}
+
 results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
                           results::Evaluation& evaluation) {
   auto& not_seen = evaluation.storage.not_seen;
   const auto stopped = find_stopped_collectors(snapshot, evaluation);
   const auto uncounted = uncounted_live_bytes(snapshot, evaluation);
-  results::DiskUse disks;
-  disks.capacity_bytes = capacity_of(snapshot);
-  disks.used_bytes = rounded(cluster_usage(snapshot).value_or(0) * static_cast<double>(disks.capacity_bytes));
+  auto disks = disk_space(snapshot);
   disks.topic_bytes = evaluation.storage.measured(evaluation.totals().topics.disk_bytes());
   std::size_t silent = 0;
   double live = 0;
@@ -114,10 +127,11 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
     evaluation.storage.remainder_notes.push_back(not_seen.back());
   }
   const auto unexplained = disks.used_bytes - *topic_bytes - disks.deleted_bytes.value_or(0);
-  const auto unreferenced = std::max<std::int64_t>(0, std::min(rounded(live) - *topic_bytes, unexplained));
+  const auto unreferenced = std::max<std::int64_t>(0, std::min(rounded(live), disks.used_bytes) - *topic_bytes);
   const bool all_measured =
       std::ranges::all_of(snapshot.bookies, [](const auto& one) { return one.live_bytes.has_value(); });
-  if (snapshot.scope.is_whole_cluster())
+  // Without any topic data, it is more likely that no broker was read than that every ledger is an orphan.
+  if (snapshot.scope.is_whole_cluster() && *topic_bytes > 0)
     disks.unreferenced_bytes = results::MeasuredBytes(unreferenced, all_measured).at_least();
   disks.remainder_bytes = unexplained - disks.unreferenced_bytes.value_or(0);
   return disks;
@@ -129,7 +143,13 @@ void account_for_disks(const model::Snapshot& snapshot, const history::TimeSerie
                        results::Evaluation& evaluation) {
   auto& storage = evaluation.storage;
   add_unseen_topics(snapshot, evaluation);
-  const auto reason = why_not_comparable(snapshot, evaluation);
+  auto reason = why_not_comparable(snapshot, evaluation);
+  const auto unsized = std::ranges::find_if(snapshot.bookies, [](const auto& one) { return one.capacity_bytes <= 0; });
+  if (!reason && unsized != snapshot.bookies.end()) {
+    reason = fmt::format("bookie {} reports no disk size; that needs httpServerEnabled=true", unsized->name);
+    std::vector<std::string> unused_caveats;
+    storage.unsized_disks = disk_use(snapshot, store, evaluation);
+  }
   if (!snapshot.scope.is_whole_cluster()) {
     storage.not_seen.emplace_back("Used disk space is broken down only in the dashboards, which add up all instances.");
     if (!reason) storage.shared_disks = disk_use(snapshot, store, evaluation);

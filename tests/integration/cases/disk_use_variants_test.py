@@ -123,6 +123,8 @@ UNREFERENCED = {
     "the ledgers were deleted": (lambda case: case.without_orphans().compacted(MINUTE), ["uncollected"]),
     "no recent compaction": (lambda case: case.drop("ledger/list").compacted(DAY), ["uncollected"]),
     "no compaction since the start": (lambda case: case.drop("ledger/list").compacted(MINUTE, runs=0), ["uncollected"]),
+    "no admin API": (lambda case: case.drop("/api/v1"), ["uncollected"]),
+    "no broker": (lambda case: case.drop("/admin").drop("ledger/list"), []),
     "just compacted": (lambda case: case.drop("ledger/list").compacted(MINUTE), ["unlisted"]),
     "other files": (lambda case: case.drop("ledger/list").metric(LIVE, MB), []),
     "nearly empty disks": (lambda case: case.drop("ledger/list").update("bookie/info", totalSpace=50_000 * MB).metric(USAGE, 1), []),

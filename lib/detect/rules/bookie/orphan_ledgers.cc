@@ -162,11 +162,15 @@ constexpr Cause kNotInList{
 constexpr Cause kUnattributed{"unattributed",
                               "Its ledgers are less than a day old, or their owner is unknown. Do not delete them."};
 
+results::DiskUse disk_use_of(const results::Storage& storage) {
+  return storage.disks.value_or(storage.unsized_disks.value_or(results::DiskUse{}));
+}
+
 // Reports `bytes` of results::DiskUse::unreferenced_bytes if they are a large part of the disks. A small part is
 // normal, because brokers delete ledgers between any two garbage collections.
 void report_unreferenced(const ClusterContext& c, const Cause& cause, std::int64_t bytes, RuleOutput& out) {
   const auto& storage = c.evaluation.storage;
-  const auto disks = storage.disks.value_or(results::DiskUse{});
+  const auto disks = disk_use_of(storage);
   if (bytes <= std::max(disks.used_bytes / 10, disks.capacity_bytes / 20)) return;
   auto& finding = out.add(c.snapshot.cluster);
   // The last ledger of an unloaded topic has an unknown size, and could explain the bytes.
@@ -182,15 +186,17 @@ void report_unreferenced(const ClusterContext& c, const Cause& cause, std::int64
 }
 
 // Returns true if a bookie reports that it has finished no major compaction, such as a forced one, in the last hour.
+// Without its admin API, none can have been forced.
 bool lacks_recent_compaction(const model::Snapshot& snapshot) {
   constexpr Duration kRecent = std::chrono::hours{1};
   return std::ranges::any_of(snapshot.bookies, [&](const auto& bookie) {
-    return bookie.collector.major_compacted_ms.value_or(snapshot.at_ms) < snapshot.at_ms - kRecent.count();
+    return !bookie.capacity_bytes ||
+           bookie.collector.major_compacted_ms.value_or(snapshot.at_ms) < snapshot.at_ms - kRecent.count();
   });
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
-  const auto unreferenced = c.evaluation.storage.disks.value_or(results::DiskUse{}).unreferenced_bytes.value_or(0);
+  const auto unreferenced = disk_use_of(c.evaluation.storage).unreferenced_bytes.value_or(0);
   const auto& scan = c.snapshot.ledgers;
   if (!scan)
     return report_unreferenced(c, lacks_recent_compaction(c.snapshot) ? kNotCompacted : kNotListed, unreferenced, out);
