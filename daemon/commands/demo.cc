@@ -181,7 +181,7 @@ class Demo {
     };
     const auto headline = fmt::format("{} {}", fmt::join(report::answer_lines(*snapshot_, *evaluation_), " "),
                                       report::subscriptions_text(*evaluation_));
-    std::cout << "\n" << report::wrap(headline, width) << "\n";
+    std::cout << "\n" << report::wrap(headline, width);
     const auto largest = report::largest_first(*evaluation_);
     const auto is_single = [](const results::Group& group) { return group.members.total() == 1; };
     for (const auto& group : largest | std::views::filter(is_single) | std::views::take(2)) {

@@ -102,6 +102,8 @@ std::vector<std::string> answer_lines(const model::Snapshot& snapshot, const res
     lines.push_back(fmt::format("A backlog quota blocks the producers of {}.", quota->subject));
   lines.push_back(disk_line(snapshot, evaluation));
   add_cause_lines(snapshot, evaluation, lines);
+  if (evaluation.is_mostly_unknown() && !evaluation.outage)
+    lines.emplace_back("The reclaimable space is unknown for most topics.");
   return lines;
 }
 

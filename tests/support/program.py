@@ -49,6 +49,10 @@ class Result:
         self.began, self.ended = began, time.time()
         assert self.code != SANITIZER_EXIT_CODE, f"a sanitizer reported an error:\n{self.err}"
 
+    def next_command(self):
+        """Returns the command of the table's first step, on one line."""
+        return re.search(r"(?m)^ {6}(\S.*)", re.sub(r"\\\n +", "", self.out.partition("\nNext steps\n")[2]))[1]
+
     def json(self):
         try:
             return json.loads(self.out)

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <boost/algorithm/string/trim.hpp>
 #include <tuple>
 
 #include "base/units.h"
@@ -25,24 +24,28 @@ void add_topic_actions(const Situation& situation, std::vector<Action>& out) {
       situation.snapshot.bookies, [](const auto& bookie) { return bookie.state() == model::BookieState::kWritable; });
   for (const auto& topic : evaluation.storage.largest_topics) {
     const auto subject = topic_subject(evaluation, topic.name);
-    const auto add = [&](results::StorageCause cause, const Step& step) {
+    const auto add = [&](results::StorageCause cause, const Step& step, std::optional<std::int64_t> frees = {}) {
       const auto bytes = topic.stored[cause];
       if (is_minor(bytes, evaluation.storage.stored.total())) return;
-      out.push_back(make_action(step, subject, {disk_bytes(evaluation, topic.name, bytes)}, situation.invocation));
+      out.push_back(
+          make_action(step, subject, {disk_bytes(evaluation, topic.name, bytes), frees}, situation.invocation));
     };
-    add(kAwaitingTrim, steps::kTrim);
+    const auto has_finding = [&](std::string_view cause) {
+      return std::ranges::any_of(evaluation.findings, [&](const model::Finding& finding) {
+        return finding.cause == cause && model::without_partition(finding.subject) == topic.name;
+      });
+    };
     add(kCompacted, steps::kInspectCompacted);
-    if (!at_risk) {
-      constexpr std::int64_t kLargeBytes = 1 << 30;
-      if (const auto open = disk_bytes(evaluation, topic.name, topic.stored[kOpenLedger]); open >= kLargeBytes)
-        out.push_back(make_action(steps::kAwaitRollover, subject, {open, 0}, situation.invocation));
-      continue;
+    if (at_risk || has_finding("unloaded")) add(kAwaitingTrim, steps::kTrim);
+    if (can_reload && (at_risk || has_finding("rollover_overdue"))) {
+      add(kOpenLedger, steps::kCloseLedger);
+    } else if (has_finding("open_ledger")) {
+      add(kOpenLedger, steps::kAwaitRollover, 0);
     }
-    if (can_reload) add(kOpenLedger, steps::kCloseLedger);
     const auto is_about_backlog = [&](const Action& action) {
       return action.object.ends_with(" on " + subject.object);
     };
-    if (std::ranges::any_of(out, is_about_backlog)) continue;
+    if (!at_risk || std::ranges::any_of(out, is_about_backlog)) continue;
     add(kLagging, steps::kInspectBacklog);
     add(kReplication, steps::kRestoreReplication);
   }
@@ -56,8 +59,6 @@ void add_cluster_actions(const Situation& situation, std::vector<Action>& out) {
   } else if (situation.requests_failed) {
     const auto unread = disk_bytes(evaluation, results::StorageCause::kUnknown);
     out.push_back(make_action(steps::kCheck, {"the cluster"}, {unread}, situation.invocation));
-  } else if (situation.is_unmonitored) {
-    out.push_back(make_action(steps::kMonitor, {"the cluster"}, {}, situation.invocation));
   }
 }
 
@@ -72,11 +73,13 @@ Subject topic_subject(const results::Evaluation& evaluation, std::string_view to
 
 std::vector<Action> ranked_actions(const Situation& situation) {
   std::vector<Action> actions;
+  add_cluster_actions(situation, actions);
   add_backlog_actions(situation, actions);
   add_retention_actions(situation, actions);
   add_topic_actions(situation, actions);
   add_bookie_actions(situation, actions);
-  add_cluster_actions(situation, actions);
+  if (actions.empty() && situation.is_unmonitored)
+    return {make_action(steps::kMonitor, {"the cluster"}, {}, situation.invocation)};
   std::ranges::stable_sort(actions, std::greater{}, [](const Action& action) {
     return std::tuple(action.blocks_writes, action.size.rank_bytes(), action.size.held_bytes);
   });
@@ -92,8 +95,8 @@ std::string description_of(const Action& action) {
   } else if (held > 0) {
     size = fmt::format(" Affects {} on disk{}.", format_bytes(held), frees ? ", but frees nothing by itself" : "");
   }
-  return boost::trim_copy(
-      fmt::format("{}{} {}", action.summary, size, action.is_manual ? "The command only inspects." : action.loses));
+  const auto caution = action.is_manual ? "The command only inspects." : action.loses;
+  return fmt::format("{}{}{}{}", action.summary, size, caution.empty() ? "" : " ", caution);
 }
 
 std::string actions_text(std::span<const Action> actions, std::size_t width) {

@@ -154,7 +154,6 @@ Action action_for(const Situation& situation, const results::Group& group) {
 
 void add_backlog_actions(const Situation& situation, std::vector<Action>& out) {
   auto groups = largest_first(situation.evaluation);
-  std::erase_if(groups, [](const auto& group) { return group.worst.silence.has_value(); });
   const auto unlisted = std::ranges::stable_partition(groups, is_in_default_plan, &results::Group::worst);
   if (const auto listed = groups.size() - unlisted.size()) {
     auto object = object_of(groups.front());

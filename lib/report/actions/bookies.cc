@@ -1,6 +1,5 @@
 // The actions for the disk space that is not topic data.
 #include <algorithm>
-#include <boost/algorithm/string/replace.hpp>
 #include <initializer_list>
 
 #include "detect/rules/bookie/garbage.h"
@@ -65,8 +64,8 @@ void add_bookie_actions(const Situation& situation, std::vector<Action>& out) {
   const bool at_risk = is_disk_at_risk(situation.snapshot, situation.evaluation);
   for (const auto* finding : findings_of(situation, "reclaim_pending", {"compaction_suspended"})) {
     if (at_risk) break;
-    const auto command =
-        boost::replace_all_copy(escape_unprintable(detect::resume_command(finding->subject)), "' '", "'\n'");
+    auto command = escape_unprintable(detect::resume_command(finding->subject));
+    command.at(command.find(" 'http")) = '\n';  // see Command
     out.push_back(make_action(steps::kResumeCompaction, {.object = finding->subject, .options = command},
                               {0, finding->bytes}, situation.invocation));
   }

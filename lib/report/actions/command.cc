@@ -1,7 +1,6 @@
 #include "report/actions/command.h"
 
 #include <algorithm>
-#include <boost/algorithm/string/trim.hpp>
 #include <ranges>
 
 #include "report/text/display_text.h"
@@ -36,7 +35,7 @@ std::string Invocation::arguments(const std::string& command, std::initializer_l
     auto words = name.empty() ? std::string(url_option) : name;
     if (!value.empty()) words += " " + shell_word(value);
     if (std::ranges::none_of(except, [&](auto prefix) { return words.starts_with(prefix); }))
-      text += "\n" + boost::trim_left_copy(words);
+      text += "\n" + words.substr(words.starts_with(' ') ? 1 : 0);
   }
   return text;
 }

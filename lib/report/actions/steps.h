@@ -57,7 +57,8 @@ inline constexpr Step kStartBookie{"stalled", "Start bookie {detail}, which may 
 inline constexpr Step kEndTransaction{"stalled", "Commit or abort the open transaction that blocks {object}.", kStats};
 inline constexpr Step kInspectStalled{"stalled", "Search the broker log for why {object} does not advance.", kStats};
 inline constexpr Step kInspectBacklog{"lagging", "Check that the backlog of {object} is being consumed.", kStats};
-inline constexpr Step kAwaitDelayed{"delayed", "Wait until the delayed messages of {object} are due.", kStats};
+inline constexpr Step kAwaitDelayed{"delayed",
+                                    "Check that the delayed messages of {object} are due before any TTL ends.", kStats};
 inline constexpr Step kRestoreReplication{"replication",
                                           "Check that the remote cluster receives the backlog of {object}.", kStats};
 inline constexpr Step kCompactTopic{
@@ -82,7 +83,8 @@ inline constexpr Step kCloseLedger{"open_ledger", "Unload {object} to close its 
                                    "Its clients reconnect, and its activity timestamps are reset."};
 inline constexpr Step kAwaitRollover{
     "open_ledger", "Wait until the open ledger of {object} rolls over, by default within four hours.", kStats};
-inline constexpr Step kTrim{"awaiting_trim", "Load {object}, so that the broker trims it within two minutes.",
+inline constexpr Step kTrim{"awaiting_trim",
+                            "Make sure that {object} is loaded. The broker then trims it within two minutes.",
                             "pulsar-admin\n{options}\n{target}"};
 inline constexpr Step kInspectCompacted{
     "compacted", "Ask the owner of {object} to delete obsolete keys, which its compacted ledger keeps.", kStats};
@@ -109,7 +111,7 @@ inline constexpr Step kEndOutage{"outage", "First, {detail}. Then scan again.", 
 inline constexpr Step kAddSpace{"capacity", "Look for other files on the disks, or add disk space. Then scan again.",
                                 "tidemark scan{scan}"};
 inline constexpr Step kCheck{"incomplete", "Find out why the data is incomplete.", "tidemark check{check}"};
-inline constexpr Step kMonitor{"none", "Monitor the cluster, to confirm inactivity and get alerts.",
+inline constexpr Step kMonitor{"none", "Monitor the cluster, to get an alert for the next leak.",
                                "tidemark serve{serve}\n--state state"};
 
 }  // namespace steps

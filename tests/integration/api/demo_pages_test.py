@@ -84,11 +84,11 @@ def test_every_subscription_has_a_topic_page_and_an_explanation(api):
             assert cursor["offset_bytes"] + cursor["pinned_bytes"] == sum(ledger["bytes"] or 0 for ledger in topic["ledgers"])
 
 
-def test_remedy_of_another_finding_replaces_no_action(api):
+def test_remedy_of_another_finding_is_included(api):
     subscription = {"topic": "persistent://shop/invitations/sent-0", "subscription": "sender"}
     [finding] = api.get("findings/search", severity="critical", **subscription)["findings"]
     details = api.get("subscription", **subscription)
-    assert (details["subscription"]["state"], details["explanation"]["remedy"]) == ("delayed", [finding["remedy"]])
+    assert (details["subscription"]["state"], details["explanation"]["remedy"][-1]) == ("delayed", finding["remedy"])
 
 
 def test_remedy_for_delayed_messages_names_the_ttl(api):

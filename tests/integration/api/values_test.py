@@ -77,7 +77,7 @@ def test_overview(api):
     assert [pick(ns, "name", "subscriptions") for ns in overview["namespaces"]] == [
         ("acme/shop", {"abandoned": 6, "ok": 2}), ("acme/books", {"abandoned": 1, "idle": 1, "ok": 1})]
     assert overview["owners"] == [{"name": "team-web", "subscriptions": {"abandoned": 3}}]
-    assert {"rule": "abandoned", "severity": "warning", "count": 6} in overview["findings_by_rule"]
+    assert {"rule": "abandoned", "severity": "warning", "count": 3} in overview["findings_by_rule"]
     assert (overview["first_read_only"], overview["disk_usage_ratio"]) == (None, [])
 
 
@@ -196,10 +196,10 @@ def test_subscription_is_explained(api):
     assert {"No consumer is connected.", "The backlog has 180 entries.", "It keeps 36.0 kB from being deleted.",
             "Removing it frees nothing while 1 other cursor needs the same ledger. Removing all of them frees 20.0 kB.",
             "Removing all abandoned and unused subscriptions of the topic frees 40.0 kB."} <= set(explanation["evidence"])
-    assert explanation["remedy"][0] == "Contact the owner, team-web."
+    assert explanation["remedy"][1] == "Contact the owner, team-web."
     assert "one shared subscription name" in explanation["remedy"][-1]
-    for topic, name in [("parts-partition-0-DLQ", "hold"), ("orders", "live")]:
-        assert api.get("subscription", topic=topic_name(topic), subscription=name)["explanation"]["commands"] == []
+    unjudged = api.get("subscription", topic=topic_name("orders"), subscription="live")["explanation"]
+    assert unjudged["commands"] == [f"pulsar-admin topics stats {topic_name('orders')}"]
     assert [api.get("subscription", topic=topic_name(local), subscription="old")["partition"] for local in ("parts", "parts-partition-0")] == [
         topic_name("parts-partition-1"), topic_name("parts-partition-0")]
 
@@ -209,7 +209,9 @@ def test_subscription_is_explained(api):
     (topic_name("audit", "acme/books"), "yearly", 'Its finding is silenced with the reason "read once a year".'),
 ])
 def test_remedy_says_why_a_subscription_is_kept(api, topic, name, reason):
-    assert api.get("subscription", topic=topic, subscription=name)["explanation"]["remedy"] == ["Keep the subscription. " + reason]
+    explanation = api.get("subscription", topic=topic, subscription=name)["explanation"]
+    assert explanation["remedy"][0].startswith(f"Keep '{name}'") and explanation["remedy"][1:] == [reason]
+    assert explanation["commands"] == [f"pulsar-admin topics stats {topic}"]
 
 
 def test_protected_is_distinct_from_silenced(api):
@@ -239,14 +241,14 @@ def test_findings_search(api):
     def subscriptions(**parameters):
         return sorted(finding["subscription"] for finding in api.get("findings/search", **parameters)["findings"])
     assert subscriptions(rule="abandoned", severity="info") == ["hold", "yearly"]
-    assert subscriptions(rule="abandoned", topic=topic_name("parts")) == ["old", "old"]
+    assert subscriptions(rule="abandoned", topic=topic_name("parts")) == ["old"]
     assert subscriptions(rule="idle", namespace="acme/books") == [HOSTILE]
     assert subscriptions(rule="abandoned", cursor_states="false") == []
     assert api.get("findings/search", rule="abandoned", subscription="gone")["findings"][0]["evidence"]["pinned_bytes"] == 24000
     pinned = [finding["evidence"]["pinned_bytes"] for finding in api.get("findings/search", rule="abandoned", severity="warning")["findings"]]
     assert pinned == sorted(pinned, reverse=True) and len(set(pinned)) > 2
-    page = api.get("findings/search", rule="abandoned", limit=3, offset=6)
-    assert (page["total"], {finding["subscription"]: finding["remedy"] for finding in page["findings"]}) == (8, {
+    page = api.get("findings/search", rule="abandoned", limit=3, offset=3)
+    assert (page["total"], {finding["subscription"]: finding["remedy"] for finding in page["findings"]}) == (5, {
         "yearly": "No action is needed, because the finding is silenced.", "hold": "Keep the subscription while the reason for its protection applies."})
 
 

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from support.aged_topic import BYTES_PER_DAY, DAYS, AgedTopic
-from support.fake_broker import TOPOLOGY, Broker, Subscription, Topic
+from support.fake_broker import TOPOLOGY, Broker, Subscription, Topic, topic_path
 from support.program import Daemon, options, run
 
 FOREVER = {"retentionTimeInMinutes": -1, "retentionSizeInMB": -1}
@@ -28,6 +28,7 @@ def cluster(topics, percent, **policies):
     with Broker(topics) as broker, Broker([]) as bookie:
         bookie.override("/metrics", content_type="text/plain", body=f"bookie_SERVER_STATUS 1\nbookie_ledger_dir__a_usage {percent}\n")
         bookie.override("/api/v1/bookie/info", body=json.dumps({"freeSpace": total - 2 * ARCHIVE_BYTES, "totalSpace": total}))
+        broker.override(topic_path("archive", "retention"), query="applied=true", body=json.dumps(FOREVER))
         broker.override(TOPOLOGY["policies"], body=json.dumps(TWO_COPIES | policies))
         yield broker, [broker.url, *options({"clusters.0.bookies.urls.0": bookie.url})]
 

@@ -69,7 +69,7 @@ class Annotations(unittest.TestCase):
         table = self.scan(annotations())
         self.assertEqual(table.code, 0, table)
         self.assertIn("abandoned (silenced)", table.out)
-        self.assertIn(f"Silenced until {NEXT_YEAR}: read once a year; owner team-audit", table.out)
+        self.assertIn(f"Silenced until {NEXT_YEAR}: read once a year; owner team-audit", self.scan(annotations(), "--all").out)
 
     def test_findings_are_warnings_without_a_silence(self):
         self.broker.topics[1].subscriptions[0].properties = {"tidemark.keep": "false"}

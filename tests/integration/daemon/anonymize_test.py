@@ -166,6 +166,7 @@ class Anonymize(unittest.TestCase):
                 self.assertEqual(len(result.err.splitlines()), len(other_result.err.splitlines()), other_result)
                 self.assertTrue(original, result)
                 for item, after in zip(original, other, strict=True):
+                    del item["actions"], after["actions"]  # Pseudonyms form other name groups.
                     item["coverage"]["by_namespace"] = {forward.get(ns, ns): value for ns, value in item["coverage"]["by_namespace"].items()}
                     self.assertEqual(in_order(renamed(item, forward)), in_order(renamed(after, {})))
 

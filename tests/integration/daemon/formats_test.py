@@ -122,9 +122,9 @@ class Replay(unittest.TestCase):
 
     def test_each_as_tables(self):
         result = run("replay", RECORDING, "--each", *SHORT)
-        heads = re.findall(r"(?m)^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z  ", result.out)
+        heads = re.findall(r"(?m)^Poll of \d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$", result.out)
         self.assertEqual(len(heads), len(self.times), result)
-        self.assertRegex(result.out, r"\n\n.* confirmed reclaimable.*\n" + heads[1])
+        self.assertRegex(result.out, f"\n\n{heads[1]}\nDisk")
 
     def test_each_is_rejected_for_the_prometheus_format(self):
         self.assert_rejected(run("replay", RECORDING, "--each", "--format", "prometheus"), "--each", "prometheus", "--until")

@@ -172,9 +172,9 @@ def api_row(item):
 def test_table(cluster, command):
     text = cluster.run(command, "--all").out
     states = counts(CURSORS)
-    assert text.startswith(f"{size(reclaimable(CURSORS))} confirmed reclaimable; {size(IDLE_BYTES)} more if the idle subscriptions are removed.")
-    assert f"{states['abandoned']} abandoned, {states['idle']} idle, {states['ok']} ok of {len(SUBSCRIPTIONS)} subscriptions." in text
-    storage, _, subscriptions = text.partition("\nSubscriptions\n")
+    assert f"would free about {size(reclaimable(CURSORS) + IDLE_BYTES)}." in text
+    assert f"{states['abandoned']} abandoned, {states['idle']} idle, {states['ok']} ok." in text
+    storage, _, subscriptions = text.partition("\nSubscriptions")
     causes = cluster.run(command, "--format", "json").json()["storage"]["by_cause"]
     assert dict(re.findall(r"^(\w+)  .*  ([\d.]+ k?B) +\S+%$", storage, re.M)) == {cause: size(count) for cause, count in causes.items() if count}
     lines = subscriptions.splitlines()

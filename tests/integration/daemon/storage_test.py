@@ -72,7 +72,7 @@ def test_an_unloaded_leak_is_ranked_by_its_closed_ledgers():
         broker.loaded = ["small"]
         text = run("scan", broker.url, "--abandoned-after", "90d").out
         assert re.search(r"RECLAIMABLE\n.* export .* >= 38.0 kB", text), text
-        assert "tidemark explain persistent://acme/shop/large export" in text
+        assert "1. Start the consumer of 'export'" in text
 
 
 def test_a_leak_that_retention_would_keep_says_so():
@@ -109,7 +109,7 @@ def test_the_write_quorum_of_a_large_topic_counts():
 
 
 def test_merged_disk_findings_show_the_fullest_bookie():
-    with Broker() as broker, Broker([]) as first, Broker([]) as second:
+    with Broker([Topic("orders", Subscription("live", consumers=1))]) as broker, Broker([]) as first, Broker([]) as second:
         for fullest, other in ((first, second), (second, first)):
             fill(fullest, 93)
             fill(other, 92)
@@ -125,7 +125,7 @@ def test_unconfirmed_empty_stats_rely_on_the_metadata(tmp_path):
         run("record", broker.url, "--out", recording)
         for result in scan(broker.url), run("replay", recording, "--format", "json"):
             assert states(result.json()) == {("orders", "gone"): "abandoned", ("busy", "live"): "unknown"}
-        headline = run("scan", broker.url).out.splitlines()[0]
+        headline = run("scan", broker.url).out.partition("\n\n")[0].replace("\n", " ")
         assert "Incomplete: 1 of 2 topics not evaluated; no complete statistics from 1 broker" in headline
 
 
@@ -144,10 +144,10 @@ def test_the_table_fits_on_one_screen():
         arguments = ["scan", broker.url, *options(FAST)]
         text = on_terminal(*arguments, NO_COLOR="1")
         lines = text.splitlines()
-        assert len(lines) <= 43 and max(map(len, lines)) <= 80, text  # the options make the next command longer than usual
-        assert text.startswith("0 B confirmed reclaimable; 1.2 MB more if the idle subscriptions are removed."), text
-        assert re.search(rf"RECLAIMABLE\nidle +{names[-1]} .* 27.8 kB +40.0 kB\n", text), text
-        assert f"tidemark explain persistent://acme/{names[-1]}/topic-{names[-1]} {names[-1]}" in text
+        assert len(lines) <= 30 and max(map(len, lines)) <= 80, text
+        assert "Removing them all would free about 1.2 MB." in text, text
+        assert re.search(rf"RECLAIMABLE\nidle .* {names[-1]} .* 40.0 kB\n", text), text
+        assert f"1. Start the consumer of '{names[-1]}'" in text
         assert "\x1b" not in text and "\x1b[1m" in on_terminal(*arguments)
         everything = run(*arguments, "--all").out
         assert all(f" {name} " in everything for name in names)

@@ -52,7 +52,7 @@ DISKS = {**{f"{part}_bytes": (INTEGER,) for part in ("capacity", "used", "topic"
 STORAGE = {**STORED, "unmeasured_topics": (INTEGER,), "unmeasured_last_ledgers": (INTEGER,), "reclaimable_bytes": (INTEGER, NULL),
            "idle_reclaimable_bytes": (INTEGER,), "disks": (DISKS, NULL), "not_seen": ([TEXT],),
            **{shares: ([{"name": (TEXT, NULL), **STORED}],) for shares in ("namespaces", "owners", "largest_topics")}}
-FINDINGS = {"at_ms": (INTEGER,), "cursors": ([CURSOR],), "findings": ([FINDING],), "removed": ([REMOVED],), "storage": (STORAGE,),
+FINDINGS = {"at_ms": (INTEGER,), "actions": ([{}],), "cursors": ([CURSOR],), "findings": ([FINDING],), "removed": ([REMOVED],), "storage": (STORAGE,),
             "coverage": (COVERAGE,)}
 CURSORS = {"at_ms": (INTEGER,), "cursors": ([CURSOR],), "total": (INTEGER,), "offset": (INTEGER,), "limit": (INTEGER,),
            "coverage": (COVERAGE,)}

@@ -41,7 +41,7 @@ def test_every_output_has_the_size_of_the_whole_group(cleanup, broker, unloaded,
     topic = LongTopic("orders", *staggered_pods(), abandoned("debug", other_backlog), parked=unloaded)
     plan = cleanup.plan(topic, Topic("busy", live()), approve=False)
     size = f"{gigabytes}.0 GB"
-    assert scan_rows(broker) == [("web-*", size), ("debug", "0 B")]
+    assert scan_rows(broker) == [("web-* (3)", size), ("debug", "0 B")]
     assert sizes(plan) == [("web-*", gigabytes * GB), ("debug", 0)]
     assert f"3 members in the default plan frees {size}" in unwrapped(output(broker, "explain", NAMESPACE, "web-*"))
     assert [value for name, labels, value in parse_metrics(output(broker, "scan", "--format", "prometheus"))
@@ -53,7 +53,7 @@ def test_large_leak_on_an_unloaded_topic_is_the_first_row(broker):
     broker.topics = [LongTopic(name, abandoned(name, 250), live()) for name in "abcdefghijklmnopqrstuvwxyz"]
     broker.loaded = {topic.local for topic in broker.topics}
     broker.topics.append(LongTopic("parked", *staggered_pods(), abandoned("debug", 5), parked=True))
-    assert scan_rows(broker)[0] == ("web-*", "19.0 GB")
+    assert scan_rows(broker)[0] == ("web-* (3)", "19.0 GB")
 
 
 @pytest.mark.parametrize("names", [["audit", "billing"], ["audit", "billing", "export"]], ids=len)
@@ -79,7 +79,7 @@ def test_printed_pattern_and_command_select_the_group(cleanup, broker, monkeypat
     similar = ["web-admin", "reports", *[pod.replace("web", "web-api") for pod in PODS]]
     broker.topics = [Topic("orders", *map(abandoned, members), *[abandoned(name, 50) for name in similar], live()),
                      Topic("books", *map(abandoned, members), live(), ns="acme/books")]
-    assert [name for name, _ in scan_rows(broker)[:2]] == [pattern] * 2
+    assert [name.removesuffix(" (3)") for name, _ in scan_rows(broker)[:2]] == [pattern] * 2
     assert set(listed(cleanup.plan(arguments=["--subscription", pattern]))) >= set(members)
     for scope in (NAMESPACE, f"{NAMESPACE}/orders"):
         [command] = re.findall(r"(?m)^  tidemark (plan .*)", output(broker, "explain", scope, pattern))
@@ -95,10 +95,10 @@ def test_no_output_has_a_bare_wildcard(cleanup, broker):
         assert "{id}" in text and not re.search(r"""[\s"']\*[\s"'.:]""", text), text
 
 
-def test_scan_suggests_a_working_command_for_an_idle_group(broker):
+def test_scan_suggests_a_working_command_for_an_idle_group(broker, monkeypatch, tmp_path):
     broker.topics = [Topic("orders", *[Subscription(pod, backlog=120, idle_days=1) for pod in PODS], live())]
-    command = output(broker, "scan").replace("\\\n", "").rpartition("  tidemark ")[2]
-    assert run(*shlex.split(command)).out.startswith(f"idle: {NAMESPACE} [web-*]")
+    monkeypatch.chdir(tmp_path)
+    assert "The plan lists 3 subscriptions in 1 group" in run(*shlex.split(run("scan", broker.url).next_command())[1:]).err
 
 
 def test_plan_says_which_members_are_suspects(cleanup, broker):
@@ -131,7 +131,7 @@ def test_suspect_with_a_partition_without_backlog(cleanup, broker, minutes, cons
 def test_younger_members_are_mentioned_but_not_listed(cleanup, broker):
     young = Subscription("web-6tqg7r5tvm-zq9fd", backlog=550, idle_days=1)
     plan = cleanup.plan(LongTopic("orders", *staggered_pods(), young, live()), approve=False)
-    assert scan_rows(broker) == [("web-*", "14.0 GB")]
+    assert scan_rows(broker) == [("web-* (4)", "14.0 GB")]
     assert (sizes(plan), plan["remove"][0]["idle_not_listed"]) == ([("web-*", 14 * GB)], 1)
     assert "Kept: 1 other idle member" in cleanup.review("y", "yes")
     assert sorted(name for _, name in broker.removed) == sorted(PODS)

@@ -69,7 +69,7 @@ class Contents(Case):
         broker.loaded = {"busy"}  # Without `parked`, the metadata shows no clean unload.
         fix = ["--set", "poll.load_topics=true"]
         explain = ["explain", topic_name("crashed"), "export"]
-        self.assertRegex(run("scan", broker.url, *options(FAST)).out, rf"may pin the most:\s+tidemark scan .* --topic {topic_name('crashed')} {' '.join(fix)}")
+        self.assertRegex(run("scan", broker.url, *options(FAST)).next_command(), rf"tidemark scan .* --topic {topic_name('crashed')} {' '.join(fix)}")
         self.assertIn(fix[1], run(*explain, broker.url, *options(FAST)).out)
         self.assertIn("1 subscription could not be evaluated", run("plan", broker.url, *options(FAST)).err)
         self.assertRegex(run("scan", broker.url, "--topic", topic_name("busy"), *fix).out, rf"tidemark serve {broker.url} --state state\n")

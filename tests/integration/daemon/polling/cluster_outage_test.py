@@ -94,7 +94,7 @@ def test_metadata_store_outage_is_named_and_bookies_are_spared(broker, bookies, 
 def test_metadata_store_outage_before_the_bookies_notice_it(broker):
     broker.override(".*/internal-info", hang=True)
     result = run("scan", broker.url, "--fail-on", "never", "--set", "poll.request_timeout=2s")
-    assert result.code == 4 and "Next, check the metadata store" in result.out, result
+    assert result.code == 4 and "First, check the metadata store" in result.out, result
 
 
 @pytest.mark.parametrize("dead", [0, 1], ids=["ledger list", "bookie list"])
@@ -118,8 +118,8 @@ def test_unread_topic_is_neither_empty_nor_absent(broker, bookies, path, fault):
     set_status(bookies, 0)
     cluster = [broker.url, *options(urls_of(bookies))]
     table = run("scan", *cluster).out
-    assert "At least 80.0 kB is topic data" in table and "remainder" not in table and "#if-topics-cannot-be-read" in table
-    assert (f"500, {NO_BOOKIES}\n" in table) == ("body" in fault)
+    assert "some topics were not read" in table and "remainder" not in table and "#if-topics-cannot-be-read" in table
+    assert (f"500, {NO_BOOKIES}\n" in run("scan", *cluster, "--all").out) == ("body" in fault)
     for result in run("explain", "acme/shop/orders", "gone", *cluster), run("plan", *cluster, "--subscription", "gone"):
         assert result.code == 3 and "bookies are read-only" in result.err and "no subscription" not in result.err, result
 

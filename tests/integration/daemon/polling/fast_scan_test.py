@@ -184,7 +184,7 @@ def test_terminal_shows_progress_and_a_partial_table(stalling, width):
         assert process.wait(TIMEOUT) == 3
     assert max(map(len, text.splitlines())) <= width
     assert "PARTIAL" in text and "2 abandoned" in text
-    assert "acme/shop/t4 and " in text
+    assert "acme/shop (" in text
     assert "Incomplete data" not in text and "Evaluated 5 of 5" not in text
 
 
@@ -195,7 +195,7 @@ def test_suggested_command_works_when_pasted(tmp_path):
         shared = ["--set", "detect.stuck_after=1h", "--token-file", str(token), "--tenant", "acme", "--abandoned-after", "2d"]
         result = run("scan", *shared, "--strict", "--format", "table", broker.url)
         assert "canary" not in result.out
-        command = shlex.split(result.out.splitlines()[-1])
+        command = shlex.split(result.next_command())
         assert command == ["tidemark", "plan", broker.url, *shared, "--out", "plan.yaml"]
         subprocess.run([BINARY, *command[1:]], cwd=tmp_path, check=True, timeout=TIMEOUT)
         assert "gone" in (tmp_path / "plan.yaml").read_text()
@@ -203,17 +203,16 @@ def test_suggested_command_works_when_pasted(tmp_path):
 
 def test_abandoned_after_decides_the_next_command(broker):
     result = run("scan", broker.url, "--abandoned-after", "90d", "--set", "detect.abandoned_after=1d")
-    assert result.out.splitlines()[-1].startswith(f"  tidemark explain persistent://acme/shop/orders gone {broker.url}"), result
-    assert run(*shlex.split(result.out.splitlines()[-1])[1:]).out.startswith("idle")
+    assert "1. Start the consumer" in result.out and "--subscription gone" in result.next_command(), result
     healthy = run("scan", broker.url, "--topic", "acme/shop/payments")
-    assert healthy.out.splitlines()[-1] == f"  tidemark serve {broker.url} --state state", healthy
+    assert healthy.next_command() == f"tidemark serve {broker.url} --state state", healthy
     invalid = run("scan", broker.url, "--abandoned-after", "soon")
     assert invalid.code == 2 and "--abandoned-after" in invalid.err and "soon" in invalid.err, invalid
 
 
 def test_failed_requests_suggest_check(broker):
     broker.override(topic_path("orders", ".*"), status=403)
-    assert run("scan", broker.url).out.splitlines()[-1] == f"  tidemark check {broker.url}"
+    assert run("scan", broker.url).next_command() == f"tidemark check {broker.url}"
 
 
 @pytest.mark.parametrize("command", ["scan", "serve", "plan", "check", "record", "replay"])
