@@ -220,7 +220,8 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
   result_.totals.topics = totals_of({snapshot_, *topic_, result_.cursors, slowest_ ? &trim_.topic : nullptr});
   fill_storage_owners();
   const auto needs_topic = [&](const Rule* rule) { return rule->needs_topic != nullptr && rule->needs_topic(context); };
-  return !findings_.empty() || has_state_finding || std::ranges::any_of(all_rules(), needs_topic) ||
+  return !findings_.empty() || std::ranges::any_of(result_.cursors, model::is_notable) ||
+         std::ranges::any_of(all_rules(), needs_topic) ||
          std::ranges::any_of(result_.cursors, &model::CursorVerdict::handed_over);
 }
 

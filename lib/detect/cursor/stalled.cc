@@ -24,10 +24,7 @@ bool had_backlog_for(const CursorContext& c, Duration length) {
 bool was_stopped_before_first_poll(const CursorContext& c, Duration length) {
   const auto waiting_ms = not_before(c.topic.epoch_started_ms, c.backlog_since_ms().or_else(c.now));
   const bool has_waited = is_at_or_before(waiting_ms + length, c.cursor.position_at_ms);
-  if (c.predates_polls(c.history.dispatch.disconnected_since_ms)) return has_waited || c.stationary_for(length);
-  // A cursor without a cursor ledger has not moved since the load, so every message since then has added to its
-  // backlog.
-  return has_waited && c.cursor.cursor_state == "NoLedger" && c.topic.messages_in > 0;
+  return c.predates_polls(c.history.dispatch.disconnected_since_ms) && (has_waited || c.stationary_for(length));
 }
 
 bool replicator_stalled(const CursorContext& c) {

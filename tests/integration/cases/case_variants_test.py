@@ -86,7 +86,7 @@ OPEN_LEDGER = {"internalStats": only_open_ledger, "internal-info": lambda info, 
     ({"stats": flink(lastMarkDeleteAdvancedTimestamp=1798285730000)}, "ok"),
     ({"stats": flink(type="Shared", unackedMessages=1, msgDelayed=89)}, "ok"),
     ({"stats": lambda stats, _: stats.update(ongoingTxnCount=1)}, "ok"),
-    ({"internalStats": lambda body, _: body["cursors"]["dev-message-sub"].update(readPosition="245:0")}, "ok"),
+    ({"internalStats": lambda body, _: body["cursors"]["dev-message-sub"].update(readPosition="245:0")}, "stalled"),
 ], ids=["exclusive", "shared", "still receiving", "open ledger", "new messages", "just connected", "slow", "delayed", "transaction",
         "nothing delivered"])
 def test_consumer_that_never_acknowledges(replay, edits, state):
