@@ -77,7 +77,7 @@ void add_cause_lines(const model::Snapshot& snapshot, const results::Evaluation&
   const bool leaks_lead = removable.bytes >= largest.bytes - (is_backlog ? largest.bytes / 5 : 0);
   const auto& main = leaks_lead ? removable : largest;
   lines.push_back(fmt::format("{} of the {} is {}.", share_text(main.bytes, total_of(shares)),
-                              evaluation.storage.disks ? "used space" : "known topic data", main.description));
+                              evaluation.storage.disks ? "used space" : "known data", main.description));
   const bool all_collect = std::ranges::count(evaluation.findings, "collector_stopped", &model::Finding::cause) == 0;
   if (main.name == "deleted" && all_collect) {
     lines.push_back(fmt::format("A compaction would {}.", outcome_of_freeing(snapshot, main.bytes)));

@@ -29,7 +29,7 @@ std::int64_t disk_bytes(const results::Evaluation& evaluation, results::StorageC
 }
 
 std::vector<DiskShare> disk_shares(const results::Evaluation& evaluation) {
-  const auto disks = evaluation.storage.disks.value_or(results::DiskUse{});
+  const auto disks = evaluation.storage.known_disk_use();
   std::vector<DiskShare> shares{
       {"deleted", "deleted data that awaits compaction", disks.deleted_bytes.value_or(0)},
       {"unreferenced", "live on the bookies, but in no topic", disks.unreferenced_bytes.value_or(0)},

@@ -30,7 +30,7 @@ struct DiskShare {
   std::int64_t bytes = 0;
 };
 
-// Returns the causes that take up space, largest first. Without results::Storage::disks, they are only topic data.
+// Returns the causes that take up space, largest first. Without results::Storage::disks, they have no remainder.
 std::vector<DiskShare> disk_shares(const results::Evaluation& evaluation);
 // Returns the sum of the disk_shares().
 std::int64_t total_of(std::span<const DiskShare> shares);

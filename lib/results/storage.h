@@ -111,6 +111,8 @@ struct DiskUse {
 struct Storage {
   // Whether whole topics may be missing from `stored`.
   bool lacks_topics() const { return unmeasured_topics > 0 || has_unread_lists; }
+  // Returns `disks`, or else `unsized_disks`, or else empty values.
+  DiskUse known_disk_use() const { return disks.value_or(unsized_disks.value_or(DiskUse{})); }
   // Qualifies a sum over the topics in `stored`.
   MeasuredBytes measured(std::int64_t bytes) const { return {bytes, !lacks_topics() && unmeasured_last_ledgers == 0}; }
 

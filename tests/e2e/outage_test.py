@@ -42,11 +42,11 @@ def test_guide_ends_the_outage_without_more_disk_space(version, tmp_path):
         broker.restart()
 
         blind = run("scan", *target, "--set", "poll.ledger_list_interval=1h", timeout=90)
-        assert blind.code == 1 and "#if-topics-cannot-be-read" in blind.out and " 0 B is topic data" not in blind.out, blind
-        assert f"closed ledgers on the bookies: {TOPIC} " in blind.out
+        assert blind.code == 1 and "#if-topics-cannot-be-read" in blind.out and "some topics were not read" in blind.out, blind
+        assert f"closed ledgers on the bookies: {TOPIC} " in " ".join(blind.out.split())
 
         bookie.restart_with(**settings_in_guide())
-        wait_until(lambda: "could not be read" not in run("scan", *target).out, "the topics are readable", 120)
+        wait_until(lambda: not re.search("size of .* could not be read", run("scan", *target, "--all").out), "the topics are readable", 120)
         target += ["--topic", TOPIC, "--set", "poll.load_topics=true"]
         loaded = run("scan", *target)
         assert "trial" in loaded.out, loaded

@@ -67,12 +67,13 @@ def test_subscription_page_shows_the_consumer_that_names_the_owner(browser, demo
 def test_overview_leads_to_a_plan_for_the_largest_leak(browser, demo):
     browser.open(demo)
     overview = api(demo, "overview")
-    assert size_in(browser.wait_text(".stat", "Confirmed reclaimable")) == pytest.approx(overview["reclaimable_bytes"], rel=0.02)
+    assert size_in(browser.wait_text(".stat", "Reclaimable")) == pytest.approx(overview["reclaimable_bytes"] + overview["storage"]["idle_reclaimable_bytes"], rel=0.02)
     assert re.search(r"in \d+d", browser.wait_text(".stat", "First bookie read-only"))
     assert {"Forecast", "All ledger disks", "Publish rate (right axis)"} <= set(browser.texts(".legend > span"))
-    assert "dashboard-trial in shop/clicks, owned by team-clicks" in browser.wait_text(".notice", "largest leak")
+    assert browser.texts(".answer h2") == overview["answer"][:1]
+    assert "Plan the removal of 'dashboard-trial'" in browser.wait_text(".answer li", "tidemark plan")
 
-    browser.click("a", "See what to do")
+    browser.click("a", "dashboard-trial")
     assert "team-clicks" in browser.wait_text(".card", "What to do")
     assert browser.run("return Object.values(Chart.instances).map((chart) => chart.data.datasets[0].data.length > 10)") == [True, True]
     browser.click("#plan")
@@ -244,7 +245,7 @@ def test_keyboard_reaches_the_plan_and_returns(browser, demo):
     browser.open(demo)
     tab_to("Skip to content")
     browser.press(Keys.ENTER)
-    tab_to("See what to do")
+    tab_to("dashboard-trial")
     browser.press(Keys.ENTER)
     browser.wait_text("h1", "dashboard-trial")
     tab_to("Cleanup plan…")

@@ -165,7 +165,7 @@ def test_first_day_shows_the_fullest_disk_and_the_idle_subscriptions(browser, br
         storage = json.loads(daemon.get("/api/v1/overview")[1])["storage"]
         assert browser.texts(".stat")[:3] == [f"Fullest disk 93.5% Limit 95%, on {bookie.authority}",
                                              "Disk forecast Unknown Not enough history",
-                                             "Confirmed reclaimable 0 B Idle subscriptions would free 60.0 kB more"]
+                                             "Reclaimable, one copy 60.0 kB 60.0 kB of it from idle subscriptions"]
         browser.wait_text(".stat:is(.warning, .critical)", "Fullest disk")
         assert storage["not_seen"] and browser.texts(".sentences li") == [text.replace("`", "") for text in storage["not_seen"]]
         rows = browser.texts("[aria-label='Largest subscription groups'] tbody tr")
@@ -202,7 +202,7 @@ def test_pages_show_the_groups_of_the_scan_and_plan_a_suspect(browser, broker, s
     scanned = re.findall(r"^\w.*? (worker-\*|retired|debug|export|hourly) ", run("scan", broker.url, "--all", *options(FAST)).out, re.M)
     assert len(scanned) == 5
     daemon = show(broker.url)
-    browser.wait_text(".notice", "The largest suspect is worker-* in acme/shop. Removing it frees 60.0 kB.")
+    browser.wait_text(".answer", "Plan the removal of 'worker-*' in acme/shop and ")
     for page in "", fragment("subscriptions"):
         browser.open(f"http://{daemon.address}/{page}")
         browser.wait(lambda: [row.split()[0] for row in browser.texts("tbody tr")[:5]] == scanned, f"the rows are {scanned}")
@@ -244,7 +244,7 @@ def test_waits_for_the_first_poll(browser, broker, show, axe_violations):
     browser.wait_text("h1", "Waiting for the first poll")
     assert axe_violations() == []
     released.set()
-    browser.wait_text(".notice", "The largest leak is gone")
+    browser.wait_text(".answer", "removal of 'gone'")
 
 
 def test_healthy_cluster_shows_empty_states(browser, broker, show, axe_violations):
@@ -279,10 +279,10 @@ def test_broker_outage_marks_the_data_as_stale(browser, broker, show, axe_violat
 
 def test_stopped_daemon_keeps_the_last_data_on_screen(browser, broker, show):
     daemon = show(broker.url)
-    browser.wait_text(".notice", "The largest leak")
+    browser.wait_text(".answer", "Plan the removal")
     daemon.end()
     browser.wait_text("#banner", "Tidemark is not responding. This page shows data from")
-    browser.wait_text(".notice", "The largest leak")
+    browser.wait_text(".answer", "Plan the removal")
     browser.click("nav a", "Bookies")
     browser.wait_text("h1", "Cannot load this page")
     assert_only_failed_requests(browser, "net::ERR_")
@@ -303,9 +303,9 @@ def test_bad_links_are_explained(browser, broker, show):
 def test_links_stay_in_the_selected_cluster(browser, broker, show):
     with Broker([Topic("parcels", Subscription("west-leak", backlog=120, idle_days=30))], cluster="west") as west:
         show(broker.url, url_settings=f"    name: east\n  - url: {west.url}\n    name: west")
-        browser.wait_text(".notice", "The largest leak is gone")
+        browser.wait_text(".answer", "removal of 'gone'")
         browser.click("#cluster option", "west")
-        browser.wait_text(".notice", "The largest leak is west-leak")
+        browser.wait_text(".answer", "removal of 'west-leak'")
         browser.click("nav a", "Subscriptions")
         browser.wait_text("h1", "Subscriptions")
         browser.click("td a", "west-leak")

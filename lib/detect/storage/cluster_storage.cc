@@ -120,7 +120,7 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
   }
   const auto topic_bytes = disks.topic_bytes.at_least();
   if (!topic_bytes || evaluation.storage.lacks_topics()) return disks;
-  if (silent > 0) {
+  if (silent > 0 && disks.capacity_bytes > 0) {
     not_seen.push_back(fmt::format(
         "The remainder includes any deleted data on {} of {}, because no garbage collection has measured it yet.",
         silent, counted(snapshot.bookies.size(), "bookie")));
@@ -147,7 +147,6 @@ void account_for_disks(const model::Snapshot& snapshot, const history::TimeSerie
   const auto unsized = std::ranges::find_if(snapshot.bookies, [](const auto& one) { return one.capacity_bytes <= 0; });
   if (!reason && unsized != snapshot.bookies.end()) {
     reason = fmt::format("bookie {} reports no disk size; that needs httpServerEnabled=true", unsized->name);
-    std::vector<std::string> unused_caveats;
     storage.unsized_disks = disk_use(snapshot, store, evaluation);
   }
   if (!snapshot.scope.is_whole_cluster()) {

@@ -31,7 +31,7 @@ std::int64_t bytes_of(const std::vector<const Finding*>& findings) {
 // A compaction also ends a suspension, but does not reach a garbage collector that has stopped.
 void add_compaction(const Situation& situation, std::vector<Action>& out) {
   const auto& evaluation = situation.evaluation;
-  const auto disks = evaluation.storage.disks.value_or(results::DiskUse{});
+  const auto disks = evaluation.storage.known_disk_use();
   auto garbage = findings_of(situation, "reclaim_", {"compaction_suspended", "garbage", "reclaiming", ""});
   std::erase_if(garbage, [](const Finding* finding) { return finding->level != model::Level::kBookie; });
   const auto stopped = bytes_of(findings_of(situation, "reclaim_", {"collector_stopped"}));
@@ -74,7 +74,7 @@ void add_bookie_actions(const Situation& situation, std::vector<Action>& out) {
   if (const auto orphans = bytes_of(findings_of(situation, "orphan_ledgers", {"unconfirmed", "unattributed", ""})))
     add(steps::kInspectOrphans, "the bookies", {orphans});
   if (at_risk) {
-    const auto disks = situation.evaluation.storage.disks.value_or(results::DiskUse{});
+    const auto disks = situation.evaluation.storage.known_disk_use();
     add(steps::kAddSpace, "the bookies", {std::max<std::int64_t>(0, disks.remainder_bytes.value_or(0))});
   }
 }

@@ -163,7 +163,7 @@ constexpr Cause kUnattributed{"unattributed",
                               "Its ledgers are less than a day old, or their owner is unknown. Do not delete them."};
 
 results::DiskUse disk_use_of(const results::Storage& storage) {
-  return storage.disks.value_or(storage.unsized_disks.value_or(results::DiskUse{}));
+  return storage.known_disk_use();
 }
 
 // Reports `bytes` of results::DiskUse::unreferenced_bytes if they are a large part of the disks. A small part is
