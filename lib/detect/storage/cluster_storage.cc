@@ -120,7 +120,7 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
   }
   const auto topic_bytes = disks.topic_bytes.at_least();
   if (!topic_bytes || evaluation.storage.lacks_topics()) return disks;
-  if (silent > 0 && disks.capacity_bytes > 0) {
+  if (silent > 0 && capacity_of(snapshot) > 0) {
     not_seen.push_back(fmt::format(
         "The remainder includes any deleted data on {} of {}, because no garbage collection has measured it yet.",
         silent, counted(snapshot.bookies.size(), "bookie")));

@@ -162,15 +162,9 @@ constexpr Cause kNotInList{
 constexpr Cause kUnattributed{"unattributed",
                               "Its ledgers are less than a day old, or their owner is unknown. Do not delete them."};
 
-results::DiskUse disk_use_of(const results::Storage& storage) {
-  return storage.known_disk_use();
-}
-
-// Reports `bytes` of results::DiskUse::unreferenced_bytes if they are a large part of the disks. A small part is
-// normal, because brokers delete ledgers between any two garbage collections.
 void report_unreferenced(const ClusterContext& c, const Cause& cause, std::int64_t bytes, RuleOutput& out) {
   const auto& storage = c.evaluation.storage;
-  const auto disks = disk_use_of(storage);
+  const auto disks = storage.known_disk_use();
   if (bytes <= std::max(disks.used_bytes / 10, disks.capacity_bytes / 20)) return;
   auto& finding = out.add(c.snapshot.cluster);
   // The last ledger of an unloaded topic has an unknown size, and could explain the bytes.
@@ -196,7 +190,7 @@ bool lacks_recent_compaction(const model::Snapshot& snapshot) {
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
-  const auto unreferenced = disk_use_of(c.evaluation.storage).unreferenced_bytes.value_or(0);
+  const auto unreferenced = c.evaluation.storage.known_disk_use().unreferenced_bytes.value_or(0);
   const auto& scan = c.snapshot.ledgers;
   if (!scan)
     return report_unreferenced(c, lacks_recent_compaction(c.snapshot) ? kNotCompacted : kNotListed, unreferenced, out);
