@@ -25,7 +25,10 @@ model::Evidence& report(const TopicContext& c, const model::CursorVerdict& curso
       "The backlog of {} is at {:.0f}% of the {} per partition. Unread messages beyond it are lost "
       "(consumer_backlog_eviction).",
       cursor.cursor, share * 100, quota);
-  finding.evidence = {{"policy", std::string_view("consumer_backlog_eviction")}, {"used_percent", share * 100}};
+  finding.evidence = {{"policy", std::string_view("consumer_backlog_eviction")},
+                      {"used_percent", share * 100},
+                      {"bytes", finding.pinned_bytes},
+                      {"pinned_bytes", finding.pinned_bytes}};
   return finding.evidence;
 }
 

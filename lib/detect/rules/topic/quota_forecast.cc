@@ -90,10 +90,16 @@ std::optional<Trend> trend_reaching_quota(std::span<const history::Point> points
   return std::ranges::max(slopes, {}, [](const Trend& candidate) { return candidate.per_day.middle; });
 }
 
+void mark_reached(model::Finding& finding) {
+  finding.cause = kBlocksProducers;
+  finding.evidence.emplace_back("cause", finding.cause);
+}
+
 // Producers are already failing, so the consumer is named without waiting for detect.stuck_after.
 void add_blocker(const model::CursorVerdict& cursor, model::Finding& finding) {
   finding.cursor = cursor.cursor;
   finding.pinned_bytes = known_pinned_bytes(cursor);
+  finding.evidence.emplace_back("pinned_bytes", finding.pinned_bytes);
   if (!cursor.holder) return;
   finding.summary += fmt::format(" Its consumer {} holds unacknowledged messages.", cursor.holder->name);
   finding.evidence.emplace_back("holder", cursor.holder->name);
@@ -137,8 +143,9 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
                       {"used_percent", used / kMillion * 100},
                       {"reached", reached}};
   finding.bytes = c.topic.backlog_bytes;
+  finding.evidence.add_known("bytes", finding.bytes);
   if (reached) {
-    finding.cause = kBlocksProducers;
+    mark_reached(finding);
     finding.summary =
         fmt::format("Backlog has reached the quota of {}. Producers are blocked or rejected.", format_bytes(limit));
     return add_largest_backlog(c, finding);
@@ -184,7 +191,7 @@ void check_age_quota(const TopicContext& c, RuleOutput& out) {
                       {"reached_ms", reached_ms}};
   const auto limit = format_duration(max_age);
   if (remaining <= 0) {
-    finding.cause = kBlocksProducers;
+    mark_reached(finding);
     finding.summary = fmt::format(
         "The backlog of subscription {} has reached the age quota of {}. Producers are blocked or rejected.",
         holder->cursor.name, limit);
