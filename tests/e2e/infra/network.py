@@ -17,7 +17,7 @@ IFF_UP = 1
 
 
 @contextlib.contextmanager
-def only_route_to(*urls):
+def only_route_to(*urls, host="127.0.0.1"):
     """Moves this thread, and the processes it starts, into an empty network namespace. Yields the only URL that works there.
 
     Connections to that URL are forwarded to `urls` in turn: one URL acts as `kubectl port-forward`, and several as a load balancer.
@@ -26,10 +26,10 @@ def only_route_to(*urls):
     targets = [urllib.parse.urlsplit(url) for url in urls]
     with concurrent.futures.ThreadPoolExecutor(1) as outside:
         outside.submit(int).result()  # starts the worker now, so that it stays in the original namespace
-        with empty_network_namespace(), socket.create_server(("127.0.0.1", targets[0].port), backlog=128) as listener:
+        with empty_network_namespace(), socket.create_server((host, targets[0].port), backlog=128) as listener:
             outside.submit(forward, listener, [(target.hostname, target.port) for target in targets])
             try:
-                yield f"{targets[0].scheme}://127.0.0.1:{targets[0].port}"
+                yield f"{targets[0].scheme}://{host}:{targets[0].port}"
             finally:
                 listener.shutdown(socket.SHUT_RDWR)
 
