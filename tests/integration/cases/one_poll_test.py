@@ -84,6 +84,12 @@ def test_dispatch(load, edit, expected):
     assert "billing" in poll.replay().out
 
 
+def test_stall_names_the_bookies_that_are_down(load):
+    poll = load("21a", "billing")
+    poll.lines.append({"at_ms": poll.now, "target": "bookie", "name": "bookie-4:8000", "path": "/metrics", "status": 0, "body": None})
+    assert [finding["evidence"]["bookies_down"] for finding in poll.findings("stalled")] == ["bookie-4:8000"]
+
+
 @variants({
     "cursor ledger rollover": (lambda p: p.cursor.update(lastLedgerSwitchTimestamp=iso(p.now / 1000)), "ack_hole"),
     "restarted consumer": (lambda p: p.consumers[0].update(connectedSince=iso(p.now / 1000)), "ack_hole"),
