@@ -3,12 +3,13 @@
 Each topic has two closed ledgers of 100 entries and 20,000 bytes, so the expected sizes follow from the backlogs.
 """
 import json
+import time
 import types
 
 import pytest
 import yaml
 
-from support.fake_broker import Broker, Subscription, Topic, refusing_url, topic_name, topic_path
+from support.fake_broker import Broker, Subscription, Topic, iso, refusing_url, topic_name, topic_path
 from support.openapi import Api, parameters_of
 from support.program import FAST, Daemon, options, run, run_cleanup
 from support.waiting import wait_until
@@ -20,6 +21,17 @@ SETTINGS = "owners: [{pattern: 'acme/shop/web', owner: team-web}]\nsilences: [{p
 
 def abandoned(name, backlog, days=30):
     return Subscription(name, backlog=backlog, idle_days=days)
+
+
+class RecentTopic(Topic):
+    """Its ledgers have just been closed, so that a backlog in them is not old."""
+
+    def internal_stats(self):
+        return {**super().internal_stats(), "lastLedgerCreatedTimestamp": iso(time.time())}
+
+    def internal_info(self):
+        info = super().internal_info()
+        return {**info, "ledgers": [{**ledger, "timestamp": int(time.time() * 1000)} for ledger in info["ledgers"]]}
 
 
 def live(name="live"):
@@ -35,8 +47,8 @@ def topics():
         # This topic sorts between the partitions of "parts".
         Topic("parts-partition-0-DLQ", abandoned("hold", 130)),
         Topic("audit", abandoned("yearly", 140), abandoned(HOSTILE, 10, days=1), ns="acme/books"),
-        Topic("healthy-partition-0", live("billing"), ns="acme/books"),
-        Topic("healthy-partition-1", live("billing"), ns="acme/books"),
+        RecentTopic("healthy-partition-0", live("billing"), ns="acme/books"),
+        RecentTopic("healthy-partition-1", live("billing"), ns="acme/books"),
     ]
 
 
