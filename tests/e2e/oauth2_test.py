@@ -15,6 +15,7 @@ from e2e.infra.client import Admin, Clients, consume_and_disconnect, get
 from e2e.infra.jvm import fetch_jars, java_for
 from e2e.infra.security import make_token
 from e2e.infra.standalone import Standalone
+from e2e.infra.terminal import ADMIN_TOOL_VERSION
 from e2e.infra.workload import NAMESPACE, ORDERS
 from support.processes import free_ports, kill_group, start_process
 from support.program import BUILD_DIR, Report, run
@@ -24,7 +25,6 @@ from support.waiting import wait_until
 pytestmark = pytest.mark.single_version
 
 AUDIENCE = "urn:pulsar:test"
-ADMIN_TOOL_VERSION = "4.0.8"
 
 
 @pytest.fixture(scope="module")

@@ -306,6 +306,11 @@ class Cluster:
         found = [broker for broker in self.brokers if response and json.loads(response)["httpUrl"] == broker.url]
         return found[0] if found else None
 
+    def delete_metadata(self, path):
+        """Deletes a ZooKeeper node and its children."""
+        subprocess.run(java_command(self._java, self.jars, 64, 32, "org.apache.zookeeper.ZooKeeperMain", "-server", self._zookeeper_address,
+                                    "deleteall", path), check=True, timeout=START_DEADLINE)
+
     def bookie_settings(self):
         """Returns the Tidemark settings needed to scrape the bookies."""
         return {"clusters.0.bookies.metrics_port": self.bookie_http_port}

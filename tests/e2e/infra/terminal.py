@@ -1,0 +1,42 @@
+"""Runs the commands that Tidemark prints, unchanged, in a shell that has the real pulsar-admin."""
+import os
+import pathlib
+import shlex
+import subprocess
+
+from e2e.infra.jvm import fetch_jars, java_command, java_for
+from support.program import BINARY, options, run
+
+ADMIN_TOOL_VERSION = "4.0.8"
+
+
+class Terminal:
+    """An operator's shell in `folder`, with a client.conf for the cluster's first broker."""
+
+    def __init__(self, cluster, folder):
+        self.folder = folder
+        self.target = [cluster.brokers[0].url, *options(cluster.bookie_settings())]
+        (folder / "client.conf").write_text(f"webServiceUrl={cluster.brokers[0].url}\n")
+        tool = java_command(java_for(ADMIN_TOOL_VERSION), fetch_jars(ADMIN_TOOL_VERSION, "admin"), 128, 64,
+                            "org.apache.pulsar.admin.cli.PulsarAdminTool", "client.conf")
+        (folder / "pulsar-admin").write_text(f'#!/bin/sh\nexec {shlex.join(tool)} "$@"\n')
+        (folder / "pulsar-admin").chmod(0o755)
+        self.environment = {**os.environ, "PATH": f"{folder}:{pathlib.Path(BINARY).parent}:{os.environ['PATH']}"}
+
+    def scan(self, *arguments):
+        return run("scan", *self.target, "--format", "json", *arguments).json()
+
+    def paste(self, command):
+        """Returns the output of a command that must succeed. Confirms if it asks."""
+        done = subprocess.run(["bash", "-c", command], cwd=self.folder, env=self.environment, input="yes\n", capture_output=True, text=True,
+                              timeout=300, check=False)
+        print(f"$ {command}\n{done.stdout[:1500]}{done.stderr[:1500]}")
+        has_findings = command.startswith("tidemark scan") and done.returncode == 1
+        assert done.returncode == 0 or has_findings
+        return done.stdout + done.stderr if command.startswith("tidemark plan") else done.stdout
+
+    def remove(self, plan_command, name):
+        """Writes a plan, and runs the cleanup command that this prints. Approves the subscriptions that match `name`."""
+        lines = self.paste(plan_command).replace("\\\n", "").splitlines()
+        cleanup = [line[line.index("tidemark-cleanup "):] for line in lines if "tidemark-cleanup " in line and "--apply" in line][-1]
+        return self.paste(f"{cleanup} --approve {shlex.quote(name)}")
