@@ -140,6 +140,7 @@ TEST_CASE("an unreachable bookie is unregistered once another bookie stops listi
         const bool responds = up.find(request.name.front()) != std::string::npos;
         auto body = request.endpoint == Endpoint::kBookieMetrics ? metrics(1, "50.0", 1) : kInfo;
         if (request.endpoint == Endpoint::kBookieSuspension) body = R"({"isMajorGcSuspended":"false"})";
+        if (request.endpoint == Endpoint::kBookieCollectors) body = "[{}]";
         if (request.endpoint == Endpoint::kBookiesRegistered) {
           requested += request.name.front();
           body = request.path.ends_with("=ro") ? read_only : writable;
@@ -260,12 +261,12 @@ TEST_CASE("disk usage of a just-started bookie comes from its admin API") {
     return requested;
   };
   const auto usage = [&] { return bookies.views().at(0).dir_usage_ratio; };
-  CHECK(poll(kStart, kFull).size() == 4);
+  CHECK(poll(kStart, kFull).size() == 5);
   CHECK(usage().at("_a") == 0.938);
   CHECK(poll(kStart + kMinute, kJustStarted) == std::vector{Endpoint::kBookieMetrics, Endpoint::kBookieInfo});
   CHECK(usage() == std::map<std::string, double>{{"_a", 0.75}});
   CHECK(bookies.views().at(0).status == 0);  // free space does not prove that the bookie is writable
-  CHECK(poll(kStart + 2 * kMinute, metrics(1, "75.2", 1)).size() == 4);  // the status has changed
+  CHECK(poll(kStart + 2 * kMinute, metrics(1, "75.2", 1)).size() == 5);  // the status has changed
   CHECK(poll(kStart + 2 * kMinute + 1, metrics(1, "75.2", 1)) == std::vector{Endpoint::kBookieMetrics});
   CHECK(usage().at("_a") == 0.752);
   // Total disk usage cannot be attributed to two directories.

@@ -54,7 +54,7 @@ class Bookies(unittest.TestCase):
             return {finding["rule"]: finding for finding in result.json()["findings"] if finding["level"] == "bookie"}
         stuck = findings(10_000_000)["reclaim_stuck"]
         self.assertEqual(stuck["evidence"]["garbage_bytes"], 898_000_000)
-        self.assertIn("compaction is suspended", stuck["summary"])
+        self.assertIn("Compaction is suspended", stuck["summary"])
         self.assertTrue(stuck["summary"].endswith("--apply --compact"), stuck)
         found = findings(1_000_000)
         self.assertNotIn("reclaim_stuck", found)

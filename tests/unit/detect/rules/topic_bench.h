@@ -102,7 +102,9 @@ inline void check_members_match_evidence(const model::Finding& finding) {
   const std::string literal_cause(shown.get<std::string_view>("cause").value_or(""));
   CHECK(finding.cause == shown.get<std::string>("cause").value_or(literal_cause));
   CHECK(finding.owner == shown.get<std::string>("owner").value_or(""));
-  CHECK(finding.bytes == shown.get<std::int64_t>("bytes"));
+  const auto disk_bytes = shown.get<std::int64_t>(shown.contains("garbage_bytes") ? "garbage_bytes" : "physical_bytes");
+  const bool is_about_disks = finding.rule.starts_with("reclaim_") || finding.rule == "orphan_ledgers";
+  CHECK(finding.bytes == (is_about_disks ? disk_bytes : shown.get<std::int64_t>("bytes")));
   CHECK(finding.usage_percent == shown.get<double>("usage_percent"));
   CHECK(finding.pinned_bytes == shown.get<std::int64_t>("pinned_bytes").value_or(0));
   CHECK(finding.is_silenced == shown.contains("silence"));
