@@ -95,7 +95,7 @@ std::string description_of(const Action& action) {
   } else if (held > 0) {
     size = fmt::format(" Affects {} on disk{}.", format_bytes(held), frees ? ", but frees nothing by itself" : "");
   }
-  const auto caution = action.is_manual ? "The command only inspects." : action.loses;
+  const auto caution = action.is_manual && action.loses.empty() ? "The command only inspects." : action.loses;
   return fmt::format("{}{}{}{}", action.summary, size, caution.empty() ? "" : " ", caution);
 }
 

@@ -78,8 +78,9 @@ inline constexpr Step kLowerRetention{"retention", "Lower the retention of {obje
                                       "Deletes older acknowledged messages for good, also from tiered storage."};
 inline constexpr Step kInspectRetention{"retention", "Check that {object} needs its retention ({detail}).",
                                         "pulsar-admin topicPolicies get-retention --applied\n{target}"};
-inline constexpr Step kCloseLedger{"open_ledger", "Unload {object} to close its open ledger.",
-                                   "pulsar-admin topics unload\n{target}",
+// Only a loaded topic is trimmed, and a topic without clients stays unloaded until its statistics are requested.
+inline constexpr Step kCloseLedger{"open_ledger", "Reload {object} to close its open ledger.",
+                                   "pulsar-admin topics unload\n{target}\n&& pulsar-admin {options}\n{target}",
                                    "Its clients reconnect, and its activity timestamps are reset."};
 inline constexpr Step kAwaitRollover{
     "open_ledger", "Wait until the open ledger of {object} rolls over, by default within four hours.", kStats};
