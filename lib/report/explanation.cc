@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 
 #include "base/units.h"
 #include "detect/cursor/verdict.h"
@@ -205,9 +206,9 @@ class Explainer {
   }
 
   void add_findings() {
+    std::set<std::string_view> rules;  // One partition stands for the others.
     for (const auto& finding : evaluation_.findings) {
-      if (finding.cursor != verdict_.cursor || finding.topic != verdict_.topic) continue;
-      if (finding.is_state()) continue;
+      if (finding.is_state() || !is_about(finding, verdict_) || !rules.insert(finding.rule).second) continue;
       add("{} (rule {})", finding.summary, finding.rule);
       if (!verdict_.silence && !finding.is_silenced) other_remedies_.push_back(remedy_of(finding));
     }

@@ -72,7 +72,7 @@ std::vector<std::string> details_of(const results::Subscription& subscription, T
   }
   if (const Duration age{now - subscription.measured_ms.value_or(now)}; age >= kOldSize)
     details.push_back(fmt::format("sizes measured {} ago", coarse(age)));
-  if (subscription.holder) details.push_back("held by " + holder_text(*subscription.holder));
+  if (is_held(subscription)) details.push_back("held by " + holder_text(*subscription.holder));
   if (subscription.owner) {
     details.push_back("owner " + *subscription.owner);
   } else if (const auto& consumer = subscription.last_consumer; consumer && subscription.consumers <= 0) {

@@ -37,6 +37,16 @@ std::string coverage_text(const results::Evaluation& evaluation);
 
 inline constexpr const char* kKeptByRetention = "the retention policy would keep its backlog after a removal";
 
+// True if the finding names the subscription, on any partition.
+inline bool is_about(const model::Finding& finding, const results::Subscription& subscription) {
+  return finding.cursor == subscription.cursor && model::without_partition(finding.topic.value()) == results::topic_of(subscription);
+}
+
+// True if the cursor is stuck because of its `holder`. A healthy consumer also holds messages, for a moment.
+inline bool is_held(const model::CursorVerdict& cursor) {
+  return cursor.holder && (cursor.state == model::State::kAckHole || cursor.state == model::State::kUnackedBlocked);
+}
+
 // Such as "consumer sender-1 at /10.0.0.7:41234".
 std::string holder_text(const model::ConsumerIdentity& consumer);
 

@@ -1,10 +1,10 @@
 // The bookies with their disks, and the usage and forecast of the selected bookie.
+import { answerCard } from "./answer.js";
 import { forecastSeries, limitSeries, reconstructedSeries, timeChart, USAGE_AXIS } from "./charts.js";
 import { badge, card, empty, heading, meter, muted, name, notice, table } from "./components.js";
 import { el } from "./dom.js";
 import { findingList } from "./findings.js";
 import * as format from "./format.js";
-import { largestLeak, loadLeaks } from "./leaks.js";
 import { href } from "./route.js";
 
 const isStopped = (bookie) => bookie.status != null && bookie.status !== "writable";
@@ -124,10 +124,10 @@ function writableText(bookies) {
 }
 
 export async function bookiesPage({ api, params }) {
-  const [{ bookies, at_ms: nowMs }, { findings }, leaks, shortage] = await Promise.all([
+  const [{ bookies, at_ms: nowMs }, { findings }, overview, shortage] = await Promise.all([
     api.get("bookies"),
     api.get("findings/search", { level: "bookie", limit: 1000 }),
-    loadLeaks(api),
+    api.get("overview"),
     loadShortage(api),
   ]);
   if (!bookies.length) {
@@ -152,7 +152,7 @@ export async function bookiesPage({ api, params }) {
     params.bookie &&
       params.bookie !== shown.name &&
       notice("warning", el("span", "Bookie ", name(params.bookie), " is not monitored by this instance.")),
-    urgencyTone(shown, nowMs) && largestLeak(leaks),
+    urgencyTone(shown, nowMs) && answerCard(overview),
     card(
       ["Disk usage of ", name(shown.name)],
       statusBadges(shown),

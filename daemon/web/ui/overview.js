@@ -1,7 +1,8 @@
 // The overview: how full the disks are, where the space went, and where to start.
+import { answerCard } from "./answer.js";
 import { diskToWatch, loadShortage, readOnlyIn, urgencyTone } from "./bookies.js";
 import { forecastSeries, limitSeries, reconstructedSeries, timeChart, USAGE_AXIS } from "./charts.js";
-import { card, command, empty, name, stat, configHint } from "./components.js";
+import { card, empty, name, stat } from "./components.js";
 import { el } from "./dom.js";
 import * as format from "./format.js";
 import { leakCard, loadLeaks } from "./leaks.js";
@@ -19,23 +20,6 @@ const GROWTH_CAUSES = {
   retention_filling: "data kept by retention policies",
   re_replication: "ledgers copied from other bookies",
 };
-
-const ACTIONS_SHOWN = 3;
-
-/** The opening lines and the first actions of `tidemark scan`. */
-function answerCard({ answer: [first, ...rest], actions }) {
-  const shown = actions.slice(0, ACTIONS_SHOWN);
-  return el(
-    "section.card.answer",
-    el("h2", first),
-    rest.map((line) => el("p", line)),
-    el(
-      "ol",
-      shown.map((action) => el("li", el("p", action.summary), command(action.command))),
-    ),
-    configHint(shown.map((action) => action.command)),
-  );
-}
 
 function fullestDiskStat(disks, diskFindings, nowMs) {
   const [disk] = disks.toSorted((a, b) => b.usage_ratio - a.usage_ratio);

@@ -52,8 +52,15 @@ struct Choice {
   std::string detail = {};
 };
 
+bool blocks_producers(const results::Evaluation& evaluation, const results::Subscription& cursor) {
+  return std::ranges::any_of(evaluation.findings, [&](const model::Finding& finding) {
+    return finding.cause == "blocks_producers" && is_about(finding, cursor);
+  });
+}
+
 // Chooses the step for a cursor that must not be removed.
-Choice repair_of(const model::Snapshot& snapshot, const results::Subscription& cursor) {
+Choice repair_of(const Situation& situation, const results::Subscription& cursor) {
+ const auto& snapshot = situation.snapshot;
   using model::CursorKind;
   using model::State;
   static const std::map<CursorKind, Choice> kByKind{{CursorKind::kReplicator, {steps::kRestoreReplication}},
@@ -68,7 +75,7 @@ Choice repair_of(const model::Snapshot& snapshot, const results::Subscription& c
   if (is_kept(cursor)) return {steps::kInspectKept};
   if (cursor.symptom == model::Symptom::kTopicUnloaded) return {steps::kLoadTopic};
   if (kByKind.contains(cursor.kind)) return kByKind.at(cursor.kind);
-  if (cursor.holder) return {steps::kRestartHolder, true, holder_text(*cursor.holder)};
+  if (is_held(cursor) || (cursor.holder && blocks_producers(situation.evaluation, cursor))) return {steps::kRestartHolder, true, holder_text(*cursor.holder)};
   if (cursor.symptom == model::Symptom::kOpenTransaction) return {steps::kEndTransaction, true};
   const auto down = std::ranges::find_if(snapshot.bookies, &model::BookieView::down);
   if (cursor.symptom == model::Symptom::kBookiesDown && down != snapshot.bookies.end())
@@ -144,7 +151,7 @@ Action action_for(const Situation& situation, const results::Group& group) {
     return make_action(group.listed > 0 ? steps::kRemoveGroup : steps::kStartOrRemove,
                        {.object = object_of(group), .options = selection_of(group)}, size, situation.invocation);
   }
-  const auto choice = repair_of(situation.snapshot, worst);
+  const auto choice = repair_of(situation, worst);
   auto subject = topic_subject(situation.evaluation, results::topic_of(worst));
   subject.object = object_of(group);
   subject.detail = choice.detail;

@@ -18,16 +18,18 @@ namespace {
 // Formats one of the group's sizes, marked as a lower bound or an estimate where that applies.
 std::string size_cell(const results::Group& group, std::optional<std::int64_t> bytes, bool is_complete) {
   if (bytes.value_or(0) == 0) return is_complete ? bytes_text(bytes) : "-";
+  if (is_unverified(group.worst)) return "~ " + bytes_text(bytes);
   if (!is_complete) return ">= " + bytes_text(bytes);
   return (has_estimated_sizes(group.worst) ? "~ " : "") + bytes_text(bytes);
 }
 
 std::vector<std::string> value_cells(const results::Group& group, TimeMs now) {
+  const std::string at_least = is_unverified(group.worst) ? "~ " : ">= ";  // A stored position can be hours old.
   const std::string bound = has_partial_sums(group.worst) ? ">= " : "";
   return {group.has_one_owner ? group.worst.owner.value_or("") : "",
           group.members.total() > 1 ? age_text(group) : age_text(group.worst, now),
           group.backlog_entries ? bound + std::to_string(*group.backlog_entries) : "-",
-          group.backlog_age_ms > 0 ? ">= " + format_duration(Duration{*group.backlog_age_ms}) : "-",
+          group.backlog_age_ms > 0 ? at_least + format_duration(Duration{*group.backlog_age_ms}) : "-",
           group.growth_bytes_per_day > 0 ? "+" + bytes_text(group.growth_bytes_per_day) : "",
           size_cell(group, group.pinned.pinned_bytes, group.pinned.pinned_complete),
           size_cell(group, group.frees_bytes, group.frees_complete)};
@@ -65,7 +67,7 @@ TableRow short_row(const results::Group& group, TimeMs now) {
   if (group.topics > 1) row.names[0] = fmt::format("{} ({} topics)", model::namespace_of(worst.topic), group.topics);
   if (std::cmp_greater(group.members.total(), std::max<std::size_t>(1, group.topics)))
     row.names[1] += fmt::format(" ({})", group.members.total());
-  if (worst.holder) row.notes.push_back("held by " + holder_text(*worst.holder));
+  if (is_held(worst)) row.notes.push_back("held by " + holder_text(*worst.holder));
   if (worst.kept_by_retention) row.notes.emplace_back(kKeptByRetention);
   if (const auto offloaded = std::max(group.pinned.offloaded.pinned, offloaded_of(worst).pinned))
     row.notes.push_back("pins " + bytes_text(group.pinned.pinned_bytes, offloaded));

@@ -1,0 +1,20 @@
+// The opening lines and the first actions of `tidemark scan`.
+import { command, configHint } from "./components.js";
+import { el } from "./dom.js";
+
+const ACTIONS_SHOWN = 3;
+
+/** Takes a response of /api/v1/overview. */
+export function answerCard({ answer: [first, ...rest], actions }) {
+  const shown = actions.slice(0, ACTIONS_SHOWN);
+  return el(
+    "section.card.answer",
+    el("h2", first),
+    rest.map((line) => el("p", line)),
+    el(
+      "ol",
+      shown.map((action) => el("li", el("p", action.summary), command(action.command))),
+    ),
+    configHint(shown.map((action) => action.command)),
+  );
+}
