@@ -39,7 +39,8 @@ inline constexpr const char* kKeptByRetention = "the retention policy would keep
 
 // True if the finding names the subscription, on any partition.
 inline bool is_about(const model::Finding& finding, const results::Subscription& subscription) {
-  return finding.cursor == subscription.cursor && model::without_partition(finding.topic.value()) == results::topic_of(subscription);
+  return finding.cursor == subscription.cursor &&
+         model::without_partition(finding.topic.value()) == results::topic_of(subscription);
 }
 
 // True if the cursor is stuck because of its `holder`. A healthy consumer also holds messages, for a moment.

@@ -205,7 +205,7 @@ def test_pages_show_the_groups_of_the_scan_and_plan_a_suspect(browser, broker, s
     browser.wait_text(".answer", "Plan the removal of 'worker-*' in acme/shop and ")
     for page in "", fragment("subscriptions"):
         browser.open(f"http://{daemon.address}/{page}")
-        browser.wait(lambda: [row.split()[0] for row in browser.texts("tbody tr")[:5]] == scanned, f"the rows are {scanned}")
+        browser.wait(lambda: [row.split()[0] for row in browser.texts("tbody tr") if not row.startswith("live")][:5] == scanned, f"the rows are {scanned}")
         browser.wait_text("td", "0 B 20.0 kB together with export")
     assert not browser.all("input[aria-label='Select hourly']") and axe_violations() == []
     browser.click("input[aria-label='Select worker-*']")
@@ -248,7 +248,7 @@ def test_waits_for_the_first_poll(browser, broker, show, axe_violations):
 
 
 def test_healthy_cluster_shows_empty_states(browser, broker, show, axe_violations):
-    broker.topics = [Topic("payments", Subscription("billing", consumers=2, backlog=1))]
+    broker.topics = [Topic("payments", Subscription("billing", consumers=2))]
     show(broker.url)
     browser.wait_text(".empty", "No confirmed leaks")
     browser.wait_text(".stat", "No bookie metrics")

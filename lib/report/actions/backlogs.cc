@@ -60,7 +60,7 @@ bool blocks_producers(const results::Evaluation& evaluation, const results::Subs
 
 // Chooses the step for a cursor that must not be removed.
 Choice repair_of(const Situation& situation, const results::Subscription& cursor) {
- const auto& snapshot = situation.snapshot;
+  const auto& snapshot = situation.snapshot;
   using model::CursorKind;
   using model::State;
   static const std::map<CursorKind, Choice> kByKind{{CursorKind::kReplicator, {steps::kRestoreReplication}},
@@ -75,7 +75,8 @@ Choice repair_of(const Situation& situation, const results::Subscription& cursor
   if (is_kept(cursor)) return {steps::kInspectKept};
   if (cursor.symptom == model::Symptom::kTopicUnloaded) return {steps::kLoadTopic};
   if (kByKind.contains(cursor.kind)) return kByKind.at(cursor.kind);
-  if (is_held(cursor) || (cursor.holder && blocks_producers(situation.evaluation, cursor))) return {steps::kRestartHolder, true, holder_text(*cursor.holder)};
+  if (is_held(cursor) || (cursor.holder && blocks_producers(situation.evaluation, cursor)))
+    return {steps::kRestartHolder, true, holder_text(*cursor.holder)};
   if (cursor.symptom == model::Symptom::kOpenTransaction) return {steps::kEndTransaction, true};
   const auto down = std::ranges::find_if(snapshot.bookies, &model::BookieView::down);
   if (cursor.symptom == model::Symptom::kBookiesDown && down != snapshot.bookies.end())

@@ -201,7 +201,7 @@ results::Evaluation evaluation(const std::vector<CursorVerdict>& verdicts) {
   disk.full_earliest_ms = kNow + 4 * kDay;
   disk.full_ms = kNow + 5 * kDay;
   out.disks = {disk};
-  out.storage.disks = results::DiskUse{20000, 15000, {10000, true}, 4000, false, 1000};
+  out.storage.disks = results::DiskUse{20000, 15000, {10000, true}, 4000, false, {}, 1000};
   model::DiskGrowth grown;
   grown.from_ms = kNow - 4 * kDay;
   grown.to_ms = kNow;
