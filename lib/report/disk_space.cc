@@ -60,9 +60,9 @@ std::string share_text(std::int64_t bytes, std::int64_t total) {
 bool is_disk_at_risk(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
   constexpr double kMargin = 0.15;
   return std::ranges::any_of(snapshot.bookies, [&](const model::BookieView& bookie) {
-    const bool is_near_limit =
-        std::max(detect::usage_of(bookie), detect::index_usage_of(bookie)) >= detect::usage_limit_of(bookie) - kMargin;
-    return is_near_limit || detect::forecast_of(bookie, evaluation.disks) != nullptr;
+    const auto* forecast = detect::forecast_of(bookie, evaluation.disks);
+    const bool fills = forecast != nullptr && !detect::is_index(*forecast);
+    return fills || detect::usage_of(bookie) >= detect::usage_limit_of(bookie) - kMargin;
   });
 }
 

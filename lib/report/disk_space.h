@@ -37,7 +37,7 @@ std::int64_t total_of(std::span<const DiskShare> shares);
 // Such as "82%" or "<1%". `total` must be positive.
 std::string share_text(std::int64_t bytes, std::int64_t total);
 
-// True if a disk is forecast to fill, or is within 15 percentage points of its limit.
+// True if a ledger disk is forecast to fill, or is within 15 percentage points of its limit.
 bool is_disk_at_risk(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
 
 struct FullestDisk {

@@ -88,7 +88,7 @@ const model::Consumer* find_holder(const CursorContext& c) {
   const auto candidates = std::ranges::count_if(cursor.consumer_list, holds);
   if (candidates == 0) return nullptr;
   const auto& first = *std::ranges::max_element(cursor.consumer_list, {}, [&](const model::Consumer& one) {
-    return std::tuple(holds(one), is_silent(one), one.unacked_messages);
+    return std::tuple(holds(one), is_silent(one), one.available_permits <= 0, one.unacked_messages);
   });
   const bool is_in_order = first.acked_ms && !c.hole;
   return is_silent(first) || (candidates == 1 && !is_in_order) ? &first : nullptr;

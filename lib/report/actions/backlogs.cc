@@ -52,9 +52,13 @@ struct Choice {
   std::string detail = {};
 };
 
-bool blocks_producers(const results::Evaluation& evaluation, const results::Subscription& cursor) {
+bool is_reached_quota(const model::Finding& finding) {
+  return finding.cause == "blocks_producers" || finding.rule == "quota_eviction";
+}
+
+bool holds_quota(const results::Evaluation& evaluation, const results::Subscription& cursor) {
   return std::ranges::any_of(evaluation.findings, [&](const model::Finding& finding) {
-    return finding.cause == "blocks_producers" && is_about(finding, cursor);
+    return is_reached_quota(finding) && is_about(finding, cursor);
   });
 }
 
@@ -75,7 +79,7 @@ Choice repair_of(const Situation& situation, const results::Subscription& cursor
   if (is_kept(cursor)) return {steps::kInspectKept};
   if (cursor.symptom == model::Symptom::kTopicUnloaded) return {steps::kLoadTopic};
   if (kByKind.contains(cursor.kind)) return kByKind.at(cursor.kind);
-  if (is_held(cursor) || (cursor.holder && blocks_producers(situation.evaluation, cursor)))
+  if (is_held(cursor) || (cursor.holder && holds_quota(situation.evaluation, cursor)))
     return {steps::kRestartHolder, true, holder_text(*cursor.holder)};
   if (cursor.symptom == model::Symptom::kOpenTransaction) return {steps::kEndTransaction, true};
   const auto down = std::ranges::find_if(snapshot.bookies, &model::BookieView::down);
@@ -123,20 +127,24 @@ void add_largest_unknown(const Situation& situation, std::vector<Action>& out) {
 }
 
 // The cursor that holds a quota may have no finding of its own yet.
-void add_blocked_producers(const Situation& situation, std::vector<Action>& out) {
+void add_quota_holders(const Situation& situation, std::vector<Action>& out) {
   const auto& evaluation = situation.evaluation;
-  const auto blocks = [](const model::Finding& finding) { return finding.cause == "blocks_producers"; };
-  for (const auto& finding : evaluation.findings | std::views::filter(blocks) | std::views::take(kMaxActions)) {
+  // Findings that block producers must not be displaced by the many partitions of one evicting topic.
+  std::map<std::pair<bool, std::string_view>, const model::Finding*, std::greater<>> by_topic;
+  for (const auto& finding : evaluation.findings | std::views::filter(is_reached_quota))
+    by_topic.try_emplace({finding.rule != "quota_eviction", model::without_partition(finding.topic.value())}, &finding);
+  for (const auto& [key, finding] : by_topic | std::views::take(kMaxActions)) {
+    const auto [blocks, topic] = key;
     const auto holder =
-        evaluation.find_subscription(model::without_partition(finding.topic.value()), finding.cursor.value_or(""));
+        evaluation.find_subscription(topic, finding->cursor.value_or(""));
     if (!holder) continue;
     // The other members of a name group would go on holding the quota.
     auto groups = results::ranked_groups(evaluation, {{.topic = std::string(results::topic_of(*holder))}});
     std::erase_if(groups, [&](const auto& group) { return group.worst.group != results::group_of(*holder); });
     groups.push_back(results::group_of_one(*holder, evaluation.at_ms));
     auto action = action_for(situation, groups.front());
-    action.summary.insert(0, "A backlog quota blocks producers. ");
-    action.blocks_writes = !evaluation.outage;  // An outage must be repaired first.
+    action.summary.insert(0, blocks ? "A backlog quota blocks producers. " : "A backlog quota drops unread messages. ");
+    action.blocks_writes = blocks && !evaluation.outage;  // An outage must be repaired first.
     std::erase_if(out, [&](const Action& other) { return other.object == action.object; });
     out.push_back(std::move(action));
   }
@@ -171,7 +179,7 @@ void add_backlog_actions(const Situation& situation, std::vector<Action>& out) {
   }
   for (const auto& group : unlisted | std::views::take(kMaxActions)) out.push_back(action_for(situation, group));
   add_largest_unknown(situation, out);
-  add_blocked_producers(situation, out);
+  add_quota_holders(situation, out);
 }
 
 }  // namespace tidemark::report

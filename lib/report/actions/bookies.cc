@@ -39,11 +39,13 @@ void add_compaction(const Situation& situation, std::vector<Action>& out) {
   // Until the next garbage collection, newly deleted ledgers look like orphans.
   const auto uncollected = bytes_of(findings_of(situation, "orphan_ledgers", {"uncollected"}));
   const bool has_finding = !garbage.empty() || uncollected > 0;
-  const bool is_needed = is_disk_at_risk(situation.snapshot, evaluation) && !is_minor(deleted, disks.used_bytes);
+  const bool at_risk = is_disk_at_risk(situation.snapshot, evaluation);
+  const bool is_needed = at_risk && !is_minor(deleted, disks.used_bytes);
   if (!has_finding && !is_needed) return;
   ActionSize size{deleted + uncollected, deleted + uncollected};
-  // Without a measurement, the deleted data is part of the remainder.
-  if (size.held_bytes == 0) size = {std::max<std::int64_t>(0, disks.remainder_bytes.value_or(0))};
+  // Deleted data that no garbage collection has measured is part of the remainder.
+  const auto remainder = disks.remainder_bytes.value_or(0);
+  if (at_risk && !garbage.empty() && remainder > size.held_bytes) size = {size.held_bytes + remainder};
   const auto& step = uncollected > deleted ? steps::kCollectGarbage : steps::kCompactBookies;
   out.push_back(make_action(step, {"the bookies"}, size, situation.invocation));
   const bool is_stuck = std::ranges::count(garbage, "reclaim_stuck", &Finding::rule) > 0;
@@ -73,7 +75,10 @@ void add_bookie_actions(const Situation& situation, std::vector<Action>& out) {
   if (unlisted > 0 && !situation.snapshot.ledgers) add(steps::kListLedgers, "the bookies", {unlisted});
   if (const auto orphans = bytes_of(findings_of(situation, "orphan_ledgers", {"unconfirmed", "unattributed", ""})))
     add(steps::kInspectOrphans, "the bookies", {orphans});
-  if (at_risk) {
+  const auto is_about_full_disk = [](const Finding& finding) {  // which may be an index disk
+    return finding.rule == "disk_full_forecast" || finding.rule == "bookie_read_only";
+  };
+  if (at_risk || std::ranges::any_of(situation.evaluation.findings, is_about_full_disk)) {
     const auto disks = situation.evaluation.storage.known_disk_use();
     add(steps::kAddSpace, "the bookies", {std::max<std::int64_t>(0, disks.remainder_bytes.value_or(0))});
   }

@@ -1,6 +1,7 @@
 """The first screen of each field report fits, and its first action addresses the real cause."""
 import json
 import pathlib
+import re
 
 import pytest
 
@@ -63,3 +64,17 @@ def test_a_suspended_compaction_has_a_command_on_the_screen():
 
 def test_no_compaction_is_promised_to_help_a_stopped_collector():
     assert "A compaction would" in replay("16a").out and "A compaction would" not in replay("27a").out
+
+
+@pytest.mark.parametrize("name, edits, cause", [
+    ("27a", {r'(?m)^.*"/api/v1.*\n': "", r"(ledger_dir_\w+_usage\S*) 7\d": r"\1 93"}, "collector_stopped"),
+    ("29a", {r"(ledger_dir_\w+_usage\S*) \d+": r"\1 85"}, "deleted"),
+    ("23a", {r"producer_(request_hold|exception)": "consumer_backlog_eviction"}, "unacknowledged"),
+], ids=["stopped collector without the admin API", "suspension on a filling disk", "eviction with a consumer"])
+def test_the_first_action_of_a_variant(tmp_path, name, edits, cause):
+    text = next(FIELD.glob(f"{name}*.ndjson")).read_text()
+    for pattern, replacement in edits.items():
+        text, count = re.subn(pattern, replacement, text)
+        assert count
+    (tmp_path / "variant.ndjson").write_text(text)
+    assert run("replay", tmp_path / "variant.ndjson", "--format", "json").json()["actions"][0]["cause"] == cause

@@ -88,9 +88,11 @@ std::map<std::string, StoppedCollector> find_stopped_collectors(const model::Sna
     const bool has_size = reading.capacity_bytes > 0;
     const auto excess = reading.usage - (has_size ? needed_bytes / reading.capacity_bytes : peers.mean_usage);
     if (excess < kMinExcessUsage) continue;
+    // Without the disk size, the peers' live data gives a lower bound on it.
+    const auto capacity = has_size ? reading.capacity_bytes : peers.mean_live_bytes / std::max(0.01, peers.mean_usage);
     stopped[reading.bookie->name] = {reading.last_run_ms, peers.mean_usage,
                                      rounded(std::max(peers.mean_live_bytes, share)),
-                                     has_size ? std::optional(rounded(excess * reading.capacity_bytes)) : std::nullopt};
+                                     capacity > 0 ? std::optional(rounded(excess * capacity)) : std::nullopt};
   }
   return stopped;
 }
