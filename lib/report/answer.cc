@@ -98,7 +98,8 @@ std::vector<std::string> answer_lines(const model::Snapshot& snapshot, const res
   std::vector<std::string> lines;
   if (evaluation.outage) lines.push_back(evaluation.outage->cause);
   if (const auto blocked = std::ranges::count(evaluation.findings, "blocks_producers", &model::Finding::cause))
-    lines.push_back(fmt::format("A backlog quota blocks the producers of {}.", counted(blocked, "topic", "topics or partitions")));
+    lines.push_back(
+        fmt::format("A backlog quota blocks the producers of {}.", counted(blocked, "topic", "topics or partitions")));
   lines.push_back(disk_line(snapshot, evaluation));
   add_cause_lines(snapshot, evaluation, lines);
   if (evaluation.is_mostly_unknown() && !evaluation.outage)

@@ -135,8 +135,7 @@ void add_quota_holders(const Situation& situation, std::vector<Action>& out) {
     by_topic.try_emplace({finding.rule != "quota_eviction", model::without_partition(finding.topic.value())}, &finding);
   for (const auto& [key, finding] : by_topic | std::views::take(kMaxActions)) {
     const auto [blocks, topic] = key;
-    const auto holder =
-        evaluation.find_subscription(topic, finding->cursor.value_or(""));
+    const auto holder = evaluation.find_subscription(topic, finding->cursor.value_or(""));
     if (!holder) continue;
     // The other members of a name group would go on holding the quota.
     auto groups = results::ranked_groups(evaluation, {{.topic = std::string(results::topic_of(*holder))}});

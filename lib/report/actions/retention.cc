@@ -76,7 +76,11 @@ Action retention_action(const Situation& situation, const std::string& name, con
   const auto frees = scope.freed_by(megabytes * kMebibyte);
   const auto& current = *scope.policy.value;
   const bool is_lower = current.megabytes < 0 || megabytes < current.megabytes;
-  const bool is_useful = is_lower && frees > 0;
+  // A partial view can miss a larger cause, and topics that the new limit would also truncate.
+  const auto& snapshot = situation.snapshot;
+  const bool sees_all =
+      !snapshot.filtered && snapshot.scope.is_whole_cluster() && !situation.evaluation.storage.lacks_topics();
+  const bool is_useful = is_lower && frees > 0 && sees_all;
   Subject subject{short_topic_name(name), policy_text(scope.policy), name};
   const bool at_risk = is_disk_at_risk(situation.snapshot, situation.evaluation);
   if (is_useful && at_risk) {

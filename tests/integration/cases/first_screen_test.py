@@ -22,7 +22,7 @@ FIRST_ACTIONS = {
     "16b": ("deleted", "--compact"),
     "17a": ("deduplication", "blocks producers"),
     "20a": ("outage", "make the bookies writable"),
-    "21a": ("stalled", "Start bookie"),
+    "21a": ("stalled", "broker log"),
     "22a": ("unacknowledged", "printer-0"),
     "23a": ("unacknowledged", "sender-1"),
     "24a": ("topic_compaction", "topics compact"),
@@ -78,3 +78,10 @@ def test_the_first_action_of_a_variant(tmp_path, name, edits, cause):
         assert count
     (tmp_path / "variant.ndjson").write_text(text)
     assert run("replay", tmp_path / "variant.ndjson", "--format", "json").json()["actions"][0]["cause"] == cause
+
+
+def test_a_stalled_subscription_leads_to_a_dead_bookie(tmp_path):
+    lines = next(FIELD.glob("21a*.ndjson")).read_text().splitlines()
+    dead = {"at_ms": json.loads(lines[-1])["at_ms"], "target": "bookie", "name": "bookie-4:8000", "path": "/metrics", "status": 0, "body": None}
+    (tmp_path / "dead.ndjson").write_text("\n".join([*lines, json.dumps(dead), ""]))
+    assert "1. Start bookie bookie-4:8000" in run("replay", tmp_path / "dead.ndjson").out

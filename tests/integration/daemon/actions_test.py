@@ -60,6 +60,11 @@ def test_retention_is_left_alone_while_the_disk_has_room():
     assert not any("set-retention" in action["command"] for action in actions)
 
 
+def test_a_scan_of_one_topic_does_not_change_its_namespace():
+    with cluster([Archive("archive")], 93, retention_policies=FOREVER) as (_, target):
+        assert "get-retention" in actions_of(*target, "--topic", "acme/shop/archive")[0]["command"]
+
+
 def test_a_new_retention_exceeds_the_backlog_quota():
     quota = {"destination_storage": {"limitSize": 20_000 << 20, "limitTime": -1, "policy": "producer_request_hold"}}
     with cluster([Archive("archive")], 93, retention_policies=FOREVER, backlog_quota_map=quota) as (_, target):
