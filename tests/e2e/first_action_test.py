@@ -52,6 +52,7 @@ class Operator:
         cause, command = action["cause"], action["command"]
         print(f"{self.site.cluster.disk_usage(0):.0%} full: {action}")
         assert "--yes" not in command and "--approve" not in command
+        assert action["loses"] in action["summary"]
         if command.startswith("tidemark scan"):
             return json.loads(self.terminal.paste(f"{command} --format json"))
         if cause == "no_consumer":

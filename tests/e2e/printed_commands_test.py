@@ -11,13 +11,13 @@ from e2e.aged.quick import COPIES, MB, quick_site, topic_of
 from e2e.infra.client import get, path_of
 from e2e.infra.cluster import start_all
 from support.processes import free_ports, kill_group, start_process
-from support.program import run
 from support.waiting import wait_until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.single_version]
 
 FOREVER = {"retentionTimeInMinutes": -1, "retentionSizeInMB": -1}
 ORPHAN_MB = 30
+DEAD_LETTERS = "persistent://acme/mail/sent-DLQ"
 
 
 def compact(site, name):
@@ -38,6 +38,10 @@ def aged(version, tmp_path_factory):
         site.publish("keys", 1)
         compact(site, "keys")
         site.publish("keys", 9)
+        site.admin.make_namespace("acme/mail")
+        site.admin.make_topic(DEAD_LETTERS, partitions=2)
+        site.admin.make_subscription(DEAD_LETTERS, "triage")
+        site.clients.publish(DEAD_LETTERS, 200, size=10_000)
         site.clock.set(0)
         yield site
 
@@ -95,18 +99,14 @@ def test_expiration_after_a_cleanup(site):
 def test_plan_for_an_idle_subscription(site):
     site.make_topic("idle", "job", partitions=2)
     site.publish("idle", 9)
-    hint = run("explain", *site.terminal.target, topic_of("idle"), "typo").err.split("`")[1]
-    assert site.terminal.paste(f"{hint} {topic_of('idle')}").split() == ["job"]
+    assert site.terminal.paste(f"pulsar-admin topics subscriptions {topic_of('idle')}").split() == ["job"]  # named in an error message
     site.terminal.remove(wait_action(site, "idle", containing="acme/idle")["command"], "job")
     assert site.admin.subscriptions(topic_of("idle")) == []
 
 
 def test_statistics_of_a_protected_subscription(site):
-    site.make_topic("kept", partitions=2)
-    site.admin.call("PUT", f"{path_of(topic_of('kept'))}/subscription/standby?replicated=true", {"ledgerId": -1, "entryId": -1})
-    site.publish("kept", 4)
-    statistics = json.loads(site.terminal.paste(wait_action(site, "protected", containing="acme/kept")["command"]))
-    assert statistics["subscriptions"]["standby"]["msgBacklog"] == 200
+    statistics = json.loads(site.terminal.paste(wait_action(site, "protected", containing=DEAD_LETTERS)["command"]))
+    assert statistics["subscriptions"]["triage"]["msgBacklog"] == 200
 
 
 def test_retention_is_lowered_on_the_topic_that_sets_it(site):
@@ -129,6 +129,7 @@ def test_loading_a_topic_trims_it(site):
     site.publish("parked", 9)
     site.admin.unload_and_wait(topic_of("parked"))
     site.admin.call("DELETE", "namespaces/acme/parked/retention")
+    site.set_usage(0.85)
     site.terminal.paste(wait_action(site, "awaiting_trim", containing="acme/parked")["command"])
     wait_until(lambda: len(site.admin.internal_info(topic_of("parked"))["ledgers"]) <= 2, "the topic is trimmed")
 
@@ -173,8 +174,9 @@ def test_restart_frees_the_data_of_a_stopped_collector(site):
 
 
 def test_monitoring_starts(site):
+    site.make_topic("empty")
     [port], terminal = free_ports(1), site.terminal
-    command = f"{wait_action(site, 'none')['command']} --listen 127.0.0.1:{port}"
+    command = f"{wait_action(site, 'none', '--namespace', 'acme/empty')['command']} --listen 127.0.0.1:{port}"
     daemon = start_process(["env", f"PATH={terminal.environment['PATH']}", "bash", "-c", command], terminal.folder, terminal.folder / "log")
     try:
         wait_until(lambda: get(f"http://127.0.0.1:{port}/api/v1/findings"), "the daemon has polled")

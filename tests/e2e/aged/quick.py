@@ -44,9 +44,11 @@ class Site:
                    lambda: f"{name} has shrunk from {self.size(name)} to {at_most} bytes", 150, every=1)
 
     def set_usage(self, usage):
-        for index in range(COPIES):
-            self.cluster.resize_disk(index, usage)
-        wait_until(lambda: all(abs(bookie.reported_usage() - usage) < 0.02 for bookie in self.cluster.bookies), "the bookies have checked their disks")
+        def is_reported():
+            for index in range(COPIES):
+                self.cluster.resize_disk(index, usage)  # each time, because the bookies may still be freeing space
+            return all(abs(bookie.reported_usage() - usage) < 0.02 for bookie in self.cluster.bookies)
+        wait_until(is_reported, "the bookies have checked their disks", every=1)
 
     def used_bytes(self):
         return sum(self.cluster.bookie_files().values())
