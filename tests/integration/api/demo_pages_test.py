@@ -75,7 +75,8 @@ def test_every_subscription_has_a_topic_page_and_an_explanation(api):
     assert {"abandoned", "ok"} < {row["state"] for row in rows} and max(row["members"] for row in rows) > 1
     for row in rows:
         details = api.get("subscription", topic=row["topic"], subscription=row["subscription"])
-        assert details["explanation"]["evidence"] and bool(details["explanation"]["remedy"]) == (row["state"] != "ok"), details
+        is_healthy = row["state"] == "ok" and details["explanation"]["summary"].startswith("No problem")  # unlike an unjudged old backlog
+        assert details["explanation"]["evidence"] and bool(details["explanation"]["remedy"]) != is_healthy, details
         if row["state"] == "abandoned":
             assert details["history"][-1]["at_ms"] - details["history"][0]["at_ms"] > 7 * DAY_MS
             topic = api.get("topic", topic=row["topic"])
