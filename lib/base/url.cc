@@ -9,6 +9,9 @@
 #include <boost/url/rfc/unreserved_chars.hpp>
 #include <charconv>
 
+#include "base/replace.h"
+#include "base/tokens.h"
+
 namespace tidemark::urls {
 namespace {
 
@@ -94,11 +97,7 @@ std::string form_encode(std::string_view text) {
   return encoded;
 }
 
-std::string percent_decode(std::string_view text) {
-  std::string escaped;
-  for (const char c : text) escaped += c == '+' ? "%2B" : std::string(1, c);
-  return form_decode(escaped);
-}
+std::string percent_decode(std::string_view text) { return form_decode(replace_all(text, "+", "%2B")); }
 
 std::string form_decode(std::string_view text) {
   if (text.find_first_of("%+") == std::string_view::npos) return std::string(text);
@@ -114,11 +113,10 @@ std::string form_decode(std::string_view text) {
 std::vector<std::pair<std::string, std::string>> parse_query(std::string_view query) {
   std::vector<std::pair<std::string, std::string>> parameters;
   while (!query.empty()) {
-    const auto pair = query.substr(0, query.find('&'));
-    query.remove_prefix(std::min(pair.size() + 1, query.size()));
-    const auto name = pair.substr(0, pair.find('='));
-    const auto value = pair.substr(std::min(name.size() + 1, pair.size()));
-    if (!pair.empty()) parameters.emplace_back(form_decode(name), form_decode(value));
+    auto pair = take_until(query, '&');
+    if (pair.empty()) continue;
+    const auto name = take_until(pair, '=');
+    parameters.emplace_back(form_decode(name), form_decode(pair));
   }
   return parameters;
 }

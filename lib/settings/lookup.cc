@@ -1,4 +1,6 @@
 // Lookups in the key table. The table has only leaf keys; sections and lists are derived from their paths.
+#include "base/lookup.h"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -24,9 +26,8 @@ std::vector<std::string_view> parts_of(std::string_view path) {
 
 // If `name` looks like an inline secret, such as "token", returns the file-based key to use instead.
 std::string secret_advice(std::string_view name) {
-  for (const auto* word : {"token", "jwt", "secret", "api_key", "auth_params", "authParams", "bearer"}) {
-    if (name == word) return "auth.token_file";
-  }
+  if (equals_any(name, {"token", "jwt", "secret", "api_key", "auth_params", "authParams", "bearer"}))
+    return "auth.token_file";
   if (name == "client_secret") return "auth.oauth2.key_file";
   if (name == "password" || name == "passphrase") return "auth.basic.password_file";
   return {};
