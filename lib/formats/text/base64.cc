@@ -18,7 +18,8 @@ std::optional<std::string> decode_base64(std::string_view text) {
                                    reinterpret_cast<const unsigned char*>(text.data()), static_cast<int>(text.size()));
   if (size <= 0) return std::nullopt;
   // OpenSSL decodes padding as zero bytes and accepts it anywhere. Encoding the result again detects invalid input.
-  bytes.resize(text.size() / 4 * 3 - (text.ends_with("==") ? 2U : text.ends_with('=') ? 1U : 0U));
+  const auto unpadded_length = text.find_last_not_of('=') + 1;
+  bytes.resize(unpadded_length * 3 / 4);
   if (encode_base64(bytes) != text) return std::nullopt;
   return bytes;
 }

@@ -5,6 +5,8 @@
 #include <array>
 #include <new>
 
+#include "base/lookup.h"
+
 namespace tidemark::formats {
 namespace {
 
@@ -50,7 +52,7 @@ Result<void> Inflater::feed(std::string_view bytes, const std::function<Result<v
     stream_->next_out = reinterpret_cast<Bytef*>(output_.data());
     stream_->avail_out = static_cast<uInt>(output_.size());
     const int code = inflate(stream_.get(), Z_NO_FLUSH);
-    if (code != Z_OK && code != Z_STREAM_END && code != Z_BUF_ERROR) {
+    if (!equals_any(code, {Z_OK, Z_STREAM_END, Z_BUF_ERROR})) {
       return Error{Errc::kMalformed,
                    std::string("invalid gzip data: ") + (stream_->msg != nullptr ? stream_->msg : zError(code))};
     }
