@@ -1,12 +1,12 @@
 #include "pulsar/cluster_responses.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <string>
 
 #include "base/syntax.h"
 #include "base/text.h"
+#include "base/tokens.h"
 #include "formats/json/sax_reader.h"
 #include "formats/json/shape.h"
 
@@ -185,11 +185,8 @@ struct PortSettings {
 
 // Brokers print a port as a Java Optional: "Optional[8443]" or "Optional.empty".
 std::uint16_t parse_optional_port(std::string_view text) {
-  constexpr std::string_view kPrefix = "Optional[";
-  if (text.starts_with(kPrefix)) text.remove_prefix(kPrefix.size());
-  std::uint16_t port = 0;
-  std::from_chars(text.data(), text.data() + text.size(), port);
-  return port;
+  static const Syntax port(R"((?:Optional\[)?(\d+).*)");
+  return parse_number<std::uint16_t>(port.capture(text)).value_or(0);
 }
 
 struct SchemaEntry {
@@ -204,11 +201,9 @@ struct Schema {
 }  // namespace
 
 std::string decode_version(std::string_view body) {
-  constexpr std::string_view kBlank = " \t\r\n";
-  const auto from = body.find_first_not_of(kBlank);
-  if (from == std::string_view::npos) return {};
-  body = body.substr(from, body.find_last_not_of(kBlank) - from + 1);
-  if (body.size() < 2 || body.front() != '"' || body.back() != '"') return std::string(body);
+  static const Syntax quoted(R"(".*")");
+  body = trimmed(body);
+  if (!quoted.matches(body)) return std::string(body);
   body = body.substr(1, body.size() - 2);
   const auto plain = formats::unescape_json(body);
   return plain ? *plain : std::string(body);
@@ -266,10 +261,9 @@ Result<void> decode_topic_policy(Endpoint endpoint, std::string_view body, model
     return none ? Result<void>{} : read_shape(name_of(endpoint), body, shape, policies);
   }
   policies.quota.reset();
-  if (none) return {};
-  QuotaMap quotas;
-  auto done = read_shape(name_of(endpoint), body, quota_shape(), quotas);
-  if (done) policies.quota = quota_of(quotas);
+  std::optional<QuotaMap> quotas;
+  auto done = object(quotas, quota_shape());
+  if (done) policies.quota = quota_of(quotas.value_or(QuotaMap{}));
   return done;
 }
 

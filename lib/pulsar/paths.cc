@@ -6,8 +6,10 @@
 #include <utility>
 #include <vector>
 
+#include "base/replace.h"
 #include "base/syntax.h"
 #include "base/text.h"
+#include "base/tokens.h"
 #include "base/url.h"
 #include "model/names.h"
 
@@ -39,22 +41,12 @@ std::string encode_scalable(std::string_view local) {
   return text;
 }
 
-std::vector<std::string_view> split(std::string_view text) {
-  std::vector<std::string_view> parts;
-  while (true) {
-    const auto slash = text.find('/');
-    parts.push_back(text.substr(0, slash));
-    if (slash == std::string_view::npos) return parts;
-    text.remove_prefix(slash + 1);
-  }
-}
-
 // Builds "/admin/v2/<kind>/<tenant>/<namespace>", or the V1 path for a three-part namespace.
 std::string namespace_path(std::string_view kind, std::string_view ns) {
-  const auto parts = split(ns);
-  std::string path(parts.size() > 2 ? kV1 : kV2);
+  const auto slashes = std::ranges::count(ns, '/');
+  std::string path(slashes > 1 ? kV1 : kV2);
   path.append("/").append(kind);
-  for (const auto part : parts) path.append("/").append(encode(part));
+  for (int i = 0; i <= slashes; ++i) path.append("/").append(encode(take_until(ns, '/')));
   return path;
 }
 
@@ -69,22 +61,6 @@ std::string path_under(std::string_view topic, std::string_view kind, std::strin
   for (const auto part : {name->tenant, rest.substr(0, slash)}) path.append("/").append(encode(part));
   path.append("/").append((kind == "scalable" ? encode_scalable : encode)(rest.substr(slash + 1)));
   return resource.empty() ? path : path.append("/").append(resource);
-}
-
-using Parts = std::vector<std::string_view>;
-
-// URL-decodes the path segments in [from, to) and joins them with slashes.
-std::string join(const Parts& parts, std::size_t from, std::size_t to) {
-  std::string out;
-  for (std::size_t i = from; i < to; ++i) {
-    if (i > from) out += '/';
-    out += urls::form_decode(parts[i]);
-  }
-  return out;
-}
-
-Route in_namespace(Endpoint endpoint, const Parts& parts, std::size_t to) {
-  return {endpoint, urls::form_decode(parts[1]), join(parts, 1, to)};
 }
 
 struct EndpointNames {
@@ -136,67 +112,84 @@ const EndpointNames& names_of(Endpoint endpoint) {
   return *std::ranges::find(kEndpoints, endpoint, &EndpointNames::endpoint);
 }
 
-// Parses topic list paths and per-topic paths. `ns_parts` is the number of namespace segments: 2, or 3 for V1.
-Route parse_domain(const Parts& parts, std::size_t ns_parts) {
-  const bool persistent = parts[0] == "persistent";
-  const std::size_t ns_end = 1 + ns_parts;
-  if (parts.size() == ns_end && persistent) return in_namespace(Endpoint::kTopics, parts, ns_end);
-  if (parts.size() == ns_end + 1 && persistent && parts.back() == "partitioned") {
-    return in_namespace(Endpoint::kPartitionedTopics, parts, ns_end);
-  }
-  if (parts.size() < ns_end + 2) return {};
-  const auto found = std::ranges::find(kEndpoints, parts.back(), &EndpointNames::topic_resource);
-  if (parts.back().empty() || found == kEndpoints.end()) return {};
-  return topic_route(found->endpoint, std::string(parts[0]) + "://" + join(parts, 1, parts.size() - 1));
+// Each of the following functions builds a route from the URL-encoded names in a path, or returns Route{} if they are
+// invalid.
+
+Route without_names(Endpoint endpoint, std::string_view /*names*/) { return {endpoint}; }
+
+Route of_tenant(Endpoint endpoint, std::string_view tenant) { return {endpoint, urls::form_decode(tenant)}; }
+
+Route of_namespace(Endpoint endpoint, std::string_view ns) {
+  return {endpoint, urls::form_decode(ns.substr(0, ns.find('/'))), urls::form_decode(ns)};
 }
 
-Route parse_brokers(const Parts& parts) {
-  if (parts.size() == 1) return {Endpoint::kBrokers};
-  if (parts.size() != 2) return {};
-  // These paths under /brokers are separate endpoints, not cluster names.
-  constexpr std::array<std::string_view, 6> kOtherEndpoints = {
-      "health", "ready", "leaderBroker", "configuration", "internal-configuration", "backlog-quota-check"};
-  if (std::find(kOtherEndpoints.begin(), kOtherEndpoints.end(), parts[1]) != kOtherEndpoints.end()) return {};
-  return {Endpoint::kBrokers};
-}
-
-// Parses "schemas/<tenant>/<namespace>/<topic>/metadata".
-Route parse_schemas(const Parts& parts) {
-  if (parts.size() != 5 || parts.back() != "metadata") return {};
-  auto route = in_namespace(Endpoint::kSchemaMetadata, parts, 3);
-  route.topic = "persistent://" + join(parts, 1, 4);
+Route of_schema(Endpoint endpoint, std::string_view topic) {
+  auto route = of_namespace(endpoint, topic.substr(0, topic.rfind('/')));
+  route.topic = "persistent://" + urls::form_decode(topic);
   return route;
 }
 
-// Parses "scalable/<tenant>/<namespace>[/<topic>[/segments/<ID>/stats]]".
-Route parse_scalable(const Parts& parts) {
-  if (parts.size() < 3) return {};
-  if (parts.size() == 3) return in_namespace(Endpoint::kScalableTopics, parts, 3);
-  auto route = topic_route(Endpoint::kSegmentLayout, std::string(model::kScalablePrefix) + join(parts, 1, 3) + "/" +
-                                                         urls::percent_decode(parts[3]));
-  if (parts.size() == 4 || route.topic.empty()) return route;
-  const bool is_stats = parts.size() == 7 && parts[4] == "segments" && parts[6] == "stats";
-  const auto segment = is_stats ? parse_number<std::int64_t>(parts[5]) : std::nullopt;
-  return segment ? Route{Endpoint::kSegmentStats, route.tenant, route.ns, route.topic, *segment} : Route{};
+// `names` is "<domain>/<topic>/<resource>". The resource determines the endpoint.
+Route of_topic_resource(Endpoint /*endpoint*/, std::string_view names) {
+  const std::string domain(take_until(names, '/'));
+  const auto slash = names.rfind('/');
+  const auto found = std::ranges::find(kEndpoints, names.substr(slash + 1), &EndpointNames::topic_resource);
+  if (found == kEndpoints.end()) return {};
+  return topic_route(found->endpoint, domain + "://" + urls::form_decode(names.substr(0, slash)));
 }
 
-Route parse_v2(const Parts& parts) {
-  const auto kind = parts[0];
-  if (kind == "persistent" || kind == "non-persistent") return parse_domain(parts, 2);
-  if (kind == "scalable") return parse_scalable(parts);
-  if (kind == "brokers") return parse_brokers(parts);
-  if (kind == "namespaces") {
-    if (parts.size() == 2) return {Endpoint::kNamespaces, urls::form_decode(parts[1])};
-    if (parts.size() == 3) return in_namespace(Endpoint::kPolicies, parts, 3);
-    return {};
-  }
-  return kind == "schemas" ? parse_schemas(parts) : Route{};
+Route of_scalable_topic(Endpoint endpoint, std::string_view topic) {
+  const auto local = topic.rfind('/') + 1;
+  return topic_route(endpoint, std::string(model::kScalablePrefix) + urls::form_decode(topic.substr(0, local)) +
+                                   urls::percent_decode(topic.substr(local)));
 }
 
-Route parse_v1(const Parts& parts) {
-  if (parts[0] == "persistent" || parts[0] == "non-persistent") return parse_domain(parts, 3);
-  if (parts[0] == "namespaces" && parts.size() == 4) return in_namespace(Endpoint::kPolicies, parts, 4);
-  return {};
+// `names` is "<topic>/segments/<ID>".
+Route of_segment(Endpoint endpoint, std::string_view names) {
+  auto route = of_scalable_topic(endpoint, names.substr(0, names.rfind("/segments/")));
+  const auto segment = parse_number<std::int64_t>(names.substr(names.rfind('/') + 1));
+  if (!segment || route.topic.empty()) return {};
+  route.segment = *segment;
+  return route;
+}
+
+// Compiles an RE2 expression in which NAME stands for one path segment.
+Syntax path_like(const std::string& expression) { return Syntax(replace_all(expression, "NAME", "[^/]*")); }
+
+struct PathPattern {
+  Syntax syntax;  // its group captures the names
+  Endpoint endpoint;
+  Route (*route)(Endpoint endpoint, std::string_view names) = without_names;
+};
+
+// The paths that kEndpoints does not list. The first match applies.
+const std::vector<PathPattern>& path_patterns() {
+  static const std::vector<PathPattern> patterns{
+      {path_like("/admin/v2/((?:non-)?persistent/NAME/NAME/.*/[^/]+)"), Endpoint::kOther, of_topic_resource},
+      {path_like("/admin/v2/persistent/(NAME/NAME)"), Endpoint::kTopics, of_namespace},
+      {path_like("/admin/v2/persistent/(NAME/NAME)/partitioned"), Endpoint::kPartitionedTopics, of_namespace},
+      {path_like("/admin/v2/namespaces/(NAME)"), Endpoint::kNamespaces, of_tenant},
+      {path_like("/admin/v2/namespaces/(NAME/NAME)"), Endpoint::kPolicies, of_namespace},
+      {path_like("/admin/v2/scalable/(NAME/NAME)"), Endpoint::kScalableTopics, of_namespace},
+      {path_like("/admin/v2/scalable/(NAME/NAME/NAME)"), Endpoint::kSegmentLayout, of_scalable_topic},
+      {path_like("/admin/v2/scalable/(NAME/NAME/NAME/segments/NAME)/stats"), Endpoint::kSegmentStats, of_segment},
+      {path_like("/admin/v2/schemas/(NAME/NAME/NAME)/metadata"), Endpoint::kSchemaMetadata, of_schema},
+      // These paths under /brokers are separate endpoints, not cluster names.
+      {path_like("/admin/v2/brokers/(health|ready|leaderBroker|backlog-quota-check)"), Endpoint::kOther},
+      {path_like("/admin/v2/brokers/(configuration|internal-configuration)"), Endpoint::kOther},
+      {path_like("/admin/v2/brokers(/NAME)?"), Endpoint::kBrokers},
+      {path_like("/admin/v3/(?:functions|sinks)/(NAME/NAME)"), Endpoint::kFunctions, of_namespace},
+      // The V1 API.
+      {path_like("/admin/((?:non-)?persistent/NAME/NAME/NAME/.*/[^/]+)"), Endpoint::kOther, of_topic_resource},
+      {path_like("/admin/persistent/(NAME/NAME/NAME)"), Endpoint::kTopics, of_namespace},
+      {path_like("/admin/persistent/(NAME/NAME/NAME)/partitioned"), Endpoint::kPartitionedTopics, of_namespace},
+      {path_like("/admin/namespaces/(NAME/NAME/NAME)"), Endpoint::kPolicies, of_namespace},
+      // Bookies.
+      {path_like("/metrics/"), Endpoint::kBookieMetrics},
+      {path_like(std::string(kLedgerList)), Endpoint::kLedgerList},
+      {path_like(std::string(kRegistered)), Endpoint::kBookiesRegistered},
+  };
+  return patterns;
 }
 
 }  // namespace
@@ -212,17 +205,9 @@ Route parse_path(std::string_view path) {
   path = path.substr(0, path.find_first_of("?#"));
   const auto fixed = std::ranges::find(kEndpoints, path, &EndpointNames::fixed_path);
   if (!path.empty() && fixed != kEndpoints.end()) return {fixed->endpoint};
-  if (path == "/metrics/") return {Endpoint::kBookieMetrics};
-  if (path == kLedgerList) return {Endpoint::kLedgerList};
-  if (path == kRegistered) return {Endpoint::kBookiesRegistered};
-  if (path.starts_with(kFunctions) || requests_sinks(path)) {
-    const auto parts = split(path.substr(std::string_view("/admin/v3/").size()));
-    return parts.size() == 3 ? in_namespace(Endpoint::kFunctions, parts, 3) : Route{};
+  for (const auto& [syntax, endpoint, route] : path_patterns()) {
+    if (syntax.matches(path)) return route(endpoint, syntax.capture(path));
   }
-  const std::string v2 = std::string(kV2) + "/";
-  const std::string v1 = std::string(kV1) + "/";
-  if (path.starts_with(v2)) return parse_v2(split(path.substr(v2.size())));
-  if (path.starts_with(v1)) return parse_v1(split(path.substr(v1.size())));
   return {};
 }
 
