@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <filesystem>
 #include <system_error>
 #include <utility>
 
@@ -42,10 +43,16 @@ class Descriptor {
   int descriptor_;
 };
 
+// Repeats a system call for as long as a signal interrupts it.
+ssize_t retry_interrupted(const auto& call) {
+  auto result = call();
+  while (result < 0 && errno == EINTR) result = call();
+  return result;
+}
+
 bool write_at(int file, std::int64_t at, std::string_view bytes) {
   while (!bytes.empty()) {
-    const auto wrote = ::pwrite(file, bytes.data(), bytes.size(), at);
-    if (wrote < 0 && errno == EINTR) continue;
+    const auto wrote = retry_interrupted([&] { return ::pwrite(file, bytes.data(), bytes.size(), at); });
     if (wrote < 0) return false;
     bytes.remove_prefix(static_cast<std::size_t>(wrote));
     at += wrote;
@@ -58,8 +65,8 @@ std::optional<std::string> read_at(int file, std::int64_t at, std::size_t size) 
   std::string bytes(size, '\0');
   std::size_t done = 0;
   while (done < size) {
-    const auto got = ::pread(file, bytes.data() + done, size - done, at + static_cast<std::int64_t>(done));
-    if (got < 0 && errno == EINTR) continue;
+    const auto got = retry_interrupted(
+        [&] { return ::pread(file, bytes.data() + done, size - done, at + static_cast<std::int64_t>(done)); });
     if (got < 0) return std::nullopt;
     if (got == 0) break;
     done += static_cast<std::size_t>(got);
@@ -69,8 +76,7 @@ std::optional<std::string> read_at(int file, std::int64_t at, std::size_t size) 
 }
 
 bool sync_folder_of(const std::string& path) {
-  const auto slash = path.rfind('/');
-  const auto folder = slash == std::string::npos ? "." : path.substr(0, slash + 1);
+  const auto folder = std::filesystem::path(path).replace_filename(".");
   const Descriptor opened(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   return opened.get() >= 0 && ::fsync(opened.get()) == 0;
 }

@@ -11,6 +11,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/replace.h"
 #include "base/url.h"
 
 namespace tidemark::storage {
@@ -63,7 +64,7 @@ StateFolder::StateFolder(StateFolder&& other) noexcept
 std::string StateFolder::file_in(const std::string& folder, std::string_view cluster) {
   auto name = urls::percent_encode(cluster);
   // '~' is reserved for the checksum.
-  for (auto at = name.find('~'); at != std::string::npos; at = name.find('~', at)) name.replace(at, 1, "%7E");
+  name = replace_all(name, "~", "%7E");
   if (name.starts_with('.')) name.replace(0, 1, "%2E");
   if (name.size() > kMaxNameLength) name = name.substr(0, kMaxNameLength) + checksum_of(cluster);
   return fmt::format("{}/{}.state", folder, name);

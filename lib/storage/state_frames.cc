@@ -2,6 +2,7 @@
 
 #include <zstd.h>
 
+#include <array>
 #include <boost/endian/conversion.hpp>
 #include <memory>
 #include <new>
@@ -15,7 +16,9 @@ namespace {
 constexpr int kLevel = 1;  // zstd compression level
 
 void put_number(std::uint32_t value, std::string& out) {
-  for (unsigned shift = 0; shift < 32; shift += 8) out += static_cast<char>(value >> shift & 0xffU);
+  std::array<unsigned char, 4> bytes{};
+  boost::endian::store_little_u32(bytes.data(), value);
+  out.append(bytes.begin(), bytes.end());
 }
 
 std::uint32_t number_at(std::string_view bytes, std::size_t at) {
