@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "base/syntax.h"
 #include "base/text.h"
 #include "base/units.h"
 #include "formats/text/escape.h"
@@ -43,8 +44,9 @@ void warn_if_unencrypted(const urls::Origin& origin) {
     log::warning("http", "Sending credentials unencrypted; use an https:// URL url=" + origin.url());
 }
 
-bool printable(std::string_view text) {
-  return std::all_of(text.begin(), text.end(), [](char c) { return c > ' ' && c < 0x7f; });
+bool is_request_path(std::string_view text) {
+  static const Syntax path("/[[:graph:]]*");
+  return path.matches(text);
 }
 
 struct Call {
@@ -63,7 +65,7 @@ struct Call {
   std::string where() const { return method() + " " + origin.url() + path.substr(0, path.find('?')); }
 
   Result<void> check() const {
-    if (path.empty() || path.front() != '/' || !printable(path)) {
+    if (!is_request_path(path)) {
       return Error{Errc::kMalformed, "GET " + origin.url() + ": invalid request path"};
     }
     if (has_control_character(options.authorization))
@@ -261,9 +263,12 @@ asio::awaitable<Result<Head>> Client::State::run(std::shared_ptr<State> self, Ca
   // The server may have closed the pooled connection, so retry once on a new one.
   if (outcome.no_response) {
     auto fresh = co_await self->connect(call);
-    if (!fresh && call->options.on_connect_failure) call->options.on_connect_failure();
-    if (!fresh) outcome.result = fresh.error();
-    if (fresh) outcome = co_await self->exchange(std::move(*fresh), call);
+    if (fresh) {
+      outcome = co_await self->exchange(std::move(*fresh), call);
+    } else {
+      if (call->options.on_connect_failure) call->options.on_connect_failure();
+      outcome.result = fresh.error();
+    }
   }
   if (log::debug_enabled()) log_request(*call, outcome.result);
   if (!outcome.result) co_return outcome.result.error().at(call->where());

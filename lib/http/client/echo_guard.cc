@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/replace.h"
 #include "formats/text/base64.h"
 
 namespace tidemark::http {
@@ -15,7 +16,7 @@ constexpr std::size_t kMinSecretLength = 8;
 // Extracts the secret from an Authorization value. Drops base64 padding, which a server may echo in escaped form.
 std::string_view secret_of(std::string_view authorization) {
   auto secret = authorization.substr(std::min(authorization.find(' '), authorization.size() - 1) + 1);
-  while (secret.ends_with('=')) secret.remove_suffix(1);
+  secret = secret.substr(0, secret.find_last_not_of('=') + 1);
   return secret.size() < kMinSecretLength ? std::string_view{} : secret;
 }
 
@@ -63,9 +64,7 @@ BodySink with_echo_guard(std::string_view authorization, BodySink sink) {
 void mask_secret(std::string_view authorization, std::string& text) {
   const auto secret = secret_of(authorization);
   if (secret.empty()) return;
-  for (auto at = text.find(secret); at != std::string::npos; at = text.find(secret, at + secret.size())) {
-    std::fill_n(&text[at], secret.size(), '*');
-  }
+  text = replace_all(text, secret, std::string(secret.size(), '*'));
 }
 
 bool contains_secret(std::string_view authorization, std::string_view text) {

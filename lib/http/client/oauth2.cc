@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/log.h"
+#include "base/lookup.h"
 #include "base/small_file.h"
 #include "base/text.h"
 #include "formats/json/sax_reader.h"
@@ -27,11 +28,11 @@ std::string without_query(const urls::Url& url) { return url.origin.url() + url.
 std::string explain_refusal(const Head& head, const std::string& key_file) {
   auto body = formats::read_flat_object(head.reason).value_or(formats::FlatObject{});
   const auto& code = body["error"];
-  if (code == "unauthorized_client" || code == "unsupported_grant_type" || code == "invalid_grant")
+  if (equals_any(code, {"unauthorized_client", "unsupported_grant_type", "invalid_grant"}))
     return code + "; check client_secret in " + key_file + " and that the client may use the client_credentials grant";
   if (code == "invalid_client" || head.status == 401)
     return "invalid_client; check client_id and client_secret in " + key_file;
-  if (code == "invalid_scope" || code == "invalid_target" || code == "invalid_request" || code == "access_denied")
+  if (equals_any(code, {"invalid_scope", "invalid_target", "invalid_request", "access_denied"}))
     return code + "; check --oauth2-audience and --oauth2-scope (auth.oauth2.audience and auth.oauth2.scope)";
   return "unexpected response; see the issuer's log";
 }
@@ -96,7 +97,7 @@ Result<void> OAuth2Client::store(const std::string& response, TimeMs requested_m
   if (received.empty() || has_control_character(received))
     return Error{Errc::kNetwork, "the response has no valid access_token; check the issuer URL"};
   auto lifetime_ms = kDefaultLifetimeMs;
-  if (const auto seconds = parse_number<std::uint32_t>(members["expires_in"]); seconds && *seconds > 0) {
+  if (const auto seconds = parse_number<std::uint32_t>(members["expires_in"]); seconds.value_or(0) > 0) {
     lifetime_ms = TimeMs{*seconds} * 1000;
   } else if (const auto expiry = read_jwt_claims(received).expires_ms; expiry && *expiry > clock_.now()) {
     lifetime_ms = *expiry - clock_.now();

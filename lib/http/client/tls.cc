@@ -104,17 +104,17 @@ Result<void> expect_host(ssl_st* session, const std::string& host, const TlsOpti
 
 Error explain_handshake(ssl_st* session, const std::string& host, const TlsOptions& options,
                         const boost::system::error_code& ec) {
-  const long status = SSL_get_verify_result(session);
   const bool verifying = (SSL_get_verify_mode(session) & SSL_VERIFY_PEER) != 0;
-  if (verifying && (status == X509_V_ERR_HOSTNAME_MISMATCH || status == X509_V_ERR_IP_ADDRESS_MISMATCH)) {
+  const long status = verifying ? SSL_get_verify_result(session) : X509_V_OK;
+  if (status == X509_V_ERR_HOSTNAME_MISMATCH || status == X509_V_ERR_IP_ADDRESS_MISMATCH) {
     return {Errc::kTls, "the server's certificate is not valid for '" + host +
                             "'; use a host name listed in the certificate" + options.hostname_advice};
   }
-  if (verifying && (status == X509_V_ERR_CERT_HAS_EXPIRED || status == X509_V_ERR_CERT_NOT_YET_VALID)) {
+  if (status == X509_V_ERR_CERT_HAS_EXPIRED || status == X509_V_ERR_CERT_NOT_YET_VALID) {
     return {Errc::kTls, std::string("the server's certificate is outside its validity period: ") +
                             X509_verify_cert_error_string(status)};
   }
-  if (verifying && status != X509_V_OK) {
+  if (status != X509_V_OK) {
     return {Errc::kTls, std::string("the server's certificate cannot be verified (") +
                             X509_verify_cert_error_string(status) + "); " + options.ca_advice +
                             " with the certificate of " + signer_of(session)};

@@ -24,6 +24,8 @@
 
 #include "async/spawn.h"
 #include "base/log.h"
+#include "base/lookup.h"
+#include "base/tokens.h"
 #include "base/url.h"
 #include "http/beast_quirk.h"
 #include "http/http_date.h"
@@ -83,12 +85,13 @@ struct Session {
 
 // Returns true if an Accept-Encoding header value lists gzip with a non-zero weight.
 bool accepts_gzip(beast::string_view value) {
+  const auto is_zero_weight = [](const auto& parameter) {
+    const auto& [key, weight] = parameter;
+    return beast::iequals(key, "q") && std::strtod(std::string(weight).c_str(), nullptr) <= 0;
+  };
   for (const auto& [name, parameters] : beast::http::ext_list{value}) {
-    bool accepted = name == "gzip" || name == "x-gzip" || name == "*";
-    for (const auto& [key, weight] : parameters) {
-      if (beast::iequals(key, "q") && std::strtod(std::string(weight).c_str(), nullptr) <= 0) accepted = false;
-    }
-    if (accepted) return true;
+    const bool refused = std::any_of(parameters.begin(), parameters.end(), is_zero_weight);
+    if (equals_any(name, {"gzip", "x-gzip", "*"}) && !refused) return true;
   }
   return false;
 }
@@ -97,10 +100,11 @@ ServerRequest to_request(const RequestParser::value_type& message) {
   std::string target(message.target());
   // A proxy sends an absolute URL as the request target.
   if (const auto url = urls::parse_url(target)) target = url->path;
-  const auto query = target.find('?');
+  std::string_view rest = target;
+  const auto path = take_until(rest, '?');
   return {.method = message.method_string(),
-          .path = target.substr(0, query),
-          .query = query == std::string::npos ? "" : target.substr(query + 1),
+          .path = std::string(path),
+          .query = std::string(rest),
           .accepts_gzip = accepts_gzip(message[field::accept_encoding]),
           .host = message[field::host],
           .origin = message[field::origin],
@@ -115,8 +119,13 @@ ServerResponse internal_error(const ServerRequest& request) {
   return text_response(500, "Internal server error. See the Tidemark log for details.");
 }
 
+// Returns a response whose body is the standard reason phrase of `status`.
+ServerResponse status_response(int status) {
+  return text_response(status, beast::http::obsolete_reason(static_cast<beast::http::status>(status)));
+}
+
 ServerResponse denied_response(int status) {
-  auto response = text_response(status, status == 401 ? "Unauthorized" : "Too Many Requests");
+  auto response = status_response(status);
   if (status == 401) response.headers.emplace_back("WWW-Authenticate", "Basic realm=\"Tidemark\"");
   return response;
 }
@@ -250,7 +259,7 @@ asio::awaitable<bool> Session::send_pieces(std::function<std::string()> next_pie
 }
 
 asio::awaitable<void> Session::reject(int status) {
-  auto response = text_response(status, beast::http::obsolete_reason(static_cast<beast::http::status>(status)));
+  auto response = status_response(status);
   keep_alive = false;
   co_await send(std::move(response), false);
   co_await linger();
@@ -331,13 +340,13 @@ struct Server::State : std::enable_shared_from_this<Server::State> {
 };
 
 error_code Server::State::open(const tcp::endpoint& endpoint) {
-  error_code ec;
-  acceptor.open(endpoint.protocol(), ec);
-  if (!ec) acceptor.set_option(tcp::acceptor::reuse_address(true), ec);
-  if (!ec) acceptor.bind(endpoint, ec);
-  if (!ec) acceptor.listen(asio::socket_base::max_listen_connections, ec);
-  if (!ec) port = acceptor.local_endpoint(ec).port();
-  return ec;
+  try {
+    acceptor = tcp::acceptor(acceptor.get_executor(), endpoint, /*reuse_addr=*/true);
+    port = acceptor.local_endpoint().port();
+    return {};
+  } catch (const boost::system::system_error& error) {
+    return error.code();
+  }
 }
 
 void Server::State::close_idle() {
@@ -458,7 +467,7 @@ Result<std::unique_ptr<Server>> Server::listen(asio::any_io_executor executor, s
     return Error{Errc::kConfig, "cannot listen on '" + address + "': 'listen' needs an IP address, not a host name"};
   if (!limits.workers) limits.workers = executor;
   auto state = std::make_shared<State>(executor, std::move(handler), limits);
-  const auto where = (ip.is_v6() ? "[" + address + "]" : address) + ":" + std::to_string(port);
+  const auto where = urls::Origin(false, address, port).authority();
   ec = state->open(tcp::endpoint(ip, port));
   if (ec) return cannot_listen(where, ec);
   state->tasks.spawn("http accept on " + where, State::accept_loop(state));

@@ -8,6 +8,8 @@
 #include <boost/asio/ssl/error.hpp>
 #include <string>
 
+#include "base/lookup.h"
+
 namespace tidemark::http {
 namespace {
 
@@ -39,7 +41,7 @@ Result<void> select_algorithms(SSL_CTX* context, const ServerTlsConfig& config) 
 bool is_same_name(const GENERAL_NAME* name, const std::string& allowed) {
   int type = 0;
   const auto* value = static_cast<const ASN1_STRING*>(GENERAL_NAME_get0_value(name, &type));
-  if (type != GEN_DNS && type != GEN_EMAIL && type != GEN_URI) return false;
+  if (!equals_any(type, {GEN_DNS, GEN_EMAIL, GEN_URI})) return false;
   return allowed == std::string_view(reinterpret_cast<const char*>(ASN1_STRING_get0_data(value)),
                                      static_cast<std::size_t>(ASN1_STRING_length(value)));
 }

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "base/lookup.h"
 #include "base/small_file.h"
 #include "base/text.h"
 #include "base/units.h"
@@ -101,9 +102,12 @@ class WebConfigReader {
     if (file.find("-----") != std::string::npos || file.starts_with("LS0t") || has_control_character(file))
       reject(node, "expected a file path; put inline PEM text in '" + name + "'");  // "LS0t" is "---" in base64.
     const auto content = read_small_file((std::filesystem::path(path_).parent_path() / file).string(), name + "_file");
-    if (!content) reject(node, content.error().text());
-    if (content && content->empty()) reject(node, file + " is empty");
-    return content ? *content : std::string();
+    if (!content) {
+      reject(node, content.error().text());
+      return {};
+    }
+    if (content->empty()) reject(node, file + " is empty");
+    return *content;
   }
 
   std::optional<ServerTlsConfig> read_tls(const YAML::Node& node) {
@@ -142,7 +146,7 @@ class WebConfigReader {
   void read_rate_limit(const YAML::Node& node, WebConfig& config) {
     auto limit = section(node, {"interval", "burst"});
     const auto given = text(limit["interval"]);
-    if (given.empty() || given == "0" || given == "0s") return;
+    if (equals_any(given, {"", "0", "0s"})) return;
     const auto interval = parse_duration(given);
     config.rate_burst = parse_number<int>(text(limit["burst"])).value_or(0);
     if (!interval || *interval > std::chrono::hours{24} || config.rate_burst < 1)
