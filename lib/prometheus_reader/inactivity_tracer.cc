@@ -4,6 +4,7 @@
 #include <cmath>
 #include <functional>
 
+#include "base/lookup.h"
 #include "base/rounded.h"
 #include "prometheus_reader/cluster_labels.h"
 
@@ -33,17 +34,17 @@ bool InactivityTracer::skip_quiet_window(TimeMs from, TimeMs to, double count) {
 }
 
 void InactivityTracer::add_samples(std::span<const TimeSeries* const> window) {
-  const auto select = [&](const char* metric, const char* alternative) {
+  const auto select = [&](std::initializer_list<std::string_view> metrics) {
     std::vector<const TimeSeries*> selected;
     for (const auto* series : window) {
       const auto name = series->label("__name__");
-      if (!series->samples.empty() && (name == metric || name == alternative)) selected.push_back(series);
+      if (!series->samples.empty() && equals_any(name, metrics)) selected.push_back(series);
     }
     return selected;
   };
-  const auto backlogs = select(kBacklogMetric, kBacklogMetric);
-  const auto consumers = select(kConsumersMetric, kConsumedMetric);
-  const auto timestamps = select(kFlowMetric, kAdvanceMetric);
+  const auto backlogs = select({kBacklogMetric});
+  const auto consumers = select({kConsumersMetric, kConsumedMetric});
+  const auto timestamps = select({kFlowMetric, kAdvanceMetric});
   if (backlogs.empty()) return;
   if (consumers.empty() || timestamps.empty()) {
     blocked_ = true;

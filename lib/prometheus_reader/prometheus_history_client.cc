@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <utility>
 
+#include "base/lookup.h"
 #include "formats/text/escape.h"
 #include "prometheus_reader/history_query.h"
 
@@ -40,25 +42,21 @@ std::string parameters_of(const Query& request) {
   return request.end != 0 ? fmt::format("{}&time={}", text, request.end / 1000) : text;
 }
 
+// The response body is left out of the error because it may echo the request's credentials.
 Error status_error(const std::string& url, const http::Head& head) {
-  if (head.status == 400) {
-    return {Errc::kHttpStatus, "GET " + url +
-                                   ": status 400; check restore.prometheus_url, and that "
-                                   "clusters[].prometheus_selector has the form label=\"value\""};
-  }
-  if (head.status == 401 || head.status == 403) {
-    return {Errc::kHttpStatus,
-            fmt::format("GET {}: status {}; check the credentials in restore.auth.token_file or restore.auth.basic",
-                        url, head.status)};
-  }
-  const bool overloaded = head.status == 422 || head.status == 503;
-  // The response body is left out of the error because it may echo the request's credentials.
-  return Error{
-      Errc::kHttpStatus,
-      "GET " + url + ": status " + std::to_string(head.status) +
-          (overloaded ? "; Prometheus is starting or the query exceeded its limits. Raise its query.max-samples and "
-                        "query.timeout"
-                      : "; check that restore.prometheus_url is the Prometheus base URL")};
+  constexpr std::string_view kDenied = "check the credentials in restore.auth.token_file or restore.auth.basic";
+  constexpr std::string_view kOverloaded =
+      "Prometheus is starting or the query exceeded its limits. Raise its query.max-samples and query.timeout";
+  static const std::map<int, std::string_view> by_status{
+      {400, "check restore.prometheus_url, and that clusters[].prometheus_selector has the form label=\"value\""},
+      {401, kDenied},
+      {403, kDenied},
+      {422, kOverloaded},
+      {503, kOverloaded},
+  };
+  const auto advice =
+      value_or_default(by_status, head.status, "check that restore.prometheus_url is the Prometheus base URL");
+  return {Errc::kHttpStatus, fmt::format("GET {}: status {}; {}", url, head.status, advice)};
 }
 
 }  // namespace

@@ -1,9 +1,14 @@
 #include "prometheus_reader/promql.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
+#include <ranges>
 #include <utility>
 
+#include "base/lookup.h"
+#include "base/replace.h"
 #include "base/rounded.h"
 #include "base/text.h"
 #include "formats/json/sax_reader.h"
@@ -72,12 +77,19 @@ class QueryResultDecoder final : public formats::SaxHandler {
   QueryResult result_;
 };
 
+// Puts a backslash before each character of `text` that occurs in `special`.
+std::string with_backslashes(std::string_view text, std::string_view special) {
+  std::string escaped;
+  for (const char c : text) {
+    if (special.find(c) != std::string_view::npos) escaped += '\\';
+    escaped += c;
+  }
+  return escaped;
+}
+
 }  // namespace
 
-std::string TimeSeries::label(const std::string& name) const {
-  const auto found = labels.find(name);
-  return found != labels.end() ? found->second : std::string();
-}
+std::string TimeSeries::label(const std::string& name) const { return value_or_default(labels, name); }
 
 Result<QueryResult> parse_query_result(std::string_view source, std::string_view json) {
   QueryResultDecoder decoder;
@@ -86,31 +98,15 @@ Result<QueryResult> parse_query_result(std::string_view source, std::string_view
 }
 
 std::string promql_string(std::string_view text) {
-  std::string quoted = "\"";
-  for (const char c : text) {
-    if (c == '"' || c == '\\') quoted += '\\';
-    if (c == '\n') {
-      quoted += "\\n";
-    } else {
-      quoted += c;
-    }
-  }
-  return quoted + '"';
+  return '"' + replace_all(with_backslashes(text, R"("\)"), "\n", "\\n") + '"';
 }
 
 std::string promql_any_of(const std::set<std::string>& values) {
   // Escape only these characters, so that Prometheus recognizes a list of literals and looks them up in its index.
   constexpr std::string_view kSpecial = R"(\.+*?()|[]{}^$)";
-  std::string pattern;
-  for (const auto& value : values) {
-    for (const char c : value) {
-      if (kSpecial.find(c) != std::string_view::npos) pattern += '\\';
-      pattern += c;
-    }
-    pattern += '|';
-  }
-  if (!pattern.empty()) pattern.pop_back();
-  return promql_string(pattern);
+  const auto literals =
+      values | std::views::transform([&](const auto& value) { return with_backslashes(value, kSpecial); });
+  return promql_string(fmt::format("{}", fmt::join(literals, "|")));
 }
 
 std::string promql_duration(Duration length) {

@@ -5,11 +5,13 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <ranges>
 #include <set>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "base/lookup.h"
 #include "base/rounded.h"
 #include "base/url.h"
 #include "detect/rules/constants.h"
@@ -40,12 +42,11 @@ void merge_samples(const TimeSeries& series, double scale, Duration clock_offset
 }
 
 std::string host_in(const std::string& address) {
-  const auto parsed = urls::parse_host_port(address);
-  return parsed ? parsed->host : std::string();
+  return urls::parse_host_port(address).value_or(urls::HostPort{}).host;
 }
 
 std::string pod_of(const TimeSeries& series) {
-  return series.label(series.labels.contains("pod") ? "pod" : "kubernetes_pod_name");
+  return value_or_default(series.labels, "pod", series.label("kubernetes_pod_name"));
 }
 
 // True if two host names are equal, or one is a qualified form of the other. A bookie's host name on Kubernetes starts
@@ -182,9 +183,8 @@ void add_count_queries(const ClusterLabels& labels, const model::Snapshot& snaps
   };
   if (filter.topic.empty()) {
     const auto& ns = labels.namespace_label;
-    std::set<std::string> names;
-    for (const auto& [name, policies] : snapshot.namespaces) names.insert(name);
-    auto matcher = ns + "=~" + promql_any_of(names);
+    const auto names = std::views::keys(snapshot.namespaces);
+    auto matcher = ns + "=~" + promql_any_of(std::set(names.begin(), names.end()));
     if (!fits_in_url(matcher)) matcher = ns + R"(!="")";
     // A subscription counts once for all partitions or segments, and is connected if any of them has a consumer.
     add(ns,
@@ -211,9 +211,8 @@ std::set<std::string> counted_topics(const model::TopicViewList& topics) {
     if (idle >= detect::kMinIdlePerTopic) by_count.emplace(idle, topic->name);
     if (by_count.size() > detect::kMaxCountedTopics) by_count.erase(std::prev(by_count.end()));
   }
-  std::set<std::string> names;
-  for (auto& [count, topic] : by_count) names.insert(std::move(topic));
-  return names;
+  const auto names = std::views::values(by_count);
+  return {names.begin(), names.end()};
 }
 
 std::vector<Query> exported_count_queries(const model::Snapshot& snapshot, const std::set<std::string>& topics,
