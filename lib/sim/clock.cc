@@ -8,7 +8,7 @@ ScaledClock::ScaledClock(TimeMs start, double factor)
 
 TimeMs ScaledClock::now() const {
   const std::lock_guard lock(mutex_);
-  const auto until = paused_at_ ? *paused_at_ : std::chrono::steady_clock::now();
+  const auto until = paused_at_.value_or(std::chrono::steady_clock::now());
   const std::chrono::duration<double, std::milli> elapsed = until - started_;
   return start_ + static_cast<TimeMs>(elapsed.count() * factor_);
 }

@@ -107,7 +107,7 @@ void World::move_bundle(const Topic& topic, std::size_t broker) {
   const std::string& bundle = topic.bundle();
   for (auto& [name, slot] : topics_) {
     const bool inside = slot.topic->ns() == topic.ns() && slot.topic->bundle() == bundle;
-    if (inside && slot.topic->loaded()) slot.topic->unload(at(*slot.topic));
+    if (inside) slot.topic->unload(at(*slot.topic));
   }
   ownership_.assign(topic.ns(), bundle, broker);
 }

@@ -16,17 +16,17 @@ std::string sanitize_metric_name(std::string directory) {
   return directory;
 }
 
+std::string with_decimal_point(double value) {
+  const auto digits = fmt::format("{}", value);
+  return digits.find('.') == std::string::npos ? digits + ".0" : digits;
+}
+
 // Formats a number like Java's Double.toString, for example 1.795988256638E9.
 std::string java_double(double value) {
   if (value == 0) return "0.0";
   const int exponent = static_cast<int>(std::floor(std::log10(std::abs(value))));
-  if (exponent < 7 && exponent >= -3) {
-    const std::string plain = fmt::format("{}", value);
-    return plain.find('.') == std::string::npos ? plain + ".0" : plain;
-  }
-  std::string digits = fmt::format("{}", value / std::pow(10, exponent));
-  if (digits.find('.') == std::string::npos) digits += ".0";
-  return digits + "E" + std::to_string(exponent);
+  if (exponent < 7 && exponent >= -3) return with_decimal_point(value);
+  return with_decimal_point(value / std::pow(10, exponent)) + "E" + std::to_string(exponent);
 }
 
 constexpr double kReadAhead = 100;  // BookKeeper setting dbStorage_readAheadCacheBatchSize.

@@ -3,6 +3,7 @@
 
 #include "sim/responses/java_json.h"
 #include "sim/responses/responses.h"
+#include "sim/responses/stats_fields.h"
 #include "sim/world.h"
 
 namespace tidemark::sim {
@@ -10,23 +11,19 @@ namespace {
 
 bool shared(const SimSubscription& subscription) { return subscription.dispatcher && subscription.shared(); }
 
-void write_publishers(JavaJson& json, const Topic& topic) {
-  json.key("publishers").begin_array();
-  for (const auto& publisher : topic.publishers()) {
-    const double rate = static_cast<double>(publisher.in_period) / topic.seconds_in_period();
-    json.begin_object();
-    json.member("msgRateIn", rate);
-    json.member("msgThroughputIn", rate * static_cast<double>(publisher.rate.bytes));
-    json.member("averageMsgSize", publisher.in_period > 0 ? static_cast<double>(publisher.rate.bytes) : 0.0);
-    json.member("address", publisher.address);
-    json.member("producerId", publisher.id);
-    json.member("producerName", publisher.name);
-    json.member("connectedSince", java_nano_time(publisher.connected_ms, publisher.name));
-    json.member("clientVersion", "Pulsar-Java-v4.0.7");
-    json.empty_object("metadata");
-    json.end_object();
-  }
-  json.end_array();
+void write_bulk_publisher(JavaJson& json, const Topic& topic, const Publisher& publisher) {
+  const double rate = static_cast<double>(publisher.in_period) / topic.seconds_in_period();
+  json.begin_object();
+  json.member("msgRateIn", rate);
+  json.member("msgThroughputIn", rate * static_cast<double>(publisher.rate.bytes));
+  json.member("averageMsgSize", average_message_size(publisher));
+  json.member("address", publisher.address);
+  json.member("producerId", publisher.id);
+  json.member("producerName", publisher.name);
+  json.member("connectedSince", java_nano_time(publisher.connected_ms, publisher.name));
+  json.member("clientVersion", "Pulsar-Java-v4.0.7");
+  json.empty_object("metadata");
+  json.end_object();
 }
 
 void write_bulk_consumer(JavaJson& json, const Topic& topic, const SimSubscription& subscription,
@@ -50,19 +47,16 @@ void write_bulk_consumer(JavaJson& json, const Topic& topic, const SimSubscripti
   json.member("messageAckRate",
               static_cast<double>(subscription.acked_in_period) / topic.seconds_in_period() / sharing);
   json.member("clientVersion", consumer.client_version);
-  json.key("metadata");
-  json.begin_object();
-  if (!consumer.team.empty()) json.member("team", consumer.team);
-  json.end_object();
+  write_metadata(json, consumer);
   json.end_object();
 }
 
 void write_subscription(JavaJson& json, const Topic& topic, const SimSubscription& subscription) {
   const auto& cursor = subscription.cursor;
   json.key(subscription.name()).begin_object();
-  json.key("consumers").begin_array();
-  for (const auto& consumer : subscription.consumers) write_bulk_consumer(json, topic, subscription, consumer);
-  json.end_array();
+  json.key("consumers").array(subscription.consumers, [&](const auto& consumer) {
+    write_bulk_consumer(json, topic, subscription, consumer);
+  });
   json.member("msgBacklog", cursor.backlog(topic.ledger()));
   json.member("msgRateExpired", static_cast<double>(subscription.expired_in_period) / topic.seconds_in_period());
   json.member("msgRateOut", static_cast<double>(subscription.out_in_period) / topic.seconds_in_period());
@@ -72,43 +66,30 @@ void write_subscription(JavaJson& json, const Topic& topic, const SimSubscriptio
   json.member("numberOfEntriesSinceFirstNotAckedMessage", cursor.read_index() - cursor.index() + 1);
   json.member("totalNonContiguousDeletedMessagesRange",
               static_cast<std::int64_t>(cursor.acked_ranges(topic.ledger()).size()));
-  json.member("type", subscription.dispatcher ? name_of(subscription.requested_type) : "None");
+  json.member("type", type_name(subscription));
   if (subscription.dispatcher) {
-    for (const char* key :
-         {"filterProcessedMsgCount", "filterAcceptedMsgCount", "filterRejectedMsgCount", "filterRescheduledMsgCount"}) {
-      json.member(key, 0);
-    }
+    json.zeros(
+        {"filterProcessedMsgCount", "filterAcceptedMsgCount", "filterRejectedMsgCount", "filterRescheduledMsgCount"});
   }
   if (shared(subscription)) {
-    std::int64_t unacked = 0;
-    for (const auto& consumer : subscription.consumers) unacked += consumer.unacked;
     json.member("blockedSubscriptionOnUnackedMsgs", false);
-    json.member("unackedMessages", unacked);
+    json.member("unackedMessages", consumer_totals(subscription).unacked);
   }
   json.end_object();
 }
 
 void write_topic(JavaJson& json, const Topic& topic) {
   const double seconds = topic.seconds_in_period();
-  double out = 0;
-  double bytes_out = 0;
-  for (const auto& sub : topic.subscriptions()) {
-    out += static_cast<double>(sub->out_in_period);
-    bytes_out += static_cast<double>(sub->bytes_in_period);
-  }
+  const auto [out, bytes_out] = dispatched_in_period(topic);
   const auto& ledger = topic.ledger();
   json.key(topic.name()).begin_object();
-  write_publishers(json, topic);
+  json.key("publishers").array(topic.publishers(), [&](const auto& one) { write_bulk_publisher(json, topic, one); });
   write_replication(json, topic);
-  json.key("subscriptions").begin_object();
-  for (const auto& sub : topic.subscriptions()) {
+  json.key("subscriptions").object(topic.subscriptions(), [&](const auto& sub) {
     if (!sub->internal()) write_subscription(json, topic, *sub);
-  }
-  json.end_object();
+  });
   json.member("producerCount", static_cast<std::int64_t>(topic.publishers().size()));
-  json.member("averageMsgSize", topic.in_period() > 0 ? static_cast<double>(topic.bytes_in_period()) /
-                                                            static_cast<double>(topic.in_period())
-                                                      : 0.0);
+  json.member("averageMsgSize", average_message_size(topic));
   json.member("msgRateIn", static_cast<double>(topic.in_period()) / seconds);
   json.member("msgRateOut", out / seconds);
   json.member("msgInCount", topic.messages_in());
@@ -138,9 +119,7 @@ std::string broker_stats_response(World& world, std::size_t broker) {
     json.key(ns).begin_object();
     for (const auto& [bundle, topics] : bundles) {
       json.key(bundle).begin_object();
-      json.key("persistent").begin_object();
-      for (const auto* topic : topics) write_topic(json, *topic);
-      json.end_object();
+      json.key("persistent").object(topics, [&](const auto* topic) { write_topic(json, *topic); });
       json.end_object();
     }
     json.end_object();

@@ -9,6 +9,14 @@
 namespace tidemark::sim {
 namespace {
 
+// Formats `at` plus less than a millisecond of `nanos`, without trailing zeros.
+std::string time_with_nanos(TimeMs at, std::uint64_t nanos) {
+  auto fraction = fmt::format(".{:03d}{:06d}", at % 1000, nanos);
+  fraction.erase(fraction.find_last_not_of(".0") + 1);
+  auto text = format_iso8601(at - at % 1000);
+  return text.insert(text.find('Z'), fraction);
+}
+
 void write_quota(JavaJson& json, const NamespacePolicies& policies) {
   json.key("backlog_quota_map").begin_object();
   if (policies.quota_bytes) {
@@ -24,7 +32,7 @@ void write_quota(JavaJson& json, const NamespacePolicies& policies) {
 
 void write_policies_head(JavaJson& json, const World& world, const NamespacePolicies& policies) {
   json.key("auth_policies").begin_object();
-  for (const char* key : {"namespace_auth", "destination_auth", "subscription_auth_roles"}) json.empty_object(key);
+  json.empty_objects({"namespace_auth", "destination_auth", "subscription_auth_roles"});
   json.end_object();
   json.key("replication_clusters").begin_array();
   json.value(world.settings().cluster);
@@ -40,11 +48,8 @@ void write_policies_head(JavaJson& json, const World& world, const NamespacePoli
   json.member("numBundles", bundles);
   json.end_object();
   write_quota(json, policies);
-  for (const char* key :
-       {"clusterDispatchRate", "topicDispatchRate", "subscriptionDispatchRate", "replicatorDispatchRate",
-        "clusterSubscribeRate", "publishMaxMessageRate", "latency_stats_sample_rate"}) {
-    json.empty_object(key);
-  }
+  json.empty_objects({"clusterDispatchRate", "topicDispatchRate", "subscriptionDispatchRate", "replicatorDispatchRate",
+                      "clusterSubscribeRate", "publishMaxMessageRate", "latency_stats_sample_rate"});
 }
 
 }  // namespace
@@ -71,9 +76,7 @@ std::string policies_response(const World& world, const std::string& ns) {
   json.member("is_allow_auto_update_schema", true);
   json.member("schema_validation_enforced", false);
   json.empty_array("subscription_types_enabled");
-  json.key("properties").begin_object();
-  for (const auto& [name, value] : policies.properties) json.member(name, value);
-  json.end_object();
+  json.key("properties").object(policies.properties);
   json.member("migrated", false);
   json.end_object();
   return json.take();
@@ -125,24 +128,20 @@ std::string runtime_configuration_response(const World& world) {
 std::string bookies_response(const World& world) {
   JavaJson json;
   json.begin_object();
-  json.key("bookies").begin_array();
-  for (const auto& bookie : world.bookies().list()) {
+  json.key("bookies").array(world.bookies().list(), [&](const auto& bookie) {
     // A bookie ID contains the data port, not the metrics port.
     const std::string& address = bookie.address();
     json.begin_object();
     json.member("bookieId", address.substr(0, address.rfind(':')) + ":3181");
     json.end_object();
-  }
-  json.end_array();
+  });
   json.end_object();
   return json.take();
 }
 
 std::string list_response(const std::vector<std::string>& items) {
   JavaJson json;
-  json.begin_array();
-  for (const auto& item : items) json.value(item);
-  json.end_array();
+  json.array(items);
   return json.take();
 }
 
@@ -154,22 +153,10 @@ std::string reason_response(std::string_view reason) {
   return json.take();
 }
 
-std::string java_time(TimeMs at) {
-  std::string text = format_iso8601(at);
-  if (text.find('.') == std::string::npos) return text;
-  text.pop_back();
-  while (text.back() == '0') text.pop_back();
-  return text + 'Z';
-}
+std::string java_time(TimeMs at) { return time_with_nanos(at, 0); }
 
 std::string java_nano_time(TimeMs at, std::string_view salt) {
-  const auto below = mix(hash_of(salt) ^ static_cast<std::uint64_t>(at)) % 1'000'000;
-  std::string text = format_iso8601(at - at % 1000);
-  text.pop_back();
-  text += fmt::format(".{:03d}{:06d}", at % 1000, below);
-  while (text.back() == '0') text.pop_back();
-  if (text.back() == '.') text.pop_back();
-  return text + 'Z';
+  return time_with_nanos(at, mix(hash_of(salt) ^ static_cast<std::uint64_t>(at)) % 1'000'000);
 }
 
 }  // namespace tidemark::sim

@@ -1,4 +1,9 @@
 // Renders internalStats (from broker memory) and internal-info (from the metadata store).
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ranges>
+
 #include "base/url.h"
 #include "sim/broker/topic.h"
 #include "sim/responses/java_json.h"
@@ -8,18 +13,22 @@
 namespace tidemark::sim {
 namespace {
 
+// True if a connected consumer has read all entries.
+bool waits_for_entries(const SimSubscription& subscription, const ManagedLedger& ledger) {
+  return !subscription.consumers.empty() && subscription.cursor.read_index() >= ledger.end_index();
+}
+
+std::string range_text(const PositionRange& range) {
+  return fmt::format("({}..{}]", to_string(range.after), to_string(range.through));
+}
+
 void write_cursor(JavaJson& json, const Topic& topic, const SimSubscription& subscription) {
   const auto& cursor = subscription.cursor;
   const auto& ledger = topic.ledger();
   const bool attached = !subscription.consumers.empty();
-  const bool waiting = attached && cursor.read_index() >= ledger.end_index();
+  const bool waiting = waits_for_entries(subscription, ledger);
   const auto ranges = cursor.acked_ranges(ledger);
-  std::string text = "[";
-  for (const auto& range : ranges) {
-    if (text.size() > 1) text += ',';
-    text += '(' + to_string(range.after) + ".." + to_string(range.through) + ']';
-  }
-  text += ']';
+  const auto text = fmt::format("[{}]", fmt::join(ranges | std::views::transform(range_text), ","));
   json.key(urls::form_encode(subscription.name())).begin_object();
   json.member("markDeletePosition", to_string(cursor.mark_delete()));
   json.member("readPosition", to_string(ledger.read_position_at(std::max(cursor.read_index(), ledger.begin_index()))));
@@ -69,14 +78,12 @@ void write_stored_cursor(JavaJson& json, const Cursor& cursor) {
   json.member("cursorsLedgerId", stored.cursors_ledger_id);
   write_position(json, "markDelete", stored.mark_delete);
   if (!stored.acked.empty()) {
-    json.key("individualDeletedMessages").begin_array();
-    for (const auto& range : stored.acked) {
+    json.key("individualDeletedMessages").array(stored.acked, [&](const auto& range) {
       json.begin_object();
       write_position(json, "from", range.after);
       write_position(json, "to", range.through);
       json.end_object();
-    }
-    json.end_array();
+    });
   }
   json.end_object();
 }
@@ -87,8 +94,7 @@ void write_internal_info(JavaJson& json, const Topic& topic, TimeMs now) {
   json.member("version", ledger.version());
   json.member("creationDate", java_time(ledger.created_ms()));
   json.member("modificationDate", java_time(ledger.modified_ms()));
-  json.key("ledgers").begin_array();
-  for (const auto& info : ledger.ledgers()) {
+  json.key("ledgers").array(ledger.ledgers(), [&](const auto& info) {
     const bool last = &info == &ledger.last();
     json.begin_object();
     json.member("ledgerId", info.id);
@@ -100,13 +106,10 @@ void write_internal_info(JavaJson& json, const Topic& topic, TimeMs now) {
     json.member("timestamp", last ? now : info.closed_ms);
     json.member("isOffloaded", info.offloaded);
     json.end_object();
-  }
-  json.end_array();
-  json.key("cursors").begin_object();
-  for (const auto& sub : topic.subscriptions()) {
+  });
+  json.key("cursors").object(topic.subscriptions(), [&](const auto& sub) {
     if (sub->durable()) write_stored_cursor(json, sub->cursor);
-  }
-  json.end_object();
+  });
   json.end_object();
 }
 
@@ -114,10 +117,8 @@ void write_internal_info(JavaJson& json, const Topic& topic, TimeMs now) {
 
 std::string internal_stats_response(const Topic& topic) {
   const auto& ledger = topic.ledger();
-  std::int64_t waiting = 0;
-  for (const auto& sub : topic.subscriptions()) {
-    if (!sub->consumers.empty() && sub->cursor.read_index() >= ledger.end_index()) ++waiting;
-  }
+  const std::int64_t waiting =
+      std::ranges::count_if(topic.subscriptions(), [&](const auto& sub) { return waits_for_entries(*sub, ledger); });
   JavaJson json;
   json.begin_object();
   json.member("entriesAddedCounter", ledger.added_since_load());
@@ -130,15 +131,11 @@ std::string internal_stats_response(const Topic& topic) {
   json.member("pendingAddEntriesCount", 0);
   json.member("lastConfirmedEntry", to_string(ledger.last_confirmed()));
   json.member("state", "LedgerOpened");
-  json.key("ledgers").begin_array();
-  for (const auto& info : ledger.ledgers()) {
+  json.key("ledgers").array(ledger.ledgers(), [&](const auto& info) {
     const bool last = &info == &ledger.last();
     write_ledger(json, info.id, last ? 0 : info.entries, last ? 0 : info.bytes, info.offloaded);
-  }
-  json.end_array();
-  json.key("cursors").begin_object();
-  for (const auto& sub : topic.subscriptions()) write_cursor(json, topic, *sub);
-  json.end_object();
+  });
+  json.key("cursors").object(topic.subscriptions(), [&](const auto& sub) { write_cursor(json, topic, *sub); });
   json.empty_array("schemaLedgers");
   json.key("compactedLedger");
   write_ledger(json, -1, -1, -1);

@@ -5,12 +5,13 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/lookup.h"
 #include "formats/text/utf8.h"
 
 namespace tidemark::sim {
 
 void JavaJson::append(std::string_view token) {
-  if (!text_.empty() && text_.back() != '{' && text_.back() != '[' && text_.back() != ':') text_ += ',';
+  if (!text_.empty() && !equals_any(text_.back(), {'{', '[', ':'})) text_ += ',';
   text_ += token;
 }
 

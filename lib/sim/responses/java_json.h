@@ -3,6 +3,7 @@
 // broker-stats/topics, which also truncates doubles to three decimals and escapes non-ASCII characters.
 
 #include <cstdint>
+#include <initializer_list>
 #include <string>
 #include <string_view>
 
@@ -34,6 +35,36 @@ class JavaJson {
   }
   void empty_object(std::string_view name) { key(name).append("{}"); }
   void empty_array(std::string_view name) { key(name).append("[]"); }
+
+  // Writes several members that have the same value.
+  void zeros(std::initializer_list<const char*> names) {
+    for (const char* name : names) member(name, 0);
+  }
+  void empty_objects(std::initializer_list<const char*> names) {
+    for (const char* name : names) empty_object(name);
+  }
+
+  // Writes an array. `write` is called with each item and writes its element.
+  void array(auto&& items, const auto& write) {
+    begin_array();
+    for (const auto& item : items) write(item);
+    end_array();
+  }
+  // Writes an array of strings or numbers.
+  void array(const auto& items) {
+    array(items, [this](const auto& item) { this->value(item); });
+  }
+
+  // Writes an object. `write` is called with each item and writes its member, if it has one.
+  void object(auto&& items, const auto& write) {
+    begin_object();
+    for (const auto& item : items) write(item);
+    end_object();
+  }
+  // Writes a map of strings or numbers.
+  void object(const auto& map) {
+    object(map, [this](const auto& entry) { this->member(entry.first, entry.second); });
+  }
 
   std::string take() { return std::move(text_); }
 

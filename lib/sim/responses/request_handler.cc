@@ -9,6 +9,7 @@
 #include <span>
 #include <vector>
 
+#include "base/lookup.h"
 #include "base/url.h"
 #include "sim/responses/responses.h"
 #include "sim/world.h"
@@ -155,8 +156,7 @@ class Request {
 
   Reply partitions() const {
     const auto name = topic_name();
-    const auto known = world_.partitioned().find(name);
-    const int count = known != world_.partitioned().end() ? known->second : 0;
+    const int count = value_or_default(world_.partitioned(), name);
     if (count == 0 && world_.find(name) == nullptr) return reason(404, "Topic " + name + " not found");
     return json(fmt::format(R"({{"partitions":{},"deleted":false}})", count));
   }

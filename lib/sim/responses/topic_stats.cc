@@ -3,13 +3,10 @@
 #include "sim/broker/topic.h"
 #include "sim/responses/java_json.h"
 #include "sim/responses/responses.h"
+#include "sim/responses/stats_fields.h"
 
 namespace tidemark::sim {
 namespace {
-
-void write_zeros(JavaJson& json, std::initializer_list<const char*> keys) {
-  for (const char* key : keys) json.member(key, 0);
-}
 
 void write_publisher(JavaJson& json, const Topic& topic, const Publisher& publisher) {
   const double rate = static_cast<double>(publisher.in_period) / topic.seconds_in_period();
@@ -17,7 +14,7 @@ void write_publisher(JavaJson& json, const Topic& topic, const Publisher& publis
   json.member("accessMode", "Shared");
   json.member("msgRateIn", rate);
   json.member("msgThroughputIn", rate * static_cast<double>(publisher.rate.bytes));
-  json.member("averageMsgSize", publisher.in_period > 0 ? static_cast<double>(publisher.rate.bytes) : 0.0);
+  json.member("averageMsgSize", average_message_size(publisher));
   json.member("chunkedMessageRate", 0.0);
   json.member("producerId", publisher.id);
   json.member("supportsPartialProducer", false);
@@ -45,17 +42,14 @@ void write_consumer(JavaJson& json, const Topic& topic, const SimSubscription& s
   json.member("unackedMessages", consumer.unacked);
   json.member("avgMessagesPerEntry", consumer.messages_out > 0 ? 1 : 0);
   json.member("blockedConsumerOnUnackedMsgs", false);
-  write_zeros(json, {"drainingHashesCount", "drainingHashesClearedTotal", "drainingHashesUnackedMessages"});
+  json.zeros({"drainingHashesCount", "drainingHashesClearedTotal", "drainingHashesUnackedMessages"});
   json.member("address", consumer.address);
   json.member("connectedSince", java_nano_time(consumer.connected_ms, consumer.name));
   json.member("clientVersion", consumer.client_version);
   json.member("lastAckedTimestamp", consumer.acked_ms);
   json.member("lastConsumedTimestamp", consumer.consumed_ms);
   json.member("lastConsumedFlowTimestamp", consumer.flow_ms);
-  json.key("metadata");
-  json.begin_object();
-  if (!consumer.team.empty()) json.member("team", consumer.team);
-  json.end_object();
+  write_metadata(json, consumer);
   json.member("lastAckedTime", java_time(consumer.acked_ms));
   json.member("lastConsumedTime", java_time(consumer.consumed_ms));
   json.end_object();
@@ -73,14 +67,7 @@ void write_subscription_head(JavaJson& json, const Topic& topic, const SimSubscr
   const std::int64_t backlog = subscription.cursor.backlog(topic.ledger());
   const std::int64_t delayed = topic.delayed(subscription, now);
   const bool shared = subscription.receivers() > 1 || subscription.requested_type == SubscriptionType::kShared;
-  std::int64_t unacked = 0;
-  TimeMs consumed = 0;
-  TimeMs acked = 0;
-  for (const auto& consumer : subscription.consumers) {
-    unacked += consumer.unacked;
-    consumed = std::max(consumed, consumer.consumed_ms);
-    acked = std::max(acked, consumer.acked_ms);
-  }
+  const auto [unacked, consumed, acked] = consumer_totals(subscription);
   json.member("msgRateOut", static_cast<double>(subscription.out_in_period) / seconds);
   json.member("msgThroughputOut", static_cast<double>(subscription.bytes_in_period) / seconds);
   json.member("bytesOutCounter", subscription.bytes_out);
@@ -96,7 +83,7 @@ void write_subscription_head(JavaJson& json, const Topic& topic, const SimSubscr
   json.member("msgDelayed", delayed);
   json.member("msgInReplay", 0);
   json.member("unackedMessages", unacked);
-  json.member("type", subscription.dispatcher ? name_of(subscription.requested_type) : "None");
+  json.member("type", type_name(subscription));
   if (!shared && !subscription.consumers.empty()) {
     json.member("activeConsumerName", subscription.consumers.front().name);
   }
@@ -114,25 +101,23 @@ void write_subscription(JavaJson& json, const Topic& topic, const SimSubscriptio
   const auto ranges = static_cast<std::int64_t>(subscription.cursor.acked_ranges(topic.ledger()).size());
   json.key(subscription.name()).begin_object();
   write_subscription_head(json, topic, subscription, now, earliest);
-  json.key("consumers").begin_array();
-  for (const auto& consumer : subscription.consumers) write_consumer(json, topic, subscription, consumer);
-  json.end_array();
+  json.key("consumers").array(subscription.consumers, [&](const auto& consumer) {
+    write_consumer(json, topic, subscription, consumer);
+  });
   json.member("isDurable", subscription.durable());
   json.member("isReplicated", subscription.replicated);
   json.member("allowOutOfOrderDelivery", false);
   json.empty_object("consumersAfterMarkDeletePosition");
-  write_zeros(json, {"drainingHashesCount", "drainingHashesClearedTotal", "drainingHashesUnackedMessages"});
+  json.zeros({"drainingHashesCount", "drainingHashesClearedTotal", "drainingHashesUnackedMessages"});
   json.member("nonContiguousDeletedMessagesRanges", ranges);
   json.member("nonContiguousDeletedMessagesRangesSerializedSize", ranges * 14);
   json.member("delayedMessageIndexSizeInBytes", topic.delayed(subscription, now) * 38);
-  json.key("subscriptionProperties").begin_object();
-  for (const auto& [name, value] : subscription.properties) json.member(name, value);
-  json.end_object();
-  write_zeros(
-      json, {"filterProcessedMsgCount", "filterAcceptedMsgCount", "filterRejectedMsgCount", "filterRescheduledMsgCount",
-             "dispatchThrottledMsgEventsBySubscriptionLimit", "dispatchThrottledBytesEventsBySubscriptionLimit",
-             "dispatchThrottledMsgEventsByTopicLimit", "dispatchThrottledBytesEventsByTopicLimit",
-             "dispatchThrottledMsgEventsByBrokerLimit", "dispatchThrottledBytesEventsByBrokerLimit"});
+  json.key("subscriptionProperties").object(subscription.properties);
+  json.zeros({"filterProcessedMsgCount", "filterAcceptedMsgCount", "filterRejectedMsgCount",
+              "filterRescheduledMsgCount", "dispatchThrottledMsgEventsBySubscriptionLimit",
+              "dispatchThrottledBytesEventsBySubscriptionLimit", "dispatchThrottledMsgEventsByTopicLimit",
+              "dispatchThrottledBytesEventsByTopicLimit", "dispatchThrottledMsgEventsByBrokerLimit",
+              "dispatchThrottledBytesEventsByBrokerLimit"});
   json.member("durable", subscription.durable());
   json.member("replicated", subscription.replicated);
   json.end_object();
@@ -140,12 +125,7 @@ void write_subscription(JavaJson& json, const Topic& topic, const SimSubscriptio
 
 void write_rates(JavaJson& json, const Topic& topic) {
   const double seconds = topic.seconds_in_period();
-  double out = 0;
-  double bytes_out = 0;
-  for (const auto& sub : topic.subscriptions()) {
-    out += static_cast<double>(sub->out_in_period);
-    bytes_out += static_cast<double>(sub->bytes_in_period);
-  }
+  const auto [out, bytes_out] = dispatched_in_period(topic);
   json.member("msgRateIn", static_cast<double>(topic.in_period()) / seconds);
   json.member("msgThroughputIn", static_cast<double>(topic.bytes_in_period()) / seconds);
   json.member("msgRateOut", out / seconds);
@@ -156,9 +136,7 @@ void write_rates(JavaJson& json, const Topic& topic) {
   json.member("bytesOutCounter", topic.bytes_out());
   json.member("msgOutCounter", topic.messages_out());
   json.member("bytesOutInternalCounter", 0);
-  json.member("averageMsgSize", topic.in_period() > 0 ? static_cast<double>(topic.bytes_in_period()) /
-                                                            static_cast<double>(topic.in_period())
-                                                      : 0.0);
+  json.member("averageMsgSize", average_message_size(topic));
 }
 
 // Pulsar measures backlog age from the close time of the slowest cursor's ledger. It is -1 while that ledger is open.
@@ -176,9 +154,8 @@ void write_oldest_backlog(JavaJson& json, const Topic& topic, TimeMs now) {
 }  // namespace
 
 void write_replication(JavaJson& json, const Topic& topic) {
-  json.key("replication").begin_object();
-  for (const auto& sub : topic.subscriptions()) {
-    if (!sub->replicator()) continue;
+  json.key("replication").object(topic.subscriptions(), [&](const auto& sub) {
+    if (!sub->replicator()) return;
     const double seconds = topic.seconds_in_period();
     json.key(sub->remote_cluster()).begin_object();
     json.member("msgRateIn", 0.0);
@@ -190,8 +167,7 @@ void write_replication(JavaJson& json, const Topic& topic) {
     json.member("connected", !sub->consumers.empty());
     json.member("replicationDelayInSeconds", 0);
     json.end_object();
-  }
-  json.end_object();
+  });
 }
 
 std::string stats_response(const Topic& topic, const std::string& owner, TimeMs now, bool earliest,
@@ -211,28 +187,24 @@ std::string stats_response(const Topic& topic, const std::string& owner, TimeMs 
   json.member("backlogQuotaLimitSize", quota_bytes);
   json.member("backlogQuotaLimitTime", -1);
   write_oldest_backlog(json, topic, now);
-  write_zeros(json, {"publishRateLimitedTimes", "earliestMsgPublishTimeInBacklogs"});
+  json.zeros({"publishRateLimitedTimes", "earliestMsgPublishTimeInBacklogs"});
   json.member("offloadedStorageSize", topic.ledger().offloaded_bytes());
-  write_zeros(json, {"lastOffloadLedgerId", "lastOffloadSuccessTimeStamp", "lastOffloadFailureTimeStamp"});
+  json.zeros({"lastOffloadLedgerId", "lastOffloadSuccessTimeStamp", "lastOffloadFailureTimeStamp"});
   json.member("ongoingTxnCount", topic.open_transaction() ? 1 : 0);
-  write_zeros(json, {"abortedTxnCount", "committedTxnCount"});
-  json.key("publishers").begin_array();
-  for (const auto& publisher : topic.publishers()) write_publisher(json, topic, publisher);
-  json.end_array();
+  json.zeros({"abortedTxnCount", "committedTxnCount"});
+  json.key("publishers").array(topic.publishers(), [&](const auto& one) { write_publisher(json, topic, one); });
   json.member("waitingPublishers", 0);
-  json.key("subscriptions").begin_object();
-  for (const auto& sub : topic.subscriptions()) {
+  json.key("subscriptions").object(topic.subscriptions(), [&](const auto& sub) {
     if (!sub->internal()) write_subscription(json, topic, *sub, now, earliest);
-  }
-  json.end_object();
+  });
   write_replication(json, topic);
   json.member("deduplicationStatus", topic.find("pulsar.dedup") != nullptr ? "Enabled" : "Disabled");
   json.member("nonContiguousDeletedMessagesRanges", ranges);
   json.member("nonContiguousDeletedMessagesRangesSerializedSize", ranges * 14);
   json.member("delayedMessageIndexSizeInBytes", delayed * 38);
   json.key("compaction").begin_object();
-  write_zeros(json, {"lastCompactionRemovedEventCount", "lastCompactionSucceedTimestamp",
-                     "lastCompactionFailedTimestamp", "lastCompactionDurationTimeInMills"});
+  json.zeros({"lastCompactionRemovedEventCount", "lastCompactionSucceedTimestamp", "lastCompactionFailedTimestamp",
+              "lastCompactionDurationTimeInMills"});
   json.end_object();
   json.member("ownerBroker", owner);
   json.end_object();

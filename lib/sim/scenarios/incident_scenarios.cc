@@ -44,7 +44,7 @@ class IncidentScenarios : private ScenarioBuilder {
   // Adds a consumer that connects once, on day 1 of the simulation. It unsubscribes only if `clean` is true.
   void one_time_consumer(const std::string& topic, const std::string& name, const std::string& scenario, bool clean) {
     const OneShotPlan plan{.at = day_to_time(1), .unsubscribes = clean};
-    add(one_shot_consumer({topic, name, clean ? scenario + "_clean" : scenario}, plan, random_.next()));
+    add(one_shot_consumer({topic, name, scenario_name(scenario, clean)}, plan, random_.next()));
   }
 
   void unsubscribe_on(double day, const std::string& topic, const std::string& name) {
@@ -57,7 +57,7 @@ class IncidentScenarios : private ScenarioBuilder {
   // space is freed until entry log compaction is forced on day 34.
   void full_disk() {
     for (const bool clean : {false, true}) {
-      const auto topic = busy_topic("shop/clicks", clean ? "raw-clean-0" : "raw-0", rate(500, 2048));
+      const auto topic = busy_topic("shop/clicks", local_name("raw", clean), rate(500, 2048));
       one_time_consumer(topic, "dashboard-trial", "full_disk", clean);
       if (!clean) unsubscribe_on(27, topic, "dashboard-trial");
     }
@@ -90,7 +90,7 @@ class IncidentScenarios : private ScenarioBuilder {
   void quota() {
     world_.ns("shop/limited").quota_bytes = std::int64_t{5} << 30;
     for (const bool clean : {false, true}) {
-      const auto topic = busy_topic("shop/limited", clean ? "orders-clean-0" : "orders-0", rate(60, 2048));
+      const auto topic = busy_topic("shop/limited", local_name("orders", clean), rate(60, 2048));
       one_time_consumer(topic, "audit", "quota", clean);
       if (!clean) {
         unsubscribe_on(26, topic, "audit");
@@ -103,7 +103,7 @@ class IncidentScenarios : private ScenarioBuilder {
     const std::string ns = "iot/gps";
     world_.ns(ns).ttl_seconds = 2 * 86'400;
     for (const bool clean : {false, true}) {
-      const auto topic = busy_topic(ns, clean ? "tracks-clean-0" : "tracks-0", rate(20, 1024));
+      const auto topic = busy_topic(ns, local_name("tracks", clean), rate(20, 1024));
       one_time_consumer(topic, "map", "ttl_dead", false);
       if (clean) continue;
       world_.find(topic)->suspend_expiry(true);
@@ -117,7 +117,7 @@ class IncidentScenarios : private ScenarioBuilder {
     for (const bool clean : {false, true}) {
       auto late = rate(2, 1024);
       late.deliver_after = clean ? hours{12} : hours{24 * 5};
-      const auto topic = busy_topic("shop/invitations", clean ? "sent-clean-0" : "sent-0", late, false);
+      const auto topic = busy_topic("shop/invitations", local_name("sent", clean), late, false);
       steady({topic, "sender", "invitations", SubscriptionType::kShared}, 1);
       add(stop_publishers(topic, day_to_time(12), std::nullopt));
     }
@@ -126,7 +126,7 @@ class IncidentScenarios : private ScenarioBuilder {
   // Replicated-subscription markers accumulate on a topic that has no publishers or consumers.
   void markers() {
     for (const bool clean : {false, true}) {
-      const auto topic = topic_of("shop/geo", clean ? "mirrored-clean-0" : "mirrored-0");
+      const auto topic = topic_of("shop/geo", local_name("mirrored", clean));
       world_.create_topic(topic);
       if (clean) {
         publisher(*world_.find(topic), rate(30, 2048));

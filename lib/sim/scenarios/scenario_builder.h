@@ -27,6 +27,10 @@ class ScenarioBuilder {
     return "persistent://" + ns + '/' + local;
   }
 
+  // These name the topic and the scenario of a fault, or with `clean`, of its healthy counterpart.
+  static std::string local_name(const std::string& base, bool clean) { return base + (clean ? "-clean-0" : "-0"); }
+  static std::string scenario_name(const std::string& base, bool clean) { return clean ? base + "_clean" : base; }
+
   TimeMs day(std::int64_t number) { return world_.now() + number * kDay + random_.between(0, kDay / 2); }
 
   // Creates a topic with one publisher and, if `live` is true, a healthy subscription. Returns the full topic name.

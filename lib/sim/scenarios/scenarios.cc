@@ -3,6 +3,7 @@
 #include "sim/scenarios/scenarios.h"
 
 #include <array>
+#include <ranges>
 #include <string>
 
 #include "sim/clients/clients.h"
@@ -31,23 +32,23 @@ class LeakScenarios : private ScenarioBuilder {
  private:
   void burst(bool clean) {
     constexpr int kClients = 8;
-    const auto name = busy_topic("shop/loadtest", clean ? "checkout-clean-0" : "checkout-0", random_rate(5, 20));
+    const auto name = busy_topic("shop/loadtest", local_name("checkout", clean), random_rate(5, 20));
     const std::string run = "load-test-" + random_.letters(10, kPodLetters) + '-';
     const OneShotPlan plan{.at = day(12), .unsubscribes = clean};
     for (int client = 0; client < kClients; ++client) {
-      add(one_shot_consumer({name, run + random_.letters(5, kPodLetters), clean ? "burst_clean" : "burst"}, plan,
+      add(one_shot_consumer({name, run + random_.letters(5, kPodLetters), scenario_name("burst", clean)}, plan,
                             random_.next()));
     }
   }
 
   void per_run(bool clean) {
-    const auto name = busy_topic("analytics/reports", clean ? "sales-clean-0" : "sales-0", random_rate(2, 10));
+    const auto name = busy_topic("analytics/reports", local_name("sales", clean), random_rate(2, 10));
     const OneShotPlan plan{.at = day(1),
                            .duration = minutes{20},
                            .entries_per_minute = 0,
                            .unsubscribes = clean,
                            .repeat_every = hours{24}};
-    add(one_shot_consumer({name, "report", clean ? "per_run_clean" : "per_run"}, plan, random_.next()));
+    add(one_shot_consumer({name, "report", scenario_name("per_run", clean)}, plan, random_.next()));
   }
 };
 
@@ -57,17 +58,20 @@ class CommonScenarios : private ScenarioBuilder {
       : ScenarioBuilder(world, mix(world.seed())), scenarios_(scenarios) {}
 
   void build() {
-    healthy();
-    for (int i = 0; i < scenarios_.pod_deployments; ++i) pods(i);
-    for (int i = 0; i < scenarios_.spark_alive + scenarios_.spark_dead; ++i) spark(i, i >= scenarios_.spark_alive);
-    for (int i = 0; i < scenarios_.tests; ++i) test(i);
-    batches();
-    for (int i = 0; i < scenarios_.ttl; ++i) ttl(i);
-    for (int i = 0; i < scenarios_.readers; ++i) reader(i);
-    for (int i = 0; i < scenarios_.delayed; ++i) delayed(i);
-    for (int i = 0; i < scenarios_.archives; ++i) archive(i);
-    for (int i = 0; i < scenarios_.unused; ++i) unused(i);
-    for (int i = 0; i < scenarios_.ci_jobs; ++i) ci_job(i);
+    repeat(scenarios_.healthy_topics, &CommonScenarios::healthy);
+    repeat(scenarios_.partitioned, &CommonScenarios::partitioned);
+    repeat(scenarios_.pod_deployments, &CommonScenarios::pods);
+    repeat(scenarios_.spark_alive + scenarios_.spark_dead, &CommonScenarios::spark);
+    repeat(scenarios_.tests, &CommonScenarios::test);
+    repeat(scenarios_.nightly, &CommonScenarios::nightly);
+    repeat(scenarios_.weekly, &CommonScenarios::weekly);
+    repeat(scenarios_.nightly_ended, &CommonScenarios::nightly_ended);
+    repeat(scenarios_.ttl, &CommonScenarios::ttl);
+    repeat(scenarios_.readers, &CommonScenarios::reader);
+    repeat(scenarios_.delayed, &CommonScenarios::delayed);
+    repeat(scenarios_.archives, &CommonScenarios::archive);
+    repeat(scenarios_.unused, &CommonScenarios::unused);
+    repeat(scenarios_.ci_jobs, &CommonScenarios::ci_job);
     if (scenarios_.add_more) scenarios_.add_more(world_);
     if (scenarios_.subscription_leaks) LeakScenarios(world_).build();
     if (scenarios_.incidents) add_incident_scenarios(world_, scenarios_.hung_broker);
@@ -79,28 +83,32 @@ class CommonScenarios : private ScenarioBuilder {
   }
 
  private:
-  void healthy() {
+  // Adds `count` instances of a workload, numbered from 0.
+  void repeat(int count, void (CommonScenarios::*workload)(int)) {
+    for (int i = 0; i < count; ++i) (this->*workload)(i);
+  }
+
+  void healthy(int i) {
     constexpr std::array<const char*, 6> kNames{"payments", "shipments", "invoices", "customers", "prices", "clicks"};
     constexpr std::array<SubscriptionType, 3> kTypes{SubscriptionType::kShared, SubscriptionType::kFailover,
                                                      SubscriptionType::kExclusive};
-    for (int i = 0; i < scenarios_.healthy_topics; ++i) {
-      const auto number = static_cast<std::size_t>(i);
-      const std::string local = std::string(kNames[number % kNames.size()]) + '-' + std::to_string(i / 6);
-      const auto name = busy_topic("shop/core", local, random_rate(20, 300), false);
-      for (std::size_t s = 0; s <= number % 3; ++s) {
-        const auto type = kTypes[(number + s) % kTypes.size()];
-        const int consumers = type == SubscriptionType::kExclusive ? 1 : 2;
-        steady({name, std::string("svc-") + kNames[(number + s + 1) % kNames.size()], "live", type}, consumers);
-      }
+    const auto number = static_cast<std::size_t>(i);
+    const std::string local = std::string(kNames[number % kNames.size()]) + '-' + std::to_string(i / 6);
+    const auto name = busy_topic("shop/core", local, random_rate(20, 300), false);
+    for (std::size_t s = 0; s <= number % 3; ++s) {
+      const auto type = kTypes[(number + s) % kTypes.size()];
+      const int consumers = type == SubscriptionType::kExclusive ? 1 : 2;
+      steady({name, std::string("svc-") + kNames[(number + s + 1) % kNames.size()], "live", type}, consumers);
     }
-    for (int i = 0; i < scenarios_.partitioned; ++i) {
-      const std::string parent = topic_of("iot/ingest", "telemetry-" + std::to_string(i));
-      world_.create_partitioned(parent, 3);
-      for (int p = 0; p < 3; ++p) {
-        const std::string partition = parent + "-partition-" + std::to_string(p);
-        publisher(*world_.find(partition), random_rate(100, 200));
-        steady({partition, "rollup", "live", SubscriptionType::kFailover}, 2);
-      }
+  }
+
+  void partitioned(int i) {
+    const std::string parent = topic_of("iot/ingest", "telemetry-" + std::to_string(i));
+    world_.create_partitioned(parent, 3);
+    for (int p = 0; p < 3; ++p) {
+      const std::string partition = parent + "-partition-" + std::to_string(p);
+      publisher(*world_.find(partition), random_rate(100, 200));
+      steady({partition, "rollup", "live", SubscriptionType::kFailover}, 2);
     }
   }
 
@@ -111,7 +119,8 @@ class CommonScenarios : private ScenarioBuilder {
     add(pod_deployment(name, app, 3, hours{24 * 9}, random_.next()));
   }
 
-  void spark(int i, bool dead) {
+  void spark(int i) {
+    const bool dead = i >= scenarios_.spark_alive;
     const auto name = busy_topic("analytics/streams", "events-" + std::to_string(i), random_rate(10, 30));
     const std::string job = "spark-" + random_.letters(8, kHexDigits) + "-driver-" + std::to_string(i);
     const std::optional<TimeMs> stops = dead ? std::optional<TimeMs>(day(40 + 30 * (i % 3))) : std::nullopt;
@@ -131,11 +140,9 @@ class CommonScenarios : private ScenarioBuilder {
                      minutes{30}, stops, random_.next()));
   }
 
-  void batches() {
-    for (int i = 0; i < scenarios_.nightly; ++i) batch("nightly", hours{24}, std::nullopt, i);
-    for (int i = 0; i < scenarios_.weekly; ++i) batch("weekly", hours{24 * 7}, std::nullopt, i);
-    for (int i = 0; i < scenarios_.nightly_ended; ++i) batch("nightly_ended", hours{24}, day(90 + 20 * (i % 6)), i);
-  }
+  void nightly(int i) { batch("nightly", hours{24}, std::nullopt, i); }
+  void weekly(int i) { batch("weekly", hours{24 * 7}, std::nullopt, i); }
+  void nightly_ended(int i) { batch("nightly_ended", hours{24}, day(90 + 20 * (i % 6)), i); }
 
   void ttl(int i) {
     world_.ns("iot/metrics").ttl_seconds = 3 * 86'400;
@@ -194,9 +201,7 @@ class CommonScenarios : private ScenarioBuilder {
 
   // Adds an empty __change_events topic with a reader and a compaction cursor to each namespace.
   void system_topics() {
-    std::vector<std::string> namespaces;
-    for (const auto& [ns, unused] : world_.namespaces()) namespaces.push_back(ns);
-    for (const auto& ns : namespaces) {
+    for (const auto& ns : std::views::keys(world_.namespaces())) {
       const auto name = topic_of(ns, "__change_events");
       auto& topic = world_.create_topic(name);
       topic.subscribe("__compaction", SubscriptionType::kExclusive, Start::kEarliest, world_.at(topic));

@@ -1,0 +1,63 @@
+#pragma once
+// The values that both topic stats and broker stats report. Sizes are in bytes.
+
+#include <algorithm>
+#include <cstdint>
+
+#include "sim/broker/topic.h"
+#include "sim/responses/java_json.h"
+
+namespace tidemark::sim {
+
+// These return 0 if nothing was published in the last stats period.
+inline double average_message_size(const Publisher& publisher) {
+  return publisher.in_period > 0 ? static_cast<double>(publisher.rate.bytes) : 0.0;
+}
+inline double average_message_size(const Topic& topic) {
+  if (topic.in_period() <= 0) return 0;
+  return static_cast<double>(topic.bytes_in_period()) / static_cast<double>(topic.in_period());
+}
+
+// A subscription has no type until its first consumer connects.
+inline const char* type_name(const SimSubscription& subscription) {
+  return subscription.dispatcher ? name_of(subscription.requested_type) : "None";
+}
+
+struct Dispatched {
+  double messages = 0;
+  double bytes = 0;
+};
+
+// Sums up all subscriptions over the last stats period.
+inline Dispatched dispatched_in_period(const Topic& topic) {
+  Dispatched total;
+  for (const auto& sub : topic.subscriptions()) {
+    total.messages += static_cast<double>(sub->out_in_period);
+    total.bytes += static_cast<double>(sub->bytes_in_period);
+  }
+  return total;
+}
+
+struct ConsumerTotals {
+  std::int64_t unacked = 0;
+  TimeMs last_consumed_ms = 0;
+  TimeMs last_acked_ms = 0;
+};
+
+inline ConsumerTotals consumer_totals(const SimSubscription& subscription) {
+  ConsumerTotals totals;
+  for (const auto& consumer : subscription.consumers) {
+    totals.unacked += consumer.unacked;
+    totals.last_consumed_ms = std::max(totals.last_consumed_ms, consumer.consumed_ms);
+    totals.last_acked_ms = std::max(totals.last_acked_ms, consumer.acked_ms);
+  }
+  return totals;
+}
+
+inline void write_metadata(JavaJson& json, const SimConsumer& consumer) {
+  json.key("metadata").begin_object();
+  if (!consumer.team.empty()) json.member("team", consumer.team);
+  json.end_object();
+}
+
+}  // namespace tidemark::sim
