@@ -94,13 +94,18 @@ Trend slowed_down(const Trend& trend, Points points, const Thresholds& threshold
   return higher && slowed.per_day.middle < 0 ? trend : slowed;
 }
 
+// Returns the trend of `points` if usage grew and is still growing.
+std::optional<Trend> rising_trend(Points points, const TrendCriteria& criteria, const Thresholds& thresholds) {
+  const auto trend = trend_of(points, criteria);
+  if (!trend || !trend->grows || !still_rises(points, *trend)) return std::nullopt;
+  return slowed_down(*trend, points, thresholds);
+}
+
 // Returns the trend of `recent`, the samples of the last `length`, if usage grew in that time and is still growing.
 std::optional<Trend> ongoing_growth(Points recent, Duration length, const Thresholds& thresholds) {
   auto criteria = criteria_over(length, thresholds);
   criteria.min_rise = kMinUsageRise;
-  const auto trend = trend_of(recent, criteria);
-  if (!trend || !trend->grows || !still_rises(recent, *trend)) return std::nullopt;
-  return slowed_down(*trend, recent, thresholds);
+  return rising_trend(recent, criteria, thresholds);
 }
 
 // A decrease in usage between the samples at the indexes `peak` and `trough`.
@@ -231,10 +236,8 @@ std::vector<Trend> recent_trends(Points points, double limit, bool fills, const 
 
 std::optional<Trend> provisional_trend(Points points, const Thresholds& thresholds) {
   // Deleted data accumulates for a day between two major compactions.
-  const auto trend =
-      trend_of(points, {.min_span = std::chrono::hours{30}, .min_rise = kMinUsageRise / 20, .points = 8});
-  if (!trend || !trend->grows || !still_rises(points, *trend)) return std::nullopt;
-  return slowed_down(*trend, points, thresholds);
+  return rising_trend(points, {.min_span = std::chrono::hours{30}, .min_rise = kMinUsageRise / 20, .points = 8},
+                      thresholds);
 }
 
 std::optional<Trend> current_rise(Points latest) {

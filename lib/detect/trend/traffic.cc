@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "base/rounded.h"
+#include "model/reachable_bookies.h"
 
 namespace tidemark::detect {
 namespace {
@@ -14,8 +15,7 @@ bool is_writable(const model::BookieView& bookie) { return bookie.status.value_o
 std::optional<double> observe_writes(const model::Snapshot& snapshot, history::TimeSeriesStore& store) {
   double sum = 0;
   bool known = !snapshot.bookies.empty();
-  for (const auto& bookie : snapshot.bookies) {
-    if (!bookie.reachable) continue;
+  for (const auto& bookie : model::reachable_bookies(snapshot)) {
     if (!bookie.logs.written_bytes) return std::nullopt;
     const auto name = "written " + bookie.name;
     const auto* before = store.find(name);

@@ -78,18 +78,16 @@ std::optional<Group> worst_group(const ClusterContext& c) {
   for (const auto& topic : c.evaluation.detailed_topics()) {
     if (const auto group = only_group(topic->cursors); !group.empty()) groups[group] += physical_bytes(c, *topic);
   }
-  std::optional<Group> worst;
-  for (const auto& [name, bytes] : groups) {
-    if (bytes > 0 && (!worst || bytes > worst->bytes)) worst = Group{name, bytes};
-  }
-  return worst;
+  const auto worst = std::ranges::max_element(groups, {}, [](const auto& group) { return group.second; });
+  if (worst == groups.end() || worst->second <= 0) return std::nullopt;
+  return Group{worst->first, worst->second};
 }
 
 // Returns when the disk would be full if `group` were removed, assuming its data is spread evenly over the bookies.
 // Returns nullopt if the disk size is unknown, which it always is for an index disk.
 std::optional<TimeMs> full_without(const ClusterContext& c, const model::BookieView& bookie,
                                    const model::DiskForecast& forecast, const Group& group) {
-  if (is_index(forecast) || !bookie.capacity_bytes || *bookie.capacity_bytes <= 0) return std::nullopt;
+  if (is_index(forecast) || bookie.capacity_bytes.value_or(0) <= 0) return std::nullopt;
   const auto per_bookie = static_cast<double>(group.bytes) / static_cast<double>(c.snapshot.bookies.size());
   const auto share = std::min(forecast.usage, per_bookie / static_cast<double>(*bookie.capacity_bytes));
   return *forecast.full_ms + rounded(share / forecast.per_day * kDayMs);

@@ -11,12 +11,14 @@
 #include <string_view>
 #include <utility>
 
+#include "base/optional_time.h"
 #include "base/rounded.h"
 #include "base/units.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/disk/temporary_growth.h"
 #include "detect/rules/held_trend.h"
 #include "detect/trend/slopes.h"
+#include "model/reachable_bookies.h"
 
 namespace tidemark::detect {
 namespace {
@@ -276,7 +278,7 @@ class TrendChooser {
 
 std::vector<std::pair<std::string_view, double>> all_directories(const model::BookieView& bookie) {
   std::vector<std::pair<std::string_view, double>> dirs(bookie.dir_usage_ratio.begin(), bookie.dir_usage_ratio.end());
-  for (const auto& [dir, ratio] : bookie.index_usage_ratio) dirs.emplace_back(dir, ratio);
+  dirs.insert(dirs.end(), bookie.index_usage_ratio.begin(), bookie.index_usage_ratio.end());
   return dirs;
 }
 
@@ -286,8 +288,7 @@ std::string disk_series(std::string_view bookie, std::string_view dir) {
 
 std::int64_t capacity_of(const model::Snapshot& snapshot) {
   std::int64_t sum = 0;
-  for (const auto& bookie : snapshot.bookies) {
-    if (!bookie.reachable) continue;
+  for (const auto& bookie : model::reachable_bookies(snapshot)) {
     if (bookie.capacity_bytes.value_or(0) <= 0) return 0;
     sum += *bookie.capacity_bytes;
   }
@@ -316,8 +317,7 @@ std::optional<double> cluster_usage(const model::Snapshot& snapshot) {
 }
 
 void observe_bookies(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store) {
-  for (const auto& bookie : snapshot.bookies) {
-    if (!bookie.reachable) continue;
+  for (const auto& bookie : model::reachable_bookies(snapshot)) {
     if (bookie.live_bytes)
       store.add(kLiveBytes.name(bookie.name), snapshot.at_ms, *bookie.live_bytes, thresholds.disk_window);
     if (bookie.recovered_bytes) {
@@ -419,12 +419,11 @@ std::string outlook_text(const model::BookieView& bookie, std::span<const model:
 
 std::optional<TimeMs> first_full_ms(std::span<const model::BookieView> bookies,
                                     std::span<const model::DiskForecast> forecasts) {
-  std::optional<TimeMs> first;
+  OptionalTime first;
   for (const auto& bookie : bookies) {
-    const auto* item = forecast_of(bookie, forecasts);
-    if (item != nullptr && (!first || *item->full_ms < *first)) first = item->full_ms;
+    if (const auto* item = forecast_of(bookie, forecasts)) first = earlier_of(first, item->full_ms);
   }
-  return first;
+  return first.get();
 }
 
 double usage_limit_of(const model::BookieView& bookie) { return bookie.usage_threshold.value_or(kDefaultLimit); }
@@ -434,8 +433,7 @@ std::optional<double> usage_of(const model::BookieView& bookie) { return fullest
 std::optional<double> index_usage_of(const model::BookieView& bookie) { return fullest(bookie.index_usage_ratio); }
 
 void observe_disks(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store) {
-  for (const auto& bookie : snapshot.bookies) {
-    if (!bookie.reachable) continue;
+  for (const auto& bookie : model::reachable_bookies(snapshot)) {
     for (const auto& [dir, ratio] : all_directories(bookie)) {
       const auto name = disk_series(bookie.name, dir);
       store.add(name, snapshot.at_ms, rounded(ratio * kMillion), thresholds.disk_window);

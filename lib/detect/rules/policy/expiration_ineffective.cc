@@ -47,8 +47,7 @@ std::int64_t loads_since(const Survivor& survivor, const history::Topic& topic_h
       known != nullptr
           ? static_cast<std::int64_t>(survivor.topic.epoch - known->rules.expiration_ineffective.active_epoch)
           : 0;
-  const bool by_timestamp =
-      survivor.topic.epoch_started_ms && *survivor.topic.epoch_started_ms > survivor.inactive_since;
+  const bool by_timestamp = is_after(survivor.topic.epoch_started_ms, survivor.inactive_since);
   return std::max<std::int64_t>(counted, by_timestamp ? 1 : 0);
 }
 
@@ -60,7 +59,7 @@ std::optional<Cause> cause_of(const model::Snapshot& snapshot, const Survivor& s
   if (!model::load_restarts_expiration(snapshot.version)) return std::nullopt;
   // A topic reload restarts the expiration timer. If even the restarted timer has run out, a reload is not the cause.
   const auto& started = survivor.topic.epoch_started_ms;
-  if (started && snapshot.at_ms - *started > survivor.allowed.count()) return std::nullopt;
+  if (is_before(started, snapshot.at_ms - survivor.allowed.count())) return std::nullopt;
   const auto loads = loads_since(survivor, topic_history);
   return loads > 0 ? std::optional(Cause{"reloaded", loads}) : std::nullopt;
 }

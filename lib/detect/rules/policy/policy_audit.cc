@@ -1,10 +1,12 @@
 // Audits namespace policies and reports each kind of problem separately. Namespaces without topics are skipped.
 #include <fmt/format.h>
 
+#include <ranges>
 #include <set>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/units.h"
 #include "detect/rules/rule.h"
@@ -83,20 +85,18 @@ void audit_age_quota(const Audit& audit) {
 }
 
 void audit_defaults(const Audit& audit) {
-  std::string unknown;
-  const auto note = [&](bool missing, std::string_view name) {
-    if (missing) unknown += (unknown.empty() ? "" : ", ") + std::string(name);
-  };
-  note(!model::retention_of(audit.ns, audit.broker).value, "retention");
-  note(!model::ttl_seconds_of(audit.ns, audit.broker).value, "TTL");
-  if (unknown.empty()) return;
+  std::vector<std::string_view> policies;
+  if (!model::retention_of(audit.ns, audit.broker).value) policies.emplace_back("retention");
+  if (!model::ttl_seconds_of(audit.ns, audit.broker).value) policies.emplace_back("TTL");
+  if (policies.empty()) return;
+  const auto unknown = fmt::format("{}", fmt::join(policies, ", "));
   report(audit, "broker_default_unknown",
          fmt::format("Namespace uses broker defaults that could not be read: {}.", unknown), {{"policies", unknown}});
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
-  std::set<std::string_view> used;
-  for (const auto& [name, totals] : c.evaluation.namespaces()) used.insert(name);
+  const auto evaluated = std::views::keys(c.evaluation.namespaces());
+  std::set<std::string_view> used(evaluated.begin(), evaluated.end());
   for (const auto& [name, ns] : c.snapshot.namespaces) {
     if (ns.evaluated_elsewhere > 0) used.insert(name);
   }

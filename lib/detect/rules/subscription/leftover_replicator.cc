@@ -13,7 +13,7 @@ namespace {
 
 // Returns the remote cluster in a replicator's cursor name, or an empty string for a shadow topic replicator.
 std::string_view cluster_of(std::string_view cursor, std::string_view prefix) {
-  const bool to_cluster = cursor.starts_with(prefix) && cursor.size() > prefix.size() && cursor[prefix.size()] == '.';
+  const bool to_cluster = cursor.starts_with(std::string(prefix) + '.');
   return to_cluster ? cursor.substr(prefix.size() + 1) : std::string_view{};
 }
 
@@ -43,7 +43,7 @@ void check(const TopicContext& c, RuleOutput& out) {
     finding.evidence = {{"cluster", std::string(cluster)},
                         {"replication_clusters", fmt::format("{}", fmt::join(clusters, ", "))}};
     finding.pinned_bytes = context.pin.bytes.value_or(0);
-    if (context.pin.bytes) finding.evidence.emplace_back("pinned_bytes", *context.pin.bytes);
+    finding.evidence.add_known("pinned_bytes", context.pin.bytes);
   }
 }
 
