@@ -10,6 +10,7 @@
 #include <optional>
 #include <vector>
 
+#include "base/lookup.h"
 #include "base/units.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/run_blocking.h"
@@ -85,17 +86,16 @@ class EndpointObserver final : public collect::Observer {
     responses_[endpoint].error = error.text();
   }
 
-  const Responses* find(Endpoint endpoint) const {
-    const auto at = responses_.find(endpoint);
-    return at == responses_.end() ? nullptr : &at->second;
-  }
+  const Responses* find(Endpoint endpoint) const { return find_value(responses_, endpoint); }
+  // Unlike find(), returns empty Responses for an endpoint that was not requested.
+  Responses responses_of(Endpoint endpoint) const { return value_or_default(responses_, endpoint); }
   bool any_responded() const {
     return std::ranges::any_of(kEndpoints,
-                               [this](const auto& info) { return find(info.endpoint) && find(info.endpoint)->status; });
+                               [this](const auto& info) { return responses_of(info.endpoint).status.has_value(); });
   }
   bool any_succeeded() const {
-    return std::ranges::any_of(
-        kEndpoints, [this](const auto& info) { return find(info.endpoint) && find(info.endpoint)->succeeded(); });
+    return std::ranges::any_of(kEndpoints,
+                               [this](const auto& info) { return responses_of(info.endpoint).succeeded(); });
   }
 
  private:
@@ -114,6 +114,12 @@ std::string describe_failure(const EndpointObserver::Responses& responses, const
   return problem.empty() ? std::to_string(*responses.status) : problem;
 }
 
+// Returns the error of the first failed request to `endpoint`, or an empty string.
+std::string problem_at(Endpoint endpoint, const collect::Problems& problems) {
+  const auto failed = std::ranges::find(problems, endpoint, [](const auto& one) { return one.first.endpoint; });
+  return failed == problems.end() ? "" : failed->second;
+}
+
 void print_endpoint(const EndpointInfo& info, const EndpointObserver& observer, const collect::Problems& problems,
                     int& failures) {
   const auto* responses = observer.find(info.endpoint);
@@ -121,9 +127,7 @@ void print_endpoint(const EndpointInfo& info, const EndpointObserver& observer, 
     std::cout << fmt::format("  -     {:<30} not tested; the poll did not need this endpoint\n", info.title);
     return;
   }
-  const auto failed =
-      std::ranges::find_if(problems, [&](const auto& one) { return one.first.endpoint == info.endpoint; });
-  const auto problem = failed == problems.end() ? "" : failed->second;
+  const auto problem = problem_at(info.endpoint, problems);
   if (responses->succeeded() && responses->denials == 0 && problem.empty()) {
     std::cout << fmt::format("  ok    {}\n", info.title);
     return;
@@ -136,13 +140,10 @@ void print_endpoint(const EndpointInfo& info, const EndpointObserver& observer, 
 // Prints the first denied request, whose error names the cause and the fix.
 void print_first_denial(const PollResult& result, const EndpointObserver& observer) {
   for (const auto& info : kEndpoints) {
-    const auto* responses = observer.find(info.endpoint);
-    if (responses == nullptr || responses->denials == 0) continue;
-    for (const auto& [key, text] : result.problems) {
-      if (key.endpoint != info.endpoint) continue;
-      std::cout << "  first denial: " << text << "\n";
-      return;
-    }
+    const auto problem = problem_at(info.endpoint, result.problems);
+    if (observer.responses_of(info.endpoint).denials == 0 || problem.empty()) continue;
+    std::cout << "  first denial: " << problem << "\n";
+    return;
   }
 }
 
@@ -234,7 +235,8 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
   for (const auto& info : kEndpoints) {
     // Before Pulsar 5, or with scalable topics disabled, their endpoints do not exist.
     const auto* responses = check.observer.find(info.endpoint);
-    const bool optional = info.endpoint >= Endpoint::kScalableTopics && info.endpoint <= Endpoint::kSegmentStats;
+    const bool optional =
+        equals_any(info.endpoint, {Endpoint::kScalableTopics, Endpoint::kSegmentLayout, Endpoint::kSegmentStats});
     if (optional && (responses == nullptr || responses->status == 404)) continue;
     if (lists_endpoints && info.endpoint != unused_endpoint && !state.access.lacks(info.endpoint))
       print_endpoint(info, check.observer, result.problems, failures);
