@@ -1,15 +1,17 @@
 #include <fmt/format.h>
-#include <yaml-cpp/yaml.h>
+#include <yaml-cpp/exceptions.h>
 
 #include <algorithm>
 #include <initializer_list>
 #include <map>
 #include <set>
+#include <span>
 #include <utility>
 
 #include "base/text.h"
 #include "cleanup/plan_formats.h"
 #include "cleanup/plan_groups.h"
+#include "cleanup/yaml_tree.h"
 #include "detect/naming/name_glob.h"
 #include "formats/text/escape.h"
 #include "formats/text/utf8.h"
@@ -19,31 +21,40 @@
 namespace tidemark::cleanup {
 namespace {
 
+using enum YamlValue::Kind;
+
 // yaml-cpp reports syntax errors as exceptions with a location. Invalid values use the same path to parse_plan().
-[[noreturn]] void reject(const YAML::Node& node, const std::string& message) {
-  throw YAML::Exception(node.Mark(), message);
+[[noreturn]] void reject(const YamlValue& node, const std::string& message) {
+  throw YAML::Exception(node.mark, message);
 }
 
 // A YAML map whose keys must each appear once and must all be read. A half-deleted entry breaks one of these rules.
 class Fields {
  public:
-  explicit Fields(const YAML::Node& node) : node_(node) {
-    if (!node.IsMap()) reject(node, "expected 'key: value' pairs");
-    for (const auto& field : node) {
-      if (!unread_.emplace(field.first.Scalar(), field.second).second)
-        reject(field.first, "'" + field.first.Scalar() + "' appears twice in one entry");
+  explicit Fields(const YamlValue& node) : node_(node) {
+    if (node.kind != kMap) reject(node, "expected 'key: value' pairs");
+    for (std::size_t i = 0; i < node.items.size(); i += 2) {
+      const auto& key = node.items[i];
+      if (!unread_.emplace(key.text, &node.items.at(i + 1)).second)
+        reject(key, "'" + key.text + "' appears twice in one entry");
     }
   }
 
+  // Returns a value without marking it as read. Rejects an absent key.
+  const YamlValue& peek(const char* key) const {
+    if (!has(key)) reject(node_, fmt::format("'{}' is missing", key));
+    return *unread_.at(key);
+  }
   bool has(const char* key) const { return unread_.contains(key); }
 
   // Returns nullopt if the key is absent or null. `parse` converts a string to an optional or a Result.
   template <class Parse>
   auto optional(const char* key, Parse parse) -> std::optional<typename decltype(parse(std::string()))::value_type> {
     const auto field = unread_.extract(key);
-    if (!field || field.mapped().IsNull()) return std::nullopt;
-    const auto value = parse(field.mapped().Scalar());
-    if (!field.mapped().IsScalar() || !value) reject(field.mapped(), fmt::format("'{}' has an invalid value", key));
+    if (!field || field.mapped()->kind == kNull) return std::nullopt;
+    const auto value = parse(field.mapped()->text);
+    if (field.mapped()->kind != kScalar || !value)
+      reject(*field.mapped(), fmt::format("'{}' has an invalid value", key));
     return *value;  // NOLINT(bugprone-optional-value-conversion): `value` can also be a Result
   }
 
@@ -54,24 +65,24 @@ class Fields {
     return *value;
   }
 
-  // Returns an empty node if the key is absent or null.
-  YAML::Node list(const char* key) {
+  // Returns an empty list if the key is absent or null.
+  std::span<const YamlValue> list(const char* key) {
     const auto field = unread_.extract(key);
     if (!field) return {};
-    if (!field.mapped().IsSequence() && !field.mapped().IsNull())
-      reject(field.mapped(), fmt::format("'{}' must be a list", key));
-    return field.mapped();
+    if (field.mapped()->kind != kList && field.mapped()->kind != kNull)
+      reject(*field.mapped(), fmt::format("'{}' must be a list", key));
+    return field.mapped()->items;
   }
 
   // Rejects the keys that were not read, except for the `ignored` ones.
   void finish(std::initializer_list<const char*> ignored) {
     for (const auto* key : ignored) unread_.erase(key);
-    if (!unread_.empty()) reject(unread_.begin()->second, "unknown key '" + unread_.begin()->first + "'");
+    if (!unread_.empty()) reject(*unread_.begin()->second, "unknown key '" + unread_.begin()->first + "'");
   }
 
  private:
-  YAML::Node node_;
-  std::map<std::string, YAML::Node> unread_;
+  const YamlValue& node_;
+  std::map<std::string, const YamlValue*> unread_;
 };
 
 std::optional<std::string> as_text(const std::string& text) {
@@ -98,7 +109,7 @@ std::optional<TimeMs> as_time(const std::string& text) {
   return time >= 0 && time < kYear10000 ? time : std::nullopt;
 }
 
-std::vector<model::SegmentCursor> read_segments(const YAML::Node& list) {
+std::vector<model::SegmentCursor> read_segments(std::span<const YamlValue> list) {
   std::vector<model::SegmentCursor> segments;
   for (const auto& entry : list) {
     Fields fields(entry);
@@ -133,7 +144,7 @@ PlannedCursor read_cursor(Fields& fields) {
 }
 
 // Reads one line of `cursors` as a removal with one cursor.
-PlannedRemoval read_removal(const YAML::Node& node) {
+PlannedRemoval read_removal(const YamlValue& node) {
   Fields fields(node);
   PlannedRemoval removal;
   removal.subscription = fields.required("subscription", as_text);
@@ -151,13 +162,13 @@ PlannedRemoval read_removal(const YAML::Node& node) {
 using SubscriptionKey = std::pair<std::string, std::string>;  // a topic without "-partition-N", and a subscription
 
 // Adds the group's subscriptions to `seen`. The result has no members if all their lines were deleted.
-PlannedGroup read_group(const YAML::Node& node, std::set<SubscriptionKey>& seen) {
+PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) {
   Fields fields(node);
   PlannedGroup group;
   group.name = fields.required("group", as_text);
   group.ns = fields.required("namespace", as_text);
+  group.approved_line = static_cast<std::size_t>(fields.peek("approved").mark.line);
   const bool approved = fields.required("approved", as_flag);
-  group.approved_line = static_cast<std::size_t>(node["approved"].Mark().line);
   const auto pattern = fields.optional("pattern", as_text).value_or(group.name);
   const bool has_delayed_messages = fields.optional("delayed_messages", as_flag).value_or(false);
   group.not_listed = static_cast<std::size_t>(fields.optional("idle_not_listed", as_count).value_or(0));
@@ -166,7 +177,7 @@ PlannedGroup read_group(const YAML::Node& node, std::set<SubscriptionKey>& seen)
   group.owner = fields.optional("owner", as_text).value_or("");
   group.last_consumer = fields.optional("last_consumer", as_text).value_or("");
   group.prevention = fields.optional("prevention", as_text).value_or("");
-  for (const auto& risk : fields.list("risks")) group.risks.push_back(risk.Scalar());
+  for (const auto& risk : fields.list("risks")) group.risks.push_back(risk.text);
   std::map<SubscriptionKey, std::size_t> index;
   for (const auto& line : fields.list("cursors")) {
     auto removal = read_removal(line);
@@ -201,8 +212,8 @@ settings::Bookies read_bookies(Fields fields) {
   bookies.metrics_port =
       fields.required("metrics_port", [](const auto& text) { return parse_number<std::uint16_t>(text); });
   for (const auto& url : fields.list("urls")) {
-    if (const auto valid = settings::is_bookie_url(url.Scalar()); !valid) reject(url, valid.error().text());
-    bookies.urls.push_back(url.Scalar());
+    if (const auto valid = settings::is_bookie_url(url.text); !valid) reject(url, valid.error().text());
+    bookies.urls.push_back(url.text);
   }
   fields.finish({});
   return bookies;
@@ -218,24 +229,24 @@ FullestDisk read_disk(Fields fields) {
   return disk;
 }
 
-Plan read_plan(const YAML::Node& document) {
-  if (!document.IsMap() || !document["tidemark_plan"])
+Plan read_plan(const YamlValue& document) {
+  if (std::ranges::count(document.items, "tidemark_plan", &YamlValue::text) == 0)
     reject(document, "this is not a Tidemark plan, or it was not written with --format yaml");
   Fields fields(document);
   if (fields.required("tidemark_plan", as_count) != 3)
     reject(document, "the plan was written by another version of Tidemark");
   if (fields.optional("end_of_plan", as_flag) != true)
-    reject(YAML::Node(), "the plan is truncated: its last line, 'end_of_plan: true', is missing");
+    reject(YamlValue(), "the plan is truncated: its last line, 'end_of_plan: true', is missing");
   Plan plan;
   plan.created_ms = fields.required("created", as_time);
   plan.cluster = fields.required("cluster", as_text);
   plan.source.url = fields.required("url", as_text);
   plan.source.config = fields.optional("config", as_text).value_or("");
   plan.source.state = fields.optional("state", as_text).value_or("");
-  if (fields.has("bookies")) plan.source.bookies = read_bookies(Fields(document["bookies"]));
-  if (fields.has("fullest_disk")) plan.disk = read_disk(Fields(document["fullest_disk"]));
+  if (fields.has("bookies")) plan.source.bookies = read_bookies(Fields(fields.peek("bookies")));
+  if (fields.has("fullest_disk")) plan.disk = read_disk(Fields(fields.peek("fullest_disk")));
   for (const auto& entry : fields.list("include")) {
-    if (const auto added = add_included(entry.Scalar(), plan.include); !added) reject(entry, added.error().text());
+    if (const auto added = add_included(entry.text, plan.include); !added) reject(entry, added.error().text());
   }
   if (!fields.has("remove")) reject(document, "'remove' is missing");
   std::set<SubscriptionKey> seen;
@@ -256,7 +267,7 @@ Plan read_plan(const YAML::Node& document) {
 
 Result<Plan> parse_plan(const std::string& text, const std::string& file) {
   try {
-    return read_plan(YAML::Load(text));
+    return read_plan(parse_yaml(text));
   } catch (const YAML::Exception& error) {
     const auto where = error.mark.is_null() ? file : fmt::format("{}:{}", file, error.mark.line + 1);
     return Error{Errc::kMalformed, fmt::format("{}: {}. Correct the file or run `tidemark plan` again.", where,

@@ -1,0 +1,24 @@
+#pragma once
+
+#include <yaml-cpp/mark.h>
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace tidemark::cleanup {
+
+// A YAML value. A YAML::Node takes about 700 bytes, which is too much for the million values of a large plan.
+struct YamlValue {
+  enum class Kind : std::uint8_t { kNull, kScalar, kList, kMap };
+
+  Kind kind = Kind::kNull;
+  YAML::Mark mark = YAML::Mark::null_mark();
+  std::string text = {};              // of a scalar
+  std::vector<YamlValue> items = {};  // in a map, keys and values alternate
+};
+
+// Parses the first document in `text`. Throws YAML::Exception for a syntax error or an alias. Thread-safe.
+YamlValue parse_yaml(const std::string& text);
+
+}  // namespace tidemark::cleanup
