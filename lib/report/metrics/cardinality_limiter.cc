@@ -53,7 +53,8 @@ CardinalityLimiter::Selection CardinalityLimiter::select(const results::Evaluati
   });
   for (const auto* verdict : worst) of_topic(*verdict)[std::string(verdict->cursor)] = now;
 
-  // Cursors selected in the last 24 hours keep their Prometheus series, so that the series do not flap.
+  // Cursors selected in the last 24 hours keep their Prometheus series while there is room, so that the series do not
+  // flap.
   std::vector<const Verdict*> kept;
   std::map<std::string_view, results::TopicPtr> topics;
   for (auto& [name, cursors] : last_chosen_) {
@@ -69,7 +70,8 @@ CardinalityLimiter::Selection CardinalityLimiter::select(const results::Evaluati
     if (topic) topics.emplace_hint(topics.end(), topic->name, topic);
   }
   std::erase_if(last_chosen_, [](const auto& entry) { return entry.second.empty(); });
-  keep_largest(kept, max, [&](const Verdict& verdict) { return of_topic(verdict).find(verdict.cursor)->second; });
+  keep_largest(kept, max - worst.size(),
+               [&](const Verdict& verdict) { return of_topic(verdict).find(verdict.cursor)->second; });
 
   selection.cursors = std::move(worst);
   selection.cursors.insert(selection.cursors.end(), kept.begin(), kept.end());

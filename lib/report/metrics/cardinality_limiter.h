@@ -1,5 +1,5 @@
 #pragma once
-// Chooses the cursors that get their own Prometheus series. To avoid flapping, a chosen cursor keeps its series for up
+// Chooses the cursors that get their own Prometheus series. Within the limit, a chosen cursor keeps its series for up
 // to 24 more hours, as does a cursor whose finding was restored from Prometheus. Not thread-safe.
 
 #include <cstddef>
@@ -26,7 +26,7 @@ class CardinalityLimiter {
   };
 
   // Selects the cursors that get their own Prometheus series: the `max` cursors with findings whose topics have the
-  // most reclaimable bytes, plus up to `max` that were selected in the last 24 hours. The result points into
+  // most reclaimable bytes. Any room that is left goes to those selected in the last 24 hours. The result points into
   // `evaluation`.
   Selection select(const results::Evaluation& evaluation, std::size_t max, TimeMs now);
 

@@ -47,16 +47,13 @@ TEST_CASE("a selected cursor keeps its series for a day after it recovers") {
   CardinalityLimiter limiter;
   std::vector<model::CursorVerdict> cursors;
   cursors = {cursor("a", 10), cursor("b", 5)};
-  CHECK(names(limiter.select(evaluation_of(cursors), 1, 0)) == "a");
-
-  cursors = {cursor("a", 10), cursor("b", 20)};
-  CHECK(names(limiter.select(evaluation_of(cursors), 1, kHour)) == "ab");
+  CHECK(names(limiter.select(evaluation_of(cursors), 2, 0)) == "ab");
   cursors[0].state = State::kOk;
-  const auto later = limiter.select(evaluation_of(cursors), 1, 23 * kHour);
+  const auto later = limiter.select(evaluation_of(cursors), 2, 23 * kHour);
   CHECK(names(later) == "ab");
   CHECK(later.suppressed == 0);
-  CHECK(names(limiter.select(evaluation_of(cursors), 1, 24 * kHour)) == "b");
-  CHECK(names(limiter.select(evaluation_of(cursors), 1, 25 * kHour)) == "b");
+  CHECK(names(limiter.select(evaluation_of(cursors), 2, 24 * kHour)) == "b");
+  CHECK(names(limiter.select(evaluation_of(cursors), 2, 25 * kHour)) == "b");
 }
 
 TEST_CASE("a recovered cursor keeps its series although its topic is packed") {
@@ -77,7 +74,7 @@ TEST_CASE("a cursor taken over from another instance keeps its series for a day"
   CHECK(names(limiter.select(evaluation_of(cursors), 5, 25 * kHour)).empty());
 }
 
-TEST_CASE("previously selected cursors are limited and never displace a worse cursor") {
+TEST_CASE("previously selected cursors count toward the limit and never displace a worse cursor") {
   CardinalityLimiter limiter;
   std::vector<model::CursorVerdict> cursors;
   // A different cursor has the most reclaimable bytes in each poll.
@@ -85,10 +82,7 @@ TEST_CASE("previously selected cursors are limited and never displace a worse cu
     cursors.clear();
     for (int i = 0; i < 6; ++i) cursors.push_back(cursor(std::to_string(i), i == worst ? 100 : 1));
     const auto chosen = names(limiter.select(evaluation_of(cursors), 1, worst * kHour));
-    INFO(chosen);
-    CHECK(chosen.find(std::to_string(worst)) != std::string::npos);
-    CHECK(chosen.size() == (worst == 0 ? 1U : 2U));
-    if (worst > 0) CHECK(chosen.find(std::to_string(worst - 1)) != std::string::npos);
+    CHECK(chosen == std::to_string(worst));
   }
 }
 
@@ -98,9 +92,9 @@ TEST_CASE("a deleted cursor loses its series immediately") {
   cursors = {cursor("a", 10)};
   CHECK(names(limiter.select(evaluation_of(cursors), 1, 0)) == "a");
   cursors = {cursor("b", 10)};
-  CHECK(names(limiter.select(evaluation_of(cursors), 1, kHour)) == "b");
-  cursors = {cursor("a", 1), cursor("b", 10)};
-  CHECK(names(limiter.select(evaluation_of(cursors), 1, 2 * kHour)) == "b");
+  CHECK(names(limiter.select(evaluation_of(cursors), 2, kHour)) == "b");
+  cursors = {cursor("a", 1, State::kOk), cursor("b", 10)};
+  CHECK(names(limiter.select(evaluation_of(cursors), 2, 2 * kHour)) == "b");
 }
 
 }  // namespace cardinality_limiter_test
