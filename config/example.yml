@@ -67,11 +67,11 @@ poll:
   interval: 1m
   # How often to list brokers, namespaces, policies and topics.
   topology_interval: 10m
-  # Rate limit per broker for detailed stats of individual topics. auto is 5 for serve and up to 500 for a one-time scan.
+  # Rate limit per broker for detailed stats of individual topics. auto is 5 to 500, depending on the queued reads.
   topic_requests_per_second: auto
-  # Rate limit per cluster for reading the metadata of unloaded topics. auto is 20 for serve and up to 500 for a one-time scan.
+  # Rate limit per cluster for reading the metadata of unloaded topics. auto is 20 to 500, depending on the queued reads.
   metadata_requests_per_second: auto
-  # Maximum concurrent requests per broker.
+  # Maximum concurrent stats requests per broker.
   requests_in_flight: 2
   # Timeout for each request other than broker stats.
   request_timeout: 30s

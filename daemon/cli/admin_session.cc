@@ -6,6 +6,8 @@
 #include <ranges>
 #include <utility>
 
+#include "daemon/cli/lookup_queues.h"
+#include "daemon/cli/progress_bar.h"
 #include "daemon/monitor/from_settings.h"
 #include "pulsar/cluster_responses.h"
 
@@ -24,6 +26,8 @@ Result<std::unique_ptr<AdminSession>> AdminSession::create(const settings::Setti
   session->bookie_client_ = std::move(*bookie_client);
   session->bookies_ = connection->bookies;
   session->request_timeout_ = settings.poll.request_timeout;
+  const auto poll = inventory_options_of(settings, cluster, *connection);
+  session->pace_limits_ = {poll.requests_in_flight, poll.topic_rate(SIZE_MAX), poll.metadata_rate(SIZE_MAX)};
   session->seed_ = connection->seed;
   session->client_ = std::move(*client);
   session->fetcher_.emplace(*session->client_, connection->credentials, connection->seed, connection->bookies,
@@ -94,18 +98,34 @@ cleanup::Reply AdminSession::send(http::Method method, const std::string& path) 
   return send_once(method, path);
 }
 
+void AdminSession::run_lookups(std::vector<cleanup::Lookup> lookups) {
+  read_broker_list();
+  ProgressBar progress(io_, {"Checking subscriptions", "Checking subscriptions", "Writing the plan"});
+  collect::Dispatcher dispatcher(io_.get_executor(), progress, pace_limits_);
+  LookupQueues queues(dispatcher, [this](std::string path) { return fetch(http::Method::kGet, std::move(path)); });
+  progress.show();
+  run(queues.run(std::move(lookups)));
+  io_.poll();  // A redraw that is already due cannot be cancelled.
+  progress.hide();
+}
+
 cleanup::Reply AdminSession::send_once(http::Method method, const std::string& path) {
+  return run(fetch(method, path));
+}
+
+boost::asio::awaitable<cleanup::Reply> AdminSession::fetch(http::Method method, std::string path) {
   const inventory::Request request{pulsar::parse_path(path), model::Target::kBroker, seed_.authority(), path};
   cleanup::Reply reply;
-  const auto head = run(fetcher_->stream(request, http::append_to(reply.body), method));
+  auto sink = http::append_to(reply.body);
+  const auto head = co_await fetcher_->stream(request, std::move(sink), method);
   if (!head) {
     reply.error = head.error();
-    return reply;
+    co_return reply;
   }
   reply.status = head->status;
   reply.message_headers = head->extension_headers;
   if (!reply.ok()) reply.error = fetcher_->status_error(request, *head, method);
-  return reply;
+  co_return reply;
 }
 
 std::vector<std::string> AdminSession::configured_bookies() const {

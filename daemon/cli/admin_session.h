@@ -10,6 +10,7 @@
 
 #include "base/result.h"
 #include "cleanup/admin_api.h"
+#include "collect/dispatcher.h"
 #include "collect/fetch.h"
 #include "http/client/client.h"
 #include "settings/settings.h"
@@ -27,6 +28,8 @@ class AdminSession final : public cleanup::AdminApi {
   cleanup::Reply get(const std::string& path) override { return send(http::Method::kGet, path); }
   std::string broker_metric(const std::string& broker, std::string_view name) override;
   cleanup::Reply send(http::Method method, const std::string& path);
+  // Runs the lookups concurrently, and shows their progress if stderr is a terminal.
+  void run_lookups(std::vector<cleanup::Lookup> lookups);
 
   // Returns the "host:port" of each URL in clusters[].bookies.urls.
   std::vector<std::string> configured_bookies() const;
@@ -42,6 +45,7 @@ class AdminSession final : public cleanup::AdminApi {
   template <class T>
   T run(boost::asio::awaitable<T> work);
   void read_broker_list();
+  boost::asio::awaitable<cleanup::Reply> fetch(http::Method method, std::string path);
   cleanup::Reply send_once(http::Method method, const std::string& path);
   cleanup::Reply send_to_bookie(const std::string& name, const std::string& path, http::GetOptions options);
 
@@ -54,6 +58,7 @@ class AdminSession final : public cleanup::AdminApi {
   std::unique_ptr<http::Client> bookie_client_;
   std::map<std::string, urls::Origin> bookies_;
   Duration request_timeout_{0};
+  collect::PaceLimits pace_limits_;
 };
 
 }  // namespace tidemark::daemon

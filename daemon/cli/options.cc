@@ -220,7 +220,7 @@ Result<settings::Cluster> chosen_cluster(const settings::Settings& settings, con
 
 Result<inventory::Filter> parse_filter(const FilterArguments& text) {
   inventory::Filter filter{text.tenant, text.ns, text.topic};
-  if (!filter.tenant.empty() && filter.tenant.find('/') != std::string::npos) {
+  if (filter.tenant.find('/') != std::string::npos) {
     return Error{Errc::kConfig, "--tenant: '" + filter.tenant + "' has a slash; for a namespace use --namespace"};
   }
   if (!filter.ns.empty() && !model::is_namespace_name(filter.ns)) {

@@ -9,6 +9,7 @@
 
 #include "base/log.h"
 #include "base/units.h"
+#include "collect/dispatcher.h"
 #include "daemon/cli/output.h"
 #include "report/text/display_text.h"
 
@@ -19,9 +20,7 @@ constexpr Duration kRedrawInterval{200};
 // A request that has been pending for this long is shown instead of the remaining time.
 constexpr Duration kStalledAfter{3000};
 
-Duration steady_time() {
-  return std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now().time_since_epoch());
-}
+Duration steady_time() { return Duration{collect::steady_ms()}; }
 
 }  // namespace
 
@@ -30,11 +29,20 @@ void ProgressBar::show() {
   visible_ = true;
   // A line that reaches the last column would wrap, and could then not be overwritten.
   const auto width = terminal_width(STDERR_FILENO) - 1;
+  if (estimate_.fraction() && !pending_.empty()) print_preview(width);
   std::cerr << "\r" + report::shorten(line(width), width) + "\x1b[K" << std::flush;
   timer_.expires_after(kRedrawInterval);
   timer_.async_wait([this](const boost::system::error_code& cancelled) {
     if (!cancelled) show();
   });
+}
+
+void ProgressBar::print_preview(std::size_t width) {
+  queues_ran_ += kRedrawInterval;
+  if (queues_ran_ < next_preview_) return;
+  next_preview_ *= 3;
+  const auto text = preview_(width);
+  if (std::exchange(last_preview_, text) != text) std::cerr << "\r\x1b[K" + text;
 }
 
 void ProgressBar::hide() {
@@ -60,7 +68,7 @@ void ProgressBar::on_waiting_for_stats(const std::string& broker, Duration limit
 }
 
 void ProgressBar::on_progress(const std::string& queue, std::size_t completed, std::size_t remaining) {
-  if (visible_) estimate_.update(queue, completed, remaining, steady_time());
+  estimate_.update(queue, completed, remaining, steady_time());
 }
 
 std::string ProgressBar::line(std::size_t width) const {
@@ -69,13 +77,14 @@ std::string ProgressBar::line(std::size_t width) const {
   const auto percent = static_cast<std::size_t>(100 * fraction.value_or(0));
   if (!pending_.empty() && (!fraction || now - pending_.front().sent >= kStalledAfter)) {
     const auto& oldest = pending_.front();
-    return fmt::format("{}: waiting for {} ({})", fraction ? fmt::format("{}% done", percent) : "Listing topics",
+    return fmt::format("{}: waiting for {} ({})", fraction ? fmt::format("{}% done", percent) : labels_.before,
                        report::escape_unprintable(oldest.server), pulsar::name_of(oldest.endpoint));
   }
-  if (!fraction) return "Listing topics";
-  if (percent == 100) return reads_prometheus_ ? "Reading history from Prometheus" : "Evaluating subscriptions";
+  if (!fraction) return labels_.before;
+  if (percent == 100) return labels_.after;
   const auto cells = std::min<std::size_t>(40, width / 3);
-  auto text = fmt::format("Inspecting topics [{:-<{}}] {:2}%", std::string(cells * percent / 100, '#'), cells, percent);
+  auto text =
+      fmt::format("{} [{:-<{}}] {:2}%", labels_.during, std::string(cells * percent / 100, '#'), cells, percent);
   if (const auto left = estimate_.time_left(now))
     text += "  ETA " + format_duration(std::chrono::ceil<std::chrono::seconds>(*left));
   return text;

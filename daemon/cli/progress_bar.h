@@ -3,7 +3,9 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <cstddef>
+#include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "collect/observer.h"
@@ -11,12 +13,23 @@
 
 namespace tidemark::daemon {
 
+// The text of a progress bar before, while and after its queues run.
+struct ProgressLabels {
+  std::string before = "Listing topics";
+  std::string during = "Inspecting topics";
+  std::string after = "Evaluating subscriptions";
+};
+
 // Shows the progress of a scan on one line of stderr. Use on the I/O thread only.
 class ProgressBar : public collect::Observer {
  public:
-  // `io` must outlive the progress bar. `reads_prometheus` tells whether history is read after the topics.
-  explicit ProgressBar(boost::asio::io_context& io, bool reads_prometheus = false)
-      : timer_(io), reads_prometheus_(reads_prometheus) {}
+  // `io` must outlive the progress bar.
+  explicit ProgressBar(boost::asio::io_context& io, ProgressLabels labels = {})
+      : timer_(io), labels_(std::move(labels)) {}
+
+  // Prints the lines that `preview` returns above the bar, at growing intervals and if they have changed. It is called
+  // only while a request from the queues is in flight. Its argument is the maximum width of a line.
+  void set_preview(std::function<std::string(std::size_t width)> preview) { preview_ = std::move(preview); }
 
   // Redraws the line periodically while `io` runs. Does nothing unless stderr is a terminal.
   void show();
@@ -35,10 +48,15 @@ class ProgressBar : public collect::Observer {
     Duration sent;
   };
 
+  void print_preview(std::size_t width);
   std::string line(std::size_t width) const;
 
   boost::asio::steady_timer timer_;
-  bool reads_prometheus_;
+  ProgressLabels labels_;
+  std::function<std::string(std::size_t)> preview_ = [](std::size_t) { return std::string(); };
+  std::string last_preview_;
+  Duration queues_ran_{0};       // measured in redraws
+  Duration next_preview_{5000};  // a value of `queues_ran_`
   ProgressEstimate estimate_;
   std::vector<PendingRequest> pending_;  // Oldest first.
   bool visible_ = false;

@@ -1,16 +1,22 @@
 #include "daemon/cli/single_scan.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <optional>
+#include <ranges>
 #include <string>
 
+#include "base/units.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/progress_bar.h"
 #include "daemon/cli/run_blocking.h"
 #include "daemon/cli/saved_state.h"
 #include "daemon/monitor/access_text.h"
+#include "report/overview.h"
+#include "report/text/display_text.h"
 #include "storage/state_folder.h"
 
 namespace tidemark::daemon {
@@ -18,7 +24,7 @@ namespace {
 
 // Topics outside the filter are not restored, because they are not polled and totals would appear to drop.
 storage::TopicFilter topic_predicate(const inventory::Filter& filter) {
-  if (filter.tenant.empty() && filter.ns.empty() && filter.topic.empty()) return {};
+  if (filter.tenant_name().empty()) return {};
   return [&filter](std::string_view topic) { return filter.matches_topic(std::string(topic)); };
 }
 
@@ -61,9 +67,23 @@ std::optional<Error> empty_scan_error(const inventory::Filter& filter, const Pol
   if (!filter.ns.empty() && !has_namespace([&](const auto& name) { return name == filter.ns; }))
     return unknown("--namespace", filter.ns);
   const auto in_tenant = [&](const auto& name) { return name.starts_with(filter.tenant + "/"); };
-  if (filter.ns.empty() && !filter.tenant.empty() && !has_namespace(in_tenant))
-    return unknown("--tenant", filter.tenant);
+  if (!filter.tenant.empty() && !has_namespace(in_tenant)) return unknown("--tenant", filter.tenant);
   return std::nullopt;
+}
+
+// Names no state, because a preview has no history.
+std::string largest_so_far(const results::Evaluation& evaluation, std::size_t width) {
+  constexpr std::size_t kMaxGroups = 5;
+  auto groups = report::largest_first(evaluation);
+  std::erase_if(groups, [](const auto& group) { return group.rank_bytes == 0; });
+  if (groups.empty()) return {};
+  std::string text = "Largest idle or stuck backlogs so far (Ctrl-C stops the scan):\n";
+  for (const auto& group : groups | std::views::take(kMaxGroups)) {
+    const auto line = fmt::format("  >= {:>9}  {} in {}", format_bytes(group.rank_bytes), group.name(),
+                                  model::namespace_of(group.worst.topic));
+    text += report::shorten(report::escape_unprintable(line), width) + "\n";
+  }
+  return text + "\n";
 }
 
 boost::asio::awaitable<PollResult> resume_and_poll(ClusterMonitor* monitor) {
@@ -100,7 +120,9 @@ Result<PollResult> scan_once(const settings::Settings& settings, const settings:
   boost::asio::io_context io(1);
   boost::asio::thread_pool pool(1);
   report::SelfMetrics metrics(TIDEMARK_VERSION);
-  ProgressBar progress(io, /*reads_prometheus=*/!settings.restore.prometheus_url.empty());
+  ProgressLabels labels;
+  if (!settings.restore.prometheus_url.empty()) labels.after = "Reading history from Prometheus";
+  ProgressBar progress(io, std::move(labels));
   MonitorOptions options;
   options.single_scan = true;
   options.filter = filter;
@@ -109,6 +131,7 @@ Result<PollResult> scan_once(const settings::Settings& settings, const settings:
   if (!monitor) return monitor.error();
   auto* running = monitor->get();
   if (!settings.state.path.empty()) restore_history(settings, *running);
+  progress.set_preview([running](std::size_t width) { return largest_so_far(running->preview(), width); });
   progress.show();
   bool interrupted = false;
   auto result = run_blocking(io, resume_and_poll(running), [running, &interrupted] {

@@ -89,7 +89,8 @@ Result<void> add_lookups(const PlanArguments& command, const settings::Settings&
                           !storage::StateFolder::other_file(storage::StateFolder::file_in(state, "")).empty();
   if (!state.empty() && uses_state) options.source.state = std::filesystem::absolute(state);
   auto snapshot = std::make_shared<model::Snapshot>(*input.snapshot);
-  cleanup::look_up_topics(**session, *snapshot, *input.evaluation, options);
+  if (auto lookups = cleanup::plan_lookups(*snapshot, *input.evaluation, options); !lookups.empty())
+    (*session)->run_lookups(std::move(lookups));
   input.snapshot = std::move(snapshot);
   return {};
 }

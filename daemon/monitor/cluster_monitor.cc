@@ -60,8 +60,7 @@ bool is_reportable(const std::optional<Error>& problem) { return problem && prob
 
 inventory::Options with_overrides(inventory::Options options, const MonitorOptions& overrides) {
   options.single_scan = overrides.single_scan;
-  if (const auto& filter = overrides.filter; !filter.tenant.empty() || !filter.ns.empty() || !filter.topic.empty())
-    options.filter = filter;
+  if (!overrides.filter.tenant_name().empty()) options.filter = overrides.filter;
   options.filter.current_consumers = overrides.filter.current_consumers;
   if (!overrides.serving) options.memory = {};
   const auto scale = [&](Duration length) {
@@ -259,6 +258,13 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   result.clock_shift = history_.release_clock_shift();
   result.took = std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now() - before);
   co_return result;
+}
+
+results::Evaluation ClusterMonitor::preview() {
+  constexpr std::size_t kMaxTopics = 10'000;  // All topics would block the I/O thread until requests time out.
+  const auto snapshot = inventory_.preview(kMaxTopics);
+  history::History scratch(history_options_);
+  return detect::evaluate(*snapshot, inventory_.topics(), scratch, patterns_, thresholds_, {});
 }
 
 void ClusterMonitor::stop() {

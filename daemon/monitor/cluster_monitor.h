@@ -53,7 +53,7 @@ struct MonitorOptions {
   bool serving = false;
   inventory::Filter filter;
   collect::Observer* observer = nullptr;  // If set, it receives the request events instead of the request metrics.
-  // Simulated seconds per real second. Values above 1 also disable request rate limits.
+  // Simulated seconds per real second.
   double time_scale = 1;
   // The addresses of simulated bookies, keyed by the host:port under which they are reported.
   std::map<std::string, urls::Origin> bookies;
@@ -82,6 +82,10 @@ class ClusterMonitor {
 
   // Runs one poll with the start time `at`. Failed requests are reported in PollResult::problems.
   boost::asio::awaitable<PollResult> poll(TimeMs at);
+
+  // Evaluates the largest topics that a one-time scan has read so far, without history. Call it while the scan waits
+  // for a broker. It does not change the result of the scan.
+  results::Evaluation preview();
 
   // Cancels a running poll by closing its connections. The monitor cannot poll again.
   void stop();

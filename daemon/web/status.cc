@@ -59,6 +59,8 @@ void write_poll(JsonWriter& json, const PublishedCluster& cluster) {
     json.member("unknown", poll.evaluation->coverage.unknown);
   });
   json.member("inspection_queue_length", snapshot.inspection_queue_length);
+  json.member("pending_topics", poll.evaluation->totals().topics.pending);
+  json.member("pending_time_left_ms", snapshot.pending_time_left_ms);
   json.member("omitted_topics", poll.evaluation->omitted.topics);
   write_problems(json, cluster);
 }

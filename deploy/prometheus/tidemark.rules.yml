@@ -53,7 +53,7 @@ groups:
       - record: part:tidemark_disk_used_bytes:sum
         expr: |
           sum by (pulsar_cluster, part) (tidemark_disk_used_bytes{part!="remainder"})
-            and on (pulsar_cluster) tidemark_disk_used_bytes{part="remainder"}
+            and on (pulsar_cluster) (tidemark_disk_used_bytes{part="remainder"} or tidemark_namespace_unmeasured_topics > 0)
           or
           max by (pulsar_cluster, part) (tidemark_disk_used_bytes{part="remainder"}) - on (pulsar_cluster) group_left () (
             sum by (pulsar_cluster) (tidemark_disk_used_bytes{part="topics"})

@@ -45,6 +45,8 @@ paths:
                         not_visible: []
                       coverage: {listed: 120, evaluated: 118, unknown: 2}
                       inspection_queue_length: 0
+                      pending_topics: 0
+                      pending_time_left_ms: null
                       omitted_topics: 0
                       brokers:
                         - {name: "broker-0:8080", reachable: true, partial: false, topics: 118, problem: null}
@@ -712,6 +714,8 @@ components:
                 not_visible: &texts {type: array, items: {type: string}}
             coverage: {$ref: "#/components/schemas/TopicCounts"}
             inspection_queue_length: {type: integer}
+            pending_topics: {type: integer, description: The part of `coverage.unknown` that has not been read yet.}
+            pending_time_left_ms: {type: [integer, "null"], description: The time to read them at the pace of the last poll.}
             omitted_topics: {type: integer, description: Topics whose findings do not fit in `memory.max_bytes`.}
             brokers:
               type: array

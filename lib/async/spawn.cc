@@ -84,12 +84,12 @@ struct Tasks::State {
   asio::any_io_executor executor;
   std::size_t running = 0;
   std::exception_ptr first_exception;
-  // The timers on which Tasks::idle() calls are waiting. They are cancelled when the last task ends.
+  // The timers on which idle() and next_end() are waiting. They are cancelled whenever a task ends.
   ListedTimer::List waiters;
 
   void ended(const std::exception_ptr& thrown) {
     if (!first_exception) first_exception = thrown;
-    if (--running > 0) return;
+    --running;
     for (auto* waiter : waiters) waiter->cancel();
   }
 };
@@ -113,7 +113,6 @@ asio::awaitable<bool> Tasks::idle(Duration deadline) {
   const auto until = asio::steady_timer::clock_type::now() + deadline;
   ListedTimer timer(state->executor, state->waiters);
   bool late = false;
-  // Check again after each wake-up, because a new task may have started before this coroutine resumed.
   while (state->running > 0 && !late) {
     late = co_await timer.wait_until(until);
   }
@@ -124,6 +123,12 @@ asio::awaitable<void> Tasks::join() {
   const auto state = state_;
   while (state->running > 0) co_await idle(std::chrono::hours{1});
   if (state->first_exception) std::rethrow_exception(state->first_exception);
+}
+
+asio::awaitable<void> Tasks::next_end() {
+  const auto state = state_;
+  ListedTimer timer(state->executor, state->waiters);
+  co_await timer.wait_until(asio::steady_timer::time_point::max());
 }
 
 struct Timers::State {

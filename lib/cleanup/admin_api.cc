@@ -157,45 +157,61 @@ Result<void> FunctionRegistry::mark(const std::string& topic, const std::string&
   return {};
 }
 
-void look_up_topics(AdminApi& api, model::Snapshot& snapshot, const results::Evaluation& evaluation,
-                    PlanOptions& options) {
+namespace {
+
+Lookup policy_lookup(const std::string& topic, model::Snapshot& snapshot, PlanOptions& options) {
+  return {"", [topic, &snapshot, &options](AdminApi& api) {
+            const auto done =
+                read_protecting_policies(api, topic, snapshot.protection_marks, snapshot.topic_policies[topic]);
+            options.lookups[topic] = done ? "" : done.error().text();
+          }};
+}
+
+using Subscriptions = std::vector<std::pair<std::string, std::string>>;  // topics and subscription names
+
+// tidemark-cleanup repeats the next two checks, and reports their failures.
+Lookup function_lookup(Subscriptions of_namespace, model::ProtectionMarks& marks) {
+  return {"", [subscriptions = std::move(of_namespace), &marks](AdminApi& api) {
+            FunctionRegistry functions(api);
+            for (const auto& [topic, name] : subscriptions) static_cast<void>(functions.mark(topic, name, marks));
+          }};
+}
+
+Lookup message_lookup(const model::TopicView& topic, model::Position from, model::ProtectionMarks& marks,
+                      PlanOptions& options) {
+  return {topic.owner, [&topic, from, &marks, &options](AdminApi& api) {
+            const auto delayed = sample_messages(api, topic, from, marks);
+            if (delayed && *delayed) options.last_delayed.emplace(topic.name, **delayed);
+          }};
+}
+
+}  // namespace
+
+std::vector<Lookup> plan_lookups(model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                                 PlanOptions& options) {
   auto draft_options = options;
   draft_options.require_metadata = false;  // The draft must include the topics that lack a lookup.
   const auto draft = make_plan(snapshot, evaluation, draft_options);
-  auto& marks = snapshot.protection_marks;
-  FunctionRegistry functions(api);
-  auto& lookups = options.lookups;
-  int timeouts_left = 3;  // a hung broker must not cost one timeout per topic
-  const auto send = [&](const auto& requests) {
-    Result<void> done = Error{Errc::kTimeout, "not checked, because earlier requests timed out"};
-    if (timeouts_left > 0) done = requests();
-    if (!done && done.error().code() == Errc::kTimeout) --timeouts_left;
-    return done;
-  };
-  for (const auto* removal : draft.removals()) {
-    const auto& topic = removal->topic;
-    if (std::ranges::none_of(removal->cursors, &PlannedCursor::unloaded) || lookups.contains(topic)) continue;
-    const auto done = send([&] { return read_protecting_policies(api, topic, marks, snapshot.topic_policies[topic]); });
-    lookups[topic] = done ? "" : done.error().text();
-  }
-  // tidemark-cleanup repeats the remaining checks, and reports their failures.
+  std::vector<Lookup> lookups;
+  std::map<std::string_view, Subscriptions> by_namespace;
   std::map<std::string_view, model::Position> slowest;  // of each loaded partition
   for (const auto* removal : draft.removals()) {
-    static_cast<void>(send([&] { return functions.mark(removal->topic, removal->subscription, marks); }));
+    const auto ns = model::namespace_of(removal->topic);
+    by_namespace[ns].emplace_back(removal->topic, removal->subscription);
     for (const auto& cursor : removal->cursors) {
-      if (cursor.unloaded) continue;
-      auto& position = slowest.try_emplace(cursor.topic, cursor.mark_delete).first->second;
-      position = std::min(position, cursor.mark_delete);
+      if (!cursor.unloaded) {
+        auto& position = slowest.try_emplace(cursor.topic, cursor.mark_delete).first->second;
+        position = std::min(position, cursor.mark_delete);
+      } else if (options.lookups.try_emplace(removal->topic).second && !snapshot.without_topic_policies.contains(ns)) {
+        lookups.push_back(policy_lookup(removal->topic, snapshot, options));
+      }
     }
   }
-  for (const auto& entry : slowest) {
-    static_cast<void>(send([&]() -> Result<void> {
-      const auto delayed = sample_messages(api, *evaluation.find_view(entry.first), entry.second, marks);
-      if (!delayed) return delayed.error();
-      if (*delayed) options.last_delayed.emplace(entry.first, **delayed);
-      return {};
-    }));
-  }
+  auto& marks = snapshot.protection_marks;
+  for (auto& [ns, subscriptions] : by_namespace) lookups.push_back(function_lookup(std::move(subscriptions), marks));
+  for (const auto& [topic, from] : slowest)
+    lookups.push_back(message_lookup(*evaluation.find_view(topic), from, marks, options));
+  return lookups;
 }
 
 }  // namespace tidemark::cleanup

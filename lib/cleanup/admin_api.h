@@ -2,10 +2,12 @@
 // Blocking, read-only access to Pulsar's admin API, for the checks that a snapshot cannot answer.
 
 #include <chrono>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/result.h"
 #include "base/time.h"
@@ -85,9 +87,16 @@ class FunctionRegistry {
   std::map<std::string, Cached> by_namespace_;
 };
 
-// Adds to `snapshot` and `options` the evidence that a scan does not read, for the subscriptions that make_plan() would
-// list.
-void look_up_topics(AdminApi& api, model::Snapshot& snapshot, const results::Evaluation& evaluation,
-                    PlanOptions& options);
+// Requests that depend on each other, and the use of their responses.
+struct Lookup {
+  std::string broker;  // the owner of the topic; empty if unknown
+  // May be called again after one of its requests has failed. The last call decides the result.
+  std::function<void(AdminApi&)> run;
+};
+
+// Returns the lookups that add to `snapshot` and `options` the evidence that a scan does not read, for the
+// subscriptions that make_plan() would list. They may run in any order, and refer to all three arguments.
+std::vector<Lookup> plan_lookups(model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                                 PlanOptions& options);
 
 }  // namespace tidemark::cleanup

@@ -133,7 +133,7 @@ struct Plan {
   Freed frees() const;
 };
 
-// The topics that look_up_topics() has checked, without "-partition-N". The value is why a check failed, or empty.
+// The topics that plan_lookups() has checked, without "-partition-N". The value is why a check failed, or empty.
 using TopicLookups = std::map<std::string, std::string, std::less<>>;
 
 struct PlanOptions {

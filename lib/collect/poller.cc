@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cassert>
 #include <chrono>
 #include <functional>
@@ -19,58 +20,29 @@ namespace {
 
 using pulsar::Endpoint;
 
-// Each broker has a request queue, named by its ID. Metadata requests share this cluster-wide queue.
-constexpr const char* kMetadataQueue = "metadata";
 // The growing pauses between this many retries outlast the one-second window of a broker's rate limit.
 constexpr int kMaxRetries = 7;
-
-std::int64_t steady_ms() {
-  return std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now().time_since_epoch()).count();
-}
 
 bool is_decode_error(const Error& error) {
   return error.code() == Errc::kMalformed || error.code() == Errc::kTruncated || error.code() == Errc::kTooLarge;
 }
 
-bool is_metadata(Endpoint endpoint) {
-  return endpoint == Endpoint::kInternalInfo || endpoint == Endpoint::kSchemaMetadata ||
-         endpoint == Endpoint::kPartitions || endpoint == Endpoint::kSegmentLayout ||
-         endpoint == Endpoint::kSegmentStats;
-}
-
-// In the per-topic access modes, internal-info is sent together with the topic's other requests.
-std::string queue_of(const inventory::Request& request, const inventory::AccessDetector& access) {
-  const bool in_sweep = access.is_per_topic() && request.endpoint == Endpoint::kInternalInfo;
-  return is_metadata(request.endpoint) && !in_sweep ? kMetadataQueue : request.name;
-}
-
 // Brokers return HTTP 500 instead of 404 for the internal-info of a deleted topic.
-int normalized_status(Endpoint endpoint, int status) {
-  return endpoint == Endpoint::kInternalInfo && status == 500 ? 404 : status;
+int normalized_status(Endpoint endpoint, const model::Exchange& exchange) {
+  return endpoint == Endpoint::kInternalInfo && inventory::may_mean_no_topic(exchange) ? 404 : exchange.status;
 }
 
 // HTTP 404 is normal for a topic that was just deleted, and for a bookie whose admin API is disabled.
 bool is_expected(const inventory::Request& request, const model::Exchange& exchange) {
-  const int status = exchange.status;
   const auto endpoint = request.endpoint;
-  if (is_topic_policy(endpoint)) return status == 200 || inventory::means_no_topic_policy(status);
-  if (endpoint == Endpoint::kFunctions) return status == 200 || pulsar::means_no_function_worker(status);
-  // A broker with scalableTopicsEnabled=false does not have this endpoint.
-  if (endpoint == Endpoint::kScalableTopics) return status == 200 || status == 404;
-  if (endpoint == Endpoint::kInternalInfo && inventory::may_mean_no_topic(exchange)) return true;
-  if (status != 404) return status == 200;
+  const int status = normalized_status(endpoint, exchange);
+  if (status == 200) return true;
+  if (is_topic_policy(endpoint)) return inventory::means_no_topic_policy(status);
+  if (endpoint == Endpoint::kFunctions) return pulsar::means_no_function_worker(status);
+  if (status != 404) return false;
   if (request.target == model::Target::kBookie) return endpoint != Endpoint::kBookieMetrics;
-  return endpoint == Endpoint::kStats || endpoint == Endpoint::kInternalStats || is_metadata(endpoint);
-}
-
-std::vector<inventory::Request> next_requests(inventory::RequestScheduler& scheduler, const std::string& queue) {
-  if (queue != kMetadataQueue) return scheduler.next_inspection(queue);
-  if (auto request = scheduler.next_metadata_request()) return {std::move(*request)};
-  return {};
-}
-
-std::size_t queue_length(const inventory::RequestScheduler& scheduler, const std::string& queue) {
-  return queue == kMetadataQueue ? scheduler.metadata_queue_length() : scheduler.inspection_queue_length(queue);
+  // A broker with scalableTopicsEnabled=false has no list of scalable topics.
+  return !request.topic.empty() || endpoint == Endpoint::kScalableTopics;
 }
 
 }  // namespace
@@ -84,11 +56,13 @@ Poller::Poller(const asio::any_io_executor& executor, Fetcher& fetcher, inventor
       inventory_(inventory),
       observer_(observer),
       options_(std::move(options)),
-      timers_(executor) {}
+      timers_(executor),
+      dispatcher_(executor, observer, pace_limits()) {}
 
 void Poller::stop() {
   stopped_ = true;
   timers_.close();
+  dispatcher_.stop();
 }
 
 asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) {
@@ -98,7 +72,7 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) 
   deadline_ms_ = started_ms_ + options_.time_budget.count();
   new_problems_.clear();
   attempted_.clear();
-  timeouts_.clear();
+  queue_states_.clear();
   inventory_.begin_poll(at);
   co_await poll_topology();
   co_await poll_broker_stats();
@@ -123,29 +97,37 @@ void Poller::apply_access_mode() {
   if (!state.access.is_per_topic()) return;
   const auto is_normal = [&](const auto& problem) {
     const auto& [server, endpoint] = problem.first;
-    for (const auto restricted : {Endpoint::kBrokerStats, Endpoint::kClusters, Endpoint::kBrokers,
-                                  Endpoint::kRuntimeConfiguration, Endpoint::kBookies, Endpoint::kTenants}) {
-      if (endpoint == restricted) return state.access.lacks(restricted);
-    }
+    constexpr std::array kRestricted{Endpoint::kBrokerStats,          Endpoint::kClusters, Endpoint::kBrokers,
+                                     Endpoint::kRuntimeConfiguration, Endpoint::kBookies,  Endpoint::kTenants};
+    if (std::ranges::count(kRestricted, endpoint.value_or(Endpoint::kOther)) > 0) return state.access.lacks(*endpoint);
     return server != state.options.seed && std::ranges::count(state.topology.brokers(), server) > 0;
   };
   std::erase_if(problems_, is_normal);
   std::erase_if(new_problems_, is_normal);
 }
 
-// These requests are sent only for their side effect, so they are not recorded.
-asio::awaitable<void> Poller::send_preloads(Request next, NamespaceTimeouts* timeouts) {
-  auto requests = inventory_.scheduler().preloads_before(next);
+// The other jobs of the namespace wait meanwhile. They would otherwise repeat these requests, or load __change_events
+// before its metadata has been read.
+asio::awaitable<void> Poller::send_preloads(Request next, QueueId queue) {
+  constexpr Duration kRecheckDelay{2};
+  auto& scheduler = inventory_.scheduler();
+  auto& state = queue_states_[queue];
+  while (!state.preloading.insert(next.ns).second) co_await async::sleep_for(kRecheckDelay);
+  auto events = scheduler.events_request_before(next);
+  if (events && !state.timeouts.has_given_up(next.ns)) co_await send_paced(std::move(*events), queue);
+  // These requests are sent only for their side effect, so they are not recorded.
+  auto requests = scheduler.preloads_before(next);
   for (auto& request : requests) {
-    if (timeouts->has_given_up(request.ns)) break;
-    request.probe = timeouts->needs_probe(request.ns);
+    if (state.timeouts.has_given_up(request.ns)) break;
+    request.probe = state.timeouts.needs_probe(request.ns);
     const auto outcome = co_await fetch_buffered(request);
-    timeouts->on_result(request, outcome.exchange, inventory_.options().request_timeout);
+    state.timeouts.on_result(request, outcome.exchange, inventory_.options().request_timeout);
     inventory_.ingest_preload(outcome.exchange, request);
     // A server error has the reason why the namespace cannot be read, which a later timeout lacks.
-    if (outcome.exchange.status >= 500 || outcome.exchange.timed_out || !inventory_.scheduler().should_send(next))
+    if (outcome.exchange.status >= 500 || outcome.exchange.timed_out || !scheduler.should_send(next))
       report(request, outcome.error);
   }
+  state.preloading.erase(next.ns);
 }
 
 asio::awaitable<void> Poller::poll_topology() {
@@ -175,7 +157,7 @@ asio::awaitable<void> Poller::poll_broker_stats() {
 asio::awaitable<void> Poller::wait_for_broker_stats(Request request, std::int64_t deadline_ms) {
   constexpr Duration kRetryDelay = std::chrono::seconds{2};
   const auto& brokers = inventory_.state().brokers;
-  if (request.endpoint != Endpoint::kBrokerStats || !brokers.has_empty_stats(request.name) || stopped_) co_return;
+  if (request.endpoint != Endpoint::kBrokerStats || !brokers.has_empty_stats(request.name)) co_return;
   const auto loaded = co_await count_loaded_topics(request.name);
   if (loaded == 0) inventory_.confirm_empty_stats(request.name);
   if (loaded.value_or(0) == 0) co_return;
@@ -217,52 +199,59 @@ asio::awaitable<void> Poller::poll_bookies() {
 asio::awaitable<void> Poller::poll_topics() {
   // Per-topic requests get at least a quarter of the poll's time budget, even if earlier requests used all of it.
   deadline_ms_ = std::max(deadline_ms_, steady_ms() + options_.time_budget.count() / 4);
-  async::Tasks tasks(executor_);
-  // In the per-topic access modes, a scan's topic queue also does the work of the metadata queue.
-  const bool both = inventory_.options().single_scan && inventory_.state().access.is_per_topic();
-  const int in_flight = (both ? 2 : 1) * inventory_.options().requests_in_flight;
-  for (const auto& broker : inventory_.scheduler().inspection_servers()) {
-    for (int i = 0; i < in_flight; ++i) tasks.spawn("topic requests", drain_queue(broker));
-  }
-  const int metadata_in_flight = inventory_.options().single_scan ? inventory_.options().requests_in_flight : 1;
-  for (int i = 0; i < metadata_in_flight; ++i) tasks.spawn("metadata requests", drain_queue(kMetadataQueue));
-  co_await tasks.join();
+  std::set<QueueId> queues{{inventory_.options().seed, QueueKind::kMetadata}};
+  for (const auto& broker : inventory_.scheduler().direct_brokers())
+    queues.insert({{broker, QueueKind::kStats}, {broker, QueueKind::kMetadata}});
+  dispatcher_.set_limits(pace_limits());
+  co_await dispatcher_.run(std::move(queues), this);
 }
 
-asio::awaitable<void> Poller::drain_queue(std::string queue) {
+PaceLimits Poller::pace_limits() const {
+  const auto& options = inventory_.options();
+  const auto backlog = options.single_scan ? SIZE_MAX : inventory_.scheduler().scheduled_reads();
+  const auto topic_rate = options.topic_rate(backlog);
+  // In the per-topic access modes, one metadata queue holds all requests.
+  const bool per_topic = inventory_.state().access.is_per_topic();
+  return {options.requests_in_flight, topic_rate, per_topic ? topic_rate : options.metadata_rate(backlog)};
+}
+
+asio::awaitable<void> Poller::next_job(const QueueId& queue) {
+  if (should_stop()) return {};
   auto& scheduler = inventory_.scheduler();
-  auto& limiter = limiter_of(queue);
-  auto& timeouts = timeouts_[queue];
-  observer_.on_progress(queue, 0, queue_length(scheduler, queue));
-  // A one-time scan has no deadline, so it must give up on a broker that stopped responding.
-  while (!should_stop() && !(inventory_.options().single_scan && limiter.is_unresponsive())) {
-    const auto queued = queue_length(scheduler, queue);
-    auto requests = next_requests(scheduler, queue);
-    if (requests.empty()) break;
-    // Topic policy requests are not in the queue's length, so they must not count as progress either.
-    const auto taken = queued - queue_length(scheduler, queue);
-    bool inspecting = false;
-    for (auto& request : requests) {
-      co_await send_preloads(request, &timeouts);
-      // Only a complete inspection moves a topic to the end of the next poll's queue.
-      if (!scheduler.should_send(request) || (timeouts.has_given_up(request.ns) && !inspecting)) continue;
-      inspecting = request.endpoint == Endpoint::kInternalStats;
-      request.name = scheduler.server_for(request);
-      request.probe = timeouts.needs_probe(request.ns);
-      co_await wait_for_slot(&limiter);
-      if (stopped_) co_return;
-      const auto exchange = co_await send_buffered(request);
-      timeouts.on_result(request, exchange, inventory_.options().request_timeout);
-    }
-    observer_.on_progress(queue, taken, queue_length(scheduler, queue));
-  }
-  observer_.on_progress(queue, 0, 0);
+  auto requests = queue.kind == QueueKind::kStats ? scheduler.next_inspection(queue.server)
+                                                  : scheduler.next_metadata_requests(queue.server);
+  if (requests.empty()) return {};
+  return send_job(std::move(requests), queue);
 }
 
-asio::awaitable<void> Poller::wait_for_slot(AdaptiveRateLimiter* limiter) {
-  const auto now = steady_ms();
-  const Duration delay{limiter->next_slot(now) - now};
-  if (delay.count() > 0) co_await timers_.sleep_for(delay);
+std::size_t Poller::length(const QueueId& queue) const {
+  const auto& scheduler = inventory_.scheduler();
+  return queue.kind == QueueKind::kStats ? scheduler.inspection_queue_length(queue.server)
+                                         : scheduler.metadata_queue_length(queue.server);
+}
+
+asio::awaitable<void> Poller::send_job(std::vector<Request> requests, QueueId queue) {
+  // A one-time scan has no deadline, so it must give up on a broker that stopped responding.
+  if (inventory_.options().single_scan && dispatcher_.is_unresponsive(queue)) co_return;
+  const auto& timeouts = queue_states_[queue].timeouts;
+  bool inspecting = false;
+  for (const auto& request : requests) {
+    if (request.endpoint == Endpoint::kInternalInfo) co_await send_preloads(request, queue);
+    // Only a complete inspection moves a topic to the end of the next poll's queue.
+    if (!inventory_.scheduler().should_send(request) || (timeouts.has_given_up(request.ns) && !inspecting)) continue;
+    inspecting = request.endpoint == Endpoint::kInternalStats;
+    co_await send_paced(request, queue);
+  }
+}
+
+asio::awaitable<void> Poller::send_paced(Request request, QueueId queue) {
+  auto& timeouts = queue_states_[queue].timeouts;
+  request.name = inventory_.scheduler().server_for(request);
+  request.probe = timeouts.needs_probe(request.ns);
+  co_await dispatcher_.wait_for_slot(queue);
+  if (stopped_) co_return;
+  const auto exchange = co_await send_buffered(request, &queue);
+  timeouts.on_result(request, exchange, inventory_.options().request_timeout);
 }
 
 asio::awaitable<void> Poller::send_all(std::vector<Request> requests, std::int64_t concurrency) {
@@ -286,21 +275,21 @@ asio::awaitable<void> Poller::send_from(std::shared_ptr<std::deque<Request>> req
   }
 }
 
-// A one-time scan has no next poll, so it retries a request that the server's rate limit rejected.
-asio::awaitable<Poller::Outcome> Poller::fetch(Request request, http::BodySink sink) {
-  auto& limiter = limiter_of(queue_of(request, inventory_.state().access));
-  for (int retries = inventory_.options().single_scan ? kMaxRetries : 0;; --retries) {
+// Retries a request that the server's rate limit rejected.
+asio::awaitable<Poller::Outcome> Poller::fetch(Request request, http::BodySink sink, const QueueId* queue) {
+  QueueId id{request.name, QueueKind::kOther};
+  if (queue != nullptr) id = *queue;
+  for (int retries = kMaxRetries;; --retries) {
+    const auto sent_ms = steady_ms();
     auto outcome = co_await fetch_once(request, sink);
-    const auto& exchange = outcome.exchange;
-    const bool rejected = exchange.status == 429;
+    const auto status = normalized_status(request.endpoint, outcome.exchange);
+    const bool rejected = status == 429;
     // Policies come from the broker's memory, so fast responses would hide that the other requests have slowed down.
     // A failed probe is a fault of its namespace.
     const bool shows_load = outcome.error ? !request.probe : !is_topic_policy(request.endpoint);
-    if ((exchange.took && shows_load) || rejected)
-      limiter.on_response(normalized_status(request.endpoint, exchange.status), exchange.took.value_or(Duration{0}));
-    if (!rejected || retries == 0 || limiter.is_unresponsive()) co_return outcome;
-    co_await wait_for_slot(&limiter);
-    if (stopped_) co_return outcome;
+    if (shows_load || rejected) dispatcher_.on_response(id, status, sent_ms, Duration{steady_ms() - sent_ms});
+    if (!rejected || retries == 0 || dispatcher_.is_unresponsive(id) || should_stop()) co_return outcome;
+    co_await dispatcher_.wait_for_slot(id);
   }
 }
 
@@ -333,7 +322,7 @@ asio::awaitable<Poller::Outcome> Poller::fetch_once(Request request, http::BodyS
 }
 
 // Concurrent responses share MemoryBudget::max_buffer_bytes(). Small ones never fail because of the others.
-asio::awaitable<Poller::Outcome> Poller::fetch_buffered(Request request) {
+asio::awaitable<Poller::Outcome> Poller::fetch_buffered(Request request, const QueueId* queue) {
   constexpr std::size_t kSmallBytes = std::size_t{256} << 10;
   constexpr std::size_t kDecodedBytesPerObject = 128;
   std::string body;
@@ -348,16 +337,16 @@ asio::awaitable<Poller::Outcome> Poller::fetch_buffered(Request request) {
     body.append(chunk);
     return {};
   };
-  auto outcome = co_await fetch(request, std::move(sink));
+  auto outcome = co_await fetch(request, std::move(sink), queue);
   buffered_bytes_ -= bytes;
   if (outcome.exchange.status != 0) outcome.exchange.body = std::move(body);
   co_return outcome;
 }
 
-asio::awaitable<model::Exchange> Poller::send_buffered(Request request) {
+asio::awaitable<model::Exchange> Poller::send_buffered(Request request, const QueueId* queue) {
   const bool may_retry = inventory_.options().single_scan && request.endpoint == Endpoint::kInternalStats;
   for (int retries = may_retry ? pulsar::kIncompleteStatsRetries : 0;; --retries) {
-    auto outcome = co_await fetch_buffered(request);
+    auto outcome = co_await fetch_buffered(request, queue);
     auto& exchange = outcome.exchange;
     report(request, outcome.error);
     const auto ingested = inventory_.ingest(exchange, request);
@@ -425,17 +414,6 @@ bool Poller::should_stop() const {
   return stopped_ || (!inventory_.options().single_scan && steady_ms() >= deadline_ms_);
 }
 
-AdaptiveRateLimiter& Poller::limiter_of(const std::string& queue) {
-  // In a one-time scan a user is waiting, and the broker's latency usually limits the rate before kScanRate does.
-  constexpr double kScanRate = 500;
-  const auto& options = inventory_.options();
-  auto rate = queue == kMetadataQueue ? options.metadata_rate() : options.topic_rate();
-  if (options.single_scan)
-    rate = queue == kMetadataQueue ? options.metadata_rate(kScanRate) : options.topic_rate(kScanRate);
-  if (options_.time_scale > 1) rate = 0;
-  return limiters_.try_emplace(queue, rate, std::hash<std::string>{}(queue), options.single_scan).first->second;
-}
-
 std::optional<Error> Poller::with_url(const Request& request, const Result<void>& result) const {
   return result ? std::nullopt : std::optional(result.error().at("GET " + fetcher_.url_of(request)));
 }
@@ -456,16 +434,16 @@ void Poller::report(const Request& request, const std::optional<Error>& error, s
 }
 
 // Updates problems() after a poll: adds new request errors and clears those of requests that now succeed. Also drops
-// the errors and rate limiters of servers that left the cluster.
+// the errors and queues of servers that left the cluster.
 void Poller::update_problems() {
   const auto& topology = inventory_.state().topology;
-  std::set<std::string> current{inventory_.options().seed, kMetadataQueue};
+  std::set<std::string> current{inventory_.options().seed};
   for (const auto* names : {&topology.brokers(), &topology.bookies()}) current.insert(names->begin(), names->end());
   std::erase_if(problems_, [&](const auto& item) {
     return attempted_.contains(item.first) || !current.contains(item.first.server);
   });
   problems_.insert(new_problems_.begin(), new_problems_.end());
-  std::erase_if(limiters_, [&](const auto& item) { return !current.contains(item.first); });
+  dispatcher_.retain([&](const auto& server) { return current.contains(server); });
 }
 
 }  // namespace tidemark::collect

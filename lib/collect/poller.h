@@ -14,7 +14,7 @@
 #include "async/spawn.h"
 #include "base/result.h"
 #include "base/thread_checker.h"
-#include "collect/adaptive_rate_limiter.h"
+#include "collect/dispatcher.h"
 #include "collect/fetch.h"
 #include "collect/namespace_timeouts.h"
 #include "collect/observer.h"
@@ -25,7 +25,7 @@ namespace tidemark::collect {
 
 struct PollOptions {
   Duration time_budget{0};  // topic requests still queued after this time wait for the next poll
-  double time_scale = 1;    // simulated seconds per real second, for the demo; above 1, no rate limit applies
+  double time_scale = 1;    // simulated seconds per real second, for the demo
   // If set, the steps that visit every topic run here. Other code must then not use the inventory during a poll.
   boost::asio::any_io_executor worker = {};
 };
@@ -46,7 +46,7 @@ using Problems = std::map<ProblemKey, std::string>;  // The values are error mes
 // Polls one Pulsar cluster: sends the requests that inventory::Inventory schedules, within limits on rate, concurrency
 // and time. A poll reads topology, broker stats, bookies, the ledger list and individual topics, in that order. I/O
 // thread only.
-class Poller {
+class Poller : private JobSource {
  public:
   // All references must outlive the poller, and the poller must outlive any running poll().
   Poller(const boost::asio::any_io_executor& executor, Fetcher& fetcher, inventory::Inventory& inventory,
@@ -70,26 +70,36 @@ class Poller {
     std::optional<Error> error;  // a transport error or an unexpected HTTP status
   };
 
+  // What the jobs of one queue share during a poll.
+  struct QueueState {
+    NamespaceTimeouts timeouts;
+    std::set<std::string> preloading;  // namespaces for which a job is in send_preloads()
+  };
+
+  boost::asio::awaitable<void> next_job(const QueueId& queue) override;
+  std::size_t length(const QueueId& queue) const override;
+  PaceLimits pace_limits() const;
+
   boost::asio::awaitable<void> poll_topology();
   boost::asio::awaitable<void> poll_broker_stats();
   boost::asio::awaitable<void> wait_for_broker_stats(Request request, std::int64_t deadline_ms);
   boost::asio::awaitable<std::optional<std::int64_t>> count_loaded_topics(std::string broker);
   boost::asio::awaitable<void> poll_bookies();
   boost::asio::awaitable<void> poll_topics();
-  boost::asio::awaitable<void> send_preloads(Request next, NamespaceTimeouts* timeouts);
+  boost::asio::awaitable<void> send_preloads(Request next, QueueId queue);
   void apply_access_mode();
-  boost::asio::awaitable<void> drain_queue(std::string queue);
+  boost::asio::awaitable<void> send_job(std::vector<Request> requests, QueueId queue);
+  boost::asio::awaitable<void> send_paced(Request request, QueueId queue);
   boost::asio::awaitable<void> send_all(std::vector<Request> requests, std::int64_t concurrency);
   boost::asio::awaitable<void> send_from(std::shared_ptr<std::deque<Request>> requests);
-  boost::asio::awaitable<model::Exchange> send_buffered(Request request);
+  boost::asio::awaitable<model::Exchange> send_buffered(Request request, const QueueId* queue = nullptr);
   boost::asio::awaitable<void> stream_topic_list(Request request);
   boost::asio::awaitable<void> stream_broker_stats(Request request);
-  boost::asio::awaitable<Outcome> fetch(Request request, http::BodySink sink);
-  boost::asio::awaitable<Outcome> fetch_buffered(Request request);  // stores the body in Outcome::exchange
+  // `queue` is null for a request that is not part of a job.
+  boost::asio::awaitable<Outcome> fetch(Request request, http::BodySink sink, const QueueId* queue = nullptr);
+  boost::asio::awaitable<Outcome> fetch_buffered(Request request, const QueueId* queue = nullptr);
   boost::asio::awaitable<Outcome> fetch_once(Request request, http::BodySink sink);
-  boost::asio::awaitable<void> wait_for_slot(AdaptiveRateLimiter* limiter);
   bool should_stop() const;
-  AdaptiveRateLimiter& limiter_of(const std::string& queue);
   std::optional<Error> with_url(const Request& request, const Result<void>& result) const;
   void report(const Request& request, const std::optional<Error>& error, std::int64_t invalid_parts = 1);
   void update_problems();
@@ -100,8 +110,8 @@ class Poller {
   Observer& observer_;
   PollOptions options_;
   async::Timers timers_;
-  std::map<std::string, AdaptiveRateLimiter> limiters_;
-  std::map<std::string, NamespaceTimeouts> timeouts_;  // of this poll, by request queue
+  Dispatcher dispatcher_;
+  std::map<QueueId, QueueState> queue_states_;
   Problems problems_;
   Problems new_problems_;
   std::set<ProblemKey> attempted_;  // the servers and endpoints contacted in this poll

@@ -217,7 +217,8 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
     if (rule->check_topic != nullptr) rule->check_topic(context, output);
   }
   add_retained_findings(context, findings_, out_);
-  result_.totals.topics = totals_of({snapshot_, *topic_, result_.cursors, slowest_ ? &trim_.topic : nullptr});
+  result_.totals.topics = totals_of(
+      {snapshot_, *topic_, result_.cursors, slowest_ ? &trim_.topic : nullptr, topic_history.topic_level.last_size});
   fill_storage_owners();
   const auto needs_topic = [&](const Rule* rule) { return rule->needs_topic != nullptr && rule->needs_topic(context); };
   return !findings_.empty() || std::ranges::any_of(result_.cursors, model::is_notable) ||
@@ -236,6 +237,7 @@ std::vector<model::Finding> TopicEvaluator::commit(const history::History::OpenT
   if (slowest_)
     track_leftovers({*topic_, trim_, leftovers_, cursors_, result_.cursors}, unpacked.cursors,
                     unpacked.topic.topic_level);
+  remember_size(*topic_, result_.totals.topics, unpacked.topic.topic_level.last_size);
   const bool removed = add_removed(topic_->name, unpacked.topic, snapshot_.at_ms, out_);
   if (slowest_ && !removed && leftovers_.empty()) stop_reclaim_tracking(unpacked.topic);
   // Save the findings before applying silences. A saved finding is repeated while its topic cannot be read, and must

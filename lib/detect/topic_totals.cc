@@ -26,6 +26,12 @@ bool is_known_empty(const model::TopicView& topic) {
          std::ranges::all_of(topic.ledgers.list(), [](const auto& ledger) { return ledger.bytes == 0; });
 }
 
+// Broker stats show that a subscription is idle, but not the age, size or growth of its backlog.
+bool has_unread_position(const EvaluatedTopic& c) {
+  const auto is_unread = [](const auto& cursor) { return cursor.state == model::State::kIdle && !cursor.mark_delete; };
+  return !c.topic.scalable && std::ranges::any_of(c.verdicts, is_unread);
+}
+
 void add_traffic(const model::TopicView& topic, results::TopicTotals& totals) {
   const auto message_size = bytes_per_message(topic).value_or(0);
   totals.published_bytes_per_second = bytes_of(topic.rate_in, message_size);
@@ -47,9 +53,14 @@ results::TopicTotals totals_of(const EvaluatedTopic& c) {
   totals.loaded = topic.loaded == model::Loaded::kYes ? 1 : 0;
   totals.empty = is_known_empty(topic) ? 1 : 0;
   const auto unknown = std::ranges::count(verdicts, model::State::kUnknown, &model::CursorVerdict::state);
-  totals.evaluated = history::newest_list(topic) != 0 && unknown == 0 && !topic.has_unseen_segments ? 1 : 0;
+  if (history::newest_list(topic) != 0 && unknown == 0 && !topic.has_unseen_segments)
+    ++(has_unread_position(c) ? totals.unread_positions : totals.evaluated);
   totals.unsafe_expiration = std::ranges::any_of(verdicts, model::must_not_expire) ? 1 : 0;
   add_storage(c, totals);
+  if (topic.pending) {
+    totals.pending = 1 - totals.evaluated;
+    totals.pending_size = totals.unknown_size;
+  }
   if (topic.loaded == model::Loaded::kYes) add_traffic(topic, totals);
   return totals;
 }

@@ -246,7 +246,13 @@ std::shared_ptr<const model::Snapshot> Inventory::end_poll() {
   if (!scheduler_) return build_snapshot(state_);
   state_.bookies.retain(state_.topology.bookies());
   auto snapshot = build_snapshot(state_);
-  snapshot->inspection_queue_length = static_cast<std::int64_t>(scheduler_->inspection_queue_length());
+  scheduler_->describe(*snapshot);
+  return snapshot;
+}
+
+std::shared_ptr<const model::Snapshot> Inventory::preview(std::size_t max_topics) {
+  auto snapshot = build_snapshot(state_);
+  state_.views.keep_largest(max_topics);
   return snapshot;
 }
 

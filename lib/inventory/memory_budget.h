@@ -10,8 +10,8 @@ namespace tidemark::inventory {
 // Divides memory.max_bytes among the parts of the daemon that grow with the cluster. An object is a topic or a
 // subscription. The sizes were measured with tests/bench/scale_bench.py and include allocator overhead.
 //
-// Every monitored object has a fixed cost. Half of the remaining memory holds the responses and cursor positions of
-// inspected topics, and the other half holds findings.
+// Every monitored object has a fixed cost. Up to half of the remaining memory holds the responses and cursor positions
+// of inspected topics, and the rest holds findings.
 class MemoryBudget {
  public:
   MemoryBudget() = default;  // limits only the number of objects
@@ -26,7 +26,11 @@ class MemoryBudget {
   std::size_t max_objects() const { return bytes_ == SIZE_MAX ? 5'000'000 : bytes_ / 5 * 4 / kBytesPerObject; }
   // The limits for inspected objects and for the memory of findings, given the number of monitored `objects`.
   std::size_t max_inspected_objects(std::size_t objects) const { return spare(objects) / 2 / kBytesPerInspectedObject; }
-  std::size_t max_detail_bytes(std::size_t objects) const { return spare(objects) / 2 / kDetailCopies; }
+  std::size_t max_detail_bytes(std::size_t objects) const {
+    const auto room = spare(objects) - std::min(objects, max_inspected_objects(objects)) * kBytesPerInspectedObject;
+    // The findings of two polls exist at the same time, and the allocator keeps about half as much as one of them.
+    return (room - std::min(room / 8 * 3, kMaxMetricsBytes)) / 5 * 2;
+  }
 
   // The limit for lists of names, and for responses that are much larger than usual.
   std::size_t max_large_response_bytes() const { return kBaseBytes / 8 + bytes_ / 4; }
@@ -44,8 +48,8 @@ class MemoryBudget {
   static constexpr std::size_t kBaseBytes = std::size_t{40} << 20;  // code, buffers and time series
   static constexpr std::size_t kBytesPerObject = 450;
   static constexpr std::size_t kBytesPerInspectedObject = 350;
-  // The findings of two polls exist at the same time, and so does their text in /metrics.
-  static constexpr std::size_t kDetailCopies = 4;
+  // The text of /metrics grows with the findings only until it reaches the limits on series.
+  static constexpr std::size_t kMaxMetricsBytes = std::size_t{128} << 20;
 
   std::size_t spare(std::size_t objects) const { return bytes_ - std::min(objects, max_objects()) * kBytesPerObject; }
 

@@ -1,6 +1,8 @@
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,14 +32,10 @@ struct Filter {
 
 // The settings for one cluster: the poll.* keys, and what the inventory needs from the other keys.
 struct Options : settings::Poll {
-  // The request rates per second of this shard, per broker for topics and per cluster for metadata. The argument
-  // replaces "auto"; its default suits a daemon, which runs all the time and can spread its requests.
-  double topic_rate(double automatic = 5) const {
-    return topic_requests_per_second.value_or(automatic) / scope.shard.count;
-  }
-  double metadata_rate(double automatic = 20) const {
-    return metadata_requests_per_second.value_or(automatic) / scope.shard.count;
-  }
+  // The request rates per second of this shard, per broker for topics and per cluster for metadata. "auto" is a low
+  // rate plus one for each read in `backlog` (see RequestScheduler::scheduled_reads()), up to the rate of a scan.
+  double topic_rate(std::size_t backlog = 0) const { return rate_of(topic_requests_per_second, 5, backlog); }
+  double metadata_rate(std::size_t backlog = 0) const { return rate_of(metadata_requests_per_second, 20, backlog); }
 
   std::string seed;     // "host:port" of the configured URL
   std::string cluster;  // configured cluster label; if empty, the name that Pulsar reports is used
@@ -53,6 +51,12 @@ struct Options : settings::Poll {
   std::vector<std::string> bookies;  // "host:port" of each bookie; if empty, bookies are discovered
   int bookie_metrics_port = settings::Bookies{}.metrics_port;
   Filter filter;
+
+ private:
+  double rate_of(std::optional<double> configured, double lowest, std::size_t backlog) const {
+    constexpr double kScanRate = 500;
+    return configured.value_or(std::min(lowest + static_cast<double>(backlog), kScanRate)) / scope.shard.count;
+  }
 };
 
 }  // namespace tidemark::inventory

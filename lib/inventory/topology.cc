@@ -48,7 +48,7 @@ Topology::Topology(const Options& options) : options_(options), brokers_{options
 
 void Topology::begin_poll(TimeMs now) {
   const auto seconds = static_cast<double>(options_.interval.count()) / 1000;
-  const auto per_poll = static_cast<std::size_t>(options_.metadata_rate() * seconds);
+  const auto per_poll = static_cast<std::size_t>(options_.metadata_rate(first_round_backlog_) * seconds);
   budget_ = options_.single_scan ? std::numeric_limits<std::size_t>::max() : std::max(kMinRequestsPerPoll, per_poll);
   probing_ = false;
   if (in_round_) return;
@@ -132,7 +132,10 @@ std::vector<Request> Topology::due() {
   if (!in_round_) return {};
   auto requests = next_requests();
   // If this poll has reached its request limit, the topology refresh continues in the next poll.
-  if (requests.empty() && budget_ > 0) in_round_ = false;
+  if (requests.empty() && budget_ > 0) {
+    in_round_ = false;
+    first_round_backlog_ = 0;
+  }
   return requests;
 }
 

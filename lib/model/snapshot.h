@@ -11,6 +11,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -163,6 +164,7 @@ struct TopicView {
   Loaded loaded = Loaded::kUnknown;
   bool listed = false;  // the topic appears in its namespace's topic list
   bool system = false;
+  bool pending = false;  // the first request for its positions or metadata is still queued
 
   // When broker stats, topic stats, internalStats and internal-info were last read for this topic.
   TimeMs broker_stats_at_ms = 0;
@@ -423,6 +425,7 @@ struct Snapshot {
   std::map<std::string, NamespaceView> namespaces;
   // Topic-level policies, keyed by topic name without "-partition-N".
   std::map<std::string, TopicPolicies, std::less<>> topic_policies;
+  std::set<std::string, std::less<>> without_topic_policies;  // namespaces whose __change_events is proven empty
   // Topics in the broker stats that Tidemark cannot analyze, such as those of an unknown domain, counted by namespace.
   std::map<std::string, std::int64_t> unanalyzed_topics;
   std::vector<std::string> not_seen;  // one sentence for each kind of topic that could not be read, with the reason
@@ -442,6 +445,8 @@ struct Snapshot {
   // Values for Tidemark's self-monitoring metrics.
   std::int64_t triggered_topic_loads = 0;  // topic loads caused by Tidemark's requests since it started
   std::int64_t inspection_queue_length = 0;
+  // The time until no topic is pending, at the pace of this poll. Empty if the poll read no pending topic.
+  std::optional<std::int64_t> pending_time_left_ms;
   std::int64_t deferred_inspections = 0;  // unhealthy topics that are not inspected because of memory.max_bytes
 };
 

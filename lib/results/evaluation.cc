@@ -6,7 +6,6 @@
 #include <ranges>
 
 #include "results/packed/topic_row.h"
-#include "results/unread_backlogs.h"
 
 namespace tidemark::results {
 namespace {
@@ -159,9 +158,9 @@ Error Evaluation::not_found(std::string_view topic, std::string_view object, std
 bool Evaluation::is_mostly_unknown() const {
   // System topics stay readable during an outage, and are half of the topics in a small cluster.
   const auto application_topics = coverage.listed - totals_.topics.system;
-  const auto unread = count_unread_backlogs(*this);
-  return 2 * (coverage.unknown + unread) > coverage.listed ||
-         2 * (std::min(coverage.unknown, storage.unmeasured_topics) + unread) > application_topics;
+  const auto unread = totals_.topics.unread_positions;
+  return 2 * coverage.unknown > coverage.listed ||
+         2 * std::min(coverage.unknown, storage.unmeasured_topics + unread) > application_topics;
 }
 
 CursorReader::CursorReader(const Evaluation& evaluation, Filter filter)

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdlib>
 #include <memory>
+#include <optional>
 #include <string_view>
 
 #include "model/snapshot.h"
@@ -58,6 +59,16 @@ inline model::TopicViewList sorted(model::TopicViewList topics) {
 inline const model::TopicView* find_topic(const Poll& poll, std::string_view name) {
   const auto found = std::ranges::lower_bound(poll.topics, name, std::less<>{}, &model::TopicView::name);
   return found != poll.topics.end() && (*found)->name == name ? found->get() : nullptr;
+}
+
+// Removes the next metadata request of an inventory::Inventory from the first queue that has one.
+template <class Inventory>
+auto next_metadata_request(Inventory& inventory) {
+  auto requests = inventory.scheduler().next_metadata_requests(inventory.options().seed);
+  for (const auto& broker : inventory.scheduler().direct_brokers()) {
+    if (requests.empty()) requests = inventory.scheduler().next_metadata_requests(broker);
+  }
+  return requests.empty() ? std::nullopt : std::optional(requests.front());
 }
 
 // Ends the poll of an inventory::Inventory and builds the views of all topics.

@@ -33,6 +33,14 @@ def assert_only_failed_requests(browser, pattern):
     assert messages and all(re.search(f"Failed to load resource.*({pattern})", message) for message in messages), messages
 
 
+def test_first_pass_shows_the_remaining_time(browser, broker, show):
+    broker.loaded = [topic.local for topic in broker.topics]
+    broker.topics += [Topic(f"parked-{i}", parked=True) for i in range(300)]
+    show(broker.url, poll__metadata_requests_per_second=5)
+    browser.wait_text("#banner", "Not read yet")
+    browser.wait_text("#banner", " left.")
+
+
 def test_names_with_html_are_shown_as_text(browser, broker, show):
     local, name = "<img src=x onerror=alert(1)>&amp;#?a=%41+", "\"'><script>alert(2)<\\script>&b=,%2F+"
     broker.topics = [Topic(local, Subscription(name, backlog=120, idle_days=30), Subscription("live", consumers=1, backlog=3))]

@@ -123,6 +123,9 @@ function showClusterStatus(status, cluster) {
       "warning",
       `Stats are missing from ${failing} of ${format.count(poll.brokers.length, "broker")}. Their topics keep the last known state.`,
     );
+  } else if (poll?.pending_topics) {
+    const timeLeft = poll.pending_time_left_ms ? ` About ${format.duration(poll.pending_time_left_ms)} left.` : "";
+    showBanner("neutral", `Not read yet: ${format.count(poll.pending_topics, "topic")}.${timeLeft}`);
   } else if (poll?.omitted_topics) {
     showBanner(
       "warning",

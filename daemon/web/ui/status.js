@@ -89,8 +89,9 @@ export async function statusPage({ status, cluster }) {
                 ? `Shard ${shard.index} of ${shard.count}`
                 : "Whole cluster",
           ],
-          ["Topics in an unknown state", format.number(coverage.unknown)],
-          ["Topics queued for inspection", format.number(poll.inspection_queue_length)],
+          ["Topics not read yet", format.number(poll.pending_topics)],
+          ["Topics in an unknown state", format.number(coverage.unknown - poll.pending_topics)],
+          ["Queued reads", format.number(poll.inspection_queue_length)],
           [
             "Topics omitted",
             [format.number(poll.omitted_topics), poll.omitted_topics > 0 && muted(" Raise memory.max_bytes.")],

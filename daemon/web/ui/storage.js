@@ -46,7 +46,7 @@ function diskParts({ used_bytes: used, topic_bytes: topics, deleted_bytes: delet
   const row = (label, bytes, note) => sizeRow(label, bytes, used, [{ label, tone: "neutral", bytes }], note);
   const deletedLabel = disks.deleted_is_estimate ? "Deleted data (estimated)" : "Deleted data";
   const topicsNote =
-    disks.remainder_bytes == null ? "Some topics could not be read" : "Each topic's data times its write quorum";
+    disks.remainder_bytes == null ? "Some topics are not counted" : "Each topic's data times its write quorum";
   const remainderNote =
     disks.remainder_bytes < 0
       ? "Negative, for example while writes are not yet flushed"

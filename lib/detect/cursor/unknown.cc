@@ -23,9 +23,12 @@ bool last_state_is_unconfirmed(const CursorContext& c) {
 
 bool is_unknown(const CursorContext& c) {
   if (c.topic.scalable) return c.consumerless() ? !c.pins_fresh : !c.consumers_fresh;
+  // The compactor cannot run while __change_events is unloaded, so its state does not depend on its backlog.
+  const bool is_system_compactor = c.topic.system && c.cursor.kind == model::CursorKind::kCompaction;
   // An unloaded topic does not report the size of its last ledger. If only that ledger follows the cursor, the backlog
   // is unknown.
-  if (c.is_unloaded()) return !c.consumers_fresh || (!c.pins_now() && !is_leftover_of_unknown_size(c));
+  if (c.is_unloaded())
+    return !c.consumers_fresh || !(c.pins_now() || is_leftover_of_unknown_size(c) || is_system_compactor);
   const bool fresh = c.is_subscription() ? c.consumers_fresh : c.topic_fresh || c.position_fresh;
   return !fresh || last_state_is_unconfirmed(c);
 }

@@ -15,7 +15,6 @@
 #include "detect/storage/topic_storage.h"
 #include "detect/trend/slopes.h"
 #include "model/policies.h"
-#include "results/unread_backlogs.h"
 
 namespace tidemark::detect {
 namespace {
@@ -30,7 +29,7 @@ bool covers_all_topics(const model::Snapshot& snapshot) {
 
 bool has_unread_topics(const ClusterContext& c) {
   return c.evaluation.storage.lacks_topics() || std::ranges::any_of(c.snapshot.brokers, &model::BrokerView::partial) ||
-         results::count_unread_backlogs(c.evaluation) > 0;
+         c.evaluation.totals().topics.unread_positions + c.evaluation.totals().topics.pending > 0;
 }
 
 // True if the topic has an old backlog, but its ledgers do not count as growth.
@@ -231,7 +230,7 @@ void reconstruct_storage(const ClusterContext& c, Reconstruction& out) {
   if (measured >= c.thresholds.disk_window - 2 * c.thresholds.disk_window / history::Series::kSlots) return;
   StorageReconstructor(c, out).run();
   if (measured >= c.thresholds.disk_min_history) return;
-  if (const auto unread = results::count_unread_backlogs(c.evaluation)) {
+  if (const auto unread = c.evaluation.totals().topics.unread_positions) {
     out.not_seen.push_back(
         fmt::format("The past growth of {} is unknown: the cursor positions were not read.", counted(unread, "topic")));
   }

@@ -44,8 +44,10 @@ void add_unseen_topics(const model::Snapshot& snapshot, results::Evaluation& eva
     not_seen.push_back(fmt::format("Topic sizes may be missing or outdated: the statistics of {} of {} are incomplete.",
                                    brokers, counted(snapshot.brokers.size(), "broker")));
   }
-  if (storage.unmeasured_topics > 0)
-    not_seen.push_back(fmt::format("The size of {} could not be read.", counted(storage.unmeasured_topics, "topic")));
+  const auto& topics = evaluation.totals().topics;
+  if (topics.pending > 0) not_seen.push_back(fmt::format("Not read yet: {}.", counted(topics.pending, "topic")));
+  if (const auto failed = storage.unmeasured_topics - topics.pending_size)
+    not_seen.push_back(fmt::format("The size of {} could not be read.", counted(failed, "topic")));
   if (storage.lacks_topics()) add_ledger_ranking(snapshot, evaluation);
   not_seen.insert(not_seen.end(), snapshot.not_seen.begin(), snapshot.not_seen.end());
   if (storage.unmeasured_last_ledgers > 0) {

@@ -89,7 +89,7 @@ bool has_current_ledgers(const model::TopicView& topic) {
          std::ranges::none_of(topic.cursors, &model::CursorView::position_outdated);
 }
 
-results::StoredBytes divide(const EvaluatedTopic& c, std::int64_t total) {
+results::StoredBytes divide(const EvaluatedTopic& c, std::int64_t total, std::optional<std::int64_t> reported_backlog) {
   const auto& ledgers = c.topic.ledgers;
   const auto* holder = slowest_cursor(c.verdicts);
   const bool inspected = !ledgers.empty() && !has_only_broker_stats(c.snapshot, c.topic);
@@ -97,7 +97,7 @@ results::StoredBytes divide(const EvaluatedTopic& c, std::int64_t total) {
   if (inspected && holder == nullptr) slowest = around(ledgers, {ledgers.list().back().id, INT64_MAX - 1});
   if (inspected && holder != nullptr && holder->mark_delete) slowest = around(ledgers, *holder->mark_delete);
   const bool exact = slowest && c.trim != nullptr && has_current_ledgers(c.topic);
-  auto backlog = c.topic.backlog_bytes;
+  auto backlog = reported_backlog;
   if (slowest && (exact || !backlog)) backlog = slowest->backlog;
 
   Divider bytes{total, {}};
@@ -109,7 +109,7 @@ results::StoredBytes divide(const EvaluatedTopic& c, std::int64_t total) {
     bytes.take(StorageCause::kOpenLedger, bytes.left);  // written between the requests
   } else {
     // Without the broker's backlog size, a cursor whose position is unknown may need any of the remaining bytes.
-    bytes.take(c.topic.backlog_bytes ? cause_by_policy(c) : StorageCause::kUnknown, bytes.left, true);
+    bytes.take(reported_backlog ? cause_by_policy(c) : StorageCause::kUnknown, bytes.left, true);
   }
   return bytes.stored;
 }
@@ -146,17 +146,23 @@ void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals) {
   const auto& topic = c.topic;
   // A shadow topic reports the ledgers of its source topic.
   if (!topic.shadow_source.empty() || (!c.verdicts.empty() && c.verdicts.front().on_shadow_topic)) return;
-  const bool unmeasured = !topic.total_bytes && topic.ledgers.empty();
+  auto total_bytes = topic.total_bytes;
+  auto backlog_bytes = topic.backlog_bytes;
+  if (topic.pending && !total_bytes && topic.ledgers.empty()) {
+    total_bytes = c.last_size.total_bytes;
+    backlog_bytes = c.last_size.backlog_bytes;
+  }
+  const bool unmeasured = !total_bytes && topic.ledgers.empty();
   totals.unknown_size = unmeasured || topic.has_unseen_segments ? 1 : 0;
   if (unmeasured) return;
   // The metadata store has the sizes of all ledgers but the last, which only a broker that loads the topic learns.
   const auto listed = topic.ledgers.sums();
   const bool unloaded = topic.loaded == model::Loaded::kNo && !topic.ledgers.empty();
-  const bool by_metadata = !topic.total_bytes || (unloaded && (listed.known || listed.bytes > *topic.total_bytes));
+  const bool by_metadata = !total_bytes || (unloaded && (listed.known || listed.bytes > *total_bytes));
   totals.unknown_last_ledger = by_metadata && !listed.known ? 1 : 0;
-  const auto size = std::max<std::int64_t>(0, by_metadata ? listed.bytes : *topic.total_bytes);
+  const auto size = std::max<std::int64_t>(0, by_metadata ? listed.bytes : *total_bytes);
   const auto total = std::clamp<std::int64_t>(size - listed.offloaded_bytes, 0, kMaxTopicBytes);
-  totals.stored = divide(c, total);
+  totals.stored = divide(c, total, backlog_bytes);
   const auto compacted = std::min(topic.compacted_bytes, kMaxTopicBytes);
   totals.stored[StorageCause::kCompacted] = compacted;
   const auto extra = [&](std::int64_t quorum) { return std::clamp<std::int64_t>(quorum, 1, kMaxCopies) - 1; };
@@ -164,6 +170,15 @@ void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals) {
   // The compactor ignores persistence policies and uses the broker's default write quorum.
   totals.extra_copies_bytes =
       total * extra(copies) + compacted * extra(c.snapshot.defaults.write_quorum.value_or(copies));
+}
+
+void remember_size(const model::TopicView& topic, const results::TopicTotals& totals, history::StoredSize& size) {
+  // The size in broker stats changes in every poll, and is available at once after a restart.
+  if (topic.loaded == model::Loaded::kYes && topic.broker_stats_at_ms != 0) {
+    size = {};
+  } else if (totals.unknown_size == 0) {
+    size = {totals.stored.total(), totals.stored.total() - totals.stored.acknowledged()};
+  }
 }
 
 }  // namespace tidemark::detect

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <span>
 
+#include "history/topic/topic_history.h"
 #include "model/snapshot.h"
 #include "results/totals.h"
 #include "retention/reclaim.h"
@@ -16,6 +17,7 @@ struct EvaluatedTopic {
   const model::TopicView& topic;
   std::span<const model::CursorVerdict> verdicts;  // in the order of `topic.cursors`
   const retention::Topic* trim = nullptr;          // null if the position of any durable cursor is unknown
+  history::StoredSize last_size = {};
 };
 
 // A larger topic size is an error of the broker. It is clamped so that it cannot overflow the sums over all topics.
@@ -28,6 +30,9 @@ const model::CursorVerdict* slowest_cursor(std::span<const model::CursorVerdict>
 
 // Sets `stored`, `extra_copies_bytes`, `unknown_size` and `unknown_last_ledger` in `totals`.
 void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals);
+
+// Updates history::TopicHistory::last_size from the result of add_storage().
+void remember_size(const model::TopicView& topic, const results::TopicTotals& totals, history::StoredSize& size);
 
 // Returns the cause of a topic's backlog if `verdict` is its slowest cursor.
 results::StorageCause backlog_cause(const model::CursorVerdict& verdict);

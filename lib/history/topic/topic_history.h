@@ -15,6 +15,14 @@
 
 namespace tidemark::history {
 
+// A topic's logical bytes on the bookies.
+struct StoredSize {
+  std::optional<std::int64_t> total_bytes;
+  std::int64_t backlog_bytes = 0;
+
+  bool operator==(const StoredSize&) const = default;
+};
+
 class TopicHistory {
  public:
   // Updates the topic's history from any new data in `topic`. See Growth::observe() for `growth_window` and `max_gap`.
@@ -47,6 +55,8 @@ class TopicHistory {
   std::optional<Unneeded> first_unneeded() const;
 
   Growth growth;
+  // The last size of a topic that broker stats do not cover. After a restart, it stands in until the topic is read.
+  StoredSize last_size;
 
   // Measures the storage freed by deleting abandoned or unused subscriptions. Set only while the topic has, or recently
   // had, such subscriptions.
@@ -81,6 +91,8 @@ class TopicHistory {
     archive.number(last_bytes_);
     archive.list(last_findings,
                  [](Archive& nested, LastFinding& item, const auto& /*before*/) { item.fields(nested); });
+    archive.number(last_size.total_bytes);
+    archive.number(last_size.backlog_bytes);
     // The cursor records follow. This lets PackedTopic replace this record without encoding them again.
     archive.restart_times();
   }

@@ -9,7 +9,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr std::size_t kMaxIdlePerOrigin = 4;
+constexpr std::size_t kMaxIdlePerOrigin = 20;  // enough for the requests that a scan keeps in flight
 constexpr auto kMaxIdle = std::chrono::seconds(25);
 constexpr auto kEvictionInterval = std::chrono::seconds(5);
 

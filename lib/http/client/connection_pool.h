@@ -22,7 +22,7 @@ class ConnectionPool : public std::enable_shared_from_this<ConnectionPool> {
   // Creates a connection that is not yet connected.
   std::shared_ptr<Connection> create(const urls::Origin& origin);
 
-  // Keeps the connection for reuse: up to 4 per server, for 25 s. Pulsar closes idle connections after 30 s.
+  // Keeps the connection for reuse: up to 20 per server, for 25 s. Pulsar closes idle connections after 30 s.
   void put(std::shared_ptr<Connection> connection);
 
   void close();

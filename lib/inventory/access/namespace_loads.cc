@@ -13,7 +13,8 @@ namespace tidemark::inventory {
 
 void NamespaceLoads::begin_poll(TimeMs now) {
   now_ = now;
-  loaded_prefix_.clear();
+  loaded_broker_.clear();
+  for (auto& [name, ns] : namespaces_) ns.owners.clear();
 }
 
 void NamespaceLoads::on_listed(std::string_view topic) {
@@ -25,21 +26,21 @@ void NamespaceLoads::on_listed(std::string_view topic) {
 }
 
 void NamespaceLoads::on_loaded(std::string_view topic, const std::string& broker) {
-  if (!loaded_prefix_.empty() && topic.substr(0, topic.rfind('/') + 1) == loaded_prefix_) return;
+  if (broker == loaded_broker_ && topic.substr(0, topic.rfind('/') + 1) == loaded_prefix_) return;
   const auto name = model::parse_topic(topic);
   if (!name) return;
   loaded_prefix_ = topic.substr(0, topic.rfind('/') + 1);
+  loaded_broker_ = broker;
   const auto known = namespaces_.find(name->ns);
   if (known == namespaces_.end()) return;
-  known->second.seen_loaded_ms = known->second.owner_ms = now_;
-  known->second.owner = broker;
+  known->second.seen_loaded_ms = now_;
+  auto& owners = known->second.owners;
+  if (std::ranges::count(owners, broker) == 0) owners.push_back(broker);
 }
 
 void NamespaceLoads::on_info(const std::string& ns, const std::string& topic, const pulsar::InternalInfo& info) {
   if (topic != events_topic(ns)) return;
-  auto& known = namespaces_[ns];
-  known.events_read_ms = now_;
-  known.events_unloaded = pulsar::infer_load_state(info) == pulsar::LoadHint::kUnloaded;
+  namespaces_[ns].events_unloaded = pulsar::infer_load_state(info) == pulsar::LoadHint::kUnloaded;
 }
 
 void NamespaceLoads::retain(const std::function<bool(const std::string&)>& keep) {
@@ -61,10 +62,6 @@ bool NamespaceLoads::is_unloaded(const std::string& ns, bool per_topic) const {
   return per_topic ? find(ns).events_unloaded : namespaces_.contains(ns) && find(ns).seen_loaded_ms != now_;
 }
 
-std::optional<std::string> NamespaceLoads::owner(const std::string& ns) const {
-  return find(ns).owner_ms == now_ ? std::optional(find(ns).owner) : std::nullopt;
-}
-
 std::vector<std::string> NamespaceLoads::pending_preloads(const std::string& ns) const {
   std::vector<std::string> topics;
   for (const auto& [topic, preload] : find(ns).events) {
@@ -83,8 +80,7 @@ bool NamespaceLoads::preloaded_no_policies(const std::string& ns) const {
 bool NamespaceLoads::on_preload(const model::Exchange& exchange, const pulsar::Route& route, TimeMs sent_ms) {
   auto& known = namespaces_[route.ns];
   if (route.endpoint == pulsar::Endpoint::kStats) {
-    known.owner = pulsar::decode_owner_broker(exchange.body);
-    known.owner_ms = now_;
+    known.owners.push_back(pulsar::decode_owner_broker(exchange.body));
     return false;
   }
   auto& preload = known.events[route.topic];

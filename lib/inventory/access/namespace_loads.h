@@ -2,7 +2,6 @@
 
 #include <functional>
 #include <map>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -36,13 +35,14 @@ class NamespaceLoads {
 
   // The namespace's __change_events topic, or its first partition. Empty if the namespace has none.
   std::string events_topic(const std::string& ns) const;
-  // Whether the internal-info of events_topic() has been read in this poll.
-  bool has_read_events(const std::string& ns) const { return find(ns).events_read_ms == now_; }
+  // Whether the internal-info of events_topic() has been requested in this poll.
+  bool has_requested_events(const std::string& ns) const { return find(ns).events_requested_ms == now_; }
+  void on_events_requested(const std::string& ns) { namespaces_[ns].events_requested_ms = now_; }
   // Whether no topic of the namespace is loaded. In `per_topic` mode, this is inferred from events_topic().
   bool is_unloaded(const std::string& ns, bool per_topic) const;
 
-  // A broker that owns a bundle of the namespace in this poll, or nullopt if none was looked up. Empty if that failed.
-  std::optional<std::string> owner(const std::string& ns) const;
+  // The brokers that are known to own a bundle of the namespace in this poll. A failed lookup adds an empty name.
+  const std::vector<std::string>& owners(const std::string& ns) const { return find(ns).owners; }
 
   // The partitions of __change_events whose internalStats have not been requested in this poll.
   std::vector<std::string> pending_preloads(const std::string& ns) const;
@@ -65,9 +65,8 @@ class NamespaceLoads {
   struct Namespace {
     std::map<std::string, Preload> events;  // __change_events or its partitions
     TimeMs seen_loaded_ms = 0;              // last poll in which broker stats contained one of its topics
-    std::string owner;
-    TimeMs owner_ms = 0;
-    TimeMs events_read_ms = 0;
+    std::vector<std::string> owners;
+    TimeMs events_requested_ms = 0;
     TimeMs preload_failed_ms = 0;
     bool events_unloaded = false;
   };
@@ -77,6 +76,7 @@ class NamespaceLoads {
 
   std::map<std::string, Namespace, std::less<>> namespaces_;
   std::string loaded_prefix_;  // "persistent://tenant/namespace/" of the last on_loaded() call, to skip most lookups
+  std::string loaded_broker_;  // of the same call
   TimeMs now_ = 0;
 };
 

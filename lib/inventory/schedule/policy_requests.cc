@@ -100,20 +100,23 @@ void PolicyRequests::forget(const std::string& topic) {
     requested_ms_.erase(key_of(topic, purpose));
 }
 
+bool PolicyRequests::are_needless_in(const std::string& ns) const {
+  // For a tenant admin, a topic's applied policy is the only source of the brokers' default retention.
+  if (state_.access.lacks(pulsar::Endpoint::kRuntimeConfiguration)) return false;
+  // Pulsar stores all topic policies of a namespace in this topic. In most namespaces it is empty.
+  const auto log_name = "persistent://" + ns + "/__change_events";
+  const auto logs = state_.topics.with_partitions(log_name);
+  return state_.namespace_loads.preloaded_no_policies(ns) ||
+         (logs.size() == 1 && logs[0]->name == log_name && is_proven_empty(*logs[0], state_.now));
+}
+
 bool PolicyRequests::should_request(const model::TopicName& name, bool loaded) {
   if (model::is_system_topic(name) || is_recent(state_.topic_policies.disabled_ms())) return false;
   // The V1 admin API, which serves names with an extra slash, has no topic policies.
   if (std::ranges::count(name.parent, '/') > 4) return false;
   // The request is redirected to the owner of the partitioned topic's name, and a sidecar contacts only its own broker.
   if (name.partition && !state_.options.scope.discovers()) return false;
-  // Pulsar stores all topic policies of a namespace in this topic. In most namespaces it is empty.
-  const auto log_name = "persistent://" + std::string(name.ns) + "/__change_events";
-  const auto logs = state_.topics.with_partitions(log_name);
-  // For a tenant admin, a topic's applied policy is the only source of the brokers' default retention.
-  const bool needs_defaults = state_.access.lacks(pulsar::Endpoint::kRuntimeConfiguration);
-  const bool no_policies = state_.namespace_loads.preloaded_no_policies(std::string(name.ns)) ||
-                           (logs.size() == 1 && logs[0]->name == log_name && is_proven_empty(*logs[0], state_.now));
-  if (no_policies && !needs_defaults) {
+  if (are_needless_in(std::string(name.ns))) {
     forget(std::string(name.parent));
     return false;
   }
@@ -151,7 +154,7 @@ void PolicyRequests::queue_functions(const std::vector<std::string>& subscriptio
 }
 
 void PolicyRequests::add(Request request, bool loaded) {
-  if (!loaded && !state_.access.is_per_topic()) return any_broker_.push_back(std::move(request));
+  if (!loaded || state_.access.is_per_topic()) return any_broker_.push_back(std::move(request));
   auto& queue = by_broker_[request.name];
   queue.push_back(std::move(request));
 }
@@ -182,11 +185,9 @@ void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& 
     auto& requested_ms = requested_ms_[key_of(topic, purpose)];
     if (is_recent(requested_ms)) return;
     requested_ms = state_.now;
+    add(topic_request(endpoint, broker, topic, PolicyQuery::kApplied), loaded);
     // The applied value ignores global topic policies, which exist for geo-replication.
-    for (const auto query : {PolicyQuery::kApplied, PolicyQuery::kGlobal}) {
-      if (query == PolicyQuery::kGlobal && !replicated) continue;
-      add(topic_request(endpoint, broker, topic, query), loaded);
-    }
+    if (replicated) add(topic_request(endpoint, broker, topic, PolicyQuery::kGlobal), loaded);
   };
   if (!consumerless.empty() && (!loaded || entry.stats.response.unpack().publishers == 0))
     queue(Endpoint::kTopicInactivity, Purpose::kInactivity);
@@ -204,12 +205,10 @@ void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& 
 }
 
 std::vector<Request> PolicyRequests::take_for(const std::string& broker) {
-  auto node = by_broker_.extract(broker);
-  return node ? std::move(node.mapped()) : std::vector<Request>{};
+  return std::exchange(by_broker_[broker], {});
 }
 
-std::optional<Request> PolicyRequests::take_for_any_broker() {
-  if (any_broker_.empty()) return std::nullopt;
+Request PolicyRequests::take_for_any_broker() {
   auto request = std::move(any_broker_.front());
   any_broker_.pop_front();
   if (request.endpoint != pulsar::Endpoint::kStats) request.name = state_.options.seed;

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <deque>
 #include <map>
-#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,8 +28,12 @@ class PolicyRequests {
 
   // Removes and returns the queued policy requests that must be sent to `broker`.
   std::vector<Request> take_for(const std::string& broker);
-  // Removes and returns the next request whose owning broker is unknown.
-  std::optional<Request> take_for_any_broker();
+  // Removes and returns the next request whose owning broker is unknown. Requires queued_for_any_broker() > 0.
+  Request take_for_any_broker();
+  std::size_t queued_for_any_broker() const { return any_broker_.size(); }
+
+  // Whether this poll's responses show that a request for a topic policy in `ns` would return nothing new.
+  bool are_needless_in(const std::string& ns) const;
 
  private:
   enum class Purpose : std::uint8_t { kRetention, kTtl, kInactivity, kPersistence, kRetry };

@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <cmath>
 #include <iterator>
+#include <numeric>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "base/log.h"
 #include "formats/text/escape.h"
+#include "inventory/schedule/schedule.h"
 #include "model/names.h"
 #include "model/policies.h"
 #include "model/version.h"
@@ -40,6 +43,33 @@ const char* queue_reason(const TopicCacheEntry& entry) {
   return entry.schedule.due_ms == 0 ? "healthy_sample" : "ledger_scan";
 }
 
+TopicCacheEntry& dequeue(std::deque<TopicCacheEntry*>& queue, FirstReads::Kind kind) {
+  auto& entry = *queue.front();
+  queue.pop_front();
+  entry.first_reads.on_dequeued(kind);
+  return entry;
+}
+
+std::size_t length_of(const auto& queues, const std::string& server) {
+  const auto queue = queues.find(server);
+  return queue == queues.end() ? 0 : queue->second.size();
+}
+
+std::size_t total_length(const auto& queues) {
+  return std::transform_reduce(queues.begin(), queues.end(), std::size_t{0}, std::plus{},
+                               [](const auto& queue) { return queue.second.size(); });
+}
+
+// Lets loaded and unloaded topics take turns, each in their given order, so that neither waits for all of the others.
+std::vector<TopicCacheEntry*> interleaved(const std::vector<TopicCacheEntry*>& entries) {
+  std::vector<TopicCacheEntry*> turns(2 * entries.size());
+  std::size_t loaded = 0;
+  std::size_t unloaded = 0;
+  for (auto* entry : entries) turns[entry->missing_since_ms ? 2 * unloaded++ + 1 : 2 * loaded++] = entry;
+  std::erase(turns, nullptr);
+  return turns;
+}
+
 }  // namespace
 
 using pulsar::Endpoint;
@@ -67,15 +97,19 @@ void RequestScheduler::rebuild_queues() {
   policies_.begin_poll();
   inspections_.clear();
   infos_.clear();
-  for (auto* queue : {&ledger_scan_infos_, &schemas_, &partitions_}) queue->clear();
+  ledger_scan_infos_.clear();
+  schemas_.clear();
+  partitions_.clear();
+  for (auto* entry : state_.topics.entries()) entry->first_reads.on_queues_cleared();
+  scheduled_reads_ = 0;
   sweep_.rebuild();
+  std::vector<TopicCacheEntry*> infos(sweep_.queue().begin(), sweep_.queue().end());
   if (!state_.access.is_per_topic()) {
     queue_candidates();
-    queue_infos();
+    infos = queue_infos();
   }
-  // An empty __change_events topic makes the policy requests of its namespace unnecessary, so inspect it first.
-  for (auto& [broker, queue] : inspections_)
-    std::ranges::stable_partition(queue, [](const auto* entry) { return entry->system; });
+  pending_before_ = count_pending();
+  scheduled_reads_ += static_cast<std::size_t>(pending_before_);
 
   // A one-time scan neither samples healthy topics nor checks partition counts. Both need later polls to compare with.
   if (!state_.options.single_scan) {
@@ -88,28 +122,34 @@ void RequestScheduler::rebuild_queues() {
       const auto name = model::parse_topic(topic);
       if (name && name->partition && parents.insert(name->parent).second) partitions_.emplace_back(name->parent);
     };
-    std::ranges::for_each(sweep_.queue(), queue_parent);
-    std::ranges::for_each(infos_, queue_parent, &TopicCacheEntry::name);
+    std::ranges::for_each(infos, queue_parent, &TopicCacheEntry::name);
   }
   queue_ledger_references();
 }
 
 void RequestScheduler::queue_candidates() {
   const auto& brokers = state_.topology.brokers();
-  for (const auto* entry : state_.topics.entries()) {
-    const bool due = entry->schedule.due_ms != 0 && entry->schedule.due_ms <= state_.now && !entry->inspection_deferred;
+  for (auto* entry : state_.topics.entries()) {
+    const bool due = entry->schedule.due_ms != 0 && !entry->inspection_deferred;
     const bool unread = state_.options.filter.current_consumers && entry->schedule.requested_ms == 0;
     // A stats request loads an unloaded topic, so queue only topics that a broker reported as loaded in this poll.
-    if ((due || unread) && entry->broker_stats.at_ms == state_.now) inspections_[entry->owner].push_back(entry);
+    if ((due || unread) && entry->broker_stats.at_ms == state_.now) {
+      inspections_[entry->owner].push_back(entry);
+      entry->first_reads.on_queued(FirstReads::kInspection);
+      if (!entry->schedule.forced && entry->schedule.reason != InspectionReason::kAnomaly) ++scheduled_reads_;
+    }
     const bool unloaded = entry->missing_since_ms && entry->listed_ms != 0;
     if (state_.options.load_topics && unloaded && entry->schedule.requested_ms == 0) {
       // An unloaded topic has no known owner. Any broker accepts the request and redirects it.
       inspections_[brokers[std::hash<std::string>{}(entry->name) % brokers.size()]].push_back(entry);
+      entry->first_reads.on_queued(FirstReads::kInspection);
     }
   }
-  for (auto& [broker, queue] : inspections_)
-    std::ranges::stable_sort(
-        queue, {}, [](const auto* entry) { return std::pair(entry->schedule.due_ms, -entry->backlog_bytes); });
+  // An empty __change_events topic makes the policy requests of its namespace unnecessary, so inspect it first.
+  const auto order = [](const auto* entry) {
+    return std::tuple(!entry->system, entry->schedule.due_ms, -entry->backlog_bytes);
+  };
+  for (auto& [broker, queue] : inspections_) std::ranges::stable_sort(queue, {}, order);
 }
 
 // Queues stats and internalStats requests for a few healthy topics per poll, round robin, to catch problems that broker
@@ -123,7 +163,7 @@ void RequestScheduler::queue_healthy_samples() {
   auto it = std::ranges::upper_bound(entries, last_sampled_topic_, {}, &TopicCacheEntry::name);
   for (std::size_t visited = 0; visited < entries.size() && budget > 0; ++visited, ++it) {
     if (it == entries.end()) it = entries.begin();
-    const auto& entry = **it;
+    auto& entry = **it;
     if (entry.is_candidate() || entry.schedule.due_ms != 0) continue;
     if (entry.broker_stats.at_ms != state_.now || entry.stats.at_ms == state_.now) continue;
     inspections_[entry.owner].push_back(&entry);
@@ -132,31 +172,46 @@ void RequestScheduler::queue_healthy_samples() {
   }
 }
 
-void RequestScheduler::queue_infos() {
-  for (const auto* entry : state_.topics.entries()) {
+std::vector<TopicCacheEntry*> RequestScheduler::queue_infos() {
+  const RefreshIntervals intervals(state_.options.abandoned_after, state_.options.stuck_after);
+  std::vector<TopicCacheEntry*> due;
+  for (auto* entry : state_.topics.entries()) {
     // A sidecar can ask only its own broker, which would keep a reader on the namespace; see NamespaceLoads.
     if (entry->missing_since_ms && !state_.options.scope.discovers()) continue;
     const auto& schedule = entry->rare().info_schedule;
-    const bool expired = state_.now - schedule.requested_ms >= schedule.interval.count();
+    // Without a topic list, only internal-info shows that an unloaded topic was deleted.
+    const bool is_settled = entry->missing_since_ms && state_.topics.has_current_list(*entry);
+    const auto interval = std::min(schedule.interval, is_settled ? intervals.unloaded : intervals.info);
+    const bool expired = state_.now - schedule.requested_ms >= interval.count();
     // internal-info is the only source for an unloaded topic. Read it after the unload and then periodically.
-    const bool unloaded = entry->missing_since_ms && (entry->listed_ms != 0 || !state_.topics.has_current_list(*entry));
+    const bool unloaded = entry->missing_since_ms && (entry->listed_ms != 0 || !is_settled);
     const bool refresh = unloaded && (schedule.requested_ms < *entry->missing_since_ms || expired);
     // A topic that looks unhealthy needs internal-info for its cursor creation times and ledger close times.
     const bool is_unreported = entry->broker_stats.at_ms == 0 && reaches_only_some_brokers(state_);
     const bool needs_times =
         (entry->is_candidate() || is_unreported) && (schedule.requested_ms == 0 || (schedule.forced && expired));
-    if (refresh || (needs_times && !entry->inspection_deferred && !is_paused(entry->owner))) infos_.push_back(entry);
+    if (refresh || (needs_times && !entry->inspection_deferred && !is_paused(entry->owner))) due.push_back(entry);
   }
-  std::ranges::stable_sort(infos_, {}, [](const auto* entry) {
+  std::ranges::stable_sort(due, {}, [](const auto* entry) {
     return std::pair(entry->rare().info_schedule.requested_ms, -entry->backlog_bytes);
   });
+  for (auto* entry : interleaved(due)) {
+    infos_[info_server(entry->ns, entry->name)].push_back(entry);
+    entry->first_reads.on_queued(FirstReads::kInfo);
+  }
+  const auto is_daily = [&](const auto* entry) {
+    return Duration{state_.now - entry->rare().info_schedule.requested_ms} >= intervals.unloaded;
+  };
+  scheduled_reads_ += static_cast<std::size_t>(std::ranges::count_if(due, is_daily));
+  return due;
 }
 
 void RequestScheduler::queue_ledger_references() {
   if (!state_.ledger_scan.has_list()) return;
   auto& pending = state_.ledger_scan.pending();
   std::set<std::string_view> queued(ledger_scan_infos_.begin(), ledger_scan_infos_.end());
-  for (const auto* entry : infos_) queued.insert(entry->name);
+  for (const auto& [server, queue] : infos_)
+    std::ranges::transform(queue, std::inserter(queued, queued.end()), &TopicCacheEntry::name);
   std::ranges::copy_if(pending.infos, std::back_inserter(ledger_scan_infos_),
                        [&](const auto& topic) { return !queued.contains(topic); });
   schemas_.assign(pending.schemas.begin(), pending.schemas.end());
@@ -191,59 +246,62 @@ bool RequestScheduler::ttl_needs_backlog_age(const TopicCacheEntry& entry) const
 
 std::vector<Request> RequestScheduler::next_inspection(const std::string& broker) {
   if (auto policies = policies_.take_for(broker); !policies.empty()) return policies;
-  if (state_.access.is_per_topic()) return next_in_sweep();
   auto& queue = inspections_[broker];
   if (queue.empty() || is_paused(broker)) return {};
-  const auto& entry = *queue.front();
-  queue.pop_front();
+  const auto& entry = dequeue(queue, FirstReads::kInspection);
   log_inspection(entry.name, queue_reason(entry));
   return inspection_of(entry, broker);
 }
 
 // Returns all requests for the next topic in the rotation. should_send() later drops the unnecessary ones.
 std::vector<Request> RequestScheduler::next_in_sweep() {
-  const auto topic = sweep_.next();
-  if (!topic) return {};
-  log_inspection(*topic, "rotation");
-  const auto& server = state_.options.seed;
-  std::vector<Request> requests;
-  const std::string ns{model::parse_topic(*topic)->ns};
-  const auto events = state_.namespace_loads.events_topic(ns);
-  if (!events.empty() && events != *topic && !state_.namespace_loads.has_read_events(ns))
-    requests.push_back(topic_request(Endpoint::kInternalInfo, server, events));
-  requests.push_back(topic_request(Endpoint::kInternalInfo, server, *topic));
-  if (const auto* entry = state_.topics.find(*topic))
-    std::ranges::move(inspection_of(*entry, server), std::back_inserter(requests));
+  const auto& entry = sweep_.next();
+  log_inspection(entry.name, "rotation");
+  auto requests = inspection_of(entry, state_.options.seed);
+  requests.insert(requests.begin(), topic_request(Endpoint::kInternalInfo, state_.options.seed, entry.name));
   return requests;
 }
 
-std::vector<std::string> RequestScheduler::inspection_servers() const {
-  return state_.access.is_per_topic() ? std::vector{state_.options.seed} : state_.topology.brokers();
+std::vector<std::string> RequestScheduler::direct_brokers() const {
+  return state_.access.is_per_topic() ? std::vector<std::string>{} : state_.topology.brokers();
 }
 
 bool RequestScheduler::should_send(const Request& request) const {
   const bool per_topic = state_.access.is_per_topic();
   const auto& loads = state_.namespace_loads;
   const bool skips = state_.options.skip_unloaded_namespaces || loads.preload_failed(request.ns);
-  if (skips && loads.is_unloaded(request.ns, per_topic || reaches_only_some_brokers(state_)))
-    return request.endpoint == Endpoint::kInternalInfo && request.topic == loads.events_topic(request.ns);
+  // events_request_before() may already have returned this request.
+  if (request.endpoint == Endpoint::kInternalInfo && request.topic == loads.events_topic(request.ns))
+    return !loads.has_requested_events(request.ns);
+  if (skips && loads.is_unloaded(request.ns, per_topic || reaches_only_some_brokers(state_))) return false;
   const bool loads_topic = request.endpoint == Endpoint::kStats || request.endpoint == Endpoint::kInternalStats;
   return !per_topic || !loads_topic || sweep_.should_request(request);
 }
 
+// Without broker stats, the topics of a crashed broker look loaded, so every namespace may be unloaded.
+bool RequestScheduler::may_be_unloaded(const std::string& ns) const {
+  return state_.access.is_per_topic() || state_.namespace_loads.is_unloaded(ns, /*per_topic=*/false);
+}
+
+// After the preloads, this metadata would show a loaded topic that no broker has reported, whose state is unknown.
+std::optional<Request> RequestScheduler::events_request_before(const Request& request) {
+  auto& loads = state_.namespace_loads;
+  const auto events = loads.events_topic(request.ns);
+  if (events.empty() || loads.has_requested_events(request.ns) || !may_be_unloaded(request.ns)) return std::nullopt;
+  loads.on_events_requested(request.ns);
+  return topic_request(Endpoint::kInternalInfo, request.name, events);
+}
+
 std::vector<Request> RequestScheduler::preloads_before(const Request& request) const {
-  if (request.endpoint != Endpoint::kInternalInfo || !should_send(request)) return {};
+  if (!may_be_unloaded(request.ns) || !should_send(request)) return {};
   const auto version = model::parse_version(state_.topology.version());
   if (version && version->major < 4) return {};
   const auto& loads = state_.namespace_loads;
-  // Without broker stats, the topics of a crashed broker look loaded. Treat every namespace as possibly unloaded.
-  const bool may_be_unloaded = state_.access.is_per_topic() || loads.is_unloaded(request.ns, /*per_topic=*/false);
-  if (!may_be_unloaded || request.topic == loads.events_topic(request.ns)) return {};
   std::vector<Request> requests;
   for (const auto& topic : loads.pending_preloads(request.ns))
     requests.push_back(topic_request(Endpoint::kInternalStats, request.name, topic));
   const auto events = loads.events_topic(request.ns);
-  if (can_choose_broker() && !events.empty() && !loads.owner(request.ns))
+  if (can_choose_broker() && !events.empty() && loads.owners(request.ns).empty())
     requests.push_back(topic_request(Endpoint::kStats, request.name, events));
   return requests;
 }
@@ -252,10 +310,20 @@ bool RequestScheduler::can_choose_broker() const {
   return !state_.access.is_per_topic() && state_.topology.brokers().size() > 1;
 }
 
+// Spreads the topics of a namespace over the brokers that own a part of it.
+const std::string& RequestScheduler::info_server(const std::string& ns, const std::string& topic) const {
+  const auto& owners = state_.namespace_loads.owners(ns);
+  if (owners.empty() || !can_choose_broker()) return state_.options.seed;
+  // A loaded topic must depend only on its own broker.
+  const auto* entry = state_.topics.find(topic);
+  const bool loaded = entry != nullptr && entry->broker_stats.at_ms == state_.now;
+  const auto& owner = loaded ? entry->owner.get() : owners[std::hash<std::string>{}(topic) % owners.size()];
+  return std::ranges::binary_search(state_.topology.brokers(), owner) && !is_paused(owner) ? owner
+                                                                                           : state_.options.seed;
+}
+
 std::string RequestScheduler::server_for(const Request& request) const {
-  if (request.endpoint != Endpoint::kInternalInfo || !can_choose_broker()) return request.name;
-  const auto owner = state_.namespace_loads.owner(request.ns).value_or("");
-  return std::ranges::count(state_.topology.brokers(), owner) > 0 && !is_paused(owner) ? owner : request.name;
+  return request.endpoint == Endpoint::kInternalInfo ? info_server(request.ns, request.topic) : request.name;
 }
 
 std::vector<Request> RequestScheduler::inspection_of(const TopicCacheEntry& entry, const std::string& server) const {
@@ -264,32 +332,61 @@ std::vector<Request> RequestScheduler::inspection_of(const TopicCacheEntry& entr
   return {topic_request(Endpoint::kInternalStats, server, entry.name), std::move(stats)};
 }
 
-std::optional<Request> RequestScheduler::next_metadata_request() {
-  if (auto policy = policies_.take_for_any_broker()) return policy;
-  if (auto request = state_.scalable.next_request()) return request;
-  const auto pop = [&](auto& queue, Endpoint endpoint, std::string_view topic) {
-    auto request = topic_request(endpoint, state_.options.seed, topic);
+std::vector<Request> RequestScheduler::next_metadata_requests(const std::string& server) {
+  // Every queue adds policy requests, so the others help once the queue of the configured URL falls behind.
+  constexpr std::size_t kMaxQueuedPolicies = 1000;
+  const bool is_seed = server == state_.options.seed;
+  if (policies_.queued_for_any_broker() > (is_seed ? 0 : kMaxQueuedPolicies)) return {policies_.take_for_any_broker()};
+  if (auto request = is_seed ? state_.scalable.next_request() : std::nullopt) return {std::move(*request)};
+  auto& queue = infos_[server];
+  if (queue.empty()) return is_seed ? next_for_any_broker() : std::vector<Request>{};
+  const auto& entry = dequeue(queue, FirstReads::kInfo);
+  if (entry.missing_since_ms) log_inspection(entry.name, "unloaded");
+  return {topic_request(Endpoint::kInternalInfo, state_.options.seed, entry.name)};
+}
+
+std::vector<Request> RequestScheduler::next_for_any_broker() {
+  const auto pop = [&](auto& queue, Endpoint endpoint) {
+    std::vector requests{topic_request(endpoint, state_.options.seed, queue.front())};
     queue.pop_front();
-    return request;
+    return requests;
   };
-  if (!infos_.empty() && infos_.front()->missing_since_ms) log_inspection(infos_.front()->name, "unloaded");
-  if (!infos_.empty()) return pop(infos_, Endpoint::kInternalInfo, infos_.front()->name);
-  if (!ledger_scan_infos_.empty()) return pop(ledger_scan_infos_, Endpoint::kInternalInfo, ledger_scan_infos_.front());
-  if (!schemas_.empty()) return pop(schemas_, Endpoint::kSchemaMetadata, schemas_.front());
-  if (!partitions_.empty()) return pop(partitions_, Endpoint::kPartitions, partitions_.front());
-  return std::nullopt;
+  // The rotation never ends in a large cluster, so it takes turns with the other requests.
+  is_sweep_turn_ = !is_sweep_turn_;
+  if (is_sweep_turn_ && !sweep_.queue().empty()) return next_in_sweep();
+  if (!ledger_scan_infos_.empty()) return pop(ledger_scan_infos_, Endpoint::kInternalInfo);
+  if (!schemas_.empty()) return pop(schemas_, Endpoint::kSchemaMetadata);
+  if (!partitions_.empty()) return pop(partitions_, Endpoint::kPartitions);
+  return sweep_.queue().empty() ? std::vector<Request>{} : next_in_sweep();
 }
 
 std::size_t RequestScheduler::inspection_queue_length() const {
-  std::size_t count = sweep_.queue().size();
-  for (const auto& [broker, queue] : inspections_) count += queue.size();
-  return count;
+  return sweep_.queue().size() + total_length(inspections_) + total_length(infos_);
 }
 
 std::size_t RequestScheduler::inspection_queue_length(const std::string& broker) const {
-  if (state_.access.is_per_topic()) return sweep_.queue().size();
-  const auto queue = inspections_.find(broker);
-  return queue == inspections_.end() ? 0 : queue->second.size();
+  return length_of(inspections_, broker);
+}
+
+std::size_t RequestScheduler::metadata_queue_length(const std::string& server) const {
+  if (server != state_.options.seed) return length_of(infos_, server);
+  return length_of(infos_, server) + sweep_.queue().size() + ledger_scan_infos_.size() + schemas_.size() +
+         partitions_.size() + state_.scalable.queue_length();
+}
+
+std::int64_t RequestScheduler::count_pending() const {
+  if (inspection_queue_length() == 0) return 0;  // saves a pass over all topics in most polls
+  return std::ranges::count_if(state_.topics.entries(), &FirstReads::is_pending, &TopicCacheEntry::first_reads);
+}
+
+void RequestScheduler::describe(model::Snapshot& snapshot) const {
+  snapshot.inspection_queue_length = static_cast<std::int64_t>(inspection_queue_length());
+  const auto pending = count_pending();
+  if (pending < pending_before_)
+    snapshot.pending_time_left_ms = state_.options.interval.count() * pending / (pending_before_ - pending);
+  for (const auto& [name, ns] : snapshot.namespaces) {
+    if (policies_.are_needless_in(name)) snapshot.without_topic_policies.insert(name);
+  }
 }
 
 }  // namespace tidemark::inventory

@@ -38,37 +38,51 @@ class RequestScheduler {
   // Queues the requests that the ledger scan is waiting for.
   void queue_ledger_references();
   // Queues requests for a topic's retention and TTL, if needed, after `broker` has sent a response about that topic.
-  // next_inspection() and next_metadata_request() return them ahead of other requests.
+  // next_inspection() and next_metadata_requests() return them ahead of other requests.
   void queue_policies(const pulsar::Route& route, const std::string& broker) { policies_.queue_after(route, broker); }
 
   // The internalStats and stats requests for the broker's next topic, to be sent in that order. Empty if no topic is
   // queued or requests to the broker are paused.
   std::vector<Request> next_inspection(const std::string& broker);
-  // The next internal-info, schema, partition count or scalable topic request. Any broker can serve these.
-  std::optional<Request> next_metadata_request();
-  // The servers to pass to next_inspection(): all brokers, or only the configured URL in the per-topic access modes.
-  std::vector<std::string> inspection_servers() const;
+  // The next requests that make `server` read the metadata store, to be sent in that order. The configured URL has the
+  // ones that need no particular broker, and in the per-topic access modes, all requests.
+  std::vector<Request> next_metadata_requests(const std::string& server);
+  // The brokers that have queues: all of them, or none in the per-topic access modes.
+  std::vector<std::string> direct_brokers() const;
   // Call just before sending a request from these queues. Returns false if earlier responses show that the request is
   // unnecessary or would load a topic.
   bool should_send(const Request& request) const;
-  // Returns the __change_events requests to complete before sending `request`. Without them, Pulsar 4 would load a
-  // whole bundle of topics; see NamespaceLoads.
+  // Call these in this order before an internal-info request, and complete the __change_events requests that each
+  // returns. Without them, Pulsar 4 would load a whole bundle of topics; see NamespaceLoads.
+  std::optional<Request> events_request_before(const Request& request);
   std::vector<Request> preloads_before(const Request& request) const;
   // Call after the preloads. Returns the server to send `request` to; see NamespaceLoads.
   std::string server_for(const Request& request) const;
 
+  // The number of queued reads of topics, and the lengths of each server's two queues.
   std::size_t inspection_queue_length() const;
   std::size_t inspection_queue_length(const std::string& broker) const;
-  std::size_t metadata_queue_length() const {
-    return infos_.size() + ledger_scan_infos_.size() + schemas_.size() + partitions_.size() +
-           state_.scalable.queue_length();
-  }
+  std::size_t metadata_queue_length(const std::string& server) const;
+  // How many reads of this poll are a topic's first one, or its hourly to daily refresh. Their number is bounded, so
+  // they may run at a scan's rate. Reads that follow a change or an anomaly can recur in every poll, and do not count.
+  std::size_t scheduled_reads() const { return scheduled_reads_; }
+
+  // Sets the members of `snapshot` that describe the queues and the needless requests.
+  void describe(model::Snapshot& snapshot) const;
 
  private:
+  // Topics by server. The pointers stay valid because the queues are rebuilt after every cache eviction.
+  using Queues = std::map<std::string, std::deque<TopicCacheEntry*>>;
+
+  std::int64_t count_pending() const;
+  const std::string& info_server(const std::string& ns, const std::string& topic) const;
+  bool may_be_unloaded(const std::string& ns) const;
+  std::vector<Request> next_for_any_broker();
   void queue_candidates();
   void queue_healthy_samples();
   bool can_choose_broker() const;
-  void queue_infos();
+  // Returns the queued topics.
+  std::vector<TopicCacheEntry*> queue_infos();
   std::vector<Request> next_in_sweep();
   std::vector<Request> inspection_of(const TopicCacheEntry& entry, const std::string& server) const;
   bool is_paused(const std::string& broker) const {
@@ -78,15 +92,16 @@ class RequestScheduler {
 
   ClusterState& state_;
   PolicyRequests policies_{state_};
-  // Topics waiting for stats and internalStats requests, by broker. The pointers stay valid because the queues are
-  // rebuilt after every cache eviction.
-  std::map<std::string, std::deque<const TopicCacheEntry*>> inspections_;
-  std::deque<const TopicCacheEntry*> infos_;
+  Queues inspections_;  // for stats and internalStats
+  Queues infos_;
   std::deque<std::string> ledger_scan_infos_;  // these topics need not be in the cache
   std::deque<std::string> schemas_;
   std::deque<std::string> partitions_;
   std::string last_sampled_topic_;
+  std::size_t scheduled_reads_ = 0;
+  std::int64_t pending_before_ = 0;  // pending topics at the start of this poll
   TopicSweep sweep_{state_};
+  bool is_sweep_turn_ = false;
 };
 
 }  // namespace tidemark::inventory

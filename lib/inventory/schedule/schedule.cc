@@ -1,6 +1,7 @@
 #include "inventory/schedule/schedule.h"
 
 #include <algorithm>
+#include <array>
 #include <ranges>
 
 namespace tidemark::inventory {
@@ -31,17 +32,9 @@ bool has_anomaly(const pulsar::BrokerStatsTopic& topic) {
 }
 
 Duration initial_interval(InspectionReason reason, const RefreshIntervals& intervals) {
-  switch (reason) {
-    case InspectionReason::kNoConsumer:
-      return intervals.no_consumer;
-    case InspectionReason::kUnconsumedBacklog:
-      return intervals.backlog_min;
-    case InspectionReason::kAnomaly:
-      return intervals.anomaly;
-    case InspectionReason::kNone:
-      break;
-  }
-  return intervals.backlog_max;
+  // In the order of InspectionReason.
+  const std::array by_reason{intervals.backlog_max, intervals.no_consumer, intervals.backlog_min, intervals.anomaly};
+  return by_reason.at(static_cast<std::size_t>(reason));
 }
 
 }  // namespace
@@ -53,7 +46,8 @@ RefreshIntervals::RefreshIntervals(Duration abandoned_after, Duration stuck_afte
       backlog_min(std::min(kHour, abandoned_after / 192)),
       backlog_max(std::min(6 * kHour, abandoned_after / 32)),
       anomaly(std::min(kHour / 6, stuck_after / 3)),
-      info(backlog_min) {}
+      info(backlog_min),
+      unloaded(no_consumer) {}
 
 InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic) {
   if (may_be_stuck(topic)) return InspectionReason::kAnomaly;
@@ -122,8 +116,7 @@ void schedule_after_broker_stats(TopicCacheEntry& entry, bool force, TimeMs now,
     return;
   }
   const bool expired = schedule.requested_ms != 0 && now - schedule.requested_ms >= schedule.interval.count();
-  const bool already_due = schedule.due_ms != 0 && schedule.due_ms <= now;
-  if (!already_due && (schedule.forced || worse || expired)) schedule.due_ms = now;
+  if (schedule.due_ms == 0 && (schedule.forced || worse || expired)) schedule.due_ms = now;
 }
 
 void schedule_after_inspection(TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals) {

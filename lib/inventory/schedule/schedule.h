@@ -20,8 +20,9 @@ struct RefreshIntervals {
   Duration backlog_min;
   Duration backlog_max;
   Duration anomaly;
-  // The interval between internal-info requests for an unloaded topic.
-  Duration info;
+  Duration info;  // the shortest interval between internal-info requests for a topic
+  // The interval for an unloaded topic. It cannot change without a load, and broker stats show that.
+  Duration unloaded;
 };
 
 // Schedules the topic's stats and internalStats requests if `force` is set. For a topic that looks unhealthy, also

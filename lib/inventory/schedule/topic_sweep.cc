@@ -1,29 +1,31 @@
 #include "inventory/schedule/topic_sweep.h"
 
 #include <algorithm>
-#include <utility>
 
 namespace tidemark::inventory {
 
 void TopicSweep::rebuild() {
   queue_.clear();
   if (!state_.access.is_per_topic()) return;
-  for (const auto* entry : state_.topics.entries()) {
+  for (auto* entry : state_.topics.entries()) {
     // Each "not found" triggers a topology refresh, so a topic without metadata is retried only rarely.
     const bool waiting = entry->lacks_metadata(state_.metadata_read_ms) &&
                          Duration{state_.now - entry->rare().not_found_ms} < state_.options.topology_interval;
-    if (!waiting) queue_.push_back(entry->name);
+    if (waiting) continue;
+    queue_.push_back(entry);
+    entry->first_reads.on_queued(FirstReads::kInfo);
   }
-  std::rotate(queue_.begin(), std::ranges::upper_bound(queue_, last_topic_), queue_.end());
+  std::rotate(queue_.begin(), std::ranges::upper_bound(queue_, last_topic_, {}, &TopicCacheEntry::name), queue_.end());
   // Without topics, only topology requests show that the cluster still responds.
   if (queue_.empty()) state_.topology.refresh_soon();
 }
 
-std::optional<std::string> TopicSweep::next() {
-  if (queue_.empty()) return std::nullopt;
-  last_topic_ = std::move(queue_.front());
+const TopicCacheEntry& TopicSweep::next() {
+  auto& entry = *queue_.front();
   queue_.pop_front();
-  return last_topic_;
+  entry.first_reads.on_dequeued(FirstReads::kInfo);
+  last_topic_ = entry.name;
+  return entry;
 }
 
 bool TopicSweep::should_request(const pulsar::Route& route) const {

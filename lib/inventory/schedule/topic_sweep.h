@@ -2,7 +2,6 @@
 
 #include <cstddef>
 #include <deque>
-#include <optional>
 #include <string>
 
 #include "inventory/cluster_state.h"
@@ -17,15 +16,16 @@ class TopicSweep {
 
   // Queues every topic, starting where the previous poll stopped. Empties the queue if broker stats are available.
   void rebuild();
-  std::optional<std::string> next();
-  const std::deque<std::string>& queue() const { return queue_; }
+  // Removes the next topic. Requires a queue that is not empty.
+  const TopicCacheEntry& next();
+  const std::deque<TopicCacheEntry*>& queue() const { return queue_; }
 
   // Whether to request the stats or internalStats of a topic, given the responses for it in this poll.
   bool should_request(const pulsar::Route& route) const;
 
  private:
   ClusterState& state_;
-  std::deque<std::string> queue_;
+  std::deque<TopicCacheEntry*> queue_;
   std::string last_topic_;
 };
 

@@ -148,6 +148,7 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
   view.owner = entry.owner.get();
   view.system = entry.system;
   view.listed = entry.listed_ms != 0;
+  view.pending = entry.first_reads.is_pending();
   view.loaded = loaded_state(entry, responses, context);
   view.broker_stats_at_ms = entry.broker_stats.at_ms;
   view.stats_at_ms = entry.stats.at_ms;

@@ -53,6 +53,22 @@ struct Schedule {
   bool forced = false;  // a change in the topic calls for a new request, regardless of `interval`
 };
 
+// Tells a topic that has not been read yet from one that could not be read.
+class FirstReads {
+ public:
+  enum Kind : std::uint8_t { kInspection = 1, kInfo = 2 };
+
+  void on_queues_cleared() { queued_ = 0; }
+  void on_queued(Kind kind) { queued_ |= kind; }
+  void on_dequeued(Kind kind) { attempted_ |= kind; }
+  // Whether a request is queued, and none of its kind has been attempted.
+  bool is_pending() const { return (queued_ & ~attempted_) != 0; }
+
+ private:
+  std::uint8_t queued_ = 0;
+  std::uint8_t attempted_ = 0;
+};
+
 // A low point of a connected subscription's backlog: the backlog has not been below this size since the given time.
 struct BacklogFloor {
   TimeMs since_ms = 0;
@@ -116,6 +132,7 @@ struct TopicCacheEntry {
   bool has_delayed_messages = false;  // some subscription had delayed messages in the latest stats
   bool among_largest = false;         // see TopicIngester::schedule_largest_topics()
   bool may_need_protection = false;   // a response suggests that cleanup must skip the topic
+  FirstReads first_reads;
 
   // Values derived from the latest broker stats, so that scheduling need not unpack them.
   InspectionReason broker_stats_reason = InspectionReason::kUnconsumedBacklog;

@@ -236,6 +236,7 @@ Result<void> TopicIngester::ingest_info(TopicCacheEntry* entry, const model::Exc
   if (entry == nullptr || !state_.topics.reserve(*entry, info->cursors, &pulsar::InfoCursor::name)) return {};
   if (auto fits = reserve_excess(state_, *entry, route.endpoint, *info); !fits) return fits;
   if (state_.access.is_per_topic()) update_load_hint(*entry, *info);
+  if (entry->missing_since_ms) entry->mutable_rare().info_schedule.interval = intervals_.unloaded;
   entry->ingest_info(std::move(*info), state_.now);
   return {};
 }

@@ -1,6 +1,7 @@
 #include "inventory/topics/topic_views.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "base/prefetch.h"
@@ -12,6 +13,7 @@ void TopicViews::reset(AssembleContext context, std::vector<std::string_view> sc
   context_ = std::move(context);
   entries_.clear();
   changes_.clear();
+  is_preview_ = false;
   last_view_.reset();  // another thread may be reading it by now
 }
 
@@ -22,6 +24,22 @@ std::size_t TopicViews::add(TopicCacheEntry& entry) {
   changes_.push_back(change);
   entry.changed = entry.traffic_changed = false;
   return entries_.size() - 1;
+}
+
+void TopicViews::keep_largest(std::size_t count) {
+  std::erase_if(entries_, [](const auto* entry) { return !entry->info.response; });
+  std::vector<std::pair<std::int64_t, TopicCacheEntry*>> sized(entries_.size());
+  std::ranges::transform(entries_, sized.begin(), [](auto* entry) {
+    const auto closed_bytes = model::Ledgers(entry->info.response.unpack().ledgers).sums().bytes;
+    return std::pair(std::max(closed_bytes, entry->backlog_bytes), entry);
+  });
+  std::ranges::stable_sort(sized, std::greater{}, [](const auto& item) { return item.first; });
+  const auto largest = sized | std::views::take(count) | std::views::values;
+  entries_.assign(largest.begin(), largest.end());
+  std::ranges::sort(entries_, {}, &TopicCacheEntry::name);
+  changes_.assign(entries_.size(), model::TopicChange::kOther);
+  scalable_names_.clear();
+  is_preview_ = true;
 }
 
 void TopicViews::prefetch_after(std::size_t index) const {
@@ -44,7 +62,7 @@ const model::TopicView& TopicViews::traffic_view(std::size_t index) {
 std::shared_ptr<const model::TopicView> TopicViews::view(std::size_t index) {
   if (index >= entries_.size()) return scalable_.view(name(index), context_);
   auto result = peek(index);
-  entries_[index]->new_consumers.reset();
+  if (!is_preview_) entries_[index]->new_consumers.reset();
   return result;
 }
 

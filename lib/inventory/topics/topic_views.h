@@ -20,6 +20,8 @@ class TopicViews final : public model::TopicSource {
   void reset(AssembleContext context, std::vector<std::string_view> scalable_names);
   // Appends a classic topic and clears its change flags. Topics must be added in name order. Returns its index.
   std::size_t add(TopicCacheEntry& entry);
+  // Keeps only the `count` largest classic topics whose metadata has been read. Until reset(), view() changes nothing.
+  void keep_largest(std::size_t count);
 
   std::size_t size() const override { return entries_.size() + scalable_names_.size(); }
   std::string_view name(std::size_t index) const override {
@@ -46,6 +48,7 @@ class TopicViews final : public model::TopicSource {
   std::vector<TopicCacheEntry*> entries_;
   std::vector<model::TopicChange> changes_;
   std::size_t next_idle_ = 0;
+  bool is_preview_ = false;
   TopicResponses responses_;
   std::shared_ptr<model::TopicView> last_view_;
   model::TopicView traffic_view_;

@@ -145,7 +145,7 @@ constexpr auto kPollFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_broker_up", "1 if the last poll read the broker's topic stats completely.", broker_up},
     {"tidemark_topics_stale", "Topics with a cursor that keeps its previous state because fresh stats are missing.",
      stale_topics},
-    {"tidemark_inspection_queue_length", "Topics that are queued for a request for their cursor positions.",
+    {"tidemark_inspection_queue_length", "Queued reads of a topic's cursor positions or stored metadata.",
      [](auto& out, const auto& source) { out.add(source.cluster, source.snapshot->inspection_queue_length); }},
     {"tidemark_clock_offset_seconds", "Broker time minus local time, measured from HTTP Date headers.",
      [](auto& out, const auto& source) { out.add(source.cluster, seconds(source.snapshot->clock_offset.count())); }},

@@ -11,6 +11,7 @@
 #include "polling.h"
 #include "pulsar/broker_stats_reader.h"
 #include "report/text/json.h"
+#include "support/poll.h"
 
 namespace tidemark::cases {
 namespace {
@@ -39,8 +40,8 @@ class Poller {
            batch = inventory_.scheduler().next_inspection(broker))
         send_all(batch);
     }
-    for (auto request = inventory_.scheduler().next_metadata_request(); request;
-         request = inventory_.scheduler().next_metadata_request())
+    for (auto request = testing::next_metadata_request(inventory_); request;
+         request = testing::next_metadata_request(inventory_))
       send(*request);
     return inventory_.end_poll();
   }

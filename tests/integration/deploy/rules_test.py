@@ -338,6 +338,11 @@ def test_disk_alert_names_the_largest_use(tmp_path, retained, largest_part, expe
         largest_disk_use=f"{expected} Largest backlog: pod-* in shop/eu (20.7 GB).")])
 
 
+def test_unread_topic_leaves_the_known_parts_of_the_disk_breakdown(tmp_path):
+    inputs = [series("tidemark_disk_used_bytes", "7x5", part="topics"), series("tidemark_namespace_unmeasured_topics", "1x5")]
+    check(tmp_path, inputs, [query("part:tidemark_disk_used_bytes:sum", 5, (CLUSTER | {"part": "topics"}, 7))])
+
+
 @pytest.mark.parametrize("record, labels, expected", [
     ("namespace:tidemark_subscriptions:sum", NAMESPACE | {"state": "abandoned"}, 5),
     ("namespace:tidemark_topics:sum", NAMESPACE | {"state": "listed"}, 5),

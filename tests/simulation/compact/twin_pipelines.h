@@ -116,7 +116,7 @@ class TwinPipelines {
         while (send(scheduler.next_inspection(broker))) {
         }
       }
-      while (const auto request = scheduler.next_metadata_request()) send({*request});
+      while (const auto request = testing::next_metadata_request(*inventory)) send({*request});
     }
     end_poll();
     const AgeCheck::Poll finished{started_ms, Duration{now - started_ms}, cluster.faults().hits() > faults_before};

@@ -102,7 +102,7 @@ void InventorySource::inspect_topics() {
       for (const auto& request : requests) send(request);
     }
   }
-  while (const auto info = inventory_.scheduler().next_metadata_request()) send(*info);
+  while (const auto info = testing::next_metadata_request(inventory_)) send(*info);
 }
 
 }  // namespace tidemark::weeks

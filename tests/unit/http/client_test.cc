@@ -178,9 +178,9 @@ TEST_CASE("connections are reused but not shared by concurrent requests") {
     if (got) ++ended;
   };
   pair.faults.delay = Duration{20};
-  for (int i = 0; i < 10; ++i) async::spawn(pair.io.executor(), "one", send_request());
-  REQUIRE(pair.io.until([&] { return ended == 10; }));
-  CHECK(pair.io.until([&] { return pair.server->connections() == 4; }));  // The pool keeps four idle connections.
+  for (int i = 0; i < 25; ++i) async::spawn(pair.io.executor(), "one", send_request());
+  REQUIRE(pair.io.until([&] { return ended == 25; }));
+  CHECK(pair.io.until([&] { return pair.server->connections() == 20; }));  // The pool keeps 20 idle connections.
 }
 
 TEST_CASE("a request is retried once if its pooled connection was closed") {

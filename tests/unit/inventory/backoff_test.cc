@@ -79,7 +79,7 @@ TEST_CASE("a failed policy request is retried once, whatever the poll interval")
     inventory.begin_poll(at);
     inventory.reconcile();
     if (i == 0) CHECK(inventory.ingest(from_broker(at, path, "", 500)).has_value());
-    while (const auto request = inventory.scheduler().next_metadata_request()) {
+    while (const auto request = testing::next_metadata_request(inventory)) {
       ++retries;
       CHECK(request->path == path);
       CHECK(inventory.ingest(from_broker(at, path, "", 500)).has_value());

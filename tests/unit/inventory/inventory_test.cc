@@ -96,10 +96,46 @@ TEST_CASE("an unloaded topic gets only an internal-info request") {
   inventory.reconcile();
   CHECK_FALSE(inspected_topics(inventory).contains(kOrders));
   // The loaded topic reports a backlog size, so it comes first.
-  CHECK(inventory.scheduler().next_metadata_request().value().path == pulsar::internal_info_path(kOther));
-  const auto info = inventory.scheduler().next_metadata_request();
+  CHECK(testing::next_metadata_request(inventory).value().path == pulsar::internal_info_path(kOther));
+  const auto info = testing::next_metadata_request(inventory);
   REQUIRE(info);
   CHECK(info->path == pulsar::internal_info_path(kOrders));
+}
+
+TEST_CASE("loaded suspects and unloaded topics take turns") {
+  inventory::Inventory inventory(options());
+  inventory.begin_poll(kStart);
+  feed_topology(inventory, kStart, "[\"" + kOrders + "\"]");
+  feed_broker_stats(inventory, kStart, broker_stats_of({{kOther, {{"gone", 9, 0}}}, {kOther + "2", {{"gone", 9, 0}}}}));
+  inventory.reconcile();
+  for (const auto& topic : {kOther, kOrders, kOther + "2"})
+    CHECK(testing::next_metadata_request(inventory).value().topic == topic);
+}
+
+TEST_CASE("an unloaded topic is read daily, and again after a load") {
+  inventory::Inventory inventory(options());
+  std::vector<int> hours;
+  for (int hour = 0; hour < 40; ++hour) {
+    const auto at = kStart + kMinute * 60 * hour;
+    inventory.begin_poll(at);
+    disable_topic_policies(inventory, at);
+    feed_topology(inventory, at, "[\"" + kOrders + "\"]");
+    feed_broker_stats(inventory, at, broker_stats_of({{hour == 30 ? kOrders : kOther, {{"live", 0, 1}}}}));
+    inventory.reconcile();
+    while (const auto info = testing::next_metadata_request(inventory)) {
+      CHECK(inventory.ingest(from_broker(at, info->path, info_of(9))).has_value());
+      if (info->topic == kOrders) hours.push_back(hour);
+    }
+    inventory.end_poll();
+  }
+  CHECK(hours == std::vector{0, 24, 31});
+}
+
+TEST_CASE("findings get the memory that inspections cannot use") {
+  // 600,000 topics with 180,000 leaks have about 1 GB of findings, which exist twice during a poll.
+  const auto bytes = inventory::MemoryBudget(std::size_t{4} << 30, 1).max_detail_bytes(1'500'000);
+  CHECK(bytes > 1'100'000'000);
+  CHECK(bytes < 1'500'000'000);
 }
 
 // Without a second internal-info request, a new subscription would never get a creation time.
@@ -114,7 +150,7 @@ TEST_CASE("internal-info is refreshed for a new subscription at most once an hou
       CHECK(inventory.ingest(from_broker(at, requests[0].path, internal_of("7:19"))).has_value());
       CHECK(inventory.ingest(from_broker(at, requests[1].path, stats_of({name, 40, 0}))).has_value());
     }
-    const auto info = inventory.scheduler().next_metadata_request();
+    const auto info = testing::next_metadata_request(inventory);
     if (info) CHECK(inventory.ingest(from_broker(at, info->path, info_of(9, name))).has_value());
     inventory.end_poll();
     return info.has_value();
@@ -141,7 +177,7 @@ TEST_CASE("internal-info is read at once for a subscription that may have been c
       CHECK(inventory.ingest(from_broker(at, requests[0].path, internal_of("7:19", opened))).has_value());
       CHECK(inventory.ingest(from_broker(at, requests[1].path, stats_of({"sub", 40, 0}))).has_value());
     }
-    if (const auto info = inventory.scheduler().next_metadata_request()) {
+    if (const auto info = testing::next_metadata_request(inventory)) {
       CHECK(inventory.ingest(from_broker(at, info->path, info_of(9))).has_value());
       minutes.push_back(minute);
     }
@@ -316,10 +352,18 @@ TEST_CASE("requests for ten thousand namespaces are spread over several polls") 
             from_broker(kStart, request.path, request.endpoint == pulsar::Endpoint::kNamespaces ? namespaces : body));
       }
     }
-    CHECK(in_this_poll <= 1200);
+    CHECK(in_this_poll <= 6000);
   }
   CHECK(requested.size() == 20000);
-  CHECK(polls < 20);
+  CHECK(polls == 4);
+
+  // Only the first round has the pace of a scan.
+  for (; polls < 10; ++polls) {
+    inventory.begin_poll(kStart + polls * kMinute);
+    feed_topology(inventory, kStart + polls * kMinute);
+  }
+  inventory.begin_poll(kStart + polls * kMinute);
+  CHECK(inventory.scheduler().topology_requests().size() == 1200);
 }
 
 TEST_CASE("topic views are rebuilt when the broker's system cursor names change") {

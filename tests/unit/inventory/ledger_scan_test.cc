@@ -91,8 +91,8 @@ struct Cluster {
     for (auto requests = inventory.scheduler().next_inspection(kBroker); !requests.empty();
          requests = inventory.scheduler().next_inspection(kBroker))
       all(at, requests);
-    for (auto request = inventory.scheduler().next_metadata_request(); request;
-         request = inventory.scheduler().next_metadata_request())
+    for (auto request = testing::next_metadata_request(inventory); request;
+         request = testing::next_metadata_request(inventory))
       ingest(at, *request);
     return testing::end_poll(inventory);
   }

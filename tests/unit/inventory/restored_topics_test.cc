@@ -90,8 +90,8 @@ TEST_CASE("without topic lists, an unloaded topic is evicted when its metadata d
     if (loaded) topics.push_back({kOrders, {{"sub"}}});
     feed_broker_stats(inventory, now, broker_stats_of(topics));
     inventory.reconcile();
-    for (auto request = inventory.scheduler().next_metadata_request(); request;
-         request = inventory.scheduler().next_metadata_request()) {
+    for (auto request = testing::next_metadata_request(inventory); request;
+         request = testing::next_metadata_request(inventory)) {
       const bool orders = pulsar::parse_path(request->path).topic == kOrders;
       (void)inventory.ingest(from_broker(now, request->path, info_of(-1), orders ? info_status : 200));
     }

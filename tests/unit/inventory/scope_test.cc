@@ -32,7 +32,7 @@ TEST_CASE("a sidecar skips discovery and evicts topics that leave its broker") {
     feed_broker_stats(inventory, now, broker_stats_of({{kOther, {{"live", 0, 1}}}}));
     inventory.reconcile();
     // Its broker may no longer own a part of the namespace.
-    while (const auto request = inventory.scheduler().next_metadata_request()) CHECK(request->topic != kOrders);
+    while (const auto request = testing::next_metadata_request(inventory)) CHECK(request->topic != kOrders);
     CHECK(testing::end_poll(inventory)->topics.size() == (poll < 4 ? 2 : 1));
   }
 }
@@ -97,8 +97,7 @@ std::shared_ptr<const testing::Poll> poll_companion(inventory::Inventory& invent
   REQUIRE(inventory.ingest(from_broker(now, requests[0].path, names_of(loaded))).has_value());
   inventory.reconcile();
   CHECK(inspected_topics(inventory).empty());
-  for (auto info = inventory.scheduler().next_metadata_request(); info;
-       info = inventory.scheduler().next_metadata_request()) {
+  for (auto info = testing::next_metadata_request(inventory); info; info = testing::next_metadata_request(inventory)) {
     REQUIRE(inventory.ingest(from_broker(now, info->path, info_of(-1))).has_value());
   }
   return testing::end_poll(inventory);

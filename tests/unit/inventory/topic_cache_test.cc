@@ -14,7 +14,7 @@ TEST_CASE("empty broker stats are not trusted at first") {
   feed_topology(inventory, kStart, "[\"" + kOrders + "\"]");
   feed_broker_stats(inventory, kStart, "{}");
   inventory.reconcile();
-  CHECK_FALSE(inventory.scheduler().next_metadata_request());
+  CHECK_FALSE(testing::next_metadata_request(inventory));
   auto snapshot = testing::end_poll(inventory);
   CHECK(find(*snapshot, kOrders)->loaded == model::Loaded::kUnknown);
   CHECK(snapshot->brokers.at(0).partial);
@@ -22,7 +22,7 @@ TEST_CASE("empty broker stats are not trusted at first") {
   inventory.begin_poll(kStart + 2 * kMinute);
   feed_broker_stats(inventory, kStart + 2 * kMinute, "{}");
   inventory.reconcile();
-  CHECK(inventory.scheduler().next_metadata_request());
+  CHECK(testing::next_metadata_request(inventory));
   CHECK_FALSE(testing::end_poll(inventory)->brokers.at(0).partial);
 }
 

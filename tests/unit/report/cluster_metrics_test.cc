@@ -164,13 +164,16 @@ class ExpectedMetrics final : public prometheus::Collectable {
     for (const auto* state : {"abandoned", "unused"}) add("subscriptions_muted", with(orders, "state", state), 0);
     for (const auto* state : {"abandoned", "idle", "unknown"})
       add("subscriptions_muted", with(jobs, "state", state), 0);
-    for (const auto& [state, count] : {std::pair{"listed", 3}, {"loaded", 2}, {"empty", 1}}) {
+    for (const auto& [state, count] :
+         {std::pair{"listed", 3}, {"loaded", 2}, {"empty", 1}, {"pending", 0}, {"unknown", 4}}) {
       add("topics", with(orders, "state", state), count);
     }
-    for (const auto& [state, count] : {std::pair{"listed", 1}, {"loaded", 0}, {"empty", 0}}) {
+    for (const auto& [state, count] : {std::pair{"listed", 1}, {"loaded", 0}, {"empty", 0}, {"pending", 0}}) {
       add("topics", with(quiet, "state", state), count);
       add("topics", with(jobs, "state", state), 0);
     }
+    add("topics", with(quiet, "state", "unknown"), 1);
+    add("topics", with(jobs, "state", "unknown"), 2);
   }
 
   void add_cluster() {

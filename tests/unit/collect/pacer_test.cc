@@ -1,30 +1,38 @@
-#include "collect/adaptive_rate_limiter.h"
+#include "collect/pacer.h"
 
 #include <algorithm>
-#include <array>
 #include <cstdint>
+#include <deque>
 
 #include "support/catch.h"
 
-namespace adaptive_rate_limiter_test {
+namespace pacer_test {
 
 using namespace tidemark;
 
-// Simulates a scan with two requests in flight and a limit of 500 per second.
+// Simulates a scan with up to 16 requests in flight and 500 per second.
 struct Scan {
-  collect::AdaptiveRateLimiter limiter{500, 1, /*follow_latency=*/true};
-  std::array<std::int64_t, 2> free_at_ms{};
+  Scan() { pacer.set_limits({500, 16}); }
 
   // Returns the number of requests per second.
   double send(int requests, std::int64_t latency_ms, int status = 200) {
-    const auto start_ms = std::ranges::max(free_at_ms);
+    const auto start_ms = now;
+    std::deque<std::int64_t> sent_ms;
+    const auto receive = [&] {
+      now = sent_ms.front() + latency_ms;
+      pacer.on_response(status, sent_ms.front(), Duration{latency_ms});
+      sent_ms.pop_front();
+    };
     for (int i = 0; i < requests; ++i) {
-      auto& at_ms = *std::ranges::min_element(free_at_ms);
-      at_ms = limiter.next_slot(at_ms) + latency_ms;
-      limiter.on_response(status, Duration{latency_ms});
+      while (std::ssize(sent_ms) >= pacer.allowed_in_flight()) receive();
+      sent_ms.push_back(pacer.next_slot(now));
     }
-    return 1000.0 * requests / static_cast<double>(std::max<std::int64_t>(1, std::ranges::max(free_at_ms) - start_ms));
+    while (!sent_ms.empty()) receive();
+    return 1000.0 * requests / static_cast<double>(now - start_ms);
   }
+
+  collect::Pacer pacer{2};
+  std::int64_t now = 0;
 };
 
 TEST_CASE("a fast broker is read at the rate limit") {
@@ -33,18 +41,18 @@ TEST_CASE("a fast broker is read at the rate limit") {
   CHECK(rate < 520);
 }
 
-TEST_CASE("a distant broker does not count as slow") { CHECK(Scan{}.send(100, 200) > 9.9); }
+TEST_CASE("a distant broker does not count as slow") { CHECK(Scan{}.send(2000, 200) > 70); }
 
 TEST_CASE("a slowed broker gets less than one request at a time until it recovers") {
   for (const int latency_ms : {80, 200, 3000}) {
     INFO(latency_ms);
     Scan scan;
     scan.send(100, 3);
-    scan.send(10, latency_ms);
+    scan.send(60, latency_ms);
     const auto in_flight = scan.send(500, latency_ms) * latency_ms / 1000;
     CHECK(in_flight < 0.8);
     CHECK(in_flight > 0.25);
-    scan.send(20, 3);
+    scan.send(40, 3);
     CHECK(scan.send(100, 3) > 450);
   }
 }
@@ -68,10 +76,20 @@ TEST_CASE("the rate recovers slowly after HTTP 429") {
   CHECK(scan.send(200, 1) < 70);
   scan.send(1500, 1);
   CHECK(scan.send(100, 1) > 450);
-  scan.send(29, 1, 429);
-  CHECK_FALSE(scan.limiter.is_unresponsive());
+  for (int i = 0; i < 29; ++i) scan.send(1, 1, 429);
+  CHECK_FALSE(scan.pacer.is_unresponsive());
   scan.send(1, 1, 429);
-  CHECK(scan.limiter.is_unresponsive());
+  CHECK(scan.pacer.is_unresponsive());
 }
 
-}  // namespace adaptive_rate_limiter_test
+TEST_CASE("requests that time out together count as one failure") {
+  Scan scan;
+  scan.send(200, 3);
+  scan.send(16, 30000, 0);
+  CHECK(scan.pacer.allowed_in_flight() == 8);
+  CHECK_FALSE(scan.pacer.is_unresponsive());
+  scan.send(15, 30000, 0);
+  CHECK(scan.pacer.is_unresponsive());
+}
+
+}  // namespace pacer_test

@@ -1,0 +1,74 @@
+#include "collect/pacer.h"
+
+#include <algorithm>
+#include <cstddef>
+
+namespace tidemark::collect {
+namespace {
+
+constexpr double kGrowthPerResponse = 1.0 / 8;
+constexpr double kMinWindowAfterErrors = 1.0 / 64;
+constexpr double kMinWindowWhenSlow = 0.5;
+constexpr double kMinPauseMs = 10;
+constexpr double kMaxLatencyPauseMs = 10000;
+// The median of this many responses ignores a few large topics.
+constexpr std::size_t kMedianSamples = 9;
+constexpr double kToleranceMs = 20;
+constexpr int kMaxFailures = 5;
+constexpr int kMaxRejections = 30;
+// A broker's httpRequestsMaxPerSecond is shared with other clients, so the rate recovers slowly after HTTP 429: it
+// doubles in about 350 responses.
+constexpr double kThrottleRecovery = 0.998;
+
+bool is_overload(int status) { return status == 0 || status == 429 || status == 412 || status >= 500; }
+
+}  // namespace
+
+int Pacer::allowed_in_flight() const { return std::clamp(static_cast<int>(window_), 1, limits_.in_flight); }
+
+std::int64_t Pacer::next_slot(std::int64_t now) {
+  const auto at = std::max(next_ms_, static_cast<double>(now));
+  auto spacing_ms = 1000 / limits_.requests_per_second;
+  if (window_ < 1) {
+    const auto by_latency = std::min(last_latency_ms_ / kMinWindowWhenSlow, kMaxLatencyPauseMs);
+    spacing_ms = std::max(by_latency, std::max(spacing_ms, kMinPauseMs) / window_);
+  }
+  next_ms_ = at + std::max(spacing_ms, throttled_ms_);
+  return static_cast<std::int64_t>(at);
+}
+
+bool Pacer::is_unresponsive() const { return failures_ >= kMaxFailures || rejections_ >= kMaxRejections; }
+
+void Pacer::on_response(int status, std::int64_t sent_ms, Duration took) {
+  // This request was sent at the previous pace, which has already been corrected.
+  if (sent_ms < reduced_ms_) return;
+  failures_ = status == 0 ? failures_ + 1 : 0;
+  rejections_ = status == 429 ? rejections_ + 1 : 0;
+  throttled_ms_ = rejections_ == 1 ? std::clamp(1.5 * throttled_ms_, 20.0, 200.0) : throttled_ms_ * kThrottleRecovery;
+  window_ = std::min<double>(window_, limits_.in_flight);
+  const auto now = sent_ms + took.count();
+  if (is_overload(status)) {
+    window_ = std::max(window_ / 2, kMinWindowAfterErrors);
+    reduced_ms_ = now;
+    return;
+  }
+  last_latency_ms_ = latencies_.emplace_back(static_cast<double>(took.count()));
+  if (latencies_.size() == kMedianSamples) check_latency(now);
+  if (!is_slow_) window_ += kGrowthPerResponse;
+}
+
+void Pacer::check_latency(std::int64_t now) {
+  std::ranges::sort(latencies_);
+  const auto median_ms = latencies_[kMedianSamples / 2];
+  latencies_.clear();
+  lowest_median_ms_ = std::min(lowest_median_ms_, median_ms);
+  const auto tolerated_ms = 2 * lowest_median_ms_ + kToleranceMs;
+  is_slow_ = median_ms > tolerated_ms;
+  if (!is_slow_) return;
+  // If the delay comes from these requests waiting for each other, it is proportional to their number (Little's law).
+  constexpr double kHeadroom = 0.75;
+  window_ = std::max(window_ * kHeadroom * tolerated_ms / median_ms, kMinWindowWhenSlow);
+  reduced_ms_ = now;
+}
+
+}  // namespace tidemark::collect

@@ -1,0 +1,55 @@
+#pragma once
+
+#include <cstdint>
+#include <limits>
+#include <vector>
+
+#include "base/time.h"
+
+namespace tidemark::collect {
+
+// Sets the number of requests in flight to one broker, or to the metadata store, from their latency and errors.
+//
+// That number works like TCP's congestion window (RFC 5681): it grows slowly with normal responses, and shrinks by a
+// factor at most once per round trip. Below 1, there are pauses between the requests. Latency is normal up to twice
+// the lowest median plus 20 ms. The lowest median includes the network, so a distant broker does not count as slow.
+//
+// Times are milliseconds on the caller's steady clock. Not thread-safe.
+class Pacer {
+ public:
+  struct Limits {
+    double requests_per_second = std::numeric_limits<double>::infinity();
+    int in_flight = 1;
+  };
+
+  explicit Pacer(int initial_in_flight) : window_(initial_in_flight) {}
+
+  void set_limits(Limits limits) { limits_ = limits; }
+  // How many requests may be in flight now. It is at least 1.
+  int allowed_in_flight() const;
+  // Counts one request against the rate limit and returns when it may be sent, which is `now` or later.
+  std::int64_t next_slot(std::int64_t now);
+
+  // HTTP 412, 429, 5xx and status 0 (no response) halve the window.
+  void on_response(int status, std::int64_t sent_ms, Duration took);
+  // Whether the last five round trips all failed without a response, or the last 30 with HTTP 429.
+  bool is_unresponsive() const;
+
+ private:
+  void check_latency(std::int64_t now);
+
+  Limits limits_;
+  double window_;
+  std::int64_t reduced_ms_ = 0;    // when the window last shrank
+  std::vector<double> latencies_;  // since the last median was taken
+  double last_latency_ms_ = 0;
+  double lowest_median_ms_ = std::numeric_limits<double>::infinity();
+  bool is_slow_ = false;  // the last median was too high
+  int failures_ = 0;      // consecutive round trips without a response
+  int rejections_ = 0;    // consecutive round trips with HTTP 429
+  // The time between requests that keeps them below the server's own rate limit, learned from HTTP 429.
+  double throttled_ms_ = 0;
+  double next_ms_ = 0;
+};
+
+}  // namespace tidemark::collect

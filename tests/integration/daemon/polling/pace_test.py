@@ -1,0 +1,147 @@
+"""The pace of requests with default settings, and what is shown while topics wait to be read."""
+import json
+import threading
+import time
+
+import pytest
+
+from integration.daemon.polling.fast_scan_test import abandoned, on_terminal, started
+from support.fake_broker import Broker, Subscription, Topic, refusing_url, topic_path
+from support.program import Daemon, run
+from support.waiting import wait_until
+
+INFO = ".*/internal-info"
+SLOW_START = {"poll__metadata_requests_per_second": 5}
+
+
+def unloaded_leaks(count):
+    return [Topic(f"T{i:03}", Subscription("gone", backlog=200, idle_days=30), first_ledger=10 * (i + 1), parked=True) for i in range(count)]
+
+
+class StoreBroker(Broker):
+    """Has `count` unloaded leaks in a namespace without topic policies. The nth request to `endpoint` takes `latency(n)` seconds."""
+
+    def __init__(self, count, latency=lambda n: 0, endpoint="internal-info"):
+        events = Topic("__change_events", Subscription("__compaction"), parked=True)
+        super().__init__([*unloaded_leaks(count), events, Topic("busy", ns="acme/other")])
+        self.loaded, self.latency, self.endpoint = ["busy"], latency, endpoint
+        self.in_flight, self.arrivals = 0, []  # the time of each request, and the number in flight with it
+        empty = dict(events.internal_stats(), numberOfEntries=0, entriesAddedCounter=0)
+        self.override(topic_path(events.local, "internalStats"), body=json.dumps(empty))
+
+    def response_for(self, path):
+        if path.endswith(self.endpoint):
+            with self._lock:
+                self.in_flight += 1
+                self.arrivals.append((time.monotonic(), self.in_flight))
+            self.closing.wait(self.latency(len(self.arrivals)))
+            with self._lock:
+                self.in_flight -= 1
+        return super().response_for(path)
+
+    def most_in_flight(self):
+        return max(count for _, count in self.arrivals)
+
+
+def test_scan_keeps_8_to_16_metadata_requests_in_flight():
+    with StoreBroker(180, lambda n: 0.1) as broker:
+        assert len(abandoned(run("scan", broker.url, "--format", "json").json())) == 180
+        assert 8 <= broker.most_in_flight() <= 16
+
+
+def test_first_pass_of_the_daemon_has_the_pace_of_a_scan():
+    with StoreBroker(180, lambda n: 0.1) as broker, Daemon(broker.url, defaults={}) as daemon:
+        daemon.wait_ready()
+        assert len(abandoned(daemon.findings())) == 180
+        assert 8 <= broker.most_in_flight() <= 16
+
+
+def test_request_rate_falls_when_the_metadata_store_slows_down():
+    slow = 0.8
+
+    def has_paused():
+        """Even one request at a time, without pauses, would arrive every `slow` seconds."""
+        times = [at for at, _ in broker.arrivals[100:]]
+        return any(later - earlier > 1.5 * slow for earlier, later in zip(times, times[1:]))
+
+    with StoreBroker(200, lambda n: 0.005 if n < 100 else slow) as broker, started("scan", broker.url):
+        wait_until(has_paused, "the scan pauses between requests")
+
+
+def test_hung_broker_does_not_delay_the_others():
+    topics = unloaded_leaks(80)
+    with Broker(topics) as healthy, Broker(topics) as hung:
+        healthy.brokers = [healthy.authority, hung.authority]
+        hung.loaded, healthy.loaded = ([topic.local for topic in half] for half in (topics[:40], topics[40:]))
+        hung.override(topic_path(".*", ".*"), hang=True)
+        hung.override(".*/broker-stats/topics", delay=0.1)  # makes it the last known owner of the namespace
+        with started("scan", healthy.url, "--set", "poll.request_timeout=10m"):
+            wait_until(lambda: len(healthy.requests_to(INFO)) == 40, "all topics of the healthy broker are read")
+
+
+@pytest.mark.parametrize("proxy", [False, True], ids=["direct", "proxy"])
+def test_change_events_is_read_once_before_it_is_loaded(proxy):
+    with StoreBroker(20, lambda n: 0.02) as broker:
+        if proxy:
+            broker.brokers = [refusing_url().removeprefix("http://") for _ in range(2)]
+        assert run("scan", broker.url, "--namespace", "acme/shop", "--format", "json").json()["coverage"]["unknown"] == 0
+        paths = [path for path, _ in broker.requests_to(topic_path("__change_events", ".*"))]
+        assert paths == [topic_path("__change_events", endpoint) for endpoint in ("internal-info", "internalStats")]
+
+
+def test_plan_skips_the_policies_of_a_namespace_that_has_none():
+    with StoreBroker(3) as broker:
+        assert len(run("plan", broker.url, "--format", "json").json()["remove"]) == 3
+        assert not broker.requests_to(".*/(shadowTopics|inactiveTopicPolicies)")
+
+
+def test_plan_sends_its_lookups_concurrently_and_shows_their_progress(tmp_path):
+    released = threading.Event()
+    with StoreBroker(6, lambda n: 0 * released.wait(), endpoint="shadowTopics") as broker:
+        broker.clear_overrides()
+        broker.override(".*/shadowTopics", status=429, body="", times=1, delay=0.1)
+        with on_terminal("plan", broker.url, "--out", tmp_path / "plan.yaml") as (_, read_until):
+            read_until(b"Checking subscriptions [")
+            wait_until(lambda: broker.in_flight > 1, "two lookups are in flight")
+            released.set()
+            assert "Skipped" not in read_until(b"Nothing is approved yet")
+
+
+def test_long_scan_shows_the_largest_groups_so_far():
+    with StoreBroker(4) as broker:
+        broker.topics[0].subscriptions[0].name = "small"
+        broker.override(topic_path("T003", "internal-info"), hang=True)
+        with on_terminal("scan", broker.url, "--set", "poll.request_timeout=10m") as (_, read_until):
+            rows = read_until(b"small in acme/shop").partition("so far")[2].splitlines()[1:3]
+    assert [" ".join(row.split()) for row in rows] == [">= 80.0 kB gone in acme/shop", ">= 40.0 kB small in acme/shop"]
+
+
+def test_queued_topics_are_told_from_unreadable_ones():
+    with StoreBroker(200) as broker:
+        broker.override(topic_path("T000", "internal-info"), status=403)
+        with Daemon(broker.url, **SLOW_START) as daemon:
+            daemon.wait_ready()
+            daemon.wait_total(0, "tidemark_topics", state="unknown")
+            assert daemon.total("tidemark_topics", state="unknown") == 1
+            assert daemon.total("tidemark_inspection_queue_length") >= daemon.total("tidemark_topics", state="pending") > 0
+            report = json.dumps(daemon.findings())
+            assert "Not read yet: " in report and "The size of 1 topic could not be read." in report
+
+
+def test_storage_totals_do_not_dip_after_a_restart(tmp_path):
+    with StoreBroker(100) as broker:
+        with Daemon(broker.url, state__path=tmp_path) as daemon:
+            daemon.wait_total(100 * 40000 - 1, "tidemark_namespace_storage_bytes", cause="pinned")
+            daemon.wait_polls()
+            total = daemon.total("tidemark_namespace_storage_bytes")
+        with Daemon(broker.url, state__path=tmp_path, **SLOW_START) as daemon:
+            daemon.wait_ready()
+            assert daemon.total("tidemark_namespace_storage_bytes") == total
+            assert daemon.total("tidemark_namespace_storage_bytes", cause="pinned") == 100 * 40000
+            assert daemon.total("tidemark_topics", state="pending") > 0
+
+
+def test_topic_with_unread_positions_is_not_evaluated(broker):
+    broker.override(topic_path("orders", ".*"), status=403)
+    coverage = run("scan", broker.url, "--format", "json").json()["coverage"]
+    assert (coverage["evaluated"], coverage["unknown"]) == (1, 1)
