@@ -96,7 +96,8 @@ run_coverage() {
 }
 
 run_benchmarks() {
-  build release tidemark && tests/bench/scale_bench.py && tests/bench/ledgers_bench.py build/release/daemon/tidemark
+  build release tidemark && tests/bench/scale_bench.py && tests/bench/ledgers_bench.py build/release/daemon/tidemark &&
+    build release tidemark-cleanup && tests/bench/cleanup_bench.py
 }
 
 stage_unit() {
@@ -115,6 +116,7 @@ stage_integration() {
 stage_pulsar() {
   check run_e2e smoke
   check_if_extended run_e2e bench
+  check_if_extended run_e2e defaults
 }
 
 stage_sanitizers() {

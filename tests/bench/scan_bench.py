@@ -21,7 +21,8 @@ from support.program import BINARY
 
 NAMESPACE = "bench/leaks"
 THRESHOLD = ("--abandoned-after", "1s")
-FULL_CONCURRENCY = 4  # a scan without a backoff keeps two topic requests and two metadata requests in flight
+FULL_CONCURRENCY = 18  # a scan without a backoff keeps two stats requests and 16 metadata requests in flight
+MAX_SLOW_CONCURRENCY = 3
 SLOW_SECONDS, PAUSE_SECONDS = 20, 0.4
 
 # One request per topic. Unlike the scan, the loop reports neither ages nor reclaimable bytes.
@@ -138,9 +139,8 @@ def main():
     speedup = loop_seconds / scan_seconds
     print(f"Pulsar {arguments.version}, {len(topics)} leaking topics: scan is {speedup:.1f} times as fast as the loop "
           f"(required: {arguments.min_speedup:g})")
-    max_concurrency = 0.75 * FULL_CONCURRENCY
-    print(f"While the broker was slow, the scan kept {concurrency:.1f} of {FULL_CONCURRENCY} requests in flight (allowed: {max_concurrency:g})")
-    return int(speedup < arguments.min_speedup or concurrency > max_concurrency)
+    print(f"While the broker was slow, the scan kept {concurrency:.1f} of {FULL_CONCURRENCY} requests in flight (allowed: {MAX_SLOW_CONCURRENCY:g})")
+    return int(speedup < arguments.min_speedup or concurrency > MAX_SLOW_CONCURRENCY)
 
 
 if __name__ == "__main__":

@@ -11,6 +11,7 @@ Usage: tests/e2e/run.sh COMMAND [VERSION...] [PYTEST_OPTION...]
   versions  all tests on a standalone broker, on Pulsar 2.8, 4.0 and 5.0
   cluster   all tests with separate brokers and bookies, on Pulsar 4.0 and where 5.0 differs
   bench     scan compared with a curl and jq loop on 1,000 leaking topics
+  defaults  time, requests and producer latency of every command with default settings
   release   the tarball in dist/, in an otherwise empty root, against a broker with TLS
   fetch     download Pulsar, its client library and, if needed, a newer Java without running tests
   record    regenerate the recordings in tests/data/pulsar-VERSION
@@ -35,7 +36,7 @@ case $command in
   smoke | release) options=(-m "$command") requested=("${requested[@]:-${versions[0]}}") ;;
   versions) options=(-m "not cluster and not release" -n 4 --dist loadgroup) ;;
   cluster) options=(-m cluster -n 3 --dist loadgroup) ;;
-  bench | fetch | record) ;;
+  bench | defaults | fetch | record) ;;
   *) usage ;;
 esac
 ((${#requested[@]} == 0)) || versions=("${requested[@]}")
@@ -52,6 +53,7 @@ export PYTHONPATH=$packages:$here/.. PYTHONDONTWRITEBYTECODE=1
 case $command in
   fetch) for version in "${versions[@]}"; do "$here/infra/jars.sh" "$version" && "$here/infra/java.sh" "$version" || exit; done ;;
   bench) exec /usr/bin/python3 -m bench.scan_bench "${versions[0]}" "$@" ;;
+  defaults) exec /usr/bin/python3 -m bench.defaults_bench "${versions[0]}" "$@" ;;
   record) exec /usr/bin/python3 -m e2e.record "${requested[@]}" ;;
   *) exec /usr/bin/python3 -m pytest "$here" -v -ra --tb=short "${options[@]}" "${requested[@]/#/--pulsar=}" "$@" ;;
 esac

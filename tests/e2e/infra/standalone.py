@@ -50,7 +50,8 @@ class Standalone:
 
     cluster = "standalone"
 
-    def __init__(self, version, auth=False, config=None, web_port=None, quiet=False):
+    def __init__(self, version, auth=False, config=None, web_port=None, quiet=False, heap_mb=500, zookeeper=False):
+        self.heap_mb, self.zookeeper = heap_mb, zookeeper
         self.web_port = web_port
         self.quiet = quiet
         self.config = config or {}
@@ -88,12 +89,12 @@ class Standalone:
         conf = self.folder / "broker.conf"
         write_settings(conf, settings)
 
-        command = java_command(java, jars, 500, 500, "org.apache.pulsar.PulsarStandaloneStarter", "--config", str(conf),
+        command = java_command(java, jars, self.heap_mb, 500, "org.apache.pulsar.PulsarStandaloneStarter", "--config", str(conf),
                                "--no-functions-worker", "--no-stream-storage", "--bookkeeper-port", str(bookie))
         if data_directory() == tempfile.gettempdir():  # /dev/shm may forbid loading libraries
             command.insert(1, f"-Djava.io.tmpdir={self.folder}")  # a killed JVM leaves its unpacked native libraries behind
-        if version_tuple(self.version) < (2, 11):  # later versions use RocksDB as the metadata store
-            command += ["--zookeeper-port", str(zookeeper)]
+        if self.zookeeper or version_tuple(self.version) < (2, 11):  # later versions use RocksDB by default
+            command = ["env", "PULSAR_STANDALONE_USE_ZOOKEEPER=1", *command, "--zookeeper-port", str(zookeeper)]
 
         self.command = command
         self._launch()
