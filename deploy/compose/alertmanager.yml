@@ -2,6 +2,6 @@
 # For production routes, see ../prometheus/alertmanager.example.yml.
 route:
   receiver: none
-  group_by: [alertname, pulsar_cluster, tenant, group]
+  group_by: [alertname, pulsar_cluster, tenant, subscription_owner]
 receivers:
   - name: none

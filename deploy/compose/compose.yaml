@@ -19,6 +19,15 @@ services:
   grafana:
     image: grafana/grafana:12.1.0
     ports: ["127.0.0.1:3000:3000"]
+    # Prometheus starts without history, so the dashboards open at 15 minutes instead of days.
+    entrypoint:
+      - sh
+      - -ec
+      - |
+        mkdir -p /var/lib/grafana/dashboards
+        cp /etc/grafana/dashboards/*.json /var/lib/grafana/dashboards/
+        sed -i 's/"from": "now-[0-9a-z]*"/"from": "now-15m"/' /var/lib/grafana/dashboards/*.json
+        exec /run.sh
     environment:
       GF_AUTH_ANONYMOUS_ENABLED: "true"
     volumes:

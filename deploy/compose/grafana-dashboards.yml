@@ -1,3 +1,3 @@
 apiVersion: 1
 providers:
-  - {name: Tidemark, folder: Tidemark, type: file, options: {path: /etc/grafana/dashboards}}
+  - {name: Tidemark, folder: Tidemark, type: file, options: {path: /var/lib/grafana/dashboards}}

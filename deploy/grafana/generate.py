@@ -16,7 +16,12 @@ BY_NAMESPACE = "pulsar_namespace"
 BY_CURSOR = "topic, subscription"
 BY_GROUP = "pulsar_namespace, group"
 BY_DIRECTORY = "bookie, dir"
-STORAGE_CAUSES = ("pinned", "idle", "lagging", "replication", "retention", "open_ledger", "partial_ledger", "awaiting_trim", "compacted", "unknown")
+# The colors of the web UI's dark theme. Grafana cannot draw stripes, so two causes share a color.
+STORAGE_CAUSES = {"pinned": "#f0a132", "idle": "#d8c35a", "lagging": "#5b9cf0", "replication": "#a98aeb", "retention": "#6b788b",
+                  "open_ledger": "#3cc4c4", "partial_ledger": "#e58cc0", "awaiting_trim": "#b08d68", "compacted": "#6b788b", "unknown": "#8792a2"}
+GROWTH_CAUSES = {growth: STORAGE_CAUSES[stored] for growth, stored in {
+    "pinned": "pinned", "lagging": "lagging", "replication": "replication", "retention_filling": "retention",
+    "garbage": "awaiting_trim", "re_replication": "open_ledger", "unexplained": "unknown"}.items()}
 
 
 def cluster(metric, *matchers):
@@ -74,7 +79,8 @@ def leftover_count(by):
     findings = selected("finding", 'rule=~"abandoned|unused"')
     # Muted findings have no label of their own, but their severity is always info.
     info, muted = selected("finding", 'severity="info"'), selected("subscriptions_muted", 'state=~"abandoned|unused"')
-    return count_once(selected("group_subscriptions"), f"{findings} unless ({info} and on ({BY_NAMESPACE}) {muted} > 0)", by)
+    return count_once(selected("group_subscriptions", 'state=~"abandoned|unused"'),
+                      f"{findings} unless ({info} and on ({BY_NAMESPACE}) {muted} > 0)", by)
 
 
 # A monitored namespace without abandoned subscriptions counts 0. If monitoring stops, the result is empty instead.
@@ -103,7 +109,7 @@ def idle_storage():
 def topic_data_by_cause():
     return graph_panel("Topic data by cause", "Why data is still on the bookies, counting one copy. A topic's whole backlog belongs to its "
                        "slowest cursor. For topics that were not inspected, the cause is estimated from broker statistics and policies.",
-                       Query("{{cause}}", total("namespace_storage_bytes", "cause"), "decbytes"), stacked=True)
+                       Query("{{cause}}", total("namespace_storage_bytes", "cause"), "decbytes"), stacked=True, colors=STORAGE_CAUSES)
 
 
 def storage_table(title, description, label, column, select):
@@ -114,6 +120,19 @@ def storage_table(title, description, label, column, select):
     # A cause without data has no series.
     causes = [Query(cause, summed(f'cause="{cause}"') + f" or 0 * {summed()}", "decbytes") for cause in STORAGE_CAUSES]
     return table_panel(title, description, {label: column}, Query("Total", summed(), "decbytes"), *causes)
+
+
+def findings_table():
+    """Has one row per group of subscriptions or other object, so that partitions and generated names do not fill it."""
+    urgent = 'severity!="info"'
+    findings = " or ".join([selected("finding", urgent), cluster("finding", urgent, 'tenant=""')])
+    named = f"group without (job, instance) ({findings})"
+    for label in ("pulsar_cluster", "tenant", "pulsar_namespace", "bookie", "broker", "topic", "group"):  # the most specific label wins
+        named = f'label_replace({named}, "object", "$1", "{label}", "(.+?)(-partition-[0-9]+)?")'
+    columns = {"severity": "Severity", "rule": "Rule", "pulsar_namespace": "Namespace", "object": "Object", "cause": "Cause"}
+    return table_panel("Findings", "Warnings and critical findings, up to metrics.max_finding_series per rule. An idle subscription "
+                       "is listed if it is a suspect. Click a rule to read the findings and their remedy.", columns,
+                       Query("Findings", aggregate("count", named, ", ".join(columns))), sort_label="severity")
 
 
 def fullest_disk():
@@ -131,10 +150,10 @@ def time_until_first_full_disk():
     expected = seconds_until_full("expected")
     full = f"({cluster('bookie_dir_usage_ratio')} >= {cluster('bookie_dir_usage_limit_ratio')}) * 0"
     return stat_panel("First disk full in", "Expected time until a ledger or index disk reaches its usage limit, or 0 if one has reached "
-                      "it or a bookie is read-only. A forecast needs detect.disk_min_history of data and a growing disk, so a disk "
+                      "it or a bookie is read-only. A forecast needs an old backlog or some history, so a disk "
                       "without a forecast may still be filling.",
                       f"min({cluster('bookie_state')} == 0\nor {full}\nor {expected})",
-                      "dtdurations", "red", {DAY: "orange", 14 * DAY: "green"}).no_value("No forecast")
+                      "dtdurations", "red", {3 * DAY: "orange", 10 * DAY: "green"}).no_value("No forecast")
 
 
 def data_age():
@@ -173,6 +192,7 @@ def overview():
          abandoned_subscriptions().data_links(to_namespace),
          stat_panel("Unmeasured topics", "Topics and partitions whose size is entirely or partly unknown, so that the storage panels are too low.",
                     total("namespace_unmeasured_topics"), "locale", steps={1: "orange"})],
+        [findings_table()],
         "Where the disk space went",
         [graph_panel("Used disk space", "All ledger disks of the cluster: topic data times its write quorum, deleted data that awaits "
                      "compaction, unreferenced data that is live but in no topic, and the remainder. Deleted data may be an estimate. "
@@ -271,7 +291,7 @@ def bookies():
                      *(Query(f"Full in ({bound})", seconds_until_full(bound), "s") for bound in ("earliest", "expected", "latest")))],
         "Growth",
         [graph_panel("Daily growth by cause", f"Disk growth per day of all bookies. {growth_note}",
-                     Query("{{cause}}", f"{highest('disk_growth_bytes_per_second', 'cause')} * {DAY}", "decbytes"), stacked=True),
+                     Query("{{cause}}", f"{highest('disk_growth_bytes_per_second', 'cause')} * {DAY}", "decbytes"), stacked=True, colors=GROWTH_CAUSES),
          graph_panel("Daily growth by namespace", f"Disk growth per day of the ten fastest-growing namespaces. {growth_note}",
                      Query("{{pulsar_namespace}}", f"topk(10, {namespace_growth}) * {DAY}", "decbytes"))],
         "Status",
@@ -292,7 +312,9 @@ def health():
         """For series that exist only after their first event."""
         return f"{expr} or 0 * {summed('up')}"
 
-    untracked_topics = cluster("topics", 'state="untracked"')
+    def topics(state):
+        return aggregate("sum", cluster("topics", f'state="{state}"'))
+
     yes_no = [value_names({1: "Yes", 0: "No"})]
     return build_dashboard(
         "Health", "Freshness, completeness and resource usage of the Tidemark instances that monitor a cluster.", HEALTH_VARIABLES,
@@ -329,7 +351,7 @@ def health():
                      Query("metrics.max_cursor_series", summed("series_suppressed")),
                      Query("metrics.max_finding_series", or_zero(summed("findings_overflow"))),
                      Query("memory.max_bytes (no history)", summed("history_untracked")),
-                     Query("memory.max_bytes (not monitored)", or_zero(f"sum({untracked_topics})")),
+                     Query("memory.max_bytes (not monitored)", or_zero(topics("untracked"))),
                      Query("memory.max_bytes", summed("memory_limited_topics"))),
          graph_panel("Errors", "Responses that could not be decoded, and failed writes of the state file. See the log for the cause.",
                      Query("Decode errors", or_zero(rate("decode_errors_total")), "cps"),

@@ -17,7 +17,11 @@ UI_LINKS = {"topic": ("topic", {"topic": "topic"}),
             "subscription": ("subscription", {"topic": "topic", "subscription": "subscription"}),
             "group": ("subscriptions", {"namespace": "pulsar_namespace", "group": "group"}),
             "subscription_owner": ("subscriptions", {"owner": "subscription_owner"}),
+            "rule": ("findings", {"rule": "rule"}),
             "bookie": ("bookies", {"bookie": "bookie"})}
+# Pixels. Columns of other labels, such as the topic, share the remaining width.
+LABEL_WIDTHS = {"severity": 100, "state": 130, "rule": 210, "cause": 170, "version": 120}
+MIN_LABEL_WIDTHS = {"topic": 360, "object": 360, "subscription": 220, "group": 180, "pulsar_namespace": 180}
 
 Property = model.DynamicConfigValue
 
@@ -76,8 +80,8 @@ def stat_panel(title, description, expr, unit="short", color="text", steps=None,
             .thresholds(dashboard.ThresholdsConfig().mode(model.ThresholdsMode.ABSOLUTE).steps(thresholds)))
 
 
-def graph_panel(title, description, *queries, stacked=False):
-    """Plots the queries over time. A query whose unit differs from the first one uses the right axis."""
+def graph_panel(title, description, *queries, stacked=False, colors=None):
+    """Plots the queries over time. A query whose unit differs from the first one uses the right axis. `colors` is keyed by series name."""
     panel = (_panel(timeseries, title, description, 9).unit(queries[0].unit).axis_soft_min(0)
              .legend(common.VizLegendOptions().show_legend(True))
              .tooltip(common.VizTooltipOptions().mode(style.TooltipDisplayMode.MULTI).sort(style.SortOrder.DESCENDING)))
@@ -87,21 +91,26 @@ def graph_panel(title, description, *queries, stacked=False):
             panel.override_by_query(ref_id, [Property("unit", query.unit), Property("custom.axisPlacement", "right")])
     if all("{{pulsar_namespace}}" in query.name for query in queries):
         panel.data_links([namespace_link("__field.labels.pulsar_namespace")])
+    for name, color in (colors or {}).items():
+        panel.override_by_name(name, [Property("color", {"mode": "fixed", "fixedColor": color})])
     if stacked:
         panel.fill_opacity(40).stacking(common.StackingConfig().mode(style.StackingMode.NORMAL))
     return panel
 
 
-def table_panel(title, description, labels, *queries):
-    """Joins the queries on their common labels and sorts by the first query. `labels` maps labels to column titles."""
+def table_panel(title, description, labels, *queries, sort_label=None):
+    """Joins the queries on their common labels and sorts by `sort_label` or the first query. `labels` maps labels to column titles."""
     panel = _panel(table, title, description, 9).filterable(True)
     for ref_id, query in zip(ascii_uppercase, queries):
         panel.with_target(_target(ref_id, query.expr).instant().format(PromQueryFormat.TABLE))
-        panel.override_by_name(query.name, [Property("unit", query.unit)])
+        panel.override_by_name(query.name, [Property("unit", query.unit), Property("custom.width", max(90, 50 + 7 * len(query.name)))])
         # Grafana's name for a query's value field depends on how many other queries return data. Copy the value, which is
         # the only number in its row, into a field with a fixed name.
         copy = {"mode": "reduceRow", "reduce": {"reducer": "lastNotNull"}, "alias": query.name}
         panel.with_transformation(model.DataTransformerConfig("calculateField", filter_val=model.MatcherConfig("byRefId", options=ref_id), options=copy))
+    for label, column in labels.items():
+        width = Property("custom.width", LABEL_WIDTHS[label]) if label in LABEL_WIDTHS else Property("custom.minWidth", MIN_LABEL_WIDTHS.get(label, 150))
+        panel.override_by_name(column, [width])
     if "pulsar_namespace" in labels:
         panel.override_by_name(labels["pulsar_namespace"], [Property("links", [namespace_link("__value.raw").build()])])
     for label, (page, parameters) in UI_LINKS.items():
@@ -113,7 +122,7 @@ def table_panel(title, description, labels, *queries):
     panel.with_transformation(model.DataTransformerConfig("merge", options={}))
     panel.with_transformation(model.DataTransformerConfig("filterFieldsByName", options={"include": {"names": fields}}))
     panel.with_transformation(model.DataTransformerConfig("organize", options=organize))
-    panel.sort_by([common.TableSortByFieldState().display_name(queries[0].name).desc(True)])
+    panel.sort_by([common.TableSortByFieldState().display_name(labels.get(sort_label, queries[0].name)).desc(sort_label is None)])
     panel.build().options.footer = None  # The SDK sets this option, but Grafana's schema does not have it.
     return panel
 
@@ -140,11 +149,14 @@ def build_dashboard(name, description, variables, *rows, time_range="7d"):
     ui_link = dashboard.DashboardLink("Open in Tidemark").type(model.DashboardLinkType.LINK).url(ui_url(ui_page)).icon("external link")
     ui_variable = (dashboard.TextBoxVariable("ui").label("Tidemark URL").description("Address of the web UI, without a trailing slash.")
                    .default_value(UI_URL).current(model.VariableOption(text=UI_URL, value=UI_URL)))
+    # Without a current value, Grafana selects the first Prometheus data source.
+    datasource = (dashboard.DatasourceVariable("datasource").label("Data source").type("prometheus")
+                  .current(model.VariableOption(text="default", value="default")))
     result = (dashboard.Dashboard(f"Tidemark / {name}").uid(f"tidemark-{name.lower()}").description(description)
               .tags([TAG, "pulsar"]).time(f"now-{time_range}", "now").refresh("1m").tooltip(model.DashboardCursorSync.CROSSHAIR)
               .link(navigation.include_vars(True).keep_time(True).placement(None))  # The default placement hides the links in a menu.
               .link(ui_link.target_blank(True).placement(None))
-              .variables([dashboard.DatasourceVariable("datasource").label("Data source").type("prometheus"), *variables, ui_variable]))
+              .variables([datasource, *variables, ui_variable]))
     ids = itertools.count(1)
     for row in rows:
         if isinstance(row, str):

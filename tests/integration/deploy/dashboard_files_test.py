@@ -28,6 +28,18 @@ def test_panels_are_core_types_with_a_description_and_units():
         assert "unit" in panel["fieldConfig"]["defaults"] or len(column_units) == len(panel["targets"]), name
 
 
+def test_dashboards_open_with_the_default_data_source():
+    assert {dashboard["templating"]["list"][0]["current"]["value"] for dashboard in DASHBOARDS.values()} == {"default"}
+
+
+def test_causes_have_the_colors_of_the_web_ui():
+    ui = "".join(path.read_text() for pattern in ("*.css", "storage.js") for path in (ROOT / "daemon/web/ui").glob(pattern))
+    tones = dict(re.findall(r"--([\w-]+): light-dark\(#\w+, (#\w+)\)", ui))
+    expected = {cause: tones[tone] for cause, tone in re.findall(r'^  \["(\w+)", ".*?", "([\w-]+)', ui, re.M)}
+    overrides = PANELS["overview/Topic data by cause"]["fieldConfig"]["overrides"]
+    assert {item["matcher"]["options"]: item["properties"][0]["value"]["fixedColor"] for item in overrides} == expected
+
+
 def test_queries_use_only_documented_metrics():
     """Finds a misspelled metric behind an `or` fallback, where the query would still return data."""
     documented = set(re.findall(r"^\| `(\w+)` \|", (ROOT / "docs/reference/metrics.md").read_text(), re.M))
@@ -53,7 +65,7 @@ def test_links_to_the_web_ui_use_documented_pages_and_existing_columns():
             pages.add(page)
             for key, column in re.findall(r"&(\w+)=\$\{__data\.fields\.(\w+)", query):
                 assert f"`{key}`" in documented[page] and column in source["transformations"][-1]["options"]["renameByName"].values()
-    assert pages == documented.keys() - {"findings"}
+    assert pages == documented.keys()
 
 
 @pytest.mark.parametrize("uid", DASHBOARDS)
@@ -140,4 +152,4 @@ def test_missing_data_looks_neither_healthy_nor_critical(grafana):
     colors = dict(zip(stats, grafana("colors", [[panel, []] for panel in stats.values()])))
     assert colors == dict.fromkeys(stats, "text") | {"health/Instances polling": "red"}
     forecast = stats["overview/First disk full in"]
-    assert grafana("colors", [[forecast, [days * 86400]] for days in (0, 2, 20)]) == ["red", "orange", "green"]
+    assert grafana("colors", [[forecast, [days * 86400]] for days in (2, 4, 11)]) == ["red", "orange", "green"]

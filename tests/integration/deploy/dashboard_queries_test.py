@@ -83,6 +83,9 @@ def test_demo_fills_every_panel_and_matches_the_json_api(tmp_path):
         assert view.values("namespace/Owners") == Counter(
             tuple(filter(None, (cursor["group"], namespace_of(cursor), cursor["owner"])))
             for cursor in subscriptions(cursors, "abandoned", "unused") if not cursor["silence"] and cursor["protection"] != "replicated")
+        findings = view.values("overview/Findings")
+        assert sum(findings.values()) == sum(finding["severity"] != "info" for finding in report["findings"])
+        assert ("sender", "shop/invitations", "delayed_outlives_ttl", "critical") in findings
         forecasts = [finding["evidence"] for finding in report["findings"] if finding["rule"] == "disk_full_forecast"]
         first_full = min(forecast["full_ms"] for forecast in forecasts) / 1000
         for dashboard in ("overview", "bookies"):

@@ -1,4 +1,5 @@
 """Checks deploy/install.sh, `cmake --install`, the systemd unit and the Compose files."""
+import json
 import pathlib
 import re
 import shutil
@@ -72,7 +73,12 @@ def test_compose_mounts_form_valid_configurations(tmp_path):
     run("promtool", "check", "config", tmp_path / "etc/prometheus/prometheus.yml")
     run("amtool", "check-config", tmp_path / "etc/alertmanager/alertmanager.yml")
     [provider] = yaml.safe_load((tmp_path / "etc/grafana/provisioning/dashboards/tidemark.yml").read_text())["providers"]
-    assert list((tmp_path / provider["options"]["path"].lstrip("/")).glob("*.json"))
+    (tmp_path / "var/lib/grafana").mkdir(parents=True)
+    (tmp_path / "run.sh").symlink_to("/bin/true")
+    *shell, script = SERVICES["grafana"]["entrypoint"]
+    run(*shell, script.replace(" /", f" {tmp_path}/"))
+    dashboards = (tmp_path / provider["options"]["path"].lstrip("/")).glob("*.json")
+    assert [json.loads(path.read_text())["time"]["from"] for path in dashboards] == ["now-15m"] * 4
 
 
 def test_compose_configurations_use_the_service_addresses():
