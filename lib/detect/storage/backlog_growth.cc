@@ -105,4 +105,13 @@ std::optional<BacklogGrowth> backlog_growth(const model::Snapshot& snapshot, con
   return growth;
 }
 
+double expected_growth(const model::Snapshot& snapshot, const model::TopicView& topic,
+                       const model::CursorVerdict& slowest, Duration period) {
+  const auto per_day = static_cast<double>(slowest.growth_bytes_per_day.value_or(0));
+  const BacklogSize size{static_cast<double>(slowest.backlog_age_ms.value_or(0)) / 1000,
+                         static_cast<double>(known_pinned_bytes(slowest))};
+  const auto days = static_cast<double>(period.count()) / kDayMs;
+  return per_day * std::min(days, days_until_capped(snapshot, topic, size, per_day));
+}
+
 }  // namespace tidemark::detect

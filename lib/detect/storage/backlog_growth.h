@@ -37,4 +37,9 @@ std::optional<BacklogGrowth> backlog_growth(const model::Snapshot& snapshot, con
                                             const model::Ledgers& ledgers, const model::CursorVerdict& slowest,
                                             const Thresholds& thresholds);
 
+// Returns the bytes that the backlog of `slowest` will add within `period` at its growth_bytes_per_day, until a TTL or
+// backlog quota stops it. Returns 0 if that rate is unknown.
+double expected_growth(const model::Snapshot& snapshot, const model::TopicView& topic,
+                       const model::CursorVerdict& slowest, Duration period);
+
 }  // namespace tidemark::detect

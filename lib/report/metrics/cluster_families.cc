@@ -1,8 +1,12 @@
 // Metrics for bookies, and for the freshness and completeness of the last poll.
+#include <algorithm>
 #include <array>
 #include <string>
 
 #include "detect/rules/disk/disks.h"
+#include "detect/storage/backlog_growth.h"
+#include "detect/storage/topic_storage.h"
+#include "model/policies.h"
 #include "report/metrics/metric_families.h"
 
 namespace tidemark::report {
@@ -85,6 +89,19 @@ void growth_by_namespace(Samples& out, const MetricSource& source) {
     out.add(source.namespace_labels(entry.ns), per_second(*growth, entry.bytes));
 }
 
+// No shard or sidecar sees all backlogs, so the alerting rules add up this rate to forecast the disks without history.
+void backlog_growth(Samples& out, const MetricSource& source) {
+  double bytes = 0;
+  for (const auto& topic : source.evaluation->detailed_topics()) {
+    const auto* slowest = detect::slowest_cursor(topic->cursors);
+    if (slowest == nullptr || !slowest->growth_bytes_per_day) continue;
+    const auto copies = model::write_quorum_of(*source.snapshot, *topic->view).value.value_or(1);
+    bytes += std::max(1.0, static_cast<double>(copies)) *
+             detect::expected_growth(*source.snapshot, *topic->view, *slowest, detect::kForecastNotice);
+  }
+  out.add(source.cluster, bytes / seconds(detect::kForecastNotice.count()));
+}
+
 void shards(Samples& out, const MetricSource& source) {
   const auto& scope = source.snapshot->scope;
   if (scope.mode != model::DeploymentMode::kCluster) return;
@@ -139,6 +156,9 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
      "Disk growth of all bookies by cause, including replicas. Absent while usage is not growing.", growth_by_cause},
     {"tidemark_namespace_disk_growth_bytes_per_second",
      "Part of tidemark_disk_growth_bytes_per_second that the namespace causes.", growth_by_namespace},
+    {"tidemark_backlog_growth_bytes_per_second",
+     "Mean growth expected in the next ten days of the old backlogs whose ledgers were read, including replicas.",
+     backlog_growth},
 });
 
 constexpr auto kPollFamilies = std::to_array<FamilyDefinition>({

@@ -35,13 +35,16 @@ void select_cursors(MetricSource& source, CardinalityLimiter& limiter) {
   for (const auto& [name, topic] : topics) source.topics.emplace_back(topic, labels_of(name));
 }
 
-// Selects the subscription groups that get their own Prometheus series, preferring the most reclaimable bytes.
+// Selects the subscription groups that get their own Prometheus series, preferring the largest. Suspects have
+// no reclaimable bytes yet, so pinned bytes count too.
 void select_groups(MetricSource& source) {
   const results::Filter filter{.states = model::StateSet::where(model::is_consumerless), .detailed = true};
   std::vector<std::pair<results::GroupKey, results::PinnedTotals>> groups;
   for (const auto& [key, group] : results::find_groups(*source.evaluation, {filter}))
     groups.emplace_back(key, group.pinned);
-  std::ranges::stable_sort(groups, std::greater{}, [](const auto& group) { return group.second.reclaimable_bytes; });
+  std::ranges::stable_sort(groups, std::greater{}, [](const auto& group) {
+    return std::max(group.second.reclaimable_bytes, group.second.pinned_bytes);
+  });
   groups.resize(std::min(groups.size(), source.limits.max_cursor_series));
   for (const auto& [key, sizes] : groups)
     source.groups[key] = {sizes, source.namespace_labels(key.first).with("group", key.second)};

@@ -97,27 +97,31 @@ void group_reclaimable(Samples& out, const MetricSource& source) {
   for (const auto& [key, group] : source.groups) out.add(group.second, group.first.reclaimable_bytes);
 }
 
-// Counts the abandoned and unused subscriptions that raise an alert (see model::is_muted), per group of
-// similar names. Groups beyond metrics.max_cursor_series are counted without a `group` label, so that totals stay
-// correct.
+void group_pinned(Samples& out, const MetricSource& source) {
+  for (const auto& [key, group] : source.groups) out.add(group.second, group.first.pinned_bytes);
+}
+
+// Counts the subscriptions without a consumer that can raise an alert (see model::is_muted), per group of similar
+// names. Groups beyond metrics.max_cursor_series are counted without a `group` label, so that totals stay correct.
 void group_subscriptions(Samples& out, const MetricSource& source) {
   // Clients can choose their owner, through a subscription property or consumer metadata.
   constexpr std::size_t kMaxOwners = 1000;
   std::set<std::string> owners;
-  std::map<std::tuple<results::GroupKey, std::string, model::State>, int> counts;
-  const results::Filter leftovers{.states = model::StateSet::where(model::is_leftover)};
-  source.evaluation->for_each_subscription(leftovers, [&](const results::Subscription& subscription) {
+  std::map<std::tuple<results::GroupKey, std::string, std::string_view>, int> counts;
+  const results::Filter consumerless{.states = model::StateSet::where(model::is_consumerless)};
+  source.evaluation->for_each_subscription(consumerless, [&](const results::Subscription& subscription) {
     if (subscription.kind != model::CursorKind::kSubscription || is_muted(subscription)) return;
     results::GroupKey group{model::namespace_of(subscription.topic), subscription.group};
     if (!source.groups.contains(group)) group.second = {};
     const auto owner = subscription.owner.value_or("");
     if (owners.size() < kMaxOwners) owners.insert(owner);
-    ++counts[{group, owners.contains(owner) ? owner : "", counted_state(subscription)}];
+    const std::string_view state = subscription.suspect ? "suspect" : model::name_of(counted_state(subscription));
+    ++counts[{group, owners.contains(owner) ? owner : "", state}];
   });
   for (const auto& [key, count] : counts) {
     const auto& [group, owner, state] = key;
     const auto labels = source.namespace_labels(group.first).with("group", group.second);
-    out.add(labels.with("subscription_owner", owner).with("state", model::name_of(state)), count);
+    out.add(labels.with("subscription_owner", owner).with("state", state), count);
   }
 }
 
@@ -154,14 +158,17 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_topic_subscriptions",
      "Subscriptions with and without a consumer, for the 200 topics that have the most without one, and at least 3.",
      topic_subscriptions},
+    {"tidemark_group_pinned_bytes",
+     "Lower bound on the bytes that the group's subscriptions without a consumer pin. Each topic counts once.",
+     group_pinned},
     {"tidemark_group_reclaimable_bytes",
      "Bytes freed by deleting the group's abandoned and unused subscriptions while other groups remain.",
      group_reclaimable},
     {"tidemark_group_reclaimable_offloaded_bytes",
      "Part of tidemark_group_reclaimable_bytes that is in tiered storage. Absent if 0.", group_offloaded},
     {"tidemark_group_subscriptions",
-     "Abandoned and unused subscriptions, except those in tidemark_subscriptions_muted. A subscription on a "
-     "partitioned topic counts once.",
+     "Abandoned, unused, suspect and other idle subscriptions, except those in tidemark_subscriptions_muted. A "
+     "subscription on a partitioned topic counts once.",
      group_subscriptions},
 });
 

@@ -261,7 +261,11 @@ def test_metrics(cluster, source):
     check("topic_reclaimable_bytes", ["topic"], {(name,): reclaimable_on_partition(cursors) for name, cursors in by_partition(CURSORS).items()})
     alerting = [cursor for cursor in CURSORS if cursor.state == "abandoned" and cursor.name not in (SILENCED, PROTECTED)]
     groups = group_by(alerting, lambda cursor: (cursor.ns, GROUP if cursor.name in WEB else cursor.name))
-    check("group_subscriptions", [ns, "group"], {key: len(by_subscription(cursors)) for key, cursors in groups.items()})
+    inactive = [cursor for cursor in CURSORS if SUBSCRIPTIONS[cursor.topic, cursor.name].state != "ok"]
+    names = group_by(inactive, lambda cursor: (cursor.ns, GROUP if cursor.name in WEB else cursor.name))
+    check("group_subscriptions", [ns, "group", "state"], {
+        (*key, worst_state(cursors)): len(by_subscription(cursors)) for key, cursors in names.items() if key[1] not in (SILENCED, PROTECTED)})
+    check("group_pinned_bytes", [ns, "group"], {key: pinned(cursors) for key, cursors in names.items()})
     check("group_reclaimable_bytes", [ns, "group"], {key: reclaimable(cursors) for key, cursors in groups.items()})
     rows = {(cursor.partition, cursor.name): row_of([cursor]) for cursor in CURSORS if cursor.state != "ok"}
     for name, field in ("backlog_entries", "backlog"), ("pinned_bytes", "pinned"), ("reclaimable_bytes", "reclaimable"):

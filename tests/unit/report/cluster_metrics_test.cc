@@ -156,6 +156,13 @@ class ExpectedMetrics final : public prometheus::Collectable {
     group(orders, "worker-*", "unused", 1);
     group(orders, "spark-*", "abandoned", 1);
     group(jobs, "nightly", "abandoned", 1);
+    const auto hostile = with(jobs, "group", report_samples::hostile_name().c_str());
+    add("group_subscriptions", with(hostile, "state", "idle"), 1);
+    add("group_pinned_bytes", hostile, 1000);
+    add("group_pinned_bytes", with(jobs, "group", "nightly"), 1000);
+    for (const auto& [name, bytes] : {std::pair{"billing", 5010}, {"worker-*", 3000}, {"spark-*", 800}})
+      add("group_pinned_bytes", with(orders, "group", name), bytes);
+    add("backlog_growth_bytes_per_second", {}, 0);
     add("subscriptions", with(orders, "state", "abandoned"), 5);  // The partitions of "billing" count once.
     add("subscriptions", with(orders, "state", "unused"), 1);
     add("subscriptions", with(jobs, "state", "abandoned"), 1);
@@ -362,6 +369,7 @@ TEST_CASE("an empty cluster exports its polling metrics") {
   CHECK(metrics.samples == std::map<std::string, double>{
                                {R"(tidemark_snapshot_timestamp_seconds{pulsar_cluster="c"})", 5},
                                {R"(tidemark_poll_interval_seconds{pulsar_cluster="c"})", 900},
+                               {R"(tidemark_backlog_growth_bytes_per_second{pulsar_cluster="c"})", 0},
                                {R"(tidemark_clock_offset_seconds{pulsar_cluster="c"})", 0},
                                {R"(tidemark_series_suppressed{pulsar_cluster="c"})", 0},
                                {R"(tidemark_memory_limited_topics{pulsar_cluster="c",effect="findings_omitted"})", 0},
@@ -381,7 +389,7 @@ TEST_CASE("cursor series are limited and suppressed cursors are counted") {
   };
   CHECK(count("tidemark_cursor_pinned_bytes") == 2);
   CHECK(count("tidemark_topic_reclaimable_bytes") == 2);
-  CHECK(count("tidemark_group_reclaimable_bytes") == 2);
+  CHECK(count("tidemark_group_pinned_bytes") == 2);
   CHECK(metrics[R"(tidemark_series_suppressed{pulsar_cluster="prod \"eu\""})"] == 7);
   CHECK(text.find(R"(subscription="billing")") != std::string::npos);
 }
@@ -397,10 +405,13 @@ TEST_CASE("groups beyond the limit are counted without a group label, excluding 
   for (const auto& [series, value] : metrics.samples) {
     if (series.starts_with("tidemark_group_subscriptions{")) found[series] = value;
   }
-  CHECK(found == std::map<std::string, double>{{ns + R"(group="worker-*",state="abandoned"})", 3},
-                                               {ns + R"(group="worker-*",state="unused"})", 1},
-                                               {ns + R"(subscription_owner="payments",state="abandoned"})", 1},
-                                               {ns + R"(state="abandoned"})", 1}});
+  const std::string idle = R"(tidemark_group_subscriptions{pulsar_cluster="prod \"eu\"",tenant="beta",)"
+                           R"(pulsar_namespace="beta/jobs",state="idle"})";
+  CHECK(found ==
+        std::map<std::string, double>{{ns + R"(group="billing",subscription_owner="payments",state="abandoned"})", 1},
+                                      {ns + R"(state="abandoned"})", 4},
+                                      {ns + R"(state="unused"})", 1},
+                                      {idle, 1}});
 }
 
 TEST_CASE("each family appears once when several clusters are rendered") {

@@ -34,7 +34,7 @@ Tidemark serves these metrics at `/metrics`.
 
 | Metrics | Aggregation |
 |---|---|
-| Namespace counts, bytes and rates; `tidemark_group_reclaimable_bytes` | Use `sum`. |
+| Namespace counts, bytes and rates; group bytes; backlog growth | Use `sum`. |
 | `tidemark_finding`; cursor, topic and bookie metrics | Use `max by` the labels of the object. |
 | `tidemark_oldest_abandoned_timestamp_seconds` | Use `min`. |
 
