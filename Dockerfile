@@ -1,5 +1,6 @@
 # Builds an image that contains the static programs, CA certificates and BusyBox, and runs as a non-root user:
 #   docker build -t tidemark --build-arg TIDEMARK_COMMIT="$(git rev-parse HEAD)" .
+# It needs BuildKit, the default since Docker 23. Add --platform if the image will run on another architecture.
 # Mount your configuration at /etc/tidemark/tidemark.yml. The default one expects a broker at localhost:8080.
 # BASE may name any Debian 12 or 13 image. It is used only for the build.
 ARG BASE=debian:bookworm-slim

@@ -14,7 +14,16 @@ if gh release view "$tag" --repo "$GITHUB_REPOSITORY" >/dev/null 2>&1; then
   echo "publish.sh: $tag is already published. Publish changes as a new version." >&2 && exit 1
 fi
 (cd dist && sha256sum --check --quiet sha256sums.txt)
+grep -q "^## $version " CHANGELOG.md || { echo "publish.sh: rename Unreleased in CHANGELOG.md to '$version - DATE'." >&2 && exit 1; }
 registry=ghcr.io/${GITHUB_REPOSITORY,,}
+
+# The published chart names the published image.
+chart=$(mktemp -d)
+tar -xzf "dist/tidemark-$version.tgz" -C "$chart"
+sed -i -e '/^  # Required. No image is published/d' -e "s|^  repository: .*|  repository: $registry|" "$chart/tidemark/values.yaml"
+helm package "$chart/tidemark" --destination dist
+rm -r "$chart"
+(cd dist && sha256sum tidemark* third-party-licenses.txt >sha256sums.txt)
 
 docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
 helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"

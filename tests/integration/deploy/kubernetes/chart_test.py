@@ -1,7 +1,9 @@
 """Renders the Helm chart without a cluster."""
 import json
+import os
 import re
 import runpy
+import shutil
 import subprocess
 
 import pytest
@@ -155,6 +157,23 @@ def test_routing_labels_are_added_to_alerts_but_not_to_recording_rules():
 def test_minimum_size_of_abandoned_alerts_is_recorded_in_bytes(size, expected):
     rules = rendered_rules(abandonedMinBytes=size)
     assert [rule["expr"] for rule in rules if rule.get("record") == "tidemark:abandoned_alert_min_bytes"] == [f"vector({expected})"]
+
+
+def test_the_published_chart_names_the_published_image(tmp_path):
+    """Runs publish.sh in a copy of the project. Docker, GitHub and the registry are replaced by scripts."""
+    shutil.copytree(ROOT / "deploy", tmp_path / "deploy")
+    shutil.copy(ROOT / "CMakeLists.txt", tmp_path)
+    version = subprocess.check_output([ROOT / "deploy/release/version.sh"], text=True).strip()
+    (tmp_path / "CHANGELOG.md").write_text(f"## {version} - 2027-01-01\n")
+    run_tool("helm", "package", CHART, "--destination", tmp_path / "dist")
+    subprocess.run("touch third-party-licenses.txt && sha256sum t* >sha256sums.txt", shell=True, cwd=tmp_path / "dist", check=True)
+    for name, script in {"docker": "true", "gh": '[ "$2" = create ] && cd dist && sha256sum --check sha256sums.txt',
+                         "helm": f'case $1 in package) {tool("helm")} "$@";; push) cp "$2" pushed.tgz;; esac'}.items():
+        (tmp_path / name).write_text(f"#!/bin/sh\n{script}\n")
+        (tmp_path / name).chmod(0o755)
+    environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "GITHUB_REPOSITORY": "Acme/tidemark", "GITHUB_ACTOR": "test", "GH_TOKEN": "test"}
+    subprocess.run([tmp_path / "deploy/publish.sh", f"v{version}"], env=os.environ | environment, check=True)
+    assert f"/acme/tidemark:{version}" in run_tool("helm", "template", tmp_path / "pushed.tgz", "--set", "pulsar.url=http://broker:8080").stdout
 
 
 def test_promtool_accepts_the_adjusted_rules(tmp_path):
