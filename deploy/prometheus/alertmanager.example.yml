@@ -1,94 +1,71 @@
 # Example routing for Tidemark's alerts. Replace the tenants and receivers with your own.
 route:
-  receiver: platform
-  group_by: [alertname, pulsar_cluster]
-  group_wait: 1m
-  group_interval: 10m
-  repeat_interval: 1d
+  receiver: discard # Replace this with your receiver for all other alerts.
   routes:
-    # Writes are at risk or messages are being lost.
-    - matchers: ['severity="critical"']
-      receiver: pager
-      group_wait: 10s
-      repeat_interval: 4h
-    - matchers: ['severity="info"']
-      receiver: discard
-    # Alerts about a subscription, topic or namespace go to the tenant's team. Subscriptions with the same name, or with
-    # generated names such as worker-1 and worker-2, have the same `group` label and share one notification.
-    - matchers: ['tenant!=""']
+    - matchers: ['alertname=~"Tidemark.*"']
       receiver: platform
-      group_by: [alertname, pulsar_cluster, tenant, group, subscription_owner]
-      repeat_interval: 4d # Must be shorter than Alertmanager's --data.retention, five days by default.
+      group_by: [alertname, pulsar_cluster]
+      group_wait: 1m
+      group_interval: 10m
+      repeat_interval: 1d
       routes:
-        - matchers: ['tenant="shop"']
-          receiver: team-shop
-        - matchers: ['tenant=~"iot|analytics"']
-          receiver: team-data
+        - matchers: ['severity="info"']
+          receiver: discard
+        # Writes are at risk or messages are being lost. If the alert has a tenant, its team is notified too.
+        - matchers: ['severity="critical"']
+          receiver: pager
+          group_wait: 10s
+          repeat_interval: 4h
+          continue: true
+        # All leaks of a tenant and owner share one notification.
+        - matchers: ['alertname=~"Tidemark(SubscriptionAbandoned|SubscriptionCountGrowth)"']
+          group_by: [pulsar_cluster, tenant, subscription_owner]
+          repeat_interval: 4d # Must be shorter than Alertmanager's --data.retention, five days by default.
+          routes: &teams
+            - matchers: ['tenant="shop"']
+              receiver: team-shop
+            - matchers: ['tenant=~"iot|analytics"']
+              receiver: team-data
+        - matchers: ['tenant!=""']
+          group_by: [alertname, pulsar_cluster, tenant, subscription_owner]
+          repeat_interval: 4d
+          routes: *teams
 
-# One problem sends one notification: while a source alert fires, Alertmanager mutes the targets that have equal labels.
+# While a source alert fires, Alertmanager mutes the targets that have equal labels. No target has a shorter `for` than
+# its source, so none notifies first. Nothing mutes the alerts that name an owner's leaks.
 inhibit_rules:
   # Disks and bookies: the most urgent alert replaces the earlier stages.
   - source_matchers: ['alertname="TidemarkWritesFail"']
-    target_matchers: ['alertname=~"Tidemark(WritableBookiesLow|BookieReadOnly|BookieUnregistered|DiskFullSoon|PositionNotPersisted)"']
+    target_matchers: ['alertname=~"Tidemark(BookieLost|BookieReadOnly|DiskFullSoon)"']
+    equal: [pulsar_cluster]
+  - source_matchers: ['alertname="TidemarkWritesFail"']
+    target_matchers: ['alertname="TidemarkCursorFault"', 'rule="position_not_persisted"']
     equal: [pulsar_cluster]
   - source_matchers: ['alertname="TidemarkBookieReadOnly"']
     target_matchers: ['alertname=~"Tidemark(DiskFullSoon|DiskFullForecast|ReclaimStuck)"']
     equal: [pulsar_cluster, bookie]
-  - source_matchers: ['alertname=~"Tidemark(BookieReadOnly|DiskFullSoon|DiskFullForecast|ReclaimStuck)"']
-    target_matchers: ['alertname="TidemarkDiskNearLimit"']
-    equal: [pulsar_cluster, bookie]
-  - source_matchers: ['alertname=~"Tidemark(WritesFail|BookieReadOnly|DiskFullSoon)"']
-    target_matchers: ['alertname="TidemarkBacklogFillsDisk"']
-    equal: [pulsar_cluster]
-  - source_matchers: ['alertname=~"Tidemark(DiskFullSoon|BacklogFillsDisk)"']
+  - source_matchers: ['alertname="TidemarkDiskFullSoon"']
     target_matchers: ['alertname="TidemarkDiskFullForecast"']
     equal: [pulsar_cluster]
-  - source_matchers: ['alertname=~"Tidemark(DiskFullSoon|BacklogFillsDisk|DiskFullForecast)"']
+  - source_matchers: ['alertname=~"Tidemark(DiskFullSoon|DiskFullForecast)"']
     target_matchers: ['alertname="TidemarkDiskGrowthFlatTraffic"']
     equal: [pulsar_cluster]
-  - source_matchers: ['alertname="TidemarkDiskGrowthFlatTraffic"', 'bookie=""']
-    target_matchers: ['alertname="TidemarkDiskGrowthFlatTraffic"', 'bookie!=""']
-    equal: [pulsar_cluster]
 
-  # Subscriptions: a page or a cause replaces the other alerts about the same subscriptions.
-  - source_matchers: ['alertname="TidemarkBacklogFillsDisk"']
-    target_matchers: ['alertname=~"Tidemark(SubscriptionAbandoned|AckHole|UnackedBlocked|Lagging|Stalled|LeftoverReplicator)"']
+  # Subscriptions: a cause replaces its effects on the same subscriptions.
+  - source_matchers: ['alertname="TidemarkSubscriptionAbandoned"']
+    target_matchers: ['alertname=~"Tidemark(DataNotDeleted|CursorFault)"', 'rule=~"ttl_overdue|dangling_position"']
     equal: [pulsar_cluster, pulsar_namespace, group, subscription_owner]
-  - source_matchers: ['alertname=~"Tidemark(BacklogFillsDisk|SubscriptionAbandoned)"']
-    target_matchers: ['alertname=~"Tidemark(TtlOverdue|DanglingPosition)"']
-    equal: [pulsar_cluster, pulsar_namespace, group, subscription_owner]
-  - source_matchers: ['alertname="TidemarkLeftoverReplicator"']
-    target_matchers: ['alertname="TidemarkStalled"']
-    equal: [pulsar_cluster, topic, subscription]
   - source_matchers: ['alertname="TidemarkDelayedMessagesLost"']
-    target_matchers: ['alertname="TidemarkDelayedOutlivesTtl"']
-    equal: [pulsar_cluster, pulsar_namespace, group]
-
-  # A client that leaks subscriptions raises the count of its topic, namespace and tenant. Keep the most specific alert.
-  - source_matchers: ['alertname="TidemarkSubscriptionCountGrowth"', 'topic!=""']
-    target_matchers: ['alertname="TidemarkSubscriptionCountGrowth"', 'topic=""']
-    equal: [pulsar_cluster, pulsar_namespace]
-  - source_matchers: ['alertname="TidemarkSubscriptionCountGrowth"', 'pulsar_namespace!=""']
-    target_matchers: ['alertname="TidemarkSubscriptionCountGrowth"', 'pulsar_namespace=""']
-    equal: [pulsar_cluster, tenant]
-  # Its subscriptions have generated names, so their group contains a *.
-  - source_matchers: ['alertname="TidemarkSubscriptionCountGrowth"']
-    target_matchers: ['alertname="TidemarkSubscriptionAbandoned"', 'group=~".*[*].*"']
-    equal: [pulsar_cluster, pulsar_namespace]
-  - source_matchers: ['alertname="TidemarkBacklogFillsDisk"', 'group=~".*[*].*"']
-    target_matchers: ['alertname="TidemarkSubscriptionCountGrowth"']
-    equal: [pulsar_cluster, pulsar_namespace]
+    target_matchers: ['alertname="TidemarkMessagesMayExpire"']
+    equal: [pulsar_cluster, pulsar_namespace, group, subscription_owner, rule]
 
   # Monitoring: the cause of missing data replaces its effects.
   - source_matchers: ['alertname="TidemarkAdminApiStall"']
-    target_matchers: ['alertname="TidemarkBrokersPartial"']
+    target_matchers: ['alertname="TidemarkReadsFail"']
     equal: [pulsar_cluster, broker]
-  - source_matchers: ['alertname=~"Tidemark(SnapshotStale|BrokersPartial|HistoryFull)"']
-    target_matchers: ['alertname="TidemarkTopicsUnknown"']
+  - source_matchers: ['alertname=~"Tidemark(SnapshotStale|LimitReached)"', 'rule=""']
+    target_matchers: ['alertname=~"Tidemark(ReadsFail|TopicsNotReadYet)"', 'broker=""', 'bookie=""']
     equal: [pulsar_cluster]
-  # TidemarkDown has no cluster label.
-  - source_matchers: ['alertname="TidemarkDown"']
-    target_matchers: ['alertname="TidemarkShardsIncomplete"']
 
 receivers:
   - name: platform

@@ -218,11 +218,12 @@ def test_alert_links_open_their_object(browser, demo):
     with urllib.request.urlopen(demo + "metrics", timeout=TIMEOUT) as response:
         samples = parse_metrics(response.read().decode())
     findings = {labels["rule"]: labels for name, labels, _ in samples if name == "tidemark_finding"}
+    findings.setdefault("quota_forecast", findings["growth_without_publishers"])  # The demo reaches no quota yet. Both findings name a topic.
     groups = yaml.safe_load((ROOT / "deploy/prometheus/tidemark.rules.yml").read_text())["groups"]
     opened = set()
     for alert in (rule for group in groups for rule in group["rules"] if "alert" in rule):
-        labels = findings.get(alert["annotations"]["runbook_url"].partition("#")[2])
-        if labels:
+        rules = re.search(r'(?:rule|state)=~?"(.*?)"|$', alert["expr"])[1] or ""
+        for labels in filter(None, map(findings.get, rules.split("|"))):
             url = re.sub(r"{{ urlquery \$labels\.(\w+) }}", lambda match: urllib.parse.quote_plus(labels.get(match[1], "")), alert["annotations"]["ui_url"])
             browser.open(url.replace("https://tidemark.example.com/", demo))
             assert browser.all(".card") and not browser.all(".message") and "No matching" not in browser.texts("#page")[0], url

@@ -145,12 +145,12 @@ rules:
   enabled: true
   # URL at which you publish docs/runbooks. If empty, alerts name the file in a `runbook` annotation and have no runbook_url.
   runbookBaseUrl: ""
-  # Alerts to leave out, for example {TidemarkLagging: true}.
+  # Alerts to leave out, for example {TidemarkNotice: true}.
   disabled: {}
   # Labels for every alert, for routing in Alertmanager. For example {team: streaming}.
   additionalRuleLabels: {}
   # Minimum size, such as 1GiB, for TidemarkSubscriptionAbandoned. It applies to the sum of the subscriptions that share an alert.
-  abandonedMinBytes: 0
+  abandonedMinBytes: 50000000
 dashboards:
   enabled: true
   # Labels and annotations of the ConfigMap, for Grafana's dashboard sidecar.

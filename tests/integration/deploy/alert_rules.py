@@ -43,15 +43,31 @@ def firing(alert, minute, *label_sets):
                  *((labels, 1) for labels in label_sets))
 
 
-def check(folder, inputs, expectations, all_rules=RULES):
-    """Runs promtool. To save time, it evaluates only the rules that the expectations depend on."""
+def ever_fired(alert, minute, *label_sets):
+    """Like firing(), but includes the alerts that have resolved by then."""
+    return query(f'sum without (alertname, alertstate, severity) (max_over_time(ALERTS{{alertname="{alert}",alertstate="firing"}}[1d]))', minute,
+                 *((labels, 1) for labels in label_sets))
+
+
+def with_floor(text, floor):
+    """Returns the text of a rules file with another size floor, in bytes."""
+    text, count = re.subn(r"(record: tidemark:abandoned_alert_min_bytes\s+expr: ).*", rf"\1vector({floor})", text)
+    assert count == 1
+    return text
+
+
+def check(folder, inputs, expectations, all_rules=RULES, delayed=False):
+    """Runs promtool. To save time, it evaluates only the rules that the expectations depend on.
+
+    `delayed` reverses their order. Each rule then sees a recorded series one evaluation late, as on vmalert.
+    """
     needed, rules = json.dumps(expectations), []
     for rule in reversed(all_rules):
         if rule.get("alert", rule.get("record")) in needed:
             rules.insert(0, rule)
             needed += json.dumps(rule)  # Annotations query recorded series too.
     assert rules
-    (folder / "rules.yml").write_text(json.dumps({"groups": [{"name": "test", "rules": rules}]}))
+    (folder / "rules.yml").write_text(json.dumps({"groups": [{"name": "test", "rules": rules[::-1] if delayed else rules}]}))
     test = {"interval": "1m", "input_series": inputs, "promql_expr_test": [item for item in expectations if "expr" in item],
             "alert_rule_test": [item for item in expectations if "alertname" in item]}
     (folder / "test.yml").write_text(json.dumps({"rule_files": ["rules.yml"], "tests": [test]}))

@@ -4,9 +4,10 @@ import re
 import subprocess
 
 import pytest
+import yaml
 
 from alert_rules import ALERTS, DEPLOY
-from alerts_stack import Stack, request
+from alerts_stack import UNIT_MS, Stack, request
 from dashboards import eventually
 
 EXAMPLE = DEPLOY / "alertmanager.example.yml"
@@ -25,24 +26,38 @@ def test_repeat_intervals_are_shorter_than_the_default_retention():
     ("TidemarkSubscriptionAbandoned", "tenant=shop", "team-shop"),
     ("TidemarkSubscriptionAbandoned", "tenant=analytics", "team-data"),
     ("TidemarkSubscriptionAbandoned", "tenant=other", "platform"),
-    ("TidemarkQuotaForecast", "tenant=iot", "team-data"),
-    ("TidemarkBacklogFillsDisk", "tenant=shop", "pager"),
-    ("TidemarkDelayedMessagesLost", "tenant=shop", "pager"),
-    ("TidemarkBookieUnregistered", "bookie=bookie-0", "platform"),
-    ("TidemarkTtlRetention", "tenant=shop", "discard"),
+    ("TidemarkBacklogQuota", "tenant=iot", "team-data"),
+    ("TidemarkDiskFullSoon", "bookie=bookie-0", "pager"),
+    ("TidemarkDelayedMessagesLost", "tenant=shop", "pager,team-shop"),
+    ("TidemarkBookieLost", "bookie=bookie-0", "platform"),
+    ("TidemarkNotice", "tenant=shop", "discard"),
     ("TidemarkDiskFullForecast", "bookie=bookie-0", "platform"),
     ("TidemarkBookieReadOnly", "bookie=bookie-0", "pager"),
     ("TidemarkWritesFail", "pulsar_cluster=prod", "pager"),
     ("TidemarkDown", "instance=a", "platform"),
-    ("TidemarkTopicsLoaded", "instance=a", "discard"),
+    ("TidemarkNotice", "instance=a", "discard"),
 ])
 def test_routing(alert, label, receivers):
     subprocess.run(["amtool", "config", "routes", "test", f"--config.file={EXAMPLE}", f"--verify.receivers={receivers}",
                     f"alertname={alert}", f"severity={ALERTS[alert]['labels']['severity']}", label], check=True)
 
 
+@pytest.mark.parametrize("labels", ["severity=critical", "severity=none", "severity=warning tenant=shop"])
+def test_other_alerts_reach_none_of_the_receivers_for_tidemark(labels):
+    subprocess.run(["amtool", "config", "routes", "test", f"--config.file={EXAMPLE}", "--verify.receivers=discard",
+                    "alertname=KubeSchedulerDown", *labels.split()], check=True)
+
+
+def test_no_alert_fires_before_one_that_inhibits_it():
+    def delays(matchers):
+        pattern = matchers[0].split('"')[1]
+        return [int(rule["for"][:-1]) * UNIT_MS[rule["for"][-1]] for name, rule in ALERTS.items() if re.fullmatch(pattern, name)]
+    for rule in yaml.safe_load(EXAMPLE.read_text())["inhibit_rules"]:
+        assert max(delays(rule["source_matchers"])) <= min(delays(rule["target_matchers"])), rule
+
+
 def test_inhibit_rules_name_existing_alerts():
-    for names in re.findall(r'alertname=~?"Tidemark(.*?)"', EXAMPLE.read_text()):
+    for names in re.findall(r'alertname=~?"Tidemark([^.]*?)"', EXAMPLE.read_text()):
         assert {f"Tidemark{name}" for name in names.strip("()").split("|")} <= ALERTS.keys()
 
 
@@ -54,31 +69,22 @@ CURSOR = f"{GROUP} topic=orders subscription=billing"
 
 # Description: the alerts that notify, and the alerts that are muted. An alert is its name without "Tidemark", then its labels.
 INHIBITIONS = {
-    "writes fail": (["WritesFail"], [
-        "WritableBookiesLow", "BookieReadOnly bookie=a", "BookieUnregistered bookie=b", "DiskFullSoon bookie=c", f"PositionNotPersisted {CURSOR}"]),
-    "bookie is read-only": (["BookieReadOnly bookie=a", "DiskFullForecast bookie=b", "DiskNearLimit bookie=c"], [
-        "DiskFullForecast bookie=a", "DiskNearLimit bookie=a", "ReclaimStuck bookie=a"]),
+    "writes fail": (["WritesFail", f"CursorFault {CURSOR} rule=stalled"], [
+        "BookieLost", "BookieReadOnly bookie=a", "BookieLost bookie=b", "DiskFullSoon bookie=c", f"CursorFault {CURSOR} rule=position_not_persisted"]),
+    "bookie is read-only": (["BookieReadOnly bookie=a", "DiskFullForecast bookie=b"], ["DiskFullForecast bookie=a", "ReclaimStuck bookie=a"]),
     "forecast came true": (["BookieReadOnly bookie=a", "DiskFullSoon bookie=b"], ["DiskFullSoon bookie=a"]),
-    "disk is full within a day": (["DiskFullSoon bookie=a"], [
-        f"BacklogFillsDisk {GROUP}", "DiskFullForecast bookie=a", "DiskFullForecast bookie=b", "DiskNearLimit bookie=a", "DiskGrowthFlatTraffic"]),
-    "leak fills a disk": ([f"BacklogFillsDisk {GROUP}", f"SubscriptionAbandoned {NAMESPACE} group=other", f"SubscriptionCountGrowth {TOPIC}"], [
-        f"SubscriptionAbandoned {GROUP}", f"TtlOverdue {CURSOR}", "DiskFullForecast bookie=a", "DiskGrowthFlatTraffic", "DiskGrowthFlatTraffic bookie=a"]),
-    "leaking client fills a disk": ([f"BacklogFillsDisk {NAMESPACE} group=pod-*"], [
-        f"SubscriptionAbandoned {NAMESPACE} group=pod-*", f"SubscriptionCountGrowth {TOPIC}", f"SubscriptionCountGrowth {TENANT}"]),
-    "disk is forecast to fill": (["DiskFullForecast bookie=a"], ["DiskNearLimit bookie=a", "DiskGrowthFlatTraffic"]),
-    "disk is full of deleted data": (["ReclaimStuck bookie=a"], ["DiskNearLimit bookie=a"]),
-    "all disks grow": (["DiskGrowthFlatTraffic"], ["DiskGrowthFlatTraffic bookie=a"]),
-    "only some disks grow": (["DiskGrowthFlatTraffic bookie=a", "DiskGrowthFlatTraffic bookie=b"], []),
-    "subscription is abandoned": ([f"SubscriptionAbandoned {GROUP}", f"TtlOverdue {TOPIC} group=other"], [f"TtlOverdue {CURSOR}", f"DanglingPosition {CURSOR}"]),
-    "replicator is left over": ([f"LeftoverReplicator {CURSOR}", f"Stalled {TOPIC} subscription=other"], [f"Stalled {CURSOR}"]),
-    "delayed messages are lost": ([f"DelayedMessagesLost {CURSOR}", f"DelayedOutlivesTtl {TOPIC} group=other"], [f"DelayedOutlivesTtl {CURSOR}"]),
-    "client leaks subscriptions": ([
-        f"SubscriptionCountGrowth {TOPIC}", f"SubscriptionCountGrowth {TENANT} pulsar_namespace=shop/us", "SubscriptionCountGrowth tenant=iot",
-        f"SubscriptionAbandoned {GROUP}", f"SubscriptionAbandoned {TENANT} pulsar_namespace=shop/asia group=pod-*"], [
-        f"SubscriptionCountGrowth {NAMESPACE}", f"SubscriptionCountGrowth {TENANT}", f"SubscriptionAbandoned {NAMESPACE} group=pod-*"]),
-    "broker hangs": (["AdminApiStall broker=a", "BrokersPartial broker=b"], ["BrokersPartial broker=a", "TopicsUnknown"]),
-    "topics are unknown for another reason": (["TopicsUnknown"], []),
-    "shard is down": (["Down"], ["ShardsIncomplete"]),
+    "leaking client fills a disk": ([
+        "DiskFullSoon bookie=a", f"SubscriptionAbandoned {NAMESPACE} group=pod-*", f"SubscriptionCountGrowth {NAMESPACE} group=pod-*", f"ConsumerBehind {CURSOR}"], [
+        "DiskFullForecast bookie=a", "DiskFullForecast bookie=b", "DiskGrowthFlatTraffic"]),
+    "disk is forecast to fill": (["DiskFullForecast bookie=a"], ["DiskGrowthFlatTraffic"]),
+    "disks grow": (["DiskGrowthFlatTraffic"], []),
+    "subscription is abandoned": ([f"SubscriptionAbandoned {GROUP}", f"DataNotDeleted {TOPIC} group=other rule=ttl_overdue"], [
+        f"DataNotDeleted {CURSOR} rule=ttl_overdue", f"CursorFault {CURSOR} rule=dangling_position"]),
+    "delayed messages are lost": ([f"DelayedMessagesLost {CURSOR} rule=delayed_outlives_ttl", f"MessagesMayExpire {CURSOR} rule=expiration_at_risk"], [
+        f"MessagesMayExpire {CURSOR} rule=delayed_outlives_ttl"]),
+    "broker hangs": (["AdminApiStall broker=a", "ReadsFail broker=b"], ["ReadsFail broker=a"]),
+    "memory is full": (["LimitReached", "ReadsFail bookie=a"], ["ReadsFail", "TopicsNotReadYet"]),
+    "topics are unknown for another reason": (["ReadsFail", "LimitReached rule=lagging"], []),
 }
 
 

@@ -10,7 +10,9 @@ import threading
 import urllib.error
 import urllib.request
 
-from alert_rules import DEPLOY, RULES_FILE
+import yaml
+
+from alert_rules import DEPLOY, RULES_FILE, with_floor
 from support.processes import free_ports, kill_group, start_process
 from support.waiting import wait_until
 
@@ -32,11 +34,17 @@ def speed_up(keys, text):
                       lambda match: f"{match[1]}: {min(MAX_DURATION_MS, max(1, int(match[2]) * UNIT_MS[match[3]] // SPEEDUP))}ms", text)
 
 
-def fast_rules():
+def fast_rules(floor, delayed):
     """Returns the rules with shortened durations. Ranges and age thresholds still span several scrapes."""
-    text = substitute(r"\[\d+m\]", "[3s]", RULES_FILE.read_text())
+    text = RULES_FILE.read_text() if floor is None else with_floor(RULES_FILE.read_text(), floor)
+    text = substitute(r"\[(90m|\dh)\]", "[10s]", text)
+    text = substitute(r"\[\d+m\]", "[3s]", text)
+    text = substitute(r"offset \d+m", "offset 3s", text)
     text = substitute(r"(clamp_min\(.*, )(\d+)\)", lambda match: f"{match[1]}{max(5, int(match[2]) // SPEEDUP)})", text)
-    return speed_up("for|keep_firing_for", text)
+    groups = yaml.safe_load(speed_up("for|keep_firing_for", text))["groups"]
+    if delayed:
+        groups = [{"name": "reversed", "rules": [rule for group in groups for rule in group["rules"]][::-1]}]
+    return json.dumps({"groups": groups})
 
 
 def request(url, method="GET", body=None):
@@ -54,7 +62,8 @@ def request(url, method="GET", body=None):
 class Webhook(http.server.BaseHTTPRequestHandler):
     def do_POST(self):
         message = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        self.server.received.extend([alert | {"receiver": message["receiver"], "group_key": message["groupKey"]} for alert in message["alerts"]])
+        self.server.received.extend([alert | {"receiver": message["receiver"], "group_key": message["groupKey"], "common": message["commonAnnotations"]}
+                                     for alert in message["alerts"]])
         self.send_response(200)
         self.end_headers()
 
@@ -88,14 +97,15 @@ class Stack(contextlib.ExitStack):
         self.start("alertmanager", ["prometheus-alertmanager", "--config.file=alertmanager.yml", "--storage.path=alertmanager",
                                     f"--web.listen-address={self.addresses['alertmanager']}", "--cluster.listen-address="])
 
-    def start_prometheus(self):
+    def start_prometheus(self, floor=None, delayed=False):
+        """`floor` replaces the default size floor. With `delayed`, rules see recorded series one evaluation late, as on vmalert."""
         config = (DEPLOY / "prometheus.example.yml").read_text()
         for pattern, replacement in {"localhost:10920": ", ".join(self.addresses[name] for name in self.daemon_names),
                                      "localhost:9093": self.addresses["alertmanager"], "_interval: 30s": "_interval: 1s",
                                      "job_name: tidemark": "job_name: monitoring/any-name"}.items():
             config = substitute(pattern, replacement, config)
         (self.folder / "prometheus.yml").write_text(config)
-        (self.folder / RULES_FILE.name).write_text(fast_rules())
+        (self.folder / RULES_FILE.name).write_text(fast_rules(floor, delayed))
         self.start("prometheus", ["prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=tsdb", "--rules.alert.resend-delay=10s",
                                   f"--web.listen-address={self.addresses['prometheus']}"])
 

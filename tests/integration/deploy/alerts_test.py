@@ -22,41 +22,40 @@ pytestmark = pytest.mark.slow
 DEMO_COMMAND = ["demo", "--days-per-second", "0.3", *options({
     "poll.interval": "1600ms", "poll.request_timeout": "1100ms", "poll.broker_stats_idle_timeout": "1100ms", "detect.growth_window": "30d"})]
 
-# Alerts that the demo scenario fires and resolves without intervention, with the label that identifies their object.
-DEMO_ALERTS = {
-    "TidemarkAckHole": "subscription",
-    "TidemarkUnackedBlocked": "subscription",
-    "TidemarkLagging": "subscription",
-    "TidemarkStalled": "subscription",
-    "TidemarkBacklogFillsDisk": "pulsar_namespace",
-    "TidemarkLeftoverReplicator": "subscription",
-    "TidemarkTtlOverdue": "subscription",
-    "TidemarkDelayedOutlivesTtl": "subscription",
-    "TidemarkDelayedMessagesLost": "subscription",
-    "TidemarkTtlRetention": "pulsar_namespace",
-    "TidemarkGrowthWithoutPublishers": "topic",
-    "TidemarkStaleTopicMetadata": "pulsar_namespace",
-    "TidemarkAdminApiStall": "broker",
-    "TidemarkBrokersPartial": "broker",
-    "TidemarkBookieUnregistered": "bookie",
-    "TidemarkReadCacheThrash": "bookie",
-    "TidemarkQuotaForecast": "topic",
-    "TidemarkDiskGrowthFlatTraffic": "pulsar_cluster",
-    "TidemarkDiskFullForecast": "bookie",
-    "TidemarkReclaimStuck": "bookie",
-}
-# Alerts of the faulty cluster, with their receiver and object.
-FAULT_ALERTS = {
-    "TidemarkDanglingPosition": ("platform", {"subscription": "audit"}),
-    "TidemarkPositionNotPersisted": ("platform", {"subscription": "billing"}),
-    "TidemarkHeldWithoutCursor": ("platform", {"topic": "persistent://acme/archive/year-2019"}),
-    "TidemarkExpirationIneffective": ("platform", {"pulsar_namespace": "acme/archive"}),
-    "TidemarkTopicsLoaded": ("discard", {}),
-    "TidemarkBookiesUnreadable": ("platform", {}),
-    "TidemarkDiskFullSoon": ("pager", {}),
-    "TidemarkDiskNearLimit": ("platform", {}),
-    "TidemarkExpirationAtRisk": ("platform", {"subscription": "forecast"}),
-}
+# Alerts that the demo scenario fires and resolves without intervention: name, rule label, and the label that identifies their object.
+DEMO_ALERTS = [
+    ("TidemarkConsumerBehind", "ack_hole", "subscription"),
+    ("TidemarkConsumerBehind", "unacked_blocked", "subscription"),
+    ("TidemarkConsumerBehind", "lagging", "subscription"),
+    ("TidemarkCursorFault", "stalled", "subscription"),
+    ("TidemarkCursorFault", "leftover_replicator", "subscription"),
+    ("TidemarkDataNotDeleted", "ttl_overdue", "subscription"),
+    ("TidemarkMessagesMayExpire", "delayed_outlives_ttl", "subscription"),
+    ("TidemarkDelayedMessagesLost", "delayed_outlives_ttl", "subscription"),
+    ("TidemarkNotice", "ttl_retention", "pulsar_namespace"),
+    ("TidemarkNotice", "growth_without_publishers", "topic"),
+    ("TidemarkNotice", "stale_topic_metadata", "pulsar_namespace"),
+    ("TidemarkAdminApiStall", "admin_api_stall", "broker"),
+    ("TidemarkReadsFail", None, "broker"),
+    ("TidemarkBookieLost", "bookie_unregistered", "bookie"),
+    ("TidemarkReadCacheThrash", "read_cache_thrash", "bookie"),
+    ("TidemarkBacklogQuota", "quota_forecast", "topic"),
+    ("TidemarkDiskGrowthFlatTraffic", None, "pulsar_cluster"),
+    ("TidemarkDiskFullForecast", None, "bookie"),
+    ("TidemarkReclaimStuck", "reclaim_stuck", "bookie"),
+]
+# Alerts of the faulty cluster, with their receiver and labels.
+FAULT_ALERTS = [
+    ("TidemarkCursorFault", "platform", {"rule": "dangling_position", "subscription": "audit"}),
+    ("TidemarkCursorFault", "platform", {"rule": "position_not_persisted", "subscription": "billing"}),
+    ("TidemarkDataNotDeleted", "platform", {"rule": "held_without_cursor", "topic": "persistent://acme/archive/year-2019"}),
+    ("TidemarkDataNotDeleted", "platform", {"rule": "expiration_ineffective", "pulsar_namespace": "acme/archive"}),
+    ("TidemarkNotice", "discard", {"job": "monitoring/any-name"}),  # a topic load
+    ("TidemarkReadsFail", "platform", {}),
+    ("TidemarkDiskFullSoon", "pager", {}),
+    ("TidemarkDiskFullForecast", "platform", {}),
+    ("TidemarkMessagesMayExpire", "platform", {"subscription": "forecast"}),
+]
 
 
 @pytest.fixture(scope="module")
@@ -71,7 +70,7 @@ def stack(tidemark, clusters, tmp_path_factory):
     with Stack(tmp_path_factory.mktemp("alerts"), list(daemons)) as running:
         running.start_alertmanager(inhibit=False)
         running.start_prometheus()
-        running.wait_firing("platform", "TidemarkAbsent")
+        running.wait_firing("platform", "TidemarkDown")
         for name, arguments in daemons.items():
             running.start(name, [tidemark, *arguments, f"--set=listen={running.addresses[name]}"])
         yield running
@@ -105,23 +104,23 @@ def test_read_only_bookies_page(stack):
     first, second, _ = demo_bookies(stack)
     set_read_only(stack, first, True)
     stack.wait_firing("pager", "TidemarkBookieReadOnly", bookie=first)
-    stack.wait_firing("platform", "TidemarkWritableBookiesLow", pulsar_cluster="demo")
+    stack.wait_firing("platform", "TidemarkBookieLost", pulsar_cluster="demo")
     set_read_only(stack, second, True)
     stack.wait_firing("pager", "TidemarkWritesFail", pulsar_cluster="demo")
     for bookie in (first, second):
         set_read_only(stack, bookie, False)
-    for name in ("TidemarkBookieReadOnly", "TidemarkWritesFail", "TidemarkWritableBookiesLow"):
+    for name in ("TidemarkBookieReadOnly", "TidemarkWritesFail", "TidemarkBookieLost"):
         stack.wait_resolved(name, pulsar_cluster="demo")
 
 
-def test_findings_for_generated_names_share_one_notification(stack):
-    labels = {"alertname": "TidemarkTtlOverdue", "severity": "warning", "pulsar_cluster": "injected", "injected": "true", "tenant": "shop"}
-    names = {f"pod-{index}": "pod-*" for index in range(143)} | {"billing": "billing"}
+def test_findings_of_one_owner_share_one_notification(stack):
+    labels = {"alertname": "TidemarkDataNotDeleted", "severity": "warning", "pulsar_cluster": "injected", "injected": "true", "tenant": "shop"}
+    names = {f"pod-{index}": "web" for index in range(143)} | {"billing": "payments"}
     request(f"http://{stack.addresses['alertmanager']}/api/v2/alerts", "POST",
-            [{"labels": labels | {"subscription": name, "group": group}} for name, group in names.items()])
+            [{"labels": labels | {"subscription": name, "group": name, "subscription_owner": owner}} for name, owner in names.items()])
 
     def group_keys():
-        return {alert["labels"]["subscription"]: alert["group_key"] for alert in stack.alerts("TidemarkTtlOverdue", injected="true")}
+        return {alert["labels"]["subscription"]: alert["group_key"] for alert in stack.alerts("TidemarkDataNotDeleted", injected="true")}
     stack.wait(lambda: len(group_keys()) == len(names), "all injected alerts are delivered")
     assert len(set(group_keys().values())) == 2
 
@@ -131,7 +130,7 @@ def test_abandoned_subscriptions_resolve_after_cleanup(stack):
     stack.wait_firing("team-data", "TidemarkSubscriptionAbandoned", **group)
     annotations = stack.alerts("TidemarkSubscriptionAbandoned", **group)[-1]["annotations"]
     assert "loader in analytics/archive" in annotations["summary"]
-    assert "would free" in annotations["description"] and "Worst topic" in annotations["description"]
+    assert "would free" in annotations["description"] and "loader in analytics/archive" in annotations["largest_groups"]
     stack.wait(lambda: unsubscribe(stack, "analytics/archive", "loader") == 0, "all loader subscriptions are deleted")
     stack.wait_resolved("TidemarkSubscriptionAbandoned", **group)
 
@@ -144,13 +143,14 @@ def test_orphan_ledgers_resolve_after_deletion(stack, clusters):
 
 def test_degraded_shards_raise_health_alerts(stack, clusters):
     """Shard 1 freezes. Shard 0 exceeds its limits and loses its state directory."""
-    names = ("TidemarkHistoryFull", "TidemarkFindingsOverflow", "TidemarkStateNotWritten", "TidemarkShardsIncomplete")
+    names = ("TidemarkLimitReached", "TidemarkStateNotWritten")
     clusters.healthy.topics.append(crowded_topic())
     moved = clusters.state.rename(clusters.folder.path / "moved")
     stack.processes["shard-1"].send_signal(signal.SIGSTOP)
     for name in names:
         stack.wait_firing("platform", name, pulsar_cluster="healthy")
     stack.wait_firing("platform", "TidemarkDown", instance=stack.addresses["shard-1"])
+    stack.wait(lambda: {"rule" in alert["labels"] for alert in stack.alerts("TidemarkLimitReached")} == {True, False}, "both limits alert")
     clusters.healthy.topics.pop()
     clusters.configure_shard(0)
     stack.processes["shard-0"].send_signal(signal.SIGHUP)
@@ -167,27 +167,28 @@ def test_unresponsive_brokers_make_the_snapshot_stale(stack, clusters):
     clusters.healthy.override(".*", hang=True)
     for name in names:
         stack.wait_firing("platform", "TidemarkSnapshotStale", pulsar_cluster=name)
-    stack.wait_firing("platform", "TidemarkTopicsUnknown", pulsar_cluster="healthy")
+    stack.wait_firing("platform", "TidemarkReadsFail", pulsar_cluster="healthy")
     assert ("tidemark_up", {"pulsar_cluster": "long-timeouts"}, 1) in parse_metrics(stack.get("long-timeouts", "/metrics"))
     clusters.healthy.clear_overrides()
-    for name in ("TidemarkSnapshotStale", "TidemarkTopicsUnknown"):
+    for name in ("TidemarkSnapshotStale", "TidemarkReadsFail"):
         stack.wait_resolved(name, pulsar_cluster="healthy")
 
 
 def test_faults_fire_and_resolve_after_repair(stack, clusters):
-    for name, (receiver, labels) in FAULT_ALERTS.items():
+    for name, receiver, labels in FAULT_ALERTS:
         stack.wait_delivered(receiver, name, pulsar_cluster="faulty", **labels)
     clusters.repair()
-    for name, (_, labels) in FAULT_ALERTS.items():
+    for name, _, labels in FAULT_ALERTS:
         stack.wait_resolved(name, pulsar_cluster="faulty", **labels)
 
 
-@pytest.mark.parametrize("name", DEMO_ALERTS)
-def test_demo_alert_names_its_object(stack, name):
-    alerts = stack.wait(lambda: [alert for alert in stack.alerts(name, pulsar_cluster="demo") if "injected" not in alert["labels"]], f"{name} fires")
-    for alert in alerts:
-        assert alert["labels"][DEMO_ALERTS[name]] in alert["annotations"]["summary"]
-        assert ("tenant" in alert["labels"]) == (DEMO_ALERTS[name] in ("subscription", "topic", "pulsar_namespace"))
+@pytest.mark.parametrize("name, rule, label", DEMO_ALERTS)
+def test_demo_alert_names_its_object(stack, name, rule, label):
+    def delivered():
+        return [alert for alert in stack.alerts(name, pulsar_cluster="demo") if alert["labels"].get("rule") == rule and label in alert["labels"]]
+    for alert in stack.wait(delivered, f"{name} {rule} fires"):
+        assert alert["labels"][label] in alert["annotations"]["summary"]
+        assert ("tenant" in alert["labels"]) == (label in ("subscription", "topic", "pulsar_namespace"))
 
 
 def test_subscription_growth_resolves_with_regular_cleanup(stack):
@@ -200,8 +201,8 @@ def test_subscription_growth_resolves_with_regular_cleanup(stack):
 
 
 def test_every_alert_resolves(stack):
-    for name in ALERTS:
-        labels = {"pulsar_cluster": "demo"} if name in DEMO_ALERTS else {}
+    for name in ALERTS.keys() - {"TidemarkTopicsNotReadYet"}:  # These clusters are read within one poll.
+        labels = {"pulsar_cluster": "demo"} if any(name in row for row in DEMO_ALERTS) else {}
         stack.wait(lambda: any(alert["status"] == "resolved" and "injected" not in alert["labels"] for alert in stack.alerts(name, **labels)),
                    f"{name} resolves")
 
@@ -210,6 +211,7 @@ def test_every_notification_was_routed_and_rendered_correctly(stack):
     teams = {"shop": "team-shop", "iot": "team-data", "analytics": "team-data"}
     for alert in stack.received:
         team = teams.get(alert["labels"].get("tenant"), "platform")
-        assert alert["receiver"] == {"info": "discard", "warning": team, "critical": "pager"}[alert["labels"]["severity"]], alert
+        paged = {"pager", team} if "tenant" in alert["labels"] else {"pager"}
+        assert alert["receiver"] in {"info": {"discard"}, "warning": {team}, "critical": paged}[alert["labels"]["severity"]], alert
         assert not re.search("<error|<no value>|  ", "|".join(alert["annotations"].values())), alert
     assert "Evaluating rule failed" not in stack.log("prometheus")

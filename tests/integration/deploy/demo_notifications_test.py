@@ -1,4 +1,4 @@
-"""Sends the demo's alerts through a real Prometheus and Alertmanager with the example configuration.
+"""Sends the alerts of the demo and of many small leaks through a real Prometheus and Alertmanager with the example configuration.
 
 Run pytest with -s to print the notifications.
 """
@@ -10,48 +10,75 @@ import pytest
 
 from alerts_stack import Stack
 from support.demo import running_demo
+from support.fake_broker import Broker, Subscription, Topic
+from support.program import Daemon
 
 pytestmark = pytest.mark.slow
 
-LARGEST_LEAK = ("shop/clicks", "dashboard-trial")
-TENANT_GROWTH = ("whole tenant", "generated names")  # The sum of the leaks in a tenant's namespaces.
+ABANDONED, COUNT_GROWTH = "TidemarkSubscriptionAbandoned", "TidemarkSubscriptionCountGrowth"
 
 
-def problem_of(labels):
-    """Returns the cause that the demo's scenario gives an alert, as a place and a name."""
-    if "Disk" in labels["alertname"] and "tenant" not in labels:
-        return LARGEST_LEAK
-    if labels["alertname"] == "TidemarkSubscriptionCountGrowth" or "*" in labels.get("group", ""):
-        return labels.get("pulsar_namespace", "whole tenant"), "generated names"
-    return labels.get("pulsar_namespace", "cluster"), labels.get("group", labels["alertname"])
-
-
-def test_each_problem_sends_one_notification_and_the_page_names_the_largest_leak(tmp_path):
-    def settled_alerts():
-        """Returns the alerts once each has fired, reached Alertmanager, and been delivered or muted."""
+def notifications_of(folder, address, **rule_options):
+    """Returns the alerts of each notification about the daemon at `address`."""
+    def is_settled():
+        """True once the rules have run a few times, and each alert has fired and been delivered or muted."""
+        has_run = urllib.parse.quote("count_over_time(group:tidemark_group_subscriptions:sum[5m]) > 4")
+        if not json.loads(stack.get("prometheus", f"/api/v1/query?query={has_run}"))["data"]["result"]:
+            return False
         alerts = json.loads(stack.get("prometheus", "/api/v1/alerts"))["data"]["alerts"]
-        delivered = {alert["fingerprint"] for alert in stack.received}
-        settled = [alert for alert in json.loads(stack.get("alertmanager", "/api/v2/alerts"))
-                   if alert["fingerprint"] in delivered or alert["status"]["inhibitedBy"]]
-        return stack.alerts("TidemarkSubscriptionAbandoned") and len(settled) == len(alerts) and alerts
+        settled = stack.received + [alert for alert in json.loads(stack.get("alertmanager", "/api/v2/alerts")) if alert["status"]["inhibitedBy"]]
+        return all(any(alert["labels"] == other["labels"] for other in settled) for alert in alerts)
 
-    with running_demo(tmp_path) as url, Stack(tmp_path, ["demo"]) as stack:
-        stack.addresses["demo"] = urllib.parse.urlsplit(url).netloc
+    with Stack(folder, ["daemon"]) as stack:
+        stack.addresses["daemon"] = address
         stack.start_alertmanager()
-        stack.start_prometheus()
-        fired = stack.wait(settled_alerts, "every alert is delivered or muted")
-
-    notifications = collections.defaultdict(list)
+        stack.start_prometheus(**rule_options)
+        stack.wait(is_settled, "every alert is delivered or muted")
+    groups = collections.defaultdict(dict)
     for alert in stack.received:
-        if alert["receiver"] != "discard":
-            notifications[alert["receiver"], alert["group_key"]].append(alert)
-    for (receiver, _), alerts in sorted(notifications.items()):
-        print(receiver, alerts[0]["labels"]["alertname"], *(alert["annotations"]["summary"] for alert in alerts))
+        # At this speed, TidemarkDown can fire before the first scrape.
+        if alert["receiver"] != "discard" and "pulsar_cluster" in alert["labels"]:
+            groups[alert["receiver"], alert["group_key"]][alert["fingerprint"]] = alert
+    for (receiver, _), alerts in sorted(groups.items()):
+        print(receiver, *(alert["annotations"]["summary"] for alert in alerts.values()))
+    return [list(alerts.values()) for alerts in groups.values()]
 
-    problems = collections.Counter(problem for alerts in notifications.values() for problem in {problem_of(alert["labels"]) for alert in alerts})
-    assert max(problems.values()) == 1, problems
-    assert TENANT_GROWTH not in problems
-    assert {problem_of(alert["labels"]) for alert in fired if alert["labels"]["severity"] != "info"} <= {*problems, TENANT_GROWTH}, "A problem is muted."
-    pages = {alert["labels"]["alertname"]: alert["annotations"]["summary"] for alert in stack.received if alert["receiver"] == "pager"}
-    assert pages.keys() == {"TidemarkBacklogFillsDisk", "TidemarkDelayedMessagesLost"}
-    assert "The largest is dashboard-trial in shop/clicks, which pins 20." in pages["TidemarkBacklogFillsDisk"]
+
+@pytest.fixture(scope="module")
+def demo(tmp_path_factory):
+    with running_demo(tmp_path_factory.mktemp("demo")) as url:
+        yield urllib.parse.urlsplit(url).netloc
+
+
+@pytest.mark.parametrize("delayed", [False, True], ids=["prometheus", "late recording rules"])
+def test_each_owner_gets_one_notification_and_the_disk_is_a_ticket(tmp_path, demo, delayed):
+    notifications = notifications_of(tmp_path, demo, delayed=delayed)
+    sent = [(alerts[0]["receiver"], alerts[0]["labels"].get("subscription_owner"),
+             *sorted((alert["labels"]["alertname"], alert["labels"].get("group")) for alert in alerts)) for alerts in notifications]
+    # The demo's other findings depend on the time of day.
+    assert set(sent) >= {
+        ("team-data", "team-archive", (ABANDONED, "loader")),
+        ("team-data", "team-gps", (ABANDONED, "map")),
+        ("team-data", "team-reports", (ABANDONED, "report-*"), (COUNT_GROWTH, "report-*")),
+        ("team-shop", "team-clicks", (ABANDONED, "dashboard-trial")),
+        ("team-shop", "team-geo", ("TidemarkCursorFault", "pulsar.repl.west")),
+        ("team-shop", "team-invitations", ("TidemarkDelayedMessagesLost", "sender")),
+    }
+    owners = [owner for receiver, owner, *_ in sent if receiver.startswith("team-")]
+    assert len(owners) == len(set(owners))
+    assert [alerts for receiver, _, *alerts in sent if receiver == "pager"] == [[("TidemarkDelayedMessagesLost", "sender")]]
+    [ticket] = [alert for alerts in notifications for alert in alerts if "Disk" in alert["labels"]["alertname"]]
+    assert "Largest backlog: dashboard-trial in shop/clicks (20." in ticket["annotations"]["largest_disk_use"]
+
+
+@pytest.mark.parametrize("floor, sizes", [(None, []), (0, [60])])
+def test_sixty_small_leaks_send_at_most_one_notification(tmp_path, floor, sizes):
+    teams, jobs = "ads books cart data email fraud geo help iot jobs".split(), "audit copy debug export mirror trial".split()
+    topics = [Topic(team, *(Subscription(f"{team}-{job}", backlog=120, idle_days=30) for job in jobs), first_ledger=100 * (index + 1))
+              for index, team in enumerate(teams)]
+    with Broker(topics) as broker, Daemon(broker.url) as daemon:
+        daemon.wait_total(59, "tidemark_group_subscriptions")
+        notifications = notifications_of(tmp_path, daemon.address, floor=floor)
+    assert [len(alerts) for alerts in notifications] == sizes
+    for alerts in notifications:
+        assert len(alerts[0]["common"]["largest_groups"].split(", ")) == 5

@@ -4,26 +4,42 @@ import json
 import pytest
 
 from alerts_stack import Stack
-from support.aged_topic import AgedTopic
+from support.aged_topic import BYTES_PER_DAY, AgedTopic
 from support.fake_bookie import Bookie
 from support.fake_broker import Broker, Subscription
-from support.program import Daemon
+from support.program import Daemon, parse_metrics, run
 
 pytestmark = pytest.mark.slow
 
 
-def test_the_page_names_the_leak_and_ends_after_its_removal(tmp_path):
+@pytest.mark.parametrize("ttl_days, growing_days", [(0, 10), (40, 5)])
+def test_exported_backlog_growth_counts_replicas_and_ends_at_the_ttl(ttl_days, growing_days):
+    """The fake broker's oldest message is 35 days old. The rate is a mean over ten days."""
+    with Broker([AgedTopic("orders", Subscription("debug", backlog=200, idle_days=20))]) as broker:
+        broker.configuration["managedLedgerDefaultWriteQuorum"] = "2"
+        broker.configuration["ttlDurationDefaultInSeconds"] = str(ttl_days * 86400)
+        broker.override(".*/messageTTL.*", body=str(ttl_days * 86400))
+        samples = parse_metrics(run("scan", broker.url, "--format", "prometheus").out)
+    [rate] = [value for name, _, value in samples if name == "tidemark_backlog_growth_bytes_per_second"]
+    assert rate * 10 * 86400 == pytest.approx(2 * BYTES_PER_DAY * growing_days, rel=0.02)
+
+
+@pytest.mark.parametrize("modes", [["cluster"], ["sidecar_companion", "sidecar"]], ids=["single", "sidecars"])
+def test_the_page_names_the_leak_and_ends_after_its_removal(tmp_path, modes):
     def disk_alerts():
         alerts = json.loads(stack.get("prometheus", "/api/v1/alerts"))["data"]["alerts"]
-        return {alert["labels"]["alertname"]: alert["labels"] for alert in alerts if "Disk" in alert["labels"]["alertname"]}
+        return {alert["labels"]["alertname"]: alert for alert in alerts if "Disk" in alert["labels"]["alertname"]}
 
     topic = AgedTopic("orders", Subscription("debug", backlog=200, idle_days=20))
-    with Broker([topic]) as broker, Bookie(85) as bookie, Stack(tmp_path, ["new"]) as stack:
+    with Broker([topic]) as broker, Bookie(85) as bookie, Stack(tmp_path, modes) as stack:
         broker.configuration["managedLedgerDefaultWriteQuorum"] = "1"
-        daemon = stack.enter_context(Daemon(broker.url, url_settings=f"    bookies: {{urls: ['{bookie.url}']}}"))
-        stack.addresses["new"] = daemon.address
+        for mode in modes:
+            bookies = "" if mode == "sidecar" else f"\n    bookies: {{urls: ['{bookie.url}']}}"
+            stack.addresses[mode] = stack.enter_context(Daemon(broker.url, url_settings=f"    mode: {mode}{bookies}")).address
         stack.start_prometheus()
-        page = stack.wait(lambda: disk_alerts().get("TidemarkBacklogFillsDisk"), "the page is pending")
-        assert (page["severity"], page["group"]) == ("critical", "debug")
+        stack.wait(lambda: disk_alerts().get("TidemarkDiskFullSoon", {}).get("state") == "firing", "the page fires")
+        annotations = disk_alerts()["TidemarkDiskFullSoon"]["annotations"]
+        assert "Largest backlog: debug in" in annotations["largest_disk_use"]
+        assert "Estimated time left: 2d 1" in annotations["description"]  # 10% are left, at 4% per day
         topic.subscriptions.clear()
         stack.wait(lambda: not disk_alerts(), "the disk alerts end")

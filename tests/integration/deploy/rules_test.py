@@ -5,7 +5,7 @@ import urllib.parse
 
 import pytest
 
-from alert_rules import ALERTS, CLUSTER, DEPLOY, METRICS, RULES, RULES_FILE, TARGET, check, firing, query, series
+from alert_rules import ALERTS, CLUSTER, DEPLOY, METRICS, RULES, RULES_FILE, TARGET, check, ever_fired, firing, query, series
 from support.program import ROOT
 
 RUNBOOKS = ROOT / "docs/runbooks"
@@ -20,39 +20,36 @@ BOOKIE = CLUSTER | {"bookie": "bookie-0:8000"}
 BROKER = CLUSTER | {"broker": "broker-0:8080"}
 INSTANCE = CLUSTER | TARGET
 
-# Alert: rule, severity, object, minutes until the alert fires, minutes that it outlasts the finding.
-FINDING_ALERTS = {
-    "TidemarkSubscriptionCountGrowth": ("subscription_count_growth", "warning", TOPIC, 15, 65),
-    "TidemarkAckHole": ("ack_hole", "warning", CURSOR, 15, 15),
-    "TidemarkUnackedBlocked": ("unacked_blocked", "warning", CURSOR, 15, 15),
-    "TidemarkLagging": ("lagging", "warning", CURSOR, 30, 20),
-    "TidemarkStalled": ("stalled", "warning", CURSOR, 15, 15),
-    "TidemarkLeftoverReplicator": ("leftover_replicator", "warning", CURSOR, 15, 15),
-    "TidemarkGrowthWithoutPublishers": ("growth_without_publishers", "info", TOPIC, 60, 20),
-    "TidemarkHeldWithoutCursor": ("held_without_cursor", "warning", TOPIC | {"cause": "unloaded"}, 60, 20),
-    "TidemarkDanglingPosition": ("dangling_position", "warning", CURSOR, 30, 20),
-    "TidemarkPositionNotPersisted": ("position_not_persisted", "warning", CURSOR, 15, 15),
-    "TidemarkStaleTopicMetadata": ("stale_topic_metadata", "info", NAMESPACE | {"cause": "not_listed"}, 60, 65),
-    "TidemarkQuotaForecast": ("quota_forecast", "warning", TOPIC, 30, 125),
-    "TidemarkOrphanLedgers": ("orphan_ledgers", "warning", CLUSTER, 60, 365),
-    "TidemarkExpirationIneffective": ("expiration_ineffective", "warning", NAMESPACE | {"cause": "unloaded"}, 30, 20),
-    "TidemarkExpirationAtRisk": ("expiration_at_risk", "warning", CURSOR, 15, 15),
-    "TidemarkTtlOverdue": ("ttl_overdue", "warning", CURSOR, 15, 15),
-    "TidemarkDelayedOutlivesTtl": ("delayed_outlives_ttl", "warning", CURSOR, 1, 15),
-    "TidemarkDelayedMessagesLost": ("delayed_outlives_ttl", "critical", CURSOR, 1, 15),
-    "TidemarkTtlRetention": ("ttl_retention", "info", NAMESPACE | {"cause": "acknowledged"}, 60, 20),
-    "TidemarkDiskGrowthFlatTraffic": ("disk_growth_flat_traffic", "warning", BOOKIE, 30, 125),
-    "TidemarkDiskNearLimit": ("disk_full_forecast", "warning", BOOKIE | {"cause": "near_limit"}, 5, 65),
-    "TidemarkDiskFullForecast": ("disk_full_forecast", "warning", BOOKIE, 30, 185),
-    "TidemarkDiskFullSoon": ("disk_full_forecast", "critical", BOOKIE, 1, 365),
-    "TidemarkReclaimStuck": ("reclaim_stuck", "warning", BOOKIE, 15, 20),
-    "TidemarkReadCacheThrash": ("read_cache_thrash", "warning", BOOKIE, 15, 35),
-    "TidemarkWritableBookiesLow": ("writable_bookies_low", "warning", CLUSTER, 15, 365),
-    "TidemarkWritesFail": ("writable_bookies_low", "critical", CLUSTER, 1, 10),
-    "TidemarkBookieReadOnly": ("bookie_read_only", "critical", BOOKIE, 1, 10),
-    "TidemarkBookieUnregistered": ("bookie_unregistered", "critical", BOOKIE, 3, 10),
-    "TidemarkAdminApiStall": ("admin_api_stall", "warning", BROKER, 3, 10),
-}
+# Alert, rule, severity, object, minutes until the alert fires, minutes that it outlasts the finding, part of its summary.
+FINDING_ALERTS = [
+    ("TidemarkConsumerBehind", "ack_hole", "warning", CURSOR, 15, 20, "is stuck at an unacknowledged message."),
+    ("TidemarkConsumerBehind", "unacked_blocked", "warning", CURSOR, 15, 20, "has consumers that do not acknowledge."),
+    ("TidemarkConsumerBehind", "lagging", "warning", CURSOR, 15, 20, "is not keeping up"),
+    ("TidemarkCursorFault", "stalled", "warning", CURSOR, 20, 15, "is not advancing."),
+    ("TidemarkCursorFault", "leftover_replicator", "warning", CURSOR, 20, 15, "removed from replication."),
+    ("TidemarkCursorFault", "dangling_position", "warning", CURSOR, 20, 15, "points to a deleted ledger."),
+    ("TidemarkCursorFault", "position_not_persisted", "warning", CURSOR, 20, 15, "is not being saved."),
+    ("TidemarkDataNotDeleted", "held_without_cursor", "warning", TOPIC | {"cause": "unloaded"}, 30, 15, "no subscription needs (cause: unloaded)."),
+    ("TidemarkDataNotDeleted", "expiration_ineffective", "warning", NAMESPACE | {"cause": "unloaded"}, 30, 15, "are not expiring"),
+    ("TidemarkDataNotDeleted", "ttl_overdue", "warning", CURSOR, 30, 15, "older than the TTL."),
+    ("TidemarkMessagesMayExpire", "expiration_at_risk", "warning", CURSOR, 3, 15, "while it is still needed."),
+    ("TidemarkMessagesMayExpire", "delayed_outlives_ttl", "warning", CURSOR, 3, 15, "may expire before delivery."),
+    ("TidemarkDelayedMessagesLost", "delayed_outlives_ttl", "critical", CURSOR, 1, 15, "expired before delivery."),
+    ("TidemarkBacklogQuota", "quota_forecast", "warning", TOPIC, 15, 125, "stops its producers."),
+    ("TidemarkBacklogQuota", "quota_eviction", "warning", CURSOR, 15, 125, "discards unread messages of billing."),
+    ("TidemarkNotice", "growth_without_publishers", "info", TOPIC, 60, 65, "faster than producers publish."),
+    ("TidemarkNotice", "stale_topic_metadata", "info", NAMESPACE | {"cause": "not_listed"}, 60, 65, "is inconsistent"),
+    ("TidemarkNotice", "ttl_retention", "info", NAMESPACE | {"cause": "acknowledged"}, 60, 65, "stores acknowledged data"),
+    ("TidemarkNotice", "reclaim_pending", "info", BOOKIE | {"cause": "compaction_suspended"}, 60, 65, "Compaction is suspended"),
+    ("TidemarkOrphanLedgers", "orphan_ledgers", "warning", CLUSTER, 60, 365, "nothing in Pulsar references."),
+    ("TidemarkReclaimStuck", "reclaim_stuck", "warning", BOOKIE | {"cause": "collector_stopped"}, 15, 20, "is not freeing"),
+    ("TidemarkReadCacheThrash", "read_cache_thrash", "warning", BOOKIE, 15, 35, "is thrashing."),
+    ("TidemarkBookieLost", "writable_bookies_low", "warning", CLUSTER, 10, 15, "has no spare writable bookie."),
+    ("TidemarkBookieLost", "bookie_unregistered", "critical", BOOKIE, 10, 15, "is not registered"),
+    ("TidemarkWritesFail", "writable_bookies_low", "critical", CLUSTER, 1, 10, "too few writable bookies."),
+    ("TidemarkBookieReadOnly", "bookie_read_only", "critical", BOOKIE, 2, 10, "is read-only."),
+    ("TidemarkAdminApiStall", "admin_api_stall", "warning", BROKER, 3, 10, "is slow or timing out."),
+]
 
 
 def with_gaps(value):
@@ -64,12 +61,11 @@ def steps(minutes, *values):
     return " ".join(f"{value}x{minutes - 1}" for value in values)
 
 
-@pytest.mark.parametrize("alert", FINDING_ALERTS)
-def test_finding_alert_fires_per_object_and_survives_failed_scrapes(tmp_path, alert):
-    rule, severity, labels, delay, hold = FINDING_ALERTS[alert]
+@pytest.mark.parametrize("case", FINDING_ALERTS, ids=lambda case: "-".join(case[:2]))
+def test_finding_alert_fires_per_object_and_survives_failed_scrapes(tmp_path, case):
+    alert, rule, severity, labels, delay, hold, phrase = case
     name = next(name for name in ("subscription", "topic", "pulsar_namespace", "bookie", "broker", "pulsar_cluster") if name in labels)
-    assert f"$labels.{name}" in ALERTS[alert]["annotations"]["summary"]
-    assert ALERTS[alert]["labels"] == {"severity": "warning" if alert == "TidemarkBookieUnregistered" else severity}
+    assert ALERTS[alert]["labels"] == {"severity": "warning" if alert == "TidemarkBookieLost" else severity}
     first = labels | {"rule": rule}
     second = first | {name: "second"}
     inputs = [series("tidemark_finding", with_gaps(1), severity=severity, **finding)
@@ -78,14 +74,18 @@ def test_finding_alert_fires_per_object_and_survives_failed_scrapes(tmp_path, al
         inputs.append(series("tidemark_finding", "1x80", severity=lower, **first | {name: "less-severe"}))
     check(tmp_path, inputs, [firing(alert, delay - 1), *(firing(alert, minute, first, second) for minute in (delay, 71, 79 + hold)),
                              firing(alert, 82 + hold)])
+    # promtool cannot search an annotation, but it can search a label with the same template.
+    labeled = [item | {"labels": {"summary": item["annotations"]["summary"]}} if item.get("alert") == alert else item for item in RULES]
+    matchers = ",".join(f"summary=~`.*\\Q{text}\\E.*`" for text in (phrase, labels[name]))
+    check(tmp_path, inputs[:1], [query(f'count(ALERTS{{alertname="{alert}",{matchers}}})', 1, ({}, 1))], labeled)
 
 
-@pytest.mark.parametrize("alert", ["TidemarkStalled", "TidemarkDelayedOutlivesTtl"])
-def test_alert_continues_when_its_finding_becomes_critical(tmp_path, alert):
-    labels = CURSOR | {"rule": FINDING_ALERTS[alert][0]}
+@pytest.mark.parametrize("alert, rule", [("TidemarkCursorFault", "stalled"), ("TidemarkBacklogQuota", "quota_forecast")])
+def test_alert_continues_when_its_finding_becomes_critical(tmp_path, alert, rule):
+    labels = CURSOR | {"rule": rule}
     check(tmp_path, [series("tidemark_finding", "1x19 stale", severity="warning", **labels),
                      series("tidemark_finding", "_x20 1x40", severity="critical", **labels)],
-          [firing(alert, minute, labels) for minute in (19, 22, 60)])
+          [firing(alert, minute, labels) for minute in (20, 22, 60)])
 
 
 SNAPSHOT, INTERVAL = "tidemark_snapshot_timestamp_seconds", "tidemark_poll_interval_seconds"
@@ -107,12 +107,10 @@ def cursor(name, pinned, topic="orders", rule="abandoned", severity="warning", l
     return [series("tidemark_cursor_pinned_bytes", pinned, **where), constant("tidemark_finding", 1, rule=rule, severity=severity, **labels | where)]
 
 
-def filling_disk(days_left=6, growth_cause="pinned", retained=GB):
+def filling_disk(days_left=6, retained=GB):
     """Returns the series of a cluster with 21 GB of backlog in NAMESPACE, and a disk that is forecast to fill."""
     return [constant("tidemark_finding", 1, severity="warning", **FORECAST), series(SNAPSHOT, "0+60x30"),
             *(constant("tidemark_bookie_full_timestamp_seconds", days_left * 86400 + 3600, bound=bound, **BOOKIE) for bound in ("earliest", "expected")),
-            constant("tidemark_disk_growth_bytes_per_second", 60, cause=growth_cause),
-            constant("tidemark_disk_growth_bytes_per_second", 40, cause="unexplained"),
             constant("tidemark_namespace_storage_bytes", 21 * GB, cause="pinned", **NAMESPACE),
             constant("tidemark_namespace_storage_bytes", retained, cause="retention", pulsar_namespace="shop/archive")]
 
@@ -136,7 +134,26 @@ def shared_growth(pinned="0x60", idle="0x60", retention="0x60", remainder="50x60
             series("tidemark_disk_used_bytes", remainder if changing == "0x60" else changing, instance="a", part="remainder")]
 
 
+def ending_forecast(usage="0.88x420", stored="100x420"):
+    """Returns the series of a growing disk with two days left, whose findings end after 40 minutes."""
+    return [*(series("tidemark_finding", "1x40 stale", severity="warning", **labels) for labels in (FORECAST, GROWTH, GROWTH | BOOKIE)),
+            series("tidemark_bookie_full_timestamp_seconds", f"{2 * 86400}x40 stale", bound="expected", **BOOKIE), series(SNAPSHOT, "0+60x420"),
+            series("tidemark_bookie_dir_usage_ratio", usage, dir="0", **BOOKIE), series("tidemark_namespace_storage_bytes", stored, **NAMESPACE)]
+
+
+def growing_backlogs(*rates):
+    """Returns the series of instances without history. The disk is full in ten days if their rates add up to 1 byte per second."""
+    return [*(series("tidemark_backlog_growth_bytes_per_second", rate, instance=str(index)) for index, rate in enumerate(rates)),
+            constant("tidemark_bookie_dir_usage_ratio", 0.8, dir="0", **BOOKIE), constant("tidemark_bookie_dir_usage_limit_ratio", 0.9, dir="0", **BOOKIE),
+            constant("tidemark_bookie_state", 1, **BOOKIE), constant("tidemark_disk_used_bytes", 80 * 86400, part="remainder"),
+            constant("tidemark_disk_used_bytes", 70 * 86400, part="topics", instance="0")]
+
+
 GROWTH = CLUSTER | {"rule": "disk_growth_flat_traffic"}
+COUNT_FINDINGS = [series("tidemark_finding", "1x200", rule="subscription_count_growth", severity="warning", **labels) for labels in (
+    {"tenant": "shop"}, NAMESPACE, *(NAMESPACE | {"topic": f"orders-partition-{index}"} for index in range(4)))]
+# Alert: its labels, and the last minutes at which it fires if ending_forecast() has no cleanup and if it has one.
+DISK_STAGES = {"TidemarkDiskGrowthFlatTraffic": (CLUSTER, 162, 48), "TidemarkDiskFullForecast": (BOOKIE, 230, 51), "TidemarkDiskFullSoon": (BOOKIE, 413, 54)}
 
 # Description: alert, its labels, minutes at which it fires, minutes at which it does not, input series.
 SCENARIOS = {
@@ -145,44 +162,60 @@ SCENARIOS = {
     "unused or briefly abandoned group": ("TidemarkSubscriptionAbandoned", GROUP, [], range(30), [
         series("tidemark_group_subscriptions", "3x7 stale", state="abandoned", **GROUP),
         series("tidemark_group_subscriptions", "3x30", state="unused", **GROUP)]),
-    "forecast that is critical for hours": ("TidemarkDiskFullForecast", FORECAST, [30, 280], [], [
+    "large suspects": ("TidemarkSubscriptionAbandoned", LEAK, [15], [14], [
+        constant("tidemark_group_subscriptions", 3, state="suspect", **LEAK), constant("tidemark_group_pinned_bytes", 10**8, **GROUP)]),
+    "suspects become abandoned": ("TidemarkSubscriptionAbandoned", LEAK, range(15, 60), [14], [
+        series("tidemark_group_subscriptions", "3x19 stale", state="suspect", **LEAK), series("tidemark_group_subscriptions", "_x20 3x40", state="abandoned", **LEAK)]),
+    "small suspects, also beyond the series limit": ("TidemarkSubscriptionAbandoned", LEAK, [], [30], [
+        *(constant("tidemark_group_subscriptions", 3, state="suspect", **labels) for labels in (LEAK, NAMESPACE)),
+        constant("tidemark_group_pinned_bytes", 2000, **GROUP), constant("tidemark_namespace_pinned_bytes", 4000, **NAMESPACE)]),
+    "client leaks on four partitions until a cleanup": ("TidemarkSubscriptionCountGrowth", LEAK, [15, 100], [14, 110, 200], [
+        *COUNT_FINDINGS, series("tidemark_group_subscriptions", "18x40 stale", state="idle", **LEAK),
+        constant("tidemark_group_subscriptions", 4, state="idle", group="few-*", **NAMESPACE),
+        constant("tidemark_group_subscriptions", 50, state="idle", group="on-many-topics", **NAMESPACE)]),
+    "leaked names have no pattern": ("TidemarkSubscriptionCountGrowth", NAMESPACE, [15, 100], [14], COUNT_FINDINGS),
+    "count growth in a whole tenant": ("TidemarkSubscriptionCountGrowth", CLUSTER | {"tenant": "shop"}, [75], [74], COUNT_FINDINGS[:1]),
+    "leftover replicator is also stalled": ("TidemarkCursorFault", CURSOR | {"rule": "leftover_replicator"}, [20], [19], [
+        constant("tidemark_finding", 1, rule=rule, severity="warning", **CURSOR) for rule in ("stalled", "leftover_replicator")]),
+    "lost messages raise only the page": ("TidemarkMessagesMayExpire", CURSOR, [], [30], [
+        constant("tidemark_finding", 1, rule="delayed_outlives_ttl", severity="critical", **CURSOR)]),
+    "orphans are not confirmed": ("TidemarkOrphanLedgers", CLUSTER, [], [70], [
+        series("tidemark_finding", "1x70", rule="orphan_ledgers", severity="warning", cause="uncollected")]),
+    "forecast that is critical for hours": ("TidemarkDiskFullForecast", BOOKIE, [5, 280], [4], [
         series("tidemark_finding", "1x39 stale", severity="warning", **FORECAST), series("tidemark_finding", "_x40 1x240", severity="critical", **FORECAST)]),
-    "count growth in a whole tenant": ("TidemarkSubscriptionCountGrowth", CLUSTER | {"tenant": "shop", "rule": "subscription_count_growth"}, [75], [74], [
-        series("tidemark_finding", "1x80", tenant="shop", rule="subscription_count_growth", severity="warning")]),
-    "near its limit without a forecast": ("TidemarkDiskFullForecast", BOOKIE, [], [30, 60], [
-        series("tidemark_finding", "1x60", rule="disk_full_forecast", severity="warning", cause="near_limit", **BOOKIE)]),
-    "forecast to fill": ("TidemarkDiskNearLimit", BOOKIE, [], [30, 60], [
-        series("tidemark_finding", "1x60", rule="disk_full_forecast", severity=severity, **BOOKIE) for severity in ("warning", "critical")]),
-    "another shard's leak grows the disks": ("TidemarkDiskGrowthFlatTraffic", GROWTH, [32, 60], [29], shared_growth(pinned="1+1x60")),
-    "another shard's leak is cleaned up": ("TidemarkDiskGrowthFlatTraffic", GROWTH, [39], [162], shared_growth(pinned="1+1x39 stale")),
-    "another shard's retention grows the disks": ("TidemarkDiskGrowthFlatTraffic", GROWTH, [], [60], shared_growth(retention="1+1x60")),
-    "another shard's idle backlog grows the disks": ("TidemarkDiskGrowthFlatTraffic", GROWTH, [], [60], shared_growth(idle="1+1x60")),
-    "no shard's topics explain the disks": ("TidemarkDiskGrowthFlatTraffic", GROWTH, [32], [29], shared_growth(remainder="50+1x60")),
-    "another shard's leak fills a disk": ("TidemarkBacklogFillsDisk", LEAK, [17], [14], [
-        *(item for item in filling_disk() if "disk_growth" not in item["series"]), *BACKLOGS,
-        constant("tidemark_finding", 1, severity="info", cause="unattributed", **GROWTH),
-        series("tidemark_namespace_storage_bytes", "1+1000x30", instance="b", cause="pinned", **NAMESPACE)]),
-    "leak fills a disk beside a small stalled replicator": ("TidemarkBacklogFillsDisk", LEAK, [15, 200], [14, 220], filling_disk() + BACKLOGS),
-    "replicator fills a disk": ("TidemarkBacklogFillsDisk", REPLICATOR, [15], [14], filling_disk(growth_cause="replication") + cursor(
-        "pulsar.repl.west", f"{20 * GB}x30", "geo", "stalled", "critical", REPLICATOR)),
-    "largest backlog has no finding series": ("TidemarkBacklogFillsDisk", NAMESPACE | {"group": "audit"}, [15], [14], [
-        *filling_disk(), *cursor("pod-1", f"{5 * GB}x30"), constant("tidemark_cursor_pinned_bytes", 15 * GB, subscription="audit", **TOPIC)]),
-    "another namespace has more backlog in small subscriptions": ("TidemarkBacklogFillsDisk", LEAK, [15], [14], [
-        *filling_disk(), *BACKLOGS, constant("tidemark_namespace_storage_bytes", 30 * GB, cause="lagging", pulsar_namespace="shop/many"),
-        constant("tidemark_cursor_pinned_bytes", GB, pulsar_namespace="shop/many", topic="one-of-30", subscription="small")]),
-    "many small backlogs fill a disk": ("TidemarkBacklogFillsDisk", LEAK, [15], [14], filling_disk() + cursor("pod-1", f"{GB}x30")),
-    "disk fills after more than ten days": ("TidemarkBacklogFillsDisk", LEAK, [], [30], filling_disk(days_left=11) + BACKLOGS),
-    "garbage fills a disk": ("TidemarkBacklogFillsDisk", LEAK, [], [30], filling_disk(growth_cause="garbage") + BACKLOGS),
-    "backlog is a small part of the data": ("TidemarkBacklogFillsDisk", LEAK, [], [30], filling_disk(retained=500 * GB) + BACKLOGS),
-    "shortage of bookies is only forecast": ("TidemarkWritableBookiesLow", CLUSTER, [], [30], [
+    "critical forecast": ("TidemarkDiskFullSoon", BOOKIE, [2, 71], [1], [series("tidemark_finding", with_gaps(1), severity="critical", **FORECAST)]),
+    "near its limit without a forecast": ("TidemarkDiskFullForecast", BOOKIE, [5, 71], [4], [
+        series("tidemark_finding", with_gaps(1), severity="warning", cause="near_limit", **FORECAST)]),
+    "near its limit because of deleted data": ("TidemarkDiskFullForecast", BOOKIE, [], [30], [
+        constant("tidemark_finding", 1, severity="warning", cause="near_limit", **FORECAST),
+        constant("tidemark_finding", 1, severity="warning", rule="reclaim_stuck", **BOOKIE)]),
+    "no ticket beyond ten days": ("TidemarkDiskFullForecast", BOOKIE, [], [30], filling_disk(10.1)),
+    "ticket within ten days": ("TidemarkDiskFullForecast", BOOKIE, [5], [4], filling_disk(9.9)),
+    "no page beyond three days": ("TidemarkDiskFullSoon", BOOKIE, [], [30], filling_disk(3.1) + BACKLOGS),
+    "page within three days": ("TidemarkDiskFullSoon", BOOKIE, [2, 30], [1], filling_disk(2.9) + BACKLOGS),
+    **{f"{alert} bridges a gap": (alert, labels, [30, last], [last + 4], ending_forecast()) for alert, (labels, last, _) in DISK_STAGES.items()},
+    **{f"{alert} ends after {event}": (alert, labels, [30, last], [last + 3, 420], ending_forecast(**change))
+       for alert, (labels, _, last) in DISK_STAGES.items()
+       for event, change in [("a cleanup", {"stored": "100x40 20x380"}), ("a compaction", {"usage": "0.88x40 0.2x380"})]},
+    "sidecars' backlogs fill a disk only together": ("TidemarkDiskFullSoon", BOOKIE, [2], [1], growing_backlogs("1.7x30", "1.7x30")),
+    "sidecars' backlogs fill a disk within ten days": ("TidemarkDiskFullForecast", BOOKIE, [5], [4], growing_backlogs("0.6x30", "0.5x30")),
+    "sidecars' backlogs grow slowly": ("TidemarkDiskFullForecast", BOOKIE, [], [30], growing_backlogs("0.4x30", "0.5x30")),
+    "two sidecars report a moving backlog": ("TidemarkDiskFullSoon", BOOKIE, [], [30], growing_backlogs("3x16 0x14", "0x10 3x20")),
+    "a single daemon makes its own forecast": ("TidemarkDiskFullSoon", BOOKIE, [], [30], growing_backlogs("9x30")),
+    "another shard's leak grows the disks": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [32, 60], [29], shared_growth(pinned="1+1x60")),
+    "another shard's leak is cleaned up": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [39], [50, 162], shared_growth(pinned="1+1x39 stale")),
+    "another shard's retention grows the disks": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [], [60], shared_growth(retention="1+1x60")),
+    "another shard's idle backlog grows the disks": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [], [60], shared_growth(idle="1+1x60")),
+    "no shard's topics explain the disks": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [32], [29], shared_growth(remainder="50+1x60")),
+    "shortage of bookies is only forecast": ("TidemarkBookieLost", CLUSTER, [], [30], [
         *filling_disk(), constant("tidemark_finding", 1, rule="writable_bookies_low", severity="warning")]),
-    "last spare bookie is lost while a disk fills": ("TidemarkWritableBookiesLow", CLUSTER | {"rule": "writable_bookies_low"}, [15], [14], [
+    "last spare bookie is lost while a disk fills": ("TidemarkBookieLost", CLUSTER | {"rule": "writable_bookies_low"}, [10], [9], [
         *filling_disk(), constant("tidemark_finding", 1, rule="writable_bookies_low", severity="warning"),
-        constant("tidemark_finding", 1, rule="bookie_unregistered", severity="critical", bookie="other")]),
-    "last spare bookie stops responding while a disk fills": ("TidemarkWritableBookiesLow", CLUSTER | {"rule": "writable_bookies_low"}, [15], [14], [
+        constant("tidemark_finding", 1, rule="bookie_read_only", severity="critical", bookie="other")]),
+    "last spare bookie stops responding while a disk fills": ("TidemarkBookieLost", CLUSTER | {"rule": "writable_bookies_low"}, [10], [9], [
         *filling_disk(), constant("tidemark_finding", 1, rule="writable_bookies_low", severity="warning"),
         constant("tidemark_bookie_up", 0, bookie="other")]),
-    "bookie starts": ("TidemarkBookieUnregistered", BOOKIE, [], range(10), [
+    "bookie starts": ("TidemarkBookieLost", BOOKIE, [], range(20), [
         series("tidemark_finding", "1x1 stale", rule="bookie_unregistered", severity="critical", **BOOKIE)]),
     "target is down in a job shared with other programs": ("TidemarkDown", TARGET, [17], [10, 15, 38], [
         series("up", "1x10 0x20 1x10"), series("tidemark_build_info", "1x10 stale _x20 1x10"),
@@ -190,10 +223,10 @@ SCENARIOS = {
     "one sidecar never starts": ("TidemarkDown", TARGET | {"instance": "b"}, [5], [4], [*SCRAPED, series("up", "0x10", instance="b")]),
     "short restart": ("TidemarkDown", TARGET, [], range(15), [
         series("up", "1x5 0x2 1x9"), series("tidemark_build_info", "1x5 stale _x2 1x9")]),
-    "never scraped": ("TidemarkAbsent", {}, [5], [4, 20], [series("up", "0x9 1x20"), series("tidemark_build_info", "_x10 1x20")]),
-    "target disappears": ("TidemarkAbsent", {"job": TARGET["job"]}, [17], [10, 15], [
+    "never scraped": ("TidemarkDown", {}, [5], [4, 20], [series("up", "0x9 1x20"), series("tidemark_build_info", "_x10 1x20")]),
+    "target disappears": ("TidemarkDown", {"job": TARGET["job"]}, [17], [10, 15], [
         series("up", "1x10 stale"), series("tidemark_build_info", "1x10 stale")]),
-    **{f"{missing} has no target": ("TidemarkAbsent", {"job": TARGET["job"]}, [5, 19], [4, 30], [
+    **{f"{missing} has no target": ("TidemarkDown", {"job": TARGET["job"]}, [5, 19], [4, 30], [
         series("up", "1x30", sidecar_role=present), series("tidemark_build_info", "1x30"),
         series("up", "_x20 1x10", sidecar_role=missing, instance="b"), series("tidemark_build_info", "_x20 1x10", instance="b")])
        for missing, present in [("companion", "sidecar"), ("sidecar", "companion")]},
@@ -207,23 +240,28 @@ SCENARIOS = {
     "second cluster was never reached": ("TidemarkSnapshotStale", TARGET | {"pulsar_cluster": "other"}, [10], [4, 25], [
         *RUNNING, series(SNAPSHOT, "0+60x30"), series("tidemark_up", "0x14 1x16", pulsar_cluster="other"),
         series(SNAPSHOT, "_x14 840+60x16", pulsar_cluster="other")]),
-    "one broker fails, then all": ("TidemarkBrokersPartial", BROKER, [30, 71], [29, 100, 170], [
+    "one broker fails, then all": ("TidemarkReadsFail", BROKER, [30, 71], [29, 100, 170], [
         series("tidemark_broker_up", with_gaps(0) + " 1x39 0x60", **BROKER), series("tidemark_up", with_gaps(1) + " 1x39 0x60")]),
-    "namespace stays unknown": ("TidemarkTopicsUnknown", CLUSTER | {"pulsar_namespace": "shop/eu"}, [360, 400], [359, 430], [
-        series("tidemark_subscription_cursors", "6x319 " + with_gaps(6), state="unknown", **NAMESPACE),
-        series("tidemark_subscription_cursors", "6x430", state="ok", **NAMESPACE)]),
-    "topics stay stale": ("TidemarkTopicsUnknown", CLUSTER, [360, 400], [359, 430], [series("tidemark_topics_stale", "2x319 " + with_gaps(2) + " 0x30")]),
-    "topics are stale most of the time, but recover": ("TidemarkTopicsUnknown", CLUSTER, [], [360, 390], [series("tidemark_topics_stale", "2x58 0 " * 7)]),
-    "bookie is unreadable, then unregistered": ("TidemarkBookiesUnreadable", BOOKIE, [30, 71], [29, 90, 140], [
+    "topics cannot be read": ("TidemarkReadsFail", CLUSTER, [30, 71], [29, 100], [
+        series("tidemark_topics", with_gaps(6), state="unknown", **NAMESPACE), series("tidemark_topics", "6x100", state="pending", **NAMESPACE)]),
+    "a broker explains the unknown topics": ("TidemarkReadsFail", BROKER, [30], [29], [
+        *RUNNING, constant("tidemark_broker_up", 0, **BROKER), constant("tidemark_topics", 6, state="unknown", **NAMESPACE)]),
+    "first pass is no failure": ("TidemarkReadsFail", CLUSTER, [], [30], [
+        constant("tidemark_topics", 6, state="pending", **NAMESPACE), constant("tidemark_topics_stale", 6)]),
+    "first pass takes hours": ("TidemarkTopicsNotReadYet", CLUSTER, [360, 400], [359, 430], [
+        series("tidemark_topics", "6x319 " + with_gaps(6), state="pending", **NAMESPACE), series("tidemark_topics", "6x430", state="unknown", **NAMESPACE)]),
+    "topics stay stale": ("TidemarkReadsFail", CLUSTER, [30, 71], [29, 100], [series("tidemark_topics_stale", with_gaps(2) + " 0x30")]),
+    "topics are stale most of the time, but recover": ("TidemarkReadsFail", CLUSTER, [], [200], [series("tidemark_topics_stale", "2x28 0 " * 7)]),
+    "bookie is unreadable, then unregistered": ("TidemarkReadsFail", BOOKIE, [30, 71], [29, 90, 140], [
         series("tidemark_bookie_up", with_gaps(0) + " 1x15 0x50", **BOOKIE), series("tidemark_bookie_state", "1x97 -1x50", **BOOKIE)]),
-    "too many findings": ("TidemarkFindingsOverflow", CLUSTER | {"rule": "lagging"}, [15, 71], [14, 100], [
+    "too many findings": ("TidemarkLimitReached", CLUSTER | {"rule": "lagging"}, [15, 71], [14, 105], [
         series("tidemark_findings_overflow", with_gaps(count), rule=rule, severity=severity) for rule, severity, count in
         [("lagging", "warning", 9), ("stalled", "warning", 0), ("delayed", "info", 9), ("idle", "warning", 9), ("abandoned", "warning", 9)]]),
-    "history limit": ("TidemarkHistoryFull", INSTANCE | {"kind": "cursors"}, [60, 71], [59, 100], [
+    "history limit": ("TidemarkLimitReached", INSTANCE | {"kind": "cursors"}, [15, 71], [14, 100], [
         series("tidemark_history_untracked", with_gaps(7) + " 0x30", kind="cursors")]),
-    "topic limit": ("TidemarkHistoryFull", INSTANCE, [60, 71], [59, 105], [
+    "topic limit": ("TidemarkLimitReached", INSTANCE, [15, 71], [14, 105], [
         series("tidemark_topics", with_gaps(7), state="untracked", **NAMESPACE), series("tidemark_topics", "7x110", state="listed", **NAMESPACE)]),
-    **{f"memory limit: {effect}": ("TidemarkHistoryFull", INSTANCE | {"effect": effect}, [60, 71], [59, 100], [
+    **{f"memory limit: {effect}": ("TidemarkLimitReached", INSTANCE | {"effect": effect}, [15, 71], [14, 100], [
         series("tidemark_memory_limited_topics", with_gaps(7) + " 0x30", effect=effect)]) for effect in ("findings_omitted", "not_inspected")},
     "state writes start failing": ("TidemarkStateNotWritten", INSTANCE, [90], [60, 150], [
         series(WRITE_ERRORS, "0x10 1+1x120 121x90"), series(WRITTEN, "0+60x10 600x120 7860+60x90"), series(SNAPSHOT, "0+60x221"),
@@ -235,9 +273,9 @@ SCENARIOS = {
         series(SNAPSHOT, steps(15, *range(0, 9000, 900))), series(INTERVAL, "900x150")]),
     "state writes fail with a two-hour poll interval": ("TidemarkStateNotWritten", INSTANCE, range(375, 615, 10), [374, 616], [
         series(WRITTEN, "0x119 7200x479 36000x120"), series(SNAPSHOT, steps(120, *range(0, 36001, 7200))), series(INTERVAL, "7200x720")]),
-    "topic load": ("TidemarkTopicsLoaded", INSTANCE, [12], [10, 60], [series("tidemark_topics_loaded_total", "0x10 1x60")]),
-    "single instance": ("TidemarkShardsIncomplete", CLUSTER, [], [60], [series("tidemark_shards", "1x60", shard="0")]),
-    "shard is missing, duplicated, then misconfigured": ("TidemarkShardsIncomplete", CLUSTER, [40, 118, 190], [20, 34, 90], [
+    "topic load": ("TidemarkNotice", INSTANCE, [72], [70, 165], [series("tidemark_topics_loaded_total", "0x10 1x160")]),
+    "single instance": ("TidemarkDown", CLUSTER, [], [60], [*SCRAPED, series("tidemark_shards", "1x60", shard="0")]),
+    "shard is missing, duplicated, then misconfigured": ("TidemarkDown", CLUSTER, [40, 118, 190], [20, 34, 90], SCRAPED + [
         series("tidemark_shards", values, shard=shard, instance=instance) for instance, shard, values in
         [("a", "0", "3x200"), ("b", "1", "3x200"), ("c", "2", "3x20 stale _x28 3x70 stale"), ("d", "1", "_x100 3x19 stale"), ("e", "2", "_x121 4x79")]]),
 }
@@ -249,8 +287,14 @@ def test_alert_scenario(tmp_path, scenario):
     check(tmp_path, inputs, [firing(alert, minute, labels) for minute in active] + [firing(alert, minute) for minute in inactive])
 
 
+@pytest.mark.parametrize("scenario", SCENARIOS)
+def test_late_recording_rules_raise_the_same_alerts(tmp_path, scenario):
+    alert, labels, active, inactive, inputs = SCENARIOS[scenario]
+    check(tmp_path, inputs, [ever_fired(alert, max([*active, *inactive]) + 2, *([labels] if active else []))], delayed=True)
+
+
 def test_every_alert_is_tested():
-    assert {*FINDING_ALERTS, *(alert for alert, _, active, *_ in SCENARIOS.values() if active)} == set(ALERTS)
+    assert {*(alert for alert, *_ in FINDING_ALERTS), *(alert for alert, _, active, *_ in SCENARIOS.values() if active)} == set(ALERTS)
 
 
 def notification(alert, labels, ui_url, **annotations):
@@ -262,39 +306,43 @@ def notification(alert, labels, ui_url, **annotations):
 
 def test_annotations_name_the_object_and_the_cost(tmp_path):
     stalled, delayed, disk = CURSOR | {"rule": "stalled"}, CURSOR | {"rule": "delayed_outlives_ttl"}, BOOKIE | {"rule": "disk_full_forecast"}
-    group_page = "subscriptions?cluster=prod&namespace=shop%2Feu&group=pod-%2A&state=abandoned"
+    group_page = "subscriptions?cluster=prod&namespace=shop%2Feu&group=pod-%2A"
+    advice = "No consumer is connected, and no recent use is known. Unsubscribe if the backlog is not needed."
     cursor_page = "subscription?cluster=prod&topic=persistent%3A%2F%2Fshop%2Feu%2Forders&subscription=billing"
     check(tmp_path, [
         series("tidemark_group_subscriptions", "100x30", state="abandoned", **GROUP),
         series("tidemark_group_subscriptions", "43x30", state="abandoned", instance="b", **GROUP),
-        series("tidemark_group_reclaimable_bytes", "3145728x30", **GROUP),
-        series("tidemark_topic_reclaimable_bytes", "2097152x30", **TOPIC),
-        series("tidemark_topic_reclaimable_bytes", "1048576x30", topic="smaller", **NAMESPACE),
+        constant("tidemark_group_reclaimable_bytes", 314572800, **GROUP), constant("tidemark_group_pinned_bytes", 4 * 10**8, **GROUP),
+        *(item for name, owner in [("small", {}), ("foreign", {"subscription_owner": "other"})] for item in (
+            constant("tidemark_group_subscriptions", 1, state="abandoned", group=name, **NAMESPACE | owner),
+            constant("tidemark_group_pinned_bytes", 2000, group=name, **NAMESPACE))),
+        series(SNAPSHOT, "0+60x30"),
         series("tidemark_cursor_pinned_bytes", "5242880x30", subscription="billing", **TOPIC),
         series("tidemark_bookie_full_timestamp_seconds", "174600x30", bound="expected", **BOOKIE),
         series("tidemark_bookie_full_timestamp_seconds", "900000x30", bound="expected", dir="fills_later", **BOOKIE),
         series("tidemark_finding", "1x30", severity="warning", **stalled),
-        series("tidemark_finding", "1x30", severity="critical", **delayed),
+        series("tidemark_finding", "1x30", severity="warning", **delayed),
         series("tidemark_finding", "1x30", severity="warning", **disk),
     ], [
         notification("TidemarkSubscriptionAbandoned", GROUP, group_page, summary="143 abandoned subscriptions named pod-* in shop/eu.",
-                     description="The backlog uses storage, and no consumer activity has been seen for detect.abandoned_after (8 days by default). "
-                                 "Unsubscribing would free 3.15 MB. Worst topic in the namespace: persistent://shop/eu/orders (2.1 MB)."),
-        notification("TidemarkStalled", stalled, cursor_page, summary="Cursor billing on persistent://shop/eu/orders has a backlog but is not advancing.",
-                     pinned_storage="5.24 MB"),
-        notification("TidemarkDelayedOutlivesTtl", delayed, cursor_page, summary="Delayed messages for billing on persistent://shop/eu/orders may expire before delivery.",
+                     description=f"{advice} The backlog pins 400 MB. Removing the confirmed subscriptions would free 315 MB.",
+                     largest_groups="pod-* in shop/eu (400 MB), small in shop/eu (2 kB)"),
+        notification("TidemarkCursorFault", stalled, cursor_page, summary="Cursor billing on persistent://shop/eu/orders has a backlog but is not advancing.",
+                     description="The topic retains every new message. Search the broker log for the topic.", pinned_storage="5.24 MB"),
+        notification("TidemarkMessagesMayExpire", delayed, cursor_page, summary="Delayed messages for billing on persistent://shop/eu/orders may expire before delivery.",
                      description="Raise the TTL above the longest delivery delay."),
-        notification("TidemarkDiskFullForecast", disk, "bookies?cluster=prod&bookie=bookie-0%3A8000",
-                     summary="Bookie bookie-0:8000 in cluster prod is forecast to run out of disk space.",
+        notification("TidemarkDiskFullForecast", BOOKIE, "bookies?cluster=prod&bookie=bookie-0%3A8000",
+                     summary="Bookie bookie-0:8000 in cluster prod is running out of disk space.",
                      description="When a ledger or index disk is full, the bookie becomes read-only or fails. Estimated time left: 2d 0h.", largest_disk_use="Unknown."),
     ])
     # Without the byte metrics, the sentences about cost are omitted.
-    check(tmp_path, [series("tidemark_group_subscriptions", "1x30", state="abandoned", **GROUP)], [
-        notification("TidemarkSubscriptionAbandoned", GROUP, group_page, summary="1 abandoned subscription named pod-* in shop/eu.",
-                     description="The backlog uses storage, and no consumer activity has been seen for detect.abandoned_after (8 days by default).")])
+    check(tmp_path, [series("tidemark_group_subscriptions", "1x30", state="suspect", **GROUP)], [
+        notification("TidemarkSubscriptionAbandoned", GROUP, group_page, summary="1 possibly abandoned subscription named pod-* in shop/eu.",
+                     description=advice, largest_groups="")])
 
 
-@pytest.mark.parametrize("floor, expected", [(None, ["empty", "small", "large", "shared", "unsized"]), ("1e9", ["large", "shared", "unsized"])])
+@pytest.mark.parametrize("floor, expected", [
+    ("0", ["empty", "small", "large", "shared", "unsized"]), (None, ["small", "large", "shared", "unsized"]), ("1e9", ["large", "shared", "unsized"])])
 def test_size_floor_omits_only_groups_known_to_be_small(tmp_path, floor, expected):
     inputs = []
     # The reclaimable and pinned bytes of each group. Another group also pins the bytes of "shared".
@@ -309,17 +357,17 @@ def test_size_floor_omits_only_groups_known_to_be_small(tmp_path, floor, expecte
     check(tmp_path, inputs, [firing("TidemarkSubscriptionAbandoned", 30, *(NAMESPACE | {"group": name} for name in expected))], rules)
 
 
-def test_page_fires_while_two_backlogs_alternate_as_the_largest(tmp_path):
-    inputs = [*filling_disk(), *cursor("pod-1", f"{10 * GB}x30"), *cursor("pulsar.repl.west", f"{9 * GB} {11 * GB} " * 15, "geo", labels=REPLICATOR)]
-    check(tmp_path, inputs, [firing("TidemarkBacklogFillsDisk", 15, LEAK)])
-
-
-def test_page_names_the_largest_backlog(tmp_path):
-    check(tmp_path, filling_disk() + BACKLOGS, [notification(
-        "TidemarkBacklogFillsDisk", LEAK, "findings?cluster=prod&namespace=shop%2Feu",
-        summary="Backlogs are filling the disks of cluster prod. The largest is pod-* in shop/eu, which pins 20.7 GB.",
-        description="Backlogs cause most of the disk growth. When a disk is full, its bookie becomes read-only or fails. "
-                    "Estimated time left on bookie-0:8000: 6d 0h.")])
+@pytest.mark.parametrize("backlogs, labels, size", [
+    pytest.param(BACKLOGS, GROUP, 20.68, id="leak beside a replicator and an offloaded backlog"),
+    pytest.param(cursor("pulsar.repl.west", f"{20 * GB}x30", "geo", "stalled", "critical", REPLICATOR), REPLICATOR, 20, id="replicator"),
+    pytest.param([*cursor("pod-1", f"{5 * GB}x30"), constant("tidemark_cursor_pinned_bytes", 15 * GB, subscription="audit", **TOPIC)],
+                 NAMESPACE | {"group": "audit"}, 15, id="no finding series"),
+    pytest.param([*BACKLOGS, constant("tidemark_namespace_storage_bytes", 30 * GB, cause="lagging", pulsar_namespace="shop/many"),
+                  constant("tidemark_cursor_pinned_bytes", GB, pulsar_namespace="shop/many", topic="one-of-30", subscription="small")],
+                 GROUP, 20.68, id="another namespace has more in small backlogs"),
+])
+def test_largest_backlog_is_never_misnamed_by_late_recording_rules(tmp_path, backlogs, labels, size):
+    check(tmp_path, filling_disk() + backlogs, [query("max_over_time(cluster:tidemark_cursor_pinned_bytes:largest[1h])", 30, (labels, size * GB))], delayed=True)
 
 
 @pytest.mark.parametrize("retained, largest_part, expected", [
@@ -332,8 +380,8 @@ def test_disk_alert_names_the_largest_use(tmp_path, retained, largest_part, expe
     parts = [constant("tidemark_disk_used_bytes", 2000 * GB if part == largest_part else 44 * GB, part=part)
              for part in ("topics", "deleted", "remainder") if largest_part]
     check(tmp_path, filling_disk(retained=retained) + BACKLOGS + parts, [notification(
-        "TidemarkDiskFullForecast", FORECAST, "bookies?cluster=prod&bookie=bookie-0%3A8000",
-        summary="Bookie bookie-0:8000 in cluster prod is forecast to run out of disk space.",
+        "TidemarkDiskFullForecast", BOOKIE, "bookies?cluster=prod&bookie=bookie-0%3A8000",
+        summary="Bookie bookie-0:8000 in cluster prod is running out of disk space.",
         description="When a ledger or index disk is full, the bookie becomes read-only or fails. Estimated time left: 6d 0h.",
         largest_disk_use=f"{expected} Largest backlog: pod-* in shop/eu (20.7 GB).")])
 
@@ -397,21 +445,21 @@ def test_rules_and_example_configuration_pass_promtool_lint():
     subprocess.run(["promtool", "check", "config", DEPLOY / "prometheus.example.yml"], check=True)
 
 
-def test_every_alert_links_to_a_complete_runbook_entry():
+def test_every_alert_links_to_a_runbook_entry_that_covers_its_rules():
     pages = set(RUNBOOKS.glob("*.md")) - {RUNBOOKS / "README.md"}
     entries = {f"{page.name}#{entry.split()[0].lower()}": entry for page in pages for entry in page.read_text().split("\n## ")[1:]}
-    for name, entry in entries.items():
-        assert re.findall(r"^\*\*(\w+)\.\*\*", entry, re.M) == ["Meaning", "Impact", "Diagnosis", "Mitigation"], name
     for alert, rule in ALERTS.items():
         _, link = rule["annotations"]["runbook_url"].split(RUNBOOK_BASE)
         assert alert in entries[link]
+        assert all(name in entries[link] for owner, name, *_ in FINDING_ALERTS if owner == alert), alert
         assert f"[`{alert}`]({link}) | {rule['labels']['severity']}" in (RUNBOOKS / "README.md").read_text()
 
 
-@pytest.mark.parametrize("alert", ["TidemarkLeftoverReplicator", "TidemarkDelayedOutlivesTtl", "TidemarkDelayedMessagesLost"])
-def test_alert_and_runbook_give_the_remedy_of_the_web_ui(alert):
+@pytest.mark.parametrize("alert, rule", [("TidemarkCursorFault", "leftover_replicator"), ("TidemarkMessagesMayExpire", "expiration_at_risk"),
+                                         ("TidemarkMessagesMayExpire", "delayed_outlives_ttl"), ("TidemarkDelayedMessagesLost", "delayed_outlives_ttl")])
+def test_alert_and_runbook_give_the_remedy_of_the_web_ui(alert, rule):
     annotations = ALERTS[alert]["annotations"]
-    page, rule = annotations["runbook_url"].removeprefix(RUNBOOK_BASE).split("#")
+    page = annotations["runbook_url"].removeprefix(RUNBOOK_BASE).partition("#")[0]
     remedy = re.search(rf"### `{rule}`.*?- Remedy: (.*?)\n", (ROOT / "docs/reference/rules.md").read_text(), re.S)[1]
     assert remedy in annotations["description"]
     assert remedy in " ".join((RUNBOOKS / page).read_text().split())
@@ -420,13 +468,13 @@ def test_alert_and_runbook_give_the_remedy_of_the_web_ui(alert):
 def test_alerts_link_to_documented_pages_of_the_web_ui():
     rows = re.findall(r"^\| `#/(\w*)` \|(.*?)\|", (ROOT / "docs/web-ui.md").read_text(), re.M)
     documented = {page: {"cluster", *re.findall(r"`(\w+)`", parameters)} for page, parameters in rows}
-    for alert in ALERTS.keys() - {"TidemarkDown", "TidemarkAbsent"}:  # The UI is unavailable when these fire.
+    for alert in ALERTS.keys() - {"TidemarkDown"}:  # The UI may be unavailable when it fires.
         page, _, parameters = ALERTS[alert]["annotations"]["ui_url"].removeprefix(UI_BASE).partition("?")
         assert {"cluster"} <= urllib.parse.parse_qs(parameters).keys() <= documented[page], alert
         labels = re.findall(r"{{ urlquery \$labels\.(\w+) }}", parameters)
         assert len(labels) == parameters.count("{{"), f"{alert} must encode every label"
-        if alert in FINDING_ALERTS:
-            assert set(labels) <= {"rule", *FINDING_ALERTS[alert][2]}, alert
+        if objects := [case[3] for case in FINDING_ALERTS if case[0] == alert]:
+            assert set(labels) <= {"rule"}.union(*objects), alert
 
 
 def test_rules_and_runbooks_use_only_existing_metrics_and_rule_names():

@@ -37,7 +37,7 @@ class ForecastCheck {
 
  private:
   static constexpr std::chrono::hours kDay{24};
-  static constexpr std::chrono::hours kKeepsFiring{6};  // keep_firing_for of TidemarkDiskFullSoon.
+  static constexpr std::chrono::hours kKeepsFiring{6};  // The gap that TidemarkDiskFullSoon bridges.
 
   static std::optional<Duration> lead_of(std::vector<Duration> forecasts, Duration full) {
     std::erase_if(forecasts, [&](Duration at) { return at == full || full - at > kDay; });

@@ -49,7 +49,8 @@ constexpr std::array<std::string_view, 16> kRules{"subscription_count_growth",
                                                   "read_cache_thrash",
                                                   "admin_api_stall"};
 
-// The keep_firing_for of a rule's alert in deploy/prometheus. A longer gap in its findings would resolve the alert.
+// The longest allowed gap in a rule's findings. The alerts in deploy/prometheus bridge these gaps, except for a
+// forecast shortage of bookies, which has no alert of its own.
 struct KeepsFiring {
   std::string_view rule;
   model::Severity severity;

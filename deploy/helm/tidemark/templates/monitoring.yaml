@@ -37,7 +37,7 @@ spec:
           replacement: {{ $.Release.Namespace }}/{{ include "tidemark.fullname" $ }}
           targetLabel: job
         {{- if eq $.Values.mode "sidecar-companion" }}
-        # TidemarkAbsent fires if one of the two roles has no target.
+        # TidemarkDown also fires if one of the two roles has no target.
         - action: replace
           replacement: {{ empty $suffix | ternary "companion" "sidecar" }}
           targetLabel: sidecar_role
