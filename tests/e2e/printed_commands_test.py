@@ -173,6 +173,12 @@ def test_restart_frees_the_data_of_a_stopped_collector(site):
     assert before - site.used_bytes() == pytest.approx(action["frees_bytes"], rel=0.15)
 
 
+def test_check_names_the_bookie_that_a_scan_could_not_read(site):
+    address = f"127.0.0.1:{free_ports(1)[0]}"
+    action = wait_action(site, "incomplete", "--set", f"clusters.0.bookies.urls.0=http://{address}")
+    assert address in site.terminal.paste(action["command"])
+
+
 def test_monitoring_starts(site):
     site.make_topic("empty")
     [port], terminal = free_ports(1), site.terminal

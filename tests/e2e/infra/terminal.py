@@ -31,8 +31,8 @@ class Terminal:
         done = subprocess.run(["bash", "-c", command], cwd=self.folder, env=self.environment, input="yes\n", capture_output=True, text=True,
                               timeout=300, check=False)
         print(f"$ {command}\n{done.stdout[:1500]}{done.stderr[:1500]}")
-        has_findings = command.startswith("tidemark scan") and done.returncode == 1
-        assert done.returncode == 0 or has_findings
+        reports_problem = (command.split()[1], done.returncode) in {("scan", 1), ("check", 1)}
+        assert done.returncode == 0 or reports_problem
         return done.stdout + done.stderr if command.startswith("tidemark plan") else done.stdout
 
     def remove(self, plan_command, name):
