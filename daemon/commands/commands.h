@@ -17,6 +17,7 @@ struct ServeArguments {
   bool enable_reload = false;
   std::string listen;
   std::string web_config_file;
+  report::Invocation invocation;
 };
 int run(const ServeArguments& arguments);
 

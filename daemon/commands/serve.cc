@@ -34,6 +34,9 @@ int run(const ServeArguments& arguments) {
   ServiceOptions options;
   options.reload = [common] { return load_settings(common); };
   options.enable_http_reload = arguments.enable_reload;
+  // A configuration file can have several clusters, and its path may exist only in the daemon's container.
+  options.invocation =
+      common.config.empty() ? arguments.invocation : report::Invocation{{}, {{"--config", "CONFIG_FILE"}}};
   const bool keeps_state = !settings->state.path.empty();
   Service service(io, clock, std::move(*settings), std::move(options));
   if (auto started = service.start(); !started) return fail_input(started.error());

@@ -125,6 +125,7 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
       address_(connection.seed.authority()),
       url_(connection.seed.url()),
       bookies_(cluster.bookies),
+      invocation_(options.invocation),
       thresholds_(thresholds_of(settings)),
       history_options_(history_options_of(settings)),
       patterns_(std::move(patterns)),
@@ -223,6 +224,7 @@ void ClusterMonitor::evaluate(PollResult& result) {
     auto details = std::make_shared<PollDetails>(*details_, result, history_, inventory_.state());
     details->url = url_;
     details->bookies = bookies_;
+    details->invocation = invocation_;
     result.details = details_ = std::move(details);
   }
   previous_ = result;

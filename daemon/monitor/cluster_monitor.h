@@ -57,6 +57,7 @@ struct MonitorOptions {
   double time_scale = 1;
   // The addresses of simulated bookies, keyed by the host:port under which they are reported.
   std::map<std::string, urls::Origin> bookies;
+  report::Invocation invocation;  // see PollDetails
 };
 
 // The topics whose details a command needs. One that is limited to a topic can be asked about a healthy subscription.
@@ -148,6 +149,7 @@ class ClusterMonitor {
   std::string address_;
   std::string url_;
   settings::Bookies bookies_;
+  report::Invocation invocation_;
   detect::Thresholds thresholds_;
   history::HistoryOptions history_options_;
   detect::Patterns patterns_;

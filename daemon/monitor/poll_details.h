@@ -11,6 +11,7 @@
 #include "daemon/monitor/cursor_trends.h"
 #include "history/history.h"
 #include "inventory/cluster_state.h"
+#include "report/actions/command.h"
 #include "settings/settings.h"
 
 namespace tidemark::daemon {
@@ -42,6 +43,7 @@ struct PollDetails {
   std::vector<std::string> not_visible;  // see access_limits()
   std::string url;                       // the cluster's web service URL, without credentials
   settings::Bookies bookies;
+  report::Invocation invocation;  // how the commands in the web UI reach the cluster
   // The partitioned topics with a finding whose metadata has not been requested in the last day.
   std::set<std::string> unread_partitioned_topics;
 };

@@ -25,6 +25,7 @@ Result<std::unique_ptr<ClusterSet>> ClusterSet::create(ServiceContext& context, 
   MonitorOptions options;
   options.time_scale = context.options.time_scale;
   options.bookies = context.options.bookies;
+  options.invocation = context.options.invocation;
   options.serving = true;
   for (const auto& configured : set->settings_.clusters) {
     auto monitor =

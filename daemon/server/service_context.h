@@ -13,6 +13,7 @@
 #include "base/time.h"
 #include "base/url.h"
 #include "daemon/web/page_cache.h"
+#include "report/actions/command.h"
 #include "report/metrics/self_metrics.h"
 #include "settings/settings.h"
 #include "storage/state_folder.h"
@@ -32,6 +33,8 @@ struct ServiceOptions {
   double time_scale = 1;
   // See MonitorOptions::bookies.
   std::map<std::string, urls::Origin> bookies;
+  // See PollDetails::invocation.
+  report::Invocation invocation;
   // Lets a simulation advance its clock between polls. Receives the time until the next poll is due, and returns how
   // long to actually wait.
   std::function<Duration(Duration remaining)> pause;

@@ -38,9 +38,8 @@ http::ServerResponse get_plan(const PollResult& poll, Query& query);
 http::ServerResponse get_status(std::span<const PublishedCluster> clusters, const std::vector<std::string>& pending,
                                 TimeMs now);
 
-// The commands have a placeholder, because the daemon does not know how its users reach the cluster.
 inline report::Situation situation_of(const PollResult& poll) {
-  return {*poll.snapshot, *poll.evaluation, {{}, {{"--config", "CONFIG_FILE"}}}, !poll.problems.empty()};
+  return {*poll.snapshot, *poll.evaluation, poll.details->invocation, !poll.problems.empty()};
 }
 
 // Writes the members of /api/v1/overview that describe disks and throughput.

@@ -167,11 +167,15 @@ class Daemon:
             lines += [f"{section}:", *rows]
         return "\n".join(lines) + "\n" + extra
 
+    def target(self):
+        """Returns the arguments that name the cluster."""
+        return ["--config", str(self.config)]
+
     def __enter__(self):
         self.folder.__enter__()
         self.config = self.folder.write("tidemark.yaml", self.text or self.config_text())
         with open(self.folder.path / "stdout", "wb") as out, open(self.folder.path / "stderr", "wb") as log:
-            self.process = subprocess.Popen([BINARY, "serve", "--config", str(self.config), *options(self.overrides), *self.arguments],
+            self.process = subprocess.Popen([BINARY, "serve", *self.target(), *options(self.overrides), *self.arguments],
                                             stdin=subprocess.DEVNULL, stdout=out, stderr=log, env=self.environment)
         try:
             self.port = int(wait_until(self._listening, "the daemon logs its port").group(1))

@@ -123,8 +123,7 @@ export const configHint = (commands) =>
   commands.some((text) => text.includes("--config CONFIG_FILE")) &&
   el(
     "p.muted",
-    prose("Replace `CONFIG_FILE` with the path of the daemon's configuration file. "),
-    prose("If there is none, pass the Pulsar URL and credentials instead of `--config`."),
+    prose("Replace `CONFIG_FILE` with the path of the daemon's configuration file."),
   );
 
 export const swatch = (tone) => el(`span.swatch.${tone}`);

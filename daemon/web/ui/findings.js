@@ -55,7 +55,7 @@ export const findingList = (findings) =>
         el(
           "div",
           el("p", el("strong", finding.rule), subjectOf(finding)),
-          el("p", finding.count > 1 && muted(`The largest of ${format.number(finding.count)}: `), finding.summary),
+          el("p", finding.count > 1 && muted("Largest in this group: "), finding.summary),
           finding.remedy !== findings[i - 1]?.remedy && el("p.muted", prose(finding.remedy)),
           evidenceOf(finding),
         ),
