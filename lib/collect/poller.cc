@@ -398,6 +398,8 @@ asio::awaitable<void> Poller::stream_broker_stats(Request request) {
   auto outcome = co_await fetch(request, std::move(sink));
   if (!outcome.error) outcome.error = with_url(request, reader.finish());
   if (started) observer_.on_broker_stats_end();
+  // Without the failure, a replay would take this broker's topics for unloaded.
+  if (!started && !names_only) observer_.on_exchange(outcome.exchange);
   const int status = outcome.exchange.status;
   // A server that reports neither its version nor broker stats is probably a login page or another service.
   if (outcome.error && (status == 200 || status == 404) && inventory_.state().topology.version().empty()) {
