@@ -229,7 +229,8 @@ int run(const PlanArguments& command) {
               << "  tidemark-cleanup " << report::shell_word(command.out) << " --apply --compact"
               << credential_options(command.common.credentials) << "\n";
   }
-  if (plan.groups.empty() && !recorded) print_other_action({*input->snapshot, *input->evaluation, command.invocation});
+  if (plan.groups.empty())
+    print_other_action({*input->snapshot, *input->evaluation, recorded ? report::Invocation{} : command.invocation});
   const bool is_inconclusive = input->evaluation->outage && input->evaluation->is_mostly_unknown();
   return plan.groups.empty() && is_inconclusive ? kPartial : kClean;
 }

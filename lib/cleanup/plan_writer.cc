@@ -190,9 +190,10 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
 std::vector<std::string> plan_summary(const Plan& plan) {
   if (plan.groups.empty()) return {"The plan lists no subscription to remove."};
   const auto frees = plan.frees();
+  auto size = to_text(frees);
+  if (frees.disk_bytes > frees.bytes) size += fmt::format(" ({} with all copies)", format_bytes(frees.disk_bytes));
   return {fmt::format("The plan lists {} in {}. Approving all would free {}.",
-                      counted(plan.removals().size(), "subscription"), counted(plan.groups.size(), "group"),
-                      to_text(frees)),
+                      counted(plan.removals().size(), "subscription"), counted(plan.groups.size(), "group"), size),
           disk_estimate_text(plan.disk, frees)};
 }
 

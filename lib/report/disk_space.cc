@@ -34,8 +34,8 @@ std::vector<DiskShare> disk_shares(const results::Evaluation& evaluation) {
       {"deleted", "deleted data that awaits compaction", disks.deleted_bytes.value_or(0)},
       {"unreferenced", "live on the bookies, but in no topic", disks.unreferenced_bytes.value_or(0)},
       {"remainder",
-       disks.unreferenced_bytes ? "not live: indexes, deleted data or other files"
-                                : "in no topic: indexes, deleted data or other files",
+       disks.unreferenced_bytes ? "indexes, deleted data or other files"
+                                : "indexes, deleted data, orphan ledgers or other files",
        disks.remainder_bytes.value_or(0)}};
   for (const auto& [cause, name, description] : results::kStorageCauses)
     shares.push_back({name, description, disk_bytes(evaluation, cause)});

@@ -196,7 +196,7 @@ class Explainer {
     } else {
       add("Removing only this subscription frees {}.", *verdict_.reclaimable_bytes > 0 ? freed : "nothing");
       if (verdict_.reclaimable_bytes > known_pinned_bytes(verdict_))
-        add("That exceeds what it pins, because the broker deletes whole ledgers.");
+        add("That includes acknowledged messages, because the broker deletes whole ledgers.");
     }
     if (verdict_.topic_reclaimable_bytes.value_or(0) > 0 &&
         (verdict_.tie || verdict_.topic_reclaimable_bytes != verdict_.reclaimable_bytes)) {

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
+#include <ranges>
+#include <set>
 #include <span>
 #include <utility>
 #include <vector>
@@ -30,13 +32,14 @@ std::string coarse(Duration length) {
 }
 
 // Lists the states that occur, worst first.
-std::string counts_text(const results::StateCounts& counts) {
+std::string counts_text(const results::StateCounts& counts, const results::StateCounts& suspects = {}) {
   auto states = model::kStates;
   std::ranges::sort(states, model::is_worse, &model::StateDescriptor::state);
   std::string text;
   for (const auto& state : states) {
     if (counts[state.state] > 0)
       text += fmt::format("{}{} {}", text.empty() ? "" : ", ", counts[state.state], state.name);
+    if (suspects[state.state] > 0) text += fmt::format(" ({} suspect)", suspects[state.state]);
   }
   return text;
 }
@@ -81,6 +84,21 @@ std::vector<std::string> details_of(const results::Subscription& subscription, T
   return details;
 }
 
+// Counts the subscriptions whose state is `ok`, although their backlog is old or has reached a quota.
+std::int32_t count_doubtful(const results::Evaluation& evaluation) {
+  std::set<std::pair<std::string, std::string>> doubtful;
+  const auto add = [&](const results::Subscription& one) {
+    if (one.kind == model::CursorKind::kSubscription && counted_state(one) == model::State::kOk)
+      doubtful.emplace(results::topic_of(one), one.cursor);
+  };
+  evaluation.for_each_subscription({.notable = true}, add);
+  for (const auto& finding : evaluation.findings | std::views::filter(is_reached_quota)) {
+    const auto topic = model::without_partition(finding.topic.value());
+    if (const auto holder = evaluation.find_subscription(topic, finding.cursor.value_or(""))) add(*holder);
+  }
+  return static_cast<std::int32_t>(doubtful.size());
+}
+
 }  // namespace
 
 std::vector<results::Group> largest_first(const results::Evaluation& evaluation) {
@@ -92,15 +110,25 @@ std::vector<results::Group> largest_first(const results::Evaluation& evaluation)
   return groups;
 }
 
+bool is_reached_quota(const model::Finding& finding) {
+  return finding.cause == "blocks_producers" || finding.rule == "quota_eviction";
+}
+
 std::string subscriptions_text(const results::Evaluation& evaluation) {
   results::StateCounts internal;
+  results::StateCounts suspects;
   evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& one) {
     if (one.kind != model::CursorKind::kSubscription) ++internal[counted_state(one)];
+    if (one.suspect) ++suspects[counted_state(one)];
   });
-  const auto& counts = evaluation.totals().subscriptions.by_state;
-  std::string text =
-      evaluation.coverage.unknown == 0 ? "Subscriptions: none seen" : "Subscriptions: none could be evaluated";
-  if (counts.total() > 0) text = "Subscriptions: " + counts_text(counts);
+  auto counts = evaluation.totals().subscriptions.by_state;
+  const auto doubtful = count_doubtful(evaluation);
+  counts[model::State::kOk] -= doubtful;
+  std::vector<std::string> parts;
+  if (counts.total() > 0) parts.push_back(counts_text(counts, suspects));
+  if (doubtful > 0) parts.push_back(fmt::format("{} with a backlog to check", doubtful));
+  if (parts.empty()) parts.emplace_back(evaluation.coverage.unknown == 0 ? "none seen" : "none could be evaluated");
+  auto text = fmt::format("Subscriptions: {}", fmt::join(parts, ", "));
   if (internal.total() > 0) text += "; internal cursors: " + counts_text(internal);
   return text + ".";
 }

@@ -15,7 +15,10 @@ namespace tidemark::report {
 // subscription that is in no group is a group with one member. The result points into `evaluation`.
 std::vector<results::Group> largest_first(const results::Evaluation& evaluation);
 
-// Such as "Subscriptions: 3 abandoned, 97 ok."
+// True if the finding is about a backlog quota that blocks producers or evicts messages now.
+bool is_reached_quota(const model::Finding& finding);
+
+// Such as "Subscriptions: 3 abandoned, 5 idle (2 suspect), 97 ok."
 std::string subscriptions_text(const results::Evaluation& evaluation);
 
 // Formats a cursor's age as "8d 2h", as ">= 8d 2h" for a lower bound, or as "-" if it is unknown.

@@ -121,7 +121,8 @@ bool is_stalled(const CursorContext& c) {
 }
 
 bool is_unjudged(const CursorContext& c) {
-  const bool was_observed = had_backlog_for(c, c.thresholds.lag_window);
+  const bool was_observed =
+      c.history.backlog.samples.before(c.cursor.backlog_at_ms - c.thresholds.lag_window.count()).has_value();
   if (was_observed || !c.position_fresh || runs_on_demand(c) || !has_work_due(c)) return false;
   // The backlog's age is only a lower bound. It can be as old as the position.
   const auto since_ms = earlier_of(c.backlog_since_ms(), c.position_age.unchanged_since_ms);

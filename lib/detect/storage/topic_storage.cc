@@ -118,6 +118,7 @@ results::StoredBytes divide(const EvaluatedTopic& c, std::int64_t total, std::op
 
 StorageCause backlog_cause(const CursorVerdict& verdict) {
   if (verdict.kind == model::CursorKind::kReplicator) return StorageCause::kReplication;
+  if (is_unverified(verdict)) return StorageCause::kUnknown;  // It may have consumers.
   switch (counted_state(verdict)) {
     case State::kIdle:
     case State::kRewound:

@@ -75,9 +75,9 @@ std::vector<Action> ranked_actions(const Situation& situation) {
   std::vector<Action> actions;
   add_cluster_actions(situation, actions);
   add_backlog_actions(situation, actions);
-  add_retention_actions(situation, actions);
   add_topic_actions(situation, actions);
   add_bookie_actions(situation, actions);
+  add_retention_actions(situation, actions);  // last, because it depends on what the others free
   if (actions.empty() && situation.is_unmonitored)
     return {make_action(steps::kMonitor, {"the cluster"}, {}, situation.invocation)};
   std::ranges::stable_sort(actions, std::greater{}, [](const Action& action) {
@@ -91,11 +91,12 @@ std::string description_of(const Action& action) {
   const auto& [held, frees] = action.size;
   std::string size;
   if (frees > 0) {
-    size = fmt::format(" Frees about {} on disk.", format_bytes(*frees));
+    size = fmt::format(" Frees about {} (all copies).", format_bytes(*frees));
   } else if (held > 0) {
-    size = fmt::format(" Affects {} on disk{}.", format_bytes(held), frees ? ", but frees nothing by itself" : "");
+    size = fmt::format(" That data takes {} (all copies).", format_bytes(held));
   }
-  const auto caution = action.is_manual && action.loses.empty() ? "The command only inspects." : action.loses;
+  const auto caution =
+      action.is_manual && action.loses.empty() ? "The command shows the topic's statistics." : action.loses;
   return fmt::format("{}{}{}{}", action.summary, size, caution.empty() ? "" : " ", caution);
 }
 

@@ -52,10 +52,6 @@ struct Choice {
   std::string detail = {};
 };
 
-bool is_reached_quota(const model::Finding& finding) {
-  return finding.cause == "blocks_producers" || finding.rule == "quota_eviction";
-}
-
 bool holds_quota(const results::Evaluation& evaluation, const results::Subscription& cursor) {
   return std::ranges::any_of(evaluation.findings, [&](const model::Finding& finding) {
     return is_reached_quota(finding) && is_about(finding, cursor);

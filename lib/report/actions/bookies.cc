@@ -28,6 +28,12 @@ std::int64_t bytes_of(const std::vector<const Finding*>& findings) {
   return bytes;
 }
 
+bool is_read_only(const Situation& situation, const std::string& name) {
+  return std::ranges::any_of(situation.snapshot.bookies, [&](const model::BookieView& bookie) {
+    return bookie.name == name && bookie.state() == model::BookieState::kReadOnly;
+  });
+}
+
 // A compaction also ends a suspension, but does not reach a garbage collector that has stopped.
 void add_compaction(const Situation& situation, std::vector<Action>& out) {
   const auto& evaluation = situation.evaluation;
@@ -60,8 +66,10 @@ void add_bookie_actions(const Situation& situation, std::vector<Action>& out) {
     out.push_back(make_action(step, {object}, size, situation.invocation));
   };
   add_compaction(situation, out);
-  for (const auto* finding : findings_of(situation, "reclaim_", {"collector_stopped"}))
+  for (const auto* finding : findings_of(situation, "reclaim_", {"collector_stopped"})) {
     add(steps::kRestartBookie, finding->subject, {finding->bytes.value_or(0), finding->bytes});
+    out.back().blocks_writes = is_read_only(situation, finding->subject);
+  }
   // The bookie would suspend it again while the disk is nearly full.
   const bool at_risk = is_disk_at_risk(situation.snapshot, situation.evaluation);
   for (const auto* finding : findings_of(situation, "reclaim_pending", {"compaction_suspended"})) {

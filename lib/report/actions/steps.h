@@ -63,7 +63,7 @@ inline constexpr Step kRestoreReplication{"replication",
                                           "Check that the remote cluster receives the backlog of {object}.", kStats};
 inline constexpr Step kCompactTopic{
     "topic_compaction", "Compact the topic to advance the cursor {object}. If that fails, see the broker log.",
-    "pulsar-admin topics compact\n{target}", "Only the last message of each key is kept."};
+    "pulsar-admin topics compact\n{target}", "Acknowledged messages are then deleted, except the newest of each key."};
 inline constexpr Step kSnapshotDeduplication{
     "deduplication", "Take regular deduplication snapshots to advance {object}.",
     "pulsar-admin topicPolicies set-deduplication-snapshot-interval\n--interval 60\n{target}"};
@@ -73,7 +73,7 @@ inline constexpr Step kLoadTopic{"unknown",
                                  "This resets the topic's activity timestamps."};
 
 // Acknowledged data.
-inline constexpr Step kLowerRetention{"retention", "Lower the retention of {object} (now {detail}).",
+inline constexpr Step kLowerRetention{"retention", "Lower the retention of {object} to {detail}.",
                                       "pulsar-admin {options}\n{target}",
                                       "Deletes older acknowledged messages for good, also from tiered storage."};
 inline constexpr Step kInspectRetention{"retention", "Check that {object} needs its retention ({detail}).",
@@ -88,16 +88,16 @@ inline constexpr Step kTrim{"awaiting_trim",
                             "Make sure that {object} is loaded. The broker then trims it within two minutes.",
                             "pulsar-admin\n{options}\n{target}"};
 inline constexpr Step kInspectCompacted{
-    "compacted", "Ask the owner of {object} to delete obsolete keys, which its compacted ledger keeps.", kStats};
+    "compacted", "{object} keeps the newest message of every key. Ask its owner to delete unused keys.", kStats};
 
 // Bookies. Unlike a plain request to a bookie, tidemark-cleanup checks that a compaction has enough free space.
 inline constexpr std::string_view kCompact = "tidemark-cleanup{cleanup}\n--apply --compact";
 inline constexpr Step kCompactBookies{"deleted", "Compact {object} to free deleted data.", kCompact};
 inline constexpr Step kCollectGarbage{
     "deleted", "Compact {object}. The data that is in no topic was probably just deleted.", kCompact};
-inline constexpr Step kRestartBookie{"collector_stopped",
-                                     "Restart bookie {object}, whose garbage collector has stopped. Then compact.",
-                                     kCompact, "Writes fail during the restart if no bookie is spare."};
+inline constexpr Step kRestartBookie{
+    "collector_stopped", "Restart bookie {object}, whose garbage collector has stopped. Then compact.", kCompact,
+    "If too few other bookies are writable, writes fail during the restart."};
 inline constexpr Step kResumeCompaction{"compaction_suspended", "Resume the suspended compaction on bookie {object}.",
                                         "{options}"};
 inline constexpr Step kListLedgers{"unreferenced", "List the ledgers on {object} to find those that are in no topic.",
@@ -109,7 +109,7 @@ inline constexpr Step kInspectOrphans{
 
 // The cluster.
 inline constexpr Step kEndOutage{"outage", "First, {detail}. Then scan again.", "tidemark scan{scan}"};
-inline constexpr Step kAddSpace{"capacity", "Look for other files on the disks, or add disk space. Then scan again.",
+inline constexpr Step kAddSpace{"capacity", "Either add disk space, or find out what else is stored on the disks.",
                                 "tidemark scan{scan}"};
 inline constexpr Step kCheck{"incomplete", "Find out why the data is incomplete.", "tidemark check{check}"};
 inline constexpr Step kMonitor{"none", "Monitor the cluster, to get an alert for the next leak.",

@@ -77,7 +77,7 @@ TableRow short_row(const results::Group& group, TimeMs now) {
 
 // A removal frees nothing under a long retention, and a stuck consumer can still be small. So besides the largest
 // suspects, the screen always has the group that pins the most, and the first of each kind of warning.
-std::vector<Priority> priorities_of(const std::vector<results::Group>& groups) {
+std::vector<Priority> priorities_of(const std::vector<results::Group>& groups, std::int64_t stored_bytes) {
   constexpr std::size_t kLargest = 8;
   const auto pins_most = std::ranges::max_element(groups, {}, [](const auto& one) { return one.pinned.pinned_bytes; });
   std::set<std::pair<model::State, model::CursorKind>> kinds;
@@ -85,9 +85,12 @@ std::vector<Priority> priorities_of(const std::vector<results::Group>& groups) {
   for (const auto& group : groups) {
     const bool is_new_warning =
         group.severity > model::Severity::kInfo && kinds.emplace(counted_state(group.worst), group.worst.kind).second;
-    const bool is_among_largest = priorities.size() < (group.listed + group.suspects > 0 ? kLargest : 3);
+    const bool may_be_leak = group.listed + group.suspects > 0 || is_unverified(group.worst);
+    const bool is_among_largest = priorities.size() < (may_be_leak ? kLargest : 3);
     const bool is_essential = is_new_warning || is_among_largest || &group == &*pins_most;
     priorities.push_back(is_essential ? Priority::kAlways : Priority::kNormal);
+    const bool is_small = is_minor(group.pinned.pinned_bytes.value_or(stored_bytes), stored_bytes);
+    if (is_small && group.severity == model::Severity::kInfo) priorities.back() = Priority::kLow;
   }
   return priorities;
 }
@@ -96,9 +99,11 @@ std::vector<Priority> priorities_of(const std::vector<results::Group>& groups) {
 
 Section subscriptions_section(const results::Evaluation& evaluation, const TableOptions& options) {
   auto ranked = largest_first(evaluation);
-  Section section{priorities_of(ranked), {}};
+  Section section{priorities_of(ranked, evaluation.storage.stored.total()), {}};
   section.text = [&, groups = std::move(ranked), counts = subscriptions_text(evaluation)](const auto& shown) {
-    if (groups.empty()) return title(counts, options);
+    const auto hidden = groups.size() - shown.size();
+    const auto more = hidden > 0 ? fmt::format(" Use --all for {}.", counted(hidden, "more row")) : "";
+    if (shown.empty()) return title(counts + more, options);
     TableHeader header{"STATE",
                        {"TOPIC", "SUBSCRIPTION"},
                        {"OWNER", "AGE", "BACKLOG", "BACKLOG AGE", "PER DAY", "PINNED", "RECLAIMABLE"},
@@ -109,10 +114,8 @@ Section subscriptions_section(const results::Evaluation& evaluation, const Table
     rows.reserve(shown.size());
     for (const auto index : shown)
       rows.push_back((options.all ? full_row : short_row)(groups[index], evaluation.at_ms));
-    auto heading = counts + " Sizes count one copy.";
-    if (const auto hidden = groups.size() - shown.size())
-      heading += fmt::format(" --all adds {}.", counted(hidden, "row"));
-    return title(heading, options) + lay_out(header, std::move(rows), options.width, options.color);
+    return title(counts + " Sizes are per copy." + more, options) +
+           lay_out(header, std::move(rows), options.width, options.color);
   };
   return section;
 }

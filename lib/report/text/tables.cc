@@ -164,8 +164,7 @@ Section findings_section(const results::Evaluation& evaluation, const TableOptio
       text = title("Other findings", options) +
              lay_out({"RULE", {"SUBJECT"}, {"SEVERITY"}}, rows, options.width, options.color);
     if (!hidden_warnings.empty())
-      return text +
-             paragraph(fmt::format("Warnings that --all explains: {}.", fmt::join(hidden_warnings, ", ")), options);
+      return text + paragraph(fmt::format("More warnings (see --all): {}.", fmt::join(hidden_warnings, ", ")), options);
     return rows.empty() ? "" : text;
   };
   return section;

@@ -10,7 +10,7 @@ from support.program import run
 FIELD = pathlib.Path(__file__).parent / "field"
 # The cause of the first action, and a part of its summary or command.
 FIRST_ACTIONS = {
-    "03a": ("protected", "only inspects"),
+    "03a": ("protected", "topics stats"),
     "04a": ("stalled", "open transaction"),
     "06a": ("no_consumer", "Frees about 20.6 kB"),
     "07a": ("no_consumer", "blocks producers"),
@@ -64,6 +64,26 @@ def test_a_suspended_compaction_has_a_command_on_the_screen():
 
 def test_no_compaction_is_promised_to_help_a_stopped_collector():
     assert "A compaction would" in replay("16a").out and "A compaction would" not in replay("27a").out
+
+
+def test_a_small_idle_subscription_does_not_displace_a_warning():
+    assert "More warnings" not in replay("16a").out and "\nreclaim_stuck" in replay("16a").out
+
+
+def test_a_subscription_that_blocks_producers_is_not_counted_as_ok():
+    assert "Subscriptions: 1 with a backlog to check." in replay("23a").out
+
+
+def test_an_empty_plan_from_a_recording_has_a_next_step():
+    assert "--url BROKER_URL --apply --compact" in run("plan", "--from", next(FIELD.glob("16a*.ndjson"))).err
+
+
+def test_a_stopped_collector_on_a_read_only_bookie_blocks_writes(tmp_path):
+    lines = next(FIELD.glob("27a*.ndjson")).read_text().splitlines(keepends=True)
+    edited = (re.sub(r"(SERVER_STATUS\S*) 1", r"\1 0", line) if '"bookie-3:8000"' in line else line for line in lines)
+    (tmp_path / "read-only.ndjson").write_text("".join(edited))
+    first = run("replay", tmp_path / "read-only.ndjson", "--format", "json").json()["actions"][0]
+    assert first["cause"] == "collector_stopped" and first["blocks_writes"]
 
 
 @pytest.mark.parametrize("name, edits, cause", [

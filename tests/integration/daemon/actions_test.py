@@ -6,7 +6,7 @@ import pytest
 
 from support.aged_topic import BYTES_PER_DAY, DAYS, AgedTopic
 from support.fake_broker import TOPOLOGY, Broker, Subscription, Topic, topic_path
-from support.program import Daemon, options, run
+from support.program import FAST, Daemon, options, run
 
 FOREVER = {"retentionTimeInMinutes": -1, "retentionSizeInMB": -1}
 TWO_COPIES = {"persistence": {"bookkeeperEnsemble": 2, "bookkeeperWriteQuorum": 2}}
@@ -49,7 +49,7 @@ def test_retention_is_lowered_where_it_is_set(level):
         first = actions_of(*target)[0]
     group, name = ("topicPolicies", archive.name) if level == "topic" else ("namespaces", "acme/shop")
     assert first["command"].startswith(f"pulsar-admin {group} set-retention --time -1 --size ") and first["command"].endswith(name)
-    assert f"set on the {level}" in first["summary"] and first["loses"]
+    assert f"set on the {level}" in first["summary"] and "MiB per partition" in first["summary"] and first["loses"]
     assert first["frees_bytes"] == pytest.approx(2 * ARCHIVE_BYTES * 3 / 4, rel=0.05)
 
 
@@ -58,6 +58,13 @@ def test_retention_is_left_alone_while_the_disk_has_room():
         actions = actions_of(*target)
     assert [action["cause"] for action in actions[:2]] == ["no_consumer", "retention"]
     assert not any("set-retention" in action["command"] for action in actions)
+
+
+def test_retention_is_left_alone_if_a_removal_frees_enough():
+    leaks = [AgedTopic(name, leak("gone"), ns="acme/other") for name in "abcd"]
+    with cluster([Archive("archive"), *leaks], 93, retention_policies=FOREVER) as (_, target):
+        actions = actions_of(*target)
+    assert actions[0]["cause"] == "no_consumer" and not any("set-retention" in action["command"] for action in actions)
 
 
 def test_a_scan_of_one_topic_does_not_change_its_namespace():
@@ -99,7 +106,19 @@ def test_the_outputs_share_an_action():
             daemon.wait_polls(3)
             overview = json.loads(daemon.request("/api/v1/overview")[-1])
         assert overview["actions"][0]["summary"] == first["summary"]
+        assert overview["actions"][0]["command"].startswith("tidemark plan --config CONFIG_FILE ")
         assert run("scan", broker.url, *options(threshold)).out.startswith("\n".join(overview["answer"]))
+
+
+def test_a_daemon_without_a_configuration_file_repeats_its_url():
+    class UrlOnly(Daemon):
+        def target(self):
+            return [self.url, "--listen", "127.0.0.1:0"]
+
+    with Broker([Topic("orders", leak("gone"))]) as broker, UrlOnly(broker.url, overrides=FAST) as daemon:
+        daemon.wait_states(gone="abandoned")
+        command = json.loads(daemon.request("/api/v1/overview")[-1])["actions"][0]["command"]
+    assert command == f"tidemark plan {broker.url} {' '.join(options(FAST))} --out plan.yaml"
 
 
 def test_the_findings_page_counts_groups():

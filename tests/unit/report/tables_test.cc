@@ -184,7 +184,7 @@ TEST_CASE("a truncated section keeps the largest rows and each kind of warning")
   const auto text = table_of(evaluation, {});
   CHECK(contains(text, " s1 "));  // the only warning
   CHECK(contains(text, " s2 "));  // frees little, but pins the most
-  CHECK((contains(text, "--all adds") && lines_of(text).size() <= 30));
+  CHECK((contains(text, "Use --all for") && lines_of(text).size() <= 30));
   CHECK(contains(text, " s29 "));
   CHECK_FALSE(contains(text, " s7 "));
   CHECK(contains(table_of(evaluation), " s0 "));

@@ -32,9 +32,11 @@ std::optional<std::int64_t> WriteCapacity::spare() const {
 }
 
 std::string WriteCapacity::shortage_text() const {
-  auto text = fmt::format("{} of {} can accept writes, but the ensemble size is {}.",
-                          writable() > 0 ? fmt::format("Only {}", writable()) : "None", counted(all, "bookie"),
-                          ensemble.value());
+  std::string text = "No bookie can accept writes.";
+  if (writable() > 0) {
+    text = fmt::format("Only {} of {} can accept writes, but the ensemble size is {}.", writable(),
+                       counted(all, "bookie"), ensemble.value());
+  }
   if (not_responding > 0)
     text += fmt::format(" {} not responding.", counted(not_responding, "bookie is", "bookies are"));
   return text;

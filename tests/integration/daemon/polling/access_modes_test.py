@@ -114,7 +114,7 @@ def test_port_forward_to_one_broker_is_partial(broker):
 
 
 @pytest.mark.parametrize("mode", ["direct", "proxy", "tenant-admin"])
-def test_subscriptions_of_an_unreachable_broker_are_listed_as_unverified(broker, mode):
+def test_subscriptions_of_an_unreachable_broker_are_listed_as_unverified(broker, tmp_path, mode):
     pods = [f"cache-7f9c6bd8d4-{pod}" for pod in ("x2k9p", "b7qzm")]
     broker.topics = [broker.topics[1], Topic("far", *(Subscription(name, backlog=120) for name in pods), first_ledger=500)]
     target = [broker.url, *restrict(broker, mode), *options({**FAST, "poll.interval": "60s"})]
@@ -129,6 +129,9 @@ def test_subscriptions_of_an_unreachable_broker_are_listed_as_unverified(broker,
     table = run("scan", *target, "--all").out
     assert any("(unverified)" in line and "cache-*" in line for line in table.splitlines()) and "unloaded" not in table, table
     assert "cursors:" not in run("plan", *target, "--subscription", "cache-*").out.partition("skipped:")[0]
+    assert "without a consumer" not in table
+    run("record", *target, "--out", tmp_path / "recording")
+    assert "\nunverified " in run("replay", tmp_path / "recording").out
 
 
 @pytest.mark.parametrize("mode", ["direct", "proxy", "tenant-admin"])
