@@ -18,9 +18,9 @@ bool has_closed_data(const TopicCacheEntry& entry, bool loaded) {
   return std::ranges::any_of(ledgers.list(), [](const auto& ledger) { return ledger.bytes > 0; });
 }
 
-bool has_expired_or_delayed_messages(const TopicCacheEntry& entry) {
+bool has_backlog_or_expired_messages(const TopicCacheEntry& entry) {
   return std::ranges::any_of(entry.stats.response.unpack().subscriptions, [](const auto& item) {
-    return item.expired_ms || item.expired_total > 0 || item.delayed_entries > 0;
+    return item.expired_ms || item.expired_total > 0 || item.delayed_entries > 0 || item.backlog_entries > 0;
   });
 }
 
@@ -101,8 +101,12 @@ void PolicyRequests::forget(const std::string& topic) {
 }
 
 bool PolicyRequests::are_needless_in(const std::string& ns) const {
-  // For a tenant admin, a topic's applied policy is the only source of the brokers' default retention.
-  if (state_.access.lacks(pulsar::Endpoint::kRuntimeConfiguration)) return false;
+  // A topic's applied policy is the only other source of the namespace's policies and of the brokers' defaults, which a
+  // tenant admin cannot read.
+  const auto& namespaces = state_.topology.namespaces();
+  const auto found = namespaces.find(ns);
+  const bool has_defaults = !state_.topology.defaults().cluster.empty();
+  if (!has_defaults || found == namespaces.end() || !found->second.policies_known) return false;
   // Pulsar stores all topic policies of a namespace in this topic. In most namespaces it is empty.
   const auto log_name = "persistent://" + ns + "/__change_events";
   const auto logs = state_.topics.with_partitions(log_name);
@@ -198,9 +202,8 @@ void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& 
     state_.topic_policies.expect_retention(topic);
     queue(Endpoint::kTopicRetention, Purpose::kRetention);
   }
-  // The TTL is used to distinguish expired from consumed messages, which takes several polls. A one-time scan therefore
-  // requests it only if the topic has expired or delayed messages.
-  if (inherits_ttl || (loaded && (!state_.options.single_scan || has_expired_or_delayed_messages(entry))))
+  // The TTL limits the growth of a backlog. The daemon also needs it to tell expired from consumed messages later.
+  if (inherits_ttl || (loaded && (!state_.options.single_scan || has_backlog_or_expired_messages(entry))))
     queue(Endpoint::kTopicTtl, Purpose::kTtl);
 }
 

@@ -6,7 +6,7 @@ import time
 import pytest
 
 from integration.daemon.polling.fast_scan_test import abandoned, on_terminal, started
-from support.fake_broker import Broker, Subscription, Topic, refusing_url, topic_path
+from support.fake_broker import TOPOLOGY, Broker, Subscription, Topic, refusing_url, topic_path
 from support.program import Daemon, run
 from support.waiting import wait_until
 
@@ -93,6 +93,17 @@ def test_plan_skips_the_policies_of_a_namespace_that_has_none():
     with StoreBroker(3) as broker:
         assert len(run("plan", broker.url, "--format", "json").json()["remove"]) == 3
         assert not broker.requests_to(".*/(shadowTopics|inactiveTopicPolicies)")
+
+
+@pytest.mark.parametrize("unreadable", ["policies", "runtime_configuration"])
+def test_plan_requests_the_applied_policy_if_an_inherited_one_is_unreadable(unreadable):
+    """Without the backlog of `gone`, the broker would delete the topic with its other subscription."""
+    with StoreBroker(1) as broker:
+        broker.override(TOPOLOGY[unreadable], status=503)
+        broker.topics[0].subscriptions.append(Subscription("caught-up"))
+        broker.topics[0].policies["inactiveTopicPolicies"] = {"deleteWhileInactive": True, "inactiveTopicDeleteMode": "delete_when_subscriptions_caught_up"}
+        plan = run("plan", broker.url, "--format", "json").json()
+        assert "gone" in [entry["subscription"] for entry in plan["skipped"]], plan
 
 
 def test_plan_sends_its_lookups_concurrently_and_shows_their_progress(tmp_path):

@@ -30,7 +30,9 @@ def test_one_request_covers_all_partitions(loaded):
     with Broker([*(leaking(f"kept-partition-{i}", retention=FOREVER) for i in range(2)), leaking("plain")]) as broker:
         broker.loaded = loaded
         assert reclaimable(scan(broker.url).json()) == [0, 0, 40000]
-        assert policy_requests(broker) == ["kept/retention?applied=true", "plain/retention?applied=true"]
+        with_ttl = loaded or ["kept", "plain"]  # Messages expire only while their topic is loaded.
+        expected = ["kept/retention", "plain/retention", *(f"{topic}/messageTTL" for topic in with_ttl)]
+        assert policy_requests(broker) == [f"{path}?applied=true" for path in sorted(expected)]
 
 
 def test_policies_are_read_through_a_proxy():
@@ -70,7 +72,7 @@ def test_no_requests_if_the_namespace_has_no_policy_events(entries, compacted_le
         broker.loaded = ["busy", *loaded]
         broker.override(topic_path(events.local, "internalStats"), body=json.dumps(internal))
         assert reclaimable(scan(broker.url, poll__requests_in_flight=1).json()) == [40000]
-        assert len(policy_requests(broker)) == requests
+        assert len(policy_requests(broker)) == requests * (2 if loaded else 1)
 
 
 def test_no_requests_in_an_unloaded_namespace_on_pulsar_3():
