@@ -1,8 +1,11 @@
 #include "daemon/cli/lookup_queues.h"
 
+#include <cmath>
 #include <optional>
 #include <set>
 #include <utility>
+
+#include "pulsar/paths.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -19,6 +22,11 @@ struct ReceivedReplies final : cleanup::AdminApi {
   std::map<std::string, cleanup::Reply> replies;  // by path
   std::optional<std::string> missing;
 };
+
+// Brokers return HTTP 412 for a topic that cannot have policies, and 5xx if they run no function worker.
+bool may_be_disabled_feature(const std::string& path, int status) {
+  return status == 412 || (status >= 500 && pulsar::parse_path(path).endpoint == pulsar::Endpoint::kFunctions);
+}
 
 }  // namespace
 
@@ -55,17 +63,19 @@ boost::asio::awaitable<void> LookupQueues::complete(cleanup::Lookup lookup, coll
 }
 
 boost::asio::awaitable<cleanup::Reply> LookupQueues::send(std::string path, collect::QueueId id) {
-  constexpr int kMaxTimeouts = 3;  // a hung broker must not cost one timeout per topic
+  constexpr int kMaxTimeouts = 3;         // a hung broker must not cost one timeout per topic
+  constexpr double kTimeoutDecay = 0.99;  // per request, so that rare timeouts do not add up in a large plan
   auto& timeouts = queues_.at(id).timeouts;
   cleanup::Reply reply;
   reply.error = Error{Errc::kTimeout, "not checked, because earlier requests timed out"};
-  if (timeouts >= kMaxTimeouts) co_return reply;
+  if (std::round(timeouts) >= kMaxTimeouts) co_return reply;
   co_await dispatcher_.wait_for_slot(id);
   const auto sent_ms = collect::steady_ms();
-  reply = co_await get_(std::move(path));
-  // Brokers also return HTTP 412 and 5xx for a disabled feature, such as the function worker. That is no overload.
-  if (reply.status < 400 || reply.status == 429)
-    dispatcher_.on_response(id, reply.status, sent_ms, Duration{collect::steady_ms() - sent_ms});
+  reply = co_await get_(path);
+  const auto work = path.find("/entry/") != std::string::npos ? collect::Work::kStorage : collect::Work::kMemory;
+  if (!may_be_disabled_feature(path, reply.status))
+    dispatcher_.on_response(id, reply.status, sent_ms, Duration{collect::steady_ms() - sent_ms}, work);
+  timeouts *= kTimeoutDecay;
   if (reply.error.code() == Errc::kTimeout) ++timeouts;
   co_return reply;
 }

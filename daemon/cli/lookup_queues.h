@@ -20,13 +20,13 @@ class LookupQueues : private collect::JobSource {
   // `dispatcher` must outlive this object.
   LookupQueues(collect::Dispatcher& dispatcher, Get get) : dispatcher_(dispatcher), get_(std::move(get)) {}
 
-  // Runs every lookup. After three timeouts in a broker's queue, its remaining requests fail without being sent.
+  // Runs every lookup. After three recent timeouts in a broker's queue, its remaining requests fail without being sent.
   boost::asio::awaitable<void> run(std::vector<cleanup::Lookup> lookups);
 
  private:
   struct Queue {
     std::deque<cleanup::Lookup> lookups;
-    int timeouts = 0;
+    double timeouts = 0;  // older ones count less
   };
 
   boost::asio::awaitable<void> next_job(const collect::QueueId& id) override;

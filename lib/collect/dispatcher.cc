@@ -103,10 +103,10 @@ asio::awaitable<void> Dispatcher::wait_for(Pacer* pacer) {
   if (delay.count() > 0) co_await timers_.sleep_for(delay);
 }
 
-void Dispatcher::on_response(const QueueId& id, int status, std::int64_t sent_ms, Duration took) {
-  queue_of(id).pacer.on_response(status, sent_ms, took);
+void Dispatcher::on_response(const QueueId& id, int status, std::int64_t sent_ms, Duration took, Work work) {
+  queue_of(id).pacer.on_response(status, sent_ms, took, work);
   // An error may be the fault of one broker, so it slows only that broker's queue.
-  if (id.kind == QueueKind::kMetadata && status == 200) metadata_store_.pacer.on_response(status, sent_ms, took);
+  if (id.kind == QueueKind::kMetadata && status == 200) metadata_store_.pacer.on_response(status, sent_ms, took, work);
 }
 
 void Dispatcher::retain(const std::function<bool(const std::string&)>& keep) {

@@ -61,7 +61,7 @@ class Dispatcher {
 
   // A job calls these before and after each request. `sent_ms` is from steady_ms().
   boost::asio::awaitable<void> wait_for_slot(QueueId id);
-  void on_response(const QueueId& id, int status, std::int64_t sent_ms, Duration took);
+  void on_response(const QueueId& id, int status, std::int64_t sent_ms, Duration took, Work work);
   // See Pacer::is_unresponsive().
   bool is_unresponsive(const QueueId& id) { return queue_of(id).pacer.is_unresponsive(); }
 

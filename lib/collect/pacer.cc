@@ -13,6 +13,8 @@ constexpr double kMinPauseMs = 10;
 constexpr double kMaxLatencyPauseMs = 10000;
 // The median of this many responses ignores a few large topics.
 constexpr std::size_t kMedianSamples = 9;
+// A high median expires, because no more requests with the same work may follow.
+constexpr std::int64_t kSlowResponses = 100;
 constexpr double kToleranceMs = 20;
 constexpr int kMaxFailures = 5;
 constexpr int kMaxRejections = 30;
@@ -39,7 +41,7 @@ std::int64_t Pacer::next_slot(std::int64_t now) {
 
 bool Pacer::is_unresponsive() const { return failures_ >= kMaxFailures || rejections_ >= kMaxRejections; }
 
-void Pacer::on_response(int status, std::int64_t sent_ms, Duration took) {
+void Pacer::on_response(int status, std::int64_t sent_ms, Duration took, Work work) {
   // This request was sent at the previous pace, which has already been corrected.
   if (sent_ms < reduced_ms_) return;
   failures_ = status == 0 ? failures_ + 1 : 0;
@@ -52,19 +54,23 @@ void Pacer::on_response(int status, std::int64_t sent_ms, Duration took) {
     reduced_ms_ = now;
     return;
   }
-  last_latency_ms_ = latencies_.emplace_back(static_cast<double>(took.count()));
-  if (latencies_.size() == kMedianSamples) check_latency(now);
-  if (!is_slow_) window_ += kGrowthPerResponse;
+  ++responses_;
+  auto& latency = latencies_.at(static_cast<std::size_t>(status == 200 ? work : Work::kMemory));
+  last_latency_ms_ = latency.samples_ms.emplace_back(static_cast<double>(took.count()));
+  if (latency.samples_ms.size() == kMedianSamples) check_latency(latency, now);
+  const auto is_slow = [this](const Latency& one) { return responses_ < one.slow_until; };
+  if (std::ranges::none_of(latencies_, is_slow)) window_ += kGrowthPerResponse;
 }
 
-void Pacer::check_latency(std::int64_t now) {
-  std::ranges::sort(latencies_);
-  const auto median_ms = latencies_[kMedianSamples / 2];
-  latencies_.clear();
-  lowest_median_ms_ = std::min(lowest_median_ms_, median_ms);
-  const auto tolerated_ms = 2 * lowest_median_ms_ + kToleranceMs;
-  is_slow_ = median_ms > tolerated_ms;
-  if (!is_slow_) return;
+void Pacer::check_latency(Latency& latency, std::int64_t now) {
+  std::ranges::sort(latency.samples_ms);
+  const auto median_ms = latency.samples_ms[kMedianSamples / 2];
+  latency.samples_ms.clear();
+  latency.lowest_median_ms = std::min(latency.lowest_median_ms, median_ms);
+  latency.slow_until = 0;
+  const auto tolerated_ms = 2 * latency.lowest_median_ms + kToleranceMs;
+  if (median_ms <= tolerated_ms) return;
+  latency.slow_until = responses_ + kSlowResponses;
   // If the delay comes from these requests waiting for each other, it is proportional to their number (Little's law).
   constexpr double kHeadroom = 0.75;
   window_ = std::max(window_ * kHeadroom * tolerated_ms / median_ms, kMinWindowWhenSlow);

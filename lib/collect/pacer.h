@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <limits>
 #include <vector>
@@ -7,6 +8,12 @@
 #include "base/time.h"
 
 namespace tidemark::collect {
+
+// What a broker does to answer a request. Latencies are comparable only for the same work.
+enum class Work : std::uint8_t {
+  kMemory,   // includes refusing a request
+  kStorage,  // reads the metadata store or a bookie
+};
 
 // Sets the number of requests in flight to one broker, or to the metadata store, from their latency and errors.
 //
@@ -31,22 +38,27 @@ class Pacer {
   std::int64_t next_slot(std::int64_t now);
 
   // HTTP 412, 429, 5xx and status 0 (no response) halve the window.
-  void on_response(int status, std::int64_t sent_ms, Duration took);
+  void on_response(int status, std::int64_t sent_ms, Duration took, Work work);
   // Whether the last five round trips all failed without a response, or the last 30 with HTTP 429.
   bool is_unresponsive() const;
 
  private:
-  void check_latency(std::int64_t now);
+  struct Latency {
+    std::vector<double> samples_ms;  // since the last median was taken
+    double lowest_median_ms = std::numeric_limits<double>::infinity();
+    std::int64_t slow_until = 0;  // after a high median, the window does not grow until `responses_` reaches this
+  };
+
+  void check_latency(Latency& latency, std::int64_t now);
 
   Limits limits_;
   double window_;
-  std::int64_t reduced_ms_ = 0;    // when the window last shrank
-  std::vector<double> latencies_;  // since the last median was taken
+  std::int64_t reduced_ms_ = 0;       // when the window last shrank
+  std::array<Latency, 2> latencies_;  // by Work
+  std::int64_t responses_ = 0;
   double last_latency_ms_ = 0;
-  double lowest_median_ms_ = std::numeric_limits<double>::infinity();
-  bool is_slow_ = false;  // the last median was too high
-  int failures_ = 0;      // consecutive round trips without a response
-  int rejections_ = 0;    // consecutive round trips with HTTP 429
+  int failures_ = 0;    // consecutive round trips without a response
+  int rejections_ = 0;  // consecutive round trips with HTTP 429
   // The time between requests that keeps them below the server's own rate limit, learned from HTTP 429.
   double throttled_ms_ = 0;
   double next_ms_ = 0;

@@ -279,15 +279,18 @@ asio::awaitable<void> Poller::send_from(std::shared_ptr<std::deque<Request>> req
 asio::awaitable<Poller::Outcome> Poller::fetch(Request request, http::BodySink sink, const QueueId* queue) {
   QueueId id{request.name, QueueKind::kOther};
   if (queue != nullptr) id = *queue;
+  const bool reads_storage =
+      request.endpoint == Endpoint::kInternalInfo || request.endpoint == Endpoint::kSchemaMetadata;
+  const auto work = reads_storage ? Work::kStorage : Work::kMemory;
   for (int retries = kMaxRetries;; --retries) {
     const auto sent_ms = steady_ms();
     auto outcome = co_await fetch_once(request, sink);
     const auto status = normalized_status(request.endpoint, outcome.exchange);
     const bool rejected = status == 429;
-    // Policies come from the broker's memory, so fast responses would hide that the other requests have slowed down.
+    // The many fast policy responses would hide that the other requests have slowed down.
     // A failed probe is a fault of its namespace.
     const bool shows_load = outcome.error ? !request.probe : !is_topic_policy(request.endpoint);
-    if (shows_load || rejected) dispatcher_.on_response(id, status, sent_ms, Duration{steady_ms() - sent_ms});
+    if (shows_load || rejected) dispatcher_.on_response(id, status, sent_ms, Duration{steady_ms() - sent_ms}, work);
     if (!rejected || retries == 0 || dispatcher_.is_unresponsive(id) || should_stop()) co_return outcome;
     co_await dispatcher_.wait_for_slot(id);
   }

@@ -20,7 +20,7 @@ struct Scan {
     std::deque<std::int64_t> sent_ms;
     const auto receive = [&] {
       now = sent_ms.front() + latency_ms;
-      pacer.on_response(status, sent_ms.front(), Duration{latency_ms});
+      pacer.on_response(status, sent_ms.front(), Duration{latency_ms}, work);
       sent_ms.pop_front();
     };
     for (int i = 0; i < requests; ++i) {
@@ -32,6 +32,7 @@ struct Scan {
   }
 
   collect::Pacer pacer{2};
+  collect::Work work = collect::Work::kStorage;
   std::int64_t now = 0;
 };
 
@@ -61,6 +62,29 @@ TEST_CASE("a gradual slowdown does not become the baseline") {
   Scan scan;
   for (int latency_ms = 3; latency_ms < 200; ++latency_ms) scan.send(20, latency_ms);
   CHECK(scan.send(100, 200) < 4);
+}
+
+TEST_CASE("fast responses from memory do not make the metadata store look slow") {
+  Scan scan;
+  scan.send(100, 1, 403);
+  scan.work = collect::Work::kMemory;
+  scan.send(100, 1);
+  scan.work = collect::Work::kStorage;
+  CHECK(scan.send(1000, 30) > 400);
+}
+
+TEST_CASE("fast responses from memory do not hide a slow metadata store") {
+  Scan scan;
+  scan.send(200, 3);
+  for (int topic = 0; topic < 40; ++topic) {
+    scan.work = collect::Work::kStorage;
+    scan.send(1, 300);
+    scan.work = collect::Work::kMemory;
+    scan.send(2, 1);
+  }
+  CHECK(scan.pacer.allowed_in_flight() == 1);
+  scan.send(300, 1);
+  CHECK(scan.pacer.allowed_in_flight() == 16);
 }
 
 TEST_CASE("one short pause does not reduce the rate") {

@@ -118,6 +118,14 @@ def test_plan_sends_its_lookups_concurrently_and_shows_their_progress(tmp_path):
             assert "Skipped" not in read_until(b"Nothing is approved yet")
 
 
+def test_plan_pauses_after_server_errors():
+    with StoreBroker(9, endpoint="shadowTopics") as broker:
+        broker.clear_overrides()
+        broker.override(".*/shadowTopics", status=503)
+        assert len(run("plan", broker.url, "--format", "json").json()["skipped"]) == 9
+        assert broker.arrivals[-1][0] - broker.arrivals[0][0] > 0.2
+
+
 def test_long_scan_shows_the_largest_groups_so_far():
     with StoreBroker(4) as broker:
         broker.topics[0].subscriptions[0].name = "small"
