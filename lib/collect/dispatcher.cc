@@ -57,9 +57,18 @@ asio::awaitable<void> Dispatcher::run(std::set<QueueId> queues, JobSource* sourc
   co_await tasks.join();
 }
 
+// After the shared window has shrunk, one hung broker may hold all of it. The others may then run one job.
+bool Dispatcher::store_has_room_for(const Queue& queue) const {
+  if (metadata_store_.has_room()) return true;
+  if (queue.running > 0 || metadata_store_.running >= kMaxMetadataInFlight) return false;
+  return std::ranges::any_of(queues_, [&](const auto& item) {
+    return item.first.kind == QueueKind::kMetadata && item.second.running == metadata_store_.running;
+  });
+}
+
 bool Dispatcher::start_job(const QueueId& id, Queue& queue, async::Tasks& tasks) {
   const bool reads_metadata = id.kind == QueueKind::kMetadata;
-  if (!queue.has_room() || (reads_metadata && !metadata_store_.has_room())) return false;
+  if (!queue.has_room() || (reads_metadata && !store_has_room_for(queue))) return false;
   const auto queued = source_->length(id);
   auto job = source_->next_job(id);
   if (!job.valid()) return false;

@@ -83,6 +83,7 @@ class Dispatcher {
   };
 
   Queue& queue_of(const QueueId& id);
+  bool store_has_room_for(const Queue& queue) const;
   bool start_job(const QueueId& id, Queue& queue, async::Tasks& tasks);
   boost::asio::awaitable<void> run_job(QueueId id, boost::asio::awaitable<void> job, std::size_t items);
   boost::asio::awaitable<void> wait_for(Pacer* pacer);

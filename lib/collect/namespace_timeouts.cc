@@ -1,5 +1,7 @@
 #include "collect/namespace_timeouts.h"
 
+#include <algorithm>
+
 #include "model/names.h"
 
 namespace tidemark::collect {
@@ -9,17 +11,30 @@ void NamespaceTimeouts::on_result(const pulsar::Route& route, const model::Excha
   if (!topic) return;
   auto& ns = namespaces_[route.ns];
   // The metadata of system topics stays readable.
-  if (exchange.status == 200 && !model::is_system_topic(*topic)) ns = {.was_read = true};
+  if (exchange.status == 200 && !model::is_system_topic(*topic)) {
+    constexpr double kDecay = 0.998;  // halves in about 350 responses
+    recent_timeouts_ *= kDecay;
+    if (!ns.was_read) unreadable_ = std::max(0, unreadable_ - 1);
+    ns = {.was_read = true};
+  }
   // A late error is a timeout of the broker or of a proxy.
   const bool timed_out = exchange.timed_out || (exchange.status >= 500 && exchange.took >= timeout / 10);
-  if (timed_out && ++ns.timeouts == 1 && !ns.was_read) ++unreadable_;
+  if (!timed_out) return;
+  ++recent_timeouts_;
+  if (++ns.timeouts == 1 && !ns.was_read) ++unreadable_;
+}
+
+bool NamespaceTimeouts::needs_probe(const std::string& ns) const {
+  const bool has_hung_broker = mixes_brokers_ && recent_timeouts_ > 1;
+  return has_hung_broker || (unreadable_ > 0 && !find(ns).was_read);
 }
 
 bool NamespaceTimeouts::has_given_up(const std::string& ns) const {
-  constexpr int kMaxTimeouts = 3;     // One broken topic causes two.
+  // One broken topic causes two timeouts. One hung broker can hold all 16 requests in flight.
+  const int max_timeouts = mixes_brokers_ ? 20 : 3;
   constexpr int kMaxUnreadable = 10;  // Their probes take as long as one request timeout.
   const auto known = find(ns);
-  return known.was_read ? known.timeouts >= kMaxTimeouts : known.timeouts > 0 || unreadable_ >= kMaxUnreadable;
+  return known.was_read ? known.timeouts >= max_timeouts : known.timeouts > 0 || unreadable_ >= kMaxUnreadable;
 }
 
 NamespaceTimeouts::Namespace NamespaceTimeouts::find(const std::string& ns) const {

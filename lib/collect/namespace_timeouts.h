@@ -14,13 +14,18 @@ namespace tidemark::collect {
 // Not thread-safe.
 class NamespaceTimeouts {
  public:
+  // Set `mixes_brokers` if the queue's requests reach all brokers through one URL. A timeout may then come from one
+  // hung broker, and says less about the other topics.
+  explicit NamespaceTimeouts(bool mixes_brokers) : mixes_brokers_(mixes_brokers) {}
+
   // Records the result of a request about a topic. `timeout` is poll.request_timeout.
   void on_result(const pulsar::Route& route, const model::Exchange& exchange, Duration timeout);
 
   // Whether the remaining requests about `ns` should be left out.
   bool has_given_up(const std::string& ns) const;
-  // Whether requests about `ns` should have a short timeout: none has succeeded, and another namespace is unreadable.
-  bool needs_probe(const std::string& ns) const { return unreadable_ > 0 && !find(ns).was_read; }
+  // Whether requests about `ns` should have a short timeout. They do if none has succeeded and another namespace is
+  // unreadable, or while requests to a hung broker would otherwise fill the queue that all brokers share.
+  bool needs_probe(const std::string& ns) const;
 
  private:
   struct Namespace {
@@ -30,8 +35,10 @@ class NamespaceTimeouts {
 
   Namespace find(const std::string& ns) const;
 
+  bool mixes_brokers_;
+  double recent_timeouts_ = 0;  // each success makes the earlier timeouts count less
   std::map<std::string, Namespace> namespaces_;
-  int unreadable_ = 0;  // namespaces that timed out before any success
+  int unreadable_ = 0;  // namespaces that timed out before any success, minus those read since
 };
 
 }  // namespace tidemark::collect

@@ -111,7 +111,7 @@ void Poller::apply_access_mode() {
 asio::awaitable<void> Poller::send_preloads(Request next, QueueId queue) {
   constexpr Duration kRecheckDelay{2};
   auto& scheduler = inventory_.scheduler();
-  auto& state = queue_states_[queue];
+  auto& state = state_of(queue, next.ns);
   while (!state.preloading.insert(next.ns).second) co_await async::sleep_for(kRecheckDelay);
   auto events = scheduler.events_request_before(next);
   if (events && !state.timeouts.has_given_up(next.ns)) co_await send_paced(std::move(*events), queue);
@@ -215,6 +215,12 @@ PaceLimits Poller::pace_limits() const {
   return {options.requests_in_flight, topic_rate, per_topic ? topic_rate : options.metadata_rate(backlog)};
 }
 
+Poller::QueueState& Poller::state_of(const QueueId& queue, const std::string& ns) {
+  const auto& state = inventory_.state();
+  const std::pair key(queue, state.namespace_loads.is_unloaded(ns, /*per_topic=*/false));
+  return queue_states_.try_emplace(key, QueueState{NamespaceTimeouts(state.access.is_per_topic())}).first->second;
+}
+
 asio::awaitable<void> Poller::next_job(const QueueId& queue) {
   if (should_stop()) return {};
   auto& scheduler = inventory_.scheduler();
@@ -233,10 +239,10 @@ std::size_t Poller::length(const QueueId& queue) const {
 asio::awaitable<void> Poller::send_job(std::vector<Request> requests, QueueId queue) {
   // A one-time scan has no deadline, so it must give up on a broker that stopped responding.
   if (inventory_.options().single_scan && dispatcher_.is_unresponsive(queue)) co_return;
-  const auto& timeouts = queue_states_[queue].timeouts;
   bool inspecting = false;
   for (const auto& request : requests) {
     if (request.endpoint == Endpoint::kInternalInfo) co_await send_preloads(request, queue);
+    const auto& timeouts = state_of(queue, request.ns).timeouts;
     // Only a complete inspection moves a topic to the end of the next poll's queue.
     if (!inventory_.scheduler().should_send(request) || (timeouts.has_given_up(request.ns) && !inspecting)) continue;
     inspecting = request.endpoint == Endpoint::kInternalStats;
@@ -245,7 +251,7 @@ asio::awaitable<void> Poller::send_job(std::vector<Request> requests, QueueId qu
 }
 
 asio::awaitable<void> Poller::send_paced(Request request, QueueId queue) {
-  auto& timeouts = queue_states_[queue].timeouts;
+  auto& timeouts = state_of(queue, request.ns).timeouts;
   request.name = inventory_.scheduler().server_for(request);
   request.probe = timeouts.needs_probe(request.ns);
   co_await dispatcher_.wait_for_slot(queue);
@@ -288,7 +294,7 @@ asio::awaitable<Poller::Outcome> Poller::fetch(Request request, http::BodySink s
     const auto status = normalized_status(request.endpoint, outcome.exchange);
     const bool rejected = status == 429;
     // The many fast policy responses would hide that the other requests have slowed down.
-    // A failed probe is a fault of its namespace.
+    // A failed probe is a fault of one namespace or broker.
     const bool shows_load = outcome.error ? !request.probe : !is_topic_policy(request.endpoint);
     if (shows_load || rejected) dispatcher_.on_response(id, status, sent_ms, Duration{steady_ms() - sent_ms}, work);
     if (!rejected || retries == 0 || dispatcher_.is_unresponsive(id) || should_stop()) co_return outcome;

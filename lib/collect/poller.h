@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "async/spawn.h"
@@ -70,15 +71,17 @@ class Poller : private JobSource {
     std::optional<Error> error;  // a transport error or an unexpected HTTP status
   };
 
-  // What the jobs of one queue share during a poll.
+  // What the jobs of one queue share during a poll. Unloaded namespaces have their own, because they all hang while the
+  // bookies are full, and the loaded ones must still be read.
   struct QueueState {
     NamespaceTimeouts timeouts;
-    std::set<std::string> preloading;  // namespaces for which a job is in send_preloads()
+    std::set<std::string> preloading = {};  // namespaces for which a job is in send_preloads()
   };
 
   boost::asio::awaitable<void> next_job(const QueueId& queue) override;
   std::size_t length(const QueueId& queue) const override;
   PaceLimits pace_limits() const;
+  QueueState& state_of(const QueueId& queue, const std::string& ns);
 
   boost::asio::awaitable<void> poll_topology();
   boost::asio::awaitable<void> poll_broker_stats();
@@ -111,7 +114,7 @@ class Poller : private JobSource {
   PollOptions options_;
   async::Timers timers_;
   Dispatcher dispatcher_;
-  std::map<QueueId, QueueState> queue_states_;
+  std::map<std::pair<QueueId, bool>, QueueState> queue_states_;  // the flag is set for unloaded namespaces
   Problems problems_;
   Problems new_problems_;
   std::set<ProblemKey> attempted_;  // the servers and endpoints contacted in this poll

@@ -79,6 +79,34 @@ def test_hung_broker_does_not_delay_the_others():
             wait_until(lambda: len(healthy.requests_to(INFO)) == 40, "all topics of the healthy broker are read")
 
 
+def test_hung_broker_does_not_hold_the_whole_window_after_a_slowdown():
+    with StoreBroker(60, lambda n: 1 if 36 < n <= 45 else 0) as healthy, Broker(healthy.topics) as hung:
+        healthy.brokers = [healthy.authority, hung.authority]
+        names = [topic.local for topic in healthy.topics]
+        hung.loaded, healthy.loaded = names[:2], names[2:]
+        hung.override(topic_path(".*", ".*"), hang=True)
+        with started("scan", healthy.url, "--set", "poll.request_timeout=10m"):
+            wait_until(lambda: len(healthy.arrivals) >= 58, "all topics of the healthy broker are read")
+
+
+def test_hung_broker_behind_a_proxy_does_not_hide_the_other_topics():
+    with StoreBroker(160) as broker:
+        broker.brokers = [refusing_url().removeprefix("http://") for _ in range(2)]
+        broker.override(topic_path("T(0[6-9]|1.)[05]", ".*"), hang=True)
+        report = run("scan", broker.url, "--format", "json", "--set", "poll.request_timeout=4s").json()
+        assert len(abandoned(report)) == 140
+
+
+def test_unloaded_namespaces_that_hang_do_not_hide_the_loaded_ones():
+    """Every unloaded namespace hangs while the bookies are full."""
+    topics = [Topic(kind, Subscription("gone", backlog=200, idle_days=30), ns=f"acme/{kind}{i}") for kind in ("loaded", "parked") for i in range(16)]
+    with Broker(topics) as broker:
+        broker.loaded = ["loaded"]
+        broker.override(".*/parked/.*", hang=True)
+        run("scan", broker.url, "--set", "poll.request_timeout=2s")
+        assert len(broker.requests_to(".*/loaded/internal-info")) == 16
+
+
 @pytest.mark.parametrize("proxy", [False, True], ids=["direct", "proxy"])
 def test_change_events_is_read_once_before_it_is_loaded(proxy):
     with StoreBroker(20, lambda n: 0.02) as broker:
