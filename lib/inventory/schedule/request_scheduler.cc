@@ -185,7 +185,7 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_infos() {
     const bool expired = state_.now - schedule.requested_ms >= interval.count();
     // internal-info is the only source for an unloaded topic. Read it after the unload and then periodically.
     const bool unloaded = entry->missing_since_ms && (entry->listed_ms != 0 || !is_settled);
-    const bool refresh = unloaded && (schedule.requested_ms < *entry->missing_since_ms || expired);
+    const bool refresh = unloaded && (schedule.requested_ms < *entry->missing_since_ms || expired || schedule.forced);
     // A topic that looks unhealthy needs internal-info for its cursor creation times and ledger close times.
     const bool is_unreported = entry->broker_stats.at_ms == 0 && reaches_only_some_brokers(state_);
     const bool needs_times =

@@ -72,10 +72,15 @@ void TopicCache::end_list(const std::string& ns, bool complete) {
 }
 
 void TopicCache::mark_missing() {
+  const auto max_gap = std::max<Duration>(std::chrono::hours{1}, 3 * options_.interval);
   for (auto* entry : entries_.sorted()) {
     if (entry->broker_stats.at_ms == now_ || entry->rare().seen_loaded_ms == now_) continue;
     if (!entry->missing_since_ms) entry->missing_since_ms = now_;
-    entry->mutable_rare().missing_ms = now_;
+    auto& rare = entry->mutable_rare();
+    // While broker stats were incomplete, the topic may have been loaded, consumed and unloaded again.
+    if (Duration{now_ - std::max(rare.missing_ms, *entry->missing_since_ms)} > max_gap)
+      rare.info_schedule.forced = true;
+    rare.missing_ms = now_;
     entry->changed = true;
   }
 }

@@ -112,10 +112,11 @@ TEST_CASE("loaded suspects and unloaded topics take turns") {
     CHECK(testing::next_metadata_request(inventory).value().topic == topic);
 }
 
-TEST_CASE("an unloaded topic is read daily, and again after a load") {
+TEST_CASE("an unloaded topic is read daily, and again after a load or a gap in monitoring") {
   inventory::Inventory inventory(options());
   std::vector<int> hours;
   for (int hour = 0; hour < 40; ++hour) {
+    if (hour == 35) continue;
     const auto at = kStart + kMinute * 60 * hour;
     inventory.begin_poll(at);
     disable_topic_policies(inventory, at);
@@ -128,7 +129,7 @@ TEST_CASE("an unloaded topic is read daily, and again after a load") {
     }
     inventory.end_poll();
   }
-  CHECK(hours == std::vector{0, 24, 31});
+  CHECK(hours == std::vector{0, 24, 31, 36});
 }
 
 TEST_CASE("findings get the memory that inspections cannot use") {
