@@ -34,6 +34,7 @@ void restore_recent_topics(history::History& history, Duration max_age, inventor
     restored.seen_ms = topic.seen_ms();
     restored.epoch = unpacked.topic_level.epoch();
     restored.messages_in = unpacked.topic_level.messages_in();
+    restored.has_size = unpacked.topic_level.last_size.total_bytes.has_value();
     restored.last_ledger = unpacked.topic_level.last_ledger();
     for (auto& [name, cursor] : unpacked.cursors) {
       if (cursor.lifetime.removed_ms) continue;

@@ -157,6 +157,7 @@ groups:
             or
             tidemark_bookie_dir_usage_ratio and on (pulsar_cluster)
               max_over_time(cluster:tidemark_storage_bytes:sum[5m]) < 0.9 * max_over_time(cluster:tidemark_storage_bytes:sum[6h])
+              unless on (pulsar_cluster) max_over_time(tidemark_topics{state="pending"}[5m]) > 0
           )
 
       # Only annotations use the next two rules.

@@ -89,6 +89,12 @@ bool has_current_ledgers(const model::TopicView& topic) {
          std::ranges::none_of(topic.cursors, &model::CursorView::position_outdated);
 }
 
+// Only internalStats has the size of the compacted ledger.
+bool awaits_compacted_size(const model::TopicView& topic) {
+  return topic.pending && topic.loaded == model::Loaded::kYes && topic.internal_at_ms == 0 &&
+         model::find_cursor(topic, "__compaction") != nullptr;
+}
+
 results::StoredBytes divide(const EvaluatedTopic& c, std::int64_t total, std::optional<std::int64_t> reported_backlog) {
   const auto& ledgers = c.topic.ledgers;
   const auto* holder = slowest_cursor(c.verdicts);
@@ -154,7 +160,7 @@ void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals) {
     backlog_bytes = c.last_size.backlog_bytes;
   }
   const bool unmeasured = !total_bytes && topic.ledgers.empty();
-  totals.unknown_size = unmeasured || topic.has_unseen_segments ? 1 : 0;
+  totals.unknown_size = unmeasured || topic.has_unseen_segments || awaits_compacted_size(topic) ? 1 : 0;
   if (unmeasured) return;
   // The metadata store has the sizes of all ledgers but the last, which only a broker that loads the topic learns.
   const auto listed = topic.ledgers.sums();

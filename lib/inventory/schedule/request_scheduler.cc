@@ -192,6 +192,7 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_infos() {
         (entry->is_candidate() || is_unreported) && (schedule.requested_ms == 0 || (schedule.forced && expired));
     if (refresh || (needs_times && !entry->inspection_deferred && !is_paused(entry->owner))) due.push_back(entry);
   }
+  std::ranges::stable_partition(due, &TopicCacheEntry::lacks_saved_size);
   std::ranges::stable_sort(due, {}, [](const auto* entry) {
     return std::pair(entry->rare().info_schedule.requested_ms, -entry->backlog_bytes);
   });

@@ -16,6 +16,8 @@ void TopicSweep::rebuild() {
     entry->first_reads.on_queued(FirstReads::kInfo);
   }
   std::rotate(queue_.begin(), std::ranges::upper_bound(queue_, last_topic_, {}, &TopicCacheEntry::name), queue_.end());
+  const auto rotation = std::ranges::stable_partition(queue_, &FirstReads::is_pending, &TopicCacheEntry::first_reads);
+  std::ranges::stable_partition(queue_.begin(), rotation.begin(), &TopicCacheEntry::lacks_saved_size);
   // Without topics, only topology requests show that the cluster still responds.
   if (queue_.empty()) state_.topology.refresh_soon();
 }
@@ -23,8 +25,8 @@ void TopicSweep::rebuild() {
 const TopicCacheEntry& TopicSweep::next() {
   auto& entry = *queue_.front();
   queue_.pop_front();
+  if (!entry.first_reads.is_pending()) last_topic_ = entry.name;
   entry.first_reads.on_dequeued(FirstReads::kInfo);
-  last_topic_ = entry.name;
   return entry;
 }
 

@@ -14,7 +14,8 @@ class TopicSweep {
   // `state` must outlive the sweep.
   explicit TopicSweep(ClusterState& state) : state_(state) {}
 
-  // Queues every topic, starting where the previous poll stopped. Empties the queue if broker stats are available.
+  // Queues the topics that were never read, and then the others from where the previous poll stopped. Empties the queue
+  // if broker stats are available.
   void rebuild();
   // Removes the next topic. Requires a queue that is not empty.
   const TopicCacheEntry& next();

@@ -86,6 +86,7 @@ struct RestoredTopic {
   // The topic's last ledger, with its size. It is saved because the metadata store has no size for an open ledger.
   std::optional<model::Ledger> last_ledger = {};
   bool has_delayed_messages = false;
+  bool has_size = false;  // see history::TopicHistory::last_size
 };
 
 // The part of a cache entry that a healthy topic needs only after it is unloaded, reloaded, moved or trimmed.
@@ -176,6 +177,8 @@ struct TopicCacheEntry {
     return !rare().previous_owner.get().empty() && broker == rare().previous_owner && broker_stats.at_ms >= before;
   }
 
+  // Such topics are read first, because the storage metrics wait for them.
+  bool lacks_saved_size() const { return !restored.unpack().has_size; }
   bool is_candidate() const { return schedule.reason != InspectionReason::kNone; }
   // Whether the topic's metadata has been deleted, that is, internal-info returned "not found" in two polls. A metadata
   // store outage causes the same response, so the store must also have been readable since the first of them.

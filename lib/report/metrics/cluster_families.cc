@@ -57,6 +57,7 @@ void disk_full_time(Samples& out, const MetricSource& source) {
 }
 
 void disk_used(Samples& out, const MetricSource& source) {
+  if (source.awaits_sizes()) return;
   const auto& storage = source.evaluation->storage;
   const auto& disks = storage.disks ? storage.disks : storage.shared_disks;
   const auto& topics = source.evaluation->totals().topics;

@@ -89,11 +89,13 @@ void add_causes(Samples& out, const LabelSet& labels, const results::StoredBytes
 }
 
 void storage_by_namespace(Samples& out, const MetricSource& source) {
+  if (source.awaits_sizes()) return;
   for (const auto& [ns, totals] : source.evaluation->namespaces())
     add_causes(out, source.namespace_labels(ns), totals.topics.stored);
 }
 
 void storage_by_owner(Samples& out, const MetricSource& source) {
+  if (source.awaits_sizes()) return;
   constexpr std::size_t kMaxOwners = 100;  // clients can choose their owner, so the number of series needs a limit
   results::StoredBytes others;
   std::size_t exported = 0;

@@ -483,3 +483,8 @@ def test_rules_and_runbooks_use_only_existing_metrics_and_rule_names():
         assert set(re.findall(r"(?<![\w:])tidemark_\w+", path.read_text())) <= set(METRICS), path
         for rule in re.findall(r'rule ?=+ ?"([a-z_]+)"', path.read_text()):
             assert f"`{rule}`" in rule_reference
+
+
+def test_first_pass_of_a_restarted_shard_does_not_count_as_freed_space(tmp_path):
+    inputs = [*ending_forecast(stored="100x10 50x50"), series("tidemark_topics", "0x10 9x20 0x30", state="pending", **NAMESPACE)]
+    check(tmp_path, inputs, [query("bookie:tidemark_disk_space:freed * 1", 25), query("bookie:tidemark_disk_space:freed * 1", 45, (BOOKIE, 1))])

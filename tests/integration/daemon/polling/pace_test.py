@@ -175,14 +175,37 @@ def test_queued_topics_are_told_from_unreadable_ones():
             assert "Not read yet: " in report and "The size of 1 topic could not be read." in report
 
 
+@pytest.mark.parametrize("compacted", [False, True], ids=["unloaded", "compacted"])
+def test_storage_totals_are_absent_while_sizes_are_queued(compacted):
+    with StoreBroker(100) as broker:
+        if compacted:
+            broker.loaded = None
+            broker.topics[99].subscriptions.append(Subscription("__compaction"))
+        with Daemon(broker.url, poll__topic_requests_per_second=5, **SLOW_START) as daemon:
+            daemon.wait_ready()
+            assert daemon.values("tidemark_namespace_storage_bytes") == daemon.values("tidemark_owner_storage_bytes") == []
+
+
+def test_new_topic_does_not_wait_for_the_rotation_behind_a_proxy():
+    with StoreBroker(100) as broker:
+        broker.brokers = [refusing_url().removeprefix("http://") for _ in range(2)]
+        with Daemon(broker.url, poll__topic_requests_per_second=100, poll__topology_interval="300ms") as daemon:
+            wait_until(lambda: len(broker.requests_to(topic_path("T000", "internal-info"))) > 1, "the second rotation starts")
+            broker.topics.append(Topic("A", parked=True))
+            daemon.wait_total(102, "tidemark_topics", state="listed")
+            assert daemon.total("tidemark_topics", state="pending") == 0
+
+
 def test_storage_totals_do_not_dip_after_a_restart(tmp_path):
     with StoreBroker(100) as broker:
+        broker.loaded.append("T099")
         with Daemon(broker.url, state__path=tmp_path) as daemon:
             daemon.wait_total(100 * 40000 - 1, "tidemark_namespace_storage_bytes", cause="pinned")
             daemon.wait_polls()
             total = daemon.total("tidemark_namespace_storage_bytes")
+        broker.loaded.remove("T099")
         with Daemon(broker.url, state__path=tmp_path, **SLOW_START) as daemon:
-            daemon.wait_ready()
+            daemon.wait_total(0, "tidemark_namespace_storage_bytes")
             assert daemon.total("tidemark_namespace_storage_bytes") == total
             assert daemon.total("tidemark_namespace_storage_bytes", cause="pinned") == 100 * 40000
             assert daemon.total("tidemark_topics", state="pending") > 0
