@@ -4,6 +4,8 @@
 #include <yaml-cpp/exceptions.h>
 #include <yaml-cpp/parser.h>
 
+#include <algorithm>
+#include <map>
 #include <sstream>
 #include <utility>
 
@@ -15,19 +17,30 @@ class TreeBuilder final : public YAML::EventHandler {
   YamlValue release() { return std::move(document_); }
 
   void OnDocumentStart(const YAML::Mark&) override { open_.emplace_back(); }
-  void OnDocumentEnd() override { document_ = std::move(open_.back().items.at(0)); }
-  void OnNull(const YAML::Mark& mark, YAML::anchor_t) override { add({Kind::kNull, mark}); }
-  void OnAlias(const YAML::Mark& mark, YAML::anchor_t) override {
-    throw YAML::Exception(mark, "a plan cannot contain YAML aliases");
+  void OnDocumentEnd() override { document_ = std::move(open_.back().value.items.at(0)); }
+  void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override { add({Kind::kNull, mark}, anchor); }
+  // YAML libraries write an alias for a repeated time or list. Nested aliases could expand exponentially.
+  void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+    constexpr std::size_t kMaxAliasBytes = std::size_t{64} << 20;
+    const auto found = anchored_.find(anchor);
+    if (found == anchored_.end()) throw YAML::Exception(mark, "an alias cannot refer to nested lists or maps");
+    auto value = found->second;
+    value.mark = mark;
+    alias_bytes_ += value.text.size();
+    for (const auto& item : value.items) alias_bytes_ += sizeof(item) + item.text.size();
+    if (alias_bytes_ > kMaxAliasBytes) throw YAML::Exception(mark, "the aliases expand to more than 64 MiB");
+    add(std::move(value), YAML::NullAnchor);
   }
-  void OnScalar(const YAML::Mark& mark, const std::string&, YAML::anchor_t, const std::string& value) override {
-    add({Kind::kScalar, mark, value});
+  void OnScalar(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor, const std::string& value) override {
+    add({Kind::kScalar, mark, value}, anchor);
   }
-  void OnSequenceStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {
-    open_.push_back({Kind::kList, mark});
+  void OnSequenceStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
+                       YAML::EmitterStyle::value) override {
+    open_.push_back({{Kind::kList, mark}, anchor});
   }
-  void OnMapStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t, YAML::EmitterStyle::value) override {
-    open_.push_back({Kind::kMap, mark});
+  void OnMapStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
+                  YAML::EmitterStyle::value) override {
+    open_.push_back({{Kind::kMap, mark}, anchor});
   }
   void OnSequenceEnd() override { close(); }
   void OnMapEnd() override { close(); }
@@ -35,15 +48,26 @@ class TreeBuilder final : public YAML::EventHandler {
  private:
   using Kind = YamlValue::Kind;
 
-  void add(YamlValue value) { open_.back().items.push_back(std::move(value)); }
+  struct Collection {
+    YamlValue value;
+    YAML::anchor_t anchor = YAML::NullAnchor;
+  };
+
+  void add(YamlValue value, YAML::anchor_t anchor) {
+    const auto is_leaf = [](const YamlValue& item) { return item.items.empty(); };
+    if (anchor != YAML::NullAnchor && std::ranges::all_of(value.items, is_leaf)) anchored_[anchor] = value;
+    open_.back().value.items.push_back(std::move(value));
+  }
   void close() {
-    auto value = std::move(open_.back());
+    auto closed = std::move(open_.back());
     open_.pop_back();
-    value.items.shrink_to_fit();
-    add(std::move(value));
+    closed.value.items.shrink_to_fit();
+    add(std::move(closed.value), closed.anchor);
   }
 
-  std::vector<YamlValue> open_;  // the collections that have not ended, outermost first
+  std::vector<Collection> open_;  // the collections that have not ended, outermost first
+  std::map<YAML::anchor_t, YamlValue> anchored_;
+  std::size_t alias_bytes_ = 0;
   YamlValue document_;
 };
 

@@ -18,7 +18,8 @@ struct YamlValue {
   std::vector<YamlValue> items = {};  // in a map, keys and values alternate
 };
 
-// Parses the first document in `text`. Throws YAML::Exception for a syntax error or an alias. Thread-safe.
+// Parses the first document in `text`. Throws YAML::Exception for a syntax error, and for aliases that are nested
+// collections or expand to over 64 MiB. Thread-safe.
 YamlValue parse_yaml(const std::string& text);
 
 }  // namespace tidemark::cleanup

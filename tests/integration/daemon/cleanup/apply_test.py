@@ -91,6 +91,14 @@ def test_configuration_without_a_cluster_needs_the_url_option(cleanup, broker, t
     assert cleanup.run("--config", config, "--url", broker.url).code == 0
 
 
+def test_plan_that_a_script_rewrote_may_have_aliases(cleanup):
+    plan = cleanup.plan(Topic("orders", abandoned("a"), abandoned("b")))
+    plan["remove"][0]["risks"] = plan["remove"][1]["risks"] = ["Reviewed by the shop team."]
+    cleanup.file.write_text(yaml.dump(plan))
+    assert "*id001" in cleanup.file.read_text()
+    cleanup.apply(removed=2)
+
+
 def test_damaged_plan_changes_nothing(cleanup):
     cleanup.plan(Topic("orders", abandoned("a"), abandoned("b")))
     original = cleanup.file.read_text()
@@ -109,6 +117,8 @@ def test_damaged_plan_changes_nothing(cleanup):
             (r"include: \[", "include: [frees-nothing", "'frees-nothing' is not dead-letter or replicated"),
             (r"    approved: .*\n", "", r"plan.yaml:\d+: 'approved' is missing"),
             ("approved: true", "approved: yes", r"plan.yaml:\d+: 'approved' has an invalid value"),
+            (r"include: \[", "include: &self [*self", "alias cannot refer to nested"),
+            (r"include: \[", f"include: [&long {'x' * 100000}{', *long' * 700}", "more than 64 MiB"),
             ("tidemark_plan: 3", "tidemark_plan: 2", "another version"),
             ("created: .*", f"created: {iso(time.time() + DAY)}", "in the future"),
             ("created: .*", f"created: {iso(time.time() - 8 * DAY)}", "raise --max-age")]:
