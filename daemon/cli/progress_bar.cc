@@ -17,6 +17,8 @@ namespace tidemark::daemon {
 namespace {
 
 constexpr Duration kRedrawInterval{200};
+constexpr Duration kFirstPreview{5000};
+constexpr Duration kPreviewInterval{10000};
 // A request that has been pending for this long is shown instead of the remaining time.
 constexpr Duration kStalledAfter{3000};
 
@@ -39,9 +41,10 @@ void ProgressBar::show() {
 
 void ProgressBar::print_preview(std::size_t width) {
   queues_ran_ += kRedrawInterval;
-  if (queues_ran_ < next_preview_) return;
-  next_preview_ *= 3;
+  if (queues_ran_ % kPreviewInterval != kFirstPreview) return;
   const auto text = preview_(width);
+  if (queues_ran_ < next_preview_) return;
+  next_preview_ = 3 * queues_ran_;
   if (std::exchange(last_preview_, text) != text) std::cerr << "\r\x1b[K" + text;
 }
 

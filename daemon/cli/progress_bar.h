@@ -28,7 +28,7 @@ class ProgressBar : public collect::Observer {
       : timer_(io), labels_(std::move(labels)) {}
 
   // Prints the lines that `preview` returns above the bar, at growing intervals and if they have changed. It is called
-  // only while a request from the queues is in flight. Its argument is the maximum width of a line.
+  // every ten seconds, while a request from the queues is in flight. Its argument is the maximum width of a line.
   void set_preview(std::function<std::string(std::size_t width)> preview) { preview_ = std::move(preview); }
 
   // Redraws the line periodically while `io` runs. Does nothing unless stderr is a terminal.
@@ -55,8 +55,8 @@ class ProgressBar : public collect::Observer {
   ProgressLabels labels_;
   std::function<std::string(std::size_t)> preview_ = [](std::size_t) { return std::string(); };
   std::string last_preview_;
-  Duration queues_ran_{0};       // measured in redraws
-  Duration next_preview_{5000};  // a value of `queues_ran_`
+  Duration queues_ran_{0};    // measured in redraws
+  Duration next_preview_{0};  // a value of `queues_ran_`
   ProgressEstimate estimate_;
   std::vector<PendingRequest> pending_;  // Oldest first.
   bool visible_ = false;

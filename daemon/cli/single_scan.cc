@@ -5,9 +5,11 @@
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/thread_pool.hpp>
+#include <map>
 #include <optional>
 #include <ranges>
 #include <string>
+#include <vector>
 
 #include "base/units.h"
 #include "daemon/cli/options.h"
@@ -71,20 +73,33 @@ std::optional<Error> empty_scan_error(const inventory::Filter& filter, const Pol
   return std::nullopt;
 }
 
-// Names no state, because a preview has no history.
-std::string largest_so_far(const results::Evaluation& evaluation, std::size_t width) {
-  constexpr std::size_t kMaxGroups = 5;
-  auto groups = report::largest_first(evaluation);
-  std::erase_if(groups, [](const auto& group) { return group.rank_bytes == 0; });
-  if (groups.empty()) return {};
-  std::string text = "Largest idle or stuck backlogs so far (Ctrl-C stops the scan):\n";
-  for (const auto& group : groups | std::views::take(kMaxGroups)) {
-    const auto line = fmt::format("  >= {:>9}  {} in {}", format_bytes(group.rank_bytes), group.name(),
-                                  model::namespace_of(group.worst.topic));
-    text += report::shorten(report::escape_unprintable(line), width) + "\n";
+// Adds up the previews of a scan, each of which has different topics.
+class LargestGroups {
+ public:
+  void add(const results::Evaluation& preview) {
+    for (const auto& group : report::largest_first(preview)) {
+      if (group.rank_bytes > 0)
+        bytes_[fmt::format("{} in {}", group.name(), model::namespace_of(group.worst.topic))] += group.rank_bytes;
+    }
   }
-  return text + "\n";
-}
+
+  // The text does not say "abandoned", because a preview has no history.
+  std::string text(std::size_t width) const {
+    constexpr std::size_t kMaxGroups = 5;
+    if (bytes_.empty()) return {};
+    std::vector<std::pair<std::string_view, std::int64_t>> groups(bytes_.begin(), bytes_.end());
+    std::ranges::stable_sort(groups, std::greater{}, [](const auto& group) { return group.second; });
+    std::string lines = "Largest idle or stuck backlogs so far (Ctrl-C stops the scan):\n";
+    for (const auto& [name, bytes] : groups | std::views::take(kMaxGroups)) {
+      const auto line = fmt::format("  >= {:>9}  {}", format_bytes(bytes), name);
+      lines += report::shorten(report::escape_unprintable(line), width) + "\n";
+    }
+    return lines + "\n";
+  }
+
+ private:
+  std::map<std::string, std::int64_t> bytes_;  // by "GROUP in NAMESPACE"
+};
 
 boost::asio::awaitable<PollResult> resume_and_poll(ClusterMonitor* monitor) {
   co_await monitor->seed_inventory();
@@ -131,7 +146,10 @@ Result<PollResult> scan_once(const settings::Settings& settings, const settings:
   if (!monitor) return monitor.error();
   auto* running = monitor->get();
   if (!settings.state.path.empty()) restore_history(settings, *running);
-  progress.set_preview([running](std::size_t width) { return largest_so_far(running->preview(), width); });
+  progress.set_preview([running, groups = LargestGroups()](std::size_t width) mutable {
+    groups.add(running->preview());
+    return groups.text(width);
+  });
   progress.show();
   bool interrupted = false;
   auto result = run_blocking(io, resume_and_poll(running), [running, &interrupted] {

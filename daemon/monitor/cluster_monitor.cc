@@ -264,7 +264,7 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
 }
 
 results::Evaluation ClusterMonitor::preview() {
-  constexpr std::size_t kMaxTopics = 10'000;  // All topics would block the I/O thread until requests time out.
+  constexpr std::size_t kMaxTopics = 10'000;  // This blocks the I/O thread. Any others wait for the next call.
   const auto snapshot = inventory_.preview(kMaxTopics);
   history::History scratch(history_options_);
   return detect::evaluate(*snapshot, inventory_.topics(), scratch, patterns_, thresholds_, {});

@@ -252,7 +252,7 @@ std::shared_ptr<const model::Snapshot> Inventory::end_poll() {
 
 std::shared_ptr<const model::Snapshot> Inventory::preview(std::size_t max_topics) {
   auto snapshot = build_snapshot(state_);
-  state_.views.keep_largest(max_topics);
+  state_.views.keep_newly_read(max_topics);
   return snapshot;
 }
 

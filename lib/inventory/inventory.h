@@ -35,7 +35,7 @@ class Inventory {
   // Returns the snapshot of this poll. Calls reconcile() if the caller has not.
   std::shared_ptr<const model::Snapshot> end_poll();
   // Returns a snapshot in the middle of a one-time scan, which can then continue. Until the next response, topics() has
-  // the `max_topics` largest topics whose metadata has been read.
+  // up to `max_topics` topics that have been read and were in no earlier preview.
   std::shared_ptr<const model::Snapshot> preview(std::size_t max_topics);
   // The topics of the last snapshot. Valid from end_poll() until the next begin_poll().
   TopicViews& topics() { return state_.views; }

@@ -133,6 +133,7 @@ struct TopicCacheEntry {
   bool has_delayed_messages = false;  // some subscription had delayed messages in the latest stats
   bool among_largest = false;         // see TopicIngester::schedule_largest_topics()
   bool may_need_protection = false;   // a response suggests that cleanup must skip the topic
+  bool previewed = false;             // see TopicViews::keep_newly_read()
   FirstReads first_reads;
 
   // Values derived from the latest broker stats, so that scheduling need not unpack them.

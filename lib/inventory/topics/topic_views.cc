@@ -1,7 +1,6 @@
 #include "inventory/topics/topic_views.h"
 
 #include <algorithm>
-#include <ranges>
 #include <utility>
 
 #include "base/prefetch.h"
@@ -26,17 +25,13 @@ std::size_t TopicViews::add(TopicCacheEntry& entry) {
   return entries_.size() - 1;
 }
 
-void TopicViews::keep_largest(std::size_t count) {
-  std::erase_if(entries_, [](const auto* entry) { return !entry->info.response; });
-  std::vector<std::pair<std::int64_t, TopicCacheEntry*>> sized(entries_.size());
-  std::ranges::transform(entries_, sized.begin(), [](auto* entry) {
-    const auto closed_bytes = model::Ledgers(entry->info.response.unpack().ledgers).sums().bytes;
-    return std::pair(std::max(closed_bytes, entry->backlog_bytes), entry);
+void TopicViews::keep_newly_read(std::size_t count) {
+  std::erase_if(entries_, [](const auto* entry) {
+    const bool expects_stats = entry->schedule.due_ms != 0 || entry->load_hint == pulsar::LoadHint::kLoaded;
+    return entry->previewed || !entry->info.response || (expects_stats && !entry->stats.response);
   });
-  std::ranges::stable_sort(sized, std::greater{}, [](const auto& item) { return item.first; });
-  const auto largest = sized | std::views::take(count) | std::views::values;
-  entries_.assign(largest.begin(), largest.end());
-  std::ranges::sort(entries_, {}, &TopicCacheEntry::name);
+  entries_.resize(std::min(entries_.size(), count));
+  for (auto* entry : entries_) entry->previewed = true;
   changes_.assign(entries_.size(), model::TopicChange::kOther);
   scalable_names_.clear();
   is_preview_ = true;

@@ -20,8 +20,9 @@ class TopicViews final : public model::TopicSource {
   void reset(AssembleContext context, std::vector<std::string_view> scalable_names);
   // Appends a classic topic and clears its change flags. Topics must be added in name order. Returns its index.
   std::size_t add(TopicCacheEntry& entry);
-  // Keeps only the `count` largest classic topics whose metadata has been read. Until reset(), view() changes nothing.
-  void keep_largest(std::size_t count);
+  // Keeps up to `count` classic topics that have been read and that no earlier call kept. Until reset(), view() changes
+  // nothing.
+  void keep_newly_read(std::size_t count);
 
   std::size_t size() const override { return entries_.size() + scalable_names_.size(); }
   std::string_view name(std::size_t index) const override {

@@ -132,6 +132,23 @@ TEST_CASE("an unloaded topic is read daily, and again after a load or a gap in m
   CHECK(hours == std::vector{0, 24, 31, 36});
 }
 
+TEST_CASE("every topic that has been read is in exactly one preview") {
+  inventory::Inventory inventory(options());
+  inventory.begin_poll(kStart);
+  feed_topology(inventory, kStart, "[\"" + kOrders + "\",\"" + kOrders + "2\"]");
+  feed_broker_stats(inventory, kStart, broker_stats_of({{kOther, {{"gone", 9, 0}}}}));
+  inventory.reconcile();
+  for (const auto& topic : {kOther, kOrders, kOrders + "2"})
+    CHECK(inventory.ingest(from_broker(kStart, pulsar::internal_info_path(topic), info_of(9))).has_value());
+  for (const auto& topic : {kOrders, kOrders + "2"}) {
+    inventory.preview(1);
+    REQUIRE(inventory.topics().size() == 1);
+    CHECK(inventory.topics().name(0) == topic);
+  }
+  inventory.preview(1);
+  CHECK(inventory.topics().size() == 0);  // the loaded topic still lacks its stats
+}
+
 TEST_CASE("findings get the memory that inspections cannot use") {
   // 600,000 topics with 180,000 leaks have about 1 GB of findings, which exist twice during a poll.
   const auto bytes = inventory::MemoryBudget(std::size_t{4} << 30, 1).max_detail_bytes(1'500'000);
