@@ -25,6 +25,7 @@ struct Candidate {
   std::string skip_reason;  // empty if the subscription is planned
   model::ProtectionSet protections;
   bool has_acknowledged = false;
+  std::string_view missing_lookup;  // the skip reason if there is no other; a skipped subscription gets no lookup
 
   void skip(std::string_view reason) {
     if (skip_reason.empty()) skip_reason = reason;
@@ -89,6 +90,7 @@ class Planner {
     apply_protections();
     std::vector<PlannedRemoval> removals;
     for (auto& candidate : candidates_) {
+      candidate.skip(candidate.missing_lookup);
       if (candidate.skip_reason.empty()) {
         removals.push_back(std::move(candidate.removal));
         continue;
@@ -219,9 +221,9 @@ class Planner {
       candidate.skip("the topic's internal-info could not be read, so it may be a shadow topic");
     if (options_.require_metadata && topic.loaded == model::Loaded::kNo && !topic.scalable &&
         !options_.lookups.contains(model::without_partition(topic.name))) {
-      candidate.skip(
+      candidate.missing_lookup =
           "the topic is unloaded and may be the source of a shadow topic; to check that, run `tidemark plan` "
-          "with the daemon's configuration");
+          "with the daemon's configuration";
     }
   }
 

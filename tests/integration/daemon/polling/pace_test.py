@@ -131,7 +131,7 @@ def test_plan_requests_the_applied_policy_if_an_inherited_one_is_unreadable(unre
         broker.topics[0].subscriptions.append(Subscription("caught-up"))
         broker.topics[0].policies["inactiveTopicPolicies"] = {"deleteWhileInactive": True, "inactiveTopicDeleteMode": "delete_when_subscriptions_caught_up"}
         plan = run("plan", broker.url, "--format", "json").json()
-        assert "gone" in [entry["subscription"] for entry in plan["skipped"]], plan
+        assert "delete" in {entry["subscription"]: entry["reason"] for entry in plan["skipped"]}["gone"]
 
 
 def test_plan_sends_its_lookups_concurrently_and_shows_their_progress(tmp_path):
