@@ -45,7 +45,8 @@ def total(metric, by=""):
 def used_disk_space():
     """The remainder of the instance that reads the bookies includes the topics of the other shards or sidecars."""
     topics, remainder, others = (cluster("disk_used_bytes", matcher) for matcher in ('part="topics"', 'part="remainder"', 'part!="remainder"'))
-    return (f"sum by (part) ({others}) and on () {remainder} or max by (part) ({remainder}) "
+    # Unmeasured topics make the remainder unknown, but not the other parts.
+    return (f"sum by (part) ({others}) and on () ({remainder} or {cluster('namespace_unmeasured_topics')} > 0) or max by (part) ({remainder}) "
             f"- on () group_left () (sum({topics}) - sum({topics} and ignoring (part) {remainder}))")
 
 
@@ -196,7 +197,7 @@ def overview():
         "Where the disk space went",
         [graph_panel("Used disk space", "All ledger disks of the cluster: topic data times its write quorum, deleted data that awaits "
                      "compaction, unreferenced data that is live but in no topic, and the remainder. Deleted data may be an estimate. "
-                     "Empty if the disks cannot be compared with the topics; the web UI then gives the reason.",
+                     "An unknown part is left out, and the web UI gives the reason.",
                      Query("{{part}}", used_disk_space(), "decbytes"), stacked=True),
          topic_data_by_cause()],
         [storage_table("Topic data by namespace", "One copy of each namespace's data on the bookies, by cause.", BY_NAMESPACE, "Namespace",
@@ -348,8 +349,8 @@ def health():
                      Query("{{endpoint}}", f"histogram_quantile(0.95, {rate('request_duration_seconds_bucket', 'endpoint, le')}) >= 0", "s"))
          .interval("2m")],
         "Completeness",
-        [graph_panel("Inspection queue", "Topics queued for a request for their cursor positions. If the queue keeps growing, "
-                     "raise poll.topic_requests_per_second.", Query("{{instance}}", highest("inspection_queue_length", "instance"))),
+        [graph_panel("Inspection queue", "Queued reads of cursor positions or stored metadata. If the queue keeps growing, "
+                     "check the latency of the brokers and the metadata store.", Query("{{instance}}", highest("inspection_queue_length", "instance"))),
          graph_panel("Objects beyond limits", "Objects omitted because of a configured limit. The legend names the setting to raise.",
                      Query("metrics.max_cursor_series", summed("series_suppressed")),
                      Query("metrics.max_finding_series", or_zero(summed("findings_overflow"))),
