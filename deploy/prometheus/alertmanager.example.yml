@@ -1,6 +1,6 @@
 # Example routing for Tidemark's alerts. Replace the tenants and receivers with your own.
 route:
-  receiver: discard # Replace this with your receiver for all other alerts.
+  receiver: discard # Drops every alert that is not Tidemark's. Replace it with your default receiver.
   routes:
     - matchers: ['alertname=~"Tidemark.*"']
       receiver: platform
@@ -17,6 +17,9 @@ route:
           group_wait: 10s
           repeat_interval: 4h
           continue: true
+        # These name a tenant's topics, but the fix needs access to the brokers or bookies.
+        - matchers: ['alertname=~"Tidemark(CursorFault|DataNotDeleted)"']
+          receiver: platform
         # All leaks of a tenant and owner share one notification.
         - matchers: ['alertname=~"Tidemark(SubscriptionAbandoned|SubscriptionCountGrowth)"']
           group_by: [pulsar_cluster, tenant, subscription_owner]
@@ -58,6 +61,9 @@ inhibit_rules:
   - source_matchers: ['alertname="TidemarkDelayedMessagesLost"']
     target_matchers: ['alertname="TidemarkMessagesMayExpire"']
     equal: [pulsar_cluster, pulsar_namespace, group, subscription_owner, rule]
+  - source_matchers: ['alertname="TidemarkBacklogQuota"', 'cause="blocks_producers"']
+    target_matchers: ['alertname="TidemarkBacklogQuota"', 'cause=""']
+    equal: [pulsar_cluster, topic, rule]
 
   # Monitoring: the cause of missing data replaces its effects.
   - source_matchers: ['alertname="TidemarkAdminApiStall"']

@@ -102,24 +102,53 @@ groups:
             last_over_time(tidemark_finding[5m])
           )
 
+      # The window applies only to a group that is missing, so that a subscription that changes its state counts once.
       - record: group:tidemark_group_subscriptions:sum
         expr: |
-          sum by (pulsar_cluster, tenant, pulsar_namespace, group, subscription_owner, state) (last_over_time(tidemark_group_subscriptions[5m]))
+          sum by (pulsar_cluster, tenant, pulsar_namespace, group, subscription_owner, state) (
+            tidemark_group_subscriptions or ignoring (state) last_over_time(tidemark_group_subscriptions[5m])
+          )
 
-      # Bytes that each subscription name, or group of generated names, pins in a namespace. The second clause adds the
-      # cursors that are in use. Those of one topic pin the same bytes, so only the largest counts.
+      # The name patterns that can explain a namespace's count growth. If the growing topics are known, patterns that
+      # were seen only on other topics are left out.
+      - record: group:tidemark_group_subscriptions:growing
+        expr: |
+          sum by (pulsar_cluster, tenant, pulsar_namespace, group, subscription_owner) (
+            tidemark_group_subscriptions{group=~".*[*].*"} or ignoring (state) last_over_time(tidemark_group_subscriptions{group=~".*[*].*"}[5m])
+          )
+          and on (pulsar_cluster, pulsar_namespace) last_over_time(tidemark_finding{rule="subscription_count_growth", severity="warning"}[5m])
+          unless on (pulsar_cluster, pulsar_namespace, group) (
+            last_over_time(tidemark_finding{group!=""}[5m])
+            and on (pulsar_cluster, pulsar_namespace) last_over_time(tidemark_finding{rule="subscription_count_growth", topic!=""}[6h])
+            unless on (pulsar_cluster, pulsar_namespace, group) (
+              last_over_time(tidemark_finding{group!=""}[5m])
+              and on (pulsar_cluster, topic) last_over_time(tidemark_finding{rule="subscription_count_growth"}[6h])
+            )
+          )
+
+      # Bytes that each subscription name, or group of generated names, pins in a namespace: the larger of two lower
+      # bounds. The first lacks the cursors that are in use, and the second those beyond the series limits.
+      # Cursors of one topic pin the same bytes, so only the largest counts.
+      - record: group:tidemark_cursor_pinned_bytes:sum
+        expr: |
+          max without (source) (
+            label_replace(sum by (pulsar_cluster, tenant, pulsar_namespace, group) (last_over_time(tidemark_group_pinned_bytes[5m])), "source", "group", "group", ".*")
+            or
+            sum without (topic) (
+              max by (pulsar_cluster, tenant, pulsar_namespace, topic, group) (
+                group without (job, instance) (last_over_time(tidemark_finding[5m])) * on (pulsar_cluster, topic, subscription) group_left ()
+                  max by (pulsar_cluster, topic, subscription) (last_over_time(tidemark_cursor_pinned_bytes[5m]))
+                or on (pulsar_cluster, topic, subscription)
+                label_replace(last_over_time(tidemark_cursor_pinned_bytes[5m]), "group", "$1", "subscription", "(.+)")
+              )
+            )
+          )
+
+      # The part that subscriptions without a consumer pin, or the total if that part is unknown.
       - record: group:tidemark_pinned_bytes:sum
         expr: |
           sum by (pulsar_cluster, tenant, pulsar_namespace, group) (last_over_time(tidemark_group_pinned_bytes[5m]))
-          or
-          sum without (topic) (
-            max by (pulsar_cluster, tenant, pulsar_namespace, topic, group) (
-              group without (job, instance) (last_over_time(tidemark_finding[5m])) * on (pulsar_cluster, topic, subscription) group_left ()
-                max by (pulsar_cluster, topic, subscription) (last_over_time(tidemark_cursor_pinned_bytes[5m]))
-              or on (pulsar_cluster, topic, subscription)
-              label_replace(last_over_time(tidemark_cursor_pinned_bytes[5m]), "group", "$1", "subscription", "(.+)")
-            )
-          )
+          or group:tidemark_cursor_pinned_bytes:sum
 
       # The size of each namespace's backlogs on the bookies.
       - record: namespace:tidemark_storage_bytes:backlog
@@ -165,10 +194,10 @@ groups:
       # ranked by its pinned bytes or by the backlogs of its namespace on the bookies, whichever is smaller.
       - record: cluster:tidemark_cursor_pinned_bytes:largest
         expr: |
-          group:tidemark_pinned_bytes:sum > 0
+          group:tidemark_cursor_pinned_bytes:sum > 0
           and topk by (pulsar_cluster) (1,
-            group:tidemark_pinned_bytes:sum <= on (pulsar_cluster, pulsar_namespace) group_left () namespace:tidemark_storage_bytes:backlog
-            or 0 * group:tidemark_pinned_bytes:sum + on (pulsar_cluster, pulsar_namespace) group_left () namespace:tidemark_storage_bytes:backlog
+            group:tidemark_cursor_pinned_bytes:sum <= on (pulsar_cluster, pulsar_namespace) group_left () namespace:tidemark_storage_bytes:backlog
+            or 0 * group:tidemark_cursor_pinned_bytes:sum + on (pulsar_cluster, pulsar_namespace) group_left () namespace:tidemark_storage_bytes:backlog
           )
 
       # The largest use of disk space: one namespace and cause, unless deleted or unknown data exceeds all topic data.
@@ -200,7 +229,8 @@ groups:
         annotations:
           summary: >-
             {{ $value }}
-            {{- if printf `group:tidemark_group_subscriptions:sum{state="suspect",pulsar_cluster=%q,pulsar_namespace=%q,group=%q}` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }} possibly{{ end }}
+            {{- if printf `group:tidemark_group_subscriptions:sum{state="suspect",pulsar_cluster=%q,pulsar_namespace=%q,group=%q,subscription_owner=%q}`
+            $labels.pulsar_cluster $labels.pulsar_namespace $labels.group $labels.subscription_owner | query }} possibly{{ end }}
             abandoned subscription{{ if gt $value 1.0 }}s{{ end }}{{ with $labels.group }} named {{ . }}{{ end }} in {{ $labels.pulsar_namespace }}.
           description: >-
             No consumer is connected, and no recent use is known. Unsubscribe if the backlog is not needed.
@@ -222,13 +252,12 @@ groups:
       # One alert per namespace and common name pattern, however many topics and partitions have the finding. A pattern is
       # common if it has at least three subscriptions, and more than half as many as the most common one.
       # A tenant's trend can appear a few polls before that of the leaking namespace, so it waits an hour longer.
-      # The findings outlast a cleanup by a few hours, which must not raise the less specific alerts.
+      # The findings outlast a cleanup by a few hours, which must not blame the next pattern or raise the less specific alerts.
       - alert: TidemarkSubscriptionCountGrowth
         expr: |
-          sum without (state) (group:tidemark_group_subscriptions:sum{group=~".*[*].*"}) >= 3
+          group:tidemark_group_subscriptions:growing >= 3
             > on (pulsar_cluster, pulsar_namespace) group_left ()
-            0.5 * max by (pulsar_cluster, pulsar_namespace) (sum without (state) (group:tidemark_group_subscriptions:sum{group=~".*[*].*"}))
-          and on (pulsar_cluster, pulsar_namespace) object:tidemark_finding:recent{rule="subscription_count_growth", severity="warning"}
+            0.5 * max by (pulsar_cluster, pulsar_namespace) (max_over_time(group:tidemark_group_subscriptions:growing[6h]))
           or on (pulsar_cluster, pulsar_namespace)
           group by (pulsar_cluster, tenant, pulsar_namespace) (
             object:tidemark_finding:recent{rule="subscription_count_growth", severity="warning", pulsar_namespace!=""}
@@ -268,7 +297,8 @@ groups:
             {{- else if eq $labels.rule "lagging" }}is not keeping up with producers.
             {{- else }}has consumers that do not acknowledge.{{ end }}
           description: >-
-            The broker retains all data from the oldest unacknowledged message onward. Check the consumers.
+            The broker retains all data from the oldest unacknowledged message onward.
+            Check the {{ if match "^pulsar[.]repl[.]" $labels.subscription }}connection to the remote cluster{{ else }}consumers{{ end }}.
           pinned_storage: &pinned_storage >-
             {{ with printf `max(tidemark_cursor_pinned_bytes{pulsar_cluster=%q,topic=%q,subscription=%q})`
             $labels.pulsar_cluster $labels.topic $labels.subscription | query }}{{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B{{ else }}unknown{{ end }}
@@ -359,7 +389,8 @@ groups:
           summary: >-
             Topic {{ $labels.topic }}
             {{ if eq $labels.rule "quota_eviction" }}is near or at a backlog quota that discards unread messages{{ with $labels.subscription }} of {{ . }}{{ end }}.
-            {{- else }}is approaching or has reached a backlog quota that stops its producers.{{ end }}
+            {{- else if $labels.cause }}has reached its backlog quota, which stops its producers.{{ with $labels.subscription }} The backlog belongs to {{ . }}.{{ end }}
+            {{- else }}is approaching a backlog quota that stops its producers.{{ end }}
           description: >-
             Consume or remove the oldest backlog, or raise the quota.
           runbook_url: https://runbooks.example.com/tidemark/policies.md#tidemarkbacklogquota
@@ -438,6 +469,7 @@ groups:
           ui_url: https://tidemark.example.com/#/?cluster={{ urlquery $labels.pulsar_cluster }}
 
       # The ticket: a disk is full within ten days, or it is filling or nearly full and has no date.
+      # TidemarkReclaimStuck covers a disk that is nearly full of deleted data. A collector can stop at any usage.
       - alert: TidemarkDiskFullForecast
         expr: |
           group by (pulsar_cluster, bookie) (
@@ -447,7 +479,7 @@ groups:
               unless on (pulsar_cluster, bookie) min_over_time(bookie:tidemark_disk_full_in_seconds:min[3d]) >= 10 * 86400
             or
             object:tidemark_finding:recent{rule="disk_full_forecast", severity!="info", cause="near_limit"}
-              unless on (pulsar_cluster, bookie) object:tidemark_finding:recent{rule="reclaim_stuck", severity="warning"}
+              unless on (pulsar_cluster, bookie) object:tidemark_finding:recent{rule="reclaim_stuck", severity="warning", cause!="collector_stopped"}
             or
             ALERTS{alertname="TidemarkDiskFullForecast", alertstate="firing"} and on (pulsar_cluster, bookie) (
               last_over_time(tidemark_finding{rule="disk_full_forecast", severity!="info"}[3h])
@@ -507,7 +539,7 @@ groups:
             Bookie {{ $labels.bookie }} in cluster {{ $labels.pulsar_cluster }} is not freeing the space of deleted data.
           description: >-
             {{ if eq $labels.cause "collector_stopped" }}Its garbage collector has stopped. Restart the bookie, and then force a compaction.
-            {{- else }}Compaction is suspended. Force a compaction.{{ end }}
+            {{- else }}The disk is nearly full, which suspends compaction. Force a compaction.{{ end }}
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#reclaim_stuck
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
@@ -541,31 +573,37 @@ groups:
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#read_cache_thrash
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
+      # The next four alerts read tidemark_finding directly. With the five-minute window, a single sample would fire them.
+      #
+      # The lack of a spare bookie alerts after ten minutes, unless this alert already names a bookie.
       # A shortage that is only forecast raises the alerts about the filling disks instead.
       - alert: TidemarkBookieLost
         expr: |
-          object:tidemark_finding:recent{rule="bookie_unregistered", severity="critical"}
+          group by (pulsar_cluster, bookie, rule) (tidemark_finding{rule="bookie_unregistered", severity="critical"})
           or
-          object:tidemark_finding:recent{rule="writable_bookies_low", severity="warning"}
+          group by (pulsar_cluster, rule) (tidemark_finding{rule="writable_bookies_low", severity="warning"})
+          and on (pulsar_cluster) object:tidemark_finding:recent{rule="writable_bookies_low"} offset 7m
+          unless on (pulsar_cluster) ALERTS{alertname="TidemarkBookieLost", alertstate="firing", bookie!=""}
           unless on (pulsar_cluster) (
             object:tidemark_finding:recent{rule="disk_full_forecast", severity!="info", cause=""}
             unless on (pulsar_cluster) object:tidemark_finding:recent{rule=~"bookie_read_only|bookie_unregistered"}
             unless on (pulsar_cluster) tidemark_bookie_up == 0
           )
-        for: 10m # Allows for a restart.
+        for: 3m # A bookie is briefly unregistered while it starts.
         keep_firing_for: 10m
         labels:
           severity: warning # If too few bookies remain, TidemarkWritesFail pages.
         annotations:
           summary: >-
             {{ with $labels.bookie }}Bookie {{ . }} in cluster {{ $labels.pulsar_cluster }} is not registered in the metadata store.
+            {{- if printf `object:tidemark_finding:recent{rule="writable_bookies_low",pulsar_cluster=%q}` $labels.pulsar_cluster | query }}
+            The cluster is running out of writable bookies.{{ end }}
             {{- else }}Cluster {{ $labels.pulsar_cluster }} has no spare writable bookie.{{ end }}
           description: >-
             Restore or replace the bookie. Producers fail if fewer bookies are writable than the ensemble size.
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#tidemarkbookielost
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
-      # The next three alerts read tidemark_finding directly. With the five-minute window, a single sample would fire them.
       - alert: TidemarkWritesFail
         expr: group by (pulsar_cluster, rule) (tidemark_finding{rule="writable_bookies_low", severity="critical"})
         for: 1m

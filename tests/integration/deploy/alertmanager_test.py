@@ -27,6 +27,8 @@ def test_repeat_intervals_are_shorter_than_the_default_retention():
     ("TidemarkSubscriptionAbandoned", "tenant=analytics", "team-data"),
     ("TidemarkSubscriptionAbandoned", "tenant=other", "platform"),
     ("TidemarkBacklogQuota", "tenant=iot", "team-data"),
+    ("TidemarkCursorFault", "tenant=shop", "platform"),
+    ("TidemarkDataNotDeleted", "tenant=iot", "platform"),
     ("TidemarkDiskFullSoon", "bookie=bookie-0", "pager"),
     ("TidemarkDelayedMessagesLost", "tenant=shop", "pager,team-shop"),
     ("TidemarkBookieLost", "bookie=bookie-0", "platform"),
@@ -82,6 +84,8 @@ INHIBITIONS = {
         f"DataNotDeleted {CURSOR} rule=ttl_overdue", f"CursorFault {CURSOR} rule=dangling_position"]),
     "delayed messages are lost": ([f"DelayedMessagesLost {CURSOR} rule=delayed_outlives_ttl", f"MessagesMayExpire {CURSOR} rule=expiration_at_risk"], [
         f"MessagesMayExpire {CURSOR} rule=delayed_outlives_ttl"]),
+    "quota is reached": ([f"BacklogQuota {CURSOR} rule=quota_forecast cause=blocks_producers", f"BacklogQuota {CURSOR} rule=quota_eviction"], [
+        f"BacklogQuota {TOPIC} rule=quota_forecast"]),
     "broker hangs": (["AdminApiStall broker=a", "ReadsFail broker=b"], ["ReadsFail broker=a"]),
     "memory is full": (["LimitReached", "ReadsFail bookie=a"], ["ReadsFail", "TopicsNotReadYet"]),
     "topics are unknown for another reason": (["ReadsFail", "LimitReached rule=lagging"], []),

@@ -114,13 +114,13 @@ def test_read_only_bookies_page(stack):
 
 
 def test_findings_of_one_owner_share_one_notification(stack):
-    labels = {"alertname": "TidemarkDataNotDeleted", "severity": "warning", "pulsar_cluster": "injected", "injected": "true", "tenant": "shop"}
+    labels = {"alertname": "TidemarkConsumerBehind", "severity": "warning", "pulsar_cluster": "injected", "injected": "true", "tenant": "shop"}
     names = {f"pod-{index}": "web" for index in range(143)} | {"billing": "payments"}
     request(f"http://{stack.addresses['alertmanager']}/api/v2/alerts", "POST",
             [{"labels": labels | {"subscription": name, "group": name, "subscription_owner": owner}} for name, owner in names.items()])
 
     def group_keys():
-        return {alert["labels"]["subscription"]: alert["group_key"] for alert in stack.alerts("TidemarkDataNotDeleted", injected="true")}
+        return {alert["labels"]["subscription"]: alert["group_key"] for alert in stack.alerts("TidemarkConsumerBehind", injected="true")}
     stack.wait(lambda: len(group_keys()) == len(names), "all injected alerts are delivered")
     assert len(set(group_keys().values())) == 2
 
@@ -210,7 +210,8 @@ def test_every_alert_resolves(stack):
 def test_every_notification_was_routed_and_rendered_correctly(stack):
     teams = {"shop": "team-shop", "iot": "team-data", "analytics": "team-data"}
     for alert in stack.received:
-        team = teams.get(alert["labels"].get("tenant"), "platform")
+        is_broker_fault = alert["labels"]["alertname"] in ("TidemarkCursorFault", "TidemarkDataNotDeleted")
+        team = "platform" if is_broker_fault else teams.get(alert["labels"].get("tenant"), "platform")
         paged = {"pager", team} if "tenant" in alert["labels"] else {"pager"}
         assert alert["receiver"] in {"info": {"discard"}, "warning": {team}, "critical": paged}[alert["labels"]["severity"]], alert
         assert not re.search("<error|<no value>|  ", "|".join(alert["annotations"].values())), alert

@@ -61,9 +61,9 @@ def test_each_owner_gets_one_notification_and_the_disk_is_a_ticket(tmp_path, dem
         ("team-data", "team-gps", (ABANDONED, "map")),
         ("team-data", "team-reports", (ABANDONED, "report-*"), (COUNT_GROWTH, "report-*")),
         ("team-shop", "team-clicks", (ABANDONED, "dashboard-trial")),
-        ("team-shop", "team-geo", ("TidemarkCursorFault", "pulsar.repl.west")),
         ("team-shop", "team-invitations", ("TidemarkDelayedMessagesLost", "sender")),
     }
+    assert [receiver for receiver, _, *alerts in sent if ("TidemarkCursorFault", "pulsar.repl.west") in alerts] == ["platform"]
     owners = [owner for receiver, owner, *_ in sent if receiver.startswith("team-")]
     assert len(owners) == len(set(owners))
     assert [alerts for receiver, _, *alerts in sent if receiver == "pager"] == [[("TidemarkDelayedMessagesLost", "sender")]]

@@ -35,7 +35,8 @@ FINDING_ALERTS = [
     ("TidemarkMessagesMayExpire", "expiration_at_risk", "warning", CURSOR, 3, 15, "while it is still needed."),
     ("TidemarkMessagesMayExpire", "delayed_outlives_ttl", "warning", CURSOR, 3, 15, "may expire before delivery."),
     ("TidemarkDelayedMessagesLost", "delayed_outlives_ttl", "critical", CURSOR, 1, 15, "expired before delivery."),
-    ("TidemarkBacklogQuota", "quota_forecast", "warning", TOPIC, 15, 125, "stops its producers."),
+    ("TidemarkBacklogQuota", "quota_forecast", "warning", TOPIC, 15, 125, "is approaching a backlog quota"),
+    ("TidemarkBacklogQuota", "quota_forecast", "warning", CURSOR | {"cause": "blocks_producers"}, 15, 125, "which stops its producers. The backlog belongs to billing."),
     ("TidemarkBacklogQuota", "quota_eviction", "warning", CURSOR, 15, 125, "discards unread messages of billing."),
     ("TidemarkNotice", "growth_without_publishers", "info", TOPIC, 60, 65, "faster than producers publish."),
     ("TidemarkNotice", "stale_topic_metadata", "info", NAMESPACE | {"cause": "not_listed"}, 60, 65, "is inconsistent"),
@@ -44,8 +45,8 @@ FINDING_ALERTS = [
     ("TidemarkOrphanLedgers", "orphan_ledgers", "warning", CLUSTER, 60, 365, "nothing in Pulsar references."),
     ("TidemarkReclaimStuck", "reclaim_stuck", "warning", BOOKIE | {"cause": "collector_stopped"}, 15, 20, "is not freeing"),
     ("TidemarkReadCacheThrash", "read_cache_thrash", "warning", BOOKIE, 15, 35, "is thrashing."),
-    ("TidemarkBookieLost", "writable_bookies_low", "warning", CLUSTER, 10, 15, "has no spare writable bookie."),
-    ("TidemarkBookieLost", "bookie_unregistered", "critical", BOOKIE, 10, 15, "is not registered"),
+    ("TidemarkBookieLost", "writable_bookies_low", "warning", CLUSTER, 12, 10, "has no spare writable bookie."),  # 10 without failed scrapes
+    ("TidemarkBookieLost", "bookie_unregistered", "critical", BOOKIE, 3, 10, "is not registered"),
     ("TidemarkWritesFail", "writable_bookies_low", "critical", CLUSTER, 1, 10, "too few writable bookies."),
     ("TidemarkBookieReadOnly", "bookie_read_only", "critical", BOOKIE, 2, 10, "is read-only."),
     ("TidemarkAdminApiStall", "admin_api_stall", "warning", BROKER, 3, 10, "is slow or timing out."),
@@ -77,7 +78,7 @@ def test_finding_alert_fires_per_object_and_survives_failed_scrapes(tmp_path, ca
     # promtool cannot search an annotation, but it can search a label with the same template.
     labeled = [item | {"labels": {"summary": item["annotations"]["summary"]}} if item.get("alert") == alert else item for item in RULES]
     matchers = ",".join(f"summary=~`.*\\Q{text}\\E.*`" for text in (phrase, labels[name]))
-    check(tmp_path, inputs[:1], [query(f'count(ALERTS{{alertname="{alert}",{matchers}}})', 1, ({}, 1))], labeled)
+    check(tmp_path, inputs[:1], [query(f'count(ALERTS{{alertname="{alert}",{matchers}}})', delay, ({}, 1))], labeled)
 
 
 @pytest.mark.parametrize("alert, rule", [("TidemarkCursorFault", "stalled"), ("TidemarkBacklogQuota", "quota_forecast")])
@@ -120,6 +121,8 @@ REPLICATOR = NAMESPACE | {"group": "pulsar.repl.west"}
 BACKLOGS = [*cursor("pod-1", f"{10 * GB}x30"), *cursor("pod-2", f"{9 * GB}x30"), *cursor("pod-1", f"{10.68 * GB}x30", "returns"),
             *cursor("pulsar.repl.west", f"{GB // 10}x30", "geo", "stalled", "critical", REPLICATOR),
             *cursor("offloaded", f"{900 * GB}x30", "cold", labels=NAMESPACE | {"pulsar_namespace": "shop/cold", "group": "offloaded"})]
+# One group is stuck on a large topic, and has no consumer on a small one.
+SHARED_NAME = [*cursor("pod-1", f"{20 * GB}x30", rule="ack_hole"), constant("tidemark_group_pinned_bytes", 2000, **GROUP)]
 
 
 def shared_growth(pinned="0x60", idle="0x60", retention="0x60", remainder="50x60"):
@@ -171,8 +174,14 @@ SCENARIOS = {
         constant("tidemark_group_pinned_bytes", 2000, **GROUP), constant("tidemark_namespace_pinned_bytes", 4000, **NAMESPACE)]),
     "client leaks on four partitions until a cleanup": ("TidemarkSubscriptionCountGrowth", LEAK, [15, 100], [14, 110, 200], [
         *COUNT_FINDINGS, series("tidemark_group_subscriptions", "18x40 stale", state="idle", **LEAK),
-        constant("tidemark_group_subscriptions", 4, state="idle", group="few-*", **NAMESPACE),
+        series("tidemark_group_subscriptions", "4x200", state="idle", group="few-*", **NAMESPACE),
         constant("tidemark_group_subscriptions", 50, state="idle", group="on-many-topics", **NAMESPACE)]),
+    "a larger pattern is on a topic without growth": ("TidemarkSubscriptionCountGrowth", LEAK, [15], [14], [
+        *COUNT_FINDINGS, constant("tidemark_group_subscriptions", 18, state="idle", **LEAK), *cursor("pod-1", "1x30", "orders-partition-0", "idle", "info"),
+        constant("tidemark_group_subscriptions", 100, state="idle", group="device-*", **NAMESPACE),
+        *cursor("device-1", "1x30", "commands", "idle", "info", NAMESPACE | {"group": "device-*"})]),
+    "small leak has the name of a large backlog in use": ("TidemarkSubscriptionAbandoned", LEAK, [], [30], [
+        constant("tidemark_group_subscriptions", 1, state="abandoned", **LEAK), *SHARED_NAME]),
     "leaked names have no pattern": ("TidemarkSubscriptionCountGrowth", NAMESPACE, [15, 100], [14], COUNT_FINDINGS),
     "count growth in a whole tenant": ("TidemarkSubscriptionCountGrowth", CLUSTER | {"tenant": "shop"}, [75], [74], COUNT_FINDINGS[:1]),
     "leftover replicator is also stalled": ("TidemarkCursorFault", CURSOR | {"rule": "leftover_replicator"}, [20], [19], [
@@ -180,7 +189,7 @@ SCENARIOS = {
     "lost messages raise only the page": ("TidemarkMessagesMayExpire", CURSOR, [], [30], [
         constant("tidemark_finding", 1, rule="delayed_outlives_ttl", severity="critical", **CURSOR)]),
     "orphans are not confirmed": ("TidemarkOrphanLedgers", CLUSTER, [], [70], [
-        series("tidemark_finding", "1x70", rule="orphan_ledgers", severity="warning", cause="uncollected")]),
+        series("tidemark_finding", "1x70", rule="orphan_ledgers", severity="warning", cause=cause) for cause in ("uncollected", "unlisted", "unconfirmed", "unattributed")]),
     "forecast that is critical for hours": ("TidemarkDiskFullForecast", BOOKIE, [5, 280], [4], [
         series("tidemark_finding", "1x39 stale", severity="warning", **FORECAST), series("tidemark_finding", "_x40 1x240", severity="critical", **FORECAST)]),
     "critical forecast": ("TidemarkDiskFullSoon", BOOKIE, [2, 71], [1], [series("tidemark_finding", with_gaps(1), severity="critical", **FORECAST)]),
@@ -188,7 +197,10 @@ SCENARIOS = {
         series("tidemark_finding", with_gaps(1), severity="warning", cause="near_limit", **FORECAST)]),
     "near its limit because of deleted data": ("TidemarkDiskFullForecast", BOOKIE, [], [30], [
         constant("tidemark_finding", 1, severity="warning", cause="near_limit", **FORECAST),
-        constant("tidemark_finding", 1, severity="warning", rule="reclaim_stuck", **BOOKIE)]),
+        constant("tidemark_finding", 1, severity="warning", rule="reclaim_stuck", cause="compaction_suspended", **BOOKIE)]),
+    "near its limit with a stopped collector": ("TidemarkDiskFullForecast", BOOKIE, [5], [4], [
+        constant("tidemark_finding", 1, severity="warning", cause="near_limit", **FORECAST),
+        constant("tidemark_finding", 1, severity="warning", rule="reclaim_stuck", cause="collector_stopped", **BOOKIE)]),
     "no ticket beyond ten days": ("TidemarkDiskFullForecast", BOOKIE, [], [30], filling_disk(10.1)),
     "ticket within ten days": ("TidemarkDiskFullForecast", BOOKIE, [5], [4], filling_disk(9.9)),
     "no page beyond three days": ("TidemarkDiskFullSoon", BOOKIE, [], [30], filling_disk(3.1) + BACKLOGS),
@@ -215,7 +227,11 @@ SCENARIOS = {
     "last spare bookie stops responding while a disk fills": ("TidemarkBookieLost", CLUSTER | {"rule": "writable_bookies_low"}, [10], [9], [
         *filling_disk(), constant("tidemark_finding", 1, rule="writable_bookies_low", severity="warning"),
         constant("tidemark_bookie_up", 0, bookie="other")]),
-    "bookie starts": ("TidemarkBookieLost", BOOKIE, [], range(20), [
+    "last spare bookie is unregistered": ("TidemarkBookieLost", BOOKIE | {"rule": "bookie_unregistered"}, range(3, 41), [2, 42, 60], [
+        series("tidemark_finding", "1x30 stale", rule="writable_bookies_low", severity="warning"),
+        series("tidemark_finding", "1x30 stale", rule="bookie_unregistered", severity="critical", **BOOKIE)]),
+    "rolling restart of the bookies": ("TidemarkBookieLost", BOOKIE, [], range(30), [
+        series("tidemark_finding", "1x1 stale _x2 " * 4, rule="writable_bookies_low", severity="warning"),
         series("tidemark_finding", "1x1 stale", rule="bookie_unregistered", severity="critical", **BOOKIE)]),
     "target is down in a job shared with other programs": ("TidemarkDown", TARGET, [17], [10, 15, 38], [
         series("up", "1x10 0x20 1x10"), series("tidemark_build_info", "1x10 stale _x20 1x10"),
@@ -341,6 +357,18 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
                      description=advice, largest_groups="")])
 
 
+def test_lost_bookie_alert_says_when_none_is_spare(tmp_path):
+    lost = BOOKIE | {"rule": "bookie_unregistered"}
+    check(tmp_path, [constant("tidemark_finding", 1, severity="critical", **lost), constant("tidemark_finding", 1, rule="writable_bookies_low", severity="warning")], [
+        notification("TidemarkBookieLost", lost, "bookies?cluster=prod&bookie=bookie-0%3A8000",
+                     summary="Bookie bookie-0:8000 in cluster prod is not registered in the metadata store. The cluster is running out of writable bookies.")])
+
+
+def test_subscription_that_changes_its_state_counts_once(tmp_path):
+    *_, inputs = SCENARIOS["suspects become abandoned"]
+    check(tmp_path, inputs, [query("group:tidemark_group_subscriptions:sum", 21, (LEAK | {"state": "abandoned"}, 3))])
+
+
 @pytest.mark.parametrize("floor, expected", [
     ("0", ["empty", "small", "large", "shared", "unsized"]), (None, ["small", "large", "shared", "unsized"]), ("1e9", ["large", "shared", "unsized"])])
 def test_size_floor_omits_only_groups_known_to_be_small(tmp_path, floor, expected):
@@ -359,6 +387,8 @@ def test_size_floor_omits_only_groups_known_to_be_small(tmp_path, floor, expecte
 
 @pytest.mark.parametrize("backlogs, labels, size", [
     pytest.param(BACKLOGS, GROUP, 20.68, id="leak beside a replicator and an offloaded backlog"),
+    pytest.param(SHARED_NAME + cursor("pulsar.repl.west", f"{GB}x30", "geo", "stalled", labels=REPLICATOR), GROUP, 20, id="stuck, and idle on another topic"),
+    pytest.param([*cursor("pod-1", f"{GB}x30"), constant("tidemark_group_pinned_bytes", 20 * GB, **GROUP)], GROUP, 20, id="most cursors have no series"),
     pytest.param(cursor("pulsar.repl.west", f"{20 * GB}x30", "geo", "stalled", "critical", REPLICATOR), REPLICATOR, 20, id="replicator"),
     pytest.param([*cursor("pod-1", f"{5 * GB}x30"), constant("tidemark_cursor_pinned_bytes", 15 * GB, subscription="audit", **TOPIC)],
                  NAMESPACE | {"group": "audit"}, 15, id="no finding series"),
@@ -374,11 +404,12 @@ def test_largest_backlog_is_never_misnamed_by_late_recording_rules(tmp_path, bac
     (GB, None, "21 GB of topic data in shop/eu (cause: pinned)."),
     (500 * GB, "topics", "500 GB of topic data in shop/archive (cause: retention)."),
     (GB, "deleted", "2 TB of deleted data that awaits compaction."),
+    (GB, "unreferenced", "2 TB of data that belongs to no known topic."),
     (GB, "remainder", "2 TB of data that belongs to no known topic."),
 ])
 def test_disk_alert_names_the_largest_use(tmp_path, retained, largest_part, expected):
     parts = [constant("tidemark_disk_used_bytes", 2000 * GB if part == largest_part else 44 * GB, part=part)
-             for part in ("topics", "deleted", "remainder") if largest_part]
+             for part in ("topics", "deleted", "unreferenced", "remainder") if largest_part]
     check(tmp_path, filling_disk(retained=retained) + BACKLOGS + parts, [notification(
         "TidemarkDiskFullForecast", BOOKIE, "bookies?cluster=prod&bookie=bookie-0%3A8000",
         summary="Bookie bookie-0:8000 in cluster prod is running out of disk space.",
