@@ -7,8 +7,8 @@ import time
 from support.fake_broker import DAY, NAMESPACE, Broker, Subscription, Topic, iso
 from support.program import Folder, dotted, options
 
-PERIODIC = "acme/periodic"  # Subscriptions expire after topic minute.
-ARCHIVE = "acme/archive"  # Subscriptions expire after topic day.
+PERIODIC = "acme/periodic"  # Subscriptions expire after one minute.
+ARCHIVE = "acme/archive"  # Subscriptions expire after one day.
 
 
 class RewoundTopic(Topic):
@@ -58,7 +58,7 @@ class UnloadedTopic(Topic):
 
 
 class PeriodicSubscription(Subscription):
-    """A consumer connects for 2 of every 45 seconds, which is too close to the expiration time of topic minute."""
+    """A consumer connects for 2 of every 45 seconds, which is too close to the expiration time of one minute."""
     first = None  # Time of the first request.
 
     def update(self):
