@@ -101,13 +101,20 @@ void fill_load_time(const pulsar::InternalStats& internal, TopicView& view) {
   view.epoch_started_ms = loaded_ms.get();
 }
 
+// Brokers cache their stats, which therefore lack a topic that was loaded during the last stats period.
+bool was_just_loaded(const pulsar::InternalInfo& info, const AssembleContext& context) {
+  const Duration age{context.now - info.modified_ms.value_or(0)};
+  return std::chrono::abs(age) < context.stats_period && pulsar::infer_load_state(info) == pulsar::LoadHint::kLoaded;
+}
+
 // Whether a broker has the topic loaded. Returns kUnknown unless the responses prove one or the other.
 Loaded loaded_state(const TopicCacheEntry& entry, const TopicResponses& responses, const AssembleContext& context) {
   if (context.per_topic_max_age) return loaded_by_hint(entry, context.now, *context.per_topic_max_age);
   if (!context.has_broker_stats) return loaded_without_broker_stats(entry, responses, context.now);
   if (std::max({entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms}) == context.now) return Loaded::kYes;
   if (!entry.missing_since_ms) return Loaded::kUnknown;
-  if (responses.info != nullptr && entry.info.at_ms >= *entry.missing_since_ms && closed_gracefully(*responses.info)) {
+  const bool has_new_info = responses.info != nullptr && entry.info.at_ms >= *entry.missing_since_ms;
+  if (has_new_info && closed_gracefully(*responses.info) && !was_just_loaded(*responses.info, context)) {
     const bool may_be_loaded =
         context.infers_unloaded && pulsar::infer_load_state(*responses.info) != pulsar::LoadHint::kUnloaded;
     return may_be_loaded ? Loaded::kUnknown : Loaded::kNo;
