@@ -85,11 +85,19 @@ const model::Consumer* find_holder(const CursorContext& c) {
   const auto is_silent = [&](const model::Consumer& one) {
     return !is_after(later_of(one.acked_ms, one.connected_ms) + max_pause, cursor.stats_at_ms);
   };
+  const auto may_be_working = [&](const model::Consumer& one) {
+    return one.available_permits > 0 &&
+           is_after(OptionalTime(one.acked_ms) + c.thresholds.stuck_after, cursor.stats_at_ms);
+  };
   const auto candidates = std::ranges::count_if(cursor.consumer_list, holds);
   if (candidates == 0) return nullptr;
   const auto& first = *std::ranges::max_element(cursor.consumer_list, {}, [&](const model::Consumer& one) {
-    return std::tuple(holds(one), is_silent(one), one.available_permits <= 0, one.unacked_messages);
+    return std::tuple(holds(one), is_silent(one), !may_be_working(one), one.available_permits <= 0,
+                      one.unacked_messages);
   });
+  // On a quiet topic, working consumers are silent too, and their counts do not tell which has the oldest message.
+  const auto is_equally_silent = [&](const model::Consumer& one) { return holds(one) && is_silent(one); };
+  if (may_be_working(first) && std::ranges::count_if(cursor.consumer_list, is_equally_silent) > 1) return nullptr;
   const bool is_in_order = first.acked_ms && !c.hole;
   return is_silent(first) || (candidates == 1 && !is_in_order) ? &first : nullptr;
 }

@@ -30,6 +30,17 @@ Bench unsent() {
 
 }  // namespace
 
+TEST_CASE("the number of unacknowledged messages does not single out one of two working consumers") {
+  Bench bench;
+  bench.seen.cursor.acked = {{{101, 29}, {101, 99}}};
+  auto& consumers = bench.seen.cursor.consumer_list = {{"c-1", 100, 1, false}, {"c-2", 100, 6, false}};
+  bench.poll(kStart, {101, 19}, 2);
+  consumers[0].acked_ms = consumers[1].acked_ms = kStart + 28 * kMinute;
+  CHECK(bench.poll(kStart + 30 * kMinute, {101, 19}, 2).cursors.at(0).holder == nullptr);
+  consumers[1].acked_ms = kStart + 58 * kMinute;
+  CHECK(name_of(bench.poll(kStart + 60 * kMinute, {101, 19}, 2).cursors.at(0).holder) == "c-1");
+}
+
 TEST_CASE("a hole that persists for stuck_after is reported as ack_hole") {
   Bench bench;
   bench.seen.cursor.acked = {{{101, 29}, {101, 99}}};
