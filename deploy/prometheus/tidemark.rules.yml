@@ -487,6 +487,13 @@ groups:
             )
             unless on (pulsar_cluster, bookie) bookie:tidemark_disk_space:freed
           )
+          # A finding that a cleanup has just ended must not open a ticket.
+          unless on (pulsar_cluster, bookie) (
+            bookie:tidemark_disk_space:freed
+              and on (pulsar_cluster, bookie) object:tidemark_finding:recent{rule="disk_full_forecast", severity!="info"}
+              and on (pulsar_cluster, bookie) tidemark_bookie_dir_usage_ratio
+              unless on (pulsar_cluster, bookie) tidemark_finding{rule="disk_full_forecast", severity!="info"}
+          )
         for: 5m
         keep_firing_for: 7m
         labels:

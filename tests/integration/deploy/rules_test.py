@@ -516,6 +516,12 @@ def test_rules_and_runbooks_use_only_existing_metrics_and_rule_names():
             assert f"`{rule}`" in rule_reference
 
 
+def test_a_cleanup_cancels_a_pending_ticket(tmp_path):
+    inputs = [series("tidemark_finding", "1x3 stale", severity="warning", **FORECAST), series(SNAPSHOT, "0+60x20"),
+              series("tidemark_bookie_dir_usage_ratio", "0.88x3 0.2x20", dir="0", **BOOKIE)]
+    check(tmp_path, inputs, [query('count_over_time(ALERTS{alertname="TidemarkDiskFullForecast", alertstate="firing"}[15m])', 15)])
+
+
 def test_first_pass_of_a_restarted_shard_does_not_count_as_freed_space(tmp_path):
     inputs = [*ending_forecast(stored="100x10 50x50"), series("tidemark_topics", "0x10 9x20 0x30", state="pending", **NAMESPACE)]
     check(tmp_path, inputs, [query("bookie:tidemark_disk_space:freed * 1", 25), query("bookie:tidemark_disk_space:freed * 1", 45, (BOOKIE, 1))])
