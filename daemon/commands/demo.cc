@@ -61,7 +61,8 @@ Result<settings::Settings> demo_settings(const DemoArguments& arguments, const s
                                     "detect.growth_window=14d", "log.level=error"};
   if (arguments.days_per_second) {
     defaults.insert(defaults.end(), {"poll.interval=250ms", "poll.topology_interval=2s", "poll.request_timeout=2s",
-                                     "poll.broker_stats_idle_timeout=2s"});
+                                     "poll.broker_stats_idle_timeout=2s", "poll.topic_requests_per_second=500",
+                                     "poll.metadata_requests_per_second=500"});
   } else {
     defaults.insert(defaults.end(),
                     {fmt::format("poll.interval={}h", kFastForwardStep.count()), "poll.topology_interval=1d",
