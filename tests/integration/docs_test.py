@@ -98,6 +98,6 @@ def test_the_guides_for_a_filling_disk_are_short():
 
 
 def test_the_demo_builds_every_program_that_the_readme_runs():
-    programs = set(re.findall(r"^(tidemark[\w-]*) ", (ROOT / "README.md").read_text(), re.M))
+    programs = set(re.findall(r"^(?:\$ )?(tidemark[\w-]*) ", (ROOT / "README.md").read_text(), re.M))
     targets = re.search(r"--target (.*) -j", (ROOT / "deploy/demo.sh").read_text())[1]
     assert programs == set(targets.split())

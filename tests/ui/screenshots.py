@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Takes screenshots of the web UI on the demo. Needs a build and `deploy/install.sh browser`."""
+"""Takes screenshots of the web UI on the demo or on a running daemon. Needs a build and `deploy/install.sh browser`."""
 import argparse
 import io
 import pathlib
@@ -31,11 +31,15 @@ def capture(browser, url, theme, path):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--all", type=pathlib.Path, metavar="FOLDER", help="save every page in both themes, instead of the README's image")
-    folder = parser.parse_args().all
+    source = parser.add_mutually_exclusive_group(required=True)
+    source.add_argument("--readme", metavar="URL", help="save the README's image from a daemon that monitors an aged cluster")
+    source.add_argument("--all", type=pathlib.Path, metavar="FOLDER", help="save every page of the demo in both themes")
+    arguments = parser.parse_args()
+    folder = arguments.all
+    if arguments.readme:
+        with tempfile.TemporaryDirectory() as work, Browser(work) as browser:
+            return capture(browser, arguments.readme, "light", README_IMAGE)
     with tempfile.TemporaryDirectory() as work, running_demo(pathlib.Path(work)) as url, Browser(work) as browser:
-        if not folder:
-            return capture(browser, url, "light", README_IMAGE)
         folder.mkdir(parents=True, exist_ok=True)
         for name, page in DEMO_PAGES.items():
             for theme in ("light", "dark"):
