@@ -159,7 +159,7 @@ class Review {
       say_field("Kept:", counted(group.not_listed, "other idle member") + ", which the plan does not list");
     own.print_exceptions();
     const auto connected = std::ranges::count(with.connected, cleanup::pattern_of(*names.begin()), cleanup::pattern_of);
-    const auto on_topics = fmt::format("{} of this group now, on the same topics", counted(connected, "subscription"));
+    const auto on_topics = fmt::format("{} of this group on these topics", counted(connected, "subscription"));
     const auto elsewhere = fmt::format("; {} in the whole namespace when the plan was written", group.connected);
     say_field("Connected:", (own.unchecked.empty() ? on_topics : "unknown") +
                                 (std::cmp_greater(group.connected, connected) ? elsewhere : ""));

@@ -225,7 +225,8 @@ int run(const PlanArguments& command) {
   if (options->globs.empty()) print_omitted(*input->evaluation);
   std::error_code ignored;
   if (!plan.groups.empty() && command.format == "yaml" && std::filesystem::is_regular_file(command.out, ignored)) {
-    std::cerr << "\nNothing is approved yet. Next, decide on each group; nothing is removed until you confirm:\n"
+    std::cerr << "To leave a needed subscription out of future plans, see docs/configuration.md#owners-and-silences.\n"
+              << "\nNothing is approved yet. Next, decide on each group; nothing is removed until you confirm:\n"
               << "  tidemark-cleanup " << report::shell_word(command.out) << " --apply --compact"
               << credential_options(command.common.credentials) << "\n";
   }

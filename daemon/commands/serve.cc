@@ -4,6 +4,8 @@
 #include <boost/asio/io_context.hpp>
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
+#include <ranges>
 
 #include "base/log.h"
 #include "daemon/cli/options.h"
@@ -15,6 +17,20 @@
 extern "C" [[gnu::weak]] void __lsan_do_leak_check();
 
 namespace tidemark::daemon {
+namespace {
+
+// Returns the arguments for the commands that the web UI suggests. They may run in another directory.
+report::Invocation invocation_for_ui(const ServeArguments& arguments) {
+  // A configuration file can have several clusters, and its path may exist only in the daemon's container.
+  if (!arguments.common.config.empty()) return {{}, {{"--config", "CONFIG_FILE"}}};
+  auto invocation = arguments.invocation;
+  for (auto& [name, value] : invocation.by_command | std::views::values | std::views::join) {
+    if (name == "--state") value = std::filesystem::absolute(value);
+  }
+  return invocation;
+}
+
+}  // namespace
 
 int run(const ServeArguments& arguments) {
   auto common = arguments.common;
@@ -34,9 +50,7 @@ int run(const ServeArguments& arguments) {
   ServiceOptions options;
   options.reload = [common] { return load_settings(common); };
   options.enable_http_reload = arguments.enable_reload;
-  // A configuration file can have several clusters, and its path may exist only in the daemon's container.
-  options.invocation =
-      common.config.empty() ? arguments.invocation : report::Invocation{{}, {{"--config", "CONFIG_FILE"}}};
+  options.invocation = invocation_for_ui(arguments);
   const bool keeps_state = !settings->state.path.empty();
   Service service(io, clock, std::move(*settings), std::move(options));
   if (auto started = service.start(); !started) return fail_input(started.error());

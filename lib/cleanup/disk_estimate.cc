@@ -11,7 +11,7 @@ std::string disk_estimate_text(const std::optional<FullestDisk>& disk, const Fre
   if (!after) return now + ". An estimate needs the disk size of every bookie (httpServerEnabled=true).";
   if (freed == kUnknownSize) return now + ".";
   return fmt::format("{}. Removal and compaction would leave it about {:.0f}% full{}.", now, 100 * *after,
-                     disk->used_bytes ? "" : ", if it holds only topic data");
+                     disk->used_bytes ? ", or less if it holds deleted data" : ", if it holds only topic data");
 }
 
 }  // namespace tidemark::cleanup

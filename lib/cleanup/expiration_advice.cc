@@ -27,7 +27,7 @@ std::string expiration_advice(const std::string& ns, const model::Snapshot& snap
   }
   const auto days = std::chrono::ceil<std::chrono::days>(time);
   return fmt::format(
-      "No subscription without a consumer is left in {0}. To let the broker delete every subscription there\n"
+      "No idle subscriptions remain in {0}. To let the broker delete every subscription there\n"
       "after {1} days without a consumer, even that of a paused job:\n"
       "  pulsar-admin namespaces set-subscription-expiration-time -t {2} {0}\n",
       report::shell_word(ns), days.count(), std::chrono::minutes{days}.count());

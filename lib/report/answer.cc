@@ -88,8 +88,9 @@ void add_cause_lines(const model::Snapshot& snapshot, const results::Evaluation&
     lines.push_back(
         fmt::format("If it was just deleted, a compaction would {}.", outcome_of_freeing(snapshot, main.bytes)));
   } else if (!is_minor(removable.bytes, evaluation.storage.stored.total())) {
-    lines.push_back(fmt::format("Removing {} would {}. Some may still be needed.",
-                                leaks_lead ? "them all" : "all subscriptions without a consumer",
+    const auto* all = evaluation.coverage.unknown > 0 ? "the known subscriptions without a consumer"
+                                                      : "all subscriptions without a consumer";
+    lines.push_back(fmt::format("Removing {} would {}. Some may still be needed.", leaks_lead ? "them all" : all,
                                 outcome_of_freeing(snapshot, removable.bytes)));
   }
 }

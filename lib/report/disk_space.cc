@@ -32,7 +32,7 @@ std::vector<DiskShare> disk_shares(const results::Evaluation& evaluation) {
   const auto disks = evaluation.storage.known_disk_use();
   std::vector<DiskShare> shares{
       {"deleted", "deleted data that awaits compaction", disks.deleted_bytes.value_or(0)},
-      {"unreferenced", "live on the bookies, but in no topic", disks.unreferenced_bytes.value_or(0)},
+      {"unreferenced", "in no topic: newly deleted or orphan ledgers", disks.unreferenced_bytes.value_or(0)},
       {"remainder",
        disks.unreferenced_bytes ? "indexes, deleted data or other files"
                                 : "indexes, deleted data, orphan ledgers or other files",

@@ -173,7 +173,7 @@ def test_first_day_shows_the_fullest_disk_and_the_idle_subscriptions(browser, br
         storage = json.loads(daemon.get("/api/v1/overview")[1])["storage"]
         assert browser.texts(".stat")[:3] == [f"Fullest disk 93.5% Limit 95%, on {bookie.authority}",
                                              "Disk forecast Unknown Not enough history",
-                                             "Reclaimable, one copy 60.0 kB 60.0 kB of it from idle subscriptions"]
+                                             "Reclaimable, one copy 60.0 kB Includes 60.0 kB from idle subscriptions"]
         browser.wait_text(".stat:is(.warning, .critical)", "Fullest disk")
         assert storage["not_seen"] and browser.texts(".sentences li") == [text.replace("`", "") for text in storage["not_seen"]]
         rows = browser.texts("[aria-label='Largest subscription groups'] tbody tr")

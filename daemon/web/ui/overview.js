@@ -71,7 +71,7 @@ function stats(overview, bookies, diskFindings) {
       format.bytes(idle > 0 ? confirmed + idle : confirmed),
       [
         offloaded > 0 && `${format.bytes(offloaded)} of it is offloaded`,
-        idle > 0 && `${format.bytes(idle)} of it from idle subscriptions`,
+        idle > 0 && `Includes ${format.bytes(idle)} from idle subscriptions`,
         subscriptions.unknown > 0 && `${format.count(subscriptions.unknown, "subscription")} could not be evaluated`,
       ].map((line) => line && el("div", line)),
       { target: href("subscriptions") },

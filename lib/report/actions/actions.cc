@@ -37,7 +37,8 @@ void add_topic_actions(const Situation& situation, std::vector<Action>& out) {
     };
     add(kCompacted, steps::kInspectCompacted);
     if (at_risk || has_finding("unloaded")) add(kAwaitingTrim, steps::kTrim);
-    if (can_reload && (at_risk || has_finding("rollover_overdue"))) {
+    const bool reload_frees_space = at_risk && topic.stored[kRetention] == 0;
+    if (can_reload && (reload_frees_space || has_finding("rollover_overdue"))) {
       add(kOpenLedger, steps::kCloseLedger);
     } else if (has_finding("open_ledger")) {
       add(kOpenLedger, steps::kAwaitRollover, 0);
@@ -95,8 +96,7 @@ std::string description_of(const Action& action) {
   } else if (held > 0) {
     size = fmt::format(" That data takes {} (all copies).", format_bytes(held));
   }
-  const auto caution =
-      action.is_manual && action.loses.empty() ? "The command shows the topic's statistics." : action.loses;
+  const auto caution = action.is_manual && action.loses.empty() ? "To inspect the topic:" : action.loses;
   return fmt::format("{}{}{}{}", action.summary, size, caution.empty() ? "" : " ", caution);
 }
 

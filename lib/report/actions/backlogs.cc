@@ -122,6 +122,25 @@ void add_largest_unknown(const Situation& situation, std::vector<Action>& out) {
     out.push_back(action_for(situation, results::group_of_one(largest, situation.evaluation.at_ms)));
 }
 
+// Returns a sentence on the other cursors that must advance before producers can write again, or an empty string.
+std::string others_over_quota(const results::Evaluation& evaluation, const model::Finding& quota,
+                              const results::Subscription& holder) {
+  const auto max_bytes = quota.evidence.get<std::int64_t>("limit_bytes").value_or(INT64_MAX);
+  const auto max_seconds = quota.evidence.get<std::int64_t>("limit_seconds").value_or(INT64_MAX);
+  const auto topic = evaluation.find_topic(quota.topic.value());
+  const auto group = results::group_of(holder);
+  std::vector<std::string_view> names;
+  for (const auto& cursor : topic->cursors) {
+    const bool is_named = group.empty() ? cursor.cursor == holder.cursor : results::group_of(cursor) == group;
+    const bool is_over =
+        known_pinned_bytes(cursor) >= max_bytes || cursor.backlog_age_ms.value_or(0) / 1000 >= max_seconds;
+    if (is_over && !is_named) names.emplace_back(cursor.cursor);
+  }
+  if (names.empty()) return {};
+  return fmt::format(" Producers stay blocked until '{}'{} catches up too, or you raise the quota.", names.front(),
+                     names.size() > 1 ? fmt::format(" (and {} more)", names.size() - 1) : "");
+}
+
 // The cursor that holds a quota may have no finding of its own yet.
 void add_quota_holders(const Situation& situation, std::vector<Action>& out) {
   const auto& evaluation = situation.evaluation;
@@ -139,6 +158,7 @@ void add_quota_holders(const Situation& situation, std::vector<Action>& out) {
     groups.push_back(results::group_of_one(*holder, evaluation.at_ms));
     auto action = action_for(situation, groups.front());
     action.summary.insert(0, blocks ? "A backlog quota blocks producers. " : "A backlog quota drops unread messages. ");
+    if (blocks) action.summary += others_over_quota(evaluation, *finding, *holder);
     action.blocks_writes = blocks && !evaluation.outage;  // An outage must be repaired first.
     std::erase_if(out, [&](const Action& other) { return other.object == action.object; });
     out.push_back(std::move(action));

@@ -86,10 +86,15 @@ void add_bookie_actions(const Situation& situation, std::vector<Action>& out) {
   const auto is_about_full_disk = [](const Finding& finding) {  // which may be an index disk
     return finding.rule == "disk_full_forecast" || finding.rule == "bookie_read_only";
   };
-  if (at_risk || std::ranges::any_of(situation.evaluation.findings, is_about_full_disk)) {
-    const auto disks = situation.evaluation.storage.known_disk_use();
-    add(steps::kAddSpace, "the bookies", {std::max<std::int64_t>(0, disks.remainder_bytes.value_or(0))});
-  }
+  const auto disks = situation.evaluation.storage.known_disk_use();
+  const auto remainder = std::max<std::int64_t>(0, disks.remainder_bytes.value_or(0));
+  // Indexes and entry headers alone take a few percent.
+  const auto is_much_larger = [&](const Action& action) {
+    return action.size.frees_bytes > std::max(10 * remainder, disks.used_bytes / 4);
+  };
+  const bool needs_space = at_risk ? std::ranges::none_of(out, is_much_larger)
+                                   : std::ranges::any_of(situation.evaluation.findings, is_about_full_disk);
+  if (needs_space) add(steps::kAddSpace, "the bookies", {remainder});
 }
 
 }  // namespace tidemark::report

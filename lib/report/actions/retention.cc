@@ -66,16 +66,26 @@ std::string policy_text(const model::Policy<model::Retention>& policy) {
                      model::name_of(policy.source));
 }
 
-// True if the disks stay at risk unless a retention policy is lowered. An action that halves their usage is enough.
-bool needs_space(const Situation& situation, std::span<const Action> others) {
-  const auto used = total_of(disk_shares(situation.evaluation));
-  const auto is_enough = [&](const Action& action) { return action.size.frees_bytes > used / 2; };
-  return is_disk_at_risk(situation.snapshot, situation.evaluation) && std::ranges::none_of(others, is_enough);
-}
+// The actions that are not about retention.
+struct Alternatives {
+  // True if those that free more than `bytes` make enough room. Freeing a quarter of the used space takes even a full
+  // disk out of the range of is_disk_at_risk().
+  bool suffice_without(std::int64_t bytes) const {
+    std::int64_t freed = 0;
+    for (const auto& action : actions) {
+      if (action.size.frees_bytes > bytes) freed += *action.size.frees_bytes;
+    }
+    return freed > used_bytes / 4;
+  }
+
+  std::vector<Action> actions;
+  std::int64_t used_bytes = 0;
+};
 
 // The limit is a size, because the age of the data is known only for the topics that were inspected. A broker's
 // default cannot be changed without a restart, so a namespace policy overrides it.
-Action retention_action(const Situation& situation, const std::string& name, const PolicyScope& scope, bool at_risk) {
+Action retention_action(const Situation& situation, const std::string& name, const PolicyScope& scope,
+                        const Alternatives& others) {
   const auto held = scope.freed_by(0);
   const auto& largest = *std::ranges::max_element(scope.partitions, {}, &PolicyScope::Partition::retained_bytes);
   // Keeps about a quarter. The broker rejects a limit that does not exceed the backlog quota.
@@ -89,6 +99,7 @@ Action retention_action(const Situation& situation, const std::string& name, con
       !snapshot.filtered && snapshot.scope.is_whole_cluster() && !situation.evaluation.storage.lacks_topics();
   const bool is_useful = is_lower && frees > 0 && sees_all;
   Subject subject{short_topic_name(name), policy_text(scope.policy), name};
+  const bool at_risk = is_disk_at_risk(snapshot, situation.evaluation) && !others.suffice_without(frees);
   if (is_useful && at_risk) {
     subject.detail = fmt::format("{} MiB per partition (now {})", megabytes, subject.detail);
     subject.options = fmt::format("{} set-retention\n--time {}\n--size {}M",
@@ -111,10 +122,10 @@ void add_retention_actions(const Situation& situation, std::vector<Action>& out)
   if (is_minor(storage.stored[results::StorageCause::kRetention], storage.stored.total())) return;
   std::vector<results::StorageShare> largest(std::min(storage.namespaces.size(), kMaxActions));
   std::ranges::partial_sort_copy(storage.namespaces, largest, std::greater{}, retained, retained);
-  const bool at_risk = needs_space(situation, out);
+  const Alternatives others{out, total_of(disk_shares(situation.evaluation))};
   for (const auto& ns : largest) {
     for (const auto& [name, scope] : policy_scopes(situation, ns.name))
-      out.push_back(retention_action(situation, name, scope, at_risk));
+      out.push_back(retention_action(situation, name, scope, others));
   }
 }
 

@@ -68,7 +68,7 @@ inline constexpr Step kSnapshotDeduplication{
     "deduplication", "Take regular deduplication snapshots to advance {object}.",
     "pulsar-admin topicPolicies set-deduplication-snapshot-interval\n--interval 60\n{target}"};
 inline constexpr Step kLoadTopic{"unknown",
-                                 "The position of {object} is unknown, as after a broker crash. Load the topic.",
+                                 "The position of {object} is unknown, as after a broker restart. Load the topic.",
                                  "tidemark scan{scan_unfiltered}\n--topic {target}\n--set poll.load_topics=true",
                                  "This resets the topic's activity timestamps."};
 
@@ -109,7 +109,8 @@ inline constexpr Step kInspectOrphans{
 
 // The cluster.
 inline constexpr Step kEndOutage{"outage", "First, {detail}. Then scan again.", "tidemark scan{scan}"};
-inline constexpr Step kAddSpace{"capacity", "Either add disk space, or find out what else is stored on the disks.",
+inline constexpr Step kAddSpace{"capacity",
+                                "Either add disk space, or run du on the bookies to find data that is in no topic.",
                                 "tidemark scan{scan}"};
 inline constexpr Step kCheck{"incomplete", "Find out why the data is incomplete.", "tidemark check{check}"};
 inline constexpr Step kMonitor{"none", "Monitor the cluster, to get an alert for the next leak.",

@@ -1,11 +1,12 @@
 """Every output has the same actions, ranked by the disk space that they free."""
 import contextlib
 import json
+import time
 
 import pytest
 
 from support.aged_topic import BYTES_PER_DAY, DAYS, AgedTopic
-from support.fake_broker import TOPOLOGY, Broker, Subscription, Topic, topic_path
+from support.fake_broker import TOPOLOGY, Broker, Subscription, Topic, iso, topic_path
 from support.program import FAST, Daemon, options, run
 
 FOREVER = {"retentionTimeInMinutes": -1, "retentionSizeInMB": -1}
@@ -76,6 +77,21 @@ def test_a_new_retention_exceeds_the_backlog_quota():
     quota = {"destination_storage": {"limitSize": 20_000 << 20, "limitTime": -1, "policy": "producer_request_hold"}}
     with cluster([Archive("archive")], 93, retention_policies=FOREVER, backlog_quota_map=quota) as (_, target):
         assert "--size 20001M" in actions_of(*target)[0]["command"]
+
+
+def test_a_quota_action_names_the_other_subscription_that_blocks_producers():
+    quota = {"message_age": {"limitSize": -1, "limitTime": 3600, "policy": "producer_request_hold"}}
+    with cluster([Topic("orders", leak("audit", 190), leak("billing", 180))], 40, backlog_quota_map=quota) as (_, target):
+        first = actions_of(*target)[0]
+    assert first["blocks_writes"] and "'audit'" in first["summary"] and "'billing'" in first["summary"]
+
+
+def test_no_removal_is_suggested_on_a_topic_that_was_loaded_after_the_broker_stats():
+    moved = Topic("moved", leak("app"), parked=True)
+    moved.extra_info = {"modificationDate": iso(time.time())}
+    with Broker([Topic("orders"), moved]) as broker:
+        broker.loaded, broker.configuration = ["orders"], {"statsUpdateFrequencyInSecs": "60"}
+        assert actions_of(broker.url)[0]["cause"] == "unknown"
 
 
 def test_groups_that_share_ledgers_have_one_action_with_their_joint_size():

@@ -146,7 +146,9 @@ TEST_CASE("the disk estimate spreads the freed copies over the used space of all
     bookie.dir_usage_ratio["data"] = usage;
     bookie.capacity_bytes = 1000;
   }
-  CHECK(estimate() == "The fullest disk (fuller) is 80% full. Removal and compaction would leave it about 40% full.");
+  CHECK(estimate() ==
+        "The fullest disk (fuller) is 80% full. Removal and compaction would leave it about 40% full, or less if it "
+        "holds deleted data.");
   cluster.snapshot.bookies[0].capacity_bytes.reset();
   cluster.snapshot.filtered = true;
   CHECK(contains(estimate(), "needs the disk size of every bookie"));

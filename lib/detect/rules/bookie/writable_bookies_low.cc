@@ -39,8 +39,8 @@ std::string summary_of(const WriteCapacity& bookies, std::int64_t filling, std::
                        failing.size() > 1 ? ", including" : ":", failing.front());
   const auto all = counted(bookies.all, "bookie");
   if (filling > bookies.spare()) {
-    return fmt::format("{} of {} can accept writes, but {} will run out of disk space. The ensemble size is {}.",
-                       bookies.writable(), all, filling, *bookies.ensemble);
+    return fmt::format("{} of {} will run out of disk space. Writes need {}.", filling,
+                       counted(bookies.writable(), "writable bookie"), *bookies.ensemble);
   }
   return fmt::format("Only {} of {} can accept writes. Writes will fail if one more bookie is lost.",
                      bookies.writable(), all);
@@ -81,7 +81,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kCritical,
     .inputs = kBookieMetrics | kPolicies | kBrokerConfiguration,
     .description = "Fewer bookies are writable than the ensemble size requires, or this is about to happen.",
-    .remedy = "Restore the bookies that are down, read-only or unregistered, or add bookies.",
+    .remedy = "Free disk space, start any stopped bookies, or add bookies.",
     .needs_topic = [](const TopicContext& c) { return c.topic.last_ledger_failed; },
     .check_cluster = check,
 };
