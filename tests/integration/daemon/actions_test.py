@@ -91,7 +91,8 @@ def test_no_removal_is_suggested_on_a_topic_that_was_loaded_after_the_broker_sta
     moved.extra_info = {"modificationDate": iso(time.time())}
     with Broker([Topic("orders"), moved]) as broker:
         broker.loaded, broker.configuration = ["orders"], {"statsUpdateFrequencyInSecs": "60"}
-        assert actions_of(broker.url)[0]["cause"] == "unknown"
+        report = run("scan", broker.url, "--format", "json").json()
+    assert report["coverage"]["unknown"] == 1 and not any("tidemark plan" in action["command"] for action in report["actions"])
 
 
 def test_groups_that_share_ledgers_have_one_action_with_their_joint_size():

@@ -173,7 +173,8 @@ def test_table(cluster, command):
     text = cluster.run(command, "--all").out
     states = counts(CURSORS)
     assert f"would free about {size(reclaimable(CURSORS) + IDLE_BYTES)}." in text
-    assert f"{states['abandoned']} abandoned, {states['idle']} idle, {states['ok']} ok." in text
+    old = sum("live" in subscriptions for subscriptions in CLUSTER.values())  # Their backlogs are in old ledgers.
+    assert f"{states['abandoned']} abandoned, {states['idle']} idle, {states['ok'] - old} ok, {old} with a backlog to check." in text
     storage, _, subscriptions = text.partition("\nSubscriptions")
     causes = cluster.run(command, "--format", "json").json()["storage"]["by_cause"]
     assert dict(re.findall(r"^(\w+)  .*  ([\d.]+ k?B) +\S+%$", storage, re.M)) == {cause: size(count) for cause, count in causes.items() if count}
