@@ -267,7 +267,7 @@ def test_healthy_cluster_shows_empty_states(browser, broker, show, axe_violation
     browser.click("td a", "payments")
     browser.wait_text(".card", "This topic has no finding, so its ledgers are not shown.")
     browser.wait_text(".stat", "Stored 40.0 kB")
-    browser.wait_text("tr", "billing ok 2 1")
+    browser.wait_text("tr", "billing ok 2 0")
     assert not browser.all(".ledger-bar") and axe_violations() == []
     browser.click("td a", "billing")
     browser.wait_text(".empty", "No action is needed")
