@@ -28,8 +28,8 @@ class MemoryBudget {
   std::size_t max_inspected_objects(std::size_t objects) const { return spare(objects) / 2 / kBytesPerInspectedObject; }
   std::size_t max_detail_bytes(std::size_t objects) const {
     const auto room = spare(objects) - std::min(objects, max_inspected_objects(objects)) * kBytesPerInspectedObject;
-    // The findings of two polls exist at the same time, and the allocator keeps about half as much as one of them.
-    return (room - std::min(room / 8 * 3, kMaxMetricsBytes)) / 5 * 2;
+    // The findings of two polls exist at the same time. Heap fragmentation gets another 10%.
+    return (room - std::min(room / 8 * 3, kMaxMetricsBytes)) / 11 * 5;
   }
 
   // The limit for lists of names, and for responses that are much larger than usual.

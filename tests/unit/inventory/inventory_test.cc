@@ -150,9 +150,9 @@ TEST_CASE("every topic that has been read is in exactly one preview") {
 }
 
 TEST_CASE("findings get the memory that inspections cannot use") {
-  // 600,000 topics with 180,000 leaks have about 1 GB of findings, which exist twice during a poll.
-  const auto bytes = inventory::MemoryBudget(std::size_t{4} << 30, 1).max_detail_bytes(1'500'000);
-  CHECK(bytes > 1'100'000'000);
+  // 600,000 topics with 180,000 leaks have about 1.25 GB of findings, which exist twice during a poll.
+  const auto bytes = inventory::MemoryBudget(std::size_t{4} << 30, 1).max_detail_bytes(1'600'000);
+  CHECK(bytes > 1'250'000'000);
   CHECK(bytes < 1'500'000'000);
 }
 
