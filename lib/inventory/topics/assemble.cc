@@ -101,10 +101,11 @@ void fill_load_time(const pulsar::InternalStats& internal, TopicView& view) {
   view.epoch_started_ms = loaded_ms.get();
 }
 
-// Brokers cache their stats, which therefore lack a topic that was loaded during the last stats period.
+// Brokers cache their stats, which therefore lack a topic that was loaded in the stats period before this poll.
 bool was_just_loaded(const pulsar::InternalInfo& info, const AssembleContext& context) {
   const Duration age{context.now - info.modified_ms.value_or(0)};
-  return std::chrono::abs(age) < context.stats_period && pulsar::infer_load_state(info) == pulsar::LoadHint::kLoaded;
+  const bool is_recent = age >= Duration{0} && age < context.stats_period;
+  return is_recent && pulsar::infer_load_state(info) == pulsar::LoadHint::kLoaded;
 }
 
 // Whether a broker has the topic loaded. Returns kUnknown unless the responses prove one or the other.
