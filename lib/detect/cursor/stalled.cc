@@ -124,8 +124,9 @@ bool is_unjudged(const CursorContext& c) {
   const bool was_observed =
       c.history.backlog.samples.before(c.cursor.backlog_at_ms - c.thresholds.lag_window.count()).has_value();
   if (was_observed || !c.position_fresh || runs_on_demand(c) || !has_work_due(c)) return false;
-  // Delayed messages are old by design.
-  if (c.delayed_entries() > c.cursor.backlog_entries.value_or(0) / 2) return false;
+  // Delayed messages are old by design, and leave no samples while the consumers keep up.
+  const bool is_mostly_delayed = c.delayed_entries() > c.cursor.backlog_entries.value_or(0) / 2;
+  if (is_mostly_delayed && !c.predates_polls(c.now - c.thresholds.lag_window.count())) return false;
   // The backlog's age is only a lower bound. It can be as old as the position.
   const auto since_ms = earlier_of(c.backlog_since_ms(), c.position_age.unchanged_since_ms);
   return is_at_or_before(since_ms + c.thresholds.stuck_after, c.cursor.position_at_ms);
