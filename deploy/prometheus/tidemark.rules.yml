@@ -493,6 +493,7 @@ groups:
               and on (pulsar_cluster, bookie) object:tidemark_finding:recent{rule="disk_full_forecast", severity!="info"}
               and on (pulsar_cluster, bookie) tidemark_bookie_dir_usage_ratio
               unless on (pulsar_cluster, bookie) tidemark_finding{rule="disk_full_forecast", severity!="info"}
+              unless on (pulsar_cluster, bookie) ALERTS{alertname="TidemarkDiskFullForecast", alertstate="firing"}
           )
         for: 5m
         keep_firing_for: 7m
