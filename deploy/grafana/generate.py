@@ -46,7 +46,8 @@ def used_disk_space():
     """The remainder of the instance that reads the bookies includes the topics of the other shards or sidecars."""
     topics, remainder, others = (cluster("disk_used_bytes", matcher) for matcher in ('part="topics"', 'part="remainder"', 'part!="remainder"'))
     # Unmeasured topics make the remainder unknown, but not the other parts.
-    return (f"sum by (part) ({others}) and on () ({remainder} or {cluster('namespace_unmeasured_topics')} > 0) or max by (part) ({remainder}) "
+    unmeasured = f"{cluster('namespace_unmeasured_topics')} > 0 and on () {cluster('bookie_dir_usage_ratio')}"
+    return (f"sum by (part) ({others}) and on () ({remainder} or {unmeasured}) or max by (part) ({remainder}) "
             f"- on () group_left () (sum({topics}) - sum({topics} and ignoring (part) {remainder}))")
 
 
