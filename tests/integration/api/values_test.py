@@ -390,7 +390,7 @@ def test_a_plan_that_is_too_large_is_refused(serve):
 
 def test_subscriptions_beyond_the_memory_limit_are_listed_but_not_planned(serve):
     with Broker([Topic(f"t{i}", live(), *[abandoned(f"s{j}", 120) for j in range(200)]) for i in range(10)]) as broker:
-        daemon = serve(broker.url, memory__max_bytes="64MiB", poll__interval="1s")
+        daemon = serve(broker.url, memory__max_bytes="56MiB", poll__interval="1s")
         api = Api("http://" + daemon.address)
         wait_until(lambda: api.request("subscriptions", state="abandoned", limit=0)[2].get("total") == 2000, "all subscriptions")
         # Reclaimable bytes need each topic's retention policy, which can arrive a poll later than the states.
