@@ -1,10 +1,10 @@
 """Runs a real Prometheus."""
 import json
-import socket
 import subprocess
 import urllib.parse
 import urllib.request
 
+from support.processes import free_ports
 from support.waiting import wait_until
 
 
@@ -16,8 +16,7 @@ class Prometheus:
     def __init__(self, folder, targets, job="tidemark", interval="500ms", labels=None):
         self.interval, self.labels = interval, labels or {}
         self.folder, self.targets, self.job = folder, targets, job
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            self.url = f"http://127.0.0.1:{free.getsockname()[1]}"
+        self.url = f"http://127.0.0.1:{free_ports(1)[0]}"
 
     def __enter__(self):
         jobs = [{"job_name": self.job, "scrape_interval": self.interval, "static_configs": [{"targets": self.targets, "labels": self.labels}], **self.scrape_options}]
