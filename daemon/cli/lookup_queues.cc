@@ -69,6 +69,8 @@ boost::asio::awaitable<cleanup::Reply> LookupQueues::send(std::string path, coll
   cleanup::Reply reply;
   reply.error = Error{Errc::kTimeout, "not checked, because earlier requests timed out"};
   if (std::round(timeouts) >= kMaxTimeouts) co_return reply;
+  reply.error = Error{Errc::kNetwork, "not checked, because earlier requests failed"};
+  if (dispatcher_.is_unresponsive(id)) co_return reply;
   co_await dispatcher_.wait_for_slot(id);
   const auto sent_ms = collect::steady_ms();
   reply = co_await get_(path);

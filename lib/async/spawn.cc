@@ -125,10 +125,10 @@ asio::awaitable<void> Tasks::join() {
   if (state->first_exception) std::rethrow_exception(state->first_exception);
 }
 
-asio::awaitable<void> Tasks::next_end() {
+asio::awaitable<void> Tasks::next_end(Duration timeout) {
   const auto state = state_;
   ListedTimer timer(state->executor, state->waiters);
-  co_await timer.wait_until(asio::steady_timer::time_point::max());
+  co_await timer.wait_until(asio::steady_timer::clock_type::now() + timeout);
 }
 
 struct Timers::State {

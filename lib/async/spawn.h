@@ -37,8 +37,8 @@ class Tasks {
   boost::asio::awaitable<bool> idle(Duration deadline);
   // Like idle() without a timeout, but then rethrows the first exception that ended a task.
   boost::asio::awaitable<void> join();
-  // Waits until the next task ends. Requires running() > 0.
-  boost::asio::awaitable<void> next_end();
+  // Waits until the next task ends, or at most for `timeout`.
+  boost::asio::awaitable<void> next_end(Duration timeout);
 
  private:
   struct State;

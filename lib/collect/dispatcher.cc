@@ -15,6 +15,14 @@ std::int64_t steady_ms() {
   return std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now().time_since_epoch()).count();
 }
 
+bool Dispatcher::Queue::has_room() const {
+  // If the window is this small, the whole server is slow or failing.
+  if (pacer.allowed_in_flight() == 1) return running == 0;
+  const auto is_overdue = [this, now = steady_ms()](auto sent_ms) { return pacer.is_overdue(Duration{now - sent_ms}); };
+  const auto overdue = static_cast<int>(std::ranges::count_if(owner_requests_ms, is_overdue));
+  return running - std::min(overdue, kMaxOverdue) < pacer.allowed_in_flight();
+}
+
 Dispatcher::Dispatcher(const asio::any_io_executor& executor, Observer& observer, PaceLimits limits)
     : executor_(executor), observer_(observer), timers_(executor) {
   set_limits(limits);
@@ -22,7 +30,7 @@ Dispatcher::Dispatcher(const asio::any_io_executor& executor, Observer& observer
 
 void Dispatcher::set_limits(PaceLimits limits) {
   limits_ = limits;
-  // At a low rate, more jobs would only wait for their slots, and so make the poll overrun its time budget.
+  // Start no more jobs than the rate limit can serve at once. Waiting jobs would make the poll exceed its time budget.
   constexpr double kMaxWaitSeconds = 0.2;
   const auto useful = std::clamp<double>(limits.metadata_per_second * kMaxWaitSeconds, 2, kMaxMetadataInFlight);
   metadata_store_.pacer.set_limits({limits.metadata_per_second, static_cast<int>(useful)});
@@ -52,12 +60,13 @@ asio::awaitable<void> Dispatcher::run(std::set<QueueId> queues, JobSource* sourc
     if (std::ranges::any_of(active, [&](const auto& item) { return start_job(item.first, *item.second, tasks); }))
       continue;
     if (tasks.running() == 0) break;
-    co_await tasks.next_end();
+    constexpr Duration kOverdueCheck{50};
+    co_await tasks.next_end(kOverdueCheck);
   }
   co_await tasks.join();
 }
 
-// After the shared window has shrunk, one hung broker may hold all of it. The others may then run one job.
+// If one broker holds all metadata requests in flight, it may be hung. Another broker may then exceed the limit by one.
 bool Dispatcher::store_has_room_for(const Queue& queue) const {
   if (metadata_store_.has_room()) return true;
   if (queue.running > 0 || metadata_store_.running >= kMaxMetadataInFlight) return false;
@@ -116,6 +125,14 @@ void Dispatcher::on_response(const QueueId& id, int status, std::int64_t sent_ms
   queue_of(id).pacer.on_response(status, sent_ms, took, work);
   // An error may be the fault of one broker, so it slows only that broker's queue.
   if (id.kind == QueueKind::kMetadata && status == 200) metadata_store_.pacer.on_response(status, sent_ms, took, work);
+}
+
+void Dispatcher::on_waiting_for_owner(const QueueId& id, std::int64_t sent_ms) {
+  for (auto* queue : {&queue_of(id), &metadata_store_}) queue->owner_requests_ms.insert(sent_ms);
+}
+
+void Dispatcher::on_owner_done(const QueueId& id, std::int64_t sent_ms) {
+  for (auto* queue : {&queue_of(id), &metadata_store_}) queue->owner_requests_ms.extract(sent_ms);
 }
 
 void Dispatcher::retain(const std::function<bool(const std::string&)>& keep) {

@@ -62,6 +62,10 @@ class Dispatcher {
   // A job calls these before and after each request. `sent_ms` is from steady_ms().
   boost::asio::awaitable<void> wait_for_slot(QueueId id);
   void on_response(const QueueId& id, int status, std::int64_t sent_ms, Duration took, Work work);
+  // A job of a metadata queue calls these around a request that only a topic's owner can answer. Once the request is
+  // overdue, another job may take its place, so that a hung broker behind a proxy does not fill the shared queue.
+  void on_waiting_for_owner(const QueueId& id, std::int64_t sent_ms);
+  void on_owner_done(const QueueId& id, std::int64_t sent_ms);
   // See Pacer::is_unresponsive().
   bool is_unresponsive(const QueueId& id) { return queue_of(id).pacer.is_unresponsive(); }
 
@@ -72,14 +76,16 @@ class Dispatcher {
 
  private:
   static constexpr int kMaxMetadataInFlight = 16;
+  static constexpr int kMaxOverdue = 64;  // bounds the connections that a proxy holds open to a hung broker
 
   struct Queue {
-    bool has_room() const { return running < pacer.allowed_in_flight(); }
+    bool has_room() const;
 
     Pacer pacer;
-    int running = 0;            // jobs
-    std::int64_t last_job = 0;  // the value of `jobs_started_` after its latest job started
-    std::size_t length = 0;     // as last reported to the observer
+    int running = 0;                                     // jobs
+    std::int64_t last_job = 0;                           // the value of `jobs_started_` after its latest job started
+    std::size_t length = 0;                              // as last reported to the observer
+    std::multiset<std::int64_t> owner_requests_ms = {};  // when the unanswered requests to topic owners were sent
   };
 
   Queue& queue_of(const QueueId& id);

@@ -67,6 +67,8 @@ Fetcher::Fetcher(http::Client& client, http::Credentials credentials, urls::Orig
 
 asio::awaitable<void> Fetcher::update_brokers(std::string cluster, std::vector<std::string> brokers) {
   brokers_.set_brokers(brokers);
+  // A single broker delays no other, so it always gets the whole timeout.
+  std::erase_if(hung_, [&](const auto& item) { return brokers_.size() < 2 || !brokers_.contains(item.first); });
   // If the credentials are unreadable, the requests that follow report the error.
   const inventory::Request to_broker{};
   const auto options = co_await options_for(to_broker);
@@ -105,10 +107,10 @@ Result<urls::Url> Fetcher::redirect_target(const inventory::Request& request, co
 
 Error Fetcher::status_error(const inventory::Request& request, const http::Head& head, http::Method method) const {
   if (is_redirect(head.status)) {
-    return {
-        Errc::kHttpStatus,
-        "the broker that owns a topic is unreachable: " + head.reason +
-            ". If the URL leads to only one broker, as kubectl port-forward does, use the Pulsar proxy's URL instead"};
+    constexpr auto kAdvice =
+        ". If the URL leads to only one broker, as kubectl port-forward does, use the Pulsar proxy's URL instead";
+    return {Errc::kHttpStatus,
+            "the broker that owns a topic is unreachable: " + head.reason + (through_seed_ ? kAdvice : "")};
   }
   auto text = name_of(method) + " " + url_of(request) + ": " + std::to_string(head.status);
   if (head.status != 401 && head.status != 403) {
@@ -120,6 +122,14 @@ Error Fetcher::status_error(const inventory::Request& request, const http::Head&
   return {head.status == 401 ? Errc::kUnauthorized : Errc::kForbidden, text};
 }
 
+// A poll reads no topic until all brokers have sent their stats, so it waits only briefly for a broker that hangs.
+// Every fifth attempt has the whole timeout, in case the broker has recovered but is slow.
+Duration Fetcher::idle_timeout_of_stream(const inventory::Request& request) const {
+  const auto hung = hung_.find(origin_of(request));
+  const bool is_probe = hung != hung_.end() && hung->second % 5 != 0;
+  return options_.broker_stats_idle_timeout / (is_probe ? 10 : 1);
+}
+
 asio::awaitable<Result<http::GetOptions>> Fetcher::options_for(inventory::Request request) {
   http::GetOptions options;
   // The broker's configuration includes its own client token, which may be the same token that Tidemark uses.
@@ -128,7 +138,7 @@ asio::awaitable<Result<http::GetOptions>> Fetcher::options_for(inventory::Reques
   options.connect = std::min(options.connect, options_.request_timeout);
   options.max_body = static_cast<std::size_t>(options_.max_response_bytes);
   if (inventory::is_streamed(request.endpoint)) {
-    options.idle = options_.broker_stats_idle_timeout;
+    options.idle = idle_timeout_of_stream(request);
     options.total = options_.broker_stats_timeout;
     options.max_body = kMaxStreamedBytes;
     options.accept_gzip = options_.compression == settings::Compression::kGzip;
@@ -146,7 +156,13 @@ asio::awaitable<Result<http::Head>> Fetcher::stream(inventory::Request request, 
   auto options = co_await options_for(request);
   if (!options) co_return options.error();
   options->method = method;
-  auto head = co_await send_to_owner(std::move(request), *options, std::move(sink));
+  auto head = co_await send_to_owner(request, *options, std::move(sink));
+  if (request.endpoint != pulsar::Endpoint::kBrokerStats) co_return head;
+  if (!head && head.error().code() == Errc::kTimeout && !is_unreachable(request)) {
+    ++hung_[origin_of(request)];
+  } else {
+    hung_.erase(origin_of(request));
+  }
   co_return head;
 }
 
@@ -159,7 +175,7 @@ asio::awaitable<Result<http::Head>> Fetcher::send_to_owner(inventory::Request re
     auto head = co_await follow_redirects(request, options, sink);
     if (!head || !is_redirect(head->status)) co_return head;
     const auto owner = urls::parse_url(head->location);
-    if (!owner || !not_selected_.reason(owner->origin).empty()) co_return head;
+    if (!owner || hung_.contains(owner->origin) || !not_selected_.reason(owner->origin).empty()) co_return head;
     if (attempt >= kAttemptsPerBroker * std::max(brokers_.size(), unreachable_.size() + 1)) {
       not_selected_.add(owner->origin, head->reason, started);
       co_return head;
@@ -169,7 +185,7 @@ asio::awaitable<Result<http::Head>> Fetcher::send_to_owner(inventory::Request re
   }
 }
 
-// Returns a redirect response only if it points to an unreachable owner; see route_through_seed().
+// Returns a redirect response only if it points to a hung or unreachable owner; see route_through_seed().
 asio::awaitable<Result<http::Head>> Fetcher::follow_redirects(inventory::Request request, http::GetOptions options,
                                                               http::BodySink sink) {
   urls::Url url(origin_of(request), request.path);
@@ -195,6 +211,10 @@ asio::awaitable<Result<http::Head>> Fetcher::follow_redirects(inventory::Request
     auto target = redirect_target(request, url.origin, head->location);
     if (!target) co_return target.error().at(name_of(options.method) + " " + url_without_query(url.origin, request));
     url = std::move(*target);
+    if (hung_.contains(url.origin)) {
+      head->reason = "the stats of " + url.origin.url() + " timed out";
+      co_return head;
+    }
     if (!through_seed_ || url.origin == origin_of(request)) continue;
     redirect = *head;
     redirect->reason = unreachable_.reason(url.origin);

@@ -60,7 +60,8 @@ class Fetcher {
   void stop() { credentials_.close(); }
 
   // Sends the request, and passes the body of a 2xx response to `sink` as it arrives. Any HTTP status is a success.
-  // Fails on transport errors, unreadable credentials and rejected redirects.
+  // Fails on transport errors, unreadable credentials and rejected redirects. A redirect to a broker whose latest stats
+  // request timed out is not followed. The result is then HTTP 307, with the cause in Head::reason.
   boost::asio::awaitable<Result<http::Head>> stream(inventory::Request request, http::BodySink sink,
                                                     http::Method method = http::Method::kGet);
 
@@ -72,6 +73,7 @@ class Fetcher {
   Result<urls::Url> redirect_target(const inventory::Request& request, const urls::Origin& from,
                                     const std::string& location) const;
   boost::asio::awaitable<Result<http::GetOptions>> options_for(inventory::Request request);
+  Duration idle_timeout_of_stream(const inventory::Request& request) const;
 
   http::Client& client_;
   http::Credentials credentials_;
@@ -83,6 +85,7 @@ class Fetcher {
   UnreachableBrokers unreachable_;  // brokers that accept no connection at their advertised address
   // Unreachable brokers that the load balancer behind the configured URL never selected, even after many retries.
   UnreachableBrokers not_selected_;
+  std::map<urls::Origin, int> hung_;  // the consecutive timeouts of each broker's stats; at least 1
   std::minstd_rand random_;
 };
 

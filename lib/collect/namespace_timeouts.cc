@@ -17,6 +17,7 @@ void NamespaceTimeouts::on_result(const pulsar::Route& route, const model::Excha
     if (!ns.was_read) unreadable_ = std::max(0, unreadable_ - 1);
     ns = {.was_read = true};
   }
+  if (exchange.status >= 502) ++ns.outages;
   // A late error is a timeout of the broker or of a proxy.
   const bool timed_out = exchange.timed_out || (exchange.status >= 500 && exchange.took >= timeout / 10);
   if (!timed_out) return;
@@ -30,11 +31,14 @@ bool NamespaceTimeouts::needs_probe(const std::string& ns) const {
 }
 
 bool NamespaceTimeouts::has_given_up(const std::string& ns) const {
-  // One broken topic causes two timeouts. One hung broker can hold all 16 requests in flight.
-  const int max_timeouts = mixes_brokers_ ? 20 : 3;
+  constexpr int kMaxOutages = 40;     // about 15 seconds, and less than Pacer allows for the whole queue
   constexpr int kMaxUnreadable = 10;  // Their probes take as long as one request timeout.
   const auto known = find(ns);
-  return known.was_read ? known.timeouts >= max_timeouts : known.timeouts > 0 || unreadable_ >= kMaxUnreadable;
+  if (known.outages >= kMaxOutages) return true;
+  // One broken topic causes two timeouts. One hung broker can hold all 80 jobs of a shared queue; see Dispatcher.
+  if (known.was_read) return known.timeouts >= (mixes_brokers_ ? 100 : 3);
+  // Behind a proxy, the first timeout may only mean that the owner of __change_events hangs.
+  return known.timeouts > (mixes_brokers_ ? 1 : 0) || unreadable_ >= kMaxUnreadable;
 }
 
 NamespaceTimeouts::Namespace NamespaceTimeouts::find(const std::string& ns) const {

@@ -31,6 +31,7 @@ class NamespaceTimeouts {
   struct Namespace {
     bool was_read = false;  // a request about a topic other than a system topic has succeeded
     int timeouts = 0;       // since the last such success
+    int outages = 0;        // responses with HTTP 502 or above since then
   };
 
   Namespace find(const std::string& ns) const;

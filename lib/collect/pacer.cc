@@ -18,6 +18,8 @@ constexpr std::int64_t kSlowResponses = 100;
 constexpr double kToleranceMs = 20;
 constexpr int kMaxFailures = 5;
 constexpr int kMaxRejections = 30;
+constexpr int kMaxOutages = 100;
+constexpr Duration kBaselineLifetime = std::chrono::hours{6};
 // A broker's httpRequestsMaxPerSecond is shared with other clients, so the rate recovers slowly after HTTP 429: it
 // doubles in about 350 responses.
 constexpr double kThrottleRecovery = 0.998;
@@ -39,13 +41,21 @@ std::int64_t Pacer::next_slot(std::int64_t now) {
   return static_cast<std::int64_t>(at);
 }
 
-bool Pacer::is_unresponsive() const { return failures_ >= kMaxFailures || rejections_ >= kMaxRejections; }
+bool Pacer::is_unresponsive() const {
+  return failures_ >= kMaxFailures || rejections_ >= kMaxRejections || outages_ >= kMaxOutages;
+}
+
+bool Pacer::is_overdue(Duration waited) const {
+  const auto usual_ms = latencies_[static_cast<std::size_t>(Work::kMemory)].lowest_median_ms;
+  return static_cast<double>(waited.count()) > 10 * (usual_ms + kToleranceMs);
+}
 
 void Pacer::on_response(int status, std::int64_t sent_ms, Duration took, Work work) {
   // This request was sent at the previous pace, which has already been corrected.
   if (sent_ms < reduced_ms_) return;
   failures_ = status == 0 ? failures_ + 1 : 0;
   rejections_ = status == 429 ? rejections_ + 1 : 0;
+  outages_ = status >= 502 ? outages_ + 1 : 0;
   throttled_ms_ = rejections_ == 1 ? std::clamp(1.5 * throttled_ms_, 20.0, 200.0) : throttled_ms_ * kThrottleRecovery;
   window_ = std::min<double>(window_, limits_.in_flight);
   const auto now = sent_ms + took.count();
@@ -66,10 +76,14 @@ void Pacer::check_latency(Latency& latency, std::int64_t now) {
   std::ranges::sort(latency.samples_ms);
   const auto median_ms = latency.samples_ms[kMedianSamples / 2];
   latency.samples_ms.clear();
-  latency.lowest_median_ms = std::min(latency.lowest_median_ms, median_ms);
+  const bool is_outdated = Duration{now - latency.normal_at_ms} > kBaselineLifetime;
+  latency.lowest_median_ms = is_outdated ? median_ms : std::min(latency.lowest_median_ms, median_ms);
   latency.slow_until = 0;
   const auto tolerated_ms = 2 * latency.lowest_median_ms + kToleranceMs;
-  if (median_ms <= tolerated_ms) return;
+  if (median_ms <= tolerated_ms) {
+    latency.normal_at_ms = now;
+    return;
+  }
   latency.slow_until = responses_ + kSlowResponses;
   // If the delay comes from these requests waiting for each other, it is proportional to their number (Little's law).
   constexpr double kHeadroom = 0.75;

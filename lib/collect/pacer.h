@@ -20,6 +20,7 @@ enum class Work : std::uint8_t {
 // That number works like TCP's congestion window (RFC 5681): it grows slowly with normal responses, and shrinks by a
 // factor at most once per round trip. Below 1, there are pauses between the requests. Latency is normal up to twice
 // the lowest median plus 20 ms. The lowest median includes the network, so a distant broker does not count as slow.
+// After six hours without a normal median, the higher latency becomes the normal one.
 //
 // Times are milliseconds on the caller's steady clock. Not thread-safe.
 class Pacer {
@@ -39,14 +40,19 @@ class Pacer {
 
   // HTTP 412, 429, 5xx and status 0 (no response) halve the window.
   void on_response(int status, std::int64_t sent_ms, Duration took, Work work);
-  // Whether the last five round trips all failed without a response, or the last 30 with HTTP 429.
+  // Whether the last five round trips all failed without a response, the last 30 with HTTP 429, or the last 100 with
+  // HTTP 502 or above. The latter take about a minute.
   bool is_unresponsive() const;
+  // Whether a request that needs only a broker's memory has waited far longer than such requests usually take. False
+  // until their latency is known.
+  bool is_overdue(Duration waited) const;
 
  private:
   struct Latency {
     std::vector<double> samples_ms;  // since the last median was taken
     double lowest_median_ms = std::numeric_limits<double>::infinity();
-    std::int64_t slow_until = 0;  // after a high median, the window does not grow until `responses_` reaches this
+    std::int64_t normal_at_ms = 0;  // when the last normal median was taken
+    std::int64_t slow_until = 0;    // after a high median, the window does not grow until `responses_` reaches this
   };
 
   void check_latency(Latency& latency, std::int64_t now);
@@ -59,6 +65,7 @@ class Pacer {
   double last_latency_ms_ = 0;
   int failures_ = 0;    // consecutive round trips without a response
   int rejections_ = 0;  // consecutive round trips with HTTP 429
+  int outages_ = 0;     // consecutive round trips with HTTP 502 or above
   // The time between requests that keeps them below the server's own rate limit, learned from HTTP 429.
   double throttled_ms_ = 0;
   double next_ms_ = 0;

@@ -288,9 +288,12 @@ asio::awaitable<Poller::Outcome> Poller::fetch(Request request, http::BodySink s
   const bool reads_storage =
       request.endpoint == Endpoint::kInternalInfo || request.endpoint == Endpoint::kSchemaMetadata;
   const auto work = reads_storage ? Work::kStorage : Work::kMemory;
+  const bool waits_for_owner = id.kind == QueueKind::kMetadata && !reads_storage;
   for (int retries = kMaxRetries;; --retries) {
     const auto sent_ms = steady_ms();
+    if (waits_for_owner) dispatcher_.on_waiting_for_owner(id, sent_ms);
     auto outcome = co_await fetch_once(request, sink);
+    if (waits_for_owner) dispatcher_.on_owner_done(id, sent_ms);
     const auto status = normalized_status(request.endpoint, outcome.exchange);
     const bool rejected = status == 429;
     // The many fast policy responses would hide that the other requests have slowed down.

@@ -23,8 +23,14 @@ void log_inspection(std::string_view topic, const char* reason) {
   log::debug("schedule", "Inspecting topic. topic=\"" + formats::escape_unprintable(topic) + "\" reason=" + reason);
 }
 
-// Whether a scan reaches only some brokers, as through a port-forward, so that only the stored metadata shows the other
-// topics. A broker that times out is excluded, because it can block the metadata requests too.
+// Whether some brokers sent their stats and others did not. Only the stored metadata then shows the remaining topics.
+bool lacks_some_stats(const ClusterState& state) {
+  return state.options.scope.sees_loaded_topics() && state.brokers.reached_ms() == state.now &&
+         !std::ranges::all_of(state.brokers.views(state.clocks), &model::BrokerView::reachable);
+}
+
+// Whether a scan has no route to some brokers, as through a port-forward. Unlike a hung broker, they still serve their
+// __change_events topics to the others, which need them to answer internal-info requests.
 bool reaches_only_some_brokers(const ClusterState& state) {
   const auto refuses = [](const model::BrokerView& broker) {
     return !broker.reachable && broker.request_timeouts == 0;
@@ -174,6 +180,7 @@ void RequestScheduler::queue_healthy_samples() {
 
 std::vector<TopicCacheEntry*> RequestScheduler::queue_infos() {
   const RefreshIntervals intervals(state_.options.abandoned_after, state_.options.stuck_after);
+  const bool reads_unreported = lacks_some_stats(state_);
   std::vector<TopicCacheEntry*> due;
   for (auto* entry : state_.topics.entries()) {
     // A sidecar can ask only its own broker, which would keep a reader on the namespace; see NamespaceLoads.
@@ -187,7 +194,7 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_infos() {
     const bool unloaded = entry->missing_since_ms && (entry->listed_ms != 0 || !is_settled);
     const bool refresh = unloaded && (schedule.requested_ms < *entry->missing_since_ms || expired || schedule.forced);
     // A topic that looks unhealthy needs internal-info for its cursor creation times and ledger close times.
-    const bool is_unreported = entry->broker_stats.at_ms == 0 && reaches_only_some_brokers(state_);
+    const bool is_unreported = entry->broker_stats.at_ms == 0 && reads_unreported;
     const bool needs_times =
         (entry->is_candidate() || is_unreported) && (schedule.requested_ms == 0 || (schedule.forced && expired));
     if (refresh || (needs_times && !entry->inspection_deferred && !is_paused(entry->owner))) due.push_back(entry);
@@ -284,7 +291,7 @@ bool RequestScheduler::may_be_unloaded(const std::string& ns) const {
   return state_.access.is_per_topic() || state_.namespace_loads.is_unloaded(ns, /*per_topic=*/false);
 }
 
-// After the preloads, this metadata would show a loaded topic that no broker has reported, whose state is unknown.
+// The preloads load __change_events. Its metadata must be read first, while it still shows that the topic is unloaded.
 std::optional<Request> RequestScheduler::events_request_before(const Request& request) {
   auto& loads = state_.namespace_loads;
   const auto events = loads.events_topic(request.ns);
@@ -352,7 +359,8 @@ std::vector<Request> RequestScheduler::next_for_any_broker() {
     queue.pop_front();
     return requests;
   };
-  // The rotation never ends in a large cluster, so it takes turns with the other requests.
+  // In a large cluster, the sweep queue outlasts every poll. It gets every second turn, so that it starves no other
+  // queue.
   is_sweep_turn_ = !is_sweep_turn_;
   if (is_sweep_turn_ && !sweep_.queue().empty()) return next_in_sweep();
   if (!ledger_scan_infos_.empty()) return pop(ledger_scan_infos_, Endpoint::kInternalInfo);

@@ -64,6 +64,33 @@ TEST_CASE("a gradual slowdown does not become the baseline") {
   CHECK(scan.send(100, 200) < 4);
 }
 
+TEST_CASE("a latency that lasts for hours becomes the baseline") {
+  Scan scan;
+  scan.send(100, 3);
+  while (Duration{scan.now} < std::chrono::hours{5}) scan.send(100, 1000);
+  CHECK(scan.pacer.allowed_in_flight() == 1);
+  while (Duration{scan.now} < std::chrono::minutes{370}) scan.send(100, 1000);
+  CHECK(scan.pacer.allowed_in_flight() == 16);
+}
+
+TEST_CASE("a server is unresponsive after about a minute of HTTP 503") {
+  Scan scan;
+  while (scan.now < 45000) scan.send(1, 1, 503);
+  CHECK_FALSE(scan.pacer.is_unresponsive());
+  while (scan.now < 75000) scan.send(1, 1, 503);
+  CHECK(scan.pacer.is_unresponsive());
+}
+
+TEST_CASE("a request is overdue only in comparison with the usual latency") {
+  Scan scan;
+  scan.work = collect::Work::kMemory;
+  CHECK_FALSE(scan.pacer.is_overdue(Duration{20000}));
+  scan.send(20, 300);
+  CHECK_FALSE(scan.pacer.is_overdue(Duration{2000}));
+  scan.send(20, 3);
+  CHECK(scan.pacer.is_overdue(Duration{300}));
+}
+
 TEST_CASE("fast responses from memory do not make the metadata store look slow") {
   Scan scan;
   scan.send(100, 1, 403);

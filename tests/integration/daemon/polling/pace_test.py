@@ -97,6 +97,59 @@ def test_hung_broker_behind_a_proxy_does_not_hide_the_other_topics():
         assert len(abandoned(report)) == 140
 
 
+def loaded_leaks_behind_a_proxy(count):
+    leaks = [Topic(f"T{i:03}", Subscription("gone", backlog=200, idle_days=30), first_ledger=10 * (i + 1)) for i in range(count)]
+    proxy = Broker([*leaks, Topic("__change_events", Subscription("__compaction"))])
+    proxy.brokers = [refusing_url().removeprefix("http://") for _ in range(2)]
+    return proxy
+
+
+def test_hung_owner_behind_a_proxy_does_not_fill_the_queue():
+    with loaded_leaks_behind_a_proxy(100) as proxy:
+        proxy.override(topic_path("T0[4-9][02468]", "internalStats"), hang=True)
+        with started("scan", proxy.url, "--set", "poll.request_timeout=10m"):
+            wait_until(lambda: len(proxy.requests_to(topic_path("T...", "stats"))) >= 70, "all topics of the healthy broker are read")
+
+
+def test_hung_owner_of_change_events_behind_a_proxy_does_not_hide_the_namespace():
+    with loaded_leaks_behind_a_proxy(3) as proxy:
+        proxy.override(topic_path("__change_events", "internalStats"), hang=True)
+        assert len(abandoned(run("scan", proxy.url, "--format", "json", "--set", "poll.request_timeout=2s").json())) == 3
+
+
+@pytest.fixture
+def beside_a_hung_broker():
+    """A healthy broker that owns T000 and redirects its policy requests to a hung one. T001 and T002 are unloaded."""
+    with Broker(unloaded_leaks(3)) as healthy, Broker([]) as hung:
+        healthy.brokers, healthy.loaded = [healthy.authority, hung.authority], ["T000"]
+        retention = topic_path("T000", "retention")
+        healthy.override(retention, status=307, location=hung.url + retention)
+        hung.override(".*", hang=True)
+        yield healthy, hung
+
+
+def unverified(report):
+    return sorted(row["topic"][-4:] for row in report["cursors"] if row["evidence_facts"].get("unverified"))
+
+
+def test_scan_reads_unloaded_topics_and_avoids_a_broker_whose_stats_hang(beside_a_hung_broker):
+    healthy, hung = beside_a_hung_broker
+    report = run("scan", healthy.url, "--format", "json", "--set", "poll.broker_stats_idle_timeout=1s", "--set", "poll.request_timeout=5s").json()
+    assert (len(abandoned(report)), unverified(report)) == (1, ["T001", "T002"])
+    assert len(healthy.requests_to(".*/retention")) == 1 and not hung.requests_to(".*/retention")
+
+
+def test_daemon_waits_only_briefly_for_a_hung_broker_and_sees_it_recover(beside_a_hung_broker):
+    healthy, hung = beside_a_hung_broker
+    with Daemon(healthy.url, poll__broker_stats_idle_timeout="2s") as daemon:
+        daemon.wait_ready()
+        wait_until(lambda: "200ms" in json.dumps(daemon.findings()), "the stats request has a short timeout")
+        wait_until(lambda: unverified(daemon.findings()) == ["T001", "T002"], "the unloaded topics are read")
+        hung.topics.append(Topic("busy"))
+        hung.override(".*", delay=0.3)
+        wait_until(lambda: len(abandoned(daemon.findings())) == 3, "the unloaded topics are verified")
+
+
 def test_unloaded_namespaces_that_hang_do_not_hide_the_loaded_ones():
     """Every unloaded namespace hangs while the bookies are full."""
     topics = [Topic(kind, Subscription("gone", backlog=200, idle_days=30), ns=f"acme/{kind}{i}") for kind in ("loaded", "parked") for i in range(16)]
