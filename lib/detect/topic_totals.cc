@@ -32,6 +32,13 @@ bool has_unread_position(const EvaluatedTopic& c) {
   return !c.topic.scalable && std::ranges::any_of(c.verdicts, is_unread);
 }
 
+// Whether all stored positions were read and are exact. The state of a subscription can still be unknown, because the
+// metadata does not say where the last ledger ends.
+bool has_exact_stored_positions(const model::TopicView& topic) {
+  return topic.loaded == model::Loaded::kNo && topic.read_since_absent && !topic.scalable &&
+         std::ranges::none_of(topic.cursors, &model::CursorView::position_is_lower_bound);
+}
+
 void add_traffic(const model::TopicView& topic, results::TopicTotals& totals) {
   const auto message_size = bytes_per_message(topic).value_or(0);
   totals.published_bytes_per_second = bytes_of(topic.rate_in, message_size);
@@ -60,6 +67,8 @@ results::TopicTotals totals_of(const EvaluatedTopic& c) {
   if (topic.pending) {
     totals.pending = 1 - totals.evaluated;
     totals.pending_size = totals.unknown_size;
+  } else if (has_exact_stored_positions(topic)) {
+    totals.inconclusive = 1 - totals.evaluated;
   }
   if (topic.loaded == model::Loaded::kYes) add_traffic(topic, totals);
   return totals;

@@ -36,6 +36,7 @@ struct TopicTotals {
   std::int64_t evaluated = 0;            // topics that were read and have no unknown state or unread position
   std::int64_t pending = 0;              // topics that are not evaluated because their first request is still queued
   std::int64_t pending_size = 0;         // the pending topics among `unknown_size`
+  std::int64_t inconclusive = 0;         // cleanly unloaded topics that were read, but still have an unknown state
   std::int64_t unread_positions = 0;     // topics that lack only the position of an idle subscription
   std::int64_t unknown_size = 0;         // topics that are missing from `stored`
   std::int64_t unknown_last_ledger = 0;  // topics whose last ledger is missing from `stored`

@@ -35,7 +35,9 @@ void topic_counts(Samples& out, const MetricSource& source) {
     counts[{ns, "loaded"}] = totals.topics.loaded;
     counts[{ns, "empty"}] = totals.topics.empty;
     counts[{ns, "pending"}] = totals.topics.pending;
-    counts[{ns, "unknown"}] = totals.topics.topics - totals.topics.evaluated - totals.topics.pending;
+    counts[{ns, "unknown"}] =
+        totals.topics.topics - totals.topics.evaluated - totals.topics.pending - totals.topics.inconclusive;
+    if (totals.topics.inconclusive > 0) counts[{ns, "inconclusive"}] = totals.topics.inconclusive;
   }
   for (const auto& [name, ns] : source.snapshot->namespaces) {
     if (const auto listed = ns.evaluated_elsewhere + ns.untracked_topics) counts[{name, "listed"}] += listed;
@@ -139,8 +141,9 @@ constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
      "Growth rate of the number of subscriptions without a consumer. Absent until a trend is established.",
      subscription_growth},
     {"tidemark_topics",
-     "Topics and partitions that are listed, loaded, empty, pending (not read yet), unknown (could not be "
-     "evaluated), or untracked because of memory.max_bytes.",
+     "Topics and partitions that are listed, loaded, empty, pending (not read yet), inconclusive (unloaded, and the "
+     "metadata does not show the backlog), unknown (could not be "
+     "read), or untracked because of memory.max_bytes.",
      topic_counts},
     {"tidemark_namespace_consumers", "Consumers connected to durable subscriptions, counted once per partition.",
      topic_total<&results::TopicTotals::consumers>},
