@@ -103,7 +103,7 @@ class Topology {
   bool in_round_ = false;
   TimeMs next_partitioned_ms_ = 0;  // when to list partitioned topics again
   bool with_partitioned_ = false;   // whether this topology refresh lists partitioned topics
-  // Until all topics have been listed once, this raises the budget to about what a scan sends in one poll interval.
+  // Extra requests per second until all topics have been listed once. This gives about the rate of a scan.
   std::size_t first_round_backlog_ = 80;
   std::size_t budget_ = 0;           // topology requests that may still be sent in this poll
   std::set<std::string> requested_;  // admin API paths already requested in this topology refresh

@@ -341,7 +341,7 @@ std::vector<Request> RequestScheduler::inspection_of(const TopicCacheEntry& entr
 }
 
 std::vector<Request> RequestScheduler::next_metadata_requests(const std::string& server) {
-  // Every queue adds policy requests, so the others help once the queue of the configured URL falls behind.
+  // The queue of the configured URL sends the policy requests. If more than this many wait, every queue sends them.
   constexpr std::size_t kMaxQueuedPolicies = 1000;
   const bool is_seed = server == state_.options.seed;
   if (policies_.queued_for_any_broker() > (is_seed ? 0 : kMaxQueuedPolicies)) return {policies_.take_for_any_broker()};

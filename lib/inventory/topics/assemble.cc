@@ -101,10 +101,10 @@ void fill_load_time(const pulsar::InternalStats& internal, TopicView& view) {
   view.epoch_started_ms = loaded_ms.get();
 }
 
-// Brokers cache their stats, which therefore lack a topic that was loaded in the stats period before this poll.
+// Brokers cache their stats, which therefore lack a topic that was loaded during this poll or the stats period before.
 bool was_just_loaded(const pulsar::InternalInfo& info, const AssembleContext& context) {
   const Duration age{context.now - info.modified_ms.value_or(0)};
-  const bool is_recent = age >= Duration{0} && age < context.stats_period;
+  const bool is_recent = age < context.stats_period;
   return is_recent && pulsar::infer_load_state(info) == pulsar::LoadHint::kLoaded;
 }
 

@@ -178,7 +178,8 @@ struct TopicCacheEntry {
     return !rare().previous_owner.get().empty() && broker == rare().previous_owner && broker_stats.at_ms >= before;
   }
 
-  // Such topics are read first, because the storage metrics wait for them.
+  // Whether the state file has no size for this topic. Such topics are read first, because the storage metrics wait for
+  // them.
   bool lacks_saved_size() const { return !restored.unpack().has_size; }
   bool is_candidate() const { return schedule.reason != InspectionReason::kNone; }
   // Whether the topic's metadata has been deleted, that is, internal-info returned "not found" in two polls. A metadata
