@@ -65,10 +65,10 @@ boost::asio::awaitable<void> LookupQueues::complete(cleanup::Lookup lookup, coll
 boost::asio::awaitable<cleanup::Reply> LookupQueues::send(std::string path, collect::QueueId id) {
   constexpr int kMaxTimeouts = 3;         // a hung broker must not cost one timeout per topic
   constexpr double kTimeoutDecay = 0.99;  // per request, so that rare timeouts do not add up in a large plan
-  auto& timeouts = queues_.at(id).timeouts;
+  auto& queue = queues_.at(id);
   cleanup::Reply reply;
   reply.error = Error{Errc::kTimeout, "not checked, because earlier requests timed out"};
-  if (std::round(timeouts) >= kMaxTimeouts) co_return reply;
+  if (std::round(queue.timeouts) >= kMaxTimeouts) co_return reply;
   reply.error = Error{Errc::kNetwork, "not checked, because earlier requests failed"};
   if (dispatcher_.is_unresponsive(id)) co_return reply;
   co_await dispatcher_.wait_for_slot(id);
@@ -77,8 +77,12 @@ boost::asio::awaitable<cleanup::Reply> LookupQueues::send(std::string path, coll
   const auto work = path.find("/entry/") != std::string::npos ? collect::Work::kStorage : collect::Work::kMemory;
   if (!may_be_disabled_feature(path, reply.status))
     dispatcher_.on_response(id, reply.status, sent_ms, Duration{collect::steady_ms() - sent_ms}, work);
-  timeouts *= kTimeoutDecay;
-  if (reply.error.code() == Errc::kTimeout) ++timeouts;
+  if (sent_ms < queue.timed_out_ms) co_return reply;
+  queue.timeouts *= kTimeoutDecay;
+  if (reply.error.code() == Errc::kTimeout) {
+    ++queue.timeouts;
+    queue.timed_out_ms = collect::steady_ms();
+  }
   co_return reply;
 }
 

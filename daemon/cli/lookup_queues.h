@@ -1,6 +1,7 @@
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
+#include <cstdint>
 #include <deque>
 #include <functional>
 #include <map>
@@ -26,7 +27,8 @@ class LookupQueues : private collect::JobSource {
  private:
   struct Queue {
     std::deque<cleanup::Lookup> lookups;
-    double timeouts = 0;  // older ones count less
+    double timeouts = 0;            // older ones count less, and concurrent ones once
+    std::int64_t timed_out_ms = 0;  // when `timeouts` last rose
   };
 
   boost::asio::awaitable<void> next_job(const collect::QueueId& id) override;

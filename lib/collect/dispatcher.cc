@@ -83,7 +83,7 @@ bool Dispatcher::start_job(const QueueId& id, Queue& queue, async::Tasks& tasks)
   if (!job.valid()) return false;
   count_running(id, 1);
   queue.last_job = ++jobs_started_;
-  // A job that was not in the queue's length must not count as progress either.
+  // Policy requests are not part of length(), so they do not advance the progress bar.
   tasks.spawn("topic requests", run_job(id, std::move(job), queued - source_->length(id)));
   return true;
 }
@@ -101,7 +101,7 @@ void Dispatcher::count_running(const QueueId& id, int change) {
   if (id.kind == QueueKind::kMetadata) metadata_store_.running += change;
 }
 
-// The metadata queues count as one, because the others speed up when one of them ends.
+// Reports all metadata queues together, because they share one rate limit.
 void Dispatcher::report_progress(const QueueId& id, std::size_t completed) {
   auto& queue = queue_of(id);
   const auto previous = std::exchange(queue.length, source_->length(id));

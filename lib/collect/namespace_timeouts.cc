@@ -6,7 +6,8 @@
 
 namespace tidemark::collect {
 
-void NamespaceTimeouts::on_result(const pulsar::Route& route, const model::Exchange& exchange, Duration timeout) {
+void NamespaceTimeouts::on_result(const pulsar::Route& route, const model::Exchange& exchange, Duration timeout,
+                                  std::int64_t now_ms) {
   const auto topic = model::parse_topic(route.topic);
   if (!topic) return;
   auto& ns = namespaces_[route.ns];
@@ -22,6 +23,8 @@ void NamespaceTimeouts::on_result(const pulsar::Route& route, const model::Excha
   const bool timed_out = exchange.timed_out || (exchange.status >= 500 && exchange.took >= timeout / 10);
   if (!timed_out) return;
   ++recent_timeouts_;
+  if (exchange.took > Duration{now_ms - ns.timed_out_ms}) return;
+  ns.timed_out_ms = now_ms;
   if (++ns.timeouts == 1 && !ns.was_read) ++unreadable_;
 }
 
@@ -35,8 +38,7 @@ bool NamespaceTimeouts::has_given_up(const std::string& ns) const {
   constexpr int kMaxUnreadable = 10;  // Their probes take as long as one request timeout.
   const auto known = find(ns);
   if (known.outages >= kMaxOutages) return true;
-  // One broken topic causes two timeouts. One hung broker can hold all 80 jobs of a shared queue; see Dispatcher.
-  if (known.was_read) return known.timeouts >= (mixes_brokers_ ? 100 : 3);
+  if (known.was_read) return known.timeouts >= 3;  // One broken topic causes two timeouts.
   // Behind a proxy, the first timeout may only mean that the owner of __change_events hangs.
   return known.timeouts > (mixes_brokers_ ? 1 : 0) || unreadable_ >= kMaxUnreadable;
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <string>
 
@@ -18,8 +19,9 @@ class NamespaceTimeouts {
   // hung broker, and says less about the other topics.
   explicit NamespaceTimeouts(bool mixes_brokers) : mixes_brokers_(mixes_brokers) {}
 
-  // Records the result of a request about a topic. `timeout` is poll.request_timeout.
-  void on_result(const pulsar::Route& route, const model::Exchange& exchange, Duration timeout);
+  // Records the result of a request about a topic. `timeout` is poll.request_timeout, and `now_ms` is from a steady
+  // clock.
+  void on_result(const pulsar::Route& route, const model::Exchange& exchange, Duration timeout, std::int64_t now_ms);
 
   // Whether the remaining requests about `ns` should be left out.
   bool has_given_up(const std::string& ns) const;
@@ -29,9 +31,10 @@ class NamespaceTimeouts {
 
  private:
   struct Namespace {
-    bool was_read = false;  // a request about a topic other than a system topic has succeeded
-    int timeouts = 0;       // since the last such success
-    int outages = 0;        // responses with HTTP 502 or above since then
+    bool was_read = false;          // a request about a topic other than a system topic has succeeded
+    int timeouts = 0;               // since the last such success; concurrent requests count once
+    int outages = 0;                // responses with HTTP 502 or above since then
+    std::int64_t timed_out_ms = 0;  // when `timeouts` last rose
   };
 
   Namespace find(const std::string& ns) const;

@@ -13,10 +13,11 @@ constexpr double kMinPauseMs = 10;
 constexpr double kMaxLatencyPauseMs = 10000;
 // The median of this many responses ignores a few large topics.
 constexpr std::size_t kMedianSamples = 9;
-// A high median expires, because no more requests with the same work may follow.
+// After a high median, the window does not grow for up to this many responses.
 constexpr std::int64_t kSlowResponses = 100;
 constexpr double kToleranceMs = 20;
 constexpr int kMaxFailures = 5;
+constexpr std::int64_t kMinSilenceMs = 10000;  // refused connections fail at once, so their number alone says little
 constexpr int kMaxRejections = 30;
 constexpr int kMaxOutages = 100;
 constexpr Duration kBaselineLifetime = std::chrono::hours{6};
@@ -42,7 +43,8 @@ std::int64_t Pacer::next_slot(std::int64_t now) {
 }
 
 bool Pacer::is_unresponsive() const {
-  return failures_ >= kMaxFailures || rejections_ >= kMaxRejections || outages_ >= kMaxOutages;
+  const bool is_silent = failures_ >= kMaxFailures && reduced_ms_ - first_failure_ms_ >= kMinSilenceMs;
+  return is_silent || rejections_ >= kMaxRejections || outages_ >= kMaxOutages;
 }
 
 bool Pacer::is_overdue(Duration waited) const {
@@ -51,8 +53,9 @@ bool Pacer::is_overdue(Duration waited) const {
 }
 
 void Pacer::on_response(int status, std::int64_t sent_ms, Duration took, Work work) {
-  // This request was sent at the previous pace, which has already been corrected.
+  // Ignore requests that were sent before the window last shrank.
   if (sent_ms < reduced_ms_) return;
+  if (failures_ == 0) first_failure_ms_ = sent_ms;
   failures_ = status == 0 ? failures_ + 1 : 0;
   rejections_ = status == 429 ? rejections_ + 1 : 0;
   outages_ = status >= 502 ? outages_ + 1 : 0;

@@ -40,8 +40,8 @@ class Pacer {
 
   // HTTP 412, 429, 5xx and status 0 (no response) halve the window.
   void on_response(int status, std::int64_t sent_ms, Duration took, Work work);
-  // Whether the last five round trips all failed without a response, the last 30 with HTTP 429, or the last 100 with
-  // HTTP 502 or above. The latter take about a minute.
+  // Whether the last five round trips and ten seconds brought no response, or the last 30 round trips HTTP 429, or the
+  // last 100 HTTP 502 or above. The latter take about a minute.
   bool is_unresponsive() const;
   // Whether a request that needs only a broker's memory has waited far longer than such requests usually take. False
   // until their latency is known.
@@ -63,9 +63,10 @@ class Pacer {
   std::array<Latency, 2> latencies_;  // by Work
   std::int64_t responses_ = 0;
   double last_latency_ms_ = 0;
-  int failures_ = 0;    // consecutive round trips without a response
-  int rejections_ = 0;  // consecutive round trips with HTTP 429
-  int outages_ = 0;     // consecutive round trips with HTTP 502 or above
+  std::int64_t first_failure_ms_ = 0;  // when the first request in `failures_` was sent
+  int failures_ = 0;                   // consecutive round trips without a response
+  int rejections_ = 0;                 // consecutive round trips with HTTP 429
+  int outages_ = 0;                    // consecutive round trips with HTTP 502 or above
   // The time between requests that keeps them below the server's own rate limit, learned from HTTP 429.
   double throttled_ms_ = 0;
   double next_ms_ = 0;

@@ -112,7 +112,9 @@ asio::awaitable<void> Poller::send_preloads(Request next, QueueId queue) {
   constexpr Duration kRecheckDelay{2};
   auto& scheduler = inventory_.scheduler();
   auto& state = state_of(queue, next.ns);
-  while (!state.preloading.insert(next.ns).second) co_await async::sleep_for(kRecheckDelay);
+  while (!state.preloading[next.ns].expired()) co_await async::sleep_for(kRecheckDelay);
+  const auto turn = std::make_shared<bool>();
+  state.preloading[next.ns] = turn;
   auto events = scheduler.events_request_before(next);
   if (events && !state.timeouts.has_given_up(next.ns)) co_await send_paced(std::move(*events), queue);
   // These requests are sent only for their side effect, so they are not recorded.
@@ -121,13 +123,12 @@ asio::awaitable<void> Poller::send_preloads(Request next, QueueId queue) {
     if (state.timeouts.has_given_up(request.ns)) break;
     request.probe = state.timeouts.needs_probe(request.ns);
     const auto outcome = co_await fetch_buffered(request);
-    state.timeouts.on_result(request, outcome.exchange, inventory_.options().request_timeout);
+    state.timeouts.on_result(request, outcome.exchange, inventory_.options().request_timeout, steady_ms());
     inventory_.ingest_preload(outcome.exchange, request);
     // A server error has the reason why the namespace cannot be read, which a later timeout lacks.
     if (outcome.exchange.status >= 500 || outcome.exchange.timed_out || !scheduler.should_send(next))
       report(request, outcome.error);
   }
-  state.preloading.erase(next.ns);
 }
 
 asio::awaitable<void> Poller::poll_topology() {
@@ -210,9 +211,10 @@ PaceLimits Poller::pace_limits() const {
   const auto& options = inventory_.options();
   const auto backlog = options.single_scan ? SIZE_MAX : inventory_.scheduler().scheduled_reads();
   const auto topic_rate = options.topic_rate(backlog);
-  // In the per-topic access modes, one metadata queue holds all requests.
+  // In the per-topic access modes, one metadata queue holds all requests, so both limits apply to it.
+  const auto shared_rate = std::min(topic_rate, options.metadata_rate(SIZE_MAX));
   const bool per_topic = inventory_.state().access.is_per_topic();
-  return {options.requests_in_flight, topic_rate, per_topic ? topic_rate : options.metadata_rate(backlog)};
+  return {options.requests_in_flight, topic_rate, per_topic ? shared_rate : options.metadata_rate(backlog)};
 }
 
 Poller::QueueState& Poller::state_of(const QueueId& queue, const std::string& ns) {
@@ -257,7 +259,7 @@ asio::awaitable<void> Poller::send_paced(Request request, QueueId queue) {
   co_await dispatcher_.wait_for_slot(queue);
   if (stopped_) co_return;
   const auto exchange = co_await send_buffered(request, &queue);
-  timeouts.on_result(request, exchange, inventory_.options().request_timeout);
+  timeouts.on_result(request, exchange, inventory_.options().request_timeout, steady_ms());
 }
 
 asio::awaitable<void> Poller::send_all(std::vector<Request> requests, std::int64_t concurrency) {

@@ -75,7 +75,8 @@ class Poller : private JobSource {
   // bookies are full, and the loaded ones must still be read.
   struct QueueState {
     NamespaceTimeouts timeouts;
-    std::set<std::string> preloading = {};  // namespaces for which a job is in send_preloads()
+    // By namespace. The job in send_preloads() owns the pointer, so it expires even if that job throws.
+    std::map<std::string, std::weak_ptr<void>> preloading = {};
   };
 
   boost::asio::awaitable<void> next_job(const QueueId& queue) override;

@@ -11,7 +11,7 @@ TEST_CASE("lasting HTTP 503 ends the requests about one namespace only") {
   const auto respond = [&](int times, int status) {
     const auto route = pulsar::topic_route(pulsar::Endpoint::kInternalInfo, "persistent://acme/shop/orders");
     const model::Exchange exchange{0, model::Target::kBroker, "proxy:8080", "", status, {}};
-    for (int i = 0; i < times; ++i) timeouts.on_result(route, exchange, Duration{30000});
+    for (int i = 0; i < times; ++i) timeouts.on_result(route, exchange, Duration{30000}, 0);
   };
   respond(30, 503);
   respond(1, 200);

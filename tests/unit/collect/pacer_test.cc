@@ -81,6 +81,14 @@ TEST_CASE("a server is unresponsive after about a minute of HTTP 503") {
   CHECK(scan.pacer.is_unresponsive());
 }
 
+TEST_CASE("a few seconds of refused connections do not end a scan") {
+  Scan scan;
+  while (scan.now < 5000) scan.send(1, 1, 0);
+  CHECK_FALSE(scan.pacer.is_unresponsive());
+  while (scan.now < 12000) scan.send(1, 1, 0);
+  CHECK(scan.pacer.is_unresponsive());
+}
+
 TEST_CASE("a request is overdue only in comparison with the usual latency") {
   Scan scan;
   scan.work = collect::Work::kMemory;

@@ -6,8 +6,8 @@ import time
 import pytest
 
 from integration.daemon.polling.fast_scan_test import abandoned, on_terminal, started
-from support.fake_broker import TOPOLOGY, Broker, Subscription, Topic, refusing_url, topic_path
-from support.program import Daemon, run
+from support.fake_broker import TOPOLOGY, Broker, Subscription, Topic, iso, refusing_url, topic_path
+from support.program import Daemon, run, states
 from support.waiting import wait_until
 
 INFO = ".*/internal-info"
@@ -143,11 +143,43 @@ def test_daemon_waits_only_briefly_for_a_hung_broker_and_sees_it_recover(beside_
     healthy, hung = beside_a_hung_broker
     with Daemon(healthy.url, poll__broker_stats_idle_timeout="2s") as daemon:
         daemon.wait_ready()
-        wait_until(lambda: "200ms" in json.dumps(daemon.findings()), "the stats request has a short timeout")
+        wait_until(lambda: "for 200ms" in daemon.get("/api/v1/status")[1], "the stats request has a short timeout")
         wait_until(lambda: unverified(daemon.findings()) == ["T001", "T002"], "the unloaded topics are read")
-        hung.topics.append(Topic("busy"))
+        hung.topics, hung.loaded = [*healthy.topics, Topic("busy")], ["busy"]
         hung.override(".*", delay=0.3)
         wait_until(lambda: len(abandoned(daemon.findings())) == 3, "the unloaded topics are verified")
+
+
+@pytest.mark.parametrize("command, endpoint", [("scan", "internal-info"), ("plan", "shadowTopics")])
+def test_one_stall_costs_only_the_requests_in_flight(command, endpoint):
+    with StoreBroker(180, lambda n: 60 if 130 < n <= 146 else 0, endpoint) as broker:
+        broker.clear_overrides()
+        run(command, broker.url, "--set", "poll.request_timeout=2s")
+        assert len(broker.requests_to(topic_path("T...", endpoint))) >= 180
+
+
+def test_metadata_rate_limit_applies_behind_a_proxy():
+    with StoreBroker(6) as broker:
+        broker.brokers = [refusing_url().removeprefix("http://") for _ in range(2)]
+        run("scan", broker.url, "--set", "poll.metadata_requests_per_second=10")
+        assert broker.arrivals[-1][0] - broker.arrivals[0][0] > 0.5
+
+
+def test_topic_that_is_loaded_during_a_scan_may_have_consumers():
+    with StoreBroker(1) as broker:
+        broker.topics[0].extra_info = {"modificationDate": iso(time.time() + 600)}
+        assert states(run("scan", broker.url, "--format", "json").json())["T000", "gone"] == "unknown"
+
+
+def test_position_in_the_last_ledger_is_not_a_failed_read():
+    with StoreBroker(1) as broker:
+        info = broker.topics[0].internal_info()
+        info["cursors"]["gone"]["markDelete"] = {"ledgerId": 12, "entryId": 50}
+        broker.topics[0].extra_info = dict(info, ledgers=info["ledgers"][-1:])
+        with Daemon(broker.url) as daemon:
+            daemon.wait_ready()
+            daemon.wait_polls()
+            assert [daemon.total("tidemark_topics", state=state) for state in ("unknown", "inconclusive")] == [0, 1]
 
 
 def test_unloaded_namespaces_that_hang_do_not_hide_the_loaded_ones():
