@@ -169,7 +169,8 @@ class Cleanup {
   }
 
   cleanup::ExecuteSummary remove(Duration wait) {
-    const auto removals = plan_.removals();
+    auto removals = plan_.removals();
+    const auto declined = std::erase_if(removals, std::mem_fn(&cleanup::PlannedRemoval::declined));
     const auto is_checked = [&](const auto* removal) { return removal->approved || !arguments_.apply; };
     const auto total = static_cast<std::size_t>(std::ranges::count_if(removals, is_checked));
     ProgressLines progress(total);
@@ -186,9 +187,9 @@ class Cleanup {
     };
     auto summary = cleanup::execute(plan_, removals, cluster_, options);
     std::cout << fmt::format("\n{} of {} {}, {} skipped, {} already gone, {} failed\n", summary.removed,
-                             removals.size(), arguments_.apply ? "removed" : "to be removed", summary.skipped,
-                             summary.gone, summary.failed);
-    print(cleanup::approval_text({summary.removed, summary.storage.predicted()}, summary.waiting));
+                             removals.size() + declined, arguments_.apply ? "removed" : "to be removed",
+                             summary.skipped, summary.gone, summary.failed);
+    print(cleanup::approval_text({summary.removed, summary.storage.predicted()}, summary.waiting, declined));
     if (summary.waiting.subscriptions > 0 && summary.removed == 0)
       print("To approve a group, set `approved: true` in the plan, pass --approve GLOB, or use --apply on a terminal.");
     if (arguments_.apply) {

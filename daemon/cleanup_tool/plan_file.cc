@@ -18,9 +18,8 @@
 namespace tidemark::daemon {
 namespace {
 
-constexpr std::string_view kDeclinedLine = "approved: false  # declined at the prompt";
 // In the order of Answer.
-constexpr std::array<std::string_view, 3> kAnswerLines{"approved: false", "approved: true", kDeclinedLine};
+constexpr std::array<std::string_view, 3> kAnswerLines{"approved: false", "approved: true", cleanup::kDeclinedLine};
 
 Result<std::vector<std::string>> read_plan_lines(const std::string& path) {
   std::ifstream file(path);
@@ -55,9 +54,9 @@ Result<PlanFile> PlanFile::load(const std::string& path, Duration max_age) {
   return file;
 }
 
-Answer PlanFile::answer_of(const cleanup::PlannedGroup& group) const {
+Answer answer_of(const cleanup::PlannedGroup& group) {
   if (std::ranges::all_of(group.members, &cleanup::PlannedRemoval::approved)) return Answer::kYes;
-  return lines_.at(group.approved_line).ends_with(kDeclinedLine) ? Answer::kNo : Answer::kNone;
+  return std::ranges::any_of(group.members, &cleanup::PlannedRemoval::declined) ? Answer::kNo : Answer::kNone;
 }
 
 Result<void> PlanFile::save(const cleanup::PlannedGroup& group, Answer answer) {

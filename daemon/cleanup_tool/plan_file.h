@@ -11,14 +11,14 @@ namespace tidemark::daemon {
 
 enum class Answer : std::uint8_t { kNone, kYes, kNo };
 
+// Returns kYes if all members are approved, and kNo if any was declined at the prompt.
+Answer answer_of(const cleanup::PlannedGroup& group);
+
 // A plan and its file, in which the answers from the prompt are saved. Not thread-safe.
 class PlanFile {
  public:
   // Returns kIo if the file is unreadable, kMalformed if it is invalid, and kConfig if it is older than `max_age`.
   static Result<PlanFile> load(const std::string& path, Duration max_age);
-
-  // Returns kYes if all members are approved, and kNo if the file says that the group was declined at the prompt.
-  Answer answer_of(const cleanup::PlannedGroup& group) const;
 
   // Rewrites the group's `approved` line. After an error, the file is unchanged.
   Result<void> save(const cleanup::PlannedGroup& group, Answer answer);

@@ -104,8 +104,7 @@ class Review {
   Result<void> run(const std::string& compaction) && {
     const auto count = isatty(STDIN_FILENO) != 0 ? plan_.groups.size() : 0;
     // If all groups were declined in an earlier run, this one can only be meant to reconsider them.
-    asks_again_ =
-        std::ranges::all_of(plan_.groups, [&](const auto& one) { return file_.answer_of(one) == Answer::kNo; });
+    asks_again_ = std::ranges::all_of(plan_.groups, [](const auto& one) { return answer_of(one) == Answer::kNo; });
     auto index = count > 0 ? next_unanswered(0) : 0;
     if (count > 0) say("Nothing is removed until you confirm at the end. Your answers are saved in the plan.");
     while (true) {
@@ -129,7 +128,7 @@ class Review {
   std::size_t next_unanswered(std::size_t index) const {
     for (; index < plan_.groups.size(); ++index) {
       const auto& group = plan_.groups[index];
-      const auto answer = file_.answer_of(group);
+      const auto answer = answer_of(group);
       if (answer == Answer::kNone || asks_again_) break;
       say(fmt::format("Already {}: {} in {}", answer == Answer::kYes ? "approved" : "declined", group.name, group.ns));
     }
@@ -201,7 +200,10 @@ class Review {
   }
 
   Step decide(PlannedGroup& group, Answer answer) {
-    for (auto& member : group.members) member.approved = answer == Answer::kYes;
+    for (auto& member : group.members) {
+      member.approved = answer == Answer::kYes;
+      member.declined = answer == Answer::kNo;
+    }
     if (const auto saved = file_.save(group, answer); !saved) say("The answer is not saved: " + saved.error().text());
     return Step::kNext;
   }
@@ -209,8 +211,11 @@ class Review {
   // A member that was shown as kept must stay, even if the reason ends before its turn.
   Step withdraw_skipped(const Preview::Effects& effects) {
     for (auto& group : plan_.groups) {
-      for (auto& member : group.members)
-        member.approved = member.approved && effects.outcomes.at(&member).kind != Outcome::kSkipped;
+      for (auto& member : group.members) {
+        if (!member.approved) continue;
+        member.declined = effects.outcomes.at(&member).kind == Outcome::kSkipped;
+        member.approved = !member.declined;
+      }
     }
     return Step::kNext;
   }
@@ -263,16 +268,16 @@ Result<std::string> approve_matching(const std::vector<std::string>& globs, Plan
     const bool has_one_match = std::ranges::count_if(file.plan.removals(), matches) == 1;
     std::map<std::string_view, std::set<std::string>> by_namespace;
     for (auto& group : file.plan.groups) {
-      const bool is_declined = file.answer_of(group) == Answer::kNo;
       for (auto& member : group.members) {
         if (!matches(&member)) continue;
         auto name = member.subscription;
         const bool is_named = has_one_match && glob == detect::glob_of_name(name);
-        if (is_named || !(is_declined || member.has_delayed_messages)) {
+        if (is_named || !(member.declined || member.has_delayed_messages)) {
           member.approved = true;
+          member.declined = false;
         } else if (!member.approved) {
-          name += is_declined ? " (not approved: it was declined at the prompt)"
-                              : " (not approved where it has delayed messages)";
+          name += member.declined ? " (not approved: it was declined at the prompt)"
+                                  : " (not approved where it has delayed messages)";
         }
         by_namespace[group.ns].insert(name);
       }

@@ -2,12 +2,14 @@
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <fstream>
 #include <iostream>
 #include <map>
 #include <memory>
 #include <optional>
 #include <ranges>
 #include <set>
+#include <sstream>
 #include <string>
 #include <string_view>
 
@@ -100,7 +102,42 @@ std::string plan_text(const cleanup::Plan& plan, const std::string& format) {
   return format == "markdown" ? cleanup::plan_markdown(plan) : cleanup::plan_yaml(plan);
 }
 
+// Returns what writing to `file` would replace: nothing for a new file, a pipe or a device.
+std::string replaced_text(const std::string& file) {
+  std::ostringstream text;
+  if (std::error_code ignored; std::filesystem::is_regular_file(file, ignored)) text << std::ifstream(file).rdbuf();
+  return std::move(text).str();
+}
+
+// Approvals are not carried over, because they were given for other members, positions and risks.
+void carry_over_declines(const std::string& file, cleanup::Plan& plan) {
+  const auto earlier = cleanup::parse_plan(replaced_text(file), file);
+  if (!earlier) return;
+  std::map<std::pair<std::string_view, std::string_view>, bool> declined;
+  for (const auto* removal : earlier->removals()) declined[{removal->topic, removal->subscription}] = removal->declined;
+  for (auto& member : plan.groups | std::views::transform(&cleanup::PlannedGroup::members) | std::views::join)
+    member.declined = declined[{member.topic, member.subscription}];
+}
+
+// Copies a file that holds a person's answers to the first unused name of FILE.1, FILE.2 and so on.
+Result<void> back_up_answers(const std::string& file) {
+  if (!cleanup::holds_answers(replaced_text(file))) return {};
+  std::error_code error;
+  auto copy = file;
+  for (int number = 1; std::filesystem::exists(copy, error); ++number) copy = fmt::format("{}.{}", file, number);
+  if (!std::filesystem::copy_file(file, copy, error)) {
+    return Error{Errc::kIo,
+                 fmt::format("{} has answers or edits, and cannot be copied to {}: {}. Choose another --out.", file,
+                             copy, error.message())};
+  }
+  print_note(fmt::format(
+      "{} had answers or edits, so it is saved as {}. Its approvals and edits do not apply to the new plan.", file,
+      copy));
+  return {};
+}
+
 Result<void> write(const std::string& text, const std::string& file) {
+  if (auto saved = back_up_answers(file); !saved) return saved;
   OutputFile out;
   if (auto opened = out.open(file, OutputFile::Mode::kAtomic); !opened) return opened;
   out.stream() << text;
@@ -218,7 +255,8 @@ int run(const PlanArguments& command) {
   if (!recorded) {
     if (const auto added = add_lookups(command, *settings, *input, *options); !added) return fail(added.error());
   }
-  const auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, *options);
+  auto plan = cleanup::make_plan(*input->snapshot, *input->evaluation, *options);
+  carry_over_declines(command.out, plan);
   if (const auto written = write(plan_text(plan, command.format), command.out); !written) return fail(written.error());
   print_contents(plan);
   print_gaps(*input->evaluation);

@@ -310,10 +310,13 @@ bool is_candidate(const results::Subscription& subscription) {
   return subscription.partitions.states.intersects(kLeftovers) || (subscription.suspect && subscription.dormant);
 }
 
-std::string approval_text(const Tally& approved, const Tally& waiting) {
-  return fmt::format("Approved: {}, freeing {}. Waiting for approval: {}, freeing {} more.",
-                     counted(approved.subscriptions, "subscription"), to_text(approved.frees),
-                     counted(waiting.subscriptions, "subscription"), to_text(waiting.frees));
+std::string approval_text(const Tally& approved, const Tally& waiting, std::size_t declined) {
+  const auto text =
+      fmt::format("Approved: {}, freeing {}. Waiting for approval: {}", counted(approved.subscriptions, "subscription"),
+                  to_text(approved.frees), counted(waiting.subscriptions, "subscription"));
+  if (declined == 0) return fmt::format("{}, freeing {} more.", text, to_text(waiting.frees));
+  // The plan's sizes for the waiting removals can include data that a declined subscription still pins.
+  return fmt::format("{}. Declined or kept at the prompt: {}.", text, counted(declined, "subscription"));
 }
 
 Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const PlanOptions& options) {

@@ -56,6 +56,7 @@ struct PlannedRemoval {
   std::string subscription;
   std::string group;  // the name pattern
   bool approved = false;
+  bool declined = false;               // it stays by a decision at the prompt; never set together with `approved`
   bool has_delayed_messages = false;   // an approval covers delayed messages only if this is set
   std::string state;                   // "suspect", or the name of a model::State
   TimeMs inactive_since_ms = 0;        // the latest possible time of the last activity
@@ -106,8 +107,9 @@ struct Tally {
   Freed frees;
 };
 
-// Describes in one line what the approved removals free, and how much more waits for approval.
-std::string approval_text(const Tally& approved, const Tally& waiting);
+// Describes in one line what the approved removals free, how much more waits for approval, and how many subscriptions
+// were declined.
+std::string approval_text(const Tally& approved, const Tally& waiting, std::size_t declined);
 
 // Where a plan's settings came from. It never holds a secret.
 struct PlanSource {

@@ -2,12 +2,16 @@
 // Writes and reads cleanup plans. docs/cleanup.md describes the formats. The functions are thread-safe.
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/result.h"
 #include "cleanup/plan.h"
 
 namespace tidemark::cleanup {
+
+// The `approved` line of a group that a person has declined.
+inline constexpr std::string_view kDeclinedLine = "approved: false  # declined at the prompt";
 
 // Returns sentences on what the whole plan frees, and on the fullest disk afterward. They are not escaped.
 std::vector<std::string> plan_summary(const Plan& plan);
@@ -21,6 +25,9 @@ std::string plan_json(const Plan& plan);
 
 // Renders one checklist per owner, for asking application teams to confirm.
 std::string plan_markdown(const Plan& plan);
+
+// True if `text` is a plan with a declined group or any edit, or a checklist with a tick. It need not be valid.
+bool holds_answers(const std::string& text);
 
 // Parses a plan file, apart from its `skipped` list. Returns kMalformed, naming `file` and the line, if the text is
 // truncated, has an unknown, repeated or missing key, or lists a subscription in two groups or also under `skipped`.

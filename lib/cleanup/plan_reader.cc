@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <initializer_list>
 #include <map>
+#include <ranges>
 #include <set>
 #include <span>
 #include <utility>
@@ -161,14 +162,17 @@ PlannedRemoval read_removal(const YamlValue& node) {
 
 using SubscriptionKey = std::pair<std::string, std::string>;  // a topic without "-partition-N", and a subscription
 
+using Lines = std::vector<std::string_view>;  // of the file, whose comments the YAML parser drops
+
 // Adds the group's subscriptions to `seen`. The result has no members if all their lines were deleted.
-PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) {
+PlannedGroup read_group(const YamlValue& node, const Lines& lines, std::set<SubscriptionKey>& seen) {
   Fields fields(node);
   PlannedGroup group;
   group.name = fields.required("group", as_text);
   group.ns = fields.required("namespace", as_text);
   group.approved_line = static_cast<std::size_t>(fields.peek("approved").mark.line);
   const bool approved = fields.required("approved", as_flag);
+  const bool declined = !approved && lines.at(group.approved_line).find(kDeclinedLine) != std::string::npos;
   const auto pattern = fields.optional("pattern", as_text).value_or(group.name);
   const bool has_delayed_messages = fields.optional("delayed_messages", as_flag).value_or(false);
   group.not_listed = static_cast<std::size_t>(fields.optional("idle_not_listed", as_count).value_or(0));
@@ -182,6 +186,7 @@ PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) 
   for (const auto& line : fields.list("cursors")) {
     auto removal = read_removal(line);
     removal.approved = approved;
+    removal.declined = declined;
     removal.group = pattern;
     removal.has_delayed_messages = has_delayed_messages;
     // Without this check, deleting only the head of a block would give its lines the previous block's approval.
@@ -229,7 +234,7 @@ FullestDisk read_disk(Fields fields) {
   return disk;
 }
 
-Plan read_plan(const YamlValue& document) {
+Plan read_plan(const YamlValue& document, const Lines& lines) {
   if (std::ranges::count(document.items, "tidemark_plan", &YamlValue::text) == 0)
     reject(document, "this is not a Tidemark plan, or it was not written with --format yaml");
   Fields fields(document);
@@ -251,7 +256,7 @@ Plan read_plan(const YamlValue& document) {
   if (!fields.has("remove")) reject(document, "'remove' is missing");
   std::set<SubscriptionKey> seen;
   for (const auto& entry : fields.list("remove")) {
-    if (auto group = read_group(entry, seen); !group.members.empty()) plan.groups.push_back(std::move(group));
+    if (auto group = read_group(entry, lines, seen); !group.members.empty()) plan.groups.push_back(std::move(group));
   }
   for (const auto& entry : fields.list("skipped")) {
     Fields skipped(entry);
@@ -267,7 +272,9 @@ Plan read_plan(const YamlValue& document) {
 
 Result<Plan> parse_plan(const std::string& text, const std::string& file) {
   try {
-    return read_plan(parse_yaml(text));
+    Lines lines;
+    for (const auto line : std::views::split(text, '\n')) lines.emplace_back(line.begin(), line.end());
+    return read_plan(parse_yaml(text), lines);
   } catch (const YAML::Exception& error) {
     const auto where = error.mark.is_null() ? file : fmt::format("{}:{}", file, error.mark.line + 1);
     return Error{Errc::kMalformed, fmt::format("{}: {}. Correct the file or run `tidemark plan` again.", where,

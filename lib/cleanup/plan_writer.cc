@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/pattern.h"
 #include "base/units.h"
 #include "cleanup/plan_formats.h"
 #include "cleanup/plan_groups.h"
@@ -98,7 +99,9 @@ std::string evidence_of(const PlannedGroup& group, TimeMs now) {
 }
 
 std::string yaml_block(const PlannedGroup& group, TimeMs now) {
-  auto text = yaml_line("  - group", group.name) + yaml_line("    namespace", group.ns) + "    approved: false\n";
+  auto text = yaml_line("  - group", group.name) + yaml_line("    namespace", group.ns);
+  const bool is_declined = std::ranges::any_of(group.members, &PlannedRemoval::declined);
+  text += fmt::format("    {}\n", is_declined ? kDeclinedLine : "approved: false");
   if (const auto& pattern = group.members.front().group; pattern != group.name)
     text += yaml_line("    pattern", pattern);
   if (group.members.front().has_delayed_messages) text += "    delayed_messages: true\n";
@@ -128,6 +131,14 @@ std::string yaml_settings(const Plan& plan) {
         yaml_string(disk->bookie), disk->usage, yaml_number(disk->used_bytes), yaml_number(disk->topic_bytes));
   }
   return text;
+}
+
+constexpr std::string_view kChecksumLabel = "# Checksum before any edit: ";
+
+// A person keeps a subscription by deleting its lines, which only a checksum reveals. If another build has a different
+// hash function, its plans merely count as edited.
+std::string with_last_lines(const std::string& body) {
+  return fmt::format("{}{}{:x}\nend_of_plan: true\n", body, kChecksumLabel, std::hash<std::string>{}(body));
 }
 
 std::string markdown_block(const PlannedGroup& group, TimeMs now) {
@@ -225,7 +236,14 @@ remove:{}
   }
   text += "\n";
   for (const auto& line : plan.notes) text += "# " + formats::escape_unprintable(line) + "\n";
-  return text + "end_of_plan: true\n";
+  return with_last_lines(text);
+}
+
+bool holds_answers(const std::string& text) {
+  static const auto kTickedOrDeclined = Pattern::compile(fmt::format(R"([-*] \[[xX]\]|{})", kDeclinedLine));
+  const bool is_plan = text.find("tidemark_plan") != std::string::npos;
+  const bool is_edited = is_plan && text != with_last_lines(text.substr(0, text.rfind(kChecksumLabel)));
+  return is_edited || kTickedOrDeclined->found_in(text);
 }
 
 std::string plan_json(const Plan& plan) {

@@ -139,11 +139,12 @@ class Cleanup:
     def run(self, *arguments, **keywords):
         return run_cleanup(self.file, "--rate", "1000", "--wait", "0s", *arguments, **keywords)
 
-    def apply(self, *arguments, removed=0, skipped=0, gone=0, failed=0, waiting=0):
+    def apply(self, *arguments, removed=0, skipped=0, gone=0, failed=0, waiting=0, declined=0):
         result = self.run("--apply", "--yes", *arguments)
-        total = removed + skipped + gone + failed + waiting
+        total = removed + skipped + gone + failed + waiting + declined
         assert f"\n{removed} of {total} removed, {skipped} skipped, {gone} already gone, {failed} failed\n" in result.out, result
         assert not waiting or f"Waiting for approval: {waiting} subscription" in result.out, result
+        assert not declined or f"Declined or kept at the prompt: {declined} subscription" in result.out, result
         assert result.code == (1 if failed else 0), result
         return result.out
 

@@ -6,6 +6,7 @@ import pytest
 
 from integration.daemon.cleanup.plan_file import CONFIRMATION, PODS, QUESTION, abandoned, live, rolling_deployment
 from support.fake_broker import Subscription, Topic
+from support.program import FAST, options, run
 from support.waiting import TIMEOUT
 
 
@@ -105,7 +106,7 @@ def test_member_that_was_shown_as_kept_stays(cleanup, broker):
         terminal.answer("y", "n")
         terminal.wait_for("Remove 2 subscriptions")
         delayed.extra_stats = {}
-        terminal.finish("yes")
+        assert "Waiting for approval: 0 subscriptions." in terminal.finish("yes")
     assert (len(broker.removed), delayed in broker.topics[0].subscriptions) == (2, True)
 
 
@@ -122,6 +123,39 @@ def test_failed_check_is_not_shown_as_zero(three_groups, broker):
 
 def test_wildcard_does_not_override_a_declined_group(three_groups, broker):
     three_groups.review("n", "q")
-    assert "declined at the prompt" in three_groups.apply("--approve", "?", removed=2, waiting=1)
+    assert "declined at the prompt" in three_groups.apply("--approve", "?", removed=2, declined=1)
     assert removed(broker) == "bc"
     three_groups.apply("--approve", "a", removed=1, waiting=2)
+
+
+def test_declined_group_does_not_wait_for_approval(three_groups):
+    for text in (three_groups.review("n", "q"), three_groups.run().out):
+        assert "Waiting for approval: 2 subscriptions. Declined or kept at the prompt: 1 subscription." in text
+        assert "[a]" not in text
+
+
+def test_new_plan_keeps_declines_but_not_approvals(three_groups):
+    three_groups.review("n", "y", "q", "no", code=2)
+    three_groups.plan(approve=False)
+    assert asked(three_groups.review("y", "q", "no", code=2)) == "bc"
+
+
+def test_decline_is_saved_if_a_later_plan_omits_the_group(three_groups):
+    three_groups.review("n", "q")
+    for arguments in ([], ["--subscription", "b"]):
+        three_groups.plan(arguments=arguments, approve=False)
+    assert "declined" in three_groups.file.with_name("plan.yaml.2").read_text()
+
+
+@pytest.mark.parametrize("output, pattern, replacement", [
+    ("yaml", "approved: false", "approved: true"), ("yaml", r".*\{subscription.*\n", ""), ("yaml", r"\Z", "# Ask the owner.\n"),
+    ("yaml", "remove:", "remove: ["), ("markdown", r"\[ \]", "[x]")], ids=["approval", "deleted member", "comment", "invalid", "tick"])
+def test_only_an_edited_plan_is_saved_before_it_is_replaced(three_groups, broker, output, pattern, replacement):
+    file, edited = three_groups.file, {}
+    command = ["plan", broker.url, "--format", output, "--out", file, *options(FAST)]
+    for name in ("plan.yaml.1", "plan.yaml.2"):
+        assert run(*command).code == 0
+        three_groups.edit(pattern, replacement)
+        edited[name] = file.read_text()
+        assert f"saved as {file.with_name(name)}" in run(*command).err
+    assert {copy.name: copy.read_text() for copy in file.parent.glob("plan.yaml.*")} == edited
