@@ -14,6 +14,7 @@ route:
         # Writes are at risk or messages are being lost. If the alert has a tenant, its team is notified too.
         - matchers: ['severity="critical"']
           receiver: pager
+          group_by: [alertname, pulsar_cluster, rule]
           group_wait: 10s
           repeat_interval: 4h
           continue: true
@@ -38,10 +39,10 @@ route:
 # its source, so none notifies first. Nothing mutes the alerts that name an owner's leaks.
 inhibit_rules:
   # Disks and bookies: the most urgent alert replaces the earlier stages.
-  - source_matchers: ['alertname="TidemarkWritesFail"']
+  - source_matchers: ['alertname="TidemarkWritesFail"', 'rule="writable_bookies_low"']
     target_matchers: ['alertname=~"Tidemark(BookieLost|BookieReadOnly|DiskFullSoon)"']
     equal: [pulsar_cluster]
-  - source_matchers: ['alertname="TidemarkWritesFail"']
+  - source_matchers: ['alertname="TidemarkWritesFail"', 'rule="writable_bookies_low"']
     target_matchers: ['alertname="TidemarkCursorFault"', 'rule="position_not_persisted"']
     equal: [pulsar_cluster]
   - source_matchers: ['alertname="TidemarkBookieReadOnly"']
@@ -61,8 +62,8 @@ inhibit_rules:
   - source_matchers: ['alertname="TidemarkDelayedMessagesLost"']
     target_matchers: ['alertname="TidemarkMessagesMayExpire"']
     equal: [pulsar_cluster, pulsar_namespace, group, subscription_owner, rule]
-  - source_matchers: ['alertname="TidemarkBacklogQuota"', 'cause="blocks_producers"']
-    target_matchers: ['alertname="TidemarkBacklogQuota"', 'cause=""']
+  - source_matchers: ['alertname="TidemarkWritesFail"']
+    target_matchers: ['alertname="TidemarkBacklogQuota"']
     equal: [pulsar_cluster, topic, rule]
 
   # Monitoring: the cause of missing data replaces its effects.

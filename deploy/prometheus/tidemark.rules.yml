@@ -213,6 +213,8 @@ groups:
       # One alert per subscription name and namespace. Generated names, such as worker-1 and worker-2, share an alert.
       # A group is skipped only if it is known to be small. Groups beyond metrics.max_cursor_series have no name and no
       # size, so the size of their namespace counts.
+      # An owner's small groups also alert if they reach the floor together. Groups of one topic pin the same bytes, so
+      # their namespaces must reach it too.
       - alert: TidemarkSubscriptionAbandoned
         expr: |
           sum without (state) (group:tidemark_group_subscriptions:sum{state=~"abandoned|suspect"})
@@ -222,6 +224,21 @@ groups:
             or sum by (pulsar_cluster, pulsar_namespace, group) (last_over_time(tidemark_group_reclaimable_bytes[5m]))
             or sum by (pulsar_cluster, pulsar_namespace) (last_over_time(tidemark_namespace_pinned_bytes[5m]))
           ) < scalar(tidemark:abandoned_alert_min_bytes)
+          or
+          sum without (state) (group:tidemark_group_subscriptions:sum{state=~"abandoned|suspect"})
+          and on (pulsar_cluster, tenant, subscription_owner) (
+            sum by (pulsar_cluster, tenant, subscription_owner) (
+              group without (state) (group:tidemark_group_subscriptions:sum{state=~"abandoned|suspect"})
+              * on (pulsar_cluster, tenant, pulsar_namespace, group) group_left ()
+              (group:tidemark_pinned_bytes:sum < scalar(tidemark:abandoned_alert_min_bytes))
+            ) >= scalar(tidemark:abandoned_alert_min_bytes)
+            unless
+            sum by (pulsar_cluster, tenant, subscription_owner) (
+              group without (state, group) (group:tidemark_group_subscriptions:sum{state=~"abandoned|suspect"})
+              * on (pulsar_cluster, pulsar_namespace) group_left ()
+              sum by (pulsar_cluster, pulsar_namespace) (last_over_time(tidemark_namespace_pinned_bytes[5m]))
+            ) < scalar(tidemark:abandoned_alert_min_bytes)
+          )
         for: 15m
         keep_firing_for: 10m
         labels:
@@ -380,7 +397,7 @@ groups:
           ui_url: https://tidemark.example.com/#/subscription?cluster={{ urlquery $labels.pulsar_cluster }}&topic={{ urlquery $labels.topic }}&subscription={{ urlquery $labels.subscription }}
 
       - alert: TidemarkBacklogQuota
-        expr: group without (severity) (object:tidemark_finding:recent{rule=~"quota_forecast|quota_eviction", severity!="info"})
+        expr: group without (severity) (object:tidemark_finding:recent{rule=~"quota_forecast|quota_eviction", severity!="info", cause!="blocks_producers"})
         for: 15m
         keep_firing_for: 2h # Covers the move of a topic to another broker.
         labels:
@@ -389,7 +406,6 @@ groups:
           summary: >-
             Topic {{ $labels.topic }}
             {{ if eq $labels.rule "quota_eviction" }}is near or at a backlog quota that discards unread messages{{ with $labels.subscription }} of {{ . }}{{ end }}.
-            {{- else if $labels.cause }}has reached its backlog quota, which stops its producers.{{ with $labels.subscription }} The backlog belongs to {{ . }}.{{ end }}
             {{- else }}is approaching a backlog quota that stops its producers.{{ end }}
           description: >-
             Consume or remove the oldest backlog, or raise the quota.
@@ -612,20 +628,28 @@ groups:
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#tidemarkbookielost
           ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
 
+      # A backlog quota pages after three minutes, because it may hold producers briefly while a consumer catches up.
       - alert: TidemarkWritesFail
-        expr: group by (pulsar_cluster, rule) (tidemark_finding{rule="writable_bookies_low", severity="critical"})
+        expr: |
+          group by (pulsar_cluster, rule) (tidemark_finding{rule="writable_bookies_low", severity="critical"})
+          or
+          group without (severity) (object:tidemark_finding:recent{rule="quota_forecast", cause="blocks_producers", severity!="info"} offset 2m)
+          and on (pulsar_cluster, topic, subscription) tidemark_finding{rule="quota_forecast", cause="blocks_producers"}
         for: 1m
         keep_firing_for: 10m
         labels:
           severity: critical
         annotations:
           summary: >-
-            Cluster {{ $labels.pulsar_cluster }} has too few writable bookies.
+            {{ with $labels.topic }}Topic {{ . }} has reached its backlog quota, which stops its producers.
+            {{- with $labels.subscription }} The backlog belongs to {{ . }}.{{ end }}
+            {{- else }}Cluster {{ $labels.pulsar_cluster }} has too few writable bookies.{{ end }}
           description: >-
-            Topics cannot create ledgers. Producers fail or hang, and brokers cannot trim old data.
+            {{ if $labels.topic }}Consume or remove the oldest backlog, or raise the quota.
+            {{- else }}Topics cannot create ledgers. Producers fail or hang, and brokers cannot trim old data.{{ end }}
           largest_disk_use: *largest_disk_use
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#writable_bookies_low
-          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}
+          ui_url: https://tidemark.example.com/#/findings?cluster={{ urlquery $labels.pulsar_cluster }}&rule={{ urlquery $labels.rule }}
 
       - alert: TidemarkBookieReadOnly
         expr: group by (pulsar_cluster, bookie, rule) (tidemark_finding{rule="bookie_read_only", severity="critical"})

@@ -149,7 +149,7 @@ rules:
   disabled: {}
   # Labels for every alert, for routing in Alertmanager. For example {team: streaming}.
   additionalRuleLabels: {}
-  # Minimum size, such as 1GiB, for TidemarkSubscriptionAbandoned. It applies to the sum of the subscriptions that share an alert.
+  # Minimum size, such as 1GiB, for TidemarkSubscriptionAbandoned. It applies to each group, and to the sum of an owner's smaller groups.
   abandonedMinBytes: 50000000
 dashboards:
   enabled: true

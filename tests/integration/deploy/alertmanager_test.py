@@ -36,6 +36,7 @@ def test_repeat_intervals_are_shorter_than_the_default_retention():
     ("TidemarkDiskFullForecast", "bookie=bookie-0", "platform"),
     ("TidemarkBookieReadOnly", "bookie=bookie-0", "pager"),
     ("TidemarkWritesFail", "pulsar_cluster=prod", "pager"),
+    ("TidemarkWritesFail", "tenant=shop", "pager,team-shop"),
     ("TidemarkDown", "instance=a", "platform"),
     ("TidemarkNotice", "instance=a", "discard"),
 ])
@@ -71,7 +72,7 @@ CURSOR = f"{GROUP} topic=orders subscription=billing"
 
 # Description: the alerts that notify, and the alerts that are muted. An alert is its name without "Tidemark", then its labels.
 INHIBITIONS = {
-    "writes fail": (["WritesFail", f"CursorFault {CURSOR} rule=stalled"], [
+    "writes fail": (["WritesFail rule=writable_bookies_low", f"CursorFault {CURSOR} rule=stalled"], [
         "BookieLost", "BookieReadOnly bookie=a", "BookieLost bookie=b", "DiskFullSoon bookie=c", f"CursorFault {CURSOR} rule=position_not_persisted"]),
     "bookie is read-only": (["BookieReadOnly bookie=a", "DiskFullForecast bookie=b"], ["DiskFullForecast bookie=a", "ReclaimStuck bookie=a"]),
     "forecast came true": (["BookieReadOnly bookie=a", "DiskFullSoon bookie=b"], ["DiskFullSoon bookie=a"]),
@@ -84,7 +85,9 @@ INHIBITIONS = {
         f"DataNotDeleted {CURSOR} rule=ttl_overdue", f"CursorFault {CURSOR} rule=dangling_position"]),
     "delayed messages are lost": ([f"DelayedMessagesLost {CURSOR} rule=delayed_outlives_ttl", f"MessagesMayExpire {CURSOR} rule=expiration_at_risk"], [
         f"MessagesMayExpire {CURSOR} rule=delayed_outlives_ttl"]),
-    "quota is reached": ([f"BacklogQuota {CURSOR} rule=quota_forecast cause=blocks_producers", f"BacklogQuota {CURSOR} rule=quota_eviction"], [
+    "quota is reached": ([
+        f"WritesFail {CURSOR} rule=quota_forecast cause=blocks_producers", f"BacklogQuota {CURSOR} rule=quota_eviction",
+        "DiskFullSoon bookie=a", f"CursorFault {CURSOR} rule=position_not_persisted"], [
         f"BacklogQuota {TOPIC} rule=quota_forecast"]),
     "broker hangs": (["AdminApiStall broker=a", "ReadsFail broker=b"], ["ReadsFail broker=a"]),
     "memory is full": (["LimitReached", "ReadsFail bookie=a"], ["ReadsFail", "TopicsNotReadYet"]),

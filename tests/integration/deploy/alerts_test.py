@@ -106,7 +106,7 @@ def test_read_only_bookies_page(stack):
     stack.wait_firing("pager", "TidemarkBookieReadOnly", bookie=first)
     stack.wait_firing("platform", "TidemarkBookieLost", pulsar_cluster="demo")
     set_read_only(stack, second, True)
-    stack.wait_firing("pager", "TidemarkWritesFail", pulsar_cluster="demo")
+    stack.wait_firing("pager", "TidemarkWritesFail", pulsar_cluster="demo", rule="writable_bookies_low")
     for bookie in (first, second):
         set_read_only(stack, bookie, False)
     for name in ("TidemarkBookieReadOnly", "TidemarkWritesFail", "TidemarkBookieLost"):

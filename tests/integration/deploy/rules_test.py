@@ -36,7 +36,7 @@ FINDING_ALERTS = [
     ("TidemarkMessagesMayExpire", "delayed_outlives_ttl", "warning", CURSOR, 3, 15, "may expire before delivery."),
     ("TidemarkDelayedMessagesLost", "delayed_outlives_ttl", "critical", CURSOR, 1, 15, "expired before delivery."),
     ("TidemarkBacklogQuota", "quota_forecast", "warning", TOPIC, 15, 125, "is approaching a backlog quota"),
-    ("TidemarkBacklogQuota", "quota_forecast", "warning", CURSOR | {"cause": "blocks_producers"}, 15, 125, "which stops its producers. The backlog belongs to billing."),
+    ("TidemarkWritesFail", "quota_forecast", "warning", CURSOR | {"cause": "blocks_producers"}, 3, 10, "which stops its producers. The backlog belongs to billing."),
     ("TidemarkBacklogQuota", "quota_eviction", "warning", CURSOR, 15, 125, "discards unread messages of billing."),
     ("TidemarkNotice", "growth_without_publishers", "info", TOPIC, 60, 65, "faster than producers publish."),
     ("TidemarkNotice", "stale_topic_metadata", "info", NAMESPACE | {"cause": "not_listed"}, 60, 65, "is inconsistent"),
@@ -66,7 +66,7 @@ def steps(minutes, *values):
 def test_finding_alert_fires_per_object_and_survives_failed_scrapes(tmp_path, case):
     alert, rule, severity, labels, delay, hold, phrase = case
     name = next(name for name in ("subscription", "topic", "pulsar_namespace", "bookie", "broker", "pulsar_cluster") if name in labels)
-    assert ALERTS[alert]["labels"] == {"severity": "warning" if alert == "TidemarkBookieLost" else severity}
+    assert ALERTS[alert]["labels"] == {"severity": {"TidemarkBookieLost": "warning", "TidemarkWritesFail": "critical"}.get(alert, severity)}
     first = labels | {"rule": rule}
     second = first | {name: "second"}
     inputs = [series("tidemark_finding", with_gaps(1), severity=severity, **finding)
@@ -188,6 +188,11 @@ SCENARIOS = {
         constant("tidemark_finding", 1, rule=rule, severity="warning", **CURSOR) for rule in ("stalled", "leftover_replicator")]),
     "lost messages raise only the page": ("TidemarkMessagesMayExpire", CURSOR, [], [30], [
         constant("tidemark_finding", 1, rule="delayed_outlives_ttl", severity="critical", **CURSOR)]),
+    "a reached quota raises only the page": ("TidemarkBacklogQuota", CURSOR, [], [30], [
+        constant("tidemark_finding", 1, rule="quota_forecast", severity="warning", cause="blocks_producers", **CURSOR)]),
+    "a quota holds producers briefly, or is only forecast": ("TidemarkWritesFail", CURSOR, [], range(30), [
+        series("tidemark_finding", "1x1 stale", rule="quota_forecast", severity="warning", cause="blocks_producers", **CURSOR),
+        constant("tidemark_finding", 1, rule="quota_forecast", severity="warning", **TOPIC)]),
     "orphans are not confirmed": ("TidemarkOrphanLedgers", CLUSTER, [], [70], [
         series("tidemark_finding", "1x70", rule="orphan_ledgers", severity="warning", cause=cause) for cause in ("uncollected", "unlisted", "unconfirmed", "unattributed")]),
     "forecast that is critical for hours": ("TidemarkDiskFullForecast", BOOKIE, [5, 280], [4], [
@@ -383,6 +388,21 @@ def test_size_floor_omits_only_groups_known_to_be_small(tmp_path, floor, expecte
             inputs += cursor(name, f"{pinned}x30", labels=labels)
     rules = [rule | {"expr": f"vector({floor})"} if floor and rule.get("record") == "tidemark:abandoned_alert_min_bytes" else rule for rule in RULES]
     check(tmp_path, inputs, [firing("TidemarkSubscriptionAbandoned", 30, *(NAMESPACE | {"group": name} for name in expected))], rules)
+
+
+@pytest.mark.parametrize("delayed", [False, True])
+@pytest.mark.parametrize("differing, state, namespace_mb, fires", [
+    pytest.param("group", "abandoned", 60, True, id="one namespace"), pytest.param("pulsar_namespace", "suspect", 20, True, id="three namespaces"),
+    pytest.param("group", "abandoned", 20, False, id="the same ledgers"), pytest.param("group", "idle", 60, False, id="idle"),
+    pytest.param("subscription_owner", "abandoned", 60, False, id="three owners")])
+def test_small_groups_of_one_owner_reach_the_floor_together(tmp_path, differing, state, namespace_mb, fires, delayed):
+    groups = [LEAK | {"group": name} | {differing: name} for name in "abc"]
+    inputs = [constant("tidemark_namespace_pinned_bytes", namespace_mb * 10**6, tenant="shop", pulsar_namespace=name)
+              for name in {labels["pulsar_namespace"] for labels in groups}]
+    for labels in groups:
+        inputs += [constant("tidemark_group_subscriptions", 4, state=state, **labels),
+                   constant("tidemark_group_pinned_bytes", 20 * 10**6, **{name: labels[name] for name in GROUP})]
+    check(tmp_path, inputs, [ever_fired("TidemarkSubscriptionAbandoned", 30, *(groups if fires else []))], delayed=delayed)
 
 
 @pytest.mark.parametrize("backlogs, labels, size", [
