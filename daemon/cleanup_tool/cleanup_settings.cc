@@ -77,15 +77,14 @@ std::string CleanupSettings::compact_command() const {
   add("--cluster", arguments.cluster);
   const auto configured = std::ranges::find(all.clusters, cluster.url, &settings::Cluster::url);
   const auto key = fmt::format("clusters.{}.bookies", configured - all.clusters.begin());
-  for (const auto& assignment : arguments.sets) {
-    if (assignment.starts_with("clusters.")) add("--set", assignment);
-  }
-  if (cluster.bookies != configured->bookies) {  // The bookie settings come from the plan.
+  command += connection_options(arguments);
+  const bool bookies_are_from_plan = cluster.bookies != configured->bookies;
+  if (bookies_are_from_plan || arguments.sets_key(".bookies.")) {
     add("--set", fmt::format("{}.metrics_port={}", key, cluster.bookies.metrics_port));
     for (std::size_t i = 0; i < cluster.bookies.urls.size(); ++i)
       add("--set", fmt::format("{}.urls.{}={}", key, i, cluster.bookies.urls[i]));
   }
-  return command + credential_options(arguments.credentials) + " --apply --compact";
+  return command + " --apply --compact";
 }
 
 }  // namespace tidemark::daemon

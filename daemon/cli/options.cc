@@ -246,9 +246,14 @@ Result<inventory::Filter> parse_filter(const FilterArguments& text) {
   return filter;
 }
 
-std::string credential_options(const CredentialArguments& credentials) {
+std::string connection_options(const ConfigArguments& common) {
+  const auto& credentials = common.credentials;
   const auto& oauth2 = credentials.oauth2;
   std::string text;
+  for (const auto& assignment : common.sets) {
+    const bool is_for_bookies = assignment.find(".bookies.") < assignment.find('=');
+    if (assignment.starts_with("clusters.") && !is_for_bookies) text += " --set " + report::shell_word(assignment);
+  }
   for (const auto& [name, value] : {std::pair{" --client-conf ", credentials.client_conf},
                                     {" --token-file ", credentials.token_file},
                                     {" --ca-file ", credentials.ca_file},

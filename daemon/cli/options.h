@@ -70,8 +70,9 @@ Result<settings::Cluster> chosen_cluster(const settings::Settings& settings, con
 // Returns kConfig if a name is malformed or if --tenant, --namespace and --topic contradict each other.
 Result<inventory::Filter> parse_filter(const FilterArguments& text);
 
-// Returns the credential options, quoted for a shell and each after a space. They name files, and hold no secrets.
-std::string credential_options(const CredentialArguments& credentials);
+// Returns the credential options, and each --set for a cluster except those for its bookies, which a plan records.
+// Each is quoted for a shell and follows a space. They name files, and hold no secrets.
+std::string connection_options(const ConfigArguments& common);
 
 // Returns kUsage for an error in the arguments or a local file, and kUnreachable for any other.
 int exit_code_of(const Error& error);

@@ -266,7 +266,7 @@ int run(const PlanArguments& command) {
     std::cerr << "To leave a needed subscription out of future plans, see docs/configuration.md#owners-and-silences.\n"
               << "\nNothing is approved yet. Next, decide on each group; nothing is removed until you confirm:\n"
               << "  tidemark-cleanup " << report::shell_word(command.out) << " --apply --compact"
-              << credential_options(command.common.credentials) << "\n";
+              << connection_options(command.common) << "\n";
   }
   if (plan.groups.empty())
     print_other_action({*input->snapshot, *input->evaluation, recorded ? report::Invocation{} : command.invocation});

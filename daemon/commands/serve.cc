@@ -8,6 +8,7 @@
 #include <ranges>
 
 #include "base/log.h"
+#include "base/syntax.h"
 #include "daemon/cli/options.h"
 #include "daemon/commands/commands.h"
 #include "daemon/server/service.h"
@@ -23,9 +24,10 @@ namespace {
 report::Invocation invocation_for_ui(const ServeArguments& arguments) {
   // A configuration file can have several clusters, and its path may exist only in the daemon's container.
   if (!arguments.common.config.empty()) return {{}, {{"--config", "CONFIG_FILE"}}};
+  static const Syntax kTakesPath("--(state|client-conf|.*-file)");
   auto invocation = arguments.invocation;
   for (auto& [name, value] : invocation.by_command | std::views::values | std::views::join) {
-    if (name == "--state") value = std::filesystem::absolute(value);
+    if (kTakesPath.matches(name)) value = std::filesystem::absolute(value);
   }
   return invocation;
 }

@@ -18,6 +18,7 @@
 #include "base/syntax.h"
 #include "base/text.h"
 #include "settings/keys.h"
+#include "settings/string_checks.h"
 
 namespace tidemark::settings {
 namespace {
@@ -82,9 +83,17 @@ class Reader {
       return add_error(node.Mark(), location.text(),
                        fmt::format("{} must be a single value ({}), not {}", location.text(), key.kind, kind_of(node)));
     }
-    if (auto valid = key.set(settings_, location.index, node.Scalar()); !valid) {
+    if (auto valid = key.set(settings_, location.index, resolved(key, node.Scalar())); !valid) {
       add_error(node.Mark(), location.text(), valid.error().at(location.text()).text());
     }
+  }
+
+  // As in Prometheus, a path is relative to the configuration file. tidemark-cleanup reads that file again, possibly
+  // from another directory. A pipe has no directory, and an invalid path must reach its check unchanged.
+  std::string resolved(const Key& key, const std::string& value) const {
+    const bool is_path = key.path.ends_with("_file") && !value.empty() && is_file_name(value);
+    if (std::error_code ignored; !is_path || !std::filesystem::is_regular_file(name_, ignored)) return value;
+    return std::filesystem::path(name_).parent_path() / value;
   }
 
   void read_list(const YAML::Node& node, const Location& location) {

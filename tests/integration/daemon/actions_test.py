@@ -147,3 +147,15 @@ def test_the_findings_page_counts_groups():
         overview = json.loads(daemon.request("/api/v1/overview")[-1])
     assert sorted((row["group"], row["count"]) for row in page["findings"]) == [("cache-*", 12), ("export", 4)]
     assert {"rule": "abandoned", "severity": "warning", "count": 2} in overview["findings_by_rule"]
+
+
+def test_commands_of_a_daemon_name_its_token_file_from_any_directory(tmp_path, monkeypatch):
+    class WithToken(Daemon):
+        def target(self):
+            return [self.url, "--listen", "127.0.0.1:0", "--token-file", "token"]
+
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "token").write_text("secret")
+    with Broker([Topic("orders", leak("gone"))]) as broker, WithToken(broker.url, overrides=FAST) as daemon:
+        daemon.wait_states(gone="abandoned")
+        assert f"--token-file {tmp_path}/token " in json.loads(daemon.request("/api/v1/overview")[-1])["actions"][0]["command"]

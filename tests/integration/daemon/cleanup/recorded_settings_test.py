@@ -19,7 +19,7 @@ def config(broker, tmp_path, monkeypatch):
     broker.token = TOKEN
     token, file = tmp_path / "token", tmp_path / "tidemark.yml"
     token.write_text(TOKEN)
-    file.write_text(f"clusters: [{{url: '{broker.url}', auth: {{token_file: {token}}}}}]\n")
+    file.write_text(f"clusters: [{{url: '{broker.url}', auth: {{token_file: {token.name}}}}}]\n")
     return file
 
 
@@ -29,6 +29,12 @@ def test_recorded_configuration_supplies_credentials_and_new_silences(cleanup, c
     monkeypatch.chdir("/")
     config.write_text(config.read_text() + "silences: [{pattern: gone, reason: yearly}]\n")
     assert "silenced: yearly" in cleanup.apply(skipped=1)
+
+
+@pytest.mark.parametrize("credentials", [["--token-file", "token"], ["--set", "clusters.0.auth.token_file=token"]])
+def test_printed_command_repeats_the_credentials(cleanup, config, credentials):
+    cleanup.plan(arguments=credentials)
+    cleanup.apply(*shlex.split(cleanup.summary.partition("--apply --compact")[2]), removed=1)
 
 
 def test_missing_configuration_needs_the_config_option(cleanup, config):
