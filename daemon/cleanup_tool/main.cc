@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <functional>
 #include <iostream>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -169,8 +170,11 @@ class Cleanup {
   }
 
   cleanup::ExecuteSummary remove(Duration wait) {
-    auto removals = plan_.removals();
-    const auto declined = std::erase_if(removals, std::mem_fn(&cleanup::PlannedRemoval::declined));
+    cleanup::Removals declined;
+    cleanup::Removals removals;
+    std::ranges::partition_copy(plan_.removals(), std::back_inserter(declined), std::back_inserter(removals),
+                                &cleanup::PlannedRemoval::declined);
+    for (const auto* removal : declined) namespaces_with_leftovers_.insert(model::namespace_of(removal->topic));
     const auto is_checked = [&](const auto* removal) { return removal->approved || !arguments_.apply; };
     const auto total = static_cast<std::size_t>(std::ranges::count_if(removals, is_checked));
     ProgressLines progress(total);
@@ -187,9 +191,9 @@ class Cleanup {
     };
     auto summary = cleanup::execute(plan_, removals, cluster_, options);
     std::cout << fmt::format("\n{} of {} {}, {} skipped, {} already gone, {} failed\n", summary.removed,
-                             removals.size() + declined, arguments_.apply ? "removed" : "to be removed",
+                             removals.size() + declined.size(), arguments_.apply ? "removed" : "to be removed",
                              summary.skipped, summary.gone, summary.failed);
-    print(cleanup::approval_text({summary.removed, summary.storage.predicted()}, summary.waiting, declined));
+    print(cleanup::approval_text({summary.removed, summary.storage.predicted()}, summary.waiting, declined.size()));
     if (summary.waiting.subscriptions > 0 && summary.removed == 0)
       print("To approve a group, set `approved: true` in the plan, pass --approve GLOB, or use --apply on a terminal.");
     if (arguments_.apply) {

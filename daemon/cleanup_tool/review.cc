@@ -105,8 +105,11 @@ class Review {
     const auto count = isatty(STDIN_FILENO) != 0 ? plan_.groups.size() : 0;
     // If all groups were declined in an earlier run, this one can only be meant to reconsider them.
     asks_again_ = std::ranges::all_of(plan_.groups, [](const auto& one) { return answer_of(one) == Answer::kNo; });
-    auto index = count > 0 ? next_unanswered(0) : 0;
-    if (count > 0) say("Nothing is removed until you confirm at the end. Your answers are saved in the plan.");
+    std::size_t index = 0;
+    if (count > 0) {
+      index = next_unanswered(0);
+      say("Nothing is removed until you confirm at the end. Your answers are saved in the plan.");
+    }
     while (true) {
       const auto step = index < count ? ask_about(index) : confirm(compaction, count > 0);
       if (!step) return step.error();

@@ -77,7 +77,7 @@ Result<void> OutputFile::check(const std::string& path, const std::vector<std::s
   std::error_code failed;
   for (const auto& input : inputs) {
     for (const auto& output : {file, temporary_path(file)}) {
-      if (!input.empty() && fs::equivalent(input, output, failed)) {
+      if (fs::equivalent(input, output, failed)) {
         return Error{Errc::kConfig, fmt::format("--out: {} would overwrite the input file {}", path, input)};
       }
     }

@@ -261,17 +261,19 @@ int run(const PlanArguments& command) {
   print_contents(plan);
   print_gaps(*input->evaluation);
   if (options->globs.empty()) print_omitted(*input->evaluation);
+  if (plan.groups.empty()) {
+    print_other_action({*input->snapshot, *input->evaluation, recorded ? report::Invocation{} : command.invocation});
+    const bool is_inconclusive = input->evaluation->outage && input->evaluation->is_mostly_unknown();
+    return is_inconclusive ? kPartial : kClean;
+  }
   std::error_code ignored;
-  if (!plan.groups.empty() && command.format == "yaml" && std::filesystem::is_regular_file(command.out, ignored)) {
+  if (command.format == "yaml" && std::filesystem::is_regular_file(command.out, ignored)) {
     std::cerr << "To leave a needed subscription out of future plans, see docs/configuration.md#owners-and-silences.\n"
               << "\nNothing is approved yet. Next, decide on each group; nothing is removed until you confirm:\n"
               << "  tidemark-cleanup " << report::shell_word(command.out) << " --apply --compact"
               << connection_options(command.common) << "\n";
   }
-  if (plan.groups.empty())
-    print_other_action({*input->snapshot, *input->evaluation, recorded ? report::Invocation{} : command.invocation});
-  const bool is_inconclusive = input->evaluation->outage && input->evaluation->is_mostly_unknown();
-  return plan.groups.empty() && is_inconclusive ? kPartial : kClean;
+  return kClean;
 }
 
 }  // namespace tidemark::daemon

@@ -57,6 +57,10 @@ std::string yaml_line(std::string_view key, std::string_view value) {
 
 std::string yaml_number(std::optional<std::int64_t> number) { return number ? std::to_string(*number) : "null"; }
 
+std::optional<std::int64_t> known_bytes(const Freed& freed) {
+  return freed.known ? std::optional(freed.bytes) : std::nullopt;
+}
+
 std::string yaml_cursor(const PlannedRemoval& removal, const PlannedCursor& cursor) {
   std::vector<std::string> fields{"subscription: " + yaml_string(removal.subscription),
                                   "topic: " + yaml_string(cursor.topic),
@@ -65,7 +69,7 @@ std::string yaml_cursor(const PlannedRemoval& removal, const PlannedCursor& curs
                                   "inactive_since: " + yaml_string(format_iso8601(removal.inactive_since_ms)),
                                   "backlog_age_seconds: " + yaml_number(cursor.backlog_age_seconds)};
   if (const auto position = cursor.position_text()) fields.push_back("position: " + yaml_string(*position));
-  fields.push_back("frees_bytes: " + (cursor.frees.known ? std::to_string(cursor.frees.bytes) : "null"));
+  fields.push_back("frees_bytes: " + yaml_number(known_bytes(cursor.frees)));
   if (cursor.frees.offloaded_bytes > 0) {
     fields.push_back(fmt::format("frees_bookie_bytes: {}", cursor.frees.bytes - cursor.frees.offloaded_bytes));
     fields.push_back(fmt::format("frees_offloaded_bytes: {}", cursor.frees.offloaded_bytes));
@@ -106,8 +110,8 @@ std::string yaml_block(const PlannedGroup& group, TimeMs now) {
     text += yaml_line("    pattern", pattern);
   if (group.members.front().has_delayed_messages) text += "    delayed_messages: true\n";
   text += yaml_line("    evidence", evidence_of(group, now));
-  text += fmt::format("    connected: {}\n    frees_bytes: {}\n", group.connected,
-                      group.frees.known ? std::to_string(group.frees.bytes) : "null");
+  text +=
+      fmt::format("    connected: {}\n    frees_bytes: {}\n", group.connected, yaml_number(known_bytes(group.frees)));
   if (group.not_listed > 0) text += fmt::format("    idle_not_listed: {}\n", group.not_listed);
   text += yaml_line("    overlap", group.overlap) + yaml_line("    owner", group.owner) +
           yaml_line("    last_consumer", group.last_consumer) + yaml_list("risks", group.risks) +
@@ -164,7 +168,7 @@ void write_json_group(formats::JsonWriter& json, const PlannedGroup& group, Time
   json.member("idle_not_listed", static_cast<std::int64_t>(group.not_listed));
   json.member("connected", static_cast<std::int64_t>(group.connected));
   json.member("evidence", evidence_of(group, now));
-  json.member("frees_bytes", group.frees.known ? std::optional(group.frees.bytes) : std::nullopt);
+  json.member("frees_bytes", known_bytes(group.frees));
   json.member("overlap", formats::or_null(group.overlap));
   json.member("owner", formats::or_null(group.owner));
   json.values("risks", group.risks);
