@@ -69,6 +69,15 @@ TEST_CASE("broker timestamps bound the last activity") {
   CHECK(bounds.used_ms == kStart - kDay);
 }
 
+TEST_CASE("stats without timestamps do not confirm the opening time from an older response") {
+  Stopped seen;
+  seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
+  seen.cursor.cursor_state = "NoLedger";
+  CHECK(without_history(seen).confirmed_since_ms == kStart - 19 * kDay);
+  seen.cursor.position_at_ms = kStart - kMinute;
+  CHECK(without_history(seen).confirmed_since_ms == kStart - kMinute);
+}
+
 TEST_CASE("an advance caused by expiry does not prove client activity") {
   OneCursor seen;
   seen.at(kStart, {101, 19});

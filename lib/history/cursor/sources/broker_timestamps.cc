@@ -24,7 +24,9 @@ OptionalTime last_traffic_ms(const Observation& seen, OptionalTime acknowledged_
   if (const auto stamped = later_of(cursor.flow_ms, cursor.mark_delete_advanced_ms)) return stamped;
   // No consumer has been active since the cursor was opened. An admin reset shows as an extra cursor ledger entry.
   const bool was_written = cursor.cursor_state != "NoLedger" && cursor.cursor_ledger_last_entry > 1;
-  if (was_written || !cursor.mark_delete) return {};
+  // A load between the two responses would have erased the timestamps without changing the cursor's opening time.
+  const bool may_be_reloaded = cursor.stats_at_ms > cursor.position_at_ms;
+  if (was_written || may_be_reloaded || !cursor.mark_delete) return {};
   const auto loaded_ms = not_before(seen.topic.epoch_started_ms, cursor.created_ms);
   const auto opened_ms = OptionalTime(cursor.ledger_switched_ms).or_else(loaded_ms);
   return may_be_idle_rollover(cursor) && !is_after(acknowledged_ms, loaded_ms) ? earlier_of(opened_ms, loaded_ms)
