@@ -101,10 +101,11 @@ void fill_load_time(const pulsar::InternalStats& internal, TopicView& view) {
   view.epoch_started_ms = loaded_ms.get();
 }
 
-// Brokers cache their stats, which therefore lack a topic that was loaded during this poll or the stats period before.
-bool was_just_loaded(const pulsar::InternalInfo& info, const AssembleContext& context) {
-  const Duration age{context.now - info.modified_ms.value_or(0)};
-  const bool is_recent = age < context.stats_period;
+// Brokers cache their stats, which therefore lack a topic that was loaded up to a stats period before they were read.
+// `missing_ms` is the time of that read, which is older than this poll if a broker has failed since.
+bool was_just_loaded(const pulsar::InternalInfo& info, TimeMs missing_ms, const AssembleContext& context) {
+  const auto modified_ms = info.modified_ms.value_or(0);
+  const bool is_recent = Duration{missing_ms - modified_ms} < context.stats_period;
   return is_recent && pulsar::infer_load_state(info) == pulsar::LoadHint::kLoaded;
 }
 
@@ -115,7 +116,8 @@ Loaded loaded_state(const TopicCacheEntry& entry, const TopicResponses& response
   if (std::max({entry.broker_stats.at_ms, entry.stats.at_ms, entry.internal.at_ms}) == context.now) return Loaded::kYes;
   if (!entry.missing_since_ms) return Loaded::kUnknown;
   const bool has_new_info = responses.info != nullptr && entry.info.at_ms >= *entry.missing_since_ms;
-  if (has_new_info && closed_gracefully(*responses.info) && !was_just_loaded(*responses.info, context)) {
+  if (has_new_info && closed_gracefully(*responses.info) &&
+      !was_just_loaded(*responses.info, entry.rare().missing_ms, context)) {
     const bool may_be_loaded =
         context.infers_unloaded && pulsar::infer_load_state(*responses.info) != pulsar::LoadHint::kUnloaded;
     return may_be_loaded ? Loaded::kUnknown : Loaded::kNo;

@@ -184,6 +184,17 @@ TEST_CASE("a missing topic counts as unloaded after one stats period or a clean 
   CHECK(view->ledgers.find(8)->bytes == 500);
 }
 
+TEST_CASE("a topic that was just loaded does not become unloaded while the broker stats fail") {
+  auto entry = orders();
+  auto info = pulsar::decode_internal_info(info_of(-1)).value();
+  info.modified_ms = kStart - 1000;
+  entry.ingest_info(info, kStart);
+  entry.missing_since_ms = entry.mutable_rare().missing_ms = kStart;
+  auto later = at(kStart + 5 * kMinute);
+  later.broker_stats_complete = false;
+  CHECK(inventory::assemble(entry, later)->loaded == Loaded::kUnknown);
+}
+
 TEST_CASE("an unloaded topic has no consumers, even if its last stats listed one") {
   auto entry = orders();
   entry.ingest_broker_stats(summary_of({{"sub", 80, 1}}), "broker-0:8080", kStart);
