@@ -61,7 +61,8 @@ void Topic::load(TimeMs now) {
   if (loaded_) return;
   loaded_ = true;
   loaded_ms_ = now;
-  ledger_.load(now);
+  // A real load takes time, so the topic's metadata is newer than the records that the unload wrote for its cursors.
+  ledger_.load(std::max(now, unloaded_ms_ + 1));
   messages_out_ = 0;
   bytes_out_ = 0;
   in_period_ = 0;
