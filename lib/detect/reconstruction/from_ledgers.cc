@@ -79,8 +79,21 @@ class StorageReconstructor {
           "Old backlogs add about {} per day to each bookie. An exact date needs the disk size, which is unknown.",
           format_bytes(rounded(bytes_per_day()))));
     }
+    all_bytes_per_day_ = bytes_per_day();
     drop_passing_growth();
     if (!backlogs_.empty()) add_series();
+  }
+
+  // Reports show the growth of every backlog, so a forecast that counts only some must say so. Call it after run().
+  void explain_dropped_growth() const {
+    constexpr double kNoticeable = 0.1;
+    const auto dropped = 1 - bytes_per_day() / std::max(1.0, all_bytes_per_day_);
+    if (out_.series.empty() || dropped < kNoticeable) return;
+    out_.not_seen.push_back(fmt::format(
+        "The estimate from ledgers omits {:.0f}% of the growth: backlogs under {} old, or near a TTL or quota. If they "
+        "keep growing, a disk reaches its limit in about {}.",
+        dropped * kPercent, format_duration(c_.thresholds.abandoned_after),
+        format_duration(Duration{rounded(free_bytes_ / all_bytes_per_day_ * kDayMs)})));
   }
 
  private:
@@ -121,12 +134,13 @@ class StorageReconstructor {
   void drop_passing_growth() {
     std::ranges::stable_sort(backlogs_, std::greater{}, &GrowingBacklog::days_left);
     const auto horizon = in_days(std::max(c_.thresholds.disk_window, kForecastNotice));
+    auto free_bytes = free_bytes_;
     for (auto per_day = bytes_per_day(); !backlogs_.empty(); backlogs_.pop_back()) {
       const auto& shortest = backlogs_.back();
-      fills_ = per_day * std::min(shortest.days_left, horizon) >= free_bytes_;
+      fills_ = per_day * std::min(shortest.days_left, horizon) >= free_bytes;
       if (fills_ || shortest.days_left > horizon) return;
       per_day -= shortest.bytes_per_day * shortest.share;
-      free_bytes_ -= shortest.bytes_per_day * shortest.share * shortest.days_left;
+      free_bytes -= shortest.bytes_per_day * shortest.share * shortest.days_left;
     }
   }
 
@@ -217,7 +231,8 @@ class StorageReconstructor {
   std::vector<WritableDisks> disks_;  // those whose usage and size are known
   double free_bytes_ = std::numeric_limits<double>::infinity();  // of the bookie that reaches its limit first
   std::vector<GrowingBacklog> backlogs_;
-  bool fills_ = false;  // the backlogs fill a disk within detect.disk_window
+  double all_bytes_per_day_ = 0;  // bytes_per_day() before drop_passing_growth()
+  bool fills_ = false;            // the backlogs fill a disk within detect.disk_window
 };
 
 }  // namespace
@@ -228,8 +243,10 @@ void reconstruct_storage(const ClusterContext& c, Reconstruction& out) {
   const Duration measured{c.snapshot.at_ms - usage->first().at};
   // The oldest sample of a full window is up to two slots younger than the window.
   if (measured >= c.thresholds.disk_window - 2 * c.thresholds.disk_window / history::Series::kSlots) return;
-  StorageReconstructor(c, out).run();
+  StorageReconstructor reconstructor(c, out);
+  reconstructor.run();
   if (measured >= c.thresholds.disk_min_history) return;
+  reconstructor.explain_dropped_growth();
   if (const auto unread = c.evaluation.totals().topics.unread_positions) {
     out.not_seen.push_back(
         fmt::format("The past growth of {} is unknown: the cursor positions were not read.", counted(unread, "topic")));
