@@ -61,10 +61,13 @@ class Case:
         self.select("page=1")[0]["body"] = {}
         return self
 
+    def run(self, folder, *arguments):
+        (folder / "case.ndjson").write_text("".join(json.dumps(line) + "\n" for line in (self.header, *self.lines)))
+        return run("replay", folder / "case.ndjson", *arguments)
+
     def replay(self, folder, rule):
         """Returns the storage totals and the rule's findings."""
-        (folder / "case.ndjson").write_text("".join(json.dumps(line) + "\n" for line in (self.header, *self.lines)))
-        result = run("replay", folder / "case.ndjson", "--format", "json").json()
+        result = self.run(folder, "--format", "json").json()
         if disks := result["storage"]["disks"]:
             parts = [disks[f"{part}_bytes"] or 0 for part in ("topic", "deleted", "unreferenced", "remainder")]
             assert disks["remainder_bytes"] is None or sum(parts) == disks["used_bytes"]
@@ -155,3 +158,13 @@ def test_compacted_ledger_is_topic_data(tmp_path):
     assert storage["largest_topics"][0]["by_cause"]["compacted"] == storage["by_cause"]["compacted"] == 600384824
     assert storage["disks"]["topic_bytes"] == 2 * storage["topic_bytes"]
     assert not orphans
+
+
+@pytest.mark.parametrize("percent_per_minute", [0, 0.05])
+def test_a_near_date_is_not_followed_by_no_findings(tmp_path, percent_per_minute):
+    case = Case("29a")
+    line = case.select("/metrics", 1)[0]
+    case.lines = [line | {"at_ms": case.now + i * MINUTE, "body": f"bookie_SERVER_STATUS 1\n{USAGE} {70 + i * percent_per_minute}\n"} for i in range(60)]
+    screen = " ".join(case.run(tmp_path).out.split())
+    rises = percent_per_minute > 0
+    assert ["limit is reached in 7h" in screen, "too early to tell" in screen, "No findings" in screen] == [rises, rises, not rises]

@@ -185,7 +185,7 @@ void add_held(const model::BookieView& bookie, const model::DiskForecast& disk, 
 void add_early_notice(const ClusterContext& c, const model::BookieView& bookie, const std::optional<Group>& worst,
                       RuleOutput& out) {
   const auto* disk = growing_disk_of(bookie, c.evaluation.disks);
-  if (disk == nullptr || disk->full_ms.value_or(INT64_MAX) > c.snapshot.at_ms + kForecastNotice.count()) return;
+  if (disk == nullptr || !is_within_notice(*disk, c.snapshot.at_ms)) return;
   if (may_end_with_compaction(*disk) || is_mostly_retention(c.snapshot, c.store, disk->from_ms)) return;
   auto& finding = out.add(bookie.name);
   finding.severity = model::Severity::kInfo;

@@ -57,6 +57,11 @@ inline bool is_index(const model::DiskForecast& forecast) { return forecast.dir.
 // A disk that is forecast to be full within this time has a finding.
 inline constexpr Duration kForecastNotice = std::chrono::days{10};
 
+// True if the disk reaches its limit within kForecastNotice, however short its trend is.
+inline bool is_within_notice(const model::DiskForecast& forecast, TimeMs now) {
+  return forecast.full_ms.value_or(INT64_MAX) <= now + kForecastNotice.count();
+}
+
 // Returns true if the forecast justifies an alert. A trend observed for N days is trusted N days ahead, or for
 // kForecastNotice once it covers a weekly cycle.
 bool is_within_horizon(const model::DiskForecast& forecast);
