@@ -66,6 +66,10 @@ bool is_disk_at_risk(const model::Snapshot& snapshot, const results::Evaluation&
   });
 }
 
+bool disks_have_room(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+  return fullest_disk(snapshot.bookies) && !is_disk_at_risk(snapshot, evaluation);
+}
+
 std::optional<double> FullestDisk::usage_without(std::int64_t freed) const {
   const auto total = used_bytes.value_or(topic_bytes.value_or(0));
   if (total <= 0) return std::nullopt;

@@ -39,6 +39,8 @@ std::string share_text(std::int64_t bytes, std::int64_t total);
 
 // True if a ledger disk is forecast to fill, or is within 15 percentage points of its limit.
 bool is_disk_at_risk(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
+// True if the usage of a ledger disk is known, and none is at risk.
+bool disks_have_room(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
 
 struct FullestDisk {
   // Returns the usage after `freed` disk bytes are deleted and compacted, or nullopt if the used space is unknown.

@@ -5,6 +5,7 @@
 #include <map>
 #include <ranges>
 #include <set>
+#include <utility>
 
 #include "base/units.h"
 #include "detect/naming/name_glob.h"
@@ -185,12 +186,18 @@ Action action_for(const Situation& situation, const results::Group& group) {
 
 void add_backlog_actions(const Situation& situation, std::vector<Action>& out) {
   auto groups = largest_first(situation.evaluation);
+  // A silence is the operator's decision to keep a backlog. Only a lack of space is a reason to raise it again.
+  const bool has_room = disks_have_room(situation.snapshot, situation.evaluation);
+  const auto is_silenced = [](const auto& group) { return std::cmp_equal(group.silenced, group.members.total()); };
+  if (has_room) std::erase_if(groups, is_silenced);
   const auto unlisted = std::ranges::stable_partition(groups, is_in_default_plan, &results::Group::worst);
   if (const auto listed = groups.size() - unlisted.size()) {
     auto object = object_of(groups.front());
     if (listed > 1) object += " and " + counted(listed - 1, "more group");
-    out.push_back(
-        make_action(steps::kRemoveListed, {object}, default_plan_size(situation.evaluation), situation.invocation));
+    // A scan cannot know that a group was declined in an earlier cleanup.
+    const auto* hint = has_room ? " (set the property tidemark.keep on any subscription that must stay)" : "";
+    out.push_back(make_action(steps::kRemoveListed, {object, hint}, default_plan_size(situation.evaluation),
+                              situation.invocation));
   }
   for (const auto& group : unlisted | std::views::take(kMaxActions)) out.push_back(action_for(situation, group));
   add_largest_unknown(situation, out);

@@ -33,7 +33,8 @@ namespace steps {
 // Subscriptions without a consumer.
 inline constexpr std::string_view kUnreadLost = "A removal deletes unread messages for good.";
 inline constexpr std::string_view kPlanGroup = "tidemark plan{plan_unfiltered}\n{options}\n--out plan.yaml";
-inline constexpr Step kRemoveListed{"no_consumer", "Plan the removal of {object}; you approve each group later.",
+inline constexpr Step kRemoveListed{"no_consumer",
+                                    "Plan the removal of {object}{detail}; you approve each group later.",
                                     "tidemark plan{plan}\n--out plan.yaml", kUnreadLost};
 inline constexpr Step kRemoveGroup{"no_consumer", "If {object} is no longer needed, plan its removal.", kPlanGroup,
                                    kUnreadLost};

@@ -171,3 +171,12 @@ def test_a_forecast_says_which_growth_of_the_table_it_omits(days, is_omitted):
     assert ("omits 50% of the growth" in screen) == is_omitted
     # 300 GB are left, and the two backlogs add 4 GB per day.
     assert re.search(r"in about 7[45]d" if is_omitted else r"reached in 7[45]d", screen), screen
+
+
+@pytest.mark.parametrize("percent, has_room", [(18, True), (88, False)])
+def test_a_silenced_subscription_has_a_step_only_on_a_disk_at_risk(percent, has_room):
+    monthly = leak("monthly", 190, properties={"tidemark.keep": "monthly job"})
+    with cluster([Topic("books", monthly), Topic("orders", leak("gone"))], percent) as (_, target):
+        summaries = {action["cause"]: action["summary"] for action in actions_of(*target)}
+    assert ("protected" not in summaries) == has_room
+    assert ("tidemark.keep" in summaries["no_consumer"]) == has_room
