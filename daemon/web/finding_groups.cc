@@ -1,7 +1,9 @@
 #include "daemon/web/finding_groups.h"
 
 #include <algorithm>
+#include <numeric>
 #include <ranges>
+#include <span>
 #include <tuple>
 
 namespace tidemark::daemon::web {
@@ -23,6 +25,17 @@ auto key_of(const FindingGroup& group) {
   return std::tuple(object, std::tie(finding.rule, finding.severity, finding.cause));
 }
 
+// Merges groups of one finding each, which must be sorted by partition, and then largest first. Overwrites them.
+FindingGroup merged(std::span<FindingGroup> members) {
+  auto group = std::ranges::max(members, {}, &FindingGroup::pinned_bytes);
+  group.count = std::ssize(members);
+  const auto partition_of = [](const FindingGroup& one) { return std::tie(one.largest->topic); };
+  const auto end = std::ranges::unique(members, {}, partition_of).begin();
+  group.pinned_bytes = std::transform_reduce(members.begin(), end, std::int64_t{0}, std::plus{},
+                                             std::mem_fn(&FindingGroup::pinned_bytes));
+  return group;
+}
+
 }  // namespace
 
 std::vector<FindingGroup> finding_groups(const results::Evaluation& evaluation,
@@ -30,14 +43,14 @@ std::vector<FindingGroup> finding_groups(const results::Evaluation& evaluation,
   std::vector<FindingGroup> groups;
   groups.reserve(evaluation.findings.size());  // growing would double the peak memory
   for (const auto& finding : evaluation.findings | std::views::filter(matches))
-    groups.push_back({&finding, pattern_of(evaluation, finding)});
+    groups.push_back({&finding, pattern_of(evaluation, finding), 1, finding.pinned_bytes});
   std::ranges::sort(groups, {}, [](const FindingGroup& one) {
-    return std::tuple(key_of(one), -one.largest->pinned_bytes, one.largest);
+    return std::tuple(key_of(one), std::tie(one.largest->topic), -one.pinned_bytes, one.largest);
   });
   auto end = groups.begin();
   for (auto first = groups.begin(); first != groups.end(); ++end) {
     const auto last = std::ranges::upper_bound(first, groups.end(), key_of(*first), {}, key_of);
-    *end = {first->largest, first->pattern, last - first};
+    *end = merged({first, last});
     first = last;
   }
   groups.erase(end, groups.end());

@@ -14,6 +14,8 @@ struct FindingGroup {
   const model::Finding* largest = nullptr;  // by pinned bytes
   std::string_view pattern;                 // the name group; empty if there is none
   std::int64_t count = 1;
+  // A lower bound on what the cursors pin together, for one copy. Cursors on the same partition pin the same messages.
+  std::int64_t pinned_bytes = 0;
 };
 
 // Groups the findings that `matches` selects. The result points into `evaluation`. Thread-safe.

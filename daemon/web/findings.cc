@@ -52,9 +52,9 @@ struct FindingFilter {
 };
 
 // Findings without a namespace, such as those of bookies and brokers, rank first within a severity.
-std::int64_t pinned_bytes_of(const model::Finding& finding) {
-  if (!finding.ns) return std::numeric_limits<std::int64_t>::max();
-  return finding.pinned_bytes;
+std::int64_t pinned_bytes_of(const FindingGroup& group) {
+  if (!group.largest->ns) return std::numeric_limits<std::int64_t>::max();
+  return group.pinned_bytes;
 }
 
 }  // namespace
@@ -68,8 +68,8 @@ http::ServerResponse search_findings(const PollResult& poll, Query& query) {
     return error_response(404, "rule must be the name of a rule or cursor state; see docs/reference/rules.md");
   auto matches = finding_groups(*poll.evaluation, [&](const auto& finding) { return filter.matches(finding); });
   std::ranges::sort(matches, [](const FindingGroup& a, const FindingGroup& b) {
-    return std::tuple(b.largest->severity, pinned_bytes_of(*b.largest), a.largest) <
-           std::tuple(a.largest->severity, pinned_bytes_of(*a.largest), b.largest);
+    return std::tuple(b.largest->severity, pinned_bytes_of(b), a.largest) <
+           std::tuple(a.largest->severity, pinned_bytes_of(a), b.largest);
   });
   const auto rest = std::span(matches).subspan(std::min(offset, matches.size()));
   const auto page = rest.first(std::min(limit, rest.size()));
@@ -82,6 +82,7 @@ http::ServerResponse search_findings(const PollResult& poll, Query& query) {
       report::write_finding_members(json, *match.largest, "subscription");
       json.member("remedy", report::remedy_of(*match.largest));
       json.member("count", match.count);
+      json.member("min_pinned_bytes", match.pinned_bytes);
       json.member("group", match.pattern);
     });
   }));

@@ -488,6 +488,7 @@ paths:
                         evidence: {$ref: "#/components/schemas/Facts"}
                         remedy: {type: string}
                         count: {type: integer, description: The number of findings that this one stands for.}
+                        min_pinned_bytes: {type: integer, description: A lower bound on what their cursors pin together.}
                         group: {type: string, description: The name group. Empty if there is none.}
               example:
                 at_ms: 1767225600000
@@ -507,6 +508,7 @@ paths:
                     evidence: {directory: /data/ledgers, usage_percent: 56.0, full_ms: 1768050000000}
                     remedy: Remove the subscriptions that pin the most storage, reduce retention or add capacity.
                     count: 1
+                    min_pinned_bytes: 0
                     group: ""
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}

@@ -213,6 +213,11 @@ def test_finding_shows_the_evidence_that_its_remedy_refers_to(browser, demo, axe
     assert axe_violations() == []
 
 
+def test_a_group_of_findings_shows_its_total_size(browser, demo):
+    browser.open(demo + fragment("findings", rule="abandoned"))
+    browser.wait_text(".findings p", "cursors pin at least")
+
+
 def test_alert_links_open_their_object(browser, demo):
     """Fills each alert's ui_url with the labels of the demo's findings, as Prometheus does."""
     with urllib.request.urlopen(demo + "metrics", timeout=TIMEOUT) as response:

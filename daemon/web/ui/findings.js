@@ -44,6 +44,10 @@ function evidenceOf({ evidence }) {
   return pairs.length > 0 && el("details", el("summary", "Evidence"), facts(...pairs));
 }
 
+/** The summary of a group describes only one cursor on one partition. */
+const totalOf = ({ count, min_pinned_bytes: bytes }) =>
+  count > 1 && bytes > 0 && el("p", `Together, ${format.count(count, "cursor")} pin at least ${format.bytes(bytes)}.`);
+
 /** Lists entries of /api/v1/findings/search. A run of findings with the same remedy shows it once. */
 export const findingList = (findings) =>
   el(
@@ -55,6 +59,7 @@ export const findingList = (findings) =>
         el(
           "div",
           el("p", el("strong", finding.rule), subjectOf(finding)),
+          totalOf(finding),
           el("p", finding.count > 1 && muted("Largest in this group: "), finding.summary),
           finding.remedy !== findings[i - 1]?.remedy && el("p.muted", prose(finding.remedy)),
           evidenceOf(finding),

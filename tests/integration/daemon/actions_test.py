@@ -147,6 +147,7 @@ def test_the_findings_page_counts_groups():
         page = json.loads(daemon.request("/api/v1/findings/search?rule=abandoned")[-1])
         overview = json.loads(daemon.request("/api/v1/overview")[-1])
     assert sorted((row["group"], row["count"]) for row in page["findings"]) == [("cache-*", 12), ("export", 4)]
+    assert [row["min_pinned_bytes"] for row in page["findings"]] == [4 * 24_000] * 2
     assert {"rule": "abandoned", "severity": "warning", "count": 2} in overview["findings_by_rule"]
 
 
