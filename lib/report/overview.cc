@@ -21,6 +21,8 @@ namespace tidemark::report {
 namespace {
 
 constexpr std::size_t kNamesShown = 3;
+// A shorter age is only the time between two requests.
+constexpr Duration kMinAge = std::chrono::seconds{1};
 
 // Formats a duration with its largest unit only, such as "8d".
 std::string coarse(Duration length) {
@@ -136,16 +138,14 @@ std::string subscriptions_text(const results::Evaluation& evaluation) {
 std::string age_text(const model::CursorVerdict& verdict, TimeMs now) {
   const auto age = age_of(verdict, now);
   if (!age) return "-";
-  // Showing a cursor's age as ">= 0s" would say nothing, so show its upper bound instead.
-  const bool unproven = age->count() <= 0 && verdict.age.high_ms.value_or(0) > 0;
-  if (unproven) return "<= " + format_duration(Duration{*verdict.age.high_ms});
-  if (age->count() <= 0 && verdict.state == model::State::kIdle) return "-";
+  const Duration most{verdict.age.high_ms.value_or(0)};
+  if (age < kMinAge) return most < kMinAge ? "-" : "<= " + format_duration(most);
   if (verdict.age.confirmed_since_ms) return "~ " + format_duration(*age);
   return (verdict.age.evidence_kind == model::EvidenceKind::kBounded ? ">= " : "") + format_duration(*age);
 }
 
 std::string age_text(const results::Group& group) {
-  if (group.min_age <= Duration{0}) return "-";
+  if (group.min_age < kMinAge) return "-";
   if (group.estimated) return "~ " + coarse(*group.min_age);
   return ">= " + coarse(*group.min_age);
 }

@@ -21,7 +21,8 @@ bool is_reached_quota(const model::Finding& finding);
 // Such as "Subscriptions: 3 abandoned, 5 idle (2 suspect), 97 ok."
 std::string subscriptions_text(const results::Evaluation& evaluation);
 
-// Formats a cursor's age as "8d 2h", as ">= 8d 2h" for a lower bound, or as "-" if it is unknown.
+// Formats a cursor's age as "8d 2h", as ">= 8d 2h" for a lower bound, or as "-" if it is unknown or the cursor is in
+// use.
 std::string age_text(const model::CursorVerdict& verdict, TimeMs now);
 // Formats the time for which all of a group's subscriptions have been inactive, such as ">= 8d".
 std::string age_text(const results::Group& group);

@@ -249,6 +249,15 @@ TEST_CASE("ages are formatted as exact values, bounds or ranges") {
   CHECK(age_text(group) == ">= 8d");
 }
 
+TEST_CASE("a cursor that is in use has no age") {
+  auto cursor = report_samples::cursor("persistent://t/n/x", "s", State::kDelayed);
+  for (const std::int64_t age_ms : {0, 40}) {
+    cursor.age.low_ms = cursor.age.high_ms = age_ms;
+    cursor.age.since_ms = report_samples::kNow - age_ms;
+    CHECK(age_text(cursor, report_samples::kNow) == "-");
+  }
+}
+
 TEST_CASE("text is wrapped at spaces and long words are shortened") {
   CHECK(wrap("one two three", 0) == "one two three\n");
   CHECK(wrap("one two three", 8) == "one two\nthree\n");
