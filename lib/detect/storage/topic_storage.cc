@@ -130,7 +130,9 @@ StorageCause backlog_cause(const CursorVerdict& verdict) {
     case State::kRewound:
       return StorageCause::kIdle;
     case State::kUnknown:
-      return verdict.consumers.value_or(0) > 0 ? StorageCause::kLagging : StorageCause::kIdle;
+      if (verdict.connection == model::Connection::kIdle) return StorageCause::kIdle;
+      // Consumers may have connected since the last count, as on a topic that was just loaded.
+      return verdict.consumers > 0 ? StorageCause::kLagging : StorageCause::kUnknown;
     case State::kOk:
     case State::kLagging:
     case State::kDelayed:

@@ -94,6 +94,7 @@ def test_no_removal_is_suggested_on_a_topic_that_was_loaded_after_the_broker_sta
         broker.loaded, broker.configuration = ["orders"], {"statsUpdateFrequencyInSecs": "60"}
         report = run("scan", broker.url, "--format", "json").json()
     assert report["coverage"]["unknown"] == 1 and not any("tidemark plan" in action["command"] for action in report["actions"])
+    assert report["storage"]["by_cause"]["idle"] == 0 < report["storage"]["by_cause"]["unknown"]
 
 
 def test_groups_that_share_ledgers_have_one_action_with_their_joint_size():

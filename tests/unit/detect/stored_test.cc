@@ -91,12 +91,12 @@ TEST_CASE("a backlog is assigned to the category of the slowest cursor") {
   }
   SECTION("backlog sizes decide if no position is known") {
     bench.cursor(State::kOk, 3, {});
-    bench.cursor(State::kUnknown, 50, {});
+    bench.cursor(State::kUnknown, 50, {}).connection = model::Connection::kIdle;
     CHECK(bench.holder() == StorageCause::kIdle);
   }
   SECTION("an unknown cursor can be the slowest") {
     bench.cursor(State::kLagging, 50, kSecond);
-    bench.cursor(State::kUnknown, 90, {});
+    bench.cursor(State::kUnknown, 90, {}).connection = model::Connection::kIdle;
     CHECK(bench.holder() == StorageCause::kIdle);
   }
   SECTION("readers are ignored") {
