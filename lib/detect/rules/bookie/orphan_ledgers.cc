@@ -24,6 +24,8 @@ using model::UnreferencedLedger;
 // Minimum time between the two scans that confirm an orphaned ledger. It lets a deletion in progress finish.
 constexpr Duration kMinScanGap{3600000};
 constexpr std::size_t kMaxListed = 100;  // maximum number of ledger IDs in the evidence
+// A healthy cluster leaves duplicate schema ledgers of a few kilobytes. They are not worth the risk of a deletion.
+constexpr std::int64_t kHarmlessSchemaBytes = 100'000'000;
 
 bool is_proven(const UnreferencedLedger& unreferenced, TimeMs at_ms) {
   return unreferenced.why != Unreferenced::kUnproven && model::is_settled(unreferenced.ledger, at_ms);
@@ -120,6 +122,8 @@ void report_orphans(const ClusterContext& c, Orphans orphans, RuleOutput& out) {
   auto& finding = out.add(c.snapshot.cluster);
   finding.summary = summary_of(orphans.size(), sums);
   finding.bytes = sums.physical_bytes;
+  const bool only_schemas = sums.of(LedgerUse::kSchema) == std::ssize(orphans);
+  if (only_schemas && sums.physical_bytes < kHarmlessSchemaBytes) finding.severity = model::Severity::kInfo;
   finding.evidence = {{"ledgers", static_cast<std::int64_t>(orphans.size())},
                       {"bytes", sums.bytes},
                       {"physical_bytes", sums.physical_bytes},

@@ -117,6 +117,16 @@ TEST_CASE("orphan ledgers are reported in one finding, largest first") {
   CHECK(fact<std::string>(finding, "ledger_ids") == "42, 31, 50");
 }
 
+TEST_CASE("orphan schema ledgers alone are a warning only if they are large") {
+  const auto severity_of = [](std::int64_t bytes) {
+    auto schema = unreferenced(31, kFirst - 2 * kDay, kUnlisted, bytes);
+    schema.ledger.use = LedgerUse::kSchema;
+    return findings_of(evaluated(pass(kFirst, {schema}), pass(kSecond, {schema})), "orphan_ledgers").at(0).severity;
+  };
+  CHECK(severity_of(9000) == model::Severity::kInfo);
+  CHECK(severity_of(60'000'000) == model::Severity::kWarning);
+}
+
 TEST_CASE("unproven ledgers are counted as unattributed, not as orphans") {
   CHECK_FALSE(evaluated(nullptr, nullptr).unattributed_ledgers);
   const auto old = kFirst - 2 * kDay;
