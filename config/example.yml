@@ -67,9 +67,9 @@ poll:
   interval: 1m
   # How often to list brokers, namespaces, policies and topics.
   topology_interval: 10m
-  # Rate limit per broker for detailed stats of individual topics. auto is 5 to 500, depending on the queued reads.
+  # Rate limit per broker for detailed stats of individual topics. auto starts at 5 and rises to 500 as requests queue up.
   topic_requests_per_second: auto
-  # Rate limit per cluster for reading the metadata of unloaded topics. auto is 20 to 500, depending on the queued reads.
+  # Rate limit per cluster for reading the metadata of unloaded topics. auto starts at 20 and rises to 500 as requests queue up.
   metadata_requests_per_second: auto
   # Maximum concurrent stats requests per broker.
   requests_in_flight: 2

@@ -88,8 +88,8 @@ std::vector<Key> poll_rows() {
   return {
       row("poll.interval", in(&Poll::interval), kPeriod, "How often to fetch broker stats, which brokers refresh once per minute by default."),
       row("poll.topology_interval", in(&Poll::topology_interval), kPeriod, "How often to list brokers, namespaces, policies and topics."),
-      row("poll.topic_requests_per_second", in(&Poll::topic_requests_per_second), RealOrAuto{kRequestRate}, "Rate limit per broker for detailed stats requests about individual topics; `auto` is 5 to 500, depending on the queued reads."),
-      row("poll.metadata_requests_per_second", in(&Poll::metadata_requests_per_second), RealOrAuto{kRequestRate}, "Rate limit per cluster for `internal-info` requests, which read unloaded topics from the metadata store; `auto` is 20 to 500, depending on the queued reads."),
+      row("poll.topic_requests_per_second", in(&Poll::topic_requests_per_second), RealOrAuto{kRequestRate}, "Rate limit per broker for detailed stats requests about individual topics; `auto` starts at 5 and rises to 500 as requests queue up."),
+      row("poll.metadata_requests_per_second", in(&Poll::metadata_requests_per_second), RealOrAuto{kRequestRate}, "Rate limit per cluster for `internal-info` requests, which read unloaded topics from the metadata store; `auto` starts at 20 and rises to 500 as requests queue up."),
       row("poll.requests_in_flight", in(&Poll::requests_in_flight), IntegerRange{1, 64}, "Maximum number of concurrent stats requests per broker."),
       row("poll.request_timeout", in(&Poll::request_timeout), kDeadline, "Timeout for each request other than broker stats."),
       row("poll.broker_stats_idle_timeout", in(&Poll::broker_stats_idle_timeout), kDeadline, "Maximum time without receiving data during a broker stats request."),

@@ -124,7 +124,8 @@ bool is_unjudged(const CursorContext& c) {
   const bool was_observed =
       c.history.backlog.samples.before(c.cursor.backlog_at_ms - c.thresholds.lag_window.count()).has_value();
   if (was_observed || !c.position_fresh || runs_on_demand(c) || !has_work_due(c)) return false;
-  // Delayed messages are old by design, and leave no samples while the consumers keep up.
+  // Backlog samples count only messages that are due. If a mostly delayed backlog has been polled for a whole
+  // lag_window, the lack of old samples means that its consumers have caught up within that time.
   const bool is_mostly_delayed = c.delayed_entries() > c.cursor.backlog_entries.value_or(0) / 2;
   if (is_mostly_delayed && !c.predates_polls(c.now - c.thresholds.lag_window.count())) return false;
   // The backlog's age is only a lower bound. It can be as old as the position.

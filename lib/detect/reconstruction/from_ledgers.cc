@@ -264,7 +264,7 @@ void reconstruct_storage(const ClusterContext& c, Reconstruction& out) {
 void mark_as_ledger_estimate(const ClusterContext& c, model::Finding& finding) {
   finding.evidence.emplace_back("history_source", std::string("ledgers"));
   finding.summary +=
-      " This is an estimate from the ledgers of topics with old backlogs. Past traffic is known only for those topics.";
+      " This is an estimate from the ledgers of topics with old backlogs. The past traffic of other topics is unknown.";
   if (!covers_all_topics(c.snapshot) || has_unread_topics(c))
     finding.summary += " Only part of the cluster's topics was read, so the growth may be faster.";
   if (capacity_of(c.snapshot) == 0)

@@ -94,7 +94,7 @@ TEST_CASE("the first poll reports all three signatures as estimates, and a clean
   const auto first = bench.scan();
   CHECK(has_days_left(first, 3));
   CHECK(says(first, "disk_full_forecast", "estimate from the ledgers"));
-  CHECK(says(first, "disk_growth_flat_traffic", "traffic is known only for those topics"));
+  CHECK(says(first, "disk_growth_flat_traffic", "traffic of other topics is unknown"));
   CHECK(says(first, "disk_growth_flat_traffic", "inactive or stuck cursors (100%"));
   CHECK(says(first, "subscription_count_growth", "0.4 per day. This is an estimate from their creation dates."));
   const auto groups = results::ranked_groups(first, {});
