@@ -8,6 +8,7 @@
 #include "base/rounded.h"
 #include "base/units.h"
 #include "detect/reconstruction/reconstruction.h"
+#include "detect/rules/bookie/outage.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/disk/stored.h"
@@ -99,7 +100,7 @@ class StorageReconstructor {
  private:
   void find_disks() {
     for (const auto& bookie : c_.snapshot.bookies) {
-      if (bookie.status.value_or(1) != 1 || bookie.down) continue;
+      if (!may_accept_writes(bookie)) continue;
       ++writable_;
       const auto bytes = bookie.capacity_bytes ? static_cast<double>(*bookie.capacity_bytes) : smallest_capacity(c_);
       if (!mean_usage(bookie) || bytes <= 0) continue;

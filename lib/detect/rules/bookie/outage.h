@@ -35,4 +35,9 @@ struct WriteCapacity {
 // Returns nullopt if a cleanup can proceed. It can on read-only bookies, as long as the topics are readable.
 std::optional<results::Outage> find_outage(const model::Snapshot& snapshot, const results::Storage& storage);
 
+// True if the bookie is writable, or its state is unknown.
+inline bool may_accept_writes(const model::BookieView& bookie) {
+  return bookie.status.value_or(1) == 1 && !bookie.down;
+}
+
 }  // namespace tidemark::detect

@@ -15,7 +15,7 @@ namespace {
 // Counts the bookies that may be writable, but whose writes are forecast to stop.
 std::int64_t count_filling(const ClusterContext& c) {
   return std::ranges::count_if(c.snapshot.bookies, [&](const auto& bookie) {
-    return bookie.status.value_or(1) == 1 && !bookie.down && will_stop_writes(bookie, c.evaluation.disks);
+    return may_accept_writes(bookie) && will_stop_writes(bookie, c.evaluation.disks);
   });
 }
 
