@@ -50,6 +50,7 @@ groups:
       - record: namespace:tidemark_namespace_storage_bytes:sum
         expr: sum by (pulsar_cluster, tenant, pulsar_namespace, cause) (tidemark_namespace_storage_bytes)
       # The remainder of the instance that reads the bookies includes the topics of the other instances.
+      # It is therefore unknown while another instance waits for the sizes of its topics.
       - record: part:tidemark_disk_used_bytes:sum
         expr: |
           sum by (pulsar_cluster, part) (tidemark_disk_used_bytes{part!="remainder"})
@@ -59,6 +60,7 @@ groups:
             sum by (pulsar_cluster) (tidemark_disk_used_bytes{part="topics"})
             - sum by (pulsar_cluster) (tidemark_disk_used_bytes{part="topics"} and ignoring (part) tidemark_disk_used_bytes{part="remainder"})
           )
+          unless on (pulsar_cluster) (tidemark_topics{state="pending"} > 0 unless on (pulsar_cluster, instance) tidemark_disk_used_bytes)
       # With shards or sidecars, the trends of the next two series attribute disk growth. They are 0 rather than
       # absent if there is no backlog, so that a trend can start from 0.
       - record: cluster:tidemark_storage_bytes:sum
@@ -211,7 +213,7 @@ groups:
           topk by (pulsar_cluster) (1, sum by (pulsar_cluster, pulsar_namespace, cause) (last_over_time(tidemark_namespace_storage_bytes[5m])))
 
       # One alert per subscription name and namespace. Generated names, such as worker-1 and worker-2, share an alert.
-      # A group is skipped only if it is known to be small. Groups beyond metrics.max_cursor_series have no name and no
+      # A group is skipped if its measured size is small. Groups beyond metrics.max_cursor_series have no name and no
       # size, so the size of their namespace counts.
       # An owner's small groups also alert if they reach the floor together. Groups of one topic pin the same bytes, so
       # their namespaces must reach it too.
@@ -269,7 +271,7 @@ groups:
       # One alert per namespace and common name pattern, however many topics and partitions have the finding. A pattern is
       # common if it has at least three subscriptions, and more than half as many as the most common one.
       # A tenant's trend can appear a few polls before that of the leaking namespace, so it waits an hour longer.
-      # The findings outlast a cleanup by a few hours, which must not blame the next pattern or raise the less specific alerts.
+      # Findings last for hours after a cleanup. The six-hour windows prevent new alerts during that time.
       - alert: TidemarkSubscriptionCountGrowth
         expr: |
           group:tidemark_group_subscriptions:growing >= 3

@@ -437,6 +437,12 @@ def test_disk_alert_names_the_largest_use(tmp_path, retained, largest_part, expe
         largest_disk_use=f"{expected} Largest backlog: pod-* in shop/eu (20.7 GB).")])
 
 
+def test_topics_of_a_starting_shard_are_not_part_of_the_remainder(tmp_path):
+    inputs = [series("tidemark_disk_used_bytes", "7x5", part="topics", instance="a"), series("tidemark_disk_used_bytes", "900x5", part="remainder", instance="a"),
+              series("tidemark_topics", "3x5", state="pending", instance="b")]
+    check(tmp_path, inputs, [query("part:tidemark_disk_used_bytes:sum", 5, (CLUSTER | {"part": "topics"}, 7))])
+
+
 def test_unread_topic_leaves_the_known_parts_of_the_disk_breakdown(tmp_path):
     inputs = [series("tidemark_disk_used_bytes", "7x5", part="topics"), series("tidemark_namespace_unmeasured_topics", "1x5")]
     check(tmp_path, inputs, [query("part:tidemark_disk_used_bytes:sum", 5, (CLUSTER | {"part": "topics"}, 7))])
