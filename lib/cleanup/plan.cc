@@ -25,7 +25,7 @@ struct Candidate {
   std::string skip_reason;  // empty if the subscription is planned
   model::ProtectionSet protections;
   bool has_acknowledged = false;
-  std::string_view missing_lookup;  // the skip reason if there is no other; a skipped subscription gets no lookup
+  std::string_view missing_lookup;  // used only if no other skip reason applies
 
   void skip(std::string_view reason) {
     if (skip_reason.empty()) skip_reason = reason;

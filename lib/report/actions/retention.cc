@@ -68,8 +68,8 @@ std::string policy_text(const model::Policy<model::Retention>& policy) {
 
 // The actions that are not about retention.
 struct Alternatives {
-  // True if those that free more than `bytes` make enough room. Freeing a quarter of the used space takes even a full
-  // disk out of the range of is_disk_at_risk().
+  // True if the actions that each free more than `bytes` make enough room together. Freeing a quarter of the used space
+  // takes even a full disk out of the range of is_disk_at_risk().
   bool suffice_without(std::int64_t bytes) const {
     std::int64_t freed = 0;
     for (const auto& action : actions) {
