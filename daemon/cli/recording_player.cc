@@ -36,6 +36,7 @@ class Player {
 
   Result<void> head(const recording::RecordingHead& head) {
     options_.cluster = head.cluster;
+    options_.filtered_recording = head.filtered;
     inventory_ = std::make_unique<inventory::Inventory>(options_);
     model::Exchange version{0, model::Target::kBroker, "recording", "/admin/v2/brokers/version", 200, head.version};
     (void)inventory_->ingest(version);

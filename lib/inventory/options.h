@@ -48,6 +48,7 @@ struct Options : settings::Poll {
   bool single_scan = false;          // one-time scan: all requests go into one poll, without a time limit
   bool has_prometheus = false;       // restore.prometheus_url is set
   bool replay = false;               // responses come from a recording, so no requests are scheduled
+  bool filtered_recording = false;   // that recording has only some of the cluster's topics
   std::vector<std::string> bookies;  // "host:port" of each bookie; if empty, bookies are discovered
   int bookie_metrics_port = settings::Bookies{}.metrics_port;
   Filter filter;

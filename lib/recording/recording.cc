@@ -61,10 +61,11 @@ Result<std::string> sanitize(pulsar::Endpoint endpoint, const std::string& body)
 
 }  // namespace
 
-void RecordingWriter::head(const std::string& cluster, const std::string& version) {
+void RecordingWriter::head(const std::string& cluster, const std::string& version, bool filtered) {
   out_ << R"({"tidemark_recording":1,"pulsar_cluster":)"
        << formats::quote_json(anonymizer_ ? anonymizer_->cluster(cluster) : cluster) << R"(,"pulsar_version":)"
-       << formats::quote_json(anonymizer_ ? anonymous_version(version) : version) << "}\n";
+       << formats::quote_json(anonymizer_ ? anonymous_version(version) : version)
+       << (filtered ? R"(,"filtered":true)" : "") << "}\n";
 }
 
 void RecordingWriter::begin_line(const model::Exchange& exchange) {
@@ -157,6 +158,7 @@ Result<RecordingHead> RecordingReader::parse_head(std::string_view line, const s
   RecordingHead head;
   head.cluster = text_or_empty((*members)["pulsar_cluster"]);
   head.version = text_or_empty((*members)["pulsar_version"]);
+  head.filtered = (*members)["filtered"] == "true";
   return head;
 }
 

@@ -22,7 +22,7 @@ class RecordingWriter {
   // errors.
   explicit RecordingWriter(std::ostream& out, Anonymizer* anonymizer = nullptr) : out_(out), anonymizer_(anonymizer) {}
 
-  void head(const std::string& cluster, const std::string& version);
+  void head(const std::string& cluster, const std::string& version, bool filtered = false);
   void write(const model::Exchange& exchange);
 
   // These functions record a broker stats response one topic at a time. The body of `exchange` is ignored. Call only
@@ -49,6 +49,7 @@ class RecordingWriter {
 struct RecordingHead {
   std::string cluster;
   std::string version;
+  bool filtered = false;  // it was made with --tenant, --namespace or --topic
 };
 
 class RecordingReader {

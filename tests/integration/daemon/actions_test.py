@@ -182,3 +182,11 @@ def test_a_silenced_subscription_has_a_step_only_on_a_disk_at_risk(percent, has_
         summaries = {action["cause"]: action["summary"] for action in actions_of(*target)}
     assert ("protected" not in summaries) == has_room
     assert ("tidemark.keep" in summaries["no_consumer"]) == has_room
+
+
+def test_replay_of_one_topic_does_not_take_the_other_topics_for_unexplained_data(tmp_path):
+    with cluster([AgedTopic("one", leak("gone")), AgedTopic("other", leak("gone"))], 88) as (broker, target):
+        target = [*target, "--topic", broker.topics[0].name]
+        run("record", *target, "--out", tmp_path / "recording")
+        scanned = run("scan", *target, "--format", "json").json()
+    assert run("replay", tmp_path / "recording", "--format", "json").json()["storage"]["disks"] == scanned["storage"]["disks"]
