@@ -5,6 +5,8 @@
 #include <iterator>
 #include <utility>
 
+#include "base/sorted.h"
+
 namespace tidemark::daemon {
 namespace {
 
@@ -111,8 +113,7 @@ CursorTrends::CursorTrends(const CursorTrends& previous, const results::Evaluati
 
 const CursorTrends::Trend* CursorTrends::find(const model::CursorVerdict& verdict) const {
   const auto trend_key = [](const Trend& trend) { return CursorKey{trend.topic, trend.cursor}; };
-  const auto found = std::ranges::lower_bound(trends_, key_of(verdict), {}, trend_key);
-  return found != trends_.end() && trend_key(*found) == key_of(verdict) ? &*found : nullptr;
+  return find_sorted(trends_, key_of(verdict), trend_key);
 }
 
 Samples CursorTrends::samples(const model::CursorVerdict& verdict, TimeMs now) const {

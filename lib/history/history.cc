@@ -5,6 +5,8 @@
 #include <tuple>
 #include <utility>
 
+#include "base/lookup.h"
+#include "base/sorted.h"
 #include "model/consumer_identity.h"
 #include "model/policies.h"
 
@@ -27,8 +29,7 @@ DrainPolicies drains_of(const model::Snapshot& snapshot, const model::TopicView&
 template <class Map>
 const typename Map::mapped_type* find_in(const Map* map, const std::string& key) {
   if (map == nullptr) return nullptr;
-  const auto found = map->find(key);
-  return found != map->end() ? &found->second : nullptr;
+  return find_value(*map, key);
 }
 
 using Named = std::pair<std::string, CursorHistory>;
@@ -308,8 +309,7 @@ History::Overflow History::release_overflow() {
 }
 
 const PackedTopic* History::packed(std::string_view topic) const {
-  const auto at = std::ranges::lower_bound(topics_, topic, {}, &PackedTopic::name);
-  return at != topics_.end() && at->name() == topic ? &*at : nullptr;
+  return find_sorted(topics_, topic, &PackedTopic::name);
 }
 
 std::optional<Topic> History::all_of(std::string_view topic) const {

@@ -1,14 +1,14 @@
 #include "model/segments.h"
 
-#include <algorithm>
+#include "base/sorted.h"
 
 namespace tidemark::model {
 
 SegmentProgress progress_between(std::span<const SegmentCursor> before, std::span<const SegmentCursor> after) {
   auto progress = SegmentProgress::kNone;
   for (const auto& now : after) {
-    const auto old = std::ranges::lower_bound(before, now.segment, {}, &SegmentCursor::segment);
-    const bool known = old != before.end() && old->segment == now.segment;
+    const auto* old = find_sorted(before, now.segment, &SegmentCursor::segment);
+    const bool known = old != nullptr;
     if (now.had_consumer && !(known && old->had_consumer)) return SegmentProgress::kClient;
     if (!known) continue;
     if (old->created != 0 && now.created != 0 && old->created != now.created) return SegmentProgress::kClient;
@@ -28,8 +28,8 @@ bool may_hide_consumer(std::span<const SegmentCursor> before, std::span<const Se
   bool has_backlog = false;
   for (const auto& now : after) {
     has_backlog = has_backlog || now.backlog_entries > 0;
-    const auto old = std::ranges::lower_bound(before, now.segment, {}, &SegmentCursor::segment);
-    if (old == before.end() || old->segment != now.segment || !now.had_consumer) continue;
+    const auto* old = find_sorted(before, now.segment, &SegmentCursor::segment);
+    if (old == nullptr || !now.had_consumer) continue;
     const auto published = now.messages_in - old->messages_in;
     // Segment stats, unlike broker stats, have no count of published messages.
     if (now.backlog_entries - old->backlog_entries != published) return true;

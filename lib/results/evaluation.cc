@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "base/sorted.h"
 #include "results/packed/topic_row.h"
 
 namespace tidemark::results {
@@ -31,8 +32,7 @@ bool may_match(const Filter& filter, const TopicRow& row) {
 }  // namespace
 
 const model::CursorVerdict* Topic::find(std::string_view cursor) const {
-  const auto found = std::ranges::lower_bound(cursors, cursor, {}, &model::CursorVerdict::cursor);
-  return found != cursors.end() && found->cursor == cursor ? &*found : nullptr;
+  return find_sorted(cursors, cursor, &model::CursorVerdict::cursor);
 }
 
 std::span<const TopicRow> Evaluation::rows(std::string_view prefix) const {
@@ -48,8 +48,7 @@ std::array<std::span<const TopicRow>, 2> Evaluation::candidates(const Filter& fi
 }
 
 const TopicPtr* Evaluation::find_detailed(std::string_view name) const {
-  const auto found = std::ranges::lower_bound(detailed_, name, {}, &Topic::name);
-  return found != detailed_.end() && (*found)->name == name ? &*found : nullptr;
+  return find_sorted(detailed_, name, &Topic::name);
 }
 
 const Topic& Evaluation::read(const TopicRow& row, Topic& buffer) const {

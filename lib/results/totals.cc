@@ -4,6 +4,8 @@
 #include <boost/pfr/core.hpp>
 #include <numeric>
 
+#include "base/sorted.h"
+
 namespace tidemark::results {
 namespace {
 
@@ -53,8 +55,8 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
     sum.offloaded.reclaimable = std::max(sum.offloaded.reclaimable, offloaded_of(cursor).topic_reclaimable);
     sum.reclaimable_bytes = std::max(sum.reclaimable_bytes, cursor.topic_reclaimable_bytes.get());
     inactive_bytes = std::max(inactive_bytes, cursor.topic_inactive_bytes.value_or(0));
-    const auto merged = std::ranges::lower_bound(subscriptions, cursor.cursor, {}, &CursorVerdict::cursor);
-    const auto& subscription = merged != subscriptions.end() && merged->cursor == cursor.cursor ? *merged : cursor;
+    const auto* merged = find_sorted(subscriptions, cursor.cursor, &CursorVerdict::cursor);
+    const auto& subscription = merged != nullptr ? *merged : cursor;
     if (!is_removable(subscription)) {
       // The topic's sizes already leave out a cursor that is not removable on this partition either.
       if (&subscription == &cursor) continue;

@@ -4,11 +4,13 @@
 #include <cstring>
 #include <memory>
 
+#include "base/sorted.h"
+
 namespace tidemark::history {
 
 const CursorHistory* Topic::find(std::string_view cursor) const {
-  const auto at = std::ranges::lower_bound(cursors, cursor, {}, &std::pair<std::string, CursorHistory>::first);
-  return at != cursors.end() && at->first == cursor ? &at->second : nullptr;
+  const auto* named = find_sorted(cursors, cursor, &std::pair<std::string, CursorHistory>::first);
+  return named != nullptr ? &named->second : nullptr;
 }
 
 void PackedTopic::assign(std::string_view name, Head head, std::string_view packed) {

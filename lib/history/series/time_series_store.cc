@@ -4,6 +4,8 @@
 #include <cstddef>
 #include <vector>
 
+#include "base/lookup.h"
+
 namespace tidemark::history {
 
 bool TimeSeriesStore::add(std::string_view name, TimeMs at, std::int64_t value, Duration window, Priority priority) {
@@ -27,10 +29,7 @@ void TimeSeriesStore::prepend(std::string_view name, std::span<const Point> olde
   }
 }
 
-const Series* TimeSeriesStore::find(std::string_view name) const {
-  const auto known = all_.find(name);
-  return known != all_.end() ? &known->second : nullptr;
-}
+const Series* TimeSeriesStore::find(std::string_view name) const { return find_value(all_, name); }
 
 std::span<const Point> TimeSeriesStore::reconstructed(const std::string& name) const {
   const auto known = reconstructed_.find(name);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/sorted.h"
+
 namespace tidemark::history {
 namespace {
 
@@ -96,8 +98,8 @@ std::optional<TopicHistory::Unneeded> TopicHistory::first_unneeded() const {
 }
 
 std::optional<TimeMs> TopicHistory::closed_ms(std::int64_t ledger) const {
-  const auto at = std::ranges::lower_bound(closings_, ledger, {}, &std::pair<std::int64_t, TimeMs>::first);
-  return at != closings_.end() && at->first == ledger ? std::optional(at->second) : std::nullopt;
+  const auto* closing = find_sorted(closings_, ledger, &std::pair<std::int64_t, TimeMs>::first);
+  return closing != nullptr ? std::optional(closing->second) : std::nullopt;
 }
 
 }  // namespace tidemark::history

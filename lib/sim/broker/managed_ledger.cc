@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/sorted.h"
 #include "sim/random.h"
 
 namespace tidemark::sim {
@@ -47,10 +48,7 @@ ManagedLedger::ManagedLedger(Storage& storage, const LedgerLimits& limits, TimeM
   open_ledger(now);
 }
 
-const SimLedger* ManagedLedger::find(std::int64_t id) const {
-  const auto at = std::ranges::lower_bound(ledgers_, id, {}, &SimLedger::id);
-  return at != ledgers_.end() && at->id == id ? &*at : nullptr;
-}
+const SimLedger* ManagedLedger::find(std::int64_t id) const { return find_sorted(ledgers_, id, &SimLedger::id); }
 
 std::int64_t ManagedLedger::total_bytes() const {
   return ledgers_.back().bytes_before + ledgers_.back().bytes - ledgers_.front().bytes_before;
