@@ -4,6 +4,8 @@
 
 #include <ctime>
 
+#include "base/ascii.h"
+
 namespace tidemark {
 namespace {
 
@@ -13,7 +15,7 @@ inline bool consume_number(std::string_view& text, int& out) {
   if (text.size() < Digits) return false;
   int number = 0;
   for (std::size_t i = 0; i < Digits; ++i) {
-    if (text[i] < '0' || text[i] > '9') return false;
+    if (!is_digit(text[i])) return false;
     number = number * 10 + (text[i] - '0');
   }
   out = number;
@@ -22,15 +24,17 @@ inline bool consume_number(std::string_view& text, int& out) {
 }
 
 bool consume(std::string_view& text, char c) {
-  if (text.empty() || text.front() != c) return false;
+  if (!text.starts_with(c)) return false;
   text.remove_prefix(1);
   return true;
 }
 
+bool starts_with_digit(std::string_view text) { return !text.empty() && is_digit(text.front()); }
+
 int consume_fraction_ms(std::string_view& text) {
   int ms = 0;
   int scale = 100;
-  while (!text.empty() && text.front() >= '0' && text.front() <= '9') {
+  while (starts_with_digit(text)) {
     ms += (text.front() - '0') * scale;
     scale /= 10;
     text.remove_prefix(1);
@@ -46,7 +50,7 @@ std::optional<int> consume_offset(std::string_view& text) {
   int minutes = 0;
   if (sign == 0 || !consume_number<2>(text, hours)) return std::nullopt;
   consume(text, ':');
-  if (!text.empty() && text.front() >= '0' && text.front() <= '9' && !consume_number<2>(text, minutes)) {
+  if (starts_with_digit(text) && !consume_number<2>(text, minutes)) {
     return std::nullopt;
   }
   return sign * (hours * 60 + minutes);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/ascii.h"
 #include "base/text.h"
 #include "base/url.h"
 
@@ -18,7 +19,7 @@ constexpr std::string_view kPartition = "-partition-";
 void split_partition(std::string_view text, TopicName& name) {
   name.parent = text;
   auto end = text.size();
-  while (end > 0 && text[end - 1] >= '0' && text[end - 1] <= '9') --end;
+  while (end > 0 && is_digit(text[end - 1])) --end;
   if (end == text.size() || !text.substr(0, end).ends_with(kPartition)) return;
   const auto at = end - kPartition.size();
   const auto digits = text.substr(end);

@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/ascii.h"
 #include "model/consumer_identity.h"
 #include "results/totals.h"
 
@@ -12,7 +13,6 @@ namespace tidemark::results {
 namespace {
 
 bool contains_ignoring_case(std::string_view text, std::string_view wanted) {
-  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c; };
   for (const auto part : std::views::split(wanted, '*')) {
     const auto found = std::ranges::search(text, part, {}, lower, lower);
     if (found.size() != part.size()) return false;

@@ -6,16 +6,13 @@
 #include <cstddef>
 #include <string_view>
 
+#include "base/ascii.h"
 #include "base/text.h"
 
 namespace tidemark::detect {
 
-inline bool is_digit(char c) { return c >= '0' && c <= '9'; }
-inline bool is_upper(char c) { return c >= 'A' && c <= 'Z'; }
-inline bool is_lower(char c) { return c >= 'a' && c <= 'z'; }
 inline bool is_letter(char c) { return is_upper(c) || is_lower(c) || static_cast<unsigned char>(c) >= 0x80; }
 inline bool is_word(char c) { return is_digit(c) || is_letter(c); }
-inline char lower(char c) { return is_upper(c) ? static_cast<char>(c | 0x20) : c; }
 inline bool is_hex(char c) { return is_digit(c) || (lower(c) >= 'a' && lower(c) <= 'f'); }
 
 template <bool (*test)(char)>
