@@ -1,9 +1,22 @@
 #include "history/topic/reclaim_tracker.h"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 
 namespace tidemark::history {
+namespace {
+
+// Returns the sum of the known sizes of the ledgers whose ID is less than `bound`.
+std::int64_t bytes_before(std::span<const model::Ledger> ledgers, std::int64_t bound) {
+  std::int64_t bytes = 0;
+  for (const auto& ledger : ledgers) {
+    if (ledger.id < bound) bytes += ledger.bytes.value_or(0);
+  }
+  return bytes;
+}
+
+}  // namespace
 
 void ReclaimTracker::follow(const model::TopicView& topic, std::int64_t bound, std::optional<std::int64_t> all_bytes) {
   response_ms_ = std::max(response_ms_, topic.internal_at_ms);
@@ -16,7 +29,7 @@ void ReclaimTracker::follow(const model::TopicView& topic, std::int64_t bound, s
 void ReclaimTracker::observe(const model::TopicView& topic) {
   if (topic.internal_at_ms <= response_ms_) return;
   response_ms_ = topic.internal_at_ms;
-  for (const auto& ledger : topic.deleted_ledgers) freed_bytes_ += ledger.id < bound_ ? ledger.bytes.value_or(0) : 0;
+  freed_bytes_ += bytes_before(topic.deleted_ledgers, bound_);
   count_kept(topic);
 }
 
@@ -34,9 +47,9 @@ void ReclaimTracker::record_topic_deletion() {
 }
 
 void ReclaimTracker::count_kept(const model::TopicView& topic) {
-  kept_bytes_ = open_bytes_ = 0;
+  open_bytes_ = 0;
   const auto& ledgers = topic.ledgers.list();
-  for (const auto& ledger : ledgers) kept_bytes_ += ledger.id < bound_ ? ledger.bytes.value_or(0) : 0;
+  kept_bytes_ = bytes_before(ledgers, bound_);
   // An unloaded topic has no open ledger.
   const bool open = !ledgers.empty() && ledgers.back().id < bound_ && topic.loaded != model::Loaded::kNo;
   if (open) open_bytes_ = ledgers.back().bytes.value_or(0);
