@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/optional_time.h"
 #include "daemon/web/endpoints.h"
 #include "daemon/web/json_values.h"
 #include "detect/reconstruction/reconstruction.h"
@@ -78,7 +79,7 @@ const model::BookieView* first_read_only(const PollResult& poll) {
   for (const auto& bookie : poll.snapshot->bookies) {
     if (bookie.status == detect::kReadOnly) return &bookie;
     const auto stop_ms = detect::write_stop_ms(bookie, poll.evaluation->disks);
-    if (!stop_ms || (first_ms && *first_ms <= *stop_ms)) continue;
+    if (!stop_ms || is_at_or_before(first_ms, stop_ms)) continue;
     first = &bookie;
     first_ms = stop_ms;
   }

@@ -1,5 +1,8 @@
 #include "model/consumer_identity.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <array>
 #include <cctype>
@@ -93,9 +96,7 @@ std::vector<std::string> fields_of(const ConsumerIdentity& consumer) {
 }
 
 std::string to_string(const ConsumerIdentity& consumer) {
-  std::string text;
-  for (const auto& field : fields_of(consumer)) text += (text.empty() ? "" : ", ") + field;
-  return text;
+  return fmt::format("{}", fmt::join(fields_of(consumer), ", "));
 }
 
 }  // namespace tidemark::model

@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 
+#include "base/optional_time.h"
 #include "base/units.h"
 #include "detect/cursor/verdict.h"
 #include "detect/naming/name_glob.h"
@@ -154,7 +155,7 @@ class Explainer {
     if (verdict_.drain == model::Drain::kEviction) add("Only backlog quota eviction advances the cursor.");
     if (!is_consumerless(state_)) return;
     const auto source = fact<std::string_view>("not_active_after_source");
-    if (source && verdict_.age.since_ms && *verdict_.age.since_ms < evaluation_.at_ms) {
+    if (source && is_before(verdict_.age.since_ms.get(), evaluation_.at_ms)) {
       add("There has been no activity for {} {} (source: {}).", verdict_.age.confirmed_since_ms ? "about" : "at least",
           time_since(*verdict_.age.since_ms), *source == "observed" ? "Tidemark's own polls" : *source);
       if (const auto confirmed = verdict_.age.confirmed_since_ms) {
@@ -187,10 +188,11 @@ class Explainer {
       add("Its sizes were measured {} ago and may have changed.", time_since(*verdict_.measured_ms));
     if (!results::could_be_removed(verdict_) || !verdict_.reclaimable_bytes) return;
     const auto freed = bytes_text(verdict_.reclaimable_bytes, offloaded.reclaimable);
-    if (verdict_.tie && *verdict_.reclaimable_bytes > 0 && verdict_.partitions.count > 1) {
+    const bool shares_storage = verdict_.tie && *verdict_.reclaimable_bytes > 0;
+    if (shares_storage && verdict_.partitions.count > 1) {
       add("Removing it frees less than {}, because other cursors need the same ledger on at least one partition.",
           freed);
-    } else if (verdict_.tie && *verdict_.reclaimable_bytes > 0) {
+    } else if (shares_storage) {
       add("Removing it frees nothing while {} the same ledger. Removing all of them frees {}.",
           counted(verdict_.tie->count - 1, "other cursor needs", "other cursors need"), freed);
     } else {

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "base/optional_time.h"
+
 namespace tidemark::detect {
 namespace {
 
@@ -33,7 +35,7 @@ std::string Silences::keep_reason(const Properties& subscription) {
 std::optional<model::Silence> Silences::find(std::string keep_reason, const Subject& subject, TimeMs now) const {
   if (!keep_reason.empty()) return model::Silence{std::move(keep_reason), std::nullopt};
   for (const auto& [pattern, silence] : patterns_) {
-    const bool ended = silence.until_ms && *silence.until_ms <= now;
+    const bool ended = is_at_or_before(silence.until_ms, now);
     if (!ended && pattern.matches(subject)) return silence;
   }
   return std::nullopt;
@@ -42,7 +44,7 @@ std::optional<model::Silence> Silences::find(std::string keep_reason, const Subj
 std::vector<std::string> Silences::ended(TimeMs now) const {
   std::vector<std::string> lines;
   for (const auto& [pattern, silence] : patterns_) {
-    if (!silence.until_ms || *silence.until_ms > now) continue;
+    if (!is_at_or_before(silence.until_ms, now)) continue;
     lines.push_back(fmt::format("silence expired; its findings are reported again pattern='{}' until={} reason='{}'",
                                 pattern.text(), day_text(*silence.until_ms), silence.reason));
   }

@@ -158,8 +158,9 @@ Client cluster_operator(Duration restart_every, Duration unload_every, std::uint
           stopped = false](World& world) mutable {
     const TimeMs now = world.now();
     if (next_restart == 0) {
-      next_restart = restart_every.count() > 0 ? now + restart_every.count() : kNever;
-      next_unload = unload_every.count() > 0 ? now + unload_every.count() : kNever;
+      const auto first_due = [now](Duration every) { return every.count() > 0 ? now + every.count() : kNever; };
+      next_restart = first_due(restart_every);
+      next_unload = first_due(unload_every);
     }
     if (now >= next_unload) {
       if (const auto topics = world.topics(); !topics.empty()) {
