@@ -196,7 +196,9 @@ void print_omitted(const results::Evaluation& evaluation) {
 
 // An empty plan must not look like a cluster without leaks.
 void print_gaps(const results::Evaluation& evaluation) {
-  if (evaluation.storage.lacks_topics()) print_note("The plan is incomplete, because some topics could not be read.");
+  const bool has_unread = evaluation.coverage.unknown > evaluation.totals().topics.inconclusive;
+  if (has_unread || evaluation.storage.lacks_topics())
+    print_note("The plan is incomplete, because some topics could not be read.");
   if (const auto& outage = evaluation.outage) print_note(fmt::format("{} First, {}.", outage->cause, outage->remedy));
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "detect/cursor/cursor_context.h"
 #include "history/cursor/exported.h"
 
 namespace tidemark::detect {
@@ -34,8 +35,9 @@ bool has_unread_position(const EvaluatedTopic& c) {
 
 // Whether all stored positions were read and are exact. The state of a subscription can still be unknown, because the
 // metadata does not say where the last ledger ends.
-bool has_exact_stored_positions(const model::TopicView& topic) {
-  return topic.loaded == model::Loaded::kNo && topic.read_since_absent && !topic.scalable &&
+bool has_exact_stored_positions(const model::TopicView& topic, const model::Snapshot& snapshot) {
+  const bool is_still_unloaded = topic.loaded == model::Loaded::kNo && consumers_are_fresh(snapshot, topic, {});
+  return is_still_unloaded && topic.read_since_absent && !topic.scalable &&
          std::ranges::none_of(topic.cursors, &model::CursorView::position_is_lower_bound);
 }
 
@@ -67,7 +69,7 @@ results::TopicTotals totals_of(const EvaluatedTopic& c) {
   if (topic.pending) {
     totals.pending = 1 - totals.evaluated;
     totals.pending_size = totals.unknown_size;
-  } else if (has_exact_stored_positions(topic)) {
+  } else if (has_exact_stored_positions(topic, c.snapshot)) {
     totals.inconclusive = 1 - totals.evaluated;
   }
   if (topic.loaded == model::Loaded::kYes) add_traffic(topic, totals);

@@ -220,6 +220,9 @@ std::string gaps_text(const model::Snapshot& snapshot, const results::Evaluation
   std::vector<std::string> gaps;
   if (const auto& coverage = evaluation.coverage; coverage.unknown > 0)
     gaps.push_back(fmt::format("{} of {} not evaluated", coverage.unknown, counted(coverage.listed, "topic")));
+  if (const auto inconclusive = evaluation.totals().topics.inconclusive)
+    gaps.push_back(
+        fmt::format("the metadata of {} does not show the backlog", counted(inconclusive, "unloaded topic")));
   if (const auto brokers = std::ranges::count_if(snapshot.brokers, &model::BrokerView::partial))
     gaps.push_back(fmt::format("no complete statistics from {}", counted(brokers, "broker")));
   const auto lacks_usage = [](const auto& bookie) { return !bookie.reachable || bookie.dir_usage_ratio.empty(); };
