@@ -34,6 +34,7 @@ class BrokerDirectory {
   void invalidate(const std::string& id);
 
   urls::Origin origin_of(const std::string& id) const;
+  const urls::Origin& seed() const { return seed_; }
   std::size_t size() const { return brokers_.size(); }
 
   // True if `origin` is the configured cluster URL, or has the host and port of a known broker.

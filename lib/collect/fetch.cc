@@ -67,8 +67,8 @@ Fetcher::Fetcher(http::Client& client, http::Credentials credentials, urls::Orig
 
 asio::awaitable<void> Fetcher::update_brokers(std::string cluster, std::vector<std::string> brokers) {
   brokers_.set_brokers(brokers);
-  // A single broker delays no other, so it always gets the whole timeout.
-  std::erase_if(hung_, [&](const auto& item) { return brokers_.size() < 2 || !brokers_.contains(item.first); });
+  // Every fifth stats request has the whole timeout, in case the broker has recovered but is slow.
+  std::erase_if(hung_, [&](const auto& item) { return item.second % 5 == 0 || !brokers_.contains(item.first); });
   // If the credentials are unreadable, the requests that follow report the error.
   const inventory::Request to_broker{};
   const auto options = co_await options_for(to_broker);
@@ -122,14 +122,6 @@ Error Fetcher::status_error(const inventory::Request& request, const http::Head&
   return {head.status == 401 ? Errc::kUnauthorized : Errc::kForbidden, text};
 }
 
-// A poll reads no topic until all brokers have sent their stats, so it waits only briefly for a broker that hangs.
-// Every fifth attempt has the whole timeout, in case the broker has recovered but is slow.
-Duration Fetcher::idle_timeout_of_stream(const inventory::Request& request) const {
-  const auto hung = hung_.find(origin_of(request));
-  const bool is_probe = hung != hung_.end() && hung->second % 5 != 0;
-  return options_.broker_stats_idle_timeout / (is_probe ? 10 : 1);
-}
-
 asio::awaitable<Result<http::GetOptions>> Fetcher::options_for(inventory::Request request) {
   http::GetOptions options;
   // The broker's configuration includes its own client token, which may be the same token that Tidemark uses.
@@ -138,7 +130,8 @@ asio::awaitable<Result<http::GetOptions>> Fetcher::options_for(inventory::Reques
   options.connect = std::min(options.connect, options_.request_timeout);
   options.max_body = static_cast<std::size_t>(options_.max_response_bytes);
   if (inventory::is_streamed(request.endpoint)) {
-    options.idle = idle_timeout_of_stream(request);
+    // A poll reads no topic until all brokers have sent their stats, so it waits only briefly for a hung one.
+    options.idle = options_.broker_stats_idle_timeout / (is_hung(request) ? 10 : 1);
     options.total = options_.broker_stats_timeout;
     options.max_body = kMaxStreamedBytes;
     options.accept_gzip = options_.compression == settings::Compression::kGzip;
@@ -157,8 +150,8 @@ asio::awaitable<Result<http::Head>> Fetcher::stream(inventory::Request request, 
   if (!options) co_return options.error();
   options->method = method;
   auto head = co_await send_to_owner(request, *options, std::move(sink));
-  if (request.endpoint != pulsar::Endpoint::kBrokerStats) co_return head;
-  if (!head && head.error().code() == Errc::kTimeout && !is_unreachable(request)) {
+  if (request.endpoint != pulsar::Endpoint::kBrokerStats || !is_hung(request)) co_return head;
+  if (!head) {
     ++hung_[origin_of(request)];
   } else {
     hung_.erase(origin_of(request));
@@ -185,6 +178,21 @@ asio::awaitable<Result<http::Head>> Fetcher::send_to_owner(inventory::Request re
   }
 }
 
+// A request can also time out because of the bookies or the metadata store. A broker is hung only if it
+// does not even report its version, while the configured URL does.
+asio::awaitable<void> Fetcher::check_liveness(urls::Origin broker, std::string authorization) {
+  if (broker == brokers_.seed() || hung_.contains(broker)) co_return;
+  http::GetOptions options;
+  options.authorization = std::move(authorization);
+  options.total = options_.request_timeout / 10;
+  const auto path = pulsar::fixed_path(pulsar::Endpoint::kVersion);
+  const http::BodySink discard = [](std::string_view /*chunk*/) { return Result<void>{}; };
+  const auto from_broker = co_await client_.stream(broker, path, options, discard);
+  if (from_broker) co_return;
+  const auto from_seed = co_await client_.stream(brokers_.seed(), path, options, discard);
+  if (from_seed) hung_.try_emplace(broker, 0);
+}
+
 // Returns a redirect response only if it points to a hung or unreachable owner; see route_through_seed().
 asio::awaitable<Result<http::Head>> Fetcher::follow_redirects(inventory::Request request, http::GetOptions options,
                                                               http::BodySink sink) {
@@ -203,6 +211,9 @@ asio::awaitable<Result<http::Head>> Fetcher::follow_redirects(inventory::Request
         co_return *redirect;
       }
       brokers_.invalidate(request.name);
+      const bool is_unanswered = head.error().code() == Errc::kTimeout && !connect_failed;
+      if (is_unanswered && request.target == model::Target::kBroker)
+        co_await check_liveness(url.origin, options.authorization);
       co_return with_size_advice(request, head.error());
     }
     if (head->status == 401 && !options.authorization.empty() && !is_missing_permission(*head))
@@ -212,7 +223,7 @@ asio::awaitable<Result<http::Head>> Fetcher::follow_redirects(inventory::Request
     if (!target) co_return target.error().at(name_of(options.method) + " " + url_without_query(url.origin, request));
     url = std::move(*target);
     if (hung_.contains(url.origin)) {
-      head->reason = "the stats of " + url.origin.url() + " timed out";
+      head->reason = "an earlier request to " + url.origin.url() + " timed out";
       co_return head;
     }
     if (!through_seed_ || url.origin == origin_of(request)) continue;

@@ -45,6 +45,9 @@ class Fetcher {
   bool is_unreachable(const inventory::Request& request) const {
     return !unreachable_.reason(origin_of(request)).empty();
   }
+  // Whether the request's broker failed the liveness check that follows a timeout. This lasts until the next
+  // update_brokers(), or for up to five polls if its stats time out too. The configured URL is never hung.
+  bool is_hung(const inventory::Request& request) const { return hung_.contains(origin_of(request)); }
 
   // The server to which the request is sent first.
   urls::Origin origin_of(const inventory::Request& request) const;
@@ -60,8 +63,8 @@ class Fetcher {
   void stop() { credentials_.close(); }
 
   // Sends the request, and passes the body of a 2xx response to `sink` as it arrives. Any HTTP status is a success.
-  // Fails on transport errors, unreadable credentials and rejected redirects. A redirect to a broker whose latest stats
-  // request timed out is not followed. The result is then HTTP 307, with the cause in Head::reason.
+  // Fails on transport errors, unreadable credentials and rejected redirects. A redirect to a hung broker is not
+  // followed. The result is then HTTP 307, with the cause in Head::reason.
   boost::asio::awaitable<Result<http::Head>> stream(inventory::Request request, http::BodySink sink,
                                                     http::Method method = http::Method::kGet);
 
@@ -73,7 +76,7 @@ class Fetcher {
   Result<urls::Url> redirect_target(const inventory::Request& request, const urls::Origin& from,
                                     const std::string& location) const;
   boost::asio::awaitable<Result<http::GetOptions>> options_for(inventory::Request request);
-  Duration idle_timeout_of_stream(const inventory::Request& request) const;
+  boost::asio::awaitable<void> check_liveness(urls::Origin broker, std::string authorization);
 
   http::Client& client_;
   http::Credentials credentials_;
@@ -85,7 +88,7 @@ class Fetcher {
   UnreachableBrokers unreachable_;  // brokers that accept no connection at their advertised address
   // Unreachable brokers that the load balancer behind the configured URL never selected, even after many retries.
   UnreachableBrokers not_selected_;
-  std::map<urls::Origin, int> hung_;  // the consecutive timeouts of each broker's stats; at least 1
+  std::map<urls::Origin, int> hung_;  // see is_hung(); the value counts consecutive timeouts of the stats
   std::minstd_rand random_;
 };
 

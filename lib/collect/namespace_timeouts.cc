@@ -23,6 +23,9 @@ void NamespaceTimeouts::on_result(const pulsar::Route& route, const model::Excha
   const bool timed_out = exchange.timed_out || (exchange.status >= 500 && exchange.took >= timeout / 10);
   if (!timed_out) return;
   ++recent_timeouts_;
+  // In a shared queue, a request that goes to a topic's owner says nothing about the topics of other owners.
+  const bool depends_on_owner = route.endpoint != pulsar::Endpoint::kInternalInfo && !model::is_system_topic(*topic);
+  if (mixes_brokers_ && depends_on_owner) return;
   if (exchange.took > Duration{now_ms - ns.timed_out_ms}) return;
   ns.timed_out_ms = now_ms;
   if (++ns.timeouts == 1 && !ns.was_read) ++unreadable_;

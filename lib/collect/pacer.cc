@@ -1,6 +1,7 @@
 #include "collect/pacer.h"
 
 #include <algorithm>
+#include <cmath>
 #include <cstddef>
 
 namespace tidemark::collect {
@@ -48,7 +49,8 @@ bool Pacer::is_unresponsive() const {
 }
 
 bool Pacer::is_overdue(Duration waited) const {
-  const auto usual_ms = latencies_[static_cast<std::size_t>(Work::kMemory)].lowest_median_ms;
+  const auto median_ms = latencies_[static_cast<std::size_t>(Work::kMemory)].lowest_median_ms;
+  const auto usual_ms = std::isinf(median_ms) ? last_latency_ms_ : median_ms;
   return static_cast<double>(waited.count()) > 10 * (usual_ms + kToleranceMs);
 }
 

@@ -43,8 +43,8 @@ class Pacer {
   // Whether the last five round trips and ten seconds brought no response, or the last 30 round trips HTTP 429, or the
   // last 100 HTTP 502 or above. The latter take about a minute.
   bool is_unresponsive() const;
-  // Whether a request that needs only a broker's memory has waited far longer than such requests usually take. False
-  // until their latency is known.
+  // Whether a request that needs only a broker's memory has waited far longer than such requests usually take. Until
+  // their median is known, the latest response of any kind stands in for it.
   bool is_overdue(Duration waited) const;
 
  private:

@@ -121,7 +121,7 @@ asio::awaitable<void> Poller::send_preloads(Request next, QueueId queue) {
   auto requests = scheduler.preloads_before(next);
   for (auto& request : requests) {
     if (state.timeouts.has_given_up(request.ns)) break;
-    request.probe = state.timeouts.needs_probe(request.ns);
+    request.probe |= state.timeouts.needs_probe(request.ns);
     const auto outcome = co_await fetch_buffered(request);
     state.timeouts.on_result(request, outcome.exchange, inventory_.options().request_timeout, steady_ms());
     inventory_.ingest_preload(outcome.exchange, request);
@@ -256,10 +256,17 @@ asio::awaitable<void> Poller::send_paced(Request request, QueueId queue) {
   auto& timeouts = state_of(queue, request.ns).timeouts;
   request.name = inventory_.scheduler().server_for(request);
   request.probe = timeouts.needs_probe(request.ns);
-  co_await dispatcher_.wait_for_slot(queue);
-  if (stopped_) co_return;
-  const auto exchange = co_await send_buffered(request, &queue);
-  timeouts.on_result(request, exchange, inventory_.options().request_timeout, steady_ms());
+  while (true) {
+    if (fetcher_.is_hung(request)) request.name = inventory_.scheduler().other_server_for(request);
+    if (fetcher_.is_hung(request)) co_return;
+    co_await dispatcher_.wait_for_slot(queue);
+    if (stopped_) co_return;
+    const auto exchange = co_await send_buffered(request, &queue);
+    // If the broker turns out to be hung, the namespace is not at fault, and another broker may be able to answer.
+    if (fetcher_.is_hung(request)) continue;
+    timeouts.on_result(request, exchange, inventory_.options().request_timeout, steady_ms());
+    co_return;
+  }
 }
 
 asio::awaitable<void> Poller::send_all(std::vector<Request> requests, std::int64_t concurrency) {
@@ -299,8 +306,9 @@ asio::awaitable<Poller::Outcome> Poller::fetch(Request request, http::BodySink s
     const auto status = normalized_status(request.endpoint, outcome.exchange);
     const bool rejected = status == 429;
     // The many fast policy responses would hide that the other requests have slowed down.
-    // A failed probe is a fault of one namespace or broker.
-    const bool shows_load = outcome.error ? !request.probe : !is_topic_policy(request.endpoint);
+    // A failed probe, or an owner that does not respond, is a fault of one namespace or broker.
+    const bool is_local_fault = request.probe || (waits_for_owner && outcome.exchange.timed_out);
+    const bool shows_load = outcome.error ? !is_local_fault : !is_topic_policy(request.endpoint);
     if (shows_load || rejected) dispatcher_.on_response(id, status, sent_ms, Duration{steady_ms() - sent_ms}, work);
     if (!rejected || retries == 0 || dispatcher_.is_unresponsive(id) || should_stop()) co_return outcome;
     co_await dispatcher_.wait_for_slot(id);

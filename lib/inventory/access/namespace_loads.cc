@@ -38,6 +38,10 @@ void NamespaceLoads::on_loaded(std::string_view topic, const std::string& broker
   if (std::ranges::count(owners, broker) == 0) owners.push_back(broker);
 }
 
+void NamespaceLoads::avoid_owner(const std::string& ns, const std::string& broker) {
+  if (owners(ns).size() > 1) std::erase(namespaces_[ns].owners, broker);
+}
+
 void NamespaceLoads::on_info(const std::string& ns, const std::string& topic, const pulsar::InternalInfo& info) {
   if (topic != events_topic(ns)) return;
   namespaces_[ns].events_unloaded = pulsar::infer_load_state(info) == pulsar::LoadHint::kUnloaded;

@@ -43,6 +43,8 @@ class NamespaceLoads {
 
   // The brokers that are known to own a bundle of the namespace in this poll. A failed lookup adds an empty name.
   const std::vector<std::string>& owners(const std::string& ns) const { return find(ns).owners; }
+  // Removes a broker that has stopped responding from owners(), unless it is the only one.
+  void avoid_owner(const std::string& ns, const std::string& broker);
 
   // The partitions of __change_events whose internalStats have not been requested in this poll.
   std::vector<std::string> pending_preloads(const std::string& ns) const;

@@ -14,7 +14,7 @@ struct Request : pulsar::Route {
   model::Target target = model::Target::kBroker;
   std::string name;  // "host:port" of the broker or bookie
   std::string path;
-  bool probe = false;  // similar requests have timed out, so this one has a short timeout
+  bool probe = false;  // it has a short timeout, because it is optional or similar requests have timed out
 };
 
 inline Request topic_request(pulsar::Endpoint endpoint, const std::string& broker, std::string_view topic,

@@ -308,6 +308,9 @@ std::vector<Request> RequestScheduler::preloads_before(const Request& request) c
   std::vector<Request> requests;
   for (const auto& topic : loads.pending_preloads(request.ns))
     requests.push_back(topic_request(Endpoint::kInternalStats, request.name, topic));
+  // If __change_events looks loaded, the preloads are only a precaution. The queue must not wait long for its owner.
+  const bool is_precaution = state_.access.is_per_topic() && !loads.is_unloaded(request.ns, /*per_topic=*/true);
+  for (auto& preload : requests) preload.probe = is_precaution;
   const auto events = loads.events_topic(request.ns);
   if (can_choose_broker() && !events.empty() && loads.owners(request.ns).empty())
     requests.push_back(topic_request(Endpoint::kStats, request.name, events));
@@ -332,6 +335,11 @@ const std::string& RequestScheduler::info_server(const std::string& ns, const st
 
 std::string RequestScheduler::server_for(const Request& request) const {
   return request.endpoint == Endpoint::kInternalInfo ? info_server(request.ns, request.topic) : request.name;
+}
+
+std::string RequestScheduler::other_server_for(const Request& request) {
+  state_.namespace_loads.avoid_owner(request.ns, request.name);
+  return server_for(request);
 }
 
 std::vector<Request> RequestScheduler::inspection_of(const TopicCacheEntry& entry, const std::string& server) const {

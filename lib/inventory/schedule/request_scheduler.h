@@ -58,6 +58,8 @@ class RequestScheduler {
   std::vector<Request> preloads_before(const Request& request) const;
   // Call after the preloads. Returns the server to send `request` to; see NamespaceLoads.
   std::string server_for(const Request& request) const;
+  // Call if the request's server hangs. Returns another server that can answer it, or the same one if there is none.
+  std::string other_server_for(const Request& request);
 
   // The number of queued reads of topics, and the lengths of each server's two queues.
   std::size_t inspection_queue_length() const;

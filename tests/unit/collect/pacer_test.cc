@@ -91,8 +91,10 @@ TEST_CASE("a few seconds of refused connections do not end a scan") {
 
 TEST_CASE("a request is overdue only in comparison with the usual latency") {
   Scan scan;
+  scan.send(1, 500);
+  CHECK_FALSE(scan.pacer.is_overdue(Duration{4000}));
+  CHECK(scan.pacer.is_overdue(Duration{6000}));
   scan.work = collect::Work::kMemory;
-  CHECK_FALSE(scan.pacer.is_overdue(Duration{20000}));
   scan.send(20, 300);
   CHECK_FALSE(scan.pacer.is_overdue(Duration{2000}));
   scan.send(20, 3);

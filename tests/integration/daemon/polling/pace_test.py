@@ -106,15 +106,33 @@ def loaded_leaks_behind_a_proxy(count):
 
 def test_hung_owner_behind_a_proxy_does_not_fill_the_queue():
     with loaded_leaks_behind_a_proxy(100) as proxy:
-        proxy.override(topic_path("T0[4-9][02468]", "internalStats"), hang=True)
+        proxy.override(topic_path("T0[0-2].", "internalStats"), hang=True)
         with started("scan", proxy.url, "--set", "poll.request_timeout=10m"):
             wait_until(lambda: len(proxy.requests_to(topic_path("T...", "stats"))) >= 70, "all topics of the healthy broker are read")
+
+
+def test_hung_owner_behind_a_proxy_does_not_make_the_namespace_unreadable():
+    with loaded_leaks_behind_a_proxy(30) as proxy:
+        proxy.override(topic_path("T0[01].", "(retention|messageTTL|inactiveTopicPolicies)"), hang=True)
+        report = run("scan", proxy.url, "--format", "json", "--set", "poll.request_timeout=5s", "--set", "poll.requests_in_flight=1").json()
+        assert len(abandoned(report)) == 30
+
+
+def test_other_brokers_take_over_the_unloaded_topics_of_one_that_hangs_during_a_scan():
+    topics = unloaded_leaks(40)
+    with Broker(topics) as healthy, Broker(topics) as hung:
+        healthy.brokers = [healthy.authority, hung.authority]
+        healthy.loaded, hung.loaded = ["T039"], [topic.local for topic in topics[:10]]
+        hung.override("(?!.*broker-stats).*", hang=True)
+        result = run("plan", healthy.url, "--format", "json", "--set", "poll.request_timeout=8s")
+        assert len(result.json()["remove"]) == 30 and "The plan is incomplete" in result.err, result
+        assert len(hung.requests_to(topic_path(".*", ".*"))) <= 4  # two in each of its queues
 
 
 def test_hung_owner_of_change_events_behind_a_proxy_does_not_hide_the_namespace():
     with loaded_leaks_behind_a_proxy(3) as proxy:
         proxy.override(topic_path("__change_events", "internalStats"), hang=True)
-        assert len(abandoned(run("scan", proxy.url, "--format", "json", "--set", "poll.request_timeout=2s").json())) == 3
+        assert len(abandoned(run("scan", proxy.url, "--format", "json", "--set", "poll.request_timeout=10s").json())) == 3
 
 
 @pytest.fixture
@@ -134,20 +152,23 @@ def unverified(report):
 
 def test_scan_reads_unloaded_topics_and_avoids_a_broker_whose_stats_hang(beside_a_hung_broker):
     healthy, hung = beside_a_hung_broker
-    report = run("scan", healthy.url, "--format", "json", "--set", "poll.broker_stats_idle_timeout=1s", "--set", "poll.request_timeout=5s").json()
+    report = run("scan", healthy.url, "--format", "json", "--set", "poll.broker_stats_idle_timeout=1s", "--set", "poll.request_timeout=10s").json()
     assert (len(abandoned(report)), unverified(report)) == (1, ["T001", "T002"])
     assert len(healthy.requests_to(".*/retention")) == 1 and not hung.requests_to(".*/retention")
 
 
 def test_daemon_waits_only_briefly_for_a_hung_broker_and_sees_it_recover(beside_a_hung_broker):
     healthy, hung = beside_a_hung_broker
-    with Daemon(healthy.url, poll__broker_stats_idle_timeout="2s") as daemon:
+    with Daemon(healthy.url, poll__broker_stats_idle_timeout="2s", poll__request_timeout="10s") as daemon:
         daemon.wait_ready()
         wait_until(lambda: "for 200ms" in daemon.get("/api/v1/status")[1], "the stats request has a short timeout")
         wait_until(lambda: unverified(daemon.findings()) == ["T001", "T002"], "the unloaded topics are read")
         hung.topics, hung.loaded = [*healthy.topics, Topic("busy")], ["busy"]
         hung.override(".*", delay=0.3)
         wait_until(lambda: len(abandoned(daemon.findings())) == 3, "the unloaded topics are verified")
+        hung.override(".*", hang=True)
+        daemon.wait_total(1, "tidemark_topics", state="unknown")
+        assert daemon.total("tidemark_topics", state="inconclusive") == 0
 
 
 @pytest.mark.parametrize("command, endpoint", [("scan", "internal-info"), ("plan", "shadowTopics")])
