@@ -109,22 +109,40 @@ std::string replaced_text(const std::string& file) {
   return std::move(text).str();
 }
 
-// Approvals are not carried over, because they were given for other members, positions and risks.
+// Returns the names of the earlier plans that back_up_answers() has saved, oldest first.
+std::vector<std::string> backups_of(const std::string& file) {
+  std::vector<std::string> names;
+  const auto next = [&] { return fmt::format("{}.{}", file, names.size() + 1); };
+  for (std::error_code ignored; std::filesystem::exists(next(), ignored);) names.push_back(next());
+  return names;
+}
+
+// The backups count too, because a filtered plan lacks the other groups. The latest plan that lists a subscription
+// decides. Approvals are not carried over, because they were given for other members, positions and risks.
 void carry_over_declines(const std::string& file, cleanup::Plan& plan) {
-  const auto earlier = cleanup::parse_plan(replaced_text(file), file);
-  if (!earlier) return;
-  std::map<std::pair<std::string_view, std::string_view>, bool> declined;
-  for (const auto* removal : earlier->removals()) declined[{removal->topic, removal->subscription}] = removal->declined;
-  for (auto& member : plan.groups | std::views::transform(&cleanup::PlannedGroup::members) | std::views::join)
-    member.declined = declined[{member.topic, member.subscription}];
+  auto names = backups_of(file);
+  names.push_back(file);
+  std::map<std::pair<std::string, std::string>, bool> declined;
+  for (const auto& name : names) {
+    const auto text = replaced_text(name);
+    if (const auto earlier = cleanup::parse_plan(text, name)) {
+      for (const auto* one : earlier->removals()) declined[{one->topic, one->subscription}] = one->declined;
+    } else if (text.find(cleanup::kDeclinedLine) != std::string::npos) {
+      print_note(name + " is not a valid plan, so the groups that it declines may no longer be declined.");
+    }
+  }
+  for (auto& group : plan.groups) {
+    for (auto& member : group.members) member.declined = declined[{member.topic, member.subscription}];
+    if (std::ranges::any_of(group.members, &cleanup::PlannedRemoval::declined))
+      print_note(fmt::format("{} in {} stays declined, as in an earlier plan.", group.name, group.ns));
+  }
 }
 
 // Copies a file that holds a person's answers to the first unused name of FILE.1, FILE.2 and so on.
 Result<void> back_up_answers(const std::string& file) {
   if (!cleanup::holds_answers(replaced_text(file))) return {};
   std::error_code error;
-  auto copy = file;
-  for (int number = 1; std::filesystem::exists(copy, error); ++number) copy = fmt::format("{}.{}", file, number);
+  const auto copy = fmt::format("{}.{}", file, backups_of(file).size() + 1);
   if (!std::filesystem::copy_file(file, copy, error)) {
     return Error{Errc::kIo,
                  fmt::format("{} has answers or edits, and cannot be copied to {}: {}. Choose another --out.", file,

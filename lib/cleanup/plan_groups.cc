@@ -162,7 +162,7 @@ std::string ages_text(std::span<const PlannedRemoval> members, TimeMs now) {
   const bool inactivity_is_longer = *inactive.begin() > proven * 11 / 10;
   auto text = inactivity_is_longer ? "No activity seen for " + range_text(inactive) + ". " : "";
   text += proven.count() > 0 ? "No consumer for at least " + range_text(without_consumer) + "."
-                             : "The time without a consumer is not proven.";
+                             : "A consumer may have been connected recently.";
   const bool all_have_age = std::ranges::all_of(members, [](const auto& one) { return one.backlog_age().count() > 0; });
   if (!backlog.empty()) {
     text += fmt::format(" {} have been unread for at least {}.", all_have_age ? "Messages" : "Some members' messages",

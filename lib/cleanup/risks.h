@@ -18,7 +18,7 @@ inline constexpr std::string_view kUnconfirmedAgeRisk =
 inline constexpr std::string_view kNoBacklogRisk =
     "It has no known backlog, so its application may only be scaled to zero.";
 inline constexpr std::string_view kNeverAcknowledgedRisk =
-    "It may never have acknowledged a message, so its purpose may be to retain data.";
+    "It may never have acknowledged a message. Some subscriptions exist only to retain data.";
 inline constexpr std::string_view kScalableTopicRisk =
     "A scalable topic reports no subscription properties or delayed messages, so none were checked. "
     "The freed size is an estimate, and segments on which the subscription has no cursor may hold more unread "

@@ -59,10 +59,10 @@ def test_question_describes_the_group_as_it_is_now(cleanup, broker):
     topic.subscriptions.append(Subscription("web-6tqg7r5tvm-zq9fd", consumers=1))
     pods, members, report, _ = cleanup.review("l", "y", "n", "yes").split(QUESTION)
     for text in ("web-* in acme/shop", "3 abandoned subscriptions on acme/shop/orders", "Connected: 2 subscriptions", f"Kept: {PODS[1]}: 1 consumer",
-                 "without a consumer is not proven", "unread for at least 38d", "Owner: unknown", "Frees: 0 B", "Risk: For 1 of 3: The age is an estimate"):
+                 "may have been connected recently", "unread for at least 38d", "Owner: unknown", "Frees: 0 B", "Risk: For 1 of 3: The age is an estimate"):
         assert text in pods
     assert re.findall(r"(\S+) on acme/shop/orders: abandoned", members) == sorted(PODS)
-    assert "Connected: 0 subscriptions" in report and re.search("No activity seen for (29d 23h|30d). The time without a consumer is not proven", report) and "Risk:" not in report
+    assert "Connected: 0 subscriptions" in report and re.search("No activity seen for (29d 23h|30d). A consumer may have been connected recently", report) and "Risk:" not in report
     assert broker.removed == [("orders", PODS[0]), ("orders", PODS[2])]
 
 
@@ -145,6 +145,16 @@ def test_decline_is_saved_if_a_later_plan_omits_the_group(three_groups):
     for arguments in ([], ["--subscription", "b"]):
         three_groups.plan(arguments=arguments, approve=False)
     assert "declined" in three_groups.file.with_name("plan.yaml.2").read_text()
+    three_groups.plan(approve=False)
+    assert asked(three_groups.review("y", "q", "no", code=2)) == "bc"
+
+
+def test_new_plan_says_which_declines_it_keeps(three_groups, broker):
+    command = ["plan", broker.url, "--out", three_groups.file, *options(FAST)]
+    three_groups.review("n", "q")
+    assert "a in acme/shop stays declined" in run(*command).err
+    three_groups.edit("remove:", "remove: [")
+    assert "may no longer be declined" in run(*command).err
 
 
 @pytest.mark.parametrize("output, pattern, replacement", [
