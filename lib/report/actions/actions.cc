@@ -94,7 +94,7 @@ std::string description_of(const Action& action) {
   if (frees > 0) {
     size = fmt::format(" Frees about {} (all copies).", format_bytes(*frees));
   } else if (held > 0) {
-    size = fmt::format(" This step concerns {} (all copies).", format_bytes(held));
+    size = fmt::format(" Affected data: {} (all copies).", format_bytes(held));
   }
   const auto caution = action.is_manual && action.loses.empty() ? "To inspect the topic:" : action.loses;
   return fmt::format("{}{}{}{}", action.summary, size, caution.empty() ? "" : " ", caution);

@@ -94,7 +94,8 @@ void add_bookie_actions(const Situation& situation, std::vector<Action>& out) {
   };
   const bool needs_space = at_risk ? std::ranges::none_of(out, is_much_larger)
                                    : std::ranges::any_of(situation.evaluation.findings, is_about_full_disk);
-  if (needs_space) add(steps::kAddSpace, "the bookies", {remainder});
+  if (needs_space)
+    add(situation.snapshot.filtered ? steps::kScanCluster : steps::kAddSpace, "the bookies", {remainder});
 }
 
 }  // namespace tidemark::report

@@ -15,6 +15,7 @@ Action make_action(const Step& step, const Subject& subject, ActionSize size, co
       fmt::runtime(step.command), arg("target", shell_word(subject.target)), arg("options", subject.options),
       arg("scan", invocation.arguments("scan", {kListLedgers})),
       arg("scan_unfiltered", invocation.arguments("scan", {"--topic", "--namespace", kLoadTopics})),
+      arg("scan_cluster", invocation.arguments("scan", {"--topic", "--namespace", "--tenant", kLoadTopics})),
       arg("plan", invocation.arguments("plan", {kListLedgers})),
       arg("plan_unfiltered", invocation.arguments("plan", {"--topic", "--namespace", kListLedgers})),
       arg("check", invocation.arguments("check")),

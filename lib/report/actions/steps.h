@@ -113,6 +113,8 @@ inline constexpr Step kEndOutage{"outage", "First, {detail}. Then scan again.", 
 inline constexpr Step kAddSpace{"capacity",
                                 "Either add disk space, or run du on the bookies to find data that is in no topic.",
                                 "tidemark scan{scan}"};
+inline constexpr Step kScanCluster{"capacity", "Scan the whole cluster to see what fills the disks.",
+                                   "tidemark scan{scan_cluster}"};
 inline constexpr Step kCheck{"incomplete", "Find out why the data is incomplete.", "tidemark check{check}"};
 inline constexpr Step kMonitor{"none", "Monitor the cluster, to get an alert for the next leak.",
                                "tidemark serve{serve}\n--state state"};

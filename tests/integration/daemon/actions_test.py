@@ -190,3 +190,9 @@ def test_replay_of_one_topic_does_not_take_the_other_topics_for_unexplained_data
         run("record", *target, "--out", tmp_path / "recording")
         scanned = run("scan", *target, "--format", "json").json()
     assert run("replay", tmp_path / "recording", "--format", "json").json()["storage"]["disks"] == scanned["storage"]["disks"]
+
+
+def test_filtered_scan_of_a_full_cluster_leads_to_the_whole_scan():
+    with cluster([Topic("empty"), AgedTopic("other", leak("gone"))], 88) as (broker, target):
+        action = run("scan", *target, "--topic", broker.topics[0].name, "--format", "json").json()["actions"][-1]
+    assert "whole cluster" in action["summary"] and "--topic" not in action["command"], action
