@@ -39,7 +39,7 @@ std::string disk_line(const model::Snapshot& snapshot, const results::Evaluation
   const auto fullest = std::ranges::max_element(snapshot.bookies, {}, usage);
   if (fullest == snapshot.bookies.end()) return "Disk usage is unknown.";
   if (!usage(*fullest))
-    return "Disk usage is unknown. Check that the bookies run, and the setting clusters.0.bookies.metrics_port.";
+    return "Disk usage is unknown. If the bookies are running, correct clusters.0.bookies.metrics_port.";
   auto line =
       fmt::format("{} {:.0f}% full on {}{}", usage(*fullest) > detect::usage_of(*fullest) ? "Index disk" : "Disk",
                   100 * *usage(*fullest), fullest->name, outlook_of(*fullest, evaluation));

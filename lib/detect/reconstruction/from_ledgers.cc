@@ -90,11 +90,12 @@ class StorageReconstructor {
     constexpr double kNoticeable = 0.1;
     const auto dropped = 1 - bytes_per_day() / std::max(1.0, all_bytes_per_day_);
     if (out_.series.empty() || dropped < kNoticeable) return;
-    out_.not_seen.push_back(fmt::format(
-        "The estimate from ledgers omits {:.0f}% of the growth: backlogs under {} old, or near a TTL or quota. If they "
-        "keep growing, a disk reaches its limit in about {}.",
-        dropped * kPercent, format_duration(c_.thresholds.abandoned_after),
-        format_duration(Duration{rounded(free_bytes_ / all_bytes_per_day_ * kDayMs)})));
+    out_.not_seen.push_back(
+        fmt::format("The forecast omits {:.0f}% of the growth, which may end. Those backlogs are under {} old, or near "
+                    "a TTL or quota. "
+                    "If they keep growing, a disk reaches its limit in about {}.",
+                    dropped * kPercent, format_duration(c_.thresholds.abandoned_after),
+                    format_duration(Duration{rounded(free_bytes_ / all_bytes_per_day_ * kDayMs)})));
   }
 
  private:

@@ -114,7 +114,7 @@ Section subscriptions_section(const results::Evaluation& evaluation, const Table
     rows.reserve(shown.size());
     for (const auto index : shown)
       rows.push_back((options.all ? full_row : short_row)(groups[index], evaluation.at_ms));
-    return title(counts + " Sizes exclude replicas." + more, options) +
+    return title(counts + " Sizes below are per copy." + more, options) +
            lay_out(header, std::move(rows), options.width, options.color);
   };
   return section;
