@@ -271,9 +271,9 @@ def test_response_without_ledgers_is_requested_again(cleanup, broker, times, out
     assert bool(broker.removed) == (outcome == "removed")
 
 
-def test_nothing_is_removed_without_an_audit_entry(cleanup):
+def test_nothing_is_removed_without_an_audit_entry(cleanup, full_device):
     cleanup.plan()
-    assert "No space left" in cleanup.apply("--audit-log", "/dev/full", failed=1)
+    assert "No space left" in cleanup.apply("--audit-log", full_device, failed=1)
     assert cleanup.broker.methods == {"GET"}
 
 

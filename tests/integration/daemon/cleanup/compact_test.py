@@ -142,8 +142,8 @@ def test_interrupt_stops_the_run(target, full, other):
     assert process.returncode != 0 and not other.puts
 
 
-def test_nothing_is_compacted_without_an_audit_entry(target, full):
-    result = run_cleanup(*target(), *APPLY, "--audit-log", "/dev/full")
+def test_nothing_is_compacted_without_an_audit_entry(target, full, full_device):
+    result = run_cleanup(*target(), *APPLY, "--audit-log", full_device)
     assert result.code != 0 and "audit log" in result.out + result.err and not full.events, result
 
 
