@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "formats/text/display_text.h"
 #include "model/policies.h"
-#include "report/text/display_text.h"
 
 namespace tidemark::cleanup {
 
@@ -30,7 +30,7 @@ std::string expiration_advice(const std::string& ns, const model::Snapshot& snap
       "No idle subscriptions remain in {0}. To let the broker delete every subscription there\n"
       "after {1} days without a consumer, even that of a paused job:\n"
       "  pulsar-admin namespaces set-subscription-expiration-time -t {2} {0}\n",
-      report::shell_word(ns), days.count(), std::chrono::minutes{days}.count());
+      formats::shell_word(ns), days.count(), std::chrono::minutes{days}.count());
 }
 
 }  // namespace tidemark::cleanup

@@ -84,7 +84,7 @@ struct PlannedGroup {
   std::size_t connected = 0;            // subscriptions of the namespace with the same name pattern and a consumer
   std::string owner;
   std::string last_consumer;
-  std::string overlap;  // see report::overlap_text()
+  std::string overlap;  // see overlap_text()
   std::vector<std::string> risks;
   std::string prevention;
   std::size_t approved_line = 0;  // set by parse_plan(): the line of the key `approved`, counting from 0

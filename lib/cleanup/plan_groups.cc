@@ -9,9 +9,8 @@
 #include <utility>
 
 #include "base/units.h"
+#include "cleanup/group_text.h"
 #include "detect/naming/origin.h"
-#include "report/explanation.h"
-#include "report/overview.h"
 #include "results/groups.h"
 
 namespace tidemark::cleanup {
@@ -73,9 +72,9 @@ PlannedGroup describe(const results::Group& found, std::vector<PlannedRemoval> m
   group.ns = model::namespace_of(found.worst.topic);
   group.name = found.name();
   group.frees = {found.frees_bytes.value_or(0), 0, found.frees_complete};
-  if (found.overlap) group.overlap = report::overlap_text(*found.overlap);
+  if (found.overlap) group.overlap = overlap_text(*found.overlap);
   group.not_listed = found.unlisted_idle;
-  group.prevention = report::prevention_of(found.worst.origin);
+  group.prevention = prevention_of(found.worst.origin);
   std::set<std::string> owners;
   TimeMs seen_ms = 0;
   for (const auto& member : members) {

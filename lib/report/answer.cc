@@ -6,6 +6,7 @@
 #include <chrono>
 
 #include "base/units.h"
+#include "cleanup/disk_estimate.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/disk/write_stop.h"
 #include "report/disk_space.h"
@@ -62,7 +63,7 @@ std::int64_t consumerless_bytes(const results::Evaluation& evaluation) {
 }
 
 std::string outcome_of_freeing(const model::Snapshot& snapshot, std::int64_t bytes) {
-  const auto disk = fullest_disk(snapshot.bookies).value_or(FullestDisk{});
+  const auto disk = cleanup::fullest_disk(snapshot.bookies).value_or(cleanup::FullestDisk{});
   const auto usage = disk.usage_without(bytes).value_or(disk.usage);
   if (disk.usage - usage < 0.01) return "free about " + format_bytes(bytes);
   return fmt::format("leave the disk about {:.0f}% full", 100 * usage);

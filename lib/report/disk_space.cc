@@ -6,6 +6,7 @@
 #include <numeric>
 
 #include "base/rounded.h"
+#include "cleanup/disk_estimate.h"
 #include "detect/rules/disk/disks.h"
 
 namespace tidemark::report {
@@ -67,29 +68,7 @@ bool is_disk_at_risk(const model::Snapshot& snapshot, const results::Evaluation&
 }
 
 bool disks_have_room(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
-  return fullest_disk(snapshot.bookies) && !is_disk_at_risk(snapshot, evaluation);
-}
-
-std::optional<double> FullestDisk::usage_without(std::int64_t freed) const {
-  const auto total = used_bytes.value_or(topic_bytes.value_or(0));
-  if (total <= 0) return std::nullopt;
-  return usage * (1 - std::min(1.0, static_cast<double>(freed) / static_cast<double>(total)));
-}
-
-std::optional<FullestDisk> fullest_disk(std::span<const model::BookieView> bookies) {
-  FullestDisk fullest;
-  double used_bytes = 0;
-  bool has_all_sizes = true;
-  for (const auto& bookie : bookies) {
-    const auto mean = detect::mean_usage(bookie);
-    if (!mean || !bookie.capacity_bytes) has_all_sizes = false;
-    used_bytes += mean.value_or(0) * static_cast<double>(bookie.capacity_bytes.value_or(0));
-    const auto usage = detect::usage_of(bookie).value_or(0);
-    if (mean && usage > fullest.usage) fullest = {bookie.name, usage, {}, {}};
-  }
-  if (fullest.bookie.empty()) return std::nullopt;
-  if (has_all_sizes) fullest.used_bytes = rounded(used_bytes);
-  return fullest;
+  return cleanup::fullest_disk(snapshot.bookies) && !is_disk_at_risk(snapshot, evaluation);
 }
 
 }  // namespace tidemark::report

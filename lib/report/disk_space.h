@@ -2,7 +2,6 @@
 // Relates topic data to the bookies' disks. "Disk bytes" count all copies. The functions are thread-safe.
 
 #include <cstdint>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -41,21 +40,5 @@ std::string share_text(std::int64_t bytes, std::int64_t total);
 bool is_disk_at_risk(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
 // True if the usage of a ledger disk is known, and none is at risk.
 bool disks_have_room(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
-
-struct FullestDisk {
-  // Returns the usage after `freed` disk bytes are deleted and compacted, or nullopt if the used space is unknown.
-  // Assumes that every disk loses the same share of its data: usage * (1 - freed / used_bytes).
-  std::optional<double> usage_without(std::int64_t freed) const;
-
-  std::string bookie;
-  double usage = 0;  // of its fullest ledger directory, from 0 to 1
-  // The used space of all bookies, if they report their disk sizes. Otherwise the estimate needs `topic_bytes`: the
-  // data of all the cluster's topics, with all copies.
-  std::optional<std::int64_t> used_bytes;
-  std::optional<std::int64_t> topic_bytes;
-};
-
-// Returns nullopt if no bookie reports its usage. Does not set `topic_bytes`.
-std::optional<FullestDisk> fullest_disk(std::span<const model::BookieView> bookies);
 
 }  // namespace tidemark::report

@@ -9,6 +9,7 @@
 
 #include "base/optional_time.h"
 #include "base/units.h"
+#include "cleanup/group_text.h"
 #include "detect/cursor/verdict.h"
 #include "detect/naming/name_glob.h"
 #include "detect/rules/registry.h"
@@ -61,7 +62,7 @@ void add_remedy(const Situation& situation, const results::Group& group, Explana
     out.remedy.push_back(
         fmt::format("A job that runs rarely, such as a monthly one, looks the same. To keep it, {}add a silence.",
                     model::is_scalable(worst.topic) ? "" : "set its tidemark.keep property or "));
-    out.remedy.emplace_back(prevention_of(worst.origin));
+    out.remedy.emplace_back(cleanup::prevention_of(worst.origin));
   } else if (!is_consumerless(worst.state)) {
     out.remedy.emplace_back(advice_on(worst.state));
   }
@@ -245,26 +246,11 @@ Explanation explain(const Situation& situation, const results::Group& group) {
     out.evidence.push_back(fmt::format("Removing the {} frees {}{}.", members, group.frees_complete ? "" : "at least ",
                                        format_bytes(*group.frees_bytes)));
   }
-  if (group.overlap) out.evidence.push_back(overlap_text(*group.overlap));
+  if (group.overlap) out.evidence.push_back(cleanup::overlap_text(*group.overlap));
   add_remedy(situation, group, out);
   if (group.unlisted_idle > 0)
     out.remedy.emplace_back("The plan below lists every member without a consumer, however recently it was used.");
   return out;
-}
-
-std::string_view prevention_of(model::Origin origin) {
-  switch (origin) {
-    case model::Origin::kPerInstance:
-    case model::Origin::kReaderLike:
-      return "Give all instances one shared subscription name. If each instance needs every message, use a "
-             "non-durable subscription or a reader.";
-    case model::Origin::kBatchJob:
-      return "Use the same subscription name for every run of a job, or unsubscribe when a run ends.";
-    case model::Origin::kTestOrDev:
-      return "For tests and debugging, use a non-durable subscription or a reader.";
-    default:
-      return "Unsubscribe when an application is retired or stops reading a topic.";
-  }
 }
 
 std::string remedy_of(const model::Finding& finding) {

@@ -24,9 +24,6 @@ Explanation explain(const Situation& situation, const results::Subscription& sub
 // Explains one of the results::ranked_groups().
 Explanation explain(const Situation& situation, const results::Group& group);
 
-// Returns how to keep the kind of client that the subscription's name suggests from leaking subscriptions.
-std::string_view prevention_of(model::Origin origin);
-
 // Returns what an operator should do about a finding.
 std::string remedy_of(const model::Finding& finding);
 

@@ -192,14 +192,6 @@ std::string reason_text(const results::Subscription& subscription, TimeMs now) {
   return fmt::format("{}.", fmt::join(parts, "; "));
 }
 
-std::string overlap_text(const results::Overlap& overlap) {
-  constexpr std::size_t kMaxNameColumns = 200;  // Every group of an overlap repeats these names.
-  auto names = overlap.names;
-  for (auto& name : names) name = shorten(name, kMaxNameColumns);
-  return fmt::format("Shares ledgers with {}. Removing them together frees {}.", names_text(names, overlap.count),
-                     format_bytes(overlap.joint_bytes));
-}
-
 std::string members_text(const results::Group& group) {
   auto text = fmt::format("{} on {}", counts_text(group.members), counted(group.topics, "topic"));
   if (group.suspects > 0) text += "; " + counted(group.suspects, "suspect");

@@ -58,9 +58,6 @@ std::string holder_text(const model::ConsumerIdentity& consumer);
 // Explains the state of a subscription that has a finding, followed by details such as "owner team-a".
 std::string reason_text(const results::Subscription& subscription, TimeMs now);
 
-// Such as "Shares ledgers with debug. Removing them together frees 20.0 GB."
-std::string overlap_text(const results::Overlap& overlap);
-
 // Describes the members of a group, such as "140 abandoned, 3 idle on 12 topics; 2 silenced; owner team-a".
 std::string members_text(const results::Group& group);
 

@@ -13,8 +13,8 @@ LAYERS = [
     {"settings", "http", "model"},
     {"pulsar", "bookie", "history", "results", "retention", "sim"},
     {"inventory", "recording", "storage", "detect"},
-    {"collect", "report"},
-    {"prometheus_reader", "cleanup"},
+    {"collect", "cleanup"},
+    {"prometheus_reader", "report"},
     {"daemon"},
 ]
 LAYER_OF = {module: layer for layer, modules in enumerate(LAYERS) for module in modules}

@@ -6,6 +6,7 @@
 #include <ranges>
 
 #include "base/units.h"
+#include "cleanup/disk_estimate.h"
 #include "model/policies.h"
 #include "report/actions/sources.h"
 #include "report/disk_space.h"
@@ -110,7 +111,7 @@ Action retention_action(const Situation& situation, const std::string& name, con
   subject.target = model::without_partition(largest.name);
   // On disks that are known to have room, intended retention must not rank above a leak.
   ActionSize size{held};
-  if (!at_risk && fullest_disk(situation.snapshot.bookies)) size.frees_bytes = 0;
+  if (!at_risk && cleanup::fullest_disk(situation.snapshot.bookies)) size.frees_bytes = 0;
   return make_action(steps::kInspectRetention, subject, size, situation.invocation);
 }
 

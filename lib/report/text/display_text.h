@@ -1,34 +1,25 @@
 #pragma once
-// Prepares untrusted names for terminals. The layout functions expect text from escape_unprintable().
+// The functions with which reports display names.
 
-#include <cstddef>
 #include <string>
 #include <string_view>
 
+#include "formats/text/display_text.h"
 #include "formats/text/escape.h"
 
 namespace tidemark::report {
 
+using formats::columns;
 using formats::escape_unprintable;
-
-// Quotes `word` for a POSIX shell if necessary, and escapes unprintable characters.
-std::string shell_word(std::string_view word);
+using formats::pad_left;
+using formats::pad_right;
+using formats::shell_word;
+using formats::shorten;
 
 // Drops "persistent://". Tidemark and pulsar-admin accept the short form too.
 inline std::string short_topic_name(std::string_view topic) {
   constexpr std::string_view kScheme = "persistent://";
   return std::string(topic.substr(topic.starts_with(kScheme) ? kScheme.size() : 0));
 }
-
-// Returns the width of `text` in terminal columns.
-std::size_t columns(std::string_view text);
-
-// Shortens `text` to `width` columns by removing its middle, because names usually differ at the ends. 0 means no
-// limit.
-std::string shorten(std::string_view text, std::size_t width);
-
-// Pads `text` with spaces to `width` columns. Longer text is returned unchanged.
-std::string pad_right(std::string_view text, std::size_t width);
-std::string pad_left(std::string_view text, std::size_t width);
 
 }  // namespace tidemark::report

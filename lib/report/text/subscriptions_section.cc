@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/units.h"
+#include "cleanup/group_text.h"
 #include "report/disk_space.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
@@ -50,7 +51,7 @@ TableRow full_row(const results::Group& group, TimeMs now) {
     row.notes = {members_text(group)};
   }
   row.names.emplace_back(group.name());
-  if (group.overlap) row.notes.push_back(overlap_text(*group.overlap));
+  if (group.overlap) row.notes.push_back(cleanup::overlap_text(*group.overlap));
   return row;
 }
 
@@ -71,7 +72,7 @@ TableRow short_row(const results::Group& group, TimeMs now) {
   if (worst.kept_by_retention) row.notes.emplace_back(kKeptByRetention);
   if (const auto offloaded = std::max(group.pinned.offloaded.pinned, offloaded_of(worst).pinned))
     row.notes.push_back("pins " + bytes_text(group.pinned.pinned_bytes, offloaded));
-  if (group.overlap && !frees_most(group)) row.notes.push_back(overlap_text(*group.overlap));
+  if (group.overlap && !frees_most(group)) row.notes.push_back(cleanup::overlap_text(*group.overlap));
   return row;
 }
 

@@ -1,15 +1,13 @@
-#include "report/text/display_text.h"
+#include "formats/text/display_text.h"
 
 #include <algorithm>
 #include <cctype>
 
+#include "formats/text/escape.h"
 #include "formats/text/utf8.h"
 
-namespace tidemark::report {
+namespace tidemark::formats {
 namespace {
-
-using formats::display_width;
-using formats::first_code_point;
 
 // Returns the size in bytes of the longest prefix that fits in `width` columns, including its combining characters.
 std::size_t prefix_size(std::string_view text, std::size_t width) {
@@ -82,4 +80,4 @@ std::string pad_left(std::string_view text, std::size_t width) {
   return std::string(used < width ? width - used : 0, ' ').append(text);
 }
 
-}  // namespace tidemark::report
+}  // namespace tidemark::formats
