@@ -23,6 +23,13 @@ void set_ratio(Configuration& self, const Scalar& value) {
   self.*Member = ratio && *ratio > 0 && *ratio < 1 ? ratio : std::nullopt;
 }
 
+// Unlike a disk usage ratio, this can be 1. Other invalid values, and those that disable compaction, count as unset.
+void set_major_threshold(Configuration& self, const Scalar& value) {
+  const auto text = value.as_text();
+  const auto share = text ? parse_number<double>(*text) : value.as_real();
+  if (share > 0.0 && share <= 1.0) self.major_compaction_threshold = share;
+}
+
 // Bookies encode booleans as strings.
 template <auto Member, class T>
 void set_flag(T& self, const Scalar& value) {
@@ -51,6 +58,9 @@ const Shape<Configuration>& configuration_shape() {
   static const auto shape = Shape<C>()
                                 .set<set_ratio<&C::disk_usage_threshold>>("diskUsageThreshold")
                                 .set<set_ratio<&C::disk_usage_warn_threshold>>("diskUsageWarnThreshold")
+                                .set<set_ratio<&C::disk_usage_lwm_threshold>>("diskUsageLwmThreshold")
+                                .set<set_major_threshold>("majorCompactionThreshold")
+                                .set<set_interval<&C::disk_check_interval, Duration>>("diskCheckInterval")
                                 .set<set_flag<&C::forced_when_full, C>>("isForceGCAllowWhenNoSpace")
                                 .set<set_flag<&C::read_only_on_any_disk, C>>("readOnlyModeOnAnyDiskFullEnabled")
                                 .set<set_flag<&C::read_only_mode, C>>("readOnlyModeEnabled")

@@ -15,14 +15,17 @@ namespace tidemark::bookie {
 
 struct Configuration {
   // Thresholds are disk usage ratios between 0 and 1. An empty field means that BookKeeper's default applies.
-  std::optional<double> disk_usage_threshold;       // a directory above this usage counts as full
-  std::optional<double> disk_usage_warn_threshold;  // major compaction is suspended above this usage
-  std::optional<bool> forced_when_full;             // isForceGCAllowWhenNoSpace: compact even on a full disk
-  std::optional<bool> read_only_on_any_disk;        // readOnlyModeOnAnyDiskFullEnabled
-  std::optional<bool> read_only_mode;               // readOnlyModeEnabled
-  std::optional<std::int64_t> max_log_bytes;        // logSizeLimit: the size at which an entry log is closed
-  std::optional<Duration> gc_pause;                 // gcWaitTime: the time between two garbage collections
-  std::optional<Duration> minor_interval;           // minorCompactionInterval
+  std::optional<double> disk_usage_threshold;        // a directory above this usage counts as full
+  std::optional<double> disk_usage_warn_threshold;   // major compaction is suspended above this usage
+  std::optional<double> disk_usage_lwm_threshold;    // a read-only bookie accepts writes again below this usage
+  std::optional<double> major_compaction_threshold;  // a share of live data in an entry log, not a disk usage
+  std::optional<bool> forced_when_full;              // isForceGCAllowWhenNoSpace: compact even on a full disk
+  std::optional<bool> read_only_on_any_disk;         // readOnlyModeOnAnyDiskFullEnabled
+  std::optional<bool> read_only_mode;                // readOnlyModeEnabled
+  std::optional<std::int64_t> max_log_bytes;         // logSizeLimit: the size at which an entry log is closed
+  std::optional<Duration> gc_pause;                  // gcWaitTime: the time between two garbage collections
+  std::optional<Duration> minor_interval;            // minorCompactionInterval
+  std::optional<Duration> disk_check_interval;       // diskCheckInterval
 };
 
 // Decodes GET /api/v1/config/server_config. The response lists only explicitly set keys. It is the only source of the

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cctype>
 #include <cmath>
 #include <cstdint>
 #include <map>
@@ -80,6 +81,15 @@ std::string_view directory_of(std::string_view metric, std::string_view prefix) 
   return metric.ends_with(kSuffix) ? metric.substr(0, metric.size() - kSuffix.size()) : std::string_view{};
 }
 
+// Converts a label such as "/data/bk-1/current" to the directory's name in its usage metric, "_data_bk_1".
+std::string directory_of_label(std::string_view path) {
+  constexpr std::string_view kSuffix = "/current";
+  if (path.ends_with(kSuffix)) path.remove_suffix(kSuffix.size());
+  std::string name(path);
+  std::ranges::replace_if(name, [](unsigned char c) { return std::isalnum(c) == 0 && c != ':'; }, '_');
+  return name;
+}
+
 class MetricsDecoder {
  public:
   void ingest(const MetricSample& sample) {
@@ -151,7 +161,11 @@ class MetricsDecoder {
       return reject(sample);
     }
     sum.value = before + rounded(sample.value);
-    if (known->sum == &Sums::live) sums_.collected = sums_.collected && sample.value > 0;
+    if (known->sum != &Sums::live) return;
+    sums_.collected = sums_.collected && sample.value > 0;
+    auto& by_dir = metrics_.view.dir_live_bytes;
+    if (const auto label = formats::label_of(sample.labels, "ledgerDir"); label && by_dir.size() < kMaxDirs)
+      by_dir[directory_of_label(*label)] = rounded(sample.value);
   }
 
   void reject(const MetricSample& sample) {

@@ -235,10 +235,11 @@ Result<void> Bookies::ingest_configuration(Bookie& bookie, const model::Exchange
   const auto decoded = bookie::decode_configuration(exchange.body);
   if (!decoded) return decoded.error();
   bookie.view.usage_threshold = decoded->disk_usage_threshold;
-  bookie.view.when_full = {decoded->read_only_on_any_disk, decoded->read_only_mode};
+  bookie.view.when_full = {decoded->read_only_on_any_disk, decoded->read_only_mode, decoded->disk_usage_lwm_threshold};
   bookie.view.compaction.suspends_at = decoded->disk_usage_warn_threshold;
   bookie.view.compaction.forced_when_full = decoded->forced_when_full;
   bookie.view.compaction.max_log_bytes = decoded->max_log_bytes;
+  bookie.view.compaction.major_threshold = decoded->major_compaction_threshold;
   bookie.view.collector.pause = decoded->gc_pause;
   bookie.view.collector.minor_interval = decoded->minor_interval;
   return {};
@@ -252,6 +253,7 @@ Result<void> Bookies::ingest_collectors(Bookie& bookie, const model::Exchange& e
   collector.compacted_ms = earliest([](const auto& dir) { return std::max(dir.major_ms, dir.minor_ms); });
   collector.major_compacted_ms = earliest([](const auto& dir) { return dir.major_runs > 0 ? dir.major_ms : 0; });
   collector.compacting = std::ranges::any_of(*dirs, &bookie::Collector::is_compacting);
+  collector.directories = dirs->size();
   return {};
 }
 
@@ -297,6 +299,7 @@ model::BookieView Bookies::view_of(const Bookie& bookie) const {
   }
   if (!bookie.info) return view;
   view.capacity_bytes = bookie.info->total_bytes;
+  if (bookie.info_ms == now_) view.free_bytes = bookie.info->free_bytes;
   // The bookie's admin API sums disk usage over all ledger directories, so use it only if there is just one directory.
   const auto usage = bookie.info->usage_ratio();
   if (bookie.blank_dirs.size() == 1 && bookie.info_ms == now_ && usage > 0) {

@@ -335,6 +335,7 @@ struct Compaction {
   std::optional<bool> forced_when_full;       // bookie setting isForceGCAllowWhenNoSpace
   std::optional<double> suspends_at;          // disk usage ratio (0 to 1) above which major compaction is suspended
   std::optional<std::int64_t> max_log_bytes;  // bookie setting logSizeLimit
+  std::optional<double> major_threshold;      // major compaction rewrites entry logs with a smaller share of live data
 };
 
 // Garbage collector status and settings from the bookie admin API. Times are on the bookie's clock, and are those of
@@ -345,12 +346,14 @@ struct GarbageCollector {
   std::optional<TimeMs> compacted_ms;        // end of the last compaction of either kind, or the bookie's start
   std::optional<TimeMs> major_compacted_ms;  // end of the last major compaction; 0 if there was none since the start
   bool compacting = false;
+  std::size_t directories = 0;  // each has its own collector; 0 if unknown
 };
 
 // Bookie settings that decide the effect of a full disk. A field is empty unless the bookie reports it as set.
 struct FullDiskPolicy {
   std::optional<bool> any_disk;   // readOnlyModeOnAnyDiskFullEnabled: one full directory stops all writes
   std::optional<bool> read_only;  // readOnlyModeEnabled: if false, the bookie shuts down instead of becoming read-only
+  std::optional<double> low_water_mark;  // diskUsageLwmThreshold: the usage ratio below which writes resume
 };
 
 // Starts the name of every index directory, because the same path can also be a ledger directory.
@@ -367,6 +370,8 @@ struct BookieView {
     if (down) return BookieState::kNotResponding;
     return reachable && status ? BookieState::kWritable : BookieState::kUnknown;
   }
+  // Only the admin API reports the disk size.
+  bool has_admin_api() const { return reachable && capacity_bytes; }
 
   std::string name;
   bool reachable = false;
@@ -381,8 +386,10 @@ struct BookieView {
   FullDiskPolicy when_full;
   std::optional<double> usage_threshold;       // disk usage ratio (0 to 1) above which a directory counts as full
   std::optional<std::int64_t> capacity_bytes;  // total size of the ledger disks
+  std::optional<std::int64_t> free_bytes;      // of the ledger disks; empty unless it was read in this poll
   // Entry log bytes that belong to existing ledgers, as of the last garbage collection.
   std::optional<std::int64_t> live_bytes;
+  std::map<std::string, std::int64_t> dir_live_bytes;  // the same by ledger directory (BookKeeper 4.15 and later)
   // Estimated bytes written by ledger recovery since the bookie started.
   std::optional<std::int64_t> recovered_bytes;
   EntryLogs logs;

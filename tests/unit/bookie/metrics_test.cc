@@ -71,6 +71,7 @@ TEST_CASE("live bytes and recovered bytes are decoded") {
           .value()
           .view;
   CHECK(copies.live_bytes == 1500);
+  CHECK(copies.dir_live_bytes == std::map<std::string, std::int64_t>{{"_a", 1000}, {"_b", 500}});
   CHECK(copies.recovered_bytes == 1000);
   const auto partly = decode_metrics(
                           "bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES{ledgerDir=\"/a/current\"} 0\n"
