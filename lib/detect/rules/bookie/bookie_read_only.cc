@@ -65,8 +65,9 @@ extern constexpr Rule kRule{
     .inputs = kBookieMetrics,
     .description = "A bookie is read-only.",
     .remedy =
-        "Free or add disk space, and force a compaction after deleting data. If `stuck` is true in the evidence, make "
-        "the bookie writable again or restart it.",
+        "Delete data and force a compaction, or enlarge the disk and then restart the bookie. If `stuck` is true in "
+        "the "
+        "evidence, make the bookie writable again or restart it.",
     .check_cluster = check,
 };
 

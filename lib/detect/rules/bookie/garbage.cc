@@ -23,10 +23,6 @@ constexpr Duration kMinorCompaction{90LL * 60000};  // default minor compaction 
 // Maximum time to wait for bookie garbage collection before reporting unreclaimed space.
 constexpr Duration kMaxWait{2LL * 3600000};
 
-double suspends_at(const model::BookieView& bookie) {
-  return std::min(bookie.compaction.suspends_at.value_or(kDefaultSuspendsAt), usage_limit_of(bookie));
-}
-
 bool is_nearly_full(const model::BookieView& bookie) {
   return bookie.status == kReadOnly || usage_of(bookie).value_or(0) >= suspends_at(bookie);
 }
@@ -46,9 +42,7 @@ bool is_most_of_used_space(const model::BookieView& bookie, double bytes) {
 
 // Returns the size that the closed entry logs have if all of them are full.
 double max_logs_bytes(const model::BookieView& bookie) {
-  constexpr std::int64_t kDefaultLogBytes = 1LL << 30;  // default of BookKeeper's logSizeLimit
-  return static_cast<double>(bookie.logs.count.value_or(0)) *
-         static_cast<double>(bookie.compaction.max_log_bytes.value_or(kDefaultLogBytes));
+  return static_cast<double>(bookie.logs.count.value_or(0)) * static_cast<double>(log_bytes_of(bookie));
 }
 
 // Estimates the size of the closed entry logs from one sample. The used disk space is only an upper bound, because it
@@ -206,6 +200,7 @@ void describe_suspension(Garbage& garbage) {
 }
 
 void add_remedy(Garbage& garbage) {
+  if (!garbage.bookie.has_admin_api()) return;
   garbage.command = kCompactionCommand;
   if (is_nearly_full(garbage.bookie)) {
     garbage.summary += " To free deleted data, run: " + *garbage.command;
@@ -229,6 +224,15 @@ Garbage garbage_of_stopped(const model::BookieView& bookie, const StoppedCollect
 }
 
 }  // namespace
+
+double suspends_at(const model::BookieView& bookie) {
+  return std::min(bookie.compaction.suspends_at.value_or(kDefaultSuspendsAt), usage_limit_of(bookie));
+}
+
+std::int64_t log_bytes_of(const model::BookieView& bookie) {
+  constexpr std::int64_t kDefaultLogBytes = 1LL << 30;
+  return bookie.compaction.max_log_bytes.value_or(kDefaultLogBytes);
+}
 
 void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& store) {
   for (const auto& bookie : snapshot.bookies) {

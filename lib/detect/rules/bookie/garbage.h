@@ -33,6 +33,11 @@ std::optional<DeletedBytes> deleted_bytes_of(const model::BookieView& bookie, co
 // Otherwise returns an empty string.
 std::string compaction_hint(const model::BookieView& bookie, const ClusterContext& c);
 
+// Returns the disk usage above which the bookie suspends major compaction, or forces it with isForceGCAllowWhenNoSpace.
+double suspends_at(const model::BookieView& bookie);
+// Returns the size at which the bookie closes an entry log, or BookKeeper's default if it is not reported.
+std::int64_t log_bytes_of(const model::BookieView& bookie);
+
 // Updates the garbage estimate of every reachable bookie.
 void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& store);
 

@@ -20,7 +20,7 @@ extern constexpr Rule kRule{
     .description =
         "A bookie's disk is full of deleted data that is not being compacted, or its garbage collector has stopped.",
     .remedy =
-        "Force a compaction with `tidemark-cleanup --url BROKER_URL --apply --compact`. If `cause` is "
+        "Force a compaction as in docs/disk-full.md#compact-the-bookies. If `cause` is "
         "`collector_stopped`, restart the bookie first.",
     .check_cluster = check,
 };

@@ -10,11 +10,6 @@
 namespace tidemark::detect {
 namespace {
 
-// The setting is on by default since BookKeeper 4.18, which is also the first release to export the entry log size.
-bool stops_on_any_disk(const model::BookieView& bookie) {
-  return bookie.when_full.any_disk.value_or(bookie.logs.total_bytes.has_value());
-}
-
 // Returns true if writes stop when the directories in `filled` are full, in addition to those that already are.
 bool stops_writes(const model::BookieView& bookie, const std::set<std::string_view>& filled) {
   if (filled.empty()) return false;
@@ -26,6 +21,11 @@ bool stops_writes(const model::BookieView& bookie, const std::set<std::string_vi
 }
 
 }  // namespace
+
+// The setting is on by default since BookKeeper 4.18, which is also the first release to export the entry log size.
+bool stops_on_any_disk(const model::BookieView& bookie) {
+  return bookie.when_full.any_disk.value_or(bookie.logs.total_bytes.has_value());
+}
 
 std::optional<TimeMs> write_stop_ms(const model::BookieView& bookie, std::span<const model::DiskForecast> forecasts) {
   std::multimap<TimeMs, std::string_view> by_time;

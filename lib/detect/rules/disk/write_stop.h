@@ -11,6 +11,9 @@
 
 namespace tidemark::detect {
 
+// Returns true if one full directory stops all of the bookie's writes.
+bool stops_on_any_disk(const model::BookieView& bookie);
+
 // Returns when the bookie becomes read-only or shuts down, or nullopt if that is not within the forecast horizon.
 std::optional<TimeMs> write_stop_ms(const model::BookieView& bookie, std::span<const model::DiskForecast> forecasts);
 

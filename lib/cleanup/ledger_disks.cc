@@ -1,0 +1,66 @@
+#include "cleanup/ledger_disks.h"
+
+#include <algorithm>
+#include <cmath>
+#include <ranges>
+
+#include "detect/rules/bookie/garbage.h"
+
+namespace tidemark::cleanup {
+namespace {
+
+// Returns a lower bound for the total size of the disks that have exactly this `usage`. The bookie's overall usage is
+// the mean of all disks, weighted by size. If it is above that of every other disk, these disks must have pulled it
+// there, which takes a share of at least (overall - highest other) / (usage - highest other). Likewise if it is below.
+double min_bytes_by_mean(const model::BookieView& bookie, double usage) {
+  const auto total = static_cast<double>(bookie.capacity_bytes.value());
+  std::vector<double> others;
+  for (const auto& [name, ratio] : bookie.dir_usage_ratio) {
+    if (ratio != usage) others.push_back(ratio);
+  }
+  if (others.empty()) return total;
+  if (!bookie.free_bytes) return 0;
+  const auto overall = 1 - static_cast<double>(*bookie.free_bytes) / total;
+  // The directories' usage is a few seconds older, so each may have gained or lost an entry log since.
+  const auto tolerance =
+      static_cast<double>(detect::log_bytes_of(bookie)) * static_cast<double>(bookie.dir_usage_ratio.size()) / total;
+  const auto [lowest, highest] = std::ranges::minmax(others);
+  double share = 0;
+  if (usage > highest) share = (overall - tolerance - highest) / (usage - highest);
+  if (usage < lowest) share = (lowest - overall - tolerance) / (lowest - usage);
+  return share > 0 && share < 1 ? share * total : 0;
+}
+
+// A disk is at least as large as its live data. Directories with a similar usage may share a disk, because they are
+// measured one after the other, so the one with the least data counts.
+double min_bytes_by_live_data(const model::BookieView& bookie, double usage) {
+  constexpr double kSimilarUsage = 0.001;
+  auto bytes = bookie.capacity_bytes.value();
+  for (const auto& [name, ratio] : bookie.dir_usage_ratio) {
+    if (std::abs(ratio - usage) > kSimilarUsage) continue;
+    const auto live = bookie.dir_live_bytes.find(name);
+    bytes = std::min(bytes, live == bookie.dir_live_bytes.end() ? 0 : live->second);
+  }
+  return static_cast<double>(bytes);
+}
+
+}  // namespace
+
+std::vector<LedgerDirectory> ledger_directories(const model::BookieView& bookie) {
+  if (!bookie.capacity_bytes || bookie.dir_usage_ratio.size() < bookie.collector.directories) return {};
+  const auto sharing = [&](double usage) {
+    return static_cast<double>(std::ranges::count(std::views::values(bookie.dir_usage_ratio), usage));
+  };
+  std::vector<LedgerDirectory> directories;
+  auto unassigned = static_cast<double>(*bookie.capacity_bytes);
+  for (const auto& [name, usage] : bookie.dir_usage_ratio) {
+    const auto bytes =
+        std::max(min_bytes_by_mean(bookie, usage) / sharing(usage), min_bytes_by_live_data(bookie, usage));
+    directories.push_back({name, usage, bytes});
+    unassigned -= bytes;
+  }
+  for (auto& one : directories) one.max_bytes = one.min_bytes + std::max(0.0, unassigned) / sharing(one.usage);
+  return directories;
+}
+
+}  // namespace tidemark::cleanup

@@ -1,0 +1,217 @@
+#include "cleanup/compaction_safety.h"
+
+#include <map>
+#include <random>
+
+#include "base/units.h"
+#include "cleanup/ledger_disks.h"
+#include "support/catch.h"
+#include "unit/cleanup/bookie_model.h"
+
+namespace compaction_safety_test {
+
+using namespace tidemark;
+using namespace tidemark::cleanup;
+using testing::BookieModel;
+using enum CompactionVerdict;
+
+namespace {
+
+constexpr unsigned kSeeds = 20000;
+constexpr std::int64_t kGib = 1 << 30;
+
+struct DiskSpec {
+  double gib = 0;
+  double usage = 0;
+  std::size_t directories = 1;
+};
+
+// Returns a bookie with Pulsar's default settings whose disks are full of live data.
+BookieModel bookie_with(std::initializer_list<DiskSpec> disks) {
+  BookieModel bookie;
+  for (const auto& [gib, usage, directories] : disks) {
+    const std::vector<double> logs(static_cast<std::size_t>(gib * usage) / directories, 1.0);
+    bookie.disks.push_back({gib, gib * usage, std::vector(directories, BookieModel::Directory{logs})});
+  }
+  bookie.is_read_only = bookie.must_stop_writes();
+  return bookie;
+}
+
+model::BookieView with_helm_settings(DiskSpec disk) {
+  auto bookie = bookie_with({disk});
+  bookie.threshold = 0.8;
+  bookie.low_water_mark = 0.85;
+  auto view = bookie.view();
+  view.compaction.forced_when_full = true;
+  return view;
+}
+
+CompactionVerdict verdict_of(const BookieModel& bookie) { return check_compaction(bookie.view()).verdict; }
+
+CompactionCheck check_after_freeing(const model::BookieView& view, std::int64_t bytes) {
+  return check_compaction(view, {.expected_usage = usage_after_compaction(view, {&view, 1}, bytes)});
+}
+
+// Returns the size in a sentence such as "Free about 1.5 GB more."
+std::int64_t advised_bytes(const std::string& advice) {
+  const auto unit = advice.find("B ");
+  const auto begin = advice.rfind(' ', advice.rfind(' ', unit) - 1) + 1;
+  auto size = advice.substr(begin, unit + 1 - begin);
+  std::erase(size, ' ');
+  return parse_displayed_size(size).value();
+}
+
+bool compacts_on_schedule(const BookieModel& bookie) {
+  return std::ranges::all_of(bookie.disks, [&](const auto& disk) { return disk.usage() < bookie.warn; });
+}
+
+}  // namespace
+
+TEST_CASE("an accepted compaction never fills a disk, however fast producers write") {
+  std::map<CompactionVerdict, unsigned> verdicts;
+  unsigned filled_if_refused = 0;
+  for (unsigned seed = 0; seed < kSeeds; ++seed) {
+    std::mt19937 rng(seed);
+    auto bookie = BookieModel::random(rng);
+    const auto verdict = verdict_of(bookie);
+    ++verdicts[verdict];
+    auto producer_logs = rng() % 2 == 0 ? 1000 : std::uniform_real_distribution(0.0, 1.0)(rng);
+    // The rule's exception holds only while producers write no more than the compaction frees.
+    if (compacts_on_schedule(bookie)) producer_logs = std::min(producer_logs, 1 - bookie.threshold);
+    const bool filled = bookie.compact(producer_logs).ran_out_of_space;
+    if (verdict != kSafe) filled_if_refused += filled ? 1 : 0;
+    if (verdict == kSafe && filled) FAIL("seed " << seed);
+  }
+  // The model must be able to fill a disk, and refusing everything must not pass.
+  CHECK(filled_if_refused > kSeeds / 10);
+  CHECK(verdicts[kSafe] > kSeeds / 10);
+  for (const auto verdict : {kDiskFull, kTooLittleRoom, kUnknownRoom, kStaysReadOnly}) CHECK(verdicts[verdict] > 50);
+}
+
+TEST_CASE("an accepted compaction never leaves a writable bookie read-only") {
+  unsigned read_only_if_refused = 0;
+  for (unsigned seed = 0; seed < kSeeds; ++seed) {
+    std::mt19937 rng(seed);
+    auto bookie = BookieModel::random(rng);
+    if (bookie.is_read_only) continue;
+    const auto verdict = verdict_of(bookie);
+    const bool is_read_only = bookie.compact(0).is_read_only;
+    if (verdict == kStaysReadOnly) read_only_if_refused += is_read_only ? 1 : 0;
+    if (verdict == kSafe && is_read_only) FAIL("seed " << seed);
+  }
+  CHECK(read_only_if_refused > 20);
+}
+
+TEST_CASE("the bounds of a directory's size hold for any disks") {
+  for (unsigned seed = 0; seed < kSeeds; ++seed) {
+    std::mt19937 rng(seed);
+    const auto bookie = BookieModel::random(rng);
+    const auto directories = ledger_directories(bookie.view());
+    for (const auto& disk : bookie.disks) {
+      // Two disks with exactly the same usage count as one.
+      if (std::ranges::count(bookie.disks, disk.usage(), &BookieModel::Disk::usage) > 1) continue;
+      const auto found = std::ranges::find(directories, disk.usage(), &LedgerDirectory::usage);
+      const auto share = disk.size * BookieModel::kLogBytes / static_cast<double>(disk.directories.size());
+      if (found->min_bytes > share + 1000 || found->max_bytes < share - 1000) FAIL("seed " << seed);
+    }
+  }
+}
+
+TEST_CASE("the advised free space is enough, whether the disk grows or files leave it") {
+  unsigned followed = 0;
+  for (unsigned seed = 0; seed < kSeeds; ++seed) {
+    std::mt19937 rng(seed);
+    auto bookie = BookieModel::random(rng);
+    const auto check = check_compaction(bookie.view());
+    if (bookie.disks.size() > 1 || !check.risks_data()) continue;
+    auto& disk = bookie.disks.front();
+    const auto free = static_cast<double>(advised_bytes(check.advice)) / BookieModel::kLogBytes *
+                      static_cast<double>(disk.directories.size());
+    if (rng() % 2 == 0 && free < disk.size) {
+      disk.used = disk.size - free;
+      for (auto& directory : disk.directories) directory.live_shares.clear();
+    } else {
+      disk.size = disk.used + free;
+    }
+    ++followed;
+    if (check_compaction(bookie.view()).risks_data() || !check.advice.ends_with("restart the bookie."))
+      FAIL("seed " << seed << ": " << check.advice);
+  }
+  CHECK(followed > kSeeds / 20);
+}
+
+TEST_CASE("common disks are compacted, and those without room above the limit are not") {
+  CHECK(verdict_of(bookie_with({{.gib = 50, .usage = 0.953}})) == kSafe);
+  CHECK(verdict_of(bookie_with({{.gib = 10, .usage = 0.5}})) == kSafe);
+  CHECK(check_compaction(with_helm_settings({.gib = 50, .usage = 0.88})).is_safe());
+  CHECK(check_compaction(with_helm_settings({.gib = 50, .usage = 0.953})).is_safe());
+  CHECK(verdict_of(bookie_with({{.gib = 10, .usage = 0.8}})) == kTooLittleRoom);
+  CHECK(verdict_of(bookie_with({{.gib = 50, .usage = 0.985}})) == kDiskFull);
+}
+
+TEST_CASE("the peaks of directories on one disk add up") {
+  CHECK(verdict_of(bookie_with({{.gib = 50, .usage = 0.91, .directories = 2}})) == kSafe);
+  CHECK(verdict_of(bookie_with({{.gib = 50, .usage = 0.91, .directories = 4}})) == kTooLittleRoom);
+}
+
+TEST_CASE("a small disk beside a large one is judged by its own size") {
+  CHECK(verdict_of(bookie_with({{.gib = 10, .usage = 0.97}, {.gib = 100, .usage = 0.03}})) == kDiskFull);
+  CHECK(verdict_of(bookie_with({{.gib = 200, .usage = 0.97}, {.gib = 100, .usage = 0.03}})) == kSafe);
+}
+
+TEST_CASE("live data proves the size of similar disks") {
+  auto bookie = bookie_with({{.gib = 500, .usage = 0.93}, {.gib = 500, .usage = 0.92}, {.gib = 500, .usage = 0.94}});
+  CHECK(verdict_of(bookie) == kSafe);
+  bookie.reports_live_data = false;
+  CHECK(verdict_of(bookie) == kUnknownRoom);
+}
+
+TEST_CASE("a full disk that does not stop the writes needs three entry logs free") {
+  auto bookie = bookie_with({{.gib = 50, .usage = 0.96}, {.gib = 100, .usage = 0.5}});
+  CHECK(verdict_of(bookie) == kTooLittleRoom);
+  bookie.stops_on_any_disk = bookie.is_read_only = true;
+  CHECK(verdict_of(bookie) == kSafe);
+}
+
+TEST_CASE("a bookie that was full is refused until it has restarted, however much room it has") {
+  const auto check = check_compaction(bookie_with({{.gib = 50, .usage = 0.2}}).view(), {.was_full = true});
+  CHECK(check.verdict == kNeedsRestart);
+  CHECK_FALSE(check.may_delete_unused_logs());
+}
+
+TEST_CASE("what a bookie has not reported is not taken for room") {
+  const auto known = bookie_with({{.gib = 50, .usage = 0.2}}).view();
+  auto views = std::vector(4, known);
+  views[0].reachable = false;
+  views[1].capacity_bytes.reset();
+  views[2].dir_usage_ratio.clear();
+  views[3].collector.directories = 2;
+  for (const auto& view : views) CHECK(check_compaction(view).verdict == kUnreadable);
+}
+
+TEST_CASE("a full index disk is refused") {
+  auto view = bookie_with({{.gib = 50, .usage = 0.2}}).view();
+  view.index_usage_ratio["index:a"] = 0.97;
+  CHECK(check_compaction(view).verdict == kIndexFull);
+}
+
+TEST_CASE("with the Helm chart's settings, a removal must take the disk below the low-water mark") {
+  const auto view = with_helm_settings({.gib = 50, .usage = 0.942});
+  const auto small = check_after_freeing(view, kGib);
+  REQUIRE(small.verdict == kStaysReadOnly);
+  CHECK(small.starts_by_itself);
+  const auto enough = kGib + advised_bytes(small.advice);
+  CHECK(check_after_freeing(view, enough * 99 / 100).verdict == kStaysReadOnly);
+  CHECK(check_after_freeing(view, enough * 101 / 100).is_safe());
+}
+
+TEST_CASE("a bookie compacts by itself only above the warning threshold, and unless it is suspended") {
+  CHECK_FALSE(check_compaction(with_helm_settings({.gib = 50, .usage = 0.89})).starts_by_itself);
+  auto view = with_helm_settings({.gib = 50, .usage = 0.91});
+  view.compaction.major_suspended = true;
+  CHECK(check_compaction(view).starts_by_itself);
+  view.compaction.minor_suspended = true;
+  CHECK_FALSE(check_compaction(view).starts_by_itself);
+}
+
+}  // namespace compaction_safety_test
