@@ -290,8 +290,8 @@ int run(const PlanArguments& command) {
   if (command.format == "yaml" && std::filesystem::is_regular_file(command.out, ignored)) {
     std::cerr << "To leave a needed subscription out of future plans, see docs/configuration.md#owners-and-silences.\n"
               << "\nNothing is approved yet. Next, decide on each group; nothing is removed until you confirm:\n"
-              << "  tidemark-cleanup " << report::shell_word(command.out) << " --apply --compact"
-              << connection_options(command.common) << "\n";
+              << "  tidemark-cleanup " << report::shell_word(command.out) << " --apply"
+              << (plan.compaction.has_admin_api ? " --compact" : "") << connection_options(command.common) << "\n";
   }
   return kClean;
 }

@@ -330,6 +330,7 @@ Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evalu
     plan.disk->topic_bytes = topics.stored.total() + topics.extra_copies_bytes;
   plan.include = options.include;
   Planner(snapshot, evaluation, options).fill(plan);
+  plan.compaction = ClusterCompaction(snapshot.bookies, plan.frees().disk_bytes);
   for (const auto& finding : evaluation.findings) {
     if (finding.rule == "stale_topic_metadata" && !options.selection)
       plan.notes.push_back("Stale topic metadata, not fixed by this plan: " + finding.subject + ": " + finding.summary);

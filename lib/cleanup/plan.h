@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/time.h"
+#include "cleanup/compaction_safety.h"
 #include "cleanup/disk_estimate.h"
 #include "cleanup/safeguards.h"
 #include "cleanup/topic_trim.h"
@@ -124,6 +125,7 @@ struct Plan {
   std::string cluster;  // the brokers' clusterName; empty if unknown
   PlanSource source;
   std::optional<FullestDisk> disk;
+  ClusterCompaction compaction;      // after all removals; parse_plan() does not restore it
   model::ProtectionSet include;      // the protections that the user has waived
   std::vector<PlannedGroup> groups;  // largest first
   std::vector<SkippedSubscription> skipped;

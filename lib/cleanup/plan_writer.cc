@@ -207,9 +207,13 @@ std::vector<std::string> plan_summary(const Plan& plan) {
   const auto frees = plan.frees();
   auto size = to_text(frees);
   if (frees.disk_bytes > frees.bytes) size += fmt::format(" ({} with all copies)", format_bytes(frees.disk_bytes));
-  return {fmt::format("The plan lists {} in {}. Approving all would free {}.",
-                      counted(plan.removals().size(), "subscription"), counted(plan.groups.size(), "group"), size),
-          disk_estimate_text(plan.disk, frees)};
+  std::vector lines{
+      fmt::format("The plan lists {} in {}. Approving all would free {}.",
+                  counted(plan.removals().size(), "subscription"), counted(plan.groups.size(), "group"), size),
+      disk_estimate_text(plan.disk, frees)};
+  if (!plan.disk) return lines;
+  for (const auto& refusal : plan.compaction.refusals) lines.push_back("Cannot compact " + refusal);
+  return lines;
 }
 
 std::string plan_yaml(const Plan& plan) {
@@ -222,14 +226,16 @@ std::string plan_yaml(const Plan& plan) {
 # prompt or change `approved` to true. To keep one of its subscriptions, delete that subscription's lines.
 # A suspect has an old backlog and no known activity, but its inactivity is not proven.
 #   tidemark-cleanup FILE                     dry run
-#   tidemark-cleanup FILE --apply --compact   ask about each group, remove it, and compact the bookies
-tidemark_plan: 3
+#   tidemark-cleanup FILE --apply             ask about each group, and remove it
+{}tidemark_plan: 3
 created: "{}"
 cluster: {}
 {}include: [{}]
 
 remove:{}
 )",
+      plan.compaction.has_admin_api ? "#   tidemark-cleanup FILE --apply --compact   then also compact the bookies\n"
+                                    : "",
       format_iso8601(plan.created_ms), yaml_string(plan.cluster), yaml_settings(plan), fmt::join(included, ", "),
       plan.groups.empty() ? " []" : "");
   for (const auto& group : plan.groups) text += yaml_block(group, plan.created_ms);

@@ -193,7 +193,7 @@ def test_plan_shows_its_risks_and_warnings_above_the_download(browser, broker, s
     show(broker.url, fragment("subscriptions"))
     browser.click("#plan")
     assert "last subscription" in browser.wait_text("dialog .table:has(+ .actions) tr", "gone in acme/shop")
-    browser.wait_text(".dialog-body > :last-child", "tidemark-cleanup plan.yaml --apply --compact")
+    browser.wait_text(".dialog-body > :last-child", "tidemark-cleanup plan.yaml --apply")
     assert axe_violations() == []
 
 

@@ -74,7 +74,7 @@ async function preview(api, filter) {
       prose("Add the daemon's `--config` or `--state`, so that it also checks the history. "),
       el("strong", "An unsubscribe cannot be undone."),
     ),
-    command("tidemark-cleanup plan.yaml --apply --compact"),
+    command("tidemark-cleanup plan.yaml --apply"),
   ];
 }
 

@@ -1,7 +1,9 @@
 // The actions for the disk space that is not topic data.
 #include <algorithm>
 #include <initializer_list>
+#include <ranges>
 
+#include "cleanup/compaction_safety.h"
 #include "detect/rules/bookie/garbage.h"
 #include "report/actions/sources.h"
 #include "report/disk_space.h"
@@ -28,10 +30,22 @@ std::int64_t bytes_of(const std::vector<const Finding*>& findings) {
   return bytes;
 }
 
-bool is_read_only(const Situation& situation, const std::string& name) {
-  return std::ranges::any_of(situation.snapshot.bookies, [&](const model::BookieView& bookie) {
-    return bookie.name == name && bookie.state() == model::BookieState::kReadOnly;
-  });
+// Returns an unreachable bookie if the snapshot has none of that name.
+model::BookieView bookie_named(const Situation& situation, const std::string& name) {
+  const auto& bookies = situation.snapshot.bookies;
+  const auto found = std::ranges::find(bookies, name, &model::BookieView::name);
+  return found == bookies.end() ? model::BookieView{} : *found;
+}
+
+// Returns `step` if a bookie can be compacted, and otherwise the step that makes that possible.
+Action compaction_action(const Situation& situation, const Step& step, ActionSize size) {
+  constexpr std::size_t kMaxRefusals = 2;
+  const cleanup::ClusterCompaction compaction(situation.snapshot.bookies);
+  Subject subject{"the bookies"};
+  for (const auto& refusal : compaction.refusals | std::views::take(kMaxRefusals))
+    subject.detail += (compaction.has_safe_bookie ? " It skips " : " ") + refusal;
+  const auto& blocked = compaction.has_admin_api ? steps::kPrepareCompaction : steps::kEnableCompaction;
+  return make_action(compaction.has_safe_bookie ? step : blocked, subject, size, situation.invocation);
 }
 
 // A compaction also ends a suspension, but does not reach a garbage collector that has stopped.
@@ -53,7 +67,7 @@ void add_compaction(const Situation& situation, std::vector<Action>& out) {
   const auto remainder = disks.remainder_bytes.value_or(0);
   if (at_risk && !garbage.empty() && remainder > size.held_bytes) size = {size.held_bytes + remainder};
   const auto& step = uncollected > deleted ? steps::kCollectGarbage : steps::kCompactBookies;
-  out.push_back(make_action(step, {"the bookies"}, size, situation.invocation));
+  out.push_back(compaction_action(situation, step, size));
   const bool is_stuck = std::ranges::count(garbage, "reclaim_stuck", &Finding::rule) > 0;
   out.back().blocks_writes = is_stuck && std::ranges::count(situation.snapshot.bookies, model::BookieState::kReadOnly,
                                                             &model::BookieView::state) > 0;
@@ -67,13 +81,15 @@ void add_bookie_actions(const Situation& situation, std::vector<Action>& out) {
   };
   add_compaction(situation, out);
   for (const auto* finding : findings_of(situation, "reclaim_", {"collector_stopped"})) {
-    add(steps::kRestartBookie, finding->subject, {finding->bytes.value_or(0), finding->bytes});
-    out.back().blocks_writes = is_read_only(situation, finding->subject);
+    const auto bookie = bookie_named(situation, finding->subject);
+    add(bookie.has_admin_api() ? steps::kRestartAndCompact : steps::kRestartBookie, finding->subject,
+        {finding->bytes.value_or(0), finding->bytes});
+    out.back().blocks_writes = bookie.state() == model::BookieState::kReadOnly;
   }
   // The bookie would suspend it again while the disk is nearly full.
   const bool at_risk = is_disk_at_risk(situation.snapshot, situation.evaluation);
   for (const auto* finding : findings_of(situation, "reclaim_pending", {"compaction_suspended"})) {
-    if (at_risk) break;
+    if (at_risk || !cleanup::check_compaction(bookie_named(situation, finding->subject)).is_safe()) continue;
     auto command = escape_unprintable(detect::resume_command(finding->subject));
     command.at(command.find(" 'http")) = '\n';  // see Command
     out.push_back(make_action(steps::kResumeCompaction, {.object = finding->subject, .options = command},

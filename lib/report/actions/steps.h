@@ -93,12 +93,23 @@ inline constexpr Step kInspectCompacted{
 
 // Bookies. Unlike a plain request to a bookie, tidemark-cleanup checks that a compaction has enough free space.
 inline constexpr std::string_view kCompact = "tidemark-cleanup{cleanup}\n--apply --compact";
-inline constexpr Step kCompactBookies{"deleted", "Compact {object} to free deleted data.", kCompact};
+// In these steps, the detail has the reasons for which bookies are refused, each with a space in front.
+inline constexpr Step kCompactBookies{"deleted", "Compact {object} to free deleted data.{detail}", kCompact};
 inline constexpr Step kCollectGarbage{
-    "deleted", "Compact {object}. The data that is in no topic was probably just deleted.", kCompact};
-inline constexpr Step kRestartBookie{
-    "collector_stopped", "Restart bookie {object}, whose garbage collector has stopped. Then compact.", kCompact,
-    "If too few other bookies are writable, writes fail during the restart."};
+    "deleted", "Compact {object}. The data that is in no topic was probably just deleted.{detail}", kCompact};
+inline constexpr Step kPrepareCompaction{
+    "deleted", "Only a compaction frees deleted data, and it is not safe yet.{detail} Then compact.", kCompact};
+inline constexpr Step kEnableCompaction{
+    "deleted", "A compaction would free deleted data, but cannot be forced.{detail} Then scan again.",
+    "tidemark scan{scan}"};
+inline constexpr std::string_view kRestartRisk =
+    "If too few other bookies are writable, writes fail during the restart.";
+inline constexpr Step kRestartAndCompact{"collector_stopped",
+                                         "Restart bookie {object}, whose garbage collector has stopped. Then compact.",
+                                         kCompact, kRestartRisk};
+inline constexpr Step kRestartBookie{"collector_stopped",
+                                     "Restart bookie {object}, whose garbage collector has stopped. Then scan again.",
+                                     "tidemark scan{scan}", kRestartRisk};
 inline constexpr Step kResumeCompaction{"compaction_suspended", "Resume the suspended compaction on bookie {object}.",
                                         "{options}"};
 inline constexpr Step kListLedgers{"unreferenced", "List the ledgers on {object} to find those that are in no topic.",
@@ -111,7 +122,8 @@ inline constexpr Step kInspectOrphans{
 // The cluster.
 inline constexpr Step kEndOutage{"outage", "First, {detail}. Then scan again.", "tidemark scan{scan}"};
 inline constexpr Step kAddSpace{"capacity",
-                                "Either add disk space, or run du on the bookies to find data that is in no topic.",
+                                "Either add disk space and then restart each bookie whose disk was full, or run du on "
+                                "the bookies to find data that is in no topic.",
                                 "tidemark scan{scan}"};
 inline constexpr Step kScanCluster{"capacity", "Scan the whole cluster to see what fills the disks.",
                                    "tidemark scan{scan_cluster}"};

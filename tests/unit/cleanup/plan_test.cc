@@ -137,7 +137,7 @@ TEST_CASE("the disk estimate spreads the freed copies over the used space of all
   Cluster cluster;
   add_leftovers(cluster, kPods);
   cluster.snapshot.defaults.write_quorum = 2;
-  const auto estimate = [&] { return plan_summary(cluster.plan()).back(); };
+  const auto estimate = [&] { return plan_summary(cluster.plan()).at(1); };
   CHECK(contains(estimate(), "cannot be estimated"));
   for (const double usage : {0.4, 0.8}) {
     auto& bookie = cluster.snapshot.bookies.emplace_back();
