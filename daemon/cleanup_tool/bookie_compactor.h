@@ -1,77 +1,93 @@
 #pragma once
-// Reads and compacts one bookie through its admin API. All functions block, and none is thread-safe.
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <ostream>
+#include <set>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "base/result.h"
 #include "base/time.h"
-#include "bookie/compaction.h"
 #include "cleanup/apply/audit_log.h"
+#include "cleanup/compaction_safety.h"
+#include "daemon/cleanup_tool/bookie_reader.h"
 #include "daemon/cli/admin_session.h"
-#include "model/snapshot.h"
 
 namespace tidemark::daemon {
 
-// The state of a bookie at one time.
-struct BookieReading {
-  model::BookieView view;
-  bookie::CompactionSettings settings;
-  std::vector<bookie::Collector> collectors;
-  std::int64_t free_bytes = 0;  // of the fullest ledger directory; an estimate if there are several
-  std::string problem;          // why the bookie cannot be compacted, and the fix; not escaped
-
-  // The usage ratio (0 to 1) of the fullest ledger directory, or 0 if it is unknown.
-  double usage() const;
-  bool is_suspended() const;
-  // Whether the live data of an entry log fits on the disk, if its share of the log is `threshold`.
-  bool has_room(double threshold) const;
-  // Tells the operator how to make room for a major compaction.
-  std::string room_advice() const;
-};
-
-// Reads the bookie `name` ("host:port") with GET requests. A failure is reported in BookieReading::problem.
-BookieReading read_bookie(AdminSession& session, const std::string& name);
-
+// What the compactors of one run share.
 struct CompactionContext {
   AdminSession& session;
-  cleanup::AuditLog& audit;
-  const std::function<bool(Duration)>& sleep;  // returns false after Ctrl-C
-  std::ostream& out;                           // receives progress
+  cleanup::AuditLog* audit;             // null in a dry run
+  std::function<bool(Duration)> sleep;  // returns false after Ctrl-C
+  std::ostream& out;                    // receives progress
 
   // Sleeps, and returns kCancelled after Ctrl-C.
   Result<void> pause(Duration length) const;
 };
 
-// An error from these methods means that no other bookie must be started: this one may still be compacting, or the
-// audit log cannot be written. Other failures are reported in BookieReading::problem.
+// Compacts one bookie through its admin API, if cleanup::check_compaction() allows it. An error means that no other
+// bookie must be started: this one may still be compacting, or the audit log cannot be written. Other failures are
+// reported by refusal(). All methods block, and none is thread-safe.
 class BookieCompactor {
  public:
-  // Both arguments must outlive the compactor, which keeps `bookie` up to date.
-  BookieCompactor(const CompactionContext& context, BookieReading& bookie) : context_(context), bookie_(bookie) {}
+  // `context` must outlive the compactor. `full_starts` is the bookie's entry in cleanup::FullDisks.
+  BookieCompactor(const CompactionContext& context, std::string name, std::set<TimeMs> full_starts);
 
-  // Waits until the current run has ended. For the time `patience`, also waits for a major compaction to begin.
-  Result<void> wait(Duration patience = {});
+  // Reads the bookie. A full disk goes into the audit log, so that later runs require a restart too.
+  Result<void> read();
+  // Sets the result of cleanup::usage_after_compaction() for the removal that is about to happen.
+  void expect_usage(std::optional<double> usage) { expected_usage_ = usage; }
 
-  // Forces a major compaction if there is room for it, waits for its end, and resumes suspended compaction.
+  // Waits until the bookie's current run has ended.
+  Result<void> wait_until_idle();
+  // Like compact(), but returns as soon as the bookie is writable.
+  Result<void> make_writable();
+  // Forces a major compaction unless one was forced already, waits for its end, and resumes suspended compaction.
   Result<void> compact();
 
- private:
-  enum class Pass { kDeleteOnly, kMinor, kMajor };
+  const std::string& name() const { return name_; }
+  // The first reading that has a disk usage, and the latest reading.
+  const BookieReading& first() const { return first_; }
+  const BookieReading& latest() const { return latest_; }
+  cleanup::CompactionCheck check() const;
+  // Why the bookie is not compacted and what to do, or empty. Not escaped.
+  std::string refusal() const;
 
+  // Whether a major compaction was requested.
+  bool was_forced() const { return was_forced_; }
+  bool is_running() const { return forced_at_.has_value(); }
+  bool is_compacted() const { return is_compacted_; }
+  bool became_read_only() const {
+    return first_.view.state() == model::BookieState::kWritable && latest_.is_read_only();
+  }
+
+ private:
+  enum class Goal : std::uint8_t { kEnd, kWritable };
+  enum class Pass : std::uint8_t { kDeleteOnly, kMajor };
+
+  Result<void> advance(Goal goal);
+  Result<void> start(Goal goal);
   Result<void> force(Pass pass);
+  Result<void> finish(Pass pass, Goal goal);
+  Result<bool> wait(const BookieReading& since, Duration patience, Goal goal);
+  Result<void> resume();
   Result<void> put(std::string_view event, const std::string& path, const std::string& json);
-  bool can_run(double threshold) const;
-  void refresh();
+  bool was_full() const;
   void print(const std::string& text) const;
 
-  const CompactionContext& context_;
-  BookieReading& bookie_;
-  bool has_collected_ = false;  // whether the bookie's metric of live bytes is current
+  const CompactionContext* context_;
+  std::string name_;
+  std::set<TimeMs> full_starts_;
+  std::optional<double> expected_usage_;
+  BookieReading first_;
+  BookieReading latest_;
+  std::optional<BookieReading> forced_at_;  // the reading before the forced run, until that run has ended
+  std::string failure_;                     // why a request or a forced run failed, and the fix
+  bool was_forced_ = false;
+  bool is_compacted_ = false;
 };
 
 }  // namespace tidemark::daemon

@@ -67,7 +67,7 @@ Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, cons
   return CleanupSettings{std::move(arguments), std::move(*all), std::move(*cluster), needs_history};
 }
 
-std::string CleanupSettings::compact_command() const {
+std::string CleanupSettings::compact_command(const std::string& audit_log) const {
   std::string command = "tidemark-cleanup";
   const auto add = [&](std::string_view option, const std::string& value) {
     if (!value.empty()) command += fmt::format(" {} {}", option, report::shell_word(value));
@@ -84,6 +84,7 @@ std::string CleanupSettings::compact_command() const {
     for (std::size_t i = 0; i < cluster.bookies.urls.size(); ++i)
       add("--set", fmt::format("{}.urls.{}={}", key, i, cluster.bookies.urls[i]));
   }
+  add("--audit-log", audit_log);
   return command + " --apply --compact";
 }
 

@@ -15,8 +15,8 @@ struct CleanupSettings {
   // kConfig if the recorded configuration is missing, or if its credentials would go to another URL than its own.
   static Result<CleanupSettings> load(const ConfigArguments& given, const cleanup::PlanSource& source);
 
-  // Returns the shell command that compacts this cluster's bookies without a plan.
-  std::string compact_command() const;
+  // Returns the shell command that compacts this cluster's bookies without a plan. An empty `audit_log` is omitted.
+  std::string compact_command(const std::string& audit_log) const;
 
   ConfigArguments arguments;  // the command line, completed with the plan's URL and paths
   settings::Settings all;

@@ -21,8 +21,8 @@
 #include "base/units.h"
 #include "cleanup/apply/executor.h"
 #include "cleanup/expiration_advice.h"
+#include "daemon/cleanup_tool/bookie_set.h"
 #include "daemon/cleanup_tool/cleanup_settings.h"
-#include "daemon/cleanup_tool/compaction.h"
 #include "daemon/cleanup_tool/daemon_history.h"
 #include "daemon/cleanup_tool/progress_lines.h"
 #include "daemon/cleanup_tool/review.h"
@@ -39,7 +39,8 @@ namespace {
 using cleanup::Outcome;
 using SteadyClock = std::chrono::steady_clock;
 
-constexpr int kIncomplete = 1;  // exit code: a check, removal or compaction failed, or the run stopped early
+constexpr int kIncomplete =
+    1;  // exit code: a check, removal or compaction failed or was refused, or the run stopped early
 
 std::atomic<bool> interrupted{false};
 
@@ -65,6 +66,10 @@ bool sleep_for(Duration length) {
 
 void print(const std::string& line) { std::cout << formats::escape_unprintable(line) << std::endl; }
 
+void print_error(const Error& error) {
+  std::cerr << "tidemark-cleanup: " << formats::escape_lines(error.text()) << std::endl;
+}
+
 // Returns the daemon's state file for the cluster, or an empty string if no state directory is set.
 std::string state_file_of(const CleanupSettings& settings, const AdminSession& session) {
   const auto& folder = settings.all.state.path;
@@ -83,33 +88,25 @@ class Cleanup {
         session_(session),
         cluster_(session),
         history_(state_file_of(settings, session), settings.needs_history, plan_),
-        options_{{}, std::bind_front(&DaemonHistory::current, &history_), sleep_for} {}
+        options_{{}, std::bind_front(&DaemonHistory::current, &history_), sleep_for},
+        context_{session, nullptr, sleep_for, std::cout} {}
 
   // Does everything that precedes the first change to the cluster.
   Result<void> prepare() {
     if (auto connected = has_plan() ? connect() : Result<void>{}; !connected) return connected;
-    if (arguments_.compact) {
-      auto prepared = Compaction::prepare(session_, settings_.cluster);
-      if (!prepared) return prepared.error();
-      compaction_.emplace(std::move(*prepared));
-      if (auto disk = cleanup::fullest_disk(compaction_->bookies()); disk && disk->used_bytes) plan_.disk = disk;
-    }
+    if (auto opened = arguments_.apply ? open_audit_log() : Result<void>{}; !opened) return opened;
+    if (auto found = find_bookies(); !found) return found;
     if (!arguments_.apply) return {};
-    auto audit = open_audit_log();
-    if (!audit) return audit.error();
-    const auto compaction = compaction_ ? compaction_->preview() : "";
-    if (arguments_.yes) {
-      std::cout << compaction;
-    } else {
-      Preview preview(plan_, cluster_, options_);
-      if (auto confirmed = review_and_confirm(file_, preview, compaction); !confirmed) return confirmed;
-    }
-    access_ =
-        cleanup::WriteAccess{[this](const std::string& path) { return session_.send(http::Method::kDelete, path); },
-                             std::move(*audit), arguments_.rate};
-    options_.write = &*access_;
-    return {};
+    Preview preview(plan_, cluster_, options_);
+    auto confirmed = arguments_.yes
+                         ? announce(preview)
+                         : review_and_confirm(file_, preview, std::bind_front(&Cleanup::check_bookies, this));
+    if (confirmed) options_.write = &*access_;
+    return confirmed;
   }
+
+  // True if prepare() has failed because the removal is unsafe for a bookie.
+  bool is_refused() const { return is_refused_; }
 
   // Returns the exit code. `wait` limits the wait for the brokers to delete ledgers.
   int run(Duration wait) {
@@ -123,22 +120,110 @@ class Cleanup {
     }
     const int status = summary.failed > 0 ? kIncomplete : static_cast<int>(kClean);
     if (!arguments_.apply) {
-      if (compaction_) std::cout << compaction_->preview();
+      std::cout << describe_bookies({summary.removed, summary.storage.predicted()});
+      if (is_refused_) print("With --apply, the removal would be refused. " + std::string(kRemovalRefused));
       print("Dry run: nothing was changed. Add --apply to make these changes.");
       return status;
     }
-    const bool compacted = compaction_ && compaction_->run(access_->audit, sleep_for, std::cout);
+    const bool compacted = compacts() && bookies_->compact();
     if (!interrupted) print_prevention();
-    if (compaction_) std::cout << "\n" << compaction_->summary();
-    if (compacted) return status;
-    std::cout << (compaction_ ? "\nNot every bookie was compacted. Fix the problems above, and then run:\n  "
-                              : "\nBookies keep deleted data on their disks until they compact it. To force that:\n  ")
-              << settings_.compact_command() << std::endl;
-    return compaction_ ? kIncomplete : status;
+    const bool is_complete = arguments_.compact ? report_compaction(compacted) : report_bookies();
+    return is_complete ? status : kIncomplete;
   }
 
  private:
+  static constexpr std::string_view kRemovalRefused =
+      "A bookie's own compaction could then destroy messages. Follow the warning above, and run the command again.";
+  static constexpr std::string_view kClusterUnproven =
+      "No bookie is compacted, because none of the plan's topics proves that this is the plan's cluster.\n";
+
   bool has_plan() const { return !arguments_.plan.empty(); }
+  bool compacts() const { return arguments_.compact && (!has_plan() || cluster_.is_identified()); }
+
+  std::string audit_log_path() const {
+    if (!arguments_.audit_log.empty()) return arguments_.audit_log;
+    return (has_plan() ? arguments_.plan : "tidemark-cleanup") + ".audit.jsonl";
+  }
+
+  // A removal alone can also endanger bookies. If none responded to the plan, each attempt could take a timeout.
+  Result<void> find_bookies() {
+    if (!compacts() && (arguments_.compact || !plan_.disk)) return {};
+    const auto full_disks = cleanup::read_full_disks(audit_log_path());
+    if (!full_disks) return full_disks.error();
+    auto found = BookieSet::find(context_, settings_.cluster, *full_disks);
+    if (!found) return compacts() || found.error().code() == Errc::kIo ? found.error() : Result<void>{};
+    bookies_.emplace(std::move(*found));
+    if (auto disk = cleanup::fullest_disk(bookies_->views()); disk && disk->used_bytes) plan_.disk = disk;
+    return {};
+  }
+
+  // Returns lines on what `removal` and --compact do to the bookies, and sets `is_refused_`.
+  std::string describe_bookies(const cleanup::Tally& removal) {
+    std::string text;
+    if (bookies_) bookies_->expect_removal(removal.frees.disk_bytes);
+    if (arguments_.compact) text += compacts() ? bookies_->preview() : std::string(kClusterUnproven);
+    if (!bookies_ || removal.subscriptions == 0) return text;
+    if (!arguments_.compact) text += bookies_->restart_advice();
+    is_refused_ = bookies_->removal_risks_data();
+    return text + bookies_->removal_warning();
+  }
+
+  // Like describe_bookies(), but reads them again, because a review can take hours. Fails if the removal is refused.
+  Result<std::string> check_bookies(const cleanup::Tally& removal) {
+    if (const auto read = bookies_ ? bookies_->read_again() : Result<void>{}; !read) return read.error();
+    const auto text = describe_bookies(removal);
+    if (!is_refused_) return text;
+    std::cout << text << std::flush;
+    return Error{Errc::kConfig, "nothing was removed. " + std::string(kRemovalRefused)};
+  }
+
+  // Takes the place of the confirmation with --yes. A dry run doubles the requests, so it runs only if it matters.
+  Result<void> announce(Preview& preview) {
+    cleanup::Tally removal{
+        static_cast<std::size_t>(std::ranges::count_if(plan_.removals(), &cleanup::PlannedRemoval::approved)), {}};
+    if (bookies_ && bookies_->depends_on_removal()) {
+      const auto effects = preview.of_approved();
+      if (!effects) return effects.error();
+      removal.frees = effects->removed.frees;
+    }
+    const auto text = check_bookies(removal);
+    if (!text) return text.error();
+    std::cout << *text << std::flush;
+    return {};
+  }
+
+  // The audit log tells the next run which bookies need a restart. A run finds those in its own folder by itself.
+  std::string compact_command() const {
+    const bool is_found = arguments_.audit_log.empty() && !std::filesystem::path(arguments_.plan).has_parent_path();
+    return "  " + settings_.compact_command(is_found ? "" : audit_log_path()) + "\n";
+  }
+
+  // Prints the outcome of --compact. Returns `compacted`.
+  bool report_compaction(bool compacted) const {
+    if (!compacts()) {
+      std::cout << "\n" << kClusterUnproven << "If it is, compact without the plan:\n" << compact_command();
+      return false;
+    }
+    std::cout << "\n" << bookies_->summary();
+    if (!compacted)
+      std::cout << "\nNot every bookie is compacted and writable. Fix the problems above, and then run:\n"
+                << compact_command();
+    return compacted;
+  }
+
+  // Prints the next step after a removal without --compact. Returns false if a bookie has become read-only.
+  bool report_bookies() {
+    std::cout << "\nBookies keep deleted data on their disks until they compact it.";
+    if (!bookies_ || !bookies_->read_again() || !bookies_->has_admin_api()) {
+      std::cout << " To force that, see docs/disk-full.md#compact-the-bookies.\n";
+      return true;
+    }
+    const auto read_only = bookies_->newly_read_only();
+    const auto problems = read_only + bookies_->refusals();
+    std::cout << (problems.empty() ? " To force that:\n" : "\n" + problems + "Then force a compaction:\n")
+              << compact_command();
+    return read_only.empty();
+  }
 
   // Verifies the cluster, and reads the silences and the daemon's history.
   Result<void> connect() {
@@ -160,13 +245,18 @@ class Cleanup {
     return {};
   }
 
-  Result<cleanup::AuditLog> open_audit_log() const {
-    auto path = arguments_.audit_log;
-    if (path.empty()) path = (has_plan() ? arguments_.plan : "tidemark-cleanup") + ".audit.jsonl";
+  Result<void> open_audit_log() {
+    const auto path = audit_log_path();
     if (std::error_code ignored; std::filesystem::equivalent(path, arguments_.plan, ignored))
       return Error{Errc::kConfig, "--audit-log: " + path + " is the plan. Choose another file."};
     print("Audit log: " + path);
-    return cleanup::AuditLog::open(path, session_.url());
+    auto audit = cleanup::AuditLog::open(path, session_.url());
+    if (!audit) return audit.error();
+    access_ =
+        cleanup::WriteAccess{[this](const std::string& target) { return session_.send(http::Method::kDelete, target); },
+                             std::move(*audit), arguments_.rate};
+    context_.audit = &access_->audit;
+    return {};
   }
 
   cleanup::ExecuteSummary remove(Duration wait) {
@@ -274,7 +364,9 @@ class Cleanup {
   DaemonHistory history_;
   cleanup::ExecuteOptions options_;
   std::optional<cleanup::WriteAccess> access_;  // empty in a dry run
-  std::optional<Compaction> compaction_;
+  CompactionContext context_;
+  std::optional<BookieSet> bookies_;  // empty if they were not read
+  bool is_refused_ = false;
   std::set<const cleanup::PlannedRemoval*> removed_;
   std::set<std::string_view> namespaces_with_leftovers_;
 };
@@ -300,8 +392,11 @@ Result<int> run_cleanup(const CleanupArguments& arguments) {
   if (!session) return session.error();
   std::cout << *matches;
   Cleanup cleanup(arguments, *settings, *file, **session);
-  if (const auto prepared = cleanup.prepare(); !prepared) return prepared.error();
-  return cleanup.run(*wait);
+  const auto prepared = cleanup.prepare();
+  if (prepared) return cleanup.run(*wait);
+  if (!cleanup.is_refused()) return prepared.error();
+  print_error(prepared.error());
+  return kIncomplete;
 }
 
 }  // namespace
@@ -313,7 +408,7 @@ int main(int argc, char** argv) try {
   if (const auto status = program::parse_cleanup_command_line(argc, argv, arguments)) return *status;
   const auto status = program::run_cleanup(arguments);
   if (status) return *status;
-  std::cerr << "tidemark-cleanup: " << tidemark::formats::escape_lines(status.error().text()) << std::endl;
+  program::print_error(status.error());
   return program::exit_code_of(status.error());
 } catch (const std::exception& error) {
   std::cerr << "tidemark-cleanup: internal error: " << error.what() << std::endl;

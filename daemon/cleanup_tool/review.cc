@@ -101,7 +101,7 @@ class Review {
  public:
   Review(PlanFile& file, Preview& preview) : file_(file), plan_(file.plan), preview_(preview) {}
 
-  Result<void> run(const std::string& compaction) && {
+  Result<void> run(const BookieCheck& check_bookies) && {
     const auto count = isatty(STDIN_FILENO) != 0 ? plan_.groups.size() : 0;
     // If all groups were declined in an earlier run, this one can only be meant to reconsider them.
     asks_again_ = std::ranges::all_of(plan_.groups, [](const auto& one) { return answer_of(one) == Answer::kNo; });
@@ -111,7 +111,7 @@ class Review {
       say("Nothing is removed until you confirm at the end. Your answers are saved in the plan.");
     }
     while (true) {
-      const auto step = index < count ? ask_about(index) : confirm(compaction, count > 0);
+      const auto step = index < count ? ask_about(index) : confirm(check_bookies, count > 0);
       if (!step) return step.error();
       if (auto unchanged = file_.check_unchanged(); !unchanged) return unchanged;
       if (*step == Step::kBack) {
@@ -223,7 +223,7 @@ class Review {
     return Step::kNext;
   }
 
-  Result<Step> confirm(const std::string& compaction, bool can_go_back) {
+  Result<Step> confirm(const BookieCheck& check_bookies, bool can_go_back) {
     const auto effects = preview_.of_approved();
     if (!effects) return effects.error();
     std::cerr << "\n";
@@ -237,12 +237,14 @@ class Review {
       own.print_exceptions();
     }
     print_warnings(*effects);
-    std::cerr << compaction;
+    const auto bookies = check_bookies({count, effects->removed.frees});
+    if (!bookies) return bookies.error();
+    std::cerr << *bookies;
     if (!effects->outcomes.empty()) {
       say(cleanup::disk_estimate_text(plan_.disk, effects->removed.frees));
       say(fmt::format("Remove {} and free {}? Unread messages cannot be recovered.", counted(count, "subscription"),
                       to_text(effects->removed.frees)));
-    } else if (compaction.empty()) {
+    } else if (bookies->empty()) {
       return Step::kNext;  // There is nothing to confirm.
     }
     auto answer =
@@ -297,8 +299,8 @@ Result<std::string> approve_matching(const std::vector<std::string>& globs, Plan
   return text;
 }
 
-Result<void> review_and_confirm(PlanFile& file, Preview& preview, const std::string& compaction) {
-  return Review(file, preview).run(compaction);
+Result<void> review_and_confirm(PlanFile& file, Preview& preview, const BookieCheck& check_bookies) {
+  return Review(file, preview).run(check_bookies);
 }
 
 }  // namespace tidemark::daemon

@@ -1,6 +1,7 @@
 #pragma once
 // The ways in which a person approves removals, apart from editing the plan.
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -15,9 +16,13 @@ namespace tidemark::daemon {
 // name, and only if the plan lists that name once. Returns kConfig if a glob matches nothing.
 Result<std::string> approve_matching(const std::vector<std::string>& globs, PlanFile& file);
 
+// Returns escaped lines on what the approved removals and a compaction do to the bookies. An error refuses the
+// removals.
+using BookieCheck = std::function<Result<std::string>(const cleanup::Tally& removal)>;
+
 // If standard input is a terminal, asks about each group that has no answer yet, and saves the answers in `file`. Then
-// asks to confirm the approved removals and the `compaction`, which is its preview or empty. Returns kConfig if they
+// asks to confirm the approved removals and what `check_bookies` describes. Returns kConfig if they
 // are not confirmed. Writes to standard error.
-Result<void> review_and_confirm(PlanFile& file, Preview& preview, const std::string& compaction);
+Result<void> review_and_confirm(PlanFile& file, Preview& preview, const BookieCheck& check_bookies);
 
 }  // namespace tidemark::daemon

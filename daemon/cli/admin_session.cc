@@ -133,6 +133,10 @@ std::vector<std::string> AdminSession::configured_bookies() const {
   return {names.begin(), names.end()};
 }
 
+std::string AdminSession::bookie_url(const std::string& name) const {
+  return fetcher_->origin_of({{}, model::Target::kBookie, name, {}}).url();
+}
+
 cleanup::Reply AdminSession::get_from_bookie(const std::string& name, const std::string& path) {
   return send_to_bookie(name, path, {});
 }

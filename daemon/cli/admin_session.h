@@ -33,6 +33,8 @@ class AdminSession final : public cleanup::AdminApi {
 
   // Returns the "host:port" of each URL in clusters[].bookies.urls.
   std::vector<std::string> configured_bookies() const;
+  // Returns the URL, without a path, of the bookie `name` ("host:port").
+  std::string bookie_url(const std::string& name) const;
   // Send a request to the bookie `name` ("host:port"), without credentials or a TLS client certificate. They follow no
   // redirect.
   cleanup::Reply get_from_bookie(const std::string& name, const std::string& path);

@@ -379,7 +379,7 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
   add_globs(app, "--approve", arguments.approve,
             "Approve the plan's subscriptions whose whole name matches (repeatable)")
       ->needs("plan");
-  app.add_flag("--compact", arguments.compact, "After the removals, force a compaction on one bookie at a time");
+  app.add_flag("--compact", arguments.compact, "After the removals, compact each bookie where that is safe");
   app.add_option("--rate", arguments.rate, "Maximum removals per second (default: 100)");
   add_text(app, "--max-age", "TIME", arguments.max_age, "Refuse an older plan (default: 7d)");
   add_text(app, "--audit-log", "FILE", arguments.audit_log,
@@ -401,7 +401,7 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
 
 Exit status:
   0  Every approved subscription was removed, skipped or already gone
-  1  A check, removal or compaction failed, or the run stopped early
+  1  A step failed or was refused, a bookie is left read-only, or the run stopped early
   2  Nothing changed: wrong arguments, plan or cluster, or no confirmation
   3  Nothing changed: the cluster did not respond or rejected the credentials)");
   try {

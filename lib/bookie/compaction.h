@@ -1,5 +1,5 @@
 #pragma once
-// Decodes the responses about a bookie's garbage collection and compaction. The functions are thread-safe, and fail
+// Decodes the response about a bookie's garbage collection and compaction. The function is thread-safe, and fails
 // with kMalformed or kTruncated for invalid JSON.
 
 #include <cstdint>
@@ -9,17 +9,6 @@
 #include "base/result.h"
 
 namespace tidemark::bookie {
-
-// The initial values are BookKeeper's defaults.
-struct CompactionSettings {
-  double minor_threshold = 0.2;  // minor compaction rewrites the entry logs with a smaller share of live data
-  double major_threshold = 0.8;  // the same for major compaction
-  std::int64_t max_log_bytes = std::int64_t{1} << 30;
-  std::int64_t disk_check_ms = 10'000;
-};
-
-// Decodes GET /api/v1/config/server_config.
-Result<CompactionSettings> decode_compaction_settings(std::string_view body);
 
 // The garbage collector of one ledger directory.
 struct Collector {

@@ -17,13 +17,17 @@ class Bookie(Broker):
         self.stale_usage = None  # replaces `usage` in the metrics
         self.events = [] if events is None else events
         self.puts = []  # (path, decoded body)
-        self.suspended = False
+        self.disk_bytes = DISK_BYTES  # of each directory
+        self.usage_after = 20  # of each directory after a major compaction
+        self.read_only = False
+        self.started = 1_700_000_000  # in Unix seconds
+        self.suspended = self.minor_suspended = False
         self.configuration = {"diskCheckInterval": "10"}
         self.run_length = 2  # A run lasts for this many requests of gc_details.
         self.hides_runs = False  # looks idle during a run
         self.repeats_runs = False
         self.skips_major = False
-        self.on_start = lambda: None
+        self.on_start = self.on_end = lambda: None
         self._remaining = self._major_runs = self._collections = 0
         self._major = False
 
@@ -39,21 +43,22 @@ class Bookie(Broker):
 
     def response_for(self, path):
         if path == "/metrics":
-            lines = ["bookie_SERVER_STATUS 1", f'bookie_THREAD_RUNTIME_count{{success="true"}} {self._collections}',
+            lines = [f"bookie_SERVER_STATUS {int(not self.read_only)}", f"process_start_time_seconds{{}} {self.started}",
+                     f'bookie_THREAD_RUNTIME_count{{success="true"}} {self._collections}',
                      *(f"bookie_ledger_dir_disk{i}_usage {usage}" for i, usage in enumerate(self.stale_usage or self.usage))]
             return 200, "text/plain", "\n".join([*lines, ""]).encode()
         if path == GC:
             self.start_run(self.puts[-1][1]["forceMajor"])
         elif path == RESUME:
-            self.suspended = False
+            self.suspended = self.minor_suspended = False
         elif path == DETAILS:
             self._advance()
         responses = {
             GC: "Triggered GC",
             RESUME: "Resumed",
             DETAILS: [{"forceCompacting": self._remaining > 0 and not self.hides_runs, "majorCompactionCounter": self._major_runs}] * len(self.usage),
-            f"{API}/info": {"freeSpace": round(sum(100 - usage for usage in self.usage) * DISK_BYTES / 100), "totalSpace": DISK_BYTES * len(self.usage)},
-            f"{GC}/suspend_compaction": {"isMajorGcSuspended": str(self.suspended).lower(), "isMinorGcSuspended": "false"},
+            f"{API}/info": {"freeSpace": round(sum(100 - usage for usage in self.usage) * self.disk_bytes / 100), "totalSpace": self.disk_bytes * len(self.usage)},
+            f"{GC}/suspend_compaction": {"isMajorGcSuspended": str(self.suspended).lower(), "isMinorGcSuspended": str(self.minor_suspended).lower()},
             "/api/v1/config/server_config": self.configuration,
         }
         return 200 if path in responses else 404, "application/json", json.dumps(responses.get(path)).encode()
@@ -64,9 +69,10 @@ class Bookie(Broker):
         if not ends:
             return
         self.events.append((self, "end"))
-        self._collections += 1
+        self._collections += len(self.usage)
         if self._major:
             self._major_runs += 1
-            self.usage = [20] * len(self.usage)
+            self.usage = [self.usage_after] * len(self.usage)
+        self.on_end()
         if self.repeats_runs:
             self.start_run()

@@ -9,6 +9,8 @@
 #include <fstream>
 #include <system_error>
 
+#include "formats/json/shape.h"
+
 namespace tidemark::cleanup {
 namespace {
 
@@ -19,7 +21,49 @@ bool ends_in_partial_line(const std::string& path) {
   return file.seekg(-1, std::ios::end) && file.get() != '\n';
 }
 
+constexpr std::string_view kFullDiskEvent = "disk_full";
+
+struct FullDiskEntry {
+  std::string event;
+  std::string bookie;
+  std::int64_t started_ms = 0;
+};
+
+Result<void> add_full_disks(const std::filesystem::path& path, FullDisks& found) {
+  static const auto shape = formats::Shape<FullDiskEntry>()
+                                .value<&FullDiskEntry::event>("event")
+                                .value<&FullDiskEntry::bookie>("bookie")
+                                .value<&FullDiskEntry::started_ms>("bookie_started_ms");
+  if (std::error_code ignored; !std::filesystem::is_regular_file(path, ignored)) return {};
+  std::ifstream file(path);
+  if (!file) {
+    return Error{Errc::kIo, path.string() +
+                                ": cannot read this audit log, which may list bookies that need a restart: " +
+                                std::generic_category().message(errno) + ". Make it readable, or move it away."};
+  }
+  for (std::string line; std::getline(file, line);) {
+    FullDiskEntry entry;
+    if (line.find(kFullDiskEvent) == std::string::npos || !read_shape("audit log", line, shape, entry)) continue;
+    if (entry.event == kFullDiskEvent) found[entry.bookie].insert(entry.started_ms);
+  }
+  return {};
+}
+
 }  // namespace
+
+Result<FullDisks> read_full_disks(const std::string& path) {
+  std::set<std::filesystem::path> files{path};
+  std::error_code ignored;
+  const auto folder = std::filesystem::absolute(path, ignored).parent_path();
+  for (const auto& entry : std::filesystem::directory_iterator(folder, ignored)) {
+    if (entry.path().string().ends_with(".audit.jsonl")) files.insert(entry.path());
+  }
+  FullDisks found;
+  for (const auto& file : files) {
+    if (const auto added = add_full_disks(file, found); !added) return added.error();
+  }
+  return found;
+}
 
 Result<AuditLog> AuditLog::open(const std::string& path, const std::string& url) {
   AuditLog audit;
@@ -51,6 +95,14 @@ Result<void> AuditLog::write(std::string_view event, std::string_view bookie, st
   begin_entry(json, event);
   json.member("bookie", bookie);
   json.member("request", request);
+  return end_entry(json);
+}
+
+Result<void> AuditLog::write_full_disk(std::string_view bookie, TimeMs started_ms) {
+  formats::JsonWriter json;
+  begin_entry(json, kFullDiskEvent);
+  json.member("bookie", bookie);
+  json.member("bookie_started_ms", started_ms);
   return end_entry(json);
 }
 

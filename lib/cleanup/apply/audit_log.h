@@ -1,7 +1,9 @@
 #pragma once
 
 #include <cstdio>
+#include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -11,8 +13,16 @@
 
 namespace tidemark::cleanup {
 
-// An append-only file with one JSON object per line. It is never read back: a repeated run gets the state of each
-// subscription from the brokers. Errors are kIo and name the file. Not thread-safe.
+// For each bookie that a run has found with a full disk, when that bookie had started. The times are Unix milliseconds
+// on the bookie's clock, or 0 if unknown.
+using FullDisks = std::map<std::string, std::set<TimeMs>>;
+
+// Reads the entries of AuditLog::write_full_disk() from `path` and from every *.audit.jsonl beside it, because each
+// plan has its own audit log. Missing files and damaged lines count as empty. Returns kIo if a file is unreadable.
+Result<FullDisks> read_full_disks(const std::string& path);
+
+// An append-only file with one JSON object per line. Removals are never read back: a repeated run gets the state of
+// each subscription from the brokers. Errors are kIo and name the file. Not thread-safe.
 class AuditLog {
  public:
   // Opens or creates the file and locks it against a concurrent run. Every entry includes `url`.
@@ -23,6 +33,8 @@ class AuditLog {
                      std::string_view reason);
   // The same for a request to `bookie` ("host:port") with the body `request`.
   Result<void> write(std::string_view event, std::string_view bookie, std::string_view request);
+  // The same for an entry of FullDisks.
+  Result<void> write_full_disk(std::string_view bookie, TimeMs started_ms);
 
  private:
   AuditLog() = default;

@@ -56,7 +56,10 @@ Result<void> ClusterReader::compare_topics(const Plan& plan, bool name_matches) 
       if (++failures == kMaxFailures) break;
     }
     if (!stored || stored->empty()) continue;
-    if (std::ranges::count(*stored, cursor.topic_created_ms) > 0) return {};
+    if (std::ranges::count(*stored, cursor.topic_created_ms) > 0) {
+      is_identified_ = true;
+      return {};
+    }
     doubt = Error{Errc::kConfig,
                   "the plan was written for another cluster: " + cursor.topic +
                       " has a different creation time here. Pass the right --url or --config, or write a new plan."};

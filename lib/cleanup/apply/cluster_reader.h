@@ -24,6 +24,9 @@ class ClusterReader {
   // Reads the broker settings and checks that `plan` was written for this cluster. Returns kConfig if it was not, or
   // if that cannot be verified. Call it before the other functions.
   Result<void> connect(const Plan& plan);
+  // True if a topic's creation time has proven that this is the plan's cluster. Otherwise only the cluster name
+  // matches, or none of the plan's topics exists. That is enough for removals, which are checked one by one.
+  bool is_identified() const { return is_identified_; }
 
   // Returns the topic's internal-info, or nullopt if the topic does not exist.
   Result<std::optional<pulsar::InternalInfo>> metadata(const std::string& topic);
@@ -42,6 +45,7 @@ class ClusterReader {
   AdminApi& api_;
   FunctionRegistry functions_;
   model::Snapshot settings_;
+  bool is_identified_ = false;
   std::set<std::string> prepared_namespaces_;
   std::map<std::string, std::set<std::string>> topics_by_namespace_;
 };

@@ -1,17 +1,21 @@
 """tidemark-cleanup --compact against fake bookies. tests/e2e/compact_test.py checks on real ones that the printed steps work."""
 import json
+import shlex
 import signal
 import subprocess
 
 import pytest
 
+from integration.daemon.cleanup.plan_file import GB, LongTopic, abandoned, after_removal, live
 from support.fake_bookie import API, DETAILS, GC, RESUME, Bookie
-from support.fake_broker import TOPOLOGY
+from support.fake_broker import TOPOLOGY, Topic
 from support.program import CLEANUP_BINARY, run_cleanup
 from support.security import Authority
 from support.waiting import TIMEOUT, wait_until
 
 APPLY = ("--apply", "--yes")
+HELM = {"isForceGCAllowWhenNoSpace": "true", "diskUsageLwmThreshold": "0.85", "majorCompactionThreshold": "0.8"}
+DELETE_ONLY = (GC, {"forceMajor": False, "forceMinor": False})
 
 
 @pytest.fixture
@@ -47,6 +51,7 @@ def test_dry_run_only_reads(target, full, other):
     result = run_cleanup(*target())
     assert result.code == 0, result
     assert f"{full.authority}: disk usage 92%; its suspended compaction will be resumed\n  {other.authority}: disk usage 70%\n" in result.out
+    assert all(text in result.out for text in ("can take hours", "compactionRateByEntries", "No space left on device"))
     assert full.methods == other.methods == {"GET"}
 
 
@@ -107,12 +112,83 @@ def test_skipped_compaction_is_a_failure(target, full):
     assert result.code == 1 and "skipped the major compaction" in result.out, result
 
 
-@pytest.mark.parametrize("usage, minor_passes", [(99.9, [False]), (99, [False, True])])
-def test_compaction_that_could_fill_the_disk_is_neither_forced_nor_resumed(target, full, usage, minor_passes):
-    full.usage, full.suspended = [usage], True
+def test_stopped_garbage_collection_leads_to_a_replacement(target, full):
+    full.skips_major = True
+    full.override("/metrics", body="bookie_SERVER_STATUS 1\nbookie_ledger_dir_disk0_usage 92\n")
     result = run_cleanup(*target(), *APPLY)
-    assert result.code == 1 and "Too little room" in result.out, result
-    assert full.puts == [(GC, {"forceMajor": False, "forceMinor": minor}) for minor in minor_passes]
+    assert result.code == 1 and "Nothing repairs an entry log, so replace" in result.out, result
+
+
+def test_compaction_that_producers_could_starve_is_neither_forced_nor_resumed(target, full, other):
+    """Much is free, but only 0.75 GB of it is above the limit."""
+    full.usage, full.disk_bytes, full.suspended = [85], 15 * GB, True
+    result = run_cleanup(*target(), *APPLY)
+    assert result.code == 1 and "could fill the disk" in result.out, result
+    assert (full.puts, other.usage) == ([DELETE_ONLY], [20, 20])
+
+
+def test_deleting_unused_entry_logs_can_make_room(target, full):
+    full.usage, full.disk_bytes = [85], 15 * GB
+    full.on_end = lambda: setattr(full, "usage", [min(50, *full.usage)])
+    assert (run_cleanup(*target(), *APPLY).code, full.puts[0], full.usage) == (0, DELETE_ONLY, [20])
+
+
+@pytest.mark.parametrize("second_log", ["first.audit.jsonl", "second.audit.jsonl"])
+def test_full_disk_needs_room_and_a_restart(target, full, second_log):
+    full.usage = [99]
+    first = run_cleanup(*target(), *APPLY, "--audit-log", "first.audit.jsonl")
+    assert first.code == 1 and "then restart the bookie" in first.out and "--audit-log first.audit.jsonl" in first.out, first
+    full.usage = [60]
+    second = run_cleanup(*target(), *APPLY, "--audit-log", second_log)
+    assert (second.code, full.puts) == (1, []) and "Restart the bookie now" in second.out, second
+    full.started += 600
+    assert (run_cleanup(*target(), *APPLY, "--audit-log", second_log).code, full.usage) == (0, [20])
+
+
+def test_restart_without_room_is_not_enough(target, full):
+    full.usage = [99]
+    for _ in range(2):
+        full.started += 600
+        assert run_cleanup(*target(), *APPLY).code == 1
+    full.usage = [60]
+    assert (run_cleanup(*target(), *APPLY).code, full.puts) == (1, [])
+
+
+def test_full_disk_is_remembered_without_a_confirmation(target, full):
+    full.usage = [99]
+    run_cleanup(*target(), "--apply", answer="no\n")
+    full.usage = [60]
+    assert (run_cleanup(*target(), *APPLY).code, full.puts) == (1, [])
+
+
+def test_disk_that_ends_full_stops_the_run(target, full, other):
+    full.usage_after, full.suspended = 100, True
+    result = run_cleanup(*target(), *APPLY)
+    assert (result.code, other.puts, full.suspended) == (1, [], True) and "then restart the bookie" in result.out, result
+
+
+def test_writable_bookie_that_ends_read_only_stops_the_run(target, full, other):
+    full.configuration["diskUsageLwmThreshold"], full.usage_after = "0.85", 90
+    full.on_end = lambda: setattr(full, "read_only", True)
+    result = run_cleanup(*target(), *APPLY)
+    assert (result.code, other.puts) == (1, []) and "Restart it to make it writable" in result.out, result
+
+
+def test_bookie_that_stays_read_only_is_a_failure(target, full, other):
+    full.usage, full.usage_after, full.read_only = [96], 96, True
+    result = run_cleanup(*target(), *APPLY)
+    assert (result.code, other.usage) == (1, [20, 20]) and "Remove more data" in result.out, result
+
+
+@pytest.mark.parametrize("ensemble, order", [(2, "start start end end"), (1, "start end start end")])
+def test_next_bookie_starts_early_only_while_writes_fail(target, broker, full, other, ensemble, order):
+    broker.configuration["managedLedgerDefaultEnsembleSize"] = str(ensemble)
+    full.run_length = 8
+    for bookie, usage in ((full, 96), (other, 95.5)):
+        bookie.usage, bookie.read_only = [usage], True
+        bookie.on_start = lambda bookie=bookie: setattr(bookie, "read_only", False)
+    result = run_cleanup(*target(), *APPLY)
+    assert (result.code, " ".join(event for _, event in full.events)) == (0, order), result
 
 
 def test_failed_resume_is_a_failure(target, full):
@@ -167,3 +243,75 @@ def test_bookies_get_no_client_certificate(target, tmp_path, require_client):
     with Bookie(80, tls=authority.server(require_client=require_client)) as bookie:
         result = run_cleanup(*target(tls=tls, bookies={"urls": [bookie.url]}), *APPLY)
     assert (result.code, bool(bookie.requests)) == ((1, False) if require_client else (0, True)), result
+
+
+@pytest.fixture
+def planned(cleanup, broker, full):
+    """A function that plans the removal of a leak of `gb` gigabytes, on a cluster whose only bookie is `full`."""
+    broker.configuration.update(managedLedgerDefaultEnsembleSize="1", managedLedgerDefaultWriteQuorum="1")
+
+    def plan(gb):
+        cleanup.plan(LongTopic("orders", abandoned("old", 100 * gb + 50), live()), arguments=[f"--set=clusters.0.bookies.urls.0={full.url}"])
+    return plan
+
+
+def test_compaction_is_offered_only_with_the_admin_api(cleanup, planned, full):
+    planned(gb=1)
+    assert "--apply --compact" in cleanup.summary
+    full.override("/api/.*", status=404, body="")
+    planned(gb=1)
+    assert "httpServerEnabled=true" in cleanup.summary
+    assert "--compact" not in cleanup.summary + cleanup.file.read_text() + cleanup.apply(removed=1)
+
+
+def test_compaction_is_not_offered_without_bookies(cleanup):
+    cleanup.plan()
+    assert "--compact" not in cleanup.summary + cleanup.file.read_text() + cleanup.apply(removed=1)
+
+
+def test_cluster_without_any_topic_of_the_plan_is_not_compacted(cleanup, broker, planned, full):
+    planned(gb=1)
+    broker.topics = [Topic("unrelated", live())]
+    result = cleanup.run(*APPLY, "--compact")
+    assert (result.code, full.puts) == (1, []) and "the plan's cluster" in result.out, result
+
+
+def test_disk_that_is_full_before_the_removal_needs_a_restart(cleanup, broker, planned, full):
+    full.usage = [99]
+    planned(gb=19)
+    after_removal(broker, 1, lambda: setattr(full, "usage", [60]))
+    out = cleanup.apply(removed=1)
+    assert "Stop the producers" in out.partition("[1/1]")[0]
+    assert (run_cleanup(*shlex.split(out.splitlines()[-1])[1:], "--yes").code, full.puts) == (1, [])
+
+
+@pytest.mark.parametrize("compact", [[], ["--compact"]])
+@pytest.mark.parametrize("gb, warns", [(1, True), (19, False)])
+def test_removal_that_can_leave_a_bookie_read_only_has_a_warning(cleanup, planned, full, compact, gb, warns):
+    full.usage = [94.2]
+    full.configuration.update(HELM)
+    planned(gb)
+    assert ("stays read-only" in cleanup.summary) == warns
+    for text in (cleanup.run(*compact).out, cleanup.review("no", arguments=compact, code=2)):
+        assert ("stays read-only" in text, "Free about 12.1 GB more" in text) == (warns, warns), text
+        assert f"{full.url}{GC}/suspend_compaction" in text and "To resume it" in text
+
+
+def test_bookie_that_becomes_read_only_after_a_removal_is_a_failure(cleanup, broker, planned, full):
+    full.usage = [94.2]
+    full.configuration.update(HELM)
+    planned(gb=1)
+    after_removal(broker, 1, lambda: setattr(full, "read_only", True))
+    result = cleanup.run(*APPLY)
+    assert result.code == 1 and "Restart it to make it writable" in result.out, result
+
+
+def test_removal_waits_for_a_suspension_if_the_bookie_could_fill_its_own_disk(cleanup, broker, planned, full):
+    full.usage, full.disk_bytes = [91], 15 * GB
+    full.configuration.update(HELM)
+    planned(gb=1)
+    assert "would be refused" in cleanup.run().out
+    result = cleanup.run(*APPLY)
+    assert (result.code, broker.removed) == (1, []) and "suspend_compaction" in result.out, result
+    full.suspended = full.minor_suspended = True
+    cleanup.apply(removed=1)

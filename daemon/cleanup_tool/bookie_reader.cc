@@ -1,0 +1,59 @@
+#include "daemon/cleanup_tool/bookie_reader.h"
+
+#include "bookie/admin_api.h"
+#include "detect/rules/disk/disks.h"
+#include "inventory/bookies.h"
+
+namespace tidemark::daemon {
+namespace {
+
+// Keeps what a model::BookieView omits. The inventory has already accepted `body`.
+void add_details(pulsar::Endpoint endpoint, const std::string& body, BookieReading& reading) {
+  if (endpoint == pulsar::Endpoint::kBookieCollectors) reading.collectors = bookie::decode_collectors(body).value();
+  if (endpoint != pulsar::Endpoint::kBookieConfiguration) return;
+  if (const auto interval = bookie::decode_configuration(body).value().disk_check_interval)
+    reading.disk_check_interval = *interval;
+}
+
+}  // namespace
+
+double BookieReading::usage() const { return detect::usage_of(view).value_or(0); }
+
+bool BookieReading::is_suspended() const {
+  return view.compaction.major_suspended == true || view.compaction.minor_suspended == true;
+}
+
+// A bookie without JVM metrics reports its start only until its first major compaction.
+TimeMs BookieReading::started_ms() const {
+  if (view.started_ms) return *view.started_ms;
+  return !collectors.empty() && collectors.front().major_runs == 0 ? collectors.front().major_ms : 0;
+}
+
+BookieReading read_bookie(AdminSession& session, const std::string& name) {
+  // With a single name, this never requests list_bookies, which can block a bookie's HTTP server.
+  inventory::Bookies known;
+  const auto now = SystemClock{}.now();
+  known.begin_poll(now);
+  BookieReading reading;
+  for (auto due = known.due({name}); !due.empty(); due = known.due({name})) {
+    for (const auto& request : due) {
+      const auto reply = session.get_from_bookie(name, request.path);
+      const auto ingested =
+          known.ingest({now, request.target, name, request.path, reply.status, reply.body}, request.endpoint);
+      const bool is_optional = request.endpoint == pulsar::Endpoint::kBookieSuspension;  // since BookKeeper 4.16
+      if (ingested && reply.status == 200) {
+        add_details(request.endpoint, reply.body, reading);
+      } else if (!is_optional && reading.error.empty()) {
+        reading.error = ingested ? reply.error.text() : ingested.error().text();
+      }
+    }
+  }
+  auto& view = reading.view = known.views().front();
+  if (!reading.error.empty()) view.capacity_bytes.reset();
+  // The metrics are as old as the last disk check. The admin API is current, but sums up all directories.
+  if (view.has_admin_api() && view.free_bytes && view.dir_usage_ratio.size() == 1)
+    view.dir_usage_ratio.begin()->second = bookie::Info{*view.free_bytes, *view.capacity_bytes}.usage_ratio();
+  return reading;
+}
+
+}  // namespace tidemark::daemon

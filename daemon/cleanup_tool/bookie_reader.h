@@ -1,0 +1,31 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/time.h"
+#include "bookie/compaction.h"
+#include "daemon/cli/admin_session.h"
+#include "model/snapshot.h"
+
+namespace tidemark::daemon {
+
+// The state of a bookie at one time.
+struct BookieReading {
+  model::BookieView view;  // has_admin_api() is true only if every request that a compaction needs has succeeded
+  std::vector<bookie::Collector> collectors;
+  Duration disk_check_interval{10'000};
+  std::string error;  // of the first request that failed, or empty; not escaped
+
+  // The usage ratio (0 to 1) of the fullest ledger directory, or 0 if it is unknown.
+  double usage() const;
+  bool is_read_only() const { return view.state() == model::BookieState::kReadOnly; }
+  bool is_suspended() const;
+  // When the process started, in Unix milliseconds on the bookie's clock, or 0 if that is unknown.
+  TimeMs started_ms() const;
+};
+
+// Reads the bookie `name` ("host:port") with blocking GET requests.
+BookieReading read_bookie(AdminSession& session, const std::string& name);
+
+}  // namespace tidemark::daemon

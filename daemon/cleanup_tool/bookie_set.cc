@@ -1,0 +1,275 @@
+#include "daemon/cleanup_tool/bookie_set.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <functional>
+
+#include "detect/rules/bookie/outage.h"
+#include "formats/text/display_text.h"
+#include "formats/text/escape.h"
+#include "inventory/topology.h"
+#include "pulsar/cluster_responses.h"
+
+namespace tidemark::daemon {
+namespace {
+
+// Prints each distinct note once, with the names of its bookies.
+std::string format_notes(const std::vector<BookieCompactor>& bookies,
+                         const std::function<std::string(const BookieCompactor&)>& note_of) {
+  std::vector<cleanup::BookieNote> notes;
+  notes.reserve(bookies.size());
+  for (const auto& bookie : bookies) notes.push_back({bookie.name(), note_of(bookie)});
+  std::string text;
+  for (const auto& line : cleanup::lines_of(notes)) text += formats::escape_unprintable(line) + "\n";
+  return text;
+}
+
+std::string format_disk_usage(double ratio) { return ratio > 0 ? fmt::format("{:.0f}%", 100 * ratio) : "unknown"; }
+
+std::string note_before_compaction(const BookieCompactor& bookie) {
+  const auto check = bookie.check();
+  if (check.is_safe()) return check.caution;
+  if (!check.may_delete_unused_logs()) return "Will not be compacted. " + bookie.refusal();
+  return "Will not be compacted, unless deleting its unused entry logs frees enough. " + bookie.refusal();
+}
+
+std::string threshold_advice(const BookieReading& bookie) {
+  constexpr double kStillFull = 0.8;
+  constexpr double kAdvisedThreshold = 0.8;
+  const auto threshold = bookie.view.compaction.major_threshold.value_or(kAdvisedThreshold);
+  auto changed = bookie.view;
+  changed.compaction.major_threshold = kAdvisedThreshold;
+  if (bookie.usage() < kStillFull || threshold >= kAdvisedThreshold || !cleanup::check_compaction(changed).is_safe())
+    return {};
+  return fmt::format(
+      "Compaction skips entry logs with at least {:.0f}% live data. If you expected more space, set "
+      "majorCompactionThreshold={} in bookkeeper.conf, restart one bookie at a time, and compact again.",
+      100 * threshold, kAdvisedThreshold);
+}
+
+std::string note_after_compaction(const BookieCompactor& bookie) {
+  if (bookie.is_running()) return "Its compaction continues on its own.";
+  const auto& latest = bookie.latest();
+  if (!bookie.is_compacted() && !bookie.refusal().empty()) return "Not compacted. " + bookie.refusal();
+  if (bookie.check().needs_restart()) return bookie.refusal();
+  std::vector<std::string> steps;
+  if (latest.is_read_only()) steps.push_back(cleanup::read_only_advice(latest.view));
+  if (bookie.is_compacted()) steps.push_back(threshold_advice(latest));
+  std::erase(steps, "");
+  return fmt::to_string(fmt::join(steps, " "));
+}
+
+std::string format_disk_changes(const BookieCompactor& bookie) {
+  auto before = bookie.first().view.dir_usage_ratio;
+  auto after = bookie.latest().view.dir_usage_ratio;
+  auto dirs = before;
+  dirs.insert(after.begin(), after.end());
+  if (bookie.is_running()) after.clear();
+  std::string text;
+  for (const auto& [dir, unused] : dirs) {
+    const auto disk = dirs.size() > 1 ? bookie.name() + " " + dir : bookie.name();
+    text += fmt::format("  {}: {} -> {}{}\n", formats::one_line(disk), format_disk_usage(before[dir]),
+                        format_disk_usage(after[dir]), bookie.latest().is_read_only() ? ", read-only" : "");
+  }
+  return text;
+}
+
+// Fails if the bookie's compaction has done harm, which the next one could repeat on another copy of the data.
+Result<void> check_outcome(const BookieCompactor& bookie) {
+  if (!bookie.was_forced() || bookie.is_running()) return {};
+  if (bookie.check().needs_restart()) return Error{Errc::kIo, "the disk of " + bookie.name() + " is full"};
+  if (bookie.became_read_only()) return Error{Errc::kIo, bookie.name() + " has become read-only"};
+  return {};
+}
+
+}  // namespace
+
+Result<BookieSet> BookieSet::find(const CompactionContext& context, const settings::Cluster& cluster,
+                                  const cleanup::FullDisks& full_disks) {
+  auto& session = context.session;
+  inventory::Options options;
+  options.bookies = session.configured_bookies();
+  options.bookie_metrics_port = cluster.bookies.metrics_port;
+  inventory::Topology topology(options);
+  BookieSet set(context);
+  if (options.bookies.empty()) {
+    const auto listed = session.read(pulsar::fixed_path(pulsar::Endpoint::kBookies), pulsar::decode_bookies);
+    if (!listed) return listed.error().at("cannot list the bookies, and clusters[].bookies.urls is not set");
+    topology.ingest_bookies(*listed);
+    set.is_complete_ = true;
+  }
+  if (topology.bookies().empty())
+    return Error{Errc::kConfig, session.url() + " lists no bookies. Set clusters[].bookies.urls, or omit --compact."};
+  if (const auto& host = topology.shared_bookie_host(); !host.empty()) {
+    set.is_complete_ = false;
+    set.unlisted_ =
+        fmt::format("Several bookies run on {}, but only one port is known. List all in clusters[].bookies.urls.\n",
+                    formats::one_line(host));
+  }
+  for (const auto& name : topology.bookies()) {
+    const auto starts = full_disks.find(name);
+    auto& bookie =
+        set.bookies_.emplace_back(context, name, starts == full_disks.end() ? std::set<TimeMs>{} : starts->second);
+    if (const auto read = bookie.read(); !read) return read.error();
+  }
+  set.sort();
+  return set;
+}
+
+void BookieSet::sort() {
+  std::ranges::stable_sort(bookies_, std::greater{}, [](const auto& bookie) { return bookie.first().usage(); });
+}
+
+std::vector<model::BookieView> BookieSet::views() const {
+  std::vector<model::BookieView> views(bookies_.size());
+  std::ranges::transform(bookies_, views.begin(), [](const auto& bookie) { return bookie.latest().view; });
+  return views;
+}
+
+bool BookieSet::has_admin_api() const { return std::ranges::any_of(views(), &model::BookieView::has_admin_api); }
+
+Result<void> BookieSet::read_again() {
+  for (auto& bookie : bookies_) {
+    if (!bookie.first().view.reachable || bookie.is_running()) continue;
+    if (auto read = bookie.read(); !read) return read;
+  }
+  sort();
+  return {};
+}
+
+bool BookieSet::depends_on_removal() const {
+  return std::ranges::any_of(bookies_, [](const BookieCompactor& bookie) {
+    const auto check = bookie.check();
+    return check.verdict == cleanup::CompactionVerdict::kStaysReadOnly || check.starts_by_itself;
+  });
+}
+
+void BookieSet::expect_removal(std::int64_t freed_bytes) {
+  const auto cluster = views();
+  for (auto& bookie : bookies_)
+    bookie.expect_usage(cleanup::usage_after_compaction(bookie.latest().view, cluster, freed_bytes));
+}
+
+std::string BookieSet::removal_warning() const {
+  const auto note_of = [](const BookieCompactor& bookie) {
+    const auto check = bookie.check();
+    return check.starts_by_itself ? check.advice + check.caution : "";
+  };
+  const auto notes = format_notes(bookies_, note_of);
+  if (notes.empty()) return {};
+  auto text =
+      "Warning: After the removal, these bookies compact on their own, because of isForceGCAllowWhenNoSpace.\n" + notes;
+  std::string commands;
+  for (const auto& bookie : bookies_) {
+    if (note_of(bookie).empty()) continue;
+    if (!bookie.latest().view.compaction.major_suspended)  // before BookKeeper 4.16
+      return text + "To prevent that, first set isForceGCAllowWhenNoSpace=false, and restart one bookie at a time.\n";
+    commands += fmt::format(
+        "  curl --fail -X PUT -d '{{\"suspendMajor\":true,\"suspendMinor\":true}}' {}\n",
+        formats::shell_word(context_->session.bookie_url(bookie.name()) + "/api/v1/bookie/gc/suspend_compaction"));
+  }
+  return text + "To prevent that, suspend their compaction first:\n" + commands +
+         "To resume it, run tidemark-cleanup with --compact, which does so once it is safe. A restart also resumes "
+         "it.\n";
+}
+
+bool BookieSet::removal_risks_data() const {
+  return std::ranges::any_of(bookies_, [](const BookieCompactor& bookie) {
+    const auto check = bookie.check();
+    return check.starts_by_itself && check.risks_data();
+  });
+}
+
+std::string BookieSet::preview() const {
+  std::string text = "Bookies to compact:\n";
+  for (const auto& bookie : bookies_) {
+    const bool resumes = bookie.latest().is_suspended() && bookie.check().is_safe();
+    text += fmt::format("  {}: disk usage {}{}\n", formats::one_line(bookie.name()),
+                        format_disk_usage(bookie.latest().usage()),
+                        resumes ? "; its suspended compaction will be resumed" : "");
+  }
+  text += format_notes(bookies_, note_before_compaction) + unlisted_;
+  if (!has_admin_api()) return text;
+  return text +
+         "A compaction cannot be stopped, and can take hours. The bookie setting compactionRateByEntries limits its "
+         "rate.\n"
+         "First restart any bookie that has logged \"No space left on device\", or the compaction can destroy "
+         "messages.\n";
+}
+
+std::string BookieSet::refusals() const { return format_notes(bookies_, &BookieCompactor::refusal); }
+
+std::string BookieSet::restart_advice() const {
+  return format_notes(
+      bookies_, [](const BookieCompactor& bookie) { return bookie.check().needs_restart() ? bookie.refusal() : ""; });
+}
+
+std::string BookieSet::newly_read_only() const {
+  return format_notes(bookies_, [](const BookieCompactor& bookie) {
+    return bookie.became_read_only() ? cleanup::read_only_advice(bookie.latest().view) : "";
+  });
+}
+
+bool BookieSet::compact() {
+  if (const auto done = compact_all(); !done) {
+    stopped_ =
+        fmt::format("Compaction stopped: {}. No further bookie was started.\n", formats::one_line(done.error().text()));
+  }
+  // Bookies also change on their own, and the summary must show how each one has ended.
+  const bool is_current = context_->sleep(Duration{0}) && read_again();
+  return is_current && stopped_.empty() && unlisted_.empty() &&
+         std::ranges::all_of(bookies_, [](const BookieCompactor& bookie) {
+           return bookie.is_compacted() && bookie.latest().view.state() == model::BookieState::kWritable;
+         });
+}
+
+// If the ensemble size is unknown, one read-only bookie may be enough.
+bool BookieSet::writes_fail() const {
+  model::Snapshot snapshot;
+  snapshot.bookies = views();
+  snapshot.has_all_bookies = is_complete_;
+  const auto path = pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration);
+  if (auto defaults = context_->session.read(path, pulsar::decode_runtime_configuration))
+    snapshot.defaults = std::move(*defaults);
+  return detect::WriteCapacity(snapshot).spare().value_or(-1) < 0;
+}
+
+Result<void> BookieSet::compact_all() {
+  // A broker removes ledgers from the topic's metadata first, and deletes them in the background.
+  constexpr Duration kLedgerDeletion{2000};
+  if (auto paused = context_->pause(kLedgerDeletion); !paused) return paused;
+  if (auto read = read_again(); !read) return read;
+  context_->out << "Compacting the bookies\n" << std::flush;
+  // One compacted entry log can make a bookie writable, but all of them can take hours.
+  for (auto& bookie : bookies_) {
+    if (!bookie.latest().is_read_only() || !writes_fail()) continue;
+    if (auto done = bookie.make_writable(); !done) return done;
+    if (auto harmless = check_outcome(bookie); !harmless) return harmless;
+  }
+  // Let the running compactions end before the next one starts. An interrupted cleanup may also have left one.
+  for (auto& bookie : bookies_) {
+    if (bookie.is_running()) {
+      if (auto done = bookie.compact(); !done) return done;
+      if (auto harmless = check_outcome(bookie); !harmless) return harmless;
+    } else if (bookie.check().is_safe() &&
+               std::ranges::any_of(bookie.latest().collectors, &bookie::Collector::forced)) {
+      if (auto idle = bookie.wait_until_idle(); !idle) return idle;
+    }
+  }
+  for (auto& bookie : bookies_) {
+    if (auto done = bookie.compact(); !done) return done;
+    if (auto harmless = check_outcome(bookie); !harmless) return harmless;
+  }
+  return {};
+}
+
+std::string BookieSet::summary() const {
+  std::string disks;
+  for (const auto& bookie : bookies_) disks += format_disk_changes(bookie);
+  if (!disks.empty()) disks.insert(0, "Disk usage before and after:\n");
+  return stopped_ + format_notes(bookies_, note_after_compaction) + unlisted_ + disks;
+}
+
+}  // namespace tidemark::daemon

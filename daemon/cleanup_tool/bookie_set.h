@@ -1,0 +1,66 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "cleanup/apply/audit_log.h"
+#include "daemon/cleanup_tool/bookie_compactor.h"
+#include "model/snapshot.h"
+#include "settings/settings.h"
+
+namespace tidemark::daemon {
+
+// The bookies of the cluster that tidemark-cleanup changes. All text is escaped for a terminal, and is empty or ends
+// with a line feed. Methods with a Result fail if the audit log cannot be written. Not thread-safe.
+class BookieSet {
+ public:
+  // Finds the bookies as a scan does, and reads them with GET requests. Fails if none is found. `context` must outlive
+  // the result.
+  static Result<BookieSet> find(const CompactionContext& context, const settings::Cluster& cluster,
+                                const cleanup::FullDisks& full_disks);
+
+  // Returns the latest readings, fullest first.
+  std::vector<model::BookieView> views() const;
+  bool has_admin_api() const;
+
+  // Reads the bookies that have responded again.
+  Result<void> read_again();
+  // True if the size of a removal can change what the other methods return.
+  bool depends_on_removal() const;
+  // Takes into account that a removal is about to free `freed_bytes`, counting all copies.
+  void expect_removal(std::int64_t freed_bytes);
+
+  // Warns about the bookies that a removal makes compact on their own, and says how to prevent that.
+  std::string removal_warning() const;
+  // True if one of those compactions could destroy messages.
+  bool removal_risks_data() const;
+  // Describes what compact() would do, and how to fix each bookie that it would refuse.
+  std::string preview() const;
+  // Returns how to fix each bookie that must not be compacted now.
+  std::string refusals() const;
+  // Returns the refusals of the bookies that may be damaged. A removal lets them accept writes again.
+  std::string restart_advice() const;
+  // Returns the next step for each bookie that was writable when it was first read, and is read-only now.
+  std::string newly_read_only() const;
+
+  // Compacts the bookies that are safe, fullest first. Returns true if all were compacted and none is read-only.
+  bool compact();
+  // Returns the next step for each bookie that needs one after compact(), and each disk's usage before and after.
+  std::string summary() const;
+
+ private:
+  explicit BookieSet(const CompactionContext& context) : context_(&context) {}
+  void sort();
+  bool writes_fail() const;
+  Result<void> compact_all();
+
+  const CompactionContext* context_;
+  std::vector<BookieCompactor> bookies_;
+  bool is_complete_ = false;  // `bookies_` has every bookie in the brokers' list
+  std::string unlisted_;      // a line about bookies whose HTTP port is unknown, or empty
+  std::string stopped_;       // lines that say why compact() stopped early, or empty
+};
+
+}  // namespace tidemark::daemon
