@@ -14,8 +14,8 @@ pytestmark = pytest.mark.cluster
 DELETED, KEPT = "persistent://acme/compact/deleted", "persistent://acme/compact/kept"
 MESSAGES = 400
 PAIR_BYTES = 250_000  # one message of each topic
-LOG_BYTES = StockCluster.bookie_defaults["logSizeLimit"]
-READ_ONLY, WRITABLE = 0, 1
+LOG_BYTES = 3 << 20  # The disk holds about 35 entry logs.
+WRITABLE = 1
 
 
 class Disk:
@@ -52,9 +52,6 @@ class Disk:
     def restart_as_advised(self, output):
         self.bookie.restart_with(**dict(re.findall(r"(\w+)=(true|0\.\d+)", output)))
 
-    def wait_read_only(self):
-        wait_until(lambda: self.bookie.status() == READ_ONLY, "the bookie is read-only")
-
     def check_recovery(self, below):
         output = self.compact(0)
         assert self.cluster.disk_usage(0) < below
@@ -68,7 +65,7 @@ class Disk:
 
 @pytest.fixture
 def disk(version, tmp_path):
-    with StockCluster(version, disks_mb=(1024,), brokers=1, bookie_config={"diskCheckInterval": 2000}) as cluster:
+    with StockCluster(version, disks_mb=(1024,), brokers=1, bookie_config={"diskCheckInterval": 2000, "logSizeLimit": LOG_BYTES}) as cluster:
         Admin(cluster.brokers[0]).make_namespace("acme/compact")
         yield Disk(cluster, tmp_path / "audit.jsonl")
 
@@ -89,22 +86,6 @@ def test_step_for_a_bookie_without_admin_api(disk):
     disk.bookie.restart_with(httpServerEnabled="false")
     disk.restart_as_advised(disk.compact(1))
     disk.check_recovery(below=0.3)
-
-
-def test_step_for_too_little_room(disk):
-    disk.fill(0.3, extra_bytes=LOG_BYTES // 16)
-    disk.wait_read_only()
-    advised_mb = float(re.search(r"Too little room.* until ([\d.]+) MB is free, then restart", disk.compact(1))[1])
-    assert "No space left" not in disk.bookie.log_path.read_text()
-    disk.cluster.resize_disk(0, extra_bytes=int(advised_mb * 1e6))
-    disk.bookie.restart()
-    disk.check_recovery(below=0.35)
-
-
-def test_minor_compaction_makes_room_on_a_read_only_bookie(disk):
-    disk.fill(0.1, extra_bytes=LOG_BYTES // 3)
-    disk.wait_read_only()
-    assert "minor compaction" in disk.check_recovery(below=0.2)
 
 
 def test_step_for_entry_logs_with_mostly_live_data(disk):

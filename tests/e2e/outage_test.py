@@ -54,9 +54,11 @@ def test_guide_ends_the_outage_without_more_disk_space(version, tmp_path):
         planned = run("plan", *target, "--subscription", "trial", "--out", plan)
         assert planned.code == 0, planned
         plan.write_text(plan.read_text().replace("approved: false", "approved: true"))
-        cleaned = run_cleanup(plan, "--apply", "--compact", "--yes")
-        assert cleaned.code == 0 and cluster.disk_usage(0) < 0.5, cleaned
+        removed = run_cleanup(plan, "--apply", "--yes")
+        assert removed.code == 0, removed
 
         bookie.restart_with(diskUsageThreshold=0.95, diskUsageWarnThreshold=0.9, diskUsageLwmThreshold=0.95)
+        compacted = run_cleanup("--url", broker.url, *options(cluster.bookie_settings()), "--apply", "--compact", "--yes", "--audit-log", tmp_path / "audit")
+        assert compacted.code == 0 and cluster.disk_usage(0) < 0.5, compacted
         with Clients(broker) as clients:
             clients.producer(TOPIC).send(b"written")

@@ -319,14 +319,18 @@ class Cluster:
         """Returns the allocated bytes of every file on the bookies' tmpfs disks, by path."""
         return {path: 512 * path.stat().st_blocks for path in self._disks_path().glob("*/ledgers/**/*") if path.is_file()}
 
+    def disk_path(self, index):
+        """Returns the path at which the test sees a bookie's tmpfs disk."""
+        return self._disks_path() / str(index)
+
     def disk_usage(self, index):
         """Returns the used fraction of a bookie's tmpfs disk."""
-        space = shutil.disk_usage(self._disks_path() / str(index))
+        space = shutil.disk_usage(self.disk_path(index))
         return space.used / space.total
 
     def resize_disk(self, index, usage=1.0, extra_bytes=0):
         """Resizes a bookie's tmpfs disk, so that its files take up the fraction `usage`, and then adds `extra_bytes`."""
-        size = int(shutil.disk_usage(self._disks_path() / str(index)).used / usage) + extra_bytes
+        size = int(shutil.disk_usage(self.disk_path(index)).used / usage) + extra_bytes
         subprocess.run([*enter_command(self._disks.pid), "mount", "--options-mode=ignore", "-o", f"remount,size={size}",
                         self.folder / "disks" / str(index)], check=True)
 
