@@ -351,8 +351,7 @@ class Cleanup {
     const bool is_complete =
         scan->problems.empty() && scan->snapshot->not_seen.empty() && scan->evaluation->coverage.unknown == 0;
     if (!is_complete) return {};
-    return cleanup::expiration_advice(ns, *scan->snapshot, *scan->evaluation, options_.silences,
-                                      settings.detect.abandoned_after);
+    return cleanup::expiration_advice(ns, *scan->snapshot, *scan->evaluation, options_.silences);
   }
 
   const CleanupArguments& arguments_;

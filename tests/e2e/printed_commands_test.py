@@ -91,7 +91,10 @@ def test_snapshots_advance_the_deduplication_cursor(site):
 def test_expiration_after_a_cleanup(site):
     consumer = site.clients.live(topic_of("leak"), "live")
     output = site.terminal.remove(wait_action(site, "no_consumer", "--namespace", "acme/leak")["command"], "app")
-    site.terminal.paste(re.search("pulsar-admin .*", output)[0])
+    command = re.search("pulsar-admin .*", output)[0]
+    site.terminal.paste(f"! {command}")  # The placeholder makes it fail.
+    assert not site.admin.call("GET", "namespaces/acme/leak/subscriptionExpirationTime")
+    site.terminal.paste(command.replace("MINUTES", str(8 * 1440)))
     assert site.admin.call("GET", "namespaces/acme/leak/subscriptionExpirationTime") == 8 * 1440
     consumer.close()
 

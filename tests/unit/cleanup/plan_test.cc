@@ -354,12 +354,9 @@ TEST_CASE("an expiration time is offered only while every subscription has a con
   detect::Silences silences;
   const auto advice = [&] {
     return expiration_advice("acme/orders", cluster.snapshot,
-                             testing::build_evaluation(cluster.verdicts, cluster.snapshot), silences,
-                             std::chrono::minutes{5});
+                             testing::build_evaluation(cluster.verdicts, cluster.snapshot), silences);
   };
-  CHECK(contains(advice(), "-t 11520 acme/orders\n"));
-  live.longest_pause_ms = 7 * report_samples::kDay + 1;  // 1.5 times this pause rounds up to 11 days.
-  CHECK(contains(advice(), "-t 15840 acme/orders\n"));
+  CHECK(contains(advice(), "-t MINUTES acme/orders\n"));
   SECTION("caught up without a consumer") { live.connection = model::Connection::kIdle; }
   SECTION("consumers unknown") { live.connection = model::Connection::kUnknown; }
   SECTION("protected") { live.expiration_protection = Protection::kDeadLetter; }

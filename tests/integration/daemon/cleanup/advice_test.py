@@ -38,7 +38,7 @@ def test_prevention_depends_on_the_cause(cleanup, name, advice):
 def test_expiration_is_offered_only_after_the_removals_and_for_a_clean_namespace(cleanup):
     cleanup.plan(Topic("orders", abandoned("gone"), live()), Topic("books", abandoned("gone"), Subscription("monthly"), ns="acme/books"))
     assert EXPIRATION not in cleanup.summary + cleanup.file.read_text() + cleanup.run().out
-    assert [line.strip() for line in cleanup.apply(removed=2).splitlines() if EXPIRATION in line] == [f"{EXPIRATION} -t 11520 {NAMESPACE}"]
+    assert [line.strip() for line in cleanup.apply(removed=2).splitlines() if EXPIRATION in line] == [f"{EXPIRATION} -t MINUTES {NAMESPACE}"]
 
 
 LEFT = {
