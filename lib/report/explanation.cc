@@ -183,8 +183,8 @@ class Explainer {
     if (model::is_scalable(verdict_.topic) && verdict_.consumers > 0)
       add("On a scalable topic, Tidemark cannot check whether its consumers acknowledge messages.");
     if (verdict_.kept_by_retention)
-      add("The retention policy would keep its backlog after a removal. To free that storage, lower the retention "
-          "too.");
+      add("The retention policy would keep its backlog after a removal. Only a lower retention frees that storage, "
+          "and it deletes the topic's older messages for good.");
     if (verdict_.measured_ms)
       add("Its sizes were measured {} ago and may have changed.", time_since(*verdict_.measured_ms));
     if (!results::could_be_removed(verdict_) || !verdict_.reclaimable_bytes) return;

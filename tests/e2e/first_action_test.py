@@ -1,4 +1,4 @@
-"""Five causes fill the disks at once. An operator with default settings follows only the first action of each scan."""
+"""Four causes fill the disks at once. An operator with default settings follows only the first action of each scan."""
 import json
 
 import pytest
@@ -10,7 +10,7 @@ from e2e.infra.client import receive
 pytestmark = [pytest.mark.cluster, pytest.mark.single_version]
 
 # The megabytes of each cause, largest first. Each has a topic of the same name.
-CAUSES = {"deleted": 110, "no_consumer": 85, "unacknowledged": 65, "retention": 60, "open_ledger": 30}
+CAUSES = {"deleted": 110, "no_consumer": 85, "unacknowledged": 65, "open_ledger": 30}
 NEEDED_MB = 4
 FULL, AT_RISK = 0.88, 0.8
 MAX_SCANS_PER_CAUSE = 3  # the cause, the ledger list and a compaction
@@ -20,8 +20,6 @@ def fill(site):
     """Returns the consumer that never acknowledges its first message."""
     for name in ("deleted", "no_consumer", "unacknowledged"):
         site.make_topic(name, "app")
-    site.make_topic("retention", retention={"retentionTimeInMinutes": 30 * 1440, "retentionSizeInMB": -1})
-    for name in ("deleted", "no_consumer", "unacknowledged", "retention"):
         site.publish(name, CAUSES[name])
     holder = site.clients.subscribe(topic_of("unacknowledged"), "app", shared=True, consumer_name="worker-1")
     for message in receive(holder, CAUSES["unacknowledged"] * MB // MESSAGE_BYTES)[1:]:
@@ -74,7 +72,6 @@ class Operator:
             assert len(followed) < MAX_SCANS_PER_CAUSE, followed
             followed.append(scan["actions"][0])
             scan = self.follow(followed[-1])
-        assert not any("set-retention" in action["command"] for action in scan["actions"])
         return followed
 
 

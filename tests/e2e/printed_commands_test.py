@@ -74,7 +74,8 @@ def test_ledger_list_finds_orphans(site):
 
 
 def test_topic_compaction_advances_its_cursor(site):
-    site.terminal.paste(wait_action(site, "topic_compaction", "--namespace", "acme/keys")["command"])
+    assert "compaction" in json.loads(site.terminal.paste(wait_action(site, "topic_compaction", "--namespace", "acme/keys")["command"]))
+    compact(site, "keys")
     site.wait_size("keys", 3 * MB)
     assert "compaction" in json.loads(site.terminal.paste(wait_action(site, "compacted", "--namespace", "acme/keys")["command"]))
 
@@ -112,19 +113,17 @@ def test_statistics_of_a_protected_subscription(site):
     assert statistics["subscriptions"]["triage"]["msgBacklog"] == 200
 
 
-def test_retention_is_lowered_on_the_topic_that_sets_it(site):
+def test_retention_is_only_read_on_a_disk_at_risk(site):
     site.make_topic("archive")
     policy = f"{path_of(topic_of('archive'))}/retention"
     site.admin.call("POST", policy, FOREVER)
     wait_until(lambda: site.admin.call("GET", policy) == FOREVER, "the policy applies")
     site.publish("archive", 41)
-    assert json.loads(site.terminal.paste(wait_action(site, "retention", containing="get-retention")["command"])) == FOREVER
     site.set_usage(0.85)
-    action, before = wait_action(site, "retention", containing="set-retention"), site.size("archive")
-    site.terminal.paste(action["command"])
-    site.wait_size("archive", before - 0.9 * action["frees_bytes"] / COPIES)
-    assert COPIES * (before - site.size("archive")) <= action["frees_bytes"]
-    assert site.admin.call("GET", "namespaces/acme/archive/retention") is None
+    assert json.loads(site.terminal.paste(wait_action(site, "retention", containing="acme/archive")["command"])) == FOREVER
+    assert site.admin.call("GET", policy) == FOREVER and site.size("archive") >= 41 * MB
+    site.admin.call("DELETE", policy)  # The later tests need the space.
+    site.wait_size("archive", 3 * MB)
 
 
 def test_loading_a_topic_trims_it(site):

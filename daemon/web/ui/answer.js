@@ -6,7 +6,8 @@ const ACTIONS_SHOWN = 3;
 
 /** Takes a response of /api/v1/overview. */
 export function answerCard({ answer: [first, ...rest], actions }) {
-  const shown = actions.slice(0, ACTIONS_SHOWN);
+  const plan = actions.find((action) => action.cause === "no_consumer");
+  const shown = actions.filter((action, index) => index < ACTIONS_SHOWN || action === plan);
   return el(
     "section.card.answer",
     el("h2", first),

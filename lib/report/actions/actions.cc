@@ -14,6 +14,17 @@
 namespace tidemark::report {
 namespace {
 
+// A loaded topic that is missing from its namespace's topic list loses its data when it is unloaded.
+bool may_be_unlisted(const results::Evaluation& evaluation, std::string_view topic) {
+  const auto was_never_listed = [&](auto name) { return evaluation.find_topic(name)->totals.topics.listed == 0; };
+  // Only a daemon sees a topic leave the list, and its finding covers the namespace.
+  const auto reports_unlisted = [&](const model::Finding& finding) {
+    return finding.cause == "not_listed" && finding.ns == model::namespace_of(topic);
+  };
+  return std::ranges::any_of(evaluation.partitions_of(topic), was_never_listed) ||
+         std::ranges::any_of(evaluation.findings, reports_unlisted);
+}
+
 // Adds the actions for the causes that are part of normal operation, on the largest topics.
 void add_topic_actions(const Situation& situation, std::vector<Action>& out) {
   using enum results::StorageCause;
@@ -38,7 +49,8 @@ void add_topic_actions(const Situation& situation, std::vector<Action>& out) {
     add(kCompacted, steps::kInspectCompacted);
     if (at_risk || has_finding("unloaded")) add(kAwaitingTrim, steps::kTrim);
     const bool reload_frees_space = at_risk && topic.stored[kRetention] == 0;
-    if (can_reload && (reload_frees_space || has_finding("rollover_overdue"))) {
+    const bool needs_reload = reload_frees_space || has_finding("rollover_overdue");
+    if (needs_reload && can_reload && !may_be_unlisted(evaluation, topic.name)) {
       add(kOpenLedger, steps::kCloseLedger);
     } else if (has_finding("open_ledger")) {
       add(kOpenLedger, steps::kAwaitRollover, 0);
@@ -78,14 +90,21 @@ std::vector<Action> ranked_actions(const Situation& situation) {
   add_backlog_actions(situation, actions);
   add_topic_actions(situation, actions);
   add_bookie_actions(situation, actions);
-  add_retention_actions(situation, actions);  // last, because it depends on what the others free
+  add_retention_actions(situation, actions);
   if (actions.empty() && situation.is_unmonitored)
     return {make_action(steps::kMonitor, {"the cluster"}, {}, situation.invocation)};
   std::ranges::stable_sort(actions, std::greater{}, [](const Action& action) {
     return std::tuple(action.blocks_writes, action.size.rank_bytes(), action.size.held_bytes);
   });
+  if (const auto plan = index_of_plan(actions); plan >= kMaxActions) actions[kMaxActions - 1] = actions[*plan];
   actions.resize(std::min(actions.size(), kMaxActions));
   return actions;
+}
+
+std::optional<std::size_t> index_of_plan(std::span<const Action> actions) {
+  const auto plan = std::ranges::find(actions, steps::kRemoveListed.cause, &Action::cause);
+  if (plan == actions.end()) return std::nullopt;
+  return static_cast<std::size_t>(plan - actions.begin());
 }
 
 std::string description_of(const Action& action) {

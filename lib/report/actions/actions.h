@@ -2,6 +2,8 @@
 // Decides what an operator should do about a poll's results. Every output only formats these actions. The functions
 // do no I/O and are thread-safe.
 
+#include <cstddef>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -22,8 +24,12 @@ struct Situation {
 };
 
 // Returns up to 20 actions: first those whose cause blocks writes, and then by ActionSize::rank_bytes(). The groups
-// that the default cleanup plan lists share one action. The list is empty if there is nothing to do.
+// that the default cleanup plan lists share one action, which is never cut off. The list is empty if there is nothing
+// to do.
 std::vector<Action> ranked_actions(const Situation& situation);
+
+// Returns the index of the first action that plans the removal of leaks, or nullopt. A shortened list must keep it.
+std::optional<std::size_t> index_of_plan(std::span<const Action> actions);
 
 // Returns the action that ranked_actions() considers for one group or subscription.
 Action action_for(const Situation& situation, const results::Group& group);

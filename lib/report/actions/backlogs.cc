@@ -65,7 +65,7 @@ Choice repair_of(const Situation& situation, const results::Subscription& cursor
   using model::CursorKind;
   using model::State;
   static const std::map<CursorKind, Choice> kByKind{{CursorKind::kReplicator, {steps::kRestoreReplication}},
-                                                    {CursorKind::kCompaction, {steps::kCompactTopic}},
+                                                    {CursorKind::kCompaction, {steps::kInspectTopicCompaction}},
                                                     {CursorKind::kDedup, {steps::kSnapshotDeduplication, true}}};
   static const std::map<State, Choice> kByState{{State::kAckHole, {steps::kFindHolder, true}},
                                                 {State::kUnackedBlocked, {steps::kFindHolder, true}},

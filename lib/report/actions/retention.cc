@@ -3,10 +3,9 @@
 
 #include <algorithm>
 #include <map>
-#include <ranges>
+#include <utility>
 
 #include "base/units.h"
-#include "cleanup/disk_estimate.h"
 #include "model/policies.h"
 #include "report/actions/sources.h"
 #include "report/disk_space.h"
@@ -15,32 +14,29 @@
 namespace tidemark::report {
 namespace {
 
-constexpr std::int64_t kMebibyte = 1 << 20;
-
-// The partitions whose retention one command changes: those of a topic with its own policy, or the rest of a namespace.
+// The data that one policy keeps: that of a topic with its own policy, or of the rest of a namespace.
 struct PolicyScope {
-  struct Partition {
-    std::int64_t retained_bytes = 0;
-    std::int64_t total_bytes = 0;
-    std::int64_t copies = 1;
-    std::string_view name;
-  };
-
-  // Returns the disk bytes that a size limit frees. The broker applies it to each partition, including its backlog,
-  // and deletes only whole ledgers, so it can free up to one ledger less on each.
-  std::int64_t freed_by(std::int64_t limit_bytes) const {
-    std::int64_t bytes = 0;
-    for (const auto& one : partitions)
-      bytes += one.copies * std::clamp<std::int64_t>(one.total_bytes - limit_bytes, 0, one.retained_bytes);
-    return bytes;
-  }
-
   model::Policy<model::Retention> policy;
-  std::int64_t quota_bytes = 0;
-  std::vector<Partition> partitions;
+  std::int64_t bookie_bytes = 0;  // one copy
+  std::int64_t disk_bytes = 0;    // all copies
+  std::int64_t offloaded_bytes = 0;
+  std::pair<std::int64_t, std::string_view> largest_partition;  // its `bookie_bytes` and its name
 };
 
-std::map<std::string, PolicyScope> policy_scopes(const Situation& situation, const std::string& ns) {
+using BytesByPartition = std::map<std::string_view, std::int64_t>;
+
+// Returns what retention keeps in tiered storage. It lacks the partitions that keep less than detect.held_min_bytes.
+BytesByPartition offloaded_by_partition(const results::Evaluation& evaluation) {
+  BytesByPartition bytes;
+  for (const auto& finding : evaluation.findings) {
+    if (finding.rule == "held_without_cursor" && finding.cause == "retention")
+      bytes[finding.topic.value()] = finding.evidence.get<std::int64_t>("offloaded_bytes").value_or(0);
+  }
+  return bytes;
+}
+
+std::map<std::string, PolicyScope> policy_scopes(const Situation& situation, const std::string& ns,
+                                                 const BytesByPartition& offloaded) {
   std::map<std::string, PolicyScope> scopes;
   model::TopicView view;
   view.ns = ns;
@@ -48,13 +44,16 @@ std::map<std::string, PolicyScope> policy_scopes(const Situation& situation, con
     view.name = name;
     const auto retained = totals.stored[results::StorageCause::kRetention];
     const auto policy = model::retention_of(situation.snapshot, view);
-    if (retained == 0 || !policy.value) return;
+    if (!policy.value) return;
     auto& scope =
         scopes[policy.source == model::PolicySource::kTopic ? std::string(model::without_partition(name)) : ns];
     scope.policy = policy;
-    scope.quota_bytes = std::max(scope.quota_bytes, model::quota_of(situation.snapshot, view).limits.bytes.value_or(0));
-    scope.partitions.push_back({retained, totals.stored.total(), disk_bytes(totals, 1), name});
+    scope.bookie_bytes += retained;
+    scope.disk_bytes += disk_bytes(totals, retained);
+    if (offloaded.contains(name)) scope.offloaded_bytes += offloaded.at(name);
+    scope.largest_partition = std::max(scope.largest_partition, {retained, name});
   });
+  std::erase_if(scopes, [](const auto& entry) { return entry.second.bookie_bytes == 0; });
   return scopes;
 }
 
@@ -67,51 +66,14 @@ std::string policy_text(const model::Policy<model::Retention>& policy) {
                      model::name_of(policy.source));
 }
 
-// The actions that are not about retention.
-struct Alternatives {
-  // True if the actions that each free more than `bytes` make enough room together. Freeing a quarter of the used space
-  // takes even a full disk out of the range of is_disk_at_risk().
-  bool suffice_without(std::int64_t bytes) const {
-    std::int64_t freed = 0;
-    for (const auto& action : actions) {
-      if (action.size.frees_bytes > bytes) freed += *action.size.frees_bytes;
-    }
-    return freed > used_bytes / 4;
-  }
-
-  std::vector<Action> actions;
-  std::int64_t used_bytes = 0;
-};
-
-// The limit is a size, because the age of the data is known only for the topics that were inspected. A broker's
-// default cannot be changed without a restart, so a namespace policy overrides it.
-Action retention_action(const Situation& situation, const std::string& name, const PolicyScope& scope,
-                        const Alternatives& others) {
-  const auto held = scope.freed_by(0);
-  const auto& largest = *std::ranges::max_element(scope.partitions, {}, &PolicyScope::Partition::retained_bytes);
-  // Keeps about a quarter. The broker rejects a limit that does not exceed the backlog quota.
-  const auto megabytes = std::max(largest.retained_bytes / 4, scope.quota_bytes) / kMebibyte + 1;
-  const auto frees = scope.freed_by(megabytes * kMebibyte);
-  const auto& current = *scope.policy.value;
-  const bool is_lower = current.megabytes < 0 || megabytes < current.megabytes;
-  // A partial view can miss a larger cause, and topics that the new limit would also truncate.
-  const auto& snapshot = situation.snapshot;
-  const bool sees_all =
-      !snapshot.filtered && snapshot.scope.is_whole_cluster() && !situation.evaluation.storage.lacks_topics();
-  const bool is_useful = is_lower && frees > 0 && sees_all;
-  Subject subject{short_topic_name(name), policy_text(scope.policy), name};
-  const bool at_risk = is_disk_at_risk(snapshot, situation.evaluation) && !others.suffice_without(frees);
-  if (is_useful && at_risk) {
-    subject.detail = fmt::format("{} MiB per partition (now {})", megabytes, subject.detail);
-    subject.options = fmt::format("{} set-retention\n--time {}\n--size {}M",
-                                  scope.policy.source == model::PolicySource::kTopic ? "topicPolicies" : "namespaces",
-                                  current.minutes < 0 ? "-1" : fmt::format("{}m", current.minutes), megabytes);
-    return make_action(steps::kLowerRetention, subject, {held, frees}, situation.invocation);
-  }
-  subject.target = model::without_partition(largest.name);
+Action retention_action(const Situation& situation, const std::string& name, const PolicyScope& scope) {
+  const auto kept = format_stored_bytes(scope.bookie_bytes + scope.offloaded_bytes, scope.offloaded_bytes);
+  const Subject subject{.object = short_topic_name(name),
+                        .detail = fmt::format("({}), which keeps about {}", policy_text(scope.policy), kept),
+                        .target = std::string(model::without_partition(scope.largest_partition.second))};
+  ActionSize size{scope.disk_bytes};
   // On disks that are known to have room, intended retention must not rank above a leak.
-  ActionSize size{held};
-  if (!at_risk && cleanup::fullest_disk(situation.snapshot.bookies)) size.frees_bytes = 0;
+  if (disks_have_room(situation.snapshot, situation.evaluation)) size.frees_bytes = 0;
   return make_action(steps::kInspectRetention, subject, size, situation.invocation);
 }
 
@@ -123,10 +85,10 @@ void add_retention_actions(const Situation& situation, std::vector<Action>& out)
   if (is_minor(storage.stored[results::StorageCause::kRetention], storage.stored.total())) return;
   std::vector<results::StorageShare> largest(std::min(storage.namespaces.size(), kMaxActions));
   std::ranges::partial_sort_copy(storage.namespaces, largest, std::greater{}, retained, retained);
-  const Alternatives others{out, total_of(disk_shares(situation.evaluation))};
+  const auto offloaded = offloaded_by_partition(situation.evaluation);
   for (const auto& ns : largest) {
-    for (const auto& [name, scope] : policy_scopes(situation, ns.name))
-      out.push_back(retention_action(situation, name, scope, others));
+    for (const auto& [name, scope] : policy_scopes(situation, ns.name, offloaded))
+      out.push_back(retention_action(situation, name, scope));
   }
 }
 

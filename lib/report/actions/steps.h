@@ -1,5 +1,6 @@
 #pragma once
 // The text and the command of every kind of action. tests/e2e runs each command on a real cluster.
+// Operators paste these commands, so none may delete messages. Only tidemark-cleanup does that, after an approval.
 
 #include <string>
 #include <string_view>
@@ -62,9 +63,9 @@ inline constexpr Step kAwaitDelayed{"delayed",
                                     "Check that the delayed messages of {object} are due before any TTL ends.", kStats};
 inline constexpr Step kRestoreReplication{"replication",
                                           "Check that the remote cluster receives the backlog of {object}.", kStats};
-inline constexpr Step kCompactTopic{
-    "topic_compaction", "Compact the topic to advance the cursor {object}. If that fails, see the broker log.",
-    "pulsar-admin topics compact\n{target}", "Acknowledged messages are then deleted, except the newest of each key."};
+inline constexpr Step kInspectTopicCompaction{
+    "topic_compaction", "Find out why topic compaction does not advance {object}. See docs/runbooks/stuck.md#stalled.",
+    kStats};
 inline constexpr Step kSnapshotDeduplication{
     "deduplication", "Take regular deduplication snapshots to advance {object}.",
     "pulsar-admin topicPolicies set-deduplication-snapshot-interval\n--interval 60\n{target}"};
@@ -74,10 +75,9 @@ inline constexpr Step kLoadTopic{"unknown",
                                  "This resets the topic's activity timestamps."};
 
 // Acknowledged data.
-inline constexpr Step kLowerRetention{"retention", "Lower the retention of {object} to {detail}.",
-                                      "pulsar-admin {options}\n{target}",
-                                      "Deletes older acknowledged messages for good, also from tiered storage."};
-inline constexpr Step kInspectRetention{"retention", "Check that {object} needs its retention ({detail}).",
+inline constexpr Step kInspectRetention{"retention",
+                                        "Check that {object} needs its retention {detail}. A lower retention deletes "
+                                        "messages for good, also from tiered storage.",
                                         "pulsar-admin topicPolicies get-retention --applied\n{target}"};
 // Only a loaded topic is trimmed, and a topic without clients stays unloaded until its statistics are requested.
 inline constexpr Step kCloseLedger{"open_ledger", "Reload {object} to close its open ledger.",

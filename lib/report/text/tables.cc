@@ -198,17 +198,26 @@ Section removed_section(const std::vector<model::RemovedCursor>& removed, const 
 }
 
 Section actions_section(const Situation& situation, const TableOptions& options) {
+  constexpr std::size_t kMaxShown = 3;
   auto actions = ranked_actions(situation);
   if (actions.empty()) return fixed_section("");
   const auto is_negligible = [&](const Action& action) {
     const auto held = action.size.held_bytes;
     return held > 0 && is_minor(held, situation.evaluation.storage.stored.total()) && !action.blocks_writes;
   };
-  if (!options.all) actions.erase(std::remove_if(actions.begin() + 1, actions.end(), is_negligible), actions.end());
-  Section section{{Priority::kAlways, Priority::kNormal, Priority::kNormal}, {}};
+  Section section{{Priority::kAlways}, {}};
   section.priorities.resize(actions.size(), Priority::kHidden);
-  section.text = [&options, actions = std::move(actions)](const auto& shown) {
-    return title("Next steps", options) + actions_text(std::span(actions).first(shown.size()), options.width);
+  for (std::size_t i = 1, shown = 1; i < actions.size() && shown < kMaxShown; ++i) {
+    if (is_negligible(actions[i])) continue;
+    section.priorities[i] = Priority::kNormal;
+    ++shown;
+  }
+  if (const auto plan = index_of_plan(actions)) section.priorities[*plan] = Priority::kAlways;
+  section.text = [&options, actions = std::move(actions)](const std::vector<std::size_t>& indices) {
+    std::vector<Action> shown;
+    shown.reserve(indices.size());
+    for (const auto index : indices) shown.push_back(actions[index]);
+    return title("Next steps", options) + actions_text(shown, options.width);
   };
   return section;
 }

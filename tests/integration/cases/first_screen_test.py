@@ -25,7 +25,7 @@ FIRST_ACTIONS = {
     "21a": ("stalled", "broker log"),
     "22a": ("unacknowledged", "printer-0"),
     "23a": ("unacknowledged", "sender-1"),
-    "24a": ("topic_compaction", "topics compact"),
+    "24a": ("topic_compaction", "stuck.md#stalled"),
     "25a": ("compacted", "crm/state/profiles"),
     "26a": ("orphan_ledgers", "1.2 GB"),
     "27a": ("collector_stopped", "bookie-3"),

@@ -7,7 +7,7 @@ import time
 import pytest
 
 from support.aged_topic import BYTES_PER_DAY, DAYS, AgedTopic
-from support.fake_broker import TOPOLOGY, Broker, Subscription, Topic, iso, topic_path
+from support.fake_broker import INHERITED, TOPOLOGY, Broker, Subscription, Topic, iso, topic_path
 from support.program import FAST, Daemon, options, run
 
 FOREVER = {"retentionTimeInMinutes": -1, "retentionSizeInMB": -1}
@@ -17,6 +17,16 @@ ARCHIVE_BYTES = DAYS * BYTES_PER_DAY
 
 class Archive(AgedTopic):
     SIZES = AgedTopic.SIZES | {"backlogSize": 0}
+
+
+class OffloadedArchive(Archive):
+    """Has all but two ledgers in tiered storage."""
+
+    def ledgers(self):
+        ledgers = super().ledgers()
+        for ledger in ledgers["ledgers"][:DAYS - 2]:
+            ledger.update(offloaded=True, isOffloaded=True)
+        return ledgers
 
 
 def leak(name, backlog=120, **more):
@@ -40,7 +50,7 @@ def actions_of(*arguments):
 
 
 @pytest.mark.parametrize("level", ["topic", "namespace", "broker"])
-def test_retention_is_lowered_where_it_is_set(level):
+def test_the_retention_step_only_reads_the_policy(level):
     archive = Archive("archive")
     topics = [archive, Topic("orders", leak("gone"), ns="acme/other")]
     with cluster(topics, 93, **({"retention_policies": FOREVER} if level == "namespace" else {})) as (broker, target):
@@ -49,35 +59,48 @@ def test_retention_is_lowered_where_it_is_set(level):
         if level == "broker":
             broker.configuration = {"defaultRetentionTimeInMinutes": "-1", "defaultRetentionSizeInMB": "-1"}
         first = actions_of(*target)[0]
-    group, name = ("topicPolicies", archive.name) if level == "topic" else ("namespaces", "acme/shop")
-    assert first["command"].startswith(f"pulsar-admin {group} set-retention --time -1 --size ") and first["command"].endswith(name)
-    assert f"set on the {level}" in first["summary"] and "MiB per partition" in first["summary"] and first["loses"]
-    assert first["frees_bytes"] == pytest.approx(2 * ARCHIVE_BYTES * 3 / 4, rel=0.05)
+    assert first["command"] == f"pulsar-admin topicPolicies get-retention --applied {archive.name}"
+    assert f"(unlimited time, unlimited size, set on the {level}), which keeps about 40.0 GB." in first["summary"]
+    assert (first["held_bytes"], first["frees_bytes"]) == (2 * ARCHIVE_BYTES, None)
 
 
-def test_retention_is_left_alone_while_the_disk_has_room():
+def test_the_retention_step_counts_offloaded_data():
+    with cluster([OffloadedArchive("archive")], 88, retention_policies=FOREVER) as (_, target):
+        [action] = [action for action in actions_of(*target) if action["cause"] == "retention"]
+    assert "get-retention" in action["command"] and "40.0 GB (4.0 GB on bookies, 36.0 GB offloaded)" in action["summary"]
+    assert action["held_bytes"] == 2 * 2 * BYTES_PER_DAY
+
+
+def test_retention_ranks_below_a_leak_while_the_disk_has_room():
     with cluster([Archive("archive"), Topic("orders", leak("gone"), ns="acme/other")], 40, retention_policies=FOREVER) as (_, target):
         actions = actions_of(*target)
     assert [action["cause"] for action in actions[:2]] == ["no_consumer", "retention"]
-    assert not any("set-retention" in action["command"] for action in actions)
 
 
-def test_retention_is_left_alone_if_a_removal_frees_enough():
-    leaks = [AgedTopic(name, leak("gone"), ns="acme/other") for name in "abcd"]
-    with cluster([Archive("archive"), *leaks], 93, retention_policies=FOREVER) as (_, target):
-        actions = actions_of(*target)
-    assert actions[0]["cause"] == "no_consumer" and not any("set-retention" in action["command"] for action in actions)
+@pytest.mark.parametrize("archives", [1, 4, 25])
+def test_the_plan_is_shown_beside_larger_retention_policies(archives):
+    topics = [Archive(f"archive-{i}") for i in range(archives)]
+    for topic in topics:
+        topic.policies["retention"] = FOREVER
+    with cluster([*topics, Topic("orders", leak("gone"))], 91) as (_, target):
+        steps = run("scan", *target).out.partition("Next steps")[2]
+    assert "get-retention" in steps and "tidemark plan" in steps
 
 
-def test_a_scan_of_one_topic_does_not_change_its_namespace():
-    with cluster([Archive("archive")], 93, retention_policies=FOREVER) as (_, target):
-        assert "get-retention" in actions_of(*target, "--topic", "acme/shop/archive")[0]["command"]
+@pytest.mark.parametrize("is_listed", [True, False])
+def test_a_topic_that_an_unload_would_lose_is_not_reloaded(is_listed):
+    class OpenLedger(Archive):
+        def ledgers(self):
+            return {"ledgers": [{"ledgerId": self.first + DAYS - 1, "entries": 0, "size": 0}]}
 
+        def internal_stats(self):
+            return super().internal_stats() | {"currentLedgerEntries": self.SIZE, "currentLedgerSize": ARCHIVE_BYTES}
 
-def test_a_new_retention_exceeds_the_backlog_quota():
-    quota = {"destination_storage": {"limitSize": 20_000 << 20, "limitTime": -1, "policy": "producer_request_hold"}}
-    with cluster([Archive("archive")], 93, retention_policies=FOREVER, backlog_quota_map=quota) as (_, target):
-        assert "--size 20001M" in actions_of(*target)[0]["command"]
+    with cluster([OpenLedger("events")], 91, retention_policies=INHERITED["retention"]) as (broker, target):
+        if not is_listed:
+            broker.override(TOPOLOGY["topics"], body="[]")
+        for selection in [], ["--topic", "acme/shop/events"]:
+            assert any("topics unload" in action["command"] for action in actions_of(*target, *selection)) == is_listed
 
 
 def test_a_quota_action_names_the_other_subscription_that_blocks_producers():
