@@ -24,6 +24,8 @@ COPY --from=roots /${TARGETARCH} /
 COPY --from=roots --chown=10001:10001 /empty /var/lib/tidemark
 ENV PATH=/usr/bin:/bin
 VOLUME /var/lib/tidemark
+# The only writable directory. Plans and audit logs are written here.
+WORKDIR /var/lib/tidemark
 USER 10001:10001
 EXPOSE 10920
 # With web.config_file, a live server rejects this request with 400, 401 or 429.

@@ -119,6 +119,8 @@ spec:
       containers:
         - name: tidemark
           args: [serve, --config, /etc/tidemark/tidemark.yml]
+          # Commands from `kubectl exec` write their plans and audit logs here.
+          workingDir: /var/lib/tidemark
           ports:
             - name: tidemark
               containerPort: 10920

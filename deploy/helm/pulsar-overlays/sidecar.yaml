@@ -9,6 +9,7 @@ broker:
       image: registry.example.com/tidemark:1.0.0
       imagePullPolicy: IfNotPresent
       restartPolicy: Always
+      workingDir: /var/lib/tidemark
       # A sidecar that exits or fails a probe makes the broker pod unready. This container therefore has no probes,
       # and the script restarts Tidemark inside it after an exit or a configuration change.
       command:

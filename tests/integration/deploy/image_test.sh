@@ -61,6 +61,7 @@ for program in tidemark tidemark-cleanup; do
   check "$program --version" "$program $(deploy/release/version.sh) (commit ${commit:0:12})" "${version/-dirty/}"
 done
 check "user" tidemark "$(inside busybox id -un)"
+check "working directory" /var/lib/tidemark "$(inside sh -c ': >plan.yaml && pwd')"
 check "entry point" '["tidemark"]' "$(config Entrypoint)"
 check "command" '["serve","--config","/etc/tidemark/tidemark.yml"]' "$(config Cmd)"
 check "port" '{"10920/tcp":{}}' "$(config ExposedPorts)"

@@ -53,6 +53,29 @@ def test_image_tags_match_the_program_version():
     assert sidecar_overlay()[0]["image"].endswith(f":{version}")
 
 
+def working_volume(container):
+    """Returns the name of the writable volume that is mounted at the container's working directory."""
+    [mount] = [mount for mount in container["volumeMounts"] if mount["mountPath"] == container["workingDir"]]
+    assert not mount.get("readOnly")
+    return mount["name"]
+
+
+@pytest.mark.parametrize("persistence", [True, False])
+@pytest.mark.parametrize("mode", MODES)
+def test_the_working_directory_is_writable(mode, persistence):
+    spec = render(mode=mode, persistence={"enabled": persistence})["StatefulSet/tidemark"]["spec"]
+    pod = spec["template"]["spec"]
+    claims = [claim["metadata"]["name"] for claim in spec.get("volumeClaimTemplates", [])]
+    empty_dirs = [volume["name"] for volume in pod["volumes"] if "emptyDir" in volume]
+    assert working_volume(pod["containers"][0]) in (claims if persistence else empty_dirs)
+    assert pod["securityContext"]["fsGroup"] == pod["securityContext"]["runAsGroup"]
+
+
+def test_the_working_directory_of_a_sidecar_is_writable():
+    container, volumes = sidecar_overlay()
+    assert {"name": working_volume(container), "emptyDir": {}} in volumes
+
+
 def test_prometheus_history_values_reach_the_configuration():
     objects = render(pulsar={"prometheusSelector": 'env="prod"'}, config={"restore": {"prometheus_url": "http://prometheus:9090"}})
     config = yaml.safe_load(objects["ConfigMap/tidemark"]["data"]["tidemark.yml"])
