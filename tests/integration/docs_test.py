@@ -93,8 +93,9 @@ def test_readme_is_short():
     assert len((ROOT / "README.md").read_text().split()) <= 1000
 
 
-def test_the_guides_for_a_filling_disk_are_short():
-    assert sum(len((ROOT / "docs" / name).read_text().split()) for name in ("disk-full.md", "cleanup.md")) <= 1500
+def test_the_guides_are_short():
+    guides = [*ROOT.glob("docs/*.md"), *ROOT.glob("docs/runbooks/*.md")]
+    assert sum(len(page.read_text().split()) for page in guides) <= 15000
 
 
 def test_the_demo_builds_every_program_that_the_readme_runs():
