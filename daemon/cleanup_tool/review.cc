@@ -277,7 +277,9 @@ Result<std::string> approve_matching(const std::vector<std::string>& globs, Plan
         if (!matches(&member)) continue;
         auto name = member.subscription;
         const bool is_named = has_one_match && glob == detect::glob_of_name(name);
-        if (is_named || !(member.declined || member.has_delayed_messages)) {
+        if (member.may_be_in_use && glob != detect::glob_of_name(name)) {
+          name += " (not approved: it may be in use, so pass its exact name)";
+        } else if (is_named || !(member.declined || member.has_delayed_messages)) {
           member.approved = true;
           member.declined = false;
         } else if (!member.approved) {

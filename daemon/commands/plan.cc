@@ -259,6 +259,7 @@ int run(const PlanArguments& command) {
   filter->current_consumers = expire->has_value();
   auto options = plan_options(command);
   if (!options) return fail(options.error());
+  options->abandoned_after = settings->detect.abandoned_after;
   if (auto writable = OutputFile::check(command.out, {command.from.file, command.common.config}); !writable)
     return fail(writable.error());
   auto input = recorded ? replay_recording(command, *settings, *filter) : scan_cluster(command, *settings, *filter);

@@ -280,7 +280,8 @@ With --state or the daemon's configuration, explain uses the daemon's history.)"
   tidemark plan http://localhost:8080 --namespace shop/orders --subscription 'cache-*' --out plan.yaml
   tidemark plan http://localhost:8080 --what-if expire=7d
 
-In a GLOB, * matches any text. To select only one group of the scan, write {id} for each *.)");
+In a GLOB, * matches any text. To select only one group of the scan, write {id} for each *.
+Only its exact name selects a subscription that is ok, or was used within the last hour.)");
   add(app.get_subcommand("check"), R"(
   tidemark check http://localhost:8080
   tidemark check --config tidemark.yml)");

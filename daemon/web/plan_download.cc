@@ -72,7 +72,7 @@ std::string reason_to_skip(const results::Evaluation& evaluation, const NamePair
   if (found->kind != model::CursorKind::kSubscription) return "the cursor is not a durable subscription";
   if (cleanup::is_candidate(*found)) return "the subscription does not match the other parameters";
   if (found->consumers > 0) return "a consumer is connected";
-  return fmt::format("the state is {}; to remove it anyway, run `tidemark plan --subscription`",
+  return fmt::format("the state is {}; to remove it anyway, run `tidemark plan --subscription` with its exact name",
                      model::name_of(counted_state(*found)));
 }
 

@@ -10,6 +10,7 @@
 #include "cleanup/risks.h"
 #include "detect/cursor/verdict.h"
 #include "detect/naming/name_glob.h"
+#include "formats/text/display_text.h"
 #include "history/cursor/observation.h"
 #include "model/names.h"
 #include "model/policies.h"
@@ -55,7 +56,7 @@ std::string retention_text(const model::Policy<model::Retention>& policy) {
 
 // Returns the state that the plan shows. A subscription that is abandoned on only some partitions is a suspect.
 std::string_view state_label(const results::Subscription& subscription) {
-  if (!is_leftover(subscription.state)) return subscription.suspect ? "suspect" : "idle";
+  if (!is_leftover(subscription.state)) return subscription.suspect ? "suspect" : model::name_of(subscription.state);
   return is_partly_in_use(subscription) ? "suspect" : model::name_of(subscription.state);
 }
 
@@ -143,11 +144,54 @@ class Planner {
         candidate.skip(fmt::format("the state on partition {} is {}", verdict->topic, model::name_of(verdict->state)));
       }
     }
+    if (!options_.globs.empty()) check_use(partitions, candidate);
     add_risks(subscription, candidate);
     removal.inactive_since_ms += snapshot_.clock_offset.count();
     removal.no_consumer_since_ms += snapshot_.clock_offset.count();
     if (const auto lookup = options_.lookups.find(removal.topic); lookup != options_.lookups.end())
       candidate.skip(lookup->second);
+  }
+
+  // Returns why the cursor may belong to a running application, or an empty string. Having no consumer right now proves
+  // nothing, because consumers reconnect constantly while bookies are read-only.
+  std::string sign_of_use(const model::CursorVerdict& verdict, const model::TopicView* topic) const {
+    constexpr Duration kMaxReconnectTime = std::chrono::hours{1};
+    if (counted_state(verdict) == model::State::kOk) return "its state is ok";
+    const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
+    if (cursor == nullptr) return {};  // add_cursor() has skipped it
+    // A topic load resets the broker's timestamp, but the history can still know of a use.
+    if (const auto used_ms = later_of(cursor->flow_ms, verdict.inactivity.used_ms)) {
+      const Duration age{std::max<TimeMs>(0, snapshot_.at_ms - *used_ms)};
+      if (age < std::min(kMaxReconnectTime, options_.abandoned_after))
+        return fmt::format("its last activity was {} ago", format_duration(age));
+    }
+    const bool lacks_stats = topic->loaded == model::Loaded::kYes && !topic->scalable && cursor->stats_at_ms == 0;
+    if (lacks_stats && !verdict.dormant) return "the topic's stats, which show its last use, were not read";
+    return {};
+  }
+
+  // Skips a subscription that may be in use, unless a glob is its exact name.
+  void check_use(const std::vector<results::TopicPtr>& partitions, Candidate& candidate) const {
+    auto& removal = candidate.removal;
+    std::string sign;
+    for (const auto& partition : partitions) {
+      const auto* verdict = partition->find(removal.subscription);
+      if (verdict == nullptr) continue;
+      sign = sign_of_use(*verdict, partition->view.get());
+      if (sign.empty()) continue;
+      if (partitions.size() > 1) sign += fmt::format(" ({})", verdict->topic.substr(removal.topic.size() + 1));
+      break;
+    }
+    if (sign.empty()) return;
+    const auto name = detect::glob_of_name(removal.subscription);
+    if (std::ranges::count(options_.globs, name) > 0) {
+      removal.may_be_in_use = true;
+      removal.warnings.insert(in_use_warning(removal.subscription));
+    } else {
+      candidate.skip(fmt::format(
+          "{}, so its application may be running; if you are sure that it is not, select it by its exact name, {}",
+          sign, formats::shell_word(name)));
+    }
   }
 
   void add_risks(const results::Subscription& subscription, Candidate& candidate) const {

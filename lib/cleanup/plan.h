@@ -59,6 +59,7 @@ struct PlannedRemoval {
   bool approved = false;
   bool declined = false;               // it stays by a decision at the prompt; never set together with `approved`
   bool has_delayed_messages = false;   // an approval covers delayed messages only if this is set
+  bool may_be_in_use = false;          // it is `ok` or was just used, so only its exact name selects or approves it
   std::string state;                   // "suspect", or the name of a model::State
   TimeMs inactive_since_ms = 0;        // the latest possible time of the last activity
   TimeMs no_consumer_since_ms = 0;     // it is proven that no consumer has been connected after this time
@@ -143,8 +144,11 @@ using TopicLookups = std::map<std::string, std::string, std::less<>>;
 struct PlanOptions {
   PlanSource source;
   model::ProtectionSet include;
-  // If not empty, the plan covers the subscriptions whose names match, whatever their age. See detect::glob_matches().
+  // If not empty, the plan covers the subscriptions whose names match; see detect::glob_matches(). Only its exact name
+  // selects one that is `ok` on any partition, or was used within the last hour or `abandoned_after`, if that is
+  // shorter.
   std::vector<std::string> globs;
+  Duration abandoned_after = settings::Detect{}.abandoned_after;
   std::int64_t min_bytes = 0;  // see group_removals()
   // If set, the plan covers only these subscriptions, each as a topic without "-partition-N" and a name.
   std::optional<std::set<std::pair<std::string, std::string>>> selection;

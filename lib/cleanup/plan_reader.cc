@@ -150,6 +150,7 @@ PlannedRemoval read_removal(const YamlValue& node) {
   PlannedRemoval removal;
   removal.subscription = fields.required("subscription", as_text);
   removal.state = fields.required("state", as_text);
+  removal.may_be_in_use = fields.optional("may_be_in_use", as_flag).value_or(false);
   removal.inactive_since_ms = fields.required("inactive_since", as_time);
   removal.no_consumer_since_ms = fields.required("no_consumer_since", as_time);
   const auto& cursor = removal.cursors.emplace_back(read_cursor(fields));

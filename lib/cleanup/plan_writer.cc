@@ -68,6 +68,7 @@ std::string yaml_cursor(const PlannedRemoval& removal, const PlannedCursor& curs
                                   "no_consumer_since: " + yaml_string(format_iso8601(removal.no_consumer_since_ms)),
                                   "inactive_since: " + yaml_string(format_iso8601(removal.inactive_since_ms)),
                                   "backlog_age_seconds: " + yaml_number(cursor.backlog_age_seconds)};
+  if (removal.may_be_in_use) fields.emplace_back("may_be_in_use: true");
   if (const auto position = cursor.position_text()) fields.push_back("position: " + yaml_string(*position));
   fields.push_back("frees_bytes: " + yaml_number(known_bytes(cursor.frees)));
   if (cursor.frees.offloaded_bytes > 0) {

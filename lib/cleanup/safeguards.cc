@@ -91,4 +91,11 @@ std::optional<EmptiedTopic> emptied_topic(const model::Snapshot& snapshot, const
   return emptied;
 }
 
+std::string in_use_warning(std::string_view subscription) {
+  return fmt::format(
+      "'{}' may belong to a running application. When the plan was written, its state was ok, or it may have been used "
+      "within the last hour.",
+      subscription);
+}
+
 }  // namespace tidemark::cleanup

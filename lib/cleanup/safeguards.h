@@ -37,6 +37,9 @@ struct EmptiedTopic {
 std::optional<EmptiedTopic> emptied_topic(const model::Snapshot& snapshot, const model::TopicView& topic,
                                           const std::set<std::string_view>& removed);
 
+// Returns the warning for a subscription with PlannedRemoval::may_be_in_use. It is not escaped.
+std::string in_use_warning(std::string_view subscription);
+
 inline constexpr std::string_view kDelayedMessagesRisk = "The backlog has delayed messages that are not yet due.";
 
 }  // namespace tidemark::cleanup

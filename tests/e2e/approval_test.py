@@ -214,7 +214,7 @@ def test_leak_on_an_unloaded_topic_is_ranked_by_its_size(namespace, admin, clien
     admin.unload_and_wait(big)
     table = run("scan", admin.url, "--namespace", namespace.name).out.partition("\nSubscriptions")[2]
     assert "export" in table.partition("job")[0], table
-    largest = namespace.plan("--namespace", namespace.name, "--subscription", "*", after=3600).groups[0]
+    largest = namespace.plan("--namespace", namespace.name, "--subscription", "*", "--subscription", "export", after=3600).groups[0]
     assert largest["group"] == "export" and largest["frees_bytes"] >= size
 
 
@@ -247,6 +247,9 @@ def test_released_subscription_is_removed_while_it_is_idle(namespace, clients):
         assert not namespace.plan(after=3600).entries
         plan = namespace.plan("--topic", topic, "--subscription", "connected", after=3600)
         assert not plan.entries and "consumer is connected" in plan.skipped["orders", "connected"]
+
+        plan = namespace.plan("--topic", topic, "--subscription", "rel*", after=3600)
+        assert not plan.entries and "exact name" in plan.skipped["orders", "released"]
 
         stored = namespace.stored_bytes("orders")
         plan = namespace.plan("--topic", topic, "--subscription", "released", after=3600)

@@ -153,6 +153,7 @@ Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic
     if (cursor->delayed_entries > 0 || partition.last_delayed > cursor->mark_delete) has_delayed_messages = true;
   }
   result.skip_reason = protection_objection(protections, plan.include);
+  if (removal.may_be_in_use) result.warnings.insert(in_use_warning(removal.subscription));
   if (!has_delayed_messages) return result;
   result.warnings.emplace(kDelayedMessagesRisk);
   if (result.skip_reason.empty() && !removal.has_delayed_messages) {

@@ -207,7 +207,7 @@ TEST_CASE("a topic whose name is a dot segment is skipped") {
   CHECK(cluster.plan().skipped.size() == 1);
 }
 
-TEST_CASE("a glob selects a subscription of any age, and the others keep their ledgers") {
+TEST_CASE("a glob selects an idle subscription, and the others keep their ledgers") {
   Cluster cluster;
   auto fast = leftover(kTopic, "fast", 0);
   fast.mark_delete = model::Position{2, 5};
@@ -215,9 +215,13 @@ TEST_CASE("a glob selects a subscription of any age, and the others keep their l
   auto& slow = cluster.verdicts[1];
   slow.state = State::kIdle;
   cluster.options.globs = {"s*"};
+  cluster.snapshot.at_ms = report_samples::kNow;
   REQUIRE(names_of(cluster.plan()) == Names{"slow"});
   REQUIRE(cluster.plan().frees().bytes == 100);
   SECTION("connected") { slow.consumers = 1; }
+  SECTION("ok") { slow.state = State::kOk; }
+  SECTION("its consumer just requested messages") { topic.cursors[1].flow_ms = report_samples::kNow - 1000; }
+  SECTION("only the history knows of a recent use") { slow.inactivity.used_ms = report_samples::kNow - 1000; }
   SECTION("silenced") { slow.silence = model::Silence{"audit", {}}; }
   SECTION("protected") { topic.dead_letter_producer = true; }
   CHECK(names_of(cluster.plan()).empty());

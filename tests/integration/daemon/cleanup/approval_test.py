@@ -113,9 +113,9 @@ def test_selection_waives_only_the_age(cleanup, subscription, reason):
 
 
 def test_selection_takes_several_globs_and_needs_no_topic(cleanup):
-    other = Topic("books", Subscription("young", backlog=5), Subscription("caught-up"), Subscription("younger", backlog=5), ns="acme/books")
-    plan = cleanup.plan(rolling_deployment(), other, arguments=[f"--subscription={glob}" for glob in ("web-*", "young", "caught-??")])
-    assert listed(plan) == sorted([*PODS, "young", "caught-up"])
+    other = Topic("books", *[Subscription(name, backlog=5, idle_days=1) for name in ("young", "younger", "job-eu")], ns="acme/books")
+    plan = cleanup.plan(rolling_deployment(), other, arguments=[f"--subscription={glob}" for glob in ("web-*", "young", "job-??")])
+    assert listed(plan) == sorted([*PODS, "young", "job-eu"])
 
 
 def test_selection_without_a_match_is_an_error(broker):

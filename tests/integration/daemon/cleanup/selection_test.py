@@ -1,0 +1,82 @@
+"""A pattern never selects or approves a subscription of a running application."""
+import json
+
+import pytest
+
+from integration.daemon.cleanup.plan_file import PODS, abandoned, cursors, listed, live, unwrapped
+from support.fake_broker import DAY, TOPIC_PATHS, Subscription, Topic
+from support.program import ROOT, run
+
+OUTAGE = ROOT / "tests/integration/cases/field/31a-running-node-during-an-outage"
+LEFTOVER, RUNNING = PODS[:2]
+WARNING = f"'{RUNNING}' may belong to a running application"
+
+
+def used(minutes_ago, backlog=120):
+    return Subscription(RUNNING, backlog=backlog, idle_days=60 * minutes_ago / DAY)
+
+
+def beside_leftover(subscription):
+    return Topic("orders", abandoned(LEFTOVER), subscription, live())
+
+
+@pytest.mark.parametrize("pattern", ["by-dev-dataNode-{id}", "by-dev-*", "*", "by-dev-dataNode-1?-*"])
+def test_pattern_skips_the_node_that_reconnects_during_an_outage(pattern):
+    plan = run("plan", "--from", f"{OUTAGE}.ndjson", "--format", "json", "--subscription", pattern).json()
+    expected = json.loads(OUTAGE.with_suffix(".plan.json").read_text())
+    names = {row["subscription"] for row in plan["remove"]}
+    assert names >= {row["subscription"] for row in expected["remove"]}
+    assert not names & {row["subscription"] for row in expected["not_removed"]}
+    assert "ok" not in {row["state"] for row in plan["remove"]}
+
+
+@pytest.mark.parametrize("pattern", ["web-*", "web-{id}", "web-6tqg7r5tvm-?????", "[w]eb*"])
+@pytest.mark.parametrize("subscription, reason", [(used(5), "its last activity was"), (used(600, backlog=0), "its state is ok")], ids=["used", "ok"])
+def test_pattern_skips_a_subscription_that_may_be_in_use(cleanup, pattern, subscription, reason):
+    plan = cleanup.plan(beside_leftover(subscription), arguments=["--subscription", pattern])
+    [skipped] = plan["skipped"]
+    assert (listed(plan), skipped["subscription"]) == ([LEFTOVER], RUNNING)
+    assert reason in skipped["reason"] and f"exact name, {RUNNING}" in cleanup.summary
+
+
+@pytest.mark.parametrize("minutes, abandoned_after, is_listed", [(55, "8d", False), (65, "8d", True), (25, "30m", False), (35, "30m", True)])
+def test_use_counts_for_an_hour_or_abandoned_after(cleanup, minutes, abandoned_after, is_listed):
+    plan = cleanup.plan(Topic("orders", used(minutes)), arguments=["--subscription", "web-*", "--abandoned-after", abandoned_after])
+    assert listed(plan) == [RUNNING] * is_listed
+
+
+@pytest.mark.parametrize("other", [used(5), used(600, backlog=0)], ids=["used", "ok"])
+def test_one_partition_in_use_keeps_the_subscription(cleanup, other):
+    plan = cleanup.plan(Topic("parts-partition-0", abandoned(RUNNING)), Topic("parts-partition-1", other), arguments=["--subscription", "web-*"])
+    assert (listed(plan), ["(partition-1)" in entry["reason"] for entry in plan["skipped"]]) == ([], [True, True])
+
+
+def test_pattern_skips_a_subscription_whose_last_use_cannot_be_read(cleanup, broker):
+    broker.topics = [Topic("orders", used(5))]
+    broker.override(TOPIC_PATHS["stats"], status=500)
+    plan = run("plan", broker.url, "--format", "json", "--subscription", "web-*").json()
+    assert (plan["remove"], len(plan["skipped"])) == ([], 1)
+
+
+@pytest.mark.parametrize("subscription, state", [(used(5), "idle"), (used(600, backlog=0), "ok")], ids=["used", "ok"])
+def test_exact_name_selects_with_a_warning(cleanup, broker, subscription, state):
+    subscription.extra_stats = {key: value for key, value in subscription.stats().items() if key.startswith("last")}
+    plan = cleanup.plan(Topic("orders", subscription, live()), arguments=["--subscription", RUNNING], approve=False)
+    assert [cursor["state"] for cursor in cursors(plan)] == [state]
+    for text in (cleanup.file.read_text(), cleanup.run().out, cleanup.review("q"), cleanup.apply("--approve", RUNNING, removed=1)):
+        assert WARNING in unwrapped(text)
+
+
+@pytest.mark.parametrize("pattern", ["web-*", "web-{id}", "*"])
+def test_pattern_does_not_approve_what_only_its_name_selected(cleanup, broker, pattern):
+    cleanup.plan(beside_leftover(used(5)), arguments=["--subscription", "web-*", "--subscription", RUNNING], approve=False)
+    assert f"{RUNNING} (not approved: it may be in use" in cleanup.apply("--approve", pattern, removed=1, waiting=1)
+    assert broker.removed == [("orders", LEFTOVER)]
+
+
+@pytest.mark.parametrize("minutes, selection", [(600, "web-*"), (5, RUNNING)], ids=["pattern", "name"])
+def test_consumer_that_came_and_left_after_the_plan_keeps_its_subscription(cleanup, minutes, selection):
+    subscription = used(minutes)
+    cleanup.plan(Topic("orders", subscription, live()), arguments=["--subscription", selection], approve=False)
+    subscription.idle_days = 0
+    assert "a consumer was connected at" in cleanup.apply("--approve", selection, skipped=1)
