@@ -98,9 +98,10 @@ class Cleanup {
     if (auto found = find_bookies(); !found) return found;
     if (!arguments_.apply) return {};
     Preview preview(plan_, cluster_, options_);
-    auto confirmed = arguments_.yes
-                         ? announce(preview)
-                         : review_and_confirm(file_, preview, std::bind_front(&Cleanup::check_bookies, this));
+    const auto questions = arguments_.approve.empty() ? Questions::kEachGroup : Questions::kOnlyConfirmation;
+    auto confirmed =
+        arguments_.yes ? announce(preview)
+                       : review_and_confirm(file_, preview, questions, std::bind_front(&Cleanup::check_bookies, this));
     if (confirmed) options_.write = &*access_;
     return confirmed;
   }
@@ -284,6 +285,7 @@ class Cleanup {
                              removals.size() + declined.size(), arguments_.apply ? "removed" : "to be removed",
                              summary.skipped, summary.gone, summary.failed);
     print(cleanup::approval_text({summary.removed, summary.storage.predicted()}, summary.waiting, declined.size()));
+    std::cout << unconfirmed_text(plan_);
     if (summary.waiting.subscriptions > 0 && summary.removed == 0)
       print("To approve a group, set `approved: true` in the plan, pass --approve GLOB, or use --apply on a terminal.");
     if (arguments_.apply) {

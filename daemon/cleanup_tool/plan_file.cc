@@ -4,22 +4,19 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
+#include <functional>
+#include <map>
 #include <system_error>
 
-#include "base/pattern.h"
 #include "base/units.h"
 #include "cleanup/plan_formats.h"
 #include "daemon/cli/output_file.h"
 
 namespace tidemark::daemon {
 namespace {
-
-// In the order of Answer.
-constexpr std::array<std::string_view, 3> kAnswerLines{"approved: false", "approved: true", cleanup::kDeclinedLine};
 
 Result<std::vector<std::string>> read_plan_lines(const std::string& path) {
   std::ifstream file(path);
@@ -30,6 +27,14 @@ Result<std::vector<std::string>> read_plan_lines(const std::string& path) {
 }
 
 std::string joined_lines(const std::vector<std::string>& lines) { return fmt::format("{}\n", fmt::join(lines, "\n")); }
+
+// Returns false if no lower-case word starts at `column`.
+bool replace_word(std::string& line, std::size_t column, std::string_view word) {
+  const auto end = std::min(line.size(), line.find_first_not_of("abcdefghijklmnopqrstuvwxyz", column));
+  if (end <= column) return false;
+  line.replace(column, end - column, word);
+  return true;
+}
 
 }  // namespace
 
@@ -49,23 +54,34 @@ Result<PlanFile> PlanFile::load(const std::string& path, Duration max_age) {
                  path + ": 'created' is in the future. Check this machine's clock, or write a new plan."};
   PlanFile file;
   file.plan = std::move(*plan);
+  file.loaded_lines_ = *lines;
   file.lines_ = std::move(*lines);
   if (std::error_code ignored; std::filesystem::is_regular_file(path, ignored)) file.path_ = path;
   return file;
 }
 
-Answer answer_of(const cleanup::PlannedGroup& group) {
-  if (std::ranges::all_of(group.members, &cleanup::PlannedRemoval::approved)) return Answer::kYes;
-  return std::ranges::any_of(group.members, &cleanup::PlannedRemoval::declined) ? Answer::kNo : Answer::kNone;
-}
-
-Result<void> PlanFile::save(const cleanup::PlannedGroup& group, Answer answer) {
-  static const auto kOwnLine = Pattern::compile(R"(^[ -]*approved: +(true|false)\s*(#.*)?$)");
-  auto lines = lines_;
-  auto& line = lines.at(group.approved_line);
-  if (path_.empty() || !kOwnLine->found_in(line))
-    return Error{Errc::kIo, "the plan is not a file with `approved` on a line of its own"};
-  line.replace(line.find("approved"), std::string::npos, kAnswerLines.at(static_cast<std::size_t>(answer)));
+Result<void> PlanFile::save() {
+  if (path_.empty()) return Error{Errc::kIo, "the plan is not a regular file"};
+  // Last position first, so that a replacement does not move the values that are still to be replaced.
+  std::map<cleanup::FilePosition, std::string_view, std::greater<>> values;
+  for (const auto& group : plan.groups) {
+    values[group.answer_position] = value_of(group.answer);
+    for (const auto& member : group.members) {
+      for (const auto& cursor : member.cursors) {
+        if (cursor.keep_position) {
+          values[*cursor.keep_position] = member.kept ? "true" : "false";
+        } else if (member.kept) {
+          return Error{Errc::kIo, fmt::format("the plan has no `keep` for '{}'", member.subscription)};
+        }
+      }
+    }
+  }
+  auto lines = loaded_lines_;
+  for (const auto& [position, value] : values) {
+    if (position.line >= lines.size() || !replace_word(lines[position.line], position.column, value))
+      return Error{Errc::kIo,
+                   fmt::format("{}:{}: `approved` and `keep` need unquoted values", path_, position.line + 1)};
+  }
   if (auto unchanged = check_unchanged(); !unchanged) return unchanged;
   OutputFile out;
   if (auto opened = out.open(path_, OutputFile::Mode::kAtomic); !opened) return opened;

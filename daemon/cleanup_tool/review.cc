@@ -10,7 +10,9 @@
 #include <map>
 #include <ranges>
 #include <set>
+#include <sstream>
 
+#include "base/text.h"
 #include "base/units.h"
 #include "cleanup/plan_groups.h"
 #include "daemon/cli/output.h"
@@ -21,8 +23,10 @@
 namespace tidemark::daemon {
 namespace {
 
+using cleanup::Answer;
 using cleanup::Outcome;
 using cleanup::PlannedGroup;
+using cleanup::PlannedRemoval;
 
 void say(const std::string& text, std::size_t indent = 0) {
   std::cerr << report::wrap(formats::escape_unprintable(text), terminal_options().width, indent);
@@ -36,7 +40,16 @@ void say_field(std::string_view label, const std::string& value) {
                    .replace(2, label.size(), label);
 }
 
-// Returns the answer in lower case and without spaces, or "quit" at the end of the input.
+// Splits at spaces and commas.
+std::vector<std::string> words_of(std::string line) {
+  std::ranges::replace(line, ',', ' ');
+  std::istringstream stream(line);
+  std::vector<std::string> words;
+  for (std::string word; stream >> word;) words.push_back(word);
+  return words;
+}
+
+// Returns the answer in lower case and with one space between its words, or "quit" at the end of the input.
 std::string ask(const std::string& question) {
   std::cerr << question << std::flush;
   std::string line;
@@ -44,9 +57,8 @@ std::string ask(const std::string& question) {
     std::cerr << "\n";
     return "quit";
   }
-  std::erase_if(line, [](unsigned char c) { return std::isspace(c) != 0; });
   std::ranges::transform(line, line.begin(), [](unsigned char c) { return std::tolower(c); });
-  return line;
+  return fmt::to_string(fmt::join(words_of(line), " "));
 }
 
 // Accepts a word or its first letter.
@@ -64,6 +76,8 @@ std::string first_names(const std::set<std::string_view>& names) {
 struct GroupEffects {
   GroupEffects(const PlannedGroup& group, const Preview::Effects& effects) {
     for (const auto& member : group.members) {
+      if (member.kept)
+        kept_on_request.push_back(fmt::format("{} on {}", member.subscription, model::without_domain(member.topic)));
       if (!effects.outcomes.contains(&member)) continue;
       const auto& outcome = effects.outcomes.at(&member);
       ++approved;
@@ -78,6 +92,8 @@ struct GroupEffects {
 
   void print_exceptions() const {
     constexpr std::size_t kMaxReasons = 3;
+    if (!kept_on_request.empty())
+      say_field("Kept:", first_names({kept_on_request.begin(), kept_on_request.end()}) + ", as you decided");
     for (const auto& [reason, names] : kept | std::views::take(kMaxReasons))
       say_field("Kept:", first_names(names) + ": " + reason);
     if (!unchecked.empty()) say_field("Error:", "Not every member could be checked: " + unchecked);
@@ -85,6 +101,7 @@ struct GroupEffects {
 
   std::size_t approved = 0;
   cleanup::Tally removed;
+  std::vector<std::string> kept_on_request;
   std::map<std::string, std::set<std::string_view>> kept;  // subscription names by reason
   std::string unchecked;                                   // the last error
 };
@@ -97,16 +114,47 @@ void print_warnings(const Preview::Effects& effects) {
   for (const auto& [warning, names] : topics) say_field("Warning:", fmt::format("{}: {}", first_names(names), warning));
 }
 
+// Approves the members as if the group's answer were confirmed. Nothing is removed before the confirmation.
+void propose(PlannedGroup& group) {
+  for (auto& member : group.members) member.approved = !member.kept;
+}
+
+// Applies the words after `keep`: member numbers from 1, or "none". Returns false and changes nothing if one is
+// invalid.
+bool keep_members(PlannedGroup& group, const std::vector<std::string>& words) {
+  if (words == std::vector<std::string>{"none"}) {
+    for (auto& member : group.members) member.kept = false;
+    return true;
+  }
+  std::vector<std::size_t> indexes;
+  for (const auto& word : words) {
+    const auto number = parse_number<std::size_t>(word).value_or(0);
+    if (number < 1 || number > group.members.size()) return false;
+    indexes.push_back(number - 1);
+  }
+  for (const auto index : indexes) group.members[index].kept = true;
+  return !indexes.empty();
+}
+
 class Review {
  public:
-  Review(PlanFile& file, Preview& preview) : file_(file), plan_(file.plan), preview_(preview) {}
+  Review(PlanFile& file, Preview& preview, Questions questions)
+      : file_(file),
+        plan_(file.plan),
+        preview_(preview),
+        asks_about_groups_(questions == Questions::kEachGroup && isatty(STDIN_FILENO) != 0) {}
 
   Result<void> run(const BookieCheck& check_bookies) && {
-    const auto count = isatty(STDIN_FILENO) != 0 ? plan_.groups.size() : 0;
+    const auto count = asks_about_groups_ ? plan_.groups.size() : 0;
     // If all groups were declined in an earlier run, this one can only be meant to reconsider them.
-    asks_again_ = std::ranges::all_of(plan_.groups, [](const auto& one) { return answer_of(one) == Answer::kNo; });
+    asks_again_ = std::ranges::all_of(plan_.groups, [](const auto& one) { return one.answer == Answer::kDeclined; });
     std::size_t index = 0;
     if (count > 0) {
+      for (auto& group : plan_.groups) {
+        if (group.answer != Answer::kUnconfirmed) continue;
+        propose(group);
+        answered_earlier_.insert(&group);
+      }
       index = next_unanswered(0);
       say("Nothing is removed until you confirm at the end. Your answers are saved in the plan.");
     }
@@ -129,11 +177,21 @@ class Review {
 
   // Returns the index of the next group to ask about, starting at `index`, and prints the answers that it skips.
   std::size_t next_unanswered(std::size_t index) const {
-    for (; index < plan_.groups.size(); ++index) {
+    for (; index < plan_.groups.size() && !asks_again_; ++index) {
       const auto& group = plan_.groups[index];
-      const auto answer = answer_of(group);
-      if (answer == Answer::kNone || asks_again_) break;
-      say(fmt::format("Already {}: {} in {}", answer == Answer::kYes ? "approved" : "declined", group.name, group.ns));
+      switch (group.answer) {
+        case Answer::kNone:
+          return index;
+        case Answer::kUnconfirmed:
+          say(fmt::format("Answered yes, but not confirmed yet: {} in {}", group.name, group.ns));
+          break;
+        case Answer::kApproved:
+          say(fmt::format("Already approved: {} in {}", group.name, group.ns));
+          break;
+        case Answer::kDeclined:
+          say(fmt::format("Already declined: {} in {}", group.name, group.ns));
+          break;
+      }
     }
     return index;
   }
@@ -144,7 +202,7 @@ class Review {
     std::vector<bool> before;
     for (auto& member : group.members) {
       topics.insert(member.topic);
-      before.push_back(std::exchange(member.approved, approved));
+      before.push_back(std::exchange(member.approved, approved && !member.kept));
     }
     auto effects = preview_.of_approved(topics);
     for (std::size_t i = 0; i < before.size(); ++i) group.members[i].approved = before[i];
@@ -178,7 +236,7 @@ class Review {
     print_warnings(with);
   }
 
-  Result<Step> ask_about(std::size_t index) {
+  Result<void> show(std::size_t index) {
     auto& group = plan_.groups[index];
     std::cerr << "\n";
     say(fmt::format("[{}/{}] {} in {}", index + 1, plan_.groups.size(), group.name, group.ns));
@@ -187,28 +245,59 @@ class Review {
     const auto with = effects_if(group, true);
     if (!with) return with.error();
     describe(group, *without, *with);
+    return {};
+  }
+
+  Result<Step> ask_about(std::size_t index) {
+    auto& group = plan_.groups[index];
+    if (const auto shown = show(index); !shown) return shown.error();
     while (true) {
       const auto answer = ask("Remove? [y]es, [n]o, [l]ist, [b]ack, [q]uit: ");
-      if (means(answer, "yes")) return decide(group, Answer::kYes);
-      if (means(answer, "no")) return decide(group, Answer::kNo);
+      if (means(answer, "yes")) return decide(group, Answer::kUnconfirmed);
+      if (means(answer, "no")) return decide(group, Answer::kDeclined);
       if (means(answer, "back")) return Step::kBack;
       if (means(answer, "quit")) return Step::kQuit;
-      if (!means(answer, "list")) continue;
-      for (const auto& member : group.members) {
-        say(fmt::format("{} on {}: {}. {}", member.subscription, model::without_domain(member.topic), member.state,
-                        cleanup::ages_text({&member, 1}, plan_.created_ms)),
-            2);
+      if (means(answer, "list")) {
+        for (const auto& member : group.members) {
+          say(fmt::format("{} on {}: {}. {}", member.subscription, model::without_domain(member.topic), member.state,
+                          cleanup::ages_text({&member, 1}, plan_.created_ms)),
+              2);
+        }
       }
+      const auto words = words_of(answer);
+      if (words.empty() || !means(words.front(), "keep")) continue;
+      if (!keep_members(group, {words.begin() + 1, words.end()})) {
+        say(fmt::format("No member was kept. Type 'keep' and numbers from 1 to {}, or 'keep none'.",
+                        group.members.size()));
+        continue;
+      }
+      // An earlier yes was given for other members.
+      decide(group, group.answer == Answer::kDeclined ? Answer::kDeclined : Answer::kNone);
+      if (const auto shown = show(index); !shown) return shown.error();
     }
   }
 
+  void save() {
+    if (const auto saved = file_.save(); !saved) say("The answer is not saved: " + saved.error().text());
+  }
+
   Step decide(PlannedGroup& group, Answer answer) {
-    for (auto& member : group.members) {
-      member.approved = answer == Answer::kYes;
-      member.declined = answer == Answer::kNo;
-    }
-    if (const auto saved = file_.save(group, answer); !saved) say("The answer is not saved: " + saved.error().text());
+    group.set_answer(answer);
+    if (answer == Answer::kUnconfirmed) propose(group);
+    answered_earlier_.erase(&group);
+    save();
     return Step::kNext;
+  }
+
+  // Saves the answers as approvals, so that repeating the command continues an interrupted run.
+  void save_confirmation() {
+    bool has_changed = false;
+    for (auto& group : plan_.groups) {
+      if (!asks_about_groups_ || group.answer != Answer::kUnconfirmed) continue;
+      group.set_answer(Answer::kApproved);
+      has_changed = true;
+    }
+    if (has_changed) save();
   }
 
   // A member that was shown as kept must stay, even if the reason ends before its turn.
@@ -234,6 +323,9 @@ class Review {
       count += own.removed.subscriptions;
       say(fmt::format("To remove: {} in {}, {}, {}", group.name, group.ns,
                       counted(own.removed.subscriptions, "subscription"), to_text(own.removed.frees)));
+      if (answered_earlier_.contains(&group))
+        say_field("Warning:",
+                  "This answer is from an earlier run that was never confirmed. Check that it is still right.");
       own.print_exceptions();
     }
     print_warnings(*effects);
@@ -251,7 +343,10 @@ class Review {
         ask(fmt::format("{}Type 'yes' to continue: ", can_go_back ? "Type 'back' to change an answer. " : ""));
     // A `y` must not confirm, because it can be a stray answer to a question. It must not end the review either.
     while (answer == "y") answer = ask("Type 'yes' in full to continue, or press Enter to cancel: ");
-    if (answer == "yes") return withdraw_skipped(*effects);
+    if (answer == "yes") {
+      save_confirmation();
+      return withdraw_skipped(*effects);
+    }
     if (can_go_back && means(answer, "back")) return Step::kBack;
     return Error{Errc::kConfig, "not confirmed, so nothing was changed in the cluster."};
   }
@@ -259,50 +354,101 @@ class Review {
   PlanFile& file_;
   cleanup::Plan& plan_;
   Preview& preview_;
+  bool asks_about_groups_;
   bool asks_again_ = false;
+  std::set<const PlannedGroup*> answered_earlier_;  // their yes is from an earlier run that was never confirmed
 };
+
+bool is_named_by(const std::string& glob, const PlannedGroup& group) {
+  // A plan prints a group of one under its member's name, whereas the scan may print the pattern.
+  return glob == group.name || glob == group.members.front().group;
+}
+
+// Returns the members that an --approve glob matches. As a glob, the group name "web-*" would also match "web-admin".
+std::vector<PlannedRemoval*> matches_of(const std::string& glob, cleanup::Plan& plan) {
+  const bool is_group_name =
+      std::ranges::any_of(plan.groups, [&](const auto& group) { return is_named_by(glob, group); }) ||
+      std::ranges::any_of(plan.skipped, [&](const auto& one) { return glob == cleanup::pattern_of(one.subscription); });
+  std::vector<PlannedRemoval*> matches;
+  for (auto& group : plan.groups) {
+    for (auto& member : group.members) {
+      const bool is_match = is_group_name
+                                ? is_named_by(glob, group) || glob == detect::glob_of_name(member.subscription)
+                                : detect::glob_matches(glob, member.subscription, member.group);
+      if (is_match) matches.push_back(&member);
+    }
+  }
+  return matches;
+}
+
+// Returns why a glob with `match_count` matches does not approve this one, or an empty string.
+std::string_view approval_objection(const std::string& glob, std::size_t match_count, const PlannedRemoval& member) {
+  if (member.kept) return "not approved where the plan says `keep: true`";
+  const bool is_exact_name = glob == detect::glob_of_name(member.subscription);
+  if (is_exact_name && match_count == 1) return {};
+  if (member.declined) return "not approved: it was declined at the prompt";
+  if (member.has_delayed_messages) return "not approved where it has delayed messages";
+  if (member.may_be_in_use && !is_exact_name) return "not approved: it may be in use, so pass its exact name";
+  return {};
+}
 
 }  // namespace
 
 Result<std::string> approve_matching(const std::vector<std::string>& globs, PlanFile& file) {
+  if (globs.empty()) return std::string();
+  std::set<const PlannedRemoval*> approved_in_plan;
+  for (auto& group : file.plan.groups) {
+    for (auto& member : group.members) {
+      if (member.approved) approved_in_plan.insert(&member);
+      member.approved = false;
+    }
+  }
   std::string text;
   for (const auto& glob : globs) {
-    const auto matches = [&](const auto* member) {
-      return detect::glob_matches(glob, member->subscription, member->group);
-    };
-    const bool has_one_match = std::ranges::count_if(file.plan.removals(), matches) == 1;
-    std::map<std::string_view, std::set<std::string>> by_namespace;
-    for (auto& group : file.plan.groups) {
-      for (auto& member : group.members) {
-        if (!matches(&member)) continue;
-        auto name = member.subscription;
-        const bool is_named = has_one_match && glob == detect::glob_of_name(name);
-        if (member.may_be_in_use && glob != detect::glob_of_name(name)) {
-          name += " (not approved: it may be in use, so pass its exact name)";
-        } else if (is_named || !(member.declined || member.has_delayed_messages)) {
-          member.approved = true;
-          member.declined = false;
-        } else if (!member.approved) {
-          name += member.declined ? " (not approved: it was declined at the prompt)"
-                                  : " (not approved where it has delayed messages)";
-        }
-        by_namespace[group.ns].insert(name);
-      }
-    }
-    if (by_namespace.empty())
+    const auto matches = matches_of(glob, file.plan);
+    if (matches.empty())
       return Error{
           Errc::kConfig,
           fmt::format("--approve: '{}' matches no subscription that the plan lists. Nothing was changed.", glob)};
+    std::map<std::string_view, std::set<std::string>> by_namespace;
+    for (auto* member : matches) {
+      auto name = member->subscription;
+      if (const auto objection = approval_objection(glob, matches.size(), *member); objection.empty()) {
+        member->approved = true;
+        member->declined = false;
+        approved_in_plan.erase(member);
+      } else if (!member->approved) {
+        name += fmt::format(" ({})", objection);
+      }
+      by_namespace[model::namespace_of(member->topic)].insert(name);
+    }
     for (const auto& [ns, names] : by_namespace)
       text += formats::escape_unprintable(
                   fmt::format("--approve '{}' matches in {}: {}", glob, ns, fmt::join(names, ", "))) +
               "\n";
   }
+  if (!approved_in_plan.empty()) {
+    text += fmt::format("Only the matches of --approve are removed. This run ignores the plan's approval of {}.\n",
+                        counted(approved_in_plan.size(), "other subscription"));
+  }
   return text;
 }
 
-Result<void> review_and_confirm(PlanFile& file, Preview& preview, const BookieCheck& check_bookies) {
-  return Review(file, preview).run(check_bookies);
+std::string unconfirmed_text(const cleanup::Plan& plan) {
+  const auto is_waiting = [](const PlannedRemoval& member) { return !member.approved && !member.declined; };
+  std::string text;
+  for (const auto& group : plan.groups) {
+    if (group.answer == Answer::kUnconfirmed && std::ranges::any_of(group.members, is_waiting))
+      text += formats::escape_unprintable(fmt::format("  {} in {}", group.name, group.ns)) + "\n";
+  }
+  if (text.empty()) return text;
+  return "These groups stay, because their answer at the prompt was never confirmed:\n" + text +
+         "To review the answers, use --apply on a terminal, without --yes or --approve.\n";
+}
+
+Result<void> review_and_confirm(PlanFile& file, Preview& preview, Questions questions,
+                                const BookieCheck& check_bookies) {
+  return Review(file, preview, questions).run(check_bookies);
 }
 
 }  // namespace tidemark::daemon

@@ -122,19 +122,37 @@ std::vector<std::string> backups_of(const std::string& file) {
 void carry_over_declines(const std::string& file, cleanup::Plan& plan) {
   auto names = backups_of(file);
   names.push_back(file);
-  std::map<std::pair<std::string, std::string>, bool> declined;
+  struct Decision {
+    bool group_declined = false;
+    bool kept = false;
+  };
+  std::map<std::pair<std::string, std::string>, Decision> decisions;  // by topic and subscription
   for (const auto& name : names) {
     const auto text = replaced_text(name);
     if (const auto earlier = cleanup::parse_plan(text, name)) {
-      for (const auto* one : earlier->removals()) declined[{one->topic, one->subscription}] = one->declined;
-    } else if (text.find(cleanup::kDeclinedLine) != std::string::npos) {
-      print_note(name + " is not a valid plan, so the groups that it declines may no longer be declined.");
+      for (const auto& group : earlier->groups) {
+        for (const auto& member : group.members)
+          decisions[{member.topic, member.subscription}] = {group.answer == cleanup::Answer::kDeclined, member.kept};
+      }
+    } else if (cleanup::holds_declines(text)) {
+      print_note(name +
+                 " is not a valid plan, so the subscriptions that it declines or keeps may no longer be declined.");
     }
   }
   for (auto& group : plan.groups) {
-    for (auto& member : group.members) member.declined = declined[{member.topic, member.subscription}];
-    if (std::ranges::any_of(group.members, &cleanup::PlannedRemoval::declined))
+    bool is_declined = false;
+    for (auto& member : group.members) {
+      const auto decision = decisions[{member.topic, member.subscription}];
+      member.kept = decision.kept;
+      is_declined = is_declined || decision.group_declined;
+    }
+    group.set_answer(is_declined ? cleanup::Answer::kDeclined : cleanup::Answer::kNone);
+    if (is_declined) {
       print_note(fmt::format("{} in {} stays declined, as in an earlier plan.", group.name, group.ns));
+    } else if (const auto kept = std::ranges::count_if(group.members, &cleanup::PlannedRemoval::kept); kept > 0) {
+      print_note(
+          fmt::format("{} in {} keeps {}, as in an earlier plan.", group.name, group.ns, counted(kept, "member")));
+    }
   }
 }
 

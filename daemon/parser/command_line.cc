@@ -375,10 +375,12 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
       "--apply", arguments.apply,
       "Remove the approved subscriptions; on a terminal, ask about each other group. This cannot be undone");
   app.add_flag("--dry-run")->description("Only show what would be removed (the default)")->excludes(apply);
-  app.add_flag("--yes", arguments.yes, "Ask nothing, and remove only what the plan or --approve approves")
+  app.add_flag("--yes", arguments.yes,
+               "Ask nothing, and remove only the groups with `approved: true`, or the matches of --approve")
       ->needs(apply);
   add_globs(app, "--approve", arguments.approve,
-            "Approve the plan's subscriptions whose whole name matches (repeatable)")
+            "Approve only this group, or the subscriptions whose whole name matches, and ignore the plan's approvals "
+            "(repeatable)")
       ->needs("plan");
   app.add_flag("--compact", arguments.compact, "After the removals, compact each bookie where that is safe");
   app.add_option("--rate", arguments.rate, "Maximum removals per second (default: 100)");

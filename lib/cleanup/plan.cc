@@ -335,6 +335,14 @@ Duration PlannedRemoval::backlog_age() const {
   return std::chrono::seconds{std::min<std::int64_t>(seconds, INT32_MAX)};  // The value can come from an edited file.
 }
 
+void PlannedGroup::set_answer(Answer given) {
+  answer = given;
+  for (auto& member : members) {
+    member.declined = member.kept || answer == Answer::kDeclined;
+    member.approved = !member.kept && answer == Answer::kApproved;
+  }
+}
+
 Removals Plan::removals() const {
   Removals all;
   for (const auto& group : groups) {

@@ -2,6 +2,7 @@
 // Builds a cleanup plan: the groups of subscriptions that a person may approve, and what their removal frees. Sizes are
 // logical bytes (one replica), and times are on the brokers' clock. The functions do no I/O and are thread-safe.
 
+#include <compare>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -22,6 +23,22 @@
 
 namespace tidemark::cleanup {
 
+// The decision about a group, which a plan file stores as the value of `approved`.
+enum class Answer : std::uint8_t {
+  kNone,
+  kUnconfirmed,  // a person answered yes at the prompt, but did not confirm that run
+  kApproved,
+  kDeclined,
+};
+
+// Where a value starts in a plan file. Both numbers count from 0, and the column counts bytes.
+struct FilePosition {
+  std::size_t line = 0;
+  std::size_t column = 0;
+
+  auto operator<=>(const FilePosition&) const = default;
+};
+
 // A subscription's cursor on one partition, or on a non-partitioned topic.
 struct PlannedCursor {
   std::string topic;
@@ -36,6 +53,7 @@ struct PlannedCursor {
   TimeMs position_ms = 0;  // when the position was read; saved only with `moved_by_ttl` or `cursor_ledger`
   Freed frees;             // bytes freed by this removal after the earlier ones in the plan
   std::optional<std::int64_t> backlog_age_seconds;  // a lower bound
+  std::optional<FilePosition> keep_position;        // set by parse_plan() if the cursor has the key `keep`
 
   // The remaining members are only displayed, and parse_plan() does not restore them.
   model::State state = model::State::kAbandoned;
@@ -55,9 +73,10 @@ struct PlannedCursor {
 struct PlannedRemoval {
   std::string topic;  // without "-partition-N"
   std::string subscription;
-  std::string group;  // the name pattern
-  bool approved = false;
-  bool declined = false;               // it stays by a decision at the prompt; never set together with `approved`
+  std::string group;                   // the name pattern
+  bool kept = false;                   // a person has taken it out of its group's answer; stored as `keep`
+  bool approved = false;               // this run removes it
+  bool declined = false;               // it stays by a person's decision; never set together with `approved`
   bool has_delayed_messages = false;   // an approval covers delayed messages only if this is set
   bool may_be_in_use = false;          // it is `ok` or was just used, so only its exact name selects or approves it
   std::string state;                   // "suspect", or the name of a model::State
@@ -89,11 +108,15 @@ struct PlannedGroup {
   std::string overlap;  // see overlap_text()
   std::vector<std::string> risks;
   std::string prevention;
-  std::size_t approved_line = 0;  // set by parse_plan(): the line of the key `approved`, counting from 0
+  Answer answer = Answer::kNone;
+  FilePosition answer_position;  // set by parse_plan()
 
   // parse_plan() does not restore these, because tidemark-cleanup reads them from the cluster.
   Freed frees;  // by removing only this group
   std::set<std::string> warnings;
+
+  // Sets `answer`, and derives each member's `approved` and `declined` from it and from the member's `kept`.
+  void set_answer(Answer given);
 };
 
 // A selected subscription that the plan does not remove. Each partition has its own entry.

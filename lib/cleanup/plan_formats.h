@@ -10,8 +10,8 @@
 
 namespace tidemark::cleanup {
 
-// The `approved` line of a group that a person has declined.
-inline constexpr std::string_view kDeclinedLine = "approved: false  # declined at the prompt";
+// Returns the value of `approved` that stores the answer: "false", "unconfirmed", "true" or "declined".
+std::string_view value_of(Answer answer);
 
 // Returns sentences on what the whole plan frees, and on the fullest disk afterward. They are not escaped.
 std::vector<std::string> plan_summary(const Plan& plan);
@@ -26,10 +26,13 @@ std::string plan_json(const Plan& plan);
 // Renders one checklist per owner, for asking application teams to confirm.
 std::string plan_markdown(const Plan& plan);
 
-// True if `text` is a plan with a declined group or any edit, or a checklist with a tick. It need not be valid.
+// True if `text` has a declined group or a kept member. It need not be a valid plan.
+bool holds_declines(const std::string& text);
+
+// True if `text` is a plan with a decline or any edit, or a checklist with a tick. It need not be valid.
 bool holds_answers(const std::string& text);
 
-// Parses a plan file, apart from its `skipped` list. Returns kMalformed, naming `file` and the line, if the text is
+// Parses a plan file. Returns kMalformed, naming `file` and the line, if the text is
 // truncated, has an unknown, repeated or missing key, or lists a subscription in two groups or also under `skipped`.
 Result<Plan> parse_plan(const std::string& text, const std::string& file);
 

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <initializer_list>
 #include <map>
-#include <ranges>
 #include <set>
 #include <span>
 #include <utility>
@@ -94,6 +93,17 @@ std::optional<bool> as_flag(const std::string& text) {
   return text == "true" || text == "false" ? std::optional(text == "true") : std::nullopt;
 }
 
+std::optional<Answer> as_answer(const std::string& text) {
+  for (const auto answer : {Answer::kNone, Answer::kUnconfirmed, Answer::kApproved, Answer::kDeclined}) {
+    if (text == value_of(answer)) return answer;
+  }
+  return std::nullopt;
+}
+
+FilePosition position_of(const YamlValue& node) {
+  return {static_cast<std::size_t>(node.mark.line), static_cast<std::size_t>(node.mark.column)};
+}
+
 std::optional<std::int64_t> as_count(const std::string& text) {
   const auto number = parse_number<std::int64_t>(text);
   return number >= 0 ? number : std::nullopt;
@@ -153,7 +163,11 @@ PlannedRemoval read_removal(const YamlValue& node) {
   removal.may_be_in_use = fields.optional("may_be_in_use", as_flag).value_or(false);
   removal.inactive_since_ms = fields.required("inactive_since", as_time);
   removal.no_consumer_since_ms = fields.required("no_consumer_since", as_time);
-  const auto& cursor = removal.cursors.emplace_back(read_cursor(fields));
+  auto& cursor = removal.cursors.emplace_back(read_cursor(fields));
+  if (fields.has("keep")) {
+    cursor.keep_position = position_of(fields.peek("keep"));
+    removal.kept = fields.required("keep", as_flag);
+  }
   if (!is_addressable(cursor.topic, removal.subscription)) reject(node, "the topic or subscription name is invalid");
   if (model::is_scalable(cursor.topic) && cursor.segments.empty()) reject(node, "a scalable topic needs 'segments'");
   removal.topic = model::parse_topic(cursor.topic)->parent;
@@ -163,17 +177,14 @@ PlannedRemoval read_removal(const YamlValue& node) {
 
 using SubscriptionKey = std::pair<std::string, std::string>;  // a topic without "-partition-N", and a subscription
 
-using Lines = std::vector<std::string_view>;  // of the file, whose comments the YAML parser drops
-
 // Adds the group's subscriptions to `seen`. The result has no members if all their lines were deleted.
-PlannedGroup read_group(const YamlValue& node, const Lines& lines, std::set<SubscriptionKey>& seen) {
+PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) {
   Fields fields(node);
   PlannedGroup group;
   group.name = fields.required("group", as_text);
   group.ns = fields.required("namespace", as_text);
-  group.approved_line = static_cast<std::size_t>(fields.peek("approved").mark.line);
-  const bool approved = fields.required("approved", as_flag);
-  const bool declined = !approved && lines.at(group.approved_line).find(kDeclinedLine) != std::string::npos;
+  group.answer_position = position_of(fields.peek("approved"));
+  const auto answer = fields.required("approved", as_answer);
   const auto pattern = fields.optional("pattern", as_text).value_or(group.name);
   const bool has_delayed_messages = fields.optional("delayed_messages", as_flag).value_or(false);
   group.not_listed = static_cast<std::size_t>(fields.optional("idle_not_listed", as_count).value_or(0));
@@ -186,8 +197,6 @@ PlannedGroup read_group(const YamlValue& node, const Lines& lines, std::set<Subs
   std::map<SubscriptionKey, std::size_t> index;
   for (const auto& line : fields.list("cursors")) {
     auto removal = read_removal(line);
-    removal.approved = approved;
-    removal.declined = declined;
     removal.group = pattern;
     removal.has_delayed_messages = has_delayed_messages;
     // Without this check, deleting only the head of a block would give its lines the previous block's approval.
@@ -206,7 +215,9 @@ PlannedGroup read_group(const YamlValue& node, const Lines& lines, std::set<Subs
     if (std::ranges::count(cursors, removal.cursors.front().topic, &PlannedCursor::topic) > 0)
       reject(line, "the subscription is listed twice");
     cursors.push_back(std::move(removal.cursors.front()));
+    if (removal.kept) group.members[found->second].kept = true;  // on all partitions
   }
+  group.set_answer(answer);
   if (has_delayed_messages && group.members.size() > 1)
     reject(node, "a subscription with delayed messages needs a block of its own");
   fields.finish({"evidence", "frees_bytes", "warnings"});
@@ -235,7 +246,7 @@ FullestDisk read_disk(Fields fields) {
   return disk;
 }
 
-Plan read_plan(const YamlValue& document, const Lines& lines) {
+Plan read_plan(const YamlValue& document) {
   if (std::ranges::count(document.items, "tidemark_plan", &YamlValue::text) == 0)
     reject(document, "this is not a Tidemark plan, or it was not written with --format yaml");
   Fields fields(document);
@@ -257,13 +268,15 @@ Plan read_plan(const YamlValue& document, const Lines& lines) {
   if (!fields.has("remove")) reject(document, "'remove' is missing");
   std::set<SubscriptionKey> seen;
   for (const auto& entry : fields.list("remove")) {
-    if (auto group = read_group(entry, lines, seen); !group.members.empty()) plan.groups.push_back(std::move(group));
+    if (auto group = read_group(entry, seen); !group.members.empty()) plan.groups.push_back(std::move(group));
   }
   for (const auto& entry : fields.list("skipped")) {
     Fields skipped(entry);
     const auto topic = model::full_topic_name(skipped.required("topic", as_text));
-    if (seen.contains({std::string(model::without_partition(topic)), skipped.required("subscription", as_text)}))
+    const auto subscription = skipped.required("subscription", as_text);
+    if (seen.contains({std::string(model::without_partition(topic)), subscription}))
       reject(entry, "the subscription is listed under both 'remove' and 'skipped'");
+    plan.skipped.push_back({topic, subscription, skipped.optional("reason", as_text).value_or("")});
   }
   fields.finish({"bookies", "fullest_disk"});
   return plan;
@@ -273,9 +286,7 @@ Plan read_plan(const YamlValue& document, const Lines& lines) {
 
 Result<Plan> parse_plan(const std::string& text, const std::string& file) {
   try {
-    Lines lines;
-    for (const auto line : std::views::split(text, '\n')) lines.emplace_back(line.begin(), line.end());
-    return read_plan(parse_yaml(text), lines);
+    return read_plan(parse_yaml(text));
   } catch (const YAML::Exception& error) {
     const auto where = error.mark.is_null() ? file : fmt::format("{}:{}", file, error.mark.line + 1);
     return Error{Errc::kMalformed, fmt::format("{}: {}. Correct the file or run `tidemark plan` again.", where,

@@ -64,6 +64,7 @@ std::optional<std::int64_t> known_bytes(const Freed& freed) {
 std::string yaml_cursor(const PlannedRemoval& removal, const PlannedCursor& cursor) {
   std::vector<std::string> fields{"subscription: " + yaml_string(removal.subscription),
                                   "topic: " + yaml_string(cursor.topic),
+                                  fmt::format("keep: {}", removal.kept),
                                   "state: " + yaml_string(removal.state),
                                   "no_consumer_since: " + yaml_string(format_iso8601(removal.no_consumer_since_ms)),
                                   "inactive_since: " + yaml_string(format_iso8601(removal.inactive_since_ms)),
@@ -105,8 +106,7 @@ std::string evidence_of(const PlannedGroup& group, TimeMs now) {
 
 std::string yaml_block(const PlannedGroup& group, TimeMs now) {
   auto text = yaml_line("  - group", group.name) + yaml_line("    namespace", group.ns);
-  const bool is_declined = std::ranges::any_of(group.members, &PlannedRemoval::declined);
-  text += fmt::format("    {}\n", is_declined ? kDeclinedLine : "approved: false");
+  text += fmt::format("    approved: {}\n", value_of(group.answer));
   if (const auto& pattern = group.members.front().group; pattern != group.name)
     text += yaml_line("    pattern", pattern);
   if (group.members.front().has_delayed_messages) text += "    delayed_messages: true\n";
@@ -140,8 +140,8 @@ std::string yaml_settings(const Plan& plan) {
 
 constexpr std::string_view kChecksumLabel = "# Checksum before any edit: ";
 
-// A person keeps a subscription by deleting its lines, which only a checksum reveals. If another build has a different
-// hash function, its plans merely count as edited.
+// A person can keep a subscription by deleting its lines, which only a checksum reveals. If another build has a
+// different hash function, its plans merely count as edited.
 std::string with_last_lines(const std::string& body) {
   return fmt::format("{}{}{:x}\nend_of_plan: true\n", body, kChecksumLabel, std::hash<std::string>{}(body));
 }
@@ -203,6 +203,20 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
 
 }  // namespace
 
+std::string_view value_of(Answer answer) {
+  switch (answer) {
+    case Answer::kNone:
+      return "false";
+    case Answer::kUnconfirmed:
+      return "unconfirmed";
+    case Answer::kApproved:
+      return "true";
+    case Answer::kDeclined:
+      return "declined";
+  }
+  return "false";
+}
+
 std::vector<std::string> plan_summary(const Plan& plan) {
   if (plan.groups.empty()) return {"The plan lists no subscription to remove."};
   const auto frees = plan.frees();
@@ -224,7 +238,7 @@ std::string plan_yaml(const Plan& plan) {
   for (const auto& line : plan_summary(plan)) text += "# " + formats::escape_unprintable(line) + "\n";
   text += fmt::format(
       R"(# Only approved groups are removed, and a removal cannot be undone. To approve a group, answer at the
-# prompt or change `approved` to true. To keep one of its subscriptions, delete that subscription's lines.
+# prompt or change `approved` to true. To keep one of its subscriptions, change that one's `keep` to true.
 # A suspect has an old backlog and no known activity, but its inactivity is not proven.
 #   tidemark-cleanup FILE                     dry run
 #   tidemark-cleanup FILE --apply             ask about each group, and remove it
@@ -250,11 +264,15 @@ remove:{}
   return with_last_lines(text);
 }
 
+bool holds_declines(const std::string& text) {
+  return text.find("approved: declined") != std::string::npos || text.find("keep: true") != std::string::npos;
+}
+
 bool holds_answers(const std::string& text) {
-  static const auto kTickedOrDeclined = Pattern::compile(fmt::format(R"([-*] \[[xX]\]|{})", kDeclinedLine));
+  static const auto kTicked = Pattern::compile(R"([-*] \[[xX]\])");
   const bool is_plan = text.find("tidemark_plan") != std::string::npos;
   const bool is_edited = is_plan && text != with_last_lines(text.substr(0, text.rfind(kChecksumLabel)));
-  return is_edited || kTickedOrDeclined->found_in(text);
+  return is_edited || holds_declines(text) || kTicked->found_in(text);
 }
 
 std::string plan_json(const Plan& plan) {

@@ -332,6 +332,8 @@ def test_delayed_messages_need_their_own_approval(namespace, admin, clients, cas
 
     plan.approve({("reminders", PODS[0])})
     namespace.apply("--approve", PODS[1])  # In this plan, the name also matches a subscription of the other topic.
+    assert namespace.subscriptions("reminders") == set(PODS)
+    namespace.apply()
     assert namespace.subscriptions("reminders") == set(PODS[1:])
 
     namespace.wait_for_plan(on("reminders", PODS[1:]))

@@ -78,6 +78,24 @@ def test_approve_option_covers_whole_names_and_not_their_groups(cleanup, broker)
         assert f"matches in {match}\n" in out
 
 
+@pytest.mark.parametrize("pods", [PODS, PODS[:1]], ids=len)
+def test_name_of_a_group_approves_only_that_group(cleanup, broker, pods):
+    cleanup.plan(Topic("orders", *named([*pods, "web-admin"]), live()), approve=False)
+    cleanup.apply("--approve", "web-*", removed=len(pods), waiting=1)
+    assert sorted(name for _, name in broker.removed) == sorted(pods)
+
+
+def test_name_of_a_skipped_group_approves_nothing(cleanup):
+    cleanup.plan(Topic("orders", Subscription(PODS[0], backlog=120), abandoned("web-admin")), arguments=["--subscription", "web-*"], approve=False)
+    cleanup.assert_refused("matches no subscription", "--approve", "web-*")
+
+
+def test_keep_on_one_partition_keeps_a_subscription(cleanup):
+    cleanup.plan(*[Topic(f"parts-partition-{i}", abandoned("report"), live()) for i in range(2)])
+    cleanup.edit('partition-1", keep: false', 'partition-1", keep: true')
+    cleanup.apply(declined=1)
+
+
 @pytest.mark.parametrize("glob", ["gon", "live", "kept"])
 def test_approve_option_without_a_match_changes_nothing(cleanup, glob):
     cleanup.plan(Topic("orders", abandoned("gone"), abandoned("kept", properties={"tidemark.keep": "audit"}), live()))
@@ -129,7 +147,7 @@ def test_member_with_delayed_messages_needs_its_own_approval(cleanup, broker):
     cleanup.edit("approved: false", "approved: true")
     out = cleanup.apply("--approve", "*", "--approve", "web-{id}", removed=2, waiting=1)
     assert f"{PODS[0]} (not approved where it has delayed messages)" in out
-    assert DELAYED in cleanup.apply("--approve", PODS[0], removed=1, gone=2).partition("Warning: ")[2]
+    assert DELAYED in cleanup.apply("--approve", PODS[0], removed=1, waiting=2).partition("Warning: ")[2]
 
 
 def test_group_cannot_accept_delayed_messages(cleanup):

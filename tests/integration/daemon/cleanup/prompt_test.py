@@ -3,8 +3,9 @@ import re
 import signal
 
 import pytest
+import yaml
 
-from integration.daemon.cleanup.plan_file import CONFIRMATION, PODS, QUESTION, abandoned, live, rolling_deployment
+from integration.daemon.cleanup.plan_file import CONFIRMATION, PODS, QUESTION, abandoned, after_removal, live, rolling_deployment
 from support.fake_broker import Subscription, Topic
 from support.program import FAST, options, run
 from support.waiting import TIMEOUT
@@ -84,7 +85,88 @@ def test_answers_survive_an_interrupt(three_groups, broker):
         terminal.process.send_signal(signal.SIGINT)
         terminal.process.wait(TIMEOUT)
     assert broker.methods == {"GET"}
-    assert (asked(three_groups.review("y", "yes")), removed(broker)) == ("c", "ac")
+    text = three_groups.review("y", "yes")
+    assert (asked(text), removed(broker)) == ("c", "ac")
+    assert re.findall(r"To remove: (\w) [^:]* Warning: This answer is from an earlier run", text) == ["a"]
+
+
+def answers(cleanup):
+    return [group["approved"] for group in yaml.safe_load(cleanup.file.read_text())["remove"]]
+
+
+def test_unconfirmed_answer_is_applied_only_after_a_person_confirms_it(three_groups, broker):
+    three_groups.review("y", "q", "no", code=2)
+    assert answers(three_groups) == ["unconfirmed", False, False]
+    for text in (three_groups.apply("--approve", "b", removed=1, waiting=2), three_groups.apply(waiting=3), three_groups.run().out,
+                 three_groups.run("--apply", answer="yes\n").out, three_groups.review("yes", arguments=["--yes"]),
+                 three_groups.review("yes", arguments=["--approve", "c"])):
+        assert re.search(r"never confirmed:\s+a in acme/shop", text), text
+    assert (removed(broker), answers(three_groups)[0]) == ("bc", "unconfirmed")
+    assert "never confirmed: a" not in three_groups.review("q", "yes")
+    assert (removed(broker), answers(three_groups)[0]) == ("bca", True)
+
+
+def test_confirmed_run_continues_after_an_interrupt(three_groups, broker):
+    with three_groups.terminal() as terminal:
+        after_removal(broker, 1, lambda: terminal.process.send_signal(signal.SIGINT))
+        assert "Run the command again" in terminal.finish("y", "y", "n", "yes", code=1)
+    assert (removed(broker), answers(three_groups)) == ("a", [True, True, "declined"])
+    three_groups.apply(removed=1, gone=1, declined=1)
+
+
+def test_approve_option_asks_about_no_other_group(three_groups, broker):
+    three_groups.edit("approved: false", "approved: true")
+    text = three_groups.review("yes", arguments=["--approve", "b"])
+    assert (asked(text), removed(broker)) == ("", "b")
+    assert "ignores the plan's approval of 1 other subscription" in text
+
+
+@pytest.fixture
+def exports(cleanup):
+    """One group whose members are numbered in the order of their topics."""
+    topics = [Topic(name, abandoned("export", backlog), live()) for name, backlog in (("clicks", 190), ("invoices", 120), ("views", 5))]
+    cleanup.plan(*topics, approve=False)
+    return cleanup
+
+
+@pytest.mark.parametrize("typed, topics", [
+    (["keep 2"], ["clicks", "views"]), (["K 2, 3"], ["clicks"]), (["keep 1", "keep 3"], ["invoices"]),
+    (["keep 1", "keep none", "keep 2"], ["clicks", "views"]), (["keep", "keep 0", "keep 1 4", "keep 1 x", "keep 12", "keep 3"], ["clicks", "invoices"]),
+], ids=["one", "two", "twice", "undone", "invalid"])
+def test_keep_takes_members_out_of_the_answer(exports, broker, typed, topics):
+    confirmation = exports.review(*typed, "y", "yes").rpartition(QUESTION)[2]
+    assert [topic for topic, _ in broker.removed] == topics
+    assert f"Remove {len(topics)} subscription" in confirmation and "as you decided" in confirmation
+
+
+def test_kept_member_survives_a_new_plan_and_every_approval(exports, broker):
+    exports.review("keep 2", "q")
+    exports.plan(arguments=["--topic", "acme/shop/clicks"], approve=False)
+    exports.plan()
+    assert "export in acme/shop keeps 1 member" in exports.summary
+    exports.apply(removed=2, declined=1)
+    exports.plan()
+    for glob in ("*", "export"):
+        assert "`keep: true`" in exports.apply("--approve", glob, declined=1)
+    assert [topic for topic, _ in broker.removed] == ["clicks", "views"]
+
+
+def test_member_that_is_no_longer_kept_needs_a_new_answer(exports):
+    exports.review("keep 2", "y", "yes")
+    exports.review("back", "keep none", "q")
+    exports.apply(waiting=3)
+
+
+@pytest.mark.parametrize("flow_style", [False, True], ids=["block", "flow"])
+def test_decisions_are_values_that_survive_a_yaml_library(cleanup, broker, flow_style):
+    def rewrite():
+        cleanup.file.write_text(yaml.safe_dump(yaml.safe_load(cleanup.file.read_text()), default_flow_style=flow_style, allow_unicode=True, width=10**6))
+
+    cleanup.plan(Topic("orders", *map(abandoned, PODS), abandoned("r\u00e9sum\u00e9", 50), live(0)), approve=False)
+    rewrite()
+    assert "not saved" not in cleanup.review("keep 1", "y", "n", "no", code=2)
+    rewrite()
+    cleanup.apply("--approve", "*", removed=2, declined=2)
 
 
 @pytest.mark.parametrize("answers, prompt", [("y", "[2/3]"), ("yq", CONFIRMATION)], ids=["question", "confirmation"])
