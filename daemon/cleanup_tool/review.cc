@@ -15,6 +15,8 @@
 #include "base/text.h"
 #include "base/units.h"
 #include "cleanup/plan_groups.h"
+#include "cleanup/risks.h"
+#include "daemon/cleanup_tool/member_table.h"
 #include "daemon/cli/output.h"
 #include "detect/naming/name_glob.h"
 #include "formats/text/escape.h"
@@ -119,18 +121,19 @@ void propose(PlannedGroup& group) {
   for (auto& member : group.members) member.approved = !member.kept;
 }
 
-// Applies the words after `keep`: member numbers from 1, or "none". Returns false and changes nothing if one is
+// Applies the words after `keep`: numbers from member_table(), or "none". Returns false and changes nothing if one is
 // invalid.
 bool keep_members(PlannedGroup& group, const std::vector<std::string>& words) {
   if (words == std::vector<std::string>{"none"}) {
     for (auto& member : group.members) member.kept = false;
     return true;
   }
+  const auto order = largest_first(group);
   std::vector<std::size_t> indexes;
   for (const auto& word : words) {
     const auto number = parse_number<std::size_t>(word).value_or(0);
     if (number < 1 || number > group.members.size()) return false;
-    indexes.push_back(number - 1);
+    indexes.push_back(order[number - 1]);
   }
   for (const auto index : indexes) group.members[index].kept = true;
   return !indexes.empty();
@@ -155,8 +158,9 @@ class Review {
         propose(group);
         answered_earlier_.insert(&group);
       }
-      index = next_unanswered(0);
       say("Nothing is removed until you confirm at the end. Your answers are saved in the plan.");
+      say(std::string(cleanup::kGeneralCaution));
+      index = next_unanswered(0);
     }
     while (true) {
       const auto step = index < count ? ask_about(index) : confirm(check_bookies, count > 0);
@@ -211,14 +215,12 @@ class Review {
 
   void describe(const PlannedGroup& group, const Preview::Effects& without, const Preview::Effects& with) const {
     const GroupEffects own(group, with);
-    std::set<std::string_view> names;
-    for (const auto& member : group.members) names.insert(member.subscription);
-    say_field("Members:", cleanup::members_text(group.members) +
-                              (names == std::set<std::string_view>{group.name} ? "" : ": " + first_names(names)));
+    say_field("Members:", cleanup::members_text(group.members));
     if (group.not_listed > 0)
       say_field("Kept:", counted(group.not_listed, "other idle member") + ", which the plan does not list");
     own.print_exceptions();
-    const auto connected = std::ranges::count(with.connected, cleanup::pattern_of(*names.begin()), cleanup::pattern_of);
+    const auto pattern = cleanup::pattern_of(group.members.front().subscription);
+    const auto connected = std::ranges::count(with.connected, pattern, cleanup::pattern_of);
     const auto on_topics = fmt::format("{} of this group on these topics", counted(connected, "subscription"));
     const auto elsewhere = fmt::format("; {} in the whole namespace when the plan was written", group.connected);
     say_field("Connected:", (own.unchecked.empty() ? on_topics : "unknown") +
@@ -236,7 +238,15 @@ class Review {
     print_warnings(with);
   }
 
+  void list_members(const PlannedGroup& group, std::size_t max_rows) const {
+    std::cerr << member_table(group, plan_.created_ms, max_rows, terminal_options().width);
+    if (group.members.size() > max_rows)
+      say(fmt::format("Type 'list' to see {}.", counted(group.members.size() - max_rows, "smaller member")));
+    if (group.members.size() > 1) say("To keep single members, type 'keep' and their numbers, such as 'keep 2'.");
+  }
+
   Result<void> show(std::size_t index) {
+    constexpr std::size_t kShownMembers = 5;
     auto& group = plan_.groups[index];
     std::cerr << "\n";
     say(fmt::format("[{}/{}] {} in {}", index + 1, plan_.groups.size(), group.name, group.ns));
@@ -245,6 +255,7 @@ class Review {
     const auto with = effects_if(group, true);
     if (!with) return with.error();
     describe(group, *without, *with);
+    list_members(group, kShownMembers);
     return {};
   }
 
@@ -257,13 +268,7 @@ class Review {
       if (means(answer, "no")) return decide(group, Answer::kDeclined);
       if (means(answer, "back")) return Step::kBack;
       if (means(answer, "quit")) return Step::kQuit;
-      if (means(answer, "list")) {
-        for (const auto& member : group.members) {
-          say(fmt::format("{} on {}: {}. {}", member.subscription, model::without_domain(member.topic), member.state,
-                          cleanup::ages_text({&member, 1}, plan_.created_ms)),
-              2);
-        }
-      }
+      if (means(answer, "list")) list_members(group, group.members.size());
       const auto words = words_of(answer);
       if (words.empty() || !means(words.front(), "keep")) continue;
       if (!keep_members(group, {words.begin() + 1, words.end()})) {

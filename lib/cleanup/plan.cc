@@ -15,6 +15,7 @@
 #include "model/names.h"
 #include "model/policies.h"
 #include "model/snapshot.h"
+#include "retention/pins.h"
 #include "retention/protection.h"
 
 namespace tidemark::cleanup {
@@ -194,15 +195,9 @@ class Planner {
     }
   }
 
-  void add_risks(const results::Subscription& subscription, Candidate& candidate) const {
-    constexpr Duration kMonth = std::chrono::days{31};
+  static void add_risks(const results::Subscription& subscription, Candidate& candidate) {
     const auto& removal = candidate.removal;
-    const auto unused_for = std::max(Duration{snapshot_.at_ms - removal.inactive_since_ms}, removal.backlog_age());
-    if (!is_candidate(subscription)) {
-      candidate.add_risk(kOnlyIdleRisk);
-    } else if (subscription.origin == model::Origin::kNamed && unused_for < kMonth) {
-      candidate.add_risk(kMonthlyJobRisk);
-    }
+    if (!is_candidate(subscription)) candidate.add_risk(kOnlyIdleRisk);
     if (subscription.longest_pause_ms) candidate.add_risk(kPeriodicJobRisk);
     if (subscription.state == model::State::kUnused) candidate.add_risk(kNoBacklogRisk);
     if (!candidate.has_acknowledged) candidate.add_risk(kNeverAcknowledgedRisk);
@@ -241,6 +236,14 @@ class Planner {
     check(verdict, *topic, *cursor, candidate);
     planned.segments = cursor->segments;
     if (topic->scalable) candidate.add_risk(kScalableTopicRisk);
+    if (retention::is_geo_replicated(snapshot_, *topic)) candidate.add_risk(kGeoReplicatedRisk);
+    planned.backlog_bytes = verdict.pinned_bytes;
+    planned.backlog_entries = verdict.backlog_entries;
+    if (unloaded) {
+      const auto pin = retention::pinned_at_least(topic->ledgers, planned.mark_delete);
+      if (!planned.backlog_bytes) planned.backlog_bytes = pin.bytes;
+      if (!planned.backlog_entries) planned.backlog_entries = pin.entries;
+    }
     planned.acked_entries = history::individually_acked_entries(topic->ledgers, *cursor);
     if (cursor->cursor_ledger >= 0) planned.cursor_ledger = {cursor->cursor_ledger, cursor->cursor_ledger_last_entry};
     planned.position_ms = cursor->position_at_ms + snapshot_.clock_offset.count();

@@ -53,7 +53,10 @@ struct PlannedCursor {
   TimeMs position_ms = 0;  // when the position was read; saved only with `moved_by_ttl` or `cursor_ledger`
   Freed frees;             // bytes freed by this removal after the earlier ones in the plan
   std::optional<std::int64_t> backlog_age_seconds;  // a lower bound
-  std::optional<FilePosition> keep_position;        // set by parse_plan() if the cursor has the key `keep`
+  // What the removal discards. Both are estimates on an unloaded topic, whose last ledger has no known size.
+  std::optional<std::int64_t> backlog_bytes;
+  std::optional<std::int64_t> backlog_entries;
+  std::optional<FilePosition> keep_position;  // set by parse_plan() if the cursor has the key `keep`
 
   // The remaining members are only displayed, and parse_plan() does not restore them.
   model::State state = model::State::kAbandoned;

@@ -159,15 +159,16 @@ std::string ages_text(std::span<const PlannedRemoval> members, TimeMs now) {
   }
   const auto proven = std::max(Duration{0}, *without_consumer.begin());
   const bool inactivity_is_longer = *inactive.begin() > proven * 11 / 10;
-  auto text = inactivity_is_longer ? "No activity seen for " + range_text(inactive) + ". " : "";
-  text += proven.count() > 0 ? "No consumer for at least " + range_text(without_consumer) + "."
-                             : "A consumer may have been connected recently.";
+  std::vector<std::string> sentences;
+  if (inactivity_is_longer) sentences.push_back("No activity seen for " + range_text(inactive) + ".");
+  if (proven.count() > 0) sentences.push_back("No consumer for at least " + range_text(without_consumer) + ".");
+  if (sentences.empty()) sentences.emplace_back("The time of the last activity is unknown.");
   const bool all_have_age = std::ranges::all_of(members, [](const auto& one) { return one.backlog_age().count() > 0; });
   if (!backlog.empty()) {
-    text += fmt::format(" {} have been unread for at least {}.", all_have_age ? "Messages" : "Some members' messages",
-                        range_text(backlog));
+    sentences.push_back(fmt::format("{} have been unread for at least {}.",
+                                    all_have_age ? "Messages" : "Some members' messages", range_text(backlog)));
   }
-  return text;
+  return fmt::to_string(fmt::join(sentences, " "));
 }
 
 }  // namespace tidemark::cleanup

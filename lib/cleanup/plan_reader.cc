@@ -137,6 +137,8 @@ PlannedCursor read_cursor(Fields& fields) {
   PlannedCursor cursor;
   cursor.topic = fields.required("topic", as_text);
   cursor.backlog_age_seconds = fields.optional("backlog_age_seconds", as_count);
+  cursor.backlog_bytes = fields.optional("backlog_bytes", as_count);
+  cursor.backlog_entries = fields.optional("backlog_entries", as_count);
   if (model::is_scalable(cursor.topic)) {
     cursor.segments = read_segments(fields.list("segments"));
   } else {

@@ -11,6 +11,7 @@
 #include "base/units.h"
 #include "cleanup/plan_formats.h"
 #include "cleanup/plan_groups.h"
+#include "cleanup/risks.h"
 #include "formats/json/json_writer.h"
 #include "formats/text/escape.h"
 #include "model/names.h"
@@ -68,7 +69,9 @@ std::string yaml_cursor(const PlannedRemoval& removal, const PlannedCursor& curs
                                   "state: " + yaml_string(removal.state),
                                   "no_consumer_since: " + yaml_string(format_iso8601(removal.no_consumer_since_ms)),
                                   "inactive_since: " + yaml_string(format_iso8601(removal.inactive_since_ms)),
-                                  "backlog_age_seconds: " + yaml_number(cursor.backlog_age_seconds)};
+                                  "backlog_age_seconds: " + yaml_number(cursor.backlog_age_seconds),
+                                  "backlog_bytes: " + yaml_number(cursor.backlog_bytes),
+                                  "backlog_entries: " + yaml_number(cursor.backlog_entries)};
   if (removal.may_be_in_use) fields.emplace_back("may_be_in_use: true");
   if (const auto position = cursor.position_text()) fields.push_back("position: " + yaml_string(*position));
   fields.push_back("frees_bytes: " + yaml_number(known_bytes(cursor.frees)));
@@ -236,6 +239,7 @@ std::string plan_yaml(const Plan& plan) {
   for (const auto protection : plan.include) included.insert(descriptor_of(protection).include);
   std::string text;
   for (const auto& line : plan_summary(plan)) text += "# " + formats::escape_unprintable(line) + "\n";
+  text += fmt::format("# {}\n", kGeneralCaution);
   text += fmt::format(
       R"(# Only approved groups are removed, and a removal cannot be undone. To approve a group, answer at the
 # prompt or change `approved` to true. To keep one of its subscriptions, change that one's `keep` to true.
@@ -297,7 +301,8 @@ std::string plan_json(const Plan& plan) {
 std::string plan_markdown(const Plan& plan) {
   auto text = fmt::format(
       "# Subscription cleanup: {}\n\nWritten on {}. {}\n"
-      "**Unread messages cannot be recovered.** Please tick each group that your team no longer needs.\n",
+      "**Unread messages cannot be recovered.** Please tick each group that your team no longer needs.\n"
+      "A monthly job looks like a leak, so check for one first.\n",
       markdown_text(plan.cluster.empty() ? plan.source.url : plan.cluster),
       format_iso8601(plan.created_ms).substr(0, 10), markdown_text(fmt::to_string(fmt::join(plan_summary(plan), " "))));
   std::vector<std::string_view> owners;  // in the order of their largest groups

@@ -7,10 +7,14 @@
 
 namespace tidemark::cleanup {
 
+// Applies to every group, so a plan or a review says it once.
+inline constexpr std::string_view kGeneralCaution =
+    "A monthly job looks like a leak, and a recent consumer can go unnoticed. Ask the owner if you are not sure.";
+
 inline constexpr std::string_view kPeriodicJobRisk =
     "Its consumer has returned after earlier pauses, so it is probably a periodic job.";
-inline constexpr std::string_view kMonthlyJobRisk =
-    "It may have been used within the last month, so it could belong to a monthly job.";
+inline constexpr std::string_view kGeoReplicatedRisk =
+    "The topic is geo-replicated, so the subscription may be a standby for a failover from another cluster.";
 inline constexpr std::string_view kOnlyIdleRisk =
     "It is listed only because of --subscription. Its consumer may be restarting or paused.";
 inline constexpr std::string_view kUnconfirmedAgeRisk =

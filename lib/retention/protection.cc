@@ -24,13 +24,6 @@ bool has_dead_letter_name(std::string_view topic) {
   return name && pattern->found_in(name->local);
 }
 
-bool is_geo_replicated(const model::Snapshot& snapshot, const model::TopicView& topic) {
-  if (topic.scalable) return false;  // Pulsar 5.0 does not replicate scalable topics
-  const auto ns = snapshot.namespaces.find(topic.ns);
-  if (ns != snapshot.namespaces.end() && ns->second.replication_clusters.size() > 1) return true;
-  return std::ranges::count(topic.cursors, CursorKind::kReplicator, &model::CursorView::kind) > 0;
-}
-
 // Pulsar 4.0.7 does not persist the replicated flag after a cursor reset, a skip or a creation through the admin API.
 // A missing flag therefore counts only if the subscription was created or had a consumer since the topic was loaded.
 bool replicated_flag_is_reliable(const model::TopicView& topic, const model::CursorView& cursor) {
@@ -110,6 +103,13 @@ void protect_topic(const model::Snapshot& snapshot, const model::TopicView& topi
 }
 
 }  // namespace
+
+bool is_geo_replicated(const model::Snapshot& snapshot, const model::TopicView& topic) {
+  if (topic.scalable) return false;  // Pulsar 5.0 does not replicate scalable topics
+  const auto ns = snapshot.namespaces.find(topic.ns);
+  if (ns != snapshot.namespaces.end() && ns->second.replication_clusters.size() > 1) return true;
+  return std::ranges::count(topic.cursors, CursorKind::kReplicator, &model::CursorView::kind) > 0;
+}
 
 model::ProtectionSet Protections::of_topic(const model::TopicView& topic) const {
   model::ProtectionSet found;

@@ -11,6 +11,9 @@
 
 namespace tidemark::retention {
 
+// True if the topic has a replicator, or its namespace has several replication clusters. Thread-safe.
+bool is_geo_replicated(const model::Snapshot& snapshot, const model::TopicView& topic);
+
 // Immutable and thread-safe. The snapshot must outlive it.
 class Protections {
  public:

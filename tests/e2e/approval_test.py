@@ -143,7 +143,7 @@ def test_each_approved_group_frees_its_predicted_size(namespace, admin, clients)
 
         out = namespace.apply("--approve", "cache-*", wait="60s")
         assert namespace.subscriptions("clicks") == {"exporter", current}
-        assert [group["group"] for group in plan.groups] == ["cache-*", "exporter"] and "monthly job" in plan.risks(("clicks", "exporter"))
+        assert [group["group"] for group in plan.groups] == ["cache-*", "exporter"]
         assert predicted_and_freed(out) == (first, first)
         assert plan.groups[0]["frees_bytes"] == first == stored - namespace.stored_bytes("clicks")
         assert "Waiting for approval: 1 subscription" in out and EXPIRATION_COMMAND not in out

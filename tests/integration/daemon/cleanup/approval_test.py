@@ -10,7 +10,7 @@ from support.fake_broker import DAY, TOPIC_PATHS, Subscription, Topic, iso, topi
 from support.openapi import Api
 from support.program import FAST, options, run, scan
 
-MAY_RETURN, ESTIMATE, DELAYED = "monthly job", "age is an estimate", "delayed messages"
+ESTIMATE, DELAYED = "age is an estimate", "delayed messages"
 DELETES_TOPIC = "delete the topic with its schema, permissions and policies"
 RESET = {"readPosition": "10:80"}  # the first unacknowledged message of abandoned()
 NEVER_ACKNOWLEDGED = {"lastMarkDeleteAdvancedTimestamp": 1000, "lastExpireTimestamp": 1000}  # moved only by the TTL
@@ -28,7 +28,7 @@ def approvals(plan):
 RISKS = {
     "pods": (named(PODS), []),
     "stable name": (named(["billing"]), []),
-    "used within a month": ([Subscription("billing", idle_days=20)], ["no known backlog", MAY_RETURN, ESTIMATE]),
+    "used within a month": ([Subscription("billing", idle_days=20)], ["no known backlog", ESTIMATE]),
     "unconfirmed age": (named(PODS, extra_cursor=RESET), [ESTIMATE]),
     "delayed messages": (named(PODS, extra_stats={"msgDelayed": 5}), [DELAYED]),
     "no backlog": (named(PODS, backlog=0), ["no known backlog", ESTIMATE]),

@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from integration.daemon.cleanup.plan_file import CONFIRMATION, PODS, QUESTION, abandoned, after_removal, live, rolling_deployment
-from support.fake_broker import Subscription, Topic
+from support.fake_broker import TOPOLOGY, Subscription, Topic
 from support.program import FAST, options, run
 from support.waiting import TIMEOUT
 
@@ -60,11 +60,38 @@ def test_question_describes_the_group_as_it_is_now(cleanup, broker):
     topic.subscriptions.append(Subscription("web-6tqg7r5tvm-zq9fd", consumers=1))
     pods, members, report, _ = cleanup.review("l", "y", "n", "yes").split(QUESTION)
     for text in ("web-* in acme/shop", "3 abandoned subscriptions on acme/shop/orders", "Connected: 2 subscriptions", f"Kept: {PODS[1]}: 1 consumer",
-                 "may have been connected recently", "unread for at least 38d", "Owner: unknown", "Frees: 0 B", "Risk: For 1 of 3: The age is an estimate"):
+                 "unread for at least 38d", "Owner: unknown", "Frees: 0 B", "Risk: For 1 of 3: The age is an estimate"):
         assert text in pods
-    assert re.findall(r"(\S+) on acme/shop/orders: abandoned", members) == sorted(PODS)
-    assert "Connected: 0 subscriptions" in report and re.search("No activity seen for (29d 23h|30d). A consumer may have been connected recently", report) and "Risk:" not in report
+    assert re.findall(r"\d orders (\S+) ", members) == sorted(PODS)
+    assert "Connected: 0 subscriptions" in report and re.search("No activity seen for (29d 23h|30d). Messages", report) and "Risk:" not in report
     assert broker.removed == [("orders", PODS[0]), ("orders", PODS[2])]
+
+
+def test_question_shows_the_largest_members_and_list_shows_all(cleanup):
+    cleanup.plan(*[Topic(f"t{i}", abandoned("export", 20 * i), live()) for i in range(1, 8)], approve=False)
+    question, listing, kept, _ = cleanup.review("list", "keep 1", "q").split(QUESTION)
+    row = r"(\d) t(\d) abandoned (\S+) kB (\d+) \d+d"
+    rows = [(str(8 - i), str(i), f"{4 * i}.0", str(20 * i)) for i in range(7, 0, -1)]
+    assert (re.findall(row, question), re.findall(row, listing)) == (rows[:5], rows)
+    assert "'list' to see 2 smaller members" in question and "1 (kept) t7" in kept
+
+
+def test_member_of_an_unloaded_topic_has_an_estimated_size(cleanup, broker):
+    broker.loaded = {"busy"}
+    cleanup.plan(Topic("parked", abandoned("export"), parked=True), Topic("busy", live()), approve=False)
+    assert re.search(r"1 parked \w+ ~24.0 kB ~120 ", cleanup.review("q"))
+
+
+def test_general_caution_is_given_once(cleanup):
+    cleanup.plan(*[Topic(name, Subscription(name, backlog=120, idle_days=20), live()) for name in "abc"], approve=False)
+    for text in (cleanup.file.read_text(), cleanup.review("n", "n", "n")):
+        assert (text.count("monthly job"), text.count("recent")) == (1, 1)
+
+
+def test_question_mentions_a_geo_replicated_topic(cleanup, broker):
+    broker.override(TOPOLOGY["policies"], body='{"replication_clusters": ["fake", "peer"]}')
+    cleanup.plan(Topic("orders", abandoned("standby"), live()), approve=False)
+    assert "Risk: The topic is geo-replicated" in cleanup.review("q")
 
 
 def test_question_mentions_members_that_are_connected_to_other_topics(cleanup):

@@ -1,0 +1,76 @@
+#include "daemon/cleanup_tool/member_table.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <numeric>
+#include <optional>
+#include <utility>
+
+#include "base/units.h"
+#include "model/names.h"
+#include "report/text/table_layout.h"
+
+namespace tidemark::daemon {
+namespace {
+
+using cleanup::PlannedCursor;
+using cleanup::PlannedRemoval;
+
+// Adds up a value of all partitions. Returns nullopt if one is unknown, or if an edited plan makes the sum overflow.
+std::optional<std::int64_t> total_of(const PlannedRemoval& member, std::optional<std::int64_t> PlannedCursor::* value) {
+  std::int64_t total = 0;
+  for (const auto& cursor : member.cursors) {
+    const auto& own = cursor.*value;
+    if (!own || *own > INT64_MAX - total) return std::nullopt;
+    total += *own;
+  }
+  return total;
+}
+
+std::string age_cell(Duration age) { return age.count() > 0 ? format_duration(age) : "-"; }
+
+std::vector<std::string> values_of(const PlannedRemoval& member, TimeMs now) {
+  const std::string about = std::ranges::any_of(member.cursors, &PlannedCursor::unloaded) ? "~" : "";
+  const auto bytes = total_of(member, &PlannedCursor::backlog_bytes);
+  const auto entries = total_of(member, &PlannedCursor::backlog_entries);
+  return {member.state, bytes ? about + format_bytes(*bytes) : "unknown",
+          entries ? about + std::to_string(*entries) : "unknown", age_cell(member.backlog_age()),
+          age_cell(Duration{now - member.inactive_since_ms})};
+}
+
+}  // namespace
+
+std::vector<std::size_t> largest_first(const cleanup::PlannedGroup& group) {
+  std::vector<std::size_t> order(group.members.size());
+  std::iota(order.begin(), order.end(), std::size_t{0});
+  // A member of unknown size may be the largest.
+  std::ranges::stable_sort(order, std::greater<>(), [&](std::size_t index) {
+    return total_of(group.members[index], &PlannedCursor::backlog_bytes).value_or(INT64_MAX);
+  });
+  return order;
+}
+
+std::string member_table(const cleanup::PlannedGroup& group, TimeMs now, std::size_t max_rows, std::size_t width) {
+  const bool has_own_names =
+      std::ranges::any_of(group.members, [&](const auto& member) { return member.subscription != group.name; });
+  report::TableHeader header{
+      "  #", {"TOPIC"}, {"STATE", "SIZE", "UNREAD", "BACKLOG AGE", "INACTIVE"}, {"STATE", "BACKLOG AGE"}};
+  if (has_own_names) header.names.emplace_back("SUBSCRIPTION");
+  std::vector<report::TableRow> rows;
+  for (const auto index : largest_first(group)) {
+    if (rows.size() == max_rows) break;
+    const auto& member = group.members[index];
+    report::TableRow row;
+    row.head = fmt::format("  {}{}", rows.size() + 1, member.kept ? " (kept)" : "");
+    row.names.emplace_back(model::without_domain(member.topic).substr(group.ns.size() + 1));
+    if (has_own_names) row.names.push_back(member.subscription);
+    row.values = values_of(member, now);
+    rows.push_back(std::move(row));
+  }
+  return report::lay_out(header, std::move(rows), width, false);
+}
+
+}  // namespace tidemark::daemon
