@@ -137,6 +137,9 @@ class Cleanup {
       "A bookie's own compaction could then destroy messages. Follow the warning above, and run the command again.";
   static constexpr std::string_view kClusterUnproven =
       "No bookie is compacted, because none of the plan's topics proves that this is the plan's cluster.\n";
+  static constexpr std::string_view kBookiesUnchecked =
+      "The bookies were not checked. If a disk is over 90% full, a removal can stop its writes; see "
+      "docs/disk-full.md#with-the-helm-charts-settings.\n";
 
   bool has_plan() const { return !arguments_.plan.empty(); }
   bool compacts() const { return arguments_.compact && (!has_plan() || cluster_.is_identified()); }
@@ -148,7 +151,7 @@ class Cleanup {
 
   // A removal alone can also endanger bookies. If none responded to the plan, each attempt could take a timeout.
   Result<void> find_bookies() {
-    if (!compacts() && (arguments_.compact || !plan_.disk)) return {};
+    if (!compacts() && !plan_.disk) return {};
     const auto full_disks = cleanup::read_full_disks(audit_log_path());
     if (!full_disks) return full_disks.error();
     auto found = BookieSet::find(context_, settings_.cluster, *full_disks);
@@ -163,8 +166,9 @@ class Cleanup {
     std::string text;
     if (bookies_) bookies_->expect_removal(removal.frees.disk_bytes);
     if (arguments_.compact) text += compacts() ? bookies_->preview() : std::string(kClusterUnproven);
-    if (!bookies_ || removal.subscriptions == 0) return text;
-    if (!arguments_.compact) text += bookies_->restart_advice();
+    if (removal.subscriptions == 0) return text;
+    if (!bookies_ || !bookies_->has_admin_api()) return text + std::string(kBookiesUnchecked);
+    if (!compacts()) text += bookies_->restart_advice();
     is_refused_ = bookies_->removal_risks_data();
     return text + bookies_->removal_warning();
   }

@@ -269,6 +269,11 @@ def test_compaction_is_not_offered_without_bookies(cleanup):
     assert "--compact" not in cleanup.summary + cleanup.file.read_text() + cleanup.apply(removed=1)
 
 
+def test_dry_run_says_that_the_bookies_were_not_checked(cleanup):
+    cleanup.plan()
+    assert "The bookies were not checked" in cleanup.run().out
+
+
 def test_cluster_without_any_topic_of_the_plan_is_not_compacted(cleanup, broker, planned, full):
     planned(gb=1)
     broker.topics = [Topic("unrelated", live())]
