@@ -60,8 +60,9 @@ class BookieRules {
     for (const auto& directory : directories_) {
       if (directory.max_bytes * (1 - directory.usage) >= limits_.log_bytes) continue;
       return {kDiskFull,
-              "Less than one entry log is free, so the open entry log may be damaged. Stop the producers until the "
-              "bookie has restarted, because new messages can be damaged too. " +
+              "Less than one entry log is free, so the open entry log may be damaged. If the bookie has logged \"No "
+              "space left on device\", "
+              "stop the producers until it has restarted, because new messages can be damaged too. " +
                   room_advice(directory)};
     }
     if (history_.was_full) {

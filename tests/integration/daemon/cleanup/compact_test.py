@@ -286,7 +286,7 @@ def test_disk_that_is_full_before_the_removal_needs_a_restart(cleanup, broker, p
     planned(gb=19)
     after_removal(broker, 1, lambda: setattr(full, "usage", [60]))
     out = cleanup.apply(removed=1)
-    assert "Stop the producers" in out.partition("[1/1]")[0]
+    assert "stop the producers" in out.partition("[1/1]")[0]
     assert (run_cleanup(*shlex.split(out.splitlines()[-1])[1:], "--yes").code, full.puts) == (1, [])
 
 
