@@ -157,17 +157,19 @@ class Planner {
   // nothing, because consumers reconnect constantly while bookies are read-only.
   std::string sign_of_use(const model::CursorVerdict& verdict, const model::TopicView* topic) const {
     constexpr Duration kMaxReconnectTime = std::chrono::hours{1};
+    const auto window = std::min(kMaxReconnectTime, options_.abandoned_after);
     if (counted_state(verdict) == model::State::kOk) return "its state is ok";
     const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
     if (cursor == nullptr) return {};  // add_cursor() has skipped it
     // A topic load resets the broker's timestamp, but the history can still know of a use.
     if (const auto used_ms = later_of(cursor->flow_ms, verdict.inactivity.used_ms)) {
       const Duration age{std::max<TimeMs>(0, snapshot_.at_ms - *used_ms)};
-      if (age < std::min(kMaxReconnectTime, options_.abandoned_after))
-        return fmt::format("its last activity was {} ago", format_duration(age));
+      if (age < window) return fmt::format("its last activity was {} ago", format_duration(age));
     }
     const bool lacks_stats = topic->loaded == model::Loaded::kYes && !topic->scalable && cursor->stats_at_ms == 0;
     if (lacks_stats && !verdict.dormant) return "the topic's stats, which show its last use, were not read";
+    const Duration inactive{snapshot_.at_ms - verdict.inactivity.since_ms.value_or(snapshot_.at_ms)};
+    if (inactive < window && !verdict.dormant) return "its recent use is unknown, as after a topic load";
     return {};
   }
 

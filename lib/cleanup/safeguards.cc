@@ -93,8 +93,7 @@ std::optional<EmptiedTopic> emptied_topic(const model::Snapshot& snapshot, const
 
 std::string in_use_warning(std::string_view subscription) {
   return fmt::format(
-      "'{}' may belong to a running application. When the plan was written, its state was ok, or it may have been used "
-      "within the last hour.",
+      "'{}' may belong to a running application. It was not known to be inactive when the plan was written.",
       subscription);
 }
 

@@ -3,7 +3,7 @@ import json
 
 import pytest
 
-from integration.daemon.cleanup.plan_file import PODS, abandoned, cursors, listed, live, unwrapped
+from integration.daemon.cleanup.plan_file import PODS, abandoned, cursors, listed, live, suspect, unwrapped
 from support.fake_broker import DAY, TOPIC_PATHS, Subscription, Topic
 from support.program import ROOT, run
 
@@ -49,6 +49,12 @@ def test_use_counts_for_an_hour_or_abandoned_after(cleanup, minutes, abandoned_a
 def test_one_partition_in_use_keeps_the_subscription(cleanup, other):
     plan = cleanup.plan(Topic("parts-partition-0", abandoned(RUNNING)), Topic("parts-partition-1", other), arguments=["--subscription", "web-*"])
     assert (listed(plan), ["(partition-1)" in entry["reason"] for entry in plan["skipped"]]) == ([], [True, True])
+
+
+@pytest.mark.parametrize("minutes, is_listed", [(5, False), (65, True)])
+def test_pattern_skips_a_subscription_whose_last_use_a_topic_load_has_erased(cleanup, minutes, is_listed):
+    plan = cleanup.plan(Topic("orders", suspect(RUNNING, minutes)), arguments=["--subscription", "web-*"])
+    assert (listed(plan), len(plan["skipped"])) == ([RUNNING] * is_listed, int(not is_listed))
 
 
 def test_pattern_skips_a_subscription_whose_last_use_cannot_be_read(cleanup, broker):
