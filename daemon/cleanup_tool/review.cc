@@ -95,7 +95,7 @@ struct GroupEffects {
   void print_exceptions() const {
     constexpr std::size_t kMaxReasons = 3;
     if (!kept_on_request.empty())
-      say_field("Kept:", first_names({kept_on_request.begin(), kept_on_request.end()}) + ", as you decided");
+      say_field("Kept:", first_names({kept_on_request.begin(), kept_on_request.end()}) + " (your choice)");
     for (const auto& [reason, names] : kept | std::views::take(kMaxReasons))
       say_field("Kept:", first_names(names) + ": " + reason);
     if (!unchecked.empty()) say_field("Error:", "Not every member could be checked: " + unchecked);
@@ -241,7 +241,7 @@ class Review {
   void list_members(const PlannedGroup& group, std::size_t max_rows) const {
     std::cerr << member_table(group, plan_.created_ms, max_rows, terminal_options().width);
     if (group.members.size() > max_rows)
-      say(fmt::format("Type 'list' to see {}.", counted(group.members.size() - max_rows, "smaller member")));
+      say(fmt::format("Type 'list' to see {}.", counted(group.members.size() - max_rows, "more member")));
     if (group.members.size() > 1) say("To keep single members, type 'keep' and their numbers, such as 'keep 2'.");
   }
 
@@ -268,15 +268,22 @@ class Review {
       if (means(answer, "no")) return decide(group, Answer::kDeclined);
       if (means(answer, "back")) return Step::kBack;
       if (means(answer, "quit")) return Step::kQuit;
-      if (means(answer, "list")) list_members(group, group.members.size());
       const auto words = words_of(answer);
-      if (words.empty() || !means(words.front(), "keep")) continue;
+      if (words.empty()) continue;
+      if (means(answer, "list")) {
+        list_members(group, group.members.size());
+        continue;
+      }
+      if (!means(words.front(), "keep")) {
+        say("Type one of the letters in brackets, or 'keep' and member numbers.");
+        continue;
+      }
       if (!keep_members(group, {words.begin() + 1, words.end()})) {
         say(fmt::format("No member was kept. Type 'keep' and numbers from 1 to {}, or 'keep none'.",
                         group.members.size()));
         continue;
       }
-      // An earlier yes was given for other members.
+      // The members have changed, so the group needs a new yes.
       decide(group, group.answer == Answer::kDeclined ? Answer::kDeclined : Answer::kNone);
       if (const auto shown = show(index); !shown) return shown.error();
     }

@@ -73,7 +73,7 @@ def test_question_shows_the_largest_members_and_list_shows_all(cleanup):
     row = r"(\d) t(\d) abandoned (\S+) kB (\d+) \d+d"
     rows = [(str(8 - i), str(i), f"{4 * i}.0", str(20 * i)) for i in range(7, 0, -1)]
     assert (re.findall(row, question), re.findall(row, listing)) == (rows[:5], rows)
-    assert "'list' to see 2 smaller members" in question and "1 (kept) t7" in kept
+    assert "'list' to see 2 more members" in question and "1 (kept) t7" in kept
 
 
 def test_member_of_an_unloaded_topic_has_an_estimated_size(cleanup, broker):
@@ -163,7 +163,7 @@ def exports(cleanup):
 def test_keep_takes_members_out_of_the_answer(exports, broker, typed, topics):
     confirmation = exports.review(*typed, "y", "yes").rpartition(QUESTION)[2]
     assert [topic for topic, _ in broker.removed] == topics
-    assert f"Remove {len(topics)} subscription" in confirmation and "as you decided" in confirmation
+    assert f"Remove {len(topics)} subscription" in confirmation and "your choice" in confirmation
 
 
 def test_kept_member_survives_a_new_plan_and_every_approval(exports, broker):
