@@ -47,7 +47,7 @@ class StateIsUsed(SavedState):
         self.assertRegex(result.err, rf"tidemark: {self.file}: using the history that the daemon saved \S+( \S+)? ago\n")
         self.assertIn("1 subscription in 1 group. Approving all would free 20.0 kB.", result.err)
         self.assertNotIn("age is an estimate", result.out)
-        self.assertIn('{subscription: "gone", topic: "persistent://acme/shop/orders", state: "abandoned",', result.out)
+        self.assertIn('{subscription: "gone", topic: "persistent://acme/shop/orders", keep: false, state: "abandoned",', result.out)
 
     def test_scan_reports_the_same_ages_as_the_daemon(self):
         known = cursor(self.running.wait_states(gone="abandoned"))

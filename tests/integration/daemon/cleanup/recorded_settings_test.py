@@ -34,7 +34,7 @@ def test_recorded_configuration_supplies_credentials_and_new_silences(cleanup, c
 @pytest.mark.parametrize("credentials", [["--token-file", "token"], ["--set", "clusters.0.auth.token_file=token"]])
 def test_printed_command_repeats_the_credentials(cleanup, config, credentials):
     cleanup.plan(arguments=credentials)
-    cleanup.apply(*shlex.split(cleanup.summary.partition("--apply --compact")[2]), removed=1)
+    cleanup.apply(*shlex.split(cleanup.summary.partition("--apply")[2]), removed=1)
 
 
 def test_missing_configuration_needs_the_config_option(cleanup, config):
