@@ -18,6 +18,16 @@ bool has_compacted(const bookie::Collector& before, const bookie::Collector& now
   return now.major_runs > before.major_runs;
 }
 
+// Returns bytes per second, or 0 if the readings are too close together to tell.
+double write_rate_between(const BookieReading& first, const BookieReading& last) {
+  constexpr Duration kMinWindow{2000};
+  const Duration window{last.read_ms - first.read_ms};
+  const auto& before = first.view.logs.written_bytes;
+  const auto& after = last.view.logs.written_bytes;
+  if (window < kMinWindow || !before || after <= before) return 0;
+  return static_cast<double>(*after - *before) / std::chrono::duration<double>(window).count();
+}
+
 Result<std::vector<bookie::Collector>> read_collectors(AdminSession& session, const std::string& name) {
   const auto reply = session.get_from_bookie(name, pulsar::fixed_path(pulsar::Endpoint::kBookieCollectors));
   if (!reply.ok()) return reply.error;
@@ -43,28 +53,45 @@ Result<void> CompactionContext::pause(Duration length) const {
   return Error{Errc::kCancelled, "interrupted"};
 }
 
-BookieCompactor::BookieCompactor(const CompactionContext& context, std::string name, std::set<TimeMs> full_starts)
-    : context_(&context), name_(std::move(name)), full_starts_(std::move(full_starts)) {}
+BookieCompactor::BookieCompactor(const CompactionContext& context, std::string name, cleanup::BookieRecord record)
+    : context_(&context), name_(std::move(name)), record_(std::move(record)) {}
 
 Result<void> BookieCompactor::read() {
   latest_ = read_bookie(context_->session, name_);
   if (first_.view.dir_usage_ratio.empty()) first_ = latest_;
-  // These prove the directories' sizes, which the removal has not changed.
+  // Live data is a lower bound for a directory's size, so keep the higher figures from before the removal.
   for (const auto& [directory, bytes] : first_.view.dir_live_bytes)
     latest_.view.dir_live_bytes[directory] = std::max(latest_.view.dir_live_bytes[directory], bytes);
+  if (auto recorded = record_full_disk(); !recorded) return recorded;
+  return record_other_bytes();
+}
+
+void BookieCompactor::expect_removal(std::int64_t bytes) {
+  expected_usage_ = cleanup::usage_after_compaction(latest_.view, bytes, record_.other_bytes);
+}
+
+Result<void> BookieCompactor::record_other_bytes() {
+  const auto bytes = cleanup::other_bytes_of(latest_.view);
+  if (!bytes || record_.other_bytes || !cleanup::has_low_water_mark(latest_.view)) return {};
+  record_.other_bytes = bytes;
+  return context_->audit == nullptr ? Result<void>{} : context_->audit->write_other_bytes(name_, *bytes);
+}
+
+Result<void> BookieCompactor::record_full_disk() {
   if (check().verdict != CompactionVerdict::kDiskFull) return {};
-  const bool is_new = full_starts_.insert(latest_.started_ms()).second;
+  const bool is_new = record_.full_starts.insert(latest_.started_ms()).second;
   if (!is_new || context_->audit == nullptr) return {};
   return context_->audit->write_full_disk(name_, latest_.started_ms());
 }
 
 bool BookieCompactor::was_full() const {
   const auto started_ms = latest_.started_ms();
-  return started_ms == 0 ? !full_starts_.empty() : full_starts_.contains(started_ms);
+  return started_ms == 0 ? !record_.full_starts.empty() : record_.full_starts.contains(started_ms);
 }
 
 cleanup::CompactionCheck BookieCompactor::check() const {
-  return cleanup::check_compaction(latest_.view, {was_full(), expected_usage_});
+  return cleanup::check_compaction(
+      latest_.view, {was_full(), record_.other_bytes, expected_usage_, write_rate_between(first_, latest_)});
 }
 
 std::string BookieCompactor::refusal() const {
@@ -137,7 +164,7 @@ Result<void> BookieCompactor::finish(Pass pass, Goal goal) {
       pass == Pass::kMajor && !std::ranges::equal(before.collectors, latest_.collectors, has_compacted);
 
   // The next disk check updates the usage metrics and the read-only state.
-  const auto disk_check = std::min(before.disk_check_interval, kMaxDiskCheck);
+  const auto disk_check = std::min(cleanup::disk_check_interval_of(before.view), kMaxDiskCheck);
   if (auto paused = context_->pause(disk_check + disk_check / 10); !paused) return paused;
   forced_at_.reset();
   if (auto done = read(); !done) return done;
@@ -155,7 +182,7 @@ Result<bool> BookieCompactor::wait(const BookieReading& since, Duration patience
   Duration waited{0};
   const auto has_ended = [&](const bookie::Collector& old, const bookie::Collector& now) {
     // With isForceGCAllowWhenNoSpace, a nearly full bookie starts one run after another and may never be seen idle.
-    // The second run that ends has begun after `since`.
+    // Once two runs have ended, one of them has both begun and ended since the wait began.
     const bool ran_twice = now.major_runs - old.major_runs >= 2 * std::ssize(since.collectors);
     const bool may_yet_begin = !has_compacted(old, now) && waited < patience;
     return ran_twice || !(now.is_busy() || may_yet_begin);

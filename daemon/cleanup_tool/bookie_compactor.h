@@ -4,7 +4,6 @@
 #include <functional>
 #include <optional>
 #include <ostream>
-#include <set>
 #include <string>
 #include <string_view>
 
@@ -33,13 +32,13 @@ struct CompactionContext {
 // reported by refusal(). All methods block, and none is thread-safe.
 class BookieCompactor {
  public:
-  // `context` must outlive the compactor. `full_starts` is the bookie's entry in cleanup::FullDisks.
-  BookieCompactor(const CompactionContext& context, std::string name, std::set<TimeMs> full_starts);
+  // `context` must outlive the compactor.
+  BookieCompactor(const CompactionContext& context, std::string name, cleanup::BookieRecord record);
 
-  // Reads the bookie. A full disk goes into the audit log, so that later runs require a restart too.
+  // Reads the bookie, and adds what later runs must know to the audit log.
   Result<void> read();
-  // Sets the result of cleanup::usage_after_compaction() for the removal that is about to happen.
-  void expect_usage(std::optional<double> usage) { expected_usage_ = usage; }
+  // Takes into account that a removal is about to free `bytes` on this bookie.
+  void expect_removal(std::int64_t bytes);
 
   // Waits until the bookie's current run has ended.
   Result<void> wait_until_idle();
@@ -75,12 +74,14 @@ class BookieCompactor {
   Result<bool> wait(const BookieReading& since, Duration patience, Goal goal);
   Result<void> resume();
   Result<void> put(std::string_view event, const std::string& path, const std::string& json);
+  Result<void> record_full_disk();
+  Result<void> record_other_bytes();
   bool was_full() const;
   void print(const std::string& text) const;
 
   const CompactionContext* context_;
   std::string name_;
-  std::set<TimeMs> full_starts_;
+  cleanup::BookieRecord record_;
   std::optional<double> expected_usage_;
   BookieReading first_;
   BookieReading latest_;

@@ -5,17 +5,6 @@
 #include "inventory/bookies.h"
 
 namespace tidemark::daemon {
-namespace {
-
-// Keeps what a model::BookieView omits. The inventory has already accepted `body`.
-void add_details(pulsar::Endpoint endpoint, const std::string& body, BookieReading& reading) {
-  if (endpoint == pulsar::Endpoint::kBookieCollectors) reading.collectors = bookie::decode_collectors(body).value();
-  if (endpoint != pulsar::Endpoint::kBookieConfiguration) return;
-  if (const auto interval = bookie::decode_configuration(body).value().disk_check_interval)
-    reading.disk_check_interval = *interval;
-}
-
-}  // namespace
 
 double BookieReading::usage() const { return detect::usage_of(view).value_or(0); }
 
@@ -35,6 +24,7 @@ BookieReading read_bookie(AdminSession& session, const std::string& name) {
   const auto now = SystemClock{}.now();
   known.begin_poll(now);
   BookieReading reading;
+  reading.read_ms = now;
   for (auto due = known.due({name}); !due.empty(); due = known.due({name})) {
     for (const auto& request : due) {
       const auto reply = session.get_from_bookie(name, request.path);
@@ -42,7 +32,9 @@ BookieReading read_bookie(AdminSession& session, const std::string& name) {
           known.ingest({now, request.target, name, request.path, reply.status, reply.body}, request.endpoint);
       const bool is_optional = request.endpoint == pulsar::Endpoint::kBookieSuspension;  // since BookKeeper 4.16
       if (ingested && reply.status == 200) {
-        add_details(request.endpoint, reply.body, reading);
+        // The view has only a summary of them.
+        if (request.endpoint == pulsar::Endpoint::kBookieCollectors)
+          reading.collectors = bookie::decode_collectors(reply.body).value();
       } else if (!is_optional && reading.error.empty()) {
         reading.error = ingested ? reply.error.text() : ingested.error().text();
       }

@@ -5,7 +5,10 @@
 
 #include <algorithm>
 #include <functional>
+#include <set>
 
+#include "base/rounded.h"
+#include "base/units.h"
 #include "detect/rules/bookie/outage.h"
 #include "formats/text/display_text.h"
 #include "formats/text/escape.h"
@@ -32,7 +35,7 @@ std::string note_before_compaction(const BookieCompactor& bookie) {
   const auto check = bookie.check();
   if (check.is_safe()) return check.caution;
   if (!check.may_delete_unused_logs()) return "Will not be compacted. " + bookie.refusal();
-  return "Will not be compacted, unless deleting its unused entry logs frees enough. " + bookie.refusal();
+  return "Will be compacted only if deleting unused entry logs frees enough space first. " + bookie.refusal();
 }
 
 std::string threshold_advice(const BookieReading& bookie) {
@@ -52,10 +55,17 @@ std::string threshold_advice(const BookieReading& bookie) {
 std::string note_after_compaction(const BookieCompactor& bookie) {
   if (bookie.is_running()) return "Its compaction continues on its own.";
   const auto& latest = bookie.latest();
-  if (!bookie.is_compacted() && !bookie.refusal().empty()) return "Not compacted. " + bookie.refusal();
-  if (bookie.check().needs_restart()) return bookie.refusal();
+  if (!bookie.is_compacted() && !bookie.refusal().empty())
+    return (latest.is_suspended() ? "Not compacted, and compaction stays suspended. " : "Not compacted. ") +
+           bookie.refusal();
+  if (bookie.check().needs_restart() || !latest.error.empty()) return bookie.refusal();
   std::vector<std::string> steps;
-  if (latest.is_read_only()) steps.push_back(cleanup::read_only_advice(latest.view));
+  if (!bookie.is_compacted()) steps.emplace_back("Not compacted yet.");
+  // A bookie that was read-only before the run needs its compaction first.
+  if (latest.is_read_only() && (bookie.is_compacted() || bookie.became_read_only()))
+    steps.push_back(cleanup::read_only_advice(latest.view));
+  if (latest.is_suspended() && !bookie.check().is_safe())
+    steps.push_back("Compaction stays suspended. " + bookie.refusal());
   if (bookie.is_compacted()) steps.push_back(threshold_advice(latest));
   std::erase(steps, "");
   return fmt::to_string(fmt::join(steps, " "));
@@ -87,7 +97,7 @@ Result<void> check_outcome(const BookieCompactor& bookie) {
 }  // namespace
 
 Result<BookieSet> BookieSet::find(const CompactionContext& context, const settings::Cluster& cluster,
-                                  const cleanup::FullDisks& full_disks) {
+                                  cleanup::BookieRecords records) {
   auto& session = context.session;
   inventory::Options options;
   options.bookies = session.configured_bookies();
@@ -109,9 +119,7 @@ Result<BookieSet> BookieSet::find(const CompactionContext& context, const settin
                     formats::one_line(host));
   }
   for (const auto& name : topology.bookies()) {
-    const auto starts = full_disks.find(name);
-    auto& bookie =
-        set.bookies_.emplace_back(context, name, starts == full_disks.end() ? std::set<TimeMs>{} : starts->second);
+    auto& bookie = set.bookies_.emplace_back(context, name, std::move(records[name]));
     if (const auto read = bookie.read(); !read) return read.error();
   }
   set.sort();
@@ -148,8 +156,7 @@ bool BookieSet::depends_on_removal() const {
 
 void BookieSet::expect_removal(std::int64_t freed_bytes) {
   const auto cluster = views();
-  for (auto& bookie : bookies_)
-    bookie.expect_usage(cleanup::usage_after_compaction(bookie.latest().view, cluster, freed_bytes));
+  for (auto& bookie : bookies_) bookie.expect_removal(cleanup::freed_on(bookie.latest().view, cluster, freed_bytes));
 }
 
 std::string BookieSet::removal_warning() const {
@@ -192,6 +199,15 @@ std::string BookieSet::preview() const {
   }
   text += format_notes(bookies_, note_before_compaction) + unlisted_;
   if (!has_admin_api()) return text;
+  std::set<double> max_rates;
+  for (const auto& bookie : bookies_) {
+    if (const auto rate = bookie.check().max_bytes_per_second) max_rates.insert(*rate);
+  }
+  if (!max_rates.empty()) {
+    text +=
+        fmt::format("If producers write more than {}/s to one bookie, pause them first, or they can fill its disk.\n",
+                    format_bytes(rounded(*max_rates.begin())));
+  }
   return text +
          "A compaction cannot be stopped, and can take hours. The bookie setting compactionRateByEntries limits its "
          "rate.\n"
@@ -225,7 +241,7 @@ bool BookieSet::compact() {
          });
 }
 
-// If the ensemble size is unknown, one read-only bookie may be enough.
+// Assumes that they do if the ensemble size is unknown.
 bool BookieSet::writes_fail() const {
   model::Snapshot snapshot;
   snapshot.bookies = views();

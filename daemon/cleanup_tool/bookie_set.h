@@ -19,7 +19,7 @@ class BookieSet {
   // Finds the bookies as a scan does, and reads them with GET requests. Fails if none is found. `context` must outlive
   // the result.
   static Result<BookieSet> find(const CompactionContext& context, const settings::Cluster& cluster,
-                                const cleanup::FullDisks& full_disks);
+                                cleanup::BookieRecords records);
 
   // Returns the latest readings, fullest first.
   std::vector<model::BookieView> views() const;

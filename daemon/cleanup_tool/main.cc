@@ -136,7 +136,7 @@ class Cleanup {
   static constexpr std::string_view kRemovalRefused =
       "A bookie's own compaction could then destroy messages. Follow the warning above, and run the command again.";
   static constexpr std::string_view kClusterUnproven =
-      "No bookie is compacted, because none of the plan's topics proves that this is the plan's cluster.\n";
+      "No bookie is compacted. None of the plan's topics was recognized here, so this may not be the plan's cluster.\n";
   static constexpr std::string_view kBookiesUnchecked =
       "The bookies were not checked. If a disk is over 90% full, a removal can stop its writes; see "
       "docs/disk-full.md#with-the-helm-charts-settings.\n";
@@ -149,12 +149,13 @@ class Cleanup {
     return (has_plan() ? arguments_.plan : "tidemark-cleanup") + ".audit.jsonl";
   }
 
-  // A removal alone can also endanger bookies. If none responded to the plan, each attempt could take a timeout.
+  // Also reads the bookies without --compact, because a removal can make them compact on their own. It skips that if
+  // `tidemark plan` could not reach them, because each would cost a timeout.
   Result<void> find_bookies() {
     if (!compacts() && !plan_.disk) return {};
-    const auto full_disks = cleanup::read_full_disks(audit_log_path());
-    if (!full_disks) return full_disks.error();
-    auto found = BookieSet::find(context_, settings_.cluster, *full_disks);
+    auto records = cleanup::read_bookie_records(audit_log_path());
+    if (!records) return records.error();
+    auto found = BookieSet::find(context_, settings_.cluster, std::move(*records));
     if (!found) return compacts() || found.error().code() == Errc::kIo ? found.error() : Result<void>{};
     bookies_.emplace(std::move(*found));
     if (auto disk = cleanup::fullest_disk(bookies_->views()); disk && disk->used_bytes) plan_.disk = disk;
@@ -175,6 +176,7 @@ class Cleanup {
 
   // Like describe_bookies(), but reads them again, because a review can take hours. Fails if the removal is refused.
   Result<std::string> check_bookies(const cleanup::Tally& removal) {
+    if (!compacts() && removal.subscriptions == 0) return std::string();
     if (const auto read = bookies_ ? bookies_->read_again() : Result<void>{}; !read) return read.error();
     const auto text = describe_bookies(removal);
     if (!is_refused_) return text;

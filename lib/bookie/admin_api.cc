@@ -47,6 +47,12 @@ std::optional<std::int64_t> positive_integer(const Scalar& value) {
 
 void set_max_log_bytes(Configuration& self, const Scalar& value) { self.max_log_bytes = positive_integer(value); }
 
+template <auto Member>
+void set_mebibytes(Configuration& self, const Scalar& value) {
+  constexpr std::int64_t kMebibyte = 1 << 20;
+  if (const auto count = positive_integer(value)) self.*Member = std::min<std::int64_t>(*count, INT32_MAX) * kMebibyte;
+}
+
 template <auto Member, class Unit>
 void set_interval(Configuration& self, const Scalar& value) {
   constexpr Unit kMax = std::chrono::days{365};  // keeps sums of times from overflowing
@@ -59,6 +65,8 @@ const Shape<Configuration>& configuration_shape() {
                                 .set<set_ratio<&C::disk_usage_threshold>>("diskUsageThreshold")
                                 .set<set_ratio<&C::disk_usage_warn_threshold>>("diskUsageWarnThreshold")
                                 .set<set_ratio<&C::disk_usage_lwm_threshold>>("diskUsageLwmThreshold")
+                                .set<set_mebibytes<&C::write_cache_bytes>>("dbStorage_writeCacheMaxSizeMb")
+                                .set<set_mebibytes<&C::index_buffer_bytes>>("dbStorage_rocksDB_writeBufferSizeMB")
                                 .set<set_major_threshold>("majorCompactionThreshold")
                                 .set<set_interval<&C::disk_check_interval, Duration>>("diskCheckInterval")
                                 .set<set_flag<&C::forced_when_full, C>>("isForceGCAllowWhenNoSpace")

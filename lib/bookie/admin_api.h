@@ -26,6 +26,8 @@ struct Configuration {
   std::optional<Duration> gc_pause;                  // gcWaitTime: the time between two garbage collections
   std::optional<Duration> minor_interval;            // minorCompactionInterval
   std::optional<Duration> disk_check_interval;       // diskCheckInterval
+  std::optional<std::int64_t> write_cache_bytes;     // dbStorage_writeCacheMaxSizeMb
+  std::optional<std::int64_t> index_buffer_bytes;    // dbStorage_rocksDB_writeBufferSizeMB
 };
 
 // Decodes GET /api/v1/config/server_config. The response lists only explicitly set keys. It is the only source of the

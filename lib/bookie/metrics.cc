@@ -40,6 +40,7 @@ struct Sums {
   Sum reclaimed;
   Sum collections;
   Sum collecting_ms;
+  Sum write_cache;
   Sum hits;
   Sum misses;
   Sum fills;
@@ -65,6 +66,7 @@ constexpr std::array kSummed{
     Summed{"bookie_RECLAIMED_COMPACTION_SPACE_BYTES", false, &Sums::reclaimed},
     Summed{"bookie_THREAD_RUNTIME_count", true, &Sums::collections},
     Summed{"bookie_THREAD_RUNTIME_sum", true, &Sums::collecting_ms},
+    Summed{"bookie_write_cache_max_size", false, &Sums::write_cache},
     Summed{"bookie_read_cache_hits", false, &Sums::hits},
     Summed{"bookie_read_cache_hits_count", true, &Sums::hits},  // metric name in BookKeeper 4.14
     Summed{"bookie_read_cache_misses", false, &Sums::misses},
@@ -115,6 +117,7 @@ class MetricsDecoder {
   Metrics end() {
     auto& view = metrics_.view;
     if (sums_.collected) view.live_bytes = sums_.live.known();
+    view.dir_write_cache_bytes = sums_.write_cache.known();
     view.recovered_bytes = recovered_bytes();
     view.logs = {sums_.total.known(),   sums_.reclaimed.known(), sums_.collections.known(),  sums_.logs.known(),
                  sums_.written.known(), sums_.added.known(),     sums_.collecting_ms.known()};

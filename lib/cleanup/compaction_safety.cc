@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 
 #include "base/rounded.h"
@@ -16,30 +17,57 @@
 namespace tidemark::cleanup {
 namespace {
 
-// In entry logs: the room for the index, and for the writes that a bookie accepts until it notices its limit.
-constexpr double kMarginLogs = 0.25;
-// In entry logs: with this much room below diskUsageWarnThreshold, a bookie's scheduled compaction is just as risky.
+constexpr Duration kDefaultDiskCheck = std::chrono::seconds{10};
+// The free entry logs with which a bookie below diskUsageWarnThreshold may compact. It does so on its own anyway.
 constexpr double kAmpleLogs = 3;
 
 std::string size_text(double bytes) { return format_bytes(rounded(bytes)); }
 
-// A bookie's settings, with BookKeeper's defaults for those that it does not report.
+// Pulsar's default write cache has 512 MB, which is half an entry log.
+double write_cache_of_directory(const model::BookieView& bookie) {
+  const auto directories = std::max<std::int64_t>(1, std::ssize(bookie.dir_usage_ratio));
+  const auto total = bookie.compaction.write_cache_bytes.value_or(detect::log_bytes_of(bookie) / 2);
+  return static_cast<double>(bookie.dir_write_cache_bytes.value_or(total / directories));
+}
+
+// At its first write after a start, RocksDB allocates 1.1 write buffers for each of a directory's two indexes.
+double index_allocation_of(const model::BookieView& bookie) {
+  constexpr std::int64_t kDefaultBuffer = 64 << 20;
+  return 1.1 * static_cast<double>(kDefaultBuffer + bookie.compaction.index_buffer_bytes.value_or(kDefaultBuffer));
+}
+
+// A bookie's settings, with BookKeeper's defaults for those that it does not report. Sizes are for one directory.
 struct DiskLimits {
   explicit DiskLimits(const model::BookieView& bookie)
       : read_only_above(detect::usage_limit_of(bookie)),
         writable_below(bookie.when_full.low_water_mark.value_or(read_only_above)),
         warn_above(detect::suspends_at(bookie)),
         max_live_share(bookie.compaction.major_threshold.value_or(0.8)),
-        log_bytes(static_cast<double>(detect::log_bytes_of(bookie))) {}
+        log_bytes(static_cast<double>(detect::log_bytes_of(bookie))),
+        write_cache_bytes(write_cache_of_directory(bookie)),
+        index_allocation_bytes(index_allocation_of(bookie)),
+        disk_check(std::max(kDefaultDiskCheck, disk_check_interval_of(bookie))) {}
 
   // A compaction copies the live data of one entry log before it deletes that log.
-  double peak_bytes() const { return (max_live_share + kMarginLogs) * log_bytes; }
+  double copy_bytes() const { return max_live_share * log_bytes; }
+
+  // The least room for what producers write above the limit: the write cache, and a quarter of an entry log for every
+  // ten seconds until the next disk check. BookieRules::max_write_rate() covers faster producers.
+  double margin_bytes() const {
+    const auto checks = static_cast<double>(disk_check.count()) / static_cast<double>(kDefaultDiskCheck.count());
+    return write_cache_bytes + checks * log_bytes / 4;
+  }
+
+  double peak_bytes() const { return copy_bytes() + margin_bytes(); }
 
   double read_only_above;
   double writable_below;
   double warn_above;
   double max_live_share;
   double log_bytes;
+  double write_cache_bytes;
+  double index_allocation_bytes;
+  Duration disk_check;
 };
 
 double used_bytes(const model::BookieView& bookie) {
@@ -78,25 +106,57 @@ class BookieRules {
     }
     for (const auto& directory : directories_) {
       if (has_room(directory, directory.min_bytes)) continue;
-      return {kUnknownRoom,
-              "A compaction might fill a disk, because the size of each ledger directory is unknown. See "
-              "docs/disk-full.md#several-ledger-directories."};
+      return {
+          kUnknownRoom,
+          fmt::format("A compaction might fill a disk, because the size of each ledger directory is unknown. Each "
+                      "needs {} of disk size and {} of free space. To check that yourself, see "
+                      "docs/disk-full.md#several-ledger-directories.",
+                      size_text(limits_.peak_bytes() / (1 - limits_.read_only_above)), size_text(enough_free_bytes()))};
+    }
+    const auto max_rate = max_write_rate();
+    if (max_rate && history_.written_bytes_per_second > *max_rate) {
+      return {kTooBusy,
+              fmt::format("Producers write {}/s, and could fill the disk during a compaction. Slow them to {}/s, or "
+                          "pause them.",
+                          size_text(history_.written_bytes_per_second), size_text(*max_rate))};
     }
     // Without a lower mark, writes resume as soon as the compaction has deleted the entry log that it copied.
-    if (limits_.writable_below >= limits_.read_only_above || !may_become_read_only()) return {};
+    if (!has_low_water_mark(bookie_) || !may_become_read_only()) return {.max_bytes_per_second = max_rate};
     if (final_usage() >= limits_.writable_below) return {kStaysReadOnly, low_water_advice()};
     return {.caution = fmt::format("The bookie may reject writes until the compaction has brought its disk below "
                                    "{:.0f}% (diskUsageLwmThreshold).",
-                                   100 * limits_.writable_below)};
+                                   100 * limits_.writable_below),
+            .max_bytes_per_second = max_rate};
   }
 
  private:
+  bool has_ample_room(const LedgerDirectory& directory, double bytes) const {
+    return detect::usage_of(bookie_) < limits_.warn_above &&
+           bytes * (1 - directory.usage) >= kAmpleLogs * limits_.log_bytes;
+  }
+
+  // While a bookie is read-only, producers buffer their messages until the send timeout. Once the compaction makes it
+  // writable, they send all of them at once, and keep writing until the next disk check.
+  std::optional<double> max_write_rate() const {
+    constexpr Duration kSendTimeout = std::chrono::seconds{30};  // the default of Pulsar's clients
+    const std::chrono::duration<double> burst = kSendTimeout + disk_check_interval_of(bookie_);
+    std::optional<double> lowest;
+    for (const auto& directory : directories_) {
+      if (has_ample_room(directory, directory.min_bytes)) continue;
+      const auto reserved = directory.min_bytes * (1 - limits_.read_only_above);
+      const auto rate = (reserved - limits_.copy_bytes() - limits_.write_cache_bytes) / burst.count();
+      lowest = std::min(rate, lowest.value_or(rate));
+    }
+    return lowest;
+  }
+
   // Producers can use up all the space below the limit while the compaction runs, so only the rest counts.
   bool has_room(const LedgerDirectory& directory, double bytes) const {
     const auto free = bytes * (1 - directory.usage);
     const auto reserved = bytes * (1 - limits_.read_only_above);
-    if (detect::usage_of(bookie_) < limits_.warn_above && free >= kAmpleLogs * limits_.log_bytes) return true;
-    return free >= min_free_bytes() && std::min(free, reserved) >= limits_.peak_bytes();
+    if (has_ample_room(directory, bytes)) return true;
+    const auto unallocated = bookie_.logs.written_bytes == 0 ? limits_.index_allocation_bytes : 0;
+    return free >= min_free_bytes() && std::min(free - unallocated, reserved) >= limits_.peak_bytes();
   }
 
   // A ledger's ID selects its directory, so a full disk keeps receiving writes while another disk is below the limit.
@@ -106,12 +166,18 @@ class BookieRules {
     return (has_one_disk || detect::stops_on_any_disk(bookie_) ? 1 : kAmpleLogs) * limits_.log_bytes;
   }
 
-  // The amount satisfies has_room(), whether the disk grows or files leave it.
+  // Includes what the index takes after a restart, and half an entry log for the writes until then.
+  double enough_free_bytes() const {
+    return std::max(min_free_bytes(), limits_.peak_bytes()) + limits_.index_allocation_bytes + limits_.log_bytes / 2;
+  }
+
+  // The operator may grow the disk or delete files, so the advised free space must be enough in both cases.
   std::string room_advice(const LedgerDirectory& directory) const {
-    auto bytes = min_free_bytes() + limits_.log_bytes;
+    auto bytes = enough_free_bytes();
     if (directory.min_bytes * (1 - limits_.read_only_above) < limits_.peak_bytes()) {
       const auto below_warning = directory.max_bytes * (1 - limits_.warn_above) / limits_.warn_above;
-      bytes = std::max(kAmpleLogs * limits_.log_bytes, below_warning) + kMarginLogs * limits_.log_bytes;
+      bytes = std::max(kAmpleLogs * limits_.log_bytes, below_warning) + limits_.index_allocation_bytes +
+              limits_.log_bytes / 2;
     }
     return fmt::format("Enlarge {} or move other files off it until {} is free{}, and then restart the bookie.",
                        directories_.size() > 1 ? "the disk of " + directory.name : "the disk", size_text(bytes),
@@ -125,12 +191,12 @@ class BookieRules {
     if (bookie_.state() == model::BookieState::kReadOnly || std::ranges::none_of(directories_, is_below_limit))
       return false;
     return std::ranges::any_of(directories_, [&](const LedgerDirectory& one) {
-      return one.usage + limits_.peak_bytes() / one.min_bytes > limits_.read_only_above;
+      return one.usage + limits_.copy_bytes() / one.min_bytes > limits_.read_only_above;
     });
   }
 
   double usage_bound() const {
-    const auto by_current_state = usage_after_compaction(bookie_).value();
+    const auto by_current_state = usage_after_compaction(bookie_, 0, history_.other_bytes).value();
     return std::min(by_current_state, history_.expected_usage.value_or(by_current_state));
   }
 
@@ -141,8 +207,8 @@ class BookieRules {
     // Each deleted byte lowers the bound by 1 / max_live_share; see usage_after_compaction().
     const auto missing = (usage_bound() - limits_.writable_below) * total_bytes() * limits_.max_live_share;
     return fmt::format(
-        "A compaction can take the disk past {0:.0f}%, and the bookie then stays read-only until it is below {1:.0f}% "
-        "(diskUsageLwmThreshold). Free about {2} more on this bookie, or set diskUsageLwmThreshold={3} and restart it.",
+        "A compaction can take the disk past {0:.0f}%, and the bookie then stays read-only until it is below {1:.0f}%. "
+        "Set diskUsageLwmThreshold={3} and restart the bookie, or remove up to {2} more of its topic data.",
         100 * limits_.read_only_above, 100 * limits_.writable_below, size_text(missing), limits_.read_only_above);
   }
 
@@ -164,6 +230,7 @@ bool CompactionCheck::risks_data() const {
     case kIndexFull:
     case kTooLittleRoom:
     case kUnknownRoom:
+    case kTooBusy:
       return true;
     case kSafe:
     case kUnreadable:
@@ -178,6 +245,7 @@ bool CompactionCheck::may_delete_unused_logs() const {
   switch (verdict) {
     case kTooLittleRoom:
     case kUnknownRoom:
+    case kTooBusy:
     case kStaysReadOnly:
       return true;
     case kSafe:
@@ -212,27 +280,44 @@ CompactionCheck check_compaction(const model::BookieView& bookie, const Compacti
   return check;
 }
 
-// Every entry log that remains has at least `max_live_share` of live data, so the logs shrink to at most
-// live / max_live_share. Only proven log bytes count as shrinking, because the disk may also hold other files.
-std::optional<double> usage_after_compaction(const model::BookieView& bookie,
-                                             std::span<const model::BookieView> cluster, std::int64_t freed_bytes) {
-  if (!bookie.capacity_bytes) return std::nullopt;
-  const DiskLimits limits(bookie);
+// Only proven entry log bytes count, because the disk may also hold a journal or unrelated files.
+std::optional<std::int64_t> other_bytes_of(const model::BookieView& bookie) {
+  if (!bookie.capacity_bytes || !bookie.live_bytes) return std::nullopt;
+  const auto& logs = bookie.logs;
+  const auto open_logs = detect::log_bytes_of(bookie) * std::ssize(bookie.dir_usage_ratio);
+  const auto since_start = logs.written_bytes && logs.reclaimed_bytes ? *logs.written_bytes - *logs.reclaimed_bytes : 0;
+  const auto closed_logs = std::max({*bookie.live_bytes, logs.total_bytes.value_or(0), since_start - open_logs});
+  return std::max<std::int64_t>(0, rounded(used_bytes(bookie)) - closed_logs);
+}
+
+std::int64_t freed_on(const model::BookieView& bookie, std::span<const model::BookieView> cluster,
+                      std::int64_t freed_bytes) {
   const auto used = used_bytes(bookie);
   double cluster_used = 0;
   // A bookie that did not report its size is taken to be like this one.
   for (const auto& one : cluster) cluster_used += one.has_admin_api() ? used_bytes(one) : used;
-  const auto freed = cluster_used > 0 ? static_cast<double>(freed_bytes) * used / cluster_used : 0;
+  return cluster_used > 0 ? rounded(static_cast<double>(freed_bytes) * used / cluster_used) : 0;
+}
 
-  const auto live = bookie.live_bytes ? static_cast<double>(*bookie.live_bytes) : used;
-  const auto& logs = bookie.logs;
-  const auto open_logs = limits.log_bytes * static_cast<double>(bookie.dir_usage_ratio.size());
-  const auto since_start = logs.written_bytes && logs.reclaimed_bytes ? *logs.written_bytes - *logs.reclaimed_bytes : 0;
-  const auto closed_logs =
-      std::max({live, static_cast<double>(logs.total_bytes.value_or(0)), static_cast<double>(since_start) - open_logs});
-  const auto other_files = std::max(0.0, used - closed_logs);
-  return (other_files + std::max(0.0, live - freed) / limits.max_live_share) /
-         static_cast<double>(*bookie.capacity_bytes);
+// Every entry log that remains has at least `max_live_share` of live data, so the logs shrink to at most
+// live / max_live_share.
+std::optional<double> usage_after_compaction(const model::BookieView& bookie, std::int64_t freed_bytes,
+                                             std::optional<std::int64_t> other_bytes) {
+  if (!bookie.capacity_bytes) return std::nullopt;
+  const auto other_now = other_bytes_of(bookie).value_or(0);
+  const auto other = static_cast<double>(std::min(other_now, other_bytes.value_or(other_now)));
+  const auto live = bookie.live_bytes.value_or(rounded(used_bytes(bookie)));
+  const auto remaining = static_cast<double>(std::max<std::int64_t>(0, live - freed_bytes));
+  return (other + remaining / DiskLimits(bookie).max_live_share) / static_cast<double>(*bookie.capacity_bytes);
+}
+
+bool has_low_water_mark(const model::BookieView& bookie) {
+  const DiskLimits limits(bookie);
+  return limits.writable_below < limits.read_only_above;
+}
+
+Duration disk_check_interval_of(const model::BookieView& bookie) {
+  return bookie.compaction.disk_check_interval.value_or(kDefaultDiskCheck);
 }
 
 std::string read_only_advice(const model::BookieView& bookie) {
@@ -267,7 +352,8 @@ std::vector<std::string> lines_of(std::span<const BookieNote> notes) {
 ClusterCompaction::ClusterCompaction(std::span<const model::BookieView> bookies, std::int64_t freed_bytes) {
   std::vector<BookieNote> notes;
   for (const auto& bookie : bookies) {
-    auto check = check_compaction(bookie, {.expected_usage = usage_after_compaction(bookie, bookies, freed_bytes)});
+    auto check = check_compaction(
+        bookie, {.expected_usage = usage_after_compaction(bookie, freed_on(bookie, bookies, freed_bytes))});
     has_admin_api = has_admin_api || bookie.has_admin_api();
     has_safe_bookie = has_safe_bookie || check.is_safe();
     notes.push_back({bookie.name, std::move(check.advice)});

@@ -21,6 +21,7 @@ enum class CompactionVerdict : std::uint8_t {
   kIndexFull,      // compaction also writes to the index
   kTooLittleRoom,  // the compaction could fill a disk
   kUnknownRoom,    // the same, unless a directory is larger than can be proven
+  kTooBusy,        // producers write so fast that they could fill a disk together with the compaction
   kStaysReadOnly,  // the compaction could leave a writable bookie read-only
 };
 
@@ -28,14 +29,20 @@ enum class CompactionVerdict : std::uint8_t {
 struct CompactionHistory {
   // The bookie has not restarted since it got the verdict kDiskFull.
   bool was_full = false;
+  // An earlier result of other_bytes_of(). After a removal, deleted data can no longer be told from other files.
+  std::optional<std::int64_t> other_bytes = {};
   // The result of usage_after_compaction() before a removal.
   std::optional<double> expected_usage = {};
+  // How fast the bookie has been accepting writes, or 0 if that was not measured.
+  double written_bytes_per_second = 0;
 };
 
 struct CompactionCheck {
   CompactionVerdict verdict = CompactionVerdict::kSafe;
   std::string advice = {};   // why the bookie is refused and what to do, in sentences; empty if it is safe
   std::string caution = {};  // a side effect of a safe compaction, or empty
+  // A safe compaction is safe only up to this write rate. Empty for a bookie that compacts on its own schedule anyway.
+  std::optional<double> max_bytes_per_second = {};
   // The bookie compacts as soon as ledgers are deleted, whatever the verdict, because of isForceGCAllowWhenNoSpace.
   bool starts_by_itself = false;
 
@@ -45,19 +52,33 @@ struct CompactionCheck {
   }
   // True if a compaction could damage an entry log, or move messages into a damaged one.
   bool risks_data() const;
-  // True if deleting the entry logs without live data can change the verdict, and is harmless. On a damaged bookie it
-  // is not: the bookie would accept writes again, and store them in the damaged entry log.
+  // True if deleting the entry logs without live data can change the verdict, and is harmless. It is not on a
+  // damaged bookie, which would accept writes again and store them in the damaged entry log.
   bool may_delete_unused_logs() const;
 };
 
 CompactionCheck check_compaction(const model::BookieView& bookie, const CompactionHistory& history = {});
 
-// Returns an upper bound for the overall disk usage of `bookie` after a compaction, if the `cluster` first deletes
-// `freed_bytes` of its topics' data, counting all copies. Assumes that every bookie loses the same share of its data.
-// The bound exceeds the current usage if too little is deleted. Returns nullopt if the disk size is unknown.
-std::optional<double> usage_after_compaction(const model::BookieView& bookie,
-                                             std::span<const model::BookieView> cluster = {},
-                                             std::int64_t freed_bytes = 0);
+// Returns an upper bound for the used space that is not in closed entry logs, or nullopt if the bookie has not measured
+// its live data.
+std::optional<std::int64_t> other_bytes_of(const model::BookieView& bookie);
+
+// Returns the part of a removal of `freed_bytes`, counting all copies, that is on `bookie`. Assumes that every bookie
+// of the `cluster` loses the same share of its data.
+std::int64_t freed_on(const model::BookieView& bookie, std::span<const model::BookieView> cluster,
+                      std::int64_t freed_bytes);
+
+// Returns an upper bound for the bookie's overall disk usage after it has lost `freed_bytes` of live data and
+// compacted. The bound exceeds the current usage if too little is deleted. Returns nullopt if the disk size is unknown.
+// `other_bytes` is as in CompactionHistory.
+std::optional<double> usage_after_compaction(const model::BookieView& bookie, std::int64_t freed_bytes,
+                                             std::optional<std::int64_t> other_bytes = {});
+
+// True if the bookie, once it is read-only, stays so until its usage is well below the limit.
+bool has_low_water_mark(const model::BookieView& bookie);
+
+// Returns how often the bookie compares its disk usage with its limit.
+Duration disk_check_interval_of(const model::BookieView& bookie);
 
 // Returns how to make a read-only bookie writable when a compaction has not done so.
 std::string read_only_advice(const model::BookieView& bookie);
@@ -74,7 +95,7 @@ std::vector<std::string> lines_of(std::span<const BookieNote> notes);
 // The checks of all bookies, for outputs that suggest a compaction.
 struct ClusterCompaction {
   ClusterCompaction() = default;
-  // `freed_bytes` is as for usage_after_compaction().
+  // `freed_bytes` is as for freed_on().
   explicit ClusterCompaction(std::span<const model::BookieView> bookies, std::int64_t freed_bytes = 0);
 
   bool has_admin_api = false;  // of any bookie; without it, `--compact` cannot work

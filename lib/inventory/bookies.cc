@@ -240,6 +240,9 @@ Result<void> Bookies::ingest_configuration(Bookie& bookie, const model::Exchange
   bookie.view.compaction.forced_when_full = decoded->forced_when_full;
   bookie.view.compaction.max_log_bytes = decoded->max_log_bytes;
   bookie.view.compaction.major_threshold = decoded->major_compaction_threshold;
+  bookie.view.compaction.disk_check_interval = decoded->disk_check_interval;
+  bookie.view.compaction.write_cache_bytes = decoded->write_cache_bytes;
+  bookie.view.compaction.index_buffer_bytes = decoded->index_buffer_bytes;
   bookie.view.collector.pause = decoded->gc_pause;
   bookie.view.collector.minor_interval = decoded->minor_interval;
   return {};

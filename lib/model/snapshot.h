@@ -336,6 +336,9 @@ struct Compaction {
   std::optional<double> suspends_at;          // disk usage ratio (0 to 1) above which major compaction is suspended
   std::optional<std::int64_t> max_log_bytes;  // bookie setting logSizeLimit
   std::optional<double> major_threshold;      // major compaction rewrites entry logs with a smaller share of live data
+  std::optional<Duration> disk_check_interval;     // bookie setting diskCheckInterval
+  std::optional<std::int64_t> write_cache_bytes;   // bookie setting dbStorage_writeCacheMaxSizeMb, for all directories
+  std::optional<std::int64_t> index_buffer_bytes;  // bookie setting dbStorage_rocksDB_writeBufferSizeMB
 };
 
 // Garbage collector status and settings from the bookie admin API. Times are on the bookie's clock, and are those of
@@ -392,6 +395,8 @@ struct BookieView {
   std::map<std::string, std::int64_t> dir_live_bytes;  // the same by ledger directory (BookKeeper 4.15 and later)
   // Estimated bytes written by ledger recovery since the bookie started.
   std::optional<std::int64_t> recovered_bytes;
+  std::optional<std::int64_t>
+      dir_write_cache_bytes;  // the write cache size of one directory (BookKeeper 4.15 and later)
   EntryLogs logs;
   ReadCache read_cache;
   Compaction compaction;

@@ -10,6 +10,7 @@ import subprocess
 
 import pytest
 
+from e2e.infra.background import Repeated
 from e2e.infra.client import Admin, Clients, get, path_of
 from e2e.infra.cluster import Process, start_all, unshare_command
 from e2e.infra.stock import StockCluster
@@ -89,7 +90,7 @@ class SafetyCluster(StockCluster):
         return ["No space left" in bookie.log_path.read_text(errors="replace") for bookie in self.bookies]
 
     def cleanup(self, *arguments, code):
-        done = subprocess.run([CLEANUP_BINARY, *arguments], cwd=self.work, capture_output=True, text=True, timeout=900)
+        done = subprocess.run([CLEANUP_BINARY, *arguments], cwd=self.work, capture_output=True, text=True, timeout=400)
         print(done.stdout, done.stderr)
         assert code is None or done.returncode == code
         return done.stdout
@@ -106,7 +107,11 @@ class SafetyCluster(StockCluster):
 
     def make_advised_room(self, output):
         amount, unit = re.search(r"until ([\d.]+) ([MG])B is free, and then restart", output).groups()
-        self.set_free(float(amount) * {"M": 1e6, "G": 1e9}[unit])
+        self.grow_disks(int(float(amount) * {"M": 1e6, "G": 1e9}[unit]))
+
+    def grow_disks(self, free_bytes):
+        for index in range(len(self.bookies)):
+            self.resize_disk(index, extra_bytes=free_bytes)
 
     def restart_bookies(self, **settings):
         for bookie in self.bookies:
@@ -140,6 +145,19 @@ def test_small_disk_with_room_is_compacted(version, tmp_path):
         cluster.set_free(usage=0.5)
         cluster.recover(code=0)
         assert cluster.count_lost() == 0 and cluster.disk_usage(0) < 0.3
+
+
+def test_buffering_producer_cannot_starve_an_accepted_compaction(version, tmp_path):
+    """The timers have their defaults, and the producer writes almost as fast as the confirmation allows."""
+    with SafetyCluster(version, tmp_path, disk_logs=36, seconds_per_log=25, diskCheckInterval=10000, flushInterval=60000) as cluster:
+        cluster.write(logs=2.2, live_share=0.47)
+        cluster.set_free(usage=0.94)
+        with Clients(cluster.brokers[0]) as clients:
+            producer = clients.producer(f"{NEEDED}-busy")
+            traffic = Repeated(0.1, lambda: producer.send_async(bytes(28_000), None))
+            output = cluster.recover(code=None)
+            traffic.stop()
+        assert "major compaction" in output and (cluster.count_lost(), cluster.ran_out_of_space()) == (0, [False])
 
 
 class TwoDirectories(SafetyCluster):
@@ -177,7 +195,7 @@ def test_damaged_bookies_are_compacted_only_after_a_restart(version, tmp_path):
         assert "Restart the bookie now" in cluster.compact(code=1)
         cluster.restart_bookies()
         # Whether garbage collection gets past the damage depends on where the write has failed.
-        assert "replace such a bookie" in cluster.compact(code=None) or cluster.disk_usage(0) < 0.7
+        assert "replace such a bookie" in cluster.compact(code=None) or cluster.disk_usage(0) < 0.5
         assert cluster.count_lost() == 0
 
 
@@ -199,7 +217,7 @@ def test_transactional_compaction_survives_a_full_disk_and_a_kill(version, tmp_p
 
 
 def test_suspension_keeps_bookies_with_the_helm_settings_writable(version, tmp_path):
-    with SafetyCluster(version, tmp_path, disk_logs=50, bookies=2, seconds_per_log=10, **HELM) as cluster:
+    with SafetyCluster(version, tmp_path, disk_logs=50, bookies=2, seconds_per_log=2, **HELM) as cluster:
         cluster.write(logs=4.2, live_share=0.7)
         cluster.write(logs=12, live_share=0.3, leak="larger")
         cluster.force_compaction()
@@ -239,6 +257,9 @@ class RealSizeCluster(SafetyCluster):
 
     log_bytes = 1024 * MIB
     messages_per_log = 1000
+
+    def grow_disks(self, free_bytes):
+        self.set_free(free_bytes)
 
     def _make_disks(self):
         folder = self._folder("disks")

@@ -14,7 +14,7 @@ pytestmark = pytest.mark.cluster
 DELETED, KEPT = "persistent://acme/compact/deleted", "persistent://acme/compact/kept"
 MESSAGES = 400
 PAIR_BYTES = 250_000  # one message of each topic
-LOG_BYTES = 3 << 20  # The disk holds about 35 entry logs.
+LOG_BYTES = 2 << 20  # The disk holds about 50 entry logs.
 WRITABLE = 1
 
 
@@ -43,6 +43,10 @@ class Disk:
         self.admin.remove_topic(DELETED)
 
     def compact(self, expected_code):
+        # Until its first write, a bookie must have room for RocksDB's allocations, which these small disks lack.
+        if self.bookie.status() == WRITABLE:
+            with Clients(self.cluster.brokers[0]) as clients:
+                clients.publish(f"{KEPT}-other", 1)
         result = run_cleanup("--url", self.admin.url, *options(self.cluster.bookie_settings()), "--compact", "--apply", "--yes",
                              "--audit-log", self.audit_log)
         print(result)
@@ -65,7 +69,7 @@ class Disk:
 
 @pytest.fixture
 def disk(version, tmp_path):
-    with StockCluster(version, disks_mb=(1024,), brokers=1, bookie_config={"diskCheckInterval": 2000, "logSizeLimit": LOG_BYTES}) as cluster:
+    with StockCluster(version, disks_mb=(1024,), brokers=1, bookie_config={"diskCheckInterval": 2000, "logSizeLimit": LOG_BYTES, "dbStorage_writeCacheMaxSizeMb": 1}) as cluster:
         Admin(cluster.brokers[0]).make_namespace("acme/compact")
         yield Disk(cluster, tmp_path / "audit.jsonl")
 

@@ -134,7 +134,7 @@ def filled(cluster):
 
 
 def test_full_bookie_stays_read_only_until_the_suggested_remedy_is_applied(version, tmp_path):
-    with Cluster(version, disks_mb=(272, 1024, 1024), copies=2) as cluster, filled(cluster) as (daemon, bookie_log):
+    with Cluster(version, disks_mb=(272, 1024, 1024), copies=2, bookie_config={"dbStorage_writeCacheMaxSizeMb": 2}) as cluster, filled(cluster) as (daemon, bookie_log):
         evidence = bookie_log.wait_for("reclaim_stuck", 180)["evidence"]
         assert bookie_log.first.get("reclaim_pending", 0) < bookie_log.first["reclaim_stuck"], bookie_log.first
         assert (evidence["major_compaction_suspended"], evidence["minor_compaction_suspended"], evidence["isForceGCAllowWhenNoSpace"]) == (True, True, False)

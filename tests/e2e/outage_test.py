@@ -1,5 +1,6 @@
 """Follows docs/disk-full.md on a cluster whose bookie is read-only and whose broker has restarted."""
 import re
+import subprocess
 
 import pytest
 
@@ -30,12 +31,14 @@ def fill(cluster):
         for _ in range(1000):
             producer.send(bytes(500_000))
     cluster.bookies[0].restart()  # flushes the write cache
+    # After a restart, a compaction needs 150 MB for the index, whatever the size of the entry logs.
+    subprocess.run(["fallocate", "-l", "4G", cluster.disk_path(0) / "other"], check=True)
     cluster.resize_disk(0, usage=0.955)
     wait_until(lambda: cluster.bookies[0].status() == 0, "the bookie is read-only")
 
 
 def test_guide_ends_the_outage_without_more_disk_space(version, tmp_path):
-    with StockCluster(version, disks_mb=(1024,), brokers=1) as cluster:
+    with StockCluster(version, disks_mb=(6000,), brokers=1) as cluster:
         broker, bookie = cluster.brokers[0], cluster.bookies[0]
         target = [broker.url, *options(cluster.bookie_settings())]
         fill(cluster)
@@ -59,6 +62,6 @@ def test_guide_ends_the_outage_without_more_disk_space(version, tmp_path):
 
         bookie.restart_with(diskUsageThreshold=0.95, diskUsageWarnThreshold=0.9, diskUsageLwmThreshold=0.95)
         compacted = run_cleanup("--url", broker.url, *options(cluster.bookie_settings()), "--apply", "--compact", "--yes", "--audit-log", tmp_path / "audit")
-        assert compacted.code == 0 and cluster.disk_usage(0) < 0.5, compacted
+        assert compacted.code == 0 and cluster.disk_usage(0) < 0.87, compacted
         with Clients(broker) as clients:
             clients.producer(TOPIC).send(b"written")

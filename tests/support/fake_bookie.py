@@ -1,5 +1,6 @@
 """A fake bookie with metrics and the admin API for compaction."""
 import json
+import time
 
 from support.fake_broker import Broker
 
@@ -20,6 +21,8 @@ class Bookie(Broker):
         self.disk_bytes = DISK_BYTES  # of each directory
         self.usage_after = 20  # of each directory after a major compaction
         self.read_only = False
+        self.live_bytes = None
+        self.write_rate = 0  # bytes per second
         self.started = 1_700_000_000  # in Unix seconds
         self.suspended = self.minor_suspended = False
         self.configuration = {"diskCheckInterval": "10"}
@@ -43,7 +46,9 @@ class Bookie(Broker):
 
     def response_for(self, path):
         if path == "/metrics":
-            lines = [f"bookie_SERVER_STATUS {int(not self.read_only)}", f"process_start_time_seconds{{}} {self.started}",
+            lines = [f"bookie_SERVER_STATUS {int(not self.read_only)}", f"process_start_time_seconds{{}} {self.started}", f"bookie_write_cache_max_size {32 << 20}",
+                     *([f"bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES {self.live_bytes}"] if self.live_bytes else []),
+                     *([f"bookie_WRITE_BYTES {round(self.write_rate * time.monotonic())}"] if self.write_rate else []),
                      f'bookie_THREAD_RUNTIME_count{{success="true"}} {self._collections}',
                      *(f"bookie_ledger_dir_disk{i}_usage {usage}" for i, usage in enumerate(self.stale_usage or self.usage))]
             return 200, "text/plain", "\n".join([*lines, ""]).encode()

@@ -4,7 +4,9 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <system_error>
@@ -22,18 +24,32 @@ bool ends_in_partial_line(const std::string& path) {
 }
 
 constexpr std::string_view kFullDiskEvent = "disk_full";
+constexpr std::string_view kDiskUseEvent = "disk_use";
 
-struct FullDiskEntry {
+struct BookieEntry {
+  std::string time;
   std::string event;
   std::string bookie;
   std::int64_t started_ms = 0;
+  std::int64_t other_bytes = -1;
 };
 
-Result<void> add_full_disks(const std::filesystem::path& path, FullDisks& found) {
-  static const auto shape = formats::Shape<FullDiskEntry>()
-                                .value<&FullDiskEntry::event>("event")
-                                .value<&FullDiskEntry::bookie>("bookie")
-                                .value<&FullDiskEntry::started_ms>("bookie_started_ms");
+void add_entry(const BookieEntry& entry, BookieRecords& records) {
+  constexpr Duration kMaxAge = std::chrono::days{1};  // other files can grow
+  if (entry.event == kFullDiskEvent) records[entry.bookie].full_starts.insert(entry.started_ms);
+  const bool is_recent = parse_iso8601(entry.time) > SystemClock{}.now() - kMaxAge.count();
+  if (entry.event != kDiskUseEvent || !is_recent || entry.other_bytes < 0) return;
+  auto& bytes = records[entry.bookie].other_bytes;
+  bytes = std::min(entry.other_bytes, bytes.value_or(entry.other_bytes));
+}
+
+Result<void> add_entries(const std::filesystem::path& path, BookieRecords& records) {
+  static const auto shape = formats::Shape<BookieEntry>()
+                                .value<&BookieEntry::time>("time")
+                                .value<&BookieEntry::event>("event")
+                                .value<&BookieEntry::bookie>("bookie")
+                                .value<&BookieEntry::started_ms>("bookie_started_ms")
+                                .value<&BookieEntry::other_bytes>("other_bytes");
   if (std::error_code ignored; !std::filesystem::is_regular_file(path, ignored)) return {};
   std::ifstream file(path);
   if (!file) {
@@ -42,25 +58,23 @@ Result<void> add_full_disks(const std::filesystem::path& path, FullDisks& found)
                                 std::generic_category().message(errno) + ". Make it readable, or move it away."};
   }
   for (std::string line; std::getline(file, line);) {
-    FullDiskEntry entry;
-    if (line.find(kFullDiskEvent) == std::string::npos || !read_shape("audit log", line, shape, entry)) continue;
-    if (entry.event == kFullDiskEvent) found[entry.bookie].insert(entry.started_ms);
+    if (BookieEntry entry; read_shape("audit log", line, shape, entry)) add_entry(entry, records);
   }
   return {};
 }
 
 }  // namespace
 
-Result<FullDisks> read_full_disks(const std::string& path) {
+Result<BookieRecords> read_bookie_records(const std::string& path) {
   std::set<std::filesystem::path> files{path};
   std::error_code ignored;
   const auto folder = std::filesystem::absolute(path, ignored).parent_path();
   for (const auto& entry : std::filesystem::directory_iterator(folder, ignored)) {
     if (entry.path().string().ends_with(".audit.jsonl")) files.insert(entry.path());
   }
-  FullDisks found;
+  BookieRecords found;
   for (const auto& file : files) {
-    if (const auto added = add_full_disks(file, found); !added) return added.error();
+    if (const auto added = add_entries(file, found); !added) return added.error();
   }
   return found;
 }
@@ -103,6 +117,14 @@ Result<void> AuditLog::write_full_disk(std::string_view bookie, TimeMs started_m
   begin_entry(json, kFullDiskEvent);
   json.member("bookie", bookie);
   json.member("bookie_started_ms", started_ms);
+  return end_entry(json);
+}
+
+Result<void> AuditLog::write_other_bytes(std::string_view bookie, std::int64_t bytes) {
+  formats::JsonWriter json;
+  begin_entry(json, kDiskUseEvent);
+  json.member("bookie", bookie);
+  json.member("other_bytes", bytes);
   return end_entry(json);
 }
 

@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -13,13 +14,18 @@
 
 namespace tidemark::cleanup {
 
-// For each bookie that a run has found with a full disk, when that bookie had started. The times are Unix milliseconds
-// on the bookie's clock, or 0 if unknown.
-using FullDisks = std::map<std::string, std::set<TimeMs>>;
+// What earlier runs have recorded about a bookie.
+struct BookieRecord {
+  // The start time of each bookie process whose disk was full, in Unix milliseconds on its clock, or 0 if unknown.
+  std::set<TimeMs> full_starts;
+  // The smallest result of other_bytes_of() within the last day.
+  std::optional<std::int64_t> other_bytes;
+};
+using BookieRecords = std::map<std::string, BookieRecord>;  // by "host:port"
 
-// Reads the entries of AuditLog::write_full_disk() from `path` and from every *.audit.jsonl beside it, because each
-// plan has its own audit log. Missing files and damaged lines count as empty. Returns kIo if a file is unreadable.
-Result<FullDisks> read_full_disks(const std::string& path);
+// Reads the records from `path` and from every *.audit.jsonl beside it, because each plan has its own audit log.
+// Missing files and damaged lines count as empty. Returns kIo if a file is unreadable.
+Result<BookieRecords> read_bookie_records(const std::string& path);
 
 // An append-only file with one JSON object per line. Removals are never read back: a repeated run gets the state of
 // each subscription from the brokers. Errors are kIo and name the file. Not thread-safe.
@@ -33,8 +39,9 @@ class AuditLog {
                      std::string_view reason);
   // The same for a request to `bookie` ("host:port") with the body `request`.
   Result<void> write(std::string_view event, std::string_view bookie, std::string_view request);
-  // The same for an entry of FullDisks.
+  // The same for the two parts of a BookieRecord.
   Result<void> write_full_disk(std::string_view bookie, TimeMs started_ms);
+  Result<void> write_other_bytes(std::string_view bookie, std::int64_t bytes);
 
  private:
   AuditLog() = default;

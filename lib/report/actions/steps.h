@@ -122,8 +122,8 @@ inline constexpr Step kInspectOrphans{
 // The cluster.
 inline constexpr Step kEndOutage{"outage", "First, {detail}. Then scan again.", "tidemark scan{scan}"};
 inline constexpr Step kAddSpace{"capacity",
-                                "Either add disk space and then restart each bookie whose disk was full, or run du on "
-                                "the bookies to find data that is in no topic.",
+                                "Either add disk space, or run du on the bookies to find data that is in no topic. "
+                                "Restart a bookie after you enlarge its full disk. Then scan again.",
                                 "tidemark scan{scan}"};
 inline constexpr Step kScanCluster{"capacity", "Scan the whole cluster to see what fills the disks.",
                                    "tidemark scan{scan_cluster}"};

@@ -66,8 +66,27 @@ def test_no_compaction_is_promised_to_help_a_stopped_collector():
     assert "A compaction would" in replay("16a").out and "A compaction would" not in replay("27a").out
 
 
-def test_a_small_idle_subscription_does_not_displace_a_warning():
-    assert "More warnings" not in replay("16a").out and "\nreclaim_stuck" in replay("16a").out
+def full_of_deleted_data(folder, log_mb=8, has_admin_api=True):
+    """Returns case 16a with an entry log size and a write cache that suit its small disk."""
+    text = next(FIELD.glob("16a*.ndjson")).read_text().replace("write_cache_max_size 16777216", "write_cache_max_size 1048576")
+    text = text.replace('{"diskUsageThreshold"', f'{{"logSizeLimit":"{log_mb << 20}","diskUsageThreshold"')
+    (folder / "16a.ndjson").write_text(text if has_admin_api else text.replace("/api/v1/bookie/info", "/api/v1/bookie/other"))
+    return folder / "16a.ndjson"
+
+
+def test_a_small_idle_subscription_does_not_displace_a_warning(tmp_path):
+    out = run("replay", full_of_deleted_data(tmp_path)).out
+    assert "More warnings" not in out and "\nreclaim_stuck" in out
+
+
+@pytest.mark.parametrize("bookie, advice, compacts", [
+    ({}, r"^Compact the bookies to free deleted data\. Frees", True),
+    ({"log_mb": 1024}, "not safe yet.*then restart the bookie", True),
+    ({"has_admin_api": False}, "httpServerEnabled=true", False)], ids=["safe", "too little room", "no admin API"])
+def test_the_compaction_step_follows_the_safety_check(tmp_path, bookie, advice, compacts):
+    result = run("replay", full_of_deleted_data(tmp_path, **bookie), "--format", "json")
+    assert any(re.search(advice, action["summary"]) for action in result.json()["actions"]), result.json()["actions"]
+    assert ("--compact" in result.out) == compacts
 
 
 def test_a_subscription_that_blocks_producers_is_not_counted_as_ok():

@@ -17,7 +17,7 @@ struct BookieModel {
   static constexpr double kLogBytes = 1 << 30;
 
   struct Directory {
-    std::vector<double> live_shares = {};  // one per closed entry log
+    std::vector<double> live_shares = {};  // one per closed entry log, in the order of compaction
   };
   struct Disk {
     double size = 0;
@@ -42,6 +42,9 @@ struct BookieModel {
     bookie.stops_on_any_disk = rng() % 2 == 0;
     bookie.reports_live_data = rng() % 4 != 0;
     bookie.reports_log_bytes = rng() % 2 == 0;
+    bookie.write_cache = one_of({0.03, 0.03, 0.5, 2});
+    bookie.disk_check_seconds = one_of({2, 10, 10, 30});
+    bookie.has_written = rng() % 4 != 0;
     bookie.disks.resize(static_cast<std::size_t>(one_of({1, 1, 2, 3})));
     for (auto& disk : bookie.disks) {
       disk.size = std::exp(between(std::log(3), std::log(300)));
@@ -52,6 +55,7 @@ struct BookieModel {
       const auto highest = rng() % 2 == 0 ? 1 : lowest;
       for (int logs = static_cast<int>(disk.used * one_of({0.2, 1, 1})); logs > 0; --logs)
         disk.directories[rng() % disk.directories.size()].live_shares.push_back(between(lowest, highest));
+      for (auto& directory : disk.directories) std::ranges::sort(directory.live_shares);
     }
     bookie.is_read_only = bookie.must_stop_writes();
     return bookie;
@@ -69,6 +73,9 @@ struct BookieModel {
     view.when_full.low_water_mark = low_water_mark;
     view.compaction.suspends_at = warn;
     view.compaction.major_threshold = threshold;
+    view.compaction.write_cache_bytes = bytes(write_cache);
+    view.compaction.disk_check_interval = Duration{std::llround(1000 * disk_check_seconds)};
+    if (!has_written) view.logs.written_bytes = 0;
     double size = 0, used = 0, live = 0, logs = 0;
     for (const auto& disk : disks) {
       size += disk.size;
@@ -91,24 +98,31 @@ struct BookieModel {
   }
 
   // All directories copy one entry log at the same time, and then delete it. While they do, producers add up to
-  // `producer_logs` to each disk. They stop at the first disk check above the limit, which lets a little more through.
-  // A real bookie keeps writing to one full disk out of several, which fills that disk with or without a compaction.
+  // `producer_logs` to each disk. They stop at the first disk check above the limit, but the write cache is still
+  // flushed. A real bookie keeps writing to one full disk out of several, which fills that disk with or without a
+  // compaction.
   Outcome compact(double producer_logs) {
-    constexpr double kWrittenPastLimit = 0.2;
+    constexpr double kIndexAllocation = 0.137;
+    double directories = 0;
+    for (const auto& disk : disks) directories += static_cast<double>(disk.directories.size());
+    for (auto& disk : disks)
+      disk.used += has_written ? 0 : kIndexAllocation * static_cast<double>(disk.directories.size());
     Outcome outcome;
     for (std::size_t round = 0;; ++round) {
       std::vector<double> copied_logs(disks.size());
       for (std::size_t i = 0; i < disks.size(); ++i) {
         auto& disk = disks[i];
-        if (!is_read_only)
-          disk.used += std::clamp(limit * disk.size + kWrittenPastLimit - disk.used, 0.0, producer_logs);
+        const auto before = disk.used;
         for (const auto& directory : disk.directories) {
-          auto shares = directory.live_shares;
-          std::ranges::sort(shares);
+          const auto& shares = directory.live_shares;
           if (round >= shares.size() || shares[round] >= threshold) continue;
           disk.used += shares[round];
           ++copied_logs[i];
         }
+        if (copied_logs[i] == 0) continue;  // Its compaction has ended.
+        const auto cached = write_cache * static_cast<double>(disk.directories.size()) / directories;
+        const auto past_limit = cached + disk_check_seconds * 0.25 / 10;
+        if (!is_read_only) disk.used += std::clamp(limit * disk.size + past_limit - before, 0.0, producer_logs);
         outcome.ran_out_of_space = outcome.ran_out_of_space || disk.used > disk.size;
       }
       check_disks();
@@ -139,6 +153,9 @@ struct BookieModel {
   double warn = 0.9;
   double low_water_mark = 0.95;
   double threshold = 0.5;
+  double write_cache = 0.5;
+  double disk_check_seconds = 10;
+  bool has_written = true;  // since its start
   bool stops_on_any_disk = false;
   bool reports_live_data = true;
   bool reports_log_bytes = false;

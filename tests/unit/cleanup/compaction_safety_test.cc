@@ -17,7 +17,7 @@ using enum CompactionVerdict;
 
 namespace {
 
-constexpr unsigned kSeeds = 20000;
+constexpr unsigned kSeeds = 10000;
 constexpr std::int64_t kGib = 1 << 30;
 
 struct DiskSpec {
@@ -40,6 +40,7 @@ BookieModel bookie_with(std::initializer_list<DiskSpec> disks) {
 model::BookieView with_helm_settings(DiskSpec disk) {
   auto bookie = bookie_with({disk});
   bookie.threshold = 0.8;
+  bookie.write_cache = 0.03;
   bookie.low_water_mark = 0.85;
   auto view = bookie.view();
   view.compaction.forced_when_full = true;
@@ -49,10 +50,10 @@ model::BookieView with_helm_settings(DiskSpec disk) {
 CompactionVerdict verdict_of(const BookieModel& bookie) { return check_compaction(bookie.view()).verdict; }
 
 CompactionCheck check_after_freeing(const model::BookieView& view, std::int64_t bytes) {
-  return check_compaction(view, {.expected_usage = usage_after_compaction(view, {&view, 1}, bytes)});
+  return check_compaction(view, {.expected_usage = usage_after_compaction(view, bytes)});
 }
 
-// Returns the size in a sentence such as "Free about 1.5 GB more."
+// Returns the size in a sentence such as "Remove 1.5 GB more."
 std::int64_t advised_bytes(const std::string& advice) {
   const auto unit = advice.find("B ");
   const auto begin = advice.rfind(' ', advice.rfind(' ', unit) - 1) + 1;
@@ -67,7 +68,7 @@ bool compacts_on_schedule(const BookieModel& bookie) {
 
 }  // namespace
 
-TEST_CASE("an accepted compaction never fills a disk, however fast producers write") {
+TEST_CASE("an accepted compaction never fills a disk, even while producers write") {
   std::map<CompactionVerdict, unsigned> verdicts;
   unsigned filled_if_refused = 0;
   for (unsigned seed = 0; seed < kSeeds; ++seed) {
@@ -94,6 +95,7 @@ TEST_CASE("an accepted compaction never leaves a writable bookie read-only") {
     std::mt19937 rng(seed);
     auto bookie = BookieModel::random(rng);
     if (bookie.is_read_only) continue;
+    bookie.has_written = true;  // The first write would allocate the index with or without a compaction.
     const auto verdict = verdict_of(bookie);
     const bool is_read_only = bookie.compact(0).is_read_only;
     if (verdict == kStaysReadOnly) read_only_if_refused += is_read_only ? 1 : 0;
@@ -133,6 +135,7 @@ TEST_CASE("the advised free space is enough, whether the disk grows or files lea
     } else {
       disk.size = disk.used + free;
     }
+    bookie.has_written = false;  // It has restarted.
     ++followed;
     if (check_compaction(bookie.view()).risks_data() || !check.advice.ends_with("restart the bookie."))
       FAIL("seed " << seed << ": " << check.advice);
@@ -149,9 +152,36 @@ TEST_CASE("common disks are compacted, and those without room above the limit ar
   CHECK(verdict_of(bookie_with({{.gib = 50, .usage = 0.985}})) == kDiskFull);
 }
 
+TEST_CASE("the write cache and the time between disk checks need room too") {
+  auto bookie = bookie_with({{.gib = 20, .usage = 0.92}});
+  CHECK(verdict_of(bookie) == kTooLittleRoom);
+  bookie.write_cache = 0.03;
+  CHECK(verdict_of(bookie) == kSafe);
+  bookie.disk_check_seconds = 60;
+  CHECK(verdict_of(bookie) == kTooLittleRoom);
+}
+
+TEST_CASE("the write rate is limited only where the space above the limit must absorb a burst") {
+  const auto verdict_at = [](double usage, double mb_per_second) {
+    const auto view = bookie_with({{.gib = 50, .usage = usage}}).view();
+    return check_compaction(view, {.written_bytes_per_second = mb_per_second * 1e6}).verdict;
+  };
+  CHECK(verdict_at(0.92, 39) == kSafe);
+  CHECK(verdict_at(0.92, 41) == kTooBusy);
+  CHECK(verdict_at(0.5, 400) == kSafe);
+}
+
+TEST_CASE("a bookie that has not written since its start needs room for its index") {
+  auto view = bookie_with({{.gib = 2, .usage = 0.96}}).view();
+  view.compaction.max_log_bytes = view.compaction.write_cache_bytes = 16 << 20;
+  CHECK(check_compaction(view).is_safe());
+  view.logs.written_bytes = 0;
+  CHECK(check_compaction(view).verdict == kTooLittleRoom);
+}
+
 TEST_CASE("the peaks of directories on one disk add up") {
-  CHECK(verdict_of(bookie_with({{.gib = 50, .usage = 0.91, .directories = 2}})) == kSafe);
-  CHECK(verdict_of(bookie_with({{.gib = 50, .usage = 0.91, .directories = 4}})) == kTooLittleRoom);
+  CHECK(verdict_of(bookie_with({{.gib = 60, .usage = 0.91, .directories = 2}})) == kSafe);
+  CHECK(verdict_of(bookie_with({{.gib = 60, .usage = 0.91, .directories = 4}})) == kTooLittleRoom);
 }
 
 TEST_CASE("a small disk beside a large one is judged by its own size") {

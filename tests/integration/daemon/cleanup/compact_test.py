@@ -127,6 +127,13 @@ def test_compaction_that_producers_could_starve_is_neither_forced_nor_resumed(ta
     assert (full.puts, other.usage) == ([DELETE_ONLY], [20, 20])
 
 
+@pytest.mark.parametrize("mb_per_second, code", [(10, 0), (160, 1)])
+def test_producers_that_could_fill_the_disk_must_pause(target, full, mb_per_second, code):
+    full.write_rate = mb_per_second * 10**6
+    result = run_cleanup(*target(), *APPLY)
+    assert (result.code, full.usage == [20]) == (code, code == 0) and "more than 53.6 MB/s to one bookie, pause them" in result.out, result
+
+
 def test_deleting_unused_entry_logs_can_make_room(target, full):
     full.usage, full.disk_bytes = [85], 15 * GB
     full.on_end = lambda: setattr(full, "usage", [min(50, *full.usage)])
@@ -298,8 +305,19 @@ def test_removal_that_can_leave_a_bookie_read_only_has_a_warning(cleanup, planne
     planned(gb)
     assert ("stays read-only" in cleanup.summary) == warns
     for text in (cleanup.run(*compact).out, cleanup.review("no", arguments=compact, code=2)):
-        assert ("stays read-only" in text, "Free about 12.1 GB more" in text) == (warns, warns), text
+        assert ("stays read-only" in text, "remove up to 12.1 GB more" in text) == (warns, warns), text
         assert f"{full.url}{GC}/suspend_compaction" in text and "To resume it" in text
+
+
+def test_compaction_counts_what_an_earlier_run_has_removed(cleanup, broker, planned, full):
+    """After the removal, the bookie's metrics no longer tell the deleted data from other files."""
+    full.usage, full.live_bytes = [94.2], 46 * GB
+    full.suspended = full.minor_suspended = True
+    full.configuration.update(HELM)
+    planned(gb=19)
+    after_removal(broker, 1, lambda: setattr(full, "live_bytes", 27 * GB))
+    command = shlex.split(cleanup.apply(removed=1).splitlines()[-1])
+    assert (run_cleanup(*command[1:], "--yes").code, full.usage, full.suspended) == (0, [20], False)
 
 
 def test_bookie_that_becomes_read_only_after_a_removal_is_a_failure(cleanup, broker, planned, full):
