@@ -178,7 +178,7 @@ class Cleanup {
   Result<std::string> check_bookies(const cleanup::Tally& removal) {
     if (!compacts() && removal.subscriptions == 0) return std::string();
     if (const auto read = bookies_ ? bookies_->read_again() : Result<void>{}; !read) return read.error();
-    const auto text = describe_bookies(removal);
+    auto text = describe_bookies(removal);
     if (!is_refused_) return text;
     std::cout << text << std::flush;
     return Error{Errc::kConfig, "nothing was removed. " + std::string(kRemovalRefused)};
