@@ -18,16 +18,6 @@ bool has_compacted(const bookie::Collector& before, const bookie::Collector& now
   return now.major_runs > before.major_runs;
 }
 
-// Returns bytes per second, or 0 if the readings are too close together to tell.
-double write_rate_between(const BookieReading& first, const BookieReading& last) {
-  constexpr Duration kMinWindow{2000};
-  const Duration window{last.read_ms - first.read_ms};
-  const auto& before = first.view.logs.written_bytes;
-  const auto& after = last.view.logs.written_bytes;
-  if (window < kMinWindow || !before || after <= before) return 0;
-  return static_cast<double>(*after - *before) / std::chrono::duration<double>(window).count();
-}
-
 Result<std::vector<bookie::Collector>> read_collectors(AdminSession& session, const std::string& name) {
   const auto reply = session.get_from_bookie(name, pulsar::fixed_path(pulsar::Endpoint::kBookieCollectors));
   if (!reply.ok()) return reply.error;
@@ -90,8 +80,8 @@ bool BookieCompactor::was_full() const {
 }
 
 cleanup::CompactionCheck BookieCompactor::check() const {
-  return cleanup::check_compaction(
-      latest_.view, {was_full(), record_.other_bytes, expected_usage_, write_rate_between(first_, latest_)});
+  return cleanup::check_compaction(latest_.view,
+                                   {was_full(), record_.other_bytes, expected_usage_, written_bytes_per_second_});
 }
 
 std::string BookieCompactor::refusal() const {
@@ -129,17 +119,29 @@ Result<void> BookieCompactor::start(Goal goal) {
   if (!is_idle) return is_idle.error();
   if (!*is_idle) return {};
   if (auto done = read(); !done) return done;
-  if (check().may_delete_unused_logs()) {
+  if (check().may_delete_unused_logs() && !std::exchange(has_deleted_logs_, true)) {
     if (auto forced = force(Pass::kDeleteOnly); !forced || !is_running()) return forced;
     if (auto finished = finish(Pass::kDeleteOnly, Goal::kEnd); !finished) return finished;
   }
-  if (!check().is_safe()) return {};
+  if (auto measured = measure_writes(); !measured || !check().is_safe()) return measured;
   // With isForceGCAllowWhenNoSpace, one of the bookie's own runs can displace ours, and they honor a suspension.
   if (latest_.view.compaction.forced_when_full == true) {
     if (auto resumed = resume(); !resumed || !failure_.empty()) return resumed;
   }
   was_forced_ = true;
   return force(Pass::kMajor);
+}
+
+Result<void> BookieCompactor::measure_writes() {
+  constexpr Duration kWindow{2000};
+  const auto before = latest_;
+  if (!check().max_bytes_per_second || !before.view.logs.written_bytes) return {};
+  if (auto paused = context_->pause(kWindow); !paused) return paused;
+  if (auto done = read(); !done) return done;
+  const auto bytes = latest_.view.logs.written_bytes.value_or(0) - *before.view.logs.written_bytes;
+  const std::chrono::duration<double> window = std::max(kWindow, Duration{latest_.read_ms - before.read_ms});
+  written_bytes_per_second_ = static_cast<double>(bytes) / window.count();
+  return {};
 }
 
 Result<void> BookieCompactor::force(Pass pass) {

@@ -69,6 +69,7 @@ class BookieCompactor {
 
   Result<void> advance(Goal goal);
   Result<void> start(Goal goal);
+  Result<void> measure_writes();
   Result<void> force(Pass pass);
   Result<void> finish(Pass pass, Goal goal);
   Result<bool> wait(const BookieReading& since, Duration patience, Goal goal);
@@ -87,6 +88,8 @@ class BookieCompactor {
   BookieReading latest_;
   std::optional<BookieReading> forced_at_;  // the reading before the forced run, until that run has ended
   std::string failure_;                     // why a request or a forced run failed, and the fix
+  double written_bytes_per_second_ = 0;     // just before the compaction
+  bool has_deleted_logs_ = false;
   bool was_forced_ = false;
   bool is_compacted_ = false;
 };

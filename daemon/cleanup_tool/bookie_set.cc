@@ -234,7 +234,7 @@ bool BookieSet::compact() {
         fmt::format("Compaction stopped: {}. No further bookie was started.\n", formats::one_line(done.error().text()));
   }
   // Bookies also change on their own, and the summary must show how each one has ended.
-  const bool is_current = context_->sleep(Duration{0}) && read_again();
+  const bool is_current = read_again().has_value();
   return is_current && stopped_.empty() && unlisted_.empty() &&
          std::ranges::all_of(bookies_, [](const BookieCompactor& bookie) {
            return bookie.is_compacted() && bookie.latest().view.state() == model::BookieState::kWritable;

@@ -101,8 +101,11 @@ class BookieRules {
     if (detect::index_usage_of(bookie_) > limits_.read_only_above)
       return {kIndexFull, "An index disk is above its limit. Enlarge it, and then restart the bookie."};
     for (const auto& directory : directories_) {
-      if (!has_room(directory, directory.max_bytes))
-        return {kTooLittleRoom, "A compaction could fill the disk and destroy messages. " + room_advice(directory)};
+      if (has_room(directory, directory.max_bytes)) continue;
+      auto advice = "A compaction could fill the disk and destroy messages. " + room_advice(directory);
+      if (limits_.write_cache_bytes > limits_.log_bytes)
+        advice += " A smaller dbStorage_writeCacheMaxSizeMb may be enough instead.";
+      return {kTooLittleRoom, advice};
     }
     for (const auto& directory : directories_) {
       if (has_room(directory, directory.min_bytes)) continue;
@@ -208,7 +211,8 @@ class BookieRules {
     const auto missing = (usage_bound() - limits_.writable_below) * total_bytes() * limits_.max_live_share;
     return fmt::format(
         "A compaction can take the disk past {0:.0f}%, and the bookie then stays read-only until it is below {1:.0f}%. "
-        "Set diskUsageLwmThreshold={3} and restart the bookie, or remove up to {2} more of its topic data.",
+        "Set diskUsageLwmThreshold={3} and restart the bookie, or remove up to {2} more of its topic data. "
+        "Less is enough if data has already been deleted.",
         100 * limits_.read_only_above, 100 * limits_.writable_below, size_text(missing), limits_.read_only_above);
   }
 
@@ -245,7 +249,6 @@ bool CompactionCheck::may_delete_unused_logs() const {
   switch (verdict) {
     case kTooLittleRoom:
     case kUnknownRoom:
-    case kTooBusy:
     case kStaysReadOnly:
       return true;
     case kSafe:
@@ -253,6 +256,7 @@ bool CompactionCheck::may_delete_unused_logs() const {
     case kDiskFull:
     case kNeedsRestart:
     case kIndexFull:
+    case kTooBusy:
       break;
   }
   return false;

@@ -137,7 +137,7 @@ TEST_CASE("the advised free space is enough, whether the disk grows or files lea
     }
     bookie.has_written = false;  // It has restarted.
     ++followed;
-    if (check_compaction(bookie.view()).risks_data() || !check.advice.ends_with("restart the bookie."))
+    if (check_compaction(bookie.view()).risks_data() || check.advice.find("restart the bookie.") == std::string::npos)
       FAIL("seed " << seed << ": " << check.advice);
   }
   CHECK(followed > kSeeds / 20);
