@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/names.h"
 #include "sim/random.h"
 #include "sim/responses/responses.h"
 
@@ -39,7 +40,9 @@ Topic& World::create_topic(const std::string& name) {
   cache_current_stats();
   Slot slot;
   const TimeMs at = now_ - static_cast<TimeMs>(mix(hash_of(name) ^ options_.seed) % 1000);
-  slot.topic = std::make_unique<Topic>(name, storage_, options_.settings, at);
+  const auto parts = model::parse_topic(name);
+  const auto write_quorum = parts ? ns(std::string(parts->ns)).write_quorum : std::nullopt;
+  slot.topic = std::make_unique<Topic>(name, storage_, options_.settings, at, write_quorum);
   slot.last_ms = at;
   slot.policies = &ns(slot.topic->ns());
   auto& created = *slot.topic;

@@ -39,6 +39,7 @@ struct NamespacePolicies {
   std::optional<std::int64_t> ttl_seconds;
   std::optional<std::int64_t> expiration_minutes;
   std::optional<std::int64_t> quota_bytes;   // Backlog quota per topic. Reported but not enforced.
+  std::optional<int> write_quorum;           // Also the ensemble size. Set it before creating the topics.
   std::vector<std::string> remote_clusters;  // Replication clusters other than the local one.
   std::map<std::string, std::string> properties;
 };

@@ -10,15 +10,16 @@ namespace tidemark::sim {
 
 // Picks writable bookies at random. If too few are writable, it also uses read-only ones, whereas a real cluster would
 // reject the writes.
-Storage::BookieMask Storage::placement(std::int64_t ledger_id) const {
+Storage::BookieMask Storage::placement(std::int64_t ledger_id, std::optional<int> write_quorum) const {
+  const int copies = write_quorum.value_or(write_quorum_);
   Random random(mix(static_cast<std::uint64_t>(ledger_id)));
-  const bool enough_writable = std::ranges::count(writable_, true) >= write_quorum_;
+  const bool enough_writable = std::ranges::count(writable_, true) >= copies;
   std::vector<std::size_t> left;
   for (std::size_t i = 0; i < writable_.size(); ++i) {
     if (writable_[i] || !enough_writable) left.push_back(i);
   }
   BookieMask placement = 0;
-  for (int copy = 0; copy < write_quorum_ && !left.empty(); ++copy) {
+  for (int copy = 0; copy < copies && !left.empty(); ++copy) {
     const auto chosen =
         left.begin() + static_cast<std::ptrdiff_t>(random.fraction() * static_cast<double>(left.size()));
     placement |= 1U << *chosen;
@@ -43,8 +44,8 @@ void Storage::deleted(BookieMask placement, std::int64_t bytes) {
   }
 }
 
-ManagedLedger::ManagedLedger(Storage& storage, const LedgerLimits& limits, TimeMs now)
-    : storage_(storage), limits_(limits), created_ms_(now), modified_ms_(now) {
+ManagedLedger::ManagedLedger(Storage& storage, const LedgerLimits& limits, TimeMs now, std::optional<int> write_quorum)
+    : storage_(storage), limits_(limits), write_quorum_(write_quorum), created_ms_(now), modified_ms_(now) {
   open_ledger(now);
 }
 
@@ -171,7 +172,7 @@ void ManagedLedger::close_last(TimeMs now) {
 void ManagedLedger::open_ledger(TimeMs now) {
   SimLedger ledger;
   ledger.id = storage_.allocate_id();
-  ledger.placement = storage_.placement(ledger.id);
+  ledger.placement = storage_.placement(ledger.id, write_quorum_);
   ledger.opened_ms = now;
   if (!ledgers_.empty()) {
     const auto& before = ledgers_.back();

@@ -31,7 +31,8 @@ class Storage {
     ++ledgers_created;
     return next_id_++;
   }
-  BookieMask placement(std::int64_t ledger_id) const;
+  // Without `write_quorum`, the default of the cluster applies.
+  BookieMask placement(std::int64_t ledger_id, std::optional<int> write_quorum = {}) const;
   void set_writable(std::size_t bookie, bool writable) { writable_.at(bookie) = writable; }
   void record_write(BookieMask placement, std::int64_t entries, std::int64_t bytes);
   void deleted(BookieMask placement, std::int64_t bytes);
@@ -85,7 +86,7 @@ struct SimLedger {
 
 class ManagedLedger {
  public:
-  ManagedLedger(Storage& storage, const LedgerLimits& limits, TimeMs now);
+  ManagedLedger(Storage& storage, const LedgerLimits& limits, TimeMs now, std::optional<int> write_quorum = {});
 
   const std::deque<SimLedger>& ledgers() const { return ledgers_; }
   const SimLedger& last() const { return ledgers_.back(); }
@@ -144,6 +145,7 @@ class ManagedLedger {
 
   Storage& storage_;
   LedgerLimits limits_;
+  std::optional<int> write_quorum_;
   std::deque<SimLedger> ledgers_;  // The topic's ledgers, oldest first. There is always at least one.
   std::int64_t added_since_load_ = 0;
   std::int64_t bytes_since_load_ = 0;

@@ -25,12 +25,13 @@ const char* name_of(SubscriptionType type) {
   return kNames.at(static_cast<std::size_t>(type));
 }
 
-Topic::Topic(std::string name, Storage& storage, const BrokerSettings& settings, TimeMs now)
+Topic::Topic(std::string name, Storage& storage, const BrokerSettings& settings, TimeMs now,
+             std::optional<int> write_quorum)
     : name_(std::move(name)),
       seed_(hash_of(name_)),
       storage_(storage),
       settings_(settings),
-      ledger_(storage, settings.ledgers, now),
+      ledger_(storage, settings.ledgers, now, write_quorum),
       loaded_ms_(now) {
   const auto parts = model::parse_topic(name_);
   if (!parts) throw std::invalid_argument("Invalid topic name: " + name_);

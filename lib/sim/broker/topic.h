@@ -41,7 +41,8 @@ enum class CreatedBy { kClient, kAdmin };
 
 class Topic {
  public:
-  Topic(std::string name, Storage& storage, const BrokerSettings& settings, TimeMs now);
+  Topic(std::string name, Storage& storage, const BrokerSettings& settings, TimeMs now,
+        std::optional<int> write_quorum = {});
 
   const std::string& name() const { return name_; }
   const std::string& ns() const { return ns_; }

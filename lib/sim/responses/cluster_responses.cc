@@ -59,6 +59,14 @@ std::string policies_response(const World& world, const std::string& ns) {
   JavaJson json;
   json.begin_object();
   write_policies_head(json, world, policies);
+  if (policies.write_quorum) {
+    json.key("persistence").begin_object();
+    json.member("bookkeeperEnsemble", *policies.write_quorum);
+    json.member("bookkeeperWriteQuorum", *policies.write_quorum);
+    json.member("bookkeeperAckQuorum", *policies.write_quorum);
+    json.member("managedLedgerMaxMarkDeleteRate", 1.0);
+    json.end_object();
+  }
   if (policies.ttl_seconds) json.member("message_ttl_in_seconds", *policies.ttl_seconds);
   if (policies.expiration_minutes) json.member("subscription_expiration_time_minutes", *policies.expiration_minutes);
   if (policies.retention) {

@@ -177,4 +177,13 @@ TEST_CASE("bookie metrics use BookKeeper's format") {
   CHECK(bookie.metrics(kStart + 1000, 10, 3).find("ledgers_usage 0.0\n") != std::string::npos);
 }
 
+TEST_CASE_METHOD(Fixture, "a namespace's write quorum sets the number of copies") {
+  world.ns("acme/ns").write_quorum = 3;
+  const auto& topic = busy("persistent://acme/ns/orders");
+  world.advance_to(kStart + 10 * kMinute);
+  for (const auto& bookie : world.bookies().list()) CHECK(bookie.live_bytes() == topic.ledger().total_bytes());
+  const auto policies = broker_reply(world, 0, {"/admin/v2/namespaces/acme/ns"}).body;
+  CHECK(policies.find(R"("bookkeeperWriteQuorum":3)") != std::string::npos);
+}
+
 }  // namespace world_test
