@@ -33,12 +33,19 @@ struct BrokerSettings {
   int write_quorum = 2;
 };
 
+// What the broker does when a topic's backlog exceeds its quota.
+enum class QuotaPolicy {
+  kHoldProducers,  // producer_request_hold
+  kEvictBacklog,   // consumer_backlog_eviction
+};
+
 // The policies of one namespace. An unset policy falls back to the broker default.
 struct NamespacePolicies {
   std::optional<RetentionPolicy> retention;
   std::optional<std::int64_t> ttl_seconds;
   std::optional<std::int64_t> expiration_minutes;
-  std::optional<std::int64_t> quota_bytes;   // Backlog quota per topic. Reported but not enforced.
+  std::optional<std::int64_t> quota_bytes;  // Backlog quota per topic.
+  QuotaPolicy quota_policy = QuotaPolicy::kHoldProducers;
   std::optional<int> write_quorum;           // Also the ensemble size. Set it before creating the topics.
   std::vector<std::string> remote_clusters;  // Replication clusters other than the local one.
   std::map<std::string, std::string> properties;
@@ -50,11 +57,13 @@ struct EffectivePolicies {
   std::int64_t ttl_seconds = 0;
   std::int64_t expiration_minutes = 0;
   std::int64_t quota_bytes = -1;  // Backlog quota per topic; -1 means unlimited.
+  QuotaPolicy quota_policy = QuotaPolicy::kHoldProducers;
 };
 
 inline EffectivePolicies effective(const BrokerSettings& settings, const NamespacePolicies& policies) {
   return {policies.retention.value_or(settings.retention), policies.ttl_seconds.value_or(settings.ttl_seconds),
-          policies.expiration_minutes.value_or(settings.expiration_minutes), policies.quota_bytes.value_or(-1)};
+          policies.expiration_minutes.value_or(settings.expiration_minutes), policies.quota_bytes.value_or(-1),
+          policies.quota_policy};
 }
 
 }  // namespace tidemark::sim

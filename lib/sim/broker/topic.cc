@@ -101,7 +101,7 @@ void Topic::add_publisher(std::string name, std::string address, const PublishRa
 
 void Topic::publish(std::int64_t entries, std::int64_t entry_bytes, TimeMs from, TimeMs now, Duration deliver_after) {
   load(now);
-  if (entries <= 0) return;
+  if (entries <= 0 || holds_producers_) return;
   const std::int64_t begin = ledger_.end_index();
   const std::int64_t last = ledger_.last().id;
   ledger_.publish(entries, entry_bytes, from, now);

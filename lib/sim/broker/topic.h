@@ -6,6 +6,7 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -54,7 +55,12 @@ class Topic {
   bool has_clients() const;
   const ManagedLedger& ledger() const { return ledger_; }
   const std::vector<std::unique_ptr<SimSubscription>>& subscriptions() const { return subscriptions_; }
-  const std::vector<Publisher>& publishers() const { return publishers_; }
+  // Returns the connected publishers. There are none while the backlog quota holds them.
+  std::span<const Publisher> publishers() const {
+    return std::span(publishers_).first(holds_producers_ ? 0 : publishers_.size());
+  }
+  // True while the backlog exceeds a quota with QuotaPolicy::kHoldProducers. publish() then stores nothing.
+  bool holds_producers() const { return holds_producers_; }
   SimSubscription* find(std::string_view subscription) const;
 
   // Load or unload the topic. Pass graceful=false to simulate a broker crash.
@@ -91,7 +97,7 @@ class Topic {
   // Simulates a broker bug in which the TTL check skips this topic.
   void suspend_expiry(bool suspended) { expiry_suspended_ = suspended; }
 
-  // Simulates publishing, consumption, expiry, rollover and trimming for the time (from, now].
+  // Simulates publishing, consumption, expiry, the quota, rollover and trimming for the time (from, now].
   void step(const EffectivePolicies& policies, TimeMs from, TimeMs now, double day_shape);
   void trim(const EffectivePolicies& policies, TimeMs now);
 
@@ -121,6 +127,7 @@ class Topic {
   void consume(SimSubscription& subscription, std::int64_t fresh, TimeMs from, TimeMs now);
   void run_publishers(TimeMs from, TimeMs now, double day_shape);
   void run_expiry(const EffectivePolicies& policies, TimeMs from, TimeMs now);
+  void enforce_quota(const EffectivePolicies& policies, TimeMs now);
   void attach(SimSubscription& subscription, SimConsumer& consumer, TimeMs now);
   void begin_period(TimeMs from, TimeMs now);
 
@@ -138,6 +145,7 @@ class Topic {
   bool loaded_ = true;
   bool trim_pending_ = false;
   bool expiry_suspended_ = false;
+  bool holds_producers_ = false;
   std::int64_t markers_ = 0;  // Number of replicated-subscription markers written since the topic was loaded.
   std::int64_t marker_bytes_ = 0;
   TimeMs loaded_ms_;

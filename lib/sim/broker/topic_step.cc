@@ -39,6 +39,7 @@ void Topic::step(const EffectivePolicies& policies, TimeMs from, TimeMs now, dou
     if (!sub->consumers.empty()) consume(*sub, fresh, from, now);
   }
   run_expiry(policies, from, now);
+  enforce_quota(policies, now);
   if (ledger_.roll_if_old(now)) trim_pending_ = true;
   const bool periodic_check = due(settings_.retention_check, from, now);
   if (trim_pending_ || periodic_check) trim(policies, now);
@@ -50,7 +51,7 @@ void Topic::run_publishers(TimeMs from, TimeMs now, double day_shape) {
   const double minutes = static_cast<double>(now - from) / 60'000;
   for (auto& publisher : publishers_) {
     publisher.in_period = 0;
-    if (publisher.rate.per_minute <= 0) continue;
+    if (publisher.rate.per_minute <= 0 || holds_producers_) continue;
     const auto noise = mix(static_cast<std::uint64_t>(now) ^ seed_) % 201;
     const double jitter = 0.9 + static_cast<double>(noise) / 1000;
     publisher.carry += publisher.rate.per_minute * minutes * jitter * (1 + publisher.rate.swing * day_shape);
@@ -120,6 +121,27 @@ void Topic::run_expiry(const EffectivePolicies& policies, TimeMs from, TimeMs no
              now - sub->last_active_ms > policies.expiration_minutes * 60'000;
     });
     if (expired > 0) trim_pending_ = true;
+  }
+}
+
+// Follows Pulsar's BacklogQuotaManager, which disconnects the producers or skips entries until 90% of the quota remain.
+void Topic::enforce_quota(const EffectivePolicies& policies, TimeMs now) {
+  const bool exceeded = policies.quota_bytes >= 0 && backlog_bytes() > policies.quota_bytes;
+  holds_producers_ = exceeded && policies.quota_policy == QuotaPolicy::kHoldProducers;
+  if (!exceeded || holds_producers_) return;
+  const std::int64_t target_bytes = policies.quota_bytes / 10 * 9;
+  for (auto& sub : subscriptions_) {
+    auto& cursor = sub->cursor;
+    while (sub->durable() && cursor.index() < ledger_.end_index()) {
+      const std::int64_t bytes = ledger_.bytes_after(cursor.mark_delete());
+      if (bytes <= target_bytes) break;
+      const double excess = 1 - static_cast<double>(target_bytes) / static_cast<double>(bytes);
+      const auto entries = static_cast<std::int64_t>(excess * static_cast<double>(cursor.backlog(ledger_)));
+      cursor.ack(ledger_, cursor.index(), std::min(cursor.index() + entries + 1, ledger_.end_index()));
+      cursor.persist(storage_, settings_.cursors, 1, now);
+      sub->mark_delete_advanced_ms = now;
+      trim_pending_ = true;
+    }
   }
 }
 

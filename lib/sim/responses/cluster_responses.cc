@@ -24,7 +24,8 @@ void write_quota(JavaJson& json, const NamespacePolicies& policies) {
     json.member("limit", *policies.quota_bytes);
     json.member("limitSize", *policies.quota_bytes);
     json.member("limitTime", -1);
-    json.member("policy", "producer_request_hold");
+    const bool evicts = policies.quota_policy == QuotaPolicy::kEvictBacklog;
+    json.member("policy", evicts ? "consumer_backlog_eviction" : "producer_request_hold");
     json.end_object();
   }
   json.end_object();

@@ -186,4 +186,30 @@ TEST_CASE_METHOD(Fixture, "a namespace's write quorum sets the number of copies"
   CHECK(policies.find(R"("bookkeeperWriteQuorum":3)") != std::string::npos);
 }
 
+TEST_CASE_METHOD(Fixture, "a backlog quota holds producers until the backlog shrinks") {
+  world.ns("acme/ns").quota_bytes = 1'000'000;
+  auto& topic = busy("persistent://acme/ns/orders");
+  topic.subscribe("audit", SubscriptionType::kShared, Start::kLatest, world.at(topic));
+  world.advance_to(kStart + 120 * kMinute);
+  CHECK(topic.backlog_bytes() > 1'000'000);
+  CHECK(topic.backlog_bytes() < 1'040'000);
+  CHECK(topic.publishers().empty());
+
+  topic.unsubscribe("audit", world.now());
+  world.advance_to(kStart + 122 * kMinute);
+  CHECK(topic.publishers().size() == 1);
+  CHECK(topic.in_period() > 0);
+}
+
+TEST_CASE_METHOD(Fixture, "a backlog quota evicts the oldest messages") {
+  world.ns("acme/ns").quota_bytes = 1'000'000;
+  world.ns("acme/ns").quota_policy = QuotaPolicy::kEvictBacklog;
+  auto& topic = busy("persistent://acme/ns/orders");
+  topic.subscribe("audit", SubscriptionType::kShared, Start::kLatest, world.at(topic));
+  world.advance_to(kStart + 120 * kMinute);
+  CHECK(topic.bytes_in() > 3'000'000);
+  CHECK(topic.backlog_bytes() > 890'000);
+  CHECK(topic.backlog_bytes() <= 1'000'000);
+}
+
 }  // namespace world_test
