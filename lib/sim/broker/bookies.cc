@@ -10,6 +10,7 @@ SimBookie::SimBookie(std::string address, const BookieOptions& options, const Bo
     : address_(std::move(address)),
       options_(options),
       settings_(settings),
+      other_bytes_(static_cast<std::int64_t>(settings.base_share * static_cast<double>(options.capacity_bytes))),
       started_ms_(now),
       // Delays the bookie's first garbage collection until twice `gc_wait` after it starts.
       last_gc_ms_(now + settings.gc_wait.count()),
@@ -18,8 +19,7 @@ SimBookie::SimBookie(std::string address, const BookieOptions& options, const Bo
       read_ms_(now) {}
 
 std::int64_t SimBookie::used_bytes() const {
-  const auto base = static_cast<std::int64_t>(settings_.base_share * static_cast<double>(options_.capacity_bytes));
-  return std::min(live_ + deleted_ + garbage_ + base, options_.capacity_bytes);
+  return std::min(live_ + deleted_ + garbage_ + other_bytes_, options_.capacity_bytes);
 }
 
 double SimBookie::usage_percent() const {

@@ -49,6 +49,10 @@ class SimBookie {
   void restart(TimeMs now);
   // Replaces this bookie with an empty one at `address`. Autorecovery then gradually restores its ledgers.
   void replace(std::string address, TimeMs now);
+  // Changes the size of the disk. The used bytes stay the same.
+  void resize(std::int64_t capacity_bytes) { options_.capacity_bytes = capacity_bytes; }
+  // Stores files that are not ledgers, such as logs, on the ledger disk.
+  void add_other_files(std::int64_t bytes) { other_bytes_ += bytes; }
   double usage_percent() const;
   TimeMs started_ms() const { return started_ms_; }
 
@@ -83,6 +87,7 @@ class SimBookie {
   std::string address_;
   BookieOptions options_;
   BookieSettings settings_;
+  std::int64_t other_bytes_;  // BookieSettings::base_share and other files.
   TimeMs started_ms_;
   TimeMs last_gc_ms_;
   TimeMs last_minor_ms_;

@@ -212,4 +212,14 @@ TEST_CASE_METHOD(Fixture, "a backlog quota evicts the oldest messages") {
   CHECK(topic.backlog_bytes() <= 1'000'000);
 }
 
+TEST_CASE_METHOD(Fixture, "other files use disk space, and a larger disk keeps its used bytes") {
+  auto& bookie = world.bookies().list().front();
+  const auto before = bookie.used_bytes();
+  bookie.add_other_files(1000);
+  bookie.resize(2 * bookie.options().capacity_bytes);
+  CHECK(bookie.used_bytes() == before + 1000);
+  CHECK(bookie.live_bytes() == 0);
+  CHECK(bookie.usage_percent() < 2.1);
+}
+
 }  // namespace world_test
