@@ -1,14 +1,10 @@
 #include "instance.h"
 
-#include <fmt/format.h>
-#include <unistd.h>
-
-#include <filesystem>
 #include <stdexcept>
 
 #include "prometheus_reader/history_query.h"
 #include "report/metrics/cluster_metrics.h"
-#include "support/save_state.h"
+#include "restart.h"
 
 namespace tidemark::weeks {
 namespace {
@@ -35,27 +31,8 @@ std::string Instance::metrics(const testing::Poll& poll, const results::Evaluati
 }
 
 void Instance::restart_with_state(const testing::Poll& last_poll, inventory::Inventory& inventory) {
-  const auto path = std::filesystem::temp_directory_path() / fmt::format("tidemark-simulation-{}.state", getpid());
-  const storage::StateFile::Options options{.path = path, .cluster = {}, .version = {}, .max_bytes = 1 << 24};
-  storage::StateFile written(options);
-  require(testing::save_state(written, *history_, last_poll.at_ms));
-  storage::StateFile read(options);
-  require(storage::restore(read, history_.emplace()));
-  std::filesystem::remove(path);
+  restart_from_state_file(last_poll, history_, inventory);
   limiter_ = {};
-
-  for (const auto& view : last_poll.topics) {
-    const auto saved = history_->all_of(view->name);
-    if (!saved) throw std::runtime_error("the state file lacks the topic " + view->name);
-    inventory::RestoredTopic topic;
-    topic.name = view->name;
-    topic.seen_ms = last_poll.at_ms;
-    topic.epoch = saved->topic_level.epoch();
-    topic.messages_in = saved->topic_level.messages_in();
-    topic.last_ledger = saved->topic_level.last_ledger();
-    for (const auto& cursor : view->cursors) topic.cursors.push_back(cursor.name);
-    inventory.restore_topic(std::move(topic));
-  }
 }
 
 void Instance::restore(const ScrapedMetrics& prometheus, std::string_view cluster, TimeMs now) {

@@ -1,6 +1,7 @@
 #include "inventory_source.h"
 
 #include <string>
+#include <utility>
 
 namespace tidemark::weeks {
 namespace {
@@ -12,9 +13,13 @@ constexpr Duration kResponseTime{20};
 
 inventory::Options options_of(Duration interval, Duration abandoned_after) {
   inventory::Options options;
-  options.seed = kService;
   options.interval = interval;
   options.abandoned_after = abandoned_after;
+  return options;
+}
+
+inventory::Options with_service_address(inventory::Options options) {
+  options.seed = kService;
   return options;
 }
 
@@ -22,16 +27,14 @@ inventory::Options options_of(Duration interval, Duration abandoned_after) {
 
 InventorySource::InventorySource(test::FaultyCluster& cluster, test::VirtualClock& clock, Duration interval,
                                  Duration abandoned_after)
-    : cluster_(cluster), clock_(clock), inventory_(options_of(interval, abandoned_after)) {}
+    : InventorySource(cluster, clock, options_of(interval, abandoned_after)) {}
+
+InventorySource::InventorySource(test::FaultyCluster& cluster, test::VirtualClock& clock, inventory::Options options)
+    : cluster_(cluster), clock_(clock), inventory_(with_service_address(std::move(options))) {}
 
 std::shared_ptr<const testing::Poll> InventorySource::poll(TimeMs at, const InjectedFaults& injected,
                                                            FaultInjector& injector) {
-  clock_.set(at);
-  cluster_.advance_to(at);
-  now_ = at + injected.skew.count();
-  lost_ = injected.lost;
-  set_faults(injected);
-  inventory_.begin_poll(now_);
+  begin_poll(at, injected);
   fetch_topology();
   fetch_broker_stats(injected, injector);
   inventory_.reconcile();
@@ -40,6 +43,25 @@ std::shared_ptr<const testing::Poll> InventorySource::poll(TimeMs at, const Inje
   clock_.advance(std::chrono::seconds{45});
   inspect_topics();
   return testing::end_poll(inventory_);
+}
+
+std::shared_ptr<const model::Snapshot> InventorySource::poll_with_bookies(TimeMs at) {
+  begin_poll(at, {});
+  fetch_topology();
+  for (const auto& request : inventory_.scheduler().broker_stats_requests()) send(request);
+  inventory_.reconcile();
+  fetch_bookies();
+  inspect_topics();
+  return inventory_.end_poll();
+}
+
+void InventorySource::begin_poll(TimeMs at, const InjectedFaults& injected) {
+  clock_.set(at);
+  cluster_.advance_to(at);
+  now_ = at + injected.skew.count();
+  lost_ = injected.lost;
+  set_faults(injected);
+  inventory_.begin_poll(now_);
 }
 
 void InventorySource::set_faults(const InjectedFaults& injected) {
@@ -92,6 +114,13 @@ void InventorySource::fetch_broker_stats(const InjectedFaults& injected, FaultIn
     send(request);
     if (first && injected.moves_bundle) injector.move_random_bundle(cluster_.world());
     first = false;
+  }
+}
+
+void InventorySource::fetch_bookies() {
+  for (auto requests = inventory_.scheduler().bookie_requests(); !requests.empty();
+       requests = inventory_.scheduler().bookie_requests()) {
+    for (const auto& request : requests) send(request);
   }
 }
 

@@ -16,17 +16,23 @@ class InventorySource {
  public:
   // `cluster` and its `clock` must outlive the source. poll() advances the clock.
   InventorySource(test::FaultyCluster& cluster, test::VirtualClock& clock, Duration interval, Duration abandoned_after);
+  // The same with all options. Their `seed` is ignored.
+  InventorySource(test::FaultyCluster& cluster, test::VirtualClock& clock, inventory::Options options);
 
   // Advances the cluster to the time `at` and returns its snapshot. `at` must increase with every call.
   std::shared_ptr<const testing::Poll> poll(TimeMs at, const InjectedFaults& injected, FaultInjector& injector);
+  // Like poll(), but injects no faults and also reads the bookies. The topics are in inventory().topics().
+  std::shared_ptr<const model::Snapshot> poll_with_bookies(TimeMs at);
 
   inventory::Inventory& inventory() { return inventory_; }
 
  private:
+  void begin_poll(TimeMs at, const InjectedFaults& injected);
   void set_faults(const InjectedFaults& injected);
   void send(const inventory::Request& request);
   void fetch_topology();
   void fetch_broker_stats(const InjectedFaults& injected, FaultInjector& injector);
+  void fetch_bookies();
   void inspect_topics();
 
   test::FaultyCluster& cluster_;
