@@ -26,6 +26,7 @@ struct BookieSettings {
   double dead_logs_share = 0.5;   // Fraction of deleted bytes that is freed without compaction.
   double minor_share = 0.5;       // Fraction of the garbage that a minor compaction frees.
   double recovery_per_day = 0.5;  // Fraction of the disk that autorecovery fills per day.
+  bool exports_summaries = true;  // Summaries are most of /metrics. Turn them off to speed up long runs.
 };
 
 class SimBookie {

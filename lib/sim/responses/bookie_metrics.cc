@@ -108,6 +108,7 @@ std::string SimBookie::metrics(TimeMs now, std::int64_t ledgers, std::int64_t le
   text.per_directory("bookie_DELETED_LEDGER_TOTAL", "counter", ledgers_deleted);
   text.plain("bookkeeper_server_ADD_ENTRY_REJECTED", "counter", 0);
   text.per_directory("bookie_read_cache_misses", "counter", entries_total_ / 500 + to_integer(fills_));
+  if (!settings_.exports_summaries) return text.take();
   text.summary("bookie_readahead_batch_count", false, to_integer(fills_), kReadAhead);
   text.summary("bookkeeper_server_ADD_ENTRY_REQUEST", false, entries_total_, 0.431);
   text.summary("bookkeeper_server_READ_ENTRY_REQUEST", false, entries_total_ / 40, 0.598);
