@@ -45,13 +45,13 @@ std::shared_ptr<const testing::Poll> InventorySource::poll(TimeMs at, const Inje
   return testing::end_poll(inventory_);
 }
 
-std::shared_ptr<const model::Snapshot> InventorySource::poll_with_bookies(TimeMs at) {
+std::shared_ptr<const model::Snapshot> InventorySource::poll_with_bookies(TimeMs at, bool reads_topics) {
   begin_poll(at, {});
   fetch_topology();
   for (const auto& request : inventory_.scheduler().broker_stats_requests()) send(request);
   inventory_.reconcile();
   fetch_bookies();
-  inspect_topics();
+  if (reads_topics) inspect_topics();
   return inventory_.end_poll();
 }
 

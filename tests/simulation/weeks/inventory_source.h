@@ -22,7 +22,8 @@ class InventorySource {
   // Advances the cluster to the time `at` and returns its snapshot. `at` must increase with every call.
   std::shared_ptr<const testing::Poll> poll(TimeMs at, const InjectedFaults& injected, FaultInjector& injector);
   // Like poll(), but injects no faults and also reads the bookies. The topics are in inventory().topics().
-  std::shared_ptr<const model::Snapshot> poll_with_bookies(TimeMs at);
+  // Without `reads_topics`, the per-topic requests stay queued, as in a poll that runs out of time.
+  std::shared_ptr<const model::Snapshot> poll_with_bookies(TimeMs at, bool reads_topics);
 
   inventory::Inventory& inventory() { return inventory_; }
 
