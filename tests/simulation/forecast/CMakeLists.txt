@@ -1,0 +1,3 @@
+# Clusters that are generated from a seed, and what happens to their disks.
+add_library(tidemark_generated_clusters STATIC)
+tidemark_configure_target(tidemark_generated_clusters SRCS cluster_plan.cc generator.cc truth.cc DEPS sim)
