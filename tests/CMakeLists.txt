@@ -17,7 +17,7 @@ add_subdirectory(bench)
 
 # The sanitizers stage does not run these programs, and they take minutes to compile with the sanitizers.
 if(TIDEMARK_SANITIZE MATCHES address)
-  set_target_properties(poll_recording report_samples soak_node year PROPERTIES EXCLUDE_FROM_ALL ON)
+  set_target_properties(forecast_scores poll_recording report_samples soak_node year PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()
 
 if(CMAKE_CXX_FLAGS_DEBUG MATCHES "--coverage")

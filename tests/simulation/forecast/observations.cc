@@ -1,0 +1,180 @@
+#include "observations.h"
+
+#include <fmt/format.h>
+
+#include <cmath>
+#include <deque>
+#include <memory>
+#include <stdexcept>
+#include <utility>
+
+#include "base/units.h"
+#include "detect/evaluate.h"
+#include "detect/rules/bookie/bookie_status.h"
+#include "simulation/weeks/inventory_source.h"
+#include "simulation/weeks/restart.h"
+
+namespace tidemark::generated {
+namespace {
+
+// Delays after a simulation step. They give a restarted broker the time to compute its statistics.
+constexpr TimeMs kPollDelay = 120'000;
+constexpr TimeMs kScanDelay = 240'000;
+
+// Every poll reads the broker stats and the bookies. The per-topic requests would take most of the run time, so they
+// wait for this interval, as they do in a large cluster.
+constexpr TimeMs kTopicReadInterval = 6 * kHour;
+
+// See Observation::line.
+class StraightLine {
+ public:
+  void add(TimeMs at, const std::vector<sim::SimBookie>& bookies) {
+    auto& sample = samples_.emplace_back(Sample{at, {}});
+    for (const auto& bookie : bookies) sample.used_bytes.push_back(static_cast<double>(bookie.used_bytes()));
+    while (at - samples_.front().at_ms > 14 * kDay) samples_.pop_front();
+  }
+
+  Opinion opinion(const std::vector<sim::SimBookie>& bookies) const {
+    Opinion opinion;
+    const auto& last = samples_.back();
+    if (last.at_ms - samples_.front().at_ms < kDay) return opinion;
+    for (std::size_t i = 0; i < bookies.size(); ++i) {
+      const double free = kDiskLimit * static_cast<double>(bookies[i].options().capacity_bytes) - last.used_bytes[i];
+      const double slope = bytes_per_ms(i);
+      if (free >= slope * 3650 * kDay) continue;
+      const TimeMs full_ms = last.at_ms + std::llround(free / slope);
+      opinion.full_ms = std::min(full_ms, opinion.full_ms.value_or(full_ms));
+    }
+    opinion.pages = opinion.full_ms && *opinion.full_ms - last.at_ms <= 3 * kDay;
+    return opinion;
+  }
+
+ private:
+  struct Sample {
+    TimeMs at_ms;
+    std::vector<double> used_bytes;
+  };
+
+  double bytes_per_ms(std::size_t bookie) const {
+    const TimeMs origin = samples_.front().at_ms;
+    double sum_x = 0;
+    double sum_y = 0;
+    double sum_xx = 0;
+    double sum_xy = 0;
+    for (const auto& sample : samples_) {
+      const auto x = static_cast<double>(sample.at_ms - origin);
+      sum_x += x;
+      sum_y += sample.used_bytes[bookie];
+      sum_xx += x * x;
+      sum_xy += x * sample.used_bytes[bookie];
+    }
+    const auto count = static_cast<double>(samples_.size());
+    return (count * sum_xy - sum_x * sum_y) / (count * sum_xx - sum_x * sum_x);
+  }
+
+  std::deque<Sample> samples_;
+};
+
+// Polls and evaluates as daemon::ClusterMonitor does, with the default thresholds.
+class Monitor {
+ public:
+  // Without an `interval`, it has the options of a scan.
+  Monitor(test::FaultyCluster& cluster, test::VirtualClock& clock, std::optional<Duration> interval)
+      : cluster_(cluster), clock_(clock) {
+    options_.single_scan = !interval;
+    if (interval) {
+      options_.interval = *interval;
+      options_.topology_interval = Duration{kTopicReadInterval};
+    }
+    source_.emplace(cluster_, clock_, options_);
+  }
+
+  Opinion poll(TimeMs at) {
+    const bool reads_topics = !snapshot_ || at - topics_read_ms_ >= kTopicReadInterval;
+    if (reads_topics) topics_read_ms_ = at;
+    auto snapshot = source_->poll_with_bookies(at, reads_topics);
+    const detect::EvaluateOptions options{
+        .detail = options_.single_scan ? detect::Detail::kUnhealthy : detect::Detail::kFindings,
+        .previous_snapshot = snapshot_.get(),
+        .previous = evaluation_.get()};
+    evaluation_ = std::make_unique<const results::Evaluation>(
+        detect::evaluate(*snapshot, source_->inventory().topics(), *history_, patterns_, thresholds_, options));
+    snapshot_ = std::move(snapshot);
+    history_->evict_expired(evaluation_->at_ms);
+    return opinion_of(*evaluation_);
+  }
+
+  // Requires an earlier poll.
+  void restart(bool keeps_state) {
+    testing::Poll last_poll{*snapshot_, {}, true};
+    auto& topics = source_->inventory().topics();
+    for (std::size_t i = 0; i < topics.size(); ++i) last_poll.topics.push_back(topics.view(i));
+    evaluation_.reset();
+    snapshot_.reset();
+    auto& inventory = source_.emplace(cluster_, clock_, options_).inventory();
+    if (keeps_state) {
+      weeks::restart_from_state_file(last_poll, history_, inventory);
+    } else {
+      history_.emplace();
+    }
+    for (const auto& bookie : detect::known_bookies(history_->series()))
+      inventory.restore_bookie(bookie.name, bookie.status, bookie.since_ms);
+  }
+
+ private:
+  test::FaultyCluster& cluster_;
+  test::VirtualClock& clock_;
+  inventory::Options options_;
+  detect::Thresholds thresholds_;
+  detect::Patterns patterns_ = *detect::Patterns::compile({});
+  std::optional<weeks::InventorySource> source_;
+  std::optional<history::History> history_{std::in_place};
+  TimeMs topics_read_ms_ = 0;
+  std::shared_ptr<const model::Snapshot> snapshot_;
+  std::unique_ptr<const results::Evaluation> evaluation_;
+};
+
+// A request that loads a topic opens a ledger, which changes the placement of all later ledgers.
+void check_usage(const ClusterPlan& plan, const Truth& truth, const sim::World& world) {
+  const auto& bookies = world.bookies().list();
+  for (std::size_t i = 0; i < bookies.size(); ++i) {
+    if (std::abs(bookies[i].usage_percent() / 100 - truth.usage(i, world.now())) < 1e-6) continue;
+    throw std::runtime_error(fmt::format("polling changed the disk usage on day {:.2f}; {} loaded a topic",
+                                         plan.day_of(world.now()), counted(world.loads_by_get(), "request")));
+  }
+}
+
+}  // namespace
+
+std::vector<Observation> observe(const ClusterPlan& plan, const Truth& truth, TimeMs interval_ms) {
+  test::VirtualClock clock(plan.created_ms);
+  test::FaultyCluster cluster({world_options(plan), sim::Scenarios::none()}, clock);
+  populate(cluster.world(), plan);
+  const auto& bookies = cluster.world().bookies().list();
+  Monitor daemon(cluster, clock, Duration{interval_ms});
+  StraightLine line;
+  sim::Random random(plan.seed);
+  auto restart = plan.daemon_restarts.begin();
+  TimeMs next_scan_ms = plan.daemon_start_ms;
+  std::vector<Observation> observations;
+  const TimeMs end_ms = truth.filled_ms().value_or(plan.end_ms());
+  for (TimeMs step = plan.daemon_start_ms; step < end_ms; step += interval_ms) {
+    if (restart != plan.daemon_restarts.end() && step >= restart->stop_ms) {
+      if (step < restart->start_ms) continue;
+      daemon.restart(restart++->keeps_state);
+    }
+    const TimeMs at = step + kPollDelay;
+    auto opinion = daemon.poll(at);
+    check_usage(plan, truth, cluster.world());
+    line.add(at, bookies);
+    observations.push_back({at, false, std::move(opinion), line.opinion(bookies)});
+    if (step < next_scan_ms) continue;
+    next_scan_ms = step + random.between(12 * kHour, 36 * kHour);
+    if (const auto full_ms = truth.full_ms(at); !full_ms || *full_ms - at > kHorizon) continue;
+    Monitor scan(cluster, clock, std::nullopt);
+    observations.push_back({step + kScanDelay, true, scan.poll(step + kScanDelay), line.opinion(bookies)});
+  }
+  return observations;
+}
+
+}  // namespace tidemark::generated
