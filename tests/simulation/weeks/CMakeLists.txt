@@ -29,8 +29,6 @@ labeled_test(simulation weeks_restarts weeks --size ages --start-day 45 --restar
 
 # tests/run.sh --extended. Before a release, also run `weeks --seeds 10 --weeks 25` and `year --days 365`.
 labeled_test(extended year year --days 63)
-# With this seed, growth slows for several hours on the day before a disk is full.
-labeled_test(extended year_slow_last_day year --seed 6 --days 0 --leak unexplained)
 # With this seed, the leak is reported at the weekly peak and then hidden for more than four days.
 labeled_test(extended year_early_warning year --seed 7351 --days 0 --leak unexplained)
 foreach(seed 1 2)

@@ -19,6 +19,8 @@ using std::chrono::minutes;
 constexpr int kFreshDay = 40;     // The day on which a new namespace starts receiving traffic.
 constexpr int kReplacedDay = 70;  // The day on which a bookie is replaced.
 
+constexpr std::int64_t kUnknownPerHour = std::int64_t{32} << 20;  // Unexplained bytes per bookie.
+
 TimeMs on_day(double day) { return kYearBegins + static_cast<TimeMs>(day * static_cast<double>(kDayMs)); }
 
 class DiskScenarioBuilder : private sim::ScenarioBuilder {

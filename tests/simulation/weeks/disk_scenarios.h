@@ -59,7 +59,6 @@ inline constexpr const char* kLeakingTopic = "persistent://shop/orders/orders";
 inline constexpr const char* kBusyTopic = "persistent://shop/core/payments-0";
 inline constexpr std::int64_t kTtlSeconds = 86'400;  // Message TTL of the namespaces that have one.
 inline constexpr int kUnlistedDay = kLeakDay + 10;   // The day the remote cluster is removed from the policies.
-inline constexpr std::int64_t kUnknownPerHour = std::int64_t{32} << 20;  // Unexplained bytes per bookie.
 
 // The namespace with a backlog size quota, and that quota.
 inline constexpr const char* kQuotaNamespace = "shop/queues";

@@ -1,6 +1,5 @@
 #include "disk_simulation.h"
 
-#include <iterator>
 #include <utility>
 
 #include "sim/random.h"
@@ -48,29 +47,8 @@ void DiskSimulation::run(int days, const PollCallback& on_poll) {
     const auto reports = testing::age_reports(evaluation);
     for (const auto& violation : ages_.check(world_, reports, {at, injected.skew, injected.fails_requests()}))
       age_violations_.emplace_back(at, violation.text());
-    leaked_[snapshot.at_ms] = leaked_bytes();
     on_poll(at, evaluation);
   }
-}
-
-std::int64_t DiskSimulation::leaked(TimeMs from, TimeMs to) const {
-  const auto first = leaked_.lower_bound(from);
-  const auto last = leaked_.upper_bound(to);
-  return first == leaked_.end() || last == leaked_.begin() ? 0 : std::prev(last)->second - first->second;
-}
-
-std::int64_t DiskSimulation::leaked_bytes() const {
-  const auto& bookies = world_.bookies().list();
-  std::int64_t sum = 0;
-  if (leak_ == Leak::kGarbage) {
-    for (const auto& bookie : bookies) sum += bookie.garbage_bytes();
-  }
-  if (leak_ == Leak::kUnexplained && leak_started()) {
-    const auto hours = (world_.now() - kYearBegins - kLeakDay * kDayMs) / kHourMs;
-    sum += hours * kUnknownPerHour * static_cast<std::int64_t>(bookies.size());
-  }
-  const auto* topic = world_.find(kLeakingTopic);
-  return topic == nullptr ? sum : sum + world_.settings().write_quorum * topic->backlog_bytes();
 }
 
 void DiskSimulation::add_policies(testing::Poll& snapshot) const {

@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -36,12 +35,8 @@ class DiskSimulation {
   // Returns the time and description of each confirmed age that exceeded the true age.
   const std::vector<std::pair<TimeMs, std::string>>& age_violations() const { return age_violations_; }
 
-  // Returns the disk space in bytes that the leak actually consumed between two polls.
-  std::int64_t leaked(TimeMs from, TimeMs to) const;
-
  private:
   bool leak_started() const;
-  std::int64_t leaked_bytes() const;
   void add_policies(testing::Poll& snapshot) const;
   void add_bookies(testing::Poll& snapshot);
   model::BookieView view_of(const sim::SimBookie& bookie, TimeMs now) const;
@@ -60,7 +55,6 @@ class DiskSimulation {
   detect::Patterns patterns_;
   InventorySource source_{cluster_, clock_, kPollInterval, thresholds_.abandoned_after};
   std::vector<model::ReadCache> caches_;  // One entry per bookie.
-  std::map<TimeMs, std::int64_t> leaked_;
   testing::AgeCheck ages_;
   std::vector<std::pair<TimeMs, std::string>> age_violations_;
   std::int64_t polls_ = 0;

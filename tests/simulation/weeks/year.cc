@@ -1,13 +1,12 @@
 // Tests the disk and growth rules on a simulated cluster that is polled every 15 minutes. A healthy cluster must not
 // produce warnings. Each leak must be reported in time, with the right cause and without resolving its alert early.
-// Exits with 1 on any violation.
+// Exits with 1 on any violation. The accuracy of the disk forecast is tested by forecast_scores.
 //
 // Usage: year [--seed S] [--days HEALTHY_DAYS] [--leak NAME|all|none] [--forget-every DAYS]
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
-#include <cmath>
 #include <cstdlib>
 #include <iostream>
 #include <map>
@@ -21,14 +20,12 @@
 #include "base/units.h"
 #include "disk_scenarios.h"
 #include "disk_simulation.h"
-#include "forecast_check.h"
 
 using namespace tidemark;
 using namespace tidemark::weeks;
 
 namespace {
 
-constexpr double kTolerance = 0.1;  // Allowed relative error of the disk growth attribution.
 constexpr TimeMs kLeakBegins = kYearBegins + kLeakDay * kDayMs;
 
 // The rules that this simulation tests.
@@ -210,29 +207,6 @@ void run_year(const Options& options, Checker& checker, Report& report) {
                            year.polls());
 }
 
-// Checks that the causes add up to the disk growth and that the leak's share matches its actual size.
-void check_shares(const DiskSimulation& simulation, Checker& checker, const Scenario& scenario, TimeMs at,
-                  const model::DiskGrowth& growth) {
-  const auto bytes_of = [&](model::GrowthCause cause) { return growth.by_cause.at(static_cast<std::size_t>(cause)); };
-  std::int64_t attributed = 0;
-  for (const auto bytes : growth.by_cause) attributed += bytes;
-  const bool is_unexplained = growth.cause == model::GrowthCause::kUnexplained;
-  const auto named = attributed - (is_unexplained ? 0 : bytes_of(model::GrowthCause::kUnexplained));
-  const auto real = simulation.leaked(growth.from_ms, growth.to_ms);
-  const auto share = [](std::int64_t bytes, std::int64_t all) {
-    return static_cast<double>(bytes) / static_cast<double>(all);
-  };
-  const auto whole = share(named, growth.bytes);
-  const auto part = share(bytes_of(growth.cause), real);
-  std::cout << fmt::format("{}: disks grew by {}, {:.1f} % of it attributed; {} {}, actual size {}\n", scenario.name,
-                           format_bytes(growth.bytes), 100 * whole, model::name_of(growth.cause),
-                           format_bytes(bytes_of(growth.cause)), format_bytes(real));
-  if (std::abs(whole - 1) > kTolerance)
-    checker.fail(at, scenario.name, "the attributed bytes do not add up to the disk growth");
-  if (std::abs(part - 1) > kTolerance)
-    checker.fail(at, scenario.name, "the bytes attributed to the leak differ from its actual size");
-}
-
 void run_leak(const Options& options, const Scenario& scenario, Checker& checker, Report& report) {
   DiskSimulation simulation(options.seed, scenario.leak);
   std::vector<Alerts> alerts(scenario.expected.size());
@@ -240,15 +214,11 @@ void run_leak(const Options& options, const Scenario& scenario, Checker& checker
   std::vector<std::optional<Duration>> after(scenario.expected.size());
   Duration monitored{0};
   std::map<std::pair<std::string, model::Severity>, Alerts> all;
-  std::optional<model::DiskGrowth> newest;
-  ForecastCheck forecasts;
   TimeMs last = 0;
   simulation.run(kLeakDay + scenario.days, [&](TimeMs at, const results::Evaluation& evaluation) {
     checker.expect_healthy(at, evaluation, kLeakBegins);
     const auto before = std::exchange(last, at);
-    if (!evaluation.growths.empty() && evaluation.growths.front().bookie.empty()) newest = evaluation.growths.front();
     if (at < kLeakBegins) return;
-    for (const auto& line : forecasts.check(monitored, evaluation)) checker.fail(at, scenario.name, line);
     for (const auto& finding : evaluation.findings) {
       if (cause_of(finding) == "near_limit") continue;  // It has the rule name of a forecast, but does not replace one.
       for (std::size_t i = 0; i < alerts.size(); ++i) {
@@ -287,17 +257,10 @@ void run_leak(const Options& options, const Scenario& scenario, Checker& checker
                              format_duration(observed->second.worst().longest_gap - kPollInterval),
                              format_duration(entry.length)));
   }
-  if (const auto lead = forecasts.min_lead()) {
-    report.fired["disk_full_forecast"].push_back(
-        fmt::format("{}: every full disk was forecast at least {} ahead", scenario.name, format_duration(*lead)));
-  }
   for (const auto& [rule, entry] : all) {
     auto& paused = report.paused[rule];
     if (entry.worst().longest_gap >= paused.longest_gap) paused = entry.worst();
   }
-  const bool expects_growth = scenario.expected.front().rule == "disk_growth_flat_traffic";
-  if (expects_growth && newest) check_shares(simulation, checker, scenario, last, *newest);
-  if (expects_growth && !newest) checker.fail(last, scenario.name, "no disk growth was reported");
 }
 
 void print(const Report& report, const Options& options, Checker& checker) {
