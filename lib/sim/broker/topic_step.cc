@@ -77,7 +77,7 @@ void Topic::consume(SimSubscription& subscription, std::int64_t fresh, TimeMs fr
   }
   const std::int64_t before = cursor.backlog(ledger_);
   if (before <= 0) return;
-  const std::int64_t sent = end - cursor.read_index();
+  const std::int64_t read_before = cursor.read_index();
   bool moved = false;
   if (first.ack_mode == AckMode::kRateLimited) {
     const std::int64_t budget = std::max<std::int64_t>(first.entries_per_minute * (now - from) / 60'000, 0);
@@ -94,7 +94,11 @@ void Topic::consume(SimSubscription& subscription, std::int64_t fresh, TimeMs fr
     }
     if (target > at) moved |= cursor.ack(ledger_, at, target);
   }
-  cursor.read_up_to(end);
+  // A slow consumer receives only what it has processed and what fits into its queue.
+  const bool is_slow = first.ack_mode == AckMode::kRateLimited;
+  const std::int64_t until = is_slow ? std::min(end, cursor.index() + first.receiver_queue) : end;
+  const std::int64_t sent = std::max<std::int64_t>(until - read_before, 0);
+  cursor.read_up_to(until);
   const std::int64_t held_before = std::exchange(subscription.held_back, delayed(subscription, now));
   count_out(subscription, sent - subscription.held_back + held_before, now);
   const std::int64_t entries = before - cursor.backlog(ledger_);
