@@ -29,6 +29,7 @@ struct WorldOptions {
   int brokers = 2;
   std::vector<BookieOptions> bookies{3};
   BookieSettings bookie_settings;
+  bool stripes_ledgers = false;  // See Storage::stripes_ledgers.
   // Caches broker stats for one stats period, like a real broker. Turn it off to speed up runs that send no requests.
   bool cache_broker_stats = true;
 };

@@ -2,6 +2,7 @@
 #include "sim/broker/managed_ledger.h"
 
 #include <algorithm>
+#include <bit>
 
 #include "base/sorted.h"
 #include "sim/random.h"
@@ -10,7 +11,7 @@ namespace tidemark::sim {
 
 // Picks writable bookies at random. If too few are writable, it also uses read-only ones, whereas a real cluster would
 // reject the writes.
-Storage::BookieMask Storage::placement(std::int64_t ledger_id, std::optional<int> write_quorum) const {
+Storage::Placement Storage::placement(std::int64_t ledger_id, std::optional<int> write_quorum) const {
   const int copies = write_quorum.value_or(write_quorum_);
   Random random(mix(static_cast<std::uint64_t>(ledger_id)));
   const bool enough_writable = std::ranges::count(writable_, true) >= copies;
@@ -18,29 +19,30 @@ Storage::BookieMask Storage::placement(std::int64_t ledger_id, std::optional<int
   for (std::size_t i = 0; i < writable_.size(); ++i) {
     if (writable_[i] || !enough_writable) left.push_back(i);
   }
-  BookieMask placement = 0;
-  for (int copy = 0; copy < copies && !left.empty(); ++copy) {
+  Placement placement{.copies = std::min(copies, static_cast<int>(left.size()))};
+  for (int member = 0; (stripes_ledgers || member < copies) && !left.empty(); ++member) {
     const auto chosen =
         left.begin() + static_cast<std::ptrdiff_t>(random.fraction() * static_cast<double>(left.size()));
-    placement |= 1U << *chosen;
+    placement.bookies |= 1U << *chosen;
     left.erase(chosen);
   }
   return placement;
 }
 
-void Storage::record_write(BookieMask placement, std::int64_t entries, std::int64_t bytes) {
+void Storage::record_write(Placement placement, std::int64_t entries, std::int64_t bytes) {
   for (std::size_t i = 0; i < on_bookie.size(); ++i) {
-    if ((placement >> i & 1U) == 0) continue;
-    on_bookie[i].written += bytes;
-    on_bookie[i].entries += entries;
+    if ((placement.bookies >> i & 1U) == 0) continue;
+    on_bookie[i].written += bytes * placement.copies / std::popcount(placement.bookies);
+    on_bookie[i].entries += entries * placement.copies / std::popcount(placement.bookies);
   }
 }
 
-void Storage::deleted(BookieMask placement, std::int64_t bytes) {
+void Storage::deleted(Placement placement, std::int64_t bytes) {
   deleted_bytes += bytes;
   ++ledgers_deleted;
   for (std::size_t i = 0; i < on_bookie.size(); ++i) {
-    if ((placement >> i & 1U) != 0) on_bookie[i].deleted += bytes;
+    if ((placement.bookies >> i & 1U) != 0)
+      on_bookie[i].deleted += bytes * placement.copies / std::popcount(placement.bookies);
   }
 }
 

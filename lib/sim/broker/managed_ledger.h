@@ -20,8 +20,10 @@ using model::Position;
 // Allocates ledger IDs, places ledgers on bookies and counts written and deleted bytes for the whole cluster.
 class Storage {
  public:
-  // Bit i is set if bookie i stores the ledger.
-  using BookieMask = std::uint32_t;
+  struct Placement {
+    std::uint32_t bookies = 0;  // Bit i is set if bookie i stores a part of the ledger.
+    int copies = 0;
+  };
 
   Storage() = default;
   Storage(std::size_t bookies, int write_quorum)
@@ -32,11 +34,12 @@ class Storage {
     return next_id_++;
   }
   // Without `write_quorum`, the default of the cluster applies.
-  BookieMask placement(std::int64_t ledger_id, std::optional<int> write_quorum = {}) const;
+  Placement placement(std::int64_t ledger_id, std::optional<int> write_quorum = {}) const;
   void set_writable(std::size_t bookie, bool writable) { writable_.at(bookie) = writable; }
-  void record_write(BookieMask placement, std::int64_t entries, std::int64_t bytes);
-  void deleted(BookieMask placement, std::int64_t bytes);
+  void record_write(Placement placement, std::int64_t entries, std::int64_t bytes);
+  void deleted(Placement placement, std::int64_t bytes);
 
+  bool stripes_ledgers = false;    // If true, the ensemble of each ledger is all writable bookies.
   std::int64_t deleted_bytes = 0;  // Total size of the deleted ledgers, not counting replicas.
   std::int64_t ledgers_created = 0;
   std::int64_t ledgers_deleted = 0;
@@ -70,7 +73,7 @@ struct RetentionPolicy {
 
 struct SimLedger {
   std::int64_t id = 0;
-  Storage::BookieMask placement = 0;
+  Storage::Placement placement;
   std::int64_t first_index = 0;   // Number of entries in all earlier ledgers, including deleted ones.
   std::int64_t bytes_before = 0;  // Size of all earlier ledgers, including deleted ones.
   std::int64_t entries = 0;

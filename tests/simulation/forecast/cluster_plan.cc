@@ -203,6 +203,7 @@ sim::WorldOptions world_options(const ClusterPlan& plan) {
   for (const auto bytes : plan.disk_bytes) options.bookies.push_back({.capacity_bytes = bytes});
   options.bookie_settings = plan.bookie_settings;
   options.bookie_settings.exports_summaries = false;
+  options.stripes_ledgers = plan.stripes_ledgers;
   options.cache_broker_stats = false;  // The cluster does not change between a step and the poll after it.
   return options;
 }

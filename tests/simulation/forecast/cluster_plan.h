@@ -83,6 +83,8 @@ struct ClusterPlan {
   int brokers = 2;
   std::vector<std::int64_t> disk_bytes;  // the initial size of each bookie's disk
   sim::BookieSettings bookie_settings;
+  // The simulated ledgers are few and large, to save time. Striping spreads them as evenly as many small ones would be.
+  bool stripes_ledgers = true;
   std::vector<TopicPlan> topics;
   std::optional<OutsideGrowth> outside;
   std::optional<Enlargement> enlargement;

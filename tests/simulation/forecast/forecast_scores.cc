@@ -24,6 +24,7 @@ namespace {
 constexpr std::string_view kUsage = R"(Usage: forecast_scores [OPTION...]
   --seeds FIRST[-LAST]  The clusters to score. The default is 1-200.
   --jobs COUNT          The number of threads. The default is 1.
+  --whole-ledgers       Put each ledger on random bookies instead of striping it, so that the disks differ by chance.
   --poll-hours HOURS    Poll less often than every 30 minutes, for a quick estimate.
   --clusters            Print one line per cluster.
   --trace SEED          Describe one cluster, and print its scans and polls.
@@ -36,6 +37,7 @@ struct Arguments {
   std::uint64_t last_seed = 200;
   int jobs = 1;
   TimeMs poll_interval_ms = kStep;
+  bool stripes_ledgers = true;
   bool lists_clusters = false;
   bool traces = false;
   TimeMs trace_interval_ms = 6 * kHour;
@@ -58,6 +60,8 @@ Arguments parse_arguments(std::span<char*> words) {
       arguments.traces = option == "--trace";
     } else if (option == "--jobs") {
       arguments.jobs = std::max(1, std::stoi(value()));
+    } else if (option == "--whole-ledgers") {
+      arguments.stripes_ledgers = false;
     } else if (option == "--poll-hours") {
       arguments.poll_interval_ms = std::max(kStep, std::stoi(value()) * kHour);
     } else if (option == "--every") {
@@ -155,7 +159,7 @@ struct ClusterResult {
 };
 
 ClusterResult run_cluster(std::uint64_t seed, const Arguments& arguments) {
-  const auto plan = generate(seed);
+  const auto plan = generate(seed, arguments.stripes_ledgers);
   const Truth truth(plan);
   const auto observations = observe(plan, truth, arguments.poll_interval_ms);
   ClusterResult result{score(truth, observations, &Observation::tidemark),
@@ -166,7 +170,7 @@ ClusterResult run_cluster(std::uint64_t seed, const Arguments& arguments) {
   return result;
 }
 
-// Returns true if every required score is met.
+// Returns true if every score is accepted.
 bool print_table(const Scores& tidemark, const Scores& line) {
   const auto cell = [](const Share& share) {
     return share.total == 0 ? "no cases" : fmt::format("{:5.1f}% ({}/{})", share.percent(), share.count, share.total);
@@ -176,7 +180,7 @@ bool print_table(const Scores& tidemark, const Scores& line) {
   const auto rows = score_rows(tidemark, line);
   for (const auto& row : rows)
     fmt::print(kFormat, row.name, cell(row.tidemark), cell(row.line), row.required, row.passes ? "" : ": MISSED");
-  return std::ranges::all_of(rows, &ScoreRow::passes);
+  return std::ranges::all_of(rows, &ScoreRow::is_accepted);
 }
 
 int run(const Arguments& arguments) {

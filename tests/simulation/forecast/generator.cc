@@ -17,7 +17,10 @@ constexpr double kGigabyte = 1e9;
 
 class Generator {
  public:
-  explicit Generator(std::uint64_t seed) : random_(sim::mix(seed)) { plan_.seed = seed; }
+  Generator(std::uint64_t seed, bool stripes_ledgers) : random_(sim::mix(seed)) {
+    plan_.seed = seed;
+    plan_.stripes_ledgers = stripes_ledgers;
+  }
 
   ClusterPlan run() {
     plan_.daemon_start_ms = time_between(kFirstMonday, kFirstMonday + 7 * kDay);
@@ -182,6 +185,6 @@ class Generator {
 
 }  // namespace
 
-ClusterPlan generate(std::uint64_t seed) { return Generator(seed).run(); }
+ClusterPlan generate(std::uint64_t seed, bool stripes_ledgers) { return Generator(seed, stripes_ledgers).run(); }
 
 }  // namespace tidemark::generated

@@ -10,6 +10,6 @@ namespace tidemark::generated {
 // fill a disk within kRunLength, and most others peak between 50% and 85%. Thread-safe.
 //
 // The distributions must not depend on how any forecast works. A change to them makes earlier scores incomparable.
-ClusterPlan generate(std::uint64_t seed);
+ClusterPlan generate(std::uint64_t seed, bool stripes_ledgers = true);
 
 }  // namespace tidemark::generated

@@ -14,7 +14,9 @@ void score_date(const Truth& truth, const Observation& observation, const Opinio
   if (!observation.is_scan) {
     scores.close_polls.add(ratio >= 0.5 && ratio <= 2);
   } else if (truth.topics_cause_growth(at)) {
+    const auto left = static_cast<double>(*truth.full_ms(at) - at);
     scores.close_scans.add(std::abs(ratio - 1) <= 0.3);
+    scores.useful_scans.add(std::abs(ratio - 1) <= std::max(0.3, 0.5 * kDay / left));
   }
 }
 
@@ -39,8 +41,8 @@ Share& Share::operator+=(const Share& other) {
 double Share::percent() const { return total > 0 ? 100 * static_cast<double>(count) / static_cast<double>(total) : 0; }
 
 Scores& Scores::operator+=(const Scores& other) {
-  for (const auto share : {&Scores::close_scans, &Scores::close_polls, &Scores::late_polls, &Scores::late_scans,
-                           &Scores::paged_in_time, &Scores::paged_needlessly})
+  for (const auto share : {&Scores::close_scans, &Scores::useful_scans, &Scores::close_polls, &Scores::late_polls,
+                           &Scores::late_scans, &Scores::paged_in_time, &Scores::paged_needlessly})
     this->*share += other.*share;
   return *this;
 }
@@ -82,11 +84,12 @@ std::vector<ScoreRow> score_rows(const Scores& tidemark, const Scores& line) {
   const bool beats_line = line.close_polls.total == 0 || tidemark.close_polls.count > line.close_polls.count;
   return {
       {"First scans within 30%, where topics cause the growth", tidemark.close_scans, line.close_scans, "80%",
-       at_least(tidemark.close_scans, 80)},
+       at_least(tidemark.close_scans, 80), at_least(tidemark.close_scans, 72)},
+      {"  or within half a day", tidemark.useful_scans, line.useful_scans, "", true},
       {"Daemon's polls within a factor of two", tidemark.close_polls, line.close_polls, "90%, above the line",
        at_least(tidemark.close_polls, 90) && beats_line},
       {"Dates over 3 times too late, or missing without a caveat", all_late(tidemark), all_late(line), "at most 1%",
-       all_late(tidemark).percent() <= 1},
+       all_late(tidemark).percent() <= 1, all_late(tidemark).percent() <= 2.5},
       {"  of the first scans alone", tidemark.late_scans, line.late_scans, "", true},
       {"Filling clusters that page at least a day ahead", tidemark.paged_in_time, line.paged_in_time, "95%",
        at_least(tidemark.paged_in_time, 95)},

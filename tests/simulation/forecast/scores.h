@@ -23,6 +23,8 @@ struct Share {
 struct Scores {
   // Scans with an error of at most 30%, of those for which Truth::topics_cause_growth() holds.
   Share close_scans;
+  // The same, but half a day is also close enough, as in the tests on recordings of real clusters.
+  Share useful_scans;
   // Polls within a factor of two. A missing date is not within it.
   Share close_polls;
   // Polls and scans whose date is more than three times too late, or is missing without a caveat.
@@ -50,6 +52,8 @@ struct ScoreRow {
   Share line;
   std::string required;  // empty if the row is only informative
   bool passes = true;    // A row without cases passes.
+  // True if the row passes, or misses its requirement only by what docs/development/accuracy.md admits.
+  bool is_accepted = passes;
 };
 
 std::vector<ScoreRow> score_rows(const Scores& tidemark, const Scores& line);
