@@ -7,16 +7,15 @@
 #include "base/rounded.h"
 #include "base/units.h"
 #include "detect/cursor/message_age.h"
+#include "detect/forecast/rates.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/rule.h"
-#include "detect/trend/slopes.h"
 #include "model/consumer_identity.h"
 #include "model/policies.h"
 
 namespace tidemark::detect::rules::quota_forecast {
 namespace {
 
-constexpr double kMaxForecastMs = 3650 * kDayMs;
 constexpr const char* kBlocksProducers = "blocks_producers";
 constexpr SeriesTable kUsage{"quota"};  // backlog size per topic, in millionths of the quota
 
@@ -34,15 +33,6 @@ void update(const UpdateContext& c, const model::TopicView& topic) {
   const auto name = kUsage.name(topic.name);
   if (used < kMinUsage && c.store.find(name) == nullptr) return;
   c.store.add(name, c.snapshot.at_ms, rounded(std::min(used, 1e12)), c.thresholds.disk_window);
-}
-
-std::optional<TimeMs> reached_at(double remaining, double per_day, TimeMs now) {
-  if (per_day <= 0 || remaining / per_day * kDayMs > kMaxForecastMs) return std::nullopt;
-  return now + rounded(std::max(0.0, remaining) / per_day * kDayMs);
-}
-
-std::int64_t bytes_of(double millionths, std::int64_t limit) {
-  return rounded(millionths / kMillion * static_cast<double>(limit));
 }
 
 // The cursor with the topic's oldest unacknowledged message.
@@ -78,16 +68,31 @@ bool ttl_bounds(const TopicContext& c, double used) {
   return ttl && used * static_cast<double>(ttl->count()) < kMillion * age;
 }
 
-// Returns the steepest trend that reaches the quota. A trend observed for N days is extrapolated for at most N days.
-std::optional<Trend> trend_reaching_quota(std::span<const history::Point> points, double remaining,
-                                          const Thresholds& thresholds) {
-  auto slopes = recent_trends(points, kMillion, false, thresholds);
-  if (const auto long_term = usage_trend(points, thresholds)) slopes.push_back(*long_term);
-  std::erase_if(slopes, [&](const Trend& candidate) {
-    return candidate.per_day.middle * static_cast<double>(candidate.to_ms - candidate.from_ms) < remaining * kDayMs;
-  });
-  if (slopes.empty()) return std::nullopt;
-  return std::ranges::max(slopes, {}, [](const Trend& candidate) { return candidate.per_day.middle; });
+// Returns true if `used` is clearly above all usage until `until_ms`, or close to the quota. The backlog of a periodic
+// job only returns to its earlier peak.
+bool exceeds_earlier_peak(std::span<const history::Point> points, TimeMs until_ms, double used) {
+  return used >= 0.95 * kMillion || std::ranges::none_of(points, [&](const history::Point& point) {
+           return point.at <= until_ms && static_cast<double>(point.value) > used - 0.02 * kMillion;
+         });
+}
+
+struct Growth {
+  Duration observed;
+  double per_day = 0;  // in millionths of the quota
+};
+
+// Returns the growth over the longest period that predicts reaching the quota. Growth that was observed for N days is
+// extrapolated for at most N days.
+std::optional<Growth> growth_reaching_quota(std::span<const history::Point> points, double used, Duration min_history) {
+  const Duration covered{points.empty() ? 0 : points.back().at - points.front().at};
+  if (covered < min_history) return std::nullopt;
+  for (auto length = covered; length > min_history / 3; length /= 2) {
+    const auto per_day = median_rate(points, length).value_or(0);
+    const bool reaches = used + per_day * static_cast<double>(length.count()) / kDayMs >= kMillion;
+    if (reaches && exceeds_earlier_peak(points, points.back().at - length.count() / 3, used))
+      return Growth{length, per_day};
+  }
+  return std::nullopt;
 }
 
 void mark_reached(model::Finding& finding) {
@@ -131,10 +136,9 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   if (!size_blocks_producers(quota.limits)) return;
   const auto limit = *quota.limits.bytes;
   const auto used = static_cast<double>(series->last_value());
-  const auto trend = trend_reaching_quota(series->points(), kMillion - used, c.thresholds);
   const bool reached = used >= kMillion;
-  const auto at = trend ? reached_at(kMillion - used, trend->per_day.middle, now).value_or(0) : 0;
-  if (!reached && (at == 0 || ttl_bounds(c, used))) return;
+  const auto growth = growth_reaching_quota(series->points(), used, c.thresholds.disk_min_history);
+  if (!reached && (!growth || ttl_bounds(c, used))) return;
   auto& finding = out.add_topic(c.topic);
   finding.evidence = {{"quota", std::string_view("size")},
                       {"limit_bytes", limit},
@@ -150,15 +154,11 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
         fmt::format("Backlog has reached the quota of {}. Producers are blocked or rejected.", format_bytes(limit));
     return add_largest_backlog(c, finding);
   }
-  const auto observed = trend->to_ms - trend->from_ms;
-  finding.since_ms = trend->from_ms;
-  finding.evidence.emplace_back("bytes_per_day_low", bytes_of(trend->per_day.low, limit));
-  finding.evidence.emplace_back("bytes_per_day", bytes_of(trend->per_day.middle, limit));
-  finding.evidence.emplace_back("bytes_per_day_high", bytes_of(trend->per_day.high, limit));
-  finding.evidence.emplace_back("reached_earliest_ms", fact_of(reached_at(kMillion - used, trend->per_day.high, now)));
+  const auto at = now + rounded((kMillion - used) / growth->per_day * kDayMs);
+  finding.since_ms = now - growth->observed.count();
+  finding.evidence.emplace_back("bytes_per_day", rounded(growth->per_day / kMillion * static_cast<double>(limit)));
   finding.evidence.emplace_back("reached_ms", at);
-  finding.evidence.emplace_back("reached_latest_ms", fact_of(reached_at(kMillion - used, trend->per_day.low, now)));
-  finding.evidence.emplace_back("observed_duration_ms", observed);
+  finding.evidence.emplace_back("observed_duration_ms", growth->observed.count());
   finding.summary =
       fmt::format("Backlog is at {:.0f}% of the {} quota. Producers will be blocked or rejected in about {}.",
                   used / kMillion * 100, format_bytes(limit), format_duration(Duration{at - now}));

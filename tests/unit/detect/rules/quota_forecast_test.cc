@@ -70,6 +70,8 @@ TEST_CASE("quota_forecast fires for size quotas that will block producers") {
       {"only two days of history", 2, [](double day) { return 40 + 20 * day; }, false},
       {"daily cycle without growth", 8, [](double day) { return 60 + 20 * std::sin(day * 6.28); }, false},
       {"a weekly job", 15, [](double day) { return 80 * std::fmod(day, 7) / 7; }, false},
+      {"a weekly job just before it runs", 13.9, [](double day) { return 80 * std::fmod(day, 7) / 7; }, false},
+      {"a single step", 8, [](double day) { return day < 7 ? 10 : 80; }, false},
       {"a burst that is worked off", 8, [](double day) { return day < 4 ? 10 : 90 - 15 * (day - 4); }, false},
       {"growth has stopped", 12, [](double day) { return std::min(70.0, 20 + 12 * day); }, false},
       {"negligible backlog", 8, [](double day) { return day / 4; }, false},
@@ -96,7 +98,7 @@ TEST_CASE("quota_forecast fires for size quotas that will block producers") {
   }
 }
 
-TEST_CASE("quota_forecast reports a time range and the policy source") {
+TEST_CASE("quota_forecast reports a date and the policy source") {
   QuotaBench bench;
   bench.bench.snapshot.defaults.quota = bench.bench.ns.quota;
   bench.bench.ns.quota.reset();
@@ -105,8 +107,6 @@ TEST_CASE("quota_forecast reports a time range and the policy source") {
   CHECK(fact<std::string>(found[0], "limit_source") == "broker");
   CHECK(fact<std::int64_t>(found[0], "limit_bytes") == 100 * kGiB);
   CHECK(std::abs(days_until(found[0], "reached_ms", bench.now) - 24.0 / 7) < 0.7);
-  CHECK(days_until(found[0], "reached_earliest_ms", bench.now) < days_until(found[0], "reached_ms", bench.now));
-  CHECK(days_until(found[0], "reached_ms", bench.now) < days_until(found[0], "reached_latest_ms", bench.now));
 }
 
 TEST_CASE("quota_forecast persists while the topic's load state is unknown") {
