@@ -1,7 +1,6 @@
 #include "detect/backfill.h"
 
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <string>
 #include <vector>
@@ -9,7 +8,6 @@
 #include "base/rounded.h"
 #include "detect/rules/disk/disks.h"
 #include "detect/rules/disk/stored.h"
-#include "detect/rules/subscription/count_series.h"
 #include "detect/trend/traffic.h"
 
 namespace tidemark::detect {
@@ -47,35 +45,6 @@ void backfill_total(const UpdateContext& c, const std::string& name, Samples sam
     for (auto& sample : samples) sample.value += unloaded;
   }
   c.store.prepend(name, samples, window);
-}
-
-void backfill_counts(const UpdateContext& c, const SeriesTable& table, const history::PointsByName& namespaces,
-                     const history::PointsByName& topics) {
-  const auto backfill = [&](model::Level level, const std::string& name, const Samples& samples) {
-    backfill_total(c, count_series(table, level, name), samples, c.thresholds.growth_window);
-  };
-  std::map<std::string, ValuesByTime> tenants;
-  for (const auto& [ns, samples] : namespaces) {
-    if (!c.snapshot.namespaces.contains(ns) || !c.snapshot.scope.owns_namespace(ns)) continue;
-    backfill(model::Level::kNamespace, ns, samples);
-    add_weighted(tenants[ns.substr(0, ns.find('/'))], samples, 1);
-  }
-  for (const auto& [tenant, sums] : tenants) backfill(model::Level::kTenant, tenant, samples_of(sums));
-  for (const auto& [topic, samples] : topics) backfill(model::Level::kTopic, topic, samples);
-}
-
-void merge_counts(const UpdateContext& c, const SeriesTable& table, const history::PointsByName& topics) {
-  for (auto [topic, samples] : topics) {
-    const auto name = count_series(table, model::Level::kTopic, topic);
-    if (const auto* recorded = c.store.find(name)) {
-      std::ranges::copy(recorded->points(), std::back_inserter(samples));
-      samples.push_back({recorded->last_ms(), recorded->last_value()});
-    }
-    std::ranges::sort(samples, {}, &history::Point::at);
-    history::Series merged;
-    for (const auto& [at, value] : samples) merged.add(at, value, c.thresholds.growth_window);
-    c.store.put(name, std::move(merged));
-  }
 }
 
 // Backfills the mean usage of all ledger disks, weighted as in cluster_usage(). Does nothing if a disk has no history,
@@ -147,20 +116,12 @@ void backfill_trends(const UpdateContext& c, const history::TrendBackfill& trend
   c.store.prepend(kPublished, trends.published, window);
   c.store.prepend(kDispatched, trends.dispatched, window);
   for (const auto& [ns, policies] : c.snapshot.namespaces) backfill_stored(c, ns, trends);
-  backfill_counts(c, kIdleCount, trends.namespace_counts.idle, trends.topic_counts.idle);
-  backfill_counts(c, kConnectedCount, trends.namespace_counts.connected, trends.topic_counts.connected);
   const auto mark = [&](const char* rule, bool backfilled) {
     const auto name = kBackfilled.name(rule);
     if (backfilled && c.store.find(name) == nullptr) c.store.add(name, c.snapshot.at_ms, 1, window);
   };
-  mark("subscription_count_growth", !trends.namespace_counts.idle.empty() || !trends.topic_counts.idle.empty());
   mark("disk_full_forecast", !trends.disks.empty());
   mark("disk_growth_flat_traffic", !trends.disks.empty());
-}
-
-void restore_counts(const UpdateContext& c, const history::CountBackfill& counts) {
-  merge_counts(c, kIdleCount, counts.idle);
-  merge_counts(c, kConnectedCount, counts.connected);
 }
 
 void add_history_source(const history::TimeSeriesStore& store, model::Finding& finding) {

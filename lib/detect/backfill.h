@@ -9,10 +9,6 @@ namespace tidemark::detect {
 // Call after the samples of the current poll are recorded. Needs exclusive access to the store.
 void backfill_trends(const UpdateContext& c, const history::TrendBackfill& trends);
 
-// Merges exported subscription counts, by topic, into the recorded ones. They also fill the period in which another
-// instance monitored the topic. Has the same preconditions as backfill_trends().
-void restore_counts(const UpdateContext& c, const history::CountBackfill& counts);
-
 // Adds the evidence `history_source` to a growth or disk finding whose trend includes backfilled samples.
 void add_history_source(const history::TimeSeriesStore& store, model::Finding& finding);
 

@@ -144,7 +144,6 @@ void extend_history(const model::Snapshot& snapshot, const Thresholds& threshold
                     results::Evaluation& evaluation) {
   auto& store = history.series();
   const auto backfill = history.release_backfill();
-  restore_counts({snapshot, thresholds, store, evaluation}, backfill.exported_counts);
   if (backfill.trends) backfill_trends({snapshot, thresholds, store, evaluation}, *backfill.trends);
 
   const ClusterContext context{snapshot, evaluation, history, store, thresholds};

@@ -12,12 +12,6 @@
 
 namespace tidemark::history {
 
-// The numbers of subscriptions without and with a consumer.
-struct CountBackfill {
-  PointsByName idle;
-  PointsByName connected;
-};
-
 // Earlier samples for the growth and disk rules. Broker metrics cover only the topics that were loaded at the time.
 struct TrendBackfill {
   // Usage in millionths of the disk size, by bookie and then by directory.
@@ -28,15 +22,12 @@ struct TrendBackfill {
   // Logical bytes on bookies by namespace, and the part of them that is not acknowledged.
   PointsByName stored;
   PointsByName backlog;
-  CountBackfill namespace_counts;
-  CountBackfill topic_counts;
 };
 
 struct Backfill {
   // What the broker metrics alone show, by topic and then by subscription.
   std::map<std::string, std::map<std::string, model::Inactivity>, std::less<>> inactivity;
   std::optional<TrendBackfill> trends;
-  CountBackfill exported_counts;  // by topic, as exported by any Tidemark instance
 };
 
 }  // namespace tidemark::history

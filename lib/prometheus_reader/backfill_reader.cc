@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <iterator>
 #include <span>
 #include <utility>
 
@@ -47,12 +46,6 @@ boost::asio::awaitable<BackfillReader::Response> BackfillReader::read(std::share
                                                                       model::TopicViewList idle_topics,
                                                                       std::string cluster, Deadline deadline) {
   Response response;
-  const auto counts = co_await read_exported_counts(snapshot.get(), counted_topics(idle_topics), deadline,
-                                                    &response.backfill.exported_counts);
-  if (!counts) {
-    response.problem = counts.error();
-    co_return response;
-  }
   if (!labels_) {
     const auto found = co_await find_labels(cluster, snapshot->at_ms + snapshot->clock_offset.count(), deadline);
     if (!found) {
@@ -72,7 +65,7 @@ boost::asio::awaitable<BackfillReader::Response> BackfillReader::read(std::share
     // The trend queries may use only half of the remaining time. The rest is for finding inactive subscriptions.
     const auto halfway = deadline - (deadline - std::chrono::steady_clock::now()) / 2;
     auto* trends = &response.backfill.trends.emplace();
-    const auto done = co_await read_trends(snapshot.get(), &idle_topics, halfway, trends);
+    const auto done = co_await read_trends(snapshot.get(), halfway, trends);
     trend_attempts_left_ = done ? 0 : trend_attempts_left_ - 1;
     if (!done) response.problem = done.error().at("growth and disk history is incomplete");
   }
@@ -102,27 +95,9 @@ boost::asio::awaitable<Result<void>> BackfillReader::find_labels(std::string clu
   co_return Result<void>{};
 }
 
-// A topic that returns from another instance is read again.
-boost::asio::awaitable<Result<void>> BackfillReader::read_exported_counts(const model::Snapshot* snapshot,
-                                                                          std::set<std::string> topics,
-                                                                          Deadline deadline,
-                                                                          history::CountBackfill* counts) {
-  std::set<std::string> added;
-  std::ranges::set_difference(topics, counted_, std::inserter(added, added.end()));
-  const auto queries = exported_count_queries(*snapshot, added, thresholds_.growth_window);
-  for (const auto& query : queries) {
-    const auto result = co_await client_.query(query, deadline);
-    if (!result) co_return result.error();
-    add_exported_counts(*result, snapshot->clock_offset, *counts);
-  }
-  counted_ = std::move(topics);
-  co_return Result<void>{};
-}
-
-boost::asio::awaitable<Result<void>> BackfillReader::read_trends(const model::Snapshot* snapshot,
-                                                                 const model::TopicViewList* topics, Deadline deadline,
+boost::asio::awaitable<Result<void>> BackfillReader::read_trends(const model::Snapshot* snapshot, Deadline deadline,
                                                                  history::TrendBackfill* trends) {
-  const auto queries = trend_queries(*labels_, *snapshot, *topics, filter_, thresholds_);
+  const auto queries = trend_queries(*labels_, *snapshot, filter_, thresholds_);
   for (const auto& trend : queries) {
     const auto result = co_await client_.query(trend.query, deadline);
     if (!result) co_return result.error();

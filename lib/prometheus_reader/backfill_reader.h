@@ -1,12 +1,10 @@
 #pragma once
-// Reads the history of one cluster from the broker and bookie metrics in Prometheus, and the subscription counts that
-// Tidemark exported. Each is read once. Work that fails or times out continues in the next call. Use only on the I/O
-// thread.
+// Reads the history of one cluster from the broker and bookie metrics in Prometheus. Each part is read once. Work that
+// fails or times out continues in the next call. Use only on the I/O thread.
 
 #include <boost/asio/awaitable.hpp>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <unordered_map>
 
@@ -43,11 +41,8 @@ class BackfillReader {
  private:
   // The pointer arguments must outlive the coroutines.
   boost::asio::awaitable<Result<void>> find_labels(std::string cluster, TimeMs now, Deadline deadline);
-  boost::asio::awaitable<Result<void>> read_exported_counts(const model::Snapshot* snapshot,
-                                                            std::set<std::string> topics, Deadline deadline,
-                                                            history::CountBackfill* counts);
-  boost::asio::awaitable<Result<void>> read_trends(const model::Snapshot* snapshot, const model::TopicViewList* topics,
-                                                   Deadline deadline, history::TrendBackfill* trends);
+  boost::asio::awaitable<Result<void>> read_trends(const model::Snapshot* snapshot, Deadline deadline,
+                                                   history::TrendBackfill* trends);
   boost::asio::awaitable<Result<void>> read_inactivity(const model::Snapshot* snapshot,
                                                        const model::TopicViewList* topics, Deadline deadline,
                                                        history::Backfill* backfill);
@@ -61,7 +56,6 @@ class BackfillReader {
   std::optional<ClusterLabels> labels_;
   // Trend queries read the series of all topics, so they are not repeated indefinitely if they fail.
   int trend_attempts_left_ = 3;
-  std::set<std::string> counted_;  // the current topics whose exported counts were read
   // The subscriptions whose history was read, by the hash of their key, with the time when they were last seen idle.
   std::unordered_map<std::size_t, TimeMs> searched_;
 };

@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
-#include <ranges>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -15,8 +13,6 @@
 #include "base/rounded.h"
 #include "base/url.h"
 #include "detect/rules/constants.h"
-#include "detect/rules/subscription/count_series.h"
-#include "formats/text/escape.h"
 
 namespace tidemark::prometheus_reader {
 namespace {
@@ -143,111 +139,16 @@ void add_storage_queries(const ClusterLabels& labels, const model::Snapshot& sna
   add_rate("pulsar_throughput_out", &TrendBackfill::dispatched);
 }
 
-// Selects consumer counts, except those of system topics, the compactor and readers.
-std::string consumer_counts(const ClusterLabels& labels, const std::string& matchers) {
-  return fmt::format(R"({}{{{},{},topic!~"non-persistent:.+|.+/__[^/]*|persistent://pulsar/system/.+",)"
-                     R"(subscription!~"__compaction|.*[rR]eader-[0-9a-f]{{10}}"}})",
-                     kConsumersMetric, labels.matchers, matchers);
-}
-
-// Returns label matchers that select `topics`, divided into groups that fit in a URL.
-std::vector<std::string> topic_groups(const std::set<std::string>& topics) {
-  std::vector<std::string> groups;
-  std::set<std::string> group;
-  for (const auto& topic : topics) {
-    group.insert(topic);
-    if (!fits_in_url(topic_matchers(group))) groups.push_back(topic_matchers(std::exchange(group, {})));
-  }
-  if (!group.empty()) groups.push_back(topic_matchers(group));
-  return groups;
-}
-
-void add_count_queries(const ClusterLabels& labels, const model::Snapshot& snapshot,
-                       const model::TopicViewList& idle_topics, const inventory::Filter& filter, Duration window,
-                       std::vector<TrendQuery>& queries) {
-  using history::CountBackfill;
-  const auto add = [&](const std::string& by, const std::string& consumers, CountBackfill TrendBackfill::* level) {
-    // Query the connected subscriptions first, because their number can explain a growing number of idle ones.
-    for (const auto member : {&CountBackfill::connected, &CountBackfill::idle}) {
-      const auto ingest = [=, offset = snapshot.clock_offset](const QueryResult& result, TrendBackfill& trends) {
-        for (const auto& series : result) {
-          const auto name = level == &TrendBackfill::topic_counts ? topic_of(series) : series.label(by);
-          merge_samples(series, 1, offset, (trends.*level.*member)[name]);
-        }
-      };
-      const auto* comparison = member == &CountBackfill::idle ? "==" : ">";
-      queries.push_back(
-          {trend_range(fmt::format("sum by ({}) ({} {} bool 0)", by, consumers, comparison), snapshot, window),
-           ingest});
-    }
-  };
-  if (filter.topic.empty()) {
-    const auto& ns = labels.namespace_label;
-    const auto names = std::views::keys(snapshot.namespaces);
-    auto matcher = ns + "=~" + promql_any_of(std::set(names.begin(), names.end()));
-    if (!fits_in_url(matcher)) matcher = ns + R"(!="")";
-    // A subscription counts once for all partitions or segments, and is connected if any of them has a consumer.
-    add(ns,
-        fmt::format(R"(max by ({},parent,subscription) (label_replace({},"parent","$1$2","topic",)"
-                    R"re("segment(://.+)/[^/]+|(?:persistent)?(.+?)(?:-partition-[0-9]+)?")))re",
-                    ns, consumer_counts(labels, matcher)),
-        &TrendBackfill::namespace_counts);
-  }
-  for (const auto& topics : topic_groups(counted_topics(idle_topics))) {
-    add("topic,partition", fmt::format("max by (topic,partition,subscription) ({})", consumer_counts(labels, topics)),
-        &TrendBackfill::topic_counts);
-  }
-}
-
 }  // namespace
 
-std::set<std::string> counted_topics(const model::TopicViewList& topics) {
-  std::multimap<std::int64_t, std::string, std::greater<>> by_count;
-  for (const auto& topic : topics) {
-    const auto idle = std::ranges::count_if(topic->cursors, [&](const auto& cursor) {
-      const bool idle_cursor = cursor.consumers == 0 || topic->loaded == model::Loaded::kNo;
-      return cursor.kind == model::CursorKind::kSubscription && idle_cursor;
-    });
-    if (idle >= detect::kMinIdlePerTopic) by_count.emplace(idle, topic->name);
-    if (by_count.size() > detect::kMaxCountedTopics) by_count.erase(std::prev(by_count.end()));
-  }
-  const auto names = std::views::values(by_count);
-  return {names.begin(), names.end()};
-}
-
-std::vector<Query> exported_count_queries(const model::Snapshot& snapshot, const std::set<std::string>& topics,
-                                          Duration window) {
-  std::set<std::string> label_values;
-  for (const auto& topic : topics) label_values.insert(formats::escape_name(topic));
-  std::vector<Query> queries;
-  for (const auto& matchers : topic_groups(label_values)) {
-    // Two instances export a topic while it moves.
-    auto promql = fmt::format("max by (topic,connected) (tidemark_topic_subscriptions{{pulsar_cluster={},{}}})",
-                              promql_string(formats::escape_name(snapshot.cluster)), matchers);
-    queries.push_back(trend_range(std::move(promql), snapshot, window));
-  }
-  return queries;
-}
-
-void add_exported_counts(const QueryResult& result, Duration clock_offset, history::CountBackfill& counts) {
-  for (const auto& series : result) {
-    auto& by_topic = series.label("connected") == "true" ? counts.connected : counts.idle;
-    merge_samples(series, 1, clock_offset, by_topic[formats::unescape_name(series.label("topic"))]);
-  }
-}
-
 std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::Snapshot& snapshot,
-                                      const model::TopicViewList& idle_topics, const inventory::Filter& filter,
-                                      const detect::Thresholds& thresholds) {
+                                      const inventory::Filter& filter, const detect::Thresholds& thresholds) {
   std::vector<TrendQuery> queries;
   const bool unfiltered = filter.tenant.empty() && filter.ns.empty() && filter.topic.empty();
   if (unfiltered && snapshot.scope.reports_cluster())
     queries.push_back(disk_query(labels, snapshot, thresholds.disk_window));
   if (unfiltered && snapshot.scope.is_whole_cluster())
     add_storage_queries(labels, snapshot, thresholds.disk_window, queries);
-  // A sidecar counts only the topics that its broker currently owns, for which there is no comparable history.
-  if (snapshot.scope.mode == model::DeploymentMode::kCluster)
-    add_count_queries(labels, snapshot, idle_topics, filter, thresholds.growth_window, queries);
   return queries;
 }
 

@@ -1,9 +1,7 @@
 #pragma once
-// Builds the queries for the history of disk usage, throughput, storage size and subscription counts. Performs no I/O.
+// Builds the queries for the history of disk usage, throughput and storage size. Performs no I/O.
 
 #include <functional>
-#include <set>
-#include <string>
 #include <vector>
 
 #include "detect/thresholds.h"
@@ -21,19 +19,9 @@ struct TrendQuery {
 };
 
 // Returns the queries for the part of the cluster that the snapshot's scope and `filter` select. Each returns at most
-// about 400 samples per disk, namespace or topic. `labels` and `snapshot` must outlive the result.
+// about 400 samples per disk or namespace. `labels` and `snapshot` must outlive the result.
 std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::Snapshot& snapshot,
-                                      const model::TopicViewList& idle_topics, const inventory::Filter& filter,
-                                      const detect::Thresholds& thresholds);
-
-// Returns the names of the topics that get their own count history. Namespace counts include all topics.
-std::set<std::string> counted_topics(const model::TopicViewList& topics);
-
-// Returns the queries for the subscription counts of `topics` that Tidemark instances exported within `window`.
-std::vector<Query> exported_count_queries(const model::Snapshot& snapshot, const std::set<std::string>& topics,
-                                          Duration window);
-// Adds the result of one such query to `counts`, converted to the local clock.
-void add_exported_counts(const QueryResult& result, Duration clock_offset, history::CountBackfill& counts);
+                                      const inventory::Filter& filter, const detect::Thresholds& thresholds);
 
 // Returns a copy of `snapshot` in which bookies that Tidemark cannot reach have their latest disk usage from `trends`.
 // This gives a scan through a proxy or port forward a disk forecast.

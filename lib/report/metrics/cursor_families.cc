@@ -6,7 +6,6 @@
 #include <tuple>
 #include <vector>
 
-#include "detect/rules/subscription/count_series.h"
 #include "report/metrics/metric_families.h"
 
 namespace tidemark::report {
@@ -26,20 +25,6 @@ void mark_delete(Samples& out, const MetricSource& source) {
 
 void topic_reclaimable(Samples& out, const MetricSource& source) {
   for (const auto& [topic, labels] : source.topics) out.add(labels, topic->totals.pinned.reclaimable_bytes);
-}
-
-// An instance that takes over a topic reads these counts back from Prometheus to continue the trend.
-void topic_subscriptions(Samples& out, const MetricSource& source) {
-  const auto all = source.evaluation->connections_by_topic(detect::kMinIdlePerTopic);
-  std::vector<std::pair<std::string_view, results::ConnectionCounts>> topics(all.begin(), all.end());
-  std::erase_if(topics, [](const auto& topic) { return topic.second.unknown > 0; });
-  std::ranges::stable_sort(topics, std::greater{}, [](const auto& topic) { return topic.second.idle; });
-  topics.resize(std::min({topics.size(), detect::kMaxCountedTopics, source.limits.max_cursor_series}));
-  for (const auto& [topic, counts] : topics) {
-    const auto labels = source.namespace_labels(model::namespace_of(topic)).with("topic", topic);
-    out.add(labels.with("connected", "false"), counts.idle);
-    out.add(labels.with("connected", "true"), counts.connected);
-  }
 }
 
 // Zero is not exported, so that clusters without tiered storage do not pay for these series.
@@ -155,9 +140,6 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      acked_entries},
     {"tidemark_topic_reclaimable_bytes", "Bytes freed by deleting all abandoned and unused subscriptions of the topic.",
      topic_reclaimable},
-    {"tidemark_topic_subscriptions",
-     "Subscriptions with and without a consumer, for the 200 topics that have the most without one, and at least 3.",
-     topic_subscriptions},
     {"tidemark_group_pinned_bytes",
      "Lower bound on the bytes that the group's subscriptions without a consumer pin. Each topic counts once.",
      group_pinned},

@@ -93,10 +93,6 @@ class ExpectedMetrics final : public prometheus::Collectable {
 
   void add_topics() {
     const std::string audit = "persistent://acme/orders/audit";
-    for (const auto& [connected, count] : {std::pair("false", 3), std::pair("true", 0)}) {
-      add("topic_subscriptions",
-          {{"tenant", "acme"}, {"pulsar_namespace", "acme/orders"}, {"topic", audit}, {"connected", connected}}, count);
-    }
     add_topic("acme/orders", audit, 900);
     add_topic("acme/orders", "persistent://acme/orders/events-partition-0", 4000);
     add_topic("acme/orders", "persistent://acme/orders/events-partition-1", 0);  // Has a topic finding.
