@@ -38,8 +38,7 @@ constexpr TimeMs kPlaybackStart = 1767225600000;
 // How much simulated time the demo fast-forwards at startup. By then the cluster has abandoned subscriptions and a disk
 // that is filling up.
 constexpr std::chrono::days kFastForward{15};
-// Simulated time between polls while the demo fast-forwards. It must divide kFastForward. A longer step leaves too few
-// samples to detect a growing number of subscriptions.
+// Simulated time between polls while the demo fast-forwards. It must divide kFastForward.
 constexpr std::chrono::hours kFastForwardStep{5};
 constexpr std::chrono::seconds kRealTimePollInterval{15};
 
@@ -58,7 +57,7 @@ class CatchUpClock final : public Clock {
 Result<settings::Settings> demo_settings(const DemoArguments& arguments, const sim::HttpFront& front) {
   // Polls are hours apart in simulated time, so the detection windows must be longer than their defaults.
   std::vector<std::string> defaults{"listen=127.0.0.1:10920", "detect.lag_window=1d", "detect.lag_floor=6h",
-                                    "detect.growth_window=14d", "log.level=error"};
+                                    "log.level=error"};
   if (arguments.days_per_second) {
     defaults.insert(defaults.end(), {"poll.interval=250ms", "poll.topology_interval=2s", "poll.request_timeout=2s",
                                      "poll.broker_stats_idle_timeout=2s", "poll.topic_requests_per_second=500",

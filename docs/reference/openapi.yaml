@@ -659,7 +659,7 @@ components:
     TopicName: {type: string, pattern: "^(persistent|non-persistent|topic|segment)://[^/]+/[^/]+/[\\s\\S]"}
     State: {enum: [unknown, rewound, delayed, abandoned, idle, unused, unacked_blocked, ack_hole, stalled, lagging, ok]}
     Severity: {enum: [info, warning, critical]}
-    Level: {enum: [cursor, subscription, topic, namespace, tenant, bookie, broker, cluster]}
+    Level: {enum: [cursor, subscription, topic, namespace, bookie, broker, cluster]}
     Kind: {enum: [subscription, replicator, dedup, compaction, system, reader]}
     Origin: {enum: [per_instance, batch_job, test_or_dev, function_or_sink, reader_like, named]}
     Position: {type: [string, "null"], pattern: "^-?[0-9]+:-?[0-9]+$", description: The ledger ID and the entry ID.}

@@ -139,7 +139,7 @@ void commit_totals(const model::Snapshot& snapshot, const Thresholds& thresholds
   observe_stored(evaluation, thresholds, history.series());
 }
 
-// Extends the time series into the past: first from Prometheus, and before that from ledgers and creation dates.
+// Extends the time series into the past: first from Prometheus, and before that from ledgers.
 void extend_history(const model::Snapshot& snapshot, const Thresholds& thresholds, history::History& history,
                     results::Evaluation& evaluation) {
   auto& store = history.series();
@@ -151,7 +151,6 @@ void extend_history(const model::Snapshot& snapshot, const Thresholds& threshold
   reconstruct_storage(context, past);
   const bool affects_disks =
       backfill.trends || !past.series.empty() || !store.reconstructed(kPublishedToBacklogs).empty();
-  reconstruct_counts(context, past);
   store.set_reconstructed(std::move(past.series));
   std::ranges::move(past.not_seen, std::back_inserter(evaluation.storage.not_seen));
   if (affects_disks) evaluation.disks = forecast_disks(snapshot, store, thresholds);

@@ -34,14 +34,12 @@ bool is_in_scope(const MonitoringScope& scope, const Finding& finding) {
     case Level::kCursor:
     case Level::kSubscription:
     case Level::kTopic:
-    case Level::kTenant:
       break;
   }
   return true;
 }
 
 std::string part_of(const MonitoringScope& scope, const Finding& finding) {
-  if (finding.level == Level::kTenant) return scope.part_of_tenant();
   const bool in_part = finding.level == Level::kNamespace && !reads_only_namespaces(finding);
   return in_part ? scope.part_of_namespace() : std::string{};
 }

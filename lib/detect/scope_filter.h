@@ -8,7 +8,7 @@
 namespace tidemark::detect {
 
 // Removes the findings that another Tidemark instance is responsible for, so that each is reported once. If this
-// instance sees only part of a tenant or namespace, the finding's subject is extended to name that part.
+// instance sees only part of a namespace, the finding's subject is extended to name that part.
 void filter_by_scope(const model::MonitoringScope& scope, std::vector<model::Finding>& findings);
 
 }  // namespace tidemark::detect

@@ -135,7 +135,7 @@ class History {
   // their history.
   void for_each_missing(TimeMs now, const std::function<void(std::string_view, Topic&)>& visit);
 
-  // Time series maintained by rules, such as disk usage and subscription counts.
+  // Time series maintained by rules, such as disk usage.
   TimeSeriesStore& series() { return series_; }
   const TimeSeriesStore& series() const { return series_; }
 

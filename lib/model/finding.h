@@ -270,11 +270,11 @@ struct Finding {
   std::optional<std::string> ns;
   std::string subject;  // display name of the affected object
   std::optional<TimeMs> since_ms;
-  std::string summary;      // one line of text for the operator
-  Evidence evidence;        // for display only; a value that code depends on is also a member below
-  std::string tenant = {};  // set at the tenant level, where `subject` may also name the monitored part
-  std::string cause = {};   // set by rules with several causes; the `cause` label of tidemark_finding
-  std::string owner = {};   // empty if unknown
+  std::string summary;     // one line of text for the operator
+  Evidence evidence;       // for display only; a value that code depends on is also a member below
+  std::string group = {};  // the name pattern, if the finding is about a group of subscriptions
+  std::string cause = {};  // set by rules with several causes; the `cause` label of tidemark_finding
+  std::string owner = {};  // empty if unknown
   // The size of the problem, which orders the findings in a scan: the affected bytes, or the usage of the disk.
   std::optional<std::int64_t> bytes = {};
   std::optional<double> usage_percent = {};
@@ -366,23 +366,6 @@ struct DiskGrowth {
   bool reconstructed = false;  // the period begins with usage that is estimated from ledgers
 };
 
-// The trend in the number of subscriptions without a consumer in a topic, namespace or tenant.
-struct CountGrowth {
-  Level level = Level::kTopic;
-  std::string name;
-  TimeMs from_ms = 0;
-  std::int64_t count = 0;
-  double start = 0;
-  double rise = 0;
-  double per_day_low = 0;
-  double per_day = 0;
-  double per_day_high = 0;
-  double connected_rise = 0;  // increase in the number of subscriptions that have a consumer
-  // True if the number of subscriptions without a consumer is rising, and faster than the number with a consumer.
-  bool grows = false;
-  bool reconstructed = false;  // the trend begins with counts that are estimated from creation dates
-};
-
 // Ledgers that have no known reference but cannot be proven to be orphans.
 struct UnattributedLedgers {
   std::int64_t count = 0;
@@ -397,7 +380,6 @@ struct Measurements {
   // Ledgers that may be orphans. Empty until a ledger scan has completed.
   std::optional<UnattributedLedgers> unattributed_ledgers;
   std::vector<DiskGrowth> growths;  // growing disks: the cluster total first, then each bookie
-  std::vector<CountGrowth> counts;
 
   // Returns the growth of all disks by cause, or nullptr if they are not growing or the causes are unknown.
   const DiskGrowth* cluster_growth() const {

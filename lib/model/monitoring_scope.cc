@@ -54,9 +54,4 @@ std::string MonitoringScope::part_of_namespace() const {
   return {};
 }
 
-std::string MonitoringScope::part_of_tenant() const {
-  if (mode != DeploymentMode::kCluster || shard.count <= 1) return part_of_namespace();
-  return "shard " + std::to_string(shard.index) + " of " + std::to_string(shard.count);
-}
-
 }  // namespace tidemark::model

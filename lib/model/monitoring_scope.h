@@ -43,10 +43,9 @@ struct MonitoringScope {
   // could be monitoring the topic instead.
   bool can_confirm_deletion(std::string_view topic) const;
 
-  // These functions describe the part of a namespace or tenant that this process monitors, such as "shard 0 of 3". They
-  // return an empty string if it monitors all of it.
+  // Describes the part of a namespace that this process monitors, such as "on broker-0:8080". Returns an empty string
+  // if it monitors all of it.
   std::string part_of_namespace() const;
-  std::string part_of_tenant() const;
 
   bool operator==(const MonitoringScope&) const = default;
 };

@@ -6,8 +6,8 @@ namespace tidemark::model {
 namespace {
 
 constexpr std::array<const char*, 3> kSeverities{"info", "warning", "critical"};
-constexpr std::array<const char*, 8> kLevels{"cursor", "subscription", "topic",  "namespace",
-                                             "tenant", "bookie",       "broker", "cluster"};
+constexpr std::array<const char*, 7> kLevels{"cursor", "subscription", "topic",  "namespace",
+                                             "bookie", "broker",       "cluster"};
 constexpr std::array<const char*, kGrowthCauses> kGrowth{"pinned",      "garbage",           "unexplained",   "lagging",
                                                          "replication", "retention_filling", "re_replication"};
 constexpr std::array<const char*, 3> kDrains{"none", "ttl", "eviction"};

@@ -12,7 +12,7 @@ namespace tidemark::model {
 
 enum class Severity : std::uint8_t { kInfo, kWarning, kCritical };
 // The kind of object that a finding describes.
-enum class Level : std::uint8_t { kCursor, kSubscription, kTopic, kNamespace, kTenant, kBookie, kBroker, kCluster };
+enum class Level : std::uint8_t { kCursor, kSubscription, kTopic, kNamespace, kBookie, kBroker, kCluster };
 
 const char* name_of(Severity severity);
 const char* name_of(Level level);

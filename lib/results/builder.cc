@@ -32,8 +32,8 @@ std::size_t memory_of(const model::TopicView& topic) {
 bool is_partition(const TopicRow& row) { return model::without_partition(row.name()).size() < row.name().size(); }
 
 bool all_healthy_and_connected(const SubscriptionCounts& counts) {
-  return counts.by_state[model::State::kOk] == counts.by_state.total() &&
-         counts.by_connection.connected == counts.by_state.total() && counts.muted.total() == 0;
+  return counts.by_state[model::State::kOk] == counts.by_state.total() && counts.connected == counts.by_state.total() &&
+         counts.muted.total() == 0;
 }
 
 // True if the subscription may be removable on one partition but not as a whole.

@@ -93,14 +93,6 @@ void Evaluation::for_each_topic(const std::string& ns,
   }
 }
 
-std::map<std::string_view, ConnectionCounts> Evaluation::connections_by_topic(std::int32_t min_idle) const {
-  std::map<std::string_view, ConnectionCounts> topics;
-  for (const auto& row : rows()) {
-    if (row.connections.idle >= min_idle) topics.emplace_hint(topics.end(), row.name(), row.connections);
-  }
-  return topics;
-}
-
 void Evaluation::subscriptions_by_topic(const Filter& filter,
                                         const std::function<void(std::span<const Subscription>)>& visit) const {
   for (const auto part : candidates(filter)) merge_partitions(part, filter, visit);

@@ -80,8 +80,6 @@ class Evaluation : public model::Measurements {
   // Calls `visit` with the name and the totals of each partition and non-partitioned topic of a namespace.
   void for_each_topic(const std::string& ns,
                       const std::function<void(std::string_view, const TopicTotals&)>& visit) const;
-  // Returns the connection counts of the partitions and topics with at least `min_idle` idle subscriptions.
-  std::map<std::string_view, ConnectionCounts> connections_by_topic(std::int32_t min_idle) const;
 
   // Calls `visit` once for each topic that has matching subscriptions or internal cursors. They are sorted by name, and
   // valid only during the call. Readers are left out unless `filter.name` asks for one.

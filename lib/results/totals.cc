@@ -89,14 +89,6 @@ PinnedTotals& PinnedTotals::operator+=(const PinnedTotals& other) {
   return *this;
 }
 
-void ConnectionCounts::add(Connection connection) {
-  idle += connection == Connection::kIdle ? 1 : 0;
-  connected += connection == Connection::kConnected ? 1 : 0;
-  unknown += connection == Connection::kUnknown ? 1 : 0;
-}
-
-ConnectionCounts& ConnectionCounts::operator+=(const ConnectionCounts& other) { return add_members(*this, other); }
-
 std::int64_t StateCounts::total() const { return std::reduce(values.begin(), values.end(), std::int64_t{0}); }
 
 StateCounts& StateCounts::operator+=(const StateCounts& other) {
@@ -108,7 +100,7 @@ void SubscriptionCounts::add(const CursorVerdict& subscription) {
   if (subscription.kind != CursorKind::kSubscription) return;
   ++by_state[counted_state(subscription)];
   muted[counted_state(subscription)] += is_muted(subscription) ? 1 : 0;
-  by_connection.add(subscription.connection);
+  connected += subscription.connection == Connection::kConnected ? 1 : 0;
 }
 
 SubscriptionCounts& SubscriptionCounts::operator+=(const SubscriptionCounts& other) {

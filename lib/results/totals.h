@@ -98,16 +98,6 @@ struct PinnedTotals {
   PinnedTotals& operator+=(const PinnedTotals& other);
 };
 
-// Numbers of durable subscriptions by model::Connection.
-struct ConnectionCounts {
-  std::int32_t idle = 0;
-  std::int32_t connected = 0;
-  std::int32_t unknown = 0;
-
-  void add(model::Connection connection);
-  ConnectionCounts& operator+=(const ConnectionCounts& other);
-};
-
 // A number for each cursor state.
 struct StateCounts {
   std::array<std::int32_t, model::kStates.size()> values{};
@@ -122,8 +112,8 @@ struct StateCounts {
 // topic counts once, in its worst state.
 struct SubscriptionCounts {
   StateCounts by_state;
-  StateCounts muted;  // the part of `by_state` for which is_muted() holds
-  ConnectionCounts by_connection;
+  StateCounts muted;           // the part of `by_state` for which is_muted() holds
+  std::int32_t connected = 0;  // the subscriptions that are known to have a consumer
 
   // Ignores a cursor that is not a durable subscription.
   void add(const model::CursorVerdict& subscription);

@@ -115,7 +115,7 @@ std::vector<Key> other_rows() {
       row("detect.lag_window", at(&Settings::detect, &Detect::lag_window), kWindow, "Period over which a backlog must fail to shrink before the subscription is lagging."),
       row("detect.lag_floor", at(&Settings::detect, &Detect::lag_floor), kWindow, "Minimum backlog that counts as lag, measured as the time producers take to publish it."),
       row("detect.rhythm_merge", at(&Settings::detect, &Detect::rhythm_merge), DurationRange{0s, 24h * 365}, "Activity separated by less than this counts as one run when learning a periodic job's schedule."),
-      row("detect.growth_window", at(&Settings::detect, &Detect::growth_window), kWindow, "Period over which to measure growth in subscriptions without consumers; an estimate from creation dates covers eight such periods."),
+      row("detect.growth_window", at(&Settings::detect, &Detect::growth_window), kWindow, "Subscriptions must accumulate for half of this period to raise `subscription_count_growth`, which ends after three periods without another."),
       row("detect.disk_window", at(&Settings::detect, &Detect::disk_window), kWindow, "Period of disk usage history used for forecasts."),
       row("detect.disk_min_history", at(&Settings::detect, &Detect::disk_min_history), kWindow, "History required for an alert on slow disk growth, and the period of the recent growth rate; at least 1/20 of `detect.disk_window`."),
       row("detect.held_min_bytes", at(&Settings::detect, &Detect::held_min_bytes), Size{0, 1LL << 60}, "Minimum size at which to report topic storage that no cursor pins."),

@@ -26,10 +26,6 @@ struct Reconstruction {
 // data counts as constant. Adds nothing once measured samples cover detect.disk_window.
 void reconstruct_storage(const ClusterContext& c, Reconstruction& out);
 
-// Adds the numbers of subscriptions without a consumer, from their creation dates, where leftovers keep appearing. The
-// points are evenly spaced, and reach back further than detect.growth_window.
-void reconstruct_counts(const ClusterContext& c, Reconstruction& out);
-
 // Says in the summary and the evidence of a disk finding that it is an estimate, and what that estimate lacks.
 void mark_as_ledger_estimate(const ClusterContext& c, model::Finding& finding);
 

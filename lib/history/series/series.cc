@@ -118,11 +118,6 @@ std::vector<Point> Series::points_with_latest() const {
   return all;
 }
 
-bool Series::is_flat() const {
-  const auto same = [this](const Run& run) { return run.value == last_.value; };
-  return std::all_of(runs_.begin(), runs_.end(), same) && (seen_ms_ == 0 || open_point().value == last_.value);
-}
-
 template <class Archive>
 void Series::fields(Archive& archive) {
   archive.time(last_.at);

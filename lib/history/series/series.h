@@ -51,8 +51,6 @@ class Series {
 
   TimeMs last_ms() const { return last_.at; }  // time of the last sample; 0 if the series is empty
   std::int64_t last_value() const { return last_.value; }
-  // True if all points have the same value.
-  bool is_flat() const;
   std::size_t bytes() const { return runs_.capacity() * sizeof(Run); }
 
   bool operator==(const Series&) const = default;

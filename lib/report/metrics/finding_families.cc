@@ -9,10 +9,13 @@ namespace {
 
 LabelSet object_labels(const model::Finding& finding, const MetricSource& source) {
   using model::Level;
-  if (finding.level == Level::kTenant) return source.cluster.with("tenant", finding.tenant);
   if (finding.level == Level::kBookie || finding.level == Level::kBroker)
     return source.cluster.with(model::name_of(finding.level), finding.subject);
-  if (!finding.topic) return source.namespace_labels(finding.ns.value_or(""));
+  if (!finding.topic) {
+    return source.namespace_labels(finding.ns.value_or(""))
+        .with("group", finding.group)
+        .with("subscription_owner", finding.owner);
+  }
   std::string_view group;
   std::string_view owner = finding.owner;
   const auto topic = finding.cursor ? source.evaluation->find_topic(*finding.topic) : nullptr;

@@ -77,13 +77,6 @@ void oldest_abandoned(Samples& out, const MetricSource& source) {
     out.add(source.namespace_labels(ns), seconds(totals.pinned.oldest_abandoned_ms));
 }
 
-void subscription_growth(Samples& out, const MetricSource& source) {
-  for (const auto& growth : source.evaluation->counts) {
-    if (growth.level == model::Level::kNamespace)
-      out.add(source.namespace_labels(growth.name), growth.per_day / kSecondsPerDay);
-  }
-}
-
 void add_causes(Samples& out, const LabelSet& labels, const results::StoredBytes& stored) {
   for (const auto& cause : results::kStorageCauses) {
     if (stored[cause.cause] > 0) out.add(labels.with("cause", cause.name), stored[cause.cause]);
@@ -137,9 +130,6 @@ constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
      "Subscriptions in tidemark_subscriptions that raise no alert because they are silenced or protected.",
      subscription_counts<&results::SubscriptionCounts::muted>},
     {"tidemark_subscription_cursors", "Subscriptions by state, counted once per partition.", cursor_counts},
-    {"tidemark_subscription_growth_per_second",
-     "Growth rate of the number of subscriptions without a consumer. Absent until a trend is established.",
-     subscription_growth},
     {"tidemark_topics",
      "Topics and partitions that are listed, loaded, empty, pending (not read yet), inconclusive (unloaded, and the "
      "metadata does not show the backlog), unknown (could not be "

@@ -80,8 +80,7 @@ void write_verdicts(std::span<const CursorVerdict> verdicts, TimeMs now, ByteWri
 
 // The bytes are the name, the totals, the owners, the load state, the cursor names and the verdicts.
 TopicRow::TopicRow(const Topic& topic, TimeMs now, const TopicRow* previous)
-    : connections(topic.totals.subscriptions.by_connection),
-      notable(std::ranges::any_of(topic.cursors, model::is_notable)) {
+    : notable(std::ranges::any_of(topic.cursors, model::is_notable)) {
   auto totals = topic.totals;
   traffic = take_traffic(totals.topics);
   thread_local ByteWriter out;

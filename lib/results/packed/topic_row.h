@@ -33,7 +33,6 @@ class TopicRow {
   TopicTraffic traffic;
   ReuseHints hints;
   // Copies of packed values, so that a search can skip the row without unpacking it.
-  ConnectionCounts connections;
   model::StateSet states;  // the counted_state() of each cursor
   bool notable = false;    // model::is_notable() holds for a cursor
   bool detailed = false;   // the topic is in Evaluation::detailed_topics()

@@ -5,8 +5,8 @@ from e2e.infra.background import Repeated
 from e2e.states.scenario import Finding, Scenario
 
 
-def instance():
-    return f"worker-{uuid.uuid4()}"
+def instance(client):
+    return f"{client}-{uuid.uuid4()}"
 
 
 class CountGrowth(Scenario):
@@ -16,16 +16,17 @@ class CountGrowth(Scenario):
         leaks, tidy = self.new_topic("leaks"), self.new_topic("tidy", ["a", "b", "c"])
 
         def start():
-            self.clients.subscribe(leaks, instance()).close()
-            self.clients.subscribe(tidy, instance()).unsubscribe()
+            self.clients.subscribe(leaks, instance("worker")).close()
+            self.clients.publish(leaks, 1)
+            self.clients.subscribe(tidy, instance("tidy")).unsubscribe()
         self.starts = Repeated(2, start)
-        subjects = (leaks, self.namespace)
-        self.expect([Finding("subscription_count_growth", item) for item in subjects] + [Finding("subscription_count_growth", tidy, present=False)])
+        leak = f"{self.namespace} [worker-*]"
+        self.expect([Finding("subscription_count_growth", leak), Finding("subscription_count_growth", f"{self.namespace} [tidy-*]", present=False)])
 
         self.close()
         for name in self.admin.subscriptions(leaks):
             self.admin.remove_subscription(leaks, name)
-        self.expect([Finding("subscription_count_growth", item, present=False) for item in subjects], polls=5)
+        self.expect([Finding("subscription_count_growth", leak, present=False)], polls=5)
 
     def close(self):
         if self.starts:

@@ -20,7 +20,7 @@ from support.program import options, parse_metrics
 pytestmark = pytest.mark.slow
 
 DEMO_COMMAND = ["demo", "--days-per-second", "0.3", *options({
-    "poll.interval": "1600ms", "poll.request_timeout": "1100ms", "poll.broker_stats_idle_timeout": "1100ms", "detect.growth_window": "30d"})]
+    "poll.interval": "1600ms", "poll.request_timeout": "1100ms", "poll.broker_stats_idle_timeout": "1100ms"})]
 
 # Alerts that the demo scenario fires and resolves without intervention: name, rule label, and the label that identifies their object.
 DEMO_ALERTS = [

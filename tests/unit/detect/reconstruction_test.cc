@@ -46,17 +46,6 @@ struct AgedBench : TopicBench {
     for (auto& view : snapshot.bookies) view.dir_usage_ratio["_data"] = usage;
     return poll(now);
   }
-
-  // Leaves three subscriptions behind for each age in days.
-  void roll_out(const std::vector<double>& ages) {
-    for (const auto age : ages) {
-      for (int pod = 0; pod < 3; ++pod) {
-        auto& cursor = add("worker-" + std::to_string(topic.cursors.size()), {0, -1});
-        cursor.backlog_entries = 1000;
-        cursor.created_ms = kStart - std::llround(age * kDay) + pod * kMinute;
-      }
-    }
-  }
 };
 
 struct Variant {
@@ -88,23 +77,20 @@ bool has_disk_finding(const Evaluated& evaluation) {
 
 }  // namespace
 
-TEST_CASE("the first poll reports all three signatures as estimates, and a cleanup ends them") {
+TEST_CASE("the first poll reports disk growth and a date as estimates, and a cleanup ends them") {
   AgedBench bench;
-  bench.roll_out({45, 38, 31, 24, 17, 10});
   const auto first = bench.scan();
   CHECK(has_days_left(first, 3));
   CHECK(says(first, "disk_full_forecast", "estimate from the ledgers"));
   CHECK(says(first, "disk_growth_flat_traffic", "traffic of other topics is unknown"));
   CHECK(says(first, "disk_growth_flat_traffic", "inactive or stuck cursors (100%"));
-  CHECK(says(first, "subscription_count_growth", "0.4 per day. This is an estimate from their creation dates."));
   const auto groups = results::ranked_groups(first, {});
-  CHECK(groups.size() == 2);
+  CHECK(groups.size() == 1);
   for (const auto& group : groups) CHECK(group.growth_bytes_per_day == 3 * kGb);
 
   bench.topic.cursors.clear();
   const auto after = bench.scan(kStart + kMinute);
   CHECK(!has_disk_finding(after));
-  CHECK(findings_of(after, "subscription_count_growth").empty());
 }
 
 TEST_CASE("ledgers date a full disk unless a limit stops the growth first") {
@@ -154,23 +140,6 @@ TEST_CASE("surviving ledgers are not mistaken for growth") {
     AgedBench bench;
     variant.change(bench);
     CHECK(!has_disk_finding(bench.scan()));
-  }
-}
-
-TEST_CASE("creation dates are not mistaken for growth") {
-  const std::vector<double> weekly{45, 38, 31, 24, 17, 10};
-  const std::vector<Variant> variants{
-      {"created together", [](auto& b) { b.roll_out({10.04, 10.03, 10.02, 10.01, 10}); }},
-      {"created in two batches", [](auto& b) { b.roll_out({20, 20, 20, 10, 10, 10}); }},
-      {"a leak that was fixed", [](auto& b) { b.roll_out({45, 41, 37, 33, 29, 25}); }},
-      {"nightly jobs", [&](auto& b) { b.roll_out(weekly), b.backlog_days = 1; }},
-      {"subscription expiration", [&](auto& b) { b.roll_out(weekly), b.ns.expiration_minutes = 40 * 1440; }},
-  };
-  for (const auto& variant : variants) {
-    INFO(variant.name);
-    AgedBench bench;
-    variant.change(bench);
-    CHECK(findings_of(bench.scan(), "subscription_count_growth").empty());
   }
 }
 

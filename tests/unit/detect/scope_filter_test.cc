@@ -30,7 +30,6 @@ std::vector<model::Finding> all_findings() {
     }
     output("held_without_cursor").add("persistent://" + ns + "/x");
   }
-  output("subscription_count_growth").add("acme").level = model::Level::kTenant;
   output("bookie_read_only").add("bookie-0:8000");
   output("writable_bookies_low").add("blue");
   output("disk_growth_flat_traffic").add("blue");
@@ -61,7 +60,7 @@ TEST_CASE("a single instance reports all findings") {
   CHECK(reported.size() == all_findings().size());
 }
 
-TEST_CASE("shards report each finding once, and tenant findings per shard") {
+TEST_CASE("shards report each finding once") {
   const auto reported = reported_by({{DeploymentMode::kCluster, {0, 3}, ""},
                                      {DeploymentMode::kCluster, {1, 3}, ""},
                                      {DeploymentMode::kCluster, {2, 3}, ""}});
@@ -71,9 +70,6 @@ TEST_CASE("shards report each finding once, and tenant findings per shard") {
          {"policy_audit", "expiration_legacy_zero", "expiration_unset", "expiration_ineffective", "ttl_retention"}) {
       expected.insert(std::string(rule) + " " + ns);
     }
-  }
-  for (int i = 0; i < 3; ++i) {
-    expected.insert("subscription_count_growth acme (shard " + std::to_string(i) + " of 3)");
   }
   for (const auto& key : expected) {
     INFO(key);
@@ -95,10 +91,10 @@ TEST_CASE("the companion reports cluster findings and each sidecar reports its o
   const auto reported = reported_by({{DeploymentMode::kSidecar, {}, "b0:8080"},
                                      {DeploymentMode::kSidecar, {}, "b1:8080"},
                                      {DeploymentMode::kSidecarCompanion, {}, ""}});
-  for (const auto* key : {"bookie_read_only bookie-0:8000", "writable_bookies_low blue", "policy_audit acme/a",
-                          "expiration_legacy_zero acme/a", "expiration_unset acme/a (on b0:8080)",
-                          "expiration_unset acme/a (on b1:8080)", "expiration_unset acme/a (not loaded)",
-                          "ttl_retention acme/a (on b1:8080)", "subscription_count_growth acme (on b0:8080)"}) {
+  for (const auto* key :
+       {"bookie_read_only bookie-0:8000", "writable_bookies_low blue", "policy_audit acme/a",
+        "expiration_legacy_zero acme/a", "expiration_unset acme/a (on b0:8080)", "expiration_unset acme/a (on b1:8080)",
+        "expiration_unset acme/a (not loaded)", "ttl_retention acme/a (on b1:8080)"}) {
     INFO(key);
     REQUIRE(reported.contains(key));
     CHECK(reported.at(key) == 1);

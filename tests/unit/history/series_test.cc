@@ -56,8 +56,6 @@ TEST_CASE("a series has bounded size and compresses constant values") {
     flat.add(at, 7, kWindow);
     moving.add(at, (at - kFullHour) / kMinute, kWindow);
   }
-  CHECK(flat.is_flat());
-  CHECK_FALSE(moving.is_flat());
   CHECK(flat.bytes() <= 64);
   CHECK(moving.bytes() <= 256 * 24);
   const auto now = kFullHour + 10 * kWindow.count();

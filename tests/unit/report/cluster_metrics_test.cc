@@ -118,7 +118,6 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("namespace_reclaimable_bytes", orders, 1600);
     add("namespace_reclaimable_bookie_bytes", orders, 1600);
     add("namespace_reclaimable_offloaded_bytes", orders, 0);
-    add("subscription_growth_per_second", orders, 2.5 / 86400);
     for (const auto& [ns, loaded_topics] : {std::pair{orders, 2}, {jobs, 0}, {quiet, 0}}) {
       add("namespace_consumers", ns, 3 * loaded_topics);
       add("namespace_publish_bytes_per_second", ns, 1000 * loaded_topics);

@@ -27,8 +27,10 @@ report_samples::MetricsText render(std::vector<model::Finding> findings, report:
 }
 
 TEST_CASE("tidemark_finding has the labels of the affected object") {
-  auto tenant = finding(Level::kTenant, "t (shard 1 of 3)");
-  tenant.tenant = "t";
+  auto group = finding(Level::kNamespace, "t/n [pod-*]");
+  group.ns = "t/n";
+  group.group = "pod-*";
+  group.owner = "team";
   auto ns = finding(Level::kNamespace, "t/n (on broker-0:8080)");
   ns.ns = "t/n";
   ns.cause = "unloaded";
@@ -39,7 +41,7 @@ TEST_CASE("tidemark_finding has the labels of the affected object") {
       {finding(Level::kCluster, "prod"), ""},
       {finding(Level::kBroker, "broker-0:8080"), R"(broker="broker-0:8080",)"},
       {finding(Level::kBookie, "bookie-0:8000"), R"(bookie="bookie-0:8000",)"},
-      {tenant, R"(tenant="t",)"},
+      {group, R"(tenant="t",pulsar_namespace="t/n",group="pod-*",subscription_owner="team",)"},
       {ns, R"(tenant="t",pulsar_namespace="t/n",cause="unloaded",)"},
       {topic, R"(tenant="t",pulsar_namespace="t/n",topic="persistent://t/n/x",subscription_owner="team",)"},
   };

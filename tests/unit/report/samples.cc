@@ -208,11 +208,6 @@ results::Evaluation evaluation(const std::vector<CursorVerdict>& verdicts) {
   grown.by_cause = {4000, 800, 0, 0, 0, -40, 0};
   grown.namespaces = {{"acme/orders", 4400, model::GrowthCause::kPinned}};
   out.growths = {grown};
-  model::CountGrowth growth;
-  growth.level = model::Level::kNamespace;
-  growth.name = "acme/orders";
-  growth.per_day = 2.5;
-  out.counts = {growth};
   out.coverage = {7, 5, 2};
   out.removed.push_back(
       {"persistent://acme/orders/old", "a", State::kAbandoned, kNow - 5000, {}, 900, 0, 900, 800, 500, 40});

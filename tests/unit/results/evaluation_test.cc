@@ -254,7 +254,7 @@ TEST_CASE("totals count the bytes that several cursors pin once, and a partition
   CHECK((ns.pinned.pinned_complete && ns.pinned.unsized_topics == 0 && ns.pinned.stale_topics == 0));
   CHECK((ns.subscriptions.by_state[State::kAbandoned] == 3 && ns.subscriptions.by_state.total() == 4));
   CHECK((ns.subscriptions.muted[State::kAbandoned] == 1 && ns.subscriptions.muted.total() == 1));
-  CHECK((ns.subscriptions.by_connection.idle == 3 && ns.subscriptions.by_connection.connected == 1));
+  CHECK(ns.subscriptions.connected == 1);
   CHECK((ns.cursors[State::kOk] == 1 && ns.cursors.total() == 5));
   CHECK(evaluation.namespaces().at("u/n").pinned.pinned_bytes == std::nullopt);
 
@@ -262,9 +262,6 @@ TEST_CASE("totals count the bytes that several cursors pin once, and a partition
   CHECK((all.pinned.pinned_bytes == 5000 && all.pinned.reclaimable_bytes == 900));
   CHECK((!all.pinned.pinned_complete && all.pinned.unsized_topics == 1 && all.pinned.stale_topics == 1));
   CHECK(all.subscriptions.by_state[State::kAbandoned] == 4);
-  CHECK(evaluation.connections_by_topic(1).size() == 4);
-  CHECK(evaluation.connections_by_topic(2).size() == 1);
-  CHECK(evaluation.connections_by_topic(2).at(topic_name("a")).idle == 2);
 }
 
 TEST_CASE("the topics of a namespace need not be adjacent") {
