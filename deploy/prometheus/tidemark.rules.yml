@@ -69,10 +69,6 @@ groups:
         expr: sum by (pulsar_cluster) (tidemark_namespace_storage_bytes{cause="pinned"}) or 0 * cluster:tidemark_storage_bytes:sum
       - record: namespace:tidemark_oldest_abandoned_timestamp_seconds:min
         expr: min by (pulsar_cluster, tenant, pulsar_namespace) (tidemark_oldest_abandoned_timestamp_seconds)
-      - record: namespace:tidemark_subscription_growth_per_second:sum
-        expr: sum by (pulsar_cluster, tenant, pulsar_namespace) (tidemark_subscription_growth_per_second)
-      - record: tenant:tidemark_subscription_growth_per_second:sum
-        expr: sum by (pulsar_cluster, tenant) (tidemark_subscription_growth_per_second)
       - record: tenant:tidemark_namespace_reclaimable_bytes:sum
         expr: sum by (pulsar_cluster, tenant) (namespace:tidemark_namespace_reclaimable_bytes:sum)
       - record: group:tidemark_group_reclaimable_bytes:sum
@@ -109,23 +105,6 @@ groups:
         expr: |
           sum by (pulsar_cluster, tenant, pulsar_namespace, group, subscription_owner, state) (
             tidemark_group_subscriptions or ignoring (state) last_over_time(tidemark_group_subscriptions[5m])
-          )
-
-      # The name patterns that can explain a namespace's count growth. If the growing topics are known, patterns that
-      # were seen only on other topics are left out.
-      - record: group:tidemark_group_subscriptions:growing
-        expr: |
-          sum by (pulsar_cluster, tenant, pulsar_namespace, group, subscription_owner) (
-            tidemark_group_subscriptions{group=~".*[*].*"} or ignoring (state) last_over_time(tidemark_group_subscriptions{group=~".*[*].*"}[5m])
-          )
-          and on (pulsar_cluster, pulsar_namespace) last_over_time(tidemark_finding{rule="subscription_count_growth", severity="warning"}[5m])
-          unless on (pulsar_cluster, pulsar_namespace, group) (
-            last_over_time(tidemark_finding{group!=""}[5m])
-            and on (pulsar_cluster, pulsar_namespace) last_over_time(tidemark_finding{rule="subscription_count_growth", topic!=""}[6h])
-            unless on (pulsar_cluster, pulsar_namespace, group) (
-              last_over_time(tidemark_finding{group!=""}[5m])
-              and on (pulsar_cluster, topic) last_over_time(tidemark_finding{rule="subscription_count_growth"}[6h])
-            )
           )
 
       # Bytes that each subscription name, or group of generated names, pins in a namespace: the larger of two lower
@@ -268,40 +247,21 @@ groups:
           runbook_url: https://runbooks.example.com/tidemark/abandoned.md#abandoned
           ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&group={{ urlquery $labels.group }}
 
-      # One alert per namespace and common name pattern, however many topics and partitions have the finding. A pattern is
-      # common if it has at least three subscriptions, and more than half as many as the most common one.
-      # A tenant's trend can appear a few polls before that of the leaking namespace, so it waits an hour longer.
-      # Findings last for hours after a cleanup. The six-hour windows prevent new alerts during that time.
       - alert: TidemarkSubscriptionCountGrowth
-        expr: |
-          group:tidemark_group_subscriptions:growing >= 3
-            > on (pulsar_cluster, pulsar_namespace) group_left ()
-            0.5 * max by (pulsar_cluster, pulsar_namespace) (max_over_time(group:tidemark_group_subscriptions:growing[6h]))
-          or on (pulsar_cluster, pulsar_namespace)
-          group by (pulsar_cluster, tenant, pulsar_namespace) (
-            object:tidemark_finding:recent{rule="subscription_count_growth", severity="warning", pulsar_namespace!=""}
-            unless on (pulsar_cluster, pulsar_namespace) last_over_time(ALERTS{alertname="TidemarkSubscriptionCountGrowth", alertstate="firing", group!=""}[6h])
-          )
-          or on (pulsar_cluster, tenant)
-          group by (pulsar_cluster, tenant) (
-            object:tidemark_finding:recent{rule="subscription_count_growth", severity="warning"}
-            and object:tidemark_finding:recent{rule="subscription_count_growth"} offset 1h
-            unless on (pulsar_cluster, tenant) last_over_time(tidemark_finding{rule="subscription_count_growth", severity="warning", pulsar_namespace!=""}[6h])
-          )
+        expr: group without (rule) (object:tidemark_finding:recent{rule="subscription_count_growth"})
         for: 15m # The same as TidemarkSubscriptionAbandoned, so that they share a notification.
         keep_firing_for: 1h # Covers a broker outage. Tidemark itself holds the finding until a cleanup.
         labels:
           severity: warning
         annotations:
           summary: >-
-            Subscriptions without a consumer are accumulating in {{ or $labels.pulsar_namespace $labels.tenant }}.
-            {{- with $labels.group }} {{ $value }} are named {{ . }}.{{ end }}
+            Subscriptions{{ with $labels.group }} named {{ . }}{{ end }} are accumulating without a consumer in {{ $labels.pulsar_namespace }}.
           description: >-
             A client creates subscriptions and does not unsubscribe, and each one retains every new message. Give the
             client a stable subscription name, or use a reader.
           largest_groups: *largest_groups
           runbook_url: https://runbooks.example.com/tidemark/abandoned.md#subscription_count_growth
-          ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&group={{ urlquery $labels.group }}&search={{ urlquery $labels.tenant }}&state=abandoned,unused,idle
+          ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&group={{ urlquery $labels.group }}&state=abandoned,unused,idle
 
       - alert: TidemarkConsumerBehind
         expr: object:tidemark_finding:recent{rule=~"ack_hole|unacked_blocked|lagging", severity="warning"}

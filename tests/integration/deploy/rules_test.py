@@ -153,8 +153,7 @@ def growing_backlogs(*rates):
 
 
 GROWTH = CLUSTER | {"rule": "disk_growth_flat_traffic"}
-COUNT_FINDINGS = [series("tidemark_finding", "1x200", rule="subscription_count_growth", severity="warning", **labels) for labels in (
-    {"tenant": "shop"}, NAMESPACE, *(NAMESPACE | {"topic": f"orders-partition-{index}"} for index in range(4)))]
+COUNT_GROWTH = {"rule": "subscription_count_growth", "severity": "warning"}
 # Alert: its labels, and the last minutes at which it fires if ending_forecast() has no cleanup and if it has one.
 DISK_STAGES = {"TidemarkDiskGrowthFlatTraffic": (CLUSTER, 162, 48), "TidemarkDiskFullForecast": (BOOKIE, 230, 51), "TidemarkDiskFullSoon": (BOOKIE, 413, 54)}
 
@@ -172,18 +171,12 @@ SCENARIOS = {
     "small suspects, also beyond the series limit": ("TidemarkSubscriptionAbandoned", LEAK, [], [30], [
         *(constant("tidemark_group_subscriptions", 3, state="suspect", **labels) for labels in (LEAK, NAMESPACE)),
         constant("tidemark_group_pinned_bytes", 2000, **GROUP), constant("tidemark_namespace_pinned_bytes", 4000, **NAMESPACE)]),
-    "client leaks on four partitions until a cleanup": ("TidemarkSubscriptionCountGrowth", LEAK, [15, 100], [14, 110, 200], [
-        *COUNT_FINDINGS, series("tidemark_group_subscriptions", "18x40 stale", state="idle", **LEAK),
-        series("tidemark_group_subscriptions", "4x200", state="idle", group="few-*", **NAMESPACE),
-        constant("tidemark_group_subscriptions", 50, state="idle", group="on-many-topics", **NAMESPACE)]),
-    "a larger pattern is on a topic without growth": ("TidemarkSubscriptionCountGrowth", LEAK, [15], [14], [
-        *COUNT_FINDINGS, constant("tidemark_group_subscriptions", 18, state="idle", **LEAK), *cursor("pod-1", "1x30", "orders-partition-0", "idle", "info"),
-        constant("tidemark_group_subscriptions", 100, state="idle", group="device-*", **NAMESPACE),
-        *cursor("device-1", "1x30", "commands", "idle", "info", NAMESPACE | {"group": "device-*"})]),
+    "two sidecars report a leak until a cleanup": ("TidemarkSubscriptionCountGrowth", LEAK, [15, 100], [14, 110, 200], [
+        series("tidemark_finding", "1x40 stale", instance=instance, **COUNT_GROWTH, **LEAK) for instance in "01"]),
     "small leak has the name of a large backlog in use": ("TidemarkSubscriptionAbandoned", LEAK, [], [30], [
         constant("tidemark_group_subscriptions", 1, state="abandoned", **LEAK), *SHARED_NAME]),
-    "leaked names have no pattern": ("TidemarkSubscriptionCountGrowth", NAMESPACE, [15, 100], [14], COUNT_FINDINGS),
-    "count growth in a whole tenant": ("TidemarkSubscriptionCountGrowth", CLUSTER | {"tenant": "shop"}, [75], [74], COUNT_FINDINGS[:1]),
+    "leaked names have no pattern": ("TidemarkSubscriptionCountGrowth", NAMESPACE, [15], [14], [
+        constant("tidemark_finding", 1, **COUNT_GROWTH, **NAMESPACE)]),
     "leftover replicator is also stalled": ("TidemarkCursorFault", CURSOR | {"rule": "leftover_replicator"}, [20], [19], [
         constant("tidemark_finding", 1, rule=rule, severity="warning", **CURSOR) for rule in ("stalled", "leftover_replicator")]),
     "lost messages raise only the page": ("TidemarkMessagesMayExpire", CURSOR, [], [30], [
