@@ -11,6 +11,8 @@ namespace {
 
 constexpr int kBackoffPolls = 2;
 constexpr int kToleratedFailures = 2;
+// A restart takes a few minutes, so an older poll says nothing about whether a broker is unstable now.
+constexpr Duration kUnstableTime = std::chrono::minutes{10};
 
 // Returns true if `count` exceeds both 1 and `percent` percent of `topics`.
 bool exceeds_percent(std::int64_t count, std::int64_t topics, int percent) {
@@ -24,11 +26,11 @@ void log_change(const std::string& broker, const char* state) {
 }  // namespace
 
 void BrokerHealth::begin_poll(TimeMs now) {
-  now_ = now;
+  is_last_poll_recent_ = Duration{now - std::exchange(now_, now)} <= kUnstableTime;
   for (auto& [name, broker] : brokers_) {
     broker.poll = {};
     if (broker.backoff_polls > 0) {
-      --broker.backoff_polls;
+      broker.backoff_polls = is_last_poll_recent_ ? broker.backoff_polls - 1 : 0;
       if (broker.backoff_polls == 0) log_change(name, "resumed");
     }
     broker.latency.begin_poll(now);
@@ -67,7 +69,7 @@ void BrokerHealth::assess() {
     const auto& poll = broker.poll;
     if (poll.trusted != (broker.degraded_since_ms == 0)) log_change(name, poll.trusted ? "healthy" : "degraded");
     if (poll.trusted || broker.degraded_since_ms == 0) broker.degraded_since_ms = poll.trusted ? 0 : now_;
-    const bool moving_topics = poll.shrunk || exceeds_percent(poll.reloads, poll.topics, 1);
+    const bool moving_topics = poll.shrunk || (is_last_poll_recent_ && exceeds_percent(poll.reloads, poll.topics, 1));
     if (poll.finished && moving_topics && std::exchange(broker.backoff_polls, kBackoffPolls) == 0)
       log_change(name, "paused");
   }

@@ -92,6 +92,7 @@ class BrokerHealth {
   TimeMs now_ = 0;
   TimeMs reached_ms_ = 0;
   bool has_stats_ = false;
+  bool is_last_poll_recent_ = false;
 };
 
 }  // namespace tidemark::inventory

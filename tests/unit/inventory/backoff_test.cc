@@ -111,4 +111,10 @@ TEST_CASE("requests to a broker pause for two polls when several topics start to
   CHECK(poll(inventory, at, topics, none).size() == 6);
 }
 
+TEST_CASE("a long poll interval does not prolong a pause") {
+  inventory::Inventory inventory(options());
+  CHECK(poll(inventory, kStart, abandoned(6), [](const std::string&) { return true; }).size() == 3);
+  CHECK(poll(inventory, kStart + 30 * kMinute, abandoned(6), [](const std::string&) { return false; }).size() == 6);
+}
+
 }  // namespace backoff_test
