@@ -21,7 +21,7 @@ Default stages (together named "default"):
 
 Added by .ci/run and --all:
   sanitizers   unit, replay and daemon tests under AddressSanitizer and UndefinedBehaviorSanitizer
-               + the tests that are slow under them, and ThreadSanitizer
+               + the latter's pointer checks, the tests that are slow under them, and ThreadSanitizer
   lint         clang-format, shellcheck, pyflakes, and clang-tidy's coroutine checks
 
 Added by --all:
@@ -120,7 +120,8 @@ stage_pulsar() {
 }
 
 stage_sanitizers() {
-  check run_sanitized asan address,undefined -k "not ($slow_under_asan)"
+  check run_sanitized asan-quick address,undefined -k "not ($slow_under_asan)"
+  check_if_extended run_sanitized asan address,undefined -k "not ($slow_under_asan)"
   check_if_extended run_slow_under_asan
   check_if_extended run_sanitized tsan thread
 }
