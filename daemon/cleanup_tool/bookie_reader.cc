@@ -1,7 +1,7 @@
 #include "daemon/cleanup_tool/bookie_reader.h"
 
 #include "bookie/admin_api.h"
-#include "detect/rules/disk/disks.h"
+#include "detect/forecast/disks.h"
 #include "inventory/bookies.h"
 
 namespace tidemark::daemon {

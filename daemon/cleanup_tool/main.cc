@@ -158,7 +158,7 @@ class Cleanup {
     auto found = BookieSet::find(context_, settings_.cluster, std::move(*records));
     if (!found) return compacts() || found.error().code() == Errc::kIo ? found.error() : Result<void>{};
     bookies_.emplace(std::move(*found));
-    if (auto disk = cleanup::fullest_disk(bookies_->views()); disk && disk->used_bytes) plan_.disk = disk;
+    if (auto disk = cleanup::fullest_disk(bookies_->views()); disk && disk->size_bytes > 0) plan_.disk = disk;
     return {};
   }
 

@@ -184,7 +184,7 @@ class Demo {
     std::cout << "\n" << report::wrap(headline, width);
     const auto largest = report::largest_first(*evaluation_);
     const auto is_single = [](const results::Group& group) { return group.members.total() == 1; };
-    for (const auto& group : largest | std::views::filter(is_single) | std::views::take(2)) {
+    for (const auto& group : largest | std::views::filter(is_single) | std::views::take(1)) {
       const auto& one = group.worst;
       print(model::name_of(one.state), fmt::format("{} [{}]", results::topic_of(one), one.cursor),
             report::reason_text(one, evaluation_->at_ms));

@@ -4,9 +4,9 @@
 
 #include "daemon/monitor/access_text.h"
 #include "daemon/monitor/cluster_monitor.h"
-#include "detect/reconstruction/reconstruction.h"
-#include "detect/rules/disk/disks.h"
-#include "detect/trend/traffic.h"
+#include "detect/forecast/disk_history.h"
+#include "detect/forecast/disks.h"
+#include "detect/rules/rule_state.h"
 #include "model/names.h"
 
 namespace tidemark::daemon {
@@ -55,10 +55,7 @@ PollDetails::PollDetails(const PollDetails& previous, const PollResult& result, 
   // A chart of disk usage must end at the current usage, where the forecast starts.
   const auto copy = [&](const std::string& name) {
     if (const auto* measured = history.series().find(name)) series[name] = measured->points_with_latest();
-    const auto earlier = history.series().reconstructed(name);
-    reconstructed[name].assign(earlier.begin(), earlier.end());
   };
-  copy(detect::kPublishedToBacklogs);
   copy(detect::kAllDisks);
   for (const auto& bookie : result.snapshot->bookies) {
     for (const auto& [dir, ratio] : detect::all_directories(bookie)) copy(detect::disk_series(bookie.name, dir));

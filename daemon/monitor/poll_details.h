@@ -36,7 +36,6 @@ struct PollDetails {
   std::span<const history::Point> points(std::string_view name) const;
 
   std::map<std::string, std::vector<history::Point>, std::less<>> series;
-  history::PointsByName reconstructed;  // the estimated points that precede each of the `series`
   CursorTrends cursors;
   std::vector<RecentError> errors;  // the most recent first
   std::string access_description;

@@ -1,17 +1,16 @@
 // GET /api/v1/bookies, and the disk trends of the overview.
 
-#include "detect/rules/disk/disks.h"
+#include "detect/forecast/disks.h"
 
 #include <algorithm>
 #include <array>
 
-#include "base/optional_time.h"
 #include "daemon/web/endpoints.h"
 #include "daemon/web/json_values.h"
-#include "detect/reconstruction/reconstruction.h"
+#include "detect/forecast/disk_history.h"
+#include "detect/forecast/forecast.h"
+#include "detect/forecast/forecast_text.h"
 #include "detect/rules/constants.h"
-#include "detect/rules/disk/write_stop.h"
-#include "detect/trend/traffic.h"
 
 namespace tidemark::daemon::web {
 namespace {
@@ -28,19 +27,18 @@ void write_series(JsonWriter& json, std::string_view name, std::span<const histo
   json.end_array();
 }
 
-void write_forecast(JsonWriter& json, const results::Evaluation& evaluation, std::string_view bookie,
-                    std::string_view directory) {
-  const auto forecast = std::ranges::find_if(
-      evaluation.disks, [&](const auto& disk) { return disk.bookie == bookie && disk.dir == directory; });
-  if (forecast == evaluation.disks.end()) return json.member("forecast", nullptr);
+void write_forecast(JsonWriter& json, const PollResult& poll, std::string_view bookie, std::string_view directory) {
+  const auto& evaluation = *poll.evaluation;
+  const auto disk = std::ranges::find_if(evaluation.disks,
+                                         [&](const auto& one) { return one.bookie == bookie && one.dir == directory; });
+  if (disk == evaluation.disks.end() || !disk->is_known()) return json.member("forecast", nullptr);
   json.object("forecast", [&] {
-    json.member("from_ms", forecast->from_ms);
-    json.member("grows", forecast->grows);
-    json.member("ratio_per_day", forecast->per_day);
-    json.member("within_horizon", detect::is_within_horizon(*forecast));
-    json.member("full_earliest_ms", forecast->full_earliest_ms);
-    json.member("full_ms", forecast->full_ms);
-    json.member("full_latest_ms", forecast->full_latest_ms);
+    json.member("ratio_per_day", disk->per_day);
+    json.member("full_ms", disk->full_ms);
+    json.member("severity", model::name_of(disk->severity));
+    json.member("condition", or_null(detect::condition_text(evaluation, disk->scenario)));
+    json.member("summary",
+                detect::outlook_text(*poll.snapshot, evaluation, *disk) + detect::caveats_text(evaluation, *disk));
   });
 }
 
@@ -59,7 +57,6 @@ void write_bookie(JsonWriter& json, const PollResult& poll, const model::BookieV
   json.member("capacity_bytes", bookie.capacity_bytes);
   json.member("live_bytes", bookie.live_bytes);
   json.member("limit_ratio", detect::usage_limit_of(bookie));
-  json.member("writes_stop_ms", detect::write_stop_ms(bookie, poll.evaluation->disks));
   const auto disks = detect::all_directories(bookie);
   json.objects("disks", disks, [&](const auto& disk) {
     const bool index = disk.first.starts_with(model::kIndexDirPrefix);
@@ -67,36 +64,19 @@ void write_bookie(JsonWriter& json, const PollResult& poll, const model::BookieV
     json.member("index", index);
     json.member("usage_ratio", disk.second);
     write_series(json, "history", poll.details->points(detect::disk_series(bookie.name, disk.first)), detect::kMillion);
-    write_series(json, "reconstructed_history",
-                 poll.details->reconstructed.at(detect::disk_series(bookie.name, disk.first)), detect::kMillion);
-    write_forecast(json, *poll.evaluation, bookie.name, disk.first);
+    write_forecast(json, poll, bookie.name, disk.first);
   });
 }
 
-const model::BookieView* first_read_only(const PollResult& poll) {
+// Returns a read-only bookie, or else the one whose disk fills first, or nullptr.
+const model::BookieView* first_full(const PollResult& poll) {
+  const auto* disk = detect::most_urgent_disk(*poll.evaluation);
   const model::BookieView* first = nullptr;
-  std::optional<TimeMs> first_ms;
   for (const auto& bookie : poll.snapshot->bookies) {
     if (bookie.status == detect::kReadOnly) return &bookie;
-    const auto stop_ms = detect::write_stop_ms(bookie, poll.evaluation->disks);
-    if (!stop_ms || is_at_or_before(first_ms, stop_ms)) continue;
-    first = &bookie;
-    first_ms = stop_ms;
+    if (disk != nullptr && disk->full_ms && disk->bookie == bookie.name) first = &bookie;
   }
   return first;
-}
-
-void write_growth(JsonWriter& json, const model::DiskGrowth* growth) {
-  json.object_or_null("disk_growth", growth, [&] {
-    json.member("from_ms", growth->from_ms);
-    json.member("ratio_per_day", growth->per_day);
-    json.member("flat_traffic", growth->flat_traffic);
-    json.member("cause", model::name_of(growth->cause));
-    json.object("bytes_by_cause", [&] {
-      for (std::size_t i = 0; i < model::kGrowthCauses; ++i)
-        json.member(model::name_of(static_cast<model::GrowthCause>(i)), growth->by_cause.at(i));
-    });
-  });
 }
 
 }  // namespace
@@ -104,12 +84,8 @@ void write_growth(JsonWriter& json, const model::DiskGrowth* growth) {
 void write_disk_trends(JsonWriter& json, const PollResult& poll) {
   write_series(json, "disk_usage_ratio", poll.details->points(detect::kAllDisks), detect::kMillion);
   write_series(json, "published_bytes_per_second", poll.details->points(detect::kPublished), 1);
-  const auto& reconstructed = poll.details->reconstructed;
-  write_series(json, "reconstructed_disk_usage_ratio", reconstructed.at(detect::kAllDisks), detect::kMillion);
-  write_series(json, "reconstructed_published_bytes_per_second", reconstructed.at(detect::kPublishedToBacklogs), 1);
-  write_growth(json, poll.evaluation->cluster_growth());
-  const auto* bookie = first_read_only(poll);
-  json.object_or_null("first_read_only", bookie, [&] { write_bookie(json, poll, *bookie); });
+  const auto* bookie = first_full(poll);
+  json.object_or_null("first_full", bookie, [&] { write_bookie(json, poll, *bookie); });
 }
 
 http::ServerResponse get_bookies(const PollResult& poll, Query& query) {

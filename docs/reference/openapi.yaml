@@ -68,7 +68,7 @@ paths:
               schema: {$ref: "#/components/schemas/Overview"}
               example:
                 at_ms: 1767225600000
-                answer: ["Disk 56% full on bookie-0:8000; read-only in about 10 days."]
+                answer: ["Disk 56% full on bookie-0:8000. At the current traffic, read-only in about 10 days."]
                 actions: []
                 pinned_bytes: 912000000000
                 pinned_complete: true
@@ -95,15 +95,7 @@ paths:
                   - {rule: abandoned, severity: warning, count: 41}
                 disk_usage_ratio: [[1767139200000, 0.52], [1767225600000, 0.56]]
                 published_bytes_per_second: [[1767139200000, 1210000], [1767225600000, 1190000]]
-                reconstructed_disk_usage_ratio: [[1767052800000, 0.48]]
-                reconstructed_published_bytes_per_second: [[1767052800000, 900000]]
-                disk_growth:
-                  from_ms: 1766620800000
-                  ratio_per_day: 0.041
-                  flat_traffic: true
-                  cause: pinned
-                  bytes_by_cause: {pinned: 820000000000, garbage: 0, unexplained: 0, lagging: 0, replication: 0, retention_filling: 0, re_replication: 0}
-                first_read_only: &bookie
+                first_full: &bookie
                   name: "bookie-0:8000"
                   reachable: true
                   problem: null
@@ -111,21 +103,17 @@ paths:
                   capacity_bytes: 1000000000000
                   live_bytes: 540000000000
                   limit_ratio: 0.95
-                  writes_stop_ms: 1768050000000
                   disks:
                     - directory: /data/ledgers
                       index: false
                       usage_ratio: 0.56
                       history: [[1767139200000, 0.52], [1767225600000, 0.56]]
-                      reconstructed_history: [[1767052800000, 0.48]]
                       forecast:
-                        from_ms: 1766620800000
-                        grows: true
                         ratio_per_day: 0.041
-                        within_horizon: true
-                        full_earliest_ms: 1767990000000
                         full_ms: 1768050000000
-                        full_latest_ms: 1768120000000
+                        severity: warning
+                        condition: null
+                        summary: At the current traffic, read-only in about 10 days.
                 namespaces:
                   - {name: shop/orders, pinned_bytes: 700000000000, reclaimable_bytes: 640000000000, subscriptions: {abandoned: 41, ok: 12}}
                 owners:
@@ -504,7 +492,7 @@ paths:
                     topic: null
                     subscription: null
                     since_ms: 1766620800000
-                    summary: Disk is 56.0% full and growing 4.10% per day. The bookie becomes read-only at 95%, expected in 9d 13h.
+                    summary: Disk is 56.0% full and growing 4.1% per day. Its limit is 95%. At the current traffic, read-only in about 10 days.
                     evidence: {directory: /data/ledgers, usage_percent: 56.0, full_ms: 1768050000000}
                     remedy: Remove the subscriptions that pin the most storage, reduce retention or add capacity.
                     count: 1
@@ -774,19 +762,8 @@ components:
             properties: {rule: {type: string}, severity: {$ref: "#/components/schemas/Severity"}, count: {type: integer}}
         disk_usage_ratio: {$ref: "#/components/schemas/Series", description: The usage of all ledger disks together.}
         published_bytes_per_second: {$ref: "#/components/schemas/Series"}
-        reconstructed_disk_usage_ratio: {$ref: "#/components/schemas/Series", description: The earlier usage as estimated from ledgers.}
-        reconstructed_published_bytes_per_second: {$ref: "#/components/schemas/Series", description: Covers only the topics of that estimate.}
-        disk_growth:
-          description: Null unless the disks are growing. The bytes include all replicas.
-          type: [object, "null"]
-          properties:
-            from_ms: {type: integer}
-            ratio_per_day: {type: number}
-            flat_traffic: {type: boolean, description: True if the publish rate does not explain the growth.}
-            cause: {enum: [pinned, garbage, unexplained, lagging, replication, retention_filling, re_replication]}
-            bytes_by_cause: {$ref: "#/components/schemas/Counts"}
-        first_read_only:
-          description: A bookie that is read-only, or else the one whose writes are forecast to stop first. Also null while there is not enough history.
+        first_full:
+          description: A bookie that is read-only, or else the one whose disk is forecast to fill first. Null if no disk has a date.
           oneOf: [{$ref: "#/components/schemas/Bookie"}, {type: "null"}]
         namespaces:
           description: Up to 1,000 namespaces, those with the most reclaimable bytes first.
@@ -866,7 +843,6 @@ components:
         capacity_bytes: *integer
         live_bytes: *integer
         limit_ratio: {type: number, description: The usage above which a disk counts as full.}
-        writes_stop_ms: {type: [integer, "null"], description: When the bookie is forecast to become read-only. Null means unknown if a disk has no `forecast`.}
         disks:
           type: array
           items:
@@ -876,18 +852,15 @@ components:
               index: {type: boolean}
               usage_ratio: {type: number}
               history: {$ref: "#/components/schemas/Series"}
-              reconstructed_history: {$ref: "#/components/schemas/Series", description: The earlier usage as estimated from ledgers.}
               forecast:
-                description: Null while the history is too short. It is then unknown whether the disk is filling.
+                description: Null if neither the topics nor the history show whether the disk is filling.
                 type: [object, "null"]
                 properties:
-                  from_ms: {type: integer}
-                  grows: {type: boolean}
                   ratio_per_day: {type: number}
-                  within_horizon: {type: boolean, description: False if `full_ms` is too far ahead to be reliable.}
-                  full_earliest_ms: *integer
-                  full_ms: *integer
-                  full_latest_ms: *integer
+                  full_ms: {type: [integer, "null"], description: When the disk reaches its limit.}
+                  severity: {$ref: "#/components/schemas/Severity"}
+                  condition: {type: [string, "null"], description: "What `full_ms` assumes about young backlogs."}
+                  summary: {type: string}
 
     Subscription:
       description: |
@@ -908,7 +881,7 @@ components:
         plannable: {type: boolean, description: "`tidemark plan` lists the subscription, or a member of the group, by default."}
         growth_bytes_per_day:
           x-optional: true
-          description: What an old backlog adds to the bookies in one copy, estimated from its ledgers. Only `/api/v1/subscriptions` has this field.
+          description: The expected growth of a backlog that is older than a day, in one copy. Only `/api/v1/subscriptions` has this field.
           type: [integer, "null"]
         overlap:
           x-optional: true

@@ -34,7 +34,6 @@ struct Sums {
   bool collected = true;  // garbage collection has run at least once in every directory
   Sum written;
   Sum added;
-  Sum recovered;
   Sum total;
   Sum logs;
   Sum reclaimed;
@@ -58,7 +57,6 @@ constexpr std::array kSummed{
     Summed{"bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES", false, &Sums::live},
     Summed{"bookie_WRITE_BYTES", false, &Sums::written},
     Summed{"bookie_BOOKIE_ADD_ENTRY_count", true, &Sums::added},
-    Summed{"bookie_BOOKIE_RECOVERY_ADD_ENTRY_count", true, &Sums::recovered},
     Summed{"bookie_ENTRY_LOG_SPACE_BYTES", false, &Sums::total},
     Summed{"bookie_ACTIVE_ENTRY_LOG_TOTAL", false, &Sums::logs},
     Summed{"bookie_ACTIVE_ENTRY_LOG_COUNT", false, &Sums::logs},  // metric name before BookKeeper 4.16
@@ -118,7 +116,6 @@ class MetricsDecoder {
     auto& view = metrics_.view;
     if (sums_.collected) view.live_bytes = sums_.live.known();
     view.dir_write_cache_bytes = sums_.write_cache.known();
-    view.recovered_bytes = recovered_bytes();
     view.logs = {sums_.total.known(),   sums_.reclaimed.known(), sums_.collections.known(),  sums_.logs.known(),
                  sums_.written.known(), sums_.added.known(),     sums_.collecting_ms.known()};
     view.read_cache = {sums_.hits.known(), sums_.misses.known(), sums_.fills.known(), sums_.entries.known()};
@@ -175,14 +172,6 @@ class MetricsDecoder {
     constexpr std::size_t kMaxNameLength = 200;
     if (metrics_.invalid_values++ > 0) return;
     metrics_.first_bad = fmt::format("{} is {}", sample.name.substr(0, kMaxNameLength), sample.value);
-  }
-
-  std::optional<std::int64_t> recovered_bytes() const {
-    const auto written = sums_.written.known();
-    if (!written || sums_.added.bad || sums_.recovered.bad) return std::nullopt;
-    const auto recovered = static_cast<double>(sums_.recovered.value.value_or(0));
-    const auto entries = static_cast<double>(sums_.added.value.value_or(0)) + recovered;
-    return entries > 0 ? rounded(static_cast<double>(*written) * recovered / entries) : 0;
   }
 
   Metrics metrics_;

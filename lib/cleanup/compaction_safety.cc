@@ -10,9 +10,8 @@
 #include "base/rounded.h"
 #include "base/units.h"
 #include "cleanup/ledger_disks.h"
+#include "detect/forecast/disks.h"
 #include "detect/rules/bookie/garbage.h"
-#include "detect/rules/disk/disks.h"
-#include "detect/rules/disk/write_stop.h"
 
 namespace tidemark::cleanup {
 namespace {

@@ -9,6 +9,7 @@
 #include "cleanup/plan_groups.h"
 #include "cleanup/risks.h"
 #include "detect/cursor/verdict.h"
+#include "detect/forecast/disks.h"
 #include "detect/naming/name_glob.h"
 #include "formats/text/display_text.h"
 #include "history/cursor/observation.h"
@@ -381,10 +382,7 @@ Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evalu
   plan.created_ms = evaluation.at_ms + snapshot.clock_offset.count();
   plan.cluster = snapshot.defaults.cluster;
   plan.source = options.source;
-  plan.disk = fullest_disk(snapshot.bookies);
-  if (const auto& topics = evaluation.totals().topics;
-      plan.disk && !snapshot.filtered && snapshot.scope.is_whole_cluster())
-    plan.disk->topic_bytes = topics.stored.total() + topics.extra_copies_bytes;
+  plan.disk = fullest_disk(snapshot.bookies, detect::cluster_topic_bytes(snapshot, evaluation));
   plan.include = options.include;
   Planner(snapshot, evaluation, options).fill(plan);
   plan.compaction = ClusterCompaction(snapshot.bookies, plan.frees().disk_bytes);

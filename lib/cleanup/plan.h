@@ -151,7 +151,7 @@ struct Plan {
   TimeMs created_ms = 0;
   std::string cluster;  // the brokers' clusterName; empty if unknown
   PlanSource source;
-  std::optional<FullestDisk> disk;
+  std::optional<results::Disk> disk;
   ClusterCompaction compaction;      // after all removals; parse_plan() does not restore it
   model::ProtectionSet include;      // the protections that the user has waived
   std::vector<PlannedGroup> groups;  // largest first

@@ -238,12 +238,13 @@ settings::Bookies read_bookies(Fields fields) {
   return bookies;
 }
 
-FullestDisk read_disk(Fields fields) {
-  FullestDisk disk;
+results::Disk read_disk(Fields fields) {
+  results::Disk disk;
   disk.bookie = fields.required("bookie", as_text);
   disk.usage = fields.required("usage", as_ratio);
-  disk.used_bytes = fields.optional("cluster_used_bytes", as_count);
-  disk.topic_bytes = fields.optional("cluster_topic_bytes", as_count);
+  disk.size_estimated = fields.has("estimated_bytes_per_disk");
+  const auto bytes = fields.optional(disk.size_estimated ? "estimated_bytes_per_disk" : "bytes_per_disk", as_count);
+  if (bytes > 0) disk.usage_per_old_byte = 1 / static_cast<double>(*bytes);
   fields.finish({});
   return disk;
 }

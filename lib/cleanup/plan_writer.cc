@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/pattern.h"
+#include "base/rounded.h"
 #include "base/units.h"
 #include "cleanup/plan_formats.h"
 #include "cleanup/plan_groups.h"
@@ -134,9 +135,11 @@ std::string yaml_settings(const Plan& plan) {
                           yaml_line("config", source.config), yaml_line("state", source.state),
                           source.bookies.metrics_port, fmt::join(urls, ", "));
   if (const auto& disk = plan.disk) {
-    text += fmt::format(
-        "fullest_disk: {{bookie: {}, usage: {:.4f}, cluster_used_bytes: {}, cluster_topic_bytes: {}}}\n",
-        yaml_string(disk->bookie), disk->usage, yaml_number(disk->used_bytes), yaml_number(disk->topic_bytes));
+    // The bytes are the cluster's topic data, with all copies, that takes up the size of this disk.
+    const auto frees_all =
+        disk->usage_per_old_byte > 0 ? std::optional(rounded(1 / disk->usage_per_old_byte)) : std::nullopt;
+    text += fmt::format("fullest_disk: {{bookie: {}, usage: {:.4f}, {}: {}}}\n", yaml_string(disk->bookie), disk->usage,
+                        disk->size_estimated ? "estimated_bytes_per_disk" : "bytes_per_disk", yaml_number(frees_all));
   }
   return text;
 }

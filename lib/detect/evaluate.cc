@@ -5,15 +5,14 @@
 #include <utility>
 #include <vector>
 
-#include "detect/backfill.h"
-#include "detect/reconstruction/reconstruction.h"
+#include "detect/forecast/disk_history.h"
+#include "detect/forecast/forecast.h"
+#include "detect/forecast/growth.h"
 #include "detect/removed.h"
 #include "detect/row_reuse.h"
 #include "detect/rules/bookie/bookie_status.h"
 #include "detect/rules/bookie/garbage.h"
 #include "detect/rules/bookie/outage.h"
-#include "detect/rules/disk/disks.h"
-#include "detect/rules/disk/stored.h"
 #include "detect/rules/registry.h"
 #include "detect/scope_filter.h"
 #include "detect/storage/cluster_storage.h"
@@ -24,19 +23,10 @@
 namespace tidemark::detect {
 namespace {
 
-// Updates the cluster-wide time series. Returns the disk forecasts.
-std::vector<model::DiskForecast> update_history(const model::Snapshot& snapshot, const Thresholds& thresholds,
-                                                history::History& history) {
+void update_bookie_history(const model::Snapshot& snapshot, history::History& history) {
   if (snapshot.clock_measured) history.adjust_to_clock({snapshot.at_ms, snapshot.clock_offset});
-  auto& store = history.series();
-  observe_disks(snapshot, thresholds, store);
-  observe_bookie_status(snapshot, store);
-  observe_garbage(snapshot, store);
-  // Forecast disk usage before evaluating topics, because it affects the severity of stalled replicators. The forecast
-  // therefore uses the namespace sizes from the previous poll.
-  auto forecasts = forecast_disks(snapshot, store, thresholds);
-  observe_bookies(snapshot, thresholds, store);
-  return forecasts;
+  observe_bookie_status(snapshot, history.series());
+  observe_garbage(snapshot, history.series());
 }
 
 // Evaluates the topics of one poll in name order, and adds them to the evaluation.
@@ -49,11 +39,11 @@ class TopicPass {
         options_(options),
         context_{snapshot, thresholds, history.series(), out},
         walk_(history, snapshot, topics),
-        evaluator_(snapshot, history.series(), patterns, thresholds, out),
+        evaluator_(snapshot, history.series(), patterns, thresholds, growth_, out),
         reuse_(snapshot, options.previous_snapshot, history.options()),
         builder_(out, options.previous, topics.size(), options.max_detail_bytes) {}
 
-  void run() && {
+  results::Growth run() && {
     for (std::size_t i = 0; i < topics_.size(); ++i) {
       topics_.prefetch_after(i);
       const auto name = topics_.name(i);
@@ -63,6 +53,7 @@ class TopicPass {
       if (!comparable || !keep_verdicts(i, *before)) evaluate(i, comparable);
     }
     std::move(builder_).finish(context_.snapshot);
+    return std::move(growth_).finish(context_.snapshot, context_.evaluation, context_.thresholds, context_.store);
   }
 
  private:
@@ -121,49 +112,39 @@ class TopicPass {
   const EvaluateOptions& options_;
   UpdateContext context_;
   history::History::Walk walk_;
+  GrowthSum growth_;
   TopicEvaluator evaluator_;
   RowReuse reuse_;
   results::Builder builder_;
 };
 
-// Stores the results that depend on all topics: which topics were deleted, the rules' state and the storage totals.
-void commit_totals(const model::Snapshot& snapshot, const Thresholds& thresholds, history::History& history,
-                   results::Evaluation& evaluation) {
+void add_deleted_topics(const model::Snapshot& snapshot, history::History& history, results::Evaluation& evaluation) {
   history.for_each_missing(snapshot.at_ms, [&](std::string_view topic, history::Topic& topic_history) {
     if (snapshot.scope.can_confirm_deletion(topic)) mark_removed(topic_history, snapshot.at_ms);
     add_removed(topic, topic_history, snapshot.at_ms, evaluation);
   });
+}
+
+void add_forecast(const model::Snapshot& snapshot, const Thresholds& thresholds, history::History& history,
+                  results::Evaluation& evaluation) {
+  auto& store = history.series();
+  observe_disks(snapshot, evaluation, thresholds, store);
+  if (const auto trends = history.release_backfill().trends) backfill_disks(snapshot, *trends, thresholds, store);
+  forecast_disks(snapshot, thresholds, store, evaluation);
+}
+
+void run_cluster_rules(const model::Snapshot& snapshot, const Thresholds& thresholds, history::History& history,
+                       results::Evaluation& evaluation) {
   for (const auto* rule : all_rules()) {
     if (rule->update != nullptr) rule->update({snapshot, thresholds, history.series(), evaluation});
   }
-  observe_stored(evaluation, thresholds, history.series());
-}
-
-// Extends the time series into the past: first from Prometheus, and before that from ledgers.
-void extend_history(const model::Snapshot& snapshot, const Thresholds& thresholds, history::History& history,
-                    results::Evaluation& evaluation) {
-  auto& store = history.series();
-  const auto backfill = history.release_backfill();
-  if (backfill.trends) backfill_trends({snapshot, thresholds, store, evaluation}, *backfill.trends);
-
-  const ClusterContext context{snapshot, evaluation, history, store, thresholds};
-  Reconstruction past;
-  reconstruct_storage(context, past);
-  const bool affects_disks =
-      backfill.trends || !past.series.empty() || !store.reconstructed(kPublishedToBacklogs).empty();
-  store.set_reconstructed(std::move(past.series));
-  std::ranges::move(past.not_seen, std::back_inserter(evaluation.storage.not_seen));
-  if (affects_disks) evaluation.disks = forecast_disks(snapshot, store, thresholds);
-}
-
-void run_cluster_rules(const ClusterContext& context, results::Evaluation& evaluation) {
   std::vector<model::Finding> findings;
   for (const auto* rule : all_rules()) {
     RuleOutput out{*rule, findings, evaluation};
-    if (rule->check_cluster != nullptr) rule->check_cluster(context, out);
+    if (rule->check_cluster != nullptr)
+      rule->check_cluster({snapshot, evaluation, history, history.series(), thresholds}, out);
   }
-  for (auto& finding : findings) add_history_source(context.store, finding);
-  filter_by_scope(context.snapshot.scope, findings);
+  filter_by_scope(snapshot.scope, findings);
   std::ranges::move(findings, std::back_inserter(evaluation.findings));
 }
 
@@ -185,17 +166,13 @@ results::Evaluation evaluate(const model::Snapshot& snapshot, model::TopicSource
                              const Patterns& patterns, const Thresholds& thresholds, const EvaluateOptions& options) {
   results::Evaluation evaluation;
   evaluation.at_ms = snapshot.at_ms;
-  evaluation.disks = update_history(snapshot, thresholds, history);
-  TopicPass(snapshot, topics, history, patterns, thresholds, options, evaluation).run();
-  commit_totals(snapshot, thresholds, history, evaluation);
+  update_bookie_history(snapshot, history);
+  evaluation.growth = TopicPass(snapshot, topics, history, patterns, thresholds, options, evaluation).run();
+  add_deleted_topics(snapshot, history, evaluation);
   evaluation.outage = find_outage(snapshot, evaluation.storage);
   account_for_disks(snapshot, history.series(), evaluation);
-  extend_history(snapshot, thresholds, history, evaluation);
-  update_filling_state(evaluation.disks, snapshot, thresholds, history.series());
-  run_cluster_rules({snapshot, evaluation, history, history.series(), thresholds}, evaluation);
-  for (const auto* rule : all_rules()) {
-    if (rule->remember != nullptr) rule->remember({snapshot, thresholds, history.series(), evaluation});
-  }
+  add_forecast(snapshot, thresholds, history, evaluation);
+  run_cluster_rules(snapshot, thresholds, history, evaluation);
   sort_by_severity(evaluation.findings);
   return evaluation;
 }

@@ -10,11 +10,11 @@
 #include "base/log.h"
 #include "base/rounded.h"
 #include "detect/cursor/verdict.h"
+#include "detect/forecast/forecast.h"
+#include "detect/forecast/topic_projection.h"
 #include "detect/removed.h"
 #include "detect/retained_findings.h"
-#include "detect/rules/disk/disks.h"
 #include "detect/rules/registry.h"
-#include "detect/storage/backlog_growth.h"
 #include "detect/storage/topic_storage.h"
 #include "detect/topic_totals.h"
 #include "formats/text/escape.h"
@@ -146,14 +146,16 @@ void store_verdict(const CursorContext& c, const model::CursorVerdict& verdict, 
 }  // namespace
 
 TopicEvaluator::TopicEvaluator(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
-                               const Patterns& patterns, const Thresholds& thresholds, results::Evaluation& out)
+                               const Patterns& patterns, const Thresholds& thresholds, GrowthSum& growth,
+                               results::Evaluation& out)
     : snapshot_(snapshot),
       store_(store),
       patterns_(patterns),
       thresholds_(thresholds),
+      growth_(growth),
       out_(out),
       protections_(snapshot) {
-  disk_full_ms_ = first_full_ms(snapshot.bookies, out.disks);
+  disk_full_ms_ = last_warning_ms(store, snapshot);
   trim_.topic.behavior = retention::trim_behavior_of(snapshot.version);
 }
 
@@ -201,14 +203,10 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
   if (slowest_) fill_reclaimable();
   if (topic_->scalable) estimate_reclaimable();
   const bool shadow = !slowest_ && protections_.is_shadow(*topic_);
-  bool has_state_finding = false;
   for (auto& verdict : result_.cursors) {
     verdict.on_shadow_topic = shadow;
-    if (!is_finding(counted_state(verdict))) continue;
-    add_storage_evidence(verdict);
-    has_state_finding = true;
+    if (is_finding(counted_state(verdict))) add_storage_evidence(verdict);
   }
-  if (has_state_finding && slowest_) fill_growth();
   const auto* trim = slowest_ ? &trim_ : nullptr;
   const TopicContext context{snapshot_, *topic_, thresholds_, cursors_, result_.cursors, trim, topic_history, store_};
   // A topic rule is about one managed ledger and its limits, such as a quota. A scalable topic consists of several.
@@ -217,8 +215,10 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
     if (rule->check_topic != nullptr) rule->check_topic(context, output);
   }
   add_retained_findings(context, findings_, out_);
-  result_.totals.topics = totals_of(
-      {snapshot_, *topic_, result_.cursors, slowest_ ? &trim_.topic : nullptr, topic_history.topic_level.last_size});
+  const EvaluatedTopic evaluated{snapshot_, *topic_, result_.cursors, slowest_ ? &trim_.topic : nullptr,
+                                 topic_history.topic_level.last_size};
+  result_.totals.topics = totals_of(evaluated);
+  fill_growth(evaluated);
   fill_storage_owners();
   const auto needs_topic = [&](const Rule* rule) { return rule->needs_topic != nullptr && rule->needs_topic(context); };
   return !findings_.empty() || std::ranges::any_of(result_.cursors, model::is_notable) ||
@@ -377,15 +377,19 @@ void TopicEvaluator::fill_inactive_bytes() {
   for (const auto i : inactive) result_.cursors[trim_.cursor_of[i]].topic_inactive_bytes = together;
 }
 
-void TopicEvaluator::fill_growth() {
-  const auto* slowest = slowest_cursor(result_.cursors);
-  if (slowest == nullptr) return;
-  const auto growth = backlog_growth(snapshot_, *topic_, *trim_.topic.ledgers, *slowest, thresholds_);
-  if (!growth) return;
-  for (auto& verdict : result_.cursors) {
-    const bool is_old = Duration{verdict.backlog_age_ms.value_or(0)} >= thresholds_.disk_min_history;
-    if (&verdict == slowest || (is_old && holds_position(verdict)))
-      verdict.growth_bytes_per_day = std::min(rounded(growth->bytes_per_day), kMaxTopicBytes);
+void TopicEvaluator::fill_growth(const EvaluatedTopic& evaluated) {
+  result_.projection.reset();
+  if (!needs_own_projection(evaluated, result_.totals.topics)) return;
+  result_.projection = project_topic(evaluated, result_.totals.topics, thresholds_);
+  growth_.add(result_);
+  if (!result_.projection) return;
+  for (const auto& backlog : result_.projection->backlogs) {
+    auto& verdict = result_.cursors[backlog.cursor];
+    if (!is_notable(verdict) || backlog.permanence == results::Permanence::kSameDay ||
+        (backlog.permanence == results::Permanence::kLasting && backlog.period_days > 0))
+      continue;
+    const auto bytes = backlog_bytes(backlog, results::Scenario::kYoungContinue, {0, kOutlookDays}) - backlog.bytes;
+    verdict.growth_bytes_per_day = std::min(rounded(bytes / kOutlookDays), kMaxTopicBytes);
   }
 }
 

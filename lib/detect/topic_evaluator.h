@@ -4,18 +4,20 @@
 #include <optional>
 #include <vector>
 
+#include "detect/forecast/growth.h"
 #include "detect/rules/rule.h"
+#include "detect/storage/topic_storage.h"
 #include "retention/protection.h"
 
 namespace tidemark::detect {
 
-// Evaluates the topics of one poll, and adds measurements and deleted cursors to `out`. For each topic, call
-// update_history(), run_rules() and commit() in that order. The constructor arguments must outlive the evaluator. Not
-// thread-safe.
+// Evaluates the topics of one poll, and adds them to `growth`, and measurements and deleted cursors to `out`. For each
+// topic, call update_history(), run_rules() and commit() in that order. The constructor arguments must outlive the
+// evaluator. Not thread-safe.
 class TopicEvaluator {
  public:
   TopicEvaluator(const model::Snapshot& snapshot, const history::TimeSeriesStore& store, const Patterns& patterns,
-                 const Thresholds& thresholds, results::Evaluation& out);
+                 const Thresholds& thresholds, GrowthSum& growth, results::Evaluation& out);
 
   // Step 1: makes `topic` the current topic and updates its history with values derived from its stats.
   void update_history(std::shared_ptr<const model::TopicView> topic, const history::History::OpenTopic& unpacked);
@@ -38,7 +40,7 @@ class TopicEvaluator {
   void fill_protections();
   void fill_reclaimable();
   void fill_inactive_bytes();
-  void fill_growth();
+  void fill_growth(const EvaluatedTopic& evaluated);
   void estimate_reclaimable();
   void fill_storage_owners();
 
@@ -46,6 +48,7 @@ class TopicEvaluator {
   const history::TimeSeriesStore& store_;
   const Patterns& patterns_;
   const Thresholds& thresholds_;
+  GrowthSum& growth_;
   results::Evaluation& out_;
   retention::Protections protections_;
   std::optional<TimeMs> disk_full_ms_;

@@ -12,16 +12,12 @@
 
 namespace tidemark::history {
 
-// Earlier samples for the growth and disk rules. Broker metrics cover only the topics that were loaded at the time.
+// Earlier samples for the disk forecast. Broker metrics cover only the topics that were loaded at the time.
 struct TrendBackfill {
   // Usage in millionths of the disk size, by bookie and then by directory.
   std::map<std::string, PointsByName> disks;
-  // Throughput of the cluster in bytes per second.
-  std::vector<Point> published;
-  std::vector<Point> dispatched;
-  // Logical bytes on bookies by namespace, and the part of them that is not acknowledged.
-  PointsByName stored;
-  PointsByName backlog;
+  std::vector<Point> published;  // the publish rate of the cluster in bytes per second
+  PointsByName stored;           // logical bytes on bookies by namespace
 };
 
 struct Backfill {

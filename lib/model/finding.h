@@ -151,7 +151,7 @@ struct CursorVerdict {
   // an abandoned, unused or idle subscription. See results::TrimOrder.
   OptionalInt64 freed_if_kept_bytes;
   OptionalInt64 freed_by_all_bytes;
-  // How fast an old backlog adds data to the bookies, estimated from its ledgers.
+  // The mean growth in the next ten days of a backlog that is older than a day and has no known schedule.
   OptionalInt64 growth_bytes_per_day;
   // Set if the topic has ledgers in tiered storage. The byte counts above include them.
   SharedOptional<OffloadedBytes> offloaded;
@@ -308,64 +308,6 @@ struct RemovedCursor {
   std::optional<std::int64_t> freed_offloaded_bytes = {};
 };
 
-// The usage trend of one ledger or index directory. Usage values and slopes are fractions of the disk size (0 to 1).
-struct DiskForecast {
-  std::string bookie;
-  std::string dir;
-  double usage = 0;
-  double limit = 0;  // the usage above which the directory counts as full
-  TimeMs from_ms = 0;
-  TimeMs to_ms = 0;
-  bool grows = false;
-  double per_day_low = 0;
-  double per_day = 0;
-  double per_day_high = 0;
-  // Earliest, median and latest forecast of when the disk reaches its usage limit. A time is empty if that forecast
-  // never reaches the limit.
-  std::optional<TimeMs> full_earliest_ms;
-  std::optional<TimeMs> full_ms;
-  std::optional<TimeMs> full_latest_ms;
-  double filling_share = 0;  // fraction of the disk growth that will level off because of retention or TTL
-  // True if the disk is forecast to fill. Stays true for a few days after such a forecast, unless space is freed.
-  bool fills = false;
-  bool reconstructed = false;  // the trend begins with usage that is estimated from ledgers
-  bool provisional = false;    // the trend is too short or too small for an alert
-};
-
-// Disk growth of one bookie or of all bookies, split by cause. Byte counts are physical (all replicas).
-struct DiskGrowth {
-  struct NamespaceGrowth {
-    std::string ns;
-    std::int64_t bytes = 0;
-    GrowthCause cause = GrowthCause::kPinned;  // largest cause of the namespace's growth
-  };
-
-  std::string bookie;  // bookie name; empty for the total of all bookies
-  TimeMs from_ms = 0;
-  TimeMs to_ms = 0;
-  double usage = 0;    // current usage as a fraction of the disk size
-  double rise = 0;     // increase in disk usage between `from_ms` and `to_ms`
-  double per_day = 0;  // increase in disk usage per day
-  std::int64_t bytes = 0;
-  bool estimated = false;  // true if the growth is estimated from topic sizes because the disk size is unknown
-  std::array<std::int64_t, kGrowthCauses> by_cause{};
-  GrowthCause cause = GrowthCause::kUnexplained;  // largest cause of the disk growth
-  // Of the disk growth caused by inactive or stuck cursors, the fraction that is due to idle subscriptions.
-  double idle_share = 0;
-  // Growing namespaces, largest first. Set only for the total of all bookies.
-  std::vector<NamespaceGrowth> namespaces;
-
-  // Publish and dispatch rates at the start and end of the growth period, in bytes per second. They come from a
-  // least-squares fit.
-  double published_start = 0;
-  double published_end = 0;
-  std::optional<double> dispatched_start;
-  std::optional<double> dispatched_end;
-  bool attributed = true;      // false if other instances monitor some topics, whose growth then counts as unexplained
-  bool flat_traffic = false;   // true if the publish rate did not rise enough to explain the disk growth
-  bool reconstructed = false;  // the period begins with usage that is estimated from ledgers
-};
-
 // Ledgers that have no known reference but cannot be proven to be orphans.
 struct UnattributedLedgers {
   std::int64_t count = 0;
@@ -379,12 +321,6 @@ struct UnattributedLedgers {
 struct Measurements {
   // Ledgers that may be orphans. Empty until a ledger scan has completed.
   std::optional<UnattributedLedgers> unattributed_ledgers;
-  std::vector<DiskGrowth> growths;  // growing disks: the cluster total first, then each bookie
-
-  // Returns the growth of all disks by cause, or nullptr if they are not growing or the causes are unknown.
-  const DiskGrowth* cluster_growth() const {
-    return !growths.empty() && growths.front().bookie.empty() && growths.front().attributed ? growths.data() : nullptr;
-  }
 };
 
 }  // namespace tidemark::model

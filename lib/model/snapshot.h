@@ -393,8 +393,6 @@ struct BookieView {
   // Entry log bytes that belong to existing ledgers, as of the last garbage collection.
   std::optional<std::int64_t> live_bytes;
   std::map<std::string, std::int64_t> dir_live_bytes;  // the same by ledger directory (BookKeeper 4.15 and later)
-  // Estimated bytes written by ledger recovery since the bookie started.
-  std::optional<std::int64_t> recovered_bytes;
   std::optional<std::int64_t>
       dir_write_cache_bytes;  // the write cache size of one directory (BookKeeper 4.15 and later)
   EntryLogs logs;

@@ -94,19 +94,6 @@ enum class Connection : std::uint8_t { kIdle, kUnknown, kConnected };
 // Orders states for display: states that are findings first, by severity, then `unknown`, then `ok`.
 bool is_worse(State a, State b);
 
-// Reasons why bookie disk usage grows while the publish rate is constant. The first three need operator action.
-enum class GrowthCause : std::uint8_t {
-  kPinned,            // backlog of inactive or stuck cursors
-  kGarbage,           // deleted ledgers in entry logs that have not been compacted
-  kUnexplained,       // live ledgers that no backlog or retention policy accounts for
-  kLagging,           // backlog of slow consumers
-  kReplication,       // backlog of geo-replication
-  kRetentionFilling,  // acknowledged data kept by a retention policy
-  kReReplication,     // ledgers copied from other bookies
-};
-inline constexpr std::size_t kGrowthCauses = 7;
-const char* name_of(GrowthCause cause);
-
 // The broker mechanism, if any, that discards a subscription's backlog without a consumer.
 enum class Drain : std::uint8_t { kNone, kTtl, kEviction };
 const char* name_of(Drain drain);

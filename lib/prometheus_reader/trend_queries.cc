@@ -113,30 +113,19 @@ std::string per_topic(const ClusterLabels& labels, std::string_view metric) {
 void add_storage_queries(const ClusterLabels& labels, const model::Snapshot& snapshot, Duration window,
                          std::vector<TrendQuery>& queries) {
   const auto offset = snapshot.clock_offset;
-  const auto add_size = [&](const std::string& bytes, history::PointsByName TrendBackfill::* member) {
-    const auto ingest = [&labels, offset, member](const QueryResult& result, TrendBackfill& trends) {
-      for (const auto& series : result)
-        merge_samples(series, 1, offset, (trends.*member)[series.label(labels.namespace_label)]);
-    };
-    queries.push_back(
-        {trend_range(fmt::format("sum by ({}) ({})", labels.namespace_label, bytes), snapshot, window), ingest});
+  // As in results::StoredBytes, sizes exclude tiered storage.
+  const auto stored =
+      fmt::format("sum by ({0}) (({1} - {2} or {1}))", labels.namespace_label,
+                  per_topic(labels, "pulsar_storage_logical_size"), per_topic(labels, "pulsar_storage_offloaded_size"));
+  const auto add_stored = [&labels, offset](const QueryResult& result, TrendBackfill& trends) {
+    for (const auto& series : result)
+      merge_samples(series, 1, offset, trends.stored[series.label(labels.namespace_label)]);
   };
-  const auto add_rate = [&](const char* metric, std::vector<history::Point> TrendBackfill::* member) {
-    const auto ingest = [offset, member](const QueryResult& result, TrendBackfill& trends) {
-      for (const auto& series : result) merge_samples(series, 1, offset, trends.*member);
-    };
-    queries.push_back({trend_range("sum" + per_topic(labels, metric), snapshot, window), ingest});
+  const auto add_published = [offset](const QueryResult& result, TrendBackfill& trends) {
+    for (const auto& series : result) merge_samples(series, 1, offset, trends.published);
   };
-  // As in detect::observe_stored(), sizes exclude tiered storage, and the backlog is capped at the remaining size.
-  const auto stored = fmt::format("({0} - {1} or {0})", per_topic(labels, "pulsar_storage_logical_size"),
-                                  per_topic(labels, "pulsar_storage_offloaded_size"));
-  add_size(stored, &TrendBackfill::stored);
-  add_size(fmt::format("{0} < {1} or {1}", stored, per_topic(labels, "pulsar_storage_backlog_size")),
-           &TrendBackfill::backlog);
-  // Query the publish rate after the sizes. disk_growth_flat_traffic needs the rate to report a finding, and the sizes
-  // to name its cause. In this order, a timeout cannot produce a finding with the wrong cause.
-  add_rate(kPublishedMetric, &TrendBackfill::published);
-  add_rate("pulsar_throughput_out", &TrendBackfill::dispatched);
+  queries.push_back({trend_range(stored, snapshot, window), add_stored});
+  queries.push_back({trend_range("sum" + per_topic(labels, kPublishedMetric), snapshot, window), add_published});
 }
 
 }  // namespace

@@ -1,52 +1,45 @@
 #include "report/answer.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
-#include <chrono>
 
 #include "base/units.h"
-#include "cleanup/disk_estimate.h"
-#include "detect/rules/disk/disks.h"
-#include "detect/rules/disk/write_stop.h"
+#include "detect/forecast/disks.h"
+#include "detect/forecast/forecast.h"
+#include "detect/forecast/forecast_text.h"
 #include "report/disk_space.h"
 
 namespace tidemark::report {
 namespace {
 
-// Such as "3 days", "30 hours" or "45 minutes".
-std::string rough_time(Duration length) {
-  using namespace std::chrono;
-  if (length >= days{2}) return counted(round<days>(length).count(), "day");
-  if (length >= hours{2}) return counted(round<hours>(length).count(), "hour");
-  return counted(round<minutes>(std::max(length, Duration{0})).count(), "minute");
+std::string usage_text(const results::Disk& disk) {
+  return fmt::format("{} {:.0f}% full on {}", detect::is_index(disk) ? "Index disk" : "Disk", 100 * disk.usage,
+                     disk.bookie);
 }
 
-// Continues a sentence about the bookie's disk.
-std::string outlook_of(const model::BookieView& bookie, const results::Evaluation& evaluation) {
-  if (bookie.state() == model::BookieState::kReadOnly) return "; the bookie is read-only.";
-  const auto stop_ms = detect::write_stop_ms(bookie, evaluation.disks);
-  if (!stop_ms) return ". " + detect::outlook_text(bookie, evaluation.disks, evaluation.at_ms);
-  return fmt::format(
-      "; {} in about {}{}.", bookie.when_full.read_only == false ? "shutdown" : "read-only",
-      rough_time(Duration{*stop_ms - evaluation.at_ms}),
-      std::ranges::any_of(evaluation.disks, &model::DiskForecast::reconstructed) ? " (estimated from ledgers)" : "");
-}
-
+// Names the disk that fills first. A read-only bookie comes before it, and any other disk near its limit after it.
 std::string disk_line(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
-  const auto usage = [](const model::BookieView& bookie) {
-    return bookie.reachable ? std::max(detect::usage_of(bookie), detect::index_usage_of(bookie)) : std::nullopt;
-  };
-  const auto fullest = std::ranges::max_element(snapshot.bookies, {}, usage);
-  if (fullest == snapshot.bookies.end()) return "Disk usage is unknown.";
-  if (!usage(*fullest))
+  if (snapshot.bookies.empty()) return "Disk usage is unknown.";
+  if (evaluation.disks.empty())
     return "Disk usage is unknown. If the bookies are running, correct clusters.0.bookies.metrics_port.";
-  auto line =
-      fmt::format("{} {:.0f}% full on {}{}", usage(*fullest) > detect::usage_of(*fullest) ? "Index disk" : "Disk",
-                  100 * *usage(*fullest), fullest->name, outlook_of(*fullest, evaluation));
-  if (snapshot.filtered && std::ranges::any_of(evaluation.disks, &model::DiskForecast::reconstructed))
-    line += " This counts only the selected topics, so the disk may fill sooner.";
-  return line;
+  const auto is_read_only = [&](const results::Disk& disk) {
+    const auto bookie = std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name);
+    return bookie->state() == model::BookieState::kReadOnly;
+  };
+  const auto& fullest = *std::ranges::max_element(evaluation.disks, {}, &results::Disk::usage);
+  const auto& first = *detect::most_urgent_disk(evaluation);
+  const bool has_date = detect::has_near_date(first, evaluation.at_ms);
+  std::vector<std::string> sentences;
+  if (is_read_only(fullest)) sentences.push_back(usage_text(fullest) + "; the bookie is read-only.");
+  if (!is_read_only(fullest) || (has_date && !is_read_only(first))) {
+    sentences.push_back(fmt::format("{}. {}{}", usage_text(first), detect::outlook_text(snapshot, evaluation, first),
+                                    detect::caveats_text(evaluation, first)));
+  }
+  if (!is_read_only(fullest) && fullest.usage >= std::max(fullest.limit - detect::kNearLimit, first.usage + 0.01))
+    sentences.push_back(usage_text(fullest) + ".");
+  return fmt::to_string(fmt::join(sentences, " "));
 }
 
 // Returns the disk bytes that removing all abandoned, unused and idle subscriptions frees.
@@ -62,15 +55,21 @@ std::int64_t consumerless_bytes(const results::Evaluation& evaluation) {
   return bytes;
 }
 
-std::string outcome_of_freeing(const model::Snapshot& snapshot, std::int64_t bytes) {
-  const auto disk = cleanup::fullest_disk(snapshot.bookies).value_or(cleanup::FullestDisk{});
-  const auto usage = disk.usage_without(bytes).value_or(disk.usage);
-  if (disk.usage - usage < 0.01) return "free about " + format_bytes(bytes);
-  return fmt::format("leave the disk about {:.0f}% full", 100 * usage);
+// Describes the fullest ledger disk after `bytes` are freed.
+std::string outcome_of_freeing(const results::Evaluation& evaluation, std::int64_t bytes) {
+  double before = 0;
+  double after = 0;
+  for (const auto& disk : evaluation.disks) {
+    if (detect::is_index(disk)) continue;
+    const auto usage = disk.size_estimated ? std::nullopt : detect::usage_without(disk, static_cast<double>(bytes));
+    before = std::max(before, disk.usage);
+    after = std::max(after, usage.value_or(disk.usage));
+  }
+  if (before - after < 0.01) return "free about " + format_bytes(bytes);
+  return fmt::format("leave the disk about {:.0f}% full", 100 * after);
 }
 
-void add_cause_lines(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
-                     std::vector<std::string>& lines) {
+void add_cause_lines(const results::Evaluation& evaluation, std::vector<std::string>& lines) {
   const auto shares = disk_shares(evaluation);
   if (shares.empty()) return;
   const auto& largest = shares.front();
@@ -83,16 +82,16 @@ void add_cause_lines(const model::Snapshot& snapshot, const results::Evaluation&
                               evaluation.storage.disks ? "used space" : "known data", main.description));
   const bool all_collect = std::ranges::count(evaluation.findings, "collector_stopped", &model::Finding::cause) == 0;
   if (main.name == "deleted" && all_collect) {
-    lines.push_back(fmt::format("A compaction would {}.", outcome_of_freeing(snapshot, main.bytes)));
+    lines.push_back(fmt::format("A compaction would {}.", outcome_of_freeing(evaluation, main.bytes)));
   } else if (main.name == "unreferenced" &&
              std::ranges::count(evaluation.findings, "uncollected", &model::Finding::cause) > 0) {
     lines.push_back(
-        fmt::format("If it was just deleted, a compaction would {}.", outcome_of_freeing(snapshot, main.bytes)));
+        fmt::format("If it was just deleted, a compaction would {}.", outcome_of_freeing(evaluation, main.bytes)));
   } else if (!is_minor(removable.bytes, evaluation.storage.stored.total())) {
     const auto* all = evaluation.coverage.unknown > 0 ? "the known subscriptions without a consumer"
                                                       : "all subscriptions without a consumer";
     lines.push_back(fmt::format("Removing {} would {}. Some may still be needed.", leaks_lead ? "them all" : all,
-                                outcome_of_freeing(snapshot, removable.bytes)));
+                                outcome_of_freeing(evaluation, removable.bytes)));
   }
 }
 
@@ -105,7 +104,7 @@ std::vector<std::string> answer_lines(const model::Snapshot& snapshot, const res
     lines.push_back(
         fmt::format("A backlog quota blocks the producers of {}.", counted(blocked, "topic", "topics or partitions")));
   lines.push_back(disk_line(snapshot, evaluation));
-  add_cause_lines(snapshot, evaluation, lines);
+  add_cause_lines(evaluation, lines);
   if (evaluation.is_mostly_unknown() && !evaluation.outage)
     lines.emplace_back("The reclaimable space is unknown for most topics.");
   return lines;

@@ -6,8 +6,8 @@
 #include <numeric>
 
 #include "base/rounded.h"
-#include "cleanup/disk_estimate.h"
-#include "detect/rules/disk/disks.h"
+#include "detect/forecast/disks.h"
+#include "detect/forecast/forecast.h"
 
 namespace tidemark::report {
 
@@ -58,17 +58,17 @@ std::string share_text(std::int64_t bytes, std::int64_t total) {
   return percent < 1 ? "<1%" : fmt::format("{:.0f}%", percent);
 }
 
-bool is_disk_at_risk(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+bool is_disk_at_risk(const results::Evaluation& evaluation) {
   constexpr double kMargin = 0.15;
-  return std::ranges::any_of(snapshot.bookies, [&](const model::BookieView& bookie) {
-    const auto* forecast = detect::forecast_of(bookie, evaluation.disks);
-    const bool fills = forecast != nullptr && !detect::is_index(*forecast);
-    return fills || detect::usage_of(bookie) >= detect::usage_limit_of(bookie) - kMargin;
+  return std::ranges::any_of(evaluation.disks, [&](const results::DiskForecast& disk) {
+    const bool fills = disk.severity > model::Severity::kInfo || (disk.scenario == results::Scenario::kJobsReturn &&
+                                                                  detect::has_near_date(disk, evaluation.at_ms));
+    return !detect::is_index(disk) && (fills || disk.usage >= disk.limit - kMargin);
   });
 }
 
-bool disks_have_room(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
-  return cleanup::fullest_disk(snapshot.bookies) && !is_disk_at_risk(snapshot, evaluation);
+bool disks_have_room(const results::Evaluation& evaluation) {
+  return !evaluation.disks.empty() && !is_disk_at_risk(evaluation);
 }
 
 }  // namespace tidemark::report

@@ -7,7 +7,6 @@
 #include <string_view>
 #include <vector>
 
-#include "model/snapshot.h"
 #include "results/evaluation.h"
 
 namespace tidemark::report {
@@ -36,9 +35,10 @@ std::int64_t total_of(std::span<const DiskShare> shares);
 // Such as "82%" or "<1%". `total` must be positive.
 std::string share_text(std::int64_t bytes, std::int64_t total);
 
-// True if a ledger disk is forecast to fill, or is within 15 percentage points of its limit.
-bool is_disk_at_risk(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
+// True if a ledger disk has a warning or an unconditional date within 30 days, or is within 15 percentage points of its
+// limit.
+bool is_disk_at_risk(const results::Evaluation& evaluation);
 // True if the usage of a ledger disk is known, and none is at risk.
-bool disks_have_room(const model::Snapshot& snapshot, const results::Evaluation& evaluation);
+bool disks_have_room(const results::Evaluation& evaluation);
 
 }  // namespace tidemark::report

@@ -20,7 +20,8 @@ constexpr std::size_t kBytesPerFinding = sizeof(model::Finding) + 1300;
 std::size_t memory_of(const model::TopicView& topic) {
   auto bytes = sizeof(Topic) + sizeof topic + 4 * topic.name.size() + topic.ledgers.list().size() * kBytesPerLedger;
   for (const auto& cursor : topic.cursors) {
-    bytes += sizeof cursor + kBytesPerVerdict + 4 * cursor.name.size() + cursor.acked.size() * sizeof(model::AckRange) +
+    bytes += sizeof cursor + sizeof(BacklogProjection) + kBytesPerVerdict + 4 * cursor.name.size() +
+             cursor.acked.size() * sizeof(model::AckRange) +
              topic.name.size() / 256 * 1024;  // A cursor's finding repeats the topic's name.
     for (const auto& consumer : cursor.consumer_list)
       bytes += sizeof consumer + consumer.name.size() + consumer.address.size();

@@ -17,6 +17,7 @@
 
 #include "base/result.h"
 #include "model/finding.h"
+#include "results/forecast.h"
 #include "results/subscription.h"
 #include "results/totals.h"
 
@@ -42,6 +43,8 @@ struct Topic {
   std::vector<model::CursorVerdict> cursors;  // sorted by name, like `view->cursors`
   // Only the topics in Evaluation::detailed_topics() have a view, and only their verdicts have `evidence`.
   std::shared_ptr<const model::TopicView> view;
+  // Set only for a detailed topic that has dated ledgers or a growing backlog, and a known publish rate.
+  std::optional<TopicProjection> projection = {};
 };
 using TopicPtr = std::shared_ptr<const Topic>;
 
@@ -102,9 +105,10 @@ class Evaluation : public model::Measurements {
   std::vector<model::RemovedCursor> removed;  // cursors deleted within the last day
   model::Coverage coverage;
   std::map<std::string, model::Coverage> coverage_by_namespace;
-  std::vector<model::DiskForecast> disks;  // sorted by bookie and then by directory
-  std::size_t reused_topics = 0;           // unchanged topics that were not evaluated again
-  std::size_t traffic_topics = 0;          // topics for which only the traffic was updated
+  Growth growth;
+  std::vector<DiskForecast> disks;  // those whose usage is known, sorted by bookie and then by directory
+  std::size_t reused_topics = 0;    // unchanged topics that were not evaluated again
+  std::size_t traffic_topics = 0;   // topics for which only the traffic was updated
 
  private:
   friend class Builder;

@@ -124,7 +124,7 @@ Result<void> validate(const Settings& settings, const ValidationErrors& before) 
     validator.reject({"detect.disk_min_history", "detect.disk_window"},
                      "detect.disk_min_history: must not exceed 'detect.disk_window'");
   }
-  // Estimating a bookie's disk growth needs 8 stored usage samples, which span about 1/20 of detect.disk_window.
+  // Measuring a disk's growth needs a few stored samples in each third of the period. This gives about ten in all.
   const auto minimum = settings.detect.disk_window / 20;
   if (settings.detect.disk_min_history < minimum) {
     validator.reject({"detect.disk_min_history", "detect.disk_window"},

@@ -9,6 +9,7 @@ import pytest
 from e2e.aged.cluster import aged_cluster
 from e2e.aged.history import INVOICES, MONTHLY_JOB, NEEDED, OLD_LEAKS, TOPICS
 from e2e.infra.client import Admin, Clients, receive
+from support.headline import headline_of
 from support.program import CLEANUP_BINARY, options, run
 
 pytestmark = [pytest.mark.cluster, pytest.mark.single_version]
@@ -66,7 +67,7 @@ def test_three_commands_recover_the_disks(version, tmp_path):
         assert scan.code < 2, scan
         lines = scan.out.splitlines()
         assert len(lines) <= 30 and max(map(len, lines)) <= 100
-        assert "read-only in about" in lines[0] and "1. Plan the removal" in scan.out
+        assert "read-only in about" in headline_of(scan.out) and "1. Plan the removal" in scan.out
         assert sum(line.startswith("suspect") for line in lines) == run("scan", *target, "--all").out.count("(suspect)")
 
         findings = {finding["rule"]: finding for finding in run("scan", *target, "--format", "json").json()["findings"]}

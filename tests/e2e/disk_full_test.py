@@ -125,9 +125,9 @@ def filled(cluster):
             daemon.wait_ready()
             bookie_log, cluster_log = FindingLog(daemon, cluster.bookies[0].url.removeprefix("http://")), FindingLog(daemon, cluster.brokers[0].cluster)
             check_growth(bookie_log, cluster_log)
-            check_forecast(daemon, bookie_log)
+            check_forecast(daemon, bookie_log, cluster_log)
             cluster_log.wait_for("writable_bookies_low", 60)
-            check_attribution(cluster_log)
+            check_attribution(daemon)
             assert bookie_log.states == ["abandoned"]
             check_removal(daemon, cluster_log, admin)
             yield daemon, bookie_log
@@ -154,30 +154,31 @@ def test_full_bookie_recovers_with_forced_garbage_collection(version):
         assert "reclaim_stuck" not in bookie_log.first
 
 
-def check_forecast(daemon, bookie_log):
+def check_forecast(daemon, bookie_log, cluster_log):
     forecast = bookie_log.wait_for("disk_full_forecast", 120, lambda evidence: "full_ms" in evidence)
     evidence = forecast["evidence"]
     assert bookie_log.poll() and "bookie_read_only" not in bookie_log.first
-    assert evidence["full_earliest_ms"] <= evidence["full_ms"] <= evidence["full_latest_ms"]
-    assert "left-behind" in (evidence.get("worst_group") or "")
+    assert evidence.get("fastest_backlog") == SUBSCRIPTION
     bookie_log.wait_for("bookie_read_only", 180)
-    order = sorted(EXPECTED, key=lambda rule: (bookie_log.first[rule], EXPECTED.index(rule)))  # two rules can first fire in the same poll
+    first = bookie_log.first | cluster_log.first
+    order = sorted(EXPECTED, key=lambda rule: (first[rule], EXPECTED.index(rule)))  # two rules can first fire in the same poll
     assert order == EXPECTED
     assert usage(daemon, bookie_log.subject) > 0.85, usage(daemon, bookie_log.subject)
     bookie_log.wait_resolved("disk_full_forecast", 30)
 
 
 def check_growth(bookie_log, cluster_log):
-    bookie_log.wait_for("disk_growth_flat_traffic", 120)
     # Topic sizes lag by a few seconds, so the cause can be identified later than the growth.
-    growth = cluster_log.wait_for("disk_growth_flat_traffic", 120, lambda evidence: evidence["cause"] == "pinned")["evidence"]
-    assert growth["pinned_percent"] > 50, growth
-    assert NAMESPACE in growth["namespaces"]
+    growth = cluster_log.wait_for("disk_growth_flat_traffic", 120, lambda evidence: bookie_log.poll() and evidence["cause"] == "pinned")
+    assert growth["evidence"]["pinned_percent_per_day"] > growth["evidence"].get("unexplained_percent_per_day", 0), growth
+    assert f"'{SUBSCRIPTION}' in {NAMESPACE}" in growth["summary"]
 
 
-def check_attribution(cluster_log):
-    """The growth attributed to topics must converge to within 10% of the measured disk growth."""
-    cluster_log.wait_for("disk_growth_flat_traffic", 60, lambda evidence: 90 <= evidence["attributed_percent"] <= 110)
+def check_attribution(daemon):
+    """The growth attributed to the leak must converge to within 10% of the published bytes, with both copies."""
+    def pinned():
+        return daemon.total("tidemark_disk_growth_bytes_per_second", cause="pinned")
+    wait_until(lambda: 0.9 <= pinned() / (2 * RATE * MESSAGE) <= 1.1, lambda: f"the leak's growth is known; got {pinned()}", 60)
 
 
 def check_removal(daemon, cluster_log, admin):

@@ -68,7 +68,7 @@ def test_overview_leads_to_a_plan_for_the_largest_leak(browser, demo):
     browser.open(demo)
     overview = api(demo, "overview")
     assert size_in(browser.wait_text(".stat", "Reclaimable")) == pytest.approx(overview["reclaimable_bytes"] + overview["storage"]["idle_reclaimable_bytes"], rel=0.02)
-    assert re.search(r"in \d+d", browser.wait_text(".stat", "First bookie read-only"))
+    assert re.search(r"in \d+d", browser.wait_text(".stat", "First disk full"))
     assert {"Forecast", "All ledger disks", "Publish rate (right axis)"} <= set(browser.texts(".legend > span"))
     assert browser.texts(".answer h2") == overview["answer"][:1]
     assert "Plan the removal of 'dashboard-trial'" in browser.wait_text(".answer li", "tidemark plan")

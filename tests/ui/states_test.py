@@ -66,13 +66,13 @@ def test_names_with_html_are_shown_as_text(browser, broker, show):
     shows_both("dialog")
 
 
-def test_the_first_poll_draws_the_reconstructed_weeks(browser, broker, show):
+def test_the_first_poll_draws_the_forecast(browser, broker, show):
     broker.topics = [AgedTopic("orders", Subscription("debug", backlog=200, idle_days=20))]
     with Bookie(85) as bookie:
         show(broker.url, url_settings=f"    bookies: {{urls: ['{bookie.url}']}}")
-        browser.wait_text(".legend", "Estimated from ledgers")
+        browser.wait_text(".legend", "Forecast")
         browser.wait_text("td", "2.0 GB")
-        assert browser.run("return Object.values(Chart.instances).at(-1).scales.x.min") / 1000 < time.time() - 13 * DAY
+        assert browser.run("return Object.values(Chart.instances).at(-1).scales.x.max") / 1000 > time.time() + 2 * DAY
 
 
 def test_long_names_wrap_only_at_separators(browser, broker, show):

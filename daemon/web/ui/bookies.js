@@ -1,6 +1,6 @@
 // The bookies with their disks, and the usage and forecast of the selected bookie.
 import { answerCard } from "./answer.js";
-import { forecastSeries, limitSeries, reconstructedSeries, timeChart, USAGE_AXIS } from "./charts.js";
+import { forecastSeries, limitSeries, timeChart, USAGE_AXIS } from "./charts.js";
 import { badge, card, empty, heading, meter, muted, name, notice, table } from "./components.js";
 import { el } from "./dom.js";
 import { findingList } from "./findings.js";
@@ -8,24 +8,24 @@ import * as format from "./format.js";
 import { href } from "./route.js";
 
 const isStopped = (bookie) => bookie.status != null && bookie.status !== "writable";
-const stopTime = (bookie) => (isStopped(bookie) ? 0 : (bookie.writes_stop_ms ?? Number.MAX_VALUE));
 const highestUsage = (bookie) => Math.max(0, ...bookie.disks.map((disk) => disk.usage_ratio));
-const fullTime = (disk) => (disk.forecast?.within_horizon && disk.forecast.full_ms) || Number.MAX_VALUE;
+const fullTime = (disk) => disk.forecast?.full_ms ?? Number.MAX_VALUE;
+const stopTime = (bookie) => (isStopped(bookie) ? 0 : Math.min(Number.MAX_VALUE, ...bookie.disks.map(fullTime)));
 
 /** Returns the disk that is forecast to fill first, or else the fullest one. Undefined if the bookie has no known disk. */
 export const diskToWatch = (bookie) =>
   bookie.disks.toSorted((a, b) => fullTime(a) - fullTime(b) || b.usage_ratio - a.usage_ratio)[0];
 
-export function readOnlyIn(bookie, nowMs) {
-  if (bookie.status === "read_only" || (bookie.writes_stop_ms <= nowMs && bookie.writes_stop_ms != null)) return "Now";
-  if (bookie.writes_stop_ms == null && bookie.disks.some((disk) => !disk.forecast)) return "Unknown";
-  return format.duration(bookie.writes_stop_ms && bookie.writes_stop_ms - nowMs);
+export function fullIn(bookie, nowMs) {
+  const forecast = diskToWatch(bookie)?.forecast;
+  if (bookie.status === "read_only" || (forecast?.full_ms && forecast.full_ms <= nowMs)) return "Now";
+  return forecast ? format.duration(forecast.full_ms && forecast.full_ms - nowMs) : "Unknown";
 }
 
-/** Uses the same thresholds as the Grafana dashboards. */
-export function urgencyTone(bookie, nowMs) {
-  const days = (stopTime(bookie) - nowMs) / format.DAY_MS;
-  return days < 1 ? "critical" : days < 14 ? "warning" : "";
+/** Returns the severity that the daemon has given to the bookie's dates, or "" if none is a warning. */
+export function urgencyTone(bookie) {
+  const severities = bookie.disks.map((disk) => disk.forecast?.severity);
+  return isStopped(bookie) || severities.includes("critical") ? "critical" : severities.includes("warning") ? "warning" : "";
 }
 
 const statusBadges = (bookie) =>
@@ -39,19 +39,12 @@ const statusBadges = (bookie) =>
 function forecastText({ forecast, usage_ratio: usage }, bookie) {
   if (usage >= bookie.limit_ratio) return el("strong", "Reached");
   if (!forecast) return muted("Not enough history");
-  if (!forecast.grows) return muted("Not growing");
-  if (!forecast.full_ms) return muted("Levels off");
-  if (!forecast.within_horizon) return [format.time(forecast.full_ms), muted(" (uncertain)")];
-  return [
-    format.time(forecast.full_ms),
-    forecast.full_earliest_ms &&
-      forecast.full_latest_ms &&
-      muted(` (${format.day(forecast.full_earliest_ms)} to ${format.day(forecast.full_latest_ms)})`),
-  ];
+  if (!forecast.full_ms) return el("span", { title: forecast.summary }, muted("No date"));
+  return [format.time(forecast.full_ms), forecast.condition && el("div", muted(forecast.condition))];
 }
 
 function bookieTable(bookies, shown, findingsOf, nowMs) {
-  const isFilling = (bookie) => findingsOf(bookie).some((finding) => finding.rule === "disk_full_forecast");
+  const isFilling = (bookie) => findingsOf(bookie).some((finding) => finding.rule === "disk_full_forecast" && finding.severity !== "info");
   const perDisk = (cell) => (bookie) => bookie.disks.map((disk) => el("div", cell(disk, bookie)));
   return table(
     "Bookies",
@@ -63,7 +56,7 @@ function bookieTable(bookies, shown, findingsOf, nowMs) {
       },
       { title: "Status", cell: statusBadges },
       { title: "Findings", kind: "number", cell: (bookie) => findingsOf(bookie).length },
-      { title: "Read-only in", kind: "number.strong", cell: (bookie) => readOnlyIn(bookie, nowMs) },
+      { title: "Full in", kind: "number.strong", cell: (bookie) => fullIn(bookie, nowMs) },
       { title: "Capacity", kind: "number", cell: (bookie) => format.bytes(bookie.capacity_bytes) },
       {
         title: "Directory",
@@ -75,13 +68,13 @@ function bookieTable(bookies, shown, findingsOf, nowMs) {
         kind: "number",
         cell: perDisk((disk, bookie) => [
           format.percent(disk.usage_ratio),
-          meter(disk.usage_ratio, urgencyTone(bookie, nowMs) || (isFilling(bookie) ? "warning" : "info")),
+          meter(disk.usage_ratio, urgencyTone(bookie) || (isFilling(bookie) ? "warning" : "info")),
         ]),
       },
       {
         title: "Growth per day",
         kind: "number",
-        cell: perDisk(({ forecast }) => (forecast?.grows ? format.percent(forecast.ratio_per_day, 2) : format.UNKNOWN)),
+        cell: perDisk(({ forecast }) => (forecast?.ratio_per_day > 0 ? format.percent(forecast.ratio_per_day, 2) : format.UNKNOWN)),
       },
       { title: "Reaches usage limit", kind: "nowrap", cell: perDisk(forecastText) },
     ],
@@ -91,12 +84,11 @@ function bookieTable(bookies, shown, findingsOf, nowMs) {
 }
 
 function usageChart(bookie, nowMs) {
-  if (!bookie.disks.some((disk) => disk.history.length + disk.reconstructed_history.length > 1))
+  if (!bookie.disks.some((disk) => disk.history.length > 1 || disk.forecast?.full_ms))
     return empty("No history yet", bookie.problem ?? "The chart fills in while Tidemark runs.");
   const watched = diskToWatch(bookie);
   const series = [
     { label: watched.directory, tone: "warning", points: watched.history, fill: "origin" },
-    reconstructedSeries(watched.reconstructed_history, watched.history, "warning"),
     ...forecastSeries(watched, bookie.limit_ratio, nowMs),
     ...bookie.disks
       .filter((disk) => disk !== watched)
@@ -152,7 +144,7 @@ export async function bookiesPage({ api, params }) {
     params.bookie &&
       params.bookie !== shown.name &&
       notice("warning", el("span", "Bookie ", name(params.bookie), " is not monitored by this instance.")),
-    urgencyTone(shown, nowMs) && answerCard(overview),
+    urgencyTone(shown) && answerCard(overview),
     card(
       ["Disk usage of ", name(shown.name)],
       statusBadges(shown),

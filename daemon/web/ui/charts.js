@@ -38,7 +38,7 @@ function dataset({ label, tone, points, axis = "y", dashed, thin, fill = false, 
     borderColor: color(tone),
     backgroundColor: color(tone, 0.12),
     pointBackgroundColor: color(tone),
-    borderWidth: guide === "band" ? 0 : guide || thin ? 1 : 2,
+    borderWidth: guide || thin ? 1 : 2,
     borderDash: dashed ? [5, 4] : [],
     pointRadius: points.length === 1 ? 3 : 0,
     pointHoverRadius: guide ? 0 : 4,
@@ -48,7 +48,7 @@ function dataset({ label, tone, points, axis = "y", dashed, thin, fill = false, 
 /**
  * Returns a chart with its legend. `description` is read by screen readers.
  * A series has a `label`, a `tone` and `points` of [Unix ms, value, optional tooltip text]. It may set `axis: "right"`, `dashed`,
- * `thin`, Chart.js's `fill`, and `guide: "line" | "band"` to have no tooltip. `axes.y` and `axes.right` have a `format` function and
+ * `thin`, Chart.js's `fill`, and `guide` to have no tooltip. `axes.y` and `axes.right` have a `format` function and
  * any options of a Chart.js scale.
  */
 export function timeChart(description, series, axes) {
@@ -114,39 +114,20 @@ export function destroyDetachedCharts() {
   }
 }
 
-/** Returns the series that extend a disk's usage to its limit: the expected course and its range. */
+/** Returns the series that extends a disk's usage to its limit, unless that is more than a month away. */
 export function forecastSeries(disk, limitRatio, nowMs) {
-  const { forecast, usage_ratio: usage } = disk;
-  if (!forecast?.grows || !forecast.within_horizon || !(forecast.full_ms > nowMs)) return [];
-  const { full_ms: expected, full_earliest_ms: earliest, full_latest_ms: latest } = forecast;
-  const usageAt = (ms, fullMs) => usage + (limitRatio - usage) * Math.min((ms - nowMs) / (fullMs - nowMs), 1);
-  const course = (fullMs, times) => times.map((ms) => [ms, usageAt(ms, fullMs)]);
-  const steps = Array.from({ length: 25 }, (_, i) => nowMs + ((expected - nowMs) * i) / 24);
-  const series = [{ label: "Forecast", tone: "warning", dashed: true, points: course(expected, steps) }];
-  if (!(earliest > nowMs && latest)) return series;
-  const times = [nowMs, earliest, Math.min(latest, 2 * expected - nowMs)]; // A distant upper bound would squeeze the history.
-  return [
-    ...series,
-    { tone: "warning", guide: "band", points: course(earliest, times), fill: "+1" },
-    { tone: "warning", guide: "band", points: course(latest, times) },
-  ];
+  const leftMs = disk.forecast?.full_ms - nowMs;
+  if (!(leftMs > 0 && leftMs <= 30 * format.DAY_MS)) return [];
+  const usage = disk.usage_ratio;
+  const points = Array.from({ length: 25 }, (_, i) => [nowMs + (leftMs * i) / 24, usage + ((limitRatio - usage) * i) / 24]);
+  return [{ label: "Forecast", tone: "warning", dashed: true, points }];
 }
-
-/** Returns the series of estimated usage, joined to the first `measured` point. */
-export const reconstructedSeries = (points, measured, tone) => ({
-  label: "Estimated from ledgers",
-  tone,
-  thin: true,
-  dashed: true,
-  fill: "origin",
-  points: points.length ? [...points, ...measured.slice(0, 1)] : [],
-});
 
 /** Returns a horizontal line at a bookie's usage limit that spans the given series. */
 export function limitSeries(limitRatio, series) {
   const times = series.flatMap((line) => line.points.map(([ms]) => ms));
   const points = [Math.min(...times), Math.max(...times)].map((ms) => [ms, limitRatio]);
-  return { label: `Limit (${format.percent(limitRatio)})`, tone: "critical", dashed: true, guide: "line", points };
+  return { label: `Limit (${format.percent(limitRatio)})`, tone: "critical", dashed: true, guide: true, points };
 }
 
 export const USAGE_AXIS = { format: format.percent, max: 1 };

@@ -1,38 +1,41 @@
 #pragma once
-// Measures how fast a time series grows. Points are sorted by time. All functions are pure.
+// Estimates rates from samples that are sorted by time. All functions are pure.
 
-#include <algorithm>
 #include <array>
-#include <iterator>
 #include <optional>
 #include <span>
 
 #include "base/time.h"
-#include "detect/rules/constants.h"
 #include "history/series/series.h"
 
 namespace tidemark::detect {
 
-// Returns the value at the time `at` by linear interpolation, or that of the nearest point if `at` is outside their
-// range. `points` must not be empty.
-inline double interpolate(std::span<const history::Point> points, TimeMs at) {
-  const auto after = std::ranges::upper_bound(points, at, {}, &history::Point::at);
-  if (after == points.begin()) return static_cast<double>(after->value);
-  const auto before = std::prev(after);
-  if (after == points.end()) return static_cast<double>(before->value);
-  const auto share = static_cast<double>(at - before->at) / static_cast<double>(after->at - before->at);
-  return static_cast<double>(before->value) + share * static_cast<double>(after->value - before->value);
-}
+inline double in_days(Duration length) { return static_cast<double>(length.count()) / 86'400'000; }
 
-// Returns the median of the changes per day in the three thirds of the last `length`, so that a single step is not
-// growth. Returns nullopt if the points cover less than `length`.
-inline std::optional<double> median_rate(std::span<const history::Point> points, Duration length) {
-  if (points.empty() || Duration{points.back().at - points.front().at} < length) return std::nullopt;
-  const auto third_ms = length.count() / 3;
-  const auto before_end = [&](int thirds) { return interpolate(points, points.back().at - thirds * third_ms); };
-  std::array changes{before_end(0) - before_end(1), before_end(1) - before_end(2), before_end(2) - before_end(3)};
-  std::ranges::sort(changes);
-  return changes[1] * kDayMs / static_cast<double>(third_ms);
-}
+// Interpolates linearly between `points`, which must not be empty. The value is constant outside of them.
+double value_at(std::span<const history::Point> points, TimeMs at);
+
+// Returns the change per day in each third of the last `length` before the last point, or nullopt if the points cover
+// less than `length`.
+std::optional<std::array<double, 3>> rates_by_third(std::span<const history::Point> points, Duration length);
+
+// Returns the median of rates_by_third(), so that a single step is not taken for growth.
+std::optional<double> median_rate(std::span<const history::Point> points, Duration length);
+
+// Returns median_rate() as far as it stands out from the fluctuation, or 0. It is at most the rate that takes the mean
+// of the first third to the lowest point of the last third in one third of the time.
+double clear_rate(std::span<const history::Point> points, Duration length);
+
+// Returns the points of the last `length` before the last point, which must exist.
+std::span<const history::Point> last_points(std::span<const history::Point> points, Duration length);
+
+// Returns the bytes per day that a topic will probably publish. That is its mean of the last week without most of a
+// one-time burst, unless the traffic has surged for a day or has stopped for three. `published` holds the bytes
+// published over time, counted from any level.
+// `day` is the length of a day, which only shortened test settings change.
+//
+// A shorter history than a day may be a single batch. The result is then the lowest rate of its thirds, or nullopt if
+// it has less than an hour or three points.
+std::optional<double> publish_rate(std::span<const history::Point> published, Duration day);
 
 }  // namespace tidemark::detect

@@ -10,6 +10,7 @@ namespace tidemark::detect {
 inline constexpr double kPercent = 100;
 inline constexpr double kMillion = 1e6;  // time series store ratios in millionths
 inline constexpr double kDayMs = 86'400'000;
+inline constexpr double kSecondsPerDay = 86'400;
 inline constexpr Duration kOneDay = std::chrono::days{1};
 inline constexpr std::int64_t kDefaultRolloverMinutes = 240;  // default of managedLedgerMaxLedgerRolloverTimeMinutes
 

@@ -107,8 +107,6 @@ struct Rule {
   bool (*needs_topic)(const TopicContext&) = nullptr;
   // Called once per poll, after all topics.
   void (*check_cluster)(const ClusterContext&, RuleOutput&) = nullptr;
-  // Optional callback that saves what check_cluster has put into the evaluation's measurements, for the next poll.
-  void (*remember)(const UpdateContext&) = nullptr;
 };
 
 // Collects the results of one rule.

@@ -43,22 +43,6 @@ inline std::vector<history::Point> points_in(const history::TimeSeriesStore& sto
   return points;
 }
 
-// Like points_in(), but begins with the reconstructed points that precede the measured samples.
-inline std::vector<history::Point> extended_points(const history::TimeSeriesStore& store, const std::string& name,
-                                                   TimeMs from_ms = INT64_MIN, TimeMs to_ms = INT64_MAX) {
-  auto points = points_in(store, name);
-  const auto earlier = store.reconstructed(name);
-  points.insert(points.begin(), earlier.begin(), earlier.end());
-  std::erase_if(points, [&](const auto& point) { return point.at < from_ms || point.at > to_ms; });
-  return points;
-}
-
-// True if the named series has a reconstructed point at or after `at`.
-inline bool is_reconstructed_at(const history::TimeSeriesStore& store, const std::string& name, TimeMs at) {
-  const auto earlier = store.reconstructed(name);
-  return !earlier.empty() && earlier.back().at >= at;
-}
-
 // Returns the increase of a counter, treating a decrease as a restart from zero. Returns 0 for the first sample.
 inline std::int64_t counter_increase(std::optional<std::int64_t> previous, std::int64_t current) {
   if (!previous) return 0;

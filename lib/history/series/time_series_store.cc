@@ -31,11 +31,6 @@ void TimeSeriesStore::prepend(std::string_view name, std::span<const Point> olde
 
 const Series* TimeSeriesStore::find(std::string_view name) const { return find_value(all_, name); }
 
-std::span<const Point> TimeSeriesStore::reconstructed(const std::string& name) const {
-  const auto known = reconstructed_.find(name);
-  return known != reconstructed_.end() ? known->second : std::span<const Point>();
-}
-
 void TimeSeriesStore::evict_expired(TimeMs now, Duration keep) {
   std::erase_if(all_, [&](const auto& item) { return now - item.second.last_ms() > keep.count(); });
   if (rejected_ > 0) evict_stale(now);
@@ -55,7 +50,6 @@ void TimeSeriesStore::evict_stale(TimeMs now) {
 
 void TimeSeriesStore::shift(Duration by) {
   for (auto& [name, series] : all_) series.shift(by);
-  reconstructed_.clear();
 }
 
 std::size_t TimeSeriesStore::bytes() const {

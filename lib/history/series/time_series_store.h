@@ -33,11 +33,6 @@ class TimeSeriesStore {
   // Returns the named series, or nullptr if it does not exist.
   const Series* find(std::string_view name) const;
 
-  // Replaces the estimated points that precede the samples of each named series. They are neither saved nor compared.
-  void set_reconstructed(PointsByName points) { reconstructed_ = std::move(points); }
-  // The result may be empty. It is valid until the next set_reconstructed() or shift().
-  std::span<const Point> reconstructed(const std::string& name) const;
-
   // Drops the series that were not updated for the duration `keep`. If the store had to reject new series, makes room
   // by dropping series that were not updated for a day.
   void evict_expired(TimeMs now, Duration keep);
@@ -63,7 +58,6 @@ class TimeSeriesStore {
 
   std::size_t capacity_;
   std::map<std::string, Series, std::less<>> all_;
-  PointsByName reconstructed_;
   std::size_t rejected_ = 0;
   std::uint64_t writes_ = 0;
 };

@@ -29,7 +29,7 @@ bool may_be_unlisted(const results::Evaluation& evaluation, std::string_view top
 void add_topic_actions(const Situation& situation, std::vector<Action>& out) {
   using enum results::StorageCause;
   const auto& evaluation = situation.evaluation;
-  const bool at_risk = is_disk_at_risk(situation.snapshot, evaluation);
+  const bool at_risk = is_disk_at_risk(evaluation);
   // Without enough writable bookies, an unloaded topic cannot be loaded again.
   const bool can_reload = std::ranges::all_of(
       situation.snapshot.bookies, [](const auto& bookie) { return bookie.state() == model::BookieState::kWritable; });

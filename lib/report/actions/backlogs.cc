@@ -187,7 +187,7 @@ Action action_for(const Situation& situation, const results::Group& group) {
 void add_backlog_actions(const Situation& situation, std::vector<Action>& out) {
   auto groups = largest_first(situation.evaluation);
   // A silence is the operator's decision to keep a backlog. Only a lack of space is a reason to raise it again.
-  const bool has_room = disks_have_room(situation.snapshot, situation.evaluation);
+  const bool has_room = disks_have_room(situation.evaluation);
   const auto is_silenced = [](const auto& group) { return std::cmp_equal(group.silenced, group.members.total()); };
   if (has_room) std::erase_if(groups, is_silenced);
   const auto unlisted = std::ranges::stable_partition(groups, is_in_default_plan, &results::Group::worst);

@@ -59,7 +59,7 @@ void add_compaction(const Situation& situation, std::vector<Action>& out) {
   // Until the next garbage collection, newly deleted ledgers look like orphans.
   const auto uncollected = bytes_of(findings_of(situation, "orphan_ledgers", {"uncollected"}));
   const bool has_finding = !garbage.empty() || uncollected > 0;
-  const bool at_risk = is_disk_at_risk(situation.snapshot, evaluation);
+  const bool at_risk = is_disk_at_risk(evaluation);
   const bool is_needed = at_risk && !is_minor(deleted, disks.used_bytes);
   if (!has_finding && !is_needed) return;
   ActionSize size{deleted + uncollected, deleted + uncollected};
@@ -87,7 +87,7 @@ void add_bookie_actions(const Situation& situation, std::vector<Action>& out) {
     out.back().blocks_writes = bookie.state() == model::BookieState::kReadOnly;
   }
   // The bookie would suspend it again while the disk is nearly full.
-  const bool at_risk = is_disk_at_risk(situation.snapshot, situation.evaluation);
+  const bool at_risk = is_disk_at_risk(situation.evaluation);
   for (const auto* finding : findings_of(situation, "reclaim_pending", {"compaction_suspended"})) {
     if (at_risk || !cleanup::check_compaction(bookie_named(situation, finding->subject)).is_safe()) continue;
     auto command = escape_unprintable(detect::resume_command(finding->subject));

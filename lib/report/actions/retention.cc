@@ -73,7 +73,7 @@ Action retention_action(const Situation& situation, const std::string& name, con
                         .target = std::string(model::without_partition(scope.largest_partition.second))};
   ActionSize size{scope.disk_bytes};
   // On disks that are known to have room, intended retention must not rank above a leak.
-  if (disks_have_room(situation.snapshot, situation.evaluation)) size.frees_bytes = 0;
+  if (disks_have_room(situation.evaluation)) size.frees_bytes = 0;
   return make_action(steps::kInspectRetention, subject, size, situation.invocation);
 }
 

@@ -1,12 +1,10 @@
 // Metrics for bookies, and for the freshness and completeness of the last poll.
 #include <algorithm>
 #include <array>
+#include <map>
 #include <string>
 
-#include "detect/rules/disk/disks.h"
-#include "detect/storage/backlog_growth.h"
-#include "detect/storage/topic_storage.h"
-#include "model/policies.h"
+#include "detect/forecast/disks.h"
 #include "report/metrics/metric_families.h"
 
 namespace tidemark::report {
@@ -43,17 +41,14 @@ void disk_limit(Samples& out, const MetricSource& source) {
 }
 
 void disk_slope(Samples& out, const MetricSource& source) {
-  for (const auto& disk : source.evaluation->disks)
-    out.add(disk_labels(source, disk.bookie, disk.dir), disk.per_day / kSecondsPerDay);
+  for (const auto& disk : source.evaluation->disks) {
+    if (disk.is_known()) out.add(disk_labels(source, disk.bookie, disk.dir), disk.per_day / kSecondsPerDay);
+  }
 }
 
 void disk_full_time(Samples& out, const MetricSource& source) {
-  for (const auto& disk : source.evaluation->disks) {
-    const auto labels = disk_labels(source, disk.bookie, disk.dir);
-    out.add(labels.with("bound", "earliest"), seconds(disk.full_earliest_ms));
-    out.add(labels.with("bound", "expected"), seconds(disk.full_ms));
-    out.add(labels.with("bound", "latest"), seconds(disk.full_latest_ms));
-  }
+  for (const auto& disk : source.evaluation->disks)
+    out.add(disk_labels(source, disk.bookie, disk.dir), seconds(disk.full_ms));
 }
 
 void disk_used(Samples& out, const MetricSource& source) {
@@ -70,37 +65,35 @@ void disk_used(Samples& out, const MetricSource& source) {
   out.add(source.cluster.with("part", "remainder"), disks->remainder_bytes);
 }
 
-double per_second(const model::DiskGrowth& growth, std::int64_t bytes) {
-  return growth.to_ms > growth.from_ms ? static_cast<double>(bytes) / seconds(growth.to_ms - growth.from_ms) : 0;
-}
+// Most backlogs of the same day belong to nightly jobs.
+bool is_expected(const results::GrowthSource& source) { return source.permanence != results::Permanence::kSameDay; }
 
+// No shard or sidecar sees all topics, so the alerting rules add up these rates to forecast the disks.
 void growth_by_cause(Samples& out, const MetricSource& source) {
-  const auto* growth = source.evaluation->cluster_growth();
-  if (growth == nullptr) return;
-  for (std::size_t i = 0; i < growth->by_cause.size(); ++i) {
-    const auto cause = model::name_of(static_cast<model::GrowthCause>(i));
-    out.add(source.cluster.with("cause", cause), per_second(*growth, growth->by_cause.at(i)));
+  using results::GrowthCause;
+  const auto& evaluation = *source.evaluation;
+  std::map<std::string_view, double> per_day;
+  for (const auto cause : results::kGrowthCauses) per_day[cause] = 0;
+  per_day.erase(name_of(GrowthCause::kUnexplained));
+  for (const auto& one : evaluation.growth.sources)
+    per_day[name_of(one.cause)] += is_expected(one) ? one.bytes_per_day : 0;
+  for (const auto& disk : evaluation.disks) {
+    const auto bytes = disk.unexplained_per_day.value_or(0) * disk.size_bytes;
+    if (!source.snapshot->scope.is_whole_cluster()) {
+      per_day["unattributed"] += bytes;  // The alerting rules recognize shards by this series.
+    } else if (disk.unexplained_per_day && disk.size_bytes > 0) {
+      per_day[name_of(GrowthCause::kUnexplained)] += bytes;
+    }
   }
+  for (const auto& [cause, bytes] : per_day) out.add(source.cluster.with("cause", cause), bytes / kSecondsPerDay);
 }
 
 void growth_by_namespace(Samples& out, const MetricSource& source) {
-  const auto* growth = source.evaluation->cluster_growth();
-  if (growth == nullptr) return;
-  for (const auto& entry : growth->namespaces)
-    out.add(source.namespace_labels(entry.ns), per_second(*growth, entry.bytes));
-}
-
-// No shard or sidecar sees all backlogs, so the alerting rules add up this rate to forecast the disks without history.
-void backlog_growth(Samples& out, const MetricSource& source) {
-  double bytes = 0;
-  for (const auto& topic : source.evaluation->detailed_topics()) {
-    const auto* slowest = detect::slowest_cursor(topic->cursors);
-    if (slowest == nullptr || !slowest->growth_bytes_per_day) continue;
-    const auto copies = model::write_quorum_of(*source.snapshot, *topic->view).value.value_or(1);
-    bytes += std::max(1.0, static_cast<double>(copies)) *
-             detect::expected_growth(*source.snapshot, *topic->view, *slowest, detect::kForecastNotice);
+  std::map<std::string_view, double> per_day;
+  for (const auto& one : source.evaluation->growth.sources) {
+    if (is_expected(one)) per_day[one.ns] += one.bytes_per_day;
   }
-  out.add(source.cluster, bytes / seconds(detect::kForecastNotice.count()));
+  for (const auto& [ns, bytes] : per_day) out.add(source.namespace_labels(ns), bytes / kSecondsPerDay);
 }
 
 void shards(Samples& out, const MetricSource& source) {
@@ -145,21 +138,20 @@ constexpr auto kBookieFamilies = std::to_array<FamilyDefinition>({
      disk_usage},
     {"tidemark_bookie_dir_usage_limit_ratio", "Disk usage at which a directory counts as full.", disk_limit},
     {"tidemark_bookie_dir_usage_slope_per_second",
-     "Trend of tidemark_bookie_dir_usage_ratio. Absent while the history is too short.", disk_slope},
+     "Expected growth of tidemark_bookie_dir_usage_ratio. Absent if neither the topics nor the history show it.",
+     disk_slope},
     {"tidemark_bookie_full_timestamp_seconds",
-     "Earliest, expected and latest time when a growing ledger or index directory reaches its usage limit.",
-     disk_full_time},
+     "When a growing ledger or index directory is forecast to reach its usage limit.", disk_full_time},
     {"tidemark_disk_used_bytes",
      "Used space of all ledger disks: all copies of topic data, deleted data that awaits compaction, unreferenced "
      "data that is live but in no topic, and the remainder, which includes the topics of other shards or sidecars.",
      disk_used},
     {"tidemark_disk_growth_bytes_per_second",
-     "Disk growth of all bookies by cause, including replicas. Absent while usage is not growing.", growth_by_cause},
+     "Mean disk growth expected in the next ten days by cause, including replicas. A shard or companion reports the "
+     "measured growth that its own topics do not explain as unattributed.",
+     growth_by_cause},
     {"tidemark_namespace_disk_growth_bytes_per_second",
      "Part of tidemark_disk_growth_bytes_per_second that the namespace causes.", growth_by_namespace},
-    {"tidemark_backlog_growth_bytes_per_second",
-     "Mean growth expected in the next ten days of the old backlogs whose ledgers were read, including replicas.",
-     backlog_growth},
 });
 
 constexpr auto kPollFamilies = std::to_array<FamilyDefinition>({

@@ -10,7 +10,6 @@
 #include <utility>
 
 #include "base/units.h"
-#include "detect/rules/disk/disks.h"
 #include "report/answer.h"
 #include "report/disk_space.h"
 #include "report/overview.h"
@@ -244,14 +243,6 @@ std::string gaps_text(const model::Snapshot& snapshot, const results::Evaluation
   return gaps.empty() ? "" : fmt::format("Incomplete: {}.", fmt::join(gaps, "; "));
 }
 
-// A near date has no finding while a compaction or a retention limit may still end the rise.
-std::string no_findings_text(const results::Evaluation& evaluation, bool is_complete) {
-  const auto is_near = [&](const auto& disk) { return detect::is_within_notice(disk, evaluation.at_ms); };
-  if (std::ranges::any_of(evaluation.disks, is_near))
-    return "It is too early to tell whether this growth lasts, so it raises no alert yet. Watch the disks.";
-  return is_complete ? "No findings." : "No findings in the data that was read.";
-}
-
 std::string footer(const results::Evaluation& evaluation, const TableOptions& options) {
   constexpr std::size_t kMaxProblems = 2;
   // The coverage counts a topic as evaluated before it is inspected, which would overstate an interrupted scan.
@@ -278,7 +269,8 @@ std::string findings_table(const Situation& situation, const TableOptions& optio
     top += title(escape_unprintable(line), options).substr(1);
   const auto gaps = gaps_text(situation.snapshot, evaluation, options);
   if (!gaps.empty()) top += paragraph(gaps, options);
-  if (evaluation.findings.empty()) top += paragraph(no_findings_text(evaluation, gaps.empty()), options);
+  if (evaluation.findings.empty())
+    top += paragraph(gaps.empty() ? "No findings." : "No findings in the data that was read.", options);
   top += causes_table(evaluation, options);
   if (options.all) top += storage_details(evaluation.storage, options);
   return fit({fixed_section(top), caveats_section(evaluation, options), subscriptions_section(evaluation, options),

@@ -52,9 +52,10 @@ def test_disks_have_history_and_a_forecast(api):
     assert [bookie["name"] for bookie in bookies] == [f"bookie-{i}:8000" for i in range(3)]
     for series in [overview["disk_usage_ratio"], overview["published_bytes_per_second"], *(bookie["disks"][0]["history"] for bookie in bookies)]:
         assert len(series) > 20 and series[-1][0] - series[0][0] > 7 * DAY_MS and series[-1][1] > 0
-    assert overview["disk_growth"]["cause"] == "pinned"
-    first = overview["first_read_only"]
-    assert first["writes_stop_ms"] == min(bookie["writes_stop_ms"] for bookie in bookies if bookie["writes_stop_ms"]) > overview["at_ms"]
+    [growth] = api.get("findings/search", rule="disk_growth_flat_traffic")["findings"]
+    assert growth["evidence"]["cause"] == "pinned"
+    first = overview["first_full"]
+    assert first["disks"][0]["forecast"]["full_ms"] == min(bookie["disks"][0]["forecast"]["full_ms"] for bookie in bookies) > overview["at_ms"]
     assert overview["disk_usage_ratio"][-1][0] == overview["at_ms"]
     for disk in (bookie["disks"][0] for bookie in [first, *bookies]):
         time_ms, usage = disk["history"][-1]

@@ -90,7 +90,7 @@ def test_overview(api):
         ("acme/shop", {"abandoned": 6, "ok": 2}), ("acme/books", {"abandoned": 1, "idle": 1, "ok": 1})]
     assert overview["owners"] == [{"name": "team-web", "subscriptions": {"abandoned": 3}}]
     assert {"rule": "abandoned", "severity": "warning", "count": 3} in overview["findings_by_rule"]
-    assert (overview["first_read_only"], overview["disk_usage_ratio"]) == (None, [])
+    assert (overview["first_full"], overview["disk_usage_ratio"]) == (None, [])
 
 
 @pytest.mark.parametrize("parameters, expected", [

@@ -30,35 +30,35 @@ def findings(tmp_path, ledgers, indexes, settings, metrics="", status=1, hours=8
     return {finding["rule"]: finding for finding in run("replay", recording, "--format", "json").json()["findings"]}
 
 
-@pytest.mark.parametrize("ledgers, indexes, settings, metrics, directory, effect, stop_hours", [
-    pytest.param([STEADY, FULL_IN_12H], [], {ANY_DISK: "true"}, "", "d1", "read-only", 12, id="any disk"),
-    pytest.param([STEADY, FULL_IN_12H], [], {}, "", "d1", "keeps writing", None, id="default before 4.18"),
-    pytest.param([STEADY, FULL_IN_12H], [], {}, BOOKKEEPER_4_18, "d1", "read-only", 12, id="default of 4.18"),
-    pytest.param([STEADY, FULL_IN_12H], [], {ANY_DISK: "false"}, BOOKKEEPER_4_18, "d1", "keeps writing", None, id="disabled on 4.18"),
-    pytest.param([FULL_IN_48H, FULL_IN_12H], [], {}, "", "d1", "keeps writing", 48, id="both fill"),
-    pytest.param([(96, 0), FULL_IN_12H], [], {}, "", "d1", "read-only", 12, id="last disk with space"),
-    pytest.param([(92, 0), (89, 12)], [], {}, "", "d1", "keeps writing", None, id="emptier disk fills first"),
-    pytest.param([FULL_IN_12H], [STEADY], {}, "", "d0", "read-only", 12, id="only ledger disk"),
-    pytest.param([(94, 0)], [FULL_IN_12H], {}, "", "index:d0", "read-only", 12, id="only index disk"),
-    pytest.param([STEADY] * 2, [STEADY, FULL_IN_12H], {}, "", "index:d1", "keeps writing", None, id="one of two index disks"),
-    pytest.param([FULL_IN_12H], [], {"readOnlyModeEnabled": "false"}, "", "d0", "shuts down", 12, id="no read-only mode"),
+@pytest.mark.parametrize("ledgers, indexes, settings, metrics, directory, effect, stops_writes", [
+    pytest.param([STEADY, FULL_IN_12H], [], {ANY_DISK: "true"}, "", "d1", "read-only", True, id="any disk"),
+    pytest.param([STEADY, FULL_IN_12H], [], {}, "", "d1", "its limit is reached", False, id="default before 4.18"),
+    pytest.param([STEADY, FULL_IN_12H], [], {}, BOOKKEEPER_4_18, "d1", "read-only", True, id="default of 4.18"),
+    pytest.param([STEADY, FULL_IN_12H], [], {ANY_DISK: "false"}, BOOKKEEPER_4_18, "d1", "its limit is reached", False, id="disabled on 4.18"),
+    pytest.param([FULL_IN_48H, FULL_IN_12H], [], {}, "", "d1", "its limit is reached", True, id="both fill"),
+    pytest.param([(96, 0), FULL_IN_12H], [], {}, "", "d1", "read-only", True, id="last disk with space"),
+    pytest.param([(92, 0), (89, 12)], [], {}, "", "d1", "its limit is reached", False, id="emptier disk fills first"),
+    pytest.param([FULL_IN_12H], [STEADY], {}, "", "d0", "read-only", True, id="only ledger disk"),
+    pytest.param([(94, 0)], [FULL_IN_12H], {}, "", "index:d0", "read-only", True, id="only index disk"),
+    pytest.param([STEADY] * 2, [STEADY, FULL_IN_12H], {}, "", "index:d1", "its limit is reached", False, id="one of two index disks"),
+    pytest.param([FULL_IN_12H], [], {"readOnlyModeEnabled": "false"}, "", "d0", "shutdown", True, id="no read-only mode"),
 ])
-def test_forecast_names_the_first_full_disk_and_its_effect(tmp_path, ledgers, indexes, settings, metrics, directory, effect, stop_hours):
+def test_forecast_names_the_first_full_disk_and_its_effect(tmp_path, ledgers, indexes, settings, metrics, directory, effect, stops_writes):
     found = findings(tmp_path, ledgers, indexes, settings, metrics)
     forecast = found["disk_full_forecast"]
     evidence = forecast["evidence"]
     assert (forecast["severity"], evidence["directory"]) == ("critical", directory)
     assert evidence["full_ms"] == pytest.approx(END + 12 * HOUR, abs=HOUR)
-    assert [text for text in ("read-only", "keeps writing", "shuts down") if text in forecast["summary"]] == [effect]
-    assert evidence["writes_stop_ms"] == (stop_hours and pytest.approx(END + stop_hours * HOUR, abs=HOUR))
-    assert ("writable_bookies_low" in found) == (stop_hours is not None)
+    assert f"At the current traffic, {effect} in about 12 hours." in forecast["summary"]
+    assert ("keeps writing" in forecast["summary"]) == (effect == "its limit is reached" and not directory.startswith("index:"))
+    assert ("writable_bookies_low" in found) == stops_writes
 
 
 def test_nearly_full_disks_that_do_not_grow_have_no_forecast(tmp_path):
     found = findings(tmp_path, [(93, 0), (30, 2)], [(94, 0), STEADY], {ANY_DISK: "true"})
     finding = found["disk_full_forecast"]
-    assert (finding["severity"], finding["summary"]) == ("warning", "The index disk d0 is 94.0% full, and its limit is 95%.")
-    assert finding["evidence"]["cause"] == "near_limit" and "full_ms" not in finding["evidence"]
+    assert finding["summary"] == "The index disk d0 is 94.0% full. Its limit is 95%. At the current traffic, it is not forecast to fill."
+    assert (finding["severity"], finding["evidence"]["cause"], finding["evidence"]["full_ms"]) == ("warning", "near_limit", None)
     assert "writable_bookies_low" not in found
 
 

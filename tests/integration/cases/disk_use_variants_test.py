@@ -160,11 +160,11 @@ def test_compacted_ledger_is_topic_data(tmp_path):
     assert not orphans
 
 
-@pytest.mark.parametrize("percent_per_minute", [0, 0.05])
-def test_a_near_date_is_not_followed_by_no_findings(tmp_path, percent_per_minute):
+@pytest.mark.parametrize("percent, percent_per_minute, warns", [(70, 0, False), (70, 0.1, False), (84, 0.1, True)])
+def test_a_rise_of_one_hour_has_a_date_and_a_finding_only_near_the_limit(tmp_path, percent, percent_per_minute, warns):
     case = Case("29a")
     line = case.select("/metrics", 1)[0]
-    case.lines = [line | {"at_ms": case.now + i * MINUTE, "body": f"bookie_SERVER_STATUS 1\n{USAGE} {70 + i * percent_per_minute}\n"} for i in range(60)]
+    case.lines = [line | {"at_ms": case.now + i * MINUTE, "body": f"bookie_SERVER_STATUS 1\n{USAGE} {percent + i * percent_per_minute}\n"} for i in range(60)]
     screen = " ".join(case.run(tmp_path).out.split())
-    rises = percent_per_minute > 0
-    assert ["limit is reached in 7h" in screen, "too early to tell" in screen, "No findings" in screen] == [rises, rises, not rises]
+    assert ("If it keeps rising as in the last hours, read-only in about 51 minutes." in screen, "disk_full_forecast" in screen) == (warns, warns), screen
+    assert ("not enough history" in screen, "No findings" in screen) == (not warns, not warns), screen

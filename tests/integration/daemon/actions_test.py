@@ -1,7 +1,6 @@
 """Every output has the same actions, ranked by the disk space that they free."""
 import contextlib
 import json
-import re
 import time
 
 import pytest
@@ -71,10 +70,12 @@ def test_the_retention_step_counts_offloaded_data():
     assert action["held_bytes"] == 2 * 2 * BYTES_PER_DAY
 
 
-def test_retention_ranks_below_a_leak_while_the_disk_has_room():
-    with cluster([Archive("archive"), Topic("orders", leak("gone"), ns="acme/other")], 40, retention_policies=FOREVER) as (_, target):
+@pytest.mark.parametrize("percent, causes", [pytest.param(20, ["no_consumer", "retention"], id="full in 75 days"),
+                                             pytest.param(40, ["retention", "no_consumer"], id="full in 28 days")])
+def test_retention_ranks_below_a_small_leak_while_the_disk_has_room(percent, causes):
+    with cluster([Archive("archive"), Topic("orders", leak("gone"), ns="acme/other")], percent, retention_policies=FOREVER) as (_, target):
         actions = actions_of(*target)
-    assert [action["cause"] for action in actions[:2]] == ["no_consumer", "retention"]
+    assert [action["cause"] for action in actions[:2]] == causes
 
 
 @pytest.mark.parametrize("archives", [1, 4, 25])
@@ -185,17 +186,6 @@ def test_commands_of_a_daemon_name_its_token_file_from_any_directory(tmp_path, m
     with Broker([Topic("orders", leak("gone"))]) as broker, WithToken(broker.url, overrides=FAST) as daemon:
         daemon.wait_states(gone="abandoned")
         assert f"--token-file {tmp_path}/token " in json.loads(daemon.request("/api/v1/overview")[-1])["actions"][0]["command"]
-
-
-@pytest.mark.parametrize("days, is_omitted", [(5, True), (DAYS, False)])
-def test_a_forecast_says_which_growth_of_the_table_it_omits(days, is_omitted):
-    job = Subscription("job", backlog=120, idle_days=days)
-    with cluster([AgedTopic("old", leak("gone")), AgedTopic("new", job)], 20) as (_, target):
-        screen = " ".join(run("scan", *target).out.split())
-    assert screen.count("+2.0 GB") == 2, screen
-    assert ("omits 50% of the growth" in screen) == is_omitted
-    # 300 GB are left, and the two backlogs add 4 GB per day.
-    assert re.search(r"in about 7[45]d" if is_omitted else r"reached in 7[45]d", screen), screen
 
 
 @pytest.mark.parametrize("percent, has_room", [(18, True), (88, False)])

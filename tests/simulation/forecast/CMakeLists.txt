@@ -7,7 +7,7 @@ tidemark_test_program(forecast_scores SRCS forecast_scores.cc observations.cc sc
 
 # The ASan build omits the program.
 if(NOT TIDEMARK_SANITIZE MATCHES address)
-  add_test(NAME forecast_scores_short COMMAND forecast_scores --seeds 1-4 --poll-hours 6 --report-only)
+  add_test(NAME forecast_scores_short COMMAND forecast_scores --seeds 2-9 --poll-hours 7)
   add_test(NAME forecast_scores COMMAND forecast_scores --seeds 1-200 --jobs 2)
   set_tests_properties(forecast_scores PROPERTIES LABELS simulation PROCESSORS 2 TIMEOUT 3600)
 endif()

@@ -1,6 +1,8 @@
 #pragma once
 // The only place where the scores read Tidemark's results.
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <optional>
 #include <set>
@@ -36,11 +38,18 @@ inline Opinion opinion_of(const results::Evaluation& evaluation) {
     if (opinion.severity.empty()) opinion.severity = severity;
     opinion.pages = opinion.pages || finding.severity == model::Severity::kCritical;
   }
-  for (const auto& sentence : evaluation.storage.not_seen) {
-    if (sentence.find("forecast") == std::string::npos && sentence.find("growth") == std::string::npos) continue;
-    opinion.has_caveat = true;
-    opinion.sentences.push_back("caveat: " + sentence);
+  // Without measured growth, the first line of a report says that the growth of other data is not known yet.
+  const auto is_measured = [](const results::DiskForecast& disk) { return disk.unexplained_per_day.has_value(); };
+  opinion.has_caveat = !evaluation.growth.caveat.empty() || std::ranges::none_of(evaluation.disks, is_measured);
+  if (!evaluation.growth.caveat.empty()) opinion.sentences.push_back("caveat: " + evaluation.growth.caveat);
+  std::string growth = "growth per day:";
+  for (const auto& source : evaluation.growth.sources) {
+    growth += fmt::format(" {} {} {}/{:d} {:.1f} GB;", source.ns, source.group, name_of(source.cause),
+                          static_cast<int>(source.permanence), source.bytes_per_day / 1e9);
   }
+  for (const auto& disk : evaluation.disks)
+    growth += fmt::format(" {:.1f}%", 100 * disk.unexplained_per_day.value_or(0));
+  opinion.sentences.push_back(growth);
   return opinion;
 }
 

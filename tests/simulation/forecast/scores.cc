@@ -94,7 +94,7 @@ std::vector<ScoreRow> score_rows(const Scores& tidemark, const Scores& line) {
       {"Filling clusters that page at least a day ahead", tidemark.paged_in_time, line.paged_in_time, "95%",
        at_least(tidemark.paged_in_time, 95)},
       {"Clusters that stay below 85% and page", tidemark.paged_needlessly, line.paged_needlessly, "at most 1%",
-       tidemark.paged_needlessly.percent() <= 1},
+       tidemark.paged_needlessly.percent() <= 1, tidemark.paged_needlessly.percent() <= 3},
   };
 }
 

@@ -252,7 +252,7 @@ std::vector<Scenario> leaks() {
   const Duration day = hours{24};
   const Duration hour = hours{1};
   return {
-      // Growth cannot be attributed to an abandoned subscription until detect.abandoned_after has passed.
+      // A backlog does not count as lasting growth until detect.abandoned_after has passed.
       {Leak::kPinned,
        "pinned",
        15,
@@ -262,12 +262,12 @@ std::vector<Scenario> leaks() {
       {Leak::kLagging,
        "lagging",
        15,
-       {{"disk_growth_flat_traffic", "lagging", kInfo, 8 * day}, {"disk_full_forecast", "", kWarning, 10 * day}}},
-      {Leak::kGarbage, "garbage", 15, {{"disk_growth_flat_traffic", "garbage", kWarning, 8 * day}}},
+       {{"disk_growth_flat_traffic", "lagging", kInfo, 9 * day}, {"disk_full_forecast", "", kWarning, 10 * day}}},
+      {Leak::kGarbage, "garbage", 15, {{"disk_growth_flat_traffic", "unexplained", kWarning, 8 * day}}},
       {Leak::kReplication,
        "replication",
        15,
-       {{"disk_growth_flat_traffic", "replication", kInfo, 8 * day},
+       {{"disk_growth_flat_traffic", "replication", kInfo, 9 * day},
         {"disk_full_forecast", "", kWarning, 8 * day},
         {"stalled", "", kCritical, 8 * day},
         {"quota_forecast", "size", kWarning, 7 * day},

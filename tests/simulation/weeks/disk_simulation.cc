@@ -97,7 +97,6 @@ model::BookieView DiskSimulation::view_of(const sim::SimBookie& bookie, TimeMs n
     view.dir_usage_ratio["_ledgers"] = bookie.usage_percent() / 100;
   }
   if (bookie.active_bytes() > 0) view.live_bytes = bookie.active_bytes();
-  view.recovered_bytes = bookie.recovered_bytes();
   view.logs.reclaimed_bytes = bookie.reclaimed_bytes();
   view.logs.collections = bookie.collections();
   return view;

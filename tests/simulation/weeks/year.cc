@@ -122,11 +122,11 @@ std::string text_of(const Episodes& episodes) {
                      format_duration(episodes.longest_gap));
 }
 
-// Tracks the findings of one rule: per bookie for bookie rules, otherwise for the whole cluster.
+// Tracks the findings of one rule: per bookie if each has its own alert, otherwise for the whole cluster.
 class Alerts {
  public:
   void record(const model::Finding& finding, TimeMs at, TimeMs before) {
-    const bool per_bookie = finding.level == model::Level::kBookie && finding.rule != "disk_growth_flat_traffic";
+    const bool per_bookie = finding.level == model::Level::kBookie && finding.rule != "disk_full_forecast";
     all_[per_bookie ? finding.subject : std::string()].record(at, before);
   }
 
@@ -151,9 +151,7 @@ class Checker {
       if (finding.severity == model::Severity::kInfo || at >= until || !is_tested(finding.rule)) continue;
       const auto cause = cause_of(finding);
       if (!reported_.insert(finding.rule + finding.subject + cause).second) continue;
-      fail(at, "healthy",
-           finding.rule + " of " + finding.subject + ": " + finding.summary + " " +
-               text_of(finding.evidence, "namespaces"));
+      fail(at, "healthy", finding.rule + " of " + finding.subject + ": " + finding.summary);
     }
   }
 
@@ -193,8 +191,7 @@ void run_year(const Options& options, Checker& checker, Report& report) {
     std::set<std::pair<std::string, std::string>> now;
     for (const auto& finding : evaluation.findings) {
       if (!is_tested(finding.rule)) continue;
-      if (finding.rule == "disk_full_forecast" || finding.evidence.contains("history_source"))
-        checker.fail(at, "healthy", finding.summary);
+      if (finding.rule == "disk_full_forecast") checker.fail(at, "healthy", finding.summary);
       auto label = cause_of(finding);
       label += (label.empty() ? "" : " ") + std::string(model::name_of(finding.severity));
       now.emplace(finding.rule, std::move(label));

@@ -57,29 +57,26 @@ TEST_CASE("metrics of real bookies") {
   }
 }
 
-TEST_CASE("live bytes and recovered bytes are decoded") {
+TEST_CASE("live bytes are decoded") {
   const auto view = decode_metrics(sample("4.0.7")).value().view;
   CHECK(view.live_bytes == 35511010);
-  CHECK(view.recovered_bytes == 0);
   CHECK_FALSE(decode_metrics(sample("5.0.1")).value().view.live_bytes);  // no garbage collection result yet
   const auto copies =
       decode_metrics(
           "bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES{ledgerDir=\"/a/current\"} 1.0E3\nbookie_WRITE_BYTES 4000\n"
           "bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES{ledgerDir=\"/b/current\"} 500\n"
-          "bookie_BOOKIE_ADD_ENTRY_count{success=\"false\"} 900\nbookie_BOOKIE_ADD_ENTRY_count{success=\"true\"} 30\n"
-          "bookie_BOOKIE_RECOVERY_ADD_ENTRY_count{success=\"true\"} 10\n")
+          "bookie_BOOKIE_ADD_ENTRY_count{success=\"false\"} 900\nbookie_BOOKIE_ADD_ENTRY_count{success=\"true\"} 30\n")
           .value()
           .view;
   CHECK(copies.live_bytes == 1500);
   CHECK(copies.dir_live_bytes == std::map<std::string, std::int64_t>{{"_a", 1000}, {"_b", 500}});
-  CHECK(copies.recovered_bytes == 1000);
+  CHECK(copies.logs.written_entries == 30);
   const auto partly = decode_metrics(
                           "bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES{ledgerDir=\"/a/current\"} 0\n"
                           "bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES{ledgerDir=\"/b/current\"} 500\n")
                           .value()
                           .view;
   CHECK_FALSE(partly.live_bytes);
-  CHECK_FALSE(partly.recovered_bytes);
 }
 
 TEST_CASE("disk usage outside 0 to 100 percent is rejected") {
@@ -130,9 +127,8 @@ bookie_BOOKIE_RECOVERY_ADD_ENTRY_count{success="true"} 10
       {"bookie_read_cache_misses", [](const View& view) { return view.read_cache.misses.has_value(); }},
       {"bookie_readahead_batch_count_count", [](const View& view) { return view.read_cache.fills.has_value(); }},
       {"bookie_readahead_batch_count_sum", [](const View& view) { return view.read_cache.entries.has_value(); }},
-      {"bookie_WRITE_BYTES", [](const View& view) { return view.recovered_bytes.has_value(); }},
-      {"bookie_BOOKIE_ADD_ENTRY_count", [](const View& view) { return view.recovered_bytes.has_value(); }},
-      {"bookie_BOOKIE_RECOVERY_ADD_ENTRY_count", [](const View& view) { return view.recovered_bytes.has_value(); }},
+      {"bookie_WRITE_BYTES", [](const View& view) { return view.logs.written_bytes.has_value(); }},
+      {"bookie_BOOKIE_ADD_ENTRY_count", [](const View& view) { return view.logs.written_entries.has_value(); }},
   };
   CHECK(decode_metrics(good).value().invalid_values == 0);
   for (const auto& row : rows) {
@@ -150,7 +146,7 @@ bookie_BOOKIE_RECOVERY_ADD_ENTRY_count{success="true"} 10
   CHECK(decode_metrics("bookie_SERVER_STATUS 0.5\n").value().invalid_values == 1);
   std::string many;
   for (int i = 0; i < 100; ++i) many += "bookie_WRITE_BYTES{disk=\"" + std::to_string(i) + "\"} 9e16\n";
-  CHECK_FALSE(decode_metrics(many).value().view.recovered_bytes);
+  CHECK_FALSE(decode_metrics(many).value().view.logs.written_bytes);
 }
 
 TEST_CASE("disk usage 0 from a newly started bookie is treated as unknown") {

@@ -133,7 +133,7 @@ TEST_CASE("a member with delayed messages has a block of its own") {
   }
 }
 
-TEST_CASE("the disk estimate spreads the freed copies over the used space of all bookies") {
+TEST_CASE("the disk estimate divides the freed copies among the bookies") {
   Cluster cluster;
   add_leftovers(cluster, kPods);
   cluster.snapshot.defaults.write_quorum = 2;
@@ -149,9 +149,9 @@ TEST_CASE("the disk estimate spreads the freed copies over the used space of all
   CHECK(estimate() ==
         "The fullest disk (fuller) is 80% full. Removal and compaction would leave it about 40% full, or less if it "
         "holds deleted data.");
-  cluster.snapshot.bookies[0].capacity_bytes.reset();
+  cluster.snapshot.bookies[1].capacity_bytes.reset();
   cluster.snapshot.filtered = true;
-  CHECK(contains(estimate(), "needs the disk size of every bookie"));
+  CHECK(contains(estimate(), "needs the disk size"));
 }
 
 TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {

@@ -1,4 +1,4 @@
-#include "detect/rules/disk/disks.h"
+#include "detect/forecast/disk_history.h"
 #include "support/catch.h"
 #include "unit/detect/bench.h"
 
@@ -95,7 +95,7 @@ TEST_CASE("a disconnected replicator is critical while a disk is filling") {
       model::Snapshot snapshot;
       snapshot.at_ms = kStart - (7 * 24 - hour) * 60 * kMinute;
       snapshot.bookies = {bookie};
-      detect::observe_disks(snapshot, bench.thresholds, bench.history.series());
+      detect::observe_disks(snapshot, {}, bench.thresholds, bench.history.series());
     }
     bench.bookies = {bookie};
     (void)bench.poll(kStart, {101, 19});

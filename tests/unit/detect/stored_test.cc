@@ -1,5 +1,3 @@
-#include "detect/rules/disk/stored.h"
-
 #include <memory>
 #include <optional>
 #include <string>
@@ -11,8 +9,8 @@
 namespace stored_test {
 
 using namespace tidemark;
-using detect::StorageCause;
 using model::State;
+using results::StorageCause;
 
 namespace {
 
@@ -39,32 +37,20 @@ struct StoredBench {
     testing::Poll snapshot;
     snapshot.at_ms = 1'790'000'100'000;
     snapshot.topics = {std::make_shared<model::TopicView>(topic)};
-    detect::observe_stored(testing::summarized(snapshot, evaluation), {}, store);
-  }
-
-  std::optional<std::int64_t> last_value(const std::string& name) const {
-    const auto* series = store.find(name);
-    return series != nullptr ? std::optional(series->last_value()) : std::nullopt;
+    totals = testing::summarized(snapshot, evaluation).totals().topics;
   }
 
   // Returns the category to which the topic's backlog is assigned.
-  std::optional<StorageCause> holder() {
+  StorageCause holder() {
     topic.total_bytes = topic.backlog_bytes = 100;
     observe();
-    std::optional<StorageCause> found;
-    for (const auto part : detect::kBacklogCauses) {
-      const auto bytes = last_value(detect::backlog_series(part, kNs));
-      if (!bytes) continue;
-      CHECK(bytes == 100);
-      CHECK_FALSE(found.has_value());
-      found = part;
-    }
-    return found;
+    CHECK(totals.stored[totals.stored.largest_cause()] == 100);
+    return totals.stored.largest_cause();
   }
 
   model::TopicView topic;
   std::vector<model::CursorVerdict> evaluation;
-  history::TimeSeriesStore store{10};
+  results::TopicTotals totals;
 };
 
 constexpr model::Position kFirst{7, 3};
@@ -121,9 +107,9 @@ TEST_CASE("offloaded ledgers do not count as stored on bookies") {
     bench.topic.backlog_bytes = row.backlog;
     bench.topic.ledgers = model::Ledgers{{{7, 10, 70, {}, true}, {8, 10, 30, {}, false}}};
     bench.observe();
-    CHECK(bench.last_value(detect::total_series(kNs)) == 30);
-    CHECK(bench.last_value(detect::backlog_series(StorageCause::kPinned, kNs)) == row.pinned);
-    CHECK(bench.last_value(detect::acknowledged_series(kNs)).value_or(0) == row.kept);
+    CHECK(bench.totals.stored.total() == 30);
+    CHECK(bench.totals.stored[StorageCause::kPinned] == row.pinned);
+    CHECK(bench.totals.stored.acknowledged() == row.kept);
   }
 }
 
@@ -134,15 +120,15 @@ TEST_CASE("the size of an unloaded topic without stats comes from its ledger met
   SECTION("all ledger sizes are known") {
     bench.topic.loaded = GENERATE(model::Loaded::kNo, model::Loaded::kUnknown);
     bench.observe();
-    CHECK(bench.last_value(detect::total_series(kNs)) == 100);
-    CHECK(bench.last_value(detect::backlog_series(StorageCause::kPinned, kNs)) == 88);
-    CHECK(bench.last_value(detect::acknowledged_series(kNs)) == 12);
+    CHECK(bench.totals.stored.total() == 100);
+    CHECK(bench.totals.stored[StorageCause::kPinned] == 88);
+    CHECK(bench.totals.stored.acknowledged() == 12);
   }
   SECTION("the last ledger's size is not known") {
     bench.topic.loaded = model::Loaded::kNo;
     bench.topic.ledgers = model::Ledgers{{{7, 10, 30, {}, false}, {8, {}, {}, {}, false}}};
     bench.observe();
-    CHECK_FALSE(bench.last_value(detect::total_series(kNs)).has_value());
+    CHECK(bench.totals.unknown_last_ledger == 1);
   }
 }
 

@@ -157,7 +157,6 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("group_pinned_bytes", with(jobs, "group", "nightly"), 1000);
     for (const auto& [name, bytes] : {std::pair{"billing", 5010}, {"worker-*", 3000}, {"spark-*", 800}})
       add("group_pinned_bytes", with(orders, "group", name), bytes);
-    add("backlog_growth_bytes_per_second", {}, 0);
     add("subscriptions", with(orders, "state", "abandoned"), 5);  // The partitions of "billing" count once.
     add("subscriptions", with(orders, "state", "unused"), 1);
     add("subscriptions", with(jobs, "state", "abandoned"), 1);
@@ -190,25 +189,13 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("bookie_dir_usage_ratio", {{"bookie", "bookie-0:8000"}, {"dir", "/data/a"}}, 0.5);
     add("bookie_dir_usage_ratio", {{"bookie", "bookie-0:8000"}, {"dir", "/data/b"}}, 0.8125);
     const Labels disk{{"bookie", "bookie-0:8000"}, {"dir", "/data/b"}};
-    const auto full = [&disk](const char* bound) {
-      auto labels = disk;
-      labels.emplace_back("bound", bound);
-      return labels;
-    };
     add("bookie_dir_usage_slope_per_second", disk, 0.025 / 86400);
     add("bookie_dir_usage_limit_ratio", {{"bookie", "bookie-0:8000"}, {"dir", "/data/a"}}, 0.95);
     add("bookie_dir_usage_limit_ratio", disk, 0.95);
-    add("bookie_full_timestamp_seconds", full("earliest"), static_cast<double>(kNow + 4 * kDay) / 1000);
-    add("bookie_full_timestamp_seconds", full("expected"), static_cast<double>(kNow + 5 * kDay) / 1000);
-    for (const auto& [cause, bytes] : {std::pair{"pinned", 1000},
-                                       {"garbage", 200},
-                                       {"unexplained", 0},
-                                       {"lagging", 0},
-                                       {"replication", 0},
-                                       {"retention_filling", -10},
-                                       {"re_replication", 0}}) {
-      add("disk_growth_bytes_per_second", {{"cause", cause}}, bytes / 86400.0);
-    }
+    add("bookie_full_timestamp_seconds", disk, static_cast<double>(kNow + 5 * kDay) / 1000);
+    add("disk_growth_bytes_per_second", {{"cause", "pinned"}}, 1100 / 86400.0);
+    for (const auto* cause : {"idle", "lagging", "replication", "retention"})
+      add("disk_growth_bytes_per_second", {{"cause", cause}}, 0);
     add("namespace_disk_growth_bytes_per_second", {{"tenant", "acme"}, {"pulsar_namespace", "acme/orders"}},
         1100 / 86400.0);
     add("bookie_state", {{"bookie", "bookie-0:8000"}}, 1);
@@ -364,7 +351,11 @@ TEST_CASE("an empty cluster exports its polling metrics") {
   CHECK(metrics.samples == std::map<std::string, double>{
                                {R"(tidemark_snapshot_timestamp_seconds{pulsar_cluster="c"})", 5},
                                {R"(tidemark_poll_interval_seconds{pulsar_cluster="c"})", 900},
-                               {R"(tidemark_backlog_growth_bytes_per_second{pulsar_cluster="c"})", 0},
+                               {R"(tidemark_disk_growth_bytes_per_second{pulsar_cluster="c",cause="pinned"})", 0},
+                               {R"(tidemark_disk_growth_bytes_per_second{pulsar_cluster="c",cause="idle"})", 0},
+                               {R"(tidemark_disk_growth_bytes_per_second{pulsar_cluster="c",cause="lagging"})", 0},
+                               {R"(tidemark_disk_growth_bytes_per_second{pulsar_cluster="c",cause="replication"})", 0},
+                               {R"(tidemark_disk_growth_bytes_per_second{pulsar_cluster="c",cause="retention"})", 0},
                                {R"(tidemark_clock_offset_seconds{pulsar_cluster="c"})", 0},
                                {R"(tidemark_series_suppressed{pulsar_cluster="c"})", 0},
                                {R"(tidemark_memory_limited_topics{pulsar_cluster="c",effect="findings_omitted"})", 0},

@@ -34,7 +34,8 @@ Tidemark serves these metrics at `/metrics`.
 
 | Metrics | Aggregation |
 |---|---|
-| Namespace counts, bytes and rates; group bytes; backlog growth | Use `sum`. |
+| Namespace counts, bytes and rates; group bytes | Use `sum`. |
+| `tidemark_disk_growth_bytes_per_second` | Use `sum`, without `cause="unattributed"`. |
 | `tidemark_finding`; cursor, topic and bookie metrics | Use `max by` the labels of the object. |
 | `tidemark_oldest_abandoned_timestamp_seconds` | Use `min`. |
 
@@ -43,7 +44,6 @@ Sidecars count a subscription on a partitioned topic once per broker in `tidemar
 moves between brokers, two sidecars report it for a few polls.
 
 With shards or sidecars, use the recording rule `part:tidemark_disk_used_bytes:sum` instead of adding up `tidemark_disk_used_bytes`.
-Only the instance that reads the bookies exports disk growth.
 )";
 
 std::string heading(std::string_view title) {

@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "detect/forecast/disks.h"
 #include "report/metrics/self_metrics.h"
 #include "support/build_evaluation.h"
 
@@ -193,21 +194,14 @@ results::Evaluation evaluation_of(const std::vector<CursorVerdict>& verdicts) {
 results::Evaluation evaluation(const std::vector<CursorVerdict>& verdicts) {
   auto out = testing::build_evaluation(verdicts, snapshot());
   add_findings(verdicts, out);
-  model::DiskForecast disk;
-  disk.bookie = "bookie-0:8000";
-  disk.dir = "/data/b";
-  disk.limit = 0.95;
-  disk.per_day = 0.025;
-  disk.full_earliest_ms = kNow + 4 * kDay;
-  disk.full_ms = kNow + 5 * kDay;
-  out.disks = {disk};
+  for (const auto& disk : detect::disks_of(snapshot().bookies, kNow, std::nullopt))
+    static_cast<results::Disk&>(out.disks.emplace_back()) = disk;
+  auto& filling = *std::ranges::find(out.disks, "/data/b", &results::Disk::dir);
+  filling.per_day = *(filling.unexplained_per_day = 0.025);
+  filling.full_ms = kNow + 5 * kDay;
+  filling.severity = model::Severity::kWarning;
   out.storage.disks = results::DiskUse{20000, 15000, {10000, true}, 4000, false, {}, 1000};
-  model::DiskGrowth grown;
-  grown.from_ms = kNow - 4 * kDay;
-  grown.to_ms = kNow;
-  grown.by_cause = {4000, 800, 0, 0, 0, -40, 0};
-  grown.namespaces = {{"acme/orders", 4400, model::GrowthCause::kPinned}};
-  out.growths = {grown};
+  out.growth.sources = {{results::GrowthCause::kPinned, results::Permanence::kLasting, "acme/orders", "billing", 1100}};
   out.coverage = {7, 5, 2};
   out.removed.push_back(
       {"persistent://acme/orders/old", "a", State::kAbandoned, kNow - 5000, {}, 900, 0, 900, 800, 500, 40});

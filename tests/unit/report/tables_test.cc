@@ -132,20 +132,18 @@ TEST_CASE("at 80 columns a row keeps its size, its topic and its backlog age") {
   CHECK(contains(text, "TOPIC: " + topic));
 }
 
-TEST_CASE("the fullest disk is never called safe without a forecast") {
-  auto snapshot = report_samples::snapshot();
+TEST_CASE("the headline names the disk that fills first, and calls no disk safe without a forecast") {
+  const auto snapshot = report_samples::snapshot();
   auto evaluation = report_samples::evaluation();
   const auto disk_line = [&] { return line_with(findings_table({snapshot, evaluation}, {}), {"% full on"}); };
-  evaluation.disks[0].to_ms = report_samples::kNow;
-  CHECK(contains(disk_line(), "81% full on bookie-0:8000. Usage of /data/"));
-  CHECK(contains(disk_line(), "The limit is forecast to be reached in 5d."));
-  evaluation.disks[0].full_ms.reset();
-  evaluation.disks[0].grows = false;
-  CHECK(contains(disk_line(), "not enough history"));  // for the other directory
-  snapshot.bookies[0].dir_usage_ratio.erase("/data/a");
-  CHECK(contains(disk_line(), "Usage has no lasting upward trend."));
-  snapshot.bookies[0].index_usage_ratio = {{"index:/data/c", 0.9}};
-  CHECK(contains(disk_line(), "Index disk 90% full on bookie-0:8000"));
+  auto& fullest = evaluation.disks.emplace_back(evaluation.disks.front());
+  fullest.dir = "index:/data/c";
+  fullest.usage = 0.88;
+  CHECK(contains(disk_line(),
+                 "81% full on bookie-0:8000. At the current traffic, its limit is reached in about 5 days."));
+  for (auto& disk : evaluation.disks) disk = {static_cast<const results::Disk&>(disk), {}, {}};
+  CHECK(contains(disk_line(), "not enough history"));
+  CHECK(contains(disk_line(), "Index disk 88% full on bookie-0:8000"));
 }
 
 TEST_CASE("color adds only escape sequences to the text") {

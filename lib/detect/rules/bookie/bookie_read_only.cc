@@ -1,9 +1,9 @@
 // An unreachable bookie keeps its last status, so the finding stays until the bookie reports that it is writable.
 #include <fmt/format.h>
 
+#include "detect/forecast/disks.h"
 #include "detect/rules/bookie/garbage.h"
 #include "detect/rules/constants.h"
-#include "detect/rules/disk/disks.h"
 #include "detect/rules/rule.h"
 
 namespace tidemark::detect::rules::bookie_read_only {

@@ -10,9 +10,9 @@
 
 #include "base/rounded.h"
 #include "base/units.h"
+#include "detect/forecast/disks.h"
 #include "detect/rules/bookie/stopped_collector.h"
 #include "detect/rules/constants.h"
-#include "detect/rules/disk/disks.h"
 
 namespace tidemark::detect {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "base/rounded.h"
-#include "detect/rules/disk/disks.h"
+#include "detect/forecast/disks.h"
 
 namespace tidemark::detect {
 namespace {

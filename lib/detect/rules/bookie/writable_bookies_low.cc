@@ -5,8 +5,8 @@
 #include <string>
 
 #include "base/units.h"
+#include "detect/forecast/disks.h"
 #include "detect/rules/bookie/outage.h"
-#include "detect/rules/disk/write_stop.h"
 #include "detect/rules/rule.h"
 
 namespace tidemark::detect::rules::writable_bookies_low {
@@ -15,7 +15,12 @@ namespace {
 // Counts the bookies that may be writable, but whose writes are forecast to stop.
 std::int64_t count_filling(const ClusterContext& c) {
   return std::ranges::count_if(c.snapshot.bookies, [&](const auto& bookie) {
-    return may_accept_writes(bookie) && will_stop_writes(bookie, c.evaluation.disks);
+    const auto fills = [&](std::string_view dir) {
+      return std::ranges::any_of(c.evaluation.disks, [&](const results::DiskForecast& disk) {
+        return disk.bookie == bookie.name && disk.dir == dir && disk.severity > model::Severity::kInfo;
+      });
+    };
+    return may_accept_writes(bookie) && stops_writes(bookie, fills);
   });
 }
 

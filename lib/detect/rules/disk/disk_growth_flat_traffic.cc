@@ -1,212 +1,130 @@
+// The forecast assumes constant traffic, so any lasting growth in it is growth under flat traffic.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
-#include <cstdint>
-#include <optional>
-#include <ranges>
 #include <string>
-#include <string_view>
-#include <vector>
 
-#include "base/lookup.h"
 #include "base/rounded.h"
 #include "base/units.h"
-#include "detect/reconstruction/reconstruction.h"
+#include "detect/forecast/disks.h"
+#include "detect/forecast/forecast_text.h"
+#include "detect/forecast/rates.h"
+#include "detect/forecast/unexplained.h"
 #include "detect/rules/constants.h"
-#include "detect/rules/disk/disks.h"
-#include "detect/rules/disk/growth_analysis.h"
-#include "detect/rules/disk/stored.h"
-#include "detect/rules/held_trend.h"
 #include "detect/rules/rule.h"
-#include "detect/trend/slopes.h"
-#include "detect/trend/traffic.h"
 
 namespace tidemark::detect::rules::disk_growth_flat_traffic {
 namespace {
 
-using model::DiskGrowth;
-using model::GrowthCause;
+using results::GrowthCause;
 
-constexpr std::size_t kMaxNamespaces = 10;
+// A cause is reported if it adds this share of the disks within detect.disk_window, and then until it adds half of it.
+constexpr double kMinRise = 0.02;
 
-// The key under which a finding reports each cause of disk growth, indexed by GrowthCause.
-constexpr std::array<std::string_view, model::kGrowthCauses> kShares{
-    "pinned_percent",      "garbage_percent",           "unexplained_percent",   "lagging_percent",
-    "replication_percent", "retention_filling_percent", "re_replication_percent"};
-// How the summary describes each cause, in the order of GrowthCause.
-constexpr std::array<std::string_view, model::kGrowthCauses> kCauseTexts{"inactive or stuck cursors",
-                                                                         "deleted data that awaits compaction",
-                                                                         "data that no backlog or retention explains",
-                                                                         "lagging consumers",
-                                                                         "geo-replication backlog",
-                                                                         "data kept by retention",
-                                                                         "ledgers copied from other bookies"};
+struct State : RuleState {
+  Timestamp since;
 
-double share(const DiskGrowth& growth, std::int64_t bytes) {
-  return growth.bytes > 0 ? kPercent * static_cast<double>(bytes) / static_cast<double>(growth.bytes) : 0;
-}
+  auto fields() { return std::tie(since); }
+};
+// The key is the name of a cause.
+constexpr StateTable<State> kState{"disk_growth"};
 
-model::Severity severity_of(const DiskGrowth& growth) {
-  // Idle subscriptions may still resume, so their backlog is not a warning until they become abandoned.
-  if (growth.cause == GrowthCause::kPinned && growth.idle_share > 0.5) return model::Severity::kInfo;
-  const bool leak = equals_any(growth.cause, {GrowthCause::kPinned, GrowthCause::kGarbage, GrowthCause::kUnexplained});
-  return leak ? model::Severity::kWarning : model::Severity::kInfo;
-}
+// The growth per day of each GrowthCause, as a fraction of the mean ledger disk.
+using Rates = std::array<double, results::kGrowthCauses.size()>;
 
-std::string format_namespaces(const DiskGrowth& growth) {
-  const auto describe = [&](const auto& item) {
-    return fmt::format("{} {:.1f} % {}", item.ns, share(growth, item.bytes), name_of(item.cause));
-  };
-  const auto largest = growth.namespaces | std::views::take(kMaxNamespaces);
-  return fmt::format("{}", fmt::join(largest | std::views::transform(describe), ", "));
-}
+double& rate_of(Rates& rates, GrowthCause cause) { return rates.at(static_cast<std::size_t>(cause)); }
 
-// Describes the largest cause of disk growth. Its share can exceed 100% if other data shrank during the period.
-std::string describe_cause(const DiskGrowth& growth) {
-  constexpr double kRounding = 5;
-  const auto part = share(growth, growth.by_cause.at(static_cast<std::size_t>(growth.cause)));
-  const auto cause = kCauseTexts.at(static_cast<std::size_t>(growth.cause));
-  if (part <= kPercent + kRounding)
-    return fmt::format("Main cause: {} ({:.0f}% of the growth).", cause, std::min(part, kPercent));
-  return fmt::format("Main cause: {} ({:.1f} times the net growth, because other data was deleted).", cause,
-                     part / kPercent);
-}
-
-model::Fact rate_of(const std::optional<double>& rate) {
-  return rate ? model::Fact(rounded(*rate)) : model::Fact(nullptr);
-}
-
-model::Evidence evidence_of(const DiskGrowth& growth) {
-  model::Evidence facts{{"cause", std::string(name_of(growth.cause))},
-                        {"usage_percent", growth.usage * kPercent},
-                        {"growth_percent_points", growth.rise * kPercent},
-                        {"percent_per_day", growth.per_day * kPercent},
-                        {"observed_duration_ms", growth.to_ms - growth.from_ms},
-                        {"growth_physical_bytes", growth.bytes},
-                        {"growth_is_estimated", growth.estimated}};
-  std::int64_t attributed = 0;
-  for (std::size_t i = 0; i < kShares.size(); ++i) {
-    if (static_cast<GrowthCause>(i) != GrowthCause::kUnexplained) attributed += growth.by_cause.at(i);
-    facts.emplace_back(kShares.at(i), share(growth, growth.by_cause.at(i)));
+// Returns the mean of `value` over the ledger disks, or 0 if there are none.
+double mean_over_disks(const results::Evaluation& evaluation, const auto& value) {
+  double sum = 0;
+  double count = 0;
+  for (const auto& disk : evaluation.disks) {
+    if (is_index(disk)) continue;
+    sum += value(disk);
+    ++count;
   }
-  facts.emplace_back("attributed_percent", share(growth, attributed));
-  if (!growth.namespaces.empty()) facts.emplace_back("namespaces", format_namespaces(growth));
-  facts.emplace_back("published_bytes_per_second_start", rate_of(growth.published_start));
-  facts.emplace_back("published_bytes_per_second", rate_of(growth.published_end));
-  facts.emplace_back("dispatched_bytes_per_second_start", rate_of(growth.dispatched_start));
-  facts.emplace_back("dispatched_bytes_per_second", rate_of(growth.dispatched_end));
-  return facts;
+  return sum / std::max(1.0, count);
 }
 
-void update(const UpdateContext& c) { observe_traffic(c.snapshot, c.evaluation, c.thresholds, c.store); }
-
-std::string describe_growth(const DiskGrowth& growth) {
-  return fmt::format("Disk usage is {:.1f}%, up {:.1f} percentage points in {} without a matching rise in traffic.",
-                     growth.usage * kPercent, growth.rise * kPercent,
-                     format_duration(Duration{growth.to_ms - growth.from_ms}));
+// Unexplained growth is reported after a week, and then for as long as the forecast has it. A shard cannot tell a leak
+// from other growth anyway, and reports its latest rate for the alerting rule to judge.
+double unexplained_rate(const auto& c) {
+  const auto rate =
+      mean_over_disks(c.evaluation, [](const auto& disk) { return disk.unexplained_per_day.value_or(0); });
+  const bool is_reported = kState.load(c.store, name_of(GrowthCause::kUnexplained)).since.ms != 0;
+  if (rate <= 0 || is_reported || !c.snapshot.scope.is_whole_cluster()) return rate;
+  return std::min(rate, lasting_unexplained_rate(c.evaluation.disks, c.store, c.thresholds));
 }
 
-std::string describe_held(const HeldTrend& held, TimeMs now) {
-  return fmt::format("Disk usage grew without a matching rise in traffic until {} ago, and that data is still stored.",
-                     format_duration(Duration{now - held.detected.ms}));
+bool is_lasting(const results::GrowthSource& source) {
+  return source.permanence == results::Permanence::kLasting && source.cause != GrowthCause::kIdle;
 }
 
-bool is_leak(const DiskGrowth* growth) {
-  return growth != nullptr && severity_of(*growth) == model::Severity::kWarning;
+Rates lasting_rates(const auto& context) {
+  const auto& evaluation = context.evaluation;
+  const auto usage_per_byte = mean_over_disks(evaluation, [](const auto& disk) { return disk.usage_per_new_byte; });
+  Rates rates{};
+  for (const auto& source : evaluation.growth.sources) {
+    if (is_lasting(source)) rate_of(rates, source.cause) += source.bytes_per_day * usage_per_byte;
+  }
+  rate_of(rates, GrowthCause::kUnexplained) = unexplained_rate(context);
+  return rates;
 }
 
-// Returns the objects whose disk growth is checked: the whole cluster, as an empty string, and each bookie by name.
-std::vector<std::string> subjects_of(const model::Snapshot& snapshot) {
-  std::vector<std::string> subjects{""};
-  for (const auto& bookie : snapshot.bookies) subjects.push_back(bookie.name);
-  return subjects;
+void update(const UpdateContext& c) {
+  const auto rates = lasting_rates(c);
+  for (std::size_t i = 0; i < rates.size(); ++i) {
+    auto state = kState.load(c.store, results::kGrowthCauses.at(i));
+    const bool was_growing = state.since.ms != 0;
+    const auto rise = rates.at(i) * in_days(c.thresholds.disk_window);
+    state.since.track(rise >= (was_growing ? kMinRise / 2 : kMinRise), c.snapshot.at_ms);
+    if (was_growing || state.since.ms != 0) kState.save(c.store, results::kGrowthCauses.at(i), c.snapshot.at_ms, state);
+  }
 }
 
-// Returns nullptr unless the disks of `bookie` grow under flat traffic.
-const DiskGrowth* growth_of(const model::Measurements& measurements, const std::string& bookie) {
-  const auto found = std::ranges::find(measurements.growths, bookie, &DiskGrowth::bookie);
-  return found != measurements.growths.end() && found->flat_traffic && found->bytes > 0 ? &*found : nullptr;
+// Names the fastest source of `cause`.
+std::string sources_text(const ClusterContext& c, GrowthCause cause) {
+  if (cause == GrowthCause::kUnexplained) {
+    return c.snapshot.scope.is_whole_cluster()
+               ? "data that no topic explains, such as deleted ledgers, orphan ledgers or other files"
+               : "data that the topics of this instance do not explain; the dashboards show all instances";
+  }
+  const auto& sources = c.evaluation.growth.sources;
+  const auto matches = [&](const auto& one) { return one.cause == cause && is_lasting(one) && one.bytes_per_day > 0; };
+  const auto& fastest = *std::ranges::find_if(sources, matches);  // exists, because the cause has a positive rate
+  const auto others = std::ranges::count_if(sources, matches) - 1;
+  return fmt::format("{} ({} per day){}", source_text(fastest), format_bytes(rounded(fastest.bytes_per_day)),
+                     others > 0 ? " and " + counted(others, "smaller source") : "");
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
-  out.measurements.growths = analyze_growth(c.snapshot, c.store, c.thresholds, c.evaluation.disks);
-  for (const auto& bookie : subjects_of(c.snapshot)) {
-    const auto* growth = growth_of(out.measurements, bookie);
-    const auto held = kHeld.load(c.store, bookie);
-    const bool holds = !is_leak(growth) && held.is_held(c.snapshot.at_ms, c.thresholds.disk_window);
-    if (!holds && growth == nullptr) continue;
-    const auto cause = holds ? static_cast<GrowthCause>(held.cause) : growth->cause;
-    auto& finding = out.add(bookie.empty() ? c.snapshot.cluster : bookie);
-    finding.level = bookie.empty() ? model::Level::kCluster : model::Level::kBookie;
-    finding.cause = name_of(cause);
-    finding.since_ms = holds ? held.since.ms : growth->from_ms;
-    finding.summary = holds ? describe_held(held, c.snapshot.at_ms) : describe_growth(*growth);
-    if (cause == GrowthCause::kUnexplained && !sees_all_topics(c.snapshot)) {
-      finding.severity = model::Severity::kInfo;
-      finding.cause = "unattributed";
-      finding.evidence = {{"cause", finding.cause}};
-      finding.summary += " This instance monitors only part of the topics; the dashboards show the cause.";
-    } else if (holds) {
-      finding.evidence = {{"cause", finding.cause}};
-      finding.summary += fmt::format(" Main cause: {}.", kCauseTexts.at(static_cast<std::size_t>(cause)));
-    } else {
-      finding.severity = severity_of(*growth);
-      finding.usage_percent = growth->usage * kPercent;
-      finding.evidence = evidence_of(*growth);
-      finding.summary += " " + describe_cause(*growth);
-    }
-    if (!holds && growth->reconstructed) mark_as_ledger_estimate(c, finding);
+  auto rates = lasting_rates(c);
+  const auto since_ms = [&](GrowthCause cause) { return kState.load(c.store, name_of(cause)).since.ms; };
+  const auto is_leak = [&](GrowthCause cause) {
+    return cause == GrowthCause::kPinned || (cause == GrowthCause::kUnexplained && c.snapshot.scope.is_whole_cluster());
+  };
+  const auto rank = [&](GrowthCause cause) { return std::pair(is_leak(cause), rate_of(rates, cause)); };
+  std::optional<GrowthCause> main;
+  for (std::size_t i = 0; i < rates.size(); ++i) {
+    const auto cause = static_cast<GrowthCause>(i);
+    if (since_ms(cause) != 0 && rate_of(rates, cause) > 0 && (!main || rank(cause) > rank(*main))) main = cause;
   }
-}
-
-// Returns the backlog of abandoned and stuck cursors with all its copies, in bytes.
-std::int64_t pinned_bytes(const UpdateContext& c) {
-  std::int64_t sum = 0;
-  for (const auto& [name, ns] : c.snapshot.namespaces) {
-    const auto* series = c.store.find(backlog_series(StorageCause::kPinned, name));
-    if (series != nullptr)
-      sum += series->last_value() * ns.write_quorum.value_or(c.snapshot.defaults.write_quorum.value_or(1));
-  }
-  return sum;
-}
-
-// Returns the name of the time series that holds the usage of all disks, or of the fullest disk of `bookie`.
-std::string usage_series(const model::Snapshot& snapshot, const std::string& bookie) {
-  if (bookie.empty()) return kAllDisks;
-  const auto& dirs = std::ranges::find(snapshot.bookies, bookie, &model::BookieView::name)->dir_usage_ratio;
-  const auto fullest = std::ranges::max_element(dirs, {}, [](const auto& dir) { return dir.second; });
-  return disk_series(bookie, fullest != dirs.end() ? fullest->first : "");
-}
-
-// A cleanup must undo half of the growth. Pinned bytes show it at once. Any other cause shows only in the disk usage,
-// which must then also fall by more than its usual fluctuation.
-void remember(const UpdateContext& c) {
-  const auto window = c.thresholds.disk_window;
-  const auto* cluster = growth_of(c.evaluation, "");
-  for (const auto& bookie : subjects_of(c.snapshot)) {
-    const auto* growth = growth_of(c.evaluation, bookie);
-    // Suspects are not in pinned_bytes(), so their removal would not end a held finding. They are abandoned by the time
-    // that three quarters of the period are measured.
-    if (growth != nullptr && is_reconstructed_at(c.store, kAllDisks, (3 * growth->from_ms + growth->to_ms) / 4))
-      continue;
-    const auto* usage = c.store.find(usage_series(c.snapshot, bookie));
-    auto held = kHeld.load(c.store, bookie);
-    if (usage == nullptr || (!is_leak(growth) && !held.is_held(c.snapshot.at_ms, window))) continue;
-    const auto pinned = pinned_bytes(c);
-    std::optional<DetectedTrend> trend;
-    if (is_leak(growth)) {
-      trend = DetectedTrend{growth->from_ms, 0, static_cast<std::int64_t>(growth->cause)};
-      if (growth->cause != GrowthCause::kPinned) {
-        const auto drop = std::max(rounded(growth->rise * kMillion / 2), max_fluctuation(usage->points(), window / 2));
-        trend->floor = usage->last_value() - drop;
-      } else if (cluster != nullptr) {
-        trend->floor =
-            pinned - std::min(pinned, cluster->by_cause.at(static_cast<std::size_t>(GrowthCause::kPinned))) / 2;
-      }
-    }
-    const auto size = static_cast<GrowthCause>(held.cause) == GrowthCause::kPinned ? pinned : usage->last_value();
-    if (held.update(c.snapshot.at_ms, window, size, trend)) kHeld.save(c.store, bookie, c.snapshot.at_ms, held);
+  if (!main) return;
+  auto& finding = out.add(c.snapshot.cluster);
+  if (!is_leak(*main)) finding.severity = model::Severity::kInfo;
+  finding.cause = *main == GrowthCause::kUnexplained && !is_leak(*main) ? "unattributed" : name_of(*main);
+  finding.since_ms = since_ms(*main);
+  finding.usage_percent = kPercent * mean_over_disks(c.evaluation, [](const auto& disk) { return disk.usage; });
+  finding.summary = fmt::format("Even at constant traffic, the disks grow by {} because of {}.",
+                                growth_rate_text(rate_of(rates, *main)), sources_text(c, *main));
+  finding.evidence = {{"cause", finding.cause}, {"usage_percent", *finding.usage_percent}};
+  // Evidence keeps only views of its keys.
+  constexpr std::array<std::string_view, results::kGrowthCauses.size()> kKeys{
+      "pinned_percent_per_day",      "idle_percent_per_day",      "lagging_percent_per_day",
+      "replication_percent_per_day", "retention_percent_per_day", "unexplained_percent_per_day"};
+  for (std::size_t i = 0; i < rates.size(); ++i) {
+    if (rates.at(i) != 0) finding.evidence.emplace_back(kKeys.at(i), rates.at(i) * kPercent);
   }
 }
 
@@ -217,11 +135,11 @@ extern constexpr Rule kRule{
     .level = model::Level::kCluster,
     .severity = model::Severity::kWarning,
     .inputs = kBookieMetrics | kBrokerStats | kPolicies | kBrokerConfiguration,
-    .description = "Bookie disk usage grows without a matching increase in the publish rate.",
-    .remedy = "Check `cause` in the evidence. If present, `namespaces` lists those that grew most.",
+    .description = "Bookie disk usage keeps growing although the publish rate does not.",
+    .remedy =
+        "Remove or repair what the finding names. If no topic explains the growth, check compaction and other files.",
     .update = update,
     .check_cluster = check,
-    .remember = remember,
 };
 
 }  // namespace tidemark::detect::rules::disk_growth_flat_traffic

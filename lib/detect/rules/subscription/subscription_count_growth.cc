@@ -23,6 +23,8 @@ namespace {
 
 constexpr std::size_t kMinSubscriptions = 5;
 constexpr std::size_t kMinGenerations = 3;
+// This many need not span half of the window, so that a crash loop is reported within a day.
+constexpr std::size_t kManySubscriptions = 50;
 
 // A subscription without a consumer.
 struct Member {
@@ -91,7 +93,8 @@ void check_members(const ClusterContext& c, const std::string& ns, const std::st
   if (members.size() < kMinSubscriptions || generations.size() < kMinGenerations) return;
   const Duration oldest{c.snapshot.at_ms - generations.front().used_ms};
   const Duration newest{c.snapshot.at_ms - generations.back().used_ms};
-  if (oldest - newest < window / 2 || newest > 3 * window || is_limited_by_expiration(c.snapshot, ns, oldest)) return;
+  const bool is_brief = oldest - newest < window / 2 && members.size() < kManySubscriptions;
+  if (is_brief || newest > 3 * window || is_limited_by_expiration(c.snapshot, ns, oldest)) return;
   auto& finding = out.add_namespace(ns);
   finding.group = pattern;
   finding.owner = common_owner(members);

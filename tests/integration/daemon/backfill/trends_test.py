@@ -5,6 +5,7 @@ import time
 
 import pytest
 
+from support.aged_topic import BYTES_PER_DAY, DAYS, AgedTopic
 from support.fake_broker import DAY, NAMESPACE, TOPOLOGY, Broker, Subscription, Topic, refusing_url, topic_name
 from support.program import Daemon, scan
 from support.prometheus import Prometheus, backfill
@@ -16,15 +17,40 @@ PARTITIONS = ["orders-partition-0", "orders-partition-1"]
 SETTINGS = {"restore__timeout": "100s"}
 
 
-def cluster_series(cluster, traffic=lambda day: 1000, sizes=True):
-    """Yields hourly samples from two Prometheus replicas. The disk fills from 40% to 82%."""
+def steady_bytes(day):
+    """Returns the size of one partition on that day of the history, which ends on day 14."""
+    return (DAYS - 14 + day) * BYTES_PER_DAY
+
+
+def rising_bytes(day):
+    return steady_bytes(day) ** 2 / steady_bytes(14)
+
+
+class RisingTopic(AgedTopic):
+    """Retains 30 days of data, and its ledgers follow rising_bytes()."""
+
+    SIZES = AgedTopic.SIZES | {"backlogSize": 0}
+
+    def __init__(self, local):
+        super().__init__(local)
+        self.policies["retention"] = {"retentionTimeInMinutes": 30 * 1440, "retentionSizeInMB": -1}
+
+    def ledgers(self):
+        ledgers = super().ledgers()
+        for day, ledger in enumerate(ledgers["ledgers"][:DAYS], 14 - DAYS):
+            ledger["size"] = round(rising_bytes(day + 1) - rising_bytes(day))
+        return ledgers
+
+
+def cluster_series(cluster, stored=steady_bytes, sizes=True):
+    """Yields hourly samples from two Prometheus replicas. Two partitions of `stored` bytes fill a 100 GB disk to 82%."""
     end = int(time.time()) // 3600 * 3600
 
     def samples(value, first_day=0):
         return [(end - 14 * DAY + hour * 3600, value(hour / 24)) for hour in range(int(first_day * 24), 14 * 24 + 1)]
     for replica in "ab":
         target = {"cluster": cluster, "namespace": "pulsar", "replica": replica}
-        usage = samples(lambda day: 40 + 3 * day)
+        usage = samples(lambda day: 2 + 2 * stored(day) / 1e9)
         yield DISK, {**target, "pod": "localhost", "instance": "10.0.0.1:8000"}, usage[:200]
         yield DISK, {**target, "pod": "localhost", "instance": "10.0.0.2:8000"}, usage[200:]
         yield DISK, {**target, "pod": "localhost", "instance": "10.0.0.0:8000", "namespace": "other"}, samples(lambda day: 5)
@@ -32,10 +58,9 @@ def cluster_series(cluster, traffic=lambda day: 1000, sizes=True):
             yield INDEX_DISK, {**target, "pod": "localhost", "instance": "10.0.0.2:8000"}, samples(lambda day: 31 + 4 * day)
         for partition in "01":
             topic = {**target, "exported_cluster": cluster, "exported_namespace": NAMESPACE, "topic": topic_name("orders"), "partition": partition}
-            yield "pulsar_throughput_in", topic, samples(traffic)
+            yield "pulsar_throughput_in", topic, samples(lambda day: (stored(day + 1) - stored(day)) / DAY)
             if sizes:
-                yield "pulsar_storage_logical_size", topic, samples(lambda day: 19000 + 1500 * day)
-                yield "pulsar_storage_backlog_size", topic, samples(lambda day: 3000 + 1500 * day)
+                yield "pulsar_storage_logical_size", topic, samples(stored)
             yield "pulsar_subscription_consumers_count", {**topic, "subscription": "job-0"}, samples(lambda day: 0)
             for metric in ("back_log", "last_consumed_flow_timestamp"):
                 yield f"pulsar_subscription_{metric}", {**topic, "subscription": "job-0"}, samples(lambda day: 0, 13)
@@ -44,21 +69,24 @@ def cluster_series(cluster, traffic=lambda day: 1000, sizes=True):
 @pytest.fixture(scope="module")
 def prometheus(tmp_path_factory):
     folder = tmp_path_factory.mktemp("prometheus")
-    backfill(folder, [*cluster_series("leaking"), *cluster_series("busy", traffic=lambda day: 1000 + 200 * day),
-                      *cluster_series("no-sizes", sizes=False), *cluster_series("index")])
+    backfill(folder, [*cluster_series("leaking"), *cluster_series("busy", stored=rising_bytes),
+                      *cluster_series("no-sizes", sizes=False), *cluster_series("other-files", sizes=False), *cluster_series("index")])
     with Prometheus(folder, []) as running:
         running.wait_for("vector(1)")
         yield running.url
 
 
-def leaked_topics():
-    return [Topic(local, Subscription("job-0", backlog=120, idle_days=30)) for local in PARTITIONS]
+def topics_of(cluster):
+    if cluster == "busy":
+        return [RisingTopic(local) for local in PARTITIONS]
+    kind = Topic if cluster == "other-files" else AgedTopic
+    return [kind(local, Subscription("job-0", backlog=200, idle_days=DAYS)) for local in PARTITIONS]
 
 
 @contextlib.contextmanager
 def running_cluster(name):
     """Yields the URLs of a broker and a bookie."""
-    with Broker(leaked_topics(), cluster=name) as broker, Broker([]) as bookie:
+    with Broker(topics_of(name), cluster=name) as broker, Broker([]) as bookie:
         policies = json.loads(broker.response_for(TOPOLOGY["policies"])[2])
         broker.override(TOPOLOGY["policies"], body=json.dumps({**policies, "persistence": {"bookkeeperEnsemble": 1, "bookkeeperWriteQuorum": 1}}))
         index = f"{INDEX_DISK} 87\n" if name == "index" else ""
@@ -77,12 +105,16 @@ def scan_trends(prometheus, cluster, *arguments):
     return trends(result.json())
 
 
+def assert_growth(found, cause, unexplained):
+    """Checks that the disk gains 4 points a day, of which the history leaves `unexplained` to other data than the topics."""
+    growth, forecast = found["disk_growth_flat_traffic", "cluster"], found["disk_full_forecast", "bookie"]
+    assert (growth["cause"], growth[f"{cause}_percent_per_day"]) == (cause, pytest.approx(4, rel=0.05))
+    assert forecast["full_ms"] / 1000 == pytest.approx(time.time() + (95 - 82) / 4 * DAY, abs=DAY / 4)
+    assert forecast.get("unexplained_percent_per_day") == (None if unexplained is None else pytest.approx(unexplained, abs=0.2))
+
+
 def assert_leak(found):
-    disk = found["disk_growth_flat_traffic", "cluster"]
-    assert (disk["cause"], disk["percent_per_day"]) == ("pinned", pytest.approx(3, rel=0.05))
-    assert disk["published_bytes_per_second"] == pytest.approx(2000, rel=0.05)
-    assert found["disk_full_forecast", "bookie"]["full_ms"] / 1000 == pytest.approx(time.time() + (95 - 82) / 3 * DAY, abs=DAY / 4)
-    assert {evidence["history_source"] for evidence in found.values()} == {"Prometheus"}
+    assert_growth(found, "pinned", unexplained=0)
 
 
 def test_first_scan_reports_growth_and_the_disk_forecast(prometheus):
@@ -105,11 +137,17 @@ def test_scan_without_a_route_to_the_bookies(prometheus, listed):
 
 
 def test_rising_traffic_is_not_a_leak(prometheus):
-    assert set(scan_trends(prometheus, "busy")) == {("disk_full_forecast", "bookie")}
+    found = scan_trends(prometheus, "busy")
+    assert found["disk_growth_flat_traffic", "cluster"]["cause"] == "retention"
+    assert found["disk_full_forecast", "bookie"]["unexplained_percent_per_day"] == pytest.approx(0, abs=0.3)
 
 
-def test_growth_is_unexplained_without_size_metrics(prometheus):
-    assert scan_trends(prometheus, "no-sizes")["disk_growth_flat_traffic", "cluster"]["cause"] == "unexplained"
+def test_leak_is_not_counted_twice_without_size_metrics(prometheus):
+    assert_growth(scan_trends(prometheus, "no-sizes"), "pinned", unexplained=None)
+
+
+def test_growth_beside_small_topics_is_unexplained(prometheus):
+    assert_growth(scan_trends(prometheus, "other-files"), "unexplained", unexplained=4)
 
 
 def test_scan_of_one_topic_has_no_disk_finding(prometheus):

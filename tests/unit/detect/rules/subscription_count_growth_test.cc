@@ -58,6 +58,7 @@ TEST_CASE("subscription_count_growth distinguishes leaks from normal changes in 
   const std::vector<Row> rows{
       {"weekly rollouts", [](auto& b) { b.roll_out(kWeekly); }, {"worker-*"}},
       {"the third rollout", [](auto& b) { b.roll_out({14, 5, 3, 0.1}); }, {"worker-*"}},
+      {"a crash loop of two days", [](auto& b) { b.roll_out({2, 1.5, 1, 0.5, 0.1}, 20); }, {"worker-*"}},
       {"two clients", [](auto& b) { b.roll_out(kWeekly), b.roll_out(kWeekly, 1, "api-"); }, {"api-*", "worker-*"}},
       {"a leak beside jobs", [&](auto& b) { b.roll_out(kWeekly), jobs(b, 1); }, {"worker-*"}},
       {"names without a pattern", [](auto& b) { b.leave_unrelated(1, 4); }, {""}},

@@ -2,7 +2,7 @@
 #include <cmath>
 #include <functional>
 
-#include "detect/rules/disk/disks.h"
+#include "detect/forecast/disk_history.h"
 #include "unit/detect/rules/topic_bench.h"
 
 namespace writable_bookies_low_test {
@@ -113,21 +113,17 @@ TEST_CASE("a ledger creation failure is critical regardless of bookie status") {
 
 namespace {
 
-using Usage = std::function<double(double day)>;  // disk usage in percent
-
-double fills_slowly(double day) { return 50 + 2.5 * day; }
-
-// Fixture with three bookies and an ensemble size of 3. The first bookie has `days` of disk history before kStart.
+// Fixture with three bookies and an ensemble size of 3. The first bookie has grown from 50% to 85% in 14 days.
 struct FillingBench : TopicBench {
-  explicit FillingBench(double days = 14, const Usage& usage = fills_slowly) {
-    const auto hours = static_cast<int>(days * 24);
+  FillingBench() {
+    const int hours = 14 * 24;
     for (int hour = 0; hour < hours; ++hour) {
       auto view = bookie(0, 1);
-      view.dir_usage_ratio["_data"] = usage(hour / 24.0) / 100;
+      view.dir_usage_ratio["_data"] = 0.5 + 0.025 * hour / 24;
       model::Snapshot seen;
       seen.at_ms = kStart - (hours - hour) * kHour;
       seen.bookies = {view};
-      detect::observe_disks(seen, thresholds, history.series());
+      detect::observe_disks(seen, {}, thresholds, history.series());
     }
     snapshot.defaults.ensemble = 3;
   }
@@ -142,43 +138,6 @@ struct FillingBench : TopicBench {
 };
 
 }  // namespace
-
-TEST_CASE("a filling disk still counts as filling during a quiet weekend", "[slow]") {
-  const auto rose = [](double day) { return 15 + std::clamp(day - 11, 0.0, 3.0) * 70 / 3; };
-  const auto steps = [&](double day) { return std::max(15.0, 85 - 35 * std::ceil(4 * (day - 14))); };
-  const auto wave = [](double day) { return 45 + 11 * std::sin((day - 14) / 7 * 6.28); };
-  const auto copied = [](double day) { return 55 + 25 * std::clamp((day - 14) * 24 / 14, 0.0, 1.0); };
-  struct Row {
-    const char* why;
-    double from, until;  // first and last day of the hourly polls
-    Usage usage;
-    bool warns;
-  };
-  const std::vector<Row> rows{
-      {"growth pauses for a weekend", 14, 17, [](double day) { return fills_slowly(std::min(day, 14.0)); }, true},
-      {"growth pauses for nine days", 14, 23, [](double day) { return fills_slowly(std::min(day, 14.0)); }, false},
-      {"space was made", 14, 17, [](double day) { return day < 14 ? fills_slowly(day) : 85 - 10 * (day - 14); }, false},
-      {"it rose in three days and was cleaned", 13.5, 14.2, [&](double day) { return day < 14 ? rose(day) : 15; },
-       false},
-      {"cleanup in steps", 13.5, 14.6, [&](double day) { return day <= 14 ? rose(day) : steps(day); }, false},
-      {"a lost bookie's ledgers were copied within 14 hours", 14.5, 15, copied, false},
-      {"normal weekly decline", 22.5, 26, [&](double day) { return wave(day) + 3 * std::max(0.0, day - 15); }, true},
-  };
-  for (const auto& row : rows) {
-    INFO(row.why);
-    FillingBench bench(row.from, row.usage);
-    const auto sample = [&](double day) {
-      return bench.with(row.usage(day) / 100, kStart + std::llround((day - row.from) * kDay));
-    };
-    CHECK(findings_of(sample(row.from), "writable_bookies_low").size() == 1);
-    testing::Evaluated evaluation;
-    for (double day = row.from + 1.0 / 24; day <= row.until; day += 1.0 / 24) evaluation = sample(day);
-    const auto held = findings_of(evaluation, "disk_full_forecast");
-    CHECK(held.empty() != row.warns);
-    for (const auto& finding : held) CHECK_FALSE(finding.evidence.contains("full_ms"));
-    CHECK(findings_of(evaluation, "writable_bookies_low").empty() != row.warns);
-  }
-}
 
 TEST_CASE("writable_bookies_low warns if a required bookie is forecast to fill") {
   FillingBench bench;

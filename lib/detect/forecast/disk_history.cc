@@ -1,0 +1,202 @@
+#include "detect/forecast/disk_history.h"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+#include "base/rounded.h"
+#include "detect/forecast/disks.h"
+#include "detect/forecast/growth.h"
+#include "detect/forecast/rates.h"
+#include "detect/rules/constants.h"
+#include "detect/rules/rule_state.h"
+#include "model/reachable_bookies.h"
+
+namespace tidemark::detect {
+namespace {
+
+// The keys are a disk_series(). These hold the used bytes, if the bookie reports its size, and the usage of the last
+// hours with one point per poll.
+constexpr SeriesTable kUsedBytes{"used"};
+constexpr SeriesTable kLatestUsage{"latest"};
+// Holds Growth::projected_bytes. All other topic data that grows, such as ledgers that a broker fails to trim, thereby
+// counts as unexplained.
+constexpr const char* kProjectedBytes = "projected topics";
+
+constexpr Duration kFastRiseWindow = std::chrono::hours{6};
+constexpr double kMinRise = 0.02;  // a smaller one can be a single entry log
+
+std::vector<history::Point> with_latest(const history::TimeSeriesStore& store, std::string_view name) {
+  const auto* series = store.find(name);
+  return series != nullptr ? series->points_with_latest() : std::vector<history::Point>{};
+}
+
+std::vector<history::Point> scaled(std::vector<history::Point> points, double factor) {
+  for (auto& point : points) point.value = rounded(static_cast<double>(point.value) * factor);
+  return points;
+}
+
+// True if the disk was as full on each of the last two days, before the rise of the last hours.
+bool is_daily_peak(const results::Disk& disk, const history::TimeSeriesStore& store) {
+  constexpr Duration kDay = std::chrono::days{1};
+  const auto usage = usage_history(disk, store);
+  const auto was_as_full = [&](int days_ago) {
+    return std::ranges::any_of(usage, [&](const history::Point& point) {
+      const auto distance = std::chrono::abs(Duration{usage.back().at - point.at} - days_ago * kDay);
+      return distance <= kFastRiseWindow && static_cast<double>(point.value) >= (disk.usage - kMinRise) * kMillion;
+    });
+  };
+  return was_as_full(1) && was_as_full(2);
+}
+
+std::vector<history::Point> to_points(const std::map<TimeMs, double>& values) {
+  std::vector<history::Point> points;
+  points.reserve(values.size());
+  for (const auto& [at, value] : values) points.push_back({at, rounded(value)});
+  return points;
+}
+
+// Backfills the mean usage, weighted as in cluster_usage(). Does nothing if a disk has no history, because the mean of
+// the other disks is not comparable with later samples.
+void backfill_cluster_usage(const model::Snapshot& snapshot, const history::TrendBackfill& trends, Duration window,
+                            history::TimeSeriesStore& store) {
+  const bool sized = capacity_of(snapshot) > 0;
+  std::map<TimeMs, double> usage;
+  std::map<TimeMs, double> weights;
+  for (const auto& bookie : model::reachable_bookies(snapshot)) {
+    const auto dirs = trends.disks.find(bookie.name);
+    const auto size = sized ? static_cast<double>(*bookie.capacity_bytes) : 1;
+    for (const auto& [dir, ratio] : bookie.dir_usage_ratio) {
+      if (dirs == trends.disks.end() || !dirs->second.contains(dir)) return;
+      const auto weight = size / static_cast<double>(bookie.dir_usage_ratio.size());
+      for (const auto& [at, value] : dirs->second.at(dir)) {
+        usage[at] += weight * static_cast<double>(value);
+        weights[at] += weight;
+      }
+    }
+  }
+  for (auto& [at, value] : usage) value /= weights.at(at);
+  store.prepend(kAllDisks, to_points(usage), window);
+}
+
+// Broker metrics lack unloaded topics, so the older samples are moved to the level of the first recorded one. The
+// difference would otherwise look like growth.
+void backfill_topics(const model::Snapshot& snapshot, const history::TrendBackfill& trends, Duration window,
+                     history::TimeSeriesStore& store) {
+  const auto* recorded = store.find(kProjectedBytes);
+  if (recorded == nullptr) return;
+  std::map<TimeMs, double> bytes;
+  for (const auto& [name, samples] : trends.stored) {
+    const auto ns = snapshot.namespaces.find(name);
+    if (ns == snapshot.namespaces.end()) continue;
+    const auto copies = ns->second.write_quorum.value_or(snapshot.defaults.write_quorum.value_or(1));
+    for (const auto& [at, value] : samples) {
+      if (at < recorded->first().at) bytes[at] += static_cast<double>(value) * static_cast<double>(copies);
+    }
+  }
+  if (bytes.empty()) return;
+  const auto offset = static_cast<double>(recorded->first().value) - bytes.rbegin()->second;
+  for (auto& [at, value] : bytes) value += offset;
+  store.prepend(kProjectedBytes, to_points(bytes), window);
+}
+
+}  // namespace
+
+std::string disk_series(std::string_view bookie, std::string_view dir) {
+  return "disk " + std::string(bookie) + " " + std::string(dir);
+}
+
+void observe_disks(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const Thresholds& thresholds,
+                   history::TimeSeriesStore& store) {
+  const auto add = [&](std::string_view name, double value) {
+    store.add(name, snapshot.at_ms, rounded(value), thresholds.disk_window);
+  };
+  const auto latest_window = std::min(kFastRiseWindow, 2 * snapshot.interval * history::Series::kSlots);
+  for (const auto& bookie : model::reachable_bookies(snapshot)) {
+    for (const auto& disk : disks_of({&bookie, 1}, snapshot.at_ms, std::nullopt)) {
+      const auto name = disk_series(disk.bookie, disk.dir);
+      add(name, disk.usage * kMillion);
+      if (disk.size_bytes > 0) add(kUsedBytes.name(name), disk.usage * disk.size_bytes);
+      store.add(kLatestUsage.name(name), snapshot.at_ms, rounded(disk.usage * kMillion), latest_window);
+    }
+  }
+  const auto usage = cluster_usage(snapshot);
+  if (!usage) return;
+  add(kAllDisks, *usage * kMillion);
+  const auto& topics = evaluation.totals().topics;
+  add(kProjectedBytes, evaluation.growth.projected_bytes);
+  if (snapshot.scope.is_whole_cluster() && topics.loaded > 0) add(kPublished, topics.published_bytes_per_second);
+}
+
+void backfill_disks(const model::Snapshot& snapshot, const history::TrendBackfill& trends, const Thresholds& thresholds,
+                    history::TimeSeriesStore& store) {
+  const auto window = thresholds.disk_window;
+  for (const auto& disk : disks_of(snapshot.bookies, snapshot.at_ms, std::nullopt)) {
+    const auto dirs = trends.disks.find(disk.bookie);
+    if (dirs == trends.disks.end() || !dirs->second.contains(disk.dir)) continue;
+    const auto& usage = dirs->second.at(disk.dir);
+    const auto name = disk_series(disk.bookie, disk.dir);
+    store.prepend(name, usage, window);
+    if (disk.size_bytes > 0) store.prepend(kUsedBytes.name(name), scaled(usage, disk.size_bytes / kMillion), window);
+  }
+  backfill_cluster_usage(snapshot, trends, window, store);
+  backfill_topics(snapshot, trends, window, store);
+  store.prepend(kPublished, trends.published, window);
+}
+
+std::vector<history::Point> usage_history(const results::Disk& disk, const history::TimeSeriesStore& store) {
+  const auto name = disk_series(disk.bookie, disk.dir);
+  if (disk.size_bytes == 0 || disk.size_estimated) return with_latest(store, name);
+  return scaled(with_latest(store, kUsedBytes.name(name)), kMillion / disk.size_bytes);
+}
+
+std::vector<history::Point> topic_history(const history::TimeSeriesStore& store) {
+  return with_latest(store, kProjectedBytes);
+}
+
+std::vector<double> recurring_peaks(const results::Disk& disk, const history::TimeSeriesStore& store, Duration day) {
+  constexpr int kSamplesPerDay = 12;
+  const auto usage = usage_history(disk, store);
+  const Duration covered{usage.empty() ? 0 : usage.back().at - usage.front().at};
+  if (covered < 2 * day) return {};
+  const auto period = covered > 13 * day ? 7 * day : day;
+  const auto count = static_cast<std::size_t>(period / day * kSamplesPerDay);
+  // The usage in the period that began `periods_ago`, above a straight line between its ends.
+  const auto above_trend = [&](int periods_ago, std::size_t sample) {
+    const auto start = usage.back().at - periods_ago * period.count();
+    const auto share = static_cast<double>(sample) / static_cast<double>(count);
+    const auto trend = std::lerp(value_at(usage, start), value_at(usage, start + period.count()), share);
+    return (value_at(usage, start + rounded(share * static_cast<double>(period.count()))) - trend) / kMillion;
+  };
+  std::vector<double> cycle(count);
+  for (std::size_t i = 0; i < count; ++i) cycle[i] = std::max(0.0, std::min(above_trend(1, i), above_trend(2, i)));
+
+  const auto days = forecast_days();
+  const auto sample_at = [&](double in) {
+    return static_cast<std::size_t>(rounded(in / in_days(day) * kSamplesPerDay));
+  };
+  std::vector<double> peaks(days.size());
+  for (std::size_t step = 1; step < days.size(); ++step) {
+    const auto first = sample_at(days[step - 1]);
+    for (auto i = first + 1; i <= std::min(sample_at(days[step]), first + count); ++i)
+      peaks[step] = std::max(peaks[step], cycle[i % count]);
+  }
+  return peaks;
+}
+
+std::optional<double> fast_rise(const results::Disk& disk, const history::TimeSeriesStore& store) {
+  const auto room = disk.limit - disk.usage;
+  if (room > 2 * kNearLimit || is_daily_peak(disk, store)) return std::nullopt;
+  const auto usage = with_latest(store, kLatestUsage.name(disk_series(disk.bookie, disk.dir)));
+  const auto start_value = rounded((disk.usage - std::max(room, kMinRise)) * kMillion);
+  const auto start =
+      std::find_if(usage.rbegin(), usage.rend(), [&](const auto& point) { return point.value <= start_value; });
+  // A step between two polls is not a rise, so each third needs a sample.
+  if (start == usage.rend() || start - usage.rbegin() < 3) return std::nullopt;
+  const auto rates = rates_by_third(usage, Duration{usage.back().at - start->at});
+  if (!rates || std::ranges::min(*rates) <= 0) return std::nullopt;
+  const auto rate = *median_rate(usage, Duration{usage.back().at - start->at}) / kMillion;
+  return room / rate <= 2 * in_days(kFastRiseWindow) ? std::optional(rate) : std::nullopt;
+}
+
+}  // namespace tidemark::detect

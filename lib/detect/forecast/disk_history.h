@@ -1,0 +1,50 @@
+#pragma once
+// Records the usage of the disks, and finds its cycles and fast rises. Functions that take a mutable store need
+// exclusive access to it; the others are thread-safe.
+
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "detect/thresholds.h"
+#include "history/backfill.h"
+#include "history/series/time_series_store.h"
+#include "results/evaluation.h"
+
+namespace tidemark::detect {
+
+// Time series for charts: the mean usage of all ledger disks in millionths, and the publish rate in bytes per second.
+inline constexpr const char* kAllDisks = "disks";
+inline constexpr const char* kPublished = "published";
+
+// Returns the name of the time series that holds the usage of one directory, in millionths.
+std::string disk_series(std::string_view bookie, std::string_view dir);
+
+// Records the usage of every reachable bookie and the size of the projected topics. `evaluation.growth` must be set.
+void observe_disks(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const Thresholds& thresholds,
+                   history::TimeSeriesStore& store);
+
+// Extends what observe_disks() has recorded into the past, with samples from Prometheus.
+void backfill_disks(const model::Snapshot& snapshot, const history::TrendBackfill& trends, const Thresholds& thresholds,
+                    history::TimeSeriesStore& store);
+
+// Returns the usage over time in millionths of the present size, so that an enlarged disk does not seem to shrink.
+std::vector<history::Point> usage_history(const results::Disk& disk, const history::TimeSeriesStore& store);
+
+// Returns Growth::projected_bytes over time.
+std::vector<history::Point> topic_history(const history::TimeSeriesStore& store);
+
+// Returns how far usage will be above its trend in each step of forecast_days(), if it repeats what the last two
+// weeks have in common, or else the last two days. Such peaks come from weekdays, jobs and compactions, and are when
+// a slowly growing disk reaches its limit. The result is empty with less than two days of history.
+std::vector<double> recurring_peaks(const results::Disk& disk, const history::TimeSeriesStore& store, Duration day);
+
+// Returns the growth per day of a disk that is within ten percentage points of its limit, has lost more space in the
+// last hours than it has left, and is still rising above its usual daily peak. Otherwise returns nullopt. As in
+// node_exporter's mixin, a fast rise counts only if little space is free, because most such rises are backfills that
+// end.
+std::optional<double> fast_rise(const results::Disk& disk, const history::TimeSeriesStore& store);
+
+}  // namespace tidemark::detect

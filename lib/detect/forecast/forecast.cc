@@ -1,0 +1,271 @@
+#include "detect/forecast/forecast.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <numeric>
+#include <tuple>
+
+#include "base/optional_time.h"
+#include "base/rounded.h"
+#include "base/units.h"
+#include "detect/forecast/disk_history.h"
+#include "detect/forecast/disks.h"
+#include "detect/forecast/growth.h"
+#include "detect/forecast/rates.h"
+#include "detect/forecast/topic_projection.h"
+#include "detect/forecast/unexplained.h"
+#include "detect/rules/constants.h"
+#include "detect/rules/rule_state.h"
+
+namespace tidemark::detect {
+namespace {
+
+using model::Severity;
+using results::DiskForecast;
+using results::Scenario;
+
+// The days left at which the date of a scenario becomes a warning, and critical.
+struct Notice {
+  Scenario scenario;
+  double warning;
+  double critical;
+};
+// The less likely a scenario is, the nearer its date must be.
+constexpr auto kNotices = std::to_array<Notice>({{Scenario::kJobsReturn, kOutlookDays, 3},
+                                                 {Scenario::kYoungLevelOff, kOutlookDays, 0},
+                                                 {Scenario::kYoungContinue, 5, 1.5},
+                                                 {Scenario::kAllContinue, 2, 1}});
+// A severity ends only when the date is this many times as far off as its notice.
+constexpr double kHysteresis = 1.5;
+
+// A date counts as different from another if it is less than this fraction as far off.
+constexpr double kNoticeablyEarlier = 0.8;
+
+struct LastForecast : RuleState {
+  std::int64_t severity = 0;
+  Timestamp full;
+
+  auto fields() { return std::tie(severity, full); }
+};
+// The key is a disk_series().
+constexpr StateTable<LastForecast> kLastForecast{"forecast"};
+
+const std::vector<double>& gained_in(Scenario scenario, const results::Growth& growth) {
+  return growth.gained_bytes.at(static_cast<std::size_t>(scenario));
+}
+
+double usage_after(const DiskForecast& disk, const std::vector<double>& gained_bytes, std::size_t step) {
+  return disk.usage + gained_bytes[step] * disk.usage_per_new_byte +
+         disk.unexplained_per_day.value_or(0) * forecast_days()[step];
+}
+
+// Returns recurring_peaks() without those of the jobs that the projections already cover.
+std::vector<double> further_peaks(const results::Disk& disk, const results::Growth& growth,
+                                  const history::TimeSeriesStore& store, const Thresholds& thresholds) {
+  auto peaks = recurring_peaks(disk, store, traffic_day(thresholds));
+  for (std::size_t step = 0; step < peaks.size(); ++step) {
+    const auto by_jobs = gained_in(Scenario::kJobsReturn, growth)[step] - gained_in(Scenario::kNone, growth)[step];
+    peaks[step] -= std::clamp(by_jobs * disk.usage_per_new_byte, 0.0, peaks[step]);
+  }
+  return peaks;
+}
+
+// Returns the days until the disk reaches its limit, or kUnlimited if that takes more than ten years.
+double days_left(const DiskForecast& disk, const std::vector<double>& gained_bytes) {
+  constexpr double kMaxDays = 3650;
+  const auto days = forecast_days();
+  const auto trend = [&](std::size_t step) { return usage_after(disk, gained_bytes, step); };
+  const auto usage = [&](std::size_t step) { return trend(step) + (disk.peaks.empty() ? 0 : disk.peaks[step]); };
+  std::size_t step = 1;
+  while (step + 1 < days.size() && usage(step) < disk.limit) ++step;
+  // Beyond the last step, its trend continues.
+  const auto rise = usage(step) >= disk.limit ? usage(step) - usage(step - 1) : trend(step) - trend(step - 1);
+  if (rise <= 0) return results::kUnlimited;
+  const auto left = std::lerp(days[step - 1], days[step], std::max(0.0, disk.limit - usage(step - 1)) / rise);
+  return left <= kMaxDays ? left : results::kUnlimited;
+}
+
+Severity severity_of(double days, const Notice& notice, Severity before) {
+  if (days < notice.critical * (before >= Severity::kCritical ? kHysteresis : 1)) return Severity::kCritical;
+  if (days <= notice.warning * (before >= Severity::kWarning ? kHysteresis : 1)) return Severity::kWarning;
+  return Severity::kInfo;
+}
+
+void set_date(DiskForecast& disk, double days, TimeMs now) {
+  disk.full_ms = now + rounded(days * kDayMs);
+  if (days > 0) disk.per_day = (disk.limit - disk.usage) / days;
+}
+
+// True if young backlogs cause more than a tenth of the growth.
+bool depends_on_young_backlogs(const results::Growth& growth) {
+  double young = 0;
+  double lasting = 0;
+  for (const auto& source : growth.sources) {
+    if (source.permanence == results::Permanence::kYoung) young += source.bytes_per_day;
+    if (source.permanence == results::Permanence::kLasting) lasting += std::max(0.0, source.bytes_per_day);
+  }
+  return 10 * young > young + lasting;
+}
+
+// The days left and their severity in one scenario.
+struct Outcome {
+  Scenario scenario;
+  double days;
+  Severity severity;
+};
+
+// Most young backlogs belong to jobs. If a disk fills soon even though they return, that is the likely date. But a date
+// must never be far too late, so it gives way to one that is three times as near, or that pages.
+bool is_likely(const Outcome& jobs, const Outcome& young) {
+  const bool fills_anyway = jobs.days <= kHysteresis * kOutlookDays && jobs.days < 3 * young.days;
+  return fills_anyway && young.days < kNoticeablyEarlier * jobs.days && young.severity != Severity::kCritical;
+}
+
+// Sets the date and what follows from it. `before` is the disk's severity in the previous poll.
+void date_disk(DiskForecast& disk, const results::Growth& growth, TimeMs now, Severity before) {
+  std::array<Outcome, kNotices.size()> outcomes{};
+  std::ranges::transform(kNotices, outcomes.begin(), [&](const Notice& notice) {
+    const auto days = days_left(disk, gained_in(notice.scenario, growth));
+    return Outcome{notice.scenario, days, severity_of(days, notice, before)};
+  });
+  const auto [jobs, level_off, young, all] = outcomes;
+  disk.severity = std::ranges::max(outcomes, {}, &Outcome::severity).severity;
+
+  auto shown = is_likely(jobs, young) ? jobs : young;
+  if (!depends_on_young_backlogs(growth) && shown.days >= kNoticeablyEarlier * jobs.days) shown = jobs;
+  // Nearly all backlogs of the same day belong to nightly jobs. They set the date only if it would hide a risk.
+  const bool pages_alone =
+      all.severity == Severity::kCritical && std::max(jobs.severity, young.severity) < all.severity;
+  if (pages_alone || (all.days <= kOutlookDays && shown.days > in_days(kForecastHorizon))) shown = all;
+  disk.scenario = shown.scenario;
+  const auto earlier = all.severity > std::max(shown.severity, young.severity) ? all : young;
+  disk.earlier_scenario = earlier.scenario;
+  disk.earlier_ms.reset();
+  if (earlier.days < kNoticeablyEarlier * shown.days) disk.earlier_ms = now + rounded(earlier.days * kDayMs);
+
+  const auto outlook =
+      static_cast<std::size_t>(std::ranges::lower_bound(forecast_days(), kOutlookDays) - forecast_days().begin());
+  disk.per_day =
+      (usage_after(disk, gained_in(shown.scenario, growth), outlook) - disk.usage) / forecast_days()[outlook];
+  disk.full_ms.reset();
+  const bool would_reassure = !growth.caveat.empty() && shown.days > in_days(kForecastHorizon);
+  if (shown.days != results::kUnlimited && !would_reassure) set_date(disk, shown.days, now);
+}
+
+void add_fast_rise(DiskForecast& disk, const history::TimeSeriesStore& store, TimeMs now) {
+  const auto per_day = fast_rise(disk, store);
+  if (!per_day) return;
+  const auto days = std::max(0.0, disk.limit - disk.usage) / *per_day;
+  if (disk.full_ms && *disk.full_ms <= now + rounded(days * kDayMs)) return;
+  set_date(disk, days, now);
+  disk.per_day = *per_day;
+  disk.scenario = Scenario::kJobsReturn;
+  disk.earlier_ms.reset();
+  disk.rises_fast = true;
+  disk.severity = Severity::kCritical;
+}
+
+// Measured growth covers whatever the projections lack, so there is a caveat only while the history is too short.
+std::string caveat_of(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+  constexpr double kMuchTopicData = 0.2;
+  constexpr double kMuchUsedSpace = 1.0 / 3;
+  const auto is_measured = [](const auto& disk) { return disk.unexplained_per_day || disk.usage_per_new_byte == 0; };
+  if (std::ranges::all_of(evaluation.disks, is_measured)) return {};
+  if (!cluster_topic_bytes(snapshot, evaluation))
+    return "This counts only some of the cluster's topics, so a disk may fill sooner.";
+  double used = 0;
+  for (const auto& disk : evaluation.disks) used += disk.usage * disk.size_bytes;
+  const auto& topics = evaluation.totals().topics;
+  const auto topic_bytes = static_cast<double>(topics.disk_bytes());
+  const auto unknown_topics = evaluation.growth.unknown_bytes;
+  const auto other = std::max(0.0, used - evaluation.growth.projected_bytes - unknown_topics);
+  // The size of an unread topic is unknown too, so the other data may be topic data.
+  const auto unread = evaluation.storage.lacks_topics() ? std::max(0.0, used - topic_bytes) : 0;
+  if (unknown_topics + unread <= kMuchTopicData * used && unknown_topics + other <= kMuchUsedSpace * used) return {};
+  return fmt::format("The growth of {:.0f}% of the used space is unknown, so a disk may fill sooner.",
+                     kPercent * (unknown_topics + other) / std::max({1.0, used, topic_bytes}));
+}
+
+}  // namespace
+
+void forecast_disks(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store,
+                    results::Evaluation& evaluation) {
+  const auto now = snapshot.at_ms;
+  for (auto& disk : disks_of(snapshot.bookies, now, cluster_topic_bytes(snapshot, evaluation))) {
+    // An unregistered bookie receives no writes, and may have been decommissioned.
+    if (std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name)->status == kUnregistered) continue;
+    auto& forecast = evaluation.disks.emplace_back();
+    forecast.peaks = further_peaks(disk, evaluation.growth, store, thresholds);
+    static_cast<results::Disk&>(forecast) = std::move(disk);
+  }
+  measure_unexplained(evaluation.disks, store, thresholds);
+  evaluation.growth.caveat = caveat_of(snapshot, evaluation);
+  for (auto& disk : evaluation.disks) {
+    const auto key = disk_series(disk.bookie, disk.dir);
+    auto last = kLastForecast.load(store, key);
+    date_disk(disk, evaluation.growth, now, static_cast<Severity>(last.severity));
+    add_fast_rise(disk, store, now);
+    last.severity = static_cast<std::int64_t>(disk.severity);
+    last.full = {disk.full_ms.value_or(0)};
+    kLastForecast.save(store, key, now, last);
+  }
+}
+
+std::optional<TimeMs> last_warning_ms(const history::TimeSeriesStore& store, const model::Snapshot& snapshot) {
+  OptionalTime first;
+  for (const auto& bookie : snapshot.bookies) {
+    for (const auto& [dir, usage] : all_directories(bookie)) {
+      const auto last = kLastForecast.load(store, disk_series(bookie.name, dir));
+      if (static_cast<Severity>(last.severity) != Severity::kInfo) first = earlier_of(first, last.full.ms);
+    }
+  }
+  return first.get();
+}
+
+std::vector<DiskForecast> forecast_without(const results::Evaluation& evaluation,
+                                           const std::function<bool(const model::CursorVerdict&)>& is_removed) {
+  auto growth = evaluation.growth;
+  double freed = 0;
+  for (const auto& topic : evaluation.detailed_topics()) {
+    if (!topic->projection) continue;
+    const auto& before = *topic->projection;
+    auto after = before;
+    if (std::erase_if(after.backlogs, [&](const auto& one) { return is_removed(topic->cursors[one.cursor]); }) == 0)
+      continue;
+    freed += disk_bytes(before, Scenario::kNone, {}) - disk_bytes(after, Scenario::kNone, {});
+    add_gains(before, -1, growth);
+    add_gains(after, 1, growth);
+  }
+  auto disks = evaluation.disks;
+  for (auto& disk : disks) {
+    disk.usage = usage_without(disk, freed).value_or(disk.usage);
+    disk.rises_fast = false;
+    date_disk(disk, growth, evaluation.at_ms, Severity::kInfo);
+  }
+  return disks;
+}
+
+bool has_near_date(const DiskForecast& disk, TimeMs now) {
+  return disk.full_ms && Duration{*disk.full_ms - now} <= kForecastHorizon;
+}
+
+bool is_more_urgent(const DiskForecast& a, const DiskForecast& b, TimeMs now) {
+  const auto rank = [&](const DiskForecast& disk) {
+    return std::tuple(-static_cast<int>(disk.severity), has_near_date(disk, now) ? *disk.full_ms : INT64_MAX,
+                      disk.limit - disk.usage);
+  };
+  return rank(a) < rank(b);
+}
+
+const DiskForecast* most_urgent_disk(const results::Evaluation& evaluation, std::string_view bookie) {
+  const DiskForecast* first = nullptr;
+  for (const auto& disk : evaluation.disks) {
+    if (!bookie.empty() && disk.bookie != bookie) continue;
+    if (first == nullptr || is_more_urgent(disk, *first, evaluation.at_ms)) first = &disk;
+  }
+  return first;
+}
+
+}  // namespace tidemark::detect

@@ -1,0 +1,116 @@
+#include "detect/forecast/forecast_text.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cmath>
+#include <vector>
+
+#include "base/rounded.h"
+#include "base/units.h"
+#include "detect/forecast/disks.h"
+#include "detect/forecast/rates.h"
+#include "detect/rules/constants.h"
+
+namespace tidemark::detect {
+namespace {
+
+using results::GrowthCause;
+using results::Permanence;
+
+// Returns the growth of the topics in which the date of `disk` has no condition, in bytes per day with all copies.
+double lasting_bytes_per_day(const results::Growth& growth) {
+  double sum = 0;
+  for (const auto& source : growth.sources) sum += source.permanence == Permanence::kLasting ? source.bytes_per_day : 0;
+  return sum;
+}
+
+// Such as "read-only in about 7 days". The disk must have a date.
+std::string date_text(const model::Snapshot& snapshot, const results::DiskForecast& disk) {
+  const auto& bookie = *std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name);
+  const auto* effect = bookie.when_full.read_only.value_or(true) ? "read-only" : "shutdown";
+  if (!stops_writes(bookie, [&](std::string_view dir) { return dir == disk.dir; })) effect = "its limit is reached";
+  return fmt::format("{} {}", effect, time_left_text(Duration{disk.full_ms.value() - snapshot.at_ms}));
+}
+
+std::string undated_text(const results::Evaluation& evaluation, const results::DiskForecast& disk) {
+  if (!disk.is_known()) {
+    const auto per_day = rounded(lasting_bytes_per_day(evaluation.growth));
+    if (is_index(disk) || disk.size_bytes > 0 || per_day <= 0) return "There is not enough history for a forecast.";
+    return fmt::format("The topics grow by {} per day. A date needs the disk size (httpServerEnabled=true).",
+                       format_bytes(per_day));
+  }
+  if (!evaluation.growth.caveat.empty()) return "There is no forecast.";
+  if (disk.unexplained_per_day) return "At the current traffic, it is not forecast to fill.";
+  return "At the current traffic, topic data will not fill it. The growth of other data is not known yet.";
+}
+
+}  // namespace
+
+std::string time_left_text(Duration left) {
+  using namespace std::chrono;
+  if (left < minutes{1}) return "now";
+  if (left < hours{2}) return "in about " + counted(round<minutes>(left).count(), "minute");
+  if (left < days{2}) return "in about " + counted(round<hours>(left).count(), "hour");
+  if (left < days{5}) return fmt::format("in about {} days", std::round(2 * in_days(left)) / 2);
+  return "in about " + counted(round<days>(left).count(), "day");
+}
+
+std::string growth_rate_text(double per_day) {
+  const auto percent = per_day * kPercent;
+  if (percent > kPercent) return fmt::format("{:.0f}% per hour", percent / 24);
+  return fmt::format("{:.{}f}% per day", percent, percent < 1 ? 2 : 1);
+}
+
+std::string source_text(const results::GrowthSource& source) {
+  if (source.group.empty()) return "retained data in " + source.ns;
+  return fmt::format("the backlog of '{}' in {}", source.group, source.ns);
+}
+
+std::string condition_text(const results::Evaluation& evaluation, results::Scenario scenario) {
+  constexpr std::size_t kMaxNames = 2;
+  if (scenario == results::Scenario::kJobsReturn) return {};
+  const auto newest = scenario == results::Scenario::kAllContinue ? Permanence::kSameDay : Permanence::kYoung;
+  const auto is_conditional = [&](const auto& one) {
+    return one.permanence != Permanence::kLasting && one.permanence <= newest;
+  };
+  std::vector<std::string> names;
+  std::size_t count = 0;
+  bool all_idle = true;
+  double fastest = 0;
+  for (const auto& source : evaluation.growth.sources) {
+    if (!is_conditional(source) || source.bytes_per_day < fastest / 20) continue;
+    fastest = std::max(fastest, source.bytes_per_day);
+    if (++count <= kMaxNames) names.push_back("'" + source.group + "'");
+    all_idle = all_idle && source.cause == GrowthCause::kIdle;
+  }
+  if (count == 0) return "If the recent backlogs keep growing";
+  const auto subject = count > kMaxNames ? fmt::format("{} and {} more", fmt::join(names, ", "), count - kMaxNames)
+                                         : fmt::to_string(fmt::join(names, " and "));
+  return fmt::format("If {} {} not {}", subject, count == 1 ? "does" : "do", all_idle ? "return" : "catch up");
+}
+
+std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                         const results::DiskForecast& disk) {
+  if (!disk.full_ms) return undated_text(evaluation, disk);
+  auto condition = condition_text(evaluation, disk.scenario);
+  if (condition.empty())
+    condition = disk.rises_fast ? "If it keeps rising as in the last hours" : "At the current traffic";
+  auto text = fmt::format("{}, {}.", condition, date_text(snapshot, disk));
+  if (disk.earlier_ms) {
+    text += fmt::format(" {}, it fills {}.", condition_text(evaluation, disk.earlier_scenario),
+                        time_left_text(Duration{*disk.earlier_ms - snapshot.at_ms}));
+  }
+  return text;
+}
+
+std::string caveats_text(const results::Evaluation& evaluation, const results::DiskForecast& disk) {
+  std::string text;
+  if (!evaluation.growth.caveat.empty() && disk.is_known()) text += " " + evaluation.growth.caveat;
+  if (disk.size_estimated && disk.full_ms && !disk.unexplained_per_day)
+    text += " The disk size is unknown, so this assumes that the disk holds only topic data.";
+  return text;
+}
+
+}  // namespace tidemark::detect

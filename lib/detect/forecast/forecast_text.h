@@ -1,0 +1,30 @@
+#pragma once
+// Describes a forecast in the same words for every output. All functions are pure.
+
+#include <string>
+
+#include "model/snapshot.h"
+#include "results/evaluation.h"
+
+namespace tidemark::detect {
+
+// Such as "in about 12 days", "in about 3.5 days", "in about 30 hours" or "now".
+std::string time_left_text(Duration left);
+
+// Such as "2.5% per day" or "40% per hour". `per_day` is a fraction of the disk size.
+std::string growth_rate_text(double per_day);
+
+// Such as "the backlog of 'crm-sync' in analytics/events" or "retained data in shop/events".
+std::string source_text(const results::GrowthSource& source);
+
+// Returns a clause such as "If 'weekly-report' does not return", or an empty string for Scenario::kJobsReturn.
+std::string condition_text(const results::Evaluation& evaluation, results::Scenario scenario);
+
+// Returns whole sentences with the condition and the date of `disk`, or with the reason why it has none.
+std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                         const results::DiskForecast& disk);
+
+// Returns the sentences that qualify the forecast of `disk`, each preceded by a space, or an empty string.
+std::string caveats_text(const results::Evaluation& evaluation, const results::DiskForecast& disk);
+
+}  // namespace tidemark::detect

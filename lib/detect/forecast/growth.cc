@@ -1,0 +1,170 @@
+#include "detect/forecast/growth.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "base/lookup.h"
+#include "base/rounded.h"
+#include "detect/forecast/rates.h"
+#include "detect/forecast/topic_projection.h"
+#include "detect/rules/constants.h"
+#include "detect/rules/rule_state.h"
+#include "model/policies.h"
+
+namespace tidemark::detect {
+namespace {
+
+using results::Scenario;
+
+// The keys are the namespaces that have a retention policy. These hold the brokers' publish rate in bytes per day, and
+// the logical size.
+constexpr SeriesTable kNamespaceRate{"published to"};
+constexpr SeriesTable kNamespaceSize{"stored in"};
+
+// Returns the bytes that were published over time at the given rates.
+std::vector<history::Point> integrate(std::vector<history::Point> per_day) {
+  double bytes = 0;
+  auto previous_ms = per_day.front().at;
+  for (auto& [at, value] : per_day) {
+    bytes += static_cast<double>(value) * in_days(Duration{at - std::exchange(previous_ms, at)});
+    value = rounded(bytes);
+  }
+  return per_day;
+}
+
+// Records the namespace's traffic and size. Returns its mean publish rate in bytes per day, or nullopt on the first
+// day. The brokers' rates miss producers that connect only briefly, so the result is at least the growth of the size.
+std::optional<double> observe_rate(const std::string& ns, const results::TopicTotals& totals, TimeMs now,
+                                   const Thresholds& thresholds, history::TimeSeriesStore& store) {
+  const auto record = [&](const SeriesTable& table, double value) {
+    store.add(table.name(ns), now, rounded(value), thresholds.disk_window);
+    return points_in(store, table.name(ns));
+  };
+  const auto rates = record(kNamespaceRate, totals.published_bytes_per_second * kSecondsPerDay);
+  const auto sizes = record(kNamespaceSize, static_cast<double>(totals.stored.total()));
+  const auto day = traffic_day(thresholds);
+  if (rates.empty() || Duration{rates.back().at - rates.front().at} < day) return std::nullopt;
+  return std::max(publish_rate(integrate(rates), day).value_or(0), publish_rate(sizes, day).value_or(0));
+}
+
+// Returns the backlog that will determine the topic's size, or nullptr if retention will.
+const results::BacklogProjection* largest_backlog(const results::TopicProjection& topic, Scenario scenario) {
+  const results::BacklogProjection* largest = nullptr;
+  auto most = retained_bytes(topic, kOutlookDays);
+  for (const auto& backlog : topic.backlogs) {
+    const auto bytes = backlog_bytes(backlog, scenario, {0, kOutlookDays});
+    if (bytes <= most) continue;
+    most = bytes;
+    largest = &backlog;
+  }
+  return largest;
+}
+
+}  // namespace
+
+std::span<const double> forecast_days() {
+  static const auto kDays = [] {
+    std::vector<double> days{0};
+    while (days.back() < 365) days.push_back(days.back() + std::max(2.0 / 24, days.back() / 16));
+    return days;
+  }();
+  return kDays;
+}
+
+void add_gains(const results::TopicProjection& topic, double factor, results::Growth& growth) {
+  const auto days = forecast_days();
+  const auto now = disk_bytes(topic, Scenario::kNone, {});
+  const bool is_certain = std::ranges::all_of(topic.backlogs, [](const auto& backlog) {
+    return backlog.permanence == results::Permanence::kLasting && backlog.period_days == 0;
+  });
+  for (auto& gained : growth.gained_bytes) gained.resize(days.size());
+  for (std::size_t i = 1; i < days.size(); ++i) {
+    double gain = 0;
+    for (const auto scenario : results::kScenarios) {
+      if (!is_certain || scenario == Scenario::kNone)
+        gain = factor * (disk_bytes(topic, scenario, {days[i - 1], days[i]}) - now);
+      growth.gained_bytes.at(static_cast<std::size_t>(scenario))[i] += gain;
+    }
+  }
+}
+
+void GrowthSum::add(const results::Topic& topic) {
+  const auto& totals = topic.totals.topics;
+  auto& added = added_[topic.view->ns];
+  ++added.count;
+  added.bytes += static_cast<double>(totals.stored.total());
+  if (topic.projection) {
+    added.bytes_per_day += topic.projection->published_bytes_per_day;
+    add_projection(*topic.projection, topic.view->ns, topic.cursors);
+  } else {
+    added.bytes_per_day += totals.published_bytes_per_second * kSecondsPerDay;
+    growth_.unknown_bytes += static_cast<double>(totals.disk_bytes());
+  }
+}
+
+// Each scenario's growth beyond that of the one before belongs to the backlog that is then the largest.
+void GrowthSum::add_projection(const results::TopicProjection& topic, const std::string& ns,
+                               std::span<const model::CursorVerdict> cursors) {
+  add_gains(topic, 1, growth_);
+  auto before = disk_bytes(topic, Scenario::kNone, {});
+  growth_.projected_bytes += before;
+  for (const auto scenario : {Scenario::kNone, Scenario::kYoungContinue, Scenario::kAllContinue}) {
+    const auto bytes = disk_bytes(topic, scenario, {0, kOutlookDays});
+    const auto per_day = (bytes - std::exchange(before, bytes)) / kOutlookDays;
+    if (per_day == 0) continue;
+    SourceKey key{results::GrowthCause::kRetention, results::Permanence::kLasting, ns, ""};
+    if (const auto* backlog = largest_backlog(topic, scenario); backlog != nullptr && per_day > 0) {
+      const auto& cursor = cursors[backlog->cursor];
+      key = {backlog->cause, backlog->permanence, ns, cursor.group.empty() ? std::string(cursor.cursor) : cursor.group};
+    }
+    bytes_per_day_[key] += per_day;
+  }
+}
+
+void GrowthSum::add_remaining(const std::string& ns, const results::TopicTotals& all, const model::Retention& retention,
+                              std::optional<double> mean_rate, const Thresholds& thresholds) {
+  const auto added = value_or_default(added_, ns);
+  const auto stored = static_cast<double>(all.stored.total());
+  if (stored <= added.bytes) return;
+  const auto day = traffic_day(thresholds);
+  const bool is_mean = mean_rate.has_value();
+  const auto per_day = mean_rate.value_or(current_rate(all, thresholds));
+  const RemainingTopics rest{static_cast<double>(all.topics) - added.count, stored - added.bytes,
+                             std::max(0.0, per_day - added.bytes_per_day), stored / per_day};
+  // Data that is far older than its retention is not being trimmed, so only its measured growth counts.
+  if (is_mean && retention.minutes > 0 &&
+      rest.bytes > 2 * rest.bytes_per_day * in_days(std::chrono::minutes{retention.minutes} + day))
+    return;
+  auto projection = project_namespace(rest, retention);
+  projection.copies = static_cast<double>(all.disk_bytes()) / stored;
+  // The rate of one moment can easily be twice the mean, so it cannot show whether a retention time has been reached.
+  // If it is 0, a producer may still publish now and then.
+  if (is_mean || (retention.minutes < 0 && rest.bytes_per_day > 0)) {
+    add_projection(projection, ns, {});
+  } else if (projection.settled_retained_bytes > 2 * rest.bytes) {
+    growth_.unknown_bytes += rest.bytes * projection.copies;
+  } else {
+    growth_.projected_bytes += rest.bytes * projection.copies;
+  }
+}
+
+results::Growth GrowthSum::finish(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                                  const Thresholds& thresholds, history::TimeSeriesStore& store) && {
+  for (auto& gained : growth_.gained_bytes) gained.resize(forecast_days().size());
+  for (const auto& [name, ns] : snapshot.namespaces) {
+    const auto* totals = find_value(evaluation.namespaces(), name);
+    const auto retention = model::retention_of(ns, snapshot.defaults).value.value_or(model::Retention{});
+    if (totals == nullptr || !keeps_data(retention)) continue;
+    const auto mean_rate = observe_rate(name, totals->topics, snapshot.at_ms, thresholds, store);
+    add_remaining(name, totals->topics, retention, mean_rate, thresholds);
+  }
+  for (const auto& [key, per_day] : bytes_per_day_) {
+    const auto& [cause, permanence, ns, group] = key;
+    growth_.sources.push_back({cause, permanence, ns, group, per_day});
+  }
+  std::ranges::stable_sort(growth_.sources, std::greater{}, &results::GrowthSource::bytes_per_day);
+  return std::move(growth_);
+}
+
+}  // namespace tidemark::detect

@@ -1,0 +1,57 @@
+#pragma once
+// Adds up the projections of all topics.
+
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "detect/thresholds.h"
+#include "history/series/time_series_store.h"
+#include "results/evaluation.h"
+
+namespace tidemark::detect {
+
+// The period over which growth rates are averaged. It is also the notice that a warning gives.
+inline constexpr double kOutlookDays = 10;
+
+// Returns the days from now for which results::Growth has a value. They start at 0 and reach a year in growing steps.
+std::span<const double> forecast_days();
+
+// Adds `factor` times the topic's growth to `growth.gained_bytes`.
+void add_gains(const results::TopicProjection& topic, double factor, results::Growth& growth);
+
+// Sums up one poll. It keeps nothing per topic. Not thread-safe.
+class GrowthSum {
+ public:
+  // Adds a topic for which needs_own_projection() holds. Without a projection, its growth counts as unknown.
+  void add(const results::Topic& topic);
+
+  // Adds all other topics by their namespace's publish rate, which it records in `store`. `evaluation` must have the
+  // totals of all topics.
+  results::Growth finish(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                         const Thresholds& thresholds, history::TimeSeriesStore& store) &&;
+
+ private:
+  // The topics of one namespace that were added. Sizes are logical.
+  struct AddedTopics {
+    double count = 0;
+    double bytes = 0;
+    double bytes_per_day = 0;
+  };
+  using SourceKey = std::tuple<results::GrowthCause, results::Permanence, std::string, std::string>;
+
+  // Adds the namespace's other topics. `mean_rate` is its publish rate in bytes per day, if it was measured.
+  void add_remaining(const std::string& ns, const results::TopicTotals& all, const model::Retention& retention,
+                     std::optional<double> mean_rate, const Thresholds& thresholds);
+  void add_projection(const results::TopicProjection& topic, const std::string& ns,
+                      std::span<const model::CursorVerdict> cursors);
+
+  results::Growth growth_;
+  std::map<std::string, AddedTopics, std::less<>> added_;
+  std::map<SourceKey, double> bytes_per_day_;
+};
+
+}  // namespace tidemark::detect

@@ -1,0 +1,58 @@
+#pragma once
+// Projects the size of a topic from its publish rate, its cursors and its policies. On any later day, a topic holds
+// the larger of what retention keeps and its largest backlog. All functions are pure.
+
+#include <optional>
+#include <span>
+
+#include "detect/storage/topic_storage.h"
+#include "detect/thresholds.h"
+#include "results/forecast.h"
+#include "results/totals.h"
+
+namespace tidemark::detect {
+
+// Returns the length of the daily traffic cycle. It is a day, unless a test shortens detect.disk_window.
+inline Duration traffic_day(const Thresholds& thresholds) {
+  return std::clamp<Duration>(thresholds.disk_window / 14, Duration{1}, std::chrono::days{1});
+}
+
+inline bool keeps_data(const model::Retention& retention) { return retention.minutes != 0 && retention.megabytes != 0; }
+
+// Returns the bytes per day that the brokers report. That moment may be a batch, so the result is at most the stored
+// data per day.
+double current_rate(const results::TopicTotals& totals, const Thresholds& thresholds);
+
+// True if the topic has a growing backlog, current ledger close times or data that could not be read. All other topics
+// are left to project_namespace().
+bool needs_own_projection(const EvaluatedTopic& c, const results::TopicTotals& totals);
+
+// Returns nullopt if the topic's growth is unknown: it has no publish rate, was not read, or is being offloaded.
+std::optional<results::TopicProjection> project_topic(const EvaluatedTopic& c, const results::TopicTotals& totals,
+                                                      const Thresholds& thresholds);
+
+// The topics of a namespace that have no projection of their own. Sizes are logical.
+struct RemainingTopics {
+  double count = 0;
+  double bytes = 0;
+  double bytes_per_day = 0;
+  double stored_days = 0;  // the size of the whole namespace divided by its publish rate
+};
+
+// Projects the retained data of `topics` as if they were one topic with one copy.
+results::TopicProjection project_namespace(const RemainingTopics& topics, const model::Retention& retention);
+
+// The time between two days, counted from now.
+struct DayRange {
+  double after = 0;
+  double until = 0;
+};
+
+// Returns the size of a backlog at the end of `days`, or its peak if a periodic job consumes it within them.
+double backlog_bytes(const results::BacklogProjection& backlog, results::Scenario scenario, DayRange days);
+// Returns the size of the data that retention alone keeps after `days`.
+double retained_bytes(const results::TopicProjection& topic, double days);
+// Returns the topic's size on the bookies, with all copies, as for backlog_bytes().
+double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days);
+
+}  // namespace tidemark::detect

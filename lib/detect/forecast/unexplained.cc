@@ -1,0 +1,163 @@
+#include "detect/forecast/unexplained.h"
+
+#include <algorithm>
+#include <vector>
+
+#include "base/rounded.h"
+#include "detect/forecast/disk_history.h"
+#include "detect/forecast/disks.h"
+#include "detect/forecast/rates.h"
+#include "detect/forecast/topic_projection.h"
+#include "detect/rules/constants.h"
+
+namespace tidemark::detect {
+namespace {
+
+using results::DiskForecast;
+using Usage = std::vector<history::Point>;  // in millionths of the disk size
+using Estimator = double (*)(std::span<const history::Point>, Duration);
+
+Duration length_of(const Usage& usage) { return Duration{usage.empty() ? 0 : usage.back().at - usage.front().at}; }
+
+// With shorter thirds, deleted data that builds up between two daily compactions would look like lasting growth.
+Duration shortest_history(const Thresholds& thresholds) { return thresholds.disk_min_history * 2 / 3; }
+
+// Returns `usage` without the topics' data, from the time when both are known. It is never negative, so that a new
+// bookie that catches up with the others does not seem to grow without a reason.
+Usage without_topics(Usage usage, double usage_per_byte, const std::vector<history::Point>& topics) {
+  if (usage_per_byte == 0) return usage;
+  std::erase_if(usage, [&](const auto& point) { return topics.empty() || point.at < topics.front().at; });
+  for (auto& [at, value] : usage)
+    value = std::max<std::int64_t>(0, value - rounded(value_at(topics, at) * usage_per_byte * kMillion));
+  return usage;
+}
+
+// Returns each disk's weight in the mean ledger disk: by size if all sizes are known, and 0 for an index disk.
+std::vector<double> weights_of(std::span<const DiskForecast> disks) {
+  const bool sized = std::ranges::all_of(disks, [](const auto& disk) { return is_index(disk) || disk.size_bytes > 0; });
+  std::vector<double> weights;
+  double sum = 0;
+  for (const auto& disk : disks) sum += weights.emplace_back(is_index(disk) ? 0 : sized ? disk.size_bytes : 1);
+  for (auto& weight : weights) weight /= std::max(1.0, sum);
+  return weights;
+}
+
+// The mean of the ledger disks. A disk counts with its first usage before its history begins.
+struct MeanDisk {
+  Usage usage;
+  double usage_per_byte = 0;
+};
+
+MeanDisk mean_disk(std::span<const DiskForecast> disks, const history::TimeSeriesStore& store) {
+  std::vector<Usage> histories;
+  MeanDisk mean;
+  for (const auto& disk : disks) {
+    const auto& usage = histories.emplace_back(usage_history(disk, store));
+    if (length_of(usage) > length_of(mean.usage)) mean.usage = usage;
+  }
+  for (auto& point : mean.usage) point.value = 0;
+  const auto weights = weights_of(disks);
+  for (std::size_t i = 0; i < disks.size(); ++i) {
+    if (histories[i].empty()) continue;
+    mean.usage_per_byte += weights[i] * disks[i].usage_per_new_byte;
+    for (auto& [at, value] : mean.usage) value += rounded(weights[i] * value_at(histories[i], at));
+  }
+  return mean;
+}
+
+// Returns the part of clear_rate() that every third shows.
+double steady_rate(std::span<const history::Point> usage, Duration length) {
+  const auto rates = rates_by_third(usage, length);
+  return rates ? std::clamp(std::ranges::min(*rates), 0.0, clear_rate(usage, length)) : 0;
+}
+
+// Returns the lowest rate of the thirds if each of them has gained more than the placement of ledgers does by chance,
+// and the usage is that much higher than at any earlier peak.
+double rate_beyond_chance(std::span<const history::Point> usage, Duration length) {
+  constexpr double kChance = 0.05 * kMillion;
+  const auto rates = rates_by_third(usage, length);
+  if (!rates || std::ranges::min(*rates) * in_days(length / 3) < kChance) return 0;
+  const auto is_as_high = [&](const auto& point) {
+    return static_cast<double>(usage.back().value - point.value) < kChance;
+  };
+  const auto earlier = usage.first(usage.size() - last_points(usage, length).size());
+  return std::ranges::any_of(earlier, is_as_high) ? 0 : std::ranges::min(*rates);
+}
+
+// Returns the rate of the last days, or that of the whole history if it is higher. Only the latter shows a slow rise,
+// and it counts as far as the last days leave room for it.
+double measured_rate(const Usage& usage, Estimator estimate, const Thresholds& thresholds) {
+  if (length_of(usage) < shortest_history(thresholds)) return 0;
+  const auto recent = std::min(length_of(usage), thresholds.disk_min_history);
+  const auto [low, high] = std::ranges::minmax(last_points(usage, recent), {}, &history::Point::value);
+  const auto highest_rate = static_cast<double>(high.value - low.value) / in_days(recent);
+  return std::max(estimate(usage, recent), std::min(estimate(usage, length_of(usage)), highest_rate)) / kMillion;
+}
+
+// Returns the largest gain within the last `length`, spread over that time.
+double highest_gain(const Usage& usage, Duration length) {
+  std::int64_t lowest = INT64_MAX;
+  std::int64_t gain = 0;
+  for (const auto& point : last_points(usage, length)) {
+    lowest = std::min(lowest, point.value);
+    gain = std::max(gain, point.value - lowest);
+  }
+  return static_cast<double>(gain) / kMillion / in_days(length);
+}
+
+}  // namespace
+
+void measure_unexplained(std::span<DiskForecast> disks, const history::TimeSeriesStore& store,
+                         const Thresholds& thresholds) {
+  const auto topics = topic_history(store);
+  const auto weights = weights_of(disks);
+  std::vector<Usage> unexplained;
+  std::vector<double> own_rates;
+  double claimed = 0;
+  for (std::size_t i = 0; i < disks.size(); ++i) {
+    const auto& usage =
+        unexplained.emplace_back(without_topics(usage_history(disks[i], store), disks[i].usage_per_new_byte, topics));
+    claimed += weights[i] * own_rates.emplace_back(measured_rate(usage, steady_rate, thresholds));
+  }
+  const auto mean = mean_disk(disks, store);
+  const auto all = without_topics(mean.usage, mean.usage_per_byte, topics);
+  const auto total = measured_rate(all, clear_rate, thresholds);
+  const auto day = traffic_day(thresholds);
+  for (std::size_t i = 0; i < disks.size(); ++i) {
+    const auto& usage = unexplained[i];
+    if (length_of(usage) < shortest_history(thresholds)) continue;
+    // The total goes to the disks that grow steadily, and any rest evenly to those that have grown at all.
+    auto rate = own_rates[i];
+    if (!is_index(disks[i]) && claimed > total) rate *= total / claimed;
+    if (!is_index(disks[i]) && claimed < total && usage.back().value > usage.front().value) rate += total - claimed;
+    rate = std::max(rate, measured_rate(usage, rate_beyond_chance, thresholds));
+    // The unexplained part also rises if a topic shrinks or loses its projection, but then the disk gains nothing.
+    const auto measured = usage_history(disks[i], store);
+    const auto recent = std::min(length_of(usage), thresholds.disk_min_history);
+    rate = std::min(rate, highest_gain(measured, recent));
+    // A steep rise needs only a day. A backfill can land on one disk that fast, but then the total does not show it.
+    if (const auto steep = rate_beyond_chance(usage, day); steady_rate(all, day) >= weights[i] * steep / 2)
+      rate = std::max(rate, std::min(steep / kMillion, highest_gain(measured, day)));
+    // A fall is mostly a compaction, which ends. But if the size is only estimated, it corrects that estimate.
+    if (disks[i].size_estimated && rate == 0) rate = std::min(0.0, median_rate(usage, recent).value_or(0) / kMillion);
+    disks[i].unexplained_per_day = rate;
+  }
+}
+
+double lasting_unexplained_rate(std::span<const DiskForecast> disks, const history::TimeSeriesStore& store,
+                                const Thresholds& thresholds) {
+  constexpr double kMaxOverhead = 0.25;  // indexes, entry headers, and deleted data that is not worth compacting
+  const auto length = thresholds.disk_window / 2;
+  const auto topics = topic_history(store);
+  const auto mean = mean_disk(disks, store);
+  const auto usage = without_topics(mean.usage, mean.usage_per_byte, topics);
+  if (topics.empty()) return 0;
+  const auto rate = steady_rate(usage, length) / kMillion;
+  const auto recent_topics = last_points(topics, length);
+  const auto topics_rise =
+      std::ranges::max(recent_topics, {}, &history::Point::value).value - recent_topics.front().value;
+  const auto overhead = kMaxOverhead * static_cast<double>(topics_rise) * mean.usage_per_byte / in_days(length);
+  return rate > overhead ? rate : 0;
+}
+
+}  // namespace tidemark::detect

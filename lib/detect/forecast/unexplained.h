@@ -1,0 +1,26 @@
+#pragma once
+// Measures the growth of the disks that the topics' projections do not cover. Rates are fractions of the disk size per
+// day. All functions only read the store.
+//
+// Two kinds of noise look like such growth. Deleted data comes and goes with compactions, so a rise must stand out
+// from that fluctuation. And each ledger lands on random bookies, so one disk can gain what the others lose. A rise
+// therefore counts if the sum of all disks shows it too, or if it is too large for chance.
+
+#include <span>
+
+#include "detect/thresholds.h"
+#include "history/series/time_series_store.h"
+#include "results/forecast.h"
+
+namespace tidemark::detect {
+
+// Sets `unexplained_per_day` of each disk that has at least two thirds of detect.disk_min_history.
+void measure_unexplained(std::span<results::DiskForecast> disks, const history::TimeSeriesStore& store,
+                         const Thresholds& thresholds);
+
+// Returns the unexplained growth that the mean ledger disk has had throughout the last half of detect.disk_window.
+// Returns 0 if the bookies' overhead on the growth of the topics can account for it.
+double lasting_unexplained_rate(std::span<const results::DiskForecast> disks, const history::TimeSeriesStore& store,
+                                const Thresholds& thresholds);
+
+}  // namespace tidemark::detect

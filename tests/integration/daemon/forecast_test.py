@@ -1,0 +1,148 @@
+"""The disk forecast with default thresholds: what must not cancel a date, and which date the outputs show."""
+import json
+import math
+import time
+
+import pytest
+
+from support.fake_bookie import Bookie
+from support.fake_broker import BROKER_STATS, DAY, STARTED, TOPOLOGY, Broker, Subscription, Topic, iso
+from support.headline import days_in, headline_of
+from support.program import run, scan
+from support.waiting import wait_until
+
+GB = 10**9
+ONE_COPY = {"clusterName": "fake", "managedLedgerDefaultWriteQuorum": "1", "managedLedgerDefaultEnsembleSize": "1"}
+
+
+def retention(minutes, megabytes=-1):
+    return {"retentionTimeInMinutes": minutes, "retentionSizeInMB": megabytes}
+
+
+class LeakingTopic(Topic):
+    """Has a producer and one ledger per day, of 4% of a fake bookie's disk. The subscription "gone" pins all ledgers."""
+
+    def __init__(self, days=20, offloaded=0, **policies):
+        super().__init__("orders", Subscription("live", consumers=1), Subscription("gone", backlog=100 * days - 10, idle_days=days))
+        self.days, self.policies, size = days, policies, 2 * GB
+        closed = [{"ledgerId": self.first + i, "entries": 100, "size": size, "offloaded": i < offloaded, "isOffloaded": i < offloaded,
+                   "timestamp": int((STARTED - (days - 1 - i) * DAY) * 1000)} for i in range(days)]
+        self.sizes = {"storageSize": days * size, "offloadedStorageSize": offloaded * size, "msgRateIn": 1.0,
+                      "backlogSize": (100 * days - 10) * size // 100}
+        self.extra_info = {"totalSize": days * size, "lastLedgerCreatedTimestamp": iso(STARTED),
+                           "ledgers": [*closed, {"ledgerId": self.first + days, "entries": 0, "size": 0}]}
+
+    @property
+    def ids(self):
+        return [self.first, self.first + self.days - 1, self.first + self.days]
+
+    def mark_delete(self, subscription):
+        return divmod(100 * (self.first + self.days) - 1 - subscription.backlog, 100)
+
+    def stats(self):
+        return super().stats() | self.sizes
+
+    def broker_stats(self):
+        return super().broker_stats() | self.sizes
+
+    def internal_stats(self):
+        return super().internal_stats() | self.extra_info
+
+
+def leaking_broker(topic, **namespace_policies):
+    broker = Broker([topic])
+    broker.configuration = ONE_COPY
+    broker.override(TOPOLOGY["policies"], body=json.dumps({"retention_policies": retention(0, 0)} | namespace_policies))
+    return broker
+
+
+def record(folder, hours, usages, topic_bytes, retention_days):
+    """Writes hourly polls. `usages` maps the hour to the percentages of 1 TB disks, and `topic_bytes` to the only topic's size."""
+    topic = Topic("orders", Subscription("live", consumers=1))
+    lines = [{"tidemark_recording": 1, "pulsar_cluster": "fake", "pulsar_version": "4.0.7"}]
+    for hour in range(hours + 1):
+        stats = topic.broker_stats() | {"storageSize": int(topic_bytes(hour)), "bytesInCount": hour * GB}
+        responses = [("broker", TOPOLOGY["runtime_configuration"], ONE_COPY),
+                     ("broker", TOPOLOGY["policies"], {"retention_policies": retention(retention_days * 1440)}),
+                     ("broker", BROKER_STATS, {topic.ns: {"0x0_0xf": {"persistent": {topic.name: stats}}}})]
+        for number, usage in enumerate(usages(hour), 1):
+            responses += [(f"bookie-{number}", "/metrics", f"bookie_SERVER_STATUS 1\nbookie_ledger_dir_data_usage {usage}\n"),
+                          (f"bookie-{number}", "/api/v1/bookie/info", {"totalSpace": 1000 * GB, "freeSpace": int((100 - usage) * 10 * GB)})]
+        lines += [{"at_ms": 1_790_000_000_000 + hour * 3_600_000, "target": name.partition("-")[0], "name": f"{name}:8080", "path": path,
+                   "status": 200, "body": body} for name, path, body in responses]
+    (folder / "polls.ndjson").write_text("".join(json.dumps(line) + "\n" for line in lines))
+    return folder / "polls.ndjson"
+
+
+def first_forecast(report):
+    """Returns the disk_full_forecast finding with the earliest date."""
+    return min((finding for finding in report["findings"] if finding["rule"] == "disk_full_forecast"),
+               key=lambda finding: finding["evidence"]["full_ms"] or math.inf)
+
+
+def assert_warns(report, days):
+    finding = first_forecast(report)
+    assert finding["severity"] != "info" and finding["evidence"]["full_ms"], finding
+    assert (finding["evidence"]["full_ms"] - report["at_ms"]) / 1000 / DAY == pytest.approx(days, rel=0.1), finding
+
+
+@pytest.mark.parametrize("topic_bytes, retention_days", [
+    pytest.param(lambda hour: GB, 14, id="constant topic"),
+    pytest.param(lambda hour: GB + 3000 * hour, 14, id="1 MB more in 13 days"),
+    pytest.param(lambda hour: GB + 1e6 * math.sin(hour * math.pi / 12), 1, id="daily cycle of 1 MB"),
+])
+def test_retained_data_that_levels_off_does_not_cancel_other_growth(tmp_path, topic_bytes, retention_days):
+    """The disk is 85% full and gains 3 points a day outside the topics."""
+    recording = record(tmp_path, 320, lambda hour: [45 + hour / 8], topic_bytes, retention_days)
+    assert_warns(run("replay", recording, "--format", "json").json(), days=10 / 3)
+
+
+@pytest.mark.parametrize("topic, namespace_policies", [
+    pytest.param({}, {}, id="no policy"),
+    pytest.param({"messageTTL": 0}, {"message_ttl_in_seconds": 14 * DAY}, id="namespace TTL that the topic disables"),
+    pytest.param({"messageTTL": 7 * DAY}, {"message_ttl_in_seconds": 7 * DAY}, id="TTL 12 days overdue"),
+    pytest.param({"retention": retention(-1, 102400)}, {}, id="retention size of twice the disk"),
+    pytest.param({"days": 21, "offloaded": 1}, {}, id="offloading stopped 20 days ago"),
+])
+def test_a_policy_that_does_not_limit_a_leak_does_not_cancel_the_date(topic, namespace_policies):
+    with leaking_broker(LeakingTopic(**topic), **namespace_policies) as broker, Bookie(88) as bookie:
+        assert_warns(scan(broker.url, "--set", f"clusters.0.bookies.urls.0={bookie.url}").json(), days=7 / 4)
+
+
+@pytest.mark.parametrize("days, condition", [(5, "If 'gone' does not return"), (20, "At the current traffic")])
+def test_the_date_of_a_young_backlog_states_its_condition(days, condition):
+    with leaking_broker(LeakingTopic(days)) as broker, Bookie(79) as bookie:
+        screen = run("scan", broker.url, "--set", f"clusters.0.bookies.urls.0={bookie.url}").out
+    assert f"{condition}, read-only in about 4 days." in headline_of(screen)
+
+
+def test_the_headline_names_the_disk_that_fills_first(tmp_path):
+    """bookie-1 stays at 82%. bookie-2 is at 81% and gains 8 points a day."""
+    headline = headline_of(run("replay", record(tmp_path, 168, lambda hour: [82, 25 + hour / 3], lambda hour: GB, 1)).out)
+    assert headline.startswith("Disk 81% full on bookie-2:8080. At the current traffic, read-only in about 42 hours.")
+
+
+def test_the_headline_the_finding_the_metric_and_the_api_show_the_same_date(serve):
+    """Each of the two disks gains 2 points a day, so the fuller one has four days left."""
+    with leaking_broker(LeakingTopic()) as broker, Bookie(60) as other, Bookie(87) as fuller:
+        screen = run("scan", broker.url, *(f"--set=clusters.0.bookies.urls.{i}={bookie.url}" for i, bookie in enumerate([other, fuller]))).out
+        daemon = serve(broker.url, url_settings=f"    bookies: {{urls: ['{other.url}', '{fuller.url}']}}", poll__interval="1s")
+        daemon.wait_states(gone="abandoned")
+        daemon.wait_polls(2)
+
+        def from_one_poll():
+            report = daemon.findings()
+            metric = daemon.values("tidemark_bookie_full_timestamp_seconds", bookie=fuller.authority)
+            bookies, overview = (json.loads(daemon.get(f"/api/v1/{path}")[1]) for path in ("bookies", "overview"))
+            return overview["at_ms"] == report["at_ms"] and (first_forecast(report), metric, bookies["bookies"], overview)
+        finding, [metric], bookies, overview = wait_until(from_one_poll, "responses from the same poll")
+
+    full_ms = finding["evidence"]["full_ms"]
+    assert (finding["subject"], finding["severity"]) == (fuller.authority, "warning")
+    assert (full_ms / 1000 - time.time()) / DAY == pytest.approx(4, rel=0.02)
+    assert metric == pytest.approx(full_ms / 1000, abs=1)
+    assert overview["first_full"]["name"] == fuller.authority and overview["first_full"] in bookies
+    forecast = overview["first_full"]["disks"][0]["forecast"]
+    assert (forecast["full_ms"], forecast["severity"]) == (full_ms, "warning")
+    assert headline_of(screen).startswith(f"Disk 87% full on {fuller.authority}.")
+    assert [days_in(text) for text in (headline_of(screen), overview["answer"][0], finding["summary"], forecast["summary"])] == [4] * 4
