@@ -19,9 +19,8 @@ BY_DIRECTORY = "bookie, dir"
 # The colors of the web UI's dark theme. Grafana cannot draw stripes, so two causes share a color.
 STORAGE_CAUSES = {"pinned": "#f0a132", "idle": "#d8c35a", "lagging": "#5b9cf0", "replication": "#a98aeb", "retention": "#6b788b",
                   "open_ledger": "#3cc4c4", "partial_ledger": "#e58cc0", "awaiting_trim": "#b08d68", "compacted": "#6b788b", "unknown": "#8792a2"}
-GROWTH_CAUSES = {growth: STORAGE_CAUSES[stored] for growth, stored in {
-    "pinned": "pinned", "lagging": "lagging", "replication": "replication", "retention_filling": "retention",
-    "garbage": "awaiting_trim", "re_replication": "open_ledger", "unexplained": "unknown"}.items()}
+GROWTH_CAUSES = {**{cause: STORAGE_CAUSES[cause] for cause in ("pinned", "idle", "lagging", "replication", "retention")},
+                 "unexplained": STORAGE_CAUSES["unknown"]}
 
 
 def cluster(metric, *matchers):
@@ -71,9 +70,8 @@ def count_once(counts, details, by):
     return f"{summed}\n- sum by ({by}) ({reporters} - 1)\nor {summed}"
 
 
-def seconds_until_full(bound):
-    timestamp = cluster("bookie_full_timestamp_seconds", f'bound="{bound}"')
-    return f"clamp_min(max by ({BY_DIRECTORY}) ({timestamp}) - time(), 0)"
+def seconds_until_full():
+    return f"clamp_min({highest('bookie_full_timestamp_seconds', BY_DIRECTORY)} - time(), 0)"
 
 
 def leftover_count(by):
@@ -149,7 +147,7 @@ def abandoned_subscriptions():
 
 
 def time_until_first_full_disk():
-    expected = seconds_until_full("expected")
+    expected = seconds_until_full()
     full = f"({cluster('bookie_dir_usage_ratio')} >= {cluster('bookie_dir_usage_limit_ratio')}) * 0"
     return stat_panel("First disk full in", "Expected time until a ledger or index disk reaches its usage limit, or 0 if one has reached "
                       "it or a bookie is read-only. A forecast needs an old backlog or some history, so a disk "
@@ -273,8 +271,10 @@ def bookies():
     usage = highest("bookie_dir_usage_ratio", BY_DIRECTORY)
     limit = highest("bookie_dir_usage_limit_ratio", BY_DIRECTORY)
     state, reachable = highest("bookie_state", "bookie"), highest("bookie_up", "bookie")
-    namespace_growth = aggregate("max", selected("namespace_disk_growth_bytes_per_second"), BY_NAMESPACE)
-    growth_note = "Includes replicas. Empty while disk usage is not growing, and with shards or sidecars."
+    namespace_growth = total("namespace_disk_growth_bytes_per_second", BY_NAMESPACE)
+    # Unattributed growth includes the topics of the other shards or sidecars, which would then count twice.
+    cause_growth = aggregate("sum", cluster("disk_growth_bytes_per_second", 'cause!="unattributed"'), "cause")
+    growth_note = "The mean expected in the next ten days at constant traffic, including replicas."
     return build_dashboard(
         "Bookies", "Bookie disk usage, its forecast and the causes of its growth.", VARIABLES,
         [fullest_disk(), time_until_first_full_disk(),
@@ -287,13 +287,14 @@ def bookies():
         [graph_panel("Disk usage", "Usage of each ledger and index directory, and the lowest usage limit.",
                      Query("{{bookie}} {{dir}}", usage, "percentunit"), Query("Limit", f"min({limit})", "percentunit")).max(1),
          disk_and_traffic()],
-        [table_panel("Forecast", "Time until each directory reaches its usage limit. The times are empty if its usage is not growing.",
+        [table_panel("Forecast", "Time until each directory reaches its usage limit. The time is empty if its usage is not growing.",
                      {"bookie": "Bookie", "dir": "Directory"}, Query("Usage", usage, "percentunit"), Query("Limit", limit, "percentunit"),
                      Query("Growth per day", f"{highest('bookie_dir_usage_slope_per_second', BY_DIRECTORY)} * {DAY}", "percentunit"),
-                     *(Query(f"Full in ({bound})", seconds_until_full(bound), "s") for bound in ("earliest", "expected", "latest")))],
+                     Query("Full in", seconds_until_full(), "s"))],
         "Growth",
-        [graph_panel("Daily growth by cause", f"Disk growth per day of all bookies. {growth_note}",
-                     Query("{{cause}}", f"{highest('disk_growth_bytes_per_second', 'cause')} * {DAY}", "decbytes"), stacked=True, colors=GROWTH_CAUSES),
+        [graph_panel("Daily growth by cause", f"Disk growth per day of all bookies. {growth_note} "
+                     "With shards or sidecars, it shows only the growth of topics.",
+                     Query("{{cause}}", f"{cause_growth} * {DAY}", "decbytes"), stacked=True, colors=GROWTH_CAUSES),
          graph_panel("Daily growth by namespace", f"Disk growth per day of the ten fastest-growing namespaces. {growth_note}",
                      Query("{{pulsar_namespace}}", f"topk(10, {namespace_growth}) * {DAY}", "decbytes"))],
         "Status",

@@ -45,8 +45,9 @@ inhibit_rules:
   - source_matchers: ['alertname="TidemarkWritesFail"', 'rule="writable_bookies_low"']
     target_matchers: ['alertname="TidemarkCursorFault"', 'rule="position_not_persisted"']
     equal: [pulsar_cluster]
+  # A read-only bookie does not mute the forecasts, because they are about the bookies that are still writable.
   - source_matchers: ['alertname="TidemarkBookieReadOnly"']
-    target_matchers: ['alertname=~"Tidemark(DiskFullSoon|DiskFullForecast|ReclaimStuck)"']
+    target_matchers: ['alertname="TidemarkReclaimStuck"']
     equal: [pulsar_cluster, bookie]
   - source_matchers: ['alertname="TidemarkDiskFullSoon"']
     target_matchers: ['alertname="TidemarkDiskFullForecast"']

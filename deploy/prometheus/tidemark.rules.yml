@@ -61,12 +61,6 @@ groups:
             - sum by (pulsar_cluster) (tidemark_disk_used_bytes{part="topics"} and ignoring (part) tidemark_disk_used_bytes{part="remainder"})
           )
           unless on (pulsar_cluster) (tidemark_topics{state="pending"} > 0 unless on (pulsar_cluster, instance) tidemark_disk_used_bytes)
-      # With shards or sidecars, the trends of the next two series attribute disk growth. They are 0 rather than
-      # absent if there is no backlog, so that a trend can start from 0.
-      - record: cluster:tidemark_storage_bytes:sum
-        expr: sum by (pulsar_cluster) (tidemark_namespace_storage_bytes)
-      - record: cluster:tidemark_storage_bytes:pinned
-        expr: sum by (pulsar_cluster) (tidemark_namespace_storage_bytes{cause="pinned"}) or 0 * cluster:tidemark_storage_bytes:sum
       - record: namespace:tidemark_oldest_abandoned_timestamp_seconds:min
         expr: min by (pulsar_cluster, tenant, pulsar_namespace) (tidemark_oldest_abandoned_timestamp_seconds)
       - record: tenant:tidemark_namespace_reclaimable_bytes:sum
@@ -138,36 +132,30 @@ groups:
             last_over_time(tidemark_namespace_storage_bytes{cause=~"pinned|idle|lagging|replication"}[5m])
           )
 
-      # Seconds until a bookie's first disk reaches its limit. The first clause is the daemon's forecast.
-      # The second needs no history with shards or sidecars: free share * size of all disks / growth of all old backlogs.
-      # It assumes disks of equal size. min_over_time keeps a topic that moves between sidecars from counting twice.
-      - record: bookie:tidemark_disk_full_in_seconds:min
+      # Only for shards and sidecars, which each see a part of the topics. Seconds until a ledger disk reaches its limit:
+      # free share * size of all disks / growth of all topics. It assumes disks of equal size, and that the consumers of
+      # young backlogs return. min_over_time keeps a topic that moves between sidecars from counting twice.
+      - record: dir:tidemark_disk_full_in_seconds:sharded
         expr: |
-          min by (pulsar_cluster, bookie) (
-            min by (pulsar_cluster, bookie) (last_over_time(tidemark_bookie_full_timestamp_seconds{bound="expected"}[5m]))
-              - on (pulsar_cluster) group_left () max by (pulsar_cluster) (last_over_time(tidemark_snapshot_timestamp_seconds[5m]))
-            and on (pulsar_cluster, bookie) last_over_time(tidemark_finding{rule="disk_full_forecast", severity!="info", cause=""}[5m])
-            or
-            (tidemark_bookie_dir_usage_limit_ratio - tidemark_bookie_dir_usage_ratio{dir!~"index:.*"}) * on (pulsar_cluster) group_left () (
-              sum by (pulsar_cluster) (tidemark_disk_used_bytes and ignoring (part) tidemark_disk_used_bytes{part="remainder"})
-              / avg by (pulsar_cluster) (tidemark_bookie_dir_usage_ratio{dir!~"index:.*"})
-              / (sum by (pulsar_cluster) (min_over_time(tidemark_backlog_growth_bytes_per_second[10m]) and tidemark_backlog_growth_bytes_per_second) > 0)
-              and count by (pulsar_cluster) (tidemark_backlog_growth_bytes_per_second) > 1
-            )
-            and on (pulsar_cluster, bookie) tidemark_bookie_state == 1
+          min by (pulsar_cluster, bookie, dir) (tidemark_bookie_dir_usage_limit_ratio - tidemark_bookie_dir_usage_ratio{dir!~"index:.*"})
+          * on (pulsar_cluster) group_left () (
+            sum by (pulsar_cluster) (tidemark_disk_used_bytes and ignoring (part) tidemark_disk_used_bytes{part="remainder"})
+            / avg by (pulsar_cluster) (tidemark_bookie_dir_usage_ratio{dir!~"index:.*"})
+            / (sum by (pulsar_cluster) (
+              min_over_time(tidemark_disk_growth_bytes_per_second{cause!~"idle|unattributed"}[10m]) and tidemark_disk_growth_bytes_per_second
+            ) > 0)
+            and on (pulsar_cluster) tidemark_disk_growth_bytes_per_second{cause="unattributed"}
           )
+          and on (pulsar_cluster, bookie) tidemark_bookie_state == 1
 
-      # Bookies whose disk usage, or whose cluster's topic data, has fallen by a tenth. A disk alert outlasts a gap in its
-      # forecast, such as a quiet night or a restart, unless space was freed. `keep_firing_for` cannot tell these apart.
-      - record: bookie:tidemark_disk_space:freed
+      # An instance has been missing for 5 to 60 minutes, or has started and does not know the sizes of its topics yet.
+      # A firing disk alert continues during that time. `keep_firing_for` alone cannot tell a restart from a cleanup.
+      - record: cluster:tidemark_instances:restarting
         expr: |
-          group by (pulsar_cluster, bookie) (
-            max by (pulsar_cluster, bookie) (tidemark_bookie_dir_usage_ratio)
-              < 0.9 * max by (pulsar_cluster, bookie) (max_over_time(tidemark_bookie_dir_usage_ratio[6h]))
+          group by (pulsar_cluster) (
+            last_over_time(tidemark_snapshot_timestamp_seconds[1h]) unless last_over_time(tidemark_snapshot_timestamp_seconds[5m])
             or
-            tidemark_bookie_dir_usage_ratio and on (pulsar_cluster)
-              max_over_time(cluster:tidemark_storage_bytes:sum[5m]) < 0.9 * max_over_time(cluster:tidemark_storage_bytes:sum[6h])
-              unless on (pulsar_cluster) max_over_time(tidemark_topics{state="pending"}[5m]) > 0
+            tidemark_topics{state="pending"} > 0 unless on (pulsar_cluster, instance) tidemark_namespace_storage_bytes
           )
 
       # Only annotations use the next two rules.
@@ -257,8 +245,8 @@ groups:
           summary: >-
             Subscriptions{{ with $labels.group }} named {{ . }}{{ end }} are accumulating without a consumer in {{ $labels.pulsar_namespace }}.
           description: >-
-            A client creates subscriptions and does not unsubscribe, and each one retains every new message. Give the
-            client a stable subscription name, or use a reader.
+            Each one retains every new message. If a client creates one on each start, give it a stable subscription
+            name, or use a reader.
           largest_groups: *largest_groups
           runbook_url: https://runbooks.example.com/tidemark/abandoned.md#subscription_count_growth
           ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&group={{ urlquery $labels.group }}&state=abandoned,unused,idle
@@ -397,31 +385,25 @@ groups:
           runbook_url: https://runbooks.example.com/tidemark/storage.md#tidemarknotice
           ui_url: https://tidemark.example.com/#/findings?cluster={{ urlquery $labels.pulsar_cluster }}&rule={{ urlquery $labels.rule }}&namespace={{ urlquery $labels.pulsar_namespace }}
 
-      # The next three alerts are the stages of a filling disk. A later stage fires sooner and resolves later than the
-      # stages that it inhibits.
+      # The next three alerts are the stages of a filling disk. Each is one alert per cluster and follows the severity of
+      # the daemon's finding. A later stage fires sooner and resolves later than the stages that it inhibits.
       #
-      # A shard or companion reports the growth as unattributed. It is then a leak if pinned backlog explains more than
-      # half of the growth of all topics, or if the remainder grows faster than they do. After a cleanup, the cause falls
-      # below its average, which ends the alert. The ranges match the default of detect.disk_window.
+      # A shard or companion reports the growth as unattributed. It is then a leak if the pinned backlogs of all instances
+      # explain more than half of it, or if the remainder grows faster than the topics. 14d is the default detect.disk_window.
       - alert: TidemarkDiskGrowthFlatTraffic
         expr: |
           group by (pulsar_cluster) (
             object:tidemark_finding:recent{rule="disk_growth_flat_traffic", severity="warning"}
             or
-            object:tidemark_finding:recent{rule="disk_growth_flat_traffic", cause="unattributed", bookie=""} and on (pulsar_cluster) (
-              deriv(cluster:tidemark_storage_bytes:pinned[14d]) > 0.5 * abs(deriv(cluster:tidemark_storage_bytes:sum[14d]))
-                and cluster:tidemark_storage_bytes:pinned > avg_over_time(cluster:tidemark_storage_bytes:pinned[14d])
+            object:tidemark_finding:recent{rule="disk_growth_flat_traffic", cause="unattributed"} and on (pulsar_cluster) (
+              sum by (pulsar_cluster) (last_over_time(tidemark_disk_growth_bytes_per_second{cause="pinned"}[5m]))
+                > 0.5 * max by (pulsar_cluster) (last_over_time(tidemark_disk_growth_bytes_per_second{cause="unattributed"}[5m]) > 0)
               or
               deriv(part:tidemark_disk_used_bytes:sum{part="remainder"}[14d])
                 > ignoring (part) abs(deriv(part:tidemark_disk_used_bytes:sum{part="topics"}[14d]))
             )
             or
-            ALERTS{alertname="TidemarkDiskGrowthFlatTraffic", alertstate="firing"} and on (pulsar_cluster) (
-              last_over_time(tidemark_finding{rule="disk_growth_flat_traffic", severity="warning"}[2h])
-              or last_over_time(tidemark_finding{rule="disk_growth_flat_traffic", cause="unattributed"}[2h])
-                unless on (pulsar_cluster) object:tidemark_finding:recent{rule="disk_growth_flat_traffic"}
-            )
-            unless on (pulsar_cluster) bookie:tidemark_disk_space:freed
+            ALERTS{alertname="TidemarkDiskGrowthFlatTraffic", alertstate="firing"} and on (pulsar_cluster) cluster:tidemark_instances:restarting
           )
         for: 30m
         keep_firing_for: 4m
@@ -431,8 +413,12 @@ groups:
           summary: >-
             Disk usage in cluster {{ $labels.pulsar_cluster }} is growing while traffic is flat.
           description: >-
-            The cause is pinned backlog, uncompacted garbage or unreferenced ledgers. If the growth continues,
-            bookies become read-only.
+            If the growth continues, bookies become read-only.
+            {{- with printf `tidemark_finding{rule="disk_growth_flat_traffic",cause!="",pulsar_cluster=%q}` $labels.pulsar_cluster | query }}
+            Cause: {{ . | first | label "cause" }}.{{ end }}
+            {{- with printf `topk(1, 86400 * sum by (pulsar_namespace) (tidemark_namespace_disk_growth_bytes_per_second{pulsar_cluster=%q}) > 0)` $labels.pulsar_cluster | query }}
+            The fastest-growing namespace is {{ . | first | label "pulsar_namespace" }}, at
+            {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B per day.{{ end }}
           largest_disk_use: &largest_disk_use >-
             {{ with printf `cluster:tidemark_disk_used_bytes:largest{pulsar_cluster=%q}` $labels.pulsar_cluster | query -}}
             {{ $use := first . }}{{ value $use | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B of
@@ -446,73 +432,64 @@ groups:
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_growth_flat_traffic
           ui_url: https://tidemark.example.com/#/?cluster={{ urlquery $labels.pulsar_cluster }}
 
-      # The ticket: a disk is full within ten days, or it is filling or nearly full and has no date.
-      # TidemarkReclaimStuck covers a disk that is nearly full of deleted data. A collector can stop at any usage.
+      # The ticket. It stays open while the page fires. TidemarkReclaimStuck covers a disk that is nearly full of deleted
+      # data, but a collector can stop at any usage. Only the date of shards and sidecars needs thresholds here.
       - alert: TidemarkDiskFullForecast
         expr: |
-          group by (pulsar_cluster, bookie) (
-            bookie:tidemark_disk_full_in_seconds:min < 10 * 86400
+          group by (pulsar_cluster) (
+            tidemark_finding{rule="disk_full_forecast", severity!="info", cause=""}
             or
-            object:tidemark_finding:recent{rule="disk_full_forecast", severity!="info", cause=""}
-              unless on (pulsar_cluster, bookie) min_over_time(bookie:tidemark_disk_full_in_seconds:min[3d]) >= 10 * 86400
+            tidemark_finding{rule="disk_full_forecast", severity!="info", cause="near_limit"}
+              unless on (pulsar_cluster, bookie) tidemark_finding{rule="reclaim_stuck", severity="warning", cause!="collector_stopped"}
             or
-            object:tidemark_finding:recent{rule="disk_full_forecast", severity!="info", cause="near_limit"}
-              unless on (pulsar_cluster, bookie) object:tidemark_finding:recent{rule="reclaim_stuck", severity="warning", cause!="collector_stopped"}
+            dir:tidemark_disk_full_in_seconds:sharded < 10 * 86400
             or
-            ALERTS{alertname="TidemarkDiskFullForecast", alertstate="firing"} and on (pulsar_cluster, bookie) (
-              last_over_time(tidemark_finding{rule="disk_full_forecast", severity!="info"}[3h])
-              or min_over_time(bookie:tidemark_disk_full_in_seconds:min[3h]) < 10 * 86400
-            )
-            unless on (pulsar_cluster, bookie) bookie:tidemark_disk_space:freed
-          )
-          # A finding that a cleanup has just ended must not open a ticket.
-          unless on (pulsar_cluster, bookie) (
-            bookie:tidemark_disk_space:freed
-              and on (pulsar_cluster, bookie) object:tidemark_finding:recent{rule="disk_full_forecast", severity!="info"}
-              and on (pulsar_cluster, bookie) tidemark_bookie_dir_usage_ratio
-              unless on (pulsar_cluster, bookie) tidemark_finding{rule="disk_full_forecast", severity!="info"}
-              unless on (pulsar_cluster, bookie) ALERTS{alertname="TidemarkDiskFullForecast", alertstate="firing"}
+            ALERTS{alertname="TidemarkDiskFullForecast", alertstate="firing"}
+              and on (pulsar_cluster) (cluster:tidemark_instances:restarting or dir:tidemark_disk_full_in_seconds:sharded < 12 * 86400)
           )
         for: 5m
-        keep_firing_for: 7m
+        keep_firing_for: 12m
         labels:
           severity: warning
         annotations:
           summary: >-
-            Bookie {{ $labels.bookie }} in cluster {{ $labels.pulsar_cluster }} is running out of disk space.
+            A bookie in cluster {{ $labels.pulsar_cluster }} is running out of disk space.
           description: &disk_outlook >-
             When a ledger or index disk is full, the bookie becomes read-only or fails.
-            {{- with printf `100 * max(tidemark_bookie_dir_usage_ratio{pulsar_cluster=%q,bookie=%q})` $labels.pulsar_cluster $labels.bookie | query }}
-            Its fullest disk is at {{ . | first | value | printf "%.0f" }}%.{{ end }}
-            {{- with printf `bookie:tidemark_disk_full_in_seconds:min{pulsar_cluster=%q,bookie=%q} > 0` $labels.pulsar_cluster $labels.bookie | query }}
-            Estimated time left: {{ . | first | value | humanizeDuration | reReplaceAll "^([^ ]+ [^ ]+) .*" "$1" }}.{{ end }}
+            {{- with printf `bottomk(1, clamp_min(dir:tidemark_disk_full_in_seconds:sharded{pulsar_cluster=%q}
+            or tidemark_bookie_full_timestamp_seconds{pulsar_cluster=%[1]q} - scalar(max(tidemark_snapshot_timestamp_seconds{pulsar_cluster=%[1]q})), 0)
+            unless on (bookie) tidemark_bookie_state{pulsar_cluster=%[1]q} != 1)` $labels.pulsar_cluster | query }}
+            Disk {{ . | first | label "dir" }} of bookie {{ . | first | label "bookie" }} fills first.
+            Estimated time left: {{ . | first | value | humanizeDuration | reReplaceAll "^([^ ]+ [^ ]+) .*" "$1" }}.
+            This can assume that an idle consumer does not return; the finding says which.{{ end }}
+            {{- with printf `topk(1, 100 * tidemark_bookie_dir_usage_ratio{pulsar_cluster=%q})` $labels.pulsar_cluster | query }}
+            The fullest disk is at {{ . | first | value | printf "%.0f" }}%, on bookie {{ . | first | label "bookie" }}.{{ end }}
           largest_disk_use: *largest_disk_use
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
-          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
+          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}
 
-      # The page: a disk is full within three days.
+      # The page. When a bookie becomes read-only, TidemarkBookieReadOnly pages, and this alert covers the other bookies.
       - alert: TidemarkDiskFullSoon
         expr: |
-          group by (pulsar_cluster, bookie) (
-            bookie:tidemark_disk_full_in_seconds:min < 3 * 86400
+          group by (pulsar_cluster) (
+            tidemark_finding{rule="disk_full_forecast", severity="critical"}
             or
-            object:tidemark_finding:recent{rule="disk_full_forecast", severity="critical"}
+            dir:tidemark_disk_full_in_seconds:sharded < 3 * 86400
             or
             ALERTS{alertname="TidemarkDiskFullSoon", alertstate="firing"}
-            and on (pulsar_cluster, bookie) min_over_time(bookie:tidemark_disk_full_in_seconds:min[6h]) < 3 * 86400
-            unless on (pulsar_cluster, bookie) bookie:tidemark_disk_space:freed
+              and on (pulsar_cluster) (cluster:tidemark_instances:restarting or dir:tidemark_disk_full_in_seconds:sharded < 4 * 86400)
           )
         for: 2m # A fast fill leaves only minutes.
-        keep_firing_for: 10m
+        keep_firing_for: 15m
         labels:
           severity: critical
         annotations:
           summary: >-
-            Bookie {{ $labels.bookie }} in cluster {{ $labels.pulsar_cluster }} is forecast to run out of disk space within three days.
+            A bookie in cluster {{ $labels.pulsar_cluster }} is forecast to run out of disk space within about three days.
           description: *disk_outlook
           largest_disk_use: *largest_disk_use
           runbook_url: https://runbooks.example.com/tidemark/bookies.md#disk_full_forecast
-          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}&bookie={{ urlquery $labels.bookie }}
+          ui_url: https://tidemark.example.com/#/bookies?cluster={{ urlquery $labels.pulsar_cluster }}
 
       - alert: TidemarkReclaimStuck
         expr: object:tidemark_finding:recent{rule="reclaim_stuck", severity="warning"}

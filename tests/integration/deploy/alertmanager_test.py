@@ -29,11 +29,11 @@ def test_repeat_intervals_are_shorter_than_the_default_retention():
     ("TidemarkBacklogQuota", "tenant=iot", "team-data"),
     ("TidemarkCursorFault", "tenant=shop", "platform"),
     ("TidemarkDataNotDeleted", "tenant=iot", "platform"),
-    ("TidemarkDiskFullSoon", "bookie=bookie-0", "pager"),
+    ("TidemarkDiskFullSoon", "pulsar_cluster=prod", "pager"),
     ("TidemarkDelayedMessagesLost", "tenant=shop", "pager,team-shop"),
     ("TidemarkBookieLost", "bookie=bookie-0", "platform"),
     ("TidemarkNotice", "tenant=shop", "discard"),
-    ("TidemarkDiskFullForecast", "bookie=bookie-0", "platform"),
+    ("TidemarkDiskFullForecast", "pulsar_cluster=prod", "platform"),
     ("TidemarkBookieReadOnly", "bookie=bookie-0", "pager"),
     ("TidemarkWritesFail", "pulsar_cluster=prod", "pager"),
     ("TidemarkWritesFail", "tenant=shop", "pager,team-shop"),
@@ -73,13 +73,13 @@ CURSOR = f"{GROUP} topic=orders subscription=billing"
 # Description: the alerts that notify, and the alerts that are muted. An alert is its name without "Tidemark", then its labels.
 INHIBITIONS = {
     "writes fail": (["WritesFail rule=writable_bookies_low", f"CursorFault {CURSOR} rule=stalled"], [
-        "BookieLost", "BookieReadOnly bookie=a", "BookieLost bookie=b", "DiskFullSoon bookie=c", f"CursorFault {CURSOR} rule=position_not_persisted"]),
-    "bookie is read-only": (["BookieReadOnly bookie=a", "DiskFullForecast bookie=b"], ["DiskFullForecast bookie=a", "ReclaimStuck bookie=a"]),
-    "forecast came true": (["BookieReadOnly bookie=a", "DiskFullSoon bookie=b"], ["DiskFullSoon bookie=a"]),
+        "BookieLost", "BookieReadOnly bookie=a", "BookieLost bookie=b", "DiskFullSoon", f"CursorFault {CURSOR} rule=position_not_persisted"]),
+    "bookie is read-only": (["BookieReadOnly bookie=a", "DiskFullForecast", "ReclaimStuck bookie=b"], ["ReclaimStuck bookie=a"]),
+    "another bookie fills while one is read-only": (["BookieReadOnly bookie=a", "DiskFullSoon"], ["DiskFullForecast"]),
     "leaking client fills a disk": ([
-        "DiskFullSoon bookie=a", f"SubscriptionAbandoned {NAMESPACE} group=pod-*", f"SubscriptionCountGrowth {NAMESPACE} group=pod-*", f"ConsumerBehind {CURSOR}"], [
-        "DiskFullForecast bookie=a", "DiskFullForecast bookie=b", "DiskGrowthFlatTraffic"]),
-    "disk is forecast to fill": (["DiskFullForecast bookie=a"], ["DiskGrowthFlatTraffic"]),
+        "DiskFullSoon", f"SubscriptionAbandoned {NAMESPACE} group=pod-*", f"SubscriptionCountGrowth {NAMESPACE} group=pod-*", f"ConsumerBehind {CURSOR}"], [
+        "DiskFullForecast", "DiskGrowthFlatTraffic"]),
+    "disk is forecast to fill": (["DiskFullForecast"], ["DiskGrowthFlatTraffic"]),
     "disks grow": (["DiskGrowthFlatTraffic"], []),
     "subscription is abandoned": ([f"SubscriptionAbandoned {GROUP}", f"DataNotDeleted {TOPIC} group=other rule=ttl_overdue"], [
         f"DataNotDeleted {CURSOR} rule=ttl_overdue", f"CursorFault {CURSOR} rule=dangling_position"]),
@@ -87,7 +87,7 @@ INHIBITIONS = {
         f"MessagesMayExpire {CURSOR} rule=delayed_outlives_ttl"]),
     "quota is reached": ([
         f"WritesFail {CURSOR} rule=quota_forecast cause=blocks_producers", f"BacklogQuota {CURSOR} rule=quota_eviction",
-        "DiskFullSoon bookie=a", f"CursorFault {CURSOR} rule=position_not_persisted"], [
+        "DiskFullSoon", f"CursorFault {CURSOR} rule=position_not_persisted"], [
         f"BacklogQuota {TOPIC} rule=quota_forecast"]),
     "broker hangs": (["AdminApiStall broker=a", "ReadsFail broker=b"], ["ReadsFail broker=a"]),
     "memory is full": (["LimitReached", "ReadsFail bookie=a"], ["ReadsFail", "TopicsNotReadYet"]),

@@ -41,7 +41,7 @@ DEMO_ALERTS = [
     ("TidemarkReadCacheThrash", "read_cache_thrash", "bookie"),
     ("TidemarkBacklogQuota", "quota_forecast", "topic"),
     ("TidemarkDiskGrowthFlatTraffic", None, "pulsar_cluster"),
-    ("TidemarkDiskFullForecast", None, "bookie"),
+    ("TidemarkDiskFullForecast", None, "pulsar_cluster"),
     ("TidemarkReclaimStuck", "reclaim_stuck", "bookie"),
 ]
 # Alerts of the faulty cluster, with their receiver and labels.

@@ -164,11 +164,11 @@ def test_only_the_health_dashboard_lists_a_cluster_that_was_never_reached(tmp_pa
 ])
 def test_time_until_the_first_disk_is_full(tmp_path, state, directories, expected):
     """`directories` holds (usage, seconds until full) for one bookie. A second bookie is full in 900 seconds."""
-    series = {'state{bookie="a"': state, 'full_timestamp_seconds{bookie="b", dir="0", bound="expected"': 900}
+    series = {'state{bookie="a"': state, 'full_timestamp_seconds{bookie="b", dir="0"': 900}
     for index, (usage, full) in enumerate(directories):
         labels = f'{{bookie="a", dir="{index}"'
         series |= {f"dir_usage_ratio{labels}": usage, f"dir_usage_limit_ratio{labels}": 0.95,
-                   f'full_timestamp_seconds{labels}, bound="expected"': full}
+                   f'full_timestamp_seconds{labels}': full}
     inputs = [{"series": f'tidemark_bookie_{name}, pulsar_cluster="$cluster"}}', "values": str(value)}
               for name, value in series.items() if value is not None]
     query = {"expr": PANELS["overview/First disk full in"]["targets"][0]["expr"], "exp_samples": [{"labels": "{}", "value": expected}]}

@@ -13,14 +13,14 @@ pytestmark = pytest.mark.slow
 
 
 @pytest.mark.parametrize("ttl_days, growing_days", [(0, 10), (40, 5)])
-def test_exported_backlog_growth_counts_replicas_and_ends_at_the_ttl(ttl_days, growing_days):
+def test_exported_pinned_growth_counts_replicas_and_ends_at_the_ttl(ttl_days, growing_days):
     """The fake broker's oldest message is 35 days old. The rate is a mean over ten days."""
     with Broker([AgedTopic("orders", Subscription("debug", backlog=200, idle_days=20))]) as broker:
         broker.configuration["managedLedgerDefaultWriteQuorum"] = "2"
         broker.configuration["ttlDurationDefaultInSeconds"] = str(ttl_days * 86400)
         broker.override(".*/messageTTL.*", body=str(ttl_days * 86400))
         samples = parse_metrics(run("scan", broker.url, "--format", "prometheus").out)
-    [rate] = [value for name, _, value in samples if name == "tidemark_backlog_growth_bytes_per_second"]
+    [rate] = [value for name, labels, value in samples if name == "tidemark_disk_growth_bytes_per_second" and labels["cause"] == "pinned"]
     assert rate * 10 * 86400 == pytest.approx(2 * BYTES_PER_DAY * growing_days, rel=0.02)
 
 

@@ -96,6 +96,8 @@ RUNNING = [*SCRAPED, series("tidemark_up", "1x200")]
 GB = 10**9
 LEAK = GROUP | {"subscription_owner": "payments"}
 FORECAST = BOOKIE | {"rule": "disk_full_forecast"}
+DISK_FULL = "When a ledger or index disk is full, the bookie becomes read-only or fails."
+CONDITION = "This can assume that an idle consumer does not return; the finding says which."
 
 
 def constant(name, value, **labels):
@@ -108,10 +110,10 @@ def cursor(name, pinned, topic="orders", rule="abandoned", severity="warning", l
     return [series("tidemark_cursor_pinned_bytes", pinned, **where), constant("tidemark_finding", 1, rule=rule, severity=severity, **labels | where)]
 
 
-def filling_disk(days_left=6, retained=GB):
+def filling_disk(days_left=6, retained=GB, severity="warning"):
     """Returns the series of a cluster with 21 GB of backlog in NAMESPACE, and a disk that is forecast to fill."""
-    return [constant("tidemark_finding", 1, severity="warning", **FORECAST), series(SNAPSHOT, "0+60x30"),
-            *(constant("tidemark_bookie_full_timestamp_seconds", days_left * 86400 + 3600, bound=bound, **BOOKIE) for bound in ("earliest", "expected")),
+    return [constant("tidemark_finding", 1, severity=severity, **FORECAST), series(SNAPSHOT, "0+60x30"),
+            constant("tidemark_bookie_full_timestamp_seconds", days_left * 86400 + 3600, dir="/data", **BOOKIE),
             constant("tidemark_namespace_storage_bytes", 21 * GB, cause="pinned", **NAMESPACE),
             constant("tidemark_namespace_storage_bytes", retained, cause="retention", pulsar_namespace="shop/archive")]
 
@@ -125,37 +127,40 @@ BACKLOGS = [*cursor("pod-1", f"{10 * GB}x30"), *cursor("pod-2", f"{9 * GB}x30"),
 SHARED_NAME = [*cursor("pod-1", f"{20 * GB}x30", rule="ack_hole"), constant("tidemark_group_pinned_bytes", 2000, **GROUP)]
 
 
-def shared_growth(pinned="0x60", idle="0x60", retention="0x60", remainder="50x60"):
-    """Returns the series of two shards, in promtool's notation. Shard `a` sees the disks grow, and `b` has the topics that change."""
-    causes = {"pinned": pinned, "idle": idle, "retention": retention}
-    changing = next((values for values in causes.values() if values != "0x60"), "0x60")
+def shared_growth(topics="0+1x60", **rates):
+    """Returns the series of two shards. Shard `a` sees the disks grow by 1 byte per second. The topics of `b` grow at `rates`, by cause."""
     return [series("tidemark_finding", "1x60", instance="a", severity="info", cause="unattributed", **GROWTH),
-            series("tidemark_namespace_storage_bytes", "100x60", instance="a", cause="retention", pulsar_namespace="shop/archive"),
-            *(series("tidemark_namespace_storage_bytes", values, instance="b", cause=cause, **NAMESPACE) for cause, values in causes.items() if values != "0x60"),
+            series(DISK_GROWTH, "1x60", instance="a", cause="unattributed"),
+            *(series(DISK_GROWTH, values, instance="b", cause=cause) for cause, values in ({"pinned": "0x60"} | rates).items()),
             series("tidemark_disk_used_bytes", "100x60", instance="a", part="topics"),
-            series("tidemark_disk_used_bytes", changing, instance="b", part="topics"),
-            series("tidemark_disk_used_bytes", remainder if changing == "0x60" else changing, instance="a", part="remainder")]
+            series("tidemark_disk_used_bytes", topics, instance="b", part="topics"),
+            series("tidemark_disk_used_bytes", "50+1x60", instance="a", part="remainder")]
 
 
-def ending_forecast(usage="0.88x420", stored="100x420"):
-    """Returns the series of a growing disk with two days left, whose findings end after 40 minutes."""
-    return [*(series("tidemark_finding", "1x40 stale", severity="warning", **labels) for labels in (FORECAST, GROWTH, GROWTH | BOOKIE)),
-            series("tidemark_bookie_full_timestamp_seconds", f"{2 * 86400}x40 stale", bound="expected", **BOOKIE), series(SNAPSHOT, "0+60x420"),
-            series("tidemark_bookie_dir_usage_ratio", usage, dir="0", **BOOKIE), series("tidemark_namespace_storage_bytes", stored, **NAMESPACE)]
+def disk_findings(values, **target):
+    """Returns the findings that raise all three disk alerts."""
+    return [series("tidemark_finding", values, severity="critical", **FORECAST | target),
+            series("tidemark_finding", values, severity="warning", cause="pinned", **GROWTH | target)]
 
 
-def growing_backlogs(*rates):
+def growing_topics(*rates, cause="pinned", reader="unattributed"):
     """Returns the series of instances without history. The disk is full in ten days if their rates add up to 1 byte per second."""
-    return [*(series("tidemark_backlog_growth_bytes_per_second", rate, instance=str(index)) for index, rate in enumerate(rates)),
-            constant("tidemark_bookie_dir_usage_ratio", 0.8, dir="0", **BOOKIE), constant("tidemark_bookie_dir_usage_limit_ratio", 0.9, dir="0", **BOOKIE),
-            constant("tidemark_bookie_state", 1, **BOOKIE), constant("tidemark_disk_used_bytes", 80 * 86400, part="remainder"),
-            constant("tidemark_disk_used_bytes", 70 * 86400, part="topics", instance="0")]
+    return [*(series(DISK_GROWTH, rate, cause=cause, instance=str(index)) for index, rate in enumerate(rates)), series(DISK_GROWTH, "0x90", cause=reader),
+            series("tidemark_bookie_dir_usage_ratio", "0.8x90", dir="0", **BOOKIE), series("tidemark_bookie_dir_usage_limit_ratio", "0.9x90", dir="0", **BOOKIE),
+            series("tidemark_bookie_state", "1x90", **BOOKIE), series("tidemark_disk_used_bytes", f"{80 * 86400}x90", part="remainder"),
+            series("tidemark_disk_used_bytes", f"{70 * 86400}x90", part="topics", instance="0")]
 
 
+DISK_GROWTH = "tidemark_disk_growth_bytes_per_second"
 GROWTH = CLUSTER | {"rule": "disk_growth_flat_traffic"}
 COUNT_GROWTH = {"rule": "subscription_count_growth", "severity": "warning"}
-# Alert: its labels, and the last minutes at which it fires if ending_forecast() has no cleanup and if it has one.
-DISK_STAGES = {"TidemarkDiskGrowthFlatTraffic": (CLUSTER, 162, 48), "TidemarkDiskFullForecast": (BOOKIE, 230, 51), "TidemarkDiskFullSoon": (BOOKIE, 413, 54)}
+# Alert: the last minute at which it fires if its finding ends after minute 40.
+DISK_STAGES = {"TidemarkDiskGrowthFlatTraffic": 48, "TidemarkDiskFullForecast": 51, "TidemarkDiskFullSoon": 54}
+# The daemon stops after minute 40 and returns under another address at minute 70. It has read its topics at minute 130.
+RESTART = [*disk_findings("1x40 stale"), series(SNAPSHOT, "0+60x40 stale"),
+           *disk_findings("_x130 1x30 stale", instance="b"), series(SNAPSHOT, "_x70 4200+60x130", instance="b"),
+           series("tidemark_topics", "_x70 9x59 0x70", state="pending", instance="b", **NAMESPACE),
+           series("tidemark_namespace_storage_bytes", "_x130 100x70", instance="b", **NAMESPACE)]
 
 # Description: alert, its labels, minutes at which it fires, minutes at which it does not, input series.
 SCENARIOS = {
@@ -188,35 +193,49 @@ SCENARIOS = {
         constant("tidemark_finding", 1, rule="quota_forecast", severity="warning", **TOPIC)]),
     "orphans are not confirmed": ("TidemarkOrphanLedgers", CLUSTER, [], [70], [
         series("tidemark_finding", "1x70", rule="orphan_ledgers", severity="warning", cause=cause) for cause in ("uncollected", "unlisted", "unconfirmed", "unattributed")]),
-    "forecast that is critical for hours": ("TidemarkDiskFullForecast", BOOKIE, [5, 280], [4], [
+    "forecast that is critical for hours": ("TidemarkDiskFullForecast", CLUSTER, [5, 280], [4], [
         series("tidemark_finding", "1x39 stale", severity="warning", **FORECAST), series("tidemark_finding", "_x40 1x240", severity="critical", **FORECAST)]),
-    "critical forecast": ("TidemarkDiskFullSoon", BOOKIE, [2, 71], [1], [series("tidemark_finding", with_gaps(1), severity="critical", **FORECAST)]),
-    "near its limit without a forecast": ("TidemarkDiskFullForecast", BOOKIE, [5, 71], [4], [
+    "critical forecast": ("TidemarkDiskFullSoon", CLUSTER, [2, 71], [1], [series("tidemark_finding", with_gaps(1), severity="critical", **FORECAST)]),
+    "near its limit without a forecast": ("TidemarkDiskFullForecast", CLUSTER, [5, 71], [4], [
         series("tidemark_finding", with_gaps(1), severity="warning", cause="near_limit", **FORECAST)]),
-    "near its limit because of deleted data": ("TidemarkDiskFullForecast", BOOKIE, [], [30], [
+    "near its limit because of deleted data": ("TidemarkDiskFullForecast", CLUSTER, [], [30], [
         constant("tidemark_finding", 1, severity="warning", cause="near_limit", **FORECAST),
         constant("tidemark_finding", 1, severity="warning", rule="reclaim_stuck", cause="compaction_suspended", **BOOKIE)]),
-    "near its limit with a stopped collector": ("TidemarkDiskFullForecast", BOOKIE, [5], [4], [
+    "near its limit with a stopped collector": ("TidemarkDiskFullForecast", CLUSTER, [5], [4], [
         constant("tidemark_finding", 1, severity="warning", cause="near_limit", **FORECAST),
         constant("tidemark_finding", 1, severity="warning", rule="reclaim_stuck", cause="collector_stopped", **BOOKIE)]),
-    "no ticket beyond ten days": ("TidemarkDiskFullForecast", BOOKIE, [], [30], filling_disk(10.1)),
-    "ticket within ten days": ("TidemarkDiskFullForecast", BOOKIE, [5], [4], filling_disk(9.9)),
-    "no page beyond three days": ("TidemarkDiskFullSoon", BOOKIE, [], [30], filling_disk(3.1) + BACKLOGS),
-    "page within three days": ("TidemarkDiskFullSoon", BOOKIE, [2, 30], [1], filling_disk(2.9) + BACKLOGS),
-    **{f"{alert} bridges a gap": (alert, labels, [30, last], [last + 4], ending_forecast()) for alert, (labels, last, _) in DISK_STAGES.items()},
-    **{f"{alert} ends after {event}": (alert, labels, [30, last], [last + 3, 420], ending_forecast(**change))
-       for alert, (labels, _, last) in DISK_STAGES.items()
-       for event, change in [("a cleanup", {"stored": "100x40 20x380"}), ("a compaction", {"usage": "0.88x40 0.2x380"})]},
-    "sidecars' backlogs fill a disk only together": ("TidemarkDiskFullSoon", BOOKIE, [2], [1], growing_backlogs("1.7x30", "1.7x30")),
-    "sidecars' backlogs fill a disk within ten days": ("TidemarkDiskFullForecast", BOOKIE, [5], [4], growing_backlogs("0.6x30", "0.5x30")),
-    "sidecars' backlogs grow slowly": ("TidemarkDiskFullForecast", BOOKIE, [], [30], growing_backlogs("0.4x30", "0.5x30")),
-    "two sidecars report a moving backlog": ("TidemarkDiskFullSoon", BOOKIE, [], [30], growing_backlogs("3x16 0x14", "0x10 3x20")),
-    "a single daemon makes its own forecast": ("TidemarkDiskFullSoon", BOOKIE, [], [30], growing_backlogs("9x30")),
-    "another shard's leak grows the disks": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [32, 60], [29], shared_growth(pinned="1+1x60")),
-    "another shard's leak is cleaned up": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [39], [50, 162], shared_growth(pinned="1+1x39 stale")),
-    "another shard's retention grows the disks": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [], [60], shared_growth(retention="1+1x60")),
-    "another shard's idle backlog grows the disks": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [], [60], shared_growth(idle="1+1x60")),
-    "no shard's topics explain the disks": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [32], [29], shared_growth(remainder="50+1x60")),
+    "an info finding with a near date opens no ticket": ("TidemarkDiskFullForecast", CLUSTER, [], [30], filling_disk(6, severity="info")),
+    "a warning with a far date keeps the ticket": ("TidemarkDiskFullForecast", CLUSTER, [5, 30], [4], filling_disk(11)),
+    "a warning with a near date does not page": ("TidemarkDiskFullSoon", CLUSTER, [], range(31), filling_disk(1)),
+    "a critical finding pages whatever its date": ("TidemarkDiskFullSoon", CLUSTER, [2, 30], [1], filling_disk(3.5, severity="critical")),
+    **{f"{alert} stays one alert when a second bookie fills and the first is read-only": (alert, CLUSTER, range(5, 81), [1], [
+        series("tidemark_finding", "1x40 stale", severity="critical", **FORECAST),
+        series("tidemark_finding", "_x20 1x60", severity="critical", **FORECAST | {"bookie": "second"}),
+        series("tidemark_finding", "_x41 1x39", severity="critical", rule="bookie_read_only", **BOOKIE)])
+       for alert in ("TidemarkDiskFullForecast", "TidemarkDiskFullSoon")},
+    **{f"{alert} survives failed scrapes": (alert, CLUSTER, range(30, 81), [1], disk_findings(with_gaps(1))) for alert in DISK_STAGES},
+    **{f"{alert} survives a restart": (alert, CLUSTER, range(30, 161), [180], RESTART) for alert in DISK_STAGES},
+    **{f"{alert} ends after a cleanup, even while new topics are pending": (alert, CLUSTER, [30, last], [last + 3, 90], [
+        *disk_findings("1x40 stale"), series(SNAPSHOT, "0+60x90"), series("tidemark_topics", "2x90", state="pending", **NAMESPACE),
+        series("tidemark_namespace_storage_bytes", "100x90", **NAMESPACE)]) for alert, last in DISK_STAGES.items()},
+    "the page ends an hour after the daemon is removed": ("TidemarkDiskFullSoon", CLUSTER, [100], [120], RESTART[:3]),
+    "sidecars' backlogs fill a disk only together": ("TidemarkDiskFullSoon", CLUSTER, [2], [1], growing_topics("1.7x30", "1.7x30")),
+    "sidecars' backlogs fill a disk within ten days": ("TidemarkDiskFullForecast", CLUSTER, [5], [4], growing_topics("0.6x30", "0.5x30")),
+    "sidecars' retention fills a disk": ("TidemarkDiskFullForecast", CLUSTER, [5], [4], growing_topics("0.6x30", "0.5x30", cause="retention")),
+    "sidecars' backlogs grow slowly": ("TidemarkDiskFullForecast", CLUSTER, [], [30], growing_topics("0.4x30", "0.5x30")),
+    **{f"sidecars' date leaves out {cause} growth": ("TidemarkDiskFullForecast", CLUSTER, [], [30], growing_topics("9x30", cause=cause))
+       for cause in ("idle", "unattributed")},
+    "sidecars' date moves just beyond three days, until a cleanup": ("TidemarkDiskFullSoon", CLUSTER, range(2, 61), [77], growing_topics("3.4x10 3x49 0x30")),
+    "a shard restarts while its backlog fills a disk": ("TidemarkDiskFullSoon", CLUSTER, range(2, 91), [1], [
+        *growing_topics("1.7x90", "1.7x10 stale _x18 0x19 1.7x40"), series(SNAPSHOT, "0+60x10 stale _x18 1800+60x60", instance="1"),
+        series("tidemark_topics", "_x30 9x19 0x40", state="pending", instance="1", **NAMESPACE)]),
+    "two sidecars report a moving backlog": ("TidemarkDiskFullSoon", CLUSTER, [], [30], growing_topics("3x16 0x14", "0x10 3x20")),
+    "replicas of a single daemon make their own forecast": ("TidemarkDiskFullSoon", CLUSTER, [], [30], growing_topics("9x30", "9x30", reader="unexplained")),
+    "another shard's leak grows the disks": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [32, 60], [29], shared_growth(pinned="1x60")),
+    "another shard's leak is cleaned up": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [39], [50, 162], shared_growth(pinned="1x39 0x20")),
+    "another shard's retention grows the disks": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [], [60], shared_growth(retention="0.9x60", pinned="0.1x60")),
+    "another shard's idle backlog grows the disks": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [], [60], shared_growth(idle="1x60")),
+    "no shard's topics explain the disks": ("TidemarkDiskGrowthFlatTraffic", CLUSTER, [32], [29], shared_growth(topics="0x60")),
     "shortage of bookies is only forecast": ("TidemarkBookieLost", CLUSTER, [], [30], [
         *filling_disk(), constant("tidemark_finding", 1, rule="writable_bookies_low", severity="warning")]),
     "last spare bookie is lost while a disk fills": ("TidemarkBookieLost", CLUSTER | {"rule": "writable_bookies_low"}, [10], [9], [
@@ -332,8 +351,10 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
             constant("tidemark_group_pinned_bytes", 2000, group=name, **NAMESPACE))),
         series(SNAPSHOT, "0+60x30"),
         series("tidemark_cursor_pinned_bytes", "5242880x30", subscription="billing", **TOPIC),
-        series("tidemark_bookie_full_timestamp_seconds", "174600x30", bound="expected", **BOOKIE),
-        series("tidemark_bookie_full_timestamp_seconds", "900000x30", bound="expected", dir="fills_later", **BOOKIE),
+        series("tidemark_bookie_full_timestamp_seconds", "174600x30", dir="/data", **BOOKIE),
+        series("tidemark_bookie_full_timestamp_seconds", "9000x30", dir="/data", bookie="read-only"), constant("tidemark_bookie_state", 0, bookie="read-only"),
+        constant("tidemark_bookie_dir_usage_ratio", 0.7, dir="/data", **BOOKIE), constant("tidemark_bookie_dir_usage_ratio", 0.91, dir="/data", bookie="fullest"),
+        series("tidemark_bookie_full_timestamp_seconds", "900000x30", dir="fills_later", **BOOKIE),
         series("tidemark_finding", "1x30", severity="warning", **stalled),
         series("tidemark_finding", "1x30", severity="warning", **delayed),
         series("tidemark_finding", "1x30", severity="warning", **disk),
@@ -345,14 +366,33 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
                      description="The topic retains every new message. Search the broker log for the topic.", pinned_storage="5.24 MB"),
         notification("TidemarkMessagesMayExpire", delayed, cursor_page, summary="Delayed messages for billing on persistent://shop/eu/orders may expire before delivery.",
                      description="Raise the TTL above the longest delivery delay."),
-        notification("TidemarkDiskFullForecast", BOOKIE, "bookies?cluster=prod&bookie=bookie-0%3A8000",
-                     summary="Bookie bookie-0:8000 in cluster prod is running out of disk space.",
-                     description="When a ledger or index disk is full, the bookie becomes read-only or fails. Estimated time left: 2d 0h.", largest_disk_use="Unknown."),
+        notification("TidemarkDiskFullForecast", CLUSTER, "bookies?cluster=prod",
+                     summary="A bookie in cluster prod is running out of disk space.",
+                     description=f"{DISK_FULL} Disk /data of bookie bookie-0:8000 fills first. Estimated time left: 2d 0h. {CONDITION} "
+                                 "The fullest disk is at 91%, on bookie fullest.", largest_disk_use="Unknown."),
     ])
     # Without the byte metrics, the sentences about cost are omitted.
     check(tmp_path, [series("tidemark_group_subscriptions", "1x30", state="suspect", **GROUP)], [
         notification("TidemarkSubscriptionAbandoned", GROUP, group_page, summary="1 possibly abandoned subscription named pod-* in shop/eu.",
                      description=advice, largest_groups="")])
+
+
+def test_page_of_sidecars_gives_the_date_of_all_instances(tmp_path):
+    own_date = [series(SNAPSHOT, "0+60x30"), constant("tidemark_bookie_full_timestamp_seconds", 40 * 86400, dir="0", **BOOKIE)]
+    check(tmp_path, growing_topics("2x30", "2.4x30") + own_date, [notification(
+        "TidemarkDiskFullSoon", CLUSTER, "bookies?cluster=prod", largest_disk_use="Unknown.",
+        summary="A bookie in cluster prod is forecast to run out of disk space within about three days.",
+        description=f"{DISK_FULL} Disk 0 of bookie bookie-0:8000 fills first. Estimated time left: 2d 6h. {CONDITION} The fullest disk is at 80%, on bookie bookie-0:8000.")])
+
+
+@pytest.mark.parametrize("cause, rate, expected", [
+    ("pinned", 10000, "Cause: pinned. The fastest-growing namespace is shop/eu, at 1.73 GB per day."), ("unexplained", 0, "Cause: unexplained.")])
+def test_flat_traffic_alert_names_what_grows(tmp_path, cause, rate, expected):
+    growth = "tidemark_namespace_disk_growth_bytes_per_second"
+    check(tmp_path, [constant("tidemark_finding", 1, severity="warning", cause=cause, **GROWTH), constant(growth, 1.5 * rate, pulsar_namespace="shop/us"),
+                     *(constant(growth, rate, instance=instance, **NAMESPACE) for instance in "ab")], [
+        notification("TidemarkDiskGrowthFlatTraffic", CLUSTER, "?cluster=prod", summary="Disk usage in cluster prod is growing while traffic is flat.",
+                     description=f"If the growth continues, bookies become read-only. {expected}", largest_disk_use="Unknown.")])
 
 
 def test_lost_bookie_alert_says_when_none_is_spare(tmp_path):
@@ -424,9 +464,9 @@ def test_disk_alert_names_the_largest_use(tmp_path, retained, largest_part, expe
     parts = [constant("tidemark_disk_used_bytes", 2000 * GB if part == largest_part else 44 * GB, part=part)
              for part in ("topics", "deleted", "unreferenced", "remainder") if largest_part]
     check(tmp_path, filling_disk(retained=retained) + BACKLOGS + parts, [notification(
-        "TidemarkDiskFullForecast", BOOKIE, "bookies?cluster=prod&bookie=bookie-0%3A8000",
-        summary="Bookie bookie-0:8000 in cluster prod is running out of disk space.",
-        description="When a ledger or index disk is full, the bookie becomes read-only or fails. Estimated time left: 6d 0h.",
+        "TidemarkDiskFullForecast", CLUSTER, "bookies?cluster=prod",
+        summary="A bookie in cluster prod is running out of disk space.",
+        description=f"{DISK_FULL} Disk /data of bookie bookie-0:8000 fills first. Estimated time left: 6d 0h. {CONDITION}",
         largest_disk_use=f"{expected} Largest backlog: pod-* in shop/eu (20.7 GB).")])
 
 
@@ -536,11 +576,5 @@ def test_rules_and_runbooks_use_only_existing_metrics_and_rule_names():
 
 
 def test_a_cleanup_cancels_a_pending_ticket(tmp_path):
-    inputs = [series("tidemark_finding", "1x3 stale", severity="warning", **FORECAST), series(SNAPSHOT, "0+60x20"),
-              series("tidemark_bookie_dir_usage_ratio", "0.88x3 0.2x20", dir="0", **BOOKIE)]
+    inputs = [series("tidemark_finding", "1x3 stale", severity="warning", **FORECAST), series(SNAPSHOT, "0+60x20")]
     check(tmp_path, inputs, [query('count_over_time(ALERTS{alertname="TidemarkDiskFullForecast", alertstate="firing"}[15m])', 15)])
-
-
-def test_first_pass_of_a_restarted_shard_does_not_count_as_freed_space(tmp_path):
-    inputs = [*ending_forecast(stored="100x10 50x50"), series("tidemark_topics", "0x10 9x20 0x30", state="pending", **NAMESPACE)]
-    check(tmp_path, inputs, [query("bookie:tidemark_disk_space:freed * 1", 25), query("bookie:tidemark_disk_space:freed * 1", 45, (BOOKIE, 1))])
