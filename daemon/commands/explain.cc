@@ -96,7 +96,7 @@ int run(const ExplainArguments& arguments) {
       found ? std::vector<results::Group>() : matching_groups(*result->evaluation, arguments.subscription);
   if (!found && groups.empty()) {
     const auto no_match = fmt::format(
-        "no idle, unused or abandoned subscription in {} matches '{}'; list them with `tidemark scan --all`",
+        "no idle, suspect, unused or abandoned subscription in {} matches '{}'; list them with `tidemark scan --all`",
         filter->ns, arguments.subscription);
     const auto error = filter->ns.empty() ? found.error()
                                           : result->evaluation->not_found(
@@ -116,7 +116,8 @@ int run(const ExplainArguments& arguments) {
     std::cout << "\n";
   }
   if (!std::cout.flush()) return fail(Error{Errc::kIo, "cannot write to standard output"});
-  if (found && found->state == model::State::kIdle && !has_history_source(*settings))
+  const bool is_age_unproven = found && (found->state == model::State::kIdle || found->state == model::State::kSuspect);
+  if (is_age_unproven && !has_history_source(*settings))
     std::cerr << "tidemark: a broker restart resets the idle time. " << kHistoryHint << "\n";
   return kClean;
 }

@@ -1,5 +1,6 @@
 // The `plan` command. It evaluates a cluster or a recording and prints a cleanup plan without running it.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <filesystem>
 #include <fstream>
@@ -216,15 +217,30 @@ void print_contents(const cleanup::Plan& plan) {
     print(fmt::format("  {}: {}", name, reason));
 }
 
-// Prints how many idle and unknown subscriptions the default plan omits.
+// Says why the default plan frees less than the reclaimable total of a scan, if it does.
+void print_shortfall(const cleanup::Plan& plan, const results::Evaluation& evaluation, bool has_min_bytes) {
+  const auto total = evaluation.totals().pinned.reclaimable_bytes.value_or(0);
+  if (plan.frees().bytes >= total) return;
+  std::cerr << fmt::format(
+      "The plan frees {} of the reclaimable {}, because it skips subscriptions that fail its checks{}.\n",
+      format_bytes(plan.frees().bytes), format_bytes(total), has_min_bytes ? " or are below --min-bytes" : "");
+}
+
+// Prints how many suspect, idle and unknown subscriptions the default plan omits.
 void print_omitted(const results::Evaluation& evaluation) {
-  std::size_t idle = 0;
+  results::StateCounts omitted;
   evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& one) {
-    if (results::could_be_removed(one) && !cleanup::is_candidate(one)) ++idle;
+    if (results::could_be_removed(one) && !is_plan_candidate(one)) ++omitted[counted_state(one)];
   });
-  if (idle > 0) {
-    std::cerr << "Not listed: " << counted(idle, "idle subscription")
-              << " that may have had a consumer recently. Select any by name with --subscription GLOB.\n";
+  std::vector<std::string> counts;
+  for (const auto& state : model::kStates) {
+    if (omitted[state.state] > 0)
+      counts.push_back(counted(omitted[state.state], fmt::format("{} subscription", state.name)));
+  }
+  if (!counts.empty()) {
+    std::cerr << fmt::format(
+        "Not listed: {} that may have had a consumer recently. Select any by name with --subscription GLOB.\n",
+        fmt::join(counts, " and "));
   }
   if (const auto unknown = evaluation.totals().subscriptions.by_state[model::State::kUnknown])
     std::cerr << counted(unknown, "subscription") << " could not be evaluated. See `tidemark scan`.\n";
@@ -299,7 +315,10 @@ int run(const PlanArguments& command) {
   if (const auto written = write(plan_text(plan, command.format), command.out); !written) return fail(written.error());
   print_contents(plan);
   print_gaps(*input->evaluation);
-  if (options->globs.empty()) print_omitted(*input->evaluation);
+  if (options->globs.empty()) {
+    print_shortfall(plan, *input->evaluation, options->min_bytes > 0);
+    print_omitted(*input->evaluation);
+  }
   if (plan.groups.empty()) {
     print_other_action({*input->snapshot, *input->evaluation, recorded ? report::Invocation{} : command.invocation});
     const bool is_inconclusive = input->evaluation->outage && input->evaluation->is_mostly_unknown();

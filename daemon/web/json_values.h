@@ -20,7 +20,6 @@ inline void write_identity(JsonWriter& json, const model::CursorVerdict& cursor)
   json.member("kind", model::name_of(cursor.kind));
   json.member("state", model::name_of(counted_state(cursor)));
   json.member("severity", model::name_of(cursor.severity));
-  json.member("suspect", cursor.suspect);
   json.member("silenced", cursor.silence ? std::optional(cursor.silence->reason) : std::nullopt);
   json.member("protected", or_null(descriptor_of(cursor.protection).reason));
   json.member("owner", cursor.owner.get());

@@ -70,7 +70,7 @@ std::string reason_to_skip(const results::Evaluation& evaluation, const NamePair
   if (!found && found.error().code() != Errc::kConfig) return found.error().text();
   if (!found) return "the last poll did not find this subscription; check the topic and subscription names";
   if (found->kind != model::CursorKind::kSubscription) return "the cursor is not a durable subscription";
-  if (cleanup::is_candidate(*found)) return "the subscription does not match the other parameters";
+  if (is_plan_candidate(*found)) return "the subscription does not match the other parameters";
   if (found->consumers > 0) return "a consumer is connected";
   return fmt::format("the state is {}; to remove it anyway, run `tidemark plan --subscription` with its exact name",
                      model::name_of(counted_state(*found)));
@@ -123,7 +123,7 @@ http::ServerResponse get_plan(const PollResult& poll, Query& query) {
     const NamePair group(model::namespace_of(subscription.topic), results::group_of(subscription));
     const bool selected =
         (subscriptions.empty() && groups.empty()) || subscriptions.contains(names) || groups.contains(group);
-    if (!selected || !cleanup::is_candidate(subscription)) return;
+    if (!selected || !is_plan_candidate(subscription)) return;
     empty_groups.erase(group);
     cursors += subscription.partitions.count;
     if (cursors <= kMaxPlannedCursors) selection.insert(std::move(names));

@@ -49,7 +49,8 @@ http::ServerResponse get_subscription(const PollResult& poll, Query& query) {
   return json_response(formats::json_object([&](JsonWriter& json) {
     json.member("at_ms", evaluation.at_ms);
     json.object("subscription", [&] {
-      const auto merged = evaluation.find_subscription(parent, name).value();
+      auto merged = evaluation.find_subscription(parent, name).value();
+      if (!results::lacks_consumer(merged)) merged.reclaimable_bytes = std::nullopt;
       write_subscription(json, merged, evaluation.at_ms);
       json.member("plannable", is_plannable(merged));
     });

@@ -60,14 +60,10 @@ class LedgerFates {
   std::int64_t first_needed_ = 0;
 };
 
-void write_ledgers(JsonWriter& json, const model::Snapshot& snapshot, const model::TopicView& view, Cursors cursors,
-                   const Names& selected) {
-  Names leftovers;
-  for (const auto& cursor : cursors) {
-    if (is_removable(cursor)) leftovers.insert(cursor.cursor);
-  }
+void write_ledgers(JsonWriter& json, const model::Snapshot& snapshot, const model::TopicView& view,
+                   const Names& plannable, const Names& selected) {
   const LedgerFates fates(snapshot, view);
-  const auto reclaimable = fates.freed_by(leftovers);
+  const auto reclaimable = fates.freed_by(plannable);
   const auto freed = fates.freed_by(selected);
   json.objects("ledgers", view.ledgers.list(), [&](const model::Ledger& ledger) {
     json.member("id", ledger.id);
@@ -94,7 +90,7 @@ std::int64_t bytes_through(const model::Ledgers& ledgers, const model::Position&
   return earlier + *own->bytes - retention::pinned(model::Ledgers({*own}), position).bytes.value_or(*own->bytes);
 }
 
-void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors cursors) {
+void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors cursors, const Names& plannable) {
   std::vector<const model::CursorVerdict*> listed;
   for (const auto& cursor : cursors) listed.push_back(&cursor);
   std::ranges::sort(listed, {}, [](const auto* cursor) {
@@ -105,7 +101,7 @@ void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors curso
   json.objects("cursors", listed, [&](const model::CursorVerdict* cursor) {
     const bool placed = view != nullptr && cursor->mark_delete;
     write_identity(json, *cursor);
-    json.member("plannable", is_plannable(*cursor));
+    json.member("plannable", plannable.contains(cursor->cursor));
     json.member("consumers", cursor->consumers);
     json.member("mark_delete", position_text(cursor->mark_delete));
     json.member("offset_bytes",
@@ -121,10 +117,23 @@ struct Partition {
   cleanup::Freed freed;  // by removing the selected subscriptions
 };
 
+// Returns the subscriptions of a topic or partition, each merged across all partitions.
+std::vector<results::Subscription> subscriptions_of(const results::Evaluation& evaluation, std::string_view topic) {
+  const auto parent = model::without_partition(topic);
+  std::vector<results::Subscription> merged;
+  evaluation.subscriptions_by_topic({.topic = std::string(parent)}, [&](Cursors subscriptions) {
+    // A non-partitioned topic can have the name of a partitioned one.
+    if ((subscriptions.front().topic == parent) == (topic == parent))
+      merged.assign(subscriptions.begin(), subscriptions.end());
+  });
+  return merged;
+}
+
 // Returns the topic or its partitions. Removes the names that occur in them from `missing`.
 std::vector<Partition> partitions_of(const PollResult& poll, std::string_view topic, const Names& selected,
                                      Names& missing) {
   std::vector<Partition> partitions;
+  std::vector<results::Subscription> subscriptions;
   for (const auto name : poll.evaluation->partitions_of(topic)) {
     const auto found = poll.evaluation->find_topic(name);
     std::vector<std::string_view> removed;
@@ -133,7 +142,8 @@ std::vector<Partition> partitions_of(const PollResult& poll, std::string_view to
       removed.push_back(cursor.cursor);
       missing.erase(cursor.cursor);
     }
-    partitions.push_back({name, found->totals.pinned, {}});
+    if (partitions.empty()) subscriptions = subscriptions_of(*poll.evaluation, name);
+    partitions.push_back({name, results::PinnedTotals::of_topic(found->cursors, subscriptions), {}});
     if (removed.empty()) continue;
     for (const auto& step : cleanup::freed_in_order(*poll.snapshot, found->view.get(), removed))
       partitions.back().freed += step;
@@ -167,9 +177,13 @@ void write_partition(JsonWriter& json, const PollResult& poll, const Partition& 
   json.member("reclaimable_bytes", shown.pinned.reclaimable_bytes);
   json.member("last_confirmed", position_text(cursors.empty() ? std::nullopt : cursors.front().last_confirmed));
   write_retention(json, view != nullptr ? model::retention_of(*poll.snapshot, *view).value : std::nullopt);
-  if (view != nullptr) write_ledgers(json, *poll.snapshot, *view, cursors, selected);
+  Names plannable;
+  for (const auto& subscription : subscriptions_of(*poll.evaluation, name)) {
+    if (is_plannable(subscription)) plannable.insert(subscription.cursor);
+  }
+  if (view != nullptr) write_ledgers(json, *poll.snapshot, *view, plannable, selected);
   if (view == nullptr) json.member("ledgers", nullptr);
-  write_cursors(json, view, cursors);
+  write_cursors(json, view, cursors, plannable);
 }
 
 }  // namespace

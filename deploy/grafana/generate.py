@@ -75,18 +75,22 @@ def seconds_until_full():
 
 
 def leftover_count(by):
-    """Counts abandoned and unused subscriptions, except those that a silence or a protection mutes."""
-    findings = selected("finding", 'rule=~"abandoned|unused"')
+    """Counts abandoned, suspect and unused subscriptions, except those that a silence or a protection mutes."""
+    findings = selected("finding", 'rule=~"abandoned|suspect|unused"')
     # Muted findings have no label of their own, but their severity is always info.
-    info, muted = selected("finding", 'severity="info"'), selected("subscriptions_muted", 'state=~"abandoned|unused"')
-    return count_once(selected("group_subscriptions", 'state=~"abandoned|unused"'),
+    info, muted = selected("finding", 'severity="info"'), selected("subscriptions_muted", 'state=~"abandoned|suspect|unused"')
+    return count_once(selected("group_subscriptions", 'state=~"abandoned|suspect|unused"'),
                       f"{findings} unless ({info} and on ({BY_NAMESPACE}) {muted} > 0)", by)
 
 
-# A monitored namespace without abandoned subscriptions counts 0. If monitoring stops, the result is empty instead.
-ABANDONED = count_once(selected("subscriptions", 'state="abandoned"'),
-                       selected("cursor_state_since_timestamp_seconds", 'state="abandoned"'),
-                       BY_NAMESPACE) + f"\nor 0 * {total('topics', BY_NAMESPACE)}"
+def state_count(state):
+    """A monitored namespace without such subscriptions counts 0. If monitoring stops, the result is empty instead."""
+    return count_once(selected("subscriptions", f'state="{state}"'),
+                      selected("cursor_state_since_timestamp_seconds", f'state="{state}"'),
+                      BY_NAMESPACE) + f"\nor 0 * {total('topics', BY_NAMESPACE)}"
+
+
+ABANDONED, SUSPECT = state_count("abandoned"), state_count("suspect")
 
 # Until it reaches a broker, Tidemark uses the broker's address as the cluster name. Only the Health dashboard lists such names.
 HEALTH_VARIABLES = [variable("cluster", "tidemark_up", "pulsar_cluster", multi=False)]
@@ -96,14 +100,8 @@ VARIABLES = [variable("cluster", "tidemark_snapshot_timestamp_seconds", "pulsar_
 
 
 def reclaimable_storage():
-    return stat_panel("Reclaimable storage", "Storage freed by deleting all abandoned and unused subscriptions that are neither silenced nor protected. "
-                      "Includes tiered storage. Replicas are not counted.", total("namespace_reclaimable_bytes"), "decbytes")
-
-
-def idle_storage():
-    return stat_panel("Idle subscriptions would free", "Storage freed in addition to the reclaimable storage by also deleting the idle "
-                      "subscriptions. They have no consumer, but are not confirmed as abandoned and may still be needed.",
-                      total("namespace_idle_reclaimable_bytes"), "decbytes")
+    return stat_panel("Reclaimable storage", "Storage that the default cleanup plan frees, counting one copy. Includes tiered storage.",
+                      total("namespace_reclaimable_bytes"), "decbytes")
 
 
 def topic_data_by_cause():
@@ -130,8 +128,8 @@ def findings_table():
     for label in ("pulsar_cluster", "tenant", "pulsar_namespace", "bookie", "broker", "topic", "group"):  # the most specific label wins
         named = f'label_replace({named}, "object", "$1", "{label}", "(.+?)(-partition-[0-9]+)?")'
     columns = {"severity": "Severity", "rule": "Rule", "pulsar_namespace": "Namespace", "object": "Object", "cause": "Cause"}
-    return table_panel("Findings", "Warnings and critical findings, up to metrics.max_finding_series per rule. An idle subscription "
-                       "is listed if it is a suspect. Click a rule to read the findings and their remedy.", columns,
+    return table_panel("Findings", "Warnings and critical findings, up to metrics.max_finding_series per rule. "
+                       "Click a rule to read the findings and their remedy.", columns,
                        Query("Findings", aggregate("count", named, ", ".join(columns))), sort_label="severity")
 
 
@@ -144,6 +142,12 @@ def abandoned_subscriptions():
     return stat_panel("Abandoned subscriptions", "Subscriptions that pin storage and have been inactive for detect.abandoned_after, "
                       "including silenced and protected ones. A subscription on a partitioned topic counts once.",
                       f"sum({ABANDONED})", "locale", "green", {1: "orange"})
+
+
+def suspect_subscriptions():
+    return stat_panel("Suspect subscriptions", "Subscriptions with an old backlog and no known activity, whose inactivity is not proven, "
+                      "including silenced and protected ones. A subscription on a partitioned topic counts once.",
+                      f"sum({SUSPECT})", "locale", "green", {1: "orange"})
 
 
 def time_until_first_full_disk():
@@ -188,13 +192,13 @@ def overview():
                     f"min({cluster('bookie_dir_usage_limit_ratio')} and on ({BY_DIRECTORY}) topk(1, {cluster('bookie_dir_usage_ratio')}))",
                     "percentunit"),
          time_until_first_full_disk().data_links(to_bookies), data_age().data_links([link("Show Tidemark health", "tidemark-health", "")])],
-        [reclaimable_storage().data_links(to_namespace), idle_storage().data_links(to_namespace),
-         abandoned_subscriptions().data_links(to_namespace),
+        [reclaimable_storage().data_links(to_namespace), abandoned_subscriptions().data_links(to_namespace),
+         suspect_subscriptions().data_links(to_namespace),
          stat_panel("Unmeasured topics", "Topics and partitions whose size is entirely or partly unknown, so that the storage panels are too low.",
                     total("namespace_unmeasured_topics"), "locale", steps={1: "orange"})],
         [findings_table()],
         "Where the disk space went",
-        [graph_panel("Used disk space", "All ledger disks of the cluster: topic data times its write quorum, deleted data that awaits "
+        [graph_panel("Used disk space", "All ledger disks of the cluster, counting all copies: topic data times its write quorum, deleted data that awaits "
                      "compaction, unreferenced data that is live but in no topic, and the remainder. Deleted data may be an estimate. "
                      "An unknown part is left out, and the web UI gives the reason.",
                      Query("{{part}}", used_disk_space(), "decbytes"), stacked=True),
@@ -210,14 +214,13 @@ def overview():
                      Query("{{pulsar_namespace}}", f"topk(10, {cursor_age})", "s")),
          subscriptions_and_consumers().data_links(to_namespace), disk_and_traffic().data_links(to_bookies)],
         "Namespaces",
-        [table_panel("Worst namespaces", "Namespaces sorted by reclaimable storage. Click a namespace to see its subscriptions.",
+        [table_panel("Worst namespaces", "Namespaces sorted by reclaimable storage, counting one copy. Click a namespace to see its subscriptions.",
                      {"pulsar_namespace": "Namespace"},
                      Query("Reclaimable", total("namespace_reclaimable_bytes", BY_NAMESPACE), "decbytes"),
                      Query("On bookies", total("namespace_reclaimable_bookie_bytes", BY_NAMESPACE), "decbytes"),
                      Query("Offloaded", total("namespace_reclaimable_offloaded_bytes", BY_NAMESPACE), "decbytes"),
-                     Query("Idle would free", total("namespace_idle_reclaimable_bytes", BY_NAMESPACE), "decbytes"),
-                     Query("Abandoned", ABANDONED), Query("Oldest cursor", cursor_age, "s")),
-         graph_panel("Reclaimable storage by namespace", "The ten namespaces in which a cleanup would free the most storage.",
+                     Query("Abandoned", ABANDONED), Query("Suspect", SUSPECT), Query("Oldest cursor", cursor_age, "s")),
+         graph_panel("Reclaimable storage by namespace", "The ten namespaces in which a cleanup would free the most storage, counting one copy.",
                      Query("{{pulsar_namespace}}", f"topk(10, {total('namespace_reclaimable_bytes', BY_NAMESPACE)} > 0)", "decbytes"))])
 
 
@@ -227,13 +230,13 @@ def namespace():
 
     return build_dashboard(
         "Namespace", "Subscriptions, groups, owners and cleanup results of the selected namespaces.", VARIABLES,
-        [reclaimable_storage(), idle_storage(), abandoned_subscriptions(),
+        [reclaimable_storage(), abandoned_subscriptions(), suspect_subscriptions(),
          stat_panel("Oldest abandoned subscription", "Time since the last activity of the oldest abandoned subscription that is neither silenced nor protected.",
                     f"time() - min({selected('oldest_abandoned_timestamp_seconds')})", "dtdurations")],
         [topic_data_by_cause()],
         "Subscriptions",
         [table_panel("Subscriptions by age and bytes", "Cursors with a current or recent finding, one row per partition, up to "
-                     "metrics.max_cursor_series. Do not add up the rows: cursors on one topic can pin the same bytes.",
+                     "metrics.max_cursor_series. Sizes count one copy. Do not add up the rows: cursors on one topic can pin the same bytes.",
                      {"topic": "Topic", "subscription": "Subscription", "state": "State"},
                      Query("Pinned", per_cursor("pinned_bytes"), "decbytes"),
                      Query("Reclaimable", per_cursor("reclaimable_bytes"), "decbytes"),
@@ -245,13 +248,13 @@ def namespace():
                      Query("{{state}}", total("subscription_cursors", "state")), stacked=True),
          subscriptions_and_consumers()],
         "Groups and owners",
-        [table_panel("Groups", "Abandoned and unused subscriptions, grouped by name with the generated part replaced by *. "
+        [table_panel("Groups", "Abandoned, suspect and unused subscriptions, grouped by name with the generated part replaced by *. Sizes count one copy. "
                      "Subscriptions that raise no alert because they are silenced or protected are not counted.", {"pulsar_namespace": "Namespace", "group": "Group"},
                      Query("Reclaimable at least", total("group_reclaimable_bytes", BY_GROUP), "decbytes"),
                      Query("Of which offloaded", total("group_reclaimable_offloaded_bytes", BY_GROUP) + " or 0 * "
                            + total("group_reclaimable_bytes", BY_GROUP), "decbytes"),
                      Query("Subscriptions", leftover_count(BY_GROUP))),
-         table_panel("Owners", "Abandoned and unused subscriptions by owner. The owner is empty if it is unknown. "
+         table_panel("Owners", "Abandoned, suspect and unused subscriptions by owner. The owner is empty if it is unknown. "
                      "Subscriptions that raise no alert because they are silenced or protected are not counted.",
                      {"subscription_owner": "Owner", "pulsar_namespace": "Namespace", "group": "Group"},
                      Query("Subscriptions", leftover_count(f"subscription_owner, {BY_GROUP}")))],
@@ -260,7 +263,7 @@ def namespace():
                      "previous 24 hours. Bookie disk usage falls later, after garbage collection and compaction.",
                      Query("Expected", total("namespace_removed_reclaimable_bytes"), "decbytes"),
                      Query("Freed", total("namespace_removed_freed_bytes"), "decbytes")),
-         graph_panel("Pinned and reclaimable storage", "These fall after a cleanup. If they rise again, a client is still leaking subscriptions.",
+         graph_panel("Pinned and reclaimable storage", "Sizes count one copy. They fall after a cleanup. If they rise again, a client is still leaking subscriptions.",
                      Query("Pinned on bookies", total("namespace_pinned_bookie_bytes"), "decbytes"),
                      Query("Pinned in tiered storage", total("namespace_pinned_offloaded_bytes"), "decbytes"),
                      Query("Reclaimable on bookies", total("namespace_reclaimable_bookie_bytes"), "decbytes"),
@@ -274,7 +277,7 @@ def bookies():
     namespace_growth = total("namespace_disk_growth_bytes_per_second", BY_NAMESPACE)
     # Unattributed growth includes the topics of the other shards or sidecars, which would then count twice.
     cause_growth = aggregate("sum", cluster("disk_growth_bytes_per_second", 'cause!="unattributed"'), "cause")
-    growth_note = "The mean expected in the next ten days at constant traffic, including replicas."
+    growth_note = "The mean expected in the next ten days at constant traffic, counting all copies."
     return build_dashboard(
         "Bookies", "Bookie disk usage, its forecast and the causes of its growth.", VARIABLES,
         [fullest_disk(), time_until_first_full_disk(),

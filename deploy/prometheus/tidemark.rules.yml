@@ -223,7 +223,7 @@ groups:
             {{- with printf `group:tidemark_pinned_bytes:sum{pulsar_cluster=%q,pulsar_namespace=%q,group=%q}` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
             The backlog pins {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B.{{ end }}
             {{- with printf `sum(tidemark_group_reclaimable_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q}) > 0` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
-            Removing the confirmed subscriptions would free {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B.{{ end }}
+            The default cleanup plan would free {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B.{{ end }}
             {{- with printf `sum(tidemark_group_reclaimable_offloaded_bytes{pulsar_cluster=%q,pulsar_namespace=%q,group=%q})` $labels.pulsar_cluster $labels.pulsar_namespace $labels.group | query }}
             Of that, {{ . | first | value | printf "%.3g" | humanize | reReplaceAll "[0-9.]+" "$0 " }}B is in tiered storage.{{ end }}
           # The same for all alerts of a tenant and owner, so it is among the CommonAnnotations of their notification.
@@ -249,7 +249,7 @@ groups:
             name, or use a reader.
           largest_groups: *largest_groups
           runbook_url: https://runbooks.example.com/tidemark/abandoned.md#subscription_count_growth
-          ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&group={{ urlquery $labels.group }}&state=abandoned,unused,idle
+          ui_url: https://tidemark.example.com/#/subscriptions?cluster={{ urlquery $labels.pulsar_cluster }}&namespace={{ urlquery $labels.pulsar_namespace }}&group={{ urlquery $labels.group }}&state=abandoned,suspect,unused,idle
 
       - alert: TidemarkConsumerBehind
         expr: object:tidemark_finding:recent{rule=~"ack_hole|unacked_blocked|lagging", severity="warning"}
@@ -729,7 +729,7 @@ groups:
       # TidemarkSubscriptionAbandoned does not use tidemark_finding, so the series limit does not affect it.
       - alert: TidemarkLimitReached
         expr: |
-          sum by (pulsar_cluster, rule) (last_over_time(tidemark_findings_overflow{rule!~"abandoned|idle", severity!="info"}[5m])) > 0
+          sum by (pulsar_cluster, rule) (last_over_time(tidemark_findings_overflow{rule!~"abandoned|suspect", severity!="info"}[5m])) > 0
           or
           last_over_time(tidemark_history_untracked[5m]) > 0
           or

@@ -83,7 +83,6 @@ paths:
                   unmeasured_topics: 0
                   unmeasured_last_ledgers: 0
                   reclaimable_bytes: 640000000000
-                  idle_reclaimable_bytes: 48000000000
                   disks: {capacity_bytes: 4000000000000, used_bytes: 2240000000000, topic_bytes: 2000000000000,
                           deleted_bytes: 210000000000, deleted_is_estimate: false, unreferenced_bytes: 0, remainder_bytes: 30000000000}
                   namespaces: [{name: shop/orders, topic_bytes: 1000000000000, by_cause: *causes, estimated_bytes: 0}]
@@ -180,7 +179,6 @@ paths:
                     state: abandoned
                     severity: warning
                     stale: false
-                    suspect: false
                     plannable: true
                     silenced: null
                     protected: null
@@ -281,7 +279,6 @@ paths:
                   - topic: persistent://shop/orders/created-partition-0
                     subscription: checkout-7d9f8b6c5d-x2k4q
                     approved: false
-                    suspect: false
                     no_consumer_since_ms: 1766016000000
                     state: abandoned
                     owner: team-checkout
@@ -351,7 +348,6 @@ paths:
                     kind: subscription
                     state: abandoned
                     severity: warning
-                    suspect: false
                     plannable: true
                     silenced: null
                     protected: null
@@ -645,7 +641,7 @@ components:
 
   schemas:
     TopicName: {type: string, pattern: "^(persistent|non-persistent|topic|segment)://[^/]+/[^/]+/[\\s\\S]"}
-    State: {enum: [unknown, rewound, delayed, abandoned, idle, unused, unacked_blocked, ack_hole, stalled, lagging, ok]}
+    State: {enum: [unknown, rewound, delayed, abandoned, suspect, idle, unused, unacked_blocked, ack_hole, stalled, lagging, ok]}
     Severity: {enum: [info, warning, critical]}
     Level: {enum: [cursor, subscription, topic, namespace, bookie, broker, cluster]}
     Kind: {enum: [subscription, replicator, dedup, compaction, system, reader]}
@@ -791,8 +787,7 @@ components:
         estimated_bytes: {type: integer, description: The part of `topic_bytes` whose cause is estimated without the topic's ledger list.}
         unmeasured_topics: {type: integer, description: Topics and partitions that are missing from `topic_bytes`.}
         unmeasured_last_ledgers: {type: integer, description: Topics and partitions whose last ledger is missing from `topic_bytes`.}
-        reclaimable_bytes: {type: [integer, "null"], description: Freed by removing the abandoned and unused subscriptions.}
-        idle_reclaimable_bytes: {type: integer, description: Freed in addition by also removing the idle subscriptions.}
+        reclaimable_bytes: {type: [integer, "null"], description: "What the default cleanup plan frees, counting one copy."}
         disks:
           description: The sums over all ledger disks. Null if they cannot be compared with the topics; `not_seen` then says why.
           type: [object, "null"]
@@ -868,7 +863,7 @@ components:
         The subscription is silenced or protected if any partition is.
         A collapsed group has the sizes of its matching members, and the other values of the worst one. Members on the same
         topic pin the same messages, which count once. The group's `reclaimable_bytes` is what removing its
-        plannable members frees, or its idle members if none is plannable.
+        plannable members frees, or its idle and suspect members if none is plannable. It is null for a cursor that is in use.
       type: object
       properties:
         topic: {type: string, description: The name without `-partition-N`.}
@@ -891,13 +886,12 @@ components:
             groups: {type: array, items: {type: string}, description: Up to three names.}
             group_count: {type: integer}
             joint_bytes: {type: integer, description: The storage that removing this group and all of them frees.}
-        suspect: &suspect {type: boolean, description: "The subscription is `idle`, its backlog is old, and no recent activity is known."}
         silenced: {type: [string, "null"], description: The reason of the silence that matches the subscription.}
         protected: {type: [string, "null"], description: Why cleanup must keep the subscription.}
         owner: *text
         last_consumer: {$ref: "#/components/schemas/LastConsumer"}
         origin: {$ref: "#/components/schemas/Origin"}
-        group: {type: [string, "null"], description: "The name group, if the subscription is abandoned, unused or idle."}
+        group: {type: [string, "null"], description: "The name group, if the subscription is abandoned, unused, suspect or idle."}
         members: {type: integer, description: "The number of subscriptions in a collapsed group, otherwise 1."}
         members_in_state: {type: integer, description: How many of the members are in `state`.}
         partitions: {type: integer, description: 1 for a topic that is not partitioned.}
@@ -985,7 +979,7 @@ components:
               offloaded: {type: boolean}
               part:
                 description: |
-                  `reclaimable`: deleted if the abandoned and unused subscriptions are removed, except silenced and protected ones.
+                  `reclaimable`: deleted by the default cleanup plan.
                   `pinned`: needed by a cursor, and not reclaimable. `retained`: needed by no cursor, but not yet deleted.
                   `unknown`: the position of a cursor is unknown.
                 enum: [reclaimable, pinned, retained, unknown]
@@ -1001,7 +995,6 @@ components:
               kind: {$ref: "#/components/schemas/Kind"}
               state: {$ref: "#/components/schemas/State"}
               severity: {$ref: "#/components/schemas/Severity"}
-              suspect: *suspect
               plannable: {type: boolean, description: "As in `Subscription`, but for this partition alone."}
               silenced: *text
               protected: *text
@@ -1050,7 +1043,6 @@ components:
               topic: {type: string}
               subscription: {type: string}
               approved: {type: boolean, description: Always false.}
-              suspect: {type: boolean}
               no_consumer_since_ms: {type: integer, description: It is proven that no consumer was connected after this time.}
               state: {$ref: "#/components/schemas/State"}
               owner: *text
@@ -1102,7 +1094,6 @@ components:
         age_seconds: {type: object, properties: {low: {type: [number, "null"]}, high: {type: [number, "null"]}}}
         age_confirmed: {type: boolean, description: False if any part of the age is an estimate.}
         backlog_age_seconds: {type: [number, "null"], description: A lower bound on the age of the oldest unacknowledged message.}
-        suspect: *suspect
         sizes_estimated: *estimated
         measured_ms: {type: [integer, "null"], description: When the sizes were measured. Null if they are current.}
         evidence: {enum: [observed, bounded]}

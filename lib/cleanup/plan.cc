@@ -56,16 +56,18 @@ std::string retention_text(const model::Policy<model::Retention>& policy) {
                      model::name_of(policy.source));
 }
 
-// Returns the state that the plan shows. A subscription that is abandoned on only some partitions is a suspect.
-std::string_view state_label(const results::Subscription& subscription) {
-  if (!is_leftover(subscription.state)) return subscription.suspect ? "suspect" : model::name_of(subscription.state);
-  return is_partly_in_use(subscription) ? "suspect" : model::name_of(subscription.state);
+// Returns the state that the plan shows. The inactivity of a subscription that is abandoned or unused on only some
+// partitions is not proven.
+model::State shown_state(const results::Subscription& subscription) {
+  static const auto kOthers = model::StateSet::where([](model::State state) { return !is_leftover(state); });
+  const bool is_partial = is_leftover(subscription.state) && subscription.partitions.states.intersects(kOthers);
+  return is_partial ? model::State::kSuspect : subscription.state;
 }
 
 // True if a suspect's cursor may have moved while it had no consumer, as when a job commits with cursor resets.
 bool may_hide_resets(const model::CursorVerdict& verdict) {
   constexpr TimeMs kMaxLoadTimeMs = 10000;  // from the start of a topic's load to the opening of its cursors
-  if (!verdict.suspect || !verdict.no_consumer_since_ms) return false;
+  if (verdict.state != model::State::kSuspect || !verdict.no_consumer_since_ms) return false;
   return !verdict.inactivity.since_ms || *verdict.inactivity.since_ms > *verdict.no_consumer_since_ms + kMaxLoadTimeMs;
 }
 
@@ -121,7 +123,7 @@ class Planner {
     if (options_.selection)
       return options_.selection->contains(
           {std::string(results::topic_of(subscription)), std::string(subscription.cursor)});
-    return options_.globs.empty() ? is_candidate(subscription) : std::ranges::any_of(options_.globs, matches);
+    return options_.globs.empty() ? is_plan_candidate(subscription) : std::ranges::any_of(options_.globs, matches);
   }
 
   void add_candidate(const results::Subscription& subscription, const std::vector<results::TopicPtr>& partitions) {
@@ -135,12 +137,12 @@ class Planner {
       consumer.seen_ms += snapshot_.clock_offset.count();
       removal.last_consumer = std::make_shared<model::ConsumerIdentity>(std::move(consumer));
     }
-    removal.state = state_label(subscription);
+    removal.state = model::name_of(shown_state(subscription));
     removal.group = subscription.group;
     for (const auto& partition : partitions) {
       const auto* verdict = partition->find(subscription.cursor);
       if (verdict == nullptr) continue;
-      if (!options_.globs.empty() || verdict->dormant || is_leftover(counted_state(*verdict))) {
+      if (!options_.globs.empty() || verdict->dormant) {
         add_cursor(*verdict, partition->view.get(), candidate);
       } else {
         candidate.skip(fmt::format("the state on partition {} is {}", verdict->topic, model::name_of(verdict->state)));
@@ -200,7 +202,7 @@ class Planner {
 
   static void add_risks(const results::Subscription& subscription, Candidate& candidate) {
     const auto& removal = candidate.removal;
-    if (!is_candidate(subscription)) candidate.add_risk(kOnlyIdleRisk);
+    if (!is_plan_candidate(subscription)) candidate.add_risk(kOnlyIdleRisk);
     if (subscription.longest_pause_ms) candidate.add_risk(kPeriodicJobRisk);
     if (subscription.state == model::State::kUnused) candidate.add_risk(kNoBacklogRisk);
     if (!candidate.has_acknowledged) candidate.add_risk(kNeverAcknowledgedRisk);
@@ -361,11 +363,6 @@ Freed Plan::frees() const {
   Freed total;
   for (const auto* removal : removals()) total += removal->frees();
   return total;
-}
-
-bool is_candidate(const results::Subscription& subscription) {
-  static const auto kLeftovers = model::StateSet::where(model::is_leftover);
-  return subscription.partitions.states.intersects(kLeftovers) || (subscription.suspect && subscription.dormant);
 }
 
 std::string approval_text(const Tally& approved, const Tally& waiting, std::size_t declined) {

@@ -82,7 +82,7 @@ struct PlannedRemoval {
   bool declined = false;               // it stays by a person's decision; never set together with `approved`
   bool has_delayed_messages = false;   // an approval covers delayed messages only if this is set
   bool may_be_in_use = false;          // it is `ok` or was just used, so only its exact name selects or approves it
-  std::string state;                   // "suspect", or the name of a model::State
+  std::string state;                   // the name of a model::State
   TimeMs inactive_since_ms = 0;        // the latest possible time of the last activity
   TimeMs no_consumer_since_ms = 0;     // it is proven that no consumer has been connected after this time
   std::vector<PlannedCursor> cursors;  // never empty
@@ -186,10 +186,7 @@ struct PlanOptions {
   bool require_metadata = true;
 };
 
-// True if the default plan mentions the subscription, as a member of a group or as skipped.
-bool is_candidate(const results::Subscription& subscription);
-
-// Lists the abandoned, unused and suspect subscriptions in `evaluation` that are neither protected nor silenced.
+// By default, lists the subscriptions for which model::is_plannable() holds and that pass the plan's own checks.
 // Approves none of them.
 Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const PlanOptions& options);
 

@@ -189,7 +189,6 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
   json.member("subscription", removal.subscription);
   json.member("approved", removal.approved);
   json.member("state", model::name_of(cursor.state));
-  json.member("suspect", removal.state == "suspect");
   json.member("no_consumer_since_ms", removal.no_consumer_since_ms);
   json.member("owner", formats::or_null(removal.owner));
   model::write_last_consumer(json, removal.last_consumer);

@@ -80,12 +80,12 @@ bool is_kept_by_retention(retention::Topic topic) {
 }
 
 // Adds to the verdicts of a topic how much of their reclaimable bytes is in tiered storage.
-void fill_offloaded(const TrimView& trim, const std::vector<std::size_t>& removable,
+void fill_offloaded(const TrimView& trim, const std::vector<std::size_t>& plannable,
                     std::span<model::CursorVerdict> verdicts) {
   if (std::ranges::none_of(trim.topic.ledgers->list(), &model::Ledger::offloaded)) return;
   const auto part = retention::offloaded_part(trim.topic);
   const auto by_slowest = retention::slowest(part).bytes.value_or(0);
-  const auto together = retention::reclaimable_together(part, removable).value_or(0);
+  const auto together = retention::reclaimable_together(part, plannable).value_or(0);
   for (auto& verdict : verdicts) {
     const bool frees = verdict.reclaimable_bytes.value_or(0) > 0;
     verdict.offloaded = model::OffloadedBytes{offloaded_of(verdict).pinned, frees ? by_slowest : 0, together};
@@ -97,13 +97,13 @@ void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) 
   const auto& history = c.history;
   verdict.last_state = history.verdict.state;
   verdict.severity = history.verdict.severity;
-  verdict.suspect = history.verdict.state == State::kIdle && history.verdict.severity == model::Severity::kWarning;
   verdict.drain = history.verdict.drain;
   verdict.state_since_ms = history.verdict.state_since_ms.get();
-  // A cursor that was used within detect.abandoned_after cannot still be abandoned or unused, so it is kept as idle.
-  // That activity can come from a poll, from the broker's timestamps or from another instance's metrics.
+  // A cursor that was used within detect.abandoned_after cannot still be abandoned, unused or suspect, so it is kept as
+  // idle. That activity can come from a poll, from the broker's timestamps or from another instance's metrics.
   const bool used_recently = c.is_recent(c.inactivity.used_ms);
-  if (model::is_leftover(history.verdict.state) && used_recently) {
+  verdict.dormant = (history.verdict.dormant || is_leftover(history.verdict.state)) && !used_recently;
+  if (may_be_leftover(history.verdict.state) && used_recently) {
     verdict.last_state = State::kIdle;
     verdict.severity = model::descriptor_of(State::kIdle).severity;
   }
@@ -141,6 +141,7 @@ void store_verdict(const CursorContext& c, const model::CursorVerdict& verdict, 
   history.verdict.state_since_ms = *verdict.state_since_ms;
   history.verdict.severity = severity;
   history.verdict.drain = verdict.drain;
+  history.verdict.dormant = verdict.dormant;
 }
 
 }  // namespace
@@ -335,9 +336,7 @@ void TopicEvaluator::fill_protections() {
     auto& verdict = result_.cursors[i];
     if (!is_inactive(verdict)) continue;
     if (!found[i].empty() && verdict.protection == model::Protection::kNone) verdict.protection = *found[i].begin();
-    if (!is_muted(verdict)) continue;
-    verdict.severity = model::Severity::kInfo;
-    verdict.suspect = false;
+    if (is_muted(verdict)) verdict.severity = model::Severity::kInfo;
   }
 }
 
@@ -366,15 +365,11 @@ void TopicEvaluator::fill_inactive_bytes() {
   std::iota(all.begin(), all.end(), 0);
   const auto if_kept = retention::freed_by_slower_cursors(trim_.topic, all);
   const auto by_all = retention::reclaimable_together(trim_.topic, all);
-  std::vector<std::size_t> inactive;
   for (const auto i : all) {
     auto& verdict = result_.cursors[trim_.cursor_of[i]];
     verdict.freed_if_kept_bytes = if_kept[i];
     verdict.freed_by_all_bytes = by_all;
-    if (results::could_be_removed(verdict)) inactive.push_back(i);
   }
-  const auto together = retention::reclaimable_together(trim_.topic, inactive);
-  for (const auto i : inactive) result_.cursors[trim_.cursor_of[i]].topic_inactive_bytes = together;
 }
 
 void TopicEvaluator::fill_growth(const EvaluatedTopic& evaluated) {
@@ -415,14 +410,11 @@ void TopicEvaluator::estimate_reclaimable() {
   if (sized.empty()) return;
   const auto most = *std::ranges::max(verdicts, {}, &model::CursorVerdict::pinned_bytes).pinned_bytes;
   const auto slowest = select([&](const auto& verdict) { return verdict.pinned_bytes == most; });
-  const auto inactive = select(results::could_be_removed);
   const auto tie = tie_of(slowest, verdicts);
   const auto by_slowest = freed_by(slowest);
-  const auto by_inactive = freed_by(inactive);
-  const auto by_removable = freed_by(select(model::is_removable));
-  for (auto& verdict : verdicts) verdict.topic_reclaimable_bytes = by_removable;
+  const auto by_plan = freed_by(select(model::is_plannable));
+  for (auto& verdict : verdicts) verdict.topic_reclaimable_bytes = by_plan;
   for (const auto i : sized) verdicts[i].reclaimable_bytes = 0;
-  for (const auto i : inactive) verdicts[i].topic_inactive_bytes = by_inactive;
   for (const auto i : slowest) {
     verdicts[i].reclaimable_bytes = by_slowest;
     verdicts[i].tie = tie;
@@ -442,13 +434,12 @@ void TopicEvaluator::estimate_reclaimable() {
 
 void TopicEvaluator::fill_reclaimable() {
   const auto verdict_at = [&](std::size_t i) -> model::CursorVerdict& { return result_.cursors[trim_.cursor_of[i]]; };
-  std::vector<std::size_t> removable;
+  std::vector<std::size_t> plannable;
   for (std::size_t i = 0; i < trim_.cursor_of.size(); ++i) {
     auto& verdict = verdict_at(i);
     if (verdict.mark_delete) verdict.reclaimable_bytes = 0;
-    if (!is_leftover(counted_state(verdict))) continue;
-    leftovers_.push_back(i);
-    if (is_removable(verdict)) removable.push_back(i);
+    if (is_plan_candidate(verdict)) leftovers_.push_back(i);
+    if (is_plannable(verdict)) plannable.push_back(i);
   }
   auto slowest = slowest_->cursors;
   for (auto& i : slowest) i = trim_.cursor_of[i];
@@ -462,15 +453,15 @@ void TopicEvaluator::fill_reclaimable() {
     if (verdict.kept_by_retention) verdict.evidence.emplace_back("kept_by_retention", true);
     verdict.tie = tie;
   }
-  const auto together = retention::reclaimable_together(trim_.topic, removable);
+  const auto together = retention::reclaimable_together(trim_.topic, plannable);
   for (auto& verdict : result_.cursors) verdict.topic_reclaimable_bytes = together;
-  fill_offloaded(trim_, removable, result_.cursors);
+  fill_offloaded(trim_, plannable, result_.cursors);
   fill_inactive_bytes();
-  if (removable.empty()) return;
+  if (plannable.empty()) return;
   const auto copies = model::write_quorum_of(snapshot_, *topic_).value;
   if (copies.value_or(0) < 1) return;
-  const auto physical = retention::reclaimable_together(trim_.topic, removable, *copies);
-  for (const auto i : removable) verdict_at(i).evidence.add_known("topic_reclaimable_physical_bytes", physical);
+  const auto physical = retention::reclaimable_together(trim_.topic, plannable, *copies);
+  for (const auto i : plannable) verdict_at(i).evidence.add_known("topic_reclaimable_physical_bytes", physical);
 }
 
 }  // namespace tidemark::detect

@@ -29,7 +29,9 @@ bool is_known_empty(const model::TopicView& topic) {
 
 // Broker stats show that a subscription is idle, but not the age, size or growth of its backlog.
 bool has_unread_position(const EvaluatedTopic& c) {
-  const auto is_unread = [](const auto& cursor) { return cursor.state == model::State::kIdle && !cursor.mark_delete; };
+  const auto is_unread = [](const auto& cursor) {
+    return (cursor.state == model::State::kIdle || cursor.state == model::State::kSuspect) && !cursor.mark_delete;
+  };
   return !c.topic.scalable && std::ranges::any_of(c.verdicts, is_unread);
 }
 

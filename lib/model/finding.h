@@ -88,7 +88,7 @@ struct CursorVerdict {
   Severity severity = Severity::kInfo;
   Drain drain = Drain::kNone;
   Origin origin = Origin::kNamed;
-  Protection protection = Protection::kNone;  // set only in the states abandoned, idle and unused
+  Protection protection = Protection::kNone;  // set only in the states for which is_consumerless() holds
   // The protection that subscription expiration would violate. Unlike `protection`, it is set in every state.
   Protection expiration_protection = Protection::kNone;
   Connection connection = Connection::kUnknown;
@@ -104,11 +104,9 @@ struct CursorVerdict {
   bool relies_on_estimate = false;
   // True if the consumers cannot be counted, so that the inactivity from before is only assumed to continue.
   bool assumes_inactivity = false;
-  // True for an `idle` subscription whose backlog is older than detect.abandoned_after, with no known activity in that
-  // time. This is no proof of inactivity.
-  bool suspect = false;
   // True if no use within detect.abandoned_after is known, and the consumer has been gone for too long to be
-  // reconnecting. A merged subscription is dormant if each partition is dormant, abandoned or unused.
+  // reconnecting. Always true for an abandoned or unused cursor. An unknown cursor keeps its last known value. A merged
+  // subscription is dormant if each partition is.
   bool dormant = false;
   std::optional<int> consumers;
   std::shared_ptr<const ConsumerIdentity> last_consumer;  // null if no consumer was seen
@@ -143,12 +141,10 @@ struct CursorVerdict {
   OptionalInt64 max_pinned_bytes;
   // Bytes that would be freed by removing this cursor together with any equally slow cursors.
   OptionalInt64 reclaimable_bytes;
-  // Bytes freed by removing all of the topic's abandoned and unused cursors, except silenced and protected ones.
+  // Bytes freed by removing the cursors of this topic or partition for which is_plannable() holds.
   OptionalInt64 topic_reclaimable_bytes;
-  // Like `topic_reclaimable_bytes`, but the idle cursors are removed too. Set only for the cursors that it covers.
-  OptionalInt64 topic_inactive_bytes;
   // Bytes freed by removing all slower cursors, and by removing all of the topic's cursors. Set only if the topic has
-  // an abandoned, unused or idle subscription. See results::TrimOrder.
+  // a subscription for which is_consumerless() holds. See results::TrimOrder.
   OptionalInt64 freed_if_kept_bytes;
   OptionalInt64 freed_by_all_bytes;
   // The mean growth in the next ten days of a backlog that is older than a day and has no known schedule.
@@ -187,24 +183,21 @@ inline bool has_partial_sums(const CursorVerdict& verdict) {
 // True if the pinned and reclaimable bytes are estimates, because the topic's segments report no ledgers.
 inline bool has_estimated_sizes(const CursorVerdict& verdict) { return is_scalable(verdict.topic); }
 
-// True if a merged subscription has a partition on which it is neither abandoned nor unused.
-inline bool is_partly_in_use(const CursorVerdict& verdict) {
-  static const auto kInUse = StateSet::where([](State state) { return !is_leftover(state); });
-  return verdict.partitions.states.intersects(kInUse);
-}
-
 // True if a silence or a protection keeps the subscription out of a cleanup plan.
 inline bool is_kept(const CursorVerdict& verdict) { return verdict.silence || verdict.protection != Protection::kNone; }
 
-// True for a subscription that is abandoned or unused on all partitions, and neither silenced nor protected.
-inline bool is_removable(const CursorVerdict& verdict) {
-  return is_leftover(counted_state(verdict)) && !is_partly_in_use(verdict) && !is_kept(verdict);
+// True if the default cleanup plan mentions the subscription, as a removal or with a reason to skip it: it is abandoned
+// or unused on any partition, or a dormant suspect.
+inline bool is_plan_candidate(const CursorVerdict& verdict) {
+  static const auto kLeftovers = StateSet::where(is_leftover);
+  return verdict.partitions.states.intersects(kLeftovers) ||
+         (may_be_leftover(counted_state(verdict)) && verdict.dormant);
 }
 
-// True if the default cleanup plan lists the subscription: it is removable, or a dormant suspect.
+// True if the default cleanup plan lists the subscription, unless one of the plan's own checks fails. Every reclaimable
+// total counts exactly these subscriptions.
 inline bool is_plannable(const CursorVerdict& verdict) {
-  const bool is_old = verdict.suspect || is_leftover(counted_state(verdict));
-  return is_removable(verdict) || (is_old && verdict.dormant && !is_kept(verdict));
+  return is_plan_candidate(verdict) && verdict.dormant && !is_kept(verdict);
 }
 
 // Returns a lower bound on the pinned bytes that includes the closed ledgers of unloaded partitions.

@@ -24,6 +24,7 @@ enum class State : std::uint8_t {
   kRewound,
   kDelayed,
   kAbandoned,
+  kSuspect,
   kIdle,
   kUnused,
   kUnackedBlocked,
@@ -41,7 +42,7 @@ struct StateDescriptor {
   std::string_view description;
 };
 
-inline constexpr std::array<StateDescriptor, 11> kStates{{
+inline constexpr std::array<StateDescriptor, 12> kStates{{
     {State::kUnknown, "unknown", Severity::kInfo, false,
      "No recent data is available, so the last known state is retained."},
     {State::kRewound, "rewound", Severity::kInfo, true, "A seek or reset moved the mark-delete position backward."},
@@ -49,6 +50,9 @@ inline constexpr std::array<StateDescriptor, 11> kStates{{
      "The backlog consists of delayed messages that are not yet due."},
     {State::kAbandoned, "abandoned", Severity::kWarning, true,
      "The subscription pins storage, has no consumer and has shown no activity for detect.abandoned_after."},
+    {State::kSuspect, "suspect", Severity::kWarning, true,
+     "The subscription has no consumer, a backlog older than detect.abandoned_after and no known activity in that "
+     "time, but its inactivity is not proven."},
     {State::kIdle, "idle", Severity::kInfo, true,
      "The subscription has a backlog and no consumer, but has not been inactive long enough to be abandoned."},
     {State::kUnused, "unused", Severity::kInfo, true,
@@ -73,8 +77,11 @@ std::optional<State> state_named(std::string_view name);
 // so is a candidate for deletion.
 constexpr bool is_leftover(State state) { return state == State::kAbandoned || state == State::kUnused; }
 
+// True for abandoned, unused and suspect: the states in which no use within detect.abandoned_after is known.
+constexpr bool may_be_leftover(State state) { return is_leftover(state) || state == State::kSuspect; }
+
 // True for the states in which no consumer is connected.
-constexpr bool is_consumerless(State state) { return is_leftover(state) || state == State::kIdle; }
+constexpr bool is_consumerless(State state) { return may_be_leftover(state) || state == State::kIdle; }
 
 struct StateSet {
   std::uint16_t bits = 0;  // one bit for each State

@@ -5,11 +5,13 @@
 
 #include <algorithm>
 
+#include "base/sorted.h"
 #include "base/units.h"
 #include "detect/forecast/disks.h"
 #include "detect/forecast/forecast.h"
 #include "detect/forecast/forecast_text.h"
 #include "report/disk_space.h"
+#include "results/trim_order.h"
 
 namespace tidemark::report {
 namespace {
@@ -42,16 +44,20 @@ std::string disk_line(const model::Snapshot& snapshot, const results::Evaluation
   return fmt::to_string(fmt::join(sentences, " "));
 }
 
-// Returns the disk bytes that removing all abandoned, unused and idle subscriptions frees.
+// Returns the disk bytes that removing all subscriptions without a consumer frees.
 std::int64_t consumerless_bytes(const results::Evaluation& evaluation) {
   std::int64_t bytes = 0;
-  for (const auto& [name, ns] : evaluation.namespaces()) {
-    const auto& pinned = ns.pinned;
-    const auto confirmed = pinned.reclaimable_bytes.value_or(0) - pinned.offloaded.reclaimable;
-    // The size for the idle subscriptions includes their ledgers in tiered storage.
-    const auto idle = pinned.idle_reclaimable_bytes - (pinned.offloaded.pinned - pinned.offloaded.reclaimable);
-    bytes += disk_bytes(ns.topics, confirmed) + disk_bytes(ns.topics, idle);
-  }
+  evaluation.subscriptions_by_topic(results::with_findings(), [&](std::span<const results::Subscription> of_topic) {
+    const auto is_removed = [&](const model::CursorVerdict& cursor) {
+      const auto* found = find_sorted(of_topic, cursor.cursor, &results::Subscription::cursor);
+      return found != nullptr && results::could_be_removed(*found);
+    };
+    for (const auto name : evaluation.partitions_of(of_topic.front().topic)) {
+      const auto partition = evaluation.find_topic(name);
+      const auto freed = results::TrimOrder(*partition).freed_by(is_removed).value_or(0);
+      bytes += disk_bytes(partition->totals.topics, freed - partition->totals.pinned.offloaded.pinned);
+    }
+  });
   return bytes;
 }
 

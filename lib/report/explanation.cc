@@ -30,6 +30,7 @@ std::string_view advice_on(State state) {
       {State::kOk, "Compare the backlog with that of a later scan."},
       {State::kAbandoned, kRemove},
       {State::kUnused, kRemove},
+      {State::kSuspect, kRemove},
       {State::kIdle, "Check whether the consumer is meant to be running."},
       {State::kUnackedBlocked,
        "Make the client acknowledge the messages that it receives. A Flink job does that only at a checkpoint, so "
@@ -203,7 +204,7 @@ class Explainer {
     }
     if (verdict_.topic_reclaimable_bytes.value_or(0) > 0 &&
         (verdict_.tie || verdict_.topic_reclaimable_bytes != verdict_.reclaimable_bytes)) {
-      add("Removing all abandoned and unused subscriptions of the topic frees {}.",
+      add("On this topic, the default plan frees up to {}.",
           bytes_text(verdict_.topic_reclaimable_bytes, offloaded.topic_reclaimable));
     }
   }
@@ -242,7 +243,8 @@ Explanation explain(const Situation& situation, const results::Group& group) {
     out.evidence.push_back(fmt::format("Pins {} on {}.", bytes > 0 ? format_bytes(*bytes) : "no known bytes", topic));
   out.evidence.push_back(fmt::format("One member is {}. {}", worst.cursor, detect::finding_of(worst).summary));
   if (group.frees_bytes) {
-    const auto members = group.listed > 0 ? counted(group.listed, "member") + " in the default plan" : "idle members";
+    const auto members =
+        group.listed > 0 ? counted(group.listed, "member") + " in the default plan" : "members without a consumer";
     out.evidence.push_back(fmt::format("Removing the {} frees {}{}.", members, group.frees_complete ? "" : "at least ",
                                        format_bytes(*group.frees_bytes)));
   }

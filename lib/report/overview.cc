@@ -34,14 +34,13 @@ std::string coarse(Duration length) {
 }
 
 // Lists the states that occur, worst first.
-std::string counts_text(const results::StateCounts& counts, const results::StateCounts& suspects = {}) {
+std::string counts_text(const results::StateCounts& counts) {
   auto states = model::kStates;
   std::ranges::sort(states, model::is_worse, &model::StateDescriptor::state);
   std::string text;
   for (const auto& state : states) {
     if (counts[state.state] > 0)
       text += fmt::format("{}{} {}", text.empty() ? "" : ", ", counts[state.state], state.name);
-    if (suspects[state.state] > 0) text += fmt::format(" ({} suspect)", suspects[state.state]);
   }
   return text;
 }
@@ -61,7 +60,7 @@ std::vector<std::string> details_of(const results::Subscription& subscription, T
   if (subscription.drain == model::Drain::kTtl) details.emplace_back("only message TTL advances the cursor");
   if (subscription.drain == model::Drain::kEviction)
     details.emplace_back("only backlog quota eviction advances the cursor");
-  if (offloaded_of(subscription).reclaimable > 0) {
+  if (results::lacks_consumer(subscription) && offloaded_of(subscription).reclaimable > 0) {
     details.push_back("reclaimable " +
                       bytes_text(subscription.reclaimable_bytes, offloaded_of(subscription).reclaimable));
   }
@@ -118,16 +117,14 @@ bool is_reached_quota(const model::Finding& finding) {
 
 std::string subscriptions_text(const results::Evaluation& evaluation) {
   results::StateCounts internal;
-  results::StateCounts suspects;
   evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& one) {
     if (one.kind != model::CursorKind::kSubscription) ++internal[counted_state(one)];
-    if (one.suspect) ++suspects[counted_state(one)];
   });
   auto counts = evaluation.totals().subscriptions.by_state;
   const auto doubtful = count_doubtful(evaluation);
   counts[model::State::kOk] -= doubtful;
   std::vector<std::string> parts;
-  if (counts.total() > 0) parts.push_back(counts_text(counts, suspects));
+  if (counts.total() > 0) parts.push_back(counts_text(counts));
   if (doubtful > 0) parts.push_back(fmt::format("{} with a backlog to check", doubtful));
   if (parts.empty()) parts.emplace_back(evaluation.coverage.unknown == 0 ? "none seen" : "none could be evaluated");
   auto text = fmt::format("Subscriptions: {}", fmt::join(parts, ", "));
@@ -160,8 +157,7 @@ std::string state_text(const results::Subscription& subscription) {
   if (is_unjudged(subscription)) return "old backlog";
   if (subscription.state == model::State::kUnknown) text += " (last known)";
   if (subscription.protection != model::Protection::kNone) return text + " (protected)";
-  if (subscription.silence) return text + " (silenced)";
-  return subscription.suspect ? text + kSuspectMark : text;
+  return subscription.silence ? text + " (silenced)" : text;
 }
 
 std::string coverage_text(const results::Evaluation& evaluation) {
@@ -194,14 +190,10 @@ std::string reason_text(const results::Subscription& subscription, TimeMs now) {
 
 std::string members_text(const results::Group& group) {
   auto text = fmt::format("{} on {}", counts_text(group.members), counted(group.topics, "topic"));
-  if (group.suspects > 0) text += "; " + counted(group.suspects, "suspect");
   const auto& sizes = group.pinned;
   if (sizes.offloaded.pinned > 0) text += "; pinned " + bytes_text(sizes.pinned_bytes, sizes.offloaded.pinned);
   if (sizes.offloaded.reclaimable > 0)
     text += "; reclaimable " + bytes_text(sizes.reclaimable_bytes, sizes.offloaded.reclaimable);
-  if (const auto with_idle = sizes.reclaimable_bytes.value_or(0) + sizes.idle_reclaimable_bytes;
-      with_idle > group.frees_bytes.value_or(with_idle))
-    text += fmt::format("; removing the younger members too frees {}", format_bytes(with_idle));
   if (group.silenced > 0) text += fmt::format("; {} silenced", group.silenced);
   if (group.protected_members > 0) text += fmt::format("; {} protected", group.protected_members);
   if (group.has_one_owner && group.worst.owner) text += "; owner " + *group.worst.owner;

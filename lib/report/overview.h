@@ -18,7 +18,7 @@ std::vector<results::Group> largest_first(const results::Evaluation& evaluation)
 // True if the finding is about a backlog quota that blocks producers or evicts messages now.
 bool is_reached_quota(const model::Finding& finding);
 
-// Such as "Subscriptions: 3 abandoned, 5 idle (2 suspect), 97 ok."
+// Such as "Subscriptions: 3 abandoned, 2 suspect, 3 idle, 97 ok."
 std::string subscriptions_text(const results::Evaluation& evaluation);
 
 // Formats a cursor's age as "8d 2h", as ">= 8d 2h" for a lower bound, or as "-" if it is unknown or the cursor is in
@@ -30,9 +30,7 @@ std::string age_text(const results::Group& group);
 // Returns "-" for an unknown size.
 std::string bytes_text(std::optional<std::int64_t> bytes, std::int64_t offloaded = 0);
 
-inline constexpr const char* kSuspectMark = " (suspect)";
-
-// Returns the state name, followed by "(last known)", "(protected)", "(silenced)" or "(suspect)" where that applies.
+// Returns the state name, followed by "(last known)", "(protected)" or "(silenced)" where that applies.
 // An unverified subscription has "(unverified)", and an unjudged one is an "old backlog".
 std::string state_text(const results::Subscription& subscription);
 

@@ -37,11 +37,12 @@ bool all_healthy_and_connected(const SubscriptionCounts& counts) {
          counts.muted.total() == 0;
 }
 
-// True if the subscription may be removable on one partition but not as a whole.
+// True if the subscription as a whole may be plannable although a partition is not, or the reverse.
 bool differs_by_partition(const Subscription& subscription) {
-  static const auto kInactive = model::StateSet::where(model::is_consumerless);
+  static const auto kMayBeLeftover = model::StateSet::where(model::may_be_leftover);
   const auto& partitions = subscription.partitions;
-  return partitions.states.intersects(kInactive) && (partitions.in_state < partitions.count || is_kept(subscription));
+  return partitions.states.intersects(kMayBeLeftover) &&
+         (partitions.in_state < partitions.count || !is_plannable(subscription));
 }
 
 }  // namespace

@@ -16,10 +16,10 @@ void add_member(Group& group, const Subscription& member, bool is_listed, TimeMs
   if (!is_first && member.owner != group.worst.owner) group.has_one_owner = false;
   if (is_first || std::is_gt(compare_urgency(member, group.worst))) group.worst = member;
   ++group.members[counted_state(member)];
-  group.suspects += static_cast<std::size_t>(member.suspect);
   if (is_listed) {
     ++group.listed;
-  } else if (member.state == model::State::kIdle && could_be_removed(member)) {
+  } else if ((member.state == model::State::kIdle || member.state == model::State::kSuspect) &&
+             could_be_removed(member)) {
     ++group.unlisted_idle;
   }
   group.silenced += member.silence ? 1U : 0U;
@@ -38,12 +38,11 @@ void add_member(Group& group, const Subscription& member, bool is_listed, TimeMs
 // Subscriptions of one topic, by name.
 using Members = std::map<std::string_view, const Subscription*>;
 
-// Returns what removing the `members` that satisfy `is_removed` frees, or nullopt if there are none.
-std::optional<std::int64_t> freed_by(const TrimOrder& order, const Members& members,
-                                     bool (*is_removed)(const Subscription&)) {
-  if (std::ranges::none_of(members, [&](const auto& member) { return is_removed(*member.second); })) return {};
+// Returns what removing the plannable `members` frees, or nullopt if there are none.
+std::optional<std::int64_t> freed_by_plan(const TrimOrder& order, const Members& members) {
+  if (std::ranges::none_of(members, [](const auto& member) { return is_plannable(*member.second); })) return {};
   return order.freed_by(
-      [&](const auto& cursor) { return members.contains(cursor.cursor) && is_removed(*members.at(cursor.cursor)); });
+      [&](const auto& cursor) { return members.contains(cursor.cursor) && is_plannable(*members.at(cursor.cursor)); });
 }
 
 // Returns what the members pin on one partition, and what deleting them frees.
@@ -56,11 +55,10 @@ PinnedTotals sizes_on(const Topic& partition, const TrimOrder& order, const Memb
     sizes.include_pinned(*cursor);
     if (member->partitions.unsized) sizes.pinned_complete = false;
   }
-  sizes.reclaimable_bytes = freed_by(order, members, model::is_removable);
-  const auto reclaimable = sizes.reclaimable_bytes.value_or(0);
-  sizes.idle_reclaimable_bytes = freed_by(order, members, could_be_removed).value_or(reclaimable) - reclaimable;
+  sizes.reclaimable_bytes = freed_by_plan(order, members);
   // Brokers both offload and delete the oldest ledgers first.
-  sizes.offloaded.reclaimable = std::min(reclaimable, partition.totals.pinned.offloaded.reclaimable);
+  sizes.offloaded.reclaimable =
+      std::min(sizes.reclaimable_bytes.value_or(0), partition.totals.pinned.offloaded.reclaimable);
   return sizes;
 }
 
@@ -232,7 +230,7 @@ Group group_of_one(const Subscription& subscription, TimeMs now) {
   add_member(group, subscription, is_plannable(subscription), now);
   group.pinned.pinned_bytes = plus(subscription.pinned_bytes, subscription.min_pinned_bytes);
   group.pinned.pinned_complete = !subscription.partitions.unsized;
-  group.frees_bytes = subscription.reclaimable_bytes;
+  if (lacks_consumer(subscription)) group.frees_bytes = subscription.reclaimable_bytes;
   group.growth_bytes_per_day = subscription.growth_bytes_per_day;
   if (is_notable(subscription)) group.rank_bytes = known_pinned_bytes(subscription);
   return group;

@@ -34,9 +34,8 @@ struct Group {
 
   Subscription worst;  // the most urgent member; see compare_urgency()
   StateCounts members;
-  std::size_t suspects = 0;
   std::size_t listed = 0;         // members for which GroupQuery::is_listed holds
-  std::size_t unlisted_idle = 0;  // other members that are idle, and neither silenced nor protected
+  std::size_t unlisted_idle = 0;  // other members that are idle or suspect, and neither silenced nor protected
   std::size_t silenced = 0;
   std::size_t protected_members = 0;
   bool has_one_owner = true;  // all members have the owner of `worst`, or none has an owner
@@ -58,7 +57,8 @@ struct Group {
 
   // Only ranked_groups() sets the remaining members.
 
-  // The group's size: what removing its listed members frees. If none is listed, its idle members count instead.
+  // The group's size: what removing its listed members frees. If none is listed, its idle and suspect members
+  // count instead. Empty for a subscription that is in no group, unless lacks_consumer() holds.
   std::optional<std::int64_t> frees_bytes;
   bool frees_complete = true;  // false if `frees_bytes` leaves out a partition
   std::optional<Overlap> overlap;

@@ -66,8 +66,8 @@ std::weak_ordering compare_urgency(const Subscription& a, const Subscription& b)
   if (needs_action(a) != needs_action(b)) return needs_action(a) <=> needs_action(b);
   if (counted_state(a) != counted_state(b))
     return is_worse(counted_state(a), counted_state(b)) ? std::weak_ordering::greater : std::weak_ordering::less;
-  return std::tuple(a.suspect, a.reclaimable_bytes, known_pinned_bytes(a)) <=>
-         std::tuple(b.suspect, b.reclaimable_bytes, known_pinned_bytes(b));
+  return std::tuple(a.reclaimable_bytes, known_pinned_bytes(a)) <=>
+         std::tuple(b.reclaimable_bytes, known_pinned_bytes(b));
 }
 
 void PartitionMerger::add(const model::CursorVerdict& partition) {

@@ -21,11 +21,12 @@ inline std::string_view topic_of(const Subscription& subscription) {
   return model::without_partition(subscription.topic);
 }
 
-// Returns the name group of a subscription that is abandoned, unused, idle or unverified. Otherwise returns "".
+// Returns the name group of a subscription that is abandoned, unused, suspect, idle or unverified. Otherwise returns
+// "".
 std::string_view group_of(const Subscription& subscription);
 
 // Returns `greater` if `a` needs attention before `b`. Findings that are not muted come first, then the worse state,
-// then a suspect, and then the larger size.
+// and then the larger size.
 std::weak_ordering compare_urgency(const Subscription& a, const Subscription& b);
 
 // Merges the cursors of one subscription. The partition with the worst state represents it. Among equal states, the

@@ -24,9 +24,12 @@ T& add_members(T& sum, const T& other) {
 
 }  // namespace
 
+bool lacks_consumer(const CursorVerdict& subscription) {
+  return is_consumerless(counted_state(subscription)) && subscription.connection != Connection::kConnected;
+}
+
 bool could_be_removed(const CursorVerdict& subscription) {
-  return is_consumerless(counted_state(subscription)) && subscription.connection != Connection::kConnected &&
-         !is_kept(subscription);
+  return lacks_consumer(subscription) && !is_kept(subscription);
 }
 
 TopicTotals& TopicTotals::operator+=(const TopicTotals& other) { return add_members(*this, other); }
@@ -43,10 +46,9 @@ void PinnedTotals::include_pinned(const CursorVerdict& cursor) {
 PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
                                     std::span<const CursorVerdict> subscriptions) {
   PinnedTotals sum;
-  bool has_leftovers = false;
-  std::int64_t inactive_bytes = 0;
+  bool has_plannable = false;
+  const CursorVerdict* uncounted = nullptr;  // a cursor that is plannable only because of another partition
   auto max_reclaimable = INT64_MAX;
-  auto max_inactive = INT64_MAX;
   for (const auto& cursor : cursors) {
     if (cursor.kind == CursorKind::kReader) continue;
     if (cursor.stale) sum.stale_topics = 1;
@@ -54,26 +56,28 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
     sum.include_pinned(cursor);
     sum.offloaded.reclaimable = std::max(sum.offloaded.reclaimable, offloaded_of(cursor).topic_reclaimable);
     sum.reclaimable_bytes = std::max(sum.reclaimable_bytes, cursor.topic_reclaimable_bytes.get());
-    inactive_bytes = std::max(inactive_bytes, cursor.topic_inactive_bytes.value_or(0));
     const auto* merged = find_sorted(subscriptions, cursor.cursor, &CursorVerdict::cursor);
     const auto& subscription = merged != nullptr ? *merged : cursor;
-    if (!is_removable(subscription)) {
-      // The topic's sizes already leave out a cursor that is not removable on this partition either.
+    if (!is_plannable(subscription)) {
+      // The topic's sizes already leave out a cursor that is not plannable on this partition either.
       if (&subscription == &cursor) continue;
-      const auto limit = cursor.freed_if_kept_bytes.value_or(is_removable(cursor) ? 0 : INT64_MAX);
+      const auto limit = cursor.freed_if_kept_bytes.value_or(is_plannable(cursor) ? 0 : INT64_MAX);
       max_reclaimable = std::min(max_reclaimable, limit);
-      if (!could_be_removed(subscription)) max_inactive = std::min(max_inactive, limit);
       continue;
     }
-    has_leftovers = true;
+    has_plannable = true;
+    if (!is_plannable(cursor) && cursor.freed_if_kept_bytes) uncounted = &cursor;
     if (counted_state(cursor) == State::kAbandoned)
       sum.oldest_abandoned_ms = earlier_of(sum.oldest_abandoned_ms, cursor.inactivity.since_ms).get();
   }
-  if (has_leftovers && !sum.reclaimable_bytes) sum.unsized_topics = 1;
+  if (uncounted != nullptr) {
+    sum.reclaimable_bytes = max_reclaimable < INT64_MAX ? max_reclaimable : uncounted->freed_by_all_bytes.get();
+    sum.offloaded.reclaimable =
+        std::max(sum.offloaded.reclaimable, std::min(sum.offloaded.pinned, sum.reclaimable_bytes.value_or(0)));
+  }
+  if (has_plannable && !sum.reclaimable_bytes) sum.unsized_topics = 1;
   if (sum.reclaimable_bytes > max_reclaimable) sum.reclaimable_bytes = max_reclaimable;
   sum.offloaded.reclaimable = std::min(sum.offloaded.reclaimable, max_reclaimable);  // the oldest ledgers are offloaded
-  sum.idle_reclaimable_bytes =
-      std::max<std::int64_t>(0, std::min(inactive_bytes, max_inactive) - sum.reclaimable_bytes.value_or(0));
   return sum;
 }
 
@@ -81,7 +85,6 @@ PinnedTotals& PinnedTotals::operator+=(const PinnedTotals& other) {
   pinned_bytes = plus(pinned_bytes, other.pinned_bytes);
   reclaimable_bytes = plus(reclaimable_bytes, other.reclaimable_bytes);
   oldest_abandoned_ms = earlier_of(oldest_abandoned_ms, other.oldest_abandoned_ms).get();
-  idle_reclaimable_bytes += other.idle_reclaimable_bytes;
   add_members(offloaded, other.offloaded);
   pinned_complete = pinned_complete && other.pinned_complete;
   unsized_topics += other.unsized_topics;

@@ -19,7 +19,11 @@ inline std::optional<std::int64_t> plus(std::optional<std::int64_t> a, std::opti
   return *a + *b;
 }
 
-// Like model::is_removable(), but also true for an idle subscription that has no consumer on any partition.
+// True for an abandoned, unused, suspect or idle subscription that has no consumer on any partition. Reports show
+// reclaimable bytes only for these.
+bool lacks_consumer(const model::CursorVerdict& subscription);
+
+// True if the subscription lacks a consumer and is neither silenced nor protected. A plan can select it by name.
 bool could_be_removed(const model::CursorVerdict& subscription);
 
 // Sizes and rates of one topic, or their sums over several topics.
@@ -77,19 +81,17 @@ struct OffloadedSum {
 // Storage that the cursors of one topic pin, or its sum over several topics. An empty value is unknown.
 struct PinnedTotals {
   std::optional<std::int64_t> pinned_bytes;  // bytes pinned by the slowest cursor
-  // Bytes freed by deleting the abandoned and unused subscriptions that are neither silenced nor protected.
+  // Bytes that the default cleanup plan frees; see model::is_plannable().
   std::optional<std::int64_t> reclaimable_bytes;
-  // How many more bytes are freed by also deleting the idle subscriptions that are neither silenced nor protected.
-  std::int64_t idle_reclaimable_bytes = 0;
   OffloadedSum offloaded;
-  std::optional<TimeMs> oldest_abandoned_ms;  // last activity of the oldest removable abandoned subscription
+  std::optional<TimeMs> oldest_abandoned_ms;  // last activity of the oldest plannable abandoned subscription
   bool pinned_complete = true;                // false if the pinned bytes of an unhealthy cursor are unknown
   std::size_t unsized_topics = 0;             // topics with subscriptions to delete but unknown reclaimable bytes
   std::size_t stale_topics = 0;               // topics with a durable cursor whose stats are out of date
 
   // Returns the values for the cursors of one topic. They pin the same messages, so their bytes are not added up.
-  // For a partition, `subscriptions` are the topic's merged subscriptions, sorted by name. A subscription that is in
-  // use or must be kept on another partition then frees nothing, as in a cleanup plan.
+  // For a partition, `subscriptions` are the topic's merged subscriptions, sorted by name. They decide what is
+  // reclaimable, because a cleanup plan removes a subscription from all partitions or from none.
   static PinnedTotals of_topic(std::span<const model::CursorVerdict> cursors,
                                std::span<const model::CursorVerdict> subscriptions = {});
   // Adds a cursor of the same topic, which matters only if it pins the most. A shadow topic stores nothing, so it

@@ -15,9 +15,9 @@ TrimOrder::TrimOrder(const Topic& partition) : partition_(partition) {
 std::optional<std::int64_t> TrimOrder::freed_by(const IsRemoved& is_removed) const {
   const bool has_positions = !slowest_first_.empty() && slowest_first_.front()->freed_if_kept_bytes;
   if (!has_positions) {
-    // The history still has one size: that of removing exactly the abandoned and unused subscriptions.
+    // The history still has one size: that of removing exactly the plannable subscriptions.
     const bool matches_saved_size = std::ranges::all_of(slowest_first_, [&](const auto* cursor) {
-      return cursor->state == model::State::kOk || is_removed(*cursor) == is_removable(*cursor);
+      return cursor->state == model::State::kOk || is_removed(*cursor) == is_plannable(*cursor);
     });
     return matches_saved_size ? partition_.totals.pinned.reclaimable_bytes : std::nullopt;
   }

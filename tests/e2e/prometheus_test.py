@@ -68,4 +68,4 @@ def test_first_scan_after_a_restart(version, tmp_path):
         admin.stats(TOPIC)  # loads the topic, as a reconnecting client would
         admin.wait_loaded([TOPIC])
         assert_ages(scan("--prometheus", prometheus.url))
-        assert scan().state(TOPIC, "gone") == "idle"
+        assert scan().state(TOPIC, "gone") in ("idle", "suspect")  # The brokers alone prove no inactivity.

@@ -93,7 +93,7 @@ def check_leaving(daemon, leaver):
     key = (LEAVING, "leaver")
     here = daemon.follow(lambda _: True, "four polls with a connected consumer", 30, polls=4)
     states = {report.state(*key) for report in here}
-    assert not states & {"abandoned", "idle", "unused"}, states
+    assert not states & {"abandoned", "suspect", "idle", "unused"}, states
     leaving = time.time()
     leaver.close()
     activity = LastActivity(leaving, time.time())
@@ -116,7 +116,7 @@ def check_seek(daemon, rewinder):
     assert cursor["mark_delete"] != before
     assert "rewound" in seen[-1].rules_of(*key)
     states = {report.state(*key) for report in seen}
-    assert not states & {"abandoned", "idle", "unused"}, states
+    assert not states & {"abandoned", "suspect", "idle", "unused"}, states
     rewinder.acknowledge_cumulative(receive(rewinder, 50)[-1])
     daemon.follow(lambda report: report.state(*key) not in ("rewound", None), "the state is no longer rewound", 30)
     rewinder.close()

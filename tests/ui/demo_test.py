@@ -67,7 +67,7 @@ def test_subscription_page_shows_the_consumer_that_names_the_owner(browser, demo
 def test_overview_leads_to_a_plan_for_the_largest_leak(browser, demo):
     browser.open(demo)
     overview = api(demo, "overview")
-    assert size_in(browser.wait_text(".stat", "Reclaimable")) == pytest.approx(overview["reclaimable_bytes"] + overview["storage"]["idle_reclaimable_bytes"], rel=0.02)
+    assert size_in(browser.wait_text(".stat", "Reclaimable")) == pytest.approx(overview["reclaimable_bytes"], rel=0.02)
     assert re.search(r"in \d+d", browser.wait_text(".stat", "First disk full"))
     assert {"Forecast", "All ledger disks", "Publish rate (right axis)"} <= set(browser.texts(".legend > span"))
     assert browser.texts(".answer h2") == overview["answer"][:1]
@@ -98,11 +98,13 @@ def test_overview_accounts_for_the_used_disk_space(browser, demo):
     storage = api(demo, "overview")["storage"]
     fullest = max(api(demo, "bookies")["bookies"], key=lambda bookie: max(disk["usage_ratio"] for disk in bookie["disks"]))
     assert re.fullmatch(rf"Fullest disk [\d.]+% Limit 95%, on {fullest['name']}", browser.texts("#page .stat")[0])
-    assert sizes("Used disk space") == close_to([storage["disks"][part] for part in ("topic_bytes", "deleted_bytes", "unreferenced_bytes", "remainder_bytes")])
     assert sizes("Topic data by cause") == close_to(sorted(filter(None, storage["by_cause"].values()), reverse=True))
     for title, key in {"Largest namespaces": "namespaces", "Largest owners": "owners", "Largest topics": "largest_topics"}.items():
         assert sizes(title) == close_to([share["topic_bytes"] for share in storage[key][:6]])
     assert "Abandoned or stuck cursors" in browser.wait_text(".sizes li", "team-clicks")
+    browser.open(demo + fragment("bookies"))
+    browser.wait_text("h2", "Used disk space")
+    assert sizes("Used disk space") == close_to([storage["disks"][part] for part in ("topic_bytes", "deleted_bytes", "unreferenced_bytes", "remainder_bytes")])
 
 
 def test_search_and_filters_are_in_the_url(browser, demo):

@@ -173,14 +173,14 @@ def test_first_day_shows_the_fullest_disk_and_the_idle_subscriptions(browser, br
         storage = json.loads(daemon.get("/api/v1/overview")[1])["storage"]
         assert browser.texts(".stat")[:3] == [f"Fullest disk 93.5% Limit 95%, on {bookie.authority}",
                                              "Disk forecast Unknown Not enough history",
-                                             "Reclaimable, one copy 60.0 kB Includes 60.0 kB from idle subscriptions"]
+                                             "Reclaimable, one copy 0 B What the default cleanup plan frees"]
         browser.wait_text(".stat:is(.warning, .critical)", "Fullest disk")
         assert storage["not_seen"] and browser.texts(".sentences li") == [text.replace("`", "") for text in storage["not_seen"]]
         rows = browser.texts("[aria-label='Largest subscription groups'] tbody tr")
-        assert [row.partition(" acme/")[0] for row in rows] == ["nightly idle suspect", "hourly idle"]
+        assert [row.partition(" acme/")[0] for row in rows] == ["nightly suspect", "hourly idle"]
         assert re.search(r"≥ 3\dd.* 38.0 kB", rows[0])
         browser.wait_text(".empty", "Not enough history")
-        browser.wait_text(".sizes li", "Idle subscriptions 42.0 kB")
+        browser.wait_text(".sizes li", "Idle and suspect subscriptions 42.0 kB")
         assert axe_violations() == []
         browser.emulate(width=390)
         assert browser.run("return document.documentElement.scrollWidth") <= 390

@@ -6,6 +6,7 @@ import { el } from "./dom.js";
 import { findingList } from "./findings.js";
 import * as format from "./format.js";
 import { href } from "./route.js";
+import { diskUseCard } from "./storage.js";
 
 const isStopped = (bookie) => bookie.status != null && bookie.status !== "writable";
 const highestUsage = (bookie) => Math.max(0, ...bookie.disks.map((disk) => disk.usage_ratio));
@@ -137,7 +138,7 @@ export async function bookiesPage({ api, params }) {
   return [
     heading(
       "Bookies",
-      `${writableText(bookies)}. Disk sizes include all replicas.`,
+      `${writableText(bookies)}. Sizes count all copies.`,
       el("a.button", { href: href("subscriptions", { sort: "pinned" }) }, "Show what pins the most storage"),
     ),
     ...shortage,
@@ -151,6 +152,7 @@ export async function bookiesPage({ api, params }) {
       usageChart(shown, nowMs),
       findingList(findingsOf(shown)),
     ),
+    diskUseCard(overview.storage),
     card(
       "All bookies",
       "Sorted by the forecast time until read-only, and then by usage.",

@@ -38,18 +38,15 @@ const keptBadge = (cursor) =>
     ? badge("neutral", "protected", cursor.protected)
     : cursor.silenced != null && badge("neutral", "silenced", cursor.silenced);
 
-const suspectBadge = (cursor) =>
-  cursor.suspect &&
-  badge("warning", "suspect", "The backlog is old and no recent use is known. Inactivity is not proven.");
+const SUSPECT_HINT = "The backlog is old and no recent use is known. Inactivity is not proven.";
 
 /** Shows the state of a subscription or cursor, and whether it is stale, protected or silenced. */
 export const stateBadges = (cursor) =>
   el(
     "span.badges",
-    badge(stateTone(cursor), cursor.state),
+    badge(stateTone(cursor), cursor.state, cursor.state === "suspect" ? SUSPECT_HINT : null),
     cursor.members_in_state < cursor.members &&
       muted(`${format.number(cursor.members_in_state)}\u00a0of\u00a0${format.number(cursor.members)}`),
-    suspectBadge(cursor),
     cursor.stale && badge("neutral", "stale", "This is the last confirmed state."),
     keptBadge(cursor),
   );

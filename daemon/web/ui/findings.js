@@ -88,7 +88,7 @@ export async function findingsPage({ api, params }) {
       ? empty("No matching findings", "The problem may be resolved. ", link(href("findings"), "Clear all filters"))
       : empty("No findings", "No rule reports a problem.");
   return [
-    heading("Findings", `${format.number(page.total)} found, the most severe first.`),
+    heading("Findings", `${format.number(page.total)} found, the most severe first. Pinned and reclaimable sizes count one copy.`),
     el(
       "div.toolbar",
       { role: "search" },

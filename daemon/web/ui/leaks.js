@@ -20,7 +20,7 @@ import * as format from "./format.js";
 import { planButton } from "./plan.js";
 import { href } from "./route.js";
 
-const FINDING_STATES = "abandoned,unused,idle,stalled,ack_hole,unacked_blocked,lagging,delayed,rewound";
+const FINDING_STATES = "abandoned,suspect,unused,idle,stalled,ack_hole,unacked_blocked,lagging,delayed,rewound";
 const ROWS = 8;
 
 export const loadLeaks = (api) =>
@@ -37,7 +37,7 @@ export function leakCard(api, { subscriptions: leaks }) {
   if (!leaks.length) return card(title, null, empty("No confirmed leaks", "No subscription is known to be abandoned."));
   return card(
     title,
-    [link(href("subscriptions"), "Show all"), planButton(api, "Cleanup plan…", {})],
+    ["Sizes count one copy. ", link(href("subscriptions"), "Show all"), planButton(api, "Cleanup plan…", {})],
     table(
       title,
       [

@@ -7,7 +7,7 @@ import { el } from "./dom.js";
 import * as format from "./format.js";
 import { leakCard, loadLeaks } from "./leaks.js";
 import { href } from "./route.js";
-import { causeCard, diskUseCard, shareCards } from "./storage.js";
+import { causeCard, notMeasuredCard, shareCards } from "./storage.js";
 
 const TABLE_ROWS = 6;
 
@@ -43,7 +43,6 @@ function forecastStat({ first_full: bookie, at_ms: nowMs }, bookies, disks) {
 
 function stats(overview, bookies, diskFindings) {
   const { reclaimable_offloaded_bytes: offloaded, findings_by_severity: findings, subscriptions, storage } = overview;
-  const { reclaimable_bytes: confirmed, idle_reclaimable_bytes: idle } = storage;
   const disks = bookies.flatMap((bookie) => bookie.disks.map((disk) => ({ ...disk, bookie })));
   return el(
     "div.stats",
@@ -51,10 +50,10 @@ function stats(overview, bookies, diskFindings) {
     forecastStat(overview, bookies, disks),
     stat(
       "Reclaimable, one copy",
-      format.bytes(idle > 0 ? confirmed + idle : confirmed),
+      format.bytes(storage.reclaimable_bytes),
       [
+        "What the default cleanup plan frees",
         offloaded > 0 && `${format.bytes(offloaded)} of it is offloaded`,
-        idle > 0 && `Includes ${format.bytes(idle)} from idle subscriptions`,
         subscriptions.unknown > 0 && `${format.count(subscriptions.unknown, "subscription")} could not be evaluated`,
       ].map((line) => line && el("div", line)),
       { target: href("subscriptions") },
@@ -127,7 +126,8 @@ export async function overviewPage({ api }) {
     ...shortage,
     answerCard(overview),
     stats(overview, bookies, diskFindings),
-    el("div.columns", diskUseCard(storage), causeCard(storage)),
+    causeCard(storage),
+    notMeasuredCard(storage),
     leakCard(api, leaks),
     storage.topic_bytes > 0 && el("div.columns.three", shareCards(storage, TABLE_ROWS)),
     trendCard(overview),

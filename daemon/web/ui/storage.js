@@ -7,7 +7,7 @@ import { href } from "./route.js";
 // [field of by_cause, label, tone, states of the cursors that cause it]
 const CAUSES = [
   ["pinned", "Abandoned or stuck cursors", "warning", "abandoned,ack_hole,unacked_blocked,stalled"],
-  ["idle", "Idle subscriptions", "idle", "idle"],
+  ["idle", "Idle and suspect subscriptions", "idle", "suspect,idle"],
   ["lagging", "Backlog of consumers or internal cursors", "info"],
   ["replication", "Geo-replication backlog", "offloaded"],
   ["retention", "Kept by a retention policy", "retained"],
@@ -59,14 +59,19 @@ function diskParts({ used_bytes: used, topic_bytes: topics, deleted_bytes: delet
   ];
 }
 
-export function diskUseCard({ disks, not_seen: notSeen }) {
-  const sentences = notSeen.map((sentence) => el("li", prose(sentence)));
-  return card(
+/** Shows sizes with all copies. Returns null if the disks cannot be compared with the topics. */
+export const diskUseCard = ({ disks }) =>
+  disks &&
+  card(
     "Used disk space",
-    disks && `${format.bytes(disks.used_bytes)} of ${format.bytes(disks.capacity_bytes)} on all ledger disks`,
-    disks && el("ul.sizes", diskParts(disks)),
-    sentences.length > 0 && [el("h3", "Not measured"), el("ul.sentences", sentences)],
+    `${format.bytes(disks.used_bytes)} of ${format.bytes(disks.capacity_bytes)} on all ledger disks`,
+    el("ul.sizes", diskParts(disks)),
   );
+
+/** Lists what the storage figures leave out. Returns false if they are complete. */
+export function notMeasuredCard({ not_seen: notSeen }) {
+  const sentences = notSeen.map((sentence) => el("li", prose(sentence)));
+  return sentences.length > 0 && card("Not measured", null, el("ul.sentences", sentences));
 }
 
 export function causeCard(storage) {
@@ -97,7 +102,7 @@ export function shareCards(storage, rows) {
         estimateNote(share),
       ]);
     };
-    return card(title, null, el("ul.sizes", shares.slice(0, rows).map(row)));
+    return card(title, "One copy", el("ul.sizes", shares.slice(0, rows).map(row)));
   }
   return [
     shareCard("Largest namespaces", storage.namespaces, namespaceLink),

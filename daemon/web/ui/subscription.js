@@ -112,6 +112,7 @@ export async function subscriptionPage({ api, params }) {
             ", in the name group ",
             link(href("subscriptions", { namespace: row.namespace, group: row.group }), name(row.group)),
           ],
+        ". Sizes count one copy.",
       ],
       el("a.button", { href: ledgers }, "Show ledgers"),
       removable && planButton(api, "Cleanup plan…", { select: selectorOf(row.topic, row.subscription) }),
@@ -134,7 +135,7 @@ export async function subscriptionPage({ api, params }) {
       stat(
         sizeAge(row) ? `Reclaimable, ${sizeAge(row)}` : "Reclaimable",
         size(row, row.reclaimable_bytes),
-        removable ? "Show which ledgers" : "If removed; the default plan keeps it",
+        removable ? "Show which ledgers" : row.consumers > 0 ? "It is in use" : "The default plan keeps it",
         { target: removable && ledgers },
       ),
       stat("Inactive for", inactiveFor(row), `Consumers: ${format.number(row.consumers)}`),

@@ -31,6 +31,7 @@ const DEFAULT_SORT = "reclaimable"; // the order of `tidemark scan`
 const SEARCH_DELAY_MS = 250;
 const STATES = [
   "abandoned",
+  "suspect",
   "unused",
   "idle",
   "stalled",
@@ -245,7 +246,7 @@ export async function subscriptionsPage({ api, params, rerender }) {
   return [
     heading(
       "Subscriptions",
-      `${format.number(page.total_subscriptions)} found, including internal cursors. Subscriptions of one topic can pin the same bytes.`,
+      `${format.number(page.total_subscriptions)} found, including internal cursors. Sizes count one copy. Subscriptions of one topic can pin the same bytes.`,
       actions,
     ),
     el(

@@ -26,7 +26,7 @@ const MAX_SEGMENTS = 80;
 
 // The values of a ledger's `part`, with their tones, labels and meanings.
 const PARTS = {
-  reclaimable: ["warning", "Reclaimable", "Needed only by abandoned or unused subscriptions"],
+  reclaimable: ["warning", "Reclaimable", "Freed by the default cleanup plan"],
   pinned: ["info", "Pinned, not reclaimable", "Needed by a cursor that a cleanup would keep"],
   retained: ["retained", "Retained", "Needed by no cursor, but not yet deleted"],
   unknown: ["neutral", "Unknown", "The position of a cursor is unknown"],
@@ -276,6 +276,7 @@ export async function topicPage({ api, params, query }) {
         topic.loaded === false ? "Unloaded topic in " : "Topic in ",
         namespaceLink(topic.namespace),
         owners.length > 0 && [". Subscription owners: ", owners.map((owner, i) => [i > 0 && ", ", ownerLink(owner)])],
+        ". Sizes count one copy.",
       ],
       topic.partitions.length > 1 && partitionSelect(topic, remove),
     ),
@@ -286,7 +287,7 @@ export async function topicPage({ api, params, query }) {
       "div.stats",
       storedStat(topic),
       stat("Pinned", format.bytes(topic.pinned_bytes), "after the slowest cursor"),
-      stat("Reclaimable", format.bytes(topic.reclaimable_bytes), "from abandoned and unused cursors"),
+      stat("Reclaimable", format.bytes(topic.reclaimable_bytes), "by the default cleanup plan"),
       topic.ledgers
         ? stat("Retention", retentionText(topic.retention), "for acknowledged messages")
         : stat("Cursors", format.number(topic.total_cursors), "including readers and replicators"),

@@ -1,4 +1,4 @@
-// States of a subscription that has no consumers: abandoned, idle and unused.
+// States of a subscription that has no consumers: abandoned, suspect, idle and unused.
 #include <algorithm>
 
 #include "detect/cursor/message_age.h"
@@ -38,7 +38,7 @@ bool is_abandoned(const CursorContext& c) {
 bool is_idle(const CursorContext& c) { return candidate(c) && c.has_backlog() == true; }
 
 bool is_suspect(const CursorContext& c) {
-  return backlog_age(c, model::State::kIdle) >= c.thresholds.abandoned_after && has_no_recent_use(c);
+  return is_idle(c) && backlog_age(c, model::State::kSuspect) >= c.thresholds.abandoned_after && has_no_recent_use(c);
 }
 
 OptionalTime no_consumer_since(const CursorContext& c) {

@@ -10,6 +10,7 @@ bool is_unknown(const CursorContext& c);
 bool is_rewound(const CursorContext& c);
 bool is_delayed(const CursorContext& c);
 bool is_abandoned(const CursorContext& c);
+bool is_suspect(const CursorContext& c);
 bool is_idle(const CursorContext& c);
 bool is_unused(const CursorContext& c);
 bool is_unacked_blocked(const CursorContext& c);
@@ -40,10 +41,6 @@ bool has_growing_backlog(const CursorContext& c);
 
 // True for the subscription types in which all consumers receive messages.
 bool is_shared(const model::CursorView& cursor);
-
-// For an `idle` subscription, true if its backlog is older than detect.abandoned_after and no activity is known in that
-// time. Activity that left no trace is possible, so this is weaker than is_abandoned().
-bool is_suspect(const CursorContext& c);
 
 // Returns the time after which the subscription has provably had no consumer, or nullopt if it may have one now.
 OptionalTime no_consumer_since(const CursorContext& c);

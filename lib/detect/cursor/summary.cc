@@ -44,7 +44,7 @@ std::string consumerless_text(const model::CursorVerdict& verdict) {
     connected += fmt::format(" to {} of {} partitions", partitions.in_state, partitions.count);
   if (verdict.state == State::kUnused)
     return fmt::format("Inactive{}, and no {}.", verdict.relies_on_estimate ? " (age unconfirmed)" : "", connected);
-  if (verdict.suspect) {
+  if (verdict.state == State::kSuspect) {
     return fmt::format("Suspect: the backlog is at least {} old, and no {}. Inactivity is not proven.",
                        format_duration(Duration{verdict.backlog_age_ms.value_or(0)}), connected);
   }
@@ -68,6 +68,7 @@ std::string_view template_of(State state, Symptom symptom) {
       {{State::kRewound, Symptom::kNone}, "Cursor was moved back by a seek or reset. Pins {pinned}."},
       {{State::kDelayed, Symptom::kNone}, "Backlog consists of delayed messages that are not yet due. Pins {pinned}."},
       {{State::kAbandoned, Symptom::kNone}, "{inactive} Pins {pinned}."},
+      {{State::kSuspect, Symptom::kNone}, "{inactive} Pins {pinned}."},
       {{State::kIdle, Symptom::kNone}, "{inactive} Pins {pinned}."},
       {{State::kUnused, Symptom::kNone}, "{inactive} The backlog is empty, but new messages will be pinned."},
       {{State::kUnused, Symptom::kTopicUnloaded}, "{inactive} Pins at most the last ledger of the unloaded topic."},

@@ -12,7 +12,7 @@ bool last_state_is_unconfirmed(const CursorContext& c) {
   // Only a recent backlog count can confirm that a replicator is still stalled or lagging; its position cannot.
   const bool needs_count = c.is_replicator() && (state == State::kStalled || state == State::kLagging);
   if (needs_count && !c.backlog_fresh) return true;
-  if (is_leftover(state)) return !c.position_fresh && c.cursor.consumers == 0;
+  if (may_be_leftover(state)) return !c.position_fresh && c.cursor.consumers == 0;
   const bool needs_position = c.history.position.mark_delete && (is_stuck(state) || state == State::kDelayed);
   const bool needs_consumers = c.is_subscription() && (state == State::kUnackedBlocked || state == State::kStalled);
   const bool is_outdated = !c.position_fresh || (needs_consumers && !c.details_fresh);

@@ -173,10 +173,8 @@ void describe_abandoned(const CursorContext& c, model::CursorVerdict& verdict) {
   if (verdict.drain == model::Drain::kTtl && !pins_more_than_before(c)) verdict.severity = model::Severity::kInfo;
 }
 
-void describe_idle(const CursorContext& c, model::CursorVerdict& verdict) {
+void describe_threshold(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.evidence.emplace_back("abandoned_after_seconds", c.thresholds.abandoned_after.count() / 1000);
-  verdict.suspect = states::is_suspect(c);
-  if (verdict.suspect) verdict.severity = model::Severity::kWarning;
 }
 
 void describe_unused(const CursorContext& c, model::CursorVerdict& verdict) {
@@ -253,7 +251,8 @@ constexpr auto kStateRules = std::to_array<StateRule>({
     {State::kRewound, states::is_rewound, show_inactivity, describe_nothing},
     {State::kDelayed, states::is_delayed, show_inactivity, describe_nothing},
     {State::kAbandoned, states::is_abandoned, show_inactivity, describe_abandoned},
-    {State::kIdle, states::is_idle, show_inactivity, describe_idle},
+    {State::kSuspect, states::is_suspect, show_inactivity, describe_threshold},
+    {State::kIdle, states::is_idle, show_inactivity, describe_threshold},
     {State::kUnused, states::is_unused, show_inactivity, describe_unused},
     {State::kUnackedBlocked, states::is_unacked_blocked, show_position_age, describe_blocked},
     {State::kAckHole, states::is_ack_hole, show_position_age, describe_nothing},

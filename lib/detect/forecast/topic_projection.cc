@@ -35,7 +35,7 @@ double published_in(double days, double bytes_per_day) { return days == kUnlimit
 
 bool stands_still(const CursorVerdict& cursor) {
   using enum model::State;
-  constexpr std::array kStanding{kAbandoned, kIdle, kAckHole, kUnackedBlocked, kStalled};
+  constexpr std::array kStanding{kAbandoned, kSuspect, kIdle, kAckHole, kUnackedBlocked, kStalled};
   return std::ranges::count(kStanding, counted_state(cursor)) > 0;
 }
 
@@ -226,7 +226,9 @@ class TopicProjector {
     const auto now = c_.snapshot.at_ms;
     const auto pause_days = in_days(Duration{cursor.longest_pause_ms.value_or(0)});
     const auto idle_days = in_days(Duration{now - cursor.inactivity.since_ms.value_or(now)});
-    if (counted_state(cursor) == model::State::kIdle && idle_days < kTolerance * pause_days) {
+    const auto state = counted_state(cursor);
+    const bool may_return = state == model::State::kIdle || state == model::State::kSuspect;
+    if (may_return && idle_days < kTolerance * pause_days) {
       backlog.period_days = pause_days;
       backlog.days_until_run = std::max(0.0, pause_days - idle_days);
       return;
@@ -235,10 +237,10 @@ class TopicProjector {
     const bool is_dated = stands_still(cursor) && cursor.backlog_age_ms > 0;
     const auto age_days = is_dated ? in_days(Duration{*cursor.backlog_age_ms}) : backlog.bytes / backlog.bytes_per_day;
     backlog.days_until_old = std::max(0.0, in_days(thresholds_.abandoned_after) - age_days);
-    if (backlog.days_until_old == 0 || counted_state(cursor) == model::State::kAbandoned) return;
+    if (backlog.days_until_old == 0 || state == model::State::kAbandoned) return;
     const bool is_same_day = age_days < kTolerance * in_days(traffic_day(thresholds_));
     backlog.permanence = is_same_day ? Permanence::kSameDay : Permanence::kYoung;
-    if (counted_state(cursor) != model::State::kIdle) return;
+    if (!may_return) return;
     const auto day = in_days(traffic_day(thresholds_));
     const auto period_days = is_same_day ? day : 7 * day;
     if (age_days >= period_days + (kTolerance - 1) * day) return;  // A weekly job would have run by now.

@@ -126,6 +126,7 @@ StorageCause backlog_cause(const CursorVerdict& verdict) {
   if (verdict.kind == model::CursorKind::kReplicator) return StorageCause::kReplication;
   if (is_unverified(verdict)) return StorageCause::kUnknown;  // It may have consumers.
   switch (counted_state(verdict)) {
+    case State::kSuspect:
     case State::kIdle:
     case State::kRewound:
       return StorageCause::kIdle;

@@ -32,7 +32,8 @@ ActionSize size_of(const results::Evaluation& evaluation, const results::Group& 
   ActionSize size{on_disk(group.pinned.pinned_bytes.value_or(group.worst.max_pinned_bytes.value_or(0)))};
   // If another action must follow, the backlog's own size says more than the little that this one frees.
   const bool needs_another_action = group.worst.kept_by_retention || (group.worst.tie && group.members.total() == 1);
-  if (group.frees_bytes && !needs_another_action) size.frees_bytes = on_disk(*group.frees_bytes);
+  const auto frees = group.topics == 0 ? group.worst.reclaimable_bytes.get() : group.frees_bytes;
+  if (frees && !needs_another_action) size.frees_bytes = on_disk(*frees);
   return size;
 }
 

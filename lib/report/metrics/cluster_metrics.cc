@@ -35,8 +35,8 @@ void select_cursors(MetricSource& source, CardinalityLimiter& limiter) {
   for (const auto& [name, topic] : topics) source.topics.emplace_back(topic, labels_of(name));
 }
 
-// Selects the subscription groups that get their own Prometheus series, preferring the largest. Suspects have
-// no reclaimable bytes yet, so pinned bytes count too.
+// Selects the subscription groups that get their own Prometheus series, preferring the largest. Idle groups have
+// no reclaimable bytes, so pinned bytes count too.
 void select_groups(MetricSource& source) {
   const results::Filter filter{.states = model::StateSet::where(model::is_consumerless), .detailed = true};
   std::vector<std::pair<results::GroupKey, results::PinnedTotals>> groups;

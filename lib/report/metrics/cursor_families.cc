@@ -32,8 +32,16 @@ void add_offloaded(Samples& out, const LabelSet& labels, std::int64_t bytes) {
   if (bytes > 0) out.add(labels, bytes);
 }
 
+void cursor_reclaimable(Samples& out, const MetricSource& source) {
+  for (const auto& [cursor, labels] : source.cursors) {
+    if (results::lacks_consumer(*cursor)) out.add(labels, cursor->reclaimable_bytes.get());
+  }
+}
+
 void cursor_offloaded(Samples& out, const MetricSource& source) {
-  for (const auto& [cursor, labels] : source.cursors) add_offloaded(out, labels, offloaded_of(*cursor).reclaimable);
+  for (const auto& [cursor, labels] : source.cursors) {
+    if (results::lacks_consumer(*cursor)) add_offloaded(out, labels, offloaded_of(*cursor).reclaimable);
+  }
 }
 
 void group_offloaded(Samples& out, const MetricSource& source) {
@@ -100,8 +108,7 @@ void group_subscriptions(Samples& out, const MetricSource& source) {
     if (!source.groups.contains(group)) group.second = {};
     const auto owner = subscription.owner.value_or("");
     if (owners.size() < kMaxOwners) owners.insert(owner);
-    const std::string_view state = subscription.suspect ? "suspect" : model::name_of(counted_state(subscription));
-    ++counts[{group, owners.contains(owner) ? owner : "", state}];
+    ++counts[{group, owners.contains(owner) ? owner : "", model::name_of(counted_state(subscription))}];
   });
   for (const auto& [key, count] : counts) {
     const auto& [group, owner, state] = key;
@@ -126,8 +133,9 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
      "Bytes stored after the cursor's mark-delete position. Other cursors may pin the same bytes.",
      per_cursor<&model::CursorVerdict::pinned_bytes>},
     {"tidemark_cursor_reclaimable_bytes",
-     "Bytes freed by deleting this cursor. Cursors that must be deleted together all report the same bytes.",
-     per_cursor<&model::CursorVerdict::reclaimable_bytes>},
+     "Bytes freed by deleting this abandoned, unused, suspect or idle subscription. Those that must be deleted "
+     "together all report the same bytes.",
+     cursor_reclaimable},
     {"tidemark_cursor_reclaimable_offloaded_bytes",
      "Part of tidemark_cursor_reclaimable_bytes that is in tiered storage. Absent if 0.", cursor_offloaded},
     {"tidemark_cursor_mark_delete_ledger_id", "Ledger ID of the cursor's mark-delete position.",
@@ -138,18 +146,21 @@ constexpr auto kCursorFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_cursor_individually_acknowledged_entries",
      "Acknowledged entries after the cursor's mark-delete position. Absent if the cursor has no acknowledgment hole.",
      acked_entries},
-    {"tidemark_topic_reclaimable_bytes", "Bytes freed by deleting all abandoned and unused subscriptions of the topic.",
+    {"tidemark_topic_reclaimable_bytes",
+     "Bytes that the default cleanup plan frees on the topic, counting one copy. A partition's value ignores the other "
+     "partitions.",
      topic_reclaimable},
     {"tidemark_group_pinned_bytes",
      "Lower bound on the bytes that the group's subscriptions without a consumer pin. Each topic counts once.",
      group_pinned},
     {"tidemark_group_reclaimable_bytes",
-     "Bytes freed by deleting the group's abandoned and unused subscriptions while other groups remain.",
+     "Bytes freed by deleting the group's subscriptions that the default cleanup plan lists, while other groups "
+     "remain.",
      group_reclaimable},
     {"tidemark_group_reclaimable_offloaded_bytes",
      "Part of tidemark_group_reclaimable_bytes that is in tiered storage. Absent if 0.", group_offloaded},
     {"tidemark_group_subscriptions",
-     "Abandoned, unused, suspect and other idle subscriptions, except those in tidemark_subscriptions_muted. A "
+     "Abandoned, unused, suspect and idle subscriptions, except those in tidemark_subscriptions_muted. A "
      "subscription on a partitioned topic counts once.",
      group_subscriptions},
 });

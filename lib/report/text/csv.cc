@@ -20,7 +20,7 @@ constexpr std::string_view kHeader =
     "topic_reclaimable_bytes,reclaimable_shared_with_count,hole_first_ledger_id,hole_first_entry_id,hole_entries,"
     "hole_holder,stale,summary,silence,silence_until_ms,pinned_bookie_bytes,pinned_offloaded_bytes,"
     "reclaimable_bookie_bytes,reclaimable_offloaded_bytes,topic_reclaimable_bookie_bytes,"
-    "topic_reclaimable_offloaded_bytes,protection,age_confirmed,backlog_age_seconds,suspect,measured_ms";
+    "topic_reclaimable_offloaded_bytes,protection,age_confirmed,backlog_age_seconds,measured_ms";
 
 // Appends comma-separated fields to a string. Use text() for untrusted values; raw() does not escape.
 class Row {
@@ -82,7 +82,7 @@ void write_row(std::string& out, TimeMs at, const model::CursorVerdict& cursor) 
   row.split(results::split_storage(cursor.reclaimable_bytes, offloaded.reclaimable));
   row.split(results::split_storage(cursor.topic_reclaimable_bytes, offloaded.topic_reclaimable));
   row.raw(descriptor_of(cursor.protection).name).raw(cursor.age.confirmed_since_ms ? "false" : "true");
-  row.seconds(cursor.backlog_age_ms).raw(cursor.suspect ? "true" : "false").number(cursor.measured_ms.get());
+  row.seconds(cursor.backlog_age_ms).number(cursor.measured_ms.get());
   out += kLineEnd;
 }
 

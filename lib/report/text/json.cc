@@ -98,7 +98,6 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   });
   json.member("age_confirmed", !cursor.age.confirmed_since_ms);
   json.member("backlog_age_seconds", seconds(cursor.backlog_age_ms));
-  json.member("suspect", cursor.suspect);
   json.member("evidence", model::name_of(cursor.age.evidence_kind));
   json.member("mark_delete", position_text(cursor.mark_delete));
   json.member("last_confirmed", position_text(cursor.last_confirmed));
@@ -247,7 +246,6 @@ void write_storage(JsonWriter& json, const results::Evaluation& evaluation) {
     json.member("unmeasured_topics", storage.unmeasured_topics);
     json.member("unmeasured_last_ledgers", storage.unmeasured_last_ledgers);
     json.member("reclaimable_bytes", evaluation.totals().pinned.reclaimable_bytes);
-    json.member("idle_reclaimable_bytes", evaluation.totals().pinned.idle_reclaimable_bytes);
     write_disk_use(json, storage.disks);
     write_shares(json, "namespaces", storage.namespaces);
     write_shares(json, "owners", storage.owners);

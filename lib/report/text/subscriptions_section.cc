@@ -62,7 +62,6 @@ bool frees_most(const results::Group& group) { return group.frees_bytes >= group
 TableRow short_row(const results::Group& group, TimeMs now) {
   const auto& worst = group.worst;
   TableRow row{state_text(worst), group.severity, {}, value_cells(group, now), {}};
-  if (row.head.ends_with(kSuspectMark)) row.head = "suspect";
   if (is_unverified(worst)) row.head = "unverified";
   row.names = {short_topic_name(results::topic_of(worst)), std::string(group.name())};
   if (group.topics > 1) row.names[0] = fmt::format("{} ({} topics)", model::namespace_of(worst.topic), group.topics);
@@ -86,7 +85,8 @@ std::vector<Priority> priorities_of(const std::vector<results::Group>& groups, s
   for (const auto& group : groups) {
     const bool is_new_warning =
         group.severity > model::Severity::kInfo && kinds.emplace(counted_state(group.worst), group.worst.kind).second;
-    const bool may_be_leak = group.listed + group.suspects > 0 || is_unverified(group.worst);
+    const bool may_be_leak =
+        group.listed > 0 || group.members[model::State::kSuspect] > 0 || is_unverified(group.worst);
     const bool is_among_largest = priorities.size() < (may_be_leak ? kLargest : 3);
     const bool is_essential = is_new_warning || is_among_largest || &group == &*pins_most;
     priorities.push_back(is_essential ? Priority::kAlways : Priority::kNormal);

@@ -27,7 +27,7 @@ UNLOADED = [PARKED, SETTLED, UNTOUCHED]
 ABANDONED = [(ORDERS, "left-behind"), (ORDERS, "holed"), (ORDERS, "never-connected"), (BATCHED, "left-behind"),
              (PARTS + "-partition-0", "left-behind"), (PARTS + "-partition-1", "left-behind")]  # on loaded topics
 ABANDONED_AFTER = 5  # seconds
-UNHEALTHY = {"abandoned", "idle", "unused", "stalled", "ack_hole"}
+UNHEALTHY = {"abandoned", "suspect", "idle", "unused", "stalled", "ack_hole"}
 
 
 class Workload:

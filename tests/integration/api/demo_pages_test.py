@@ -63,7 +63,7 @@ def test_disks_have_history_and_a_forecast(api):
 
 
 def test_subscriptions_agree_with_the_cursors(api):
-    states = "abandoned,idle,unused,rewound,delayed,unacked_blocked,ack_hole,stalled,lagging"
+    states = "abandoned,suspect,idle,unused,rewound,delayed,unacked_blocked,ack_hole,stalled,lagging"
     everything, with_findings, cursors = from_one_poll(api, lambda: (
         api.get("subscriptions", limit=1000), api.get("subscriptions", limit=1000, state=states), api.get("cursors", limit=10000)["cursors"]))
     expected = collections.Counter((re.sub(r"-partition-\d+$", "", cursor["topic"]), cursor["cursor"]) for cursor in cursors if cursor["kind"] != "reader")

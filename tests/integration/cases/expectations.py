@@ -6,7 +6,7 @@ import re
 from support.program import ROOT
 
 HERE = pathlib.Path(__file__).resolve().parent
-STATES = ("unknown", "rewound", "delayed", "abandoned", "idle", "unused", "ack_hole", "unacked_blocked", "stalled", "lagging", "ok")
+STATES = ("unknown", "rewound", "delayed", "abandoned", "suspect", "idle", "unused", "ack_hole", "unacked_blocked", "stalled", "lagging", "ok")
 KINDS = ("subscription", "replicator", "dedup", "compaction", "system", "reader")
 RULES = STATES + tuple(re.findall(r"### `(\w+)`", (ROOT / "docs" / "reference" / "rules.md").read_text()))
 # A misspelt value in absent_findings or absent_cursors would never match, so the expectation could not fail.

@@ -4,7 +4,8 @@ import time
 
 from integration.daemon.cleanup.plan_file import suspect
 from support.fake_broker import DAY, STARTED, Broker, Subscription, Topic, iso, topic_name, topic_path
-from support.program import FAST, options, run, scan, states
+from support.program import FAST, Daemon, options, run, scan, states
+from support.waiting import wait_until
 
 
 def explain(broker, subscription):
@@ -15,7 +16,7 @@ def test_a_new_suspect_is_a_warning_but_is_not_planned():
     with Broker([Topic("orders", suspect("gone", minutes=1))]) as broker:
         result = scan(broker.url)
         [cursor] = result.json()["cursors"]
-        assert (result.code, cursor["state"], cursor["suspect"], cursor["severity"]) == (1, "idle", True, "warning")
+        assert (result.code, cursor["state"], cursor["severity"]) == (1, "suspect", "warning")
         assert 38 * DAY - 2 <= cursor["backlog_age_seconds"] <= 38 * DAY + time.time() - STARTED + 2
         assert run("plan", broker.url, "--format", "json", *options(FAST)).json()["remove"] == []
         text = explain(broker, "gone")
@@ -58,3 +59,24 @@ def test_the_publish_time_is_requested_if_no_close_time_dates_the_backlog():
         assert states(scan(broker.url).json()) == {("orders", "job"): "ok"}
         broker.override(topic_path("orders", "stats"), query="getEarliestTimeInBacklog=true", body=json.dumps(dated))
         assert states(scan(broker.url).json()) == {("orders", "job"): "unacked_blocked"}
+
+
+def test_the_reclaimable_total_survives_the_loss_of_the_state():
+    with Broker([Topic("orders", Subscription("gone", backlog=120, idle_days=30))]) as broker:
+        with Daemon(broker.url) as daemon:
+            daemon.wait_states(gone="abandoned")
+            wait_until(lambda: daemon.total("tidemark_namespace_reclaimable_bytes") == 20000, "the reclaimable total")
+        broker.topics = [Topic("orders", suspect("gone", minutes=120))]  # A broker restart erases the timestamps.
+        with Daemon(broker.url) as daemon:
+            daemon.wait_states(gone="suspect")
+            wait_until(lambda: daemon.total("tidemark_namespace_reclaimable_bytes") == 20000, "the same total without the state")
+            [row] = json.loads(daemon.get("/api/v1/subscriptions?state=suspect")[1])["subscriptions"]
+            assert (row["plannable"], row["reclaimable_bytes"]) == (True, 20000)
+
+
+def test_a_plan_that_skips_a_subscription_gives_both_totals():
+    with Broker([Topic(name, suspect("gone", minutes=120)) for name in ("orders", "unread")]) as broker:
+        broker.override(topic_path("unread", "internal-info"), status=500)
+        assert scan(broker.url).json()["storage"]["reclaimable_bytes"] == 40000
+        notes = run("plan", broker.url, *options(FAST)).err
+        assert "The plan frees 20.0 kB of the reclaimable 40.0 kB, because it skips" in notes, notes

@@ -107,7 +107,9 @@ def row_of(cursors):
                sum(LEDGER_BYTES for cursor in cursors if cursor.backlog > Topic.SIZE))
 
 
-SUBSCRIPTIONS = {key: row_of(cursors) for key, cursors in by_subscription(CURSORS).items()}
+# A subscription that has a consumer on any partition shows nothing as reclaimable.
+SUBSCRIPTIONS = {key: row_of(cursors)._replace(reclaimable=None) if any(cursor.state == "ok" for cursor in cursors) else row_of(cursors)
+                 for key, cursors in by_subscription(CURSORS).items()}
 FINDINGS = {key: row for key, row in SUBSCRIPTIONS.items() if row.state != "ok"}
 # A group of one shows what removing only that subscription frees, and no size if it must stay.
 UNGROUPED = {key: row._replace(reclaimable=None if key[1] in KEPT else freed(by_subscription(CURSORS)[key]))
@@ -203,7 +205,7 @@ def test_storage(cluster, source):
     backlogs = {cause: pinned(cursor for cursor in slowest if cursor.state == state) for cause, state in causes.items()}
     assert {cause: storage["by_cause"][cause] for cause in causes} == backlogs
     assert storage["topic_bytes"] == sum(storage["by_cause"].values()) == 2 * LEDGER_BYTES * len(slowest)
-    assert pick(storage, "reclaimable_bytes", "idle_reclaimable_bytes") == (reclaimable(CURSORS), IDLE_BYTES)
+    assert storage["reclaimable_bytes"] == reclaimable(CURSORS)
     for shares in "namespaces", "owners", "largest_topics":
         assert sum((Counter(share["by_cause"]) for share in storage[shares]), Counter()) == +Counter(storage["by_cause"]), shares
     samples = cluster.daemon.samples() if source == "serve" else parse_metrics(cluster.run(source, "--format", "prometheus").out)
@@ -314,7 +316,7 @@ def test_api_subscription(cluster):
 
 def test_api_topic(cluster):
     for topic, cursors in group_by(INSPECTED, lambda cursor: cursor.topic).items():
-        expected = [(partition, pinned(part), reclaimable_on_partition(part)) for partition, part in by_partition(cursors).items()]
+        expected = [(partition, pinned(part), reclaimable(part)) for partition, part in by_partition(cursors).items()]
         fields = "topic", "pinned_bytes", "reclaimable_bytes"
         assert [pick(cluster.api("topic", topic=partition), *fields) for partition in by_partition(cursors)] == expected
         if len(expected) > 1:

@@ -25,16 +25,17 @@ def subscriptions(cursors, *states):
 
 
 def assert_headlines(view, cursors):
-    reclaimable = {cursor["topic"]: cursor["topic_reclaimable_bytes"] for cursor in cursors if cursor["state"] in ("abandoned", "unused")}
+    reclaimable = {cursor["topic"]: cursor["topic_reclaimable_bytes"] for cursor in cursors if cursor["state"] in ("abandoned", "suspect", "unused")}
     for dashboard in ("overview", "namespace"):
         assert view.value(f"{dashboard}/Reclaimable storage") == sum(reclaimable.values())
         assert view.value(f"{dashboard}/Abandoned subscriptions") == len(subscriptions(cursors, "abandoned"))
+        assert view.value(f"{dashboard}/Suspect subscriptions") == len(subscriptions(cursors, "suspect"))
 
 
 def assert_storage(view, storage):
     for dashboard in ("overview", "namespace"):
         assert view.values(f"{dashboard}/Topic data by cause") == {(cause,): size for cause, size in storage["by_cause"].items() if size}
-        assert view.value(f"{dashboard}/Idle subscriptions would free") == storage["idle_reclaimable_bytes"]
+        assert view.value(f"{dashboard}/Reclaimable storage") == storage["reclaimable_bytes"]
     assert view.value("overview/Unmeasured topics") == storage["unmeasured_topics"] + storage["unmeasured_last_ledgers"]
     for panel, shares in (("overview/Topic data by namespace", storage["namespaces"]), ("overview/Topic data by owner", storage["owners"])):
         sizes = {tuple(filter(None, [share["name"]])): {"Total": share["topic_bytes"], **share["by_cause"]} for share in shares}
@@ -82,7 +83,7 @@ def test_demo_fills_every_panel_and_matches_the_json_api(tmp_path):
                              [cursor for cursor in cursors if namespace_of(cursor) in names])
         assert view.values("namespace/Owners") == Counter(
             tuple(filter(None, (cursor["group"], namespace_of(cursor), cursor["owner"])))
-            for cursor in subscriptions(cursors, "abandoned", "unused") if not cursor["silence"] and cursor["protection"] != "replicated")
+            for cursor in subscriptions(cursors, "abandoned", "suspect", "unused") if not cursor["silence"] and cursor["protection"] != "replicated")
         findings = view.values("overview/Findings")
         assert sum(findings.values()) == sum(finding["severity"] != "info" for finding in report["findings"])
         assert ("sender", "shop/invitations", "delayed_outlives_ttl", "critical") in findings

@@ -289,7 +289,7 @@ SCENARIOS = {
         series("tidemark_bookie_up", with_gaps(0) + " 1x15 0x50", **BOOKIE), series("tidemark_bookie_state", "1x97 -1x50", **BOOKIE)]),
     "too many findings": ("TidemarkLimitReached", CLUSTER | {"rule": "lagging"}, [15, 71], [14, 105], [
         series("tidemark_findings_overflow", with_gaps(count), rule=rule, severity=severity) for rule, severity, count in
-        [("lagging", "warning", 9), ("stalled", "warning", 0), ("delayed", "info", 9), ("idle", "warning", 9), ("abandoned", "warning", 9)]]),
+        [("lagging", "warning", 9), ("stalled", "warning", 0), ("delayed", "info", 9), ("suspect", "warning", 9), ("abandoned", "warning", 9)]]),
     "history limit": ("TidemarkLimitReached", INSTANCE | {"kind": "cursors"}, [15, 71], [14, 100], [
         series("tidemark_history_untracked", with_gaps(7) + " 0x30", kind="cursors")]),
     "topic limit": ("TidemarkLimitReached", INSTANCE, [15, 71], [14, 105], [
@@ -360,7 +360,7 @@ def test_annotations_name_the_object_and_the_cost(tmp_path):
         series("tidemark_finding", "1x30", severity="warning", **disk),
     ], [
         notification("TidemarkSubscriptionAbandoned", GROUP, group_page, summary="143 abandoned subscriptions named pod-* in shop/eu.",
-                     description=f"{advice} The backlog pins 400 MB. Removing the confirmed subscriptions would free 315 MB.",
+                     description=f"{advice} The backlog pins 400 MB. The default cleanup plan would free 315 MB.",
                      largest_groups="pod-* in shop/eu (400 MB), small in shop/eu (2 kB)"),
         notification("TidemarkCursorFault", stalled, cursor_page, summary="Cursor billing on persistent://shop/eu/orders has a backlog but is not advancing.",
                      description="The topic retains every new message. Search the broker log for the topic.", pinned_storage="5.24 MB"),

@@ -7,7 +7,7 @@ import subprocess
 import pytest
 
 INTEGER, NUMBER, TEXT, BOOLEAN, NULL = "integer", "number", "text", "boolean", "null"
-STATES = {"unknown", "rewound", "delayed", "abandoned", "idle", "unused", "unacked_blocked", "ack_hole",
+STATES = {"unknown", "rewound", "delayed", "abandoned", "suspect", "idle", "unused", "unacked_blocked", "ack_hole",
           "stalled", "lagging", "ok"}
 KINDS = {"subscription", "replicator", "dedup", "compaction", "system", "reader"}
 LEVELS = {"cursor", "subscription", "topic", "namespace", "tenant", "bookie", "broker", "cluster"}
@@ -30,7 +30,7 @@ CURSOR = {
     "origin": (ORIGINS,), "group": (TEXT,), "owner": (TEXT, NULL), "silence": (SILENCE, NULL), "since_ms": (INTEGER, NULL),
     "created_ms": (INTEGER, NULL), "age_seconds": ({"low": (INTEGER, NUMBER, NULL), "high": (INTEGER, NUMBER, NULL)},),
     "protection": (PROTECTIONS, NULL), "age_confirmed": (BOOLEAN,),
-    "backlog_age_seconds": (INTEGER, NUMBER, NULL), "suspect": (BOOLEAN,), "measured_ms": (INTEGER, NULL), "last_consumer": (CONSUMER, NULL),
+    "backlog_age_seconds": (INTEGER, NUMBER, NULL), "measured_ms": (INTEGER, NULL), "last_consumer": (CONSUMER, NULL),
     "sizes_estimated": (BOOLEAN,),
     "evidence": ({"observed", "bounded"},), "mark_delete": (TEXT, NULL), "last_confirmed": (TEXT, NULL),
     "consumers": (INTEGER, NULL), "backlog_entries": (INTEGER, NULL), "pinned_entries": (INTEGER, NULL),
@@ -50,7 +50,7 @@ STORED = {"topic_bytes": (INTEGER,), "by_cause": ({cause: (INTEGER,) for cause i
 DISKS = {**{f"{part}_bytes": (INTEGER,) for part in ("capacity", "used", "topic", "remainder")},
          "deleted_bytes": (INTEGER, NULL), "unreferenced_bytes": (INTEGER, NULL), "deleted_is_estimate": (BOOLEAN,)}
 STORAGE = {**STORED, "unmeasured_topics": (INTEGER,), "unmeasured_last_ledgers": (INTEGER,), "reclaimable_bytes": (INTEGER, NULL),
-           "idle_reclaimable_bytes": (INTEGER,), "disks": (DISKS, NULL), "not_seen": ([TEXT],),
+           "disks": (DISKS, NULL), "not_seen": ([TEXT],),
            **{shares: ([{"name": (TEXT, NULL), **STORED}],) for shares in ("namespaces", "owners", "largest_topics")}}
 FINDINGS = {"at_ms": (INTEGER,), "actions": ([{}],), "cursors": ([CURSOR],), "findings": ([FINDING],), "removed": ([REMOVED],), "storage": (STORAGE,),
             "coverage": (COVERAGE,)}
@@ -130,7 +130,7 @@ def test_csv_matches_json(render):
             assert unescape(row[name]) == text(cursor[name]), (name, row[name], cursor[name])
         for name in ("kind", "state", "last_state", "state_since_ms", "severity", "drain", "origin", "since_ms", "created_ms", "evidence",
                      "consumers", "backlog_entries", "pinned_entries", "pinned_bytes", "reclaimable_bytes", "topic_reclaimable_bytes", "stale",
-                     "protection", "age_confirmed", "suspect", "measured_ms", *SPLIT_BYTES):
+                     "protection", "age_confirmed", "measured_ms", *SPLIT_BYTES):
             assert row[name] == text(cursor[name]), (name, row[name], cursor[name])
         for name in ("low", "high"):
             assert float(row[f"age_{name}_seconds"] or -1) == (-1 if cursor["age_seconds"][name] is None else cursor["age_seconds"][name]), row

@@ -134,7 +134,7 @@ def excessive_ages(report, true_activity, now):
     """Yields a message for each confirmed age that exceeds the true age. Activity counts once a topic inspection must have seen it."""
     for cursor in report["cursors"]:
         active_ms = true_activity.get((cursor["topic"], cursor["cursor"]))
-        if cursor["state"] not in ("abandoned", "idle", "unused") or None in (active_ms, cursor["since_ms"]):
+        if cursor["state"] not in ("abandoned", "suspect", "idle", "unused") or None in (active_ms, cursor["since_ms"]):
             continue
         confirmed_ms = cursor["evidence_facts"].get("confirmed_inactive_since_ms", cursor["since_ms"])
         if confirmed_ms + INTERVAL_MS < active_ms < now - MAX_INSPECTION_DELAY_MS:

@@ -165,7 +165,7 @@ TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
   CHECK(contains(plan_yaml(plan), "would free an unknown amount"));
 }
 
-TEST_CASE("only subscriptions confirmed as abandoned or unused are removed") {
+TEST_CASE("only abandoned, unused and dormant suspect subscriptions are removed") {
   Cluster cluster;
   cluster.options.include = {Protection::kMaybeReplicated};  // the topic has a replicator
   std::vector<model::CursorVerdict> cursors;
@@ -190,10 +190,14 @@ TEST_CASE("only subscriptions confirmed as abandoned or unused are removed") {
   was_abandoned.state = State::kUnknown;
   was_abandoned.last_state = State::kAbandoned;
   auto garbage = leftover(kTopic, "bad\xFF", 1);
-  for (const auto& candidate : {kept, stale, no_position, was_abandoned, garbage}) cursors.push_back(candidate);
+  auto reconnecting = leftover(kTopic, "reconnecting", 1);
+  reconnecting.state = State::kSuspect;
+  reconnecting.dormant = false;
+  for (const auto& candidate : {kept, stale, no_position, was_abandoned, garbage, reconnecting})
+    cursors.push_back(candidate);
   cluster.topic(kTopic, cursors);
   const auto plan = cluster.plan();
-  CHECK(names_of(plan) == std::vector<std::string>{"abandoned", "unused"});
+  CHECK(names_of(plan) == std::vector<std::string>{"abandoned", "suspect", "unused"});
   std::vector<std::string> left;
   for (const auto& candidate : plan.skipped) left.push_back(candidate.subscription);
   std::sort(left.begin(), left.end());
@@ -214,6 +218,7 @@ TEST_CASE("a glob selects an idle subscription, and the others keep their ledger
   auto& topic = cluster.topic(kTopic, {fast, leftover(kTopic, "slow", 1)});
   auto& slow = cluster.verdicts[1];
   slow.state = State::kIdle;
+  slow.dormant = false;
   cluster.options.globs = {"s*"};
   cluster.snapshot.at_ms = report_samples::kNow;
   REQUIRE(names_of(cluster.plan()) == Names{"slow"});

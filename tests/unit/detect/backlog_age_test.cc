@@ -84,23 +84,42 @@ TEST_CASE("a partitioned subscription has the age of its oldest backlog") {
   CHECK(merged->backlog_age_ms == 20 * kDay);
 }
 
-TEST_CASE("an idle subscription with an old backlog is a suspect after a restart") {
+TEST_CASE("a subscription with an old backlog is a suspect after a restart") {
   Restarted bench;
   const auto evaluation = bench.poll(kStart);
   const auto& verdict = evaluation.cursors.at(0);
-  CHECK(verdict.state == State::kIdle);
-  CHECK(verdict.suspect);
-  CHECK(!is_removable(verdict));
-  const auto finding = findings_of(evaluation, "idle").at(0);
+  CHECK(verdict.state == State::kSuspect);
+  CHECK(!is_plannable(verdict));
+  CHECK(evaluation.totals().pinned.reclaimable_bytes == 0);
+  CHECK(evaluation.storage.stored[results::StorageCause::kIdle] == 2300);
+  const auto finding = findings_of(evaluation, "suspect").at(0);
   CHECK(finding.severity == Severity::kWarning);
   CHECK(finding.summary.starts_with("Suspect: the backlog is at least 20d old"));
 
   const auto during_outage = bench.poll_without_data(kStart + 5 * kMinute).cursors.at(0);
   CHECK(during_outage.state == State::kUnknown);
-  CHECK(during_outage.suspect);
+  CHECK(during_outage.last_state == State::kSuspect);
 }
 
-TEST_CASE("recent use, a young backlog or a silence rules out a suspect") {
+TEST_CASE("a dormant suspect is reclaimable without history, and stays so during an outage") {
+  Restarted bench;
+  bench.cursor().ledger_switched_ms = kStart - 2 * kHour;
+  const auto evaluation = bench.poll(kStart);
+  CHECK(evaluation.cursors.at(0).state == State::kSuspect);
+  CHECK(evaluation.totals().pinned.reclaimable_bytes == 2000);
+  CHECK(bench.poll_without_data(kStart + 5 * kMinute).totals().pinned.reclaimable_bytes == 2000);
+}
+
+TEST_CASE("a silenced suspect keeps its state, but is no warning and not reclaimable") {
+  Restarted bench;
+  bench.cursor().ledger_switched_ms = kStart - 2 * kHour;
+  bench.cursor().properties["tidemark.keep"] = "audit";
+  const auto evaluation = bench.poll(kStart);
+  CHECK(findings_of(evaluation, "suspect").at(0).severity == Severity::kInfo);
+  CHECK(evaluation.totals().pinned.reclaimable_bytes == 0);
+}
+
+TEST_CASE("recent use or a young backlog rules out a suspect") {
   Restarted bench;
   auto& cursor = bench.cursor();
   SECTION("the backlog is young") { cursor.mark_delete = model::Position{102, 0}; }
@@ -116,10 +135,8 @@ TEST_CASE("recent use, a young backlog or a silence rules out a suspect") {
     bench.poll(kStart - 2 * kMinute);
     cursor.consumers = 0;
   }
-  SECTION("silenced") { cursor.properties["tidemark.keep"] = "audit"; }
   const auto verdict = bench.verdict();
   CHECK(verdict.state == State::kIdle);
-  CHECK(!verdict.suspect);
   CHECK(verdict.severity == Severity::kInfo);
 }
 

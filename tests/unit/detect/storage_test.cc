@@ -111,7 +111,7 @@ TEST_CASE("an unloaded topic counts without its last ledger") {
     CHECK(causes_of(evaluation) == Causes{{"idle", 1500}, {"partial_ledger", 500}});
     CHECK(evaluation.storage.unmeasured_last_ledgers == 1);
     CHECK(mentions(evaluation.storage, "The last ledger of 1 topic"));
-    CHECK(evaluation.totals().pinned.idle_reclaimable_bytes == 2000);
+    CHECK(evaluation.cursors.at(0).reclaimable_bytes == 2000);
   }
   SECTION("a crash left the position unknown") {
     cursor.position_is_lower_bound = true;
@@ -151,16 +151,6 @@ TEST_CASE("only the largest topics are ranked") {
   const auto& topics = evaluation.storage.largest_topics;
   REQUIRE(topics.size() == 20);
   CHECK((topics.front().stored.total() == 1029 && topics.back().stored.total() == 1010));
-}
-
-TEST_CASE("an idle subscription frees nothing if it is in use on another partition") {
-  Bench bench;
-  bench.add("a", {101, -1});
-  bench.add("b", {102, -1});
-  CHECK(bench.poll_partitions(kStart, 2).totals().pinned.idle_reclaimable_bytes == 2 * 2000);
-  const auto evaluation =
-      bench.poll_partitions(kStart + kMinute, 2, [](int i, auto& view) { view.cursors[1].consumers = i; });
-  CHECK(evaluation.totals().pinned.idle_reclaimable_bytes == 2 * 1000);
 }
 
 TEST_CASE("used disk space is topic data times the write quorum, deleted data and a remainder") {

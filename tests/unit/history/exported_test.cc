@@ -332,12 +332,13 @@ TEST_CASE("new cursors without consumers or exports are counted once") {
 TEST_CASE("an exported abandoned state is adopted before the position is read") {
   auto seen = idle_cursor();
   seen.cursor.mark_delete.reset();
-  const auto state = GENERATE(model::State::kAbandoned, model::State::kIdle, model::State::kUnknown);
+  const auto state =
+      GENERATE(model::State::kAbandoned, model::State::kSuspect, model::State::kIdle, model::State::kUnknown);
   history::History history;
   history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay, state, kStart - 12 * kDay}}, kStart));
   testing::observe_poll(history, snapshot_of(seen, kStart));
   auto known = *testing::find_cursor(history, seen.topic.name, "sub");
-  CHECK(known.verdict.is_known() == (state == model::State::kAbandoned));
+  CHECK(known.verdict.is_known() == (state == model::State::kAbandoned || state == model::State::kSuspect));
   if (known.verdict.is_known()) {
     CHECK(known.verdict.state == state);
     CHECK(known.verdict.severity == model::Severity::kWarning);

@@ -80,7 +80,8 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("finding", finding, 1);
     add("cursor_backlog_entries", labels, 42);
     add("cursor_pinned_bytes", labels, static_cast<double>(*verdict.pinned_bytes));
-    add("cursor_reclaimable_bytes", labels, static_cast<double>(*verdict.reclaimable_bytes));
+    if (is_consumerless(state))
+      add("cursor_reclaimable_bytes", labels, static_cast<double>(*verdict.reclaimable_bytes));
     add("cursor_mark_delete_ledger_id", labels, 101);
     add("cursor_mark_delete_entry_id", labels, -1);
     if (verdict.hole) add("cursor_individually_acknowledged_entries", labels, 90);
@@ -132,7 +133,6 @@ class ExpectedMetrics final : public prometheus::Collectable {
     add("owner_storage_bytes", {{"cause", "unknown"}}, 5000);
     for (const auto& [ns, unmeasured] : {std::pair{orders, 2}, {jobs, 2}, {quiet, 1}}) {
       add("namespace_unmeasured_topics", ns, unmeasured);
-      add("namespace_idle_reclaimable_bytes", ns, 0);
     }
     for (const auto& [part, bytes] : {std::pair{"topics", 10000}, {"deleted", 4000}, {"remainder", 1000}})
       add("disk_used_bytes", {{"part", part}}, bytes);
@@ -255,6 +255,7 @@ TEST_CASE("the sample cluster has exactly the expected series") {
 TEST_CASE("the last activity is not exported while inactivity is only assumed") {
   auto cursor = report_samples::cursor("persistent://acme/orders/a", "left", model::State::kUnknown);
   cursor.last_state = model::State::kAbandoned;
+  cursor.dormant = true;
   cursor.inactivity.confirmed_since_ms = kNow - 20 * kDay;
   cursor.assumes_inactivity = GENERATE(false, true);
   const MetricsText metrics(rendered(report_samples::snapshot(), report_samples::evaluation_of({cursor})));

@@ -51,7 +51,7 @@ TEST_CASE("the JSON for an empty cluster has all top-level fields") {
       R"("lagging":0,"replication":0,"retention":0,"open_ledger":0,"partial_ledger":0,"awaiting_trim":0,)"
       R"("compacted":0,"unknown":0},)"
       R"("estimated_bytes":0,"unmeasured_topics":0,"unmeasured_last_ledgers":0,"reclaimable_bytes":null,)"
-      R"("idle_reclaimable_bytes":0,"disks":null,"namespaces":[],"owners":[],"largest_topics":[],"not_seen":[]},)"
+      R"("disks":null,"namespaces":[],"owners":[],"largest_topics":[],"not_seen":[]},)"
       R"("coverage":{"listed":0,"evaluated":0,"unknown":0,"unattributed_ledgers":null,"by_namespace":{}}})");
 }
 

@@ -120,8 +120,7 @@ TEST_CASE("no line is wider than the terminal") {
 
 TEST_CASE("at 80 columns a row keeps its size, its topic and its backlog age") {
   const std::string topic = "logistics/warehouse-europe/shipment-status-updates";
-  auto cursor = report_samples::cursor("persistent://" + topic, "billing", State::kIdle);
-  cursor.suspect = true;
+  auto cursor = report_samples::cursor("persistent://" + topic, "billing", State::kSuspect);
   cursor.freed_if_kept_bytes = cursor.freed_by_all_bytes = 0;
   cursor.backlog_age_ms = 30 * report_samples::kDay;
   cursor.measured_ms = report_samples::kNow - 17 * 60'000;

@@ -113,6 +113,26 @@ TEST_CASE("a group counts each subscription and each topic once") {
   CHECK(owned.pinned.reclaimable_bytes == 10 + 1000);
 }
 
+TEST_CASE("a subscription with a consumer has nothing reclaimable") {
+  auto cursor = verdict("x", "s", GENERATE(State::kOk, State::kLagging, State::kAckHole, State::kStalled));
+  cursor.reclaimable_bytes = 900;
+  CHECK(!results::group_of_one(cursor, kNow).frees_bytes);
+  cursor.state = State::kIdle;
+  cursor.connection = model::Connection::kIdle;
+  CHECK(results::group_of_one(cursor, kNow).frees_bytes == 900);
+}
+
+TEST_CASE("the reclaimable total counts a subscription on all partitions or on none") {
+  auto old = leftover("s", "s", 0, "p-partition-0");
+  old.state = GENERATE(State::kAbandoned, State::kSuspect);
+  old.topic_reclaimable_bytes = 1000;
+  auto other = leftover("s", "s", 0, "p-partition-1");
+  other.state = GENERATE(State::kSuspect, State::kIdle);
+  other.dormant = GENERATE(true, false);
+  other.topic_reclaimable_bytes = is_plannable(other) ? 1000 : 0;
+  CHECK(build({old, other}, every_storage()).totals().pinned.reclaimable_bytes == (other.dormant ? 2000 : 0));
+}
+
 TEST_CASE("a group names only its largest topics") {
   std::vector<CursorVerdict> cursors;
   for (const int size : {3, 7, 1, 5, 2, 6, 4})

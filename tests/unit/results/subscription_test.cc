@@ -61,19 +61,19 @@ TEST_CASE("a subscription is silenced or protected if any partition is") {
   auto kept = verdict("x-partition-0", "s");
   auto other = verdict("x-partition-1", "s");
   other.pinned_bytes = GENERATE(1, 9000);
-  CHECK(is_removable(merge({kept, other})));
+  CHECK(is_plannable(merge({kept, other})));
   SECTION("silenced") { kept.silence = model::Silence{"kept", {}}; }
   SECTION("protected") { kept.protection = model::Protection::kReader; }
   for (const auto& merged : {merge({kept, other}), merge({other, kept})}) {
     CHECK((merged.silence.has_value() == kept.silence.has_value() && merged.protection == kept.protection));
-    CHECK_FALSE(is_removable(merged));
+    CHECK_FALSE(is_plannable(merged));
   }
 }
 
-TEST_CASE("a subscription that is in use on one partition is not removable") {
+TEST_CASE("a subscription that is in use on one partition is not plannable") {
   const auto gone = verdict("x-partition-0", "s");
-  CHECK(is_removable(merge({gone, verdict("x-partition-1", "s", State::kUnused)})));
-  CHECK_FALSE(is_removable(merge({gone, verdict("x-partition-1", "s", State::kOk)})));
+  CHECK(is_plannable(merge({gone, verdict("x-partition-1", "s", State::kUnused)})));
+  CHECK_FALSE(is_plannable(merge({gone, verdict("x-partition-1", "s", State::kOk)})));
 }
 
 TEST_CASE("sums are lower bounds if an unhealthy partition has no size") {

@@ -33,7 +33,7 @@ bool has_only_leftovers(const TopicContext& c) {
     if (cursor.kind == CursorKind::kReplicator || cursor.kind == CursorKind::kSystem) return false;
     if (cursor.kind != CursorKind::kSubscription) continue;
     const auto& verdict = c.verdicts[i];
-    if (!is_removable(verdict) || !is_leftover(verdict.state)) return false;
+    if (!is_plannable(verdict) || !is_leftover(verdict.state)) return false;
     kept = true;
   }
   return kept;

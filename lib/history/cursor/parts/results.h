@@ -15,10 +15,10 @@
 
 namespace tidemark::history {
 
-// Bytes that deleting an abandoned or unused subscription is expected to free, as of its last evaluation.
+// Bytes that deleting an abandoned, unused or suspect subscription is expected to free, as of its last evaluation.
 struct Leftover {
   std::optional<std::int64_t> reclaimable_bytes;  // bytes freed by deleting only this subscription
-  // Bytes freed by deleting all abandoned and unused subscriptions of the topic.
+  // See model::CursorVerdict.
   std::optional<std::int64_t> topic_reclaimable_bytes;
   // Bytes freed by deleting only the cursors that are further behind than this subscription.
   std::optional<std::int64_t> ahead_bytes;
@@ -59,6 +59,7 @@ struct LastVerdict {
   OptionalTime state_since_ms;
   model::Severity severity = model::Severity::kInfo;
   model::Drain drain = model::Drain::kNone;
+  bool dormant = false;  // see model::CursorVerdict
   // These two apply after a restart, until the topic stats are read.
   std::optional<SubscriptionAnnotations> annotations;
   model::Protection protection = model::Protection::kNone;
@@ -74,6 +75,7 @@ struct LastVerdict {
     archive.time(state_since_ms);
     archive.enumeration(severity, model::Severity::kCritical);
     archive.enumeration(drain, model::Drain::kEviction);
+    archive.flag(dormant);
     archive.part(annotations);
     archive.enumeration(protection, model::Protection::kMaybeReplicated);
     archive.list(findings, [](Archive& nested, LastFinding& item, const auto& /*before*/) { item.fields(nested); });

@@ -111,7 +111,7 @@ def test_plan_says_which_members_are_suspects(cleanup, broker):
 @pytest.mark.parametrize("minutes, abandoned_after, is_listed", [(55, "8d", False), (61, "8d", True), (25, "30m", False), (31, "30m", True)])
 def test_suspect_is_omitted_while_its_consumer_may_be_reconnecting(cleanup, minutes, abandoned_after, is_listed):
     plan = cleanup.plan(Topic("orders", suspect("old", minutes)), arguments=["--abandoned-after", abandoned_after])
-    assert (listed(plan), "Not listed: 1 idle subscription" in cleanup.summary) == (["old"] * is_listed, not is_listed)
+    assert (listed(plan), "Not listed: 1 suspect subscription" in cleanup.summary) == (["old"] * is_listed, not is_listed)
 
 
 @pytest.mark.parametrize("minutes, consumers, is_listed", [(120, 0, True), (5, 0, False), (120, 1, False)], ids=["dormant", "just loaded", "connected"])
