@@ -124,8 +124,6 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
     : pool_(pool),
       serving_(options.serving),
       address_(connection.seed.authority()),
-      url_(connection.seed.url()),
-      bookies_(cluster.bookies),
       invocation_(options.invocation),
       thresholds_(thresholds_of(settings)),
       history_options_(history_options_of(settings)),
@@ -223,8 +221,6 @@ void ClusterMonitor::evaluate(PollResult& result) {
       detect::evaluate(*result.snapshot, inventory_.topics(), history_, patterns_, thresholds_, options));
   if (serving_) {
     auto details = std::make_shared<PollDetails>(*details_, result, history_, inventory_.state());
-    details->url = url_;
-    details->bookies = bookies_;
     details->invocation = invocation_;
     result.details = details_ = std::move(details);
   }

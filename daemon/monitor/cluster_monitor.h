@@ -147,8 +147,6 @@ class ClusterMonitor {
   boost::asio::thread_pool& pool_;
   bool serving_;
   std::string address_;
-  std::string url_;
-  settings::Bookies bookies_;
   report::Invocation invocation_;
   detect::Thresholds thresholds_;
   history::HistoryOptions history_options_;

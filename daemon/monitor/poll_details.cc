@@ -7,7 +7,6 @@
 #include "detect/forecast/disk_history.h"
 #include "detect/forecast/disks.h"
 #include "detect/rules/rule_state.h"
-#include "model/names.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -31,17 +30,6 @@ std::vector<RecentError> with_errors_of(const PollResult& result, std::vector<Re
   return errors;
 }
 
-std::set<std::string> unread_among(const results::Evaluation& evaluation, const inventory::ClusterState& state) {
-  auto unread = state.list_check.uncounted(state.now);
-  std::ranges::sort(unread);
-  std::set<std::string> found;
-  for (const auto& topic : evaluation.detailed_topics()) {
-    const auto parent = model::without_partition(topic->name);
-    if (std::binary_search(unread.begin(), unread.end(), parent)) found.emplace(parent);
-  }
-  return found;
-}
-
 }  // namespace
 
 PollDetails::PollDetails(const PollDetails& previous, const PollResult& result, const history::History& history,
@@ -49,8 +37,7 @@ PollDetails::PollDetails(const PollDetails& previous, const PollResult& result, 
     : cursors(previous.cursors, *result.evaluation, history),
       errors(with_errors_of(result, previous.errors)),
       access_description(describe_access(state)),
-      not_visible(access_limits(state)),
-      unread_partitioned_topics(unread_among(*result.evaluation, state)) {
+      not_visible(access_limits(state)) {
   series[detect::kPublished] = detect::points_in(history.series(), detect::kPublished);
   // A chart of disk usage must end at the current usage, where the forecast starts.
   const auto copy = [&](const std::string& name) {

@@ -2,7 +2,6 @@
 
 #include <functional>
 #include <map>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -12,7 +11,6 @@
 #include "history/history.h"
 #include "inventory/cluster_state.h"
 #include "report/actions/command.h"
-#include "settings/settings.h"
 
 namespace tidemark::daemon {
 
@@ -40,11 +38,7 @@ struct PollDetails {
   std::vector<RecentError> errors;  // the most recent first
   std::string access_description;
   std::vector<std::string> not_visible;  // see access_limits()
-  std::string url;                       // the cluster's web service URL, without credentials
-  settings::Bookies bookies;
-  report::Invocation invocation;  // how the commands in the web UI reach the cluster
-  // The partitioned topics with a finding whose metadata has not been requested in the last day.
-  std::set<std::string> unread_partitioned_topics;
+  report::Invocation invocation;         // how the commands in the web UI reach the cluster
 };
 
 }  // namespace tidemark::daemon

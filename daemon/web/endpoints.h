@@ -33,7 +33,6 @@ http::ServerResponse search_findings(const PollResult& poll, Query& query);
 http::ServerResponse get_findings(const PollResult& poll, Query& query);
 http::ServerResponse get_cursors(const PollResult& poll, Query& query);
 http::ServerResponse get_what_if(const PollResult& poll, Query& query);
-http::ServerResponse get_plan(const PollResult& poll, Query& query);
 // `pending` names the clusters whose first poll has not ended.
 http::ServerResponse get_status(std::span<const PublishedCluster> clusters, const std::vector<std::string>& pending,
                                 TimeMs now);

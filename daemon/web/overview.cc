@@ -84,6 +84,7 @@ http::ServerResponse get_overview(const PollResult& poll, Query& query) {
     json.values("answer", report::answer_lines(*poll.snapshot, evaluation));
     report::write_actions(json, ranked_actions(situation_of(poll)));
     write_totals(json, evaluation.totals());
+    json.member("plan_command", report::Command("tidemark plan" + poll.details->invocation.arguments("plan")).text());
     json.member("pinned_complete", evaluation.totals().pinned.pinned_complete);
     json.member("reclaimable_offloaded_bytes", evaluation.totals().pinned.offloaded.reclaimable);
     write_namespaces(json, evaluation);

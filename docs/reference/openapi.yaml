@@ -7,7 +7,7 @@ info:
 
     Every listed property is always present, unless it has `x-optional`. An unknown value is `null`.
     Names that end in `_ms` are Unix milliseconds. Sizes count one copy of the data, except those of bookie disks.
-    An empty text or list in the query counts as absent, except in the filters of a plan.
+    An empty text or list in the query counts as absent.
     Ratios range from 0 to 1. Names come from the cluster and may contain any character, so escape them for display.
 
 paths:
@@ -72,6 +72,7 @@ paths:
                 actions: []
                 pinned_bytes: 912000000000
                 pinned_complete: true
+                plan_command: tidemark plan http://broker:8080
                 reclaimable_bytes: 640000000000
                 reclaimable_offloaded_bytes: 0
                 subscriptions: {abandoned: 41, idle: 7, ok: 230}
@@ -207,102 +208,6 @@ paths:
                     reclaimable_bytes: 32000000000
         "400": {$ref: "#/components/responses/BadRequest"}
         "404": {$ref: "#/components/responses/NotFound"}
-        "503": {$ref: "#/components/responses/Unavailable"}
-
-  /api/v1/plan:
-    get:
-      summary: A cleanup plan for the abandoned, unused and suspect subscriptions that match all parameters.
-      description: |
-        The plan can cover up to 5,000 subscriptions, counting each partition. It contains the cluster's URL, but no
-        credentials. See `docs/cleanup.md` for the formats and the protections. The plan skips unloaded topics.
-        It approves nothing, and records no configuration or state path.
-        The filters are those of `/api/v1/subscriptions`, but an empty value gets a 400 response.
-      parameters:
-        - $ref: "#/components/parameters/cluster"
-        - {name: search, in: query, schema: {type: string, minLength: 1}}
-        - {name: state, in: query, explode: false, schema: {type: array, minItems: 1, items: {$ref: "#/components/schemas/State"}}}
-        - {name: namespace, in: query, schema: {type: string, pattern: "^[^/]+(/[^/]+){1,2}$"}, example: shop/orders}
-        - {name: topic, in: query, schema: {$ref: "#/components/schemas/TopicName"}, example: "persistent://shop/orders/created"}
-        - {name: owner, in: query, schema: {type: string, minLength: 1}}
-        - {name: group, in: query, schema: {type: string, minLength: 1}}
-        - name: select
-          in: query
-          description: |
-            A topic, a line feed (`%0A`) and a subscription name. Repeat the parameter for each subscription. The whole
-            request header must fit in 16 KiB.
-          schema: &pairs {type: array, items: {type: string, pattern: "\\n"}}
-        - name: select_group
-          in: query
-          description: A namespace, a line feed and a name group. It adds to `select` and can be repeated.
-          schema: *pairs
-        - name: include
-          in: query
-          description: Also list these protected kinds for approval, as `tidemark plan --include` does.
-          explode: false
-          schema: {type: array, items: {enum: [dead-letter, replicated]}}
-        - name: format
-          in: query
-          description: |
-            `tidemark-cleanup` reads `yaml`. `yaml` and `markdown` are sent as attachments. `bundle` returns the other
-            three formats of the same plan in one JSON object; separate requests can be answered from different polls.
-          schema: {enum: [yaml, json, markdown, bundle], default: yaml}
-      responses:
-        "200":
-          description: The plan.
-          content:
-            application/yaml: {schema: {type: object, description: The plan file that `docs/cleanup.md` describes.}}
-            text/markdown: {schema: {type: string}}
-            application/json:
-              schema:
-                anyOf:
-                  - $ref: "#/components/schemas/Plan"
-                  - description: The response to `format=bundle`.
-                    type: object
-                    properties: {json: {$ref: "#/components/schemas/Plan"}, yaml: {type: string}, markdown: {type: string}}
-              example:
-                summary: [The plan lists 1 subscription in 1 group. Approving all would free 8.0 GB.]
-                frees_bytes: 8000000000
-                groups:
-                  - group: checkout-7d9f8b6c5d-x2k4q
-                    namespace: shop/orders
-                    subscriptions: 1
-                    idle_not_listed: 0
-                    connected: 3
-                    evidence: 1 abandoned on 1 topic.
-                    frees_bytes: 8000000000
-                    overlap: null
-                    owner: team-checkout
-                    risks: []
-                    warnings: []
-                    prevention: Use one shared subscription name.
-                remove:
-                  - topic: persistent://shop/orders/created-partition-0
-                    subscription: checkout-7d9f8b6c5d-x2k4q
-                    approved: false
-                    no_consumer_since_ms: 1766016000000
-                    state: abandoned
-                    owner: team-checkout
-                    last_consumer: null
-                    group: checkout-*
-                    mark_delete: "1041:77"
-                    pinned_bytes: 175000000000
-                    backlog_age_seconds: 1209000
-                    frees_bytes: 8000000000
-                    frees_bookie_bytes: 8000000000
-                    frees_offloaded_bytes: 0
-                    retention: null
-                    last_subscription: false
-                    topic_deleted: false
-                    reason: Inactive for 14d, and no consumer is connected. Pins 175.0 GB.
-                    risks: []
-                    warnings: []
-                skipped:
-                  - topic: persistent://shop/orders/created-DLQ
-                    subscription: hold
-                    reason: "protected: the subscription keeps the failed messages of a dead-letter or retry topic; to remove it, plan with --include dead-letter"
-        "400": {$ref: "#/components/responses/BadRequest"}
-        "404": {$ref: "#/components/responses/NotFound"}
-        "409": {$ref: "#/components/responses/Conflict"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
   /api/v1/topic:
@@ -636,7 +541,6 @@ components:
           schema: {type: object, properties: {error: {type: string}}}
           example: {error: "limit must be an integer from 0 to 1000"}
     NotFound: {description: "The cluster, topic or subscription is not monitored, or the rule does not exist.", content: *error}
-    Conflict: {description: "The daemon runs in a sidecar mode, so it does not see every partition.", content: *error}
     Unavailable: {description: "The cluster's first poll has not ended yet, or too many requests are in progress.", content: *error}
 
   schemas:
@@ -742,6 +646,7 @@ components:
         answer: {type: array, items: {type: string}, description: The opening lines of `tidemark scan`.}
         actions: {$ref: "#/components/schemas/Actions"}
         pinned_bytes: *integer
+        plan_command: {type: string, description: The shell command that prints the default cleanup plan.}
         pinned_complete: {type: boolean, description: False if `pinned_bytes` is a lower bound.}
         reclaimable_bytes: *integer
         reclaimable_offloaded_bytes: {type: integer}
@@ -995,7 +900,7 @@ components:
               kind: {$ref: "#/components/schemas/Kind"}
               state: {$ref: "#/components/schemas/State"}
               severity: {$ref: "#/components/schemas/Severity"}
-              plannable: {type: boolean, description: "As in `Subscription`, but for this partition alone."}
+              plannable: {type: boolean, description: As in `Subscription`.}
               silenced: *text
               protected: *text
               owner: *text
@@ -1010,63 +915,6 @@ components:
           properties:
             partition: {$ref: "#/components/schemas/Freed"}
             all_partitions: {$ref: "#/components/schemas/Freed"}
-
-    Plan:
-      description: The arrays `remove` and `skipped` have one entry per partition.
-      type: object
-      properties:
-        summary: {type: array, items: {type: string}, description: Sentences on the freed storage and the fullest disk.}
-        frees_bytes: {type: integer, description: The storage that removing all groups frees. An unknown size counts as 0.}
-        groups:
-          description: Largest first.
-          type: array
-          items:
-            type: object
-            properties:
-              group: {type: string, description: "The name pattern, or the name of the only member."}
-              namespace: {type: string}
-              subscriptions: {type: integer}
-              idle_not_listed: {type: integer, description: Idle members that are not in the plan.}
-              connected: {type: integer, description: Subscriptions with the same name pattern that have a consumer.}
-              evidence: {type: string}
-              frees_bytes: {type: [integer, "null"], description: The storage that removing only this group frees.}
-              overlap: {type: [string, "null"], description: A sentence on the groups that pin the same ledgers.}
-              owner: *text
-              risks: {type: array, items: {type: string}}
-              warnings: {type: array, items: {type: string}}
-              prevention: {type: string}
-        remove:
-          type: array
-          items:
-            type: object
-            properties:
-              topic: {type: string}
-              subscription: {type: string}
-              approved: {type: boolean, description: Always false.}
-              no_consumer_since_ms: {type: integer, description: It is proven that no consumer was connected after this time.}
-              state: {$ref: "#/components/schemas/State"}
-              owner: *text
-              last_consumer: {$ref: "#/components/schemas/LastConsumer"}
-              group: {type: string}
-              mark_delete: *position
-              pinned_bytes: *integer
-              backlog_age_seconds: *integer
-              frees_bytes: *integer
-              frees_bookie_bytes: *integer
-              frees_offloaded_bytes: *integer
-              retention: *text
-              last_subscription: {type: boolean}
-              topic_deleted: {type: [boolean, "null"]}
-              reason: {type: string}
-              risks: {type: array, items: {type: string}, description: Why the subscription may still be needed. The same on all partitions.}
-              warnings: {type: array, items: {type: string}, description: The same on all partitions of a subscription.}
-        skipped:
-          description: |
-            The subscriptions that are protected, silenced or cannot be checked. It also has one entry for each `select` and
-            `select_group` that matches no abandoned, unused or suspect subscription. For a group, `topic` is the namespace and
-            `subscription` is the group.
-          type: array
-          items: {type: object, properties: {topic: {type: string}, subscription: {type: string}, reason: {type: string}}}
 
     Facts: {type: object, additionalProperties: {type: [string, number, boolean, "null"]}}
     Protection:

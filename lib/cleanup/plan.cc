@@ -120,9 +120,6 @@ class Planner {
       return detect::glob_matches(glob, subscription.cursor, subscription.group);
     };
     if (subscription.kind != model::CursorKind::kSubscription) return false;
-    if (options_.selection)
-      return options_.selection->contains(
-          {std::string(results::topic_of(subscription)), std::string(subscription.cursor)});
     return options_.globs.empty() ? is_plan_candidate(subscription) : std::ranges::any_of(options_.globs, matches);
   }
 
@@ -384,7 +381,7 @@ Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evalu
   Planner(snapshot, evaluation, options).fill(plan);
   plan.compaction = ClusterCompaction(snapshot.bookies, plan.frees().disk_bytes);
   for (const auto& finding : evaluation.findings) {
-    if (finding.rule == "stale_topic_metadata" && !options.selection)
+    if (finding.rule == "stale_topic_metadata")
       plan.notes.push_back("Stale topic metadata, not fixed by this plan: " + finding.subject + ": " + finding.summary);
   }
   return plan;

@@ -176,8 +176,6 @@ struct PlanOptions {
   std::vector<std::string> globs;
   Duration abandoned_after = settings::Detect{}.abandoned_after;
   std::int64_t min_bytes = 0;  // see group_removals()
-  // If set, the plan covers only these subscriptions, each as a topic without "-partition-N" and a name.
-  std::optional<std::set<std::pair<std::string, std::string>>> selection;
   TopicLookups lookups;
   // For each partition or topic, the newest sampled message that is delayed and not yet due.
   std::map<std::string, model::Position, std::less<>> last_delayed;

@@ -432,19 +432,12 @@ def test_ttl_and_a_reload_do_not_hide_a_consumer(namespace, admin, clients):
         admin.call("POST", f"{path_of_subscription(topic, 'billing')}/expireMessages", {"ledgerId": ledger, "entryId": entry + entries})
         wait_until(lambda: position() != before, f"messages expire on {topic}")
 
-    with monitor.daemon(admin.url, f"{SHORT}s", "1s", {"poll.topic_requests_per_second": 100}) as daemon:
-        def downloaded_plan(complete):
-            def download():
-                namespace.file.write_text(daemon.get(f"/api/v1/plan?namespace={namespace.name}")[1])
-                plan = Plan(namespace.file)
-                return plan if len(plan.entries) == len(topics) and all(map(complete, plan.entries.values())) else None
-            return wait_until(download, lambda: f"a complete plan: {namespace.file.read_text()}", 90, every=0.5)
-
-        daemon.wait_ready()
-        downloaded_plan(lambda _: True)
-        for topic in topics.values():
-            expire(topic)
-        downloaded_plan(lambda cursors: cursors[0].get("moved_by_ttl")).approve_all()
+    namespace.wait_for_plan({(local, "billing") for local in topics})
+    for topic in topics.values():
+        expire(topic)
+    plan = namespace.plan("--namespace", namespace.name, "--subscription", "billing", after=3600)
+    assert [cursors[0].get("moved_by_ttl") for cursors in plan.entries.values()] == [True, True]
+    plan.approve_all()
 
     consume_and_disconnect(clients, topics["returned"], "billing", 20)
     admin.unload(topics["returned"])

@@ -1,10 +1,10 @@
 """Drives the web UI in headless Chromium."""
 import contextlib
 import os
+import shlex
 import shutil
 import urllib.parse
 
-import yaml
 from selenium import webdriver
 from selenium.common.exceptions import StaleElementReferenceException
 from selenium.webdriver.chrome.service import Service
@@ -31,31 +31,23 @@ DEMO_PAGES = {
 }
 
 
-def download_plan(browser):
-    path = browser.download_folder / "plan.yaml"
-    path.unlink(missing_ok=True)
-    browser.click("dialog a", "Download plan")
-    browser.wait(lambda: path.exists() and path.stat().st_size, "the plan is downloaded")
-    return path
-
-
-def planned(path):
-    return {(entry["topic"].partition("-partition-")[0], entry["subscription"])
-            for group in yaml.safe_load(path.read_text())["remove"] for entry in group["cursors"]}
+def plan_arguments(browser):
+    """Opens the cleanup plan dialog, and returns the words of its command after `tidemark plan`."""
+    browser.click("#plan")
+    browser.wait_text("dialog .command", "tidemark plan")
+    return shlex.split(browser.run("return document.querySelector('dialog .command code').textContent"))[2:]
 
 
 class Browser:
     """Context manager for one Chromium tab. Its methods wait for their element, and retry if a refresh replaces it."""
 
-    def __init__(self, download_folder):
+    def __init__(self):
         options = webdriver.ChromeOptions()
         options.binary_location = shutil.which("chromium")
         for flag in ("headless", "disable-gpu", "disable-background-networking", "disable-component-update", "disable-dev-shm-usage",
                      "no-proxy-server", "hide-scrollbars", *(["no-sandbox"] if os.geteuid() == 0 else [])):
             options.add_argument(f"--{flag}")
-        options.add_experimental_option("prefs", {"download.default_directory": str(download_folder)})
         options.set_capability("goog:loggingPrefs", {"browser": "WARNING"})
-        self.download_folder = download_folder
         self.driver = webdriver.Chrome(service=Service(shutil.which("chromedriver")), options=options)
         self.driver.set_script_timeout(120)
         self.emulate()

@@ -17,8 +17,8 @@ def demo(tmp_path_factory):
 
 
 @pytest.fixture(scope="session")
-def chromium(tmp_path_factory):
-    with Browser(tmp_path_factory.mktemp("downloads")) as running:
+def chromium():
+    with Browser() as running:
         yield running
 
 

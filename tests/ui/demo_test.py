@@ -10,9 +10,9 @@ import pytest
 import yaml
 from selenium.webdriver.common.keys import Keys
 
-from support.program import ROOT, parse_metrics, run_cleanup
+from support.program import ROOT, parse_metrics
 from support.waiting import TIMEOUT
-from ui.browser import DEMO_PAGES, GROUP_TOPIC, LEAK, download_plan, fragment, planned
+from ui.browser import DEMO_PAGES, GROUP_TOPIC, LEAK, fragment, plan_arguments
 
 PAGE_CONTENT = {"overview": "Largest subscription groups", "subscriptions": "dashboard-trial", "subscription": "No consumer is connected",
                 "topic": "Oldest: ledger", "findings": "disk_full_forecast", "bookies": "All bookies", "status": "Whole cluster"}
@@ -76,12 +76,7 @@ def test_overview_leads_to_a_plan_for_the_largest_leak(browser, demo):
     browser.click("a", "dashboard-trial")
     assert "team-clicks" in browser.wait_text(".card", "What to do")
     assert browser.run("return Object.values(Chart.instances).map((chart) => chart.data.datasets[0].data.length > 10)") == [True, True]
-    browser.click("#plan")
-    assert "could not be read" not in browser.wait_text("dialog", "lists 1 subscription in")
-    path = download_plan(browser)
-    assert planned(path) == {(LEAK["topic"], LEAK["subscription"])}
-    dry_run = run_cleanup(str(path))
-    assert dry_run.code == 0 and LEAK["subscription"] in dry_run.out, dry_run
+    assert plan_arguments(browser)[-4:] == ["--topic", LEAK["topic"], "--out", "plan.yaml"]
 
 
 def test_overview_accounts_for_the_used_disk_space(browser, demo):
@@ -153,18 +148,12 @@ def test_page_past_the_end_does_not_claim_that_nothing_matches(browser, demo, pa
     browser.wait_text(".pager", "Rows 1–")
 
 
-def test_group_expands_and_plan_covers_only_the_selection(browser, demo, axe_violations):
+def test_group_expands(browser, demo, axe_violations):
     browser.open(demo + fragment("subscriptions", state="abandoned"))
     count = int(browser.wait_text(".expander", "report-*").split("×")[1])
     browser.click(".expander", "report-*")
     browser.wait(lambda: len(browser.all("tr.member")) == count, "the group's members are listed")
-    members = {(GROUP_TOPIC, name) for name in browser.texts("tr.member td.indented")}
-    browser.click("input[aria-label='Select report-*']")
-    browser.click("input[aria-label='Select dashboard-trial']")
-    browser.click("#plan", "2 selected rows")
-    assert f"{count + 1} subscriptions in 2 groups" in browser.wait_text("dialog", "report-* in ")
     assert axe_violations() == []
-    assert planned(download_plan(browser)) == members | {(LEAK["topic"], LEAK["subscription"])}
 
 
 def test_group_shows_how_many_members_are_in_its_state(browser, demo):
@@ -182,12 +171,11 @@ def test_labels_say_what_is_measured(browser, demo):
         browser.wait_text(selector, text)
 
 
-def test_plan_explains_a_protected_subscription(browser, demo):
+def test_plan_command_follows_the_namespace_filter(browser, demo, axe_violations):
     browser.open(demo + fragment("subscriptions", namespace="shop/geo"))
-    assert browser.wait_text("tr", "abandoned protected") and not browser.all("input[type=checkbox]")
-    browser.click("#plan")
-    assert "replicated" in browser.wait_text("dialog", "Nothing to remove")
-    assert not browser.all("dialog a[download]")
+    assert browser.wait_text("tr", "abandoned protected")
+    assert plan_arguments(browser)[-4:-2] == ["--namespace", "shop/geo"]
+    assert axe_violations() == []
 
 
 def test_topic_shows_what_a_selection_frees(browser, demo):
@@ -258,8 +246,8 @@ def test_keyboard_reaches_the_plan_and_returns(browser, demo):
     browser.wait_text("h1", "dashboard-trial")
     tab_to("Cleanup plan…")
     browser.press(Keys.ENTER)
-    browser.wait_text("dialog", "Download plan")
-    tab_to("Download plan")
+    browser.wait_text("dialog", "tidemark plan")
+    tab_to("Copy")
     browser.press(Keys.ESCAPE)
     browser.wait(lambda: not browser.all("dialog") and focused() == "Cleanup plan…", "the focus returns to the button")
 
@@ -310,8 +298,7 @@ def test_works_under_a_path_prefix(browser, demo):
             browser.wait_text("#page", content)
             assert all(url.startswith(base) for url in browser.run("return [...document.links].map((link) => link.href)"))
         browser.open(base)
-        browser.click("#plan")
-        assert planned(download_plan(browser))
+        assert plan_arguments(browser)
         browser.driver.get("about:blank")
         proxy.shutdown()
     assert outside == []

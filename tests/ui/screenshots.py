@@ -37,9 +37,9 @@ def main():
     arguments = parser.parse_args()
     folder = arguments.all
     if arguments.readme:
-        with tempfile.TemporaryDirectory() as work, Browser(work) as browser:
+        with Browser() as browser:
             return capture(browser, arguments.readme, "light", README_IMAGE)
-    with tempfile.TemporaryDirectory() as work, running_demo(pathlib.Path(work)) as url, Browser(work) as browser:
+    with tempfile.TemporaryDirectory() as work, running_demo(pathlib.Path(work)) as url, Browser() as browser:
         folder.mkdir(parents=True, exist_ok=True)
         for name, page in DEMO_PAGES.items():
             for theme in ("light", "dark"):

@@ -11,7 +11,7 @@ from support.fake_bookie import Bookie
 from support.fake_broker import BROKER_STATS, DAY, Broker, Subscription, Topic, iso, topic_path
 from support.program import FAST, options, run
 from support.waiting import TIMEOUT
-from ui.browser import download_plan, fragment, planned
+from ui.browser import fragment, plan_arguments
 
 
 @pytest.fixture
@@ -49,7 +49,7 @@ def test_names_with_html_are_shown_as_text(browser, broker, show):
     def shows_both(selector):
         browser.wait_text(selector, name)
         browser.wait_text(selector, local)
-        assert not browser.all("main img, main script, dialog img, dialog script")
+        assert not browser.all("main img, main script")
 
     shows_both("#page")
     for page in ("Findings", "Subscriptions"):
@@ -62,8 +62,7 @@ def test_names_with_html_are_shown_as_text(browser, broker, show):
     browser.click("a", "Show ledgers")
     browser.wait_text(".selection", "Removing 1 subscription frees 20.0 kB")
     shows_both("#page")
-    browser.click("#plan")
-    shows_both("dialog")
+    assert broker.topics[0].name in plan_arguments(browser) and not browser.all("dialog img")
 
 
 def test_the_first_poll_draws_the_forecast(browser, broker, show):
@@ -112,8 +111,7 @@ def test_partitioned_topic_switches_partitions(browser, broker, show):
     browser.wait_text(".selection", "20.0 kB on this partition and 40.0 kB on all partitions")
     browser.click("select[aria-label=Partition] option", "partition-1")
     browser.wait_text(".ledger-range", "Oldest: ledger 20")
-    browser.click("#plan")
-    browser.wait_text("dialog", "1 subscription in 1 group. Approving all would free 40.0 kB.")
+    assert "persistent://acme/shop/orders" in plan_arguments(browser)
 
 
 @pytest.mark.parametrize("backlog, retention, tone, legend, freed", [
@@ -188,16 +186,7 @@ def test_first_day_shows_the_fullest_disk_and_the_idle_subscriptions(browser, br
         browser.wait_text("h1", "nightly")
 
 
-def test_plan_shows_its_risks_and_warnings_above_the_download(browser, broker, show, axe_violations):
-    broker.topics = [Topic(f"orders-{i}", Subscription("gone", backlog=120, idle_days=30)) for i in range(5)]
-    show(broker.url, fragment("subscriptions"))
-    browser.click("#plan")
-    assert "last subscription" in browser.wait_text("dialog .table:has(+ .actions) tr", "gone in acme/shop")
-    browser.wait_text(".dialog-body > :last-child", "tidemark-cleanup plan.yaml --apply")
-    assert axe_violations() == []
-
-
-def test_pages_show_the_groups_of_the_scan_and_plan_a_suspect(browser, broker, show, axe_violations):
+def test_pages_show_the_groups_of_the_scan(browser, broker, show, axe_violations):
     def suspect(name, backlog):
         return Subscription(name, backlog=backlog, extra_stats={clock: 0 for clock in Subscription("any").stats() if clock.startswith("last")},
                             extra_cursor={"state": "NoLedger", "cursorLedger": -1, "lastLedgerSwitchTimestamp": iso(time.time() - 2 * DAY)})
@@ -215,30 +204,20 @@ def test_pages_show_the_groups_of_the_scan_and_plan_a_suspect(browser, broker, s
         browser.open(f"http://{daemon.address}/{page}")
         browser.wait(lambda: [row.split()[0] for row in browser.texts("tbody tr") if not row.startswith("live")][:5] == scanned, f"the rows are {scanned}")
         browser.wait_text("td", "0 B 20.0 kB together with export")
-    assert not browser.all("input[aria-label='Select hourly']") and axe_violations() == []
-    browser.click("input[aria-label='Select worker-*']")
-    browser.click("#plan", "1 selected row")
-    assert {name for _, name in planned(download_plan(browser))} == {"worker-0", "worker-1", "worker-2"}
-
-
-def test_download_is_the_previewed_plan(browser, broker, show):
-    def leaking(local):
-        return Topic(local, Subscription(local, backlog=120, idle_days=30), Subscription("live", consumers=1, backlog=3))
-    broker.topics = [leaking("previewed")]
-    daemon = show(broker.url, fragment("subscriptions"))
-    browser.click("#plan")
-    browser.wait_text("dialog", "lists 1 subscription in")
-    broker.topics = [*broker.topics, leaking("later")]
-    browser.wait(lambda: len(json.loads(daemon.get("/api/v1/plan?format=json")[1])["remove"]) == 2, "a new plan has both subscriptions")
-    assert planned(download_plan(browser)) == {(broker.topics[0].name, "previewed")}
+    assert axe_violations() == []
 
 
 def test_plan_skips_a_selected_subscription_that_is_in_use(browser, broker, show):
     broker.topics = [Topic("orders", Subscription("gone", backlog=120, idle_days=30), Subscription("live", consumers=1, backlog=3))]
     show(broker.url, fragment("topic", topic=broker.topics[0].name, remove=["gone", "live"]))
     browser.wait_text(".selection", "A cleanup plan skips 1 selected subscription that may still be in use.")
-    browser.click("#plan")
-    browser.wait_text("dialog tr", "live acme/shop/orders a consumer is connected")
+
+
+@pytest.mark.parametrize("namespace, is_passed", [("acme/it's; $(id)", True), ("acme/a\x03id", False)])
+def test_plan_command_is_safe_to_paste(browser, broker, show, namespace, is_passed):
+    show(broker.url, fragment("subscriptions", namespace=namespace))
+    arguments = plan_arguments(browser)
+    assert (namespace in arguments, "--namespace" in arguments) == (is_passed, is_passed)
 
 
 def test_waits_for_the_first_poll(browser, broker, show, axe_violations):

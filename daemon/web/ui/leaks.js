@@ -37,7 +37,7 @@ export function leakCard(api, { subscriptions: leaks }) {
   if (!leaks.length) return card(title, null, empty("No confirmed leaks", "No subscription is known to be abandoned."));
   return card(
     title,
-    ["Sizes count one copy. ", link(href("subscriptions"), "Show all"), planButton(api, "Cleanup plan…", {})],
+    ["Sizes count one copy. ", link(href("subscriptions"), "Show all"), planButton(api)],
     table(
       title,
       [

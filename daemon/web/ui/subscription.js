@@ -23,7 +23,7 @@ import {
 import { el } from "./dom.js";
 import { findingList } from "./findings.js";
 import * as format from "./format.js";
-import { planButton, selectorOf } from "./plan.js";
+import { planButton } from "./plan.js";
 import { href } from "./route.js";
 
 const sentences = (tag, lines) =>
@@ -115,7 +115,7 @@ export async function subscriptionPage({ api, params }) {
         ". Sizes count one copy.",
       ],
       el("a.button", { href: ledgers }, "Show ledgers"),
-      removable && planButton(api, "Cleanup plan…", { select: selectorOf(row.topic, row.subscription) }),
+      removable && planButton(api, { topic: row.topic }),
     ),
     notice(stateTone(row), (partition ? `On ${partition}: ` : "") + explanation.summary),
     el(

@@ -21,9 +21,9 @@ import {
   table,
   topicLink,
 } from "./components.js";
-import { el, replace } from "./dom.js";
+import { el } from "./dom.js";
 import * as format from "./format.js";
-import { planButton, selectorOf } from "./plan.js";
+import { planButton } from "./plan.js";
 import { currentRoute, href, hrefWith } from "./route.js";
 
 const MAX_ROWS = 10000; // the API's limit for offset
@@ -44,18 +44,14 @@ const STATES = [
   "ok",
 ];
 
-// These last until the filter changes. Their keys come from keyOf().
-const selected = new Map(); // the selected rows
-const expanded = new Set(); // the name groups whose members are shown
+const expanded = new Set(); // the name groups whose members are shown until the filter changes; see keyOf()
 let shownFilter = null;
 
 let pendingSearch = null; // typed text that is not in the URL yet
 let searchTimer;
 
 const isGroup = (row) => row.members > 1;
-const selector = (row) =>
-  isGroup(row) ? selectorOf(row.namespace, row.group) : selectorOf(row.topic, row.subscription);
-const keyOf = (row) => encodeURIComponent(selector(row));
+const keyOf = (group) => encodeURIComponent(`${group.namespace}\n${group.group}`);
 
 function searchBox() {
   function oninput({ target }) {
@@ -128,45 +124,6 @@ function nameCell(row, rerender) {
   );
 }
 
-function selectionColumn(rows, redraw) {
-  const checkbox = (id, label, targets) =>
-    el("input", {
-      id: `select-${id}`,
-      type: "checkbox",
-      "aria-label": label,
-      checked: targets.every((row) => selected.has(keyOf(row))),
-      onchange({ target }) {
-        for (const row of targets) target.checked ? selected.set(keyOf(row), row) : selected.delete(keyOf(row));
-        redraw();
-      },
-    });
-  const selectable = rows.filter((row) => row.plannable);
-  return (
-    selectable.length > 0 && {
-      kind: "checkbox",
-      title: checkbox("all", "Select all rows on this page", selectable),
-      cell: (row) => row.plannable && checkbox(keyOf(row), `Select ${isGroup(row) ? row.group : row.subscription}`, [row]),
-    }
-  );
-}
-
-function planActions(api, filter, redraw) {
-  const rows = [...selected.values()];
-  if (!rows.length) return planButton(api, "Cleanup plan…", filter);
-  function clear() {
-    selected.clear();
-    redraw();
-  }
-  const selection = {
-    select: rows.filter((row) => !isGroup(row)).map(selector),
-    select_group: rows.filter(isGroup).map(selector),
-  };
-  return [
-    el("button", { type: "button", onclick: clear }, "Clear selection"),
-    planButton(api, `Cleanup plan for ${format.count(rows.length, "selected row")}…`, { ...filter, ...selection }),
-  ];
-}
-
 /** Returns the rows of a page, with the members of each expanded group after the group. */
 async function withMembers(api, query, rows) {
   return (
@@ -185,7 +142,6 @@ export async function subscriptionsPage({ api, params, rerender }) {
   const filter = { search, state, namespace, owner, topic, group };
   if (shownFilter !== JSON.stringify([api.cluster, filter])) {
     shownFilter = JSON.stringify([api.cluster, filter]);
-    selected.clear();
     expanded.clear();
   }
   const query = { ...filter, sort, order, limit: PAGE_SIZE };
@@ -209,45 +165,38 @@ export async function subscriptionsPage({ api, params, rerender }) {
           topicLink(row.topic),
           row.partitions > 1 && muted(` ${format.count(row.partitions, "partition").replace(" ", "\u00a0")}`),
         ];
-  const actions = el("div.actions");
-  const list = el("section.card");
-  function redraw() {
-    replace(actions, planActions(api, filter, redraw));
-    replace(
-      list,
-      !rows.length
-        ? pastLastPage(page) || empty("No matching subscriptions", link(href("subscriptions"), "Clear all filters"))
-        : [
-            table(
-              "Subscriptions",
-              [
-                selectionColumn(rows, redraw),
-                sortable(params, "subscription", "Subscription", "indented", (row) => nameCell(row, rerender)),
-                sortable(params, "topic", "Topic", "quiet", topicCell),
-                sortable(params, "state", "State", "", stateBadges),
-                { title: "Owner", kind: "quiet", cell: (row) => ownerLink(row.owner) },
-                sortable(params, "age", "Inactive for", "number", inactiveFor),
-                sortable(params, "backlog", "Backlog", "number", (row) => format.shortNumber(row.backlog_entries)),
-                sortable(params, "backlog_age", "Backlog age", "number", backlogAge),
-                { title: "Growth per day", kind: "number", cell: (row) => format.bytes(row.growth_bytes_per_day) },
-                sortable(params, "pinned", "Pinned", "number", pinned),
-                sortable(params, "reclaimable", "Reclaimable", "number", reclaimable),
-              ],
-              rows,
-              (row) => (row.isMember ? "member" : ""),
-            ),
-            pager(page, MAX_ROWS),
-          ],
-    );
-  }
-  redraw();
+  const list = el(
+    "section.card",
+    !rows.length
+      ? pastLastPage(page) || empty("No matching subscriptions", link(href("subscriptions"), "Clear all filters"))
+      : [
+          table(
+            "Subscriptions",
+            [
+              sortable(params, "subscription", "Subscription", "indented", (row) => nameCell(row, rerender)),
+              sortable(params, "topic", "Topic", "quiet", topicCell),
+              sortable(params, "state", "State", "", stateBadges),
+              { title: "Owner", kind: "quiet", cell: (row) => ownerLink(row.owner) },
+              sortable(params, "age", "Inactive for", "number", inactiveFor),
+              sortable(params, "backlog", "Backlog", "number", (row) => format.shortNumber(row.backlog_entries)),
+              sortable(params, "backlog_age", "Backlog age", "number", backlogAge),
+              { title: "Growth per day", kind: "number", cell: (row) => format.bytes(row.growth_bytes_per_day) },
+              sortable(params, "pinned", "Pinned", "number", pinned),
+              sortable(params, "reclaimable", "Reclaimable", "number", reclaimable),
+            ],
+            rows,
+            (row) => (row.isMember ? "member" : ""),
+          ),
+          pager(page, MAX_ROWS),
+        ],
+  );
 
   const names = (items) => items.map((item) => item.name);
   return [
     heading(
       "Subscriptions",
       `${format.number(page.total_subscriptions)} found, including internal cursors. Sizes count one copy. Subscriptions of one topic can pin the same bytes.`,
-      actions,
+      planButton(api, { topic, namespace }),
     ),
     el(
       "div.toolbar",

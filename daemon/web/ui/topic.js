@@ -19,7 +19,7 @@ import {
 import { el } from "./dom.js";
 import { findingList } from "./findings.js";
 import * as format from "./format.js";
-import { planButton, selectorOf } from "./plan.js";
+import { planButton } from "./plan.js";
 import { href } from "./route.js";
 
 const MAX_SEGMENTS = 80;
@@ -146,10 +146,7 @@ function selectionSummary(api, topic, remove, select) {
         muted(`A cleanup plan skips ${format.count(needed, "selected subscription")} that may still be in use.`),
     ),
     button("Clear selection", []),
-    needed < remove.length &&
-      planButton(api, "Cleanup plan…", {
-        select: remove.map((subscription) => selectorOf(topic.parent, subscription)),
-      }),
+    needed < remove.length && planButton(api, { topic: topic.parent }),
   );
 }
 

@@ -100,7 +100,6 @@ def test_remedy_for_delayed_messages_names_the_ttl(api):
 
 
 def test_remaining_endpoints_have_data(api):
-    assert api.get("plan", format="json")["remove"]
     assert api.get("what-if", expire="2d")["deleted"]
     assert api.get("findings")["findings"]
     assert all(finding["remedy"] for finding in api.get("findings/search", limit=1000)["findings"])

@@ -3,6 +3,7 @@
 Each topic has two closed ledgers of 100 entries and 20,000 bytes, so the expected sizes follow from the backlogs.
 """
 import json
+import shlex
 import time
 import types
 
@@ -10,8 +11,8 @@ import pytest
 import yaml
 
 from support.fake_broker import Broker, Subscription, Topic, iso, refusing_url, topic_name, topic_path
-from support.openapi import Api, parameters_of
-from support.program import FAST, Daemon, options, run, run_cleanup
+from support.openapi import Api
+from support.program import FAST, Daemon, options, run
 from support.waiting import wait_until
 
 HOSTILE = "<b>it's\x1b[31m"
@@ -264,72 +265,33 @@ def test_findings_search(api):
         "yearly": "No action is needed, because the finding is silenced.", "hold": "Keep the subscription while the reason for its protection applies."})
 
 
-@pytest.mark.parametrize("include", [[], ["dead-letter"]])
-def test_plan_equals_that_of_the_command(cluster, include):
-    result = run("plan", "--config", cluster.daemon.config, "--format", "json", *[f"--include={kind}" for kind in include])
-    expected, actual = result.json(), cluster.api.get("plan", format="json", include=include)
-    for entry in expected["remove"] + actual["remove"]:
-        del entry["reason"], entry["no_consumer_since_ms"]  # depend on the time of the poll
-    for group in expected["groups"] + actual["groups"]:
-        del group["evidence"]
-    # The two plans are made at different times, but the backlogs are weeks old.
-    expected_ages, ages = ([entry.pop("backlog_age_seconds") for entry in plan["remove"]] for plan in (expected, actual))
-    assert ages == pytest.approx(expected_ages, rel=0.001)
-    assert actual == expected
-    assert {entry["subscription"] for entry in actual["skipped"]} == ({"yearly"} if include else {"yearly", "hold"})
+def test_plan_command_frees_the_reclaimable_total(cluster):
+    overview = cluster.api.get("overview")
+    program, *arguments = shlex.split(overview["plan_command"].replace("CONFIG_FILE", str(cluster.daemon.config)))
+    plan = run(*arguments, "--format", "json").json()
+    assert (program, plan["frees_bytes"]) == ("tidemark", overview["reclaimable_bytes"])
+    assert {entry["subscription"] for entry in plan["skipped"]} == {"yearly", "hold"}
 
 
-@pytest.mark.parametrize("parameters, removed, frees", [
-    ({"owner": "team-web"}, WEB, 40000),
-    ({"select": [topic_name("web") + "\n" + WEB[0]]}, WEB[:1], 0),
-    ({"select": [topic_name("parts-partition-0") + "\nold"], "select_group": ["acme/shop\nweb-*"]}, ["old", "old", *WEB], 80000),
-    ({"select": [topic_name("orders") + "\nlive", topic_name("audit", "acme/books") + "\nyearly"]}, [], 0),
-])
-def test_plan_covers_only_the_selection(api, parameters, removed, frees):
-    entries = api.get("plan", format="json", **parameters)["remove"]
-    assert (sorted(entry["subscription"] for entry in entries), sum(entry["frees_bytes"] for entry in entries)) == (removed, frees)
-
-
-@pytest.mark.parametrize("parameter, scope, name, others, reason", [
-    ("select", topic_name("orders"), "gonne", {}, "did not find this subscription"),
-    ("select", topic_name("ordres"), "gone", {}, "did not find this subscription"),
-    ("select", topic_name("audit", "acme/books"), HOSTILE, {}, "the state is idle"),
-    ("select", topic_name("healthy", "acme/books"), "billing", {}, "a consumer is connected"),
-    ("select", topic_name("orders"), "gone", {"owner": "team-web"}, "does not match the other parameters"),
-    ("select", topic_name("audit", "acme/books"), "yearly", {}, "read once a year"),
-    ("select_group", "acme/shop", "wbe-*", {}, "name group"),
-])
-def test_plan_says_why_it_skips_a_selection(api, parameter, scope, name, others, reason):
-    plan = api.get("plan", format="json", **{parameter: f"{scope}\n{name}"}, **others)
-    [entry] = plan["skipped"]
-    assert (plan["remove"], entry["topic"], entry["subscription"]) == ([], scope, name) and reason in entry["reason"]
-
-
-@pytest.mark.parametrize("name", sorted(parameters_of("/api/v1/plan").keys() - {"cluster", "format", "include"}))
-def test_plan_rejects_an_empty_filter(api, name):
-    status, _, body = api.request("plan", **{name: ""})
-    assert status == 400 and body["error"].startswith(name + " ")
-
-
-@pytest.mark.parametrize("endpoint", ["plan", "subscriptions", "cursors"])
+@pytest.mark.parametrize("endpoint", ["subscriptions", "cursors"])
 @pytest.mark.parametrize("namespace", ["/", "/shop", "acme/"])
 def test_namespace_with_an_empty_part_is_rejected(api, endpoint, namespace):
     status, _, body = api.request(endpoint, namespace=namespace)
     assert status == 400 and "namespace must have the form" in body["error"]
 
 
-def test_bundle_has_the_same_plan_and_risks_in_each_format(api):
-    bundle = api.get("plan", format="bundle", select=topic_name("parts") + "\nold", select_group="acme/shop\nweb-*")
-    blocks = yaml.safe_load(bundle["yaml"])["remove"]
+def test_plan_has_the_same_groups_and_risks_in_each_format(cluster):
+    plans = {name: run("plan", "--config", cluster.daemon.config, "--format", name).out for name in ("json", "yaml", "markdown")}
+    document, blocks = json.loads(plans["json"]), yaml.safe_load(plans["yaml"])["remove"]
     in_json, in_yaml = ({group["group"]: (group["frees_bytes"], group.get("risks", []), group.get("warnings", [])) for group in groups}
-                        for groups in (bundle["json"]["groups"], blocks))
-    assert (in_json, in_json.keys(), bundle["json"]["skipped"]) == (in_yaml, {"old", "web-*"}, [])
+                        for groups in (document["groups"], blocks))
+    assert (in_json, in_json.keys()) == (in_yaml, {"gone", "old", "web-*"})
     [warning] = in_json["web-*"][2]
-    assert "loses its last subscription" in warning and "loses its last subscription" in bundle["markdown"]
-    assert not any(entry["approved"] for entry in blocks + bundle["json"]["remove"]) and "[x]" not in bundle["markdown"]
+    assert "loses its last subscription" in warning and "loses its last subscription" in plans["markdown"]
+    assert not any(entry["approved"] for entry in blocks + document["remove"]) and "[x]" not in plans["markdown"]
 
 
-def test_downloaded_plan_is_applied_and_omits_possible_shadow_sources(serve, tmp_path):
+def test_plan_command_has_no_secret_and_omits_shadow_sources(serve, tmp_path):
     token = tmp_path / "token"
     token.write_text("secret-token")
     parked = [Topic(name, abandoned(name, 120, days=50), parked=True) for name in ("source", "ordinary")]
@@ -338,57 +300,21 @@ def test_downloaded_plan_is_applied_and_omits_possible_shadow_sources(serve, tmp
         broker.override(topic_path("source", "shadowTopics"), body=json.dumps([topic_name("shadow", "other/ns")]))
         daemon = serve(broker.url, arguments=("--token-file", str(token)))
         daemon.wait_states(gone="abandoned", source="abandoned", ordinary="abandoned")
-        api = Api("http://" + daemon.address)
-        wait_until(lambda: api.get("plan", format="json")["remove"], "a plan with a removal")
-        plan = api.get("plan", format="json", include="dead-letter,replicated")
-        assert [entry["subscription"] for entry in plan["remove"]] == ["gone"]
-        assert {entry["subscription"] for entry in plan["skipped"] if "run `tidemark plan`" in entry["reason"]} == {"source", "ordinary"}
-        _, headers, text = api.request("plan")
-        assert headers["content-disposition"] == 'attachment; filename="plan.yaml"'
-        assert yaml.safe_load(text)["url"] == broker.url and "secret" not in text and str(token) not in text
+        assert "secret-token" not in Api("http://" + daemon.address).get("overview")["plan_command"]
         assert broker.methods == {"GET"} and broker.requests_to(".*/shadowTopics") == []
-
-        of_command = run("plan", broker.url, "--token-file", str(token), "--json").json()
-        assert {entry["subscription"] for entry in of_command["remove"]} == {"gone", "ordinary"}
-        (tmp_path / "plan.yaml").write_text(text.replace("approved: false", "approved: true"))
-        result = run_cleanup(tmp_path / "plan.yaml", "--token-file", token, "--apply", "--yes", "--rate", "1000", "--wait", "0s")
-        assert (result.code, broker.removed) == (0, [("orders", "gone")]), result
+        plan = run("plan", broker.url, "--token-file", str(token), "--json").json()
+        assert {entry["subscription"] for entry in plan["remove"]} == {"gone", "ordinary"}
 
 
-def test_partitioned_topic_is_planned_only_after_its_metadata_is_read(serve):
-    with Broker([Topic(f"{name}-partition-0", abandoned(name, 120), live()) for name in ("view", "ordinary")]) as broker:
-        broker.override(".*/partitions", raw=b"")
-        api = Api("http://" + serve(broker.url).address)
-
-        def wait_plan(removed, skipped, reason):
-            def matches():
-                status, _, plan = api.request("plan", format="json")
-                return status == 200 and ({entry["subscription"] for entry in plan["remove"]},
-                                          {entry["subscription"] for entry in plan["skipped"] if reason in entry["reason"]}) == (removed, skipped)
-            wait_until(matches, lambda: f"a plan that skips {skipped}, not {api.request('plan', format='json')[2]}")
-        wait_plan(set(), {"view", "ordinary"}, "metadata has not been read yet")
-        broker.override(topic_path("view", "partitions"), body=json.dumps({"partitions": 1, "properties": {"PULSAR.SHADOW_SOURCE": topic_name("source")}}))
-        broker.override(topic_path("ordinary", "partitions"))
-        wait_plan({"ordinary"}, {"view"}, "protected: on a shadow topic")
-
-
-def test_a_sidecar_refuses_to_plan(broker, serve):
-    daemon = serve(broker.url, url_settings="    mode: sidecar")
-    daemon.wait_ready()
-    assert Api("http://" + daemon.address).request("plan")[0] == 409
-
-
-def test_a_plan_that_is_too_large_is_refused(serve):
+def test_topic_lists_a_limited_number_of_cursors(serve):
     with Broker([Topic(f"t{i}", *[abandoned(f"s{j}", 120) for j in range(1700)]) for i in range(3)]) as broker:
         api = Api("http://" + serve(broker.url, poll__interval="2s").address)
         wait_until(lambda: api.request("subscriptions", state="abandoned", limit=0)[2].get("total") == 5100, "all subscriptions")
-        status, _, body = api.request("plan")
-        assert status == 400 and "5100" in body["error"]
         topic = api.get("topic", topic=topic_name("t0"))
         assert (len(topic["cursors"]), topic["total_cursors"]) == (1000, 1700)
 
 
-def test_subscriptions_beyond_the_memory_limit_are_listed_but_not_planned(serve):
+def test_subscriptions_beyond_the_memory_limit_are_listed(serve):
     with Broker([Topic(f"t{i}", live(), *[abandoned(f"s{j}", 120) for j in range(200)]) for i in range(10)]) as broker:
         daemon = serve(broker.url, memory__max_bytes="56MiB", poll__interval="1s")
         api = Api("http://" + daemon.address)
@@ -396,8 +322,7 @@ def test_subscriptions_beyond_the_memory_limit_are_listed_but_not_planned(serve)
         # Reclaimable bytes need each topic's retention policy, which can arrive a poll later than the states.
         wait_until(lambda: api.get("overview")["reclaimable_bytes"] == 10 * 20000, "the reclaimable bytes of all topics")
         omitted = api.get("status")["clusters"][0]["poll"]["omitted_topics"]
-        plan = api.get("plan", format="json")
-        assert omitted > 0 and (len(plan["remove"]), len(plan["skipped"])) == (200 * (10 - omitted), 200 * omitted)
+        assert omitted > 0
         overview = api.get("overview")
         assert (overview["subscriptions"], overview["reclaimable_bytes"]) == ({"abandoned": 2000, "ok": 10}, 10 * 20000)
 

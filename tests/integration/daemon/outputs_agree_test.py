@@ -331,10 +331,9 @@ def test_explain(cluster, local, name):
     assert (text.partition(":")[0], pins(text)) == (worst_state(cursors), [size(pinned(cursors))]), text
 
 
-@pytest.mark.parametrize("source", ["command", "serve"])
-def test_plan(cluster, source):
+def test_plan(cluster):
     planned = removable(CURSORS)
-    document = cluster.api("plan", format="json") if source == "serve" else cluster.run("plan", "--json").json()
+    document = cluster.run("plan", "--json").json()
     assert sorted(pick(item, "topic", "subscription", "pinned_bytes") for item in document["remove"]) == sorted(
         (cursor.partition, cursor.name, pinned([cursor])) for cursor in planned)
     assert sorted(pick(item, "topic", "subscription") for item in document["skipped"]) == sorted(
@@ -344,7 +343,7 @@ def test_plan(cluster, source):
     assert document["frees_bytes"] == freed(planned)
     assert {item["group"]: item["frees_bytes"] for item in document["groups"]} == {
         name: freed(cursors) for name, cursors in group_by(planned, lambda cursor: GROUP if cursor.name in WEB else cursor.name).items()}
-    text = cluster.api("plan") if source == "serve" else cluster.run("plan").out
+    text = cluster.run("plan").out
     assert sorted(pick(item, "topic", "subscription") for group in yaml.safe_load(text)["remove"] for item in group["cursors"]) == sorted(
         (cursor.partition, cursor.name) for cursor in planned)
     assert f"{len(by_subscription(planned))} subscriptions in {len(document['groups'])} groups. Approving all would free {size(freed(planned))}." in text

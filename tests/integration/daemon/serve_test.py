@@ -142,7 +142,7 @@ class Metrics(WithDaemon):
         with Broker() as broker, Daemon(broker.url, poll__interval="1h", poll__topic_requests_per_second="1000") as daemon:
             daemon.wait_ready()
             before = len(broker.requests)
-            for path in ("/metrics", "/api/v1/findings", "/api/v1/cursors", "/api/v1/overview", "/api/v1/plan", "/"):
+            for path in ("/metrics", "/api/v1/findings", "/api/v1/cursors", "/api/v1/overview", "/api/v1/subscriptions", "/"):
                 self.assertEqual(daemon.get(path)[0], 200)
             self.assertEqual(len(broker.requests), before)
 

@@ -3,11 +3,9 @@ import json
 import time
 
 import pytest
-import yaml
 
 from integration.daemon.cleanup.plan_file import PODS, abandoned, listed, live, rolling_deployment
 from support.fake_broker import DAY, TOPIC_PATHS, Subscription, Topic, iso, topic_name, topic_path
-from support.openapi import Api
 from support.program import FAST, options, run, scan
 
 ESTIMATE, DELAYED = "age is an estimate", "delayed messages"
@@ -195,15 +193,6 @@ def test_finding_survives_a_failed_request_for_the_backlog_age(broker, status, c
     [cursor] = [cursor for cursor in scan(broker.url).json()["cursors"] if cursor["cursor"] == "gone"]
     assert (cursor["state"], cursor["pinned_bytes"], cursor["age_confirmed"]) == ("abandoned", 24000, confirmed)
     assert ["getEarliestTimeInBacklog=true" in path for path, _ in broker.requests_to(TOPIC_PATHS["stats"])] == [False, True]
-
-
-def test_web_ui_plan_approves_nothing(broker, serve):
-    broker.topics = [rolling_deployment()]
-    daemon = serve(broker.url)
-    daemon.wait_states(report="abandoned")
-    for selection in (["report", *PODS], ["report"], PODS[:1]):
-        plan = Api(f"http://{daemon.address}").get("plan", select=[f"{topic_name('orders')}\n{name}" for name in selection])
-        assert approvals(yaml.safe_load(plan)) == dict.fromkeys(selection, False)
 
 
 def test_name_of_a_group_does_not_cover_its_member_with_delayed_messages(cleanup, broker):

@@ -101,7 +101,7 @@ def test_no_output_has_control_characters(broker, serve, forged):
         assert_harmless(output_of(BINARY, command, broker.url, *arguments, *options(FAST)))
     daemon = serve(broker.url, log__level="debug")
     daemon.wait_ready()
-    for path in ("/metrics", "/api/v1/status", "/api/v1/findings", "/api/v1/plan", "/api/v1/topic?%C2%9B%1B=1"):
+    for path in ("/metrics", "/api/v1/status", "/api/v1/findings", "/api/v1/overview", "/api/v1/topic?%C2%9B%1B=1"):
         assert_harmless(daemon.request(path)[2])
     assert_harmless(daemon.log_text().encode())
 

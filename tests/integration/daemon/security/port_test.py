@@ -11,13 +11,13 @@ from support.security import Authority, fetch
 from support.waiting import TIMEOUT, wait_until
 
 ESSENTIAL = ("/-/healthy", "/-/ready", "/metrics", "/api/v1/status")
-PLAN = "/api/v1/plan?format=bundle"
+BUFFERED = "/api/v1/subscriptions"  # unlike the findings, it is not streamed
 
 
 @pytest.fixture(scope="module")
 def daemon():
-    """A daemon whose plan has about 1 MB."""
-    names = [f"leak-{i}-".ljust(20000, "x") for i in range(10)]
+    """A daemon whose subscription list has about 1 MB."""
+    names = [f"leak-{i}-".ljust(20000, "x") for i in range(25)]
     with Broker(topics=[Topic("orders", *(Subscription(name, backlog=120, idle_days=30) for name in names))]) as broker:
         with Daemon(broker.url, poll__interval="1h") as running:
             running.wait_states(**{names[0]: "abandoned"})
@@ -50,14 +50,14 @@ def memory_grows_less_than(daemon, mib):
     assert SANITIZED or daemon.peak_kb() - before < mib << 10
 
 
-@pytest.mark.parametrize("path, expected", [(PLAN, {200, 503}), ("/api/v1/findings", {200, 503}), ("/metrics", {200}), ("/ui/chart.js", {200})])
+@pytest.mark.parametrize("path, expected", [(BUFFERED, {200, 503}), ("/api/v1/findings", {200, 503}), ("/metrics", {200}), ("/ui/chart.js", {200})])
 def test_unread_responses_use_little_memory(daemon, path, expected):
     request = f"GET {path} HTTP/1.1\r\nAccept-Encoding: gzip\r\n\r\n".encode()
     with memory_grows_less_than(daemon, 60 if 503 in expected else 20), clients(daemon.port, 200, request) as opened:
         assert [daemon.get(path)[0] for path in ESSENTIAL] == [200] * 4
         assert statuses(opened) == expected
         assert daemon.get("/api/v1/overview")[0] == 200
-        if path == PLAN:
+        if path == BUFFERED:
             status, headers, body = daemon.request(path)
             assert (status, headers["retry-after"], list(json.loads(body))) == (503, "5", ["error"])
     wait_until(lambda: daemon.get(path)[0] == 200, "the daemon accepts the request again")
