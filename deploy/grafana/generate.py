@@ -259,11 +259,7 @@ def namespace():
                      {"subscription_owner": "Owner", "pulsar_namespace": "Namespace", "group": "Group"},
                      Query("Subscriptions", leftover_count(f"subscription_owner, {BY_GROUP}")))],
         "Cleanup",
-        [graph_panel("Effect of a cleanup", "Expected and freed storage for the abandoned and unused subscriptions deleted in the "
-                     "previous 24 hours. Bookie disk usage falls later, after garbage collection and compaction.",
-                     Query("Expected", total("namespace_removed_reclaimable_bytes"), "decbytes"),
-                     Query("Freed", total("namespace_removed_freed_bytes"), "decbytes")),
-         graph_panel("Pinned and reclaimable storage", "Sizes count one copy. They fall after a cleanup. If they rise again, a client is still leaking subscriptions.",
+        [graph_panel("Pinned and reclaimable storage", "Sizes count one copy. They fall after a cleanup. If they rise again, a client is still leaking subscriptions.",
                      Query("Pinned on bookies", total("namespace_pinned_bookie_bytes"), "decbytes"),
                      Query("Pinned in tiered storage", total("namespace_pinned_offloaded_bytes"), "decbytes"),
                      Query("Reclaimable on bookies", total("namespace_reclaimable_bookie_bytes"), "decbytes"),

@@ -994,15 +994,6 @@ components:
         removed_ms: {type: integer}
         since_ms: *integer
         pinned_bytes: *integer
-        reclaimable_bytes: *integer
-        topic_reclaimable_bytes: *integer
-        removed_reclaimable_bytes: *integer
-        removed_reclaimable_bookie_bytes: *integer
-        removed_reclaimable_offloaded_bytes: *integer
-        freed_bytes: *integer
-        freed_bookie_bytes: *integer
-        freed_offloaded_bytes: *integer
-        freed_open_bytes: *integer
     Coverage:
       type: object
       properties:

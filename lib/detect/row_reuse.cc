@@ -68,8 +68,7 @@ bool RowReuse::has_steady_cursors(const results::Topic& topic, const history::To
     return !cursor.second.lifetime.removed_ms && !cursor.second.lifetime.untracked;
   };
   return has_only_broker_stats(snapshot_, *topic.view) && std::ranges::all_of(topic.cursors, is_ok) &&
-         std::ranges::all_of(topic.view->cursors, is_caught_up) && std::ranges::all_of(history.cursors, is_live) &&
-         !history.topic_level.reclaim;
+         std::ranges::all_of(topic.view->cursors, is_caught_up) && std::ranges::all_of(history.cursors, is_live);
 }
 
 bool RowReuse::has_plain_traffic(const results::Topic& result) const {

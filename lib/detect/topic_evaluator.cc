@@ -123,6 +123,17 @@ void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) 
   verdict.topic_reclaimable_bytes = history.pinned.leftover->topic_reclaimable_bytes;
 }
 
+// Saves the sizes that retain_last_verdict() reports while the cursor cannot be read.
+void store_reclaimable(const CursorContext& c, const model::CursorVerdict& verdict, history::PinnedStorage& pinned) {
+  if (!is_plan_candidate(verdict)) {
+    pinned.leftover.reset();
+  } else if (c.position_fresh) {
+    pinned.offloaded.reclaimable = offloaded_of(verdict).reclaimable;
+    pinned.offloaded.topic_reclaimable = offloaded_of(verdict).topic_reclaimable;
+    pinned.leftover = {verdict.reclaimable_bytes, verdict.topic_reclaimable_bytes};
+  }
+}
+
 void store_verdict(const CursorContext& c, const model::CursorVerdict& verdict, model::Severity severity,
                    history::CursorHistory& history) {
   if (c.pins_fresh && c.pin.bytes) {
@@ -183,7 +194,6 @@ void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topi
     history->verdict.annotations =
         annotations == history::SubscriptionAnnotations{} ? std::nullopt : std::optional(annotations);
   }
-  account_for_removals(unpacked.topic, snapshot_.at_ms);
   slowest_.reset();
   if (protections_.is_shadow(*topic_) || !build_trim_view(snapshot_, *topic_, unpacked.topic.topic_level, trim_))
     return;
@@ -197,7 +207,6 @@ void TopicEvaluator::update_history(std::shared_ptr<const model::TopicView> topi
 bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
   result_.cursors.clear();
   unmuted_severities_.clear();
-  leftovers_.clear();
   findings_.clear();
   for (const auto& cursor : cursors_) classify(cursor, result_.cursors.emplace_back());
   fill_protections();
@@ -232,15 +241,12 @@ std::vector<model::Finding> TopicEvaluator::commit(const history::History::OpenT
     auto* history = unpacked.cursors[i];
     if (history == nullptr) continue;
     store_verdict(cursors_[i], result_.cursors[i], unmuted_severities_[i], *history);
+    if (slowest_) store_reclaimable(cursors_[i], result_.cursors[i], history->pinned);
     const auto protection = result_.cursors[i].protection;
     history->verdict.protection = descriptor_of(protection).mutes_finding ? protection : model::Protection::kNone;
   }
-  if (slowest_)
-    track_leftovers({*topic_, trim_, leftovers_, cursors_, result_.cursors}, unpacked.cursors,
-                    unpacked.topic.topic_level);
   remember_size(*topic_, result_.totals.topics, unpacked.topic.topic_level.last_size);
-  const bool removed = add_removed(topic_->name, unpacked.topic, snapshot_.at_ms, out_);
-  if (slowest_ && !removed && leftovers_.empty()) stop_reclaim_tracking(unpacked.topic);
+  add_removed(topic_->name, unpacked.topic, snapshot_.at_ms, out_);
   // Save the findings before applying silences. A saved finding is repeated while its topic cannot be read, and must
   // regain its severity when the silence ends.
   store_findings(*topic_, findings_, unpacked);
@@ -438,7 +444,6 @@ void TopicEvaluator::fill_reclaimable() {
   for (std::size_t i = 0; i < trim_.cursor_of.size(); ++i) {
     auto& verdict = verdict_at(i);
     if (verdict.mark_delete) verdict.reclaimable_bytes = 0;
-    if (is_plan_candidate(verdict)) leftovers_.push_back(i);
     if (is_plannable(verdict)) plannable.push_back(i);
   }
   auto slowest = slowest_->cursors;

@@ -62,7 +62,6 @@ class TopicEvaluator {
   TrimView trim_;
   // The topic's slowest cursors. If any cursor position is unknown, this is empty and `trim_` must not be used.
   std::optional<retention::Slowest> slowest_;
-  std::vector<std::size_t> leftovers_;    // see model::is_plan_candidate(); indices into `trim_.cursor_of`
   std::vector<model::Finding> findings_;  // of the rules; commit() adds those of the cursor states
 };
 

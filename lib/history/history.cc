@@ -34,13 +34,7 @@ const typename Map::mapped_type* find_in(const Map* map, const std::string& key)
 
 using Named = std::pair<std::string, CursorHistory>;
 
-bool by_name(const Named& a, const Named& b) {
-  const auto key = [](const Named& named) {
-    const auto removed_ms = named.second.lifetime.removed_ms;
-    return std::tuple(std::string_view(named.first), removed_ms.has_value(), removed_ms.value_or(0));
-  };
-  return key(a) < key(b);
-}
+bool by_name(const Named& a, const Named& b) { return a.first < b.first; }
 
 // Estimated packed size of a new topic or cursor, in bytes.
 std::size_t estimated_size(std::string_view name) { return 64 + name.size(); }
@@ -155,11 +149,11 @@ void History::Walk::add_missing(const model::TopicView& topic) {
     const auto& cursor = topic.cursors[i];
     if (cursor.kind == model::CursorKind::kReader) continue;
     auto* history = seen_[i];
-    // A recreated subscription starts with empty history. The deleted subscription's history is kept separately if it
-    // is needed to report the freed storage.
-    const bool recreated = history != nullptr && history->lifetime.removed_ms;
-    if (recreated && !history->pinned.leftover) *history = CursorHistory{};
-    if (history == nullptr || history->lifetime.removed_ms) fresh.push_back(cursor.name);
+    if (history == nullptr) {
+      fresh.push_back(cursor.name);
+    } else if (history->lifetime.removed_ms) {
+      *history = CursorHistory{};  // The subscription was created again.
+    }
   }
   for (const auto name : fresh) open_.cursors.emplace_back(name, CursorHistory{});
   if (open_.cursors.size() == known) return;

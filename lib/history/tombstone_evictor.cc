@@ -7,7 +7,6 @@ namespace tidemark::history {
 TombstoneEvictor::Rank TombstoneEvictor::rank_of(const CursorHistory& removed, TimeMs now) {
   const auto at = removed.lifetime.removed_ms.value_or(now);
   if (now - at >= kShowRemoved.count()) return {Rank::Priority::kNone, at};
-  if (removed.pinned.leftover) return {Rank::Priority::kReclaim, at};
   const bool finding = is_finding(removed.verdict.state);
   return {finding ? Rank::Priority::kFinding : Rank::Priority::kNone, at};
 }
@@ -26,12 +25,7 @@ bool TombstoneEvictor::retain(Rank rank, std::size_t weight) {
 
 void TombstoneEvictor::end_poll(std::size_t capacity, bool memory_full) {
   cutoff_.reset();
-  if (memory_full) {
-    std::size_t reclaim_weight = 0;
-    for (const auto& [rank, weight] : retained_)
-      reclaim_weight += rank.priority == Rank::Priority::kReclaim ? weight : 0;
-    capacity = std::min(capacity, reclaim_weight + (weight_ - reclaim_weight) / 2);
-  }
+  if (memory_full) capacity = std::min(capacity, weight_ / 2);
   if (weight_ > capacity) {
     std::sort(retained_.begin(), retained_.end());
     auto over = weight_ - capacity;

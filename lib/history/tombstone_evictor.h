@@ -22,7 +22,7 @@ class TombstoneEvictor {
  public:
   // Sort key for evicting the history of deleted cursors and topics: lowest priority first, then oldest first.
   struct Rank {
-    enum class Priority : std::uint8_t { kNone, kFinding, kReclaim };
+    enum class Priority : std::uint8_t { kNone, kFinding };
     Priority priority = Priority::kNone;
     TimeMs removed_ms = 0;
 
@@ -37,8 +37,7 @@ class TombstoneEvictor {
   // of them.
   bool retain(Rank rank, std::size_t weight);
   // Selects the deleted cursors and topics to evict in the next poll, so that at most `capacity` remain. If
-  // `memory_full` is set, about half are selected even below that limit. The halving spares cursors whose freed storage
-  // is still being measured.
+  // `memory_full` is set, about half are selected even below that limit.
   void end_poll(std::size_t capacity, bool memory_full);
 
   // Returns how many deleted cursors and topics were evicted from the history since the last call.

@@ -276,8 +276,7 @@ struct Finding {
   bool is_protected = false;  // a Protection applies, so the remedy is to keep the subscription
 };
 
-// A cursor that had a finding and has since been deleted. The reclaimable and freed byte counts are set only for
-// abandoned and unused cursors.
+// A cursor that had a finding and has since been deleted.
 struct RemovedCursor {
   std::string topic;
   std::string cursor;
@@ -286,19 +285,6 @@ struct RemovedCursor {
   std::optional<TimeMs> since_ms;
   // Bytes that the cursor kept from being deleted at its last known position.
   std::optional<std::int64_t> pinned_bytes;
-  // Predicted bytes freed by removing this cursor together with any equally slow cursors.
-  std::optional<std::int64_t> reclaimable_bytes;
-  // Predicted bytes freed by removing all of the topic's abandoned and unused cursors.
-  std::optional<std::int64_t> topic_reclaimable_bytes;
-  // Bytes that the broker is expected to free because of the cursors removed from the topic since `removed_ms`.
-  std::optional<std::int64_t> removed_reclaimable_bytes;
-  // Bytes that the broker has deleted because cursors were removed.
-  std::optional<std::int64_t> freed_bytes;
-  // If the topic was deleted, the number of freed bytes that were in its open ledger.
-  std::optional<std::int64_t> freed_open_bytes;
-  // The parts of `removed_reclaimable_bytes` and `freed_bytes` that were in tiered storage.
-  std::optional<std::int64_t> removed_reclaimable_offloaded_bytes = {};
-  std::optional<std::int64_t> freed_offloaded_bytes = {};
 };
 
 // Ledgers that have no known reference but cannot be proven to be orphans.

@@ -174,8 +174,7 @@ struct TopicView {
 
   // The topic's ledgers. The size of an open ledger covers the entries confirmed so far.
   Ledgers ledgers;
-  std::vector<Ledger> deleted_ledgers;  // ledgers deleted between the last two internalStats responses
-  bool ledger_open = false;             // the last ledger is open for writing
+  bool ledger_open = false;  // the last ledger is open for writing
   std::optional<Position> last_confirmed;
   std::optional<std::int64_t> total_bytes;    // storageSize, counting one replica
   std::optional<std::int64_t> backlog_bytes;  // backlogSize of the slowest durable cursor

@@ -129,7 +129,7 @@ def filled(cluster):
             cluster_log.wait_for("writable_bookies_low", 60)
             check_attribution(daemon)
             assert bookie_log.states == ["abandoned"]
-            check_removal(daemon, cluster_log, admin)
+            check_removal(daemon, admin)
             yield daemon, bookie_log
 
 
@@ -181,16 +181,11 @@ def check_attribution(daemon):
     wait_until(lambda: 0.9 <= pinned() / (2 * RATE * MESSAGE) <= 1.1, lambda: f"the leak's growth is known; got {pinned()}", 60)
 
 
-def check_removal(daemon, cluster_log, admin):
+def check_removal(daemon, admin):
+    before = admin.internal_stats(TOPIC)["totalSize"]
     admin.remove_subscription(TOPIC, SUBSCRIPTION)
-    pending = cluster_log.wait_for("reclaim_pending", 240, lambda evidence: evidence["freed_bytes"] >= 20 * MESSAGE)["evidence"]
-    assert pending["removed_subscriptions"] == 1
-
-    def removal_report():
-        found = [removal for removal in daemon.report().document["removed"] if removal["cursor"] == SUBSCRIPTION]
-        return found[0] if found and (found[0]["freed_bytes"] or 0) >= 0.9 * (found[0]["removed_reclaimable_bytes"] or 0) > 0 else None
-    reported = wait_until(removal_report, lambda: f"freed bytes are reported; got {daemon.report().document['removed']}", 150)
-    assert reported["freed_bytes"] >= 20 * MESSAGE, reported
+    wait_until(lambda: admin.internal_stats(TOPIC)["totalSize"] <= before - 20 * MESSAGE, "the broker deletes the backlog", 240)
+    wait_until(lambda: SUBSCRIPTION in [removal["cursor"] for removal in daemon.report().document["removed"]], "the removal is reported", 150)
 
 
 def check_recovery(daemon, bookie_log):

@@ -20,7 +20,6 @@ void TopicHistory::observe(const model::TopicView& topic, Duration growth_window
   growth.observe(topic, growth_window, max_gap);
   observe_producers(topic);
   observe_ledgers(topic);
-  if (reclaim) reclaim->observe(topic);
 }
 
 // A topic reload resets the message counter, so after a reload any non-zero count means new messages.

@@ -10,7 +10,6 @@
 #include "history/series/sample_window.h"
 #include "history/topic/growth.h"
 #include "history/topic/last_finding.h"
-#include "history/topic/reclaim_tracker.h"
 #include "model/snapshot.h"
 
 namespace tidemark::history {
@@ -58,10 +57,6 @@ class TopicHistory {
   // The last size of a topic that broker stats do not cover. After a restart, it stands in until the topic is read.
   StoredSize last_size;
 
-  // Measures the storage freed by deleting abandoned or unused subscriptions. Set only while the topic has, or recently
-  // had, such subscriptions.
-  std::optional<ReclaimTracker> reclaim;
-
   // The ID of the oldest ledger that a durable cursor needs, over recent polls. Updated during rule evaluation.
   SampleWindow bound;
   std::vector<LastFinding> last_findings;  // findings of topic-level rules
@@ -82,7 +77,6 @@ class TopicHistory {
     archive.time(first_unneeded_since_ms_);
     growth.fields(archive);
     bound.fields(archive);
-    archive.part(reclaim);
     archive.list(closings_, [](Archive& nested, auto& closing, const auto& before) {
       nested.next_to(closing.first, before.first);
       nested.next_time(closing.second);

@@ -185,7 +185,6 @@ void assemble_into(TopicView& view, const TopicCacheEntry& entry, const TopicRes
         std::max<std::int64_t>(0, internal->compacted_ledger.value_or(model::Ledger{}).bytes.value_or(0));
   }
   view.ledgers = known_ledgers(entry, responses, view.loaded);
-  view.deleted_ledgers = entry.rare().deleted_ledgers.unpack();
   fill_counters(entry, responses, view);
   merge_cursors(entry, responses, context, view);
   if (view.loaded == Loaded::kNo) {

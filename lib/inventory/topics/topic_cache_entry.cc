@@ -13,7 +13,7 @@
 namespace tidemark::inventory {
 namespace {
 
-// How long freed storage is tracked after a subscription is deleted.
+// For this long after a subscription is deleted, a drop in the topic's size refreshes its ledger list.
 constexpr Duration kCleanupWindow{24LL * 3600000};
 
 // Whether a subscription changed enough to request the topic's internalStats again. A new consumer count, a new
@@ -248,29 +248,6 @@ void TopicCacheEntry::ingest_stats(pulsar::TopicStats response, TimeMs at) {
   changed = true;
 }
 
-namespace {
-
-// Returns the topic's previously known ledgers, to detect ledger deletions in the poll at `at`.
-model::Ledgers ledgers_before(const TopicCacheEntry& entry, TimeMs at) {
-  const bool by_metadata = entry.info.at_ms < at && entry.info.at_ms >= entry.internal.at_ms;
-  return known_ledgers(entry, TopicResponses(entry), by_metadata ? model::Loaded::kNo : model::Loaded::kYes);
-}
-
-// The ledger lists in these two functions are sorted by ID.
-std::vector<model::Ledger> deleted_since(const model::Ledgers& before, const std::vector<model::Ledger>& now) {
-  std::vector<model::Ledger> deleted;
-  std::ranges::set_difference(before.list(), now, std::back_inserter(deleted), {}, &model::Ledger::id,
-                              &model::Ledger::id);
-  return deleted;
-}
-
-void add_new(std::vector<model::Ledger>& all, const std::vector<model::Ledger>& more) {
-  const auto known = std::exchange(all, {});
-  std::ranges::set_union(known, more, std::back_inserter(all), {}, &model::Ledger::id, &model::Ledger::id);
-}
-
-}  // namespace
-
 void TopicCacheEntry::ingest_internal(pulsar::InternalStats response, TimeMs at) {
   std::ranges::sort(response.ledgers, {}, &model::Ledger::id);
   sort_by_name(response.cursors);
@@ -287,13 +264,7 @@ void TopicCacheEntry::ingest_internal(pulsar::InternalStats response, TimeMs at)
     const auto same = [](const auto& a, const auto& b) { return a.name == b.name && a.mark_delete == b.mark_delete; };
     if (!std::ranges::equal(before.cursors, response.cursors, same)) schedule.interval = Duration{0};
   }
-  auto deleted = deleted_since(ledgers_before(*this, at), response.ledgers);
-  add_new(deleted, rare().pending_deleted_ledgers.unpack());
-  if (rare_ || !deleted.empty()) {
-    mutable_rare().deleted_ledgers = deleted;
-    rare_->pending_deleted_ledgers.reset();
-    rare_->outdated_positions.reset();
-  }
+  if (rare_) rare_->outdated_positions.reset();
   may_need_protection |= has_replicated(response.cursors);
   internal.response = response;
   internal.at_ms = at;
@@ -304,15 +275,6 @@ void TopicCacheEntry::ingest_internal(pulsar::InternalStats response, TimeMs at)
 void TopicCacheEntry::ingest_info(pulsar::InternalInfo response, TimeMs at) {
   std::ranges::sort(response.ledgers, {}, &model::Ledger::id);
   sort_by_name(response.cursors);
-  // A ledger can disappear from internal-info before internalStats is read again. Remember such ledgers so that their
-  // bytes are counted as freed.
-  if (!response.ledgers.empty()) {
-    auto missing = deleted_since(ledgers_before(*this, at), response.ledgers);
-    std::erase_if(missing, [&](const auto& ledger) { return ledger.id > response.ledgers.front().id; });
-    auto pending = rare().pending_deleted_ledgers.unpack();
-    add_new(pending, missing);
-    mutable_rare().pending_deleted_ledgers = pending;
-  }
   may_need_protection |= !response.shadow_source.empty() || has_replicated(response.cursors);
   info.response = response;
   info.at_ms = at;

@@ -89,14 +89,10 @@ struct RestoredTopic {
   bool has_size = false;  // see history::TopicHistory::last_size
 };
 
-// The part of a cache entry that a healthy topic needs only after it is unloaded, reloaded, moved or trimmed.
+// The part of a cache entry that a healthy topic needs only after it is unloaded, reloaded or moved.
 struct RareTopicState {
   Schedule info_schedule;
   InternedName previous_owner;
-  // Ledgers that disappeared with the latest internalStats response.
-  model::Packed<std::vector<model::Ledger>> deleted_ledgers;
-  // Ledgers that disappeared from internal-info, to be reported with the next internalStats.
-  model::Packed<std::vector<model::Ledger>> pending_deleted_ledgers;
   // Cursors whose backlog shrank after their position was read.
   model::Packed<std::set<std::string>> outdated_positions;
   model::Packed<std::string> parent_shadow_source;  // source topic if this is a partition of a shadow topic

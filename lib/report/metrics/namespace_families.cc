@@ -109,19 +109,6 @@ void unmeasured_topics(Samples& out, const MetricSource& source) {
     out.add(source.namespace_labels(ns), totals.topics.unknown_size + totals.topics.unknown_last_ledger);
 }
 
-// Exports the byte count `field` of deleted cursors, summed per namespace. Cursors of one topic retain the same
-// messages, so each topic contributes only its largest value.
-template <auto field>
-void removed_bytes(Samples& out, const MetricSource& source) {
-  std::map<std::string_view, std::int64_t> topics;
-  for (const auto& removed : source.evaluation->removed) {
-    if (const auto bytes = removed.*field) topics[removed.topic] = std::max(topics[removed.topic], *bytes);
-  }
-  std::map<std::string_view, std::int64_t> namespaces;
-  for (const auto& [topic, bytes] : topics) namespaces[model::namespace_of(topic)] += bytes;
-  for (const auto& [ns, bytes] : namespaces) out.add(source.namespace_labels(ns), bytes);
-}
-
 constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_subscriptions",
      "Subscriptions by state. A subscription on a partitioned topic counts once, in its worst state.",
@@ -163,12 +150,6 @@ constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_owner_storage_bytes",
      "Like tidemark_namespace_storage_bytes, for the 100 largest owners. All other data has no owner label.",
      storage_by_owner},
-    {"tidemark_namespace_removed_reclaimable_bytes",
-     "Bytes expected to be freed by the abandoned and unused subscriptions deleted in the last 24 hours.",
-     removed_bytes<&model::RemovedCursor::removed_reclaimable_bytes>},
-    {"tidemark_namespace_removed_freed_bytes",
-     "Bytes freed so far by the abandoned and unused subscriptions deleted in the last 24 hours.",
-     removed_bytes<&model::RemovedCursor::freed_bytes>},
     {"tidemark_oldest_abandoned_timestamp_seconds",
      "Estimated time of the last activity of the oldest abandoned subscription that is neither silenced nor protected.",
      oldest_abandoned},

@@ -160,15 +160,6 @@ void write_removed(JsonWriter& json, const model::RemovedCursor& cursor) {
   json.member("removed_ms", cursor.removed_ms);
   json.member("since_ms", cursor.since_ms);
   json.member("pinned_bytes", cursor.pinned_bytes);
-  json.member("reclaimable_bytes", cursor.reclaimable_bytes);
-  json.member("topic_reclaimable_bytes", cursor.topic_reclaimable_bytes);
-  json.member("removed_reclaimable_bytes", cursor.removed_reclaimable_bytes);
-  json.member("freed_bytes", cursor.freed_bytes);
-  json.member("freed_open_bytes", cursor.freed_open_bytes);
-  write_split(json, "removed_reclaimable_bookie_bytes", "removed_reclaimable_offloaded_bytes",
-              split_storage(cursor.removed_reclaimable_bytes, cursor.removed_reclaimable_offloaded_bytes.value_or(0)));
-  write_split(json, "freed_bookie_bytes", "freed_offloaded_bytes",
-              split_storage(cursor.freed_bytes, cursor.freed_offloaded_bytes.value_or(0)));
   json.end_object();
 }
 

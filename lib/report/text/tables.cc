@@ -174,21 +174,14 @@ TableRow removed_row(const model::RemovedCursor& removed) {
   TableRow row;
   row.head = model::name_of(removed.state);
   row.names = {removed.topic, removed.cursor};
-  row.values = {bytes_text(removed.removed_reclaimable_bytes), bytes_text(removed.freed_bytes),
-                bytes_text(removed.freed_open_bytes)};
-  if (const auto offloaded = removed.removed_reclaimable_offloaded_bytes.value_or(0); offloaded > 0) {
-    row.notes.emplace_back() =
-        fmt::format("Expected {}; freed {}.", bytes_text(removed.removed_reclaimable_bytes, offloaded),
-                    bytes_text(removed.freed_bytes, removed.freed_offloaded_bytes.value_or(0)));
-  }
+  row.values = {bytes_text(removed.pinned_bytes)};
   return row;
 }
 
 Section removed_section(const std::vector<model::RemovedCursor>& removed, const TableOptions& options) {
   const auto text = [&](const std::vector<std::size_t>& shown) -> std::string {
     if (shown.empty()) return {};
-    const TableHeader header{
-        "LAST STATE", {"TOPIC", "SUBSCRIPTION"}, {"EXPECTED", "FREED", "FROM OPEN LEDGER"}, {"FROM OPEN LEDGER"}};
+    const TableHeader header{"LAST STATE", {"TOPIC", "SUBSCRIPTION"}, {"PINNED"}};
     const auto rows = shown | std::views::transform([&](auto index) { return removed_row(removed[index]); });
     return title("Deleted in the last 24 hours: " + counted(removed.size(), "cursor"), options) +
            lay_out(header, {rows.begin(), rows.end()}, options.width, options.color);

@@ -93,8 +93,6 @@ def test_demo_fills_every_panel_and_matches_the_json_api(tmp_path):
             assert view.value(f"{dashboard}/First disk full in") == pytest.approx(first_full - time.time(), abs=5)
             assert view.value(f"{dashboard}/Fullest disk") == pytest.approx(max(forecast["usage_percent"] for forecast in forecasts) / 100)
         assert view.value("overview/Limit of the fullest disk") == pytest.approx(0.95)
-        for index, field in enumerate(("removed_reclaimable_bytes", "freed_bytes")):
-            assert view.value("namespace/Effect of a cleanup", index) == sum(removed[field] for removed in report["removed"]) > 0
 
     with scraped_demo(tmp_path) as (prometheus, url):
         view = View(prometheus, "demo")

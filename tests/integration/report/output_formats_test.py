@@ -42,9 +42,7 @@ FINDING = {"rule": (TEXT,), "level": (LEVELS,), "severity": (SEVERITIES,), "topi
 UNATTRIBUTED = {"count": (INTEGER,), "bytes": (INTEGER,), "oldest_ms": (INTEGER, NULL)}
 COVERAGE = {**COUNTS, "by_namespace": ({"*": (COUNTS,)},), "unattributed_ledgers": (UNATTRIBUTED, NULL)}
 REMOVED = {"topic": (TEXT,), "cursor": (TEXT,), "state": (STATES,), "removed_ms": (INTEGER,), "since_ms": (INTEGER, NULL),
-           "pinned_bytes": (INTEGER, NULL), "reclaimable_bytes": (INTEGER, NULL), "topic_reclaimable_bytes": (INTEGER, NULL),
-           "removed_reclaimable_bytes": (INTEGER, NULL), "freed_bytes": (INTEGER, NULL), "freed_open_bytes": (INTEGER, NULL),
-           **{f"{size}_{part}_bytes": (INTEGER, NULL) for size in ("removed_reclaimable", "freed") for part in ("bookie", "offloaded")}}
+           "pinned_bytes": (INTEGER, NULL)}
 CAUSES = "pinned", "idle", "lagging", "replication", "retention", "open_ledger", "partial_ledger", "awaiting_trim", "compacted", "unknown"
 STORED = {"topic_bytes": (INTEGER,), "by_cause": ({cause: (INTEGER,) for cause in CAUSES},), "estimated_bytes": (INTEGER,)}
 DISKS = {**{f"{part}_bytes": (INTEGER,) for part in ("capacity", "used", "topic", "remainder")},

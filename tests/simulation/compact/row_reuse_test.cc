@@ -32,20 +32,4 @@ TEST_CASE("traffic is updated without evaluation only if the broker stats determ
   CHECK_FALSE(reuse.has_plain_traffic(result));
 }
 
-TEST_CASE("a topic is evaluated in every poll while its freed storage is measured") {
-  model::Snapshot snapshot;
-  snapshot.at_ms = 1'790'000'040'000;
-  const auto view = std::make_shared<model::TopicView>();
-  auto& topic = *view;
-  results::Topic result;
-  result.view = view;
-  topic.loaded = model::Loaded::kYes;
-  history::Topic history;
-  const detect::RowReuse reuse(snapshot, {}, {});
-  REQUIRE(reuse.has_steady_cursors(result, history));
-
-  history.topic_level.reclaim.emplace();
-  CHECK_FALSE(reuse.has_steady_cursors(result, history));
-}
-
 }  // namespace row_reuse_test

@@ -418,7 +418,6 @@ TEST_CASE("a deleted cursor with a finding is reported as removed") {
   const auto gone = kStart + 9 * kDay + kMinute;
   auto evaluation = bench.poll(gone, {101, 19});
   CHECK_FALSE(has_finding(evaluation, "abandoned"));
-  CHECK(has_finding(evaluation, "reclaim_pending"));
   REQUIRE(evaluation.removed.size() == 1);
   CHECK(evaluation.removed.at(0).cursor == "sub");
   CHECK(evaluation.removed.at(0).state == State::kAbandoned);
@@ -431,48 +430,13 @@ TEST_CASE("a deleted cursor with a finding is reported as removed") {
   SECTION("a new cursor with the same name starts without history") {
     bench.listed = true;
     evaluation = bench.poll(gone + kMinute, {101, 19});
-    CHECK(evaluation.removed.size() == 1);
+    CHECK(evaluation.removed.empty());
     CHECK(evaluation.cursors.at(0).state == State::kIdle);
     CHECK(evaluation.cursors.at(0).age.low_ms == 0);
   }
 }
 
-TEST_CASE("a removed cursor reports predicted and freed bytes") {
-  Bench bench;
-  const auto found = make_abandoned(bench);
-  bench.listed = false;
-  const auto gone = kStart + 9 * kDay + kMinute;
-  auto removed = bench.poll(gone, {101, 19}).removed.at(0);
-  CHECK(removed.reclaimable_bytes == 2000);
-  CHECK(removed.topic_reclaimable_bytes == 2000);
-  CHECK(removed.freed_bytes == 0);
-  auto& topic = bench.seen.topic;
-  topic.ledgers = model::Ledgers{{{102, 100, 1000, {}, false}, {103, 50, 500, {}, false}}};
-  topic.deleted_ledgers = {{101, 100, 1000, {}, false}};
-  CHECK(bench.poll(gone + kMinute, {101, 19}).removed.at(0).freed_bytes == 1000);
-  topic.ledgers = model::Ledgers{{{103, 50, 500, {}, false}, {104, 50, 500, {}, false}}};
-  topic.deleted_ledgers = {{102, 100, 1000, {}, false}};
-  CHECK(bench.poll(gone + 2 * kMinute, {101, 19}).removed.at(0).freed_bytes == 2000);
-  CHECK(bench.poll(gone + kHour, {101, 19}, 0, false).removed.at(0).freed_bytes == 2000);
-  SECTION("deleted ledgers are not counted again after an unload") {
-    topic.loaded = model::Loaded::kNo;
-    topic.info_at_ms = gone + 2 * kHour;
-    CHECK(bench.poll(gone + 2 * kHour, {101, 19}, 0, false).removed.at(0).freed_bytes == 2000);
-  }
-  topic.deleted_ledgers.clear();
-  SECTION("a later removal starts counting from zero") {
-    bench.listed = true;
-    bench.seen.cursor.flow_ms = kStart;
-    bench.poll(gone + kDay, {103, 19});
-    bench.poll(gone + 10 * kDay, {103, 19});
-    bench.listed = false;
-    removed = bench.poll(gone + 10 * kDay + kMinute, {103, 19}).removed.at(0);
-    CHECK(removed.reclaimable_bytes == 500);
-    CHECK(removed.freed_bytes == 0);
-  }
-}
-
-TEST_CASE("deleting a topic frees all of its ledgers") {
+TEST_CASE("the cursors of a deleted topic are reported as removed") {
   Bench bench;
   bench.poll(kStart, {101, 19});
   REQUIRE(bench.state(kStart + 9 * kDay, {101, 19}) == State::kAbandoned);
@@ -484,8 +448,6 @@ TEST_CASE("deleting a topic frees all of its ledgers") {
     REQUIRE(evaluation.removed.size() == 1);
     CHECK(evaluation.removed.at(0).topic == "persistent://acme/shop/orders");
     CHECK(evaluation.removed.at(0).removed_ms == gone);
-    CHECK(evaluation.removed.at(0).topic_reclaimable_bytes == 2000);
-    CHECK(evaluation.removed.at(0).freed_bytes == 2500);
   }
   empty.at_ms = gone + kDay;
   CHECK(testing::evaluate(empty, bench.history, bench.patterns, bench.thresholds).removed.empty());

@@ -118,13 +118,13 @@ TEST_CASE("deleted topics without cursors are also evicted") {
   }
 }
 
-TEST_CASE("deleted cursors that track reclaimed bytes are evicted last") {
+TEST_CASE("deleted cursors that had a finding are evicted last") {
   history::History history(small(1 << 20, 100));
   const std::string topic(kTopic);
   auto view = topic_of(topic, {"leftover"}, kStart);
   testing::Poll snapshot;
   snapshot.at_ms = kStart;
-  testing::start_walk(history, snapshot).observe(*view).cursors[0]->pinned.leftover.emplace();
+  testing::start_walk(history, snapshot).observe(*view).cursors[0]->verdict.state = model::State::kAbandoned;
   for (int i = 1; i < 200; ++i) {
     const auto now = kStart + i * kMinute;
     poll(history, now, {topic_of(topic, names("s" + std::to_string(i) + "-", 20), now)});
@@ -202,15 +202,9 @@ TEST_CASE("an untracked topic uses no memory") {
   CHECK(dropped_counts.cursors == 6);
 }
 
-TEST_CASE("deleted cursors are evicted for live ones unless they track reclaimed bytes") {
+TEST_CASE("deleted cursors are evicted for live ones") {
   history::History history(small(20000, 100000));
   const std::string topic(kTopic);
-  const auto view = topic_of(topic, {"leftover"}, kStart);
-  {
-    testing::Poll snapshot;
-    snapshot.at_ms = kStart;
-    testing::start_walk(history, snapshot).observe(*view).cursors[0]->pinned.leftover.emplace();
-  }
   poll(history, kStart + kMinute, {topic_of(topic, names("first-", 400), kStart + kMinute)});
   CHECK(history.release_overflow().cursors > 0);
   TimeMs now = kStart + kMinute;
@@ -222,7 +216,6 @@ TEST_CASE("deleted cursors are evicted for live ones unless they track reclaimed
   const auto of_second =
       std::count_if(known.begin(), known.end(), [](const auto& entry) { return entry.first.starts_with("second-"); });
   CHECK(of_second == 400);
-  CHECK(testing::find_cursor(history, topic, "leftover"));
   CHECK(history.bytes() < 25000);
 }
 

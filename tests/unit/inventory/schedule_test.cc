@@ -128,52 +128,6 @@ TEST_CASE("a forced inspection stays due even if the topic then looks healthy") 
   CHECK(entry.schedule.due_ms == 0);
 }
 
-TEST_CASE("ledgers that disappear from internalStats are reported with their sizes") {
-  inventory::TopicCacheEntry entry;
-  pulsar::InternalStats stats;
-  stats.ledgers = {{1, 10, 100, {}, false}, {2, 10, 200, {}, false}, {3, 0, 0, {}, false}};
-  stats.total_bytes = 350;
-  stats.last_confirmed = model::Position{3, 4};
-  entry.ingest_internal(stats, kStart);
-  CHECK(entry.rare().deleted_ledgers.unpack().empty());
-  stats.ledgers = {{4, 0, 0, {}, false}};
-  stats.total_bytes = 0;
-  stats.last_confirmed.reset();
-  entry.ingest_internal(stats, kStart + kMinute);
-  REQUIRE(entry.rare().deleted_ledgers.unpack().size() == 3);
-  CHECK(entry.rare().deleted_ledgers.unpack()[0].bytes == 100);
-  CHECK(entry.rare().deleted_ledgers.unpack()[2].bytes == 50);  // the ledger that was open
-  entry.ingest_internal(stats, kStart + 2 * kMinute);
-  CHECK(entry.rare().deleted_ledgers.unpack().empty());
-}
-
-// If internal-info shows a cleanup before internalStats does, the freed bytes must still be counted.
-TEST_CASE("ledgers that disappear from internal-info are reported once, with the next internalStats") {
-  inventory::TopicCacheEntry entry;
-  pulsar::InternalInfo info;
-  info.ledgers = {{1, 10, 100, {}, false}, {2, 10, 200, {}, false}, {3, 10, 300, {}, false}};
-  entry.ingest_info(info, kStart);
-  CHECK(entry.rare().pending_deleted_ledgers.unpack().empty());
-  pulsar::InternalStats stats;
-  stats.ledgers = {{3, 10, 300, {}, false}, {4, 0, 0, {}, false}};
-  const bool were_known = GENERATE(false, true);
-  if (were_known) {
-    auto before = stats;
-    before.ledgers = info.ledgers;
-    before.total_bytes = 600;
-    before.last_confirmed = model::Position{3, 9};
-    entry.ingest_internal(before, kStart);
-  }
-  info.ledgers.erase(info.ledgers.begin(), info.ledgers.begin() + 2);
-  entry.ingest_info(info, kStart + kMinute);
-  const auto statistics_at = kStart + GENERATE(kMinute, 2 * kMinute);
-  entry.ingest_internal(stats, statistics_at);
-  REQUIRE(entry.rare().deleted_ledgers.unpack().size() == 2);
-  CHECK(*entry.rare().deleted_ledgers.unpack()[0].bytes + *entry.rare().deleted_ledgers.unpack()[1].bytes == 300);
-  entry.ingest_internal(stats, kStart + 3 * kMinute);
-  CHECK(entry.rare().deleted_ledgers.unpack().empty());
-}
-
 // Deleting a subscription loads the topic, so a load can be the only sign of a cleanup.
 TEST_CASE("a previously unloaded topic is inspected when it loads and while its storage shrinks") {
   inventory::TopicCacheEntry entry;

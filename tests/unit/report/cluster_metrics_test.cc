@@ -136,8 +136,6 @@ class ExpectedMetrics final : public prometheus::Collectable {
     }
     for (const auto& [part, bytes] : {std::pair{"topics", 10000}, {"deleted", 4000}, {"remainder", 1000}})
       add("disk_used_bytes", {{"part", part}}, bytes);
-    add("namespace_removed_reclaimable_bytes", orders, 807);
-    add("namespace_removed_freed_bytes", orders, 500);
     add("oldest_abandoned_timestamp_seconds", orders, static_cast<double>(kNow - 9 * kDay) / 1000);
     add("oldest_abandoned_timestamp_seconds", jobs, static_cast<double>(kNow - 9 * kDay) / 1000);
     add("group_reclaimable_bytes", with(orders, "group", "worker-*"), 900);
@@ -307,8 +305,6 @@ TEST_CASE("every family has a sample and no family uses a reserved label") {
   auto cursors = report_samples::cursors();
   for (auto& cursor : cursors) cursor.offloaded = model::OffloadedBytes{1, 1, 1};
   auto evaluation = sample_evaluation(cursors);
-  for (auto& removed : evaluation.removed)
-    removed.removed_reclaimable_offloaded_bytes = removed.freed_offloaded_bytes = 1;
   const auto text = rendered(report_samples::snapshot(), evaluation);
   const MetricsText metrics(text);
   for (const auto families : {finding_families(), cursor_families(), namespace_families(), bookie_families(),

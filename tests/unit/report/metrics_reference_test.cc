@@ -68,8 +68,6 @@ TEST_CASE("docs/reference/metrics.md is current") {
   // The series for tiered storage exist only if something is offloaded.
   for (auto& cursor : cursors) cursor.offloaded = model::OffloadedBytes{1, 1, 1};
   auto evaluation = report_samples::evaluation(cursors);
-  for (auto& removed : evaluation.removed)
-    removed.removed_reclaimable_offloaded_bytes = removed.freed_offloaded_bytes = 1;
   evaluation.storage.owners.front().name = "payments";
   // These findings supply the tidemark_finding labels that the sample cluster lacks.
   for (const auto level : {model::Level::kBookie, model::Level::kBroker}) {

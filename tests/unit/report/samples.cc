@@ -205,12 +205,10 @@ results::Evaluation evaluation(const std::vector<CursorVerdict>& verdicts) {
   out.storage.disks = results::DiskUse{20000, 15000, {10000, true}, 4000, false, {}, 1000};
   out.growth.sources = {{results::GrowthCause::kPinned, results::Permanence::kLasting, "acme/orders", "billing", 1100}};
   out.coverage = {7, 5, 2};
-  out.removed.push_back(
-      {"persistent://acme/orders/old", "a", State::kAbandoned, kNow - 5000, {}, 900, 0, 900, 800, 500, 40});
-  out.removed.push_back(
-      {"persistent://acme/orders/old", "b", State::kUnused, kNow - 5000, {}, 0, 0, 900, 600, 300, 40});
-  out.removed.push_back({"persistent://acme/orders/other", "c", State::kAbandoned, kNow, {}, 9, 7, 9, 7, 0, 0});
-  out.removed.push_back({"persistent://beta/jobs/x", "idle", State::kIdle, kNow, {}, 9, {}, {}, {}, {}, {}});
+  out.removed.push_back({"persistent://acme/orders/old", "a", State::kAbandoned, kNow - 5000, {}, 900});
+  out.removed.push_back({"persistent://acme/orders/old", "b", State::kUnused, kNow - 5000, {}, 0});
+  out.removed.push_back({"persistent://acme/orders/other", "c", State::kAbandoned, kNow, {}, 9});
+  out.removed.push_back({"persistent://beta/jobs/x", "idle", State::kIdle, kNow, {}, 9});
   out.coverage_by_namespace = {{"acme/orders", {5, 5, 0}}, {"beta/jobs", {2, 0, 2}}};
   return out;
 }

@@ -20,13 +20,6 @@ struct Leftover {
   std::optional<std::int64_t> reclaimable_bytes;  // bytes freed by deleting only this subscription
   // See model::CursorVerdict.
   std::optional<std::int64_t> topic_reclaimable_bytes;
-  // Bytes freed by deleting only the cursors that are further behind than this subscription.
-  std::optional<std::int64_t> ahead_bytes;
-  // Bytes that earlier subscription deletions on the topic were expected to free.
-  std::int64_t due_before = 0;
-  // The part of the topic's total freed bytes that is not credited to deleting this subscription, such as bytes freed
-  // by earlier deletions.
-  std::int64_t settled_before = 0;
 
   bool operator==(const Leftover&) const = default;
 
@@ -34,9 +27,6 @@ struct Leftover {
   void fields(Archive& archive) {
     archive.number(reclaimable_bytes);
     archive.number(topic_reclaimable_bytes);
-    archive.number(ahead_bytes);
-    archive.next_to(due_before, 0);
-    archive.next_to(settled_before, 0);
   }
 };
 
@@ -86,8 +76,8 @@ struct LastVerdict {
 struct PinnedStorage {
   std::optional<std::int64_t> bytes;  // the last known value
   SampleWindow samples;               // over detect.abandoned_after
-  std::optional<Leftover> leftover;   // kept after the subscription's deletion
-  model::OffloadedBytes offloaded;    // the parts of `bytes` and `leftover` that are in tiered storage
+  std::optional<Leftover> leftover;
+  model::OffloadedBytes offloaded;  // the parts of `bytes` and `leftover` that are in tiered storage
 
   bool operator==(const PinnedStorage&) const = default;
 

@@ -67,35 +67,4 @@ TEST_CASE("a directory that disappears does not lower the garbage estimate") {
   CHECK(fact<std::int64_t>(found[0], "stored_bytes") == 80 * kGb);
 }
 
-TEST_CASE("after a removal the brokers trim first, then the bookies reclaim") {
-  TopicBench bench;
-  bench.snapshot.cluster = "west";
-  auto& leftover = bench.add("left", {101, -1});
-  leftover.flow_ms = leftover.mark_delete_advanced_ms = kStart - 20 * kDay;
-  bench.add("live", {103, 49}).consumers = 1;
-  REQUIRE_FALSE(findings_of(bench.poll(kStart), "abandoned").empty());
-  CHECK(findings_of(bench.poll(kStart + kMinute), "reclaim_pending").empty());
-
-  bench.topic.cursors.erase(bench.topic.cursors.begin());
-  const auto removed = findings_of(bench.poll(kStart + 2 * kMinute), "reclaim_pending");
-  REQUIRE(removed.size() == 1);
-  CHECK(removed.front().level == model::Level::kCluster);
-  CHECK(removed.front().severity == model::Severity::kInfo);
-  CHECK(removed.front().subject == "west");
-  CHECK(removed.front().since_ms == kStart + 2 * kMinute);
-  CHECK(cause(removed) == "trim");
-  CHECK(fact<std::int64_t>(removed.front(), "removed_subscriptions") == 1);
-  const auto to_free = fact<std::int64_t>(removed.front(), "to_free_bytes").value_or(0);
-  CHECK(to_free > 0);
-
-  bench.topic.deleted_ledgers = {bench.topic.ledgers.list().begin(), bench.topic.ledgers.list().end() - 1};
-  bench.topic.ledgers = model::Ledgers({bench.topic.ledgers.list().back()});
-  const auto trimmed = findings_of(bench.poll(kStart + 3 * kMinute), "reclaim_pending");
-  bench.topic.deleted_ledgers.clear();
-  CHECK(cause(trimmed) == "reclaiming");
-  CHECK(fact<std::int64_t>(trimmed.at(0), "freed_bytes") == to_free);
-  CHECK(findings_of(bench.poll(kStart + kHour), "reclaim_pending").size() == 1);
-  CHECK(findings_of(bench.poll(kStart + kHour + 2 * kMinute), "reclaim_pending").empty());
-}
-
 }  // namespace reclaim_pending_test
