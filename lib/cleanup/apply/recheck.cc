@@ -29,6 +29,23 @@ bool has_moved(const PlannedCursor& planned, const LiveTopic::Partition& partiti
   return ledgers.normalise(now) != ledgers.normalise(planned.mark_delete);
 }
 
+// True if the TTL explains why the cursor has moved, given that no consumer has connected since the plan. A reset sets
+// no timestamp. It shows as a move without a new advance, or as one past messages that were too young to expire.
+bool has_only_expired(const PlannedCursor& planned, const model::TopicView& topic, const model::CursorView& cursor) {
+  constexpr Duration kMaxExpiryDelay = std::chrono::minutes{10};  // two default check intervals
+  const auto position = *cursor.mark_delete;
+  const OptionalTime advanced_ms = cursor.mark_delete_advanced_ms;
+  if (!planned.moved_by_ttl || position <= planned.mark_delete) return false;
+  if (!history::last_advance_may_be_expiry(cursor) || is_before(advanced_ms, planned.position_ms)) return false;
+  auto written_ms = history::written_after(topic.ledgers, position);
+  const auto& ledgers = topic.ledgers.list();
+  if (position.entry_id >= 0 && !ledgers.empty() && position.ledger_id == ledgers.back().id)
+    written_ms = written_ms.or_else(topic.last_ledger_created_ms);
+  // The plan does not record the TTL, but the backlog that the TTL had left cannot have been much older.
+  const std::chrono::seconds age{std::min<std::int64_t>(planned.backlog_age_seconds.value_or(0), INT32_MAX)};
+  return !is_after(written_ms + std::max(Duration{0}, (age - kMaxExpiryDelay) / 2), advanced_ms);
+}
+
 std::string change_of_segments(Duration plan_age, const PlannedCursor& planned, const LiveTopic::Partition& partition,
                                std::vector<model::SegmentCursor> segments) {
   if (std::ranges::count(partition.segments, planned.topic_created_ms, &pulsar::Segment::created_ms) == 0)
@@ -73,7 +90,7 @@ std::string change_since(TimeMs inactive_ms, Duration plan_age, const PlannedCur
                          history::wrote_to_cursor_ledger(cursor, before, planned.position_ms);
     return written ? "the cursor was probably reset to the same position; write a new plan" : "";
   }
-  if (planned.moved_by_ttl && cursor.mark_delete > planned.mark_delete && history::last_advance_was_expiry(cursor)) {
+  if (has_only_expired(planned, *partition.view, cursor)) {
     const auto loaded_ms = partition.view->epoch_started_ms;
     if (is_at_or_before(loaded_ms, planned.position_ms)) return {};
     return "the TTL moved the position and the topic may have been loaded again, which would hide a consumer; write a "

@@ -20,12 +20,17 @@ namespace {
 using model::State;
 using model::Symptom;
 
+bool was_moved_by_ttl(const CursorContext& c) {
+  if (!history::last_advance_may_be_expiry(c.cursor)) return false;
+  const history::DrainPolicies drains{model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0)};
+  return history::last_advance_was_expiry(c.cursor) || history::is_left_to_ttl({c.topic, c.cursor, c.now, drains});
+}
+
 model::Drain drain_of(const CursorContext& c) {
   if (!c.consumerless()) return model::Drain::kNone;
   if (c.is_recent(c.history.position.eviction_moved_ms)) return model::Drain::kEviction;
   auto expired_ms = c.history.position.expiry_moved_ms;
-  if (c.cursor.expired_total.value_or(0) > 0 && history::last_advance_was_expiry(c.cursor))
-    expired_ms = later_of(expired_ms, c.cursor.mark_delete_advanced_ms);
+  if (was_moved_by_ttl(c)) expired_ms = later_of(expired_ms, c.cursor.mark_delete_advanced_ms);
   return c.is_recent(expired_ms) ? model::Drain::kTtl : model::Drain::kNone;
 }
 

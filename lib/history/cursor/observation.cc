@@ -3,12 +3,39 @@
 #include <algorithm>
 
 namespace tidemark::history {
+namespace {
+
+constexpr Duration kSameAdvance{1000};  // the broker's times of an expiry and its advance differ by about 100 ms
+
+}  // namespace
 
 bool last_advance_was_expiry(const model::CursorView& cursor) {
-  constexpr Duration kSameAdvance{1000};  // the broker's two timestamps differ by about 100 ms
   const OptionalTime advanced = cursor.mark_delete_advanced_ms;
   return is_at_or_before(advanced - kSameAdvance, cursor.expired_ms) &&
          is_at_or_before(cursor.expired_ms, advanced + kSameAdvance);
+}
+
+bool last_advance_may_be_expiry(const model::CursorView& cursor) {
+  return cursor.expired_total > 0 &&
+         is_at_or_before(OptionalTime(cursor.mark_delete_advanced_ms) - kSameAdvance, cursor.expired_ms);
+}
+
+bool is_left_to_ttl(const Observation& seen) {
+  constexpr Duration kMaxPublishPause = std::chrono::days{3};  // a long weekend
+  const auto& cursor = seen.cursor;
+  if (!last_advance_may_be_expiry(cursor) || !has_matching_stats(cursor) || seen.is_unloaded()) return false;
+  const auto backlog_ms = backlog_start(seen.topic, cursor).latest;
+  if (!backlog_ms || has_consumer(cursor) || is_after(cursor.flow_ms, backlog_ms)) return false;
+  const auto read = model::with_bounded_entry(cursor.read_position.value_or(*cursor.mark_delete));
+  const bool was_delivered =
+      model::entries_between(seen.topic.ledgers, model::with_bounded_entry(*cursor.mark_delete), true, read) > 1;
+  if (was_delivered || cursor.acked_ranges > 0) return false;
+  // A backlog that is younger than the advance may follow a later reset.
+  if (last_advance_was_expiry(cursor)) return is_at_or_before(backlog_ms, cursor.mark_delete_advanced_ms);
+  // An expiry stops at a message that is almost as old as the TTL. An acknowledgment leaves a younger one.
+  const Duration ttl = std::chrono::seconds{seen.drains.ttl_seconds};
+  return ttl.count() > 0 &&
+         is_at_or_before(backlog_ms + std::max(ttl / 2, ttl - kMaxPublishPause), cursor.mark_delete_advanced_ms);
 }
 
 OptionalTime last_acknowledgment_ms(const model::CursorView& cursor) {

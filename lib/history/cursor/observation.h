@@ -55,6 +55,11 @@ inline bool has_matching_stats(const model::CursorView& cursor) { return cursor.
 
 // True if the cursor's last advance happened within a second of its last message expiry.
 bool last_advance_was_expiry(const model::CursorView& cursor);
+// True if messages have expired, and the broker has checked for expiry at or after the cursor's last advance. Some
+// versions also record the checks that expire nothing, so that last_advance_was_expiry() no longer holds.
+bool last_advance_may_be_expiry(const model::CursorView& cursor);
+// True if the TTL has put the cursor where it is, and no consumer has asked for or received any of its backlog.
+bool is_left_to_ttl(const Observation& seen);
 // Returns the broker's time of the cursor's last advance, unless message expiry caused it.
 OptionalTime last_acknowledgment_ms(const model::CursorView& cursor);
 

@@ -64,8 +64,9 @@ bool lacks_backlog_age(const TopicCacheEntry& entry, TimeMs now, const Options& 
       return item.mark_delete_advanced_ms <= cutoff_ms && ledger->closed_ms.value_or(now) > cutoff_ms &&
              std::ranges::any_of(item.consumers, connected_long);
     }
+    const auto acknowledged_ms = item.expired_total > 0 ? std::nullopt : item.mark_delete_advanced_ms;
     return !ledger->closed_ms ||
-           (ledger->closed_ms > cutoff_ms && std::max(item.flow_ms, item.mark_delete_advanced_ms) <= cutoff_ms);
+           (ledger->closed_ms > cutoff_ms && std::max(item.flow_ms, acknowledged_ms) <= cutoff_ms);
   });
 }
 

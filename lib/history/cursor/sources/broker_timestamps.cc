@@ -77,11 +77,14 @@ OptionalTime first_untaken_message_ms(const Observation& seen, OptionalTime back
 Facts signs_of_use(const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   const auto& position = in.history.position;
-  const auto acknowledged_ms = position.predates_polls(cursor) ? last_acknowledgment_ms(cursor) : std::nullopt;
-  auto facts = use_before_polls(in.history, later_of(cursor.flow_ms, acknowledged_ms));
+  const bool may_be_client = position.predates_polls(cursor) && !is_left_to_ttl(in.seen);
+  const auto acknowledged_ms = may_be_client ? last_acknowledgment_ms(cursor) : std::nullopt;
+  // A use cannot be withdrawn, and the TTL that explains an advance may be read in a later poll.
+  const auto certain_ms = last_advance_may_be_expiry(cursor) ? std::nullopt : acknowledged_ms;
+  auto facts = use_before_polls(in.history, later_of(cursor.flow_ms, certain_ms));
   // Responses are dated at the start of their poll, so a request during the first poll looks later than its check.
   facts.uses.push_back({not_after(cursor.flow_ms, in.history.coverage.first_check_ms)});
-  facts.possible_use_ms = later_of(facts.possible_use_ms, possible_reset_ms(in));
+  facts.possible_use_ms = later_of(facts.possible_use_ms, later_of(acknowledged_ms, possible_reset_ms(in)));
   return facts;
 }
 

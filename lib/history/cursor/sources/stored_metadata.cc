@@ -10,11 +10,13 @@ Facts facts(const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   if (!cursor.mark_delete) return {};
 
-  // An entry is acknowledged after it is written. Until polls have seen who moves the cursor, a move by the TTL or a
-  // quota counts too, which errs towards a lower age.
+  // An entry is acknowledged after it is written. Until polls have seen who moves the cursor, a move by a quota
+  // or an expiry before the last load counts too, which errs towards a lower age.
   const auto acknowledged_ms = written_after(topic.ledgers, *cursor.mark_delete);
-  auto facts =
-      use_before_polls(in.history, in.history.position.predates_polls(cursor) ? acknowledged_ms : std::nullopt);
+  const bool may_be_client = in.history.position.predates_polls(cursor) && !is_left_to_ttl(in.seen);
+  const auto used_ms = may_be_client ? acknowledged_ms : std::nullopt;
+  const bool may_be_expiry = last_advance_may_be_expiry(cursor) && is_before(used_ms, cursor.mark_delete_advanced_ms);
+  auto facts = may_be_expiry ? Facts{.possible_use_ms = used_ms} : use_before_polls(in.history, used_ms);
   if (!cursor.acked.empty()) facts.possible_use_ms = previous_ledger_close(topic.ledgers, cursor.acked.back().through);
   // Creating a subscription is a use. It is reported once, because the date of a copied record looks like a creation
   // after the broker has rewritten the metadata.

@@ -240,7 +240,8 @@ def test_message_expiry_is_not_activity_unless_the_topic_was_reloaded(cleanup, b
     broker.topics[0].subscriptions[0].backlog -= 5
     assert "[1/1] skipped" in cleanup.run().out
     stats = broker.topics[0].stats()
-    stats["subscriptions"]["gone"]["lastExpireTimestamp"] = stats["subscriptions"]["gone"]["lastMarkDeleteAdvancedTimestamp"]
+    now_ms = int(time.time() * 1000)
+    stats["subscriptions"]["gone"].update(lastExpireTimestamp=now_ms, lastMarkDeleteAdvancedTimestamp=now_ms, totalMsgExpired=5)
     broker.override(topic_path("orders", "stats"), body=json.dumps(stats))
     assert "[1/1] would remove" in cleanup.run().out
     internal = broker.topics[0].internal_stats() | {"entriesAddedCounter": 0, "lastLedgerCreatedTimestamp": iso(time.time())}

@@ -1,0 +1,55 @@
+// The messages that a TTL has expired. Each expiry overwrites the time of the last acknowledgment and deletes the
+// backlog that would date it, so the broker's counters are the only record of how long no consumer has taken a message.
+
+#include <algorithm>
+
+#include "base/rounded.h"
+#include "history/cursor/source.h"
+
+namespace tidemark::history::sources::expired_messages {
+namespace {
+
+// A consumer receives at most its queue without a new request. This is the default receiverQueueSize.
+constexpr std::int64_t kMaxMessagesPerRequest = 1000;
+
+// A job can commit by resets without ever connecting a consumer. The entries that it skips do not count as expired.
+bool may_commit_by_resets(const Observation& seen, double untaken_entries) {
+  constexpr double kMinCountedShare = 0.9;  // the expired counter can be too low
+  const auto& topic = seen.topic;
+  const auto published = static_cast<double>(topic.messages_in.value_or(0)) * topic.entries_per_message.value_or(1);
+  return !seen.cursor.flow_ms && untaken_entries < kMinCountedShare * published;
+}
+
+Facts facts(const SourceInput& in) {
+  const auto& seen = in.seen;
+  const auto& cursor = seen.cursor;
+  if (!is_left_to_ttl(seen) || cursor.backlog_entries <= 0) return {};
+  const auto request_ms =
+      OptionalTime(cursor.flow_ms).or_else(not_before(seen.topic.epoch_started_ms, cursor.created_ms));
+  const auto backlog = static_cast<double>(*cursor.backlog_entries);
+  const auto untaken = static_cast<double>(*cursor.expired_total) + backlog;
+  if (!request_ms || may_commit_by_resets(seen, untaken)) return {};
+
+  // After its last request, a consumer took up to `taken` messages, and then left `untaken` behind. Their ratio divides
+  // the time since that request.
+  const auto taken = static_cast<double>(
+      std::clamp<std::int64_t>(cursor.messages_out.value_or(kMaxMessagesPerRequest), 0, kMaxMessagesPerRequest));
+  const auto read_ms = cursor.position_at_ms;
+  const auto since_request_ms = static_cast<double>(read_ms - *request_ms);
+  const auto by_ratio_ms = since_request_ms * untaken / (taken + untaken);
+  // The backlog's publish rate sets two limits. Messages may have expired before the request, so the consumer gets the
+  // time to receive `taken`. The topic may have been quiet, so `untaken` must fill at least half of the absence.
+  const auto ms_per_entry = static_cast<double>(read_ms - *backlog_start(seen.topic, cursor).latest) / backlog;
+  const auto absent_ms = std::min({by_ratio_ms, since_request_ms - taken * ms_per_entry, 2 * untaken * ms_per_entry});
+  if (absent_ms <= 0) return {};
+
+  const auto left_ms = read_ms - rounded(absent_ms);
+  if (in.history.evidence.has_use_after(left_ms)) return {};
+  return {.quiet = {{left_ms, read_ms, Certainty::kLikely}}};
+}
+
+}  // namespace
+
+extern constexpr Source kSource{.id = 60, .name = "expired messages", .facts = facts};
+
+}  // namespace tidemark::history::sources::expired_messages
