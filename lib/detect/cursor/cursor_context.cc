@@ -32,12 +32,26 @@ bool position_is_fresh(const CursorContext& c) {
   return fresh(c.cursor.position_at_ms, c.now, c.topic.refresh_interval + 2 * c.snapshot.interval);
 }
 
-model::PositionAge position_age_of(const model::CursorView& cursor, const history::PositionHistory& position) {
+// Returns the latest time at which a consumer may have committed by a seek, or nullopt if nothing suggests one. A seek
+// sets no timestamp, but it writes to the cursor ledger, drops the acknowledged ranges and reconnects every consumer.
+OptionalTime possible_seek_ms(const CursorContext& c) {
+  const auto& cursor = c.cursor;
+  if (!history::has_consumer(cursor) || !cursor.mark_delete) return {};
+  if (cursor.cursor_state == "NoLedger" || cursor.acked_ranges > 0) return {};
+  const auto acknowledged_ms = history::last_acknowledgment_ms(cursor);
+  const bool is_explained =
+      acknowledged_ms && !is_after(history::written_after(c.topic.ledgers, *cursor.mark_delete), acknowledged_ms);
+  return is_explained ? std::nullopt : cursor.connected_since_ms;
+}
+
+model::PositionAge position_age_of(const CursorContext& c) {
+  const auto& cursor = c.cursor;
   const OptionalTime advanced_ms = cursor.mark_delete_advanced_ms;
   // A cursor in state NoLedger has not moved since the topic was loaded.
   const auto loaded_ms = cursor.cursor_state == "NoLedger" ? cursor.ledger_switched_ms : std::nullopt;
   return {advanced_ms.or_else(cursor.created_ms),
-          earlier_of(position.unchanged_since_ms, advanced_ms.or_else(loaded_ms))};
+          earlier_of(c.history.position.unchanged_since_ms,
+                     not_before(advanced_ms.or_else(loaded_ms), possible_seek_ms(c)))};
 }
 
 // Returns since when the broker's times show a backlog and no advance. A time of 0 means "not since the cursor was
@@ -107,7 +121,7 @@ CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::
                                   const history::TopicHistory& topic_history, const Thresholds& thresholds) {
   CursorContext context{snapshot, topic, cursor, history, thresholds, snapshot.at_ms};
   context.inactivity = history.inactivity(history::backlog_start(topic, cursor));
-  context.position_age = position_age_of(cursor, history.position);
+  context.position_age = position_age_of(context);
   if (history::has_exact_position(cursor)) {
     context.pin = retention::pinned(topic.ledgers, *cursor.mark_delete);
     context.hole = find_hole(topic.ledgers, *cursor.mark_delete, cursor.acked);
@@ -126,7 +140,7 @@ CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::
   if (!cursor.segments.empty()) pin_by_segments(context);
   context.oldest = earliest_sign_of_backlog(context, topic_history);
   auto& unchanged_ms = context.position_age.unchanged_since_ms;
-  unchanged_ms = earlier_of(unchanged_ms, waiting_since(context));
+  unchanged_ms = earlier_of(unchanged_ms, not_before(waiting_since(context), possible_seek_ms(context)));
   return context;
 }
 

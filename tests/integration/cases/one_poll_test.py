@@ -173,3 +173,15 @@ def test_eviction(load, policy, limit, partitions):
     poll = load("28a", "indexer")
     poll.set_quota(policy, **limit)
     assert [finding["cursor"] for finding in poll.findings("quota_eviction")] == ["indexer"] * partitions
+
+
+@variants({
+    "seek": (lambda p: None, 53),
+    "seek after an expiry": (lambda p: p.subscription.update(lastMarkDeleteAdvancedTimestamp=p.now - 100 * MINUTE, lastExpireTimestamp=p.now - 100 * MINUTE), 53),
+    "restart after an acknowledgment": (lambda p: p.subscription.update(lastMarkDeleteAdvancedTimestamp=p.now - 120 * MINUTE), 120),
+})
+def test_minutes_since_the_position_moved(load, edit, expected):
+    poll = load("36a", "hourly-etl")
+    edit(poll)
+    [row] = [row for row in poll.replay("--format", "json").json()["cursors"] if row["cursor"] == poll.name]
+    assert row["age_seconds"]["low"] // 60 == expected
