@@ -225,12 +225,10 @@ std::string_view value_of(Answer answer) {
 std::vector<std::string> plan_summary(const Plan& plan) {
   if (plan.groups.empty()) return {"The plan lists no subscription to remove."};
   const auto frees = plan.frees();
-  auto size = to_text(frees);
-  if (frees.disk_bytes > frees.bytes) size += fmt::format(" ({} with all copies)", format_bytes(frees.disk_bytes));
-  std::vector lines{
-      fmt::format("The plan lists {} in {}. Approving all would free {}.",
-                  counted(plan.removals().size(), "subscription"), counted(plan.groups.size(), "group"), size),
-      disk_estimate_text(plan.disk, frees)};
+  std::vector lines{fmt::format("The plan lists {} in {}. Approving all would free {}. Sizes count one copy.",
+                                counted(plan.removals().size(), "subscription"), counted(plan.groups.size(), "group"),
+                                to_text(frees)),
+                    disk_estimate_text(plan.disk, frees)};
   if (!plan.disk) return lines;
   for (const auto& refusal : plan.compaction.refusals) lines.push_back("Cannot compact " + refusal);
   return lines;
