@@ -198,11 +198,7 @@ def overview():
                     total("namespace_unmeasured_topics"), "locale", steps={1: "orange"})],
         [findings_table()],
         "Where the disk space went",
-        [graph_panel("Used disk space", "All ledger disks of the cluster, counting all copies: topic data times its write quorum, deleted data that awaits "
-                     "compaction, unreferenced data that is live but in no topic, and the remainder. Deleted data may be an estimate. "
-                     "An unknown part is left out, and the web UI gives the reason.",
-                     Query("{{part}}", used_disk_space(), "decbytes"), stacked=True),
-         topic_data_by_cause()],
+        [topic_data_by_cause()],
         [storage_table("Topic data by namespace", "One copy of each namespace's data on the bookies, by cause.", BY_NAMESPACE, "Namespace",
                        lambda *matchers: selected("namespace_storage_bytes", *matchers))],
         [storage_table("Topic data by owner", "One copy of each owner's data on the bookies, by cause. The row without an owner has the unknown owners "
@@ -282,6 +278,10 @@ def bookies():
                     color="green", steps={1: "red"}),
          stat_panel("Bookies not responding", "Bookies whose metrics could not be read. Other panels show their last known values.",
                     f"sum(1 - {reachable})", color="green", steps={1: "orange"})],
+        [graph_panel("Used disk space", "All ledger disks of the cluster, counting all copies: topic data times its write quorum, deleted data that awaits "
+                     "compaction, unreferenced data that is live but in no topic, and the remainder. Deleted data may be an estimate. "
+                     "An unknown part is left out, and the web UI gives the reason.",
+                     Query("{{part}}", used_disk_space(), "decbytes"), stacked=True)],
         "Usage and forecast",
         [graph_panel("Disk usage", "Usage of each ledger and index directory, and the lowest usage limit.",
                      Query("{{bookie}} {{dir}}", usage, "percentunit"), Query("Limit", f"min({limit})", "percentunit")).max(1),

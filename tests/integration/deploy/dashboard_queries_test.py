@@ -74,7 +74,7 @@ def test_demo_fills_every_panel_and_matches_the_json_api(tmp_path):
         assert_headlines(view, cursors)
         assert_storage(view, report["storage"])
         disks = report["storage"]["disks"]
-        assert view.values("overview/Used disk space") == {
+        assert view.values("bookies/Used disk space") == {
             ("topics",): disks["topic_bytes"], ("deleted",): disks["deleted_bytes"], ("unreferenced",): disks["unreferenced_bytes"],
             ("remainder",): disks["remainder_bytes"]}
         assert_headlines(View(prometheus, "demo", tenant="iot"), [cursor for cursor in cursors if namespace_of(cursor).startswith("iot/")])
