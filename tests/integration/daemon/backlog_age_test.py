@@ -2,7 +2,7 @@
 import json
 import time
 
-from integration.daemon.cleanup.plan_file import suspect
+from integration.daemon.cleanup.plan_file import abandoned, live, suspect
 from support.fake_broker import DAY, STARTED, Broker, Subscription, Topic, iso, topic_name, topic_path
 from support.program import FAST, Daemon, options, run, scan, states
 from support.waiting import wait_until
@@ -62,11 +62,11 @@ def test_the_publish_time_is_requested_if_no_close_time_dates_the_backlog():
 
 
 def test_the_reclaimable_total_survives_the_loss_of_the_state():
-    with Broker([Topic("orders", Subscription("gone", backlog=120, idle_days=30))]) as broker:
+    with Broker([Topic("orders", abandoned("gone"), live())]) as broker:
         with Daemon(broker.url) as daemon:
             daemon.wait_states(gone="abandoned")
             wait_until(lambda: daemon.total("tidemark_namespace_reclaimable_bytes") == 20000, "the reclaimable total")
-        broker.topics = [Topic("orders", suspect("gone", minutes=120))]  # A broker restart erases the timestamps.
+        broker.topics = [Topic("orders", suspect("gone", minutes=120), live())]  # A broker restart erases the timestamps.
         with Daemon(broker.url) as daemon:
             daemon.wait_states(gone="suspect")
             wait_until(lambda: daemon.total("tidemark_namespace_reclaimable_bytes") == 20000, "the same total without the state")
@@ -75,7 +75,7 @@ def test_the_reclaimable_total_survives_the_loss_of_the_state():
 
 
 def test_a_plan_that_skips_a_subscription_gives_both_totals():
-    with Broker([Topic(name, suspect("gone", minutes=120)) for name in ("orders", "unread")]) as broker:
+    with Broker([Topic(name, abandoned("gone"), live()) for name in ("orders", "unread")]) as broker:
         broker.override(topic_path("unread", "internal-info"), status=500)
         assert scan(broker.url).json()["storage"]["reclaimable_bytes"] == 40000
         notes = run("plan", broker.url, *options(FAST)).err
