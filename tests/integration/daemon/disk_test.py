@@ -44,7 +44,7 @@ class HangingDisk(unittest.TestCase):
         reset_timestamps(self.broker)
         self.flag_file.touch()
         with self.daemon() as daemon:
-            daemon.wait_states(gone="idle")
+            daemon.wait_states(gone="suspect")
             daemon.wait_polls(2)
             self.assertEqual(daemon.total(WRITTEN), 0)
             daemon.request("/-/reload", "POST")
@@ -64,7 +64,7 @@ class HangingDisk(unittest.TestCase):
         reset_timestamps(self.broker)
         self.flag_file.touch()
         with self.daemon(poll__interval="5s") as daemon:
-            daemon.wait_states(gone="idle")
+            daemon.wait_states(gone="suspect")
             self.flag_file.unlink()
             wait_until(lambda: daemon.log_lines("Restored history"), "the read ends")
             daemon.request("/-/reload", "POST")  # before the next poll, which would apply the history

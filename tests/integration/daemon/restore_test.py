@@ -207,7 +207,7 @@ class RestartWithSameLabels(unittest.TestCase):
             restore = {"prometheus_url": prometheus.url, "interval": "300ms", "auth": {"token_file": str(folder.path / "token")}}
             second.text = second.config_text(f"restore: {json.dumps(restore)}").replace("127.0.0.1:0", f"127.0.0.1:{first.port}")
             with second:
-                second.wait_states(gone="idle")
+                second.wait_states(gone="suspect")
                 prometheus.wait_for(f"{LATEST} > time() - 3600")
                 folder.write("token", "any-token")
                 second.wait_states(gone="abandoned")

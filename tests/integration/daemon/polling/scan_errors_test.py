@@ -6,7 +6,7 @@ import pytest
 from support.fake_broker import ALL, BROKER_STATS, HTML, SHORT_TIMEOUTS, TOPIC_PATHS, TOPOLOGY, Broker, refusing_url
 from support.program import run, scan, states
 
-NEEDED = ("stats", "internal_stats")  # a single scan needs both to detect an abandoned subscription
+STATE_WITHOUT = {"stats": "suspect", "internal_stats": "idle"}  # a single scan needs both to detect an abandoned subscription
 
 
 class Scan(unittest.TestCase):
@@ -37,7 +37,7 @@ class Scan(unittest.TestCase):
         cursor_states = states(result.json())
         self.assertEqual(cursor_states["orders", "live"], "ok")
         self.assertEqual(cursor_states["payments", "billing"], "ok")
-        self.assertEqual(cursor_states["orders", "gone"], "idle" if endpoint in NEEDED else "abandoned")
+        self.assertEqual(cursor_states["orders", "gone"], STATE_WITHOUT.get(endpoint, "abandoned"))
         return result
 
     def test_connection_refused(self):
