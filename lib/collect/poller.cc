@@ -331,6 +331,7 @@ asio::awaitable<Poller::Outcome> Poller::fetch_once(Request request, http::BodyS
   if (!inventory::is_streamed(request.endpoint)) outcome.exchange.took = took;
   if (!head) {
     outcome.error = head.error();
+    outcome.exchange.error = formats::one_line(head.error().text());
     outcome.exchange.timed_out = head.error().code() == Errc::kTimeout;
     observer_.on_failure(request.endpoint, head.error(), took);
     co_return outcome;

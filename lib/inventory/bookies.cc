@@ -4,7 +4,9 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <ranges>
+#include <system_error>
 #include <utility>
 
 #include "base/units.h"
@@ -39,6 +41,7 @@ bool reports_unregistered(const model::BookieView& view) { return view.reachable
 
 // Describes a failed request for bookie metrics.
 std::string problem_of(const model::Exchange& exchange) {
+  if (!exchange.error.empty()) return exchange.error;
   const bool denied = exchange.status == 401 || exchange.status == 403;
   return describe_failure(exchange) +
          (denied ? "; Tidemark sends no credentials to bookies, so allow anonymous access" : "");
@@ -195,6 +198,7 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
   bookie.silent = exchange.status == 0 || exchange.status >= 502;
   // A refused connection shows that the blocked process has ended.
   if (!exchange.timed_out) bookie.blocked = false;
+  before.refuses_connection = exchange.error.find(std::generic_category().message(ECONNREFUSED)) != std::string::npos;
   if (exchange.status != 200) {
     before.reachable = false;
     before.problem = problem_of(exchange);

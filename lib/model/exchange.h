@@ -21,8 +21,10 @@ struct Exchange {
   std::string body;                   // response body; empty if it was decoded while streaming
   std::optional<Duration> took = {};  // request duration; empty if not measured
   bool timed_out = false;
-  bool per_topic = false;   // topics were being read one by one, because broker stats were unavailable
-  std::string reason = {};  // the explanation in an error response; empty if it has none, and in a recording
+  bool per_topic = false;  // topics were being read one by one, because broker stats were unavailable
+  // A recording does not have the remaining members.
+  std::string reason = {};  // the explanation in an error response; empty if it has none
+  std::string error = {};   // why no response was received, with the URL
 };
 
 }  // namespace tidemark::model

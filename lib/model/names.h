@@ -101,4 +101,10 @@ inline constexpr std::size_t kReaderDigits = 10;  // number of hex digits at the
 // Parses the output of Java's Set.toString(), such as "[a, b]". Returns an empty list for other text.
 std::vector<std::string> parse_java_set(std::string_view printed);
 
+// Drops "persistent://". Tidemark and pulsar-admin accept the short form too.
+inline std::string short_topic_name(std::string_view topic) {
+  constexpr std::string_view kScheme = "persistent://";
+  return std::string(topic.substr(topic.starts_with(kScheme) ? kScheme.size() : 0));
+}
+
 }  // namespace tidemark::model

@@ -49,12 +49,14 @@ void inherit(Quota& quota, const std::optional<BacklogQuota>& given, PolicySourc
     quota.limits.size_configured = true;
     quota.limits.bytes = given->bytes;
     quota.limits.evicts_by_size = given->evicts_by_size;
+    quota.limits.rejects_by_size = given->rejects_by_size;
   }
   if (given->age_configured && quota.age_source == PolicySource::kUnknown) {
     quota.age_source = source;
     quota.limits.age_configured = true;
     quota.limits.seconds = given->seconds;
     quota.limits.evicts_by_age = given->evicts_by_age;
+    quota.limits.rejects_by_age = given->rejects_by_age;
   }
 }
 

@@ -86,7 +86,8 @@ struct CursorView {
   double rate_out = 0;          // dispatch rate in messages per second
   std::string active_consumer;  // name of the active consumer of an Exclusive or Failover subscription
   bool replicated = false;
-  bool has_expired = false;  // the TTL has expired some of its messages since the topic was loaded
+  bool has_expired = false;    // the TTL has expired some of its messages since the topic was loaded
+  bool was_throttled = false;  // a dispatch rate limit has applied since the topic was loaded (Pulsar 4.0 and later)
 
   // Only on a scalable topic: the subscription's cursors on the segments that were seen, sorted by segment.
   std::vector<SegmentCursor> segments;
@@ -130,8 +131,22 @@ struct BacklogQuota {
   // Whether this quota sets a size limit and an age limit. An unset one is inherited from the namespace or broker.
   bool size_configured = false;
   bool age_configured = false;
+  // Whether the policy is producer_exception. A quota that neither evicts nor rejects has producer_request_hold.
+  bool rejects_by_size = false;
+  bool rejects_by_age = false;
 
   bool operator==(const BacklogQuota&) const = default;
+};
+
+// A dispatch rate limit in one cluster. It applies to each partition. A value of 0 or less means unlimited.
+struct DispatchRate {
+  std::string cluster;
+  std::int64_t messages = 0;
+  std::int64_t bytes = 0;
+  std::int64_t period_seconds = 1;
+  bool is_relative = false;  // the publish rate is added to the limit
+
+  bool operator==(const DispatchRate&) const = default;
 };
 
 // Whether and when the broker deletes a topic that has no producers.
@@ -257,7 +272,9 @@ struct NamespaceView {
   TimeMs quota_since_ms = 0;             // when a change of the backlog quota was last detected
   std::optional<std::int64_t> ensemble;  // number of bookies that each ledger is striped across
   std::optional<std::int64_t> write_quorum;
-  std::vector<std::string> replication_clusters;  // the namespace's replication clusters; empty if not reported
+  std::vector<std::string> replication_clusters;   // the namespace's replication clusters; empty if not reported
+  std::vector<DispatchRate> topic_dispatch_rates;  // for all subscriptions of a topic together
+  std::vector<DispatchRate> subscription_dispatch_rates;
   std::map<std::string, std::string> properties;
   // Results of the last two checks that the namespace's topic list agrees with its partitioned topics, stored metadata
   // and loaded topics. `lists` is the newer result. Either may be null.
@@ -402,6 +419,7 @@ struct BookieView {
   // The bookie does not respond, although it or another bookie has. If none ever has, as through a port-forward, the
   // silence says nothing about the bookie.
   bool down = false;
+  bool refuses_connection = false;  // on its HTTP port
 };
 
 struct Coverage {

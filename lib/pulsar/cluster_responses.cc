@@ -31,6 +31,7 @@ struct QuotaRow {
 };
 
 constexpr std::string_view kEvicts = "consumer_backlog_eviction";
+constexpr std::string_view kRejects = "producer_exception";
 
 struct QuotaMap {
   std::optional<QuotaRow> by_size;
@@ -63,10 +64,12 @@ std::optional<model::BacklogQuota> quota_of(const QuotaMap& read) {
   if (read.by_size) {
     quota.bytes = limit_of(read.by_size->bytes ? read.by_size->bytes : read.by_size->bytes_before_2_9);
     quota.evicts_by_size = read.by_size->policy == kEvicts;
+    quota.rejects_by_size = read.by_size->policy == kRejects;
   }
   if (read.by_age) {
     quota.seconds = limit_of(read.by_age->seconds);
     quota.evicts_by_age = read.by_age->policy == kEvicts;
+    quota.rejects_by_age = read.by_age->policy == kRejects;
   }
   return quota;
 }
@@ -112,6 +115,7 @@ std::optional<model::BacklogQuota> quota_of(const RuntimeConfiguration& read) {
   }
   quota.seconds = limit_of(read.quota_seconds);
   quota.evicts_by_size = quota.evicts_by_age = read.quota_policy == kEvicts;
+  quota.rejects_by_size = quota.rejects_by_age = read.quota_policy == kRejects;
   return quota;
 }
 
@@ -216,6 +220,12 @@ bool is_version(std::string_view text) {
 
 Result<model::NamespaceView> decode_policies(std::string_view body) {
   using P = Policies;
+  using D = model::DispatchRate;
+  static const auto rate = Shape<D>()
+                               .value<&D::messages>("dispatchThrottlingRateInMsg")
+                               .value<&D::bytes>("dispatchThrottlingRateInByte")
+                               .value<&D::period_seconds>("ratePeriodInSecond")
+                               .value<&D::is_relative>("relativeToPublishRate");
   static const auto persistence =
       Shape<P>().value<&P::ensemble>("bookkeeperEnsemble").value<&P::write_quorum>("bookkeeperWriteQuorum");
   static const auto shape = Shape<P>()
@@ -226,6 +236,8 @@ Result<model::NamespaceView> decode_policies(std::string_view body) {
                                 .value<&P::compaction_threshold_bytes>("compaction_threshold")
                                 .object<&P::quotas>("backlog_quota_map", quota_shape())
                                 .flat("persistence", persistence)
+                                .named<&P::topic_dispatch_rates, &D::cluster>("topicDispatchRate", rate)
+                                .named<&P::subscription_dispatch_rates, &D::cluster>("subscriptionDispatchRate", rate)
                                 .object<&P::inactive_topics>("inactive_topic_policies", inactive_topic_shape())
                                 .strings<&P::replication_clusters>("replication_clusters")
                                 .texts<&P::properties>("properties");

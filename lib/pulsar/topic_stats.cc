@@ -8,6 +8,10 @@ namespace {
 using formats::Scalar;
 using formats::Shape;
 
+void add_throttle_events(StatsSubscription& self, const Scalar& value) {
+  if (value.as_integer() > 0) self.was_throttled = true;
+}
+
 const Shape<StatsSubscription>& subscription_shape() {
   using C = model::Consumer;
   static const auto consumer = Shape<C>()
@@ -39,6 +43,12 @@ const Shape<StatsSubscription>& subscription_shape() {
                                 .set<set_ms<&S::expired_ms, S>>("lastExpireTimestamp")
                                 .set<set_ms<&S::earliest_publish_ms, S>>("earliestMsgPublishTimeInBacklog")
                                 .value<&S::expired_total>("totalMsgExpired")
+                                .set<add_throttle_events>("dispatchThrottledMsgEventsBySubscriptionLimit")
+                                .set<add_throttle_events>("dispatchThrottledBytesEventsBySubscriptionLimit")
+                                .set<add_throttle_events>("dispatchThrottledMsgEventsByTopicLimit")
+                                .set<add_throttle_events>("dispatchThrottledBytesEventsByTopicLimit")
+                                .set<add_throttle_events>("dispatchThrottledMsgEventsByBrokerLimit")
+                                .set<add_throttle_events>("dispatchThrottledBytesEventsByBrokerLimit")
                                 .texts<&S::properties>("subscriptionProperties");
   return shape;
 }

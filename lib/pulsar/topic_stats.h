@@ -36,6 +36,7 @@ struct StatsSubscription {
   std::optional<TimeMs> expired_ms;           // when the TTL last expired messages
   std::optional<TimeMs> earliest_publish_ms;  // publish time of the oldest backlog message, if requested
   std::int64_t expired_total = 0;
+  bool was_throttled = false;  // see model::CursorView
   std::map<std::string, std::string> properties;
 };
 

@@ -10,7 +10,7 @@ namespace tidemark::recording {
 namespace {
 
 // Fields whose string values or object keys are names that must be replaced.
-constexpr std::array<std::pair<std::string_view, FieldRule>, 16> kNamed{{
+constexpr std::array<std::pair<std::string_view, FieldRule>, 18> kNamed{{
     {"activeConsumerName", named(NameKind::kConsumer)},
     {"allowed_clusters", named(NameKind::kCluster)},
     {"bookieId", named(NameKind::kHost)},
@@ -25,8 +25,10 @@ constexpr std::array<std::pair<std::string_view, FieldRule>, 16> kNamed{{
     {"replication", map_of(NameKind::kCluster)},
     {"replication_clusters", named(NameKind::kCluster)},
     {"segments", map_of(Shape::kSegments)},
+    {"subscriptionDispatchRate", map_of(NameKind::kCluster)},
     {"subscriptionProperties", map_of(Shape::kProperties)},
     {"subscriptions", map_of(NameKind::kCursor)},
+    {"topicDispatchRate", map_of(NameKind::kCluster)},
 }};
 
 // Fields that are copied unchanged because they hold only numbers, times, positions or Pulsar's enum values.
@@ -43,6 +45,7 @@ constexpr std::string_view kCopied =
     "destination_storage dispatchThrottledBytesEventsByBrokerLimit dispatchThrottledBytesEventsBySubscriptionLimit "
     "dispatchThrottledBytesEventsByTopicLimit dispatchThrottledMsgEventsByBrokerLimit "
     "dispatchThrottledMsgEventsBySubscriptionLimit dispatchThrottledMsgEventsByTopicLimit "
+    "dispatchThrottlingRateInByte dispatchThrottlingRateInMsg ratePeriodInSecond relativeToPublishRate "
     "dispatcherPauseOnAckStatePersistentEnabled drainingHashesClearedTotal drainingHashesCount "
     "drainingHashesUnackedMessages durable earliestMsgPublishTimeInBacklog earliestMsgPublishTimeInBacklogs "
     "encryption_required entries entriesAddedCounter entryId filterAcceptedMsgCount filterProcessedMsgCount "

@@ -136,6 +136,7 @@ struct Storage {
   std::vector<std::string> not_seen;
   // The sentences of `not_seen` about data that is part of the remainder. They matter only if that is large.
   std::vector<std::string> remainder_notes;
+  std::string why_no_disks;  // the sentence of `not_seen` that says why `disks` is empty
 };
 
 }  // namespace tidemark::results

@@ -155,7 +155,8 @@ void account_for_disks(const model::Snapshot& snapshot, const history::TimeSerie
     storage.not_seen.emplace_back("Used disk space is broken down only in the dashboards, which add up all instances.");
     if (!reason) storage.shared_disks = disk_use(snapshot, store, evaluation);
   } else if (reason) {
-    storage.not_seen.push_back(fmt::format("Used disk space is not broken down: {}.", *reason));
+    storage.why_no_disks = fmt::format("Used disk space is not broken down: {}.", *reason);
+    storage.not_seen.push_back(storage.why_no_disks);
   } else {
     storage.disks = disk_use(snapshot, store, evaluation);
   }
