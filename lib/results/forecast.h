@@ -76,6 +76,7 @@ struct TopicProjection {
   double settled_retained_bytes = 0;
   double retention_days = 0;  // the time in which any excess over `settled_retained_bytes` expires
   std::vector<BacklogProjection> backlogs;
+  bool has_own_retention = false;  // the policy is set on the topic
 };
 
 // The subscriptions of one name pattern, or the retained data, in one namespace.
@@ -83,8 +84,10 @@ struct GrowthSource {
   GrowthCause cause = GrowthCause::kRetention;
   Permanence permanence = Permanence::kLasting;
   std::string ns;
-  std::string group;         // the name or name pattern of the cursors; empty for retained data
-  double bytes_per_day = 0;  // the mean of the next ten days, with all copies; negative if data expires
+  std::string group;           // the name or name pattern of the cursors; empty for retained data
+  double bytes_per_day = 0;    // the mean of the next ten days, with all copies; negative if data expires
+  std::string topic = {};      // set for the retained data of a topic that has its own policy
+  double bytes_in_a_year = 0;  // the whole growth of retained data, which its policy may end sooner
 };
 
 // The expected growth of all monitored topics at their current publish rates. Sizes count all copies.

@@ -158,7 +158,6 @@ def check_forecast(daemon, bookie_log, cluster_log):
     forecast = bookie_log.wait_for("disk_full_forecast", 120, lambda evidence: "full_ms" in evidence)
     evidence = forecast["evidence"]
     assert bookie_log.poll() and "bookie_read_only" not in bookie_log.first
-    assert evidence.get("fastest_backlog") == SUBSCRIPTION
     bookie_log.wait_for("bookie_read_only", 180)
     first = bookie_log.first | cluster_log.first
     order = sorted(EXPECTED, key=lambda rule: (first[rule], EXPECTED.index(rule)))  # two rules can first fire in the same poll

@@ -224,25 +224,39 @@ std::optional<TimeMs> last_warning_ms(const history::TimeSeriesStore& store, con
   return first.get();
 }
 
-std::vector<DiskForecast> forecast_without(const results::Evaluation& evaluation,
-                                           const std::function<bool(const model::CursorVerdict&)>& is_removed) {
+std::vector<DiskForecast> forecast_without(const results::Evaluation& evaluation, const Relief& relief) {
   auto growth = evaluation.growth;
   double freed = 0;
   for (const auto& topic : evaluation.detailed_topics()) {
-    if (!topic->projection) continue;
+    if (!topic->projection || !relief.is_removed) continue;
     const auto& before = *topic->projection;
+    const auto is_removed = [&](const auto& backlog) { return relief.is_removed(topic->cursors[backlog.cursor]); };
+    if (std::ranges::none_of(before.backlogs, is_removed)) continue;
     auto after = before;
-    if (std::erase_if(after.backlogs, [&](const auto& one) { return is_removed(topic->cursors[one.cursor]); }) == 0)
-      continue;
+    std::erase_if(after.backlogs, is_removed);
     freed += disk_bytes(before, Scenario::kNone, {}) - disk_bytes(after, Scenario::kNone, {});
     add_gains(before, -1, growth);
     add_gains(after, 1, growth);
   }
+  if (relief.freed_bytes) freed = static_cast<double>(*relief.freed_bytes);
+  if (const auto* source = relief.stopped_retention) {
+    for (auto& gained : growth.gained_bytes) {
+      for (std::size_t step = 0; step < gained.size(); ++step)
+        gained[step] -= std::min(source->bytes_per_day * forecast_days()[step], source->bytes_in_a_year);
+    }
+  }
   auto disks = evaluation.disks;
   for (auto& disk : disks) {
     disk.usage = usage_without(disk, freed).value_or(disk.usage);
-    disk.rises_fast = false;
-    date_disk(disk, growth, evaluation.at_ms, Severity::kInfo);
+    // A read-only bookie receives its share of the writes again.
+    if (disk.usage_per_new_byte == 0) disk.usage_per_new_byte = disk.usage_per_old_byte;
+    if (relief.stops_unexplained && disk.unexplained_per_day) disk.unexplained_per_day = 0;
+    if (disk.rises_fast) {
+      // The projections do not explain this rise, so nothing is known to end it.
+      set_date(disk, std::max(0.0, disk.limit - disk.usage) / disk.per_day, evaluation.at_ms);
+    } else {
+      date_disk(disk, growth, evaluation.at_ms, Severity::kInfo);
+    }
   }
   return disks;
 }

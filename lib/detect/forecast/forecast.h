@@ -23,10 +23,18 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
 // Returns the earliest date that was a warning in the last poll, or nullopt if there was none.
 std::optional<TimeMs> last_warning_ms(const history::TimeSeriesStore& store, const model::Snapshot& snapshot);
 
-// Returns `evaluation.disks` as they would be after the cursors that `is_removed` selects were deleted and their data
-// was compacted. Only the cursors of Evaluation::detailed_topics() can be selected.
-std::vector<results::DiskForecast> forecast_without(const results::Evaluation& evaluation,
-                                                    const std::function<bool(const model::CursorVerdict&)>& is_removed);
+// Data and growth that a forecast assumes to be gone.
+struct Relief {
+  // Selects the cursors that are deleted or catch up. Only those of Evaluation::detailed_topics() can be selected.
+  std::function<bool(const model::CursorVerdict&)> is_removed = {};
+  // The space that is freed at once, with all copies. If empty, it is what the projections of those cursors hold.
+  std::optional<std::int64_t> freed_bytes = {};
+  const results::GrowthSource* stopped_retention = nullptr;  // retained data that keeps its present size
+  bool stops_unexplained = false;                            // the growth that no topic explains ends
+};
+
+// Returns `evaluation.disks` as they would be after the relief and a compaction.
+std::vector<results::DiskForecast> forecast_without(const results::Evaluation& evaluation, const Relief& relief);
 
 // Returns true if the disk has a date within kForecastHorizon.
 bool has_near_date(const results::DiskForecast& disk, TimeMs now);

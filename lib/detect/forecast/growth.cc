@@ -96,7 +96,7 @@ void GrowthSum::add(const results::Topic& topic) {
   added.bytes += static_cast<double>(totals.stored.total());
   if (topic.projection) {
     added.bytes_per_day += topic.projection->published_bytes_per_day;
-    add_projection(*topic.projection, topic.view->ns, topic.cursors);
+    add_projection(*topic.projection, topic.view->ns, topic.view->name, topic.cursors);
   } else {
     added.bytes_per_day += totals.published_bytes_per_second * kSecondsPerDay;
     growth_.unknown_bytes += static_cast<double>(totals.disk_bytes());
@@ -104,7 +104,7 @@ void GrowthSum::add(const results::Topic& topic) {
 }
 
 // Each scenario's growth beyond that of the one before belongs to the backlog that is then the largest.
-void GrowthSum::add_projection(const results::TopicProjection& topic, const std::string& ns,
+void GrowthSum::add_projection(const results::TopicProjection& topic, const std::string& ns, std::string_view name,
                                std::span<const model::CursorVerdict> cursors) {
   add_gains(topic, 1, growth_);
   auto before = disk_bytes(topic, Scenario::kNone, {});
@@ -113,12 +113,20 @@ void GrowthSum::add_projection(const results::TopicProjection& topic, const std:
     const auto bytes = disk_bytes(topic, scenario, {0, kOutlookDays});
     const auto per_day = (bytes - std::exchange(before, bytes)) / kOutlookDays;
     if (per_day == 0) continue;
-    SourceKey key{results::GrowthCause::kRetention, results::Permanence::kLasting, ns, ""};
+    results::GrowthSource source{results::GrowthCause::kRetention, results::Permanence::kLasting, ns, ""};
+    double in_a_year = 0;
     if (const auto* backlog = largest_backlog(topic, scenario); backlog != nullptr && per_day > 0) {
       const auto& cursor = cursors[backlog->cursor];
-      key = {backlog->cause, backlog->permanence, ns, cursor.group.empty() ? std::string(cursor.cursor) : cursor.group};
+      source = {backlog->cause, backlog->permanence, ns,
+                cursor.group.empty() ? std::string(cursor.cursor) : cursor.group};
+    } else {
+      if (topic.has_own_retention) source.topic = model::without_partition(name);
+      in_a_year = topic.copies * (retained_bytes(topic, forecast_days().back()) - retained_bytes(topic, 0));
     }
-    bytes_per_day_[key] += per_day;
+    auto& sum =
+        sources_.try_emplace({source.cause, source.permanence, ns, source.group, source.topic}, source).first->second;
+    sum.bytes_per_day += per_day;
+    sum.bytes_in_a_year += in_a_year;
   }
 }
 
@@ -141,7 +149,7 @@ void GrowthSum::add_remaining(const std::string& ns, const results::TopicTotals&
   // The rate of one moment can easily be twice the mean, so it cannot show whether a retention time has been reached.
   // If it is 0, a producer may still publish now and then.
   if (is_mean || (retention.minutes < 0 && rest.bytes_per_day > 0)) {
-    add_projection(projection, ns, {});
+    add_projection(projection, ns, {}, {});
   } else if (projection.settled_retained_bytes > 2 * rest.bytes) {
     growth_.unknown_bytes += rest.bytes * projection.copies;
   } else {
@@ -159,10 +167,7 @@ results::Growth GrowthSum::finish(const model::Snapshot& snapshot, const results
     const auto mean_rate = observe_rate(name, totals->topics, snapshot.at_ms, thresholds, store);
     add_remaining(name, totals->topics, retention, mean_rate, thresholds);
   }
-  for (const auto& [key, per_day] : bytes_per_day_) {
-    const auto& [cause, permanence, ns, group] = key;
-    growth_.sources.push_back({cause, permanence, ns, group, per_day});
-  }
+  for (auto& [key, source] : sources_) growth_.sources.push_back(std::move(source));
   std::ranges::stable_sort(growth_.sources, std::greater{}, &results::GrowthSource::bytes_per_day);
   return std::move(growth_);
 }

@@ -41,17 +41,17 @@ class GrowthSum {
     double bytes = 0;
     double bytes_per_day = 0;
   };
-  using SourceKey = std::tuple<results::GrowthCause, results::Permanence, std::string, std::string>;
+  using SourceKey = std::tuple<results::GrowthCause, results::Permanence, std::string, std::string, std::string>;
 
   // Adds the namespace's other topics. `mean_rate` is its publish rate in bytes per day, if it was measured.
   void add_remaining(const std::string& ns, const results::TopicTotals& all, const model::Retention& retention,
                      std::optional<double> mean_rate, const Thresholds& thresholds);
-  void add_projection(const results::TopicProjection& topic, const std::string& ns,
+  void add_projection(const results::TopicProjection& topic, const std::string& ns, std::string_view name,
                       std::span<const model::CursorVerdict> cursors);
 
   results::Growth growth_;
   std::map<std::string, AddedTopics, std::less<>> added_;
-  std::map<SourceKey, double> bytes_per_day_;
+  std::map<SourceKey, results::GrowthSource> sources_;
 };
 
 }  // namespace tidemark::detect

@@ -95,6 +95,7 @@ class TopicProjector {
     const auto stored = static_cast<double>(totals_.stored.total());
     topic.copies = 1 + static_cast<double>(totals_.extra_copies_bytes) / std::max(1.0, stored);
     topic.published_bytes_per_day = rate_;
+    topic.has_own_retention = model::retention_of(c_.snapshot, c_.topic).source == model::PolicySource::kTopic;
     topic.offloaded_bytes = static_cast<double>(ledgers_.sums().offloaded_bytes);
     if (retention) add_retention(*retention, stored + topic.offloaded_bytes, topic);
     for (std::size_t i = 0; i < c_.verdicts.size(); ++i) {
@@ -228,7 +229,7 @@ class TopicProjector {
     const auto idle_days = in_days(Duration{now - cursor.inactivity.since_ms.value_or(now)});
     const auto state = counted_state(cursor);
     const bool may_return = state == model::State::kIdle || state == model::State::kSuspect;
-    if (may_return && idle_days < kTolerance * pause_days) {
+    if (is_within_schedule(cursor, now)) {
       backlog.period_days = pause_days;
       backlog.days_until_run = std::max(0.0, pause_days - idle_days);
       return;
@@ -270,6 +271,13 @@ class TopicProjector {
 double current_rate(const results::TopicTotals& totals, const Thresholds& thresholds) {
   return std::min(totals.published_bytes_per_second * kSecondsPerDay,
                   static_cast<double>(totals.stored.total()) / in_days(traffic_day(thresholds)));
+}
+
+bool is_within_schedule(const CursorVerdict& cursor, TimeMs now) {
+  const auto state = counted_state(cursor);
+  if (state != model::State::kIdle && state != model::State::kSuspect) return false;
+  const Duration idle{std::max<TimeMs>(0, now - cursor.inactivity.since_ms.value_or(now))};
+  return in_days(idle) < kTolerance * in_days(Duration{cursor.longest_pause_ms.value_or(0)});
 }
 
 bool needs_own_projection(const EvaluatedTopic& c, const results::TopicTotals& totals) {

@@ -23,6 +23,9 @@ inline bool keeps_data(const model::Retention& retention) { return retention.min
 // data per day.
 double current_rate(const results::TopicTotals& totals, const Thresholds& thresholds);
 
+// True for a periodic job whose next run, according to its learned schedule, is not overdue.
+bool is_within_schedule(const model::CursorVerdict& cursor, TimeMs now);
+
 // True if the topic has a growing backlog, current ledger close times or data that could not be read. All other topics
 // are left to project_namespace().
 bool needs_own_projection(const EvaluatedTopic& c, const results::TopicTotals& totals);

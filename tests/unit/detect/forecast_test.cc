@@ -336,7 +336,7 @@ TEST_CASE("the forecast without a backlog frees each disk by its share of the da
   cluster.snapshot.bookies[0].live_bytes = 100 * kGb;
   cluster.snapshot.bookies[1].live_bytes = 60 * kGb;
   const auto evaluation = cluster.scan();
-  const auto disks = detect::forecast_without(evaluation, [](const auto& one) { return one.cursor == "crm-sync"; });
+  const auto disks = detect::forecast_without(evaluation, {[](const auto& one) { return one.cursor == "crm-sync"; }});
   // Both copies of 60 GB are freed, and 1 GB per day remains.
   CHECK(is_about(disks.at(0).usage, 0.86 - 1.2 * 100 / 160, 0.01));
   CHECK(is_about(disks.at(1).usage, 0.86 - 1.2 * 60 / 160, 0.01));

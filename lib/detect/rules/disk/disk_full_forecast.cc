@@ -39,27 +39,8 @@ std::string usage_text(const model::BookieView& bookie, const results::Disk& dis
   return fmt::format("{} is {:.1f}% full", name, disk.usage * kPercent);
 }
 
-// The subscriptions that make the disks grow fastest, and the disks without them.
-struct LargestBacklog {
-  const results::GrowthSource* source = nullptr;  // null if no backlog grows
-  std::vector<results::DiskForecast> without;     // in the order of Evaluation::disks
-};
-
-LargestBacklog largest_backlog(const results::Evaluation& evaluation) {
-  const auto& sources = evaluation.growth.sources;
-  const auto source = std::ranges::find_if(sources, [](const results::GrowthSource& one) {
-    return !one.group.empty() && one.permanence != results::Permanence::kSameDay;
-  });
-  const auto is_near = [&](const auto& disk) { return has_near_date(disk, evaluation.at_ms); };
-  if (source == sources.end() || std::ranges::none_of(evaluation.disks, is_near)) return {};
-  return {&*source, forecast_without(evaluation, [&](const model::CursorVerdict& cursor) {
-            const bool has_name = cursor.group == source->group || cursor.cursor == source->group;
-            return has_name && model::namespace_of(cursor.topic) == source->ns;
-          })};
-}
-
 void describe(const ClusterContext& c, const model::BookieView& bookie, const results::DiskForecast& disk,
-              const LargestBacklog& largest, model::Finding& finding) {
+              model::Finding& finding) {
   const auto state = disk.full_ms && disk.per_day > 0 ? " and growing " + growth_rate_text(disk.per_day) : "";
   finding.summary =
       fmt::format("{}{}. Its limit is {:.0f}%. {}{}", usage_text(bookie, disk), state, disk.limit * kPercent,
@@ -77,11 +58,6 @@ void describe(const ClusterContext& c, const model::BookieView& bookie, const re
     finding.evidence.emplace_back("unexplained_percent_per_day", *disk.unexplained_per_day * kPercent);
   if (auto condition = condition_text(c.evaluation, disk.scenario); !condition.empty())
     finding.evidence.emplace_back("condition", std::move(condition));
-  if (largest.source == nullptr || !disk.full_ms || disk.usage_per_new_byte == 0) return;
-  const auto& without = largest.without[static_cast<std::size_t>(&disk - c.evaluation.disks.data())];
-  finding.evidence.emplace_back("fastest_backlog", largest.source->group);
-  finding.evidence.emplace_back("usage_percent_without_it", without.usage * kPercent);
-  finding.evidence.emplace_back("full_ms_without_it", fact_of(without.full_ms));
 }
 
 void update(const UpdateContext& c) {
@@ -96,7 +72,6 @@ void update(const UpdateContext& c) {
 
 // A bookie gets at most one finding. A date that is a warning takes precedence over a disk near its limit.
 void check(const ClusterContext& c, RuleOutput& out) {
-  const auto largest = largest_backlog(c.evaluation);
   for (const auto& bookie : c.snapshot.bookies) {
     const auto* urgent = most_urgent_disk(c.evaluation, bookie.name);
     if (urgent == nullptr || bookie.status == kReadOnly) continue;  // bookie_read_only reports that
@@ -107,12 +82,12 @@ void check(const ClusterContext& c, RuleOutput& out) {
     if (!is_near_limit && !has_near_date(*urgent, c.snapshot.at_ms)) continue;
     auto& finding = out.add(bookie.name);
     if (is_near_limit && urgent->severity == model::Severity::kInfo) {
-      describe(c, bookie, fullest, largest, finding);
+      describe(c, bookie, fullest, finding);
       finding.cause = "near_limit";
       finding.evidence.emplace_back("cause", finding.cause);
       if (since_ms != 0) finding.since_ms = since_ms;
     } else {
-      describe(c, bookie, *urgent, largest, finding);
+      describe(c, bookie, *urgent, finding);
       finding.severity = urgent->severity;
       if (is_near_limit && &fullest != urgent) finding.summary += " " + usage_text(bookie, fullest) + ".";
     }
