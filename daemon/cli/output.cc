@@ -31,7 +31,7 @@ void print_findings(const PrintablePoll& printable, const OutputArguments& outpu
   const auto& evaluation = printable.situation.evaluation;
   if (output.format == "json") {
     auto json = report::findings_stream(evaluation, report::HealthyCursors::kInclude,
-                                        ranked_actions(printable.situation), printable.interrupted);
+                                        advise(printable.situation).actions, printable.interrupted);
     for (auto piece = json.next_piece(); !piece.empty(); piece = json.next_piece()) std::cout << piece;
     std::cout << "\n";
   } else if (output.format == "csv") {

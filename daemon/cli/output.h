@@ -14,7 +14,7 @@ namespace tidemark::daemon {
 
 // The results of one poll, prepared for printing.
 struct PrintablePoll {
-  report::Situation situation;
+  advice::Situation situation;
   std::vector<std::string> problems;  // One message per failed request.
   bool partial = false;               // Part of the cluster could not be evaluated.
   bool continuation = false;  // True if an earlier poll has already been printed. The CSV header is then omitted.

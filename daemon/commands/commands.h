@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "advice/command.h"
 #include "daemon/cli/options.h"
-#include "report/actions/command.h"
 
 namespace tidemark::daemon {
 
@@ -17,7 +17,7 @@ struct ServeArguments {
   bool enable_reload = false;
   std::string listen;
   std::string web_config_file;
-  report::Invocation invocation;
+  advice::Invocation invocation;
 };
 int run(const ServeArguments& arguments);
 
@@ -25,7 +25,7 @@ struct ScanArguments {
   ConfigArguments common;
   FilterArguments filter;
   OutputArguments output;
-  report::Invocation invocation;
+  advice::Invocation invocation;
 };
 int run(const ScanArguments& arguments);
 
@@ -33,7 +33,7 @@ struct ExplainArguments {
   ConfigArguments common;
   std::string topic;
   std::string subscription;
-  report::Invocation invocation;
+  advice::Invocation invocation;
 };
 int run(const ExplainArguments& arguments);
 
@@ -43,7 +43,7 @@ struct CheckArguments {
 int run(const CheckArguments& arguments);
 
 struct PlanArguments {
-  report::Invocation invocation;
+  advice::Invocation invocation;
   ConfigArguments common;
   FilterArguments filter;
   Recording from;

@@ -16,13 +16,13 @@
 #include <string>
 #include <vector>
 
+#include "advice/advice.h"
 #include "base/units.h"
 #include "base/url.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output.h"
 #include "daemon/commands/commands.h"
 #include "daemon/server/service.h"
-#include "report/answer.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
 #include "report/text/table_layout.h"
@@ -179,7 +179,7 @@ class Demo {
     const auto print = [&](std::string_view rule, std::string_view subject, const std::string& summary) {
       std::cout << fmt::format("{}: {}\n", rule, subject) << report::wrap(summary, width, 4);
     };
-    const auto headline = fmt::format("{} {}", fmt::join(report::answer_lines(*snapshot_, *evaluation_), " "),
+    const auto headline = fmt::format("{} {}", fmt::join(advice::advise({*snapshot_, *evaluation_}).headline, " "),
                                       report::subscriptions_text(*evaluation_));
     std::cout << "\n" << report::wrap(headline, width);
     const auto largest = report::largest_first(*evaluation_);

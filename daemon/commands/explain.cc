@@ -105,7 +105,7 @@ int run(const ExplainArguments& arguments) {
     result->problems.erase(kRestoreProblem);
     return fail(Error{result->problem_lines().empty() ? error.code() : Errc::kNetwork, error.text()});
   }
-  const report::Situation situation{*result->snapshot, *result->evaluation, arguments.invocation};
+  const advice::Situation situation{*result->snapshot, *result->evaluation, arguments.invocation};
   if (found) {
     print_explanation(found->state, found->partitions.count > 1 ? results::topic_of(*found) : found->topic,
                       found->cursor, report::explain(situation, *found));

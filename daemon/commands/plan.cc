@@ -14,6 +14,7 @@
 #include <string>
 #include <string_view>
 
+#include "advice/advice.h"
 #include "base/units.h"
 #include "cleanup/plan_formats.h"
 #include "cleanup/plan_groups.h"
@@ -26,7 +27,6 @@
 #include "daemon/cli/single_scan.h"
 #include "daemon/commands/commands.h"
 #include "detect/naming/name_glob.h"
-#include "report/actions/steps.h"
 #include "report/text/display_text.h"
 #include "storage/state_folder.h"
 
@@ -254,10 +254,12 @@ void print_gaps(const results::Evaluation& evaluation) {
   if (const auto& outage = evaluation.outage) print_note(fmt::format("{} First, {}.", outage->cause, outage->remedy));
 }
 
-// Ends an empty plan with the first action that is not another plan.
-void print_other_action(const report::Situation& situation) {
-  auto actions = report::ranked_actions(situation);
-  std::erase_if(actions, [](const auto& action) { return action.loses == report::steps::kUnreadLost; });
+// Ends an empty plan with the first action that does not repeat it.
+void print_other_action(const advice::Situation& situation, bool has_selection) {
+  auto actions = advise(situation).actions;
+  std::erase_if(actions, [&](const auto& action) {
+    return action.step == advice::Step::kRemoveLeaks || (has_selection && is_removal(action.step));
+  });
   if (!actions.empty())
     std::cerr << "\nNext step:\n" << report::actions_text({actions.data(), 1}, terminal_options().width);
 }
@@ -320,7 +322,8 @@ int run(const PlanArguments& command) {
     print_omitted(*input->evaluation);
   }
   if (plan.groups.empty()) {
-    print_other_action({*input->snapshot, *input->evaluation, recorded ? report::Invocation{} : command.invocation});
+    print_other_action({*input->snapshot, *input->evaluation, recorded ? advice::Invocation{} : command.invocation},
+                       !options->globs.empty());
     const bool is_inconclusive = input->evaluation->outage && input->evaluation->is_mostly_unknown();
     return is_inconclusive ? kPartial : kClean;
   }

@@ -24,7 +24,7 @@ int run(const ScanArguments& arguments) {
   if (arguments.output.format != "table") {
     for (const auto& line : problems) print_note(line);
   }
-  const report::Situation situation{*result->snapshot, *result->evaluation, arguments.invocation, !problems.empty(),
+  const advice::Situation situation{*result->snapshot, *result->evaluation, arguments.invocation, !problems.empty(),
                                     settings->state.path.empty()};
   const PrintablePoll printable{
       situation,          problems, result->partial() || !problems.empty(), false, metric_limits_of(*settings),

@@ -21,7 +21,7 @@ namespace tidemark::daemon {
 namespace {
 
 // Returns the arguments for the commands that the web UI suggests. They may run in another directory.
-report::Invocation invocation_for_ui(const ServeArguments& arguments) {
+advice::Invocation invocation_for_ui(const ServeArguments& arguments) {
   // A configuration file can have several clusters, and its path may exist only in the daemon's container.
   if (!arguments.common.config.empty()) return {{}, {{"--config", "CONFIG_FILE"}}};
   static const Syntax kTakesPath("--(state|client-conf|.*-file)");

@@ -57,7 +57,7 @@ struct MonitorOptions {
   double time_scale = 1;
   // The addresses of simulated bookies, keyed by the host:port under which they are reported.
   std::map<std::string, urls::Origin> bookies;
-  report::Invocation invocation;  // see PollDetails
+  advice::Invocation invocation;  // see PollDetails
 };
 
 // The topics whose details a command needs. One that is limited to a topic can be asked about a healthy subscription.
@@ -147,7 +147,7 @@ class ClusterMonitor {
   boost::asio::thread_pool& pool_;
   bool serving_;
   std::string address_;
-  report::Invocation invocation_;
+  advice::Invocation invocation_;
   detect::Thresholds thresholds_;
   history::HistoryOptions history_options_;
   detect::Patterns patterns_;

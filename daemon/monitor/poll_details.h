@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
+#include "advice/command.h"
 #include "daemon/monitor/cursor_trends.h"
 #include "history/history.h"
 #include "inventory/cluster_state.h"
-#include "report/actions/command.h"
 
 namespace tidemark::daemon {
 
@@ -38,7 +38,7 @@ struct PollDetails {
   std::vector<RecentError> errors;  // the most recent first
   std::string access_description;
   std::vector<std::string> not_visible;  // see access_limits()
-  report::Invocation invocation;         // how the commands in the web UI reach the cluster
+  advice::Invocation invocation;         // how the commands in the web UI reach the cluster
 };
 
 }  // namespace tidemark::daemon

@@ -220,8 +220,8 @@ void add_options(CLI::App& command, DemoArguments& demo) {
 
 // Returns the arguments given to `command` that each other command accepts too. They are safe to print: options and
 // configuration keys only name the files that hold secrets, and a URL with a password is rejected.
-report::Invocation invocation_of(const CLI::App& command) {
-  report::Invocation invocation;
+advice::Invocation invocation_of(const CLI::App& command) {
+  advice::Invocation invocation;
   for (const auto* other : command.get_parent()->get_subcommands({})) {
     auto& given = invocation.by_command[other->get_name()];
     for (const auto* option : command.get_options()) {
@@ -229,7 +229,7 @@ report::Invocation invocation_of(const CLI::App& command) {
       if (name == "--format" || other->get_option_no_throw(name) == nullptr) continue;
       for (const auto& value : option->results()) {
         if (option->get_positional()) {
-          given.insert(given.begin(), report::GivenArgument{"", value});
+          given.insert(given.begin(), advice::GivenArgument{"", value});
         } else if (option->get_expected_max() == 0) {
           if (option->as<bool>()) given.push_back({name, ""});
         } else if (!value.empty()) {

@@ -10,10 +10,10 @@
 #include <string>
 #include <utility>
 
+#include "advice/command.h"
 #include "base/time.h"
 #include "base/url.h"
 #include "daemon/web/page_cache.h"
-#include "report/actions/command.h"
 #include "report/metrics/self_metrics.h"
 #include "settings/settings.h"
 #include "storage/state_folder.h"
@@ -34,7 +34,7 @@ struct ServiceOptions {
   // See MonitorOptions::bookies.
   std::map<std::string, urls::Origin> bookies;
   // See PollDetails::invocation.
-  report::Invocation invocation;
+  advice::Invocation invocation;
   // Lets a simulation advance its clock between polls. Receives the time until the next poll is due, and returns how
   // long to actually wait.
   std::function<Duration(Duration remaining)> pause;

@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
+#include "advice/advice.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "daemon/web/query.h"
 #include "formats/json/json_writer.h"
 #include "http/server/server.h"
-#include "report/actions/actions.h"
 
 namespace tidemark::daemon {
 struct PublishedCluster;
@@ -37,7 +37,7 @@ http::ServerResponse get_what_if(const PollResult& poll, Query& query);
 http::ServerResponse get_status(std::span<const PublishedCluster> clusters, const std::vector<std::string>& pending,
                                 TimeMs now);
 
-inline report::Situation situation_of(const PollResult& poll) {
+inline advice::Situation situation_of(const PollResult& poll) {
   return {*poll.snapshot, *poll.evaluation, poll.details->invocation, !poll.problems.empty()};
 }
 

@@ -5,11 +5,11 @@
 #include <tuple>
 #include <vector>
 
+#include "advice/remedy.h"
 #include "daemon/web/endpoints.h"
 #include "daemon/web/finding_groups.h"
 #include "daemon/web/json_values.h"
 #include "detect/rules/registry.h"
-#include "report/explanation.h"
 #include "report/text/json.h"
 
 namespace tidemark::daemon::web {
@@ -80,7 +80,7 @@ http::ServerResponse search_findings(const PollResult& poll, Query& query) {
     json.member("limit", static_cast<std::int64_t>(limit));
     json.objects("findings", page, [&](const FindingGroup& match) {
       report::write_finding_members(json, *match.largest, "subscription");
-      json.member("remedy", report::remedy_of(*match.largest));
+      json.member("remedy", advice::remedy_of(*match.largest));
       json.member("count", match.count);
       json.member("min_pinned_bytes", match.pinned_bytes);
       json.member("group", match.pattern);

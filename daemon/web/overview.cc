@@ -6,7 +6,6 @@
 #include "daemon/web/endpoints.h"
 #include "daemon/web/finding_groups.h"
 #include "daemon/web/json_values.h"
-#include "report/answer.h"
 #include "report/text/json.h"
 
 namespace tidemark::daemon::web {
@@ -79,12 +78,15 @@ void write_finding_counts(JsonWriter& json, const results::Evaluation& evaluatio
 http::ServerResponse get_overview(const PollResult& poll, Query& query) {
   if (const auto error = query.error()) return error_response(400, *error);
   const auto& evaluation = *poll.evaluation;
+  auto situation = situation_of(poll);
+  situation.copies = advice::Copies::kOne;
+  const auto result = advise(situation);
   return json_response(formats::json_object([&](JsonWriter& json) {
     json.member("at_ms", evaluation.at_ms);
-    json.values("answer", report::answer_lines(*poll.snapshot, evaluation));
-    report::write_actions(json, ranked_actions(situation_of(poll)));
+    json.values("answer", result.headline);
+    report::write_actions(json, result.actions);
     write_totals(json, evaluation.totals());
-    json.member("plan_command", report::Command("tidemark plan" + poll.details->invocation.arguments("plan")).text());
+    json.member("plan_command", poll.details->invocation.plan_prefix().text());
     json.member("pinned_complete", evaluation.totals().pinned.pinned_complete);
     json.member("reclaimable_offloaded_bytes", evaluation.totals().pinned.offloaded.reclaimable);
     write_namespaces(json, evaluation);

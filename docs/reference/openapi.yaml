@@ -625,25 +625,26 @@ components:
                 properties: {message: {type: string}, first_ms: {type: integer}, last_ms: {type: integer}, active: {type: boolean}}
 
     Actions:
-      description: Up to 20 actions. Those that block writes come first. The others are ranked by `frees_bytes`, or else by `held_bytes`.
+      description: The next steps, in the order in which to take them. See commands.md.
       type: array
       items:
         type: object
         properties:
           cause: {type: string}
           object: {type: string}
-          summary: {type: string, description: "What to do, and what that frees and loses."}
+          summary: {type: string, description: "What to do, what that frees and loses, and how it changes the date."}
           blocks_writes: {type: boolean, description: The cause makes producers fail now.}
           held_bytes: {type: integer, description: "The disk space that the cause is known to take, counting all copies."}
           frees_bytes: {type: [integer, "null"], description: The disk space that the action frees after a compaction. Null if unknown.}
           loses: {type: string, description: Empty if nothing is lost.}
-          command: {type: string}
+          essential: {type: boolean, description: A shortened list must keep this step.}
+          command: {type: string, description: Empty if the step has no command.}
 
     Overview:
       type: object
       properties:
         at_ms: {type: integer}
-        answer: {type: array, items: {type: string}, description: The opening lines of `tidemark scan`.}
+        answer: {type: array, items: {type: string}, description: "The opening lines of `tidemark scan`, with sizes of one copy."}
         actions: {$ref: "#/components/schemas/Actions"}
         pinned_bytes: *integer
         plan_command: {type: string, description: The shell command that prints the default cleanup plan.}

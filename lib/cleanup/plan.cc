@@ -156,7 +156,6 @@ class Planner {
   // Returns why the cursor may belong to a running application, or an empty string. Having no consumer right now proves
   // nothing, because consumers reconnect constantly while bookies are read-only.
   std::string sign_of_use(const model::CursorVerdict& verdict, const model::TopicView* topic) const {
-    constexpr Duration kMaxReconnectTime = std::chrono::hours{1};
     const auto window = std::min(kMaxReconnectTime, options_.abandoned_after);
     if (counted_state(verdict) == model::State::kOk) return "its state is ok";
     const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;

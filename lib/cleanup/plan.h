@@ -23,6 +23,9 @@
 
 namespace tidemark::cleanup {
 
+// A consumer that was active more recently may only be reconnecting.
+inline constexpr Duration kMaxReconnectTime = std::chrono::hours{1};
+
 // The decision about a group, which a plan file stores as the value of `approved`.
 enum class Answer : std::uint8_t {
   kNone,

@@ -364,9 +364,8 @@ void TopicEvaluator::fill_storage_owners() {
 }
 
 // Sets what results::PinnedTotals and results::TrimOrder need to tell what a removal of any cursors frees.
-void TopicEvaluator::fill_inactive_bytes() {
-  const auto is_inactive = [](const model::CursorVerdict& verdict) { return is_consumerless(counted_state(verdict)); };
-  if (std::ranges::none_of(result_.cursors, is_inactive)) return;
+void TopicEvaluator::fill_trim_order() {
+  if (std::ranges::none_of(result_.cursors, model::is_notable)) return;
   std::vector<std::size_t> all(trim_.cursor_of.size());
   std::iota(all.begin(), all.end(), 0);
   const auto if_kept = retention::freed_by_slower_cursors(trim_.topic, all);
@@ -461,7 +460,7 @@ void TopicEvaluator::fill_reclaimable() {
   const auto together = retention::reclaimable_together(trim_.topic, plannable);
   for (auto& verdict : result_.cursors) verdict.topic_reclaimable_bytes = together;
   fill_offloaded(trim_, plannable, result_.cursors);
-  fill_inactive_bytes();
+  fill_trim_order();
   if (plannable.empty()) return;
   const auto copies = model::write_quorum_of(snapshot_, *topic_).value;
   if (copies.value_or(0) < 1) return;

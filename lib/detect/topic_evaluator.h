@@ -39,7 +39,7 @@ class TopicEvaluator {
   void annotate(const history::Topic& topic_history, model::Finding& finding) const;
   void fill_protections();
   void fill_reclaimable();
-  void fill_inactive_bytes();
+  void fill_trim_order();
   void fill_growth(const EvaluatedTopic& evaluated);
   void estimate_reclaimable();
   void fill_storage_owners();

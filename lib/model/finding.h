@@ -144,7 +144,7 @@ struct CursorVerdict {
   // Bytes freed by removing the cursors of this topic or partition for which is_plannable() holds.
   OptionalInt64 topic_reclaimable_bytes;
   // Bytes freed by removing all slower cursors, and by removing all of the topic's cursors. Set only if the topic has
-  // a subscription for which is_consumerless() holds. See results::TrimOrder.
+  // a cursor for which is_notable() holds. See results::TrimOrder.
   OptionalInt64 freed_if_kept_bytes;
   OptionalInt64 freed_by_all_bytes;
   // The mean growth in the next ten days of a backlog that is older than a day and has no known schedule.

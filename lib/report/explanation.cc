@@ -3,18 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <optional>
 #include <set>
 
+#include "advice/remedy.h"
 #include "base/optional_time.h"
 #include "base/units.h"
 #include "cleanup/group_text.h"
 #include "detect/cursor/verdict.h"
 #include "detect/naming/name_glob.h"
-#include "detect/rules/registry.h"
 #include "model/consumer_identity.h"
-#include "report/actions/steps.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
 
@@ -23,52 +21,10 @@ namespace {
 
 using model::State;
 
-// General advice on a state. The step for a particular subscription is its Action.
-std::string_view advice_on(State state) {
-  constexpr auto kRemove = "Remove the subscription if it is no longer needed, or add a silence to keep it.";
-  static const std::map<State, std::string_view> kAdvice{
-      {State::kOk, "Compare the backlog with that of a later scan."},
-      {State::kAbandoned, kRemove},
-      {State::kUnused, kRemove},
-      {State::kSuspect, kRemove},
-      {State::kIdle, "Check whether the consumer is meant to be running."},
-      {State::kUnackedBlocked,
-       "Make the client acknowledge the messages that it receives. A Flink job does that only at a checkpoint, so "
-       "enable checkpointing."},
-      {State::kAckHole, "Make the client acknowledge or negatively acknowledge every message."},
-      {State::kStalled,
-       "For a replicator, restore the connection to the remote cluster, unless that cluster was removed from "
-       "replication. For a subscription, check the bookies, open transactions and dispatch rate limits."},
-      {State::kLagging,
-       "Add consumers or speed up message processing. If the consumers have available permits, check the dispatch "
-       "rate limits."},
-      {State::kRewound, "No action is needed if the seek or reset was intended."},
-      {State::kDelayed, "If the topic has a message TTL, check that it is longer than the delay."},
-      {State::kUnknown, "If the state stays unknown, run `tidemark check`."}};
-  return kAdvice.at(state);
-}
-
-// Adds the group's action, and then the advice that goes with it.
-void add_remedy(const Situation& situation, const results::Group& group, Explanation& out) {
-  const auto& worst = group.worst;
+void add_remedy(const advice::Situation& situation, const results::Group& group, Explanation& out) {
   const auto action = action_for(situation, group);
-  out.remedy = {description_of(action)};
-  out.commands = {action.command.text()};
-  if (worst.owner && group.has_one_owner) out.remedy.push_back(fmt::format("Contact the owner, {}.", *worst.owner));
-  if (worst.protection != model::Protection::kNone) {
-    out.remedy.push_back(fmt::format("It is protected: {}.", descriptor_of(worst.protection).reason));
-  } else if (worst.silence) {
-    out.remedy.push_back(fmt::format("Its finding is silenced with the reason \"{}\".", worst.silence->reason));
-  } else if (action.loses == steps::kUnreadLost) {
-    out.remedy.push_back(
-        fmt::format("A job that runs rarely, such as a monthly one, looks the same. To keep it, {}add a silence.",
-                    model::is_scalable(worst.topic) ? "" : "set its tidemark.keep property or "));
-    out.remedy.emplace_back(cleanup::prevention_of(worst.origin));
-  } else if (!is_consumerless(worst.state)) {
-    out.remedy.emplace_back(advice_on(worst.state));
-  }
-  if (worst.consumers > 0)
-    out.remedy.emplace_back("Do not remove the subscription: it is in use, and its messages would be lost.");
+  out.remedy = remedy_of(action, group);
+  if (!action.command.empty()) out.commands = {action.command.text()};
 }
 
 // Writes the sentences about one subscription. The arguments must outlive it.
@@ -77,7 +33,7 @@ class Explainer {
   Explainer(const results::Evaluation& evaluation, const model::CursorVerdict& verdict)
       : evaluation_(evaluation), verdict_(verdict), state_(counted_state(verdict)) {}
 
-  Explanation explain(const Situation& situation) && {
+  Explanation explain(const advice::Situation& situation) && {
     out_.summary = is_notable(verdict_) ? detect::finding_of(verdict_).summary
                                         : std::string(model::descriptor_of(verdict_.state).description);
     if (const auto& partitions = verdict_.partitions; partitions.count > 1) {
@@ -176,7 +132,8 @@ class Explainer {
   void add_storage() {
     const auto offloaded = offloaded_of(verdict_);
     if (verdict_.pinned_bytes.value_or(0) > 0)
-      add("It keeps {}{} from being deleted.", at_least(), bytes_text(verdict_.pinned_bytes, offloaded.pinned));
+      add("It keeps {}{} from being deleted. Sizes count one copy.", at_least(),
+          bytes_text(verdict_.pinned_bytes, offloaded.pinned));
     if (has_estimated_sizes(verdict_))
       add("Its sizes are estimates, because the segments of a scalable topic report no ledgers or positions.");
     if (fact<bool>("lacks_segments") && verdict_.state != State::kUnused)
@@ -214,7 +171,7 @@ class Explainer {
     for (const auto& finding : evaluation_.findings) {
       if (finding.is_state() || !is_about(finding, verdict_) || !rules.insert(finding.rule).second) continue;
       add("{} (rule {})", finding.summary, finding.rule);
-      if (!verdict_.silence && !finding.is_silenced) other_remedies_.push_back(remedy_of(finding));
+      if (!verdict_.silence && !finding.is_silenced) other_remedies_.push_back(advice::remedy_of(finding));
     }
   }
 
@@ -227,11 +184,11 @@ class Explainer {
 
 }  // namespace
 
-Explanation explain(const Situation& situation, const results::Subscription& subscription) {
+Explanation explain(const advice::Situation& situation, const results::Subscription& subscription) {
   return Explainer(situation.evaluation, subscription).explain(situation);
 }
 
-Explanation explain(const Situation& situation, const results::Group& group) {
+Explanation explain(const advice::Situation& situation, const results::Group& group) {
   const auto& worst = group.worst;
   Explanation out;
   out.summary = members_text(group) + ".";
@@ -241,6 +198,7 @@ Explanation explain(const Situation& situation, const results::Group& group) {
   }
   for (const auto& [bytes, topic] : group.largest_topics)
     out.evidence.push_back(fmt::format("Pins {} on {}.", bytes > 0 ? format_bytes(*bytes) : "no known bytes", topic));
+  out.evidence.emplace_back("Sizes count one copy.");
   out.evidence.push_back(fmt::format("One member is {}. {}", worst.cursor, detect::finding_of(worst).summary));
   if (group.frees_bytes) {
     const auto members =
@@ -253,14 +211,6 @@ Explanation explain(const Situation& situation, const results::Group& group) {
   if (group.unlisted_idle > 0)
     out.remedy.emplace_back("The plan below lists every member without a consumer, however recently it was used.");
   return out;
-}
-
-std::string remedy_of(const model::Finding& finding) {
-  if (finding.is_silenced) return "No action is needed, because the finding is silenced.";
-  if (finding.is_protected) return "Keep the subscription while the reason for its protection applies.";
-  if (const auto state = model::state_named(finding.rule)) return std::string(advice_on(*state));
-  const auto* found = detect::find_rule(finding.rule);
-  return std::string(found != nullptr ? found->remedy : std::string_view());
 }
 
 }  // namespace tidemark::report

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "report/actions/actions.h"
+#include "advice/advice.h"
 
 namespace tidemark::report {
 
@@ -19,12 +19,9 @@ struct Explanation {
 };
 
 // `subscription` must come from the situation's evaluation.
-Explanation explain(const Situation& situation, const results::Subscription& subscription);
+Explanation explain(const advice::Situation& situation, const results::Subscription& subscription);
 
 // Explains one of the results::ranked_groups().
-Explanation explain(const Situation& situation, const results::Group& group);
-
-// Returns what an operator should do about a finding.
-std::string remedy_of(const model::Finding& finding);
+Explanation explain(const advice::Situation& situation, const results::Group& group);
 
 }  // namespace tidemark::report

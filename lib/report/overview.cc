@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "advice/cursor_steps.h"
 #include "base/units.h"
 #include "detect/cursor/verdict.h"
 #include "model/consumer_identity.h"
@@ -76,11 +77,11 @@ std::vector<std::string> details_of(const results::Subscription& subscription, T
   }
   if (const Duration age{now - subscription.measured_ms.value_or(now)}; age >= kOldSize)
     details.push_back(fmt::format("sizes measured {} ago", coarse(age)));
-  if (is_held(subscription)) details.push_back("held by " + holder_text(*subscription.holder));
+  if (is_held(subscription)) details.push_back("held by " + advice::holder_text(*subscription.holder));
   if (subscription.owner) {
     details.push_back("owner " + *subscription.owner);
   } else if (const auto& consumer = subscription.last_consumer; consumer && subscription.consumers <= 0) {
-    details.push_back("last " + holder_text(*consumer));
+    details.push_back("last " + advice::holder_text(*consumer));
   }
   return details;
 }
@@ -93,7 +94,7 @@ std::int32_t count_doubtful(const results::Evaluation& evaluation) {
       doubtful.emplace(results::topic_of(one), one.cursor);
   };
   evaluation.for_each_subscription({.notable = true}, add);
-  for (const auto& finding : evaluation.findings | std::views::filter(is_reached_quota)) {
+  for (const auto& finding : evaluation.findings | std::views::filter(advice::is_reached_quota)) {
     const auto topic = model::without_partition(finding.topic.value());
     if (const auto holder = evaluation.find_subscription(topic, finding.cursor.value_or(""))) add(*holder);
   }
@@ -109,10 +110,6 @@ std::vector<results::Group> largest_first(const results::Evaluation& evaluation)
   std::ranges::move(grouped, std::back_inserter(groups));
   std::ranges::sort(groups, results::ranks_before);
   return groups;
-}
-
-bool is_reached_quota(const model::Finding& finding) {
-  return finding.cause == "blocks_producers" || finding.rule == "quota_eviction";
 }
 
 std::string subscriptions_text(const results::Evaluation& evaluation) {
@@ -174,10 +171,6 @@ std::string coverage_text(const results::Evaluation& evaluation) {
   names.reserve(worst.size());
   for (const auto& [count, ns] : worst) names.push_back(fmt::format("{} {}", ns, count));
   return names.empty() ? text + "." : fmt::format("{} ({}).", text, names_text(names, names.size()));
-}
-
-std::string holder_text(const model::ConsumerIdentity& consumer) {
-  return "consumer " + consumer.name + (consumer.address.empty() ? "" : " at " + consumer.address);
 }
 
 std::string reason_text(const results::Subscription& subscription, TimeMs now) {

@@ -15,9 +15,6 @@ namespace tidemark::report {
 // subscription that is in no group is a group with one member. The result points into `evaluation`.
 std::vector<results::Group> largest_first(const results::Evaluation& evaluation);
 
-// True if the finding is about a backlog quota that blocks producers or evicts messages now.
-bool is_reached_quota(const model::Finding& finding);
-
 // Such as "Subscriptions: 3 abandoned, 2 suspect, 3 idle, 97 ok."
 std::string subscriptions_text(const results::Evaluation& evaluation);
 
@@ -49,9 +46,6 @@ inline bool is_about(const model::Finding& finding, const results::Subscription&
 inline bool is_held(const model::CursorVerdict& cursor) {
   return cursor.holder && (cursor.state == model::State::kAckHole || cursor.state == model::State::kUnackedBlocked);
 }
-
-// Such as "consumer sender-1 at /10.0.0.7:41234".
-std::string holder_text(const model::ConsumerIdentity& consumer);
 
 // Explains the state of a subscription that has a finding, followed by details such as "owner team-a".
 std::string reason_text(const results::Subscription& subscription, TimeMs now);

@@ -17,10 +17,11 @@ DELETING = re.compile(r"""(?<![\w-])
 CHANGING_REQUEST = re.compile(r"curl (?=.*(?:-X|--request) ?(?:DELETE|(?:PUT|POST).*/admin/)).*")
 PLACEHOLDER = re.compile(r"[A-Z]{2,}([/:][A-Z\d]+)?")
 # What a step may run. Add a command only if it cannot delete a message that a subscription or a policy still needs.
-HARMLESS = re.compile(r"""tidemark[ ](scan|plan|check|serve)[ ]
+HARMLESS = re.compile(r"""tidemark[ ](scan|explain|plan|check|serve)[ ]
     | tidemark-cleanup[ ](?!.*--(yes|approve))
-    | pulsar-admin[ ](topics|scalable-topics)[ ](stats|partitioned-stats|unload)[ ]
-    | pulsar-admin[ ]topicPolicies[ ](get-retention|set-deduplication-snapshot-interval)[ ]
+    | pulsar-admin[ ](topics|scalable-topics)[ ](stats|partitioned-stats|unload|peek-messages|compaction-status)[ ]
+    | pulsar-admin[ ]topicPolicies[ ](get-[\w-]+|set-deduplication-snapshot-interval)[ ]
+    | pulsar-admin[ ](namespaces|topicPolicies)[ ]set-backlog-quota[ ].*--policy[ ](producer_\w+|POLICY)[ ]
     | curl[ ].*/gc/resume_compaction""", re.X)
 
 
@@ -55,14 +56,16 @@ def test_a_deleting_command_is_reported(text):
 
 def test_no_guide_or_source_file_has_a_deleting_command():
     files = [path for pattern in SOURCES for path in ROOT.glob(pattern) if path.is_file()]
-    assert ROOT / "lib/report/actions/steps.h" in files and ROOT / "docs/disk-full.md" in files
+    assert ROOT / "lib/advice/cursor_steps.cc" in files and ROOT / "docs/disk-full.md" in files
     found = {str(path.relative_to(ROOT)): deleting_commands(path.read_text(errors="replace")) for path in files}
+    # That step fills in only the policies that block producers, which the test below checks on its output.
+    assert found.pop("lib/advice/policy_steps.cc") == ["set-backlog-quota {} {} --policy {}"]
     assert {path: commands for path, commands in found.items() if commands} == {}
 
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: case.name)
 def test_no_report_has_a_deleting_command(case):
     report = run("replay", case.recording, "--format", "json", *case.args).json()
-    commands = [command for action in report["actions"] for command in action["command"].split(" && ")]
+    commands = [command for action in report["actions"] for command in action["command"].split(" && ") if command]
     assert [command for command in commands if not HARMLESS.match(command)] == []
     assert deleting_commands("\n".join(row["summary"] for row in report["actions"] + report["findings"])) == []

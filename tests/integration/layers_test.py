@@ -14,7 +14,8 @@ LAYERS = [
     {"pulsar", "bookie", "history", "results", "retention", "sim"},
     {"inventory", "recording", "storage", "detect"},
     {"collect", "cleanup"},
-    {"prometheus_reader", "report"},
+    {"prometheus_reader", "advice"},
+    {"report"},
     {"daemon"},
 ]
 LAYER_OF = {module: layer for layer, modules in enumerate(LAYERS) for module in modules}
@@ -37,6 +38,7 @@ HEADERS = {
     "boost/container_hash/": {"report"},
     "boost/endian/": {"storage"},
     "boost/flyweight.hpp": {"inventory"},
+    "boost/pending/disjoint_sets.hpp": {"advice"},
     "boost/pfr/": {"model", "results"},
     "boost/unordered/": {"inventory"},
     "boost/url": {"base"},

@@ -6,15 +6,14 @@ const ACTIONS_SHOWN = 3;
 
 /** Takes a response of /api/v1/overview. */
 export function answerCard({ answer: [first, ...rest], actions }) {
-  const plan = actions.find((action) => action.cause === "no_consumer");
-  const shown = actions.filter((action, index) => index < ACTIONS_SHOWN || action === plan);
+  const shown = actions.filter((action, index) => index < ACTIONS_SHOWN || action.essential);
   return el(
     "section.card.answer",
     el("h2", first),
     rest.map((line) => el("p", line)),
     el(
       "ol",
-      shown.map((action) => el("li", el("p", action.summary), command(action.command))),
+      shown.map((action) => el("li", el("p", action.summary), action.command ? command(action.command) : [])),
     ),
     configHint(shown.map((action) => action.command)),
   );

@@ -4,9 +4,9 @@
 #include <string_view>
 #include <variant>
 
+#include "advice/advice.h"
 #include "formats/json/json_writer.h"
 #include "model/consumer_identity.h"
-#include "report/actions/actions.h"
 
 namespace tidemark::report {
 namespace {
@@ -258,21 +258,22 @@ void write_finding_members(JsonWriter& json, const model::Finding& finding, std:
   write_evidence(json, "evidence", finding.evidence);
 }
 
-void write_actions(JsonWriter& json, const std::vector<Action>& actions) {
-  json.objects("actions", actions, [&](const Action& action) {
-    json.member("cause", action.cause);
+void write_actions(JsonWriter& json, const std::vector<advice::Action>& actions) {
+  json.objects("actions", actions, [&](const advice::Action& action) {
+    json.member("cause", traits_of(action.step).cause);
     json.member("object", action.object);
     json.member("summary", description_of(action));
-    json.member("blocks_writes", action.blocks_writes);
-    json.member("held_bytes", action.size.held_bytes);
-    json.member("frees_bytes", action.size.frees_bytes);
-    json.member("loses", action.loses);
+    json.member("blocks_writes", action.urgency >= advice::Urgency::kBlocksWrites);
+    json.member("held_bytes", action.held_bytes);
+    json.member("frees_bytes", action.frees_bytes);
+    json.member("loses", traits_of(action.step).loses);
+    json.member("essential", action.is_essential);
     json.member("command", action.command.text());
   });
 }
 
-JsonStream findings_stream(const results::Evaluation& evaluation, HealthyCursors healthy, std::vector<Action> actions,
-                           bool interrupted) {
+JsonStream findings_stream(const results::Evaluation& evaluation, HealthyCursors healthy,
+                           std::vector<advice::Action> actions, bool interrupted) {
   JsonStream stream;
   stream.add([&evaluation, interrupted, actions = std::move(actions)](JsonWriter& json) {
     json.begin_object();

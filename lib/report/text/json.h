@@ -5,9 +5,9 @@
 #include <cstddef>
 #include <string_view>
 
+#include "advice/action.h"
 #include "formats/json/json_stream.h"
 #include "formats/json/json_writer.h"
-#include "report/actions/action.h"
 #include "results/evaluation.h"
 
 namespace tidemark::report {
@@ -24,7 +24,7 @@ void write_finding_members(formats::JsonWriter& json, const model::Finding& find
 void write_storage(formats::JsonWriter& json, const results::Evaluation& evaluation);
 
 // Writes the member `actions` into the JSON object that is open.
-void write_actions(formats::JsonWriter& json, const std::vector<Action>& actions);
+void write_actions(formats::JsonWriter& json, const std::vector<advice::Action>& actions);
 
 enum class HealthyCursors { kOmit, kInclude };
 
@@ -32,7 +32,7 @@ enum class HealthyCursors { kOmit, kInclude };
 // `interrupted` scan also has "partial": true. A cursor is healthy if its last known state is `ok`. `evaluation` must
 // outlive the stream.
 formats::JsonStream findings_stream(const results::Evaluation& evaluation, HealthyCursors healthy,
-                                    std::vector<Action> actions = {}, bool interrupted = false);
+                                    std::vector<advice::Action> actions = {}, bool interrupted = false);
 
 // Returns one page of matching cursors as {at_ms, cursors, total, offset, limit, coverage}. `evaluation` must
 // outlive the stream.

@@ -5,9 +5,10 @@
 #include <set>
 #include <utility>
 
+#include "advice/cursor_steps.h"
+#include "advice/disk_space.h"
 #include "base/units.h"
 #include "cleanup/group_text.h"
-#include "report/disk_space.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
 #include "report/text/section.h"
@@ -15,6 +16,26 @@
 
 namespace tidemark::report {
 namespace {
+
+// Converts the sizes that a row shows to the unit of the rest of the screen. Offloaded data has only one copy.
+results::Group with_all_copies(results::Group group, const results::Evaluation& evaluation) {
+  const auto convert = [&](auto& bytes, std::int64_t offloaded) {
+    if (bytes > offloaded) bytes = offloaded + advice::disk_bytes(evaluation, group.worst.topic, *bytes - offloaded);
+  };
+  auto& worst = group.worst;
+  const auto offloaded = std::max(group.pinned.offloaded.pinned, offloaded_of(worst).pinned);
+  convert(group.growth_bytes_per_day, 0);
+  for (auto* bytes : {&group.frees_bytes, &group.pinned.pinned_bytes, &group.pinned.reclaimable_bytes})
+    convert(*bytes, offloaded);
+  for (auto* bytes : {&worst.pinned_bytes, &worst.min_pinned_bytes, &worst.reclaimable_bytes})
+    convert(*bytes, offloaded_of(worst).pinned);
+  if (group.overlap) {
+    std::optional joint = group.overlap->joint_bytes;
+    convert(joint, offloaded);
+    group.overlap->joint_bytes = *joint;
+  }
+  return group;
+}
 
 // Formats one of the group's sizes, marked as a lower bound or an estimate where that applies.
 std::string size_cell(const results::Group& group, std::optional<std::int64_t> bytes, bool is_complete) {
@@ -67,7 +88,7 @@ TableRow short_row(const results::Group& group, TimeMs now) {
   if (group.topics > 1) row.names[0] = fmt::format("{} ({} topics)", model::namespace_of(worst.topic), group.topics);
   if (std::cmp_greater(group.members.total(), std::max<std::size_t>(1, group.topics)))
     row.names[1] += fmt::format(" ({})", group.members.total());
-  if (is_held(worst)) row.notes.push_back("held by " + holder_text(*worst.holder));
+  if (is_held(worst)) row.notes.push_back("held by " + advice::holder_text(*worst.holder));
   if (worst.kept_by_retention) row.notes.emplace_back(kKeptByRetention);
   if (const auto offloaded = std::max(group.pinned.offloaded.pinned, offloaded_of(worst).pinned))
     row.notes.push_back("pins " + bytes_text(group.pinned.pinned_bytes, offloaded));
@@ -90,7 +111,7 @@ std::vector<Priority> priorities_of(const std::vector<results::Group>& groups, s
     const bool is_among_largest = priorities.size() < (may_be_leak ? kLargest : 3);
     const bool is_essential = is_new_warning || is_among_largest || &group == &*pins_most;
     priorities.push_back(is_essential ? Priority::kAlways : Priority::kNormal);
-    const bool is_small = is_minor(group.pinned.pinned_bytes.value_or(stored_bytes), stored_bytes);
+    const bool is_small = advice::is_minor(group.pinned.pinned_bytes.value_or(stored_bytes), stored_bytes);
     if (is_small && group.severity == model::Severity::kInfo) priorities.back() = Priority::kLow;
   }
   return priorities;
@@ -114,8 +135,9 @@ Section subscriptions_section(const results::Evaluation& evaluation, const Table
     std::vector<TableRow> rows;
     rows.reserve(shown.size());
     for (const auto index : shown)
-      rows.push_back((options.all ? full_row : short_row)(groups[index], evaluation.at_ms));
-    return title(counts + " Sizes below are per copy." + more, options) +
+      rows.push_back(
+          (options.all ? full_row : short_row)(with_all_copies(groups[index], evaluation), evaluation.at_ms));
+    return title(counts + " Sizes count all copies." + more, options) +
            lay_out(header, std::move(rows), options.width, options.color);
   };
   return section;

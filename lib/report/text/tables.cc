@@ -9,9 +9,9 @@
 #include <tuple>
 #include <utility>
 
+#include "advice/backlogs.h"
+#include "advice/disk_space.h"
 #include "base/units.h"
-#include "report/answer.h"
-#include "report/disk_space.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
 #include "report/text/section.h"
@@ -32,7 +32,7 @@ Section fixed_section(std::string text) {
 
 std::string causes_table(const results::Evaluation& evaluation, const TableOptions& options) {
   constexpr std::size_t kMaxCauses = 5;
-  auto shares = disk_shares(evaluation);
+  auto shares = advice::disk_shares(evaluation);
   if (shares.empty()) return {};
   const auto total = total_of(shares);
   if (!options.all && shares.size() > kMaxCauses) {
@@ -41,10 +41,10 @@ std::string causes_table(const results::Evaluation& evaluation, const TableOptio
   }
   std::vector<TableRow> rows;
   rows.reserve(shares.size());
-  for (const auto& [name, description, bytes] : shares) {
+  for (const auto& [name, description, bytes, is_backlog] : shares) {
     rows.push_back({.head = std::string(name),
                     .names = {std::string(description)},
-                    .values = {format_bytes(bytes), share_text(bytes, total)},
+                    .values = {format_bytes(bytes), advice::share_text(bytes, total)},
                     .notes = {}});
   }
   return "\n" + lay_out({"CAUSE", {"MEANING"}, {"ALL COPIES", "SHARE"}, {"SHARE"}}, rows, options.width, options.color);
@@ -53,7 +53,7 @@ std::string causes_table(const results::Evaluation& evaluation, const TableOptio
 std::string largest_text(std::string_view noun, const std::vector<results::StorageShare>& shares,
                          const TableOptions& options) {
   if (std::ranges::all_of(shares, [](const auto& share) { return share.name.empty(); })) return {};
-  auto text = paragraph(fmt::format("Largest {}:", noun), options);
+  auto text = paragraph(fmt::format("Largest {}, counting one copy:", noun), options);
   for (const auto& [name, stored] : shares) {
     const auto item = fmt::format("{} {} ({})", name.empty() ? "unknown" : name, format_bytes(stored.total()),
                                   descriptor_of(stored.largest_cause()).name);
@@ -80,11 +80,14 @@ std::string storage_details(const results::Storage& storage, const TableOptions&
 Section caveats_section(const results::Evaluation& evaluation, const TableOptions& options) {
   const auto& storage = evaluation.storage;
   auto sentences = storage.not_seen;
-  std::erase(sentences, evaluation.outage.value_or(results::Outage{}).cause);  // The answer has it.
-  const auto matters = [&](std::int64_t bytes) { return !is_minor(bytes, options.all ? 0 : storage.stored.total()); };
+  std::erase(sentences, evaluation.outage.value_or(results::Outage{}).cause);  // The headline has it.
+  if (evaluation.disks.empty()) std::erase(sentences, storage.why_no_disks);   // likewise
+  const auto matters = [&](std::int64_t bytes) {
+    return !advice::is_minor(bytes, options.all ? 0 : storage.stored.total());
+  };
   if (const auto bytes = storage.stored.estimated; matters(bytes))
-    sentences.push_back(
-        fmt::format("For {} of topic data, the cause is inferred from the policies.", format_bytes(bytes)));
+    sentences.push_back(fmt::format("For {} of the topic data, the cause is inferred from the policies.",
+                                    advice::share_text(bytes, storage.stored.total())));
   const auto disks = storage.disks.value_or(results::DiskUse{});
   if (const auto excess = -disks.remainder_bytes.value_or(0); matters(excess))
     sentences.push_back(fmt::format("These figures exceed the used space by {}.", format_bytes(excess)));
@@ -135,14 +138,16 @@ std::vector<Repeats> other_findings(const results::Evaluation& evaluation, bool 
 Section findings_section(const results::Evaluation& evaluation, const TableOptions& options) {
   constexpr std::size_t kAlwaysShown = 2;
   // The answer and the subscriptions already tell most of what these warnings would.
-  static const std::set<std::string_view> kTrends{"disk_full_forecast", "disk_growth_flat_traffic",
-                                                  "subscription_count_growth", "writable_bookies_low"};
+  static const std::set<std::string_view> kTrends{"disk_growth_flat_traffic", "subscription_count_growth",
+                                                  "writable_bookies_low"};
   auto findings = other_findings(evaluation, !options.all);
   Section section;
   std::size_t urgent = 0;
   for (const auto& [finding, others] : findings) {
     const auto min_severity = kTrends.contains(finding->rule) ? model::Severity::kCritical : model::Severity::kWarning;
     auto& priority = section.priorities.emplace_back(Priority::kLow);
+    // The headline and the steps repeat these.
+    if (finding->rule == "disk_full_forecast" || advice::blocks_producers(*finding)) continue;
     if (finding->severity >= min_severity) priority = ++urgent <= kAlwaysShown ? Priority::kAlways : Priority::kNormal;
   }
   section.text = [&options, findings = std::move(findings)](const auto& shown) {
@@ -189,24 +194,16 @@ Section removed_section(const std::vector<model::RemovedCursor>& removed, const 
   return {std::vector(removed.size(), Priority::kNormal), text};
 }
 
-Section actions_section(const Situation& situation, const TableOptions& options) {
+Section actions_section(std::vector<advice::Action> actions, const TableOptions& options) {
   constexpr std::size_t kMaxShown = 3;
-  auto actions = ranked_actions(situation);
   if (actions.empty()) return fixed_section("");
-  const auto is_negligible = [&](const Action& action) {
-    const auto held = action.size.held_bytes;
-    return held > 0 && is_minor(held, situation.evaluation.storage.stored.total()) && !action.blocks_writes;
-  };
-  Section section{{Priority::kAlways}, {}};
-  section.priorities.resize(actions.size(), Priority::kHidden);
-  for (std::size_t i = 1, shown = 1; i < actions.size() && shown < kMaxShown; ++i) {
-    if (is_negligible(actions[i])) continue;
-    section.priorities[i] = Priority::kNormal;
-    ++shown;
+  Section section;
+  for (const auto& action : actions) {
+    const auto by_rank = section.priorities.size() < kMaxShown ? Priority::kNormal : Priority::kHidden;
+    section.priorities.push_back(action.is_essential ? Priority::kAlways : by_rank);
   }
-  if (const auto plan = index_of_plan(actions)) section.priorities[*plan] = Priority::kAlways;
   section.text = [&options, actions = std::move(actions)](const std::vector<std::size_t>& indices) {
-    std::vector<Action> shown;
+    std::vector<advice::Action> shown;
     shown.reserve(indices.size());
     for (const auto index : indices) shown.push_back(actions[index]);
     return title("Next steps", options) + actions_text(shown, options.width);
@@ -227,11 +224,10 @@ std::string gaps_text(const model::Snapshot& snapshot, const results::Evaluation
   if (const auto brokers = std::ranges::count_if(snapshot.brokers, &model::BrokerView::partial))
     gaps.push_back(fmt::format("no complete statistics from {}", counted(brokers, "broker")));
   const auto lacks_usage = [](const auto& bookie) { return !bookie.reachable || bookie.dir_usage_ratio.empty(); };
-  if (const auto bookies = std::ranges::count_if(snapshot.bookies, lacks_usage)) {
+  // The headline explains it if no bookie reports its usage.
+  if (const auto bookies = std::ranges::count_if(snapshot.bookies, lacks_usage);
+      bookies > 0 && !evaluation.disks.empty())
     gaps.push_back(fmt::format("no disk usage from {}", counted(bookies, "bookie")));
-  } else if (snapshot.bookies.empty() && snapshot.scope.reports_cluster()) {
-    gaps.emplace_back("no bookie disk was checked");
-  }
   if (gaps.empty() && !options.problems.empty()) gaps.emplace_back("some requests failed");
   return gaps.empty() ? "" : fmt::format("Incomplete: {}.", fmt::join(gaps, "; "));
 }
@@ -255,20 +251,30 @@ std::string footer(const results::Evaluation& evaluation, const TableOptions& op
 
 }  // namespace
 
-std::string findings_table(const Situation& situation, const TableOptions& options) {
+std::string actions_text(std::span<const advice::Action> actions, std::size_t width) {
+  constexpr std::size_t kIndent = 4;
+  std::string text;
+  int number = 0;
+  for (const auto& action : actions) {
+    const auto sentences = escape_unprintable(description_of(action));
+    text += wrap(sentences, width, kIndent).replace(0, kIndent, fmt::format("{:2}. ", ++number));
+    text += action.command.wrapped(width, kIndent + 2);
+  }
+  return text;
+}
+
+std::string findings_table(const advice::Situation& situation, const TableOptions& options) {
   const auto& evaluation = situation.evaluation;
+  auto result = advise(situation);
   std::string top;
-  for (const auto& line : answer_lines(situation.snapshot, evaluation))
-    top += title(escape_unprintable(line), options).substr(1);
+  for (const auto& line : result.headline) top += title(escape_unprintable(line), options).substr(1);
   const auto gaps = gaps_text(situation.snapshot, evaluation, options);
   if (!gaps.empty()) top += paragraph(gaps, options);
-  if (evaluation.findings.empty())
-    top += paragraph(gaps.empty() ? "No findings." : "No findings in the data that was read.", options);
   top += causes_table(evaluation, options);
   if (options.all) top += storage_details(evaluation.storage, options);
   return fit({fixed_section(top), caveats_section(evaluation, options), subscriptions_section(evaluation, options),
               findings_section(evaluation, options), removed_section(evaluation.removed, options),
-              fixed_section(footer(evaluation, options)), actions_section(situation, options)},
+              fixed_section(footer(evaluation, options)), actions_section(std::move(result.actions), options)},
              kScreenLines, options);
 }
 

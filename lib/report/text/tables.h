@@ -3,10 +3,11 @@
 // untrusted input and are escaped. The functions are thread-safe.
 
 #include <cstddef>
+#include <span>
 #include <string>
 #include <vector>
 
-#include "report/actions/actions.h"
+#include "advice/advice.h"
 
 namespace tidemark::report {
 
@@ -18,6 +19,9 @@ struct TableOptions {
   bool interrupted = false;           // Marks the report as the partial result of an interrupted scan.
 };
 
-std::string findings_table(const Situation& situation, const TableOptions& options);
+std::string findings_table(const advice::Situation& situation, const TableOptions& options);
+
+// Returns the lines of a numbered list. A `width` of 0 means unlimited.
+std::string actions_text(std::span<const advice::Action> actions, std::size_t width);
 
 }  // namespace tidemark::report

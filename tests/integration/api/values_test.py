@@ -206,7 +206,7 @@ def test_subscription_is_explained(api):
     details = api.get("subscription", topic=topic_name("web"), subscription=WEB[0])
     explanation = details["explanation"]
     assert explanation["summary"].startswith("Inactive for at least ")
-    assert {"No consumer is connected.", "The backlog has 180 entries.", "It keeps 36.0 kB from being deleted.",
+    assert {"No consumer is connected.", "The backlog has 180 entries.", "It keeps 36.0 kB from being deleted. Sizes count one copy.",
             "Removing it frees nothing while 1 other cursor needs the same ledger. Removing all of them frees 20.0 kB.",
             "On this topic, the default plan frees up to 40.0 kB."} <= set(explanation["evidence"])
     assert explanation["remedy"][1] == "Contact the owner, team-web."
@@ -223,8 +223,8 @@ def test_subscription_is_explained(api):
 ])
 def test_remedy_says_why_a_subscription_is_kept(api, topic, name, reason):
     explanation = api.get("subscription", topic=topic, subscription=name)["explanation"]
-    assert explanation["remedy"][0].startswith(f"Keep '{name}'") and explanation["remedy"][1:] == [reason]
-    assert explanation["commands"] == [f"pulsar-admin topics stats {topic}"]
+    assert explanation["remedy"][0].startswith(f"Keep '{name}'") and reason in explanation["remedy"][-1]
+    assert explanation["commands"] == []
 
 
 def test_protected_is_distinct_from_silenced(api):

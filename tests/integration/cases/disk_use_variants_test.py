@@ -167,4 +167,4 @@ def test_a_rise_of_one_hour_has_a_date_and_a_finding_only_near_the_limit(tmp_pat
     case.lines = [line | {"at_ms": case.now + i * MINUTE, "body": f"bookie_SERVER_STATUS 1\n{USAGE} {percent + i * percent_per_minute}\n"} for i in range(60)]
     screen = " ".join(case.run(tmp_path).out.split())
     assert ("If it keeps rising as in the last hours, read-only in about 51 minutes." in screen, "disk_full_forecast" in screen) == (warns, warns), screen
-    assert ("not enough history" in screen, "No findings" in screen) == (not warns, not warns), screen
+    assert ("not enough history" in screen, "Nothing is urgent in the data that was read" in screen) == (not warns, not warns), screen

@@ -40,6 +40,6 @@ def test_unmet_expectation_is_reported(change):
 
 def test_every_recording_and_exemption_belongs_to_a_case():
     migration = set(HERE.rglob("oxia/migration-*.ndjson"))  # see oxia_migration_test.py
-    screens = {HERE / "field" / "wrong-consumer.ndjson"}  # see first_screen_test.py
+    screens = {*HERE.glob("field/3[03457]a-*.ndjson"), HERE / "field" / "wrong-consumer.ndjson"}  # see first_screen_test.py
     assert {case.recording for case in CASES} | migration | screens == set(HERE.rglob("*.ndjson"))
     assert json.loads((HERE / "exemptions.json").read_text()).keys() <= {case.name for case in CASES}

@@ -10,26 +10,32 @@ from support.program import run
 FIELD = pathlib.Path(__file__).parent / "field"
 # The cause of the first action, and a part of its summary or command.
 FIRST_ACTIONS = {
-    "03a": ("protected", "topics stats"),
+    "03a": ("protected", "dead-letter"),
     "04a": ("stalled", "open transaction"),
     "06a": ("no_consumer", "Frees about 20.6 kB"),
-    "07a": ("no_consumer", "blocks producers"),
+    "07a": ("quota", "acme/milvus"),
     "10a": ("capacity", "add disk space"),
     "11a": ("retention", "get-retention"),
-    "12a": ("open_ledger", "partitioned-stats"),
+    "12a": ("open_ledger", "rolls over"),
     "14a": ("replication", "pulsar.repl.west"),
     "16a": ("deleted", "--compact"),
     "16b": ("deleted", "--compact"),
-    "17a": ("deduplication", "blocks producers"),
+    "17a": ("quota", "acme/dedup"),
     "20a": ("outage", "make the bookies writable"),
     "21a": ("stalled", "broker log"),
     "22a": ("unacknowledged", "printer-0"),
-    "23a": ("unacknowledged", "sender-1"),
+    "23a": ("quota", "shop/mail"),
     "24a": ("topic_compaction", "stuck.md#stalled"),
     "25a": ("compacted", "crm/state/profiles"),
     "26a": ("orphan_ledgers", "1.2 GB"),
     "27a": ("collector_stopped", "bookie-3"),
     "28a": ("idle", "indexer"),
+    "30a": ("idle", "--subscription 'by-dev-dataNode-{id}' --subscription 'by-dev-queryNode-{id}'"),
+    "32a": ("no_consumer", "mapper"),
+    "33a": ("quota", "namespaces set-backlog-quota --limit 76954620 --policy producer_exception shop/orders"),
+    "34a": ("unacknowledged", "peek-messages --subscription db-sink --count 1"),
+    "35a": ("lagging", "in 1.9/s, out 1.0/s, dispatch limit 1/s"),
+    "36a": ("unacknowledged", "by seek, looks the same"),
 }
 
 
@@ -43,7 +49,7 @@ def replay(name, *arguments):
 def test_the_first_action_addresses_the_cause(name):
     cause, words = FIRST_ACTIONS[name]
     actions = replay(name, "--format", "json").json()["actions"]
-    first = f"{actions[0]['summary']} {actions[0]['command']}"
+    first = f"{actions[0]['summary']} {actions[0]['command']}".strip()
     assert actions[0]["cause"] == cause and words in first, actions
     assert not any(option in action["command"] for action in actions for option in ("--yes", "--approve"))
 
@@ -62,8 +68,49 @@ def test_a_suspended_compaction_has_a_command_on_the_screen():
     assert "resume_compaction" in replay("29a").out.partition("Next steps")[2]
 
 
-def test_no_compaction_is_promised_to_help_a_stopped_collector():
-    assert "A compaction would" in replay("16a").out and "A compaction would" not in replay("27a").out
+@pytest.mark.parametrize("name, cause, words", [("07a", "no_consumer", "datanode-*"), ("17a", "deduplication", "snapshots"), ("23a", "unacknowledged", "sender-1")])
+def test_the_backlog_that_holds_a_quota_has_the_second_step(name, cause, words):
+    second = replay(name, "--format", "json").json()["actions"][1]
+    assert second["cause"] == cause and second["blocks_writes"] and words in second["summary"]
+
+
+def test_idle_groups_on_the_same_ledgers_free_what_their_real_removal_did():
+    first = replay("30a", "--format", "json").json()["actions"][0]
+    assert first["frees_bytes"] == 704811760 and "That is enough: the disk would be 8% full" in first["summary"]
+
+
+def test_a_standalone_is_told_which_files_keep_the_space():
+    screen = " ".join(replay("37a").out.split())
+    assert "standalone reports no disk usage. Its journal and entry logs" in screen and "metrics" not in screen
+
+
+def first_step_of_variant(folder, name, edits):
+    text = next(FIELD.glob(f"{name}*.ndjson")).read_text()
+    for pattern, replacement in edits.items():
+        text, count = re.subn(pattern, replacement, text)
+        assert count
+    (folder / "variant.ndjson").write_text(text)
+    return run("replay", folder / "variant.ndjson", "--format", "json").json()["actions"][0]
+
+
+NO_POLICY, NO_EVENTS = {'RateInMsg":1,': 'RateInMsg":-1,'}, {r'TopicLimit":\d+': 'TopicLimit":0'}
+
+
+@pytest.mark.parametrize("name, edits, words", [
+    pytest.param("33a", {"producer_exception": "producer_request_hold"}, "--policy producer_request_hold", id="a quota that holds producers"),
+    pytest.param("33a", {'SizeInMB":-1': 'SizeInMB":50'}, f"--limit {(50 << 20) - 1} ", id="a retention size above the backlog"),
+    pytest.param("33a", {'SizeInMB":-1': 'SizeInMB":20'}, "First raise the retention size", id="a retention size below the backlog"),
+    pytest.param("33a", {'QuotaLimitSize":10000000': 'QuotaLimitSize":9000000'}, "--policy POLICY persistent://", id="an unread topic quota"),
+    pytest.param("34a", {}, "A restart has not helped", id="a hole that is older than its consumer"),
+    pytest.param("34a", {r'(connectedSince":"2026-12)-30': r"\1-19"}, "Restart or fix", id="a consumer that is older than its hole"),
+    pytest.param("35a", NO_POLICY, "Raise the dispatch rate limit", id="a limit on the topic"),
+    pytest.param("35a", NO_EVENTS, "Raise the dispatch rate limit", id="a limit before Pulsar 4.0"),
+    pytest.param("35a", NO_POLICY | NO_EVENTS, "Speed up the consumers", id="no limit"),
+    pytest.param("35a", {r'availablePermits":\d+': 'availablePermits":0'}, "Speed up the consumers", id="a busy consumer under a limit"),
+])
+def test_the_first_step_follows_the_deciding_fact(tmp_path, name, edits, words):
+    step = first_step_of_variant(tmp_path, name, edits)
+    assert words in f"{step['summary']} {step['command']}"
 
 
 def full_of_deleted_data(folder, log_mb=8, has_admin_api=True):
@@ -111,12 +158,7 @@ def test_a_stopped_collector_on_a_read_only_bookie_blocks_writes(tmp_path):
     ("23a", {r"producer_(request_hold|exception)": "consumer_backlog_eviction"}, "unacknowledged"),
 ], ids=["stopped collector without the admin API", "suspension on a filling disk", "eviction with a consumer"])
 def test_the_first_action_of_a_variant(tmp_path, name, edits, cause):
-    text = next(FIELD.glob(f"{name}*.ndjson")).read_text()
-    for pattern, replacement in edits.items():
-        text, count = re.subn(pattern, replacement, text)
-        assert count
-    (tmp_path / "variant.ndjson").write_text(text)
-    assert run("replay", tmp_path / "variant.ndjson", "--format", "json").json()["actions"][0]["cause"] == cause
+    assert first_step_of_variant(tmp_path, name, edits)["cause"] == cause
 
 
 def test_a_stalled_subscription_leads_to_a_dead_bookie(tmp_path):

@@ -2,6 +2,7 @@
 
 shapes/truth.json has these fields for each recording:
   healthy       No subscription leaks, and the disks do not fill.
+  culprit       A regular expression for what fills the disks.
   days_left     When a disk reached 95%, or null if none did within days_watched.
   tolerance     Replaces the 30% for a date where traffic grows, because the forecast assumes the current traffic.
   undated       The cluster reports too little for a date, so the headline may omit it.
@@ -65,3 +66,21 @@ def test_the_percentages_match_the_cleanup(name, recording):
             assert int(match[1]) / 100 == pytest.approx(truth[field], abs=0.1), headline
         else:
             assert truth["leak_share"] <= 0.6, headline  # Another cause may lead the headline.
+
+
+@shapes(lambda truth: "culprit" in truth)
+def test_the_first_step_names_the_culprit(name, recording):
+    first = run("replay", recording, "--format", "json").json()["actions"][0]
+    assert re.search(TRUTH[name]["culprit"], first["object"])
+    assert (first["cause"] == "unverified") == name.endswith("forwarded")
+
+
+@shapes(lambda truth: truth.get("healthy"))
+def test_a_healthy_cluster_is_told_so_and_is_offered_no_removal(recording):
+    screen = run("replay", recording, "--all").out
+    assert "Nothing is urgent." in headline_of(screen) and "Removing" not in headline_of(screen) and "tidemark plan" not in screen
+
+
+@pytest.mark.parametrize("name", ["standalone-1-day+0"])
+def test_a_standalone_with_another_cluster_name_is_recognized(recording):
+    assert "this is Pulsar standalone" in headline_of(run("replay", recording).out)

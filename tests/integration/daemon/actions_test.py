@@ -1,12 +1,15 @@
-"""Every output has the same actions, ranked by the disk space that they free."""
+"""Every output has the same actions, and the first one solves the problem with the least loss."""
 import contextlib
 import json
+import re
 import time
 
 import pytest
 
 from support.aged_topic import BYTES_PER_DAY, DAYS, AgedTopic
-from support.fake_broker import INHERITED, TOPOLOGY, Broker, Subscription, Topic, iso, topic_path
+from support.fake_broker import DAY, INHERITED, STARTED, TOPOLOGY, Broker, Subscription, Topic, iso, topic_path
+from support.headline import headline_of
+from support.processes import refusing_url
 from support.program import FAST, Daemon, options, run
 
 FOREVER = {"retentionTimeInMinutes": -1, "retentionSizeInMB": -1}
@@ -59,23 +62,23 @@ def test_the_retention_step_only_reads_the_policy(level):
             broker.configuration = {"defaultRetentionTimeInMinutes": "-1", "defaultRetentionSizeInMB": "-1"}
         first = actions_of(*target)[0]
     assert first["command"] == f"pulsar-admin topicPolicies get-retention --applied {archive.name}"
-    assert f"(unlimited time, unlimited size, set on the {level}), which keeps about 40.0 GB." in first["summary"]
+    assert f"(unlimited time, unlimited size, set on the {level}). Affected data: 80.0 GB (all copies, growing by 4.0 GB per day). If that growth stopped" in first["summary"]
     assert (first["held_bytes"], first["frees_bytes"]) == (2 * ARCHIVE_BYTES, None)
 
 
 def test_the_retention_step_counts_offloaded_data():
     with cluster([OffloadedArchive("archive")], 88, retention_policies=FOREVER) as (_, target):
         [action] = [action for action in actions_of(*target) if action["cause"] == "retention"]
-    assert "get-retention" in action["command"] and "40.0 GB (4.0 GB on bookies, 36.0 GB offloaded)" in action["summary"]
+    assert "get-retention" in action["command"] and "also covers 36.0 GB in tiered storage" in action["summary"]
     assert action["held_bytes"] == 2 * 2 * BYTES_PER_DAY
 
 
 @pytest.mark.parametrize("percent, causes", [pytest.param(20, ["no_consumer", "retention"], id="full in 75 days"),
-                                             pytest.param(40, ["retention", "no_consumer"], id="full in 28 days")])
+                                             pytest.param(40, ["retention", "capacity", "no_consumer"], id="full in 28 days")])
 def test_retention_ranks_below_a_small_leak_while_the_disk_has_room(percent, causes):
     with cluster([Archive("archive"), Topic("orders", leak("gone"), ns="acme/other")], percent, retention_policies=FOREVER) as (_, target):
         actions = actions_of(*target)
-    assert [action["cause"] for action in actions[:2]] == causes
+    assert [action["cause"] for action in actions] == causes
 
 
 @pytest.mark.parametrize("archives", [1, 4, 25])
@@ -107,8 +110,16 @@ def test_a_topic_that_an_unload_would_lose_is_not_reloaded(is_listed):
 def test_a_quota_action_names_the_other_subscription_that_blocks_producers():
     quota = {"message_age": {"limitSize": -1, "limitTime": 3600, "policy": "producer_request_hold"}}
     with cluster([Topic("orders", leak("audit", 190), leak("billing", 180))], 40, backlog_quota_map=quota) as (_, target):
-        first = actions_of(*target)[0]
-    assert first["blocks_writes"] and "'audit'" in first["summary"] and "'billing'" in first["summary"]
+        first, second = actions_of(*target)[:2]
+    assert re.fullmatch(r"pulsar-admin namespaces set-backlog-quota --type message_age --limitTime \d+ --policy producer_request_hold acme/shop", first["command"])
+    assert second["blocks_writes"] and "'audit' blocks producers. So does that of 'billing'" in second["summary"]
+
+
+def test_a_quota_is_not_raised_while_a_disk_is_at_risk():
+    quota = {"message_age": {"limitSize": -1, "limitTime": 3600, "policy": "producer_request_hold"}}
+    with cluster([Topic("orders", leak("audit"))], 92, backlog_quota_map=quota) as (_, target):
+        actions = actions_of(*target)
+    assert actions[0]["blocks_writes"] and not any("set-backlog-quota" in action["command"] for action in actions)
 
 
 def test_no_removal_is_suggested_on_a_topic_that_was_loaded_after_the_broker_stats():
@@ -126,7 +137,7 @@ def test_groups_that_share_ledgers_have_one_action_with_their_joint_size():
     with cluster([topic], 40) as (broker, target):
         first = actions_of(*target)[0]
         assert first["frees_bytes"] == 2 * 20_000
-        assert first["object"] == "'export' on acme/shop/orders and 1 more group"
+        assert first["object"] == "'export' on acme/shop/orders and 'debug' on acme/shop/orders"
         assert first["command"] == f"tidemark plan {' '.join(target)} --out plan.yaml"
 
 
@@ -134,8 +145,8 @@ def test_a_protected_subscription_is_only_inspected():
     with Broker([Topic("orders", leak("monthly", properties={"tidemark.keep": "monthly job"}))]) as broker:
         first = actions_of(broker.url)[0]
         assert (first["cause"], first["frees_bytes"]) == ("protected", None)
-        assert first["command"] == "pulsar-admin topics stats persistent://acme/shop/orders"
-        assert first["command"] in run("plan", broker.url).err
+        assert first["command"] == ""
+        assert "1. Keep 'monthly'" in run("plan", broker.url).err
 
 
 def test_the_outputs_share_an_action():
@@ -143,14 +154,14 @@ def test_the_outputs_share_an_action():
         threshold = {"detect.abandoned_after": "90d"}
         first = actions_of(broker.url, *options(threshold))[0]
         explanation = run("explain", "acme/shop/orders", "it's {0}", broker.url, *options(threshold)).out
-        assert first["cause"] == "idle" and first["summary"] in explanation and first["command"] in explanation
+        assert first["cause"] == "idle" and first["command"].startswith("tidemark explain ") and "tidemark plan" in explanation
         with Daemon(broker.url, overrides=threshold) as daemon:
             daemon.wait_ready()
             daemon.wait_polls(3)
             overview = json.loads(daemon.request("/api/v1/overview")[-1])
-        assert overview["actions"][0]["summary"] == first["summary"]
-        assert overview["actions"][0]["command"].startswith("tidemark plan --config CONFIG_FILE ")
-        assert run("scan", broker.url, *options(threshold)).out.startswith("\n".join(overview["answer"]))
+        assert overview["actions"][0]["summary"] == first["summary"].replace("all copies", "one copy")
+        assert " --config CONFIG_FILE" in overview["actions"][0]["command"]
+        assert run("scan", broker.url, *options(threshold)).out.replace("all copies", "one copy").startswith("\n".join(overview["answer"]))
 
 
 def test_a_daemon_without_a_configuration_file_repeats_its_url():
@@ -191,7 +202,7 @@ def test_commands_of_a_daemon_name_its_token_file_from_any_directory(tmp_path, m
 @pytest.mark.parametrize("percent, has_room", [(18, True), (88, False)])
 def test_a_silenced_subscription_has_a_step_only_on_a_disk_at_risk(percent, has_room):
     monthly = leak("monthly", 190, properties={"tidemark.keep": "monthly job"})
-    with cluster([Topic("books", monthly), Topic("orders", leak("gone"))], percent) as (_, target):
+    with cluster([AgedTopic("books", monthly), Topic("orders", leak("gone"))], percent) as (_, target):
         summaries = {action["cause"]: action["summary"] for action in actions_of(*target)}
     assert ("protected" not in summaries) == has_room
     assert ("tidemark.keep" in summaries["no_consumer"]) == has_room
@@ -209,3 +220,86 @@ def test_filtered_scan_of_a_full_cluster_leads_to_the_whole_scan():
     with cluster([Topic("empty"), AgedTopic("other", leak("gone"))], 88) as (broker, target):
         action = run("scan", *target, "--topic", broker.topics[0].name, "--format", "json").json()["actions"][-1]
     assert "whole cluster" in action["summary"] and "--topic" not in action["command"], action
+
+
+class Daily(Topic):
+    """Has one ledger of `gb` per day. A subscription's backlog counts 100 entries per day."""
+
+    def __init__(self, name, *subscriptions, days=20, gb=2, **more):
+        super().__init__(name, Subscription("live", consumers=1), *subscriptions, **more)
+        self.days, size = days, int(gb * 10**9)
+        closed = [{"ledgerId": self.first + i, "entries": 100, "size": size, "timestamp": int((STARTED - (days - 1 - i) * DAY) * 1000)} for i in range(days)]
+        self.extra_info = {"totalSize": days * size, "ledgers": [*closed, {"ledgerId": self.first + days, "entries": 0, "size": 0}]}
+        self.sizes = {"storageSize": days * size, "backlogSize": days * size if subscriptions else 0, "msgRateIn": 1.0}
+
+    @property
+    def ids(self):
+        return [self.first, self.first + self.days - 1, self.first + self.days]
+
+    def mark_delete(self, subscription):
+        return divmod(100 * (self.first + self.days) - 1 - subscription.backlog, 100)
+
+    def stats(self):
+        return super().stats() | self.sizes
+
+    def broker_stats(self):
+        return super().broker_stats() | self.sizes
+
+    def internal_stats(self):
+        return super().internal_stats() | self.extra_info
+
+
+def stopped(name, days):
+    return Subscription(name, backlog=100 * days - 10, idle_days=days)
+
+
+def steps_at(percent, *topics):
+    """The topics should hold 40 GB."""
+    with cluster(list(topics), percent, retention_policies=INHERITED["retention"]) as (_, target):
+        return actions_of(*target)
+
+
+def test_a_leak_that_ends_the_risk_precedes_larger_retained_data():
+    archive = Daily("archive", gb=1.1)
+    archive.policies["retention"] = FOREVER
+    first, second = steps_at(88, archive, Daily("orders", stopped("export", days=20), gb=0.9))
+    assert (first["cause"], second["cause"]) == ("no_consumer", "retention") and "That is enough" in first["summary"]
+
+
+def test_a_small_old_namesake_does_not_hide_a_large_young_backlog():
+    first = steps_at(88, Daily("orders", stopped("billing", days=5), days=5, gb=8), Topic("old", leak("billing")))[0]
+    assert first["frees_bytes"] > 60 * 10**9 and "--namespace acme/shop --subscription billing" in first["command"]
+
+
+def test_an_idle_subscription_is_not_offered_for_removal_if_the_leaks_are_enough():
+    leaks, job = steps_at(88, Daily("orders", stopped("export", days=20), gb=1.8), Daily("books", stopped("weekly", days=4), days=4, gb=1))
+    assert leaks["cause"] == "no_consumer" and (job["cause"], job["loses"]) == ("idle", "")
+
+
+def test_idle_backlogs_that_are_enough_only_together_get_one_step_with_a_plan_per_namespace():
+    [step] = steps_at(88, *(Daily("events", stopped("sync", days=5), days=5, gb=4, ns=ns) for ns in ("acme/shop", "acme/other")))
+    assert "That is enough" in step["summary"] and sorted(re.findall(r"--topic persistent://(\S+)", step["command"])) == ["acme/other/events", "acme/shop/events"]
+
+
+def test_many_small_idle_groups_get_one_step():
+    names = [first + second for first in ("red", "blue", "green", "gray", "pink") for second in ("wood", "stone", "field", "lake", "hill")]
+    first = steps_at(88, *(Daily(name, stopped(name, days=5), days=5, gb=0.32) for name in names))[0]
+    assert "and 24 more groups" in first["object"] and "--subscription '*'" in first["command"]
+
+
+@pytest.mark.parametrize("url, words", [(refusing_url, "every bookie refused the connection"), (lambda: "http://bookie.invalid:8000", "cannot resolve host")])
+def test_without_bookies_the_leaks_lead_and_the_real_error_follows(url, words):
+    with Broker([Daily("orders", stopped("export", days=20))]) as broker:
+        headline = headline_of(run("scan", broker.url, *options({"clusters.0.bookies.urls.0": url()})).out)
+    assert re.match(r"Subscriptions without a consumer hold about \d+.0 GB \(all copies, growing by 2.0 GB per day", headline)
+    assert words in headline and "may be down" in headline
+
+
+def test_each_screen_gives_the_reclaimable_total_in_its_own_unit():
+    with cluster([Topic("orders", leak("gone"), Subscription("live", consumers=1))], 40) as (broker, target), Daemon(broker.url) as daemon:
+        screen = " ".join(run("scan", *target).out.split())
+        daemon.wait_states(gone="abandoned")
+        overview = json.loads(daemon.request("/api/v1/overview")[-1])
+    size = overview["reclaimable_bytes"] / 1000
+    assert re.search(rf"Frees about {size} kB [^;]*?\(one copy", overview["actions"][0]["summary"])
+    assert f"Frees about {2 * size} kB" in screen and f"{2 * size} kB" in screen.partition("RECLAIMABLE")[2].partition("Next steps")[0]

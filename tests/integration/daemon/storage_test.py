@@ -72,7 +72,7 @@ def test_an_unloaded_leak_is_ranked_by_its_closed_ledgers():
         broker.loaded = ["small"]
         text = run("scan", broker.url, "--abandoned-after", "90d").out
         assert re.search(r"RECLAIMABLE\n.* export .* >= 38.0 kB", text), text
-        assert "1. Start the consumer of 'export'" in text
+        assert "1. Ask the owner whether the consumer of 'export'" in text
 
 
 def test_a_leak_that_retention_would_keep_says_so():
@@ -145,9 +145,9 @@ def test_the_table_fits_on_one_screen():
         text = on_terminal(*arguments, NO_COLOR="1")
         lines = text.splitlines()
         assert len(lines) <= 30 and max(map(len, lines)) <= 80, text
-        assert "Removing them all would free about 1.2 MB." in text, text
+        assert "without a consumer hold about 1.2 MB" in text, text
         assert re.search(rf"RECLAIMABLE\nidle .* {names[-1]} .* 40.0 kB\n", text), text
-        assert f"1. Start the consumer of '{names[-1]}'" in text
+        assert f"1. Ask the owner whether the consumer of '{names[-1]}'" in text
         assert "\x1b" not in text and "\x1b[1m" in on_terminal(*arguments)
         everything = run(*arguments, "--all").out
         assert all(f" {name} " in everything for name in names)

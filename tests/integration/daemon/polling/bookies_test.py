@@ -127,7 +127,7 @@ class Bookies(unittest.TestCase):
         self.assertIn("/metrics returned HTTP 503; set bookies.urls or bookies.metrics_port if its metrics are elsewhere", result.out)
         result = run("check", self.broker.url, *options({"clusters.0.bookies.urls.0": refusing_url()}))
         self.assertEqual(result.code, 1, result)
-        self.assertIn("/metrics did not respond", result.out)
+        self.assertIn("Connection refused", result.out)
 
     def test_several_bookies_on_one_host(self):
         two = {"bookies": [{"bookieId": "127.0.0.1:3181"}, {"bookieId": "127.0.0.1:3182"}]}

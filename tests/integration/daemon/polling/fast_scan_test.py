@@ -203,7 +203,7 @@ def test_suggested_command_works_when_pasted(tmp_path):
 
 def test_abandoned_after_decides_the_next_command(broker):
     result = run("scan", broker.url, "--abandoned-after", "90d", "--set", "detect.abandoned_after=1d")
-    assert "1. Start the consumer" in result.out and "--subscription gone" in result.next_command(), result
+    assert "1. Ask the owner" in result.out and "explain acme/shop/orders gone" in result.next_command(), result
     healthy = run("scan", broker.url, "--topic", "acme/shop/payments")
     assert healthy.next_command() == f"tidemark serve {broker.url} --state state", healthy
     invalid = run("scan", broker.url, "--abandoned-after", "soon")
@@ -212,7 +212,8 @@ def test_abandoned_after_decides_the_next_command(broker):
 
 def test_failed_requests_suggest_check(broker):
     broker.override(topic_path("orders", ".*"), status=403)
-    assert run("scan", broker.url).next_command() == f"tidemark check {broker.url}"
+    screen = run("scan", broker.url).out
+    assert f"tidemark check {broker.url}" in screen and "Nothing is urgent" not in screen
 
 
 @pytest.mark.parametrize("command", ["scan", "serve", "plan", "check", "record", "replay"])

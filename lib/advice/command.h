@@ -2,13 +2,12 @@
 // The shell commands that actions suggest. All types are plain values that may be read from several threads.
 
 #include <cstddef>
-#include <initializer_list>
 #include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
-namespace tidemark::report {
+namespace tidemark::advice {
 
 // A shell command whose words are quoted and safe to display.
 class Command {
@@ -17,6 +16,7 @@ class Command {
   // In `marked_text`, a newline stands for a space at which the command may be broken.
   explicit Command(std::string marked_text) : marked_text_(std::move(marked_text)) {}
 
+  bool empty() const { return marked_text_.empty(); }
   // Returns the command on one line.
   std::string text() const;
   // Returns indented lines that are joined by backslashes and fit `width` columns if possible. 0 means unlimited.
@@ -26,18 +26,31 @@ class Command {
   std::string marked_text_;
 };
 
+// `subcommand` is marked text with the options. `target` is a topic or namespace, and gets quoted.
+Command pulsar_admin(std::string_view subcommand, std::string_view target);
+
 // An argument from the command line. `name` is empty for the URL, and `value` is empty for a flag.
 struct GivenArgument {
   std::string name;
   std::string value;
 };
 
-// The arguments with which a suggested command reaches the same cluster as the running one. They hold no secrets.
+// Makes Tidemark's own commands, with the arguments that reach the same cluster as the running one. They hold no
+// secrets.
 struct Invocation {
-  // Returns the arguments for a command of `tidemark`, as marked text for a Command. Leaves out those that start with
-  // one of `except`. `url_option` precedes the URL.
-  std::string arguments(const std::string& command, std::initializer_list<std::string_view> except = {},
-                        std::string_view url_option = {}) const;
+  Command scan() const;
+  Command scan_all() const;      // with --all
+  Command scan_cluster() const;  // without any filter
+  Command scan_and_load(std::string_view topic) const;
+  // `suffix` and the `selections` are marked text for a Command, and start with a newline.
+  Command scan_with_ledger_list(std::string_view suffix = {}) const;
+  Command plans(const std::vector<std::string>& selections) const;  // one plan file for each
+  Command default_plan() const;
+  Command plan_prefix() const;  // without --out, so that the web UI can add a filter
+  Command explain(std::string_view topic, std::string_view subscription) const;
+  Command check() const;
+  Command serve() const;
+  Command compact() const;
 
   // Maps each command's name to those arguments of the running command that it also accepts.
   std::map<std::string, std::vector<GivenArgument>> by_command;
@@ -45,4 +58,4 @@ struct Invocation {
   std::vector<GivenArgument> placeholder = {{"", "BROKER_URL"}};
 };
 
-}  // namespace tidemark::report
+}  // namespace tidemark::advice

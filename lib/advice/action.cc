@@ -1,0 +1,151 @@
+#include "advice/action.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <vector>
+
+#include "advice/disk_space.h"
+#include "base/rounded.h"
+#include "detect/forecast/forecast_text.h"
+#include "detect/forecast/rates.h"
+#include "detect/rules/constants.h"
+
+namespace tidemark::advice {
+namespace {
+
+// Continues "the disk would".
+std::string date_text(const Outcome& outcome) {
+  if (outcome.days_left == 0) return "stay over its limit";
+  const auto* caveat = outcome.is_uncertain ? ", counting only the known growth" : "";
+  if (outcome.days_left > detect::in_days(detect::kForecastHorizon)) return fmt::format("last over 30 days{}", caveat);
+  return fmt::format("fill {}{}{}", detect::time_left_text(Duration{rounded(outcome.days_left * detect::kDayMs)}),
+                     outcome.is_conditional ? " if the recent backlogs keep growing" : "", caveat);
+}
+
+std::string size_text(const Action& action) {
+  const auto held = action.format.size_and_growth(action.held_bytes, action.bytes_per_day);
+  if (!action.frees_bytes)
+    return action.held_bytes > 0 || action.bytes_per_day >= 1 ? "Affected data: " + held + "." : "";
+  if (action.frees_bytes == 0 && action.held_bytes == 0) return "Frees no space yet.";
+  if (*action.frees_bytes >= action.held_bytes / 4 * 3)
+    return fmt::format("Frees about {}.", action.format.size_and_growth(*action.frees_bytes, action.bytes_per_day));
+  return fmt::format("Frees {} of {}; retention, other cursors or open ledgers keep {}.",
+                     action.frees_bytes > 0 ? "about " + action.format.size(*action.frees_bytes) : "none", held,
+                     action.frees_bytes > 0 ? "the rest" : "it");
+}
+
+std::string_view verdict_text(const Outcome& outcome) {
+  if (outcome.is_uncertain) return outcome.ends_risk ? "That may be enough" : "That may not be enough";
+  return outcome.ends_risk ? "That is enough" : "That is not enough";
+}
+
+std::string outcome_text(const Action& action) {
+  if (!action.outcome) return {};
+  switch (traits_of(action.step).effect) {
+    case Effect::kFrees:
+      if (!action.frees_bytes) return {};
+      return fmt::format("{}: the disk would be {:.0f}% full and {}.", verdict_text(*action.outcome),
+                         100 * action.outcome->usage, date_text(*action.outcome));
+    case Effect::kStopsGrowth:
+      if (action.bytes_per_day < 1) return {};
+      return fmt::format("If that growth stopped, the disk would {}.", date_text(*action.outcome));
+    case Effect::kUnknown:
+      break;
+  }
+  return {};
+}
+
+}  // namespace
+
+StepTraits traits_of(Step step) {
+  using enum Effect;
+  constexpr std::string_view kUnreadLost = "A removal deletes unread messages for good.";
+  switch (step) {
+    case Step::kRemoveLeaks:
+      return {"no_consumer", kFrees, Loss::kAbandonedBacklog, kUnreadLost};
+    case Step::kStartOrRemove:
+      return {"idle", kFrees, Loss::kIdleBacklog, kUnreadLost};
+    case Step::kAskAboutConsumer:
+      return {"idle"};
+    case Step::kAskAboutKept:
+      return {"protected"};
+    case Step::kSubscribeEverywhere:
+      return {"partly_consumed", kFrees};
+    case Step::kReachBrokers:
+      return {"unverified"};
+    case Step::kLoadTopic:
+      return {"unknown"};
+    case Step::kFixAcknowledgments:
+      return {"unacknowledged", kFrees};
+    case Step::kEndStall:
+      return {"stalled", kFrees};
+    case Step::kInspectStall:
+      return {"stalled"};
+    case Step::kCatchUp:
+      return {"lagging", kFrees};
+    case Step::kWatchBacklog:
+      return {"lagging"};
+    case Step::kAwaitDelayed:
+      return {"delayed"};
+    case Step::kRestoreReplication:
+      return {"replication", kFrees};
+    case Step::kFixTopicCompaction:
+      return {"topic_compaction"};
+    case Step::kSnapshotDeduplication:
+      return {"deduplication", kFrees};
+    case Step::kRaiseQuota:
+      return {"quota"};
+    case Step::kRaiseTtl:
+      return {"ttl"};
+    case Step::kReviewRetention:
+      return {"retention", kStopsGrowth, Loss::kRetainedData};
+    case Step::kLimitRetention:
+      return {"retention", kStopsGrowth, Loss::kRetainedData,
+              "A lower retention deletes messages for good, also from tiered storage."};
+    case Step::kCloseLedger:
+      return {"open_ledger", kFrees};
+    case Step::kAwaitRollover:
+      return {"open_ledger"};
+    case Step::kTrim:
+      return {"awaiting_trim", kFrees};
+    case Step::kReviewKeys:
+      return {"compacted"};
+    case Step::kListTopics:
+      return {"small_topics"};
+    case Step::kCompact:
+      return {"deleted", kFrees};
+    case Step::kPrepareCompaction:
+      return {"deleted"};
+    case Step::kRestartBookie:
+      return {"collector_stopped", kFrees};
+    case Step::kResumeCompaction:
+      return {"compaction_suspended", kFrees};
+    case Step::kListLedgers:
+      return {"unreferenced"};
+    case Step::kInspectOrphans:
+      return {"orphan_ledgers"};
+    case Step::kFindOtherFiles:
+      return {"remainder", kStopsGrowth};
+    case Step::kAddSpace:
+      return {"capacity"};
+    case Step::kEndOutage:
+      return {"outage"};
+    case Step::kCheckAccess:
+      return {"incomplete"};
+    case Step::kMonitor:
+      break;
+  }
+  return {"none"};
+}
+
+std::string description_of(const Action& action) {
+  const auto traits = traits_of(action.step);
+  const bool is_lossless = traits.effect == Effect::kFrees && traits.loss == Loss::kNothing;
+  std::vector<std::string> sentences{action.summary, size_text(action), outcome_text(action),
+                                     std::string(is_lossless ? "No message is lost." : traits.loses)};
+  std::erase(sentences, "");
+  return fmt::to_string(fmt::join(sentences, " "));
+}
+
+}  // namespace tidemark::advice

@@ -1,0 +1,340 @@
+#include "advice/advice.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <ranges>
+#include <tuple>
+
+#include "advice/bookie_steps.h"
+#include "advice/cursor_steps.h"
+#include "advice/disk_space.h"
+#include "advice/headline.h"
+#include "advice/holdings.h"
+#include "advice/policy_steps.h"
+#include "advice/topic_steps.h"
+#include "detect/forecast/disks.h"
+
+namespace tidemark::advice {
+namespace {
+
+// Up to 19 holdings can be major by their size, and as many by their growth.
+constexpr std::size_t kMaxPerKind = 40;
+
+enum class Tier : std::uint8_t { kEndsRisk, kHelps, kFallback, kMinor };
+
+Tier tier_of(const Action& action, Space space) {
+  if (ends_risk(action)) return Tier::kEndsRisk;
+  if (action.step == Step::kAddSpace) return Tier::kFallback;
+  return action.is_major || space != Space::kAtRisk ? Tier::kHelps : Tier::kMinor;
+}
+
+double importance_of(const Action& action, Space space) {
+  // Data that is kept on purpose outweighs a leak only if the disks need the space.
+  if (traits_of(action.step).loss == Loss::kRetainedData && space != Space::kAtRisk)
+    return space == Space::kAmple ? 0 : weight_of(0, action.bytes_per_day);
+  return weight_of(action.frees_bytes.value_or(action.held_bytes), action.bytes_per_day);
+}
+
+// Lower ranks come first.
+auto rank_of(const Action& action, Space space) {
+  // Raising a quota lets the producers in at once, whereas a consumer needs time.
+  return std::tuple(-static_cast<int>(action.urgency), action.step != Step::kRaiseQuota, tier_of(action, space),
+                    ends_risk(action) ? traits_of(action.step).loss : Loss::kNothing,
+                    action.outcome ? -action.outcome->days_gained : 0, -importance_of(action, space),
+                    -action.held_bytes);
+}
+
+Urgency urgency_of(const Backlog& backlog) {
+  if (backlog.quota == nullptr) return Urgency::kNone;
+  if (blocks_producers(*backlog.quota)) return Urgency::kBlocksWrites;
+  // No consumer is waiting for the messages that a quota evicts from a leak.
+  return backlog.cause == BacklogCause::kLeak ? Urgency::kNone : Urgency::kLosesMessages;
+}
+
+const Backlog& most_urgent(const Holding& holding) {
+  return *std::ranges::max(holding.backlogs, {}, [&](const Backlog* one) {
+    return std::tuple(one->cause == holding.backlogs.front()->cause, urgency_of(*one), one->severity);
+  });
+}
+
+Holding joined(const std::vector<const Holding*>& holdings) {
+  Holding all{.cause = Cause::kBacklog, .is_major = true};
+  for (const auto* holding : holdings) {
+    all.bytes += holding->bytes;
+    all.bytes_per_day += holding->bytes_per_day;
+    std::ranges::copy(holding->backlogs, std::back_inserter(all.backlogs));
+  }
+  return all;
+}
+
+class Advisor {
+ public:
+  explicit Advisor(const Situation& situation) : situation_(situation) {}
+
+  Advice advise() && {
+    add_cluster_steps();
+    for (const auto& holding : holdings_) add_step(holding);
+    add_backlog_steps();
+    add_fallback();
+    rank();
+    const auto is_warning = [](const model::Finding& finding) { return finding.severity > model::Severity::kInfo; };
+    const bool is_healthy = !evaluation_.outage && std::ranges::none_of(evaluation_.findings, is_warning) &&
+                            std::ranges::count(backlogs_.list, BacklogCause::kLeak, &Backlog::cause) == 0;
+    return {is_healthy, headline_of(situation_, backlogs_, is_healthy), std::move(actions_)};
+  }
+
+ private:
+  void add_cluster_steps() {
+    const auto add_first = [&](const std::vector<Action>& steps) {
+      std::ranges::copy(steps | std::views::take(kMaxPerKind), std::back_inserter(actions_));
+    };
+    if (const auto& outage = evaluation_.outage) {
+      actions_.push_back({Step::kEndOutage, "the cluster", fmt::format("First, {}. Then scan again.", outage->remedy),
+                          invocation_.scan(), Urgency::kOutage});
+    }
+    if (space_ != Space::kAtRisk) add_first(quota_steps(situation_));
+    add_first(ttl_steps(situation_));
+  }
+
+  void add_step(const Holding& holding) {
+    const auto object = model::short_topic_name(holding.name);
+    // With a filter, the shares are not those of the disks.
+    const bool is_needed = holding.is_major && is_short(space_) && !situation_.snapshot.filtered;
+    const bool may_be_needed = holding.is_major && space_ != Space::kAmple;
+    const auto is_reported = [&](std::string_view cause) {
+      return holding.is_major && has_finding(evaluation_, holding.name, cause);
+    };
+    switch (holding.cause) {
+      case Cause::kBacklog:
+        if (needs_step(holding)) backlog_holdings_.push_back(&holding);
+        break;
+      case Cause::kRetention:
+        if (may_be_needed || (holding.is_major && is_unlimited(holding.retained)))
+          add(retention_step(situation_, holding), holding, {.stopped_retention = holding.retained.growth});
+        break;
+      case Cause::kActiveBacklog:
+        if (is_needed) add_whole(active_backlog_step(situation_, holding.name), holding);
+        break;
+      case Cause::kUnknownUse:
+        if (is_needed)
+          add_whole({Step::kCheckAccess, object,
+                     fmt::format("Find out why the cursors or policies of {} could not be read.", object),
+                     invocation_.check()},
+                    holding);
+        break;
+      case Cause::kOpenLedger:
+        if (is_needed || is_reported("open_ledger") || is_reported("rollover_overdue"))
+          add_whole(open_ledger_step(situation_, holding.name), holding);
+        break;
+      case Cause::kAwaitingTrim:
+        if (is_needed || is_reported("unloaded")) add_whole(trim_step(situation_, holding.name), holding);
+        break;
+      case Cause::kCompacted:
+        if (may_be_needed)
+          add_whole(
+              {Step::kReviewKeys, object,
+               fmt::format(
+                   "Ask the owner of {} whether it has unused keys. Compaction keeps the newest message of every key.",
+                   object)},
+              holding);
+        break;
+      case Cause::kSmallTopics:
+        // No single change frees this data, so it gains no days.
+        if (is_needed)
+          add({Step::kListTopics, "the smaller topics",
+               "Compare the namespaces and owners of the data that is spread over many smaller topics.",
+               invocation_.scan_all()},
+              holding, {});
+        break;
+      case Cause::kDeleted:
+        add_sized(deleted_data_steps(situation_, holding, is_needed));
+        break;
+      case Cause::kUnreferenced:
+        add_sized(unreferenced_data_steps(situation_, holding, may_be_needed));
+        break;
+      case Cause::kOtherFiles:
+        if (may_be_needed) add(other_files_step(), holding, {.stops_unexplained = true});
+        break;
+    }
+  }
+
+  static bool is_unlimited(const RetainedData& retained) { return retained.policy.value == model::Retention{-1, -1}; }
+
+  Action other_files_step() const {
+    if (evaluation_.storage.lacks_topics()) {
+      return {Step::kCheckAccess, "the bookies",
+              "Find out what else is on the disks. It may be the topics that were not read.", invocation_.check()};
+    }
+    return {Step::kFindOtherFiles, "the bookies",
+            "Run du on the bookies' ledger disks to find the data that is in no topic. Do not delete BookKeeper's own "
+            "files."};
+  }
+
+  bool needs_step(const Holding& holding) const {
+    const auto& backlog = most_urgent(holding);
+    if (backlog.cause == BacklogCause::kLeak || backlog.quota != nullptr) return true;
+    if (backlog.cause == BacklogCause::kScheduledJob) return false;
+    // A silence is the operator's decision to keep a backlog. Only a lack of space is a reason to raise it again.
+    const bool is_settled = backlog.cause == BacklogCause::kKept && space_ == Space::kAmple;
+    return backlog.has_warning() || (holding.is_major && !is_settled);
+  }
+
+  void add_backlog_steps() {
+    std::ranges::stable_sort(backlog_holdings_, std::greater{}, [](const Holding* one) {
+      const auto& backlog = most_urgent(*one);
+      return std::tuple(backlog.cause == BacklogCause::kLeak, one->is_major, urgency_of(backlog),
+                        weight_of(one->bytes, one->bytes_per_day), backlog.pinned_bytes);
+    });
+    backlog_holdings_.resize(std::min(backlog_holdings_.size(), kMaxPerKind));
+    std::vector<const Holding*> idle;
+    for (const auto* holding : backlog_holdings_) {
+      if (holding->backlogs.front()->cause == BacklogCause::kIdle) {
+        idle.push_back(holding);
+      } else {
+        actions_.push_back(backlog_step(*holding, false));
+      }
+    }
+    add_idle_steps(idle);
+  }
+
+  bool is_solved_with_less_than(Loss loss) const {
+    return std::ranges::any_of(
+        actions_, [&](const Action& action) { return ends_risk(action) && traits_of(action.step).loss < loss; });
+  }
+
+  // An idle subscription may belong to a job. Its removal is offered only under a warning that no smaller loss ends.
+  void add_idle_steps(const std::vector<const Holding*>& idle) {
+    const bool needs_space = has_disk_warning(evaluation_) && !is_solved_with_less_than(Loss::kIdleBacklog);
+    std::vector<Action> steps;
+    for (const auto* holding : idle) {
+      auto step = backlog_step(*holding, true);
+      const bool would_help = ends_risk(step) || !expects_jobs_to_return(evaluation_);
+      if (!(needs_space && would_help) && !most_urgent(*holding).has_warning()) step = backlog_step(*holding, false);
+      if (!would_help) step.outcome.reset();
+      steps.push_back(std::move(step));
+    }
+    if (needs_space && idle.size() > 1 && std::ranges::none_of(steps, ends_risk)) {
+      if (auto joint = backlog_step(joined(idle), true); ends_risk(joint)) steps = {std::move(joint)};
+    }
+    std::ranges::move(steps, std::back_inserter(actions_));
+  }
+
+  Action backlog_step(const Holding& holding, bool offers_removal) const {
+    auto action = cursor_step(situation_, holding.backlogs, offers_removal);
+    const auto& urgent = most_urgent(holding);
+    action.urgency = urgency_of(urgent);
+    if (action.urgency != Urgency::kNone) action.summary.insert(0, quota_text(evaluation_, urgent) + " ");
+    std::int64_t retained_bytes = 0;
+    for (const auto* backlog : holding.backlogs) retained_bytes += backlog->retained_bytes;
+    action.held_bytes = std::max(holding.bytes + retained_bytes, holding.backlogs.front()->pinned_bytes);
+    CursorSet cursors;
+    for (const auto* backlog : holding.backlogs) cursors.insert(backlog->members.begin(), backlog->members.end());
+    action.format = format_for(situation_, cursors);
+    const auto freed = freed_without(evaluation_, cursors);
+    if (traits_of(action.step).effect == Effect::kFrees) action.frees_bytes = freed;
+    return measured(std::move(action), holding,
+                    {[&](const model::CursorVerdict& cursor) { return contains(cursors, cursor); }, freed});
+  }
+
+  // Adds a step that, if it frees anything, frees the whole holding.
+  void add_whole(Action action, const Holding& holding) {
+    if (traits_of(action.step).effect == Effect::kFrees) action.frees_bytes = holding.bytes;
+    add(std::move(action), holding, {.freed_bytes = holding.bytes});
+  }
+
+  // Adds steps whose sizes come from findings.
+  void add_sized(std::vector<Action> steps) {
+    const auto used_bytes = total_of(disk_shares(evaluation_));
+    for (auto& action : steps) {
+      const auto bytes = action.frees_bytes.value_or(action.held_bytes);
+      add(std::move(action), {.is_major = !is_minor(bytes, used_bytes)}, {.freed_bytes = bytes});
+    }
+  }
+
+  void add(Action action, const Holding& holding, const detect::Relief& relief) {
+    actions_.push_back(measured(std::move(action), holding, relief));
+  }
+
+  // Adds the holding's sizes, and what the relief changes about the disks.
+  Action measured(Action action, const Holding& holding, const detect::Relief& relief) const {
+    action.held_bytes = std::max(action.held_bytes, holding.bytes);
+    action.bytes_per_day = holding.bytes_per_day;
+    action.is_major = holding.is_major;
+    const auto topic = holding.cause == Cause::kRetention ? holding.retained.largest_partition : holding.name;
+    if (!topic.empty()) action.format = format_for(situation_, topic);
+    if (space_ == Space::kAtRisk) action.outcome = outcome_of(evaluation_, relief);
+    if (has_read_only_bookie_ && ends_risk(action)) action.urgency = Urgency::kBlocksWrites;
+    return action;
+  }
+
+  void add_fallback() {
+    const auto is_full_index = [&](const auto& disk) {
+      return detect::is_index(disk) && is_at_risk(disk, evaluation_.at_ms);
+    };
+    // More space is also the alternative to deleting data that is kept on purpose.
+    const bool is_solved = is_solved_with_less_than(Loss::kRetainedData);
+    const bool is_full = space_ == Space::kAtRisk || has_read_only_bookie_;
+    if (situation_.snapshot.filtered && is_short(space_)) {
+      actions_.push_back({Step::kAddSpace, "the bookies", "Scan the whole cluster to see what fills the disks.",
+                          invocation_.scan_cluster()});
+    } else if ((is_full && !is_solved) || std::ranges::any_of(evaluation_.disks, is_full_index)) {
+      actions_.push_back(
+          {Step::kAddSpace, "the bookies",
+           "If no other step is enough, add disk space. Restart a bookie after you enlarge its full disk."});
+    }
+    const auto is_about_access = [](const Action& one) {
+      return one.step == Step::kEndOutage || one.step == Step::kReachBrokers || one.step == Step::kCheckAccess;
+    };
+    if (situation_.requests_failed && std::ranges::none_of(actions_, is_about_access)) {
+      actions_.push_back(
+          {Step::kCheckAccess, "the cluster", "Find out why the data is incomplete.", invocation_.check()});
+      actions_.back().held_bytes = disk_bytes(evaluation_, results::StorageCause::kUnknown);
+    }
+    if (actions_.empty() && situation_.is_unmonitored) {
+      actions_.push_back({Step::kMonitor, "the cluster", "Monitor the cluster, to get an alert for the next leak.",
+                          invocation_.serve()});
+    }
+  }
+
+  void rank() {
+    std::ranges::stable_sort(actions_, {}, [&](const Action& action) { return rank_of(action, space_); });
+    if (actions_.empty()) return;
+    auto& first = actions_.front();
+    first.is_essential = true;
+    const auto keep = [&](auto value, auto member) {
+      if (const auto found = std::ranges::find(actions_, value, member); found != actions_.end())
+        found->is_essential = true;
+    };
+    keep(Step::kRemoveLeaks, &Action::step);
+    // These two steps already say how to make room.
+    if (first.step == Step::kEndOutage || first.step == Step::kPrepareCompaction) return;
+    keep(Step::kAddSpace, &Action::step);
+    // Urgent steps for single topics must not displace the best one for the disks.
+    if (space_ == Space::kAtRisk && !ends_risk(first)) keep(Urgency::kNone, &Action::urgency);
+  }
+
+  const Situation& situation_;
+  const results::Evaluation& evaluation_ = situation_.evaluation;
+  const Invocation& invocation_ = situation_.invocation;
+  const Space space_ = space_of(situation_);
+  const bool has_read_only_bookie_ =
+      std::ranges::count(situation_.snapshot.bookies, model::BookieState::kReadOnly, &model::BookieView::state) > 0;
+  const Backlogs backlogs_ = find_backlogs(evaluation_);
+  const std::vector<Holding> holdings_ = find_holdings(situation_, backlogs_);
+  std::vector<const Holding*> backlog_holdings_;  // those that need a step
+  std::vector<Action> actions_;
+};
+
+}  // namespace
+
+Advice advise(const Situation& situation) { return Advisor(situation).advise(); }
+
+Action action_for(const Situation& situation, const results::Group& group) {
+  const auto backlog = backlog_of(situation.evaluation, group);
+  if (backlog.cause == BacklogCause::kLeak) return single_removal_step(situation, backlog);
+  return cursor_step(situation, std::array{&backlog}, is_consumerless(group.worst.state));
+}
+
+}  // namespace tidemark::advice

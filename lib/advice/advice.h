@@ -1,0 +1,26 @@
+#pragma once
+// Decides what an operator should do about a poll's results. Every output only formats this result. "Next steps" in
+// docs/reference/commands.md gives the rules. The functions do no I/O and are thread-safe.
+
+#include <string>
+#include <vector>
+
+#include "advice/action.h"
+#include "advice/situation.h"
+#include "results/groups.h"
+
+namespace tidemark::advice {
+
+// The text contains untrusted names, so escape it for display.
+struct Advice {
+  bool is_healthy = false;            // there is no warning, and the default plan is empty
+  std::vector<std::string> headline;  // the opening lines; at least one
+  std::vector<Action> actions;        // in the order in which to take them
+};
+
+Advice advise(const Situation& situation);
+
+// Returns the step for a group or subscription that the user asks about, without sizes.
+Action action_for(const Situation& situation, const results::Group& group);
+
+}  // namespace tidemark::advice

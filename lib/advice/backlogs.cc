@@ -1,0 +1,206 @@
+#include "advice/backlogs.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <ranges>
+#include <span>
+
+#include "advice/disk_space.h"
+#include "cleanup/plan.h"
+#include "detect/forecast/topic_projection.h"
+#include "detect/storage/topic_storage.h"
+
+namespace tidemark::advice {
+namespace {
+
+using model::State;
+using results::Subscription;
+
+BacklogCause cause_if_unknown(const results::Evaluation& evaluation, const Subscription& one) {
+  for (const auto name : evaluation.partitions_of(one.topic)) {
+    const auto partition = evaluation.find_topic(name);
+    const auto* cursor = partition->find(one.cursor);
+    if (cursor != nullptr && cursor->state == State::kUnknown && cursor->symptom != model::Symptom::kTopicUnloaded)
+      return BacklogCause::kUnread;
+  }
+  return BacklogCause::kUnloaded;
+}
+
+BacklogCause cause_without_consumer(const results::Evaluation& evaluation, const Subscription& one) {
+  if (is_plannable(one)) return BacklogCause::kLeak;
+  if (one.connection == model::Connection::kConnected) return BacklogCause::kPartlyConsumed;
+  if (one.partitions.states.contains(State::kUnknown)) return cause_if_unknown(evaluation, one);
+  if (detect::is_within_schedule(one, evaluation.at_ms)) return BacklogCause::kScheduledJob;
+  const Duration unused{evaluation.at_ms - one.inactivity.used_ms.value_or(0)};
+  return unused < cleanup::kMaxReconnectTime ? BacklogCause::kJustUsed : BacklogCause::kIdle;
+}
+
+BacklogCause cause_of(const results::Evaluation& evaluation, const Subscription& one, bool holds_quota) {
+  if (is_kept(one)) return BacklogCause::kKept;
+  if (one.state != State::kUnknown) {
+    if (one.kind == model::CursorKind::kReplicator) return BacklogCause::kReplication;
+    if (one.kind == model::CursorKind::kCompaction) return BacklogCause::kTopicCompaction;
+    if (one.kind == model::CursorKind::kDedup) return BacklogCause::kDeduplication;
+  }
+  switch (one.state) {
+    case State::kUnknown:
+      return cause_if_unknown(evaluation, one);
+    case State::kAbandoned:
+    case State::kSuspect:
+    case State::kIdle:
+    case State::kUnused:
+      return cause_without_consumer(evaluation, one);
+    case State::kAckHole:
+    case State::kUnackedBlocked:
+      return BacklogCause::kUnacknowledged;
+    case State::kStalled:
+      return BacklogCause::kStalled;
+    case State::kDelayed:
+      return BacklogCause::kDelayed;
+    case State::kRewound:
+    case State::kLagging:
+    case State::kOk:
+      break;
+  }
+  if (one.connection == model::Connection::kIdle) return BacklogCause::kJustUsed;
+  // A quota can be reached long before detect.stuck_after has passed.
+  return holds_quota && one.holder ? BacklogCause::kUnacknowledged : BacklogCause::kLagging;
+}
+
+// After a broker crash, the cursors of an unloaded topic have only an upper bound on their size.
+std::int64_t size_of(const model::CursorVerdict& cursor) {
+  const auto known = known_pinned_bytes(cursor);
+  return (known > 0 ? known : cursor.max_pinned_bytes.value_or(0)) - offloaded_of(cursor).pinned;
+}
+
+// The reached quotas, by the topic and the name of the cursor that holds each.
+using Quotas = std::map<std::pair<std::string_view, std::string_view>, const model::Finding*>;
+
+Quotas reached_quotas(const results::Evaluation& evaluation) {
+  Quotas quotas;
+  for (const auto& finding : evaluation.findings | std::views::filter(is_reached_quota)) {
+    if (!finding.cursor) continue;
+    auto& quota = quotas[{model::without_partition(finding.topic.value()), *finding.cursor}];
+    if (quota == nullptr || blocks_producers(finding)) quota = &finding;
+  }
+  return quotas;
+}
+
+class BacklogFinder {
+ public:
+  explicit BacklogFinder(const results::Evaluation& evaluation) : evaluation_(evaluation) {}
+
+  Backlogs find() && {
+    evaluation_.subscriptions_by_topic({.notable = true}, [&](auto subscriptions) { add_topic(subscriptions); });
+    // The remaining cursors have no finding of their own.
+    const auto unknown = model::StateSet::where([](State state) { return state == State::kUnknown; });
+    evaluation_.for_each_subscription({.states = unknown}, [&](const Subscription& one) {
+      if (!is_notable(one) && one.max_pinned_bytes > 0 && !must_not_expire(one)) add_topic({&one, 1});
+    });
+    for (const auto& [topic, name] : std::views::keys(quotas_)) {
+      const auto holder = evaluation_.find_subscription(topic, name);
+      if (holder && !is_notable(*holder)) add_topic({&*holder, 1});
+    }
+    for (const auto& source : evaluation_.growth.sources) add_growth(source);
+    return std::move(found_);
+  }
+
+ private:
+  using IndexByName = std::map<std::string_view, std::size_t>;
+
+  void add_topic(std::span<const Subscription> subscriptions) {
+    IndexByName indices;
+    for (const auto& one : subscriptions) indices[one.cursor] = add_member(one);
+    for (const auto name : evaluation_.partitions_of(subscriptions.front().topic))
+      add_sizes(name, *evaluation_.find_topic(name), indices);
+  }
+
+  std::size_t add_member(const Subscription& one) {
+    const std::pair member(results::topic_of(one), one.cursor);
+    const auto* quota = quotas_.contains(member) ? quotas_.at(member) : nullptr;
+    const auto cause = cause_of(evaluation_, one, quota != nullptr);
+    auto& by_cause = index_[{model::namespace_of(one.topic), std::string(pattern_of(one))}];
+    const auto [entry, is_new] = by_cause.try_emplace(cause, found_.list.size());
+    if (is_new) found_.list.emplace_back().largest = one;
+    auto& backlog = found_.list[entry->second];
+    backlog.cause = cause;
+    backlog.members.insert(member);
+    if (member.first != results::topic_of(backlog.largest)) backlog.has_several_topics = true;
+    if (member.second != backlog.largest.cursor) backlog.has_several_names = true;
+    if (size_of(one) > size_of(backlog.largest)) backlog.largest = one;
+    backlog.severity = std::max(backlog.severity, one.severity);
+    if (quota != nullptr && (backlog.quota == nullptr || blocks_producers(*quota))) backlog.quota = quota;
+    return entry->second;
+  }
+
+  void add_sizes(std::string_view name, const results::Topic& partition, const IndexByName& indices) {
+    const auto& totals = partition.totals.topics;
+    std::map<std::size_t, std::int64_t> pinned;
+    for (const auto& [cursor_name, index] : indices) {
+      const auto* cursor = partition.find(cursor_name);
+      if (cursor != nullptr && !cursor->on_shadow_topic)
+        pinned[index] = std::max(pinned[index], disk_bytes(totals, size_of(*cursor)));
+    }
+    for (const auto& [index, bytes] : pinned) found_.list[index].pinned_bytes += bytes;
+
+    const auto* slowest = detect::slowest_cursor(partition.cursors);
+    if (slowest == nullptr || !indices.contains(slowest->cursor) || !found_.covered_partitions.insert(name).second)
+      return;
+    auto& owner = found_.list[indices.at(slowest->cursor)];
+    const auto held = disk_bytes(totals, backlog_bytes(totals.stored));
+    if (slowest->kept_by_retention) {
+      found_.retained_bytes[name] = held;
+      owner.retained_bytes += held;
+    } else {
+      owner.own_bytes += held;
+    }
+    pinned.erase(indices.at(slowest->cursor));
+    for (const auto& [index, bytes] : pinned) owner.shared_bytes[index] += bytes;
+  }
+
+  // The forecast does not tell a pattern's causes apart, except that it knows which are idle.
+  void add_growth(const results::GrowthSource& source) {
+    const auto by_cause = index_.find({source.ns, source.group});
+    if (by_cause == index_.end() || !is_expected_growth(source)) return;
+    const auto fit = [&](std::size_t index) {
+      const auto& backlog = found_.list[index];
+      const bool is_idle = backlog.largest.state == State::kIdle;
+      return std::pair(is_idle == (source.cause == results::GrowthCause::kIdle), backlog.pinned_bytes);
+    };
+    found_.list[std::ranges::max(std::views::values(by_cause->second), {}, fit)].bytes_per_day += source.bytes_per_day;
+  }
+
+  const results::Evaluation& evaluation_;
+  const Quotas quotas_ = reached_quotas(evaluation_);
+  std::map<results::GroupKey, std::map<BacklogCause, std::size_t>> index_;  // into `found_.list`
+  Backlogs found_;
+};
+
+}  // namespace
+
+std::string Backlog::object() const {
+  const auto name = has_several_names ? pattern_of(largest) : largest.cursor;
+  if (has_several_topics) return fmt::format("'{}' in {}", name, model::namespace_of(largest.topic));
+  return fmt::format("'{}' on {}", name, model::short_topic_name(results::topic_of(largest)));
+}
+
+Backlogs find_backlogs(const results::Evaluation& evaluation) { return BacklogFinder(evaluation).find(); }
+
+Backlog backlog_of(const results::Evaluation& evaluation, const results::Group& group) {
+  const auto& worst = group.worst;
+  Backlog backlog;
+  backlog.cause =
+      cause_of(evaluation, worst, reached_quotas(evaluation).contains({results::topic_of(worst), worst.cursor}));
+  backlog.largest = worst;
+  backlog.has_several_names = group.members.total() > 1;
+  backlog.has_several_topics = group.topics > 1;
+  return backlog;
+}
+
+std::int64_t backlog_bytes(const results::StoredBytes& stored) {
+  using enum results::StorageCause;
+  return stored.total() - stored.acknowledged() + stored[kPartialLedger] + stored[kUnknown];
+}
+
+}  // namespace tidemark::advice

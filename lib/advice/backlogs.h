@@ -1,0 +1,85 @@
+#pragma once
+// Sorts the cursors that need attention by why they have a backlog. Sizes count all copies on the bookies. The
+// functions are thread-safe, and their results point into the Evaluation.
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "advice/disk_space.h"
+#include "results/groups.h"
+
+namespace tidemark::advice {
+
+enum class BacklogCause : std::uint8_t {
+  kLeak,            // the default plan lists it
+  kIdle,            // no consumer, but not for long enough to be a leak
+  kJustUsed,        // no consumer now, but one was active within the last hour
+  kScheduledJob,    // within its learned schedule
+  kKept,            // silenced or protected
+  kPartlyConsumed,  // it has consumers only on some partitions
+  kUnread,          // the broker of a partition could not be read
+  kUnloaded,        // the position on an unloaded partition is unknown
+  kUnacknowledged,
+  kStalled,
+  kLagging,
+  kDelayed,
+  kReplication,
+  kTopicCompaction,
+  kDeduplication,
+};
+
+// The cursors of one namespace that have the same cause, and the same name or name pattern.
+struct Backlog {
+  // Such as "'audit' on shop/orders/created" or "'cache-*' in shop/catalog".
+  std::string object() const;
+  bool has_warning() const { return quota != nullptr || severity > model::Severity::kInfo; }
+
+  BacklogCause cause = BacklogCause::kLagging;
+  results::Subscription largest;
+  CursorSet members;
+  bool has_several_names = false;
+  bool has_several_topics = false;
+  model::Severity severity = model::Severity::kInfo;
+  const model::Finding* quota = nullptr;  // a quota that a member has reached; preferably one that blocks producers
+
+  std::int64_t pinned_bytes = 0;    // other backlogs may pin the same data
+  std::int64_t own_bytes = 0;       // on the partitions where a member is the slowest cursor
+  std::int64_t retained_bytes = 0;  // replaces `own_bytes` where retention would keep the backlog anyway
+  double bytes_per_day = 0;         // its part of the disks' growth
+  // On the partitions where a member is the slowest cursor: what other backlogs, by their index, pin there too.
+  std::map<std::size_t, std::int64_t> shared_bytes;
+};
+
+struct Backlogs {
+  std::vector<Backlog> list;
+  // Backlog::retained_bytes, by partition.
+  std::map<std::string_view, std::int64_t> retained_bytes;
+  std::set<std::string_view> covered_partitions;  // those whose backlog is counted in `list`
+};
+
+Backlogs find_backlogs(const results::Evaluation& evaluation);
+
+// Describes one group or subscription, without its members and sizes.
+Backlog backlog_of(const results::Evaluation& evaluation, const results::Group& group);
+
+// Returns the logical bytes that a topic keeps for its slowest cursor.
+std::int64_t backlog_bytes(const results::StoredBytes& stored);
+
+// Returns the name pattern, or the name if the cursor has none. It matches results::GrowthSource::group.
+inline std::string_view pattern_of(const model::CursorVerdict& cursor) {
+  return cursor.group.empty() ? cursor.cursor : std::string_view(cursor.group);
+}
+
+inline bool blocks_producers(const model::Finding& finding) { return finding.cause == "blocks_producers"; }
+
+// True if the finding is about a backlog quota that blocks producers or evicts messages now.
+inline bool is_reached_quota(const model::Finding& finding) {
+  return blocks_producers(finding) || finding.rule == "quota_eviction";
+}
+
+}  // namespace tidemark::advice

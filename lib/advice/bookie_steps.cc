@@ -1,0 +1,146 @@
+#include "advice/bookie_steps.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <initializer_list>
+#include <ranges>
+
+#include "advice/disk_space.h"
+#include "cleanup/compaction_safety.h"
+#include "detect/rules/bookie/garbage.h"
+#include "formats/text/display_text.h"
+#include "formats/text/escape.h"
+
+namespace tidemark::advice {
+namespace {
+
+using model::Finding;
+
+// Returns the findings of the rules whose names start with `rule`, with one of the `causes`.
+std::vector<const Finding*> findings_of(const Situation& situation, std::string_view rule,
+                                        std::initializer_list<std::string_view> causes) {
+  std::vector<const Finding*> found;
+  for (const auto& finding : situation.evaluation.findings) {
+    if (finding.rule.starts_with(rule) && std::ranges::count(causes, finding.cause) > 0) found.push_back(&finding);
+  }
+  return found;
+}
+
+std::int64_t bytes_of(const std::vector<const Finding*>& findings) {
+  std::int64_t bytes = 0;
+  for (const auto* finding : findings) bytes += finding->bytes.value_or(0);
+  return bytes;
+}
+
+// Returns an unreachable bookie if the snapshot has none of that name.
+model::BookieView bookie_named(const Situation& situation, const std::string& name) {
+  const auto& bookies = situation.snapshot.bookies;
+  const auto found = std::ranges::find(bookies, name, &model::BookieView::name);
+  return found == bookies.end() ? model::BookieView{} : *found;
+}
+
+// Unlike a plain request to a bookie, tidemark-cleanup checks that a compaction has enough free space. If no bookie can
+// be compacted, the step is to make that possible.
+Action compaction_step(const Situation& situation, const std::string& summary) {
+  constexpr std::size_t kMaxRefusals = 2;
+  const cleanup::ClusterCompaction compaction(situation.snapshot.bookies);
+  std::string refusals;
+  for (const auto& refusal : compaction.refusals | std::views::take(kMaxRefusals))
+    refusals += (compaction.has_safe_bookie ? " It skips " : " ") + refusal;
+  if (compaction.has_safe_bookie)
+    return {Step::kCompact, "the bookies", summary + refusals, situation.invocation.compact()};
+  if (compaction.has_admin_api) {
+    return {Step::kPrepareCompaction, "the bookies",
+            fmt::format("Only a compaction frees deleted data, and it is not safe yet.{} Then compact.", refusals),
+            situation.invocation.compact()};
+  }
+  return {Step::kPrepareCompaction, "the bookies",
+          fmt::format("A compaction would free deleted data, but cannot be forced.{} Then scan again.", refusals),
+          situation.invocation.scan()};
+}
+
+// A compaction also ends a suspension, but does not reach a garbage collector that has stopped.
+void add_compaction(const Situation& situation, const Holding& holding, bool is_needed, std::vector<Action>& out) {
+  auto garbage = findings_of(situation, "reclaim_", {"compaction_suspended", "garbage", "reclaiming", ""});
+  std::erase_if(garbage, [](const Finding* finding) { return finding->level != model::Level::kBookie; });
+  const auto stopped = bytes_of(findings_of(situation, "reclaim_", {"collector_stopped"}));
+  const auto deleted = std::max(holding.bytes - stopped, bytes_of(garbage));
+  // Until the next garbage collection, newly deleted ledgers look like orphans.
+  const auto uncollected = bytes_of(findings_of(situation, "orphan_ledgers", {"uncollected"}));
+  if (garbage.empty() && uncollected == 0 && (!is_needed || deleted == 0)) return;
+  auto& action = out.emplace_back(compaction_step(
+      situation, uncollected > deleted ? "Compact the bookies. The data that is in no topic was probably just deleted."
+                                       : "Compact the bookies to free deleted data."));
+  action.held_bytes = deleted + uncollected;
+  action.frees_bytes = action.held_bytes;
+  // Deleted data that no garbage collection has measured is part of the remainder.
+  const auto remainder = situation.evaluation.storage.known_disk_use().remainder_bytes.value_or(0);
+  if (is_short(space_of(situation)) && !garbage.empty() && remainder > action.held_bytes) {
+    action.held_bytes += remainder;
+    action.frees_bytes.reset();
+  }
+  const auto& bookies = situation.snapshot.bookies;
+  if (std::ranges::count(garbage, "reclaim_stuck", &Finding::rule) > 0 &&
+      std::ranges::count(bookies, model::BookieState::kReadOnly, &model::BookieView::state) > 0)
+    action.urgency = Urgency::kBlocksWrites;
+}
+
+Action restart_step(const Situation& situation, const Finding& finding) {
+  const auto bookie = bookie_named(situation, finding.subject);
+  return {.step = Step::kRestartBookie,
+          .object = finding.subject,
+          .summary = fmt::format("Restart bookie {}, whose garbage collector has stopped. Then {}. If too few other "
+                                 "bookies are writable, writes fail during the restart.",
+                                 finding.subject, bookie.has_admin_api() ? "compact" : "scan again"),
+          .command = bookie.has_admin_api() ? situation.invocation.compact() : situation.invocation.scan(),
+          .urgency = bookie.state() == model::BookieState::kReadOnly ? Urgency::kBlocksWrites : Urgency::kNone,
+          .held_bytes = finding.bytes.value_or(0),
+          .frees_bytes = finding.bytes};
+}
+
+Action resume_step(const Finding& finding) {
+  auto command = formats::escape_unprintable(detect::resume_command(finding.subject));
+  command.at(command.find(" 'http")) = '\n';  // see Command
+  return {.step = Step::kResumeCompaction,
+          .object = finding.subject,
+          .summary = fmt::format("Resume the suspended compaction on bookie {}.", finding.subject),
+          .command = Command(command),
+          .frees_bytes = finding.bytes};
+}
+
+}  // namespace
+
+std::vector<Action> deleted_data_steps(const Situation& situation, const Holding& holding, bool is_needed) {
+  std::vector<Action> steps;
+  add_compaction(situation, holding, is_needed, steps);
+  for (const auto* finding : findings_of(situation, "reclaim_", {"collector_stopped"}))
+    steps.push_back(restart_step(situation, *finding));
+  // A bookie would suspend its compaction again while the disk is nearly full.
+  if (is_short(space_of(situation))) return steps;
+  for (const auto* finding : findings_of(situation, "reclaim_pending", {"compaction_suspended"})) {
+    if (cleanup::check_compaction(bookie_named(situation, finding->subject)).is_safe())
+      steps.push_back(resume_step(*finding));
+  }
+  return steps;
+}
+
+std::vector<Action> unreferenced_data_steps(const Situation& situation, const Holding& holding, bool is_needed) {
+  if (const auto orphans = bytes_of(findings_of(situation, "orphan_ledgers", {"unconfirmed", "unattributed", ""}))) {
+    return {{.step = Step::kInspectOrphans,
+             .object = "the bookies",
+             .summary = "List the orphan ledgers, and check them as in docs/runbooks/storage.md#orphan_ledgers.",
+             .command = situation.invocation.scan_with_ledger_list(
+                 "\n--format json\n| jq '.findings[] | select(.rule == \"orphan_ledgers\")'"),
+             .held_bytes = orphans}};
+  }
+  const auto unlisted = bytes_of(findings_of(situation, "orphan_ledgers", {"uncollected", "unlisted"}));
+  if (situation.snapshot.ledgers || (unlisted == 0 && !is_needed)) return {};
+  return {{.step = Step::kListLedgers,
+           .object = "the bookies",
+           .summary = "List the ledgers on the bookies to find those that are in no topic.",
+           .command = situation.invocation.scan_with_ledger_list(),
+           .held_bytes = unlisted > 0 ? unlisted : holding.bytes}};
+}
+
+}  // namespace tidemark::advice

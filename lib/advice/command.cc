@@ -1,0 +1,118 @@
+#include "advice/command.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <initializer_list>
+#include <ranges>
+
+#include "formats/text/display_text.h"
+#include "formats/text/escape.h"
+#include "model/names.h"
+
+namespace tidemark::advice {
+namespace {
+
+constexpr std::string_view kLoadTopics = "--set poll.load_topics";
+constexpr std::string_view kListLedgers = "--set poll.ledger_list_interval";
+
+// Returns the arguments for a command of `tidemark`, as marked text. Leaves out those that start with one of `except`.
+// `url_option` precedes the URL.
+std::string arguments(const Invocation& invocation, const std::string& command,
+                      std::initializer_list<std::string_view> except, std::string_view url_option = {}) {
+  const auto& given = invocation.by_command;
+  std::string text;
+  for (const auto& [name, value] : given.contains(command) ? given.at(command) : invocation.placeholder) {
+    auto words = name.empty() ? std::string(url_option) : name;
+    if (!value.empty()) words += " " + formats::shell_word(value);
+    if (std::ranges::none_of(except, [&](auto prefix) { return words.starts_with(prefix); }))
+      text += "\n" + words.substr(words.starts_with(' ') ? 1 : 0);
+  }
+  return text;
+}
+
+}  // namespace
+
+std::string Command::text() const {
+  auto text = marked_text_;
+  std::ranges::replace(text, '\n', ' ');
+  return text;
+}
+
+std::string Command::wrapped(std::size_t width, std::size_t indent) const {
+  if (empty()) return {};
+  const std::string continuation = " \\";
+  std::string text;
+  auto line = std::string(indent, ' ') + marked_text_.substr(0, marked_text_.find('\n'));
+  for (const auto part : marked_text_ | std::views::split('\n') | std::views::drop(1)) {
+    const auto words = " " + std::string(part.begin(), part.end());
+    if (width > 0 && formats::columns(line + words) + continuation.size() > width) {
+      text.append(line).append(continuation).append("\n");
+      line.assign(indent + 1, ' ');
+    }
+    line += words;
+  }
+  return text + line + "\n";
+}
+
+Command pulsar_admin(std::string_view subcommand, std::string_view target) {
+  return Command(fmt::format("pulsar-admin {}\n{}", subcommand, formats::shell_word(target)));
+}
+
+Command Invocation::scan() const { return Command("tidemark scan" + arguments(*this, "scan", {kListLedgers})); }
+
+Command Invocation::scan_all() const {
+  return Command("tidemark scan" + arguments(*this, "scan", {kListLedgers, "--all"}) + " --all");
+}
+
+Command Invocation::scan_cluster() const {
+  return Command("tidemark scan" + arguments(*this, "scan", {"--topic", "--namespace", "--tenant", kLoadTopics}));
+}
+
+Command Invocation::scan_and_load(std::string_view topic) const {
+  return Command(fmt::format("tidemark scan{}\n--topic {}\n{}=true",
+                             arguments(*this, "scan", {"--topic", "--namespace", kLoadTopics}),
+                             formats::shell_word(topic), kLoadTopics));
+}
+
+Command Invocation::scan_with_ledger_list(std::string_view suffix) const {
+  return Command(
+      fmt::format("tidemark scan{}\n{}=1h{}", arguments(*this, "scan", {kListLedgers}), kListLedgers, suffix));
+}
+
+Command Invocation::plans(const std::vector<std::string>& selections) const {
+  const auto connection = arguments(*this, "plan", {"--topic", "--namespace", kListLedgers});
+  auto text = fmt::format("tidemark plan{}{}\n--out plan.yaml", connection, selections.at(0));
+  for (std::size_t i = 1; i < selections.size(); ++i)
+    text += fmt::format("\n&& tidemark plan{}{}\n--out plan-{}.yaml", connection, selections[i], i + 1);
+  return Command(text);
+}
+
+Command Invocation::default_plan() const {
+  return Command(fmt::format("tidemark plan{}\n--out plan.yaml", arguments(*this, "plan", {kListLedgers})));
+}
+
+Command Invocation::plan_prefix() const { return Command("tidemark plan" + arguments(*this, "plan", {kListLedgers})); }
+
+Command Invocation::explain(std::string_view topic, std::string_view subscription) const {
+  if (subscription.starts_with('-') || model::short_topic_name(topic).starts_with('-'))
+    return {};  // It would be an option.
+  return Command(fmt::format("tidemark explain {}\n{}{}", formats::shell_word(model::short_topic_name(topic)),
+                             formats::shell_word(subscription), arguments(*this, "explain", {kListLedgers})));
+}
+
+Command Invocation::check() const { return Command("tidemark check" + arguments(*this, "check", {})); }
+
+// The daemon would keep loading topics.
+Command Invocation::serve() const {
+  return Command(fmt::format("tidemark serve{}\n--state state", arguments(*this, "serve", {kLoadTopics})));
+}
+
+// tidemark-cleanup connects like `explain`, but takes the URL as an option.
+Command Invocation::compact() const {
+  return Command(
+      fmt::format("tidemark-cleanup{}\n--apply --compact",
+                  arguments(*this, "explain", {"--prometheus", "--abandoned-after", kListLedgers}, "--url")));
+}
+
+}  // namespace tidemark::advice

@@ -1,0 +1,267 @@
+#include "advice/cursor_steps.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <set>
+
+#include "advice/dispatch.h"
+#include "base/units.h"
+#include "detect/naming/name_glob.h"
+#include "formats/text/display_text.h"
+#include "formats/text/escape.h"
+#include "model/consumer_identity.h"
+
+namespace tidemark::advice {
+namespace {
+
+using formats::shell_word;
+
+std::string glob_of(const Backlog& backlog) {
+  const auto& one = backlog.largest;
+  return backlog.has_several_names ? detect::glob_of_group(one.group) : detect::glob_of_name(one.cursor);
+}
+
+// Returns the narrowest filter of `tidemark plan` for backlogs of one namespace.
+std::string scope_of(std::span<const Backlog* const> backlogs) {
+  const auto topic = results::topic_of(backlogs.front()->largest);
+  const auto is_on_topic = [&](const Backlog* one) {
+    return !one->has_several_topics && results::topic_of(one->largest) == topic;
+  };
+  if (std::ranges::all_of(backlogs, is_on_topic)) return "\n--topic " + shell_word(topic);
+  return "\n--namespace " + shell_word(model::namespace_of(topic));
+}
+
+std::string selection_of(std::span<const Backlog* const> backlogs) {
+  std::set<std::string> globs;
+  for (const auto* backlog : backlogs) globs.insert(glob_of(*backlog));
+  auto options = scope_of(backlogs);
+  for (const auto& glob : globs) options += "\n--subscription " + shell_word(glob);
+  return options;
+}
+
+// Such as "'audit' on shop/orders/created and 2 more groups".
+std::string object_of(std::span<const Backlog* const> backlogs) {
+  std::set<std::pair<std::string_view, std::string_view>> groups;
+  for (const auto* one : backlogs) groups.emplace(model::namespace_of(one->largest.topic), pattern_of(one->largest));
+  if (groups.size() == 2 && backlogs.size() == 2) return backlogs[0]->object() + " and " + backlogs[1]->object();
+  return backlogs.front()->object() + (groups.size() > 1 ? " and " + counted(groups.size() - 1, "more group") : "");
+}
+
+// Writes the step for the backlogs of one holding. The facts are those of its largest member.
+class CursorSteps {
+ public:
+  CursorSteps(const Situation& situation, std::span<const Backlog* const> backlogs)
+      : situation_(situation), backlogs_(backlogs) {}
+
+  Action choose(bool offers_removal) const {
+    switch (backlogs_.front()->cause) {
+      case BacklogCause::kLeak:
+        return remove_leaks();
+      case BacklogCause::kIdle:
+      case BacklogCause::kJustUsed:
+        return offers_removal ? start_or_remove() : ask_about_consumer();
+      case BacklogCause::kScheduledJob:
+        return {Step::kWatchBacklog, object_,
+                fmt::format("Wait for the next run of {}. It has returned after pauses of up to {}.", object_,
+                            format_duration(Duration{cursor_.longest_pause_ms.value_or(0)}))};
+      case BacklogCause::kKept:
+        return ask_about_kept();
+      case BacklogCause::kPartlyConsumed:
+        return {Step::kSubscribeEverywhere, object_,
+                fmt::format("Make the consumers of {} subscribe to every partition. It is {} on {} of {}.", object_,
+                            model::name_of(cursor_.state), cursor_.partitions.in_state, cursor_.partitions.count)};
+      case BacklogCause::kUnread:
+        return reach_brokers();
+      case BacklogCause::kUnloaded:
+        return {Step::kLoadTopic, object_,
+                fmt::format("Load the topic of {}, whose backlog is unknown while it is unloaded. This resets the "
+                            "topic's activity timestamps.",
+                            object_),
+                situation_.invocation.scan_and_load(topic_)};
+      case BacklogCause::kUnacknowledged:
+        return fix_acknowledgments();
+      case BacklogCause::kStalled:
+        return end_stall();
+      case BacklogCause::kLagging:
+        return catch_up();
+      case BacklogCause::kDelayed:
+        return {Step::kAwaitDelayed, object_,
+                fmt::format("Wait until the delayed messages of {} are due. Until then, the broker keeps all later "
+                            "messages too, so give long delays a topic of their own.{}",
+                            object_, backlog_text())};
+      case BacklogCause::kReplication:
+        return restore_replication();
+      case BacklogCause::kTopicCompaction:
+        return {
+            Step::kFixTopicCompaction, object_,
+            fmt::format("Find out why topic compaction does not advance {}.{} See docs/runbooks/stuck.md#stalled.",
+                        object_, cursor_.symptom == model::Symptom::kCompactionFails ? " Its last run failed." : ""),
+            pulsar_admin("topics compaction-status", cursor_.topic)};
+      case BacklogCause::kDeduplication:
+        break;
+    }
+    return {Step::kSnapshotDeduplication, object_,
+            fmt::format("Take regular deduplication snapshots to advance {}.", object_),
+            pulsar_admin("topicPolicies set-deduplication-snapshot-interval\n--interval 60", topic_)};
+  }
+
+ private:
+  // Returns a sentence with a space in front, or an empty string.
+  std::string backlog_text() const {
+    if (cursor_.backlog_age_ms.value_or(0) < 1000) return {};
+    return fmt::format(" Its backlog is at least {} old.", format_duration(Duration{*cursor_.backlog_age_ms}));
+  }
+
+  Action remove_leaks() const {
+    // A scan cannot know that a group was declined in an earlier cleanup.
+    const auto* hint = space_of(situation_) == Space::kAmple
+                           ? " (set the property tidemark.keep on any subscription that must stay)"
+                           : "";
+    return {Step::kRemoveLeaks, object_,
+            fmt::format("Plan the removal of {}{}; you approve each group later.", object_, hint),
+            situation_.invocation.default_plan()};
+  }
+
+  // Each namespace gets its own plan, because the same name can be in use in another one.
+  Action start_or_remove() const {
+    constexpr std::size_t kMaxPlans = 4;
+    constexpr std::size_t kMaxGlobs = 12;
+    std::map<std::string_view, std::vector<const Backlog*>> by_namespace;
+    for (const auto* backlog : backlogs_) by_namespace[model::namespace_of(backlog->largest.topic)].push_back(backlog);
+    auto summary =
+        fmt::format("Start the consumers of {} if they are still needed. Otherwise plan the removal.", object_);
+    std::vector<std::string> selections;
+    if (backlogs_.size() > kMaxGlobs || by_namespace.size() > kMaxPlans) {
+      summary += " The plan lists all subscriptions without a consumer, so approve only the groups that you know.";
+      selections = {(by_namespace.size() == 1 ? scope_of(backlogs_) : "") + "\n--subscription '*'"};
+    } else {
+      for (const auto& [ns, backlogs] : by_namespace) selections.push_back(selection_of(backlogs));
+    }
+    return {Step::kStartOrRemove, object_, summary, situation_.invocation.plans(selections)};
+  }
+
+  Action ask_about_consumer() const {
+    return {Step::kAskAboutConsumer, object_,
+            fmt::format("Ask {} whether the consumer of {} will return.{}", cursor_.owner.value_or("the owner"),
+                        object_, backlog_text()),
+            situation_.invocation.explain(topic_, cursor_.cursor)};
+  }
+
+  Action ask_about_kept() const {
+    const auto reason = cursor_.protection != model::Protection::kNone
+                            ? fmt::format("protected: {}", descriptor_of(cursor_.protection).reason)
+                            : "silenced";
+    return {Step::kAskAboutKept, object_,
+            fmt::format("Keep {}, and ask its owner about the backlog. It is {}.{}", object_, reason, backlog_text())};
+  }
+
+  Action reach_brokers() const {
+    return {Step::kReachBrokers, object_,
+            fmt::format("Scan again through the Pulsar proxy, or from a host that reaches all brokers. Until every "
+                        "partition is read, it is unknown whether {} has a consumer.",
+                        backlogs_.front()->object()),
+            situation_.invocation.check()};
+  }
+
+  Action fix_acknowledgments() const {
+    const auto dispatch = dispatch_of(situation_, cursor_);
+    const auto stuck_since_ms = cursor_.age.since_ms.get();
+    if (cursor_.state == model::State::kAckHole && stuck_since_ms && dispatch.connected_since_ms > stuck_since_ms) {
+      const auto summary = fmt::format(
+          "Find out why {} does not acknowledge the oldest message of {}, and fix that. A restart has not helped: the "
+          "cursor has been stuck for {}, and every consumer connected within the last {}. It has {}. The command shows "
+          "the message.",
+          cursor_.holder ? holder_text(*cursor_.holder) : "the consumer", object_, time_since(*stuck_since_ms),
+          time_since(*dispatch.connected_since_ms), counted(cursor_.hole ? cursor_.hole->holes : 1, "ack hole"));
+      return {
+          Step::kFixAcknowledgments, object_, summary,
+          pulsar_admin(fmt::format("topics peek-messages\n--subscription {}\n--count 1", shell_word(cursor_.cursor)),
+                       cursor_.topic)};
+    }
+    if (cursor_.symptom == model::Symptom::kNoAcknowledgment) {
+      return {Step::kFixAcknowledgments, object_,
+              fmt::format("Check that {} acknowledges the messages of {}. A job that commits only at a checkpoint, or "
+                          "by seek, looks the same until its next commit.{}",
+                          cursor_.holder ? holder_text(*cursor_.holder) : "the consumer", object_, dispatch.text())};
+    }
+    const auto summary =
+        cursor_.holder
+            ? fmt::format("Restart or fix {}, which holds unacknowledged messages of {}.", holder_text(*cursor_.holder),
+                          object_)
+            : fmt::format("Find the consumer of {} that does not acknowledge, and fix or restart it.", object_);
+    return {Step::kFixAcknowledgments, object_, summary + dispatch.text()};
+  }
+
+  Action end_stall() const {
+    const auto& bookies = situation_.snapshot.bookies;
+    const auto down = std::ranges::find_if(bookies, &model::BookieView::down);
+    const auto rates = dispatch_of(situation_, cursor_).text();
+    if (cursor_.symptom == model::Symptom::kOpenTransaction) {
+      return {Step::kEndStall, object_,
+              fmt::format("Make the producer end the open transaction that blocks {}.{}", object_, rates)};
+    }
+    if (cursor_.symptom == model::Symptom::kBookiesDown && down != bookies.end()) {
+      return {Step::kInspectStall, object_,
+              fmt::format("Start bookie {}, which may store the backlog of {}.{}", down->name, object_, rates)};
+    }
+    return {Step::kInspectStall, object_,
+            fmt::format("Search the broker log for why {} does not advance.{}", object_, rates)};
+  }
+
+  Action catch_up() const {
+    const auto dispatch = dispatch_of(situation_, cursor_);
+    if (dispatch.is_throttled()) {
+      return {Step::kCatchUp, object_,
+              fmt::format("Raise the dispatch rate limit that throttles {}. More consumers would not help.{}", object_,
+                          dispatch.text()),
+              Command(fmt::format("pulsar-admin topicPolicies get-dispatch-rate --applied\n{0}\n&& pulsar-admin "
+                                  "topicPolicies get-subscription-dispatch-rate --applied\n{0}",
+                                  shell_word(topic_)))};
+    }
+    const bool falls_behind = cursor_.state == model::State::kLagging || cursor_.growth_bytes_per_day > 0;
+    if (!falls_behind && dispatch.rate_out >= dispatch.rate_in)
+      return {Step::kWatchBacklog, object_,
+              fmt::format("Scan again later, to see whether {} catches up.{}", object_, dispatch.text())};
+    return {Step::kCatchUp, object_,
+            fmt::format("Speed up the consumers of {} until they have caught up.{}", object_, dispatch.text())};
+  }
+
+  Action restore_replication() const {
+    const auto* state = cursor_.symptom == model::Symptom::kDisconnected ? " The replicator is not connected." : "";
+    return {Step::kRestoreReplication, object_,
+            fmt::format("Make sure that the remote cluster receives the backlog of {}.{}{}", object_, state,
+                        backlog_text())};
+  }
+
+  std::string time_since(TimeMs at) const {
+    return format_duration(Duration{std::max<TimeMs>(0, situation_.evaluation.at_ms - at)});
+  }
+
+  const Situation& situation_;
+  std::span<const Backlog* const> backlogs_;
+  const results::Subscription& cursor_ = backlogs_.front()->largest;
+  const std::string_view topic_ = results::topic_of(cursor_);
+  const std::string object_ = object_of(backlogs_);
+};
+
+}  // namespace
+
+Action cursor_step(const Situation& situation, std::span<const Backlog* const> backlogs, bool offers_removal) {
+  return CursorSteps(situation, backlogs).choose(offers_removal);
+}
+
+Action single_removal_step(const Situation& situation, const Backlog& backlog) {
+  return {Step::kRemoveLeaks, backlog.object(),
+          fmt::format("If {} is no longer needed, plan its removal.", backlog.object()),
+          situation.invocation.plans({selection_of(std::array{&backlog})})};
+}
+
+std::string holder_text(const model::ConsumerIdentity& consumer) {
+  return "consumer " + consumer.name + (consumer.address.empty() ? "" : " at " + consumer.address);
+}
+
+}  // namespace tidemark::advice

@@ -1,0 +1,73 @@
+#pragma once
+// Relates topic data to the bookies' disks. "Disk bytes" count all copies. The functions are thread-safe.
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "advice/situation.h"
+
+namespace tidemark::advice {
+
+// Converts one copy of data to disk bytes, with the mean write quorum of `topics`. Negative sizes count as 0.
+std::int64_t disk_bytes(const results::TopicTotals& topics, std::int64_t bytes);
+// The same for data of `topic`, which may be partitioned.
+std::int64_t disk_bytes(const results::Evaluation& evaluation, std::string_view topic, std::int64_t bytes);
+// Returns the disk bytes of one cause on all topics.
+std::int64_t disk_bytes(const results::Evaluation& evaluation, results::StorageCause cause);
+
+// True for at most 1% of `total`. The first screen leaves out such details.
+inline bool is_minor(std::int64_t bytes, std::int64_t total) { return bytes <= total / 100; }
+
+// One cause of the used disk space.
+struct DiskShare {
+  std::string_view name;
+  std::string_view description;
+  std::int64_t bytes = 0;
+  bool is_backlog = false;
+};
+
+// Returns the causes that take up space, largest first. Without results::Storage::disks, they have no remainder.
+std::vector<DiskShare> disk_shares(const results::Evaluation& evaluation);
+// Returns the sum of the disk_shares().
+std::int64_t total_of(std::span<const DiskShare> shares);
+// Such as "82%" or "<1%". `total` must be positive.
+std::string share_text(std::int64_t bytes, std::int64_t total);
+
+// False for data that shrinks, and for a backlog that is as young as that of a nightly job.
+inline bool is_expected_growth(const results::GrowthSource& source) {
+  return source.bytes_per_day > 0 && source.permanence != results::Permanence::kSameDay;
+}
+
+// Each cursor's topic, without "-partition-N", and its name.
+using CursorSet = std::set<std::pair<std::string_view, std::string_view>>;
+
+inline bool contains(const CursorSet& cursors, const model::CursorVerdict& cursor) {
+  return cursors.contains({results::topic_of(cursor), cursor.cursor});
+}
+
+// Returns the bytes on the bookies that are freed once the cursors are removed or have caught up. Leaves out the
+// partitions for which that is unknown, and returns nullopt if those are all.
+std::optional<std::int64_t> freed_without(const results::Evaluation& evaluation, const CursorSet& cursors,
+                                          Copies copies = Copies::kAll);
+
+// Formats disk bytes as Situation::copies asks.
+struct SizeFormat {
+  std::string size(std::int64_t bytes) const;
+  // Such as "2.0 GB (all copies, growing by 30.0 MB per day)".
+  std::string size_and_growth(std::int64_t bytes, double bytes_per_day) const;
+
+  std::string_view unit = "all copies";
+  double divisor = 1;
+};
+
+// Returns the format for the data of a topic, or of the topics that the cursors pin.
+SizeFormat format_for(const Situation& situation, std::string_view topic);
+SizeFormat format_for(const Situation& situation, const CursorSet& cursors);
+
+}  // namespace tidemark::advice

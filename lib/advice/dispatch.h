@@ -1,0 +1,33 @@
+#pragma once
+// The statistics that show why a connected subscription has a backlog. The functions are thread-safe.
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "advice/situation.h"
+
+namespace tidemark::advice {
+
+// Describes the subscription's worst partition. Rates are messages per second, over the broker's last minute.
+struct Dispatch {
+  // True if a dispatch rate limit, and not the consumers, keeps the subscription from catching up.
+  bool is_throttled() const;
+  // Such as " Current message rates: in 1.9/s, out 1.0/s, dispatch limit 1/s; 1 consumer." Empty if the statistics are
+  // missing.
+  std::string text() const;
+
+  std::optional<int> consumers;
+  std::optional<TimeMs> connected_since_ms;  // of the consumer that has been connected the longest
+  std::string partition;                     // such as "partition-2"; empty if the topic has none
+  double rate_in = 0;
+  double rate_out = 0;
+  std::int64_t unacked_messages = 0;
+  bool has_permits = false;    // every consumer is waiting for messages
+  bool was_throttled = false;  // see model::CursorView
+  std::string reached_limit;   // a namespace limit that the rates are at, such as "1/s" or "2.0 MB/s"
+};
+
+Dispatch dispatch_of(const Situation& situation, const results::Subscription& subscription);
+
+}  // namespace tidemark::advice

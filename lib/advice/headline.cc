@@ -1,0 +1,163 @@
+#include "advice/headline.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "advice/disk_space.h"
+#include "advice/risk.h"
+#include "base/units.h"
+#include "detect/forecast/disks.h"
+#include "detect/forecast/forecast.h"
+#include "detect/forecast/forecast_text.h"
+
+namespace tidemark::advice {
+namespace {
+
+std::string usage_text(const results::Disk& disk) {
+  return fmt::format("{} {:.0f}% full on {}", detect::is_index(disk) ? "Index disk" : "Disk", 100 * disk.usage,
+                     disk.bookie);
+}
+
+// Names the disk that fills first. A read-only bookie comes before it, and any other disk near its limit after it.
+std::string disk_line(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
+  const auto is_read_only = [&](const results::Disk& disk) {
+    const auto bookie = std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name);
+    return bookie->state() == model::BookieState::kReadOnly;
+  };
+  const auto& fullest = *std::ranges::max_element(evaluation.disks, {}, &results::Disk::usage);
+  const auto& first = *detect::most_urgent_disk(evaluation);
+  const bool has_date = detect::has_near_date(first, evaluation.at_ms);
+  std::vector<std::string> sentences;
+  if (is_read_only(fullest)) sentences.push_back(usage_text(fullest) + "; the bookie is read-only.");
+  if (!is_read_only(fullest) || (has_date && !is_read_only(first))) {
+    sentences.push_back(fmt::format("{}. {}{}", usage_text(first), detect::outlook_text(snapshot, evaluation, first),
+                                    detect::caveats_text(evaluation, first)));
+  }
+  if (!is_read_only(fullest) && is_near_limit(fullest) && fullest.usage >= first.usage + 0.01)
+    sentences.push_back(usage_text(fullest) + ".");
+  return fmt::to_string(fmt::join(sentences, " "));
+}
+
+std::string_view host_in(std::string_view name) { return name.substr(0, name.rfind(':')); }
+
+// Says why no bookie has reported its usage, and what can help.
+std::string missing_disks_line(const model::Snapshot& snapshot) {
+  constexpr std::string_view kStandaloneFiles =
+      "Its journal and entry logs keep space after messages are deleted, so check its data folder with du.";
+  const auto& bookies = snapshot.bookies;
+  if (bookies.empty()) {
+    if (snapshot.filtered || !snapshot.scope.reports_cluster()) return "Disk usage is unknown: no bookie was checked.";
+    return "Disk usage is unknown: no bookie was found. To name them, set clusters[].bookies.urls.";
+  }
+  const auto& first = bookies.front();
+  if (first.reachable) return fmt::format("Disk usage is unknown: bookie {} does not report it yet.", first.name);
+  if (bookies.size() == 1 && snapshot.has_all_bookies && snapshot.brokers.size() == 1 && !first.down) {
+    if (snapshot.defaults.cluster == "standalone")
+      return fmt::format("Pulsar standalone reports no disk usage. {}", kStandaloneFiles);
+    if (first.name.starts_with("127.0.0.1:") || host_in(first.name) == host_in(snapshot.brokers.front().name)) {
+      return fmt::format(
+          "Disk usage is unknown. Either bookie {} is down, or this is Pulsar standalone, which reports none. {}",
+          first.name, kStandaloneFiles);
+    }
+  }
+  if (std::ranges::all_of(bookies, &model::BookieView::refuses_connection)) {
+    return fmt::format(
+        "Disk usage is unknown: every bookie refused the connection, such as {}. They may be down. If they use another "
+        "HTTP port, add --set clusters.0.bookies.metrics_port=PORT.",
+        first.name);
+  }
+  return fmt::format(
+      "Disk usage is unknown: no bookie could be read ({}: {}). They may be down or out of reach. Run Tidemark in the "
+      "cluster's network, or forward their HTTP ports and set clusters[].bookies.urls.",
+      first.name, first.problem);
+}
+
+// The subscriptions that a plan can select, by default or by name.
+struct Consumerless {
+  std::int64_t freed_bytes = 0;
+  std::int64_t held_bytes = 0;  // `freed_bytes`, unless retention or other cursors would keep much of their backlog
+  double bytes_per_day = 0;
+  SizeFormat format;
+};
+
+Consumerless consumerless_of(const Situation& situation, const Backlogs& backlogs) {
+  Consumerless sum;
+  CursorSet cursors;
+  for (const auto& backlog : backlogs.list) {
+    if (!results::could_be_removed(backlog.largest) || backlog.cause == BacklogCause::kScheduledJob) continue;
+    cursors.insert(backlog.members.begin(), backlog.members.end());
+    sum.held_bytes += backlog.own_bytes + backlog.retained_bytes;
+    sum.bytes_per_day += backlog.bytes_per_day;
+  }
+  sum.freed_bytes = freed_without(situation.evaluation, cursors).value_or(0);
+  sum.format = format_for(situation, cursors);
+  if (sum.freed_bytes >= sum.held_bytes / 4 * 3) sum.held_bytes = sum.freed_bytes;
+  return sum;
+}
+
+// Describes the fullest ledger disk after the removal.
+std::string outcome_of_removal(const results::Evaluation& evaluation, const Consumerless& removed) {
+  const auto outcome = outcome_of(evaluation, {.freed_bytes = removed.freed_bytes});
+  if (!outcome || std::ranges::any_of(evaluation.disks, &results::Disk::size_estimated))
+    return "free about " + removed.format.size_and_growth(removed.freed_bytes, 0);
+  return fmt::format("leave the disk about {:.0f}% full", 100 * outcome->usage);
+}
+
+void add_cause_lines(const Situation& situation, const Backlogs& backlogs, bool is_healthy,
+                     std::vector<std::string>& lines) {
+  const auto& evaluation = situation.evaluation;
+  const auto shares = disk_shares(evaluation);
+  if (shares.empty()) return;
+  const auto consumerless = consumerless_of(situation, backlogs);
+  const auto& largest = shares.front();
+  // These subscriptions are part of two causes, and `pinned` also includes stuck consumers.
+  const bool leaks_lead = consumerless.freed_bytes >= largest.bytes - (largest.is_backlog ? largest.bytes / 5 : 0);
+  const auto share_line = [&](std::int64_t bytes, std::string_view description) {
+    return fmt::format("{} of the {} is {}.", share_text(bytes, total_of(shares)),
+                       evaluation.storage.disks ? "used space" : "known data", description);
+  };
+  if (evaluation.disks.empty() && consumerless.held_bytes > 0) {
+    lines.push_back(
+        fmt::format("Subscriptions without a consumer hold about {}.",
+
+                    consumerless.format.size_and_growth(consumerless.held_bytes, consumerless.bytes_per_day)));
+    if (leaks_lead) return;
+  }
+  if (!leaks_lead) return lines.push_back(share_line(largest.bytes, largest.description));
+  lines.push_back(share_line(consumerless.freed_bytes, "held by subscriptions without a consumer"));
+  if (is_healthy) return;
+  lines.push_back(fmt::format("Removing them all would {}. Some may still be needed.",
+                              outcome_of_removal(evaluation, consumerless)));
+}
+
+bool is_complete(const Situation& situation) {
+  const auto& evaluation = situation.evaluation;
+  const bool has_forecast =
+      std::ranges::any_of(evaluation.disks, &results::DiskForecast::is_known) && evaluation.growth.caveat.empty();
+  return has_forecast && evaluation.coverage.unknown == 0 && !evaluation.storage.lacks_topics() &&
+         std::ranges::all_of(situation.snapshot.bookies, &model::BookieView::reachable);
+}
+
+}  // namespace
+
+std::vector<std::string> headline_of(const Situation& situation, const Backlogs& backlogs, bool is_healthy) {
+  const auto& evaluation = situation.evaluation;
+  std::vector<std::string> lines;
+  if (evaluation.outage) lines.push_back(evaluation.outage->cause);
+  if (const auto blocked = std::ranges::count_if(evaluation.findings, blocks_producers))
+    lines.push_back(
+        fmt::format("A backlog quota blocks the producers of {}.", counted(blocked, "topic", "topics or partitions")));
+  if (!evaluation.disks.empty()) lines.push_back(disk_line(situation.snapshot, evaluation));
+  add_cause_lines(situation, backlogs, is_healthy, lines);
+  if (evaluation.is_mostly_unknown()) {
+    if (!evaluation.outage) lines.emplace_back("The reclaimable space is unknown for most topics.");
+  } else if (is_healthy && !situation.requests_failed) {
+    lines.emplace_back(is_complete(situation) ? "Nothing is urgent." : "Nothing is urgent in the data that was read.");
+  }
+  if (evaluation.disks.empty()) lines.push_back(missing_disks_line(situation.snapshot));
+  return lines;
+}
+
+}  // namespace tidemark::advice

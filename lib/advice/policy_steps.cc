@@ -1,0 +1,161 @@
+#include "advice/policy_steps.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <map>
+#include <ranges>
+#include <set>
+
+#include "base/lookup.h"
+#include "base/units.h"
+
+namespace tidemark::advice {
+namespace {
+
+// A size or age quota that blocks producers. Values are bytes of one partition and copy, or seconds.
+struct BlockingQuota {
+  bool is_age = false;
+  bool is_on_topic = false;
+  std::string_view topic;
+  std::string_view policy;  // empty if unknown
+  std::int64_t limit = 0;
+  std::int64_t used = 0;
+  std::int64_t retention = 0;  // Brokers accept only a quota below this, if it is positive.
+};
+
+BlockingQuota blocking_quota(const model::Snapshot& snapshot, const model::TopicView& topic,
+                             const model::Finding& finding) {
+  const auto quota = model::quota_of(snapshot, topic);
+  const auto oldest_ms = finding.evidence.get<std::int64_t>("oldest_ms");
+  const bool is_age = oldest_ms.has_value();
+  BlockingQuota found;
+  found.is_age = is_age;
+  found.is_on_topic = (is_age ? quota.age_source : quota.size_source) == model::PolicySource::kTopic;
+  found.topic = model::without_partition(topic.name);
+  found.limit = (is_age ? quota.limits.seconds : quota.limits.bytes).value_or(1);
+  found.used = std::max(found.limit, is_age ? (snapshot.at_ms - *oldest_ms) / 1000 : finding.bytes.value_or(0));
+
+  // A topic's statistics show its own limit, but not the policy that goes with it.
+  const auto own = value_or_default(snapshot.topic_policies, found.topic).quota.value_or(model::BacklogQuota{});
+  if (!found.is_on_topic || (is_age ? own.age_configured : own.size_configured)) {
+    const bool rejects = is_age ? quota.limits.rejects_by_age : quota.limits.rejects_by_size;
+    found.policy = rejects ? "producer_exception" : "producer_request_hold";
+  }
+  const auto policy = found.is_on_topic
+                          ? model::retention_of(snapshot, topic)
+                          : model::retention_of(value_or_default(snapshot.namespaces, topic.ns), snapshot.defaults);
+  const auto retention = policy.value.value_or(model::Retention{});
+  const auto amount = std::clamp<std::int64_t>(is_age ? retention.minutes : retention.megabytes, 0, INT32_MAX);
+  found.retention = amount * (is_age ? 60 : 1 << 20);
+  return found;
+}
+
+Action raise_quota(std::string_view scope, const BlockingQuota& quota) {
+  const auto percent = 100 * static_cast<double>(quota.used) / static_cast<double>(quota.limit);
+  auto summary = fmt::format(
+      "Raise the backlog quota that blocks the producers of {}. The backlog is at {:.0f}% of the {} limit. The command "
+      "sets {} limit above the backlog, and keeps the policy.",
+      model::short_topic_name(quota.topic), percent, quota.is_age ? "age" : "size",
+      quota.is_on_topic ? "the topic's" : "the namespace's");
+  auto raised = 2 * quota.used;
+  if (quota.retention > quota.used + quota.used / 10) {
+    raised = std::min(raised, quota.retention - 1);
+  } else if (quota.retention > 0) {
+    summary += fmt::format(" First raise the retention {} above that limit, or the broker rejects it.",
+                           quota.is_age ? "time" : "size");
+  }
+  if (quota.policy.empty())
+    summary += " Replace POLICY with the one that `pulsar-admin topicPolicies get-backlog-quotas` shows.";
+  const auto subcommand =
+      fmt::format("{} set-backlog-quota\n{} {}\n--policy {}", quota.is_on_topic ? "topicPolicies" : "namespaces",
+                  quota.is_age ? "--type message_age --limitTime" : "--limit", raised,
+                  quota.policy.empty() ? "POLICY" : quota.policy);
+  return {Step::kRaiseQuota, model::short_topic_name(scope), summary, pulsar_admin(subcommand, scope),
+          Urgency::kBlocksWrites};
+}
+
+// Such as "7d, unlimited size, set on the namespace".
+std::string policy_text(const model::Policy<model::Retention>& policy) {
+  const auto [minutes, megabytes] = policy.value.value();
+  const std::chrono::minutes time{std::min<std::int64_t>(minutes, INT32_MAX)};
+  return fmt::format("{}, {}, set on the {}", minutes < 0 ? "unlimited time" : format_duration(time),
+                     megabytes < 0 ? "unlimited size" : fmt::format("{} MiB", megabytes),
+                     model::name_of(policy.source));
+}
+
+}  // namespace
+
+std::vector<Action> quota_steps(const Situation& situation) {
+  std::map<std::pair<std::string_view, bool>, BlockingQuota> fullest;  // by topic or namespace, and `is_age`
+  for (const auto& finding : situation.evaluation.findings | std::views::filter(blocks_producers)) {
+    const auto* topic = situation.evaluation.find_view(finding.topic.value());
+    if (topic == nullptr) continue;
+    const auto quota = blocking_quota(situation.snapshot, *topic, finding);
+    auto& known = fullest[{quota.is_on_topic ? quota.topic : std::string_view(topic->ns), quota.is_age}];
+    if (quota.used > known.used) known = quota;
+  }
+  std::vector<Action> steps;
+  steps.reserve(fullest.size());
+  for (const auto& [key, quota] : fullest) steps.push_back(raise_quota(key.first, quota));
+  return steps;
+}
+
+std::string quota_text(const results::Evaluation& evaluation, const Backlog& backlog) {
+  const auto& quota = *backlog.quota;
+  const auto name = backlog.has_several_names ? pattern_of(backlog.largest) : backlog.largest.cursor;
+  if (!blocks_producers(quota)) return fmt::format("A backlog quota drops unread messages of '{}'.", name);
+  const auto max_bytes = quota.evidence.get<std::int64_t>("limit_bytes").value_or(INT64_MAX);
+  const auto max_seconds = quota.evidence.get<std::int64_t>("limit_seconds").value_or(INT64_MAX);
+  const auto topic = evaluation.find_topic(quota.topic.value());
+  std::vector<std::string_view> others;
+  for (const auto& cursor : topic->cursors) {
+    const bool is_over =
+        known_pinned_bytes(cursor) >= max_bytes || cursor.backlog_age_ms.value_or(0) / 1000 >= max_seconds;
+    if (is_over && pattern_of(cursor) != pattern_of(backlog.largest)) others.push_back(cursor.cursor);
+  }
+  auto text = fmt::format("The backlog of '{}' blocks producers.", name);
+  if (others.empty()) return text;
+  return fmt::format("{} So does that of '{}'{}.", text, others.front(),
+                     others.size() > 1 ? fmt::format(" (and {} more)", others.size() - 1) : "");
+}
+
+std::vector<Action> ttl_steps(const Situation& situation) {
+  std::vector<Action> steps;
+  std::set<std::string_view> topics;
+  for (const auto& finding : situation.evaluation.findings) {
+    if (finding.rule != "delayed_outlives_ttl" || finding.severity != model::Severity::kCritical) continue;
+    const auto topic = model::without_partition(finding.topic.value());
+    if (!topics.insert(topic).second) continue;
+    const auto object = model::short_topic_name(topic);
+    const std::chrono::seconds ttl{finding.evidence.get<std::int64_t>("ttl_seconds").value_or(0)};
+    steps.push_back({Step::kRaiseTtl,
+                     object,
+                     fmt::format("Raise the message TTL of {}, now {}, above the longest delivery delay. {}", object,
+                                 format_duration(ttl), finding.summary),
+                     {},
+                     Urgency::kLosesMessages});
+  }
+  return steps;
+}
+
+Action retention_step(const Situation& situation, const Holding& holding) {
+  const auto& retained = holding.retained;
+  const auto object = model::short_topic_name(holding.name);
+  const auto policy = policy_text(retained.policy);
+  Action action{
+      Step::kReviewRetention, object,
+      fmt::format("Check that the disks are sized for the retention of {} ({}).", object, policy),
+      pulsar_admin("topicPolicies get-retention --applied", model::without_partition(retained.largest_partition))};
+  if (has_disk_warning(situation.evaluation)) {
+    action.step = Step::kLimitRetention;
+    action.summary = fmt::format("Ask the owner whether {} needs its retention ({}).", object, policy);
+  }
+  if (retained.offloaded_bytes > 0) {
+    action.summary += fmt::format(" The policy also covers {} in tiered storage. Offloading sooner would lose nothing.",
+                                  format_bytes(retained.offloaded_bytes));
+  }
+  return action;
+}
+
+}  // namespace tidemark::advice

@@ -1,0 +1,24 @@
+#pragma once
+// The steps about quotas, TTLs and retention. The functions are thread-safe.
+
+#include <string>
+#include <vector>
+
+#include "advice/action.h"
+#include "advice/holdings.h"
+
+namespace tidemark::advice {
+
+// Returns a step that raises each quota that blocks producers. The quota keeps its policy.
+std::vector<Action> quota_steps(const Situation& situation);
+
+// Returns the sentences that open the step for a backlog that has reached a quota.
+std::string quota_text(const results::Evaluation& evaluation, const Backlog& backlog);
+
+// Returns a step for each topic whose TTL has expired delayed messages before their delivery.
+std::vector<Action> ttl_steps(const Situation& situation);
+
+// The step proposes no value, and its command only reads the policy.
+Action retention_step(const Situation& situation, const Holding& holding);
+
+}  // namespace tidemark::advice

@@ -1,0 +1,72 @@
+#include "advice/remedy.h"
+
+#include <fmt/format.h>
+
+#include "cleanup/group_text.h"
+#include "detect/rules/registry.h"
+
+namespace tidemark::advice {
+namespace {
+
+std::string_view advice_on(model::State state) {
+  using enum model::State;
+  switch (state) {
+    case kAbandoned:
+    case kUnused:
+    case kSuspect:
+      return "Remove the subscription if it is no longer needed, or add a silence to keep it.";
+    case kIdle:
+      return "Check whether the consumer is meant to be running.";
+    case kUnackedBlocked:
+      return "Make the client acknowledge the messages that it receives. A Flink job does that only at a checkpoint, "
+             "so enable checkpointing.";
+    case kAckHole:
+      return "Make the client acknowledge or negatively acknowledge every message.";
+    case kStalled:
+      return "For a replicator, restore the connection to the remote cluster, unless that cluster was removed from "
+             "replication. For a subscription, check the bookies, open transactions and dispatch rate limits.";
+    case kLagging:
+      return "Add consumers or speed up message processing. If the consumers have available permits, check the "
+             "dispatch rate limits.";
+    case kRewound:
+      return "No action is needed if the seek or reset was intended.";
+    case kDelayed:
+      return "If the topic has a message TTL, check that it is longer than the delay.";
+    case kUnknown:
+      return "If the state stays unknown, run `tidemark check`.";
+    case kOk:
+      break;
+  }
+  return "Compare the backlog with that of a later scan.";
+}
+
+}  // namespace
+
+std::vector<std::string> remedy_of(const Action& action, const results::Group& group) {
+  const auto& worst = group.worst;
+  std::vector remedy{description_of(action)};
+  if (worst.owner && group.has_one_owner) remedy.push_back(fmt::format("Contact the owner, {}.", *worst.owner));
+  if (worst.silence) {
+    remedy.push_back(fmt::format("Its finding is silenced with the reason \"{}\".", worst.silence->reason));
+  } else if (is_removal(action.step)) {
+    remedy.push_back(
+        fmt::format("A job that runs rarely, such as a monthly one, looks the same. To keep it, {}add a silence.",
+                    model::is_scalable(worst.topic) ? "" : "set its tidemark.keep property or "));
+    remedy.emplace_back(cleanup::prevention_of(worst.origin));
+  } else if (!is_consumerless(worst.state)) {
+    remedy.emplace_back(advice_on(worst.state));
+  }
+  if (worst.consumers > 0)
+    remedy.emplace_back("Do not remove the subscription: it is in use, and its messages would be lost.");
+  return remedy;
+}
+
+std::string remedy_of(const model::Finding& finding) {
+  if (finding.is_silenced) return "No action is needed, because the finding is silenced.";
+  if (finding.is_protected) return "Keep the subscription while the reason for its protection applies.";
+  if (const auto state = model::state_named(finding.rule)) return std::string(advice_on(*state));
+  const auto* found = detect::find_rule(finding.rule);
+  return std::string(found != nullptr ? found->remedy : std::string_view());
+}
+
+}  // namespace tidemark::advice

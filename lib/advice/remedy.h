@@ -1,0 +1,17 @@
+#pragma once
+// The advice on one subscription, group or finding. The text contains untrusted names. The functions are thread-safe.
+
+#include <string>
+#include <vector>
+
+#include "advice/advice.h"
+
+namespace tidemark::advice {
+
+// Returns the description of `action`, which is the group's action_for(), and then the general advice for it.
+std::vector<std::string> remedy_of(const Action& action, const results::Group& group);
+
+// Returns what an operator should do about a finding.
+std::string remedy_of(const model::Finding& finding);
+
+}  // namespace tidemark::advice

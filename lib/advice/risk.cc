@@ -1,0 +1,95 @@
+#include "advice/risk.h"
+
+#include <algorithm>
+#include <ranges>
+#include <span>
+
+#include "detect/forecast/disks.h"
+#include "detect/forecast/rates.h"
+
+namespace tidemark::advice {
+namespace {
+
+using results::DiskForecast;
+
+auto ledger_disks(std::span<const DiskForecast> disks) {
+  return disks | std::views::filter([](const DiskForecast& disk) { return !detect::is_index(disk); });
+}
+
+double days_left_on(const DiskForecast& disk, TimeMs now) {
+  if (disk.usage >= disk.limit) return 0;
+  // Such a date assumes that even the nightly jobs never return. Otherwise the disk lasts for over 30 days.
+  const bool is_far_fetched =
+      disk.scenario == results::Scenario::kAllContinue && disk.severity == model::Severity::kInfo;
+  return disk.full_ms && !is_far_fetched ? detect::in_days(Duration{*disk.full_ms - now}) : results::kUnlimited;
+}
+
+// Sets the members that need no comparison.
+Outcome state_of(std::span<const DiskForecast> disks, TimeMs now) {
+  Outcome state;
+  for (const auto& disk : ledger_disks(disks)) {
+    state.usage = std::max(state.usage, disk.usage);
+    state.room = std::min(state.room, disk.limit - disk.usage);
+    if (const auto days = days_left_on(disk, now); days < state.days_left) {
+      state.days_left = days;
+      state.is_conditional = days > 0 && disk.scenario != results::Scenario::kJobsReturn;
+    }
+  }
+  return state;
+}
+
+}  // namespace
+
+bool is_near_limit(const results::Disk& disk) { return disk.usage >= disk.limit - detect::kNearLimit; }
+
+bool is_at_risk(const DiskForecast& disk, TimeMs now) {
+  const bool is_conditional = disk.scenario != results::Scenario::kJobsReturn;
+  return is_near_limit(disk) || disk.severity > model::Severity::kInfo ||
+         (detect::has_near_date(disk, now) && !is_conditional);
+}
+
+bool has_disk_warning(const results::Evaluation& evaluation) {
+  return std::ranges::any_of(ledger_disks(evaluation.disks), [](const DiskForecast& disk) {
+    return is_near_limit(disk) || disk.severity > model::Severity::kInfo;
+  });
+}
+
+bool expects_jobs_to_return(const results::Evaluation& evaluation) {
+  const auto* disk = detect::most_urgent_disk(evaluation);
+  return disk != nullptr && disk->scenario == results::Scenario::kJobsReturn && disk->earlier_ms;
+}
+
+Space space_of(const Situation& situation) {
+  constexpr double kTightRoom = 0.15;
+  const auto& evaluation = situation.evaluation;
+  auto disks = ledger_disks(evaluation.disks);
+  if (std::ranges::any_of(disks, [&](const auto& disk) { return is_at_risk(disk, evaluation.at_ms); }))
+    return Space::kAtRisk;
+  const auto state = state_of(evaluation.disks, evaluation.at_ms);
+  if (state.room <= kTightRoom) return Space::kTight;
+  const bool may_fill = !evaluation.growth.caveat.empty() && state.usage > state.room;
+  return disks.empty() || may_fill ? Space::kUnknown : Space::kAmple;
+}
+
+std::optional<Outcome> outcome_of(const results::Evaluation& evaluation, const detect::Relief& relief) {
+  constexpr double kMinDaysLeft = 14;
+  constexpr double kMaxDays = 365;
+  constexpr double kMinGain = 0.05;  // of the time left
+  const auto lacks_size = [](const DiskForecast& disk) { return disk.usage_per_old_byte <= 0; };
+  if (ledger_disks(evaluation.disks).empty() || std::ranges::any_of(ledger_disks(evaluation.disks), lacks_size))
+    return std::nullopt;
+  const auto before = state_of(evaluation.disks, evaluation.at_ms);
+  const auto disks = detect::forecast_without(evaluation, relief);
+  auto outcome = state_of(disks, evaluation.at_ms);
+  outcome.is_uncertain = !evaluation.growth.caveat.empty();
+  const bool had_date = before.days_left > 0 && before.days_left <= detect::in_days(detect::kForecastHorizon);
+  const bool has_improved =
+      had_date ? outcome.days_left >= 2 * before.days_left : std::ranges::none_of(ledger_disks(disks), is_near_limit);
+  outcome.ends_risk =
+      has_improved && outcome.days_left >= kMinDaysLeft && (!outcome.is_uncertain || outcome.room >= 2 * before.room);
+  const auto gained = std::min(outcome.days_left, kMaxDays) - before.days_left;
+  if (gained > kMinGain * before.days_left) outcome.days_gained = gained;
+  return outcome;
+}
+
+}  // namespace tidemark::advice

@@ -1,0 +1,51 @@
+#pragma once
+// Judges the disks, and what a step changes about them. The functions are thread-safe.
+
+#include <cstdint>
+#include <optional>
+
+#include "advice/situation.h"
+#include "detect/forecast/forecast.h"
+
+namespace tidemark::advice {
+
+// The state of the worst ledger disk.
+enum class Space : std::uint8_t {
+  kAmple,
+  kUnknown,  // no bookie reports its usage, or the disk is half full and much of its growth is unknown
+  kTight,    // not at risk, but within 15 percentage points of its limit
+  kAtRisk,
+};
+
+Space space_of(const Situation& situation);
+
+inline bool is_short(Space space) { return space == Space::kTight || space == Space::kAtRisk; }
+
+bool is_near_limit(const results::Disk& disk);
+
+// True if the disk is near its limit or has a date within 30 days, unless that date is conditional and no warning.
+bool is_at_risk(const results::DiskForecast& disk, TimeMs now);
+
+// True if a ledger disk is near its limit, or its date is a warning.
+bool has_disk_warning(const results::Evaluation& evaluation);
+
+// True if the date of the most urgent disk assumes that the idle subscriptions are jobs that return.
+bool expects_jobs_to_return(const results::Evaluation& evaluation);
+
+// The ledger disks after a step and a compaction.
+struct Outcome {
+  double usage = 0;                        // of the fullest disk, from 0 to 1
+  double room = 1;                         // the smallest distance of a disk from its limit
+  double days_left = results::kUnlimited;  // until the first disk is full
+  bool is_conditional = false;             // that date assumes that the other young backlogs keep growing
+  bool is_uncertain = false;               // much of the growth is unknown
+  double days_gained = 0;                  // 0 if the change is too small to matter
+  // The step at least doubles the time left and leaves at least 14 days. If no time is left, or the risk has no date,
+  // the disk must also no longer be near its limit. If the growth is uncertain, the free space must double too.
+  bool ends_risk = false;
+};
+
+// Returns nullopt if the size of a ledger disk is unknown.
+std::optional<Outcome> outcome_of(const results::Evaluation& evaluation, const detect::Relief& relief);
+
+}  // namespace tidemark::advice

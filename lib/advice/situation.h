@@ -1,0 +1,24 @@
+#pragma once
+
+#include <cstdint>
+
+#include "advice/command.h"
+#include "model/snapshot.h"
+#include "results/evaluation.h"
+
+namespace tidemark::advice {
+
+// How a size of topic data counts the copies that the write quorum makes.
+enum class Copies : std::uint8_t { kAll, kOne };
+
+// The input of the advice. It only refers to the snapshot and its evaluation, which must outlive it.
+struct Situation {
+  const model::Snapshot& snapshot;
+  const results::Evaluation& evaluation;
+  Invocation invocation = {};
+  bool requests_failed = false;
+  bool is_unmonitored = false;   // the results come from one scan, without a daemon's history
+  Copies copies = Copies::kAll;  // in the text, to match the rest of the screen
+};
+
+}  // namespace tidemark::advice

@@ -1,0 +1,19 @@
+#pragma once
+// The steps for the data of one topic that is part of normal operation. The functions are thread-safe.
+
+#include <string>
+#include <string_view>
+
+#include "advice/action.h"
+
+namespace tidemark::advice {
+
+// True if a finding about the topic, on any partition, has this cause.
+bool has_finding(const results::Evaluation& evaluation, std::string_view topic, std::string_view cause);
+
+// Reloads the topic if that is needed and safe. Otherwise the step is to wait.
+Action open_ledger_step(const Situation& situation, const std::string& topic);
+Action trim_step(const Situation& situation, const std::string& topic);
+Action active_backlog_step(const Situation& situation, const std::string& topic);
+
+}  // namespace tidemark::advice

@@ -1,0 +1,241 @@
+// Scores the advice of first scans on generated clusters. See tests/simulation/README.md.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <iomanip>
+#include <sstream>
+#include <string>
+
+#include "advice/advice.h"
+#include "advice/holdings.h"
+#include "base/text.h"
+#include "cleanup/plan.h"
+#include "detect/evaluate.h"
+#include "simulation/forecast/generator.h"
+#include "simulation/forecast/scores.h"
+#include "simulation/weeks/inventory_source.h"
+
+namespace tidemark::generated {
+namespace {
+
+struct AdviceScores {
+  // The step names the main cause or ends the risk. Steps for failing writes and lost messages must precede it.
+  Share first_disk_step;
+  Share first_step;     // counts those urgent steps as misses
+  Share largest_topic;  // the baseline: the largest topic is that of the main cause
+  Share kept_promise;
+  Share harmless;
+  Share holdings_add_up;
+};
+
+struct Scan {
+  std::shared_ptr<const model::Snapshot> snapshot;
+  results::Evaluation evaluation;
+};
+
+using Cursors = std::vector<std::pair<std::string, std::string>>;  // by partition and name
+
+// Reads the options of one `tidemark plan` from `words`, and adds the cursors that it lists.
+void add_planned(const Scan& scan, std::istream& words, Cursors& cursors) {
+  cleanup::PlanOptions options;
+  options.require_metadata = false;
+  results::Filter filter;
+  for (std::string word; words >> word && word != "&&";) {
+    if (word == "--topic") words >> filter.topic;
+    if (word == "--namespace") words >> filter.ns;
+    if (word == "--subscription") words >> std::quoted(options.globs.emplace_back(), '\'');
+  }
+  const auto plan = cleanup::make_plan(*scan.snapshot, scan.evaluation, options);
+  for (const auto& group : plan.groups) {
+    for (const auto& member : group.members) {
+      if (!filter.matches_topic(member.topic)) continue;
+      for (const auto& cursor : member.cursors) cursors.emplace_back(cursor.topic, member.subscription);
+    }
+  }
+}
+
+// For the disks, a consumer that catches up is the same as a removal.
+Cursors cursors_to_remove(const Scan& scan, const advice::Action& action) {
+  Cursors cursors;
+  if (action.step == advice::Step::kCatchUp) {
+    results::CursorReader reader(scan.evaluation);
+    while (const auto* one = reader.next()) {
+      if (action.object == fmt::format("'{}' on {}", one->cursor, model::short_topic_name(results::topic_of(*one))))
+        cursors.emplace_back(one->topic, one->cursor);
+    }
+    return cursors;
+  }
+  for (std::istringstream words(action.command.text()); words;) add_planned(scan, words, cursors);
+  return cursors;
+}
+
+class ClusterScorer {
+ public:
+  ClusterScorer(std::uint64_t seed, AdviceScores& scores) : plan_(generate(seed, true)), scores_(scores) {}
+
+  // Scans about once a day while a disk fills, and otherwise about once a week.
+  void run() {
+    constexpr TimeMs kScanDelay = 240'000;  // A restarted broker first computes its statistics.
+    test::VirtualClock clock(plan_.created_ms);
+    test::FaultyCluster cluster({world_options(plan_), sim::Scenarios::none()}, clock);
+    populate(cluster.world(), plan_);
+    sim::Random random(plan_.seed);
+    inventory::Options options;
+    options.single_scan = true;
+    const auto patterns = *detect::Patterns::compile({});
+    const TimeMs end_ms = truth_.filled_ms().value_or(plan_.end_ms());
+    for (TimeMs step = plan_.daemon_start_ms; step < end_ms; step += kStep * random.between(24, 72)) {
+      if (!is_scored(truth_, step) && random.between(1, 7) > 1) continue;
+      now_ = step + kScanDelay;
+      weeks::InventorySource source(cluster, clock, options);
+      history::History history;
+      const auto snapshot = source.poll_with_bookies(now_, true);
+      score({snapshot, detect::evaluate(*snapshot, source.inventory().topics(), history, patterns, {},
+                                        {.detail = detect::Detail::kUnhealthy})});
+    }
+  }
+
+ private:
+  struct Removal {
+    double freed_bytes = 0;
+    bool ends_risk = false;
+  };
+
+  void score(const Scan& scan) {
+    const advice::Situation situation{*scan.snapshot, scan.evaluation};
+    const auto result = advise(situation);
+    const auto& actions = result.actions;
+    const auto count = [&](Share& share, bool passes, const std::string& fault) {
+      share.add(passes);
+      if (passes) return;
+      fmt::print("Seed {}, day {:.1f}: {}.\n    {}\n", plan_.seed, plan_.day_of(now_), fault, result.headline.front());
+      if (!actions.empty()) fmt::print("    {}\n", description_of(actions.front()));
+    };
+    count(scores_.holdings_add_up, holdings_add_up(situation), "the holdings do not add up");
+    if (result.is_healthy) {
+      const auto loses_data = [](const auto& action) { return !traits_of(action.step).loses.empty(); };
+      count(scores_.harmless, std::ranges::none_of(actions, loses_data), "a step on a healthy cluster loses data");
+    }
+    if (!actions.empty() && is_removal(actions.front().step)) {
+      const auto promised = static_cast<double>(actions.front().frees_bytes.value_or(0));
+      const auto freed = carry_out(scan, actions.front(), now_).freed_bytes;
+      count(scores_.kept_promise, std::abs(freed - promised) <= 0.1 * promised,
+            fmt::format("the removal frees {:.1f} GB", freed / 1e9));
+    }
+    const auto* cause = main_cause();
+    if (cause == nullptr) return;
+    const auto solves = [&](auto action) { return action != actions.end() && addresses(scan, *action, *cause); };
+    const auto for_disks = std::ranges::find(actions, advice::Urgency::kNone, &advice::Action::urgency);
+    const bool first_solves = solves(actions.begin());
+    scores_.first_step.add(first_solves);
+    count(scores_.first_disk_step,
+          std::ranges::any_of(actions.begin(), for_disks,
+                              [&](const auto& urgent) { return addresses(scan, urgent, *cause); }) ||
+              solves(for_disks),
+          fmt::format("step 1 misses the cause ({} {})", cause->kind, cause->ns));
+    scores_.largest_topic.add(model::namespace_of(scan.evaluation.storage.largest_topics.front().name) == cause->ns);
+  }
+
+  static bool holdings_add_up(const advice::Situation& situation) {
+    const auto backlogs = advice::find_backlogs(situation.evaluation);
+    std::int64_t sum = 0;
+    for (const auto& holding : find_holdings(situation, backlogs)) sum += std::abs(holding.bytes);
+    const auto used = situation.evaluation.storage.disks.value().used_bytes;
+    return std::abs(sum - used) < used / 100;
+  }
+
+  // Returns the cause of at least two thirds of a filling disk's growth, or nullptr.
+  const Cause* main_cause() const {
+    if (!is_scored(truth_, now_) || truth_.causes().empty()) return nullptr;
+    const TimeMs full_ms = *truth_.full_ms(now_);
+    const auto growth_of = [&](const Cause& cause) { return std::max(0.0, cause.growth(now_, full_ms)); };
+    double of_causes = 0;
+    for (const auto& cause : truth_.causes()) of_causes += growth_of(cause);
+    // Other data can shrink meanwhile, so the causes can exceed the net growth.
+    const auto total = std::max(of_causes, data_.total_at(full_ms) - data_.total_at(now_));
+    const auto& largest = *std::ranges::max_element(truth_.causes(), {}, growth_of);
+    return total > 0 && 3 * growth_of(largest) >= 2 * total ? &largest : nullptr;
+  }
+
+  // The simulation can only remove subscriptions and speed up consumers, so any other step must name the cause.
+  bool addresses(const Scan& scan, const advice::Action& action, const Cause& cause) const {
+    const bool is_outside_topics =
+        action.step == advice::Step::kFindOtherFiles || action.step == advice::Step::kListLedgers;
+    if (cause.ns.empty() ? is_outside_topics : (action.object + "/").find(cause.ns + "/") != std::string::npos)
+      return true;
+    const TimeMs safe_until = now_ + std::max(14 * kDay, 2 * (*truth_.full_ms(now_) - now_));
+    return (is_removal(action.step) || action.step == advice::Step::kCatchUp) &&
+           carry_out(scan, action, safe_until).ends_risk;
+  }
+
+  // Repeats the simulation with the removal. The risk has ended if no disk fills before `until`. A disk is not enlarged
+  // later, and no further subscription fails.
+  Removal carry_out(const Scan& scan, const advice::Action& action, TimeMs until) const {
+    auto plan = plan_;
+    if (plan.enlargement && plan.enlargement->at_ms > now_) plan.enlargement.reset();
+    for (auto& topic : plan.topics) {
+      if (topic.subscription && topic.subscription->fails_ms > now_) topic.subscription->fails_ms.reset();
+    }
+    sim::World world(world_options(plan));
+    populate(world, plan);
+    world.advance_to(now_);
+    Removal removal{.ends_risk = true};
+    for (const auto& [partition, name] : cursors_to_remove(scan, action)) {
+      auto& topic = *world.find(partition);
+      const auto before = topic.ledger().total_bytes();
+      topic.unsubscribe(name, now_);
+      topic.trim(world.policies_of(topic), now_);
+      const auto copies =
+          world.ns(std::string(model::namespace_of(partition))).write_quorum.value_or(world.settings().write_quorum);
+      removal.freed_bytes += static_cast<double>(copies * (before - topic.ledger().total_bytes()));
+    }
+    const auto is_full = [](const sim::SimBookie& bookie) { return bookie.usage_percent() >= 100 * kDiskLimit; };
+    for (TimeMs at = now_ + kStep; at < until && removal.ends_risk; at += kStep) {
+      world.advance_to(at);
+      if (at == now_ + kStep) std::ranges::for_each(world.bookies().list(), &sim::SimBookie::force_compaction);
+      removal.ends_risk = std::ranges::none_of(world.bookies().list(), is_full);
+    }
+    return removal;
+  }
+
+  const ClusterPlan plan_;
+  const Truth truth_{plan_};
+  const DiskData data_ = measure_data(plan_);
+  AdviceScores& scores_;
+  TimeMs now_ = 0;
+};
+
+// Returns true if every required score is reached.
+bool print_scores(const AdviceScores& scores) {
+  bool passes = true;
+  const auto print = [&](std::string_view name, const Share& share, int required) {
+    const bool is_reached = share.percent() >= required;
+    fmt::print("{:<62} {:5.1f}% ({}/{}){}{}\n", name, share.percent(), share.count, share.total,
+               required > 0 ? fmt::format(", required {}%", required) : "", is_reached ? "" : ": MISSED");
+    passes = passes && is_reached;
+  };
+  print("Step 1 for the disk names the main cause or ends the risk", scores.first_disk_step, 95);
+  print("  if an earlier step for a reached quota counts as a miss", scores.first_step, 0);
+  print("  baseline: the largest topic has the main cause", scores.largest_topic, 0);
+  print("Removals that free the promised bytes, within 10%", scores.kept_promise, 95);
+  print("Healthy scans without a step that loses data", scores.harmless, 100);
+  print("Scans whose holdings add up to the used space", scores.holdings_add_up, 100);
+  return passes;
+}
+
+}  // namespace
+}  // namespace tidemark::generated
+
+int main(int argc, char** argv) {
+  const auto seed_at = [&](int index) { return tidemark::parse_number<std::uint64_t>(argc == 3 ? argv[index] : ""); };
+  const auto first = seed_at(1);
+  const auto last = seed_at(2);
+  if (!first || !last) {
+    fmt::print(stderr, "Usage: advice_scores FIRST_SEED LAST_SEED\n");
+    return 2;
+  }
+  tidemark::generated::AdviceScores scores;
+  for (auto seed = *first; seed <= *last; ++seed) tidemark::generated::ClusterScorer(seed, scores).run();
+  return tidemark::generated::print_scores(scores) ? 0 : 1;
+}
