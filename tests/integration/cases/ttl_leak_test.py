@@ -45,6 +45,7 @@ def never_connected(poll, expired):
     "retention keeps expired ledgers": (retain_a_ledger, True),
     "no consumer since the load": (lambda p: never_connected(p, expired=4200), True),
     "a job skips messages by resets": (lambda p: never_connected(p, expired=3000), False),
+    "such a job once had a consumer": (stats(totalMsgExpired=3000), False),
     "a consumer returned three days ago": (lambda p: p.subscription.update({FLOW: p.now - 3 * DAY}), False),
     "a consumer left when the backlog began": (stats(totalMsgExpired=5, msgOutCounter=4195), False),
     "a slow consumer needed no new request": (stats(msgBacklog=50), False),

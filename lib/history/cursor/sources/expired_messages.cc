@@ -12,12 +12,23 @@ namespace {
 // A consumer receives at most its queue without a new request. This is the default receiverQueueSize.
 constexpr std::int64_t kMaxMessagesPerRequest = 1000;
 
-// A job can commit by resets without ever connecting a consumer. The entries that it skips do not count as expired.
+// Returns the share of the topic's lifetime in which the subscription existed, or 1 if that is unknown.
+double share_of_lifetime(const Observation& seen) {
+  const auto topic_ms = seen.topic.metadata_created_ms;
+  const auto cursor_ms = seen.cursor.metadata_created_ms;
+  if (topic_ms <= 0 || cursor_ms <= topic_ms || cursor_ms >= seen.now) return 1;
+  return static_cast<double>(seen.now - *cursor_ms) / static_cast<double>(seen.now - *topic_ms);
+}
+
+// A job can commit by resets. The messages that it skips that way count neither as delivered nor as expired.
 bool may_commit_by_resets(const Observation& seen, double untaken_entries) {
   constexpr double kMinCountedShare = 0.9;  // the expired counter can be too low
   const auto& topic = seen.topic;
-  const auto published = static_cast<double>(topic.messages_in.value_or(0)) * topic.entries_per_message.value_or(1);
-  return !seen.cursor.flow_ms && untaken_entries < kMinCountedShare * published;
+  // Messages from before the subscription are not counted either. That excuse needs a sign of an ordinary consumer.
+  const auto published =
+      static_cast<double>(topic.messages_in.value_or(0)) * (seen.cursor.flow_ms ? share_of_lifetime(seen) : 1);
+  const auto undelivered = published - static_cast<double>(seen.cursor.messages_out.value_or(0));
+  return untaken_entries < kMinCountedShare * undelivered * topic.entries_per_message.value_or(1);
 }
 
 Facts facts(const SourceInput& in) {
