@@ -24,6 +24,12 @@ bool has_backlog_or_expired_messages(const TopicCacheEntry& entry) {
   });
 }
 
+bool may_reach_quota(const TopicCacheEntry& entry) {
+  const auto stats = entry.stats.response.unpack();
+  return (stats.quota_bytes > 0 && stats.backlog_bytes >= *stats.quota_bytes / 2) ||
+         (stats.quota_seconds > 0 && stats.backlog_bytes > 0);
+}
+
 // Whether the responses prove that the topic holds no message in this poll.
 bool is_proven_empty(const TopicCacheEntry& entry, TimeMs now) {
   const TopicResponses responses(entry);
@@ -97,7 +103,8 @@ void PolicyRequests::begin_poll() {
 
 void PolicyRequests::forget(const std::string& topic) {
   state_.topic_policies.erase(topic);
-  for (const auto purpose : {Purpose::kRetention, Purpose::kTtl, Purpose::kInactivity, Purpose::kPersistence})
+  for (const auto purpose :
+       {Purpose::kRetention, Purpose::kTtl, Purpose::kInactivity, Purpose::kPersistence, Purpose::kQuota})
     requested_ms_.erase(key_of(topic, purpose));
 }
 
@@ -186,11 +193,11 @@ void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& 
   const bool inherits_ttl =
       ns != namespaces.end() && model::ttl_seconds_of(ns->second, state_.topology.defaults()).value > 0;
   const std::string topic(name->parent);
-  const auto queue = [&](Endpoint endpoint, Purpose purpose) {
+  const auto queue = [&](Endpoint endpoint, Purpose purpose, PolicyQuery query = PolicyQuery::kApplied) {
     auto& requested_ms = requested_ms_[key_of(topic, purpose)];
     if (is_recent(requested_ms)) return;
     requested_ms = state_.now;
-    add(topic_request(endpoint, broker, topic, PolicyQuery::kApplied), loaded);
+    add(topic_request(endpoint, broker, topic, query), loaded);
     // The applied value ignores global topic policies, which exist for geo-replication.
     if (replicated) add(topic_request(endpoint, broker, topic, PolicyQuery::kGlobal), loaded);
   };
@@ -201,6 +208,11 @@ void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& 
   if (entry.storage_bytes >= kLargeTopicBytes) queue(Endpoint::kTopicPersistence, Purpose::kPersistence);
   if (has_closed_data(entry, loaded)) {
     state_.topic_policies.expect_retention(topic);
+    queue(Endpoint::kTopicRetention, Purpose::kRetention);
+  }
+  // The statistics have a quota's limit, but not its policy. Retention limits how far the quota can be raised.
+  if (loaded && may_reach_quota(entry)) {
+    queue(Endpoint::kTopicQuotas, Purpose::kQuota, PolicyQuery::kLocal);
     queue(Endpoint::kTopicRetention, Purpose::kRetention);
   }
   // The TTL limits the growth of a backlog. The daemon also needs it to tell expired from consumed messages later.

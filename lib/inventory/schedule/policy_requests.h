@@ -36,7 +36,7 @@ class PolicyRequests {
   bool are_needless_in(const std::string& ns) const;
 
  private:
-  enum class Purpose : std::uint8_t { kRetention, kTtl, kInactivity, kPersistence, kRetry };
+  enum class Purpose : std::uint8_t { kRetention, kTtl, kInactivity, kPersistence, kQuota, kRetry };
 
   // Returns a key for `requested_ms_`. `topic` is a name without "-partition-N". The key is a hash, because the name
   // would take eight times the memory. A collision only postpones a request until the topic's next inspection.
