@@ -17,10 +17,11 @@ namespace {
 // Continues "the disk would".
 std::string date_text(const Outcome& outcome) {
   if (outcome.days_left == 0) return "stay over its limit";
-  const auto* caveat = outcome.is_uncertain ? ", counting only the known growth" : "";
-  if (outcome.days_left > detect::in_days(detect::kForecastHorizon)) return fmt::format("last over 30 days{}", caveat);
-  return fmt::format("fill {}{}{}", detect::time_left_text(Duration{rounded(outcome.days_left * detect::kDayMs)}),
-                     outcome.is_conditional ? " if the recent backlogs keep growing" : "", caveat);
+  const bool is_near = outcome.days_left <= detect::in_days(detect::kForecastHorizon);
+  const auto date = is_near ? "fill " + detect::time_left_text(Duration{rounded(outcome.days_left * detect::kDayMs)})
+                            : "last over 30 days";
+  if (outcome.is_uncertain) return date + ", counting only the known growth";
+  return is_near && outcome.is_conditional ? date + ", or later if the other backlogs shrink" : date;
 }
 
 std::string size_text(const Action& action) {
@@ -30,9 +31,9 @@ std::string size_text(const Action& action) {
   if (action.frees_bytes == 0 && action.held_bytes == 0) return "Frees no space yet.";
   if (*action.frees_bytes >= action.held_bytes / 4 * 3)
     return fmt::format("Frees about {}.", action.format.size_and_growth(*action.frees_bytes, action.bytes_per_day));
-  return fmt::format("Frees {} of {}; retention, other cursors or open ledgers keep {}.",
+  return fmt::format("Frees {} of {}. {} stays because of retention, other cursors or open ledgers.",
                      action.frees_bytes > 0 ? "about " + action.format.size(*action.frees_bytes) : "none", held,
-                     action.frees_bytes > 0 ? "the rest" : "it");
+                     action.frees_bytes > 0 ? "The rest" : "That data");
 }
 
 std::string_view verdict_text(const Outcome& outcome) {
@@ -45,7 +46,7 @@ std::string outcome_text(const Action& action) {
   switch (traits_of(action.step).effect) {
     case Effect::kFrees:
       if (!action.frees_bytes) return {};
-      return fmt::format("{}: the disk would be {:.0f}% full and {}.", verdict_text(*action.outcome),
+      return fmt::format("{}: once compacted, the disk would be {:.0f}% full and {}.", verdict_text(*action.outcome),
                          100 * action.outcome->usage, date_text(*action.outcome));
     case Effect::kStopsGrowth:
       if (action.bytes_per_day < 1) return {};
@@ -131,6 +132,7 @@ StepTraits traits_of(Step step) {
       return {"capacity"};
     case Step::kEndOutage:
       return {"outage"};
+    case Step::kCheckBookies:
     case Step::kCheckAccess:
       return {"incomplete"};
     case Step::kMonitor:

@@ -53,6 +53,7 @@ enum class Step : std::uint8_t {
   kAddSpace,
   // The cluster.
   kEndOutage,
+  kCheckBookies,
   kCheckAccess,
   kMonitor,
 };

@@ -93,6 +93,13 @@ class Advisor {
     if (const auto& outage = evaluation_.outage) {
       actions_.push_back({Step::kEndOutage, "the cluster", fmt::format("First, {}. Then scan again.", outage->remedy),
                           invocation_.scan(), Urgency::kOutage});
+    } else if (bookies_may_be_down(situation_.snapshot)) {
+      // Without other failures, a wrong port is the likelier reason.
+      actions_.push_back({Step::kCheckBookies, "the bookies",
+                          fmt::format("Check that the bookies are running, starting with {}. If they use another HTTP "
+                                      "port, scan with --set clusters.0.bookies.metrics_port=PORT.",
+                                      situation_.snapshot.bookies.front().name),
+                          invocation_.check(), situation_.requests_failed ? Urgency::kOutage : Urgency::kNone});
     }
     if (space_ != Space::kAtRisk) add_first(quota_steps(situation_));
     add_first(ttl_steps(situation_));
@@ -226,6 +233,8 @@ class Advisor {
     const auto& urgent = most_urgent(holding);
     action.urgency = urgency_of(urgent);
     if (action.urgency != Urgency::kNone) action.summary.insert(0, quota_text(evaluation_, urgent) + " ");
+    if (action.urgency == Urgency::kBlocksWrites && space_ == Space::kAtRisk)
+      action.summary += " A higher quota would fill the disks sooner.";
     std::int64_t retained_bytes = 0;
     for (const auto* backlog : holding.backlogs) retained_bytes += backlog->retained_bytes;
     action.held_bytes = std::max(holding.bytes + retained_bytes, holding.backlogs.front()->pinned_bytes);
@@ -285,7 +294,8 @@ class Advisor {
            "If no other step is enough, add disk space. Restart a bookie after you enlarge its full disk."});
     }
     const auto is_about_access = [](const Action& one) {
-      return one.step == Step::kEndOutage || one.step == Step::kReachBrokers || one.step == Step::kCheckAccess;
+      return one.step == Step::kEndOutage || one.step == Step::kReachBrokers || one.step == Step::kCheckBookies ||
+             one.step == Step::kCheckAccess;
     };
     if (situation_.requests_failed && std::ranges::none_of(actions_, is_about_access)) {
       actions_.push_back(
@@ -308,6 +318,7 @@ class Advisor {
         found->is_essential = true;
     };
     keep(Step::kRemoveLeaks, &Action::step);
+    keep(Step::kCheckBookies, &Action::step);
     // These two steps already say how to make room.
     if (first.step == Step::kEndOutage || first.step == Step::kPrepareCompaction) return;
     keep(Step::kAddSpace, &Action::step);
@@ -334,7 +345,9 @@ Advice advise(const Situation& situation) { return Advisor(situation).advise(); 
 Action action_for(const Situation& situation, const results::Group& group) {
   const auto backlog = backlog_of(situation.evaluation, group);
   if (backlog.cause == BacklogCause::kLeak) return single_removal_step(situation, backlog);
-  return cursor_step(situation, std::array{&backlog}, is_consumerless(group.worst.state));
+  auto action = cursor_step(situation, std::array{&backlog}, backlog.cause == BacklogCause::kIdle);
+  if (action.step == Step::kAskAboutConsumer) action.command = {};  // It would only repeat this explanation.
+  return action;
 }
 
 }  // namespace tidemark::advice

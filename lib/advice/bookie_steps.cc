@@ -136,11 +136,12 @@ std::vector<Action> unreferenced_data_steps(const Situation& situation, const Ho
   }
   const auto unlisted = bytes_of(findings_of(situation, "orphan_ledgers", {"uncollected", "unlisted"}));
   if (situation.snapshot.ledgers || (unlisted == 0 && !is_needed)) return {};
-  return {{.step = Step::kListLedgers,
-           .object = "the bookies",
-           .summary = "List the ledgers on the bookies to find those that are in no topic.",
-           .command = situation.invocation.scan_with_ledger_list(),
-           .held_bytes = unlisted > 0 ? unlisted : holding.bytes}};
+  return {
+      {.step = Step::kListLedgers,
+       .object = "the bookies",
+       .summary = "List the ledgers on the bookies, to tell orphans from newly deleted data, which a compaction frees.",
+       .command = situation.invocation.scan_with_ledger_list(),
+       .held_bytes = unlisted > 0 ? unlisted : holding.bytes}};
 }
 
 }  // namespace tidemark::advice

@@ -160,10 +160,12 @@ class CursorSteps {
   }
 
   Action reach_brokers() const {
+    const auto* known = is_consumerless(cursor_.state)
+                            ? "has no consumer on the partitions that were read, but a plan needs all of them"
+                            : "may have a backlog, but its broker could not be read";
     return {Step::kReachBrokers, object_,
-            fmt::format("Scan again through the Pulsar proxy, or from a host that reaches all brokers. Until every "
-                        "partition is read, it is unknown whether {} has a consumer.",
-                        backlogs_.front()->object()),
+            fmt::format("Scan again through the Pulsar proxy, or from a host that reaches all brokers. {} {}.",
+                        backlogs_.front()->object(), known),
             situation_.invocation.check()};
   }
 
@@ -172,9 +174,9 @@ class CursorSteps {
     const auto stuck_since_ms = cursor_.age.since_ms.get();
     if (cursor_.state == model::State::kAckHole && stuck_since_ms && dispatch.connected_since_ms > stuck_since_ms) {
       const auto summary = fmt::format(
-          "Find out why {} does not acknowledge the oldest message of {}, and fix that. A restart has not helped: the "
-          "cursor has been stuck for {}, and every consumer connected within the last {}. It has {}. The command shows "
-          "the message.",
+          "Use the command to see why {} does not acknowledge the oldest message of {}. A restart has not helped: the "
+          "cursor has been stuck for {}, and every consumer connected within the last {}. It has {}. Fix the consumer "
+          "so that it handles such messages.",
           cursor_.holder ? holder_text(*cursor_.holder) : "the consumer", object_, time_since(*stuck_since_ms),
           time_since(*dispatch.connected_since_ms), counted(cursor_.hole ? cursor_.hole->holes : 1, "ack hole"));
       return {
@@ -219,8 +221,8 @@ class CursorSteps {
               fmt::format("Raise the dispatch rate limit that throttles {}. More consumers would not help.{}", object_,
                           dispatch.text()),
               Command(fmt::format("pulsar-admin topicPolicies get-dispatch-rate --applied\n{0}\n&& pulsar-admin "
-                                  "topicPolicies get-subscription-dispatch-rate --applied\n{0}",
-                                  shell_word(topic_)))};
+                                  "topicPolicies get-subscription-dispatch-rate --applied\n--subscription {1}\n{0}",
+                                  shell_word(topic_), shell_word(cursor_.cursor)))};
     }
     const bool falls_behind = cursor_.state == model::State::kLagging || cursor_.growth_bytes_per_day > 0;
     if (!falls_behind && dispatch.rate_out >= dispatch.rate_in)

@@ -4,6 +4,8 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
+#include <set>
 
 #include "advice/disk_space.h"
 #include "advice/risk.h"
@@ -40,8 +42,6 @@ std::string disk_line(const model::Snapshot& snapshot, const results::Evaluation
   return fmt::to_string(fmt::join(sentences, " "));
 }
 
-std::string_view host_in(std::string_view name) { return name.substr(0, name.rfind(':')); }
-
 // Says why no bookie has reported its usage, and what can help.
 std::string missing_disks_line(const model::Snapshot& snapshot) {
   constexpr std::string_view kStandaloneFiles =
@@ -49,29 +49,24 @@ std::string missing_disks_line(const model::Snapshot& snapshot) {
   const auto& bookies = snapshot.bookies;
   if (bookies.empty()) {
     if (snapshot.filtered || !snapshot.scope.reports_cluster()) return "Disk usage is unknown: no bookie was checked.";
-    return "Disk usage is unknown: no bookie was found. To name them, set clusters[].bookies.urls.";
+    return "Disk usage is unknown: no bookie was found. Add --set clusters.0.bookies.urls.0=http://HOST:PORT.";
   }
   const auto& first = bookies.front();
   if (first.reachable) return fmt::format("Disk usage is unknown: bookie {} does not report it yet.", first.name);
-  if (bookies.size() == 1 && snapshot.has_all_bookies && snapshot.brokers.size() == 1 && !first.down) {
+  if (may_be_standalone(snapshot)) {
     if (snapshot.defaults.cluster == "standalone")
       return fmt::format("Pulsar standalone reports no disk usage. {}", kStandaloneFiles);
-    if (first.name.starts_with("127.0.0.1:") || host_in(first.name) == host_in(snapshot.brokers.front().name)) {
-      return fmt::format(
-          "Disk usage is unknown. Either bookie {} is down, or this is Pulsar standalone, which reports none. {}",
-          first.name, kStandaloneFiles);
-    }
-  }
-  if (std::ranges::all_of(bookies, &model::BookieView::refuses_connection)) {
     return fmt::format(
-        "Disk usage is unknown: every bookie refused the connection, such as {}. They may be down. If they use another "
-        "HTTP port, add --set clusters.0.bookies.metrics_port=PORT.",
-        first.name);
+        "Disk usage is unknown. Either bookie {} is down, or this is Pulsar standalone, which reports none. {}",
+        first.name, kStandaloneFiles);
   }
+  if (bookies_may_be_down(snapshot))
+    return "Disk usage is unknown: every bookie refused the connection. They may be down.";
   return fmt::format(
-      "Disk usage is unknown: no bookie could be read ({}: {}). They may be down or out of reach. Run Tidemark in the "
-      "cluster's network, or forward their HTTP ports and set clusters[].bookies.urls.",
-      first.name, first.problem);
+      "Disk usage is unknown: the bookies may be down or out of reach. Run Tidemark in the cluster's network, or "
+      "forward their HTTP ports and add --set clusters.0.bookies.urls.0=URL, with urls.1 and so on. The first error: "
+      "{}.",
+      first.problem);
 }
 
 // The subscriptions that a plan can select, by default or by name.
@@ -88,7 +83,7 @@ Consumerless consumerless_of(const Situation& situation, const Backlogs& backlog
   for (const auto& backlog : backlogs.list) {
     if (!results::could_be_removed(backlog.largest) || backlog.cause == BacklogCause::kScheduledJob) continue;
     cursors.insert(backlog.members.begin(), backlog.members.end());
-    sum.held_bytes += backlog.own_bytes + backlog.retained_bytes;
+    if (backlog.cause != BacklogCause::kUnread) sum.held_bytes += backlog.own_bytes + backlog.retained_bytes;
     sum.bytes_per_day += backlog.bytes_per_day;
   }
   sum.freed_bytes = freed_without(situation.evaluation, cursors).value_or(0);
@@ -146,15 +141,20 @@ std::vector<std::string> headline_of(const Situation& situation, const Backlogs&
   const auto& evaluation = situation.evaluation;
   std::vector<std::string> lines;
   if (evaluation.outage) lines.push_back(evaluation.outage->cause);
-  if (const auto blocked = std::ranges::count_if(evaluation.findings, blocks_producers))
-    lines.push_back(
-        fmt::format("A backlog quota blocks the producers of {}.", counted(blocked, "topic", "topics or partitions")));
+  std::set<std::string_view> blocked;
+  for (const auto& finding : evaluation.findings | std::views::filter(blocks_producers))
+    blocked.insert(model::without_partition(finding.topic.value()));
+  if (!blocked.empty())
+    lines.push_back(fmt::format("A backlog quota blocks the producers of {}.", counted(blocked.size(), "topic")));
   if (!evaluation.disks.empty()) lines.push_back(disk_line(situation.snapshot, evaluation));
   add_cause_lines(situation, backlogs, is_healthy, lines);
   if (evaluation.is_mostly_unknown()) {
     if (!evaluation.outage) lines.emplace_back("The reclaimable space is unknown for most topics.");
-  } else if (is_healthy && !situation.requests_failed) {
-    lines.emplace_back(is_complete(situation) ? "Nothing is urgent." : "Nothing is urgent in the data that was read.");
+  } else if (is_healthy && !situation.requests_failed && !bookies_may_be_down(situation.snapshot)) {
+    const auto* first = detect::most_urgent_disk(evaluation);
+    const auto* calm = first != nullptr && detect::has_near_date(*first, evaluation.at_ms) ? "Nothing is urgent yet."
+                                                                                           : "Nothing is urgent.";
+    lines.emplace_back(is_complete(situation) ? calm : "Nothing is urgent in the data that was read.");
   }
   if (evaluation.disks.empty()) lines.push_back(missing_disks_line(situation.snapshot));
   return lines;

@@ -62,11 +62,12 @@ Action raise_quota(std::string_view scope, const BlockingQuota& quota) {
   if (quota.retention > quota.used + quota.used / 10) {
     raised = std::min(raised, quota.retention - 1);
   } else if (quota.retention > 0) {
-    summary += fmt::format(" First raise the retention {} above that limit, or the broker rejects it.",
-                           quota.is_age ? "time" : "size");
+    summary += fmt::format(" First raise the retention {}, or the broker rejects the command.",
+                           quota.is_age ? fmt::format("time to at least {} minutes", raised / 60 + 1)
+                                        : fmt::format("size to at least {} MiB", (raised >> 20) + 1));
   }
   if (quota.policy.empty())
-    summary += " Replace POLICY with the one that `pulsar-admin topicPolicies get-backlog-quotas` shows.";
+    summary += " Replace POLICY with the one that `pulsar-admin topicPolicies get-backlog-quota TOPIC` shows.";
   const auto subcommand =
       fmt::format("{} set-backlog-quota\n{} {}\n--policy {}", quota.is_on_topic ? "topicPolicies" : "namespaces",
                   quota.is_age ? "--type message_age --limitTime" : "--limit", raised,

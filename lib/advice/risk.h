@@ -32,6 +32,12 @@ bool has_disk_warning(const results::Evaluation& evaluation);
 // True if the date of the most urgent disk assumes that the idle subscriptions are jobs that return.
 bool expects_jobs_to_return(const results::Evaluation& evaluation);
 
+// True if the only bookie, which has never responded, may be the one inside Pulsar standalone. That has no HTTP port.
+bool may_be_standalone(const model::Snapshot& snapshot);
+
+// True if every bookie refuses the connection, and may_be_standalone() does not explain that.
+bool bookies_may_be_down(const model::Snapshot& snapshot);
+
 // The ledger disks after a step and a compaction.
 struct Outcome {
   double usage = 0;                        // of the fullest disk, from 0 to 1

@@ -55,7 +55,7 @@ class Operator:
             return json.loads(self.terminal.paste(f"{command} --format json"))
         if cause == "no_consumer":
             self.terminal.remove(command, "*")
-        else:
+        elif command:
             self.terminal.paste(command)
         if cause == "unacknowledged":
             assert "Restart" in action["summary"] and "worker-1" in action["summary"]

@@ -17,7 +17,6 @@ pytestmark = [pytest.mark.cluster, pytest.mark.single_version]
 
 FOREVER = {"retentionTimeInMinutes": -1, "retentionSizeInMB": -1}
 ORPHAN_MB = 30
-DEAD_LETTERS = "persistent://acme/mail/sent-DLQ"
 
 
 def compact(site, name):
@@ -38,10 +37,8 @@ def aged(version, tmp_path_factory):
         site.publish("keys", 1)
         compact(site, "keys")
         site.publish("keys", 9)
-        site.admin.make_namespace("acme/mail")
-        site.admin.make_topic(DEAD_LETTERS, partitions=2)
-        site.admin.make_subscription(DEAD_LETTERS, "triage")
-        site.clients.publish(DEAD_LETTERS, 200, size=10_000)
+        site.make_topic("idle", "job", partitions=2)
+        site.publish("idle", 9)
         site.clock.set(0)
         yield site
 
@@ -58,7 +55,7 @@ def wait_action(site, cause, *arguments, containing=""):
 
     def find():
         actions[:] = site.terminal.scan(*arguments)["actions"]
-        return next((action for action in actions if action["cause"] == cause and containing in action["command"]), None)
+        return next((action for action in actions if action["cause"] == cause and containing in action["command"] + action["object"]), None)
     return wait_until(find, lambda: f"an action for {cause}; got {actions}", 40, every=2)
 
 
@@ -74,10 +71,10 @@ def test_ledger_list_finds_orphans(site):
 
 
 def test_topic_compaction_advances_its_cursor(site):
-    assert "compaction" in json.loads(site.terminal.paste(wait_action(site, "topic_compaction", "--namespace", "acme/keys")["command"]))
+    assert "Compaction" in site.terminal.paste(wait_action(site, "topic_compaction", "--namespace", "acme/keys")["command"])
     compact(site, "keys")
     site.wait_size("keys", 3 * MB)
-    assert "compaction" in json.loads(site.terminal.paste(wait_action(site, "compacted", "--namespace", "acme/keys")["command"]))
+    wait_action(site, "compacted", "--namespace", "acme/keys")
 
 
 def test_snapshots_advance_the_deduplication_cursor(site):
@@ -101,16 +98,23 @@ def test_expiration_after_a_cleanup(site):
 
 
 def test_plan_for_an_idle_subscription(site):
-    site.make_topic("idle", "job", partitions=2)
-    site.publish("idle", 9)
     assert site.terminal.paste(f"pulsar-admin topics subscriptions {topic_of('idle')}").split() == ["job"]  # named in an error message
-    site.terminal.remove(wait_action(site, "idle", containing="acme/idle")["command"], "job")
+    explanation = site.terminal.paste(wait_action(site, "idle", "--namespace", "acme/idle", "--abandoned-after", "90d")["command"])
+    site.terminal.remove(re.search("tidemark plan .*", explanation)[0], "job")
     assert site.admin.subscriptions(topic_of("idle")) == []
 
 
-def test_statistics_of_a_protected_subscription(site):
-    statistics = json.loads(site.terminal.paste(wait_action(site, "protected", containing=DEAD_LETTERS)["command"]))
-    assert statistics["subscriptions"]["triage"]["msgBacklog"] == 200
+@pytest.mark.parametrize("level", ["namespace", "topic"])
+def test_raising_a_quota_lets_the_producers_in_and_keeps_its_policy(site, level):
+    name = f"{level}-quota"
+    site.make_topic(name, "app")
+    site.publish(name, 3)
+    scope = f"namespaces/acme/{name}" if level == "namespace" else path_of(topic_of(name))
+    site.admin.call("POST", f"{scope}/backlogQuota", {"limitSize": MB, "limitTime": -1, "policy": "producer_exception"})
+    site.terminal.paste(wait_action(site, "quota", "--namespace", f"acme/{name}")["command"])
+    site.publish(name, 1)
+    assert site.admin.call("GET", f"{scope}/backlogQuotaMap")["destination_storage"]["policy"] == "producer_exception"
+    assert site.size(name) >= 4 * MB
 
 
 def test_retention_is_only_read_on_a_disk_at_risk(site):

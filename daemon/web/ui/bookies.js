@@ -1,5 +1,4 @@
 // The bookies with their disks, and the usage and forecast of the selected bookie.
-import { answerCard } from "./answer.js";
 import { forecastSeries, limitSeries, timeChart, USAGE_AXIS } from "./charts.js";
 import { badge, card, empty, heading, meter, muted, name, notice, table } from "./components.js";
 import { el } from "./dom.js";
@@ -145,7 +144,6 @@ export async function bookiesPage({ api, params }) {
     params.bookie &&
       params.bookie !== shown.name &&
       notice("warning", el("span", "Bookie ", name(params.bookie), " is not monitored by this instance.")),
-    urgencyTone(shown) && answerCard(overview),
     card(
       ["Disk usage of ", name(shown.name)],
       statusBadges(shown),

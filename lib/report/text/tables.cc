@@ -153,11 +153,13 @@ Section findings_section(const results::Evaluation& evaluation, const TableOptio
   section.text = [&options, findings = std::move(findings)](const auto& shown) {
     std::vector<TableRow> rows;
     std::set<std::string> hidden_warnings;
+    bool has_topic_sizes = false;
     for (std::size_t i = 0; i < findings.size(); ++i) {
       const auto& finding = *findings[i].largest;
       auto subject = finding.subject;
       if (findings[i].others > 0) subject += fmt::format(" (and {} more)", findings[i].others);
       if (std::ranges::binary_search(shown, i)) {
+        if (finding.ns && finding.bytes) has_topic_sizes = true;
         rows.push_back(
             {finding.rule, finding.severity, {subject}, {model::name_of(finding.severity)}, {finding.summary}});
       } else if (finding.severity > model::Severity::kInfo) {
@@ -166,7 +168,7 @@ Section findings_section(const results::Evaluation& evaluation, const TableOptio
     }
     std::string text = "\n";
     if (!rows.empty())
-      text = title("Other findings", options) +
+      text = title(has_topic_sizes ? "Other findings. Their topic sizes count one copy." : "Other findings", options) +
              lay_out({"RULE", {"SUBJECT"}, {"SEVERITY"}}, rows, options.width, options.color);
     if (!hidden_warnings.empty())
       return text + paragraph(fmt::format("More warnings (see --all): {}.", fmt::join(hidden_warnings, ", ")), options);
@@ -206,7 +208,9 @@ Section actions_section(std::vector<advice::Action> actions, const TableOptions&
     std::vector<advice::Action> shown;
     shown.reserve(indices.size());
     for (const auto index : indices) shown.push_back(actions[index]);
-    return title("Next steps", options) + actions_text(shown, options.width);
+    const auto text = title("Next steps", options) + actions_text(shown, options.width);
+    const auto hidden = actions.size() - shown.size();
+    return hidden == 0 ? text : text + fmt::format("Use --all for {}.\n", counted(hidden, "more step"));
   };
   return section;
 }

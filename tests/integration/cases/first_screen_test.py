@@ -42,7 +42,7 @@ FIRST_ACTIONS = {
 def replay(name, *arguments):
     [recording] = FIELD.glob(f"{name}*.ndjson")
     expectation = recording.with_suffix(".expect.json")
-    return run("replay", recording, *(json.loads(expectation.read_text())["args"] if expectation.exists() else []), *arguments)
+    return run("replay", recording, *(json.loads(expectation.read_text()).get("args", []) if expectation.exists() else []), *arguments)
 
 
 @pytest.mark.parametrize("name", FIRST_ACTIONS)
@@ -76,7 +76,7 @@ def test_the_backlog_that_holds_a_quota_has_the_second_step(name, cause, words):
 
 def test_idle_groups_on_the_same_ledgers_free_what_their_real_removal_did():
     first = replay("30a", "--format", "json").json()["actions"][0]
-    assert first["frees_bytes"] == 704811760 and "That is enough: the disk would be 8% full" in first["summary"]
+    assert first["frees_bytes"] == 704811760 and "That is enough: once compacted, the disk would be 8% full" in first["summary"]
 
 
 def test_a_standalone_is_told_which_files_keep_the_space():

@@ -78,7 +78,7 @@ def test_the_first_step_names_the_culprit(name, recording):
 @shapes(lambda truth: truth.get("healthy"))
 def test_a_healthy_cluster_is_told_so_and_is_offered_no_removal(recording):
     screen = run("replay", recording, "--all").out
-    assert "Nothing is urgent." in headline_of(screen) and "Removing" not in headline_of(screen) and "tidemark plan" not in screen
+    assert re.search(r"Nothing is urgent( yet)?\.", headline_of(screen)) and "Removing" not in headline_of(screen) and "tidemark plan" not in screen
 
 
 @pytest.mark.parametrize("name", ["standalone-1-day+0"])

@@ -7,9 +7,8 @@ import time
 import pytest
 
 from support.aged_topic import BYTES_PER_DAY, DAYS, AgedTopic
-from support.fake_broker import DAY, INHERITED, STARTED, TOPOLOGY, Broker, Subscription, Topic, iso, topic_path
+from support.fake_broker import DAY, INHERITED, STARTED, TOPOLOGY, Broker, Subscription, Topic, iso, refusing_url, topic_path
 from support.headline import headline_of
-from support.processes import refusing_url
 from support.program import FAST, Daemon, options, run
 
 FOREVER = {"retentionTimeInMinutes": -1, "retentionSizeInMB": -1}
@@ -303,3 +302,19 @@ def test_each_screen_gives_the_reclaimable_total_in_its_own_unit():
     size = overview["reclaimable_bytes"] / 1000
     assert re.search(rf"Frees about {size} kB [^;]*?\(one copy", overview["actions"][0]["summary"])
     assert f"Frees about {2 * size} kB" in screen and f"{2 * size} kB" in screen.partition("RECLAIMABLE")[2].partition("Next steps")[0]
+
+
+def test_a_topic_quota_is_raised_with_its_own_policy():
+    topic = Daily("orders", stopped("export", days=20))
+    topic.sizes["backlogQuotaLimitSize"] = 10**9
+    topic.policies["messageTTL"] = 0  # Any policy makes the namespace's __change_events non-empty.
+    with Broker([topic]) as broker:
+        broker.configuration = {"backlogQuotaDefaultLimitBytes": "-1"}
+        broker.override(topic_path("orders", "backlogQuotaMap"), body=json.dumps({"destination_storage": {"limitSize": 10**9, "policy": "producer_exception"}}))
+        assert actions_of(broker.url)[0]["command"] == f"pulsar-admin topicPolicies set-backlog-quota --limit {80 * 10**9} --policy producer_exception {topic.name}"
+
+
+def test_bookies_that_refuse_the_connection_come_first_and_nothing_is_called_fine():
+    with Broker([Topic("orders", Subscription("live", consumers=1))]) as broker:
+        screen = run("scan", broker.url, *options({"clusters.0.bookies.urls.0": refusing_url()})).out
+    assert "1. Check that the bookies are running" in screen and "Nothing is urgent" not in screen
