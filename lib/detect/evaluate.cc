@@ -6,8 +6,10 @@
 #include <vector>
 
 #include "detect/forecast/disk_history.h"
+#include "detect/forecast/disks.h"
 #include "detect/forecast/forecast.h"
 #include "detect/forecast/growth.h"
+#include "detect/forecast/publish_history.h"
 #include "detect/removed.h"
 #include "detect/row_reuse.h"
 #include "detect/rules/bookie/bookie_status.h"
@@ -88,6 +90,7 @@ class TopicPass {
     for (const auto* rule : all_rules()) {
       if (rule->update_topic != nullptr && !view->scalable) rule->update_topic(context_, *view);
     }
+    observe_published(context_.snapshot, *view, capacity_bytes_, context_.thresholds.disk_window, context_.store);
     evaluator_.update_history(std::move(view), unpacked);
     const bool has_finding = evaluator_.run_rules(unpacked.topic);
     auto findings = evaluator_.commit(unpacked);
@@ -111,6 +114,7 @@ class TopicPass {
   model::TopicSource& topics_;
   const EvaluateOptions& options_;
   UpdateContext context_;
+  const std::int64_t capacity_bytes_ = capacity_of(context_.snapshot);
   history::History::Walk walk_;
   GrowthSum growth_;
   TopicEvaluator evaluator_;

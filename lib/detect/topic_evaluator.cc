@@ -380,15 +380,17 @@ void TopicEvaluator::fill_trim_order() {
 void TopicEvaluator::fill_growth(const EvaluatedTopic& evaluated) {
   result_.projection.reset();
   if (!needs_own_projection(evaluated, result_.totals.topics)) return;
-  result_.projection = project_topic(evaluated, result_.totals.topics, thresholds_);
+  result_.projection = project_topic(evaluated, cursors_, store_, result_.totals.topics, thresholds_);
   growth_.add(result_);
   if (!result_.projection) return;
+  const results::Traffic mean{.bytes_per_day = result_.projection->traffic.bytes_per_day};
   for (const auto& backlog : result_.projection->backlogs) {
     auto& verdict = result_.cursors[backlog.cursor];
     if (!is_notable(verdict) || backlog.permanence == results::Permanence::kSameDay ||
         (backlog.permanence == results::Permanence::kLasting && backlog.period_days > 0))
       continue;
-    const auto bytes = backlog_bytes(backlog, results::Scenario::kYoungContinue, {0, kOutlookDays}) - backlog.bytes;
+    const auto bytes =
+        backlog_bytes(backlog, mean, results::Scenario::kYoungContinue, {0, kOutlookDays}) - backlog.bytes;
     verdict.growth_bytes_per_day = std::min(rounded(bytes / kOutlookDays), kMaxTopicBytes);
   }
 }

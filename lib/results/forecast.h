@@ -58,7 +58,8 @@ struct BacklogProjection {
   Permanence permanence = Permanence::kLasting;
   double bytes = 0;
   double bytes_per_day = 0;
-  double max_bytes = kUnlimited;  // where a TTL or backlog quota stops it
+  double max_bytes = kUnlimited;  // where a backlog quota stops it
+  double max_days = kUnlimited;   // the age at which a TTL or backlog quota drops its messages
   double days_until_old = 0;      // until it is as old as detect.abandoned_after
   // The time between two runs of a job, and until the next one. For Permanence::kLasting, this is the learned schedule.
   // Otherwise it is the nightly or weekly one that fits the age. It is 0 if the backlog cannot be that of a job.
@@ -66,15 +67,32 @@ struct BacklogProjection {
   double days_until_run = 0;
 };
 
+// What a topic has published and is expected to publish; see detect::published_by(). Sizes are logical.
+struct Traffic {
+  // Both values count from the time when the ledgers were read, so neither is positive.
+  struct Point {
+    double day = 0;
+    double bytes = 0;
+  };
+
+  double bytes_per_day = 0;  // the mean of the future
+  double age_days = 0;       // since the ledgers were read, which is also when the first cycle starts
+  double cycle_days = 0;
+  // The bytes by which the traffic is ahead of its mean, in equal steps from the start of a cycle to its end. Empty if
+  // the rate is constant.
+  std::vector<float> cycle = {};
+  std::vector<Point> past = {};  // oldest first; empty unless data expires by age
+};
+
 // What determines the future size of one topic or partition. Sizes are logical and include tiered storage.
 struct TopicProjection {
   double copies = 1;
-  double published_bytes_per_day = 0;
+  Traffic traffic;
   double offloaded_bytes = 0;
-  // The data that retention alone would keep: now, and once it has settled at the publish rate.
+  // The data that retention alone would keep now, and the limits that the broker enforces on it.
   double retained_bytes = 0;
-  double settled_retained_bytes = 0;
-  double retention_days = 0;  // the time in which any excess over `settled_retained_bytes` expires
+  double max_retained_bytes = 0;
+  double retention_days = kUnlimited;
   std::vector<BacklogProjection> backlogs;
   bool has_own_retention = false;  // the policy is set on the topic
 };
@@ -97,6 +115,7 @@ struct Growth {
   std::vector<GrowthSource> sources;  // fastest first
   double projected_bytes = 0;         // the present size of the data whose growth is projected above
   double unknown_bytes = 0;           // topic data whose growth is unknown, and therefore missing above
+  double fluctuation_bytes = 0;       // about how far the topics that do not grow can rise for a moment
   // Sentences on growth that the dates omit. Empty if little is missing.
   std::string caveat;
 };
@@ -118,7 +137,7 @@ struct Disk {
 struct DiskForecast : Disk {
   // The measured growth per day that no topic explains. Empty while the history is too short.
   std::optional<double> unexplained_per_day;
-  // For each of detect::forecast_days(), how far a daily or weekly peak rises above the projection. May be empty.
+  // For each of detect::forecast_days(), how far the measured daily cycle is above the projection. May be empty.
   std::vector<double> peaks = {};
   // When the disk reaches its limit. Empty if it does not, or if that is far off and much of the growth is unknown.
   std::optional<TimeMs> full_ms = {};

@@ -6,7 +6,6 @@
 
 #include "base/rounded.h"
 #include "detect/forecast/disks.h"
-#include "detect/forecast/growth.h"
 #include "detect/forecast/rates.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/rule_state.h"
@@ -152,36 +151,6 @@ std::vector<history::Point> usage_history(const results::Disk& disk, const histo
 
 std::vector<history::Point> topic_history(const history::TimeSeriesStore& store) {
   return with_latest(store, kProjectedBytes);
-}
-
-std::vector<double> recurring_peaks(const results::Disk& disk, const history::TimeSeriesStore& store, Duration day) {
-  constexpr int kSamplesPerDay = 12;
-  const auto usage = usage_history(disk, store);
-  const Duration covered{usage.empty() ? 0 : usage.back().at - usage.front().at};
-  if (covered < 2 * day) return {};
-  const auto period = covered > 13 * day ? 7 * day : day;
-  const auto count = static_cast<std::size_t>(period / day * kSamplesPerDay);
-  // The usage in the period that began `periods_ago`, above a straight line between its ends.
-  const auto above_trend = [&](int periods_ago, std::size_t sample) {
-    const auto start = usage.back().at - periods_ago * period.count();
-    const auto share = static_cast<double>(sample) / static_cast<double>(count);
-    const auto trend = std::lerp(value_at(usage, start), value_at(usage, start + period.count()), share);
-    return (value_at(usage, start + rounded(share * static_cast<double>(period.count()))) - trend) / kMillion;
-  };
-  std::vector<double> cycle(count);
-  for (std::size_t i = 0; i < count; ++i) cycle[i] = std::max(0.0, std::min(above_trend(1, i), above_trend(2, i)));
-
-  const auto days = forecast_days();
-  const auto sample_at = [&](double in) {
-    return static_cast<std::size_t>(rounded(in / in_days(day) * kSamplesPerDay));
-  };
-  std::vector<double> peaks(days.size());
-  for (std::size_t step = 1; step < days.size(); ++step) {
-    const auto first = sample_at(days[step - 1]);
-    for (auto i = first + 1; i <= std::min(sample_at(days[step]), first + count); ++i)
-      peaks[step] = std::max(peaks[step], cycle[i % count]);
-  }
-  return peaks;
 }
 
 std::optional<double> fast_rise(const results::Disk& disk, const history::TimeSeriesStore& store) {

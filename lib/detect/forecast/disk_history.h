@@ -1,5 +1,5 @@
 #pragma once
-// Records the usage of the disks, and finds its cycles and fast rises. Functions that take a mutable store need
+// Records the usage of the disks, and finds its fast rises. Functions that take a mutable store need
 // exclusive access to it; the others are thread-safe.
 
 #include <optional>
@@ -35,11 +35,6 @@ std::vector<history::Point> usage_history(const results::Disk& disk, const histo
 
 // Returns Growth::projected_bytes over time.
 std::vector<history::Point> topic_history(const history::TimeSeriesStore& store);
-
-// Returns how far usage will be above its trend in each step of forecast_days(), if it repeats what the last two
-// weeks have in common, or else the last two days. Such peaks come from weekdays, jobs and compactions, and are when
-// a slowly growing disk reaches its limit. The result is empty with less than two days of history.
-std::vector<double> recurring_peaks(const results::Disk& disk, const history::TimeSeriesStore& store, Duration day);
 
 // Returns the growth per day of a disk that is within ten percentage points of its limit, has lost more space in the
 // last hours than it has left, and is still rising above its usual daily peak. Otherwise returns nullopt. As in

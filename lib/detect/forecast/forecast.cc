@@ -35,8 +35,8 @@ struct Notice {
 // The less likely a scenario is, the nearer its date must be.
 constexpr auto kNotices = std::to_array<Notice>({{Scenario::kJobsReturn, kOutlookDays, 3},
                                                  {Scenario::kYoungLevelOff, kOutlookDays, 0},
-                                                 {Scenario::kYoungContinue, 5, 1.5},
-                                                 {Scenario::kAllContinue, 2, 1}});
+                                                 {Scenario::kYoungContinue, 5, 1.25},
+                                                 {Scenario::kAllContinue, 2, 0.5}});
 // A severity ends only when the date is this many times as far off as its notice.
 constexpr double kHysteresis = 1.5;
 
@@ -61,29 +61,26 @@ double usage_after(const DiskForecast& disk, const std::vector<double>& gained_b
          disk.unexplained_per_day.value_or(0) * forecast_days()[step];
 }
 
-// Returns recurring_peaks() without those of the jobs that the projections already cover.
-std::vector<double> further_peaks(const results::Disk& disk, const results::Growth& growth,
-                                  const history::TimeSeriesStore& store, const Thresholds& thresholds) {
-  auto peaks = recurring_peaks(disk, store, traffic_day(thresholds));
-  for (std::size_t step = 0; step < peaks.size(); ++step) {
-    const auto by_jobs = gained_in(Scenario::kJobsReturn, growth)[step] - gained_in(Scenario::kNone, growth)[step];
-    peaks[step] -= std::clamp(by_jobs * disk.usage_per_new_byte, 0.0, peaks[step]);
-  }
-  return peaks;
+// Returns how far the usage peaks above the projection. Until that is measured, an estimate brings a date forward by
+// up to a tenth. It never gives a date to a disk that does not grow.
+double peak_of(const DiskForecast& disk, const results::Growth& growth, Scenario scenario, std::size_t step) {
+  if (!disk.peaks.empty()) return disk.peaks[step];
+  return std::clamp(gained_in(scenario, growth)[step] / 10, 0.0, growth.fluctuation_bytes) * disk.usage_per_new_byte;
 }
 
 // Returns the days until the disk reaches its limit, or kUnlimited if that takes more than ten years.
-double days_left(const DiskForecast& disk, const std::vector<double>& gained_bytes) {
+double days_left(const DiskForecast& disk, const results::Growth& growth, Scenario scenario) {
   constexpr double kMaxDays = 3650;
   const auto days = forecast_days();
-  const auto trend = [&](std::size_t step) { return usage_after(disk, gained_bytes, step); };
-  const auto usage = [&](std::size_t step) { return trend(step) + (disk.peaks.empty() ? 0 : disk.peaks[step]); };
+  const auto trend = [&](std::size_t step) { return usage_after(disk, gained_in(scenario, growth), step); };
+  const auto usage = [&](std::size_t step) { return trend(step) + peak_of(disk, growth, scenario, step); };
   std::size_t step = 1;
   while (step + 1 < days.size() && usage(step) < disk.limit) ++step;
   // Beyond the last step, its trend continues.
   const auto rise = usage(step) >= disk.limit ? usage(step) - usage(step - 1) : trend(step) - trend(step - 1);
   if (rise <= 0) return results::kUnlimited;
-  const auto left = std::lerp(days[step - 1], days[step], std::max(0.0, disk.limit - usage(step - 1)) / rise);
+  if (disk.usage >= disk.limit) return 0;
+  const auto left = std::lerp(days[step - 1], days[step], (disk.limit - usage(step - 1)) / rise);
   return left <= kMaxDays ? left : results::kUnlimited;
 }
 
@@ -116,10 +113,10 @@ struct Outcome {
   Severity severity;
 };
 
-// Most young backlogs belong to jobs. If a disk fills soon even though they return, that is the likely date. But a date
-// must never be far too late, so it gives way to one that is three times as near, or that pages.
+// Most young backlogs belong to jobs. If a disk fills soon even though they return, that is the likely date. It gives
+// way only to a date that pages.
 bool is_likely(const Outcome& jobs, const Outcome& young) {
-  const bool fills_anyway = jobs.days <= kHysteresis * kOutlookDays && jobs.days < 3 * young.days;
+  const bool fills_anyway = jobs.days <= kHysteresis * kOutlookDays;
   return fills_anyway && young.days < kNoticeablyEarlier * jobs.days && young.severity != Severity::kCritical;
 }
 
@@ -127,7 +124,7 @@ bool is_likely(const Outcome& jobs, const Outcome& young) {
 void date_disk(DiskForecast& disk, const results::Growth& growth, TimeMs now, Severity before) {
   std::array<Outcome, kNotices.size()> outcomes{};
   std::ranges::transform(kNotices, outcomes.begin(), [&](const Notice& notice) {
-    const auto days = days_left(disk, gained_in(notice.scenario, growth));
+    const auto days = days_left(disk, growth, notice.scenario);
     return Outcome{notice.scenario, days, severity_of(days, notice, before)};
   });
   const auto [jobs, level_off, young, all] = outcomes;
@@ -197,7 +194,7 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
     // An unregistered bookie receives no writes, and may have been decommissioned.
     if (std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name)->status == kUnregistered) continue;
     auto& forecast = evaluation.disks.emplace_back();
-    forecast.peaks = further_peaks(disk, evaluation.growth, store, thresholds);
+    forecast.peaks = daily_peaks(disk, store, traffic_day(thresholds));
     static_cast<results::Disk&>(forecast) = std::move(disk);
   }
   measure_unexplained(evaluation.disks, store, thresholds);

@@ -8,6 +8,7 @@
 #include "base/rounded.h"
 #include "detect/forecast/rates.h"
 #include "detect/forecast/topic_projection.h"
+#include "detect/forecast/traffic.h"
 #include "detect/rules/constants.h"
 #include "detect/rules/rule_state.h"
 #include "model/policies.h"
@@ -45,7 +46,10 @@ std::optional<double> observe_rate(const std::string& ns, const results::TopicTo
   const auto sizes = record(kNamespaceSize, static_cast<double>(totals.stored.total()));
   const auto day = traffic_day(thresholds);
   if (rates.empty() || Duration{rates.back().at - rates.front().at} < day) return std::nullopt;
-  return std::max(publish_rate(integrate(rates), day).value_or(0), publish_rate(sizes, day).value_or(0));
+  const auto rate_of = [&](const auto& bytes) {
+    return predict_traffic(bytes, day).value_or(results::Traffic{}).bytes_per_day;
+  };
+  return std::max(rate_of(integrate(rates)), rate_of(sizes));
 }
 
 // Returns the backlog that will determine the topic's size, or nullptr if retention will.
@@ -53,7 +57,7 @@ const results::BacklogProjection* largest_backlog(const results::TopicProjection
   const results::BacklogProjection* largest = nullptr;
   auto most = retained_bytes(topic, kOutlookDays);
   for (const auto& backlog : topic.backlogs) {
-    const auto bytes = backlog_bytes(backlog, scenario, {0, kOutlookDays});
+    const auto bytes = backlog_bytes(backlog, topic.traffic, scenario, {0, kOutlookDays});
     if (bytes <= most) continue;
     most = bytes;
     largest = &backlog;
@@ -95,7 +99,7 @@ void GrowthSum::add(const results::Topic& topic) {
   ++added.count;
   added.bytes += static_cast<double>(totals.stored.total());
   if (topic.projection) {
-    added.bytes_per_day += topic.projection->published_bytes_per_day;
+    added.bytes_per_day += topic.projection->traffic.bytes_per_day;
     add_projection(*topic.projection, topic.view->ns, topic.view->name, topic.cursors);
   } else {
     added.bytes_per_day += totals.published_bytes_per_second * kSecondsPerDay;
@@ -104,11 +108,12 @@ void GrowthSum::add(const results::Topic& topic) {
 }
 
 // Each scenario's growth beyond that of the one before belongs to the backlog that is then the largest.
-void GrowthSum::add_projection(const results::TopicProjection& topic, const std::string& ns, std::string_view name,
+void GrowthSum::add_projection(results::TopicProjection topic, const std::string& ns, std::string_view name,
                                std::span<const model::CursorVerdict> cursors) {
   add_gains(topic, 1, growth_);
   auto before = disk_bytes(topic, Scenario::kNone, {});
   growth_.projected_bytes += before;
+  topic.traffic.cycle.clear();  // The rate of a source must not depend on the day of the week.
   for (const auto scenario : {Scenario::kNone, Scenario::kYoungContinue, Scenario::kAllContinue}) {
     const auto bytes = disk_bytes(topic, scenario, {0, kOutlookDays});
     const auto per_day = (bytes - std::exchange(before, bytes)) / kOutlookDays;
@@ -150,7 +155,7 @@ void GrowthSum::add_remaining(const std::string& ns, const results::TopicTotals&
   // If it is 0, a producer may still publish now and then.
   if (is_mean || (retention.minutes < 0 && rest.bytes_per_day > 0)) {
     add_projection(projection, ns, {}, {});
-  } else if (projection.settled_retained_bytes > 2 * rest.bytes) {
+  } else if (projection.max_retained_bytes > 2 * rest.bytes) {
     growth_.unknown_bytes += rest.bytes * projection.copies;
   } else {
     growth_.projected_bytes += rest.bytes * projection.copies;
@@ -167,6 +172,10 @@ results::Growth GrowthSum::finish(const model::Snapshot& snapshot, const results
     const auto mean_rate = observe_rate(name, totals->topics, snapshot.at_ms, thresholds, store);
     add_remaining(name, totals->topics, retention, mean_rate, thresholds);
   }
+  // The other topics hold little more than their open ledgers. Those are half full on average, and stay on the disks
+  // for a while after their deletion.
+  const auto all_bytes = static_cast<double>(evaluation.totals().topics.disk_bytes());
+  growth_.fluctuation_bytes = 2 * std::max(0.0, all_bytes - growth_.projected_bytes - growth_.unknown_bytes);
   for (auto& [key, source] : sources_) growth_.sources.push_back(std::move(source));
   std::ranges::stable_sort(growth_.sources, std::greater{}, &results::GrowthSource::bytes_per_day);
   return std::move(growth_);

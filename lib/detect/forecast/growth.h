@@ -46,7 +46,7 @@ class GrowthSum {
   // Adds the namespace's other topics. `mean_rate` is its publish rate in bytes per day, if it was measured.
   void add_remaining(const std::string& ns, const results::TopicTotals& all, const model::Retention& retention,
                      std::optional<double> mean_rate, const Thresholds& thresholds);
-  void add_projection(const results::TopicProjection& topic, const std::string& ns, std::string_view name,
+  void add_projection(results::TopicProjection topic, const std::string& ns, std::string_view name,
                       std::span<const model::CursorVerdict> cursors);
 
   results::Growth growth_;

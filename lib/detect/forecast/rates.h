@@ -29,13 +29,4 @@ double clear_rate(std::span<const history::Point> points, Duration length);
 // Returns the points of the last `length` before the last point, which must exist.
 std::span<const history::Point> last_points(std::span<const history::Point> points, Duration length);
 
-// Returns the bytes per day that a topic will probably publish. That is its mean of the last week without most of a
-// one-time burst, unless the traffic has surged for a day or has stopped for three. `published` holds the bytes
-// published over time, counted from any level.
-// `day` is the length of a day, which only shortened test settings change.
-//
-// A shorter history than a day may be a single batch. The result is then the lowest rate of its thirds, or nullopt if
-// it has less than an hour or three points.
-std::optional<double> publish_rate(std::span<const history::Point> published, Duration day);
-
 }  // namespace tidemark::detect

@@ -5,7 +5,9 @@
 #include <vector>
 
 #include "detect/cursor/cursor_context.h"
+#include "detect/forecast/publish_history.h"
 #include "detect/forecast/rates.h"
+#include "detect/forecast/traffic.h"
 #include "detect/rules/constants.h"
 #include "model/policies.h"
 
@@ -30,8 +32,10 @@ double retention_bytes(const model::Retention& retention) {
   return retention.megabytes < 0 ? kUnlimited : static_cast<double>(retention.megabytes) * (1 << 20);
 }
 
-// Returns the data that is published in `days`, which may be infinite.
-double published_in(double days, double bytes_per_day) { return days == kUnlimited ? days : days * bytes_per_day; }
+// Returns the size of the ledgers that an age limit of `max_days` keeps in `days` from now.
+double unexpired_bytes(const results::Traffic& traffic, double max_days, double days) {
+  return max_days == kUnlimited ? kUnlimited : published_by(traffic, days) - closed_by(traffic, days - max_days);
+}
 
 bool stands_still(const CursorVerdict& cursor) {
   using enum model::State;
@@ -52,27 +56,55 @@ std::optional<TimeMs> backlog_start(const CursorVerdict& cursor, TimeMs now) {
   return used_ms;
 }
 
-// Returns how many days of data a job's backlog gains, or loses if the result is negative.
-double growing_days_of_job(const BacklogProjection& job, DayRange days) {
-  const auto runs_before = [&](double day) {
-    return std::max(0.0, std::ceil((day - job.days_until_run) / job.period_days));
-  };
-  const auto runs = runs_before(days.until);
-  return runs > runs_before(days.after) ? job.days_until_run : days.until - runs * job.period_days;
+// Returns the longest recent inactivity after which a consumer returned, or 0.
+double longest_pause_days(const CursorContext& cursor) {
+  const auto& pauses = cursor.history.pauses.lengths();
+  return pauses.empty() ? 0 : in_days(std::ranges::max(pauses));
 }
 
-double growing_days(const BacklogProjection& backlog, results::Scenario scenario, DayRange days) {
+// Returns the period of a job, or 0 if none is known. That takes two pauses, or one that lasted a week.
+double learned_period_days(const CursorContext& cursor, double week_days) {
+  const auto days = longest_pause_days(cursor);
+  return cursor.history.pauses.longest() || std::abs(days / week_days - 1) < kTolerance - 1 ? days : 0;
+}
+
+// True if the history shows that the cursor does not belong to a job with this period.
+bool was_used_more_often(const CursorContext& cursor, double period_days) {
+  const Duration watched{cursor.inactivity.used_ms.value_or(0) -
+                         cursor.history.coverage.first_check_ms.value_or(cursor.now)};
+  const bool is_known = cursor.history.pauses.longest() || in_days(watched) > kTolerance * period_days;
+  return is_known && 2 * longest_pause_days(cursor) < period_days;
+}
+
+// Returns the size of a backlog after `days` in which its consumer keeps its present speed.
+double grown_bytes(const BacklogProjection& backlog, const results::Traffic& traffic, double days) {
+  const auto consumed = (traffic.bytes_per_day - backlog.bytes_per_day) * days;
+  return std::max(0.0, backlog.bytes + published_by(traffic, days) - published_by(traffic, 0) - consumed);
+}
+
+// Returns the size of a job's backlog before its last run within `days`, or else at their end.
+double job_bytes(const BacklogProjection& job, const results::Traffic& traffic, DayRange days) {
+  const auto run = [&](double index) { return job.days_until_run + index * job.period_days; };
+  auto last = std::ceil((days.until - job.days_until_run) / job.period_days) - 1;
+  const auto end = last >= 0 && run(last) >= days.after ? run(last--) : days.until;
+  return last < 0 ? grown_bytes(job, traffic, end) : published_by(traffic, end) - published_by(traffic, run(last));
+}
+
+// Returns backlog_bytes() without a TTL or quota.
+double unlimited_bytes(const BacklogProjection& backlog, const results::Traffic& traffic, results::Scenario scenario,
+                       DayRange days) {
   using enum results::Scenario;
+  const auto after = [&](double growing_days) { return grown_bytes(backlog, traffic, growing_days); };
   const auto as_job = [&](double otherwise) {
-    return backlog.period_days > 0 ? growing_days_of_job(backlog, days) : otherwise;
+    return backlog.period_days > 0 ? job_bytes(backlog, traffic, days) : after(otherwise);
   };
   const bool is_lasting = backlog.permanence == Permanence::kLasting;
-  if (scenario == kNone) return is_lasting && backlog.period_days == 0 ? days.until : 0;
+  if (scenario == kNone) return is_lasting && backlog.period_days == 0 ? after(days.until) : backlog.bytes;
   if (is_lasting) return as_job(days.until);
-  if (scenario == kAllContinue) return days.until;
+  if (scenario == kAllContinue) return after(days.until);
   if (backlog.permanence == Permanence::kSameDay) return as_job(0);
   if (scenario == kJobsReturn) return as_job(days.until);
-  return scenario == kYoungLevelOff ? std::min(days.until, backlog.days_until_old) : days.until;
+  return after(scenario == kYoungLevelOff ? std::min(days.until, backlog.days_until_old) : days.until);
 }
 
 // The trim view adds the close times that Tidemark has observed.
@@ -82,19 +114,20 @@ const model::Ledgers& ledgers_of(const EvaluatedTopic& c) {
 
 class TopicProjector {
  public:
-  TopicProjector(const EvaluatedTopic& c, const results::TopicTotals& totals, const Thresholds& thresholds)
-      : c_(c), totals_(totals), thresholds_(thresholds) {}
+  TopicProjector(const EvaluatedTopic& c, std::span<const CursorContext> cursors, const history::TimeSeriesStore& store,
+                 const results::TopicTotals& totals, const Thresholds& thresholds)
+      : c_(c), cursors_(cursors), store_(store), totals_(totals), thresholds_(thresholds) {}
 
   std::optional<results::TopicProjection> project() const {
     const auto retention = model::retention_of(c_.snapshot, c_.topic).value;
     const bool has_backlog = std::ranges::any_of(c_.verdicts, may_grow);
     const bool needs_rate = has_backlog || (retention && keeps_data(*retention));
-    if ((needs_rate && !known_rate_) || is_offloading()) return std::nullopt;
+    if ((needs_rate && !traffic_) || is_offloading()) return std::nullopt;
     if (!has_backlog && (!retention || has_unknown_cursor())) return std::nullopt;
     results::TopicProjection topic;
     const auto stored = static_cast<double>(totals_.stored.total());
     topic.copies = 1 + static_cast<double>(totals_.extra_copies_bytes) / std::max(1.0, stored);
-    topic.published_bytes_per_day = rate_;
+    if (traffic_) topic.traffic = *traffic_;
     topic.has_own_retention = model::retention_of(c_.snapshot, c_.topic).source == model::PolicySource::kTopic;
     topic.offloaded_bytes = static_cast<double>(ledgers_.sums().offloaded_bytes);
     if (retention) add_retention(*retention, stored + topic.offloaded_bytes, topic);
@@ -102,6 +135,8 @@ class TopicProjector {
       const auto backlog = project_backlog(i);
       if (backlog.bytes > 0 || backlog.bytes_per_day > 0) topic.backlogs.push_back(backlog);
     }
+    add_past(topic);
+    topic.retained_bytes = retained_bytes(topic, 0);
     return topic;
   }
 
@@ -109,7 +144,9 @@ class TopicProjector {
   // Each closed ledger gives a point. Without close times, as on Pulsar 2.x, the start of the backlog gives one.
   std::vector<history::Point> published_over_time() const {
     const bool is_loaded = c_.topic.loaded != model::Loaded::kNo;
-    const auto read_ms = is_loaded ? std::max(c_.topic.internal_at_ms, c_.topic.info_at_ms) : c_.snapshot.at_ms;
+    // Only internalStats has the size of the open ledger.
+    const auto inspected_ms = c_.topic.internal_at_ms != 0 ? c_.topic.internal_at_ms : c_.topic.info_at_ms;
+    const auto read_ms = is_loaded ? inspected_ms : c_.snapshot.at_ms;
     if (ledgers_.empty() || read_ms == 0) return {};
     std::vector<history::Point> points;
     const auto add = [&](TimeMs at, std::int64_t bytes) {
@@ -119,8 +156,13 @@ class TopicProjector {
     const auto start_ms = slowest_ != nullptr ? backlog_start(*slowest_, c_.snapshot.at_ms) : std::nullopt;
     if (start_ms && !ledgers_.list().front().closed_ms && known_pinned_bytes(*slowest_) > 0)
       add(*start_ms, ledgers_.sums().bytes - known_pinned_bytes(*slowest_));
+    const auto& list = ledgers_.list();
+    // No response tells when the first ledger was opened. It probably lasted as long as the second.
+    if (list.size() > 1 && list[0].closed_ms > 0 && list[1].closed_ms > list[0].closed_ms &&
+        list[1].closed_ms <= read_ms)
+      add(2 * *list[0].closed_ms - *list[1].closed_ms, 0);
     std::int64_t bytes = 0;
-    for (const auto& ledger : ledgers_.list()) {
+    for (const auto& ledger : list) {
       bytes += ledger.bytes.value_or(0);
       if (ledger.closed_ms > 0) add(std::min(*ledger.closed_ms, read_ms), bytes);
     }
@@ -128,12 +170,38 @@ class TopicProjector {
     return points;
   }
 
+  // Returns the publish history if it shows more than the ledgers, and they show less than a week and a day.
+  std::vector<history::Point> longer_history() const {
+    const auto first = published_.empty() ? history::Point{c_.snapshot.at_ms, 0} : published_.front();
+    const auto last = published_.empty() ? first : published_.back();
+    if (Duration{last.at - first.at} >= 8 * traffic_day(thresholds_)) return {};
+    auto points = publish_history(store_, c_.topic.name, std::min(last.at, c_.snapshot.at_ms));
+    const bool shows_more = !points.empty() && points.front().at < first.at &&
+                            points.back().value - points.front().value > last.value - first.value;
+    if (!shows_more) points.clear();
+    return points;
+  }
+
   // The broker's rate stands in for missing ledgers. If it is 0, a producer may still publish now and then.
-  std::optional<double> estimate_rate() const {
-    if (c_.topic.terminated) return 0;
-    if (const auto rate = publish_rate(published_, traffic_day(thresholds_))) return rate;
+  std::optional<results::Traffic> estimate_traffic() const {
+    if (c_.topic.terminated) return results::Traffic{};
+    if (auto traffic = predict_traffic(longer_history(), traffic_day(thresholds_))) return traffic;
+    if (auto traffic = predict_traffic(published_, traffic_day(thresholds_))) return traffic;
     const auto current = current_rate(totals_, thresholds_);
-    return current > 0 ? std::optional(current) : std::nullopt;
+    if (current <= 0) return std::nullopt;
+    return results::Traffic{.bytes_per_day = current};
+  }
+
+  // The ledgers tell what will expire on each of the next days.
+  void add_past(results::TopicProjection& topic) const {
+    if (published_.empty()) return;
+    const auto [read_ms, total] = published_.back();
+    topic.traffic.age_days = std::max(0.0, in_days(Duration{c_.snapshot.at_ms - read_ms}));
+    const auto expires = [](const BacklogProjection& backlog) { return backlog.max_days != kUnlimited; };
+    if (topic.retention_days == kUnlimited && std::ranges::none_of(topic.backlogs, expires)) return;
+    topic.traffic.past.reserve(published_.size());
+    for (const auto& [at, bytes] : published_)
+      topic.traffic.past.push_back({in_days(Duration{at - read_ms}), static_cast<double>(bytes - total)});
   }
 
   // Tidemark does not read offload policies. Offloading counts as working if it has moved most of the topic.
@@ -156,21 +224,9 @@ class TopicProjector {
         !published_.empty() && size <= kTolerance * retention_bytes(retention) &&
         is_kept(retention_days(retention), in_days(Duration{published_.back().at - published_.front().at}));
     const bool is_enforced = is_within_limits || overdue <= std::max(rate_, (kTolerance - 1) * size);
-    const auto days = is_enforced ? retention_days(retention) : kUnlimited;
-    const auto max_bytes = is_enforced ? retention_bytes(retention) : kUnlimited;
-    topic.retained_bytes = std::min({size, max_bytes, published_within(days)});
-    topic.settled_retained_bytes = std::min(max_bytes, published_in(days, rate_));
-    topic.retention_days = days;
-  }
-
-  // Returns the stored bytes that are at most `days` old. Before the first close time, the rate is taken as constant.
-  double published_within(double days) const {
-    if (published_.empty()) return published_in(days, rate_);
-    const auto& [first_ms, first_bytes] = published_.front();
-    const auto& [last_ms, last_bytes] = published_.back();
-    const auto earlier_days = days - in_days(Duration{last_ms - first_ms});
-    if (earlier_days >= 0) return static_cast<double>(last_bytes - first_bytes) + published_in(earlier_days, rate_);
-    return static_cast<double>(last_bytes) - value_at(published_, last_ms - std::llround(days * kSecondsPerDay * 1000));
+    topic.retained_bytes = size;
+    topic.max_retained_bytes = is_enforced ? retention_bytes(retention) : kUnlimited;
+    topic.retention_days = is_enforced ? retention_days(retention) : kUnlimited;
   }
 
   // Brokers delete only whole ledgers, so a cursor that stands still also holds the start of its ledger.
@@ -178,7 +234,8 @@ class TopicProjector {
     auto bytes = known_pinned_bytes(cursor);
     if (cursor.mark_delete && stands_still(cursor))
       bytes = std::max(bytes, ledgers_.sums_from(cursor.mark_delete->ledger_id).bytes);
-    if (!cursor.mark_delete && &cursor == slowest_) bytes = std::max(bytes, c_.topic.backlog_bytes.value_or(0));
+    if ((!cursor.mark_delete || cursor.measured_ms) && &cursor == slowest_)
+      bytes = std::max(bytes, c_.topic.backlog_bytes.value_or(0));
     return static_cast<double>(bytes);
   }
 
@@ -186,10 +243,12 @@ class TopicProjector {
     const auto& cursor = c_.verdicts[index];
     if (cursor.kind == model::CursorKind::kReader) return {};
     BacklogProjection backlog{.cursor = index, .bytes = held_bytes(cursor)};
+    if (c_.topic.cursors[index].position_outdated && c_.topic.backlog_bytes)
+      backlog.bytes = std::min(backlog.bytes, static_cast<double>(*c_.topic.backlog_bytes));
     if (!may_grow(cursor)) return backlog;
     backlog.bytes_per_day = rate_ * (stands_still(cursor) ? 1 : unread_share(c_.topic.cursors[index]));
     if (backlog.bytes_per_day <= 0) return backlog;
-    backlog.max_bytes = std::max(backlog.bytes, backlog_limit(cursor, backlog.bytes));
+    add_limits(cursor, backlog);
     add_permanence(cursor, backlog);
     backlog.cause = cause_of(cursor, backlog);
     return backlog;
@@ -208,24 +267,26 @@ class TopicProjector {
     return std::clamp(std::max(by_rate, by_counters), 0.0, 1.0);
   }
 
-  // Returns the size at which a TTL or backlog quota stops a backlog. A limit that it has outgrown stops nothing.
-  double backlog_limit(const CursorVerdict& cursor, double bytes) const {
+  // Sets where a TTL or backlog quota stops a backlog. A limit that it has outgrown stops nothing.
+  void add_limits(const CursorVerdict& cursor, BacklogProjection& backlog) const {
     const auto age_days = in_days(Duration{cursor.backlog_age_ms.value_or(0)});
     const auto by_age = [&](std::optional<std::int64_t> seconds) {
       const auto days = static_cast<double>(seconds.value_or(0)) / kSecondsPerDay;
-      return days > 0 && is_kept(days, age_days) ? days * rate_ : kUnlimited;
+      return days > 0 && is_kept(days, age_days) ? days : kUnlimited;
     };
     const auto quota = model::quota_of(c_.snapshot, c_.topic).limits;
     const auto quota_bytes = static_cast<double>(quota.bytes.value_or(0));
     const bool holds_producers = !quota.evicts_by_size && c_.topic.rate_in == 0;
-    const bool is_enforced = quota_bytes > 0 && (bytes <= kTolerance * quota_bytes + rate_ || holds_producers);
-    return std::min({by_age(model::ttl_seconds_of(c_.snapshot, c_.topic).value), by_age(quota.seconds),
-                     is_enforced ? quota_bytes : kUnlimited});
+    const bool is_enforced = quota_bytes > 0 && (backlog.bytes <= kTolerance * quota_bytes + rate_ || holds_producers);
+    if (is_enforced) backlog.max_bytes = std::max(backlog.bytes, quota_bytes);
+    backlog.max_days = std::min(by_age(model::ttl_seconds_of(c_.snapshot, c_.topic).value), by_age(quota.seconds));
   }
 
   void add_permanence(const CursorVerdict& cursor, BacklogProjection& backlog) const {
     const auto now = c_.snapshot.at_ms;
-    const auto pause_days = in_days(Duration{cursor.longest_pause_ms.value_or(0)});
+    const auto& context = cursors_[backlog.cursor];
+    const auto day = in_days(traffic_day(thresholds_));
+    const auto pause_days = learned_period_days(context, 7 * day);
     const auto idle_days = in_days(Duration{now - cursor.inactivity.since_ms.value_or(now)});
     const auto state = counted_state(cursor);
     const bool may_return = state == model::State::kIdle || state == model::State::kSuspect;
@@ -239,12 +300,14 @@ class TopicProjector {
     const auto age_days = is_dated ? in_days(Duration{*cursor.backlog_age_ms}) : backlog.bytes / backlog.bytes_per_day;
     backlog.days_until_old = std::max(0.0, in_days(thresholds_.abandoned_after) - age_days);
     if (backlog.days_until_old == 0 || state == model::State::kAbandoned) return;
-    const bool is_same_day = age_days < kTolerance * in_days(traffic_day(thresholds_));
+    const bool is_same_day = age_days < kTolerance * day;
     backlog.permanence = is_same_day ? Permanence::kSameDay : Permanence::kYoung;
     if (!may_return) return;
-    const auto day = in_days(traffic_day(thresholds_));
     const auto period_days = is_same_day ? day : 7 * day;
     if (age_days >= period_days + (kTolerance - 1) * day) return;  // A weekly job would have run by now.
+    // Such a job would lose messages to its TTL or quota in every period.
+    if (backlog.max_days <= period_days || backlog.max_bytes < period_days * rate_) return;
+    if (!is_same_day && was_used_more_often(context, period_days)) return;
     backlog.period_days = period_days;
     backlog.days_until_run = std::max(0.0, period_days - age_days);
   }
@@ -257,13 +320,15 @@ class TopicProjector {
   }
 
   const EvaluatedTopic& c_;
+  const std::span<const CursorContext> cursors_;
+  const history::TimeSeriesStore& store_;
   const results::TopicTotals& totals_;
   const Thresholds& thresholds_;
   const model::Ledgers& ledgers_ = ledgers_of(c_);
   const CursorVerdict* const slowest_ = slowest_cursor(c_.verdicts);
   const std::vector<history::Point> published_ = published_over_time();
-  const std::optional<double> known_rate_ = estimate_rate();
-  const double rate_ = known_rate_.value_or(0);  // logical bytes per day
+  const std::optional<results::Traffic> traffic_ = estimate_traffic();
+  const double rate_ = traffic_ ? traffic_->bytes_per_day : 0;  // logical bytes per day
 };
 
 }  // namespace
@@ -289,9 +354,11 @@ bool needs_own_projection(const EvaluatedTopic& c, const results::TopicTotals& t
   return totals.stored[results::StorageCause::kUnknown] > 0 || std::ranges::any_of(ledgers_of(c).list(), is_dated);
 }
 
-std::optional<results::TopicProjection> project_topic(const EvaluatedTopic& c, const results::TopicTotals& totals,
+std::optional<results::TopicProjection> project_topic(const EvaluatedTopic& c, std::span<const CursorContext> cursors,
+                                                      const history::TimeSeriesStore& store,
+                                                      const results::TopicTotals& totals,
                                                       const Thresholds& thresholds) {
-  return TopicProjector(c, totals, thresholds).project();
+  return TopicProjector(c, cursors, store, totals, thresholds).project();
 }
 
 results::TopicProjection project_namespace(const RemainingTopics& topics, const model::Retention& retention) {
@@ -301,26 +368,31 @@ results::TopicProjection project_namespace(const RemainingTopics& topics, const 
   const auto days = retention_days(retention);
   const auto by_time = days == kUnlimited ? kUnlimited : topics.bytes * days / std::max(topics.stored_days, 1e-9);
   results::TopicProjection topic;
-  topic.published_bytes_per_day = topics.bytes_per_day;
+  topic.traffic.bytes_per_day = topics.bytes_per_day;
   topic.retained_bytes = topics.bytes;
-  topic.settled_retained_bytes = std::max(topics.bytes, std::min(max_bytes, by_time));
+  topic.max_retained_bytes = std::max(topics.bytes, std::min(max_bytes, by_time));
   return topic;
 }
 
-double backlog_bytes(const BacklogProjection& backlog, results::Scenario scenario, DayRange days) {
-  return std::clamp(backlog.bytes + backlog.bytes_per_day * growing_days(backlog, scenario, days), 0.0,
-                    backlog.max_bytes);
+double backlog_bytes(const BacklogProjection& backlog, const results::Traffic& traffic, results::Scenario scenario,
+                     DayRange days) {
+  if (backlog.bytes_per_day <= 0) return backlog.bytes;
+  const auto overdue = std::max(0.0, backlog.bytes - unexpired_bytes(traffic, backlog.max_days, 0));
+  return std::min({unlimited_bytes(backlog, traffic, scenario, days), backlog.max_bytes,
+                   unexpired_bytes(traffic, backlog.max_days, days.until) + overdue});
 }
 
 double retained_bytes(const results::TopicProjection& topic, double days) {
-  if (topic.retained_bytes <= topic.settled_retained_bytes)
-    return std::min(topic.retained_bytes + topic.published_bytes_per_day * days, topic.settled_retained_bytes);
-  return std::lerp(topic.retained_bytes, topic.settled_retained_bytes, std::min(1.0, days / topic.retention_days));
+  if (topic.max_retained_bytes == 0) return 0;
+  const auto& traffic = topic.traffic;
+  return std::min({topic.retained_bytes + published_by(traffic, days) - published_by(traffic, 0),
+                   topic.max_retained_bytes, unexpired_bytes(traffic, topic.retention_days, days)});
 }
 
 double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days) {
   auto bytes = retained_bytes(topic, days.until);
-  for (const auto& backlog : topic.backlogs) bytes = std::max(bytes, backlog_bytes(backlog, scenario, days));
+  for (const auto& backlog : topic.backlogs)
+    bytes = std::max(bytes, backlog_bytes(backlog, topic.traffic, scenario, days));
   return topic.copies * std::max(0.0, bytes - topic.offloaded_bytes);
 }
 

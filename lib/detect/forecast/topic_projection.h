@@ -5,8 +5,10 @@
 #include <optional>
 #include <span>
 
+#include "detect/cursor/cursor_context.h"
 #include "detect/storage/topic_storage.h"
 #include "detect/thresholds.h"
+#include "history/series/time_series_store.h"
 #include "results/forecast.h"
 #include "results/totals.h"
 
@@ -31,8 +33,10 @@ bool is_within_schedule(const model::CursorVerdict& cursor, TimeMs now);
 bool needs_own_projection(const EvaluatedTopic& c, const results::TopicTotals& totals);
 
 // Returns nullopt if the topic's growth is unknown: it has no publish rate, was not read, or is being offloaded.
-std::optional<results::TopicProjection> project_topic(const EvaluatedTopic& c, const results::TopicTotals& totals,
-                                                      const Thresholds& thresholds);
+// `cursors` is in the order of `c.verdicts`.
+std::optional<results::TopicProjection> project_topic(const EvaluatedTopic& c, std::span<const CursorContext> cursors,
+                                                      const history::TimeSeriesStore& store,
+                                                      const results::TopicTotals& totals, const Thresholds& thresholds);
 
 // The topics of a namespace that have no projection of their own. Sizes are logical.
 struct RemainingTopics {
@@ -52,7 +56,8 @@ struct DayRange {
 };
 
 // Returns the size of a backlog at the end of `days`, or its peak if a periodic job consumes it within them.
-double backlog_bytes(const results::BacklogProjection& backlog, results::Scenario scenario, DayRange days);
+double backlog_bytes(const results::BacklogProjection& backlog, const results::Traffic& traffic,
+                     results::Scenario scenario, DayRange days);
 // Returns the size of the data that retention alone keeps after `days`.
 double retained_bytes(const results::TopicProjection& topic, double days);
 // Returns the topic's size on the bookies, with all copies, as for backlog_bytes().

@@ -1,11 +1,14 @@
 #include "detect/forecast/unexplained.h"
 
 #include <algorithm>
+#include <array>
+#include <numeric>
 #include <vector>
 
 #include "base/rounded.h"
 #include "detect/forecast/disk_history.h"
 #include "detect/forecast/disks.h"
+#include "detect/forecast/growth.h"
 #include "detect/forecast/rates.h"
 #include "detect/forecast/topic_projection.h"
 #include "detect/rules/constants.h"
@@ -105,6 +108,40 @@ double highest_gain(const Usage& usage, Duration length) {
   return static_cast<double>(gain) / kMillion / in_days(length);
 }
 
+constexpr std::size_t kHoursOfCycle = 24;
+using HourlyUsage = std::array<double, kHoursOfCycle>;  // at the end of each hour, as a fraction of the disk size
+
+// Returns the lower median of `value` over `items`, which must not be empty.
+double median_over(const auto& items, const auto& value) {
+  std::vector<double> values(items.size());
+  std::ranges::transform(items, values.begin(), value);
+  std::ranges::sort(values);
+  return values[(values.size() - 1) / 2];
+}
+
+// Returns up to seven days, newest first, each without its mean and their common trend. Needs two days of `usage`.
+std::vector<HourlyUsage> detrended_days(const Usage& usage, Duration day) {
+  std::vector<HourlyUsage> days(static_cast<std::size_t>(std::min<std::int64_t>(7, length_of(usage) / day)));
+  auto start_ms = usage.back().at;
+  for (auto& hours : days) {
+    start_ms -= day.count();
+    for (std::int64_t hour = 0; auto& value : hours)
+      value = value_at(usage, start_ms + ++hour * day.count() / std::ssize(hours)) / kMillion;
+  }
+  const auto mean_of = [](const HourlyUsage& hours) { return std::reduce(hours.begin(), hours.end()) / kHoursOfCycle; };
+  std::vector<double> gains;
+  for (std::size_t i = 1; i < days.size(); ++i) gains.push_back(mean_of(days[i - 1]) - mean_of(days[i]));
+  const auto per_hour = median_over(gains, std::identity{}) / kHoursOfCycle;
+  for (auto& hours : days) {
+    auto trend = mean_of(hours) - per_hour * (kHoursOfCycle - 1) / 2;
+    for (auto& value : hours) {
+      value -= trend;
+      trend += per_hour;
+    }
+  }
+  return days;
+}
+
 }  // namespace
 
 void measure_unexplained(std::span<DiskForecast> disks, const history::TimeSeriesStore& store,
@@ -158,6 +195,31 @@ double lasting_unexplained_rate(std::span<const DiskForecast> disks, const histo
       std::ranges::max(recent_topics, {}, &history::Point::value).value - recent_topics.front().value;
   const auto overhead = kMaxOverhead * static_cast<double>(topics_rise) * mean.usage_per_byte / in_days(length);
   return rate > overhead ? rate : 0;
+}
+
+std::vector<double> daily_peaks(const results::Disk& disk, const history::TimeSeriesStore& store, Duration day) {
+  const auto usage = without_topics(usage_history(disk, store), disk.usage_per_new_byte, topic_history(store));
+  if (length_of(usage) < 2 * day) return {};
+  const auto past = detrended_days(usage, day);
+  // A level outside of the usual range is a step, which the cycle does not take back.
+  const auto present =
+      std::clamp(past.front().back(), median_over(past, std::ranges::min), median_over(past, std::ranges::max));
+  HourlyUsage cycle{};
+  for (std::size_t hour = 0; hour < cycle.size(); ++hour)
+    cycle[hour] = median_over(past, [&](const HourlyUsage& one) { return one[hour]; }) - present;
+
+  const auto days = forecast_days();
+  const auto hour_of = [&](std::size_t step) {
+    return static_cast<std::size_t>(rounded(days[step] / in_days(day) * kHoursOfCycle));
+  };
+  std::vector<double> peaks(days.size());
+  for (std::size_t step = 1; step < days.size(); ++step) {
+    const auto first = hour_of(step - 1);
+    const auto end = std::min(hour_of(step), first + kHoursOfCycle);
+    peaks[step] = cycle[first % kHoursOfCycle];
+    for (auto hour = first + 1; hour < end; ++hour) peaks[step] = std::max(peaks[step], cycle[hour % kHoursOfCycle]);
+  }
+  return peaks;
 }
 
 }  // namespace tidemark::detect

@@ -7,6 +7,7 @@
 // therefore counts if the sum of all disks shows it too, or if it is too large for chance.
 
 #include <span>
+#include <vector>
 
 #include "detect/thresholds.h"
 #include "history/series/time_series_store.h"
@@ -22,5 +23,10 @@ void measure_unexplained(std::span<results::DiskForecast> disks, const history::
 // Returns 0 if the bookies' overhead on the growth of the topics can account for it.
 double lasting_unexplained_rate(std::span<const results::DiskForecast> disks, const history::TimeSeriesStore& store,
                                 const Thresholds& thresholds);
+
+// Returns how far the daily cycle of the unexplained usage is above its present level in each step of forecast_days().
+// Open ledgers and compactions cause that cycle. It is the median of the last week, after removing each day's mean and
+// the trend. The result is empty with less than two days of history.
+std::vector<double> daily_peaks(const results::Disk& disk, const history::TimeSeriesStore& store, Duration day);
 
 }  // namespace tidemark::detect

@@ -30,7 +30,8 @@ struct TestTopic {
   std::function<void(model::NamespaceView&)> set_policies = [](auto&) {};
   std::function<void(model::Ledger&)> edit_ledger = [](auto&) {};
   bool has_only_broker_stats = false;
-  bool has_rate = true;  // false if the producers connect too briefly for the broker's rate
+  bool has_rate = true;                       // false if the producers connect too briefly for the broker's rate
+  std::optional<std::int64_t> bytes_in = {};  // the broker's counter, if it is not the stored size
 };
 
 // By default, two bookies of 100 GB are 86% full. An old leak adds 3 GB per day to each, so three days are left.
@@ -90,7 +91,8 @@ struct TestCluster : TopicBench {
     spec.set_policies(policies);
     topic.ledgers = model::Ledgers(ledgers_of(spec, now));
     topic.last_confirmed = model::Position{topic.ledgers.list().back().id - 1, 99};
-    topic.total_bytes = topic.bytes_in = topic.ledgers.sums().bytes;
+    topic.total_bytes = topic.ledgers.sums().bytes;
+    topic.bytes_in = spec.bytes_in ? spec.bytes_in : topic.total_bytes;
     topic.messages_in = *topic.bytes_in / kMessageBytes;
     topic.rate_in = spec.has_rate ? spec.gb_per_day * kGb / kMessageBytes / kDaySeconds : 0;
     topic.cursors.clear();
@@ -154,22 +156,20 @@ TEST_CASE("the first scan dates the disk from a topic's ledgers, cursors and pol
     TestTopic topic;
     double days_left;
   };
-  const auto on_weekdays = [](double day) { return day >= -2 ? 0 : 1.4; };
+  const auto on_weekdays = [](double day) { return std::fmod(-day, 7) <= 2 ? 0 : 1.4; };
   const auto with_backfill = [](double day) { return day >= -1.5 && day < -1.25 ? 60 : 1; };
   const auto rows = std::vector<Row>{
       {"an old leak", {}, 3},
       {"a leak of two days", {.stored_days = 2, .backlog_days = 2}, 3},
-      {"a quiet weekend", {.traffic = on_weekdays}, 3},
-      {"a backfill", {.traffic = with_backfill}, 2.6},
-      {"a weekly batch", {.traffic = [](double day) { return std::fmod(-day, 7) > 6 ? 7 : 0; }}, 3},
-      {"a batch every five days", {.traffic = [](double day) { return std::fmod(-day, 5) > 4 ? 7 : 0; }}, 3},
+      {"working days ahead", {.traffic = on_weekdays}, 3 / 1.4},
+      {"a weekend ahead", {.traffic = [&](double day) { return on_weekdays(day - 3); }}, 2 + 3 / 1.4},
+      {"a backfill", {.traffic = with_backfill}, 3},
+      {"a weekly batch", {.traffic = [](double day) { return std::fmod(-day, 7) > 6 ? 7 : 0; }}, 3.0 / 7},
+      {"a batch every five days", {.traffic = [](double day) { return std::fmod(-day, 5) <= 1 ? 7 : 0; }}, 4 + 3.0 / 7},
       {"traffic that surged yesterday", {.traffic = [](double day) { return day >= -1 ? 8 : 1; }}, 3.0 / 8},
       {"traffic that surged five days ago", {.traffic = [](double day) { return day >= -5 ? 8 : 1; }}, 3.0 / 8},
-      {"an import of two days", {.traffic = [](double day) { return day >= -3 && day < -1 ? 100 : 1; }}, 2.1},
+      {"an import of two days", {.traffic = [](double day) { return day >= -3 && day < -1 ? 100 : 1; }}, 3},
       {"a producer that left a trickle", {.traffic = [](double day) { return day < -4 ? 1 : 0.02; }}, kNever},
-      {"working days after a weekend",
-       {.stored_days = 4, .backlog_days = 4, .traffic = [](double day) { return day < -2 ? 0.3 : 1.7; }},
-       3},
       {"a producer that stopped", {.traffic = [](double day) { return day < -4 ? 1 : 0; }}, kNever},
       {"a load that has just ended",
        {.stored_days = 0.5,
@@ -250,6 +250,45 @@ TEST_CASE("the date does not depend on small topics, partitions or the unit of s
   CHECK(is_about(days_left(cluster.scan()), expected, 0.001));
 }
 
+TEST_CASE("working days after a weekend are not a surge, and stand in for the rest of the week") {
+  const auto wednesday = 6 - static_cast<double>(kStart % (7 * kDay)) / kDay;  // The epoch began on a Thursday.
+  TestCluster cluster;
+  cluster.topics = {{.stored_days = 4,
+                     .backlog_days = {},
+                     .traffic = [=](double day) { return day < wednesday - 2 ? 0.5 : 2; },
+                     .set_policies = retention(-1)}};
+  cluster.usage = 0.95 - 0.03 * (5 * 2 + 2 * 0.5);
+  CHECK(is_about(days_left(cluster.scan(wednesday)), 7));
+}
+
+TEST_CASE("a backfill frees its space on the day when it expires") {
+  const auto age = GENERATE(2, 9);
+  TestCluster cluster;
+  cluster.topics.push_back({.name = "audit",
+                            .stored_days = 10,
+                            .backlog_days = {},
+                            .traffic = [=](double day) { return day >= -age && day < 0.5 - age ? 11 : 1; },
+                            .set_policies = retention(10)});
+  CHECK(is_about(days_left(cluster.scan()), age == 9 ? 3 + 5 : 3));
+}
+
+TEST_CASE("a backlog that a TTL keeps young is not expected to be consumed") {
+  TestCluster cluster;
+  cluster.topics.push_back(
+      {.name = "audit", .gb_per_day = 1, .stored_days = 7, .backlog_days = 7, .set_policies = ttl(7)});
+  cluster.usage = 0.8;
+  CHECK(is_about(days_left(cluster.scan()), 5));
+}
+
+TEST_CASE("the daemon remembers the traffic of a large topic whose ledgers are deleted") {
+  TestCluster cluster;
+  cluster.topics = {{.stored_days = 1.0 / 6, .backlog_days = {}, .set_policies = retention(-1), .has_rate = false}};
+  const auto evaluation = cluster.watch(1.5, [&](double day) {
+    cluster.topics[0].bytes_in = std::llround(3 * std::fmod(day, 0.8) * kGb);  // A topic load resets the counter.
+  });
+  CHECK(is_about(days_left(evaluation), 3));
+}
+
 TEST_CASE("each disk has its own date") {
   TestCluster cluster;
   cluster.snapshot.bookies[1].capacity_bytes = 50 * kGb;
@@ -279,7 +318,7 @@ TEST_CASE("a date that depends on a young backlog states its condition and needs
                             Row{1.5, 6, Severity::kWarning},  // full before the backlog is eight days old
                             Row{7, 2.5, Severity::kWarning}, Row{7, 1.2, Severity::kCritical},
                             Row{3, 2.5, Severity::kCritical}, Row{0.5, 4, Severity::kInfo},  // may be a nightly job
-                            Row{0.5, 0.8, Severity::kCritical});
+                            Row{0.5, 0.8, Severity::kWarning}, Row{1, 0.4, Severity::kCritical});
   INFO(row.backlog_days << " days old, " << row.days_left << " days left");
   TestCluster cluster;
   cluster.topics = {{.gb_per_day = 10, .stored_days = row.backlog_days, .backlog_days = row.backlog_days}};

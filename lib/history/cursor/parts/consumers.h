@@ -59,6 +59,8 @@ class Pauses {
   void add(TimeMs from, TimeMs until, Duration merge);
   // Returns the longest of the last eight pauses, or nullopt if there were fewer than two.
   std::optional<Duration> longest() const;
+  // Returns the last eight pauses, oldest first.
+  const auto& lengths() const { return lengths_; }
 
   bool operator==(const Pauses&) const = default;
 

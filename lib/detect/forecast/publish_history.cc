@@ -1,0 +1,48 @@
+#include "detect/forecast/publish_history.h"
+
+#include <algorithm>
+
+#include "base/rounded.h"
+#include "detect/cursor/cursor_context.h"
+#include "detect/forecast/rates.h"
+#include "detect/rules/rule_state.h"
+#include "detect/storage/topic_storage.h"
+
+namespace tidemark::detect {
+namespace {
+
+// The keys are topic names. These hold the broker's last counter, which a topic load resets, and its summed increases.
+constexpr SeriesTable kBytesIn{"bytes in"};
+constexpr SeriesTable kSummedBytesIn{"summed bytes in"};
+
+}  // namespace
+
+void observe_published(const model::Snapshot& snapshot, const model::TopicView& topic, std::int64_t capacity_bytes,
+                       Duration window, history::TimeSeriesStore& store) {
+  constexpr auto kLow = history::TimeSeriesStore::Priority::kLow;
+  const auto min_bytes = capacity_bytes / 1000;
+  if (min_bytes == 0 || topic.bytes_in < 0 || topic.broker_stats_at_ms < snapshot.at_ms) return;
+  const auto* sum = store.find(kSummedBytesIn.name(topic.name));
+  const bool is_busy = sum != nullptr && sum->last_value() - sum->first().value >= min_bytes;
+  // RowReuse may skip a topic that has only broker stats, which must give the same history.
+  if (!is_busy && (topic.total_bytes < min_bytes || has_only_broker_stats(snapshot, topic))) return;
+  const auto* counter = store.find(kBytesIn.name(topic.name));
+  const auto bytes_in = std::min(*topic.bytes_in, kMaxTopicBytes);
+  const auto bytes =
+      sum != nullptr && counter != nullptr ? sum->last_value() + counter_increase(counter->last_value(), bytes_in) : 0;
+  if (store.add(kBytesIn.name(topic.name), snapshot.at_ms, bytes_in, Duration{1}, kLow))
+    store.add(kSummedBytesIn.name(topic.name), snapshot.at_ms, bytes, window, kLow);
+}
+
+std::vector<history::Point> publish_history(const history::TimeSeriesStore& store, std::string_view topic,
+                                            TimeMs until_ms) {
+  const auto* sum = store.find(kSummedBytesIn.name(topic));
+  if (sum == nullptr || sum->last_ms() < until_ms || sum->first().at > until_ms) return {};
+  auto points = sum->points_with_latest();
+  const history::Point last{until_ms, rounded(value_at(points, until_ms))};
+  std::erase_if(points, [&](const auto& point) { return point.at >= until_ms; });
+  points.push_back(last);
+  return points;
+}
+
+}  // namespace tidemark::detect

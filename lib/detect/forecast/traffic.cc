@@ -1,0 +1,228 @@
+#include "detect/forecast/traffic.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cmath>
+#include <numeric>
+#include <ranges>
+#include <utility>
+#include <vector>
+
+#include "detect/forecast/rates.h"
+
+namespace tidemark::detect {
+namespace {
+
+// The bytes published in each two hours, newest first. Ages and lengths in this file count such slots.
+using Slots = std::vector<double>;
+constexpr std::size_t kDaySlots = 12;
+constexpr std::size_t kWeekSlots = 7 * kDaySlots;
+constexpr std::size_t kLullSlots = 3 * kDaySlots;  // longer than a weekend
+
+Slots slots_of(std::span<const history::Point> published, Duration slot) {
+  auto [end_ms, last_bytes] = published.back();
+  Slots slots(std::min(4 * kWeekSlots, static_cast<std::size_t>(Duration{end_ms - published.front().at} / slot)));
+  auto later = static_cast<double>(last_bytes);
+  for (auto& bytes : slots) {
+    end_ms -= slot.count();
+    const auto earlier = value_at(published, end_ms);
+    bytes = std::exchange(later, earlier) - earlier;
+  }
+  return slots;
+}
+
+// Returns the sum of up to `length` slots from `age` on.
+double bytes_in(std::span<const double> slots, std::size_t age, std::size_t length) {
+  const auto part = slots.subspan(age, std::min(length, slots.size() - age));
+  return std::reduce(part.begin(), part.end());
+}
+
+double weekly_mean(const Slots& slots) {
+  return bytes_in(slots, 0, kWeekSlots) / static_cast<double>(std::min(slots.size(), kWeekSlots));
+}
+
+// True if every part of the last day had over twice the traffic of the same time a week ago. A backfill is over sooner.
+// In a shorter history, the first three days stand in for that, because at least one of them is a working day.
+bool has_surged(const Slots& slots) {
+  constexpr std::size_t kPart = 2;  // By default, a broker closes a ledger after at most four hours.
+  const auto earlier_days = slots.size() / kDaySlots - 1;
+  if (earlier_days < 3) return false;
+  const auto exceeds = [&](std::size_t days_ago) {
+    for (std::size_t age = 0; age < kDaySlots; age += kPart) {
+      if (bytes_in(slots, age, kPart) <= 2 * bytes_in(slots, age + days_ago * kDaySlots, kPart)) return false;
+    }
+    return true;
+  };
+  if (earlier_days >= 7) return exceeds(7);
+  return exceeds(earlier_days) && exceeds(earlier_days - 1) && exceeds(earlier_days - 2);
+}
+
+// True after a lull, unless the traffic has resumed after such a lull before.
+bool has_stopped(const Slots& slots) {
+  const auto trickle = weekly_mean(slots) * kLullSlots / 10;
+  const auto is_lull = [&](std::size_t age) { return bytes_in(slots, age, kLullSlots) < trickle; };
+  if (!is_lull(0)) return false;
+  int changes = 0;  // going back in time: to traffic, to a lull, and to traffic again
+  for (std::size_t age = 1; age < slots.size(); ++age) changes += is_lull(age) != is_lull(age - 1) ? 1 : 0;
+  return changes < 3;
+}
+
+// Cuts the busiest `length` of the last week down to the usual traffic, if it has over twice the bytes of any other
+// such time of the last two. A weekly batch has an equal in the week before, and a backfill has none.
+void remove_burst(Slots& all, std::size_t length) {
+  const auto slots = std::span(all).first(std::min(all.size(), 2 * kWeekSlots));
+  if (slots.size() < 2 * length) return;
+  const auto bytes_at = [&](std::size_t age) { return bytes_in(slots, age, length); };
+  std::size_t busiest = 0;
+  for (std::size_t age = 1; age < kWeekSlots && age + length <= slots.size(); ++age) {
+    if (bytes_at(age) > bytes_at(busiest)) busiest = age;
+  }
+  const auto other_bytes = bytes_in(slots, 0, slots.size()) - bytes_at(busiest);
+  auto other = other_bytes * static_cast<double>(length) / static_cast<double>(slots.size() - length);
+  if (bytes_at(busiest) <= 2 * other) return;
+  double highest = 0;
+  for (std::size_t age = 0; age < slots.size(); ++age) {
+    const bool is_earlier = age >= busiest + length;
+    if (is_earlier || age < busiest) highest = std::max(highest, slots[age]);
+    if (is_earlier || age + length <= busiest) other = std::max(other, bytes_at(age));
+  }
+  if (bytes_at(busiest) <= 2 * other) return;
+  if (slots.size() - length < kLullSlots) highest *= 2;  // The other days may be a weekend.
+  for (auto& bytes : slots.subspan(busiest, length)) bytes = std::min(bytes, highest);
+  const auto left = bytes_at(busiest);
+  if (left <= 2 * other) return;
+  for (auto& bytes : slots.subspan(busiest, length)) bytes *= 2 * other / left;
+}
+
+// Returns a week, unless the last two weeks differ by half their traffic and a shorter period fits far better.
+std::size_t period_of(const Slots& slots) {
+  if (slots.size() < 2 * kWeekSlots) return kWeekSlots;
+  const auto misfit = [&](std::size_t period) {
+    double sum = 0;
+    for (std::size_t age = 0; age + period < 2 * kWeekSlots; age += kDaySlots)
+      sum += std::abs(bytes_in(slots, age, kDaySlots) - bytes_in(slots, age + period, kDaySlots));
+    return sum;
+  };
+  const auto weekly = misfit(kWeekSlots);
+  if (2 * weekly < bytes_in(slots, 0, kWeekSlots)) return kWeekSlots;
+  // Multiples of the periods of two and three days are among these.
+  const auto best = std::ranges::min({4 * kDaySlots, 5 * kDaySlots, 6 * kDaySlots}, {}, misfit);
+  return 3 * misfit(best) < weekly ? best : kWeekSlots;
+}
+
+// Extends a history of at least a day to a week. A missing slot gets the mean of the same time of day, if possible
+// from days of its own kind: working days or weekends, in UTC.
+void complete_week(Slots& slots, TimeMs end_ms, Duration slot) {
+  const auto is_weekend = [&](std::size_t age) {
+    using namespace std::chrono;
+    const sys_time<Duration> middle{Duration{end_ms} - slot * static_cast<int>(age) - slot / 2};
+    return weekday{floor<days>(middle)}.iso_encoding() > 5;
+  };
+  const auto known = slots.size();
+  for (auto missing = known; missing < kWeekSlots; ++missing) {
+    double sum = 0;
+    double weights = 0;
+    for (auto age = missing % kDaySlots; age < known; age += kDaySlots) {
+      const auto weight = is_weekend(age) == is_weekend(missing) ? 1 : 1e-3;
+      sum += weight * slots[age];
+      weights += weight;
+    }
+    slots.push_back(sum / weights);
+  }
+}
+
+// If every day was busier than a week before, raises the last week to the present level.
+void follow_growth(Slots& slots) {
+  if (slots.size() < 2 * kWeekSlots) return;
+  double factor = 2;
+  for (std::size_t age = 0; age < kWeekSlots; age += kDaySlots)
+    factor = std::min(factor, bytes_in(slots, age, kDaySlots) / (1 + bytes_in(slots, age + kWeekSlots, kDaySlots)));
+  if (factor <= 1) return;
+  for (std::size_t age = 0; age < kWeekSlots; ++age)
+    slots[age] *= std::lerp(1, factor, static_cast<double>(age) / kWeekSlots);
+}
+
+// Returns the slots that the future repeats.
+Slots cycle_of(Slots slots, TimeMs end_ms, Duration slot) {
+  const bool surged = has_surged(slots);
+  if (const auto period = period_of(slots); period < kWeekSlots) {
+    slots.resize(period);
+  } else if (surged && bytes_in(slots, 0, kDaySlots) > weekly_mean(slots) * kDaySlots) {
+    slots.resize(kDaySlots);
+  } else if (!surged && has_stopped(slots)) {
+    slots.resize(kLullSlots);
+  } else {
+    if (!surged) {
+      remove_burst(slots, kDaySlots);
+      remove_burst(slots, kLullSlots);
+      follow_growth(slots);
+    }
+    complete_week(slots, end_ms, slot);
+    slots.resize(kWeekSlots);
+  }
+  return slots;
+}
+
+// Returns the bytes that the cycle publishes in `days` from its start. Far ahead, only the mean rate matters.
+double repeated_bytes(const results::Traffic& traffic, double days) {
+  constexpr double kMaxCycles = 5;
+  if (traffic.cycle.empty() || std::abs(days) >= kMaxCycles * traffic.cycle_days) return traffic.bytes_per_day * days;
+  const auto cycles = days / traffic.cycle_days;
+  const auto position = (cycles - std::floor(cycles)) * static_cast<double>(traffic.cycle.size() - 1);
+  const auto index = std::min(static_cast<std::size_t>(position), traffic.cycle.size() - 2);
+  const double ahead = traffic.cycle[index];
+  const double next = traffic.cycle[index + 1];
+  return traffic.bytes_per_day * days + ahead + (next - ahead) * (position - static_cast<double>(index));
+}
+
+}  // namespace
+
+std::optional<results::Traffic> predict_traffic(std::span<const history::Point> published, Duration day) {
+  if (published.size() < 2) return std::nullopt;
+  const auto slot = std::max(Duration{1}, day / static_cast<int>(kDaySlots));
+  auto slots = slots_of(published, slot);
+  if (slots.size() < kDaySlots) {
+    const Duration length{published.back().at - published.front().at};
+    const auto rates = published.size() > 2 && length >= day / 24 ? rates_by_third(published, length) : std::nullopt;
+    if (!rates) return std::nullopt;
+    return results::Traffic{.bytes_per_day =
+                                std::min(std::reduce(rates->begin(), rates->end()) / 3, 3 * std::ranges::min(*rates))};
+  }
+  slots = cycle_of(std::move(slots), published.back().at, slot);
+  const auto count = static_cast<double>(slots.size());
+  const auto mean = bytes_in(slots, 0, slots.size()) / count;
+  results::Traffic traffic{.bytes_per_day = mean / in_days(slot), .cycle_days = count * in_days(slot)};
+  if (mean == 0) return traffic;
+  traffic.cycle.resize(slots.size() + 1);
+  double ahead = 0;
+  for (std::size_t i = 1; i < slots.size(); ++i) {
+    ahead += slots[slots.size() - i] - mean;
+    traffic.cycle[i] = static_cast<float>(ahead);
+  }
+  return traffic;
+}
+
+double published_by(const results::Traffic& traffic, double days) {
+  const auto day = days + traffic.age_days;
+  const auto next =
+      day < 0 ? std::ranges::upper_bound(traffic.past, day, {}, &results::Traffic::Point::day) : traffic.past.end();
+  if (next == traffic.past.end()) return repeated_bytes(traffic, day);
+  if (next == traffic.past.begin())
+    return next->bytes + repeated_bytes(traffic, day) - repeated_bytes(traffic, next->day);
+  const auto& last = *(next - 1);
+  return std::lerp(last.bytes, next->bytes, (day - last.day) / (next->day - last.day));
+}
+
+double closed_by(const results::Traffic& traffic, double days) {
+  const auto& past = traffic.past;
+  if (past.empty()) return published_by(traffic, days);
+  // A longer time between two points means that close times are missing.
+  constexpr double kMaxLedgerDays = 0.25;
+  const auto next = std::ranges::upper_bound(past, days + traffic.age_days, {}, &results::Traffic::Point::day);
+  if (next != past.begin() && next != past.end())
+    return std::max((next - 1)->bytes, published_by(traffic, days - kMaxLedgerDays));
+  const auto ledger_days = std::min(kMaxLedgerDays, -past.front().day / static_cast<double>(past.size()));
+  return published_by(traffic, days - ledger_days / 2);
+}
+
+}  // namespace tidemark::detect
