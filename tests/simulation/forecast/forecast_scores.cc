@@ -170,7 +170,7 @@ ClusterResult run_cluster(std::uint64_t seed, const Arguments& arguments) {
   return result;
 }
 
-// Returns true if every score is accepted.
+// Returns true if every required score is reached.
 bool print_table(const Scores& tidemark, const Scores& line) {
   const auto cell = [](const Share& share) {
     return share.total == 0 ? "no cases" : fmt::format("{:5.1f}% ({}/{})", share.percent(), share.count, share.total);
@@ -180,7 +180,7 @@ bool print_table(const Scores& tidemark, const Scores& line) {
   const auto rows = score_rows(tidemark, line);
   for (const auto& row : rows)
     fmt::print(kFormat, row.name, cell(row.tidemark), cell(row.line), row.required, row.passes ? "" : ": MISSED");
-  return std::ranges::all_of(rows, &ScoreRow::is_accepted);
+  return std::ranges::all_of(rows, &ScoreRow::passes);
 }
 
 int run(const Arguments& arguments) {

@@ -84,17 +84,17 @@ std::vector<ScoreRow> score_rows(const Scores& tidemark, const Scores& line) {
   const bool beats_line = line.close_polls.total == 0 || tidemark.close_polls.count > line.close_polls.count;
   return {
       {"First scans within 30%, where topics cause the growth", tidemark.close_scans, line.close_scans, "80%",
-       at_least(tidemark.close_scans, 80), at_least(tidemark.close_scans, 72)},
+       at_least(tidemark.close_scans, 80)},
       {"  or within half a day", tidemark.useful_scans, line.useful_scans, "", true},
       {"Daemon's polls within a factor of two", tidemark.close_polls, line.close_polls, "90%, above the line",
        at_least(tidemark.close_polls, 90) && beats_line},
       {"Dates over 3 times too late, or missing without a caveat", all_late(tidemark), all_late(line), "at most 1%",
-       all_late(tidemark).percent() <= 1, all_late(tidemark).percent() <= 2.5},
+       all_late(tidemark).percent() <= 1},
       {"  of the first scans alone", tidemark.late_scans, line.late_scans, "", true},
       {"Filling clusters that page at least a day ahead", tidemark.paged_in_time, line.paged_in_time, "95%",
        at_least(tidemark.paged_in_time, 95)},
       {"Clusters that stay below 85% and page", tidemark.paged_needlessly, line.paged_needlessly, "at most 1%",
-       tidemark.paged_needlessly.percent() <= 1, tidemark.paged_needlessly.percent() <= 3},
+       tidemark.paged_needlessly.percent() <= 1},
   };
 }
 

@@ -52,8 +52,6 @@ struct ScoreRow {
   Share line;
   std::string required;  // empty if the row is only informative
   bool passes = true;    // A row without cases passes.
-  // True if the row passes, or misses its requirement only by what docs/development/accuracy.md admits.
-  bool is_accepted = passes;
 };
 
 std::vector<ScoreRow> score_rows(const Scores& tidemark, const Scores& line);
