@@ -66,8 +66,7 @@ class CursorSteps {
         return offers_removal ? start_or_remove() : ask_about_consumer();
       case BacklogCause::kScheduledJob:
         return {Step::kWatchBacklog, object_,
-                fmt::format("Wait for the next run of {}. It has returned after pauses of up to {}.", object_,
-                            format_duration(Duration{cursor_.longest_pause_ms.value_or(0)}))};
+                fmt::format("Wait for the next run of {}, which is within its usual pause.", object_)};
       case BacklogCause::kKept:
         return ask_about_kept();
       case BacklogCause::kPartlyConsumed:

@@ -112,6 +112,12 @@ const model::Ledgers& ledgers_of(const EvaluatedTopic& c) {
   return c.trim != nullptr ? *c.trim->ledgers : c.topic.ledgers;
 }
 
+bool is_within_period(const CursorVerdict& cursor, double period_days, TimeMs now) {
+  const auto state = counted_state(cursor);
+  const Duration idle{std::max<TimeMs>(0, now - cursor.inactivity.since_ms.value_or(now))};
+  return (state == model::State::kIdle || state == model::State::kSuspect) && in_days(idle) < kTolerance * period_days;
+}
+
 class TopicProjector {
  public:
   TopicProjector(const EvaluatedTopic& c, std::span<const CursorContext> cursors, const history::TimeSeriesStore& store,
@@ -290,7 +296,7 @@ class TopicProjector {
     const auto idle_days = in_days(Duration{now - cursor.inactivity.since_ms.value_or(now)});
     const auto state = counted_state(cursor);
     const bool may_return = state == model::State::kIdle || state == model::State::kSuspect;
-    if (is_within_schedule(cursor, now)) {
+    if (is_within_period(cursor, pause_days, now)) {
       backlog.period_days = pause_days;
       backlog.days_until_run = std::max(0.0, pause_days - idle_days);
       return;
@@ -338,11 +344,14 @@ double current_rate(const results::TopicTotals& totals, const Thresholds& thresh
                   static_cast<double>(totals.stored.total()) / in_days(traffic_day(thresholds)));
 }
 
-bool is_within_schedule(const CursorVerdict& cursor, TimeMs now) {
-  const auto state = counted_state(cursor);
-  if (state != model::State::kIdle && state != model::State::kSuspect) return false;
-  const Duration idle{std::max<TimeMs>(0, now - cursor.inactivity.since_ms.value_or(now))};
-  return in_days(idle) < kTolerance * in_days(Duration{cursor.longest_pause_ms.value_or(0)});
+bool is_within_schedule(const results::Topic& topic, const CursorVerdict& cursor, TimeMs now) {
+  const auto is_its_schedule = [&](const BacklogProjection& backlog) {
+    return topic.cursors[backlog.cursor].cursor == cursor.cursor && backlog.permanence == Permanence::kLasting &&
+           backlog.period_days > 0;
+  };
+  if (topic.projection && std::ranges::any_of(topic.projection->backlogs, is_its_schedule)) return true;
+  // Only a growing backlog has its schedule in the projection.
+  return is_within_period(cursor, in_days(Duration{cursor.longest_pause_ms.value_or(0)}), now);
 }
 
 bool needs_own_projection(const EvaluatedTopic& c, const results::TopicTotals& totals) {

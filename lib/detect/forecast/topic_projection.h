@@ -9,7 +9,7 @@
 #include "detect/storage/topic_storage.h"
 #include "detect/thresholds.h"
 #include "history/series/time_series_store.h"
-#include "results/forecast.h"
+#include "results/evaluation.h"
 #include "results/totals.h"
 
 namespace tidemark::detect {
@@ -26,7 +26,7 @@ inline bool keeps_data(const model::Retention& retention) { return retention.min
 double current_rate(const results::TopicTotals& totals, const Thresholds& thresholds);
 
 // True for a periodic job whose next run, according to its learned schedule, is not overdue.
-bool is_within_schedule(const model::CursorVerdict& cursor, TimeMs now);
+bool is_within_schedule(const results::Topic& topic, const model::CursorVerdict& cursor, TimeMs now);
 
 // True if the topic has a growing backlog, current ledger close times or data that could not be read. All other topics
 // are left to project_namespace().
