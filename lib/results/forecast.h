@@ -145,6 +145,8 @@ struct DiskForecast : Disk {
   // Set if a further condition gives a noticeably earlier date than `full_ms`.
   std::optional<TimeMs> earlier_ms = {};
   Scenario earlier_scenario = Scenario::kYoungContinue;
+  // Set if `full_ms` is conditional, but the disk fills within 30 days even if those backlogs stop growing.
+  std::optional<TimeMs> later_ms = {};
   bool rises_fast = false;                            // `full_ms` continues the rise of the last hours instead
   double per_day = 0;                                 // the mean growth until `full_ms`, or else in the next ten days
   model::Severity severity = model::Severity::kInfo;  // of the date; every output and alert follows it

@@ -141,6 +141,10 @@ void date_disk(DiskForecast& disk, const results::Growth& growth, TimeMs now, Se
   disk.earlier_scenario = earlier.scenario;
   disk.earlier_ms.reset();
   if (earlier.days < kNoticeablyEarlier * shown.days) disk.earlier_ms = now + rounded(earlier.days * kDayMs);
+  const auto later = days_left(disk, growth, Scenario::kNone);
+  disk.later_ms.reset();
+  if (shown.scenario != Scenario::kJobsReturn && later <= in_days(kForecastHorizon))
+    disk.later_ms = now + rounded(later * kDayMs);
 
   const auto outlook =
       static_cast<std::size_t>(std::ranges::lower_bound(forecast_days(), kOutlookDays) - forecast_days().begin());
@@ -160,6 +164,7 @@ void add_fast_rise(DiskForecast& disk, const history::TimeSeriesStore& store, Ti
   disk.per_day = *per_day;
   disk.scenario = Scenario::kJobsReturn;
   disk.earlier_ms.reset();
+  disk.later_ms.reset();
   disk.rises_fast = true;
   disk.severity = Severity::kCritical;
 }

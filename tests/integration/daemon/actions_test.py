@@ -318,3 +318,9 @@ def test_bookies_that_refuse_the_connection_come_first_and_nothing_is_called_fin
     with Broker([Topic("orders", Subscription("live", consumers=1))]) as broker:
         screen = run("scan", broker.url, *options({"clusters.0.bookies.urls.0": refusing_url()})).out
     assert "1. Check that the bookies are running" in screen and "Nothing is urgent" not in screen
+
+
+def test_a_conditional_date_does_not_hide_that_the_disk_fills_anyway():
+    topics = [Daily("orders", stopped("export", days=20), gb=1.5), Daily("books", stopped("sync", days=3), days=3, gb=3)]
+    with cluster(topics, 85, retention_policies=INHERITED["retention"]) as (_, target):
+        assert re.search(r"If 'sync' does not return, .* Other growth alone fills it in about 3 days", headline_of(run("scan", *target).out))
