@@ -141,7 +141,7 @@ void date_disk(DiskForecast& disk, const results::Growth& growth, TimeMs now, Se
   disk.earlier_scenario = earlier.scenario;
   disk.earlier_ms.reset();
   if (earlier.days < kNoticeablyEarlier * shown.days) disk.earlier_ms = now + rounded(earlier.days * kDayMs);
-  const auto later = days_left(disk, growth, Scenario::kNone);
+  const auto later = std::max(shown.days, days_left(disk, growth, Scenario::kNone));
   disk.later_ms.reset();
   if (shown.scenario != Scenario::kJobsReturn && later <= in_days(kForecastHorizon))
     disk.later_ms = now + rounded(later * kDayMs);

@@ -82,7 +82,8 @@ std::string condition_text(const results::Evaluation& evaluation, results::Scena
   for (const auto& source : evaluation.growth.sources) {
     if (!is_conditional(source) || source.bytes_per_day < fastest / 20) continue;
     fastest = std::max(fastest, source.bytes_per_day);
-    if (++count <= kMaxNames) names.push_back("'" + source.group + "'");
+    const auto name = "'" + source.group + "'";
+    if (std::ranges::count(names, name) == 0 && ++count <= kMaxNames) names.push_back(name);
     all_idle = all_idle && source.cause == GrowthCause::kIdle;
   }
   if (count == 0) return "If the recent backlogs keep growing";

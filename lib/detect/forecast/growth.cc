@@ -145,8 +145,9 @@ void GrowthSum::add_remaining(const std::string& ns, const results::TopicTotals&
   const auto per_day = mean_rate.value_or(current_rate(all, thresholds));
   const RemainingTopics rest{static_cast<double>(all.topics) - added.count, stored - added.bytes,
                              std::max(0.0, per_day - added.bytes_per_day), stored / per_day};
-  // Data that is far older than its retention is not being trimmed, so only its measured growth counts.
-  if (is_mean && retention.minutes > 0 &&
+  // Data that is far older than its retention is not being trimmed, so only its measured growth counts. The age is
+  // unknown if the producers connect too briefly to show in the brokers' rates.
+  if (is_mean && all.published_bytes_per_second > 0 && retention.minutes > 0 &&
       rest.bytes > 2 * rest.bytes_per_day * in_days(std::chrono::minutes{retention.minutes} + day))
     return;
   auto projection = project_namespace(rest, retention);

@@ -47,9 +47,12 @@ bool has_surged(const Slots& slots) {
   constexpr std::size_t kPart = 2;  // By default, a broker closes a ledger after at most four hours.
   const auto earlier_days = slots.size() / kDaySlots - 1;
   if (earlier_days < 3) return false;
+  // Without this floor, any trickle after a backfill would exceed the traffic of a quiet topic.
+  const auto trickle = bytes_in(slots, 0, kDaySlots) * kPart / kDaySlots / 5;
   const auto exceeds = [&](std::size_t days_ago) {
     for (std::size_t age = 0; age < kDaySlots; age += kPart) {
-      if (bytes_in(slots, age, kPart) <= 2 * bytes_in(slots, age + days_ago * kDaySlots, kPart)) return false;
+      if (bytes_in(slots, age, kPart) <= std::max(trickle, 2 * bytes_in(slots, age + days_ago * kDaySlots, kPart)))
+        return false;
     }
     return true;
   };

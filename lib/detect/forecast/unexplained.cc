@@ -198,15 +198,18 @@ double lasting_unexplained_rate(std::span<const DiskForecast> disks, const histo
 }
 
 std::vector<double> daily_peaks(const results::Disk& disk, const history::TimeSeriesStore& store, Duration day) {
-  const auto usage = without_topics(usage_history(disk, store), disk.usage_per_new_byte, topic_history(store));
+  const auto measured = usage_history(disk, store);
+  const auto usage = without_topics(measured, disk.usage_per_new_byte, topic_history(store));
   if (length_of(usage) < 2 * day) return {};
   const auto past = detrended_days(usage, day);
   // A level outside of the usual range is a step, which the cycle does not take back.
   const auto present =
       std::clamp(past.front().back(), median_over(past, std::ranges::min), median_over(past, std::ranges::max));
+  // `usage` also jumps when a topic gains or loses its projection, but then the disk does not.
+  const auto highest = highest_gain(measured, 2 * day) * in_days(2 * day);
   HourlyUsage cycle{};
   for (std::size_t hour = 0; hour < cycle.size(); ++hour)
-    cycle[hour] = median_over(past, [&](const HourlyUsage& one) { return one[hour]; }) - present;
+    cycle[hour] = std::min(highest, median_over(past, [&](const HourlyUsage& one) { return one[hour]; }) - present);
 
   const auto days = forecast_days();
   const auto hour_of = [&](std::size_t step) {

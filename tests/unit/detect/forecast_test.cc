@@ -164,6 +164,11 @@ TEST_CASE("the first scan dates the disk from a topic's ledgers, cursors and pol
       {"working days ahead", {.traffic = on_weekdays}, 3 / 1.4},
       {"a weekend ahead", {.traffic = [&](double day) { return on_weekdays(day - 3); }}, 2 + 3 / 1.4},
       {"a backfill", {.traffic = with_backfill}, 3},
+      {"a backfill on a quiet topic, followed by a trickle",
+       {.traffic = [](double day) { return day < -1      ? 0.001
+                                           : day < -0.75 ? 60
+                                                         : 0.01; }},
+       kNever},
       {"a weekly batch", {.traffic = [](double day) { return std::fmod(-day, 7) > 6 ? 7 : 0; }}, 3.0 / 7},
       {"a batch every five days", {.traffic = [](double day) { return std::fmod(-day, 5) <= 1 ? 7 : 0; }}, 4 + 3.0 / 7},
       {"traffic that surged yesterday", {.traffic = [](double day) { return day >= -1 ? 8 : 1; }}, 3.0 / 8},
