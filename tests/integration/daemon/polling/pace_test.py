@@ -173,7 +173,16 @@ def test_daemon_waits_only_briefly_for_a_hung_broker_and_sees_it_recover(beside_
 
 @pytest.mark.parametrize("command, endpoint", [("scan", "internal-info"), ("plan", "shadowTopics")])
 def test_one_stall_costs_only_the_requests_in_flight(command, endpoint):
-    with StoreBroker(180, lambda n: 60 if 130 < n <= 146 else 0, endpoint) as broker:
+    arrivals = []
+
+    def delay(count):
+        """The stall has a fixed length, because the number of requests in flight depends on the machine's load."""
+        if count <= 130:
+            return 0
+        arrivals.append(time.monotonic())
+        return 60 if arrivals[-1] - arrivals[0] < 1.5 else 0
+
+    with StoreBroker(180, delay, endpoint) as broker:
         broker.clear_overrides()
         run(command, broker.url, "--set", "poll.request_timeout=2s")
         assert len(broker.requests_to(topic_path("T...", endpoint))) >= 180
