@@ -7,6 +7,7 @@
 
 #include "advice/disk_space.h"
 #include "base/rounded.h"
+#include "detect/forecast/disks.h"
 #include "detect/forecast/forecast_text.h"
 #include "detect/forecast/rates.h"
 #include "detect/rules/constants.h"
@@ -37,8 +38,9 @@ std::string size_text(const Action& action) {
 }
 
 std::string_view verdict_text(const Outcome& outcome) {
-  if (outcome.is_uncertain) return outcome.ends_risk ? "That may be enough" : "That may not be enough";
-  return outcome.ends_risk ? "That is enough" : "That is not enough";
+  if (outcome.is_uncertain) return outcome.ends_risk ? "That may be enough" : "That alone may not be enough";
+  if (outcome.ends_risk && outcome.room <= detect::kNearLimit) return "That buys time, but leaves little room";
+  return outcome.ends_risk ? "That is enough" : "That alone is not enough";
 }
 
 std::string outcome_text(const Action& action) {

@@ -322,6 +322,7 @@ class Advisor {
     // These two steps already say how to make room.
     if (first.step == Step::kEndOutage || first.step == Step::kPrepareCompaction) return;
     keep(Step::kAddSpace, &Action::step);
+    keep(Step::kCheckAccess, &Action::step);
     // Urgent steps for single topics must not displace the best one for the disks.
     if (space_ == Space::kAtRisk && !ends_risk(first)) keep(Urgency::kNone, &Action::urgency);
   }
@@ -345,8 +346,10 @@ Advice advise(const Situation& situation) { return Advisor(situation).advise(); 
 Action action_for(const Situation& situation, const results::Group& group) {
   const auto backlog = backlog_of(situation.evaluation, group);
   if (backlog.cause == BacklogCause::kLeak) return single_removal_step(situation, backlog);
-  auto action = cursor_step(situation, std::array{&backlog}, backlog.cause == BacklogCause::kIdle);
+  auto action = cursor_step(situation, std::array{&backlog}, is_consumerless(group.worst.state));
   if (action.step == Step::kAskAboutConsumer) action.command = {};  // It would only repeat this explanation.
+  if (backlog.cause == BacklogCause::kJustUsed)
+    action.summary += " It was used recently, so its consumer may only be reconnecting.";
   return action;
 }
 

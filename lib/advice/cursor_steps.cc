@@ -144,10 +144,13 @@ class CursorSteps {
   }
 
   Action ask_about_consumer() const {
+    const auto& first = *backlogs_.front();
+    const bool is_group = first.has_several_names || first.has_several_topics;
     return {Step::kAskAboutConsumer, object_,
             fmt::format("Ask {} whether the consumer of {} will return.{}", cursor_.owner.value_or("the owner"),
                         object_, backlog_text()),
-            situation_.invocation.explain(topic_, cursor_.cursor)};
+            situation_.invocation.explain(is_group ? model::namespace_of(topic_) : topic_,
+                                          is_group ? glob_of(first) : std::string(cursor_.cursor))};
   }
 
   Action ask_about_kept() const {
@@ -168,15 +171,22 @@ class CursorSteps {
             situation_.invocation.check()};
   }
 
+  // A new subscription's first consumer also connects after the cursor's last move, but only by moments.
+  bool hole_predates(std::optional<TimeMs> connected_ms) const {
+    constexpr TimeMs kMarginMs = 60'000;
+    if (cursor_.state != model::State::kAckHole || !cursor_.age.since_ms) return false;
+    const auto published_ms = cursor_.backlog_age_ms > 0 ? situation_.evaluation.at_ms - *cursor_.backlog_age_ms : 0;
+    return connected_ms > std::max(*cursor_.age.since_ms, published_ms) + kMarginMs;
+  }
+
   Action fix_acknowledgments() const {
     const auto dispatch = dispatch_of(situation_, cursor_);
-    const auto stuck_since_ms = cursor_.age.since_ms.get();
-    if (cursor_.state == model::State::kAckHole && stuck_since_ms && dispatch.connected_since_ms > stuck_since_ms) {
+    if (hole_predates(dispatch.connected_since_ms)) {
       const auto summary = fmt::format(
           "Use the command to see why {} does not acknowledge the oldest message of {}. A restart has not helped: the "
           "cursor has been stuck for {}, and every consumer connected within the last {}. It has {}. Fix the consumer "
           "so that it handles such messages.",
-          cursor_.holder ? holder_text(*cursor_.holder) : "the consumer", object_, time_since(*stuck_since_ms),
+          cursor_.holder ? holder_text(*cursor_.holder) : "the consumer", object_, time_since(*cursor_.age.since_ms),
           time_since(*dispatch.connected_since_ms), counted(cursor_.hole ? cursor_.hole->holes : 1, "ack hole"));
       return {
           Step::kFixAcknowledgments, object_, summary,

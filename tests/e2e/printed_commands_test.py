@@ -74,7 +74,6 @@ def test_topic_compaction_advances_its_cursor(site):
     assert "Compaction" in site.terminal.paste(wait_action(site, "topic_compaction", "--namespace", "acme/keys")["command"])
     compact(site, "keys")
     site.wait_size("keys", 3 * MB)
-    wait_action(site, "compacted", "--namespace", "acme/keys")
 
 
 def test_snapshots_advance_the_deduplication_cursor(site):

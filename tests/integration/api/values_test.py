@@ -212,7 +212,7 @@ def test_subscription_is_explained(api):
     assert explanation["remedy"][1] == "Contact the owner, team-web."
     assert "one shared subscription name" in explanation["remedy"][-1]
     unjudged = api.get("subscription", topic=topic_name("orders"), subscription="live")["explanation"]
-    assert unjudged["commands"] == [f"pulsar-admin topics stats {topic_name('orders')}"]
+    assert unjudged["commands"] == [] and "Current message rates: in " in unjudged["remedy"][0]
     assert [api.get("subscription", topic=topic_name(local), subscription="old")["partition"] for local in ("parts", "parts-partition-0")] == [
         topic_name("parts-partition-1"), topic_name("parts-partition-0")]
 

@@ -228,7 +228,8 @@ class Daily(Topic):
         super().__init__(name, Subscription("live", consumers=1), *subscriptions, **more)
         self.days, size = days, int(gb * 10**9)
         closed = [{"ledgerId": self.first + i, "entries": 100, "size": size, "timestamp": int((STARTED - (days - 1 - i) * DAY) * 1000)} for i in range(days)]
-        self.extra_info = {"totalSize": days * size, "ledgers": [*closed, {"ledgerId": self.first + days, "entries": 0, "size": 0}]}
+        self.extra_info = {"totalSize": days * size, "lastLedgerCreatedTimestamp": iso(STARTED),
+                           "ledgers": [*closed, {"ledgerId": self.first + days, "entries": 0, "size": 0}]}
         self.sizes = {"storageSize": days * size, "backlogSize": days * size if subscriptions else 0, "msgRateIn": 1.0}
 
     @property
@@ -324,3 +325,10 @@ def test_a_conditional_date_does_not_hide_that_the_disk_fills_anyway():
     topics = [Daily("orders", stopped("export", days=20), gb=1.5), Daily("books", stopped("sync", days=3), days=3, gb=3)]
     with cluster(topics, 85, retention_policies=INHERITED["retention"]) as (_, target):
         assert re.search(r"If 'sync' does not return, .* Other growth alone fills it in about 3 days", headline_of(run("scan", *target).out))
+
+
+def test_only_explain_offers_to_remove_a_subscription_that_was_just_used():
+    with cluster([AgedTopic("orders", Subscription("export", backlog=120, idle_days=0.001))], 93) as (_, target):
+        screen, explanation = run("scan", *target).out, run("explain", "acme/shop/orders", "export", *target).out
+    assert "tidemark explain" in screen and "tidemark plan" not in screen
+    assert "tidemark plan" in explanation and "may only be reconnecting" in explanation

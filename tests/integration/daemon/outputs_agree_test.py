@@ -116,7 +116,6 @@ UNGROUPED = {key: row._replace(reclaimable=None if key[1] in KEPT else freed(by_
              for key, row in FINDINGS.items() if key[1] not in WEB}
 NAMESPACES = group_by(CURSORS, lambda cursor: cursor.ns)
 MEMBERS = [cursor for cursor in CURSORS if cursor.name in WEB]
-IDLE_BYTES = freed(cursor for cursor in CURSORS if cursor.state != "ok" and cursor.name not in KEPT) - reclaimable(CURSORS)
 # The sizes on a topic without findings are unknown until `serve` samples the topic, so the tests do not compare them.
 INSPECTED = [cursor for cursor in CURSORS if cursor.topic in {topic for topic, _ in FINDINGS}]
 
@@ -174,7 +173,7 @@ def api_row(item):
 def test_table(cluster, command):
     text = cluster.run(command, "--all").out
     states = counts(CURSORS)
-    assert f"would free about {size(reclaimable(CURSORS) + IDLE_BYTES)}." in text
+    assert f"you approve each group later. Frees about {size(reclaimable(CURSORS))} " in text
     old = sum("live" in subscriptions for subscriptions in CLUSTER.values())  # Their backlogs are in old ledgers.
     assert f"{states['abandoned']} abandoned, {states['idle']} idle, {states['ok'] - old} ok, {old} with a backlog to check." in text
     storage, _, subscriptions = text.partition("\nSubscriptions")

@@ -231,7 +231,7 @@ TEST_CASE("a subscription does not become abandoned while its topic stats fail")
     return bench.poll(now, {}, 0, /*fetched=*/false).cursors.at(0).state;
   };
   bench.poll(kStart, {101, 19});
-  CHECK(state_without_stats(kStart + 9 * kDay) == State::kIdle);
+  CHECK(state_without_stats(kStart + 9 * kDay) == State::kSuspect);
   CHECK(bench.state(kStart + 10 * kDay, {101, 19}) == State::kAbandoned);
   CHECK(state_without_stats(kStart + 11 * kDay) == State::kAbandoned);
 }

@@ -41,15 +41,16 @@ std::shared_ptr<model::TopicView> topic_of(const std::string& name, std::vector<
   return topic;
 }
 
-// Simulates one evaluation that classifies every cursor as idle.
-void poll(history::History& history, TimeMs now, const std::vector<std::shared_ptr<model::TopicView>>& topics) {
+// Simulates one evaluation that gives every cursor the same state.
+void poll(history::History& history, TimeMs now, const std::vector<std::shared_ptr<model::TopicView>>& topics,
+          model::State state = model::State::kIdle) {
   testing::Poll snapshot;
   snapshot.at_ms = now;
   {
     auto walk = testing::start_walk(history, snapshot);
     for (const auto& topic : topics) {
       for (auto* cursor : walk.observe(*topic).cursors) {
-        cursor->verdict.state = model::State::kIdle;
+        cursor->verdict.state = state;
       }
     }
   }
@@ -127,9 +128,9 @@ TEST_CASE("deleted cursors that had a finding are evicted last") {
   testing::start_walk(history, snapshot).observe(*view).cursors[0]->verdict.state = model::State::kAbandoned;
   for (int i = 1; i < 200; ++i) {
     const auto now = kStart + i * kMinute;
-    poll(history, now, {topic_of(topic, names("s" + std::to_string(i) + "-", 20), now)});
+    poll(history, now, {topic_of(topic, names("s" + std::to_string(i) + "-", 20), now)}, model::State::kOk);
   }
-  CHECK(testing::find_cursor(history, kTopic, "leftover")->lifetime.removed_ms == kStart + kMinute);
+  CHECK(testing::find_cursor(history, kTopic, "leftover").value().lifetime.removed_ms == kStart + kMinute);
   // After a day the deleted cursor is no longer reported and loses its priority.
   for (int i = 0; i < 10; ++i) {
     const auto now = kStart + 2 * kDay + i * kMinute;

@@ -158,10 +158,10 @@ TEST_CASE("color adds only escape sequences to the text") {
   CHECK(colored == plain);
 }
 
-TEST_CASE("the table for an empty cluster reports no findings") {
+TEST_CASE("the table for an empty cluster says that nothing is urgent") {
   const auto text = table_of({}, {});
   CHECK(contains(text, "Subscriptions: none seen."));
-  CHECK(contains(text, "No findings in the data that was read."));
+  CHECK(contains(text, "Nothing is urgent in the data that was read."));
   CHECK(contains(table_of({}), "Evaluated 0 of 0 topics and partitions; 0 unknown."));
 }
 

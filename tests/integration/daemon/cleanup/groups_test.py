@@ -98,7 +98,8 @@ def test_no_output_has_a_bare_wildcard(cleanup, broker):
 def test_scan_suggests_a_working_command_for_an_idle_group(broker, monkeypatch, tmp_path):
     broker.topics = [Topic("orders", *[Subscription(pod, backlog=120, idle_days=1) for pod in PODS], live())]
     monkeypatch.chdir(tmp_path)
-    assert "The plan lists 3 subscriptions in 1 group" in run(*shlex.split(run("scan", broker.url).next_command())[1:]).err
+    explanation = run(*shlex.split(run("scan", broker.url).next_command())[1:]).out
+    assert "The plan lists 3 subscriptions in 1 group" in run("plan", *shlex.split(explanation.partition("tidemark plan ")[2])).err
 
 
 def test_plan_says_which_members_are_suspects(cleanup, broker):
