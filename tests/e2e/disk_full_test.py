@@ -155,8 +155,7 @@ def test_full_bookie_recovers_with_forced_garbage_collection(version):
 
 
 def check_forecast(daemon, bookie_log, cluster_log):
-    forecast = bookie_log.wait_for("disk_full_forecast", 120, lambda evidence: "full_ms" in evidence)
-    evidence = forecast["evidence"]
+    bookie_log.wait_for("disk_full_forecast", 120, lambda evidence: "full_ms" in evidence)
     assert bookie_log.poll() and "bookie_read_only" not in bookie_log.first
     bookie_log.wait_for("bookie_read_only", 180)
     first = bookie_log.first | cluster_log.first
