@@ -255,13 +255,13 @@ asio::awaitable<Result<Head>> Client::State::run(std::shared_ptr<State> self, Ca
   if (auto ok = call->check(); !ok) co_return ok.error();
   if (self->closed) co_return Error(Errc::kCancelled, call->where() + ": shutting down");
   AttemptResult outcome;
+  bool needs_connection = true;
   if (auto pooled = call->options.new_connection ? nullptr : self->pool->take(call->origin)) {
     outcome = co_await self->exchange(std::move(pooled), call);
-  } else {
-    outcome.no_response = true;
+    // The server may have closed the pooled connection. Only a request that changes nothing can be sent again.
+    needs_connection = outcome.no_response && call->options.method == Method::kGet;
   }
-  // The server may have closed the pooled connection, so retry once on a new one.
-  if (outcome.no_response) {
+  if (needs_connection) {
     auto fresh = co_await self->connect(call);
     if (fresh) {
       outcome = co_await self->exchange(std::move(*fresh), call);
