@@ -13,7 +13,6 @@ Result<Preview::Effects> Preview::of_approved(const std::set<std::string_view>& 
   ProgressLines progress(approved.size());
   auto options = options_;
   Effects total;
-  int failed_in_a_row = 0;
   for (const auto& removals : cleanup::removals_by_topic(approved)) {
     auto& effects = known_[removals];
     if (effects.outcomes.empty()) {
@@ -25,10 +24,6 @@ Result<Preview::Effects> Preview::of_approved(const std::set<std::string_view>& 
       if (summary.stopped) return *summary.stopped;
       effects.removed = {summary.removed, summary.storage.predicted()};
       effects.removed.frees.known &= summary.failed == 0;
-      failed_in_a_row = summary.failed == removals.size() ? failed_in_a_row + 1 : 0;
-      if (failed_in_a_row == cleanup::kMaxFailedTopicsInARow)
-        return Error{Errc::kNetwork,
-                     "too many topics could not be checked: " + effects.outcomes.begin()->second.detail};
       effects.connected.assign(summary.connected.begin(), summary.connected.end());
     }
     total.outcomes.insert(effects.outcomes.begin(), effects.outcomes.end());

@@ -26,7 +26,7 @@ class Preview {
       : plan_(plan), cluster_(cluster), options_(std::move(options)) {}
 
   // Returns the effects on `topics`, or on all topics if that is empty. Fails if the daemon's history is unreadable,
-  // or if too many topics in a row cannot be checked.
+  // or if the cluster keeps failing.
   Result<Effects> of_approved(const std::set<std::string_view>& topics = {});
 
  private:

@@ -6,12 +6,25 @@
 #include <ranges>
 #include <utility>
 
-#include "daemon/cli/lookup_queues.h"
+#include "base/syntax.h"
 #include "daemon/cli/progress_bar.h"
 #include "daemon/monitor/from_settings.h"
+#include "model/names.h"
 #include "pulsar/cluster_responses.h"
 
 namespace tidemark::daemon {
+namespace {
+
+// Like parse_path(), but also finds the topic in the paths that only plans and cleanups use.
+pulsar::Route cleanup_route_of(const std::string& path) {
+  static const Syntax resource(R"((.*)/(?:ledger/\d+/entry/\d+|shadowTopics|subscriptions|subscription/[^/]+))");
+  if (!resource.matches(path)) return pulsar::parse_path(path);
+  auto route = pulsar::parse_path(std::string(resource.capture(path)) + "/stats");
+  route.endpoint = pulsar::Endpoint::kOther;
+  return route;
+}
+
+}  // namespace
 
 Result<std::unique_ptr<AdminSession>> AdminSession::create(const settings::Settings& settings,
                                                            const settings::Cluster& cluster) {
@@ -27,43 +40,52 @@ Result<std::unique_ptr<AdminSession>> AdminSession::create(const settings::Setti
   session->bookies_ = connection->bookies;
   session->request_timeout_ = settings.poll.request_timeout;
   const auto poll = inventory_options_of(settings, cluster, *connection);
-  session->pace_limits_ = {poll.requests_in_flight, poll.topic_rate(SIZE_MAX), poll.metadata_rate(SIZE_MAX)};
+  const collect::PaceLimits limits{poll.requests_in_flight, poll.topic_rate(SIZE_MAX), poll.metadata_rate(SIZE_MAX)};
   session->seed_ = connection->seed;
   session->client_ = std::move(*client);
-  session->fetcher_.emplace(*session->client_, connection->credentials, connection->seed, connection->bookies,
-                            settings.poll);
+  session->fetcher_.emplace(session->io_.get_executor(), *session->client_, connection->credentials, connection->seed,
+                            connection->bookies, settings.poll);
+  session->admin_client_.emplace(*session->fetcher_, session->no_observer_, settings.poll.request_timeout, limits);
   // Follow no redirect to another host before read_broker_list() has run.
   session->fetcher_->route_through_seed(true, /*has_broker_list=*/true);
   return session;
 }
 
 // run_blocking() would replace the caller's signal handlers, which let a removal finish after Ctrl-C.
-template <class T>
-T AdminSession::run(boost::asio::awaitable<T> work) {
+void AdminSession::wait_for_completion(boost::asio::awaitable<void> work) {
   auto result = boost::asio::co_spawn(io_, std::move(work), boost::asio::use_future);
   io_.restart();
   while (result.wait_for(Duration{0}) != std::future_status::ready) io_.run_one();
-  return result.get();
+  result.get();
 }
 
-void AdminSession::read_broker_list() {
-  const auto body_of = [&](const std::string& path) { return send_once(http::Method::kGet, path).body; };
-  const auto defaults =
-      pulsar::decode_runtime_configuration(body_of(pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration)));
+boost::asio::awaitable<std::string> AdminSession::read_body(std::string path) {
+  const collect::QueueId queue{seed_.authority()};
+  auto status = collect::JobStatus::kDone;
+  auto reply = co_await fetch(http::Method::kGet, std::move(path), queue, &status);
+  co_return std::move(reply.body);
+}
+
+boost::asio::awaitable<void> AdminSession::read_broker_list() {
+  auto body = co_await read_body(pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration));
+  const auto defaults = pulsar::decode_runtime_configuration(body);
   auto cluster = defaults ? defaults->cluster : "";
   if (cluster.empty()) {
-    const auto clusters = pulsar::decode_string_list(body_of(pulsar::fixed_path(pulsar::Endpoint::kClusters)));
+    body = co_await read_body(pulsar::fixed_path(pulsar::Endpoint::kClusters));
+    const auto clusters = pulsar::decode_string_list(body);
     if (clusters && clusters->size() == 1) cluster = clusters->front();
   }
-  const auto brokers = pulsar::decode_string_list(cluster.empty() ? "" : body_of(pulsar::brokers_path(cluster)));
-  if (brokers) run(fetcher_->update_brokers(cluster, *brokers));
+  body.clear();
+  if (!cluster.empty()) body = co_await read_body(pulsar::brokers_path(cluster));
+  const auto brokers = pulsar::decode_string_list(body);
+  if (brokers) co_await fetcher_->update_brokers(cluster, *brokers);
   has_broker_list_ = has_broker_list_ || brokers;
   fetcher_->route_through_seed(true, has_broker_list_);
 }
 
 std::string AdminSession::broker_metric(const std::string& broker, std::string_view name) {
   if (without_metrics_.contains(broker)) return {};
-  if (!has_broker_list_) read_broker_list();
+  if (!has_broker_list_) wait_for_completion(read_broker_list());
   std::string found;
   // The response can have hundreds of megabytes, so it is filtered as it arrives, with the limits of broker stats.
   const auto read = [&](model::Target target) {
@@ -78,8 +100,8 @@ std::string AdminSession::broker_metric(const std::string& broker, std::string_v
       }
       return {};
     };
-    const auto head = run(fetcher_->stream({{pulsar::Endpoint::kBrokerStats}, target, broker, "/metrics/"}, sink));
-    return head && head->status == 200;
+    const inventory::Request request{{pulsar::Endpoint::kBrokerStats}, target, broker, "/metrics/"};
+    return wait_for(admin_client_->send({request, {broker}, sink})).attempt.status() == 200;
   };
   // Without a broker list, the first request goes to the configured URL. The second goes to the broker itself, which
   // nothing vouches for, so it is sent like a bookie's: without credentials.
@@ -89,35 +111,68 @@ std::string AdminSession::broker_metric(const std::string& broker, std::string_v
   return found;
 }
 
-cleanup::Reply AdminSession::send(http::Method method, const std::string& path) {
-  auto reply = send_once(method, path);
-  // The redirect may lead to a broker that is not known yet. The server did nothing else, so a DELETE can be repeated.
-  const bool redirect_rejected = reply.status == 0 && reply.error.code() == Errc::kHttpStatus;
-  if (!redirect_rejected) return reply;
-  read_broker_list();
-  return send_once(method, path);
+cleanup::Get AdminSession::async_get() {
+  return [this](std::string path) { return fetch_from_any_broker(http::Method::kGet, std::move(path)); };
 }
 
-void AdminSession::run_lookups(std::vector<cleanup::Lookup> lookups) {
-  read_broker_list();
+cleanup::Reply AdminSession::send(http::Method method, const std::string& path) {
+  return wait_for(fetch_from_any_broker(method, path));
+}
+
+boost::asio::awaitable<cleanup::Reply> AdminSession::fetch_from_any_broker(http::Method method, std::string path) {
+  const collect::QueueId queue{seed_.authority()};
+  auto status = collect::JobStatus::kDone;
+  auto reply = co_await fetch(method, path, queue, &status);
+  // The redirect may lead to a broker that is not known yet.
+  const bool redirect_rejected = reply.status == 0 && reply.error.code() == Errc::kHttpStatus;
+  if (!redirect_rejected) co_return reply;
+  co_await read_broker_list();
+  if (method == http::Method::kGet) co_return co_await fetch(method, path, queue, &status);
+  reply.may_repeat = std::exchange(redirected_removal_, path) != path;
+  co_return reply;
+}
+
+std::map<std::string, Error> AdminSession::run_lookups(const std::vector<cleanup::Lookup>& lookups) {
+  std::map<std::string, Error> errors;
+  if (lookups.empty()) return errors;
+  wait_for_completion(read_broker_list());
+  std::vector<collect::Job> jobs;
+  for (const auto& lookup : lookups) {
+    const collect::QueueId queue{lookup.broker, collect::QueueKind::kMetadata};
+    jobs.push_back({queue, std::string(model::namespace_of(lookup.subject)),
+                    [this, &lookup, queue, &errors] { return run_lookup(&lookup, queue, &errors); }});
+  }
   ProgressBar progress(io_, {"Checking subscriptions", "Checking subscriptions", "Writing the plan"});
-  collect::Dispatcher dispatcher(io_.get_executor(), progress, pace_limits_);
-  LookupQueues queues(dispatcher, [this](std::string path) { return fetch(http::Method::kGet, std::move(path)); });
+  collect::Dispatcher dispatcher(io_.get_executor(), *admin_client_, progress);
   progress.show();
-  run(queues.run(std::move(lookups)));
+  wait_for_completion(dispatcher.run(std::move(jobs)));
   io_.poll();  // A redraw that is already due cannot be cancelled.
   progress.hide();
+  return errors;
 }
 
-cleanup::Reply AdminSession::send_once(http::Method method, const std::string& path) {
-  return run(fetch(method, path));
+boost::asio::awaitable<collect::JobStatus> AdminSession::run_lookup(const cleanup::Lookup* lookup,
+                                                                    collect::QueueId queue,
+                                                                    std::map<std::string, Error>* errors) {
+  auto status = collect::JobStatus::kDone;
+  const cleanup::Get in_queue = [&](std::string path) {
+    return fetch(http::Method::kGet, std::move(path), queue, &status);
+  };
+  const auto result = co_await lookup->run(in_queue);
+  if (!result && status == collect::JobStatus::kDone) errors->emplace(lookup->subject, result.error());
+  co_return status;
 }
 
-boost::asio::awaitable<cleanup::Reply> AdminSession::fetch(http::Method method, std::string path) {
-  const inventory::Request request{pulsar::parse_path(path), model::Target::kBroker, seed_.authority(), path};
+boost::asio::awaitable<cleanup::Reply> AdminSession::fetch(http::Method method, std::string path,
+                                                           collect::QueueId queue, collect::JobStatus* status) {
   cleanup::Reply reply;
-  auto sink = http::append_to(reply.body);
-  const auto head = co_await fetcher_->stream(request, std::move(sink), method);
+  if (*status == collect::JobStatus::kPostponed) co_return reply;
+  const inventory::Request request{cleanup_route_of(path), model::Target::kBroker, seed_.authority(), path};
+  const collect::Call call{request, queue, http::append_to(reply.body), [&reply] { reply.body.clear(); }, method};
+  const auto response = co_await admin_client_->send(call);
+  if (response.delivery == collect::Delivery::kPostponed) *status = collect::JobStatus::kPostponed;
+  reply.may_repeat = response.delivery == collect::Delivery::kRepeatable;
+  const auto& head = response.attempt.head;
   if (!head) {
     reply.error = head.error();
     co_return reply;
@@ -145,7 +200,7 @@ cleanup::Reply AdminSession::put_to_bookie(const std::string& name, const std::s
   http::GetOptions options;
   options.method = http::Method::kPut;
   options.json = json;
-  options.new_connection = true;  // The client would repeat a request that fails on a pooled connection.
+  options.new_connection = true;  // The bookie may have closed a pooled connection, and a PUT is not repeated.
   return send_to_bookie(name, path, options);
 }
 
@@ -154,7 +209,7 @@ cleanup::Reply AdminSession::send_to_bookie(const std::string& name, const std::
   options.total = options.idle = request_timeout_;
   const auto origin = fetcher_->origin_of({{}, model::Target::kBookie, name, path});
   cleanup::Reply reply;
-  const auto head = run(bookie_client_->stream(origin, path, options, http::append_to(reply.body)));
+  const auto head = wait_for(bookie_client_->stream(origin, path, options, http::append_to(reply.body)));
   if (!head) return {0, {}, {}, head.error()};
   reply.status = head->status;
   if (!reply.ok())

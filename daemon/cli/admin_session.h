@@ -25,11 +25,13 @@ class AdminSession final : public cleanup::AdminApi {
   static Result<std::unique_ptr<AdminSession>> create(const settings::Settings& settings,
                                                       const settings::Cluster& cluster);
 
-  cleanup::Reply get(const std::string& path) override { return send(http::Method::kGet, path); }
+  cleanup::Get async_get() override;
+  void wait_for_completion(boost::asio::awaitable<void> work) override;
   std::string broker_metric(const std::string& broker, std::string_view name) override;
   cleanup::Reply send(http::Method method, const std::string& path);
-  // Runs the lookups concurrently, and shows their progress if stderr is a terminal.
-  void run_lookups(std::vector<cleanup::Lookup> lookups);
+  // Runs the lookups concurrently, and shows their progress if stderr is a terminal. Returns the errors by
+  // subject.
+  std::map<std::string, Error> run_lookups(const std::vector<cleanup::Lookup>& lookups);
 
   // Returns the "host:port" of each URL in clusters[].bookies.urls.
   std::vector<std::string> configured_bookies() const;
@@ -44,23 +46,28 @@ class AdminSession final : public cleanup::AdminApi {
   std::string authority() const { return seed_.authority(); }
 
  private:
-  template <class T>
-  T run(boost::asio::awaitable<T> work);
-  void read_broker_list();
-  boost::asio::awaitable<cleanup::Reply> fetch(http::Method method, std::string path);
-  cleanup::Reply send_once(http::Method method, const std::string& path);
+  boost::asio::awaitable<void> read_broker_list();
+  boost::asio::awaitable<std::string> read_body(std::string path);
+  // Sets `*status` if the request is postponed, and sends nothing if an earlier one was.
+  boost::asio::awaitable<cleanup::Reply> fetch(http::Method method, std::string path, collect::QueueId queue,
+                                               collect::JobStatus* status);
+  boost::asio::awaitable<cleanup::Reply> fetch_from_any_broker(http::Method method, std::string path);
+  boost::asio::awaitable<collect::JobStatus> run_lookup(const cleanup::Lookup* lookup, collect::QueueId queue,
+                                                        std::map<std::string, Error>* errors);
   cleanup::Reply send_to_bookie(const std::string& name, const std::string& path, http::GetOptions options);
 
   boost::asio::io_context io_{1};
   bool has_broker_list_ = false;
   std::set<std::string> without_metrics_;  // brokers that failed once; each further attempt could take a timeout
+  std::string redirected_removal_;         // the path of the last DELETE whose redirect was rejected
   urls::Origin seed_;
   std::unique_ptr<http::Client> client_;
   std::optional<collect::Fetcher> fetcher_;
+  collect::Observer no_observer_;
+  std::optional<collect::AdminClient> admin_client_;
   std::unique_ptr<http::Client> bookie_client_;
   std::map<std::string, urls::Origin> bookies_;
   Duration request_timeout_{0};
-  collect::PaceLimits pace_limits_;
 };
 
 }  // namespace tidemark::daemon

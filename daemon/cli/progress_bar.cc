@@ -9,7 +9,7 @@
 
 #include "base/log.h"
 #include "base/units.h"
-#include "collect/dispatcher.h"
+#include "collect/limits.h"
 #include "daemon/cli/output.h"
 #include "report/text/display_text.h"
 
@@ -22,7 +22,7 @@ constexpr Duration kPreviewInterval{10000};
 // A request that has been pending for this long is shown instead of the remaining time.
 constexpr Duration kStalledAfter{3000};
 
-Duration steady_time() { return Duration{collect::steady_ms()}; }
+Duration steady_time() { return collect::steady_now().time_since_epoch(); }
 
 }  // namespace
 

@@ -37,7 +37,23 @@ namespace {
 struct PlanInput {
   std::shared_ptr<const model::Snapshot> snapshot;
   std::shared_ptr<const results::Evaluation> evaluation;
+  bool has_failed_reads = false;  // a selected topic could not be read from the cluster
 };
+
+bool has_unread_topics(const results::Evaluation& evaluation) {
+  return evaluation.coverage.unknown > evaluation.totals().topics.inconclusive || evaluation.storage.lacks_topics();
+}
+
+// A topic can also be unknown without any failure, for example because it was loaded during the scan.
+bool has_failed_reads(const PollResult& result) {
+  const auto hides_topics = [&](const auto& problem) {
+    const auto& key = problem.first;
+    if (key == collect::kMissedTopicsProblem || (key.endpoint && inventory::reads_subscriptions(*key.endpoint)))
+      return true;
+    return key != kRestoreProblem && has_unread_topics(*result.evaluation);
+  };
+  return result.evaluation->storage.lacks_topics() || std::ranges::any_of(result.problems, hides_topics);
+}
 
 Result<PlanInput> scan_cluster(const PlanArguments& command, const settings::Settings& settings,
                                const inventory::Filter& filter) {
@@ -54,7 +70,7 @@ Result<PlanInput> scan_cluster(const PlanArguments& command, const settings::Set
   drop_bookie_problems(*result);
   for (const auto& line : result->problem_lines()) print_note(line);
   for (const auto& line : result->snapshot->not_seen) print_note(line);
-  return PlanInput{result->snapshot, result->evaluation};
+  return PlanInput{result->snapshot, result->evaluation, has_failed_reads(*result)};
 }
 
 Result<PlanInput> replay_recording(const PlanArguments& command, const settings::Settings& settings,
@@ -92,8 +108,14 @@ Result<void> add_lookups(const PlanArguments& command, const settings::Settings&
                           !storage::StateFolder::other_file(storage::StateFolder::file_in(state, "")).empty();
   if (!state.empty() && uses_state) options.source.state = std::filesystem::absolute(state);
   auto snapshot = std::make_shared<model::Snapshot>(*input.snapshot);
-  if (auto lookups = cleanup::plan_lookups(*snapshot, *input.evaluation, options); !lookups.empty())
-    (*session)->run_lookups(std::move(lookups));
+  const auto errors = (*session)->run_lookups(cleanup::plan_lookups(*snapshot, *input.evaluation, options));
+  if (!errors.empty()) {
+    const auto& [subject, error] = *errors.begin();
+    print_note(
+        fmt::format("{} failed, for example on {}: {}", counted(errors.size(), "safety check"), subject, error.text()));
+  }
+  input.has_failed_reads |=
+      std::ranges::any_of(options.lookups, [](const auto& lookup) { return !lookup.second.empty(); });
   input.snapshot = std::move(snapshot);
   return {};
 }
@@ -247,9 +269,9 @@ void print_omitted(const results::Evaluation& evaluation) {
 }
 
 // An empty plan must not look like a cluster without leaks.
-void print_gaps(const results::Evaluation& evaluation) {
-  const bool has_unread = evaluation.coverage.unknown > evaluation.totals().topics.inconclusive;
-  if (has_unread || evaluation.storage.lacks_topics())
+void print_gaps(const PlanInput& input) {
+  const auto& evaluation = *input.evaluation;
+  if (input.has_failed_reads || has_unread_topics(evaluation))
     print_note("The plan is incomplete, because some topics could not be read.");
   if (const auto& outage = evaluation.outage) print_note(fmt::format("{} First, {}.", outage->cause, outage->remedy));
 }
@@ -301,12 +323,13 @@ int run(const PlanArguments& command) {
   auto input = recorded ? replay_recording(command, *settings, *filter) : scan_cluster(command, *settings, *filter);
   if (!input) return recorded ? fail_recording(input.error()) : fail(input.error());
 
+  const auto status = [&]() -> int { return input->has_failed_reads ? kPartial : kClean; };
   const bool json = command.format == "json";
   if (*expire) {
     const auto result = cleanup::what_if(*input->snapshot, *input->evaluation, **expire);
     const auto written =
         write(json ? cleanup::what_if_json(result) + "\n" : cleanup::what_if_text(result), command.out);
-    return written ? static_cast<int>(kClean) : fail(written.error());
+    return written ? status() : fail(written.error());
   }
   if (const auto matched = check_globs(options->globs, *input); !matched) return fail(matched.error());
   if (!recorded) {
@@ -316,7 +339,7 @@ int run(const PlanArguments& command) {
   carry_over_declines(command.out, plan);
   if (const auto written = write(plan_text(plan, command.format), command.out); !written) return fail(written.error());
   print_contents(plan);
-  print_gaps(*input->evaluation);
+  print_gaps(*input);
   if (options->globs.empty()) {
     print_shortfall(plan, *input->evaluation, options->min_bytes > 0);
     print_omitted(*input->evaluation);
@@ -325,7 +348,7 @@ int run(const PlanArguments& command) {
     print_other_action({*input->snapshot, *input->evaluation, recorded ? advice::Invocation{} : command.invocation},
                        !options->globs.empty());
     const bool is_inconclusive = input->evaluation->outage && input->evaluation->is_mostly_unknown();
-    return is_inconclusive ? kPartial : kClean;
+    return is_inconclusive ? kPartial : status();
   }
   std::error_code ignored;
   if (command.format == "yaml" && std::filesystem::is_regular_file(command.out, ignored)) {
@@ -334,7 +357,7 @@ int run(const PlanArguments& command) {
               << "  tidemark-cleanup " << report::shell_word(command.out) << " --apply"
               << (plan.compaction.has_admin_api ? " --compact" : "") << connection_options(command.common) << "\n";
   }
-  return kClean;
+  return status();
 }
 
 }  // namespace tidemark::daemon

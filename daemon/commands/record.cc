@@ -85,8 +85,9 @@ asio::awaitable<ClusterIdentity> fetch_identity(ClusterMonitor* monitor) {
   inventory.begin_poll(0);
   for (const auto& request : inventory.scheduler().topology_requests()) {
     std::string body;
-    auto sink = http::append_to(body);
-    const auto response = co_await monitor->fetcher().stream(request, std::move(sink));
+    const collect::Call call{request, {request.name}, http::append_to(body), [&body] { body.clear(); }};
+    const auto sent = co_await monitor->admin_client().send(call);
+    const auto& response = sent.attempt.head;
     if (!response && identity.problem.empty()) identity.problem = response.error().text();
     if (!response) continue;
     identity.reached = true;

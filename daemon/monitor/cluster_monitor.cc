@@ -132,7 +132,7 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
       client_(std::move(clients.client)),
       prometheus_(std::move(clients.prometheus)),
       restore_interval_(settings.restore.interval),
-      fetcher_(*client_, connection.credentials, connection.seed, connection.bookies, settings.poll),
+      fetcher_(io, *client_, connection.credentials, connection.seed, connection.bookies, settings.poll),
       inventory_(with_overrides(inventory_options_of(settings, cluster, connection), options)),
       observer_(metrics),
       poller_(io, fetcher_, inventory_, options.observer != nullptr ? *options.observer : observer_,
@@ -268,7 +268,6 @@ results::Evaluation ClusterMonitor::preview() {
 
 void ClusterMonitor::stop() {
   poller_.stop();
-  fetcher_.stop();
   client_->close();
   if (prometheus_) prometheus_->stop();
 }

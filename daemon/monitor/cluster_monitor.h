@@ -94,7 +94,7 @@ class ClusterMonitor {
   // The value of the pulsar_cluster label. An unnamed cluster uses host:port until a broker reports its name.
   const std::string& name() const { return observer_.cluster().empty() ? address_ : observer_.cluster(); }
   inventory::Inventory& inventory() { return inventory_; }
-  collect::Fetcher& fetcher() { return fetcher_; }
+  collect::AdminClient& admin_client() { return poller_.client(); }
   history::History& history() {
     assert(!polling_);
     return history_;

@@ -257,7 +257,7 @@ Exit status:
   1  A finding has the --fail-on severity or higher, or check found a problem
   2  Invalid arguments, configuration or input file
   3  No broker responded or accepted the credentials, or the command did not finish
-  4  Most topics could not be evaluated, or with --strict, any part of the cluster)");
+  4  Most topics could not be evaluated; for plan and --strict, any topic)");
   add(app.get_subcommand("scan"), R"(
   tidemark scan http://localhost:8080
   tidemark scan https://pulsar:8443 --token-file token --ca-file ca.pem

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <numeric>
 #include <set>
@@ -16,20 +17,23 @@
 namespace tidemark::cleanup {
 namespace {
 
+// With ASan, g++ 12 wrongly reports a temporary in co_return as uninitialized.
+const Result<void> kDone;
+
 // Brokers respond with 404 or 405 if they predate a policy or have topic-level policies disabled, and with 404 or 412
 // for a topic with a slash in its name.
 bool has_no_policies(const Reply& reply) { return reply.status == 404 || reply.status == 405 || reply.status == 412; }
 
 // Pulsar 2.8 responds with 500 if it runs no function worker. A worker that has failed can do the same, so only the
 // broker's configuration tells the two apart.
-bool has_no_function_worker(AdminApi& api, const Reply& functions) {
-  if (functions.status != 500) return pulsar::means_no_function_worker(functions.status);
-  const auto version = api.get(pulsar::fixed_path(pulsar::Endpoint::kVersion));
+boost::asio::awaitable<bool> has_no_function_worker(Get get, int status) {
+  if (status != 500) co_return pulsar::means_no_function_worker(status);
+  const auto version = co_await get(pulsar::fixed_path(pulsar::Endpoint::kVersion));
   const auto parsed = model::parse_version(pulsar::decode_version(version.body));
-  if (!version.ok() || !parsed || parsed->major != 2) return false;
-  const auto configuration = api.get(pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration));
+  if (!version.ok() || !parsed || parsed->major != 2) co_return false;
+  const auto configuration = co_await get(pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration));
   const auto disabled = pulsar::decode_function_worker_disabled(configuration.body);
-  return configuration.ok() && disabled.has_value() && *disabled;
+  co_return configuration.ok() && disabled.has_value() && *disabled;
 }
 
 bool reads_topic(const pulsar::FunctionConfig& function, std::string_view topic) {
@@ -69,120 +73,129 @@ std::vector<model::Position> sample_positions(const model::Ledgers& ledgers, mod
 
 }  // namespace
 
-Result<std::optional<model::Position>> sample_messages(AdminApi& api, const model::TopicView& topic,
-                                                       model::Position from, model::ProtectionMarks& marks) {
+boost::asio::awaitable<Result<std::optional<model::Position>>> sample_messages(Get get, const model::TopicView* topic,
+                                                                               model::Position from,
+                                                                               model::ProtectionMarks* marks) {
   std::optional<model::Position> delayed;
   Reply reply;
   reply.status = 404;  // if the topic is empty
-  for (const auto& position : sample_positions(topic.ledgers, from)) {
-    reply = api.get(pulsar::topic_resource_path(
-        topic.name, fmt::format("ledger/{}/entry/{}", position.ledger_id, position.entry_id)));
+  for (const auto& position : sample_positions(topic->ledgers, from)) {
+    const auto entry = fmt::format("ledger/{}/entry/{}", position.ledger_id, position.entry_id);
+    reply = co_await get(pulsar::topic_resource_path(topic->name, entry));
     if (reply.status == 0) break;
     if (delivery_time(reply.message_headers) > SystemClock{}.now()) delayed = position;
   }
-  if (!reply.ok() && reply.status != 404) return reply.error;
+  if (!reply.ok() && reply.status != 404) co_return reply.error;
   // Pulsar's clients add this property to every message that they send to a dead-letter or retry topic. The properties
   // of a batched message are in the body.
   if ((reply.message_headers + reply.body).find("REAL_TOPIC") != std::string::npos)
-    marks.all.emplace(model::without_partition(topic.name), model::Protection::kDeadLetter, "");
-  return delayed;
+    marks->all.emplace(model::without_partition(topic->name), model::Protection::kDeadLetter, "");
+  co_return delayed;
 }
 
-Result<void> read_topic_policy(AdminApi& api, const std::string& topic, pulsar::Endpoint endpoint,
-                               model::TopicPolicies& policies) {
+boost::asio::awaitable<Result<void>> read_topic_policy(Get get, std::string topic, pulsar::Endpoint endpoint,
+                                                       model::TopicPolicies* policies) {
   using pulsar::PolicyQuery;
   // The applied policy ignores the global one.
-  for (const auto query : {PolicyQuery::kLocal, PolicyQuery::kGlobal, PolicyQuery::kApplied}) {
-    const auto reply = api.get(pulsar::topic_path(topic, endpoint, query));
+  static constexpr std::array kQueries{PolicyQuery::kLocal, PolicyQuery::kGlobal, PolicyQuery::kApplied};
+  for (const auto query : kQueries) {
+    const auto reply = co_await get(pulsar::topic_path(topic, endpoint, query));
     if (has_no_policies(reply)) break;
-    if (!reply.ok()) return reply.error;
-    if (!reply.body.empty() && reply.body != "null") return pulsar::decode_topic_policy(endpoint, reply.body, policies);
+    if (!reply.ok()) co_return reply.error;
+    if (!reply.body.empty() && reply.body != "null")
+      co_return pulsar::decode_topic_policy(endpoint, reply.body, *policies);
   }
-  return {};
+  co_return kDone;
 }
 
-Result<void> read_protecting_policies(AdminApi& api, const std::string& topic, model::ProtectionMarks& marks,
-                                      model::TopicPolicies& policies) {
+boost::asio::awaitable<Result<void>> read_protecting_policies(Get get, std::string topic, model::ProtectionMarks* marks,
+                                                              model::TopicPolicies* policies) {
   // This policy is the only sign that an unloaded topic is the source of a shadow topic.
-  const auto reply = api.get(pulsar::topic_resource_path(topic, "shadowTopics"));
-  if (!reply.ok() && !has_no_policies(reply)) return reply.error.at("the topic may be the source of a shadow topic");
+  const auto reply = co_await get(pulsar::topic_resource_path(topic, "shadowTopics"));
+  if (!reply.ok() && !has_no_policies(reply)) co_return reply.error.at("the topic may be the source of a shadow topic");
   if (reply.ok() && !reply.body.empty()) {
     const auto shadows = pulsar::decode_string_list(reply.body);
-    if (!shadows) return shadows.error().at("shadowTopics");
-    if (!shadows->empty()) marks.all.emplace(topic, model::Protection::kShadowSource, "");
+    if (!shadows) co_return shadows.error().at("shadowTopics");
+    if (!shadows->empty()) marks->all.emplace(topic, model::Protection::kShadowSource, "");
   }
   // Pulsar 3.0 takes 15 seconds to reject a request for the policies of a topic with a slash.
-  if (has_three_parts(model::namespace_of(topic))) return {};
-  return read_topic_policy(api, topic, pulsar::Endpoint::kTopicInactivity, policies);
+  if (has_three_parts(model::namespace_of(topic))) co_return kDone;
+  co_return co_await read_topic_policy(get, topic, pulsar::Endpoint::kTopicInactivity, policies);
 }
 
-Result<FunctionRegistry::Functions> FunctionRegistry::read(const std::string& ns) {
+boost::asio::awaitable<Result<FunctionRegistry::Functions>> FunctionRegistry::read(std::string ns) {
   Functions functions;
-  for (const bool sinks : {false, true}) {
-    const auto path = pulsar::functions_path(ns, sinks);
-    const auto reply = api_.get(path);
-    if (has_no_function_worker(api_, reply)) break;
-    if (!reply.ok()) return reply.error;
+  const std::array paths{pulsar::functions_path(ns, /*sinks=*/false), pulsar::functions_path(ns, /*sinks=*/true)};
+  for (const auto& path : paths) {
+    const auto reply = co_await get_(path);
+    const bool has_no_worker = co_await has_no_function_worker(get_, reply.status);
+    if (has_no_worker) break;
+    if (!reply.ok()) co_return reply.error;
     const auto names = pulsar::decode_string_list(reply.body);
-    if (!names) return names.error();
+    if (!names) co_return names.error();
     for (const auto& name : *names) {
-      const auto details = api_.get(path + "/" + urls::percent_encode(name));
-      if (!details.ok() && details.status != 404) return details.error;
+      const auto details = co_await get_(path + "/" + urls::percent_encode(name));
+      if (!details.ok() && details.status != 404) co_return details.error;
       const auto config = details.ok() ? pulsar::decode_function_config(details.body) : pulsar::FunctionConfig{};
-      if (!config) return config.error();
+      if (!config) co_return config.error();
       functions[fmt::format("{}/{}", ns, name)] = *config;
     }
   }
-  return functions;
+  co_return functions;
 }
 
-Result<void> FunctionRegistry::mark(const std::string& topic, const std::string& subscription,
-                                    model::ProtectionMarks& marks) {
+boost::asio::awaitable<Result<void>> FunctionRegistry::mark(std::string topic, std::string subscription,
+                                                            model::ProtectionMarks* marks) {
   constexpr std::chrono::seconds kMaxAge{10};
-  for (const auto name : {model::function_namespace(subscription), model::namespace_of(topic)}) {
+  const std::array namespaces{model::function_namespace(subscription), model::namespace_of(topic)};
+  for (const auto name : namespaces) {
     if (name.empty() || has_three_parts(name)) continue;
     const std::string ns(name);
     auto cached = by_namespace_.find(ns);
     if (cached == by_namespace_.end() || std::chrono::steady_clock::now() - cached->second.read > kMaxAge) {
-      auto functions = read(ns);
+      auto functions = co_await read(ns);
       cached = by_namespace_.insert_or_assign(ns, Cached{std::chrono::steady_clock::now(), std::move(functions)}).first;
     }
     const auto& functions = cached->second.functions;
-    if (!functions) return functions.error().at("cannot check whether a function or sink uses the subscription");
+    if (!functions) co_return functions.error().at("cannot check whether a function or sink uses the subscription");
     for (const auto& [default_name, function] : *functions) {
       if (default_name == subscription || (function.subscription == subscription && reads_topic(function, topic)))
-        marks.all.emplace(topic, model::Protection::kFunction, subscription);
+        marks->all.emplace(topic, model::Protection::kFunction, subscription);
     }
   }
-  return {};
+  co_return kDone;
 }
 
 namespace {
 
-Lookup policy_lookup(const std::string& topic, model::Snapshot& snapshot, PlanOptions& options) {
-  return {"", [topic, &snapshot, &options](AdminApi& api) {
-            const auto done =
-                read_protecting_policies(api, topic, snapshot.protection_marks, snapshot.topic_policies[topic]);
-            options.lookups[topic] = done ? "" : done.error().text();
-          }};
+boost::asio::awaitable<Result<void>> look_up_policies(std::string topic, model::Snapshot* snapshot,
+                                                      PlanOptions* options, Get get) {
+  const auto read =
+      co_await read_protecting_policies(get, topic, &snapshot->protection_marks, &snapshot->topic_policies[topic]);
+  options->lookups[topic] = read ? "" : read.error().text();
+  co_return read;
 }
 
 using Subscriptions = std::vector<std::pair<std::string, std::string>>;  // topics and subscription names
 
-// tidemark-cleanup repeats the next two checks, and reports their failures.
-Lookup function_lookup(Subscriptions of_namespace, model::ProtectionMarks& marks) {
-  return {"", [subscriptions = std::move(of_namespace), &marks](AdminApi& api) {
-            FunctionRegistry functions(api);
-            for (const auto& [topic, name] : subscriptions) static_cast<void>(functions.mark(topic, name, marks));
-          }};
+// A failure of the next two lookups does not skip the subscription, because tidemark-cleanup repeats them.
+boost::asio::awaitable<Result<void>> look_up_functions(Subscriptions subscriptions, model::ProtectionMarks* marks,
+                                                       Get get) {
+  FunctionRegistry functions(get);
+  auto result = kDone;
+  for (const auto& subscription : subscriptions) {
+    const auto marked = co_await functions.mark(subscription.first, subscription.second, marks);
+    if (!marked) result = marked;
+  }
+  co_return result;
 }
 
-Lookup message_lookup(const model::TopicView& topic, model::Position from, model::ProtectionMarks& marks,
-                      PlanOptions& options) {
-  return {topic.owner, [&topic, from, &marks, &options](AdminApi& api) {
-            const auto delayed = sample_messages(api, topic, from, marks);
-            if (delayed && *delayed) options.last_delayed.emplace(topic.name, **delayed);
-          }};
+boost::asio::awaitable<Result<void>> look_up_messages(const model::TopicView* topic, model::Position from,
+                                                      model::ProtectionMarks* marks, PlanOptions* options, Get get) {
+  const auto delayed = co_await sample_messages(get, topic, from, marks);
+  if (!delayed) co_return delayed.error().at("cannot check for dead letters");
+  if (*delayed) options->last_delayed.emplace(topic->name, **delayed);
+  co_return kDone;
 }
 
 }  // namespace
@@ -203,14 +216,17 @@ std::vector<Lookup> plan_lookups(model::Snapshot& snapshot, const results::Evalu
         auto& position = slowest.try_emplace(cursor.topic, cursor.mark_delete).first->second;
         position = std::min(position, cursor.mark_delete);
       } else if (options.lookups.try_emplace(removal->topic).second && !snapshot.without_topic_policies.contains(ns)) {
-        lookups.push_back(policy_lookup(removal->topic, snapshot, options));
+        lookups.push_back({"", removal->topic, std::bind_front(look_up_policies, removal->topic, &snapshot, &options)});
       }
     }
   }
   auto& marks = snapshot.protection_marks;
-  for (auto& [ns, subscriptions] : by_namespace) lookups.push_back(function_lookup(std::move(subscriptions), marks));
-  for (const auto& [topic, from] : slowest)
-    lookups.push_back(message_lookup(*evaluation.find_view(topic), from, marks, options));
+  for (auto& [ns, subscriptions] : by_namespace)
+    lookups.push_back({"", std::string(ns), std::bind_front(look_up_functions, std::move(subscriptions), &marks)});
+  for (const auto& [topic, from] : slowest) {
+    const auto& view = *evaluation.find_view(topic);
+    lookups.push_back({view.owner, view.name, std::bind_front(look_up_messages, &view, from, &marks, &options)});
+  }
   return lookups;
 }
 

@@ -3,140 +3,192 @@
 #include <algorithm>
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include <chrono>
+#include <deque>
+#include <map>
+#include <random>
 #include <utility>
-#include <vector>
+
+#include "async/spawn.h"
 
 namespace tidemark::collect {
+namespace {
+
+struct JobList final : JobSource {
+  std::optional<Job> next_job(const QueueId& queue) override {
+    auto& waiting = jobs.at(queue);
+    if (waiting.empty()) return std::nullopt;
+    auto job = std::move(waiting.front());
+    waiting.pop_front();
+    return job;
+  }
+  std::size_t length(const QueueId& queue) const override { return jobs.at(queue).size(); }
+
+  std::map<QueueId, std::deque<Job>> jobs;
+};
+
+// Failing topics tend to be neighbors. In this order, they do not open a breaker before the others have had a try.
+std::deque<Job> mixed(std::vector<Job> jobs, std::minstd_rand& random) {
+  std::ranges::shuffle(jobs, random);
+  std::map<std::string, std::size_t> turns;  // by namespace
+  std::multimap<std::size_t, Job*> by_turn;
+  for (auto& job : jobs) by_turn.emplace(turns[job.ns]++, &job);
+  std::deque<Job> ordered;
+  for (const auto& [turn, job] : by_turn) ordered.push_back(std::move(*job));
+  return ordered;
+}
+
+}  // namespace
 
 namespace asio = boost::asio;
 
-std::int64_t steady_ms() {
-  return std::chrono::duration_cast<Duration>(std::chrono::steady_clock::now().time_since_epoch()).count();
-}
+struct Dispatcher::Queue {
+  QueueId id;
+  Pass pass = Pass::kFirst;
+  int running = 0;
+  std::int64_t last_job = 0;        // the number of its latest job, counted over all queues
+  std::deque<Job> resumed = {};     // postponed in the previous pass
+  std::vector<Job> postponed = {};  // in this pass
+};
 
-bool Dispatcher::Queue::has_room() const {
-  // If the window is this small, the whole server is slow or failing.
-  if (pacer.allowed_in_flight() == 1) return running == 0;
-  const auto is_overdue = [this, now = steady_ms()](auto sent_ms) { return pacer.is_overdue(Duration{now - sent_ms}); };
-  const auto overdue = static_cast<int>(std::ranges::count_if(owner_requests_ms, is_overdue));
-  return running - std::min(overdue, kMaxOverdue) < pacer.allowed_in_flight();
-}
+// The state of one call of run().
+class Dispatcher::Run {
+ public:
+  Run(Dispatcher& dispatcher, const std::set<QueueId>& ids, JobSource& source)
+      : executor_(dispatcher.executor_), client_(dispatcher.client_), observer_(dispatcher.observer_), source_(source) {
+    for (const auto& id : ids) queues_.push_back({id});
+  }
 
-Dispatcher::Dispatcher(const asio::any_io_executor& executor, Observer& observer, PaceLimits limits)
-    : executor_(executor), observer_(observer), timers_(executor) {
-  set_limits(limits);
-}
+  asio::awaitable<void> complete() {
+    std::vector<Queue*> order;
+    for (auto& queue : queues_) {
+      order.push_back(&queue);
+      begin_pass(queue, Pass::kFirst);
+      report_progress(queue, 0);
+    }
+    while (true) {
+      // The queue with the fewest running jobs goes first. A broker that hangs thus holds no more than its share of the
+      // metadata requests in flight.
+      std::ranges::sort(order, {}, [](const auto* queue) { return std::pair(queue->running, queue->last_job); });
+      const auto store = metadata_store();
+      if (std::ranges::any_of(order, [&](auto* queue) { return has_room(*queue, store) && start_job(*queue); }))
+        continue;
+      if (tasks_.running() == 0) break;
+      co_await tasks_.next_end(std::chrono::hours{1});
+    }
+    // Requests outside of a job must not be postponed.
+    for (auto& queue : queues_) begin_pass(queue, Pass::kLast);
+    co_await tasks_.join();
+  }
 
-void Dispatcher::set_limits(PaceLimits limits) {
-  limits_ = limits;
-  // Start no more jobs than the rate limit can serve at once. Waiting jobs would make the poll exceed its time budget.
-  constexpr double kMaxWaitSeconds = 0.2;
-  const auto useful = std::clamp<double>(limits.metadata_per_second * kMaxWaitSeconds, 2, kMaxMetadataInFlight);
-  metadata_store_.pacer.set_limits({limits.metadata_per_second, static_cast<int>(useful)});
-}
+ private:
+  // All metadata queues together.
+  struct Store {
+    int running = 0;
+    int busy_queues = 0;
+    int limit = 1;  // the highest of the queues that have work; a slow store lowers them all
+    std::size_t length = 0;
+  };
 
-Dispatcher::Queue& Dispatcher::queue_of(const QueueId& id) {
-  auto& queue = queues_.try_emplace(id, Queue{Pacer(limits_.stats_in_flight)}).first->second;
-  const Pacer::Limits of_stats{limits_.stats_per_second, limits_.stats_in_flight};
-  queue.pacer.set_limits(id.kind == QueueKind::kStats ? of_stats : Pacer::Limits{.in_flight = kMaxMetadataInFlight});
-  return queue;
-}
+  Store metadata_store() const {
+    Store store;
+    for (const auto& queue : queues_) {
+      if (queue.id.kind != QueueKind::kMetadata) continue;
+      const auto length = source_.length(queue.id);
+      store.running += queue.running;
+      store.length += length;
+      if (queue.running > 0) ++store.busy_queues;
+      if (queue.running > 0 || length > 0) store.limit = std::max(store.limit, client_.allowed_in_flight(queue.id));
+    }
+    return store;
+  }
+
+  bool has_room(const Queue& queue, const Store& store) const {
+    // If one broker holds all metadata requests in flight, it may be hung. Another may then exceed the limit by one.
+    const bool is_exempt = queue.running == 0 && store.busy_queues == 1 && store.running < kMaxMetadataInFlight;
+    if (queue.id.kind == QueueKind::kMetadata && store.running >= store.limit && !is_exempt) return false;
+    return queue.running < client_.allowed_in_flight(queue.id);
+  }
+
+  bool start_job(Queue& queue) {
+    const auto queued = source_.length(queue.id);
+    auto job = next_job(queue);
+    if (!job) return false;
+    ++queue.running;
+    queue.last_job = ++jobs_started_;
+    // Policy requests are not part of length(), so they do not advance the progress bar.
+    tasks_.spawn("requests", run_job(&queue, std::move(*job), queued - source_.length(queue.id)));
+    return true;
+  }
+
+  std::optional<Job> next_job(Queue& queue) {
+    // A daemon's queue can outlast every poll. Its postponed jobs must not wait for its end.
+    if (queue.pass == Pass::kFirst && client_.now() >= halfway_) begin_pass(queue, Pass::kUntried);
+    const bool is_late = client_.now() >= client_.deadline();
+    if (queue.resumed.empty() || is_late) {
+      if (auto job = source_.next_job(queue.id)) return job;
+      if (queue.running > 0 || (queue.postponed.empty() && queue.resumed.empty())) return std::nullopt;
+      const auto next = queue.pass == Pass::kFirst ? Pass::kUntried : Pass::kLast;
+      begin_pass(queue, is_late ? Pass::kEnded : next);
+    }
+    auto job = std::move(queue.resumed.front());
+    queue.resumed.pop_front();
+    return job;
+  }
+
+  void begin_pass(Queue& queue, Pass pass) {
+    queue.pass = pass;
+    client_.begin_pass(queue.id, pass);
+    std::ranges::move(mixed(std::exchange(queue.postponed, {}), random_), std::back_inserter(queue.resumed));
+  }
+
+  asio::awaitable<void> run_job(Queue* queue, Job job, std::size_t items) {
+    // Without this, a long series of jobs that send nothing would block the I/O thread.
+    co_await asio::post(executor_, asio::use_awaitable);
+    const auto status = co_await job.run();
+    if (status == JobStatus::kPostponed) queue->postponed.push_back(std::move(job));
+    --queue->running;
+    report_progress(*queue, items);
+  }
+
+  void report_progress(const Queue& queue, std::size_t completed) {
+    switch (queue.id.kind) {
+      case QueueKind::kStats:
+        return observer_.on_progress(queue.id.server, completed, source_.length(queue.id));
+      case QueueKind::kMetadata:
+        return observer_.on_progress("metadata", completed, metadata_store().length);
+      case QueueKind::kOther:
+        return;
+    }
+  }
+
+  asio::any_io_executor executor_;
+  AdminClient& client_;
+  Observer& observer_;
+  JobSource& source_;
+  async::Tasks tasks_{executor_};
+  Instant halfway_ = client_.now() + (client_.deadline() - client_.now()) / 2;
+  std::vector<Queue> queues_;
+  std::int64_t jobs_started_ = 0;
+  // The order differs between polls, so that the same topics are not left out each time.
+  std::minstd_rand random_{static_cast<std::uint32_t>(client_.now().time_since_epoch().count())};
+};
+
+Dispatcher::Dispatcher(asio::any_io_executor executor, AdminClient& client, Observer& observer)
+    : executor_(std::move(executor)), client_(client), observer_(observer) {}
 
 asio::awaitable<void> Dispatcher::run(std::set<QueueId> queues, JobSource* source) {
-  source_ = source;
-  metadata_store_.length = 0;
-  std::vector<std::pair<QueueId, Queue*>> active;
-  for (const auto& id : queues) {
-    active.emplace_back(id, &queue_of(id)).second->length = 0;
-    report_progress(id, 0);
+  Run state(*this, queues, *source);
+  co_await state.complete();
+}
+
+asio::awaitable<void> Dispatcher::run(std::vector<Job> jobs) {
+  JobList list;
+  std::set<QueueId> queues;
+  for (auto& job : jobs) {
+    queues.insert(job.queue);
+    list.jobs[job.queue].push_back(std::move(job));
   }
-  async::Tasks tasks(executor_);
-  while (true) {
-    // The queue with the fewest running jobs goes first. A broker that hangs thus holds no more than its share of the
-    // metadata requests in flight.
-    std::ranges::sort(active, {},
-                      [](const auto& item) { return std::pair(item.second->running, item.second->last_job); });
-    if (std::ranges::any_of(active, [&](const auto& item) { return start_job(item.first, *item.second, tasks); }))
-      continue;
-    if (tasks.running() == 0) break;
-    constexpr Duration kOverdueCheck{50};
-    co_await tasks.next_end(kOverdueCheck);
-  }
-  co_await tasks.join();
-}
-
-// If one broker holds all metadata requests in flight, it may be hung. Another broker may then exceed the limit by one.
-bool Dispatcher::store_has_room_for(const Queue& queue) const {
-  if (metadata_store_.has_room()) return true;
-  if (queue.running > 0 || metadata_store_.running >= kMaxMetadataInFlight) return false;
-  return std::ranges::any_of(queues_, [&](const auto& item) {
-    return item.first.kind == QueueKind::kMetadata && item.second.running == metadata_store_.running;
-  });
-}
-
-bool Dispatcher::start_job(const QueueId& id, Queue& queue, async::Tasks& tasks) {
-  const bool reads_metadata = id.kind == QueueKind::kMetadata;
-  if (!queue.has_room() || (reads_metadata && !store_has_room_for(queue))) return false;
-  const auto queued = source_->length(id);
-  auto job = source_->next_job(id);
-  if (!job.valid()) return false;
-  count_running(id, 1);
-  queue.last_job = ++jobs_started_;
-  // Policy requests are not part of length(), so they do not advance the progress bar.
-  tasks.spawn("topic requests", run_job(id, std::move(job), queued - source_->length(id)));
-  return true;
-}
-
-asio::awaitable<void> Dispatcher::run_job(QueueId id, asio::awaitable<void> job, std::size_t items) {
-  // Without this, a long series of jobs that send nothing would block the I/O thread.
-  co_await asio::post(executor_, asio::use_awaitable);
-  co_await std::move(job);
-  count_running(id, -1);
-  report_progress(id, items);
-}
-
-void Dispatcher::count_running(const QueueId& id, int change) {
-  queue_of(id).running += change;
-  if (id.kind == QueueKind::kMetadata) metadata_store_.running += change;
-}
-
-// Reports all metadata queues together, because they share one rate limit.
-void Dispatcher::report_progress(const QueueId& id, std::size_t completed) {
-  auto& queue = queue_of(id);
-  const auto previous = std::exchange(queue.length, source_->length(id));
-  if (id.kind != QueueKind::kMetadata) return observer_.on_progress(id.server, completed, queue.length);
-  metadata_store_.length = metadata_store_.length + queue.length - previous;
-  observer_.on_progress("metadata", completed, metadata_store_.length);
-}
-
-asio::awaitable<void> Dispatcher::wait_for_slot(QueueId id) {
-  co_await wait_for(&queue_of(id).pacer);
-  if (id.kind == QueueKind::kMetadata) co_await wait_for(&metadata_store_.pacer);
-}
-
-asio::awaitable<void> Dispatcher::wait_for(Pacer* pacer) {
-  const auto now = steady_ms();
-  const Duration delay{pacer->next_slot(now) - now};
-  if (delay.count() > 0) co_await timers_.sleep_for(delay);
-}
-
-void Dispatcher::on_response(const QueueId& id, int status, std::int64_t sent_ms, Duration took, Work work) {
-  queue_of(id).pacer.on_response(status, sent_ms, took, work);
-  // An error may be the fault of one broker, so it slows only that broker's queue.
-  if (id.kind == QueueKind::kMetadata && status == 200) metadata_store_.pacer.on_response(status, sent_ms, took, work);
-}
-
-void Dispatcher::on_waiting_for_owner(const QueueId& id, std::int64_t sent_ms) {
-  for (auto* queue : {&queue_of(id), &metadata_store_}) queue->owner_requests_ms.insert(sent_ms);
-}
-
-void Dispatcher::on_owner_done(const QueueId& id, std::int64_t sent_ms) {
-  for (auto* queue : {&queue_of(id), &metadata_store_}) queue->owner_requests_ms.extract(sent_ms);
-}
-
-void Dispatcher::retain(const std::function<bool(const std::string&)>& keep) {
-  std::erase_if(queues_, [&](const auto& item) { return !keep(item.first.server); });
+  co_await run(std::move(queues), &list);
 }
 
 }  // namespace tidemark::collect

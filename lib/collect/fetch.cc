@@ -57,18 +57,17 @@ std::string reason_of(const http::Head& head) {
   return {};
 }
 
-Fetcher::Fetcher(http::Client& client, http::Credentials credentials, urls::Origin seed,
-                 std::map<std::string, urls::Origin> bookies, settings::Poll options)
+Fetcher::Fetcher(const asio::any_io_executor& executor, http::Client& client, http::Credentials credentials,
+                 urls::Origin seed, std::map<std::string, urls::Origin> bookies, settings::Poll options)
     : client_(client),
       credentials_(std::move(credentials)),
       brokers_(client, std::move(seed)),
       bookies_(std::move(bookies)),
-      options_(options) {}
+      options_(options),
+      timers_(executor) {}
 
 asio::awaitable<void> Fetcher::update_brokers(std::string cluster, std::vector<std::string> brokers) {
   brokers_.set_brokers(brokers);
-  // Every fifth stats request has the whole timeout, in case the broker has recovered but is slow.
-  std::erase_if(hung_, [&](const auto& item) { return item.second % 5 == 0 || !brokers_.contains(item.first); });
   // If the credentials are unreadable, the requests that follow report the error.
   const inventory::Request to_broker{};
   const auto options = co_await options_for(to_broker);
@@ -126,12 +125,11 @@ asio::awaitable<Result<http::GetOptions>> Fetcher::options_for(inventory::Reques
   http::GetOptions options;
   // The broker's configuration includes its own client token, which may be the same token that Tidemark uses.
   options.mask_credentials = request.endpoint == pulsar::Endpoint::kRuntimeConfiguration;
-  options.total = options.idle = request.probe ? options_.request_timeout / 10 : options_.request_timeout;
+  options.total = options.idle = options_.request_timeout;
   options.connect = std::min(options.connect, options_.request_timeout);
   options.max_body = static_cast<std::size_t>(options_.max_response_bytes);
   if (inventory::is_streamed(request.endpoint)) {
-    // A poll reads no topic until all brokers have sent their stats, so it waits only briefly for a hung one.
-    options.idle = options_.broker_stats_idle_timeout / (is_hung(request) ? 10 : 1);
+    options.idle = options_.broker_stats_idle_timeout;
     options.total = options_.broker_stats_timeout;
     options.max_body = kMaxStreamedBytes;
     options.accept_gzip = options_.compression == settings::Compression::kGzip;
@@ -144,95 +142,50 @@ asio::awaitable<Result<http::GetOptions>> Fetcher::options_for(inventory::Reques
   co_return options;
 }
 
-asio::awaitable<Result<http::Head>> Fetcher::stream(inventory::Request request, http::BodySink sink,
-                                                    http::Method method) {
-  auto options = co_await options_for(request);
-  if (!options) co_return options.error();
-  options->method = method;
-  auto head = co_await send_to_owner(request, *options, std::move(sink));
-  if (request.endpoint != pulsar::Endpoint::kBrokerStats || !is_hung(request)) co_return head;
-  if (!head) {
-    ++hung_[origin_of(request)];
-  } else {
-    hung_.erase(origin_of(request));
+asio::awaitable<Attempt> Fetcher::send(inventory::Request request, AttemptOptions options, http::BodySink sink) {
+  Attempt attempt;
+  auto get = co_await options_for(request);
+  if (!get) {
+    attempt.head = get.error();
+    co_return attempt;
   }
-  co_return head;
-}
-
-asio::awaitable<Result<http::Head>> Fetcher::send_to_owner(inventory::Request request, http::GetOptions options,
-                                                           http::BodySink sink) {
-  // A load balancer that picks brokers at random misses the owner in this many attempts with a probability below 1e-5.
-  constexpr std::size_t kAttemptsPerBroker = 16;
-  const auto started = UnreachableBrokers::Clock::now();
-  for (std::size_t attempt = 1;; ++attempt) {
-    auto head = co_await follow_redirects(request, options, sink);
-    if (!head || !is_redirect(head->status)) co_return head;
-    const auto owner = urls::parse_url(head->location);
-    if (!owner || hung_.contains(owner->origin) || !not_selected_.reason(owner->origin).empty()) co_return head;
-    if (attempt >= kAttemptsPerBroker * std::max(brokers_.size(), unreachable_.size() + 1)) {
-      not_selected_.add(owner->origin, head->reason, started);
-      co_return head;
-    }
-    // Without the random reuse, concurrent requests can stay in step with a round-robin load balancer.
-    options.new_connection = random_() % 4 != 0;
+  get->method = options.method;
+  get->new_connection = options.new_connection;
+  get->on_connect_failure = [&attempt] { attempt.connect_failed = true; };
+  if (options.timeout) {
+    get->connect = std::min(get->connect, *options.timeout);
+    get->idle = std::min(get->idle, *options.timeout);
   }
-}
-
-// A request can also time out because of the bookies or the metadata store. A broker is hung only if it
-// does not even report its version, while the configured URL does.
-asio::awaitable<void> Fetcher::check_liveness(urls::Origin broker, std::string authorization) {
-  if (broker == brokers_.seed() || hung_.contains(broker)) co_return;
-  http::GetOptions options;
-  options.authorization = std::move(authorization);
-  options.total = options_.request_timeout / 10;
-  const auto path = pulsar::fixed_path(pulsar::Endpoint::kVersion);
-  const http::BodySink discard = [](std::string_view /*chunk*/) { return Result<void>{}; };
-  const auto from_broker = co_await client_.stream(broker, path, options, discard);
-  if (from_broker) co_return;
-  const auto from_seed = co_await client_.stream(brokers_.seed(), path, options, discard);
-  if (from_seed) hung_.try_emplace(broker, 0);
-}
-
-// Returns a redirect response only if it points to a hung or unreachable owner; see route_through_seed().
-asio::awaitable<Result<http::Head>> Fetcher::follow_redirects(inventory::Request request, http::GetOptions options,
-                                                              http::BodySink sink) {
-  urls::Url url(origin_of(request), request.path);
-  bool connect_failed = false;
-  options.on_connect_failure = [&connect_failed] { connect_failed = true; };
-  std::optional<http::Head> redirect;
+  urls::Url url(options.server, request.path);
+  const auto where = [&] { return name_of(options.method) + " " + url_without_query(url.origin, request); };
+  attempt.server = url.origin;
   for (int hop = 0; hop <= kMaxRedirects; ++hop) {
-    const auto started = UnreachableBrokers::Clock::now();
-    auto head = co_await client_.stream(url.origin, url.path, options, sink);
+    auto head = co_await client_.stream(url.origin, url.path, *get, sink);
+    if (!head && attempt.connect_failed && url.origin != options.server) {
+      attempt.head->reason = head.error().text();
+      co_return attempt;
+    }
     if (!head) {
-      if (connect_failed && request.target == model::Target::kBroker)
-        unreachable_.add(url.origin, head.error().text(), started);
-      if (connect_failed && redirect) {
-        redirect->reason = head.error().text();
-        co_return *redirect;
-      }
       brokers_.invalidate(request.name);
-      const bool is_unanswered = head.error().code() == Errc::kTimeout && !connect_failed;
-      if (is_unanswered && request.target == model::Target::kBroker)
-        co_await check_liveness(url.origin, options.authorization);
-      co_return with_size_advice(request, head.error());
+      attempt.head = with_size_advice(request, head.error());
+      co_return attempt;
     }
-    if (head->status == 401 && !options.authorization.empty() && !is_missing_permission(*head))
-      credentials_.invalidate();
-    if (!is_redirect(head->status)) co_return head;
+    attempt.head = head;
+    if (head->status == 401 && !get->authorization.empty() && !is_missing_permission(*head)) credentials_.invalidate();
+    if (!is_redirect(head->status)) co_return attempt;
     auto target = redirect_target(request, url.origin, head->location);
-    if (!target) co_return target.error().at(name_of(options.method) + " " + url_without_query(url.origin, request));
-    url = std::move(*target);
-    if (hung_.contains(url.origin)) {
-      head->reason = "an earlier request to " + url.origin.url() + " timed out";
-      co_return head;
+    if (!target) {
+      attempt.head = target.error().at(where());
+      co_return attempt;
     }
-    if (!through_seed_ || url.origin == origin_of(request)) continue;
-    redirect = *head;
-    redirect->reason = unreachable_.reason(url.origin);
-    if (!redirect->reason.empty()) co_return *redirect;
+    url = std::move(*target);
+    attempt.server = url.origin;
+    if (url.origin == options.server) continue;
+    attempt.head->reason = options.ejection_reason(url.origin);
+    if (!attempt.head->reason.empty()) co_return attempt;
   }
-  co_return Error{Errc::kHttpStatus,
-                  name_of(options.method) + " " + url_without_query(url.origin, request) + ": too many redirects"};
+  attempt.head = Error{Errc::kHttpStatus, where() + ": too many redirects"};
+  co_return attempt;
 }
 
 }  // namespace tidemark::collect

@@ -1,15 +1,18 @@
 #include "collect/poller.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
 #include <cassert>
 #include <chrono>
 #include <functional>
+#include <ranges>
 #include <utility>
 
 #include "async/spawn.h"
+#include "base/units.h"
 #include "formats/text/escape.h"
 #include "pulsar/broker_stats_reader.h"
 #include "pulsar/cluster_responses.h"
@@ -20,16 +23,15 @@ namespace {
 
 using pulsar::Endpoint;
 
-// The growing pauses between this many retries outlast the one-second window of a broker's rate limit.
-constexpr int kMaxRetries = 7;
-
 bool is_decode_error(const Error& error) {
   return error.code() == Errc::kMalformed || error.code() == Errc::kTruncated || error.code() == Errc::kTooLarge;
 }
 
 // Brokers return HTTP 500 instead of 404 for the internal-info of a deleted topic.
 int normalized_status(Endpoint endpoint, const model::Exchange& exchange) {
-  return endpoint == Endpoint::kInternalInfo && inventory::may_mean_no_topic(exchange) ? 404 : exchange.status;
+  return endpoint == Endpoint::kInternalInfo && inventory::may_mean_no_topic(exchange.status, exchange.reason)
+             ? 404
+             : exchange.status;
 }
 
 // HTTP 404 is normal for a topic that was just deleted, and for a bookie whose admin API is disabled.
@@ -56,23 +58,26 @@ Poller::Poller(const asio::any_io_executor& executor, Fetcher& fetcher, inventor
       inventory_(inventory),
       observer_(observer),
       options_(std::move(options)),
-      timers_(executor),
-      dispatcher_(executor, observer, pace_limits()) {}
+      client_(fetcher, observer, inventory.options().request_timeout, pace_limits()),
+      dispatcher_(executor, client_, observer) {}
 
 void Poller::stop() {
   stopped_ = true;
-  timers_.close();
-  dispatcher_.stop();
+  client_.set_deadline(client_.now());
+  fetcher_.stop();
 }
 
 asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) {
   assert(io_thread_.is_owner());
   at_ = at;
-  started_ms_ = steady_ms();
-  deadline_ms_ = started_ms_ + options_.time_budget.count();
+  started_ = client_.now();
+  client_.begin_poll();
+  if (!inventory_.options().single_scan && !stopped_) client_.set_deadline(started_ + options_.time_budget);
   new_problems_.clear();
   attempted_.clear();
-  queue_states_.clear();
+  preloading_.clear();
+  missed_topics_.clear();
+  skip_reason_.clear();
   inventory_.begin_poll(at);
   co_await poll_topology();
   co_await poll_broker_stats();
@@ -108,27 +113,31 @@ void Poller::apply_access_mode() {
 
 // The other jobs of the namespace wait meanwhile. They would otherwise repeat these requests, or load __change_events
 // before its metadata has been read.
-asio::awaitable<void> Poller::send_preloads(Request next, QueueId queue) {
+asio::awaitable<JobStatus> Poller::send_preloads(Request next, QueueId queue) {
   constexpr Duration kRecheckDelay{2};
   auto& scheduler = inventory_.scheduler();
-  auto& state = state_of(queue, next.ns);
-  while (!state.preloading[next.ns].expired()) co_await async::sleep_for(kRecheckDelay);
+  auto& preloading = preloading_[{queue, next.ns}];
+  while (!preloading.expired()) co_await async::sleep_for(kRecheckDelay);
   const auto turn = std::make_shared<bool>();
-  state.preloading[next.ns] = turn;
-  auto events = scheduler.events_request_before(next);
-  if (events && !state.timeouts.has_given_up(next.ns)) co_await send_paced(std::move(*events), queue);
+  preloading = turn;
+  if (const auto events = scheduler.events_request_before(next)) {
+    const auto status = co_await send_buffered(*events, queue);
+    if (status == JobStatus::kPostponed) {
+      scheduler.on_events_request_postponed(*events);
+      co_return status;
+    }
+  }
   // These requests are sent only for their side effect, so they are not recorded.
-  auto requests = scheduler.preloads_before(next);
-  for (auto& request : requests) {
-    if (state.timeouts.has_given_up(request.ns)) break;
-    request.probe |= state.timeouts.needs_probe(request.ns);
-    const auto outcome = co_await fetch_buffered(request);
-    state.timeouts.on_result(request, outcome.exchange, inventory_.options().request_timeout, steady_ms());
+  const auto requests = scheduler.preloads_before(next);
+  for (const auto& request : requests) {
+    const auto outcome = co_await fetch_buffered(request, queue);
+    if (outcome.delivery == Delivery::kPostponed) co_return JobStatus::kPostponed;
     inventory_.ingest_preload(outcome.exchange, request);
     // A server error has the reason why the namespace cannot be read, which a later timeout lacks.
     if (outcome.exchange.status >= 500 || outcome.exchange.timed_out || !scheduler.should_send(next))
       report(request, outcome.error);
   }
+  co_return JobStatus::kDone;
 }
 
 asio::awaitable<void> Poller::poll_topology() {
@@ -138,33 +147,39 @@ asio::awaitable<void> Poller::poll_topology() {
     co_await fetcher_.update_brokers(topology.pulsar_name(), topology.brokers());
     auto requests = inventory_.scheduler().topology_requests();
     if (requests.empty()) break;
-    co_await send_all(std::move(requests), inventory_.options().requests_in_flight);
+    co_await send_all(std::move(requests));
   }
 }
 
 asio::awaitable<void> Poller::poll_broker_stats() {
   constexpr Duration kStatsUpdateTime = std::chrono::seconds{10};  // how long a broker may take to update its stats
   const auto requests = inventory_.scheduler().broker_stats_requests();
-  co_await send_all(requests, observer_.is_recording() ? 1 : std::ssize(requests));
+  async::Tasks tasks(executor_);
+  for (const auto& request : requests) {
+    if (stopped_) break;
+    tasks.spawn("broker stats", stream_broker_stats(request));
+    if (observer_.is_recording()) co_await tasks.join();
+  }
+  co_await tasks.join();
   const auto& state = inventory_.state();
   // A daemon sees the stats in a later poll. AccessMode::kRestarted needs none.
   if (!state.options.single_scan || (state.options.has_prometheus && state.brokers.all_stats_empty())) co_return;
-  const auto deadline_ms = steady_ms() + (state.topology.stats_period() + kStatsUpdateTime).count();
-  for (const auto& request : requests) co_await wait_for_broker_stats(request, deadline_ms);
+  const auto deadline = client_.now() + state.topology.stats_period() + kStatsUpdateTime;
+  for (const auto& request : requests) co_await wait_for_broker_stats(request, deadline);
 }
 
 // A broker's stats are empty if it has no topics, but also for one stats period after it starts. Its list of loaded
 // topics is always current, and tells the two cases apart.
-asio::awaitable<void> Poller::wait_for_broker_stats(Request request, std::int64_t deadline_ms) {
+asio::awaitable<void> Poller::wait_for_broker_stats(Request request, Instant deadline) {
   constexpr Duration kRetryDelay = std::chrono::seconds{2};
   const auto& brokers = inventory_.state().brokers;
   if (request.endpoint != Endpoint::kBrokerStats || !brokers.has_empty_stats(request.name)) co_return;
   const auto loaded = co_await count_loaded_topics(request.name);
   if (loaded == 0) inventory_.confirm_empty_stats(request.name);
   if (loaded.value_or(0) == 0) co_return;
-  observer_.on_waiting_for_stats(request.name, Duration{deadline_ms - steady_ms()});
-  while (brokers.has_empty_stats(request.name) && steady_ms() < deadline_ms) {
-    co_await timers_.sleep_for(kRetryDelay);
+  observer_.on_waiting_for_stats(request.name, deadline - client_.now());
+  while (brokers.has_empty_stats(request.name) && client_.now() < deadline) {
+    co_await fetcher_.sleep_for(kRetryDelay);
     if (stopped_) co_return;
     co_await stream_broker_stats(request);
   }
@@ -178,7 +193,8 @@ asio::awaitable<std::optional<std::int64_t>> Poller::count_loaded_topics(std::st
   Request request{
       {Endpoint::kLoadedTopics}, model::Target::kBroker, broker, pulsar::fixed_path(Endpoint::kLoadedTopics)};
   http::BodySink sink = [&](std::string_view chunk) { return reader.feed(chunk); };
-  const auto outcome = co_await fetch(std::move(request), std::move(sink));
+  const Call call{std::move(request), {broker}, std::move(sink)};
+  const auto outcome = co_await fetch(call);
   if (outcome.error || !reader.finish()) co_return std::nullopt;
   co_return reader.topics();
 }
@@ -187,23 +203,25 @@ asio::awaitable<void> Poller::poll_bookies() {
   while (!stopped_) {
     auto requests = inventory_.scheduler().bookie_requests();
     if (requests.empty()) break;
-    co_await send_all(std::move(requests), inventory_.options().requests_in_flight);
+    co_await send_all(std::move(requests));
   }
   // Request the ledger list one page at a time, because the bookie's HTTP port also serves health probes.
   while (!should_stop()) {
     auto page = inventory_.scheduler().next_ledger_page();
     if (!page) break;
-    co_await send_buffered(std::move(*page));
+    const QueueId queue{page->name};
+    co_await send_buffered(std::move(*page), queue);
   }
 }
 
 asio::awaitable<void> Poller::poll_topics() {
   // Per-topic requests get at least a quarter of the poll's time budget, even if earlier requests used all of it.
-  deadline_ms_ = std::max(deadline_ms_, steady_ms() + options_.time_budget.count() / 4);
+  if (!stopped_) client_.set_deadline(std::max(client_.deadline(), client_.now() + options_.time_budget / 4));
   std::set<QueueId> queues{{inventory_.options().seed, QueueKind::kMetadata}};
   for (const auto& broker : inventory_.scheduler().direct_brokers())
     queues.insert({{broker, QueueKind::kStats}, {broker, QueueKind::kMetadata}});
-  dispatcher_.set_limits(pace_limits());
+  client_.set_limits(pace_limits());
+  client_.retain_canaries([this](const Request& request) { return inventory_.scheduler().is_safe_to_repeat(request); });
   co_await dispatcher_.run(std::move(queues), this);
 }
 
@@ -217,19 +235,15 @@ PaceLimits Poller::pace_limits() const {
   return {options.requests_in_flight, topic_rate, per_topic ? shared_rate : options.metadata_rate(backlog)};
 }
 
-Poller::QueueState& Poller::state_of(const QueueId& queue, const std::string& ns) {
-  const auto& state = inventory_.state();
-  const std::pair key(queue, state.namespace_loads.is_unloaded(ns, /*per_topic=*/false));
-  return queue_states_.try_emplace(key, QueueState{NamespaceTimeouts(state.access.is_per_topic())}).first->second;
-}
-
-asio::awaitable<void> Poller::next_job(const QueueId& queue) {
+std::optional<Job> Poller::next_job(const QueueId& queue) {
   if (should_stop()) return {};
   auto& scheduler = inventory_.scheduler();
   auto requests = queue.kind == QueueKind::kStats ? scheduler.next_inspection(queue.server)
                                                   : scheduler.next_metadata_requests(queue.server);
   if (requests.empty()) return {};
-  return send_job(std::move(requests), queue);
+  Job job{queue, requests.front().ns, {}};
+  job.run = [this, queue, remaining = std::move(requests)]() mutable { return send_job(&remaining, queue); };
+  return job;
 }
 
 std::size_t Poller::length(const QueueId& queue) const {
@@ -238,114 +252,59 @@ std::size_t Poller::length(const QueueId& queue) const {
                                          : scheduler.metadata_queue_length(queue.server);
 }
 
-asio::awaitable<void> Poller::send_job(std::vector<Request> requests, QueueId queue) {
-  // A one-time scan has no deadline, so it must give up on a broker that stopped responding.
-  if (inventory_.options().single_scan && dispatcher_.is_unresponsive(queue)) co_return;
-  bool inspecting = false;
+asio::awaitable<JobStatus> Poller::send_job(std::vector<Request>* requests, QueueId queue) {
+  for (; !requests->empty() && !stopped_; requests->erase(requests->begin())) {
+    const auto& request = requests->front();
+    auto status = JobStatus::kDone;
+    if (request.endpoint == Endpoint::kInternalInfo) status = co_await send_preloads(request, queue);
+    if (status == JobStatus::kPostponed) co_return status;
+    if (inventory_.scheduler().should_send(request)) status = co_await send_buffered(request, queue);
+    if (status == JobStatus::kPostponed) co_return status;
+  }
+  co_return JobStatus::kDone;
+}
+
+asio::awaitable<void> Poller::send_all(std::vector<Request> requests) {
+  std::vector<Job> jobs;
   for (const auto& request : requests) {
-    if (request.endpoint == Endpoint::kInternalInfo) co_await send_preloads(request, queue);
-    const auto& timeouts = state_of(queue, request.ns).timeouts;
-    // Only a complete inspection moves a topic to the end of the next poll's queue.
-    if (!inventory_.scheduler().should_send(request) || (timeouts.has_given_up(request.ns) && !inspecting)) continue;
-    inspecting = request.endpoint == Endpoint::kInternalStats;
-    co_await send_paced(request, queue);
+    // The bookies share one queue, because their responses are large and must fit in memory together.
+    const QueueId queue{request.target == model::Target::kBookie ? "bookies" : request.name};
+    jobs.push_back({queue, request.ns, [this, request, queue] {
+                      return request.endpoint == Endpoint::kTopics ? stream_topic_list(request, queue)
+                                                                   : send_buffered(request, queue);
+                    }});
   }
+  return dispatcher_.run(std::move(jobs));
 }
 
-asio::awaitable<void> Poller::send_paced(Request request, QueueId queue) {
-  auto& timeouts = state_of(queue, request.ns).timeouts;
-  request.name = inventory_.scheduler().server_for(request);
-  request.probe = timeouts.needs_probe(request.ns);
-  while (true) {
-    if (fetcher_.is_hung(request)) request.name = inventory_.scheduler().other_server_for(request);
-    if (fetcher_.is_hung(request)) co_return;
-    co_await dispatcher_.wait_for_slot(queue);
-    if (stopped_) co_return;
-    const auto exchange = co_await send_buffered(request, &queue);
-    // If the broker turns out to be hung, the namespace is not at fault, and another broker may be able to answer.
-    if (fetcher_.is_hung(request)) continue;
-    timeouts.on_result(request, exchange, inventory_.options().request_timeout, steady_ms());
-    co_return;
-  }
-}
-
-asio::awaitable<void> Poller::send_all(std::vector<Request> requests, std::int64_t concurrency) {
-  async::Tasks tasks(executor_);
-  const auto queue = std::make_shared<std::deque<Request>>(requests.begin(), requests.end());
-  for (std::int64_t i = 0; i < concurrency; ++i) tasks.spawn("requests", send_from(queue));
-  co_await tasks.join();
-}
-
-asio::awaitable<void> Poller::send_from(std::shared_ptr<std::deque<Request>> requests) {
-  while (!requests->empty() && !stopped_) {
-    auto request = std::move(requests->front());
-    requests->pop_front();
-    if (request.endpoint == Endpoint::kTopics) {
-      co_await stream_topic_list(std::move(request));
-    } else if (inventory::is_streamed(request.endpoint)) {
-      co_await stream_broker_stats(std::move(request));
-    } else {
-      co_await send_buffered(std::move(request));
-    }
-  }
-}
-
-// Retries a request that the server's rate limit rejected.
-asio::awaitable<Poller::Outcome> Poller::fetch(Request request, http::BodySink sink, const QueueId* queue) {
-  QueueId id{request.name, QueueKind::kOther};
-  if (queue != nullptr) id = *queue;
-  const bool reads_storage =
-      request.endpoint == Endpoint::kInternalInfo || request.endpoint == Endpoint::kSchemaMetadata;
-  const auto work = reads_storage ? Work::kStorage : Work::kMemory;
-  const bool waits_for_owner = id.kind == QueueKind::kMetadata && !reads_storage;
-  for (int retries = kMaxRetries;; --retries) {
-    const auto sent_ms = steady_ms();
-    if (waits_for_owner) dispatcher_.on_waiting_for_owner(id, sent_ms);
-    auto outcome = co_await fetch_once(request, sink);
-    if (waits_for_owner) dispatcher_.on_owner_done(id, sent_ms);
-    const auto status = normalized_status(request.endpoint, outcome.exchange);
-    const bool rejected = status == 429;
-    // The many fast policy responses would hide that the other requests have slowed down.
-    // A failed probe, or an owner that does not respond, is a fault of one namespace or broker.
-    const bool is_local_fault = request.probe || (waits_for_owner && outcome.exchange.timed_out);
-    const bool shows_load = outcome.error ? !is_local_fault : !is_topic_policy(request.endpoint);
-    if (shows_load || rejected) dispatcher_.on_response(id, status, sent_ms, Duration{steady_ms() - sent_ms}, work);
-    if (!rejected || retries == 0 || dispatcher_.is_unresponsive(id) || should_stop()) co_return outcome;
-    co_await dispatcher_.wait_for_slot(id);
-  }
-}
-
-asio::awaitable<Poller::Outcome> Poller::fetch_once(Request request, http::BodySink sink) {
+asio::awaitable<Poller::Outcome> Poller::fetch(Call call) {
   assert(io_thread_.is_owner());
+  const auto& request = call.request;
+  const auto response = co_await client_.send(call);
+  const auto& attempt = response.attempt;
+  Outcome outcome{{at_, request.target, request.name, request.path, attempt.status(), {}}, {}, response.delivery};
+  if (response.delivery == Delivery::kPostponed) co_return outcome;
   attempted_.insert({request.name, request.endpoint});
   attempted_.insert({request.name, std::nullopt});
-  const auto start = steady_ms();
-  const auto elapsed = start - started_ms_;
-  inventory_.on_request_sent(request, at_ + static_cast<TimeMs>(static_cast<double>(elapsed) * options_.time_scale));
-  observer_.on_request_start(request.endpoint, request.name);
-  const auto head = co_await fetcher_.stream(request, std::move(sink));
-  observer_.on_request_end(request.endpoint, request.name);
-  const Duration took{steady_ms() - start};
-  Outcome outcome{{at_, request.target, request.name, request.path, head ? head->status : 0, {}}, {}};
   outcome.exchange.per_topic = inventory_.state().access.is_per_topic();
-  if (!inventory::is_streamed(request.endpoint)) outcome.exchange.took = took;
-  if (!head) {
-    outcome.error = head.error();
-    outcome.exchange.error = formats::one_line(head.error().text());
-    outcome.exchange.timed_out = head.error().code() == Errc::kTimeout;
-    observer_.on_failure(request.endpoint, head.error(), took);
+  if (!inventory::is_streamed(request.endpoint)) outcome.exchange.took = attempt.took;
+  if (!attempt.head) {
+    outcome.error = attempt.head.error();
+    outcome.connect_failed = attempt.connect_failed;
+    outcome.exchange.error = formats::one_line(outcome.error->text());
+    outcome.exchange.timed_out = attempt.timed_out();
     co_return outcome;
   }
-  observer_.on_response(request.endpoint, head->status, took);
-  if (request.target == model::Target::kBroker && head->date)
-    inventory_.on_server_time(request.name, *head->date, at_ + elapsed, at_ + elapsed + took.count());
-  outcome.exchange.reason = reason_of(*head);
-  if (!is_expected(request, outcome.exchange)) outcome.error = fetcher_.status_error(request, *head);
+  const auto sent_ms = at_ + (attempt.sent - started_).count();
+  if (request.target == model::Target::kBroker && attempt.head->date)
+    inventory_.on_server_time(request.name, *attempt.head->date, sent_ms, sent_ms + attempt.took.count());
+  outcome.exchange.reason = reason_of(*attempt.head);
+  if (!is_expected(request, outcome.exchange)) outcome.error = fetcher_.status_error(request, *attempt.head);
   co_return outcome;
 }
 
 // Concurrent responses share MemoryBudget::max_buffer_bytes(). Small ones never fail because of the others.
-asio::awaitable<Poller::Outcome> Poller::fetch_buffered(Request request, const QueueId* queue) {
+asio::awaitable<Poller::Outcome> Poller::fetch_buffered(Request request, QueueId queue) {
   constexpr std::size_t kSmallBytes = std::size_t{256} << 10;
   constexpr std::size_t kDecodedBytesPerObject = 128;
   std::string body;
@@ -360,42 +319,65 @@ asio::awaitable<Poller::Outcome> Poller::fetch_buffered(Request request, const Q
     body.append(chunk);
     return {};
   };
-  auto outcome = co_await fetch(request, std::move(sink), queue);
+  Call call{request, std::move(queue), std::move(sink)};
+  call.on_attempt = [&] {
+    buffered_bytes_ -= std::exchange(bytes, 0);
+    body.clear();
+    const Spacing elapsed = (client_.now() - started_) * options_.time_scale;
+    inventory_.on_request_sent(request, at_ + static_cast<TimeMs>(elapsed.count()));
+  };
+  auto outcome = co_await fetch(std::move(call));
   buffered_bytes_ -= bytes;
   if (outcome.exchange.status != 0) outcome.exchange.body = std::move(body);
   co_return outcome;
 }
 
-asio::awaitable<model::Exchange> Poller::send_buffered(Request request, const QueueId* queue) {
-  const bool may_retry = inventory_.options().single_scan && request.endpoint == Endpoint::kInternalStats;
-  for (int retries = may_retry ? pulsar::kIncompleteStatsRetries : 0;; --retries) {
-    auto outcome = co_await fetch_buffered(request, queue);
-    auto& exchange = outcome.exchange;
-    report(request, outcome.error);
-    const auto ingested = inventory_.ingest(exchange, request);
-    if (ingested || ingested.error().code() != Errc::kTruncated || retries == 0) {
-      observer_.on_exchange(exchange);
-      report(request, with_url(request, ingested));
-      co_return std::move(exchange);
+asio::awaitable<JobStatus> Poller::send_buffered(Request request, QueueId queue) {
+  auto& scheduler = inventory_.scheduler();
+  request.name = scheduler.server_for(request);
+  const bool awaits_ledgers = inventory_.options().single_scan && request.endpoint == Endpoint::kInternalStats;
+  int incomplete_responses = 0;
+  while (!stopped_) {
+    const auto outcome = co_await fetch_buffered(request, queue);
+    if (outcome.delivery == Delivery::kPostponed) co_return JobStatus::kPostponed;
+    if (outcome.error && !request.topic.empty()) {
+      const auto server = request.name;
+      if (client_.is_ejected(request)) request.name = scheduler.other_server_for(request);
+      if (request.name != server) continue;
+      const bool is_skipped = outcome.delivery == Delivery::kSkipped;
+      if (is_skipped || inventory::reads_subscriptions(request.endpoint)) missed_topics_.insert(request.topic);
+      if (is_skipped && skip_reason_.empty()) skip_reason_ = outcome.error->text();
+      if (is_skipped) break;  // The topic stays due for the next poll.
     }
-    co_await timers_.sleep_for(pulsar::kIncompleteStatsRetryDelay);
-    if (stopped_) co_return std::move(exchange);
+    report(request, outcome.error);
+    const auto ingested = inventory_.ingest(outcome.exchange, request);
+    const bool lacks_ledgers = awaits_ledgers && !ingested && ingested.error().code() == Errc::kTruncated;
+    if (!lacks_ledgers || ++incomplete_responses > pulsar::kIncompleteStatsRetries) {
+      observer_.on_exchange(outcome.exchange);
+      report(request, with_url(request, ingested));
+      break;
+    }
+    co_await fetcher_.sleep_for(pulsar::kIncompleteStatsRetryDelay);
   }
+  co_return JobStatus::kDone;
 }
 
-asio::awaitable<void> Poller::stream_topic_list(Request request) {
+asio::awaitable<JobStatus> Poller::stream_topic_list(Request request, QueueId queue) {
   pulsar::StringListReader reader([this](const std::string& topic) { inventory_.ingest_listed_topic(topic); });
   std::string body;
   http::BodySink sink = [&](std::string_view chunk) {
     if (observer_.is_recording()) body.append(chunk);
     return reader.feed(chunk);
   };
-  auto outcome = co_await fetch(request, std::move(sink));
+  const Call call{request, std::move(queue), std::move(sink)};
+  auto outcome = co_await fetch(call);
+  if (outcome.delivery == Delivery::kPostponed) co_return JobStatus::kPostponed;
   if (!outcome.error) outcome.error = with_url(request, reader.finish());
   report(request, outcome.error);
   inventory_.end_topic_list(outcome.exchange, request, !outcome.error);
   outcome.exchange.body = std::move(body);
   if (outcome.exchange.status != 0) observer_.on_exchange(outcome.exchange);
+  co_return JobStatus::kDone;
 }
 
 asio::awaitable<void> Poller::stream_broker_stats(Request request) {
@@ -418,7 +400,8 @@ asio::awaitable<void> Poller::stream_broker_stats(Request request) {
       observer_.on_broker_stats_start({at_, request.target, request.name, request.path, 200, {}});
     return reader.feed(chunk);
   };
-  auto outcome = co_await fetch(request, std::move(sink));
+  const Call call{request, {request.name}, std::move(sink)};
+  auto outcome = co_await fetch(call);
   if (!outcome.error) outcome.error = with_url(request, reader.finish());
   if (started) observer_.on_broker_stats_end();
   // Without the failure, a replay would take this broker's topics for unloaded.
@@ -431,13 +414,11 @@ asio::awaitable<void> Poller::stream_broker_stats(Request request) {
               outcome.error->text() + "; check that this is the web service URL of a Pulsar broker or proxy");
   }
   report(request, outcome.error, std::max<std::int64_t>(1, reader.rejected()));
-  inventory_.on_broker_stats_result(status, status == 0 && fetcher_.is_unreachable(request));
+  inventory_.on_broker_stats_result(status, outcome.connect_failed);
   inventory_.end_broker_stats(outcome.exchange, outcome.error, reader.skipped());
 }
 
-bool Poller::should_stop() const {
-  return stopped_ || (!inventory_.options().single_scan && steady_ms() >= deadline_ms_);
-}
+bool Poller::should_stop() const { return stopped_ || client_.now() >= client_.deadline(); }
 
 std::optional<Error> Poller::with_url(const Request& request, const Result<void>& result) const {
   return result ? std::nullopt : std::optional(result.error().at("GET " + fetcher_.url_of(request)));
@@ -468,7 +449,15 @@ void Poller::update_problems() {
     return attempted_.contains(item.first) || !current.contains(item.first.server);
   });
   problems_.insert(new_problems_.begin(), new_problems_.end());
-  dispatcher_.retain([&](const auto& server) { return current.contains(server); });
+  if (!stopped_ && (missed_topics_.size() > 1 || !skip_reason_.empty())) {
+    constexpr std::size_t kMaxNames = 5;
+    problems_[kMissedTopicsProblem] = formats::one_line(
+        fmt::format("{} could not be read completely: {}{}{}{}", counted(missed_topics_.size(), "topic"),
+                    fmt::join(missed_topics_ | std::views::take(kMaxNames), ", "),
+                    missed_topics_.size() > kMaxNames ? " and others" : "", skip_reason_.empty() ? "" : ". Some were ",
+                    skip_reason_));
+  }
+  client_.retain_servers([&](const auto& server) { return current.contains(server); });
 }
 
 }  // namespace tidemark::collect

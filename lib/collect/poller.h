@@ -3,7 +3,6 @@
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <cstdint>
-#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -17,7 +16,6 @@
 #include "base/thread_checker.h"
 #include "collect/dispatcher.h"
 #include "collect/fetch.h"
-#include "collect/namespace_timeouts.h"
 #include "collect/observer.h"
 #include "inventory/inventory.h"
 #include "model/snapshot.h"
@@ -44,6 +42,9 @@ struct ProblemKey {
 };
 using Problems = std::map<ProblemKey, std::string>;  // The values are error messages.
 
+// The problem that lists the topics whose requests failed or were skipped, unless one other problem says it all.
+inline const ProblemKey kMissedTopicsProblem{"topics", pulsar::Endpoint::kOther};
+
 // Polls one Pulsar cluster: sends the requests that inventory::Inventory schedules, within limits on rate, concurrency
 // and time. A poll reads topology, broker stats, bookies, the ledger list and individual topics, in that order. I/O
 // thread only.
@@ -57,6 +58,8 @@ class Poller : private JobSource {
   // half updated, so it is passed to the caller.
   boost::asio::awaitable<std::shared_ptr<const model::Snapshot>> poll(TimeMs at);
 
+  AdminClient& client() { return client_; }
+
   // Stops sending requests. Close the HTTP client to cancel requests in flight.
   void stop();
 
@@ -69,40 +72,30 @@ class Poller : private JobSource {
     // The request and its response status. The response body is stored only by fetch_buffered().
     model::Exchange exchange;
     std::optional<Error> error;  // a transport error or an unexpected HTTP status
+    Delivery delivery = Delivery::kFinal;
+    bool connect_failed = false;
   };
 
-  // What the jobs of one queue share during a poll. Unloaded namespaces have their own, because they all hang while the
-  // bookies are full, and the loaded ones must still be read.
-  struct QueueState {
-    NamespaceTimeouts timeouts;
-    // By namespace. The job in send_preloads() owns the pointer, so it expires even if that job throws.
-    std::map<std::string, std::weak_ptr<void>> preloading = {};
-  };
-
-  boost::asio::awaitable<void> next_job(const QueueId& queue) override;
+  std::optional<Job> next_job(const QueueId& queue) override;
   std::size_t length(const QueueId& queue) const override;
   PaceLimits pace_limits() const;
-  QueueState& state_of(const QueueId& queue, const std::string& ns);
 
   boost::asio::awaitable<void> poll_topology();
   boost::asio::awaitable<void> poll_broker_stats();
-  boost::asio::awaitable<void> wait_for_broker_stats(Request request, std::int64_t deadline_ms);
+  boost::asio::awaitable<void> wait_for_broker_stats(Request request, Instant deadline);
   boost::asio::awaitable<std::optional<std::int64_t>> count_loaded_topics(std::string broker);
   boost::asio::awaitable<void> poll_bookies();
   boost::asio::awaitable<void> poll_topics();
-  boost::asio::awaitable<void> send_preloads(Request next, QueueId queue);
   void apply_access_mode();
-  boost::asio::awaitable<void> send_job(std::vector<Request> requests, QueueId queue);
-  boost::asio::awaitable<void> send_paced(Request request, QueueId queue);
-  boost::asio::awaitable<void> send_all(std::vector<Request> requests, std::int64_t concurrency);
-  boost::asio::awaitable<void> send_from(std::shared_ptr<std::deque<Request>> requests);
-  boost::asio::awaitable<model::Exchange> send_buffered(Request request, const QueueId* queue = nullptr);
-  boost::asio::awaitable<void> stream_topic_list(Request request);
+  // Removes from `requests` those that are done.
+  boost::asio::awaitable<JobStatus> send_job(std::vector<Request>* requests, QueueId queue);
+  boost::asio::awaitable<JobStatus> send_preloads(Request next, QueueId queue);
+  boost::asio::awaitable<void> send_all(std::vector<Request> requests);
+  boost::asio::awaitable<JobStatus> send_buffered(Request request, QueueId queue);
+  boost::asio::awaitable<JobStatus> stream_topic_list(Request request, QueueId queue);
   boost::asio::awaitable<void> stream_broker_stats(Request request);
-  // `queue` is null for a request that is not part of a job.
-  boost::asio::awaitable<Outcome> fetch(Request request, http::BodySink sink, const QueueId* queue = nullptr);
-  boost::asio::awaitable<Outcome> fetch_buffered(Request request, const QueueId* queue = nullptr);
-  boost::asio::awaitable<Outcome> fetch_once(Request request, http::BodySink sink);
+  boost::asio::awaitable<Outcome> fetch(Call call);
+  boost::asio::awaitable<Outcome> fetch_buffered(Request request, QueueId queue);
   bool should_stop() const;
   std::optional<Error> with_url(const Request& request, const Result<void>& result) const;
   void report(const Request& request, const std::optional<Error>& error, std::int64_t invalid_parts = 1);
@@ -113,15 +106,17 @@ class Poller : private JobSource {
   inventory::Inventory& inventory_;
   Observer& observer_;
   PollOptions options_;
-  async::Timers timers_;
+  AdminClient client_;
   Dispatcher dispatcher_;
-  std::map<std::pair<QueueId, bool>, QueueState> queue_states_;  // the flag is set for unloaded namespaces
+  // By queue and namespace. The job in send_preloads() owns the pointer, so it expires even if that job throws.
+  std::map<std::pair<QueueId, std::string>, std::weak_ptr<void>> preloading_;
+  std::set<std::string> missed_topics_;  // in this poll
+  std::string skip_reason_;              // why the first of them that got no request was skipped
   Problems problems_;
   Problems new_problems_;
   std::set<ProblemKey> attempted_;  // the servers and endpoints contacted in this poll
   TimeMs at_ = 0;
-  std::int64_t started_ms_ = 0;     // start of the poll on the steady clock
-  std::int64_t deadline_ms_ = 0;    // end of the time budget on the steady clock
+  Instant started_;                 // of the poll
   std::size_t buffered_bytes_ = 0;  // estimated memory of the responses that fetch_buffered() is receiving
   bool stopped_ = false;
   ThreadChecker io_thread_;

@@ -10,7 +10,6 @@ namespace tidemark::inventory {
 namespace {
 
 constexpr int kBackoffPolls = 2;
-constexpr int kToleratedFailures = 2;
 // A restart takes a few minutes, so an older poll says nothing about whether a broker is unstable now.
 constexpr Duration kUnstableTime = std::chrono::minutes{10};
 
@@ -73,12 +72,6 @@ void BrokerHealth::assess() {
     if (poll.finished && moving_topics && std::exchange(broker.backoff_polls, kBackoffPolls) == 0)
       log_change(name, "paused");
   }
-}
-
-void BrokerHealth::count_failure(const std::string& name) {
-  auto& broker = brokers_[name];
-  if (++broker.poll.failures <= std::max(kToleratedFailures, broker.poll.successes)) return;
-  if (std::exchange(broker.backoff_polls, kBackoffPolls) == 0) log_change(name, "paused");
 }
 
 void BrokerHealth::record_timing(const model::Exchange& exchange, bool streamed) {

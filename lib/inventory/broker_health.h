@@ -32,11 +32,6 @@ class BrokerHealth {
   // response of a poll.
   void assess();
 
-  // These record the outcome of an internalStats request. Per-topic requests to a broker are paused if at least three
-  // fail in one poll and failures outnumber successes.
-  void count_success(const std::string& broker) { ++brokers_[broker].poll.successes; }
-  void count_failure(const std::string& name);
-
   // Records a request's timeout or latency. The latency of a `streamed` response depends on its size and is ignored.
   void record_timing(const model::Exchange& exchange, bool streamed);
 
@@ -73,8 +68,6 @@ class BrokerHealth {
     std::string problem;
     std::int64_t topics = 0;
     std::int64_t reloads = 0;
-    int failures = 0;
-    int successes = 0;
 
     bool is_empty() const { return finished && !partial && topics == 0; }
   };

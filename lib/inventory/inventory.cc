@@ -155,9 +155,11 @@ bool waits_for_metadata_store(ClusterState& state, const pulsar::Route& route) {
                               Endpoint::kNamespaces};
   if (route.endpoint != Endpoint::kInternalInfo) return std::ranges::count(kLists, route.endpoint) > 0;
   const auto* topic = state.topics.find(route.topic);
-  const auto was_read = [&](const auto* entry) { return entry->info.at_ms == state.now; };
-  return topic != nullptr && topic->broker_stats.at_ms == state.now && !state.bookies.has_unwritable() &&
-         std::ranges::none_of(state.topics.entries(), was_read);
+  if (topic == nullptr || topic->broker_stats.at_ms != state.now || state.bookies.has_unwritable()) return false;
+  // The fault is the topic's own if another topic has been read in this poll, or since its requests began to fail.
+  const bool failed_before = topic->rare().info_schedule.requested_ms > topic->info.at_ms;
+  const auto since_ms = failed_before ? topic->info.at_ms + 1 : state.now;
+  return std::ranges::none_of(state.topics.entries(), [&](const auto* entry) { return entry->info.at_ms >= since_ms; });
 }
 
 // Looks for signs of a metadata store outage in a broker's response.

@@ -38,7 +38,6 @@ Result<void> ClusterReader::connect(const Plan& plan) {
 Result<void> ClusterReader::compare_topics(const Plan& plan, bool name_matches) {
   std::set<std::string_view> seen;
   std::optional<Error> doubt;
-  int failures = 0;
   for (const auto* removal : plan.removals()) {
     const auto& cursor = removal->cursors.front();
     if (!seen.insert(cursor.topic).second) continue;
@@ -50,11 +49,7 @@ Result<void> ClusterReader::compare_topics(const Plan& plan, bool name_matches) 
       continue;
     }
     const auto stored = creation_times(cursor.topic);
-    if (!stored) {
-      constexpr int kMaxFailures = 3;  // one damaged topic must not block the plan
-      doubt = stored.error();
-      if (++failures == kMaxFailures) break;
-    }
+    if (!stored) doubt = stored.error();
     if (!stored || stored->empty()) continue;
     if (std::ranges::count(*stored, cursor.topic_created_ms) > 0) {
       is_identified_ = true;

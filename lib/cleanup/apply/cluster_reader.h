@@ -19,7 +19,7 @@ namespace tidemark::cleanup {
 class ClusterReader {
  public:
   // `api` must outlive the reader.
-  explicit ClusterReader(AdminApi& api) : api_(api), functions_(api) {}
+  explicit ClusterReader(AdminApi& api) : api_(api), functions_(api.async_get()) {}
 
   // Reads the broker settings and checks that `plan` was written for this cluster. Returns kConfig if it was not, or
   // if that cannot be verified. Call it before the other functions.

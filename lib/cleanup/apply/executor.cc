@@ -19,14 +19,11 @@
 namespace tidemark::cleanup {
 namespace {
 
-constexpr int kMaxFailedReads = 3;  // of one topic, in a row
 constexpr std::size_t kMaxBatchSize = 50;
 constexpr Duration kMaxBatchTime = std::chrono::seconds{1};
 constexpr const char* kStillExists = "the broker accepted the removal, but the subscription exists";
 
 using SteadyClock = std::chrono::steady_clock;
-
-Outcome failure(const Error& error) { return {Outcome::kFailed, error.text()}; }
 
 // The broker decodes the subscription name twice. Dots are encoded too, because ".." would address the topic itself.
 std::string subscription_path(const std::string& topic, const std::string& subscription) {
@@ -48,6 +45,16 @@ struct Run {
       summary.stopped = written.error();
   }
 
+  // Returns the outcome for `error`, and ends the run if all further requests would fail too.
+  Outcome fail(const Error& error) {
+    if (error.code() == Errc::kCancelled && !summary.stopped)
+      summary.stopped = Error{
+          Errc::kNetwork,
+          "stopped, because the cluster keeps failing. Repeat the command when it has recovered. The next topic was " +
+              error.text()};
+    return {Outcome::kFailed, error.text()};
+  }
+
   // Writes the outcome of a subscription that stays on all partitions to the audit log.
   Outcome reject(const PlannedRemoval& removal, Outcome outcome) {
     for (const auto& cursor : removal.cursors) audit(outcome.event(), removal, cursor, outcome.detail);
@@ -55,10 +62,24 @@ struct Run {
   }
 
   void report(const PlannedRemoval& removal, const Outcome& outcome) {
-    std::size_t* const counters[] = {&summary.removed, &summary.skipped, &summary.gone, &summary.failed,
-                                     &summary.waiting.subscriptions};
-    ++*counters[outcome.kind];
-    if (outcome.kind == Outcome::kUnapproved) summary.waiting.frees += outcome.frees;
+    switch (outcome.kind) {
+      case Outcome::kRemoved:
+        ++summary.removed;
+        break;
+      case Outcome::kSkipped:
+        ++summary.skipped;
+        break;
+      case Outcome::kGone:
+        ++summary.gone;
+        break;
+      case Outcome::kFailed:
+        ++summary.failed;
+        break;
+      case Outcome::kUnapproved:
+        ++summary.waiting.subscriptions;
+        summary.waiting.frees += outcome.frees;
+        break;
+    }
     options.report(removal, outcome);
   }
 
@@ -120,10 +141,10 @@ class TopicCleanup {
     if (!removal.approved && !run_.is_dry()) return {Outcome::kUnapproved};
     if (!exists(removal)) return run_.reject(removal, {Outcome::kGone});
     if (const auto read = topic_.check_functions(removal.subscription); !read)
-      return run_.reject(removal, failure(read.error()));
+      return run_.reject(removal, run_.fail(read.error()));
     if (SteadyClock::now() >= checked_until_) finish_batch();
     if (SteadyClock::now() >= checked_until_) read_topic();  // unless finish_batch() has just read it
-    if (read_error_) return run_.reject(removal, failure(*read_error_));
+    if (read_error_) return run_.reject(removal, run_.fail(*read_error_));
     if (!exists(removal)) return run_.reject(removal, {Outcome::kGone});
     auto [skip_reason, warnings] = check(removal);
     if (!skip_reason.empty()) return run_.reject(removal, {Outcome::kSkipped, skip_reason});
@@ -146,7 +167,7 @@ class TopicCleanup {
            pulsar::infer_load_state(partition.stored) == pulsar::LoadHint::kLoaded;
   }
 
-  // Gives up after kMaxFailedReads, so that a hung broker does not cost one timeout per subscription.
+  // A failure applies to the topic's remaining subscriptions, because the client has already retried the request.
   void read_topic() {
     read_error_.reset();
     checked_until_ = SteadyClock::time_point::max();
@@ -154,7 +175,6 @@ class TopicCleanup {
       const bool must_stay_unloaded = run_.is_dry() && !is_loaded(name, partition);
       if (const auto read = must_stay_unloaded ? Result<void>{} : topic_.refresh(name); !read) {
         read_error_ = read.error();
-        if (++failed_reads_ < kMaxFailedReads) checked_until_ = SteadyClock::now();
         return;
       }
       checked_views_[name] = partition.view;
@@ -162,7 +182,6 @@ class TopicCleanup {
         if (cursor.consumers > 0) run_.summary.connected.insert(cursor.name);
       }
     }
-    failed_reads_ = 0;
     // The broker removes the subscription of a scalable topic even if a consumer has connected, so each gets a check.
     const auto batch_time = model::is_scalable(removals_.front()->topic) ? Duration{0} : kMaxBatchTime;
     if (!run_.is_dry()) checked_until_ = SteadyClock::now() + batch_time;
@@ -240,18 +259,23 @@ class TopicCleanup {
   Outcome unsubscribe(const PlannedRemoval& removal, const PlannedCursor& cursor) {
     // Reading or removing many partitions can take longer than a batch may.
     if (SteadyClock::now() - topic_.partitions().at(cursor.topic).read_at > kMaxBatchTime) {
-      if (const auto read = topic_.refresh(cursor.topic); !read) return failure(read.error());
+      if (const auto read = topic_.refresh(cursor.topic); !read) return run_.fail(read.error());
       if (topic_.find(cursor.topic, removal.subscription) == nullptr) return {Outcome::kGone};
       if (auto reason = check(removal).skip_reason; !reason.empty()) return {Outcome::kSkipped, reason};
     }
     run_.audit("removing", removal, cursor, {});
-    if (run_.summary.stopped) return failure(*run_.summary.stopped);
+    if (run_.summary.stopped) return run_.fail(*run_.summary.stopped);
     // Without force=true, the broker refuses if a consumer has connected since the check.
     const auto reply = run_.options.write->send_delete(subscription_path(cursor.topic, removal.subscription));
     if (reply.status == 412) {
       checked_until_ = SteadyClock::now();  // The application may be returning to its other subscriptions too.
       return {Outcome::kSkipped, "the broker refused (HTTP 412), which means that a consumer has just connected"};
     }
+    // Continuing would load every remaining topic in vain.
+    if (reply.status == 401 || reply.status == 403)
+      run_.summary.stopped = Error{
+          reply.error.code(),
+          "stopped, because the broker denied a removal. Repeat the command with credentials that may unsubscribe."};
     const bool is_scalable = model::is_scalable(cursor.topic);
     if (reply.ok() && !is_scalable) {
       has_unconfirmed_deletions_ = true;
@@ -259,13 +283,17 @@ class TopicCleanup {
     }
     // A request that timed out may have succeeded, and a scalable topic also returns 204 if it has removed nothing.
     const auto read = topic_.refresh(cursor.topic);
-    if (!read) return failure(reply.ok() ? read.error().at("cannot confirm the removal") : reply.error);
+    if (!read) return run_.fail(reply.ok() ? read.error().at("cannot confirm the removal") : reply.error);
     if (topic_.find(cursor.topic, removal.subscription) == nullptr) return {Outcome::kRemoved};
+    if (reply.may_repeat) {
+      if (auto reason = check(removal).skip_reason; !reason.empty()) return {Outcome::kSkipped, reason};
+      return unsubscribe(removal, cursor);
+    }
     // With ZooKeeper, Pulsar 5.0 fails like this until the registration of a stream consumer that has left is gone.
     if (reply.status == 500 && is_scalable)
       return {Outcome::kFailed,
               reply.error.text() + "; if a consumer left in the last few minutes, apply the plan again later"};
-    return {Outcome::kFailed, reply.ok() ? kStillExists : reply.error.text()};
+    return reply.ok() ? Outcome{Outcome::kFailed, kStillExists} : run_.fail(reply.error);
   }
 
   Run& run_;
@@ -277,7 +305,6 @@ class TopicCleanup {
   std::map<std::string, std::shared_ptr<const model::TopicView>> checked_views_;  // as of the last read_topic()
   SteadyClock::time_point checked_until_;  // a later removal needs a new read_topic()
   std::optional<Error> read_error_;
-  int failed_reads_ = 0;
   bool has_unconfirmed_deletions_ = false;
 };
 
@@ -290,7 +317,7 @@ void process_topic(Run& run, ClusterReader& cluster, const Removals& removals) {
   if (!run.may_continue()) return;
   auto topic = LiveTopic::read(cluster, removals, !run.plan.include.contains(model::Protection::kDeadLetter));
   if (topic) return TopicCleanup(run, std::move(*topic), removals).run();
-  for (const auto* removal : removals) run.report(*removal, run.reject(*removal, failure(topic.error())));
+  for (const auto* removal : removals) run.report(*removal, run.reject(*removal, run.fail(topic.error())));
 }
 
 }  // namespace
@@ -316,15 +343,9 @@ ExecuteSummary execute(const Plan& plan, const Removals& removals, ClusterReader
                        const ExecuteOptions& options) {
   Run run{plan, options};
   auto& summary = run.summary;
-  int failed_in_a_row = 0;
   for (const auto& of_topic : removals_by_topic(removals)) {
-    if (failed_in_a_row == kMaxFailedTopicsInARow)
-      summary.stopped =
-          Error{Errc::kNetwork, fmt::format("stopped because {} topics in a row failed", failed_in_a_row)};
     if (summary.stopped) break;
-    const auto failed_before = summary.failed;
     process_topic(run, cluster, of_topic);
-    failed_in_a_row = summary.failed - failed_before == of_topic.size() ? failed_in_a_row + 1 : 0;
   }
   return std::move(summary);
 }

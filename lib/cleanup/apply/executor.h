@@ -18,8 +18,6 @@
 
 namespace tidemark::cleanup {
 
-inline constexpr int kMaxFailedTopicsInARow = 10;
-
 // The function that deletes a subscription, and the audit log. A dry run has neither.
 struct WriteAccess {
   std::function<Reply(const std::string& path)> send_delete;
@@ -66,7 +64,7 @@ std::vector<Removals> removals_by_topic(const Removals& removals);
 
 // Checks each of the plan's `removals` again, removes it if it is approved, and reports its outcome. A classic topic
 // is read once for up to 50 removals or one second. `cluster` must be connected. Stops early on an interrupt, if the
-// history cannot be read or the audit log cannot be written, or if ten topics in a row fail.
+// history cannot be read or the audit log cannot be written, if the cluster keeps failing, or if it denies a removal.
 ExecuteSummary execute(const Plan& plan, const Removals& removals, ClusterReader& cluster,
                        const ExecuteOptions& options);
 

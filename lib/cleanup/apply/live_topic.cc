@@ -149,8 +149,9 @@ Result<void> LiveTopic::read_policies() {
   const auto& name = view.scalable ? view.migrated_from : topic_;
   auto& own = policies_.topic_policies[name];
   // A failure to read the retention is not an error, because it affects only the predicted size.
-  own.retention_unknown = !read_topic_policy(api, name, pulsar::Endpoint::kTopicRetention, own);
-  return read_protecting_policies(api, name, marks_, own);
+  own.retention_unknown =
+      !api.wait_for(read_topic_policy(api.async_get(), name, pulsar::Endpoint::kTopicRetention, &own));
+  return api.wait_for(read_protecting_policies(api.async_get(), name, &marks_, &own));
 }
 
 Result<void> LiveTopic::refresh_segments() {
@@ -200,7 +201,8 @@ Result<void> LiveTopic::refresh(const std::string& name) {
     for (const auto& cursor : positions->cursors) {
       if (subscriptions_.contains(cursor.name)) from = std::min(from, cursor.mark_delete.value_or(from));
     }
-    const auto delayed = sample_messages(cluster_->api(), *positions, from, marks_);
+    auto& api = cluster_->api();
+    const auto delayed = api.wait_for(sample_messages(api.async_get(), positions.get(), from, &marks_));
     if (!delayed && needs_messages_)
       return delayed.error().at("cannot check for dead letters (`plan --include dead-letter` omits this check)");
     if (delayed) partition.last_delayed = *delayed;
@@ -215,7 +217,7 @@ Result<void> LiveTopic::refresh(const std::string& name) {
 }
 
 Result<void> LiveTopic::check_functions(const std::string& subscription) {
-  return cluster_->functions().mark(topic_, subscription, marks_);
+  return cluster_->api().wait_for(cluster_->functions().mark(topic_, subscription, &marks_));
 }
 
 const model::CursorView* LiveTopic::find(const std::string& partition, std::string_view subscription) const {

@@ -38,6 +38,7 @@ class NamespaceLoads {
   // Whether the internal-info of events_topic() has been requested in this poll.
   bool has_requested_events(const std::string& ns) const { return find(ns).events_requested_ms == now_; }
   void on_events_requested(const std::string& ns) { namespaces_[ns].events_requested_ms = now_; }
+  void on_events_postponed(const std::string& ns) { namespaces_[ns].events_requested_ms = 0; }
   // Whether no topic of the namespace is loaded. In `per_topic` mode, this is inferred from events_topic().
   bool is_unloaded(const std::string& ns, bool per_topic) const;
 

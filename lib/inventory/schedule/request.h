@@ -14,7 +14,7 @@ struct Request : pulsar::Route {
   model::Target target = model::Target::kBroker;
   std::string name;  // "host:port" of the broker or bookie
   std::string path;
-  bool probe = false;  // it has a short timeout, because it is optional or similar requests have timed out
+  bool is_optional = false;  // it gets one attempt, with a short timeout
 };
 
 inline Request topic_request(pulsar::Endpoint endpoint, const std::string& broker, std::string_view topic,
@@ -29,13 +29,20 @@ inline bool is_streamed(pulsar::Endpoint endpoint) {
   return endpoint == Endpoint::kBrokerStats || endpoint == Endpoint::kLoadedTopics || endpoint == Endpoint::kTopics;
 }
 
+// Whether the response describes the subscriptions of one topic.
+inline bool reads_subscriptions(pulsar::Endpoint endpoint) {
+  using pulsar::Endpoint;
+  return endpoint == Endpoint::kStats || endpoint == Endpoint::kInternalStats || endpoint == Endpoint::kInternalInfo ||
+         endpoint == Endpoint::kSegmentLayout || endpoint == Endpoint::kSegmentStats;
+}
+
 // Whether an internal-info response can mean that the topic does not exist. Brokers then return HTTP 500 instead of
 // 404, usually without a reason.
-inline bool may_mean_no_topic(const model::Exchange& exchange) {
+inline bool may_mean_no_topic(int status, const std::string& reason) {
   constexpr std::array kPhrases{"NotFound", "not found", "NoNode", "not exist"};
-  const auto is_in_reason = [&](const char* phrase) { return exchange.reason.find(phrase) != std::string::npos; };
-  if (exchange.status != 500) return exchange.status == 404;
-  return exchange.reason.empty() || std::ranges::any_of(kPhrases, is_in_reason);
+  const auto is_in_reason = [&](const char* phrase) { return reason.find(phrase) != std::string::npos; };
+  if (status != 500) return status == 404;
+  return reason.empty() || std::ranges::any_of(kPhrases, is_in_reason);
 }
 
 // Describes a request that did not return HTTP 200.

@@ -286,6 +286,13 @@ bool RequestScheduler::should_send(const Request& request) const {
   return !per_topic || !loads_topic || sweep_.should_request(request);
 }
 
+bool RequestScheduler::is_safe_to_repeat(const Request& request) const {
+  if (request.endpoint == Endpoint::kInternalInfo)
+    return !may_be_unloaded(request.ns) && server_for(request) == request.name;
+  const auto* entry = state_.topics.find(request.topic);
+  return entry != nullptr && entry->broker_stats.at_ms == state_.now && entry->owner == request.name;
+}
+
 // Without broker stats, the topics of a crashed broker look loaded, so every namespace may be unloaded.
 bool RequestScheduler::may_be_unloaded(const std::string& ns) const {
   return state_.access.is_per_topic() || state_.namespace_loads.is_unloaded(ns, /*per_topic=*/false);
@@ -310,7 +317,7 @@ std::vector<Request> RequestScheduler::preloads_before(const Request& request) c
     requests.push_back(topic_request(Endpoint::kInternalStats, request.name, topic));
   // If __change_events looks loaded, the preloads are only a precaution. The queue must not wait long for its owner.
   const bool is_precaution = state_.access.is_per_topic() && !loads.is_unloaded(request.ns, /*per_topic=*/true);
-  for (auto& preload : requests) preload.probe = is_precaution;
+  for (auto& preload : requests) preload.is_optional = is_precaution;
   const auto events = loads.events_topic(request.ns);
   if (can_choose_broker() && !events.empty() && loads.owners(request.ns).empty())
     requests.push_back(topic_request(Endpoint::kStats, request.name, events));

@@ -52,10 +52,14 @@ class RequestScheduler {
   // Call just before sending a request from these queues. Returns false if earlier responses show that the request is
   // unnecessary or would load a topic.
   bool should_send(const Request& request) const;
+  // Whether a request of an earlier poll still goes to the right broker, and loads no topic.
+  bool is_safe_to_repeat(const Request& request) const;
   // Call these in this order before an internal-info request, and complete the __change_events requests that each
   // returns. Without them, Pulsar 4 would load a whole bundle of topics; see NamespaceLoads.
   std::optional<Request> events_request_before(const Request& request);
   std::vector<Request> preloads_before(const Request& request) const;
+  // Makes events_request_before() return its request again.
+  void on_events_request_postponed(const Request& request) { state_.namespace_loads.on_events_postponed(request.ns); }
   // Call after the preloads. Returns the server to send `request` to; see NamespaceLoads.
   std::string server_for(const Request& request) const;
   // Call if the request's server hangs. Returns another server that can answer it, or the same one if there is none.

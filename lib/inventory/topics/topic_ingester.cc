@@ -207,7 +207,6 @@ Result<void> TopicIngester::ingest_internal(TopicCacheEntry& entry, const model:
   if (!internal) return internal.error();
   if (auto fits = reserve_excess(state_, entry, pulsar::Endpoint::kInternalStats, *internal); !fits) return fits;
   const bool per_topic = state_.access.is_per_topic();
-  if (!per_topic) state_.brokers.count_success(exchange.name);
   entry.may_need_protection |=
       !pulsar::shadow_topics(*internal, state_.topology.defaults().cursor_names.replicator_prefix).empty();
   // A migration to a scalable topic terminates the topic. A sidecar lists no topics, so it has no other sign of that.
@@ -261,7 +260,8 @@ void TopicIngester::update_load_hint(TopicCacheEntry& entry, const pulsar::Inter
 void TopicIngester::ingest_failure(TopicCacheEntry& entry, const model::Exchange& exchange, pulsar::Endpoint endpoint) {
   using pulsar::Endpoint;
   // Without writable bookies, internal-info also returns HTTP 500 for a topic that exists.
-  const bool may_be_deleted = endpoint == Endpoint::kInternalInfo && may_mean_no_topic(exchange) &&
+  const bool may_be_deleted = endpoint == Endpoint::kInternalInfo &&
+                              may_mean_no_topic(exchange.status, exchange.reason) &&
                               (exchange.status == 404 || !state_.bookies.has_unwritable());
   if (may_be_deleted) {  // A new topic list can confirm the deletion.
     state_.topology.refresh_soon();
@@ -277,9 +277,10 @@ void TopicIngester::ingest_failure(TopicCacheEntry& entry, const model::Exchange
   }
   if (endpoint == Endpoint::kStats && entry.stats.at_ms == state_.now) return;  // only the backlog's age is missing
   if (endpoint == Endpoint::kStats) return schedule_after_inspection(entry, state_.now, intervals_);
-  // Only a topic's first failure counts toward pausing requests to its broker, so that a permanently broken topic does
-  // not block other topics.
-  if (exchange.status >= 500 && entry.schedule.failures++ == 0) state_.brokers.count_failure(exchange.name);
+  if (exchange.status != 0 && exchange.status != 429 && exchange.status < 500) return;
+  ++entry.schedule.failures;
+  // The stats request may be skipped, and the topic must not stay at the front of the queue.
+  schedule_after_inspection(entry, state_.now, intervals_);
 }
 
 }  // namespace tidemark::inventory

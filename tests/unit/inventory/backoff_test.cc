@@ -1,4 +1,4 @@
-// Topic requests to a failing broker pause for two polls. A single broken topic must not cause such a pause.
+// When later polls repeat the requests that have failed.
 #include <fmt/format.h>
 
 #include "inventory/inventory.h"
@@ -89,32 +89,10 @@ TEST_CASE("a failed policy request is retried once, whatever the poll interval")
   CHECK(retries == 1);
 }
 
-TEST_CASE("requests continue while a broker has more successes than failures") {
+TEST_CASE("failing topics do not keep the other topics of their broker from being read") {
   inventory::Inventory inventory(options());
-  const auto topics = abandoned(9);
-  const auto is_broken = [](const std::string& topic) { return topic.back() >= '5'; };
-  CHECK(poll(inventory, kStart, topics, is_broken).size() == 9);
-  CHECK(poll(inventory, kStart + 61 * kMinute, topics, is_broken).size() == 9);
-}
-
-TEST_CASE("requests to a broker pause for two polls when several topics start to fail") {
-  inventory::Inventory inventory(options());
-  const auto topics = abandoned(6);
-  const auto none = [](const std::string&) { return false; };
-  const auto all = [](const std::string&) { return true; };
-  auto at = kStart;
-  std::set<std::string> requested = poll(inventory, at, topics, all);
-  CHECK(requested.size() == 3);  // the third failure pauses requests
-  at += kMinute;
-  CHECK(poll(inventory, at, topics, none).empty());
-  at += kMinute;
-  CHECK(poll(inventory, at, topics, none).size() == 6);
-}
-
-TEST_CASE("a long poll interval does not prolong a pause") {
-  inventory::Inventory inventory(options());
-  CHECK(poll(inventory, kStart, abandoned(6), [](const std::string&) { return true; }).size() == 3);
-  CHECK(poll(inventory, kStart + 30 * kMinute, abandoned(6), [](const std::string&) { return false; }).size() == 6);
+  const auto is_broken = [](const std::string& topic) { return topic.back() < '5'; };
+  CHECK(poll(inventory, kStart, abandoned(9), is_broken).size() == 9);
 }
 
 }  // namespace backoff_test

@@ -217,8 +217,9 @@ def test_every_partition_is_checked_before_any_removal(cleanup, broker):
     broker.topics[2].subscriptions[0].consumers = 1
     assert "1 consumer is connected (partition-2)" in cleanup.apply(skipped=1)
     broker.topics[2].subscriptions[0].consumers = 0
-    broker.override(topic_path("parts-partition-2", "stats"), status=503, times=1)
+    broker.override(topic_path("parts-partition-2", "stats"), status=503)
     cleanup.apply(failed=1)
+    broker.clear_overrides()
     cleanup.edit(r'.*parts-partition-1".*\n', "")
     assert "parts-partition-1, which is not in the plan" in cleanup.apply(skipped=1)
     assert broker.methods == {"GET"}

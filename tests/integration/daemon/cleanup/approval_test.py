@@ -192,7 +192,7 @@ def test_finding_survives_a_failed_request_for_the_backlog_age(broker, status, c
     broker.override(TOPIC_PATHS["stats"], query="getEarliestTimeInBacklog=true", status=status, body=json.dumps(stats))
     [cursor] = [cursor for cursor in scan(broker.url).json()["cursors"] if cursor["cursor"] == "gone"]
     assert (cursor["state"], cursor["pinned_bytes"], cursor["age_confirmed"]) == ("abandoned", 24000, confirmed)
-    assert ["getEarliestTimeInBacklog=true" in path for path, _ in broker.requests_to(TOPIC_PATHS["stats"])] == [False, True]
+    assert ["getEarliestTimeInBacklog=true" in path for path, _ in broker.requests_to(TOPIC_PATHS["stats"])] == [False] + [True] * (1 if confirmed else 2)
 
 
 def test_name_of_a_group_does_not_cover_its_member_with_delayed_messages(cleanup, broker):

@@ -58,9 +58,9 @@ def test_refused_removal_ends_the_batch(cleanup, broker):
     cleanup.apply(removed=1, skipped=2)
 
 
-@pytest.mark.parametrize("times, failed", [(1, 1), (None, 10)])
-def test_failed_read_is_repeated_a_few_times(cleanup, broker, times, failed):
+@pytest.mark.parametrize("times, failed", [(1, 0), (None, 10)])
+def test_failed_read_is_repeated_once_for_the_whole_topic(cleanup, broker, times, failed):
     cleanup.plan(crowded(10))
     broker.override(".*/internalStats", status=500, times=times)
     cleanup.apply(removed=10 - failed, failed=failed)
-    assert times or len(broker.requests_to(".*/internalStats")) == 3
+    assert times or len(broker.requests_to(".*/internalStats")) == 2

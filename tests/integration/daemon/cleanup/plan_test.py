@@ -21,9 +21,9 @@ class Case(unittest.TestCase):
     def broker(self, *topics):
         return self.enterContext(Broker(list(topics) or None))
 
-    def plan(self, broker, *arguments, config=""):
+    def plan(self, broker, *arguments, config="", code=0):
         result = run("plan", "--config", self.folder.write("tidemark.yml", f"clusters: [{{url: {broker.url}}}]\n{config}"), *options(FAST), *arguments)
-        self.assertEqual(result.code, 0, result)
+        self.assertEqual(result.code, code, result)
         return result.out
 
 
@@ -58,7 +58,7 @@ class Contents(Case):
         broker.loaded = {"busy"}
         broker.override(topic_path("source", "shadowTopics"), body='["persistent://other/tenant/view"]')
         broker.override(topic_path("unreadable", "shadowTopics"), status=500)
-        plan = yaml.safe_load(self.plan(broker))
+        plan = yaml.safe_load(self.plan(broker, code=4))
         self.assertEqual(listed(plan), ["ordinary"])
         reasons = {entry["subscription"]: entry["reason"] for entry in plan["skipped"]}
         self.assertEqual(reasons.pop("source"), "protected: a removal can delete ledgers that a shadow topic reads")

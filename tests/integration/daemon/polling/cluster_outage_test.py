@@ -137,16 +137,14 @@ def test_no_topic_can_be_read(broker, bookies, serve):
     assert daemon.get(f"/api/v1/subscription?topic={topic_name('orders')}&subscription=gone")[0] == 503
 
 
-@pytest.mark.parametrize("namespaces", [1, 5])
-def test_scan_gives_up_on_namespaces_that_hang_and_reads_the_others(broker, namespaces):
+def test_scan_gives_up_on_a_namespace_that_hangs_and_reads_the_others(broker):
     broker.loaded = []
-    broker.topics = [Topic(f"t{i}", ns=f"acme/hung{n}") for n in range(namespaces) for i in range(20)]
+    broker.topics = [Topic(f"t{i}", ns="acme/hung") for i in range(100)]
     broker.topics.append(Topic("orders", Subscription("gone", backlog=120), parked=True))
-    broker.override(".*/hung./.*/internal-info", hang=True)
+    broker.override(".*/hung/.*/internal-info", hang=True)
     result = scan(broker.url, poll__request_timeout="3s")
-    assert ("orders", "gone") in states(result.json()), result
-    assert len(broker.requests_to(".*/hung./.*/internal-info")) <= 2 * namespaces
-    assert result.ended - result.began < 3 * 3
+    assert ("orders", "gone") in states(result.json()) and "100 topics could not be read completely" in result.err, result
+    assert len(broker.requests_to(".*/hung/.*/internal-info")) <= 25
 
 
 @pytest.mark.parametrize("readable, code", [(1, 4), (4, 0)])

@@ -15,10 +15,10 @@ class Scan(WithBroker):
     def test_scan_stops_sending_requests_to_a_failed_broker(self):
         self.broker.topics = [Topic(f"orders-{i}", Subscription("gone", backlog=120, idle_days=40)) for i in range(40)]
         self.broker.override(".*/(stats|internalStats)", raw=b"")
-        result = run("scan", self.broker.url, "--format", "json", "--strict", "--set", "poll.topic_requests_per_second=1000")
+        result = run("scan", self.broker.url, "--format", "json", "--strict", "--set", "poll.request_timeout=3s")
         self.assertEqual(result.code, 4, result)
         self.assertEqual(len(result.json()["cursors"]), 40)
-        self.assertLess(len(self.broker.requests_to(".*/(stats|internalStats)")), 40)
+        self.assertLess(len(set(self.broker.requests_to(".*/internalStats"))), 40)
         self.assertIn("closed the connection without responding", result.err)
 
 

@@ -104,11 +104,11 @@ def loaded_leaks_behind_a_proxy(count):
     return proxy
 
 
-def test_hung_owner_behind_a_proxy_does_not_fill_the_queue():
+def test_hung_owner_behind_a_proxy_does_not_hide_the_topics_after_it():
     with loaded_leaks_behind_a_proxy(100) as proxy:
         proxy.override(topic_path("T0[0-2].", "internalStats"), hang=True)
-        with started("scan", proxy.url, "--set", "poll.request_timeout=10m"):
-            wait_until(lambda: len(proxy.requests_to(topic_path("T...", "stats"))) >= 70, "all topics of the healthy broker are read")
+        with started("scan", proxy.url, "--set", "poll.request_timeout=3s"):
+            wait_until(lambda: len(set(proxy.requests_to(topic_path("T...", "stats")))) >= 70, "all topics of the healthy broker are read")
 
 
 def test_hung_owner_behind_a_proxy_does_not_make_the_namespace_unreadable():
@@ -161,7 +161,7 @@ def test_daemon_waits_only_briefly_for_a_hung_broker_and_sees_it_recover(beside_
     healthy, hung = beside_a_hung_broker
     with Daemon(healthy.url, poll__broker_stats_idle_timeout="2s", poll__request_timeout="10s") as daemon:
         daemon.wait_ready()
-        wait_until(lambda: "for 200ms" in daemon.get("/api/v1/status")[1], "the stats request has a short timeout")
+        wait_until(lambda: "for 1s" in daemon.get("/api/v1/status")[1], "the stats request has a short timeout")
         wait_until(lambda: unverified(daemon.findings()) == ["T001", "T002"], "the unloaded topics are read")
         hung.topics, hung.loaded = [*healthy.topics, Topic("busy")], ["busy"]
         hung.override(".*", delay=0.3)
@@ -172,7 +172,7 @@ def test_daemon_waits_only_briefly_for_a_hung_broker_and_sees_it_recover(beside_
 
 
 @pytest.mark.parametrize("command, endpoint", [("scan", "internal-info"), ("plan", "shadowTopics")])
-def test_one_stall_costs_only_the_requests_in_flight(command, endpoint):
+def test_stall_that_outlasts_the_timeout_leaves_no_topic_unread(command, endpoint):
     arrivals = []
 
     def delay(count):
@@ -180,12 +180,13 @@ def test_one_stall_costs_only_the_requests_in_flight(command, endpoint):
         if count <= 130:
             return 0
         arrivals.append(time.monotonic())
-        return 60 if arrivals[-1] - arrivals[0] < 1.5 else 0
+        return 60 if arrivals[-1] - arrivals[0] < 2.5 else 0
 
     with StoreBroker(180, delay, endpoint) as broker:
         broker.clear_overrides()
-        run(command, broker.url, "--set", "poll.request_timeout=2s")
-        assert len(broker.requests_to(topic_path("T...", endpoint))) >= 180
+        result = run(command, broker.url, "--format", "json", "--set", "poll.request_timeout=2s")
+        assert len(abandoned(result.json()) if command == "scan" else result.json()["remove"]) == 180
+        assert "timed out" not in result.err
 
 
 def test_metadata_rate_limit_applies_behind_a_proxy():
@@ -219,7 +220,7 @@ def test_unloaded_namespaces_that_hang_do_not_hide_the_loaded_ones():
         broker.loaded = ["loaded"]
         broker.override(".*/parked/.*", hang=True)
         run("scan", broker.url, "--set", "poll.request_timeout=2s")
-        assert len(broker.requests_to(".*/loaded/internal-info")) == 16
+        assert len(set(broker.requests_to(".*/loaded/internal-info"))) == 16
 
 
 @pytest.mark.parametrize("proxy", [False, True], ids=["direct", "proxy"])
@@ -265,7 +266,8 @@ def test_plan_pauses_after_server_errors():
     with StoreBroker(9, endpoint="shadowTopics") as broker:
         broker.clear_overrides()
         broker.override(".*/shadowTopics", status=503)
-        assert len(run("plan", broker.url, "--format", "json").json()["skipped"]) == 9
+        result = run("plan", broker.url, "--format", "json", "--set", "poll.request_timeout=2s")
+        assert (result.code, len(result.json()["skipped"])) == (4, 9) and "9 safety checks failed" in result.err, result
         assert broker.arrivals[-1][0] - broker.arrivals[0][0] > 0.2
 
 

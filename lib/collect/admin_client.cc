@@ -1,0 +1,464 @@
+#include "collect/admin_client.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "collect/fetch.h"
+#include "model/names.h"
+
+namespace tidemark::collect {
+namespace {
+
+using pulsar::Endpoint;
+
+enum class Fault {
+  kNone,          // includes a denial and HTTP 404, which the server has answered as it should
+  kPermanent,     // a retry cannot help: a rejected redirect, an invalid certificate or response, a shutdown
+  kBusy,          // HTTP 429 or 503
+  kMaybeMissing,  // the HTTP 500 with which a broker reports a deleted topic, and also some outages
+  kError,         // another server error
+  kNoResponse,    // a timeout, or a refused or broken connection
+};
+
+Fault fault_of(const inventory::Request& request, const Attempt& attempt) {
+  if (!attempt.server || attempt.ended_at_redirect()) return Fault::kPermanent;
+  if (!attempt.head) {
+    const auto code = attempt.head.error().code();
+    const bool is_transient = code == Errc::kTimeout || code == Errc::kNetwork || code == Errc::kTruncated;
+    return is_transient ? Fault::kNoResponse : Fault::kPermanent;
+  }
+  const int status = attempt.status();
+  if (status == 429 || status == 503) return Fault::kBusy;
+  // A broker returns HTTP 412 while it unloads the topic's bundle.
+  if (status == 412 && (request.endpoint == Endpoint::kStats || request.endpoint == Endpoint::kInternalStats))
+    return Fault::kError;
+  // Pulsar 2.8 returns HTTP 500 if it runs no function worker.
+  if (status == 500 && request.endpoint == Endpoint::kFunctions) return Fault::kPermanent;
+  if (status == 500 && request.endpoint == Endpoint::kInternalInfo && attempt.took < std::chrono::seconds{3} &&
+      inventory::may_mean_no_topic(status, reason_of(*attempt.head)))
+    return Fault::kMaybeMissing;
+  return status >= 500 ? Fault::kError : Fault::kNone;
+}
+
+std::string error_text(const inventory::Request& request, const Attempt& attempt) {
+  if (!attempt.head) return attempt.head.error().text();
+  if (attempt.ended_at_redirect()) return attempt.head->reason;
+  const auto reason = reason_of(*attempt.head);
+  return fmt::format("{}: {}{}{}", request.path.substr(0, request.path.find('?')), attempt.status(),
+                     reason.empty() ? "" : ", ", reason);
+}
+
+// These requests read the metadata store. While it is down, each blocks the bookie's whole HTTP server.
+bool can_block_bookie(const inventory::Request& request) {
+  return request.endpoint == Endpoint::kLedgerList || request.endpoint == Endpoint::kBookiesRegistered;
+}
+
+bool postpones(Pass pass) { return pass == Pass::kFirst || pass == Pass::kUntried; }
+
+Error not_sent(Blame blame, const std::string& cause) {
+  switch (blame) {
+    case Blame::kTopic:
+      return {Errc::kNetwork, "not requested, because other requests about the topic failed: " + cause};
+    case Blame::kNamespace:
+      return {Errc::kNetwork, "not requested, because other requests about the namespace failed: " + cause};
+    case Blame::kServer:
+      return {Errc::kCancelled, "not requested, because other requests to the server failed: " + cause};
+    case Blame::kNothing:
+      break;
+  }
+  return {Errc::kNetwork, "not requested, because the poll ran out of time after a failure: " + cause};
+}
+
+}  // namespace
+
+namespace asio = boost::asio;
+
+AdminClient::AdminClient(Transport& transport, Observer& observer, Duration timeout, PaceLimits limits)
+    : transport_(transport), observer_(observer), timeout_(timeout), limits_(limits) {}
+
+void AdminClient::begin_poll() {
+  for (auto& [id, queue] : queues_) {
+    queue.breakers = Breakers(timeout_);
+    queue.unfinished.clear();
+    queue.health = {};
+  }
+  for (auto& [origin, server] : servers_) {
+    server.failed_last_poll = !std::exchange(server.has_succeeded, false);
+    server.has_responded = false;
+    server.health = {};
+  }
+}
+
+void AdminClient::retain_canaries(const std::function<bool(const inventory::Request&)>& keep) {
+  const auto is_outdated = [&](const auto& item) {
+    const auto& canaries = item.second.canaries;
+    return !canaries.latest() || !keep(canaries.latest()->request) || !keep(canaries.fastest()->request);
+  };
+  for (auto& [id, queue] : queues_) std::erase_if(queue.endpoints, is_outdated);
+}
+
+void AdminClient::retain_servers(const std::function<bool(const std::string&)>& keep) {
+  std::erase_if(queues_, [&](const auto& item) { return !keep(item.first.server); });
+  // A broker's name lacks its TLS port, and a tenant admin knows no names.
+  std::erase_if(servers_, [&](const auto& item) {
+    const auto& [origin, server] = item;
+    return !keep(origin.authority()) && !server.has_responded && server.ejected_until < now();
+  });
+}
+
+AdminClient::Queue& AdminClient::queue_of(const QueueId& id) {
+  auto found = queues_.find(id);
+  if (found == queues_.end())
+    found = queues_.emplace(id, Queue{ConcurrencyLimit(limits_.stats_in_flight), Breakers(timeout_)}).first;
+  // Start no more jobs than the rate limit can serve at once. Waiting jobs would make the poll exceed its time budget.
+  constexpr double kMaxWaitSeconds = 0.2;
+  const auto useful = std::clamp<double>(limits_.metadata_per_second * kMaxWaitSeconds, 2, kMaxMetadataInFlight);
+  found->second.limit.set_max(id.kind == QueueKind::kMetadata ? static_cast<int>(useful) : limits_.stats_in_flight);
+  return found->second;
+}
+
+bool AdminClient::is_ejected(const inventory::Request& request) const {
+  return !ejection_reason(transport_.origin_of(request)).empty();
+}
+
+std::string AdminClient::ejection_reason(const urls::Origin& origin) const {
+  const auto found = servers_.find(origin);
+  return found != servers_.end() && now() < found->second.ejected_until ? found->second.ejection_reason : "";
+}
+
+// The ejection lasts in proportion to the time that the server has cost: a second for a refused connection, and
+// minutes for a timeout.
+void AdminClient::eject(const Attempt& attempt) {
+  auto& server = servers_[*attempt.server];
+  server.ejected_until = now() + std::chrono::seconds{1} + 10 * (now() - attempt.sent);
+  server.ejection_reason = error_text({}, attempt);
+  server.refuses_connections = attempt.connect_failed;
+}
+
+// For a request that will get another try in the last pass.
+Duration AdminClient::short_timeout(const urls::Origin& origin) {
+  return std::chrono::seconds{1} + std::chrono::ceil<Duration>(4 * servers_[origin].mean_latency);
+}
+
+// For a request that only tests the server, or is optional.
+Duration AdminClient::check_timeout(const urls::Origin& origin) {
+  return std::max(timeout_ / 10, short_timeout(origin));
+}
+
+std::optional<Duration> AdminClient::timeout_of(const Call& call) {
+  if (call.method != http::Method::kGet || call.request.target == model::Target::kBookie) return std::nullopt;
+  const auto origin = transport_.origin_of(call.request);
+  if (call.request.is_optional || is_ejected(call.request)) return check_timeout(origin);
+  const auto& breakers = queue_of(call.queue).breakers;
+  if (!breakers.has_timeouts({call.request, call.method})) return std::nullopt;
+  return postpones(breakers.pass()) ? short_timeout(origin) : std::max(timeout_ / 3, short_timeout(origin));
+}
+
+// Returns the response to a request that must not be sent now.
+std::optional<Response> AdminClient::refusal_of(const Call& call, const Failures& failures) {
+  const auto give_up = [&](Blame blame, const std::string& cause) {
+    if (failures.last) return Response{Delivery::kFinal, *failures.last};
+    return Response{Delivery::kSkipped, {not_sent(blame, cause)}};
+  };
+  // The other requests, such as the one for broker stats, show when an ejected server has recovered.
+  if (!call.request.topic.empty() && is_ejected(call.request))
+    return give_up(Blame::kServer, ejection_reason(transport_.origin_of(call.request)));
+  const auto& queue = queue_of(call.queue);
+  const auto pass = queue.breakers.pass();
+  const bool lacks_time = pass == Pass::kEnded || (failures.last && now() + failures.last->took >= deadline_);
+  if (lacks_time) return give_up(Blame::kNothing, queue.last_error);
+  const auto blame = queue.breakers.blame({call.request, call.method}, now());
+  if (postpones(pass) && (blame != Blame::kNothing || failures.was_postponed)) return Response{Delivery::kPostponed};
+  if (blame != Blame::kNothing) return give_up(blame, queue.last_error);
+  return std::nullopt;
+}
+
+asio::awaitable<Response> AdminClient::send(Call call) {
+  auto& unfinished = queue_of(call.queue).unfinished;
+  Failures failures;
+  if (auto earlier = unfinished.extract(call.request.path)) failures = std::move(earlier.mapped());
+  auto response = co_await send_with_retries(&call, &failures);
+  const bool will_return = response.delivery == Delivery::kPostponed || response.delivery == Delivery::kRepeatable;
+  if (will_return && failures.last) unfinished[call.request.path] = std::move(failures);
+  co_return response;
+}
+
+asio::awaitable<Response> AdminClient::send_with_retries(const Call* call, Failures* failures) {
+  const auto& request = call->request;
+  auto& queue = queue_of(call->queue);
+  bool may_repeat = !request.is_optional && !can_block_bookie(request);
+  const http::BodySink sink = [&](std::string_view chunk) {
+    if (inventory::is_streamed(request.endpoint)) may_repeat = false;  // The caller has used a part of the response.
+    return call->sink(chunk);
+  };
+  while (true) {
+    co_await wait_while(&servers_[transport_.origin_of(request)].health.is_failing);
+    co_await wait_while(&queue.health.is_failing);
+    if (auto refusal = refusal_of(*call, *failures)) co_return std::move(*refusal);
+    if (!failures->last) retries_.on_first_attempt();
+    if (failures->last && call->method == http::Method::kGet) co_await back_off(failures->count);
+    co_await wait_for_slot(call);
+
+    Response response;
+    response.attempt = co_await send_to_owner(call, sink);
+    const auto fault = fault_of(request, response.attempt);
+    if (fault == Fault::kNone) co_await on_success(call, &response.attempt);
+    if (fault == Fault::kNone || fault == Fault::kPermanent || !may_repeat) co_return response;
+
+    failures->last = response.attempt;
+    const auto next = co_await on_failure(call, failures);
+    if (next == Next::kPostpone) response.delivery = Delivery::kPostponed;
+    if (next != Next::kRetry) co_return response;
+    if (call->method != http::Method::kGet) {
+      co_await back_off(failures->count);  // now, so that the DELETE follows the caller's check without a pause
+      response.delivery = Delivery::kRepeatable;
+      co_return response;
+    }
+  }
+}
+
+asio::awaitable<void> AdminClient::wait_for_slot(const Call* call) {
+  constexpr Spacing kSecond{1000};
+  auto& queue = queue_of(call->queue);
+  // A DELETE must follow its check closely.
+  auto spacing = call->method == http::Method::kGet ? queue.limit.spacing() : Spacing{0};
+  if (call->queue.kind == QueueKind::kStats) spacing = std::max(spacing, kSecond / limits_.stats_per_second);
+  co_await sleep_until(queue.rate.reserve(now(), spacing));
+  if (call->queue.kind == QueueKind::kMetadata)
+    co_await sleep_until(metadata_rate_.reserve(now(), kSecond / limits_.metadata_per_second));
+  co_await sleep_until(servers_[transport_.origin_of(call->request)].throttle.reserve(now()));
+}
+
+// The pauses before five retries add up to more than the one-second window of a broker's rate limit.
+asio::awaitable<void> AdminClient::back_off(int failures) {
+  const auto pause = Duration{20} * (1 << failures);
+  const auto jitter = pause * static_cast<int>(random_() % 50) / 100;
+  co_await sleep_until(now() + pause + jitter);
+  co_await sleep_until(retries_.reserve(now()));
+}
+
+// If a topic's owner is reachable only through a load balancer, repeats the request until that selects the owner.
+asio::awaitable<Attempt> AdminClient::send_to_owner(const Call* call, http::BodySink sink) {
+  // A load balancer that picks brokers at random misses the owner in this many attempts with a probability below 1e-5.
+  constexpr std::size_t kAttemptsPerBroker = 16;
+  // The HTTP client repeats a GET request that fails on a pooled connection.
+  AttemptOptions options{transport_.origin_of(call->request), call->method, timeout_of(*call),
+                         /*new_connection=*/can_block_bookie(call->request)};
+  const auto started = now();
+  for (std::size_t attempts = 1;; ++attempts) {
+    call->on_attempt();
+    auto attempt = co_await send_once(call->request, options, sink);
+    if (!attempt.ended_at_redirect()) co_return attempt;
+    if (attempt.connect_failed) eject(attempt);
+    auto& owner = servers_[*attempt.server];
+    const auto brokers = transport_.brokers_behind_url();
+    if (!brokers || !owner.refuses_connections || now() < owner.unselected_until) co_return attempt;
+    if (attempts >= kAttemptsPerBroker * std::max(*brokers, servers_.size())) {
+      owner.unselected_until = now() + std::chrono::seconds{1} + 30 * (now() - started);
+      co_return attempt;
+    }
+    // Without the random reuse, concurrent requests can stay in step with a round-robin load balancer.
+    options.new_connection = random_() % 4 != 0;
+  }
+}
+
+asio::awaitable<Attempt> AdminClient::send_once(inventory::Request request, AttemptOptions options,
+                                                http::BodySink sink) {
+  options.ejection_reason = [this](const urls::Origin& origin) { return ejection_reason(origin); };
+  const auto sent = now();
+  observer_.on_request_start(request.endpoint, request.name);
+  auto attempt = co_await transport_.send(request, options, std::move(sink));
+  observer_.on_request_end(request.endpoint, request.name);
+  attempt.sent = sent;
+  attempt.took = now() - sent;
+  if (!attempt.head) {
+    observer_.on_failure(request.endpoint, attempt.head.error(), attempt.took);
+    co_return attempt;
+  }
+  observer_.on_response(request.endpoint, attempt.status(), attempt.took);
+  auto& server = servers_[options.server];
+  server.has_responded = true;
+  server.ejected_until = {};
+  server.throttle.on_response(attempt.status());
+  co_return attempt;
+}
+
+asio::awaitable<Attempt> AdminClient::send_probe(Probe probe) {
+  const AttemptOptions options{probe.server, http::Method::kGet, probe.timeout};
+  const http::BodySink discard = [](std::string_view /*chunk*/) { return Result<void>{}; };
+  co_return co_await send_once(probe.request, options, discard);
+}
+
+asio::awaitable<void> AdminClient::on_success(const Call* call, const Attempt* attempt) {
+  const auto& request = call->request;
+  auto& queue = queue_of(call->queue);
+  auto& server = servers_[transport_.origin_of(request)];
+  server.has_succeeded = true;
+  server.failed_last_poll = false;
+  if (!inventory::is_streamed(request.endpoint)) server.mean_latency += (attempt->took - server.mean_latency) / 16;
+  queue.breakers.on_success({request, call->method});
+  if (!queue.limit.is_current(attempt->sent)) co_return;
+  queue.limit.on_success(attempt->took);
+  if (request.topic.empty() || call->method != http::Method::kGet || attempt->status() >= 300) co_return;
+
+  auto& endpoint = queue.endpoints[request.endpoint];
+  const auto latency = endpoint.canaries.add(request, attempt->took, now());
+  if (latency == Canaries::Latency::kUnknown || call->queue.kind == QueueKind::kOther) co_return;
+  if (latency == Canaries::Latency::kHigh) {
+    // The topics may only be costly. The server is overloaded if a request that was fast is now slow too.
+    const int in_flight = queue.limit.in_flight();
+    if (now() < endpoint.next_latency_check && in_flight <= endpoint.checked_in_flight + 1) co_return;
+    endpoint.checked_in_flight = in_flight;
+    endpoint.next_latency_check = now() + timeout_;
+    const auto tolerated = endpoint.canaries.tolerated_latency();
+    const auto& fastest = endpoint.canaries.fastest()->request;
+    const Probe probe{fastest, transport_.origin_of(fastest), timeout_};
+    const auto repeated = co_await send_probe(probe);
+    const auto fault = fault_of(probe.request, repeated);
+    if (fault != Fault::kNone && fault != Fault::kBusy) {
+      endpoint.canaries = {};
+    } else if (repeated.took > tolerated) {
+      queue.limit.on_high_latency(Spacing{repeated.took} / tolerated, now());
+      endpoint.is_overloaded = true;
+      endpoint.next_latency_check = now();
+      co_return;
+    }
+    endpoint.next_latency_check = now() + std::chrono::seconds{1};
+  }
+  if (std::exchange(endpoint.is_overloaded, false)) queue.limit.on_normal_latency();
+}
+
+asio::awaitable<AdminClient::Next> AdminClient::on_failure(const Call* call, Failures* failures) {
+  constexpr int kMaxBusyAttempts = 6;
+  constexpr int kMaxOutages = 3;
+  const auto& attempt = *failures->last;
+  const auto fault = fault_of(call->request, attempt);
+  auto& queue = queue_of(call->queue);
+  queue.last_error = error_text(call->request, attempt);
+  ++failures->count;
+
+  // The next poll is soon enough for a server on which retries have not helped.
+  const bool retries_help = !call->request.topic.empty() || !servers_[*attempt.server].failed_last_poll;
+  const bool is_first = failures->count == 1 && !failures->was_postponed;
+  // A timeout or HTTP 500 is usually about one topic. The health check below finds out.
+  const bool suggests_overload = !attempt.timed_out() && attempt.status() != 500;
+  if (is_first && suggests_overload) queue.limit.on_error(attempt.sent, now());
+  if (fault == Fault::kBusy) {
+    // HTTP 503 can be about one topic, which should not keep the queue waiting.
+    const bool is_brief = attempt.status() == 503 && postpones(queue.breakers.pass());
+    if (retries_help && failures->count < (is_brief ? 2 : kMaxBusyAttempts)) co_return Next::kRetry;
+  }
+  if (call->request.target == model::Target::kBookie) co_return Next::kGiveUp;
+
+  const bool outage_has_ended = co_await wait_out_outage(call, &attempt);
+  if (outage_has_ended && ++failures->outages <= kMaxOutages) {
+    queue.limit.on_error(attempt.sent, now());
+    failures->count = 0;
+    co_return Next::kRetry;
+  }
+  if (fault == Fault::kMaybeMissing) co_return Next::kGiveUp;
+  const bool server_is_down = !ejection_reason(*attempt.server).empty();
+  if (server_is_down && !call->request.topic.empty()) co_return Next::kGiveUp;
+  const bool may_postpone = retries_help && postpones(queue.breakers.pass());
+  const bool is_refused_removal = call->method != http::Method::kGet && fault == Fault::kError;
+  if (is_first && retries_help && !may_postpone && !server_is_down && !is_refused_removal) co_return Next::kRetry;
+
+  queue.breakers.on_failure({call->request, call->method}, attempt.sent, now(), attempt.timed_out());
+  if (!may_postpone || server_is_down) co_return Next::kGiveUp;
+  failures->was_postponed = true;
+  failures->count = 0;
+  co_return Next::kPostpone;
+}
+
+// Returns requests about other topics that have succeeded on the same endpoint.
+std::vector<AdminClient::Probe> AdminClient::canaries_for(const Call& call) {
+  const auto& canaries = queue_of(call.queue).endpoints[call.request.endpoint].canaries;
+  std::vector<Probe> probes;
+  for (const auto& canary : {canaries.fastest(), canaries.latest()}) {
+    if (!canary || is_ejected(canary->request)) continue;
+    if (model::without_partition(canary->request.topic) == model::without_partition(call.request.topic)) continue;
+    const auto origin = transport_.origin_of(canary->request);
+    probes.push_back({canary->request, origin, check_timeout(origin) + 2 * canary->took});
+  }
+  return probes;
+}
+
+// Returns true if the request failed because of an outage that has now ended. Ejects a server that stays silent.
+asio::awaitable<bool> AdminClient::wait_out_outage(const Call* call, const Attempt* failed) {
+  auto& queue = queue_of(call->queue);
+  auto& server = servers_[*failed->server];
+  const auto has_recovered = [&] { return failed->sent < std::max(server.health.recovered, queue.health.recovered); };
+  const auto is_down = [&] { return !ejection_reason(*failed->server).empty(); };
+  const auto give_up = failed->sent + 2 * timeout_;
+
+  co_await wait_while(&server.health.is_running);
+  if (!failed->head && !has_recovered() && !is_down()) {
+    // A server that has not responded yet may never do so, and one that refuses connections has lost its topics.
+    auto until = failed->timed_out() ? give_up : failed->sent + timeout_ / 3;
+    if (!server.has_responded) until = now();
+    const inventory::Request version{
+        {Endpoint::kVersion}, model::Target::kBroker, call->request.name, pulsar::fixed_path(Endpoint::kVersion)};
+    const std::vector<Probe> liveness{{version, *failed->server, check_timeout(*failed->server)}};
+    bool is_alive = false;
+    if (server.has_responded || !failed->connect_failed)
+      is_alive = co_await check_health(&server.health, liveness, until);
+    if (!is_alive) eject(*failed);
+  }
+  if (is_down()) co_return false;
+
+  const bool is_being_checked = queue.health.is_running;
+  co_await wait_while(&queue.health.is_running);
+  auto canaries = canaries_for(*call);
+  // Before the first success, only the failed request can show when a busy server has recovered.
+  if (fault_of(call->request, *failed) == Fault::kBusy && call->method == http::Method::kGet &&
+      !queue.health.has_given_up && queue.breakers.has_only_failures({call->request, call->method}))
+    canaries.push_back({call->request, transport_.origin_of(call->request), timeout_ / 3});
+  if (!is_being_checked && !has_recovered() && !canaries.empty()) {
+    const bool is_healthy = co_await check_health(&queue.health, canaries, give_up);
+    // Failing topics must not keep the limit low on a healthy server.
+    if (is_healthy) queue.limit.on_success(Duration{0});
+    // The canaries' own topics may have failed. The breakers decide from here on.
+    if (!is_healthy) queue.endpoints[call->request.endpoint].canaries = {};
+  }
+  co_return has_recovered();
+}
+
+// Repeats the probes, with growing pauses and timeouts, until one succeeds or it is time to give up.
+asio::awaitable<bool> AdminClient::check_health(HealthCheck* check, std::vector<Probe> probes, Instant give_up) {
+  constexpr Duration kMaxPause = std::chrono::seconds{2};
+  bool is_healthy = false;
+  check->is_running = true;
+  for (Duration pause{100};; pause = std::min(2 * pause, kMaxPause)) {
+    for (auto& probe : probes) {
+      const auto attempt = co_await send_probe(probe);
+      // Any response about the version shows that the server is alive.
+      is_healthy = probe.request.endpoint == Endpoint::kVersion ? attempt.status() != 0
+                                                                : fault_of(probe.request, attempt) == Fault::kNone;
+      if (is_healthy || (check->is_failing && now() >= give_up)) break;
+      if (attempt.timed_out()) probe.timeout = std::max(probe.timeout, std::min(2 * probe.timeout, timeout_ / 3));
+    }
+    if (is_healthy || now() >= std::min(give_up, deadline_)) break;
+    check->is_failing = true;
+    co_await sleep_until(now() + pause);
+  }
+  if (is_healthy && check->is_failing) check->recovered = now();
+  check->has_given_up = !is_healthy;
+  check->is_running = check->is_failing = false;
+  co_return is_healthy;
+}
+
+asio::awaitable<void> AdminClient::wait_while(const bool* condition) {
+  for (Duration pause{2}; *condition; pause = std::min(2 * pause, Duration{500})) {
+    const bool is_running = co_await transport_.sleep_for(pause);
+    if (!is_running) break;
+  }
+}
+
+asio::awaitable<void> AdminClient::sleep_until(Instant time) {
+  if (time <= now()) co_return;
+  const bool is_running = co_await transport_.sleep_for(time - now());
+  if (!is_running) deadline_ = now();
+}
+
+}  // namespace tidemark::collect

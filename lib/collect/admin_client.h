@@ -1,0 +1,177 @@
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <compare>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <random>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "collect/breakers.h"
+#include "collect/canaries.h"
+#include "collect/limits.h"
+#include "collect/observer.h"
+#include "collect/transport.h"
+
+namespace tidemark::collect {
+
+enum class QueueKind : std::uint8_t {
+  kStats,     // the broker answers from its memory
+  kMetadata,  // the broker reads the metadata store, which all brokers share
+  kOther,     // lists and the cleanup's requests, which have a rate limit only after HTTP 429
+};
+
+// Each server has its own queues, so that one that hangs delays only its own requests.
+struct QueueId {
+  std::string server;  // "host:port"
+  QueueKind kind = QueueKind::kOther;
+
+  std::strong_ordering operator<=>(const QueueId&) const = default;
+};
+
+struct PaceLimits {
+  int stats_in_flight = 1;         // per broker; a broker's metadata requests also start at this number
+  double stats_per_second = 1;     // per broker
+  double metadata_per_second = 1;  // for the cluster
+};
+
+inline constexpr int kMaxMetadataInFlight = 16;
+
+struct Call {
+  inventory::Request request;
+  QueueId queue;
+  http::BodySink sink;  // receives the body of a 2xx response as it arrives
+  // Called before each attempt. Unless the endpoint is streamed, it must discard what `sink` has received.
+  std::function<void()> on_attempt = [] {};
+  http::Method method = http::Method::kGet;
+};
+
+enum class Delivery : std::uint8_t {
+  kFinal,       // a response, or a failure that gets no further attempt
+  kSkipped,     // never sent, because a breaker is open; the error is kCancelled if the whole server is to blame
+  kPostponed,   // the job must end now, and send the request again in its next pass
+  kRepeatable,  // a DELETE failed; the caller may send it again after checking the subscription
+};
+
+struct Response {
+  Delivery delivery = Delivery::kFinal;
+  Attempt attempt = {};
+};
+
+// Sends every request of both programs to Pulsar, with rate limits, retries and circuit breakers. See "The request
+// path" in docs/development/architecture.md. I/O thread only.
+class AdminClient {
+ public:
+  // The references must outlive the client. `timeout` is poll.request_timeout.
+  AdminClient(Transport& transport, Observer& observer, Duration timeout, PaceLimits limits);
+
+  // A request is postponed only while a Dispatcher runs its queue.
+  boost::asio::awaitable<Response> send(Call call);
+
+  // Forgets which topics have failed. Call before each poll.
+  void begin_poll();
+  // After this time, requests get no retry and do not wait for the end of an outage.
+  void set_deadline(Instant deadline) { deadline_ = deadline; }
+  void set_limits(PaceLimits limits) { limits_ = limits; }
+  // Forgets the canaries that could now load a topic, and the servers that have left. No request may be in flight.
+  void retain_canaries(const std::function<bool(const inventory::Request&)>& keep);
+  void retain_servers(const std::function<bool(const std::string& name)>& keep);
+  // Whether the request's server is known not to respond. It then gets no request about a topic.
+  bool is_ejected(const inventory::Request& request) const;
+
+  // For the Dispatcher.
+  int allowed_in_flight(const QueueId& id) { return queue_of(id).limit.in_flight(); }
+  void begin_pass(const QueueId& id, Pass pass) { queue_of(id).breakers.begin(pass); }
+  Instant now() const { return transport_.now(); }
+  Instant deadline() const { return deadline_; }
+
+ private:
+  // The failed attempts of a request.
+  struct Failures {
+    std::optional<Attempt> last;
+    int count = 0;  // since the request was last postponed, or an outage ended
+    int outages = 0;
+    bool was_postponed = false;
+  };
+  // Requests that fail together share one health check.
+  struct HealthCheck {
+    bool is_running = false;
+    bool is_failing = false;  // new requests wait meanwhile
+    bool has_given_up = false;
+    Instant recovered;  // when the last outage ended
+  };
+  struct EndpointState {
+    Canaries canaries;
+    bool is_overloaded = false;
+    // A passed check of the latency is valid until this time, for about this concurrency.
+    Instant next_latency_check;
+    int checked_in_flight = 0;
+  };
+  struct Queue {
+    ConcurrencyLimit limit;
+    Breakers breakers;
+    RateLimiter rate = {};
+    HealthCheck health = {};
+    std::map<pulsar::Endpoint, EndpointState> endpoints = {};
+    std::map<std::string, Failures> unfinished = {};  // by path
+    std::string last_error = {};
+  };
+  struct Server {
+    Throttle throttle;
+    HealthCheck health;
+    Spacing mean_latency{0};
+    bool has_responded = false;     // in this poll
+    bool has_succeeded = false;     // in this poll
+    bool failed_last_poll = false;  // no request has succeeded since that poll began
+    Instant ejected_until;
+    std::string ejection_reason;
+    bool refuses_connections = false;
+    Instant unselected_until;  // a load balancer has never selected it, even after many attempts
+  };
+  struct Probe {
+    inventory::Request request;
+    urls::Origin server;
+    Duration timeout;
+  };
+  enum class Next : std::uint8_t { kRetry, kPostpone, kGiveUp };
+
+  Queue& queue_of(const QueueId& id);
+  std::string ejection_reason(const urls::Origin& origin) const;
+  void eject(const Attempt& attempt);
+  Duration short_timeout(const urls::Origin& origin);
+  Duration check_timeout(const urls::Origin& origin);
+  std::optional<Duration> timeout_of(const Call& call);
+  std::optional<Response> refusal_of(const Call& call, const Failures& failures);
+  std::vector<Probe> canaries_for(const Call& call);
+
+  // The pointers of these coroutines point into the frame of send(), or to members.
+  boost::asio::awaitable<Response> send_with_retries(const Call* call, Failures* failures);
+  boost::asio::awaitable<Attempt> send_to_owner(const Call* call, http::BodySink sink);
+  boost::asio::awaitable<Attempt> send_once(inventory::Request request, AttemptOptions options, http::BodySink sink);
+  boost::asio::awaitable<Attempt> send_probe(Probe probe);
+  boost::asio::awaitable<void> wait_for_slot(const Call* call);
+  boost::asio::awaitable<void> back_off(int failures);
+  boost::asio::awaitable<void> on_success(const Call* call, const Attempt* attempt);
+  boost::asio::awaitable<Next> on_failure(const Call* call, Failures* failures);
+  boost::asio::awaitable<bool> wait_out_outage(const Call* call, const Attempt* failed);
+  boost::asio::awaitable<bool> check_health(HealthCheck* check, std::vector<Probe> probes, Instant give_up);
+  boost::asio::awaitable<void> wait_while(const bool* condition);
+  boost::asio::awaitable<void> sleep_until(Instant time);
+
+  Transport& transport_;
+  Observer& observer_;
+  Duration timeout_;
+  PaceLimits limits_;
+  Instant deadline_ = Instant::max();
+  std::map<QueueId, Queue> queues_;
+  std::map<urls::Origin, Server> servers_;
+  RateLimiter metadata_rate_;
+  RetryBudget retries_;
+  std::minstd_rand random_;
+};
+
+}  // namespace tidemark::collect

@@ -1,0 +1,118 @@
+#include "collect/breakers.h"
+
+#include <algorithm>
+
+#include "model/names.h"
+
+namespace tidemark::collect {
+namespace {
+
+// How many consecutive failures postpone the rest of a namespace, and how many end the requests to a scope.
+constexpr std::size_t kSuspiciousFailures = 3;
+constexpr std::size_t kMaxFailures = 8;
+// Where other topics were read, the failing ones are often mixed with some that are only slow.
+constexpr std::size_t kMaxFailuresInReadable = 32;
+
+template <class Map>
+const typename Map::mapped_type& find_or_empty(const Map& map, const typename Map::key_type& key) {
+  static const typename Map::mapped_type kEmpty{};
+  const auto found = map.find(key);
+  return found == map.end() ? kEmpty : found->second;
+}
+
+}  // namespace
+
+Scope::Scope(const inventory::Request& request, http::Method method)
+    : operation(method, request.endpoint), ns(request.ns), path(request.path) {
+  const auto name = model::parse_topic(request.topic);
+  topic = name ? name->parent : std::string_view(path);
+  is_system_topic = name && model::is_system_topic(*name);
+}
+
+void Breakers::begin(Pass pass) {
+  const auto restart = [&](Streak& streak) {
+    streak = {.was_lasting = pass == Pass::kLast && is_lasting(streak, kMaxFailures)};
+  };
+  for (auto& [name, topic] : topics_) restart(topic);
+  for (auto& [key, operation] : operations_) {
+    for (auto& [name, ns] : operation.namespaces) {
+      if (operation.readable.contains(name)) ns = {};
+      restart(ns);
+    }
+    operation.in_readable = operation.in_others = {};
+    operation.timed_out = false;
+  }
+  pass_ = pass;
+  if (pass == Pass::kFirst) has_timeouts_ = false;
+}
+
+void Breakers::on_success(const Scope& scope) {
+  topics_.erase(scope.topic);
+  // The metadata of system topics stays readable when that of the other topics is not.
+  if (scope.is_system_topic && scope.operation.second == pulsar::Endpoint::kInternalInfo) return;
+  auto& operation = operations_[scope.operation];
+  operation.namespaces.erase(scope.ns);
+  const bool is_new = operation.readable.insert(scope.ns).second;
+  if (is_new) operation.in_others = {};
+  operation.in_readable = {};
+  operation.timed_out = false;
+}
+
+void Breakers::on_failure(const Scope& scope, Instant sent, Instant now, bool timed_out) {
+  const auto extend = [&](Streak& streak, const std::string& member) {
+    if (streak.members.empty()) streak.first = sent;
+    streak.members.insert(member);
+    streak.last = now;
+  };
+  has_timeouts_ |= timed_out;
+  auto& operation = operations_[scope.operation];
+  operation.timed_out |= timed_out;
+  extend(topics_[scope.topic], scope.path);
+  extend(operation.namespaces[scope.ns], scope.topic);
+  if (operation.readable.contains(scope.ns)) {
+    extend(operation.in_readable, scope.topic);
+  } else {
+    extend(operation.in_others, scope.ns);
+  }
+}
+
+// Failures that cost no time are no reason to leave topics unread.
+bool Breakers::is_lasting(const Streak& streak, std::size_t min_failures) const {
+  return (streak.was_lasting || streak.members.size() >= min_failures) && streak.last - streak.first >= timeout_ / 3;
+}
+
+Blame Breakers::blame(const Scope& scope, Instant now) const {
+  const auto& operation = find_or_empty(operations_, scope.operation);
+  const bool is_readable = operation.readable.contains(scope.ns);
+  const auto& topic = find_or_empty(topics_, scope.topic);
+  const auto& ns = find_or_empty(operation.namespaces, scope.ns);
+  // A suspicion is enough in the first pass, because it only changes the order of the requests.
+  if (pass_ == Pass::kFirst && !topic.members.empty()) return Blame::kTopic;
+  if (pass_ == Pass::kFirst && !is_readable && ns.members.size() >= kSuspiciousFailures) return Blame::kNamespace;
+
+  const auto is_open = [&](const Streak& streak, std::size_t min_failures) {
+    return is_lasting(streak, min_failures) && now - streak.last < 2 * timeout_;
+  };
+  const auto min_failures = is_readable ? kMaxFailuresInReadable : kMaxFailures;
+  if (is_open(topic, kMaxFailures)) return Blame::kTopic;
+  if (is_open(ns, min_failures)) return Blame::kNamespace;
+  // The server needs more failures than one namespace can cause.
+  const bool is_server_open = is_readable ? is_open(operation.in_readable, 2 * kMaxFailuresInReadable)
+                                          : is_open(operation.in_others, kMaxFailures);
+  return is_server_open ? Blame::kServer : Blame::kNothing;
+}
+
+bool Breakers::has_timeouts(const Scope& scope) const {
+  if (pass_ != Pass::kLast) return has_timeouts_;
+  const bool topic_fails = !find_or_empty(topics_, scope.topic).members.empty();
+  return find_or_empty(operations_, scope.operation).timed_out || (topic_fails && has_timeouts_);
+}
+
+bool Breakers::has_only_failures(const Scope& scope) const {
+  const auto& operation = find_or_empty(operations_, scope.operation);
+  std::size_t failures = 0;
+  for (const auto& [name, ns] : operation.namespaces) failures += ns.members.size();
+  return operation.readable.empty() && failures >= kMaxFailures;
+}
+
+}  // namespace tidemark::collect

@@ -1,0 +1,88 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "collect/limits.h"
+#include "http/client/client.h"
+#include "inventory/schedule/request.h"
+
+namespace tidemark::collect {
+
+// A queue is read in up to three passes, so that failing requests do not delay the others.
+enum class Pass : std::uint8_t {
+  kFirst,    // postpones a request that fails, and those that are likely to fail with it
+  kUntried,  // sends the postponed requests that have not been sent yet
+  kLast,     // repeats the failed requests, and postpones nothing
+  kEnded,    // sends nothing, because the poll's time is up
+};
+
+// What a series of failures is attributed to.
+enum class Blame : std::uint8_t { kNothing, kTopic, kNamespace, kServer };
+
+// What a request has in common with others.
+struct Scope {
+  Scope(const inventory::Request& request, http::Method method);
+
+  std::pair<http::Method, pulsar::Endpoint> operation;
+  std::string ns;
+  std::string topic;  // without "-partition-N"; the path if the request is not about a topic
+  std::string path;
+  bool is_system_topic = false;
+};
+
+// The circuit breakers of one queue. Like Envoy's outlier detection, they count consecutive failures. Each scope counts
+// only different members, so that the partitions of one topic never block its namespace. Not thread-safe.
+class Breakers {
+ public:
+  // `timeout` is poll.request_timeout.
+  explicit Breakers(Duration timeout) : timeout_(timeout) {}
+
+  // Closes all breakers. One that was open reopens at the first slow failure.
+  void begin(Pass pass);
+  Pass pass() const { return pass_; }
+
+  void on_success(const Scope& scope);
+  void on_failure(const Scope& scope, Instant sent, Instant now, bool timed_out);
+
+  // Returns the narrowest scope whose breaker is open.
+  Blame blame(const Scope& scope, Instant now) const;
+  // Whether requests have timed out, so that the next ones should not wait as long. In the last pass, only those since
+  // the operation's latest success count.
+  bool has_timeouts(const Scope& scope) const;
+  // Whether many topics have failed in this pass, and the operation has never succeeded.
+  bool has_only_failures(const Scope& scope) const;
+
+ private:
+  // The failures of a scope since its last success.
+  struct Streak {
+    std::set<std::string> members = {};
+    Instant first = {};
+    Instant last = {};
+    bool was_lasting = false;  // in an earlier pass
+  };
+  // One operation can fail while others work, as when topics can be listed but not loaded.
+  struct Operation {
+    std::set<std::string> readable;            // the namespaces in which it has succeeded
+    std::map<std::string, Streak> namespaces;  // of topics
+    // The server has two streaks. While the bookies are full, all unloaded namespaces hang, and the others must be
+    // read.
+    Streak in_readable;      // of topics
+    Streak in_others;        // of namespaces
+    bool timed_out = false;  // in this pass, since its last success
+  };
+
+  bool is_lasting(const Streak& streak, std::size_t min_failures) const;
+
+  Duration timeout_;
+  Pass pass_ = Pass::kLast;
+  bool has_timeouts_ = false;
+  std::map<std::string, Streak> topics_;  // of paths
+  std::map<std::pair<http::Method, pulsar::Endpoint>, Operation> operations_;
+};
+
+}  // namespace tidemark::collect

@@ -1,0 +1,39 @@
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "collect/limits.h"
+#include "inventory/schedule/request.h"
+
+namespace tidemark::collect {
+
+// Remembers successful requests to one endpoint of a server. When other requests are slow or fail, repeating one of
+// these shows whether the cause is their topic or the server. Not thread-safe.
+class Canaries {
+ public:
+  struct Canary {
+    inventory::Request request;
+    Duration took;
+  };
+
+  enum class Latency { kUnknown, kNormal, kHigh };
+
+  // Records a successful request. After every ninth, compares their median with tolerated_latency().
+  Latency add(const inventory::Request& request, Duration took, Instant now);
+
+  // Twice the lowest median, plus 20 ms. The median includes the network, so a distant broker does not count as slow.
+  // After six hours without a normal median, the higher latency becomes the normal one.
+  Duration tolerated_latency() const;
+  const std::optional<Canary>& fastest() const { return fastest_; }
+  const std::optional<Canary>& latest() const { return latest_; }
+
+ private:
+  std::optional<Canary> fastest_;
+  std::optional<Canary> latest_;
+  std::vector<Duration> samples_;  // since the last median
+  Duration lowest_median_ = std::chrono::hours{1};
+  Instant last_normal_;
+};
+
+}  // namespace tidemark::collect

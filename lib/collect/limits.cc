@@ -1,0 +1,69 @@
+#include "collect/limits.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace tidemark::collect {
+
+Instant RateLimiter::reserve(Instant earliest, Spacing spacing) {
+  if (next_ < earliest) next_ = earliest;
+  return std::chrono::floor<Duration>(std::exchange(next_, next_ + spacing));
+}
+
+void Throttle::on_response(int status) {
+  // Other clients share the server's limit, so the rate recovers slowly: it doubles in about 350 responses.
+  constexpr double kRecovery = 0.998;
+  const bool is_rejected = status == 429;
+  if (!is_rejected) spacing_ *= kRecovery;
+  // Once the limit is reached, the server rejects everything for a while. Such a series counts once.
+  if (is_rejected && !was_rejected_) spacing_ = std::clamp(1.5 * spacing_, Spacing{20}, Spacing{250});
+  was_rejected_ = is_rejected;
+}
+
+void ConcurrencyLimit::set_max(int max) {
+  max_ = max;
+  limit_ = std::min<double>(limit_, max);
+}
+
+int ConcurrencyLimit::in_flight() const { return std::max(1, static_cast<int>(limit_)); }
+
+Spacing ConcurrencyLimit::spacing() const {
+  return limit_ < 1 ? std::min<Spacing>(latency_ / limit_, std::chrono::seconds{10}) : Spacing{0};
+}
+
+void ConcurrencyLimit::on_success(Duration took) {
+  constexpr double kIncrease = 1.0 / 8;
+  latency_ = took;
+  if (held_responses_ > 0) {
+    --held_responses_;
+  } else {
+    limit_ = std::min<double>(limit_ + kIncrease, max_);
+  }
+}
+
+void ConcurrencyLimit::on_error(Instant sent, Instant now) {
+  if (!is_current(sent)) return;
+  // At the lowest limit, six requests per second remain.
+  limit_ = std::max(limit_ / 2, 1.0 / 16);
+  latency_ = Duration{10};
+  decreased_ = now;
+}
+
+// If the delay comes from these requests waiting for each other, it is proportional to their number (Little's law).
+void ConcurrencyLimit::on_high_latency(double excess, Instant now) {
+  constexpr double kHeadroom = 0.75;
+  limit_ = std::max(limit_ * kHeadroom / excess, 0.5);
+  held_responses_ = 100;
+  decreased_ = now;
+}
+
+void RetryBudget::on_first_attempt() { balance_ = std::min(balance_ + kShareOfRequests, kMaxSaved); }
+
+Instant RetryBudget::reserve(Instant now) {
+  using Seconds = std::chrono::duration<double>;
+  const Seconds elapsed = now - std::exchange(updated_, now);
+  balance_ = std::min(balance_ + elapsed.count() * kPerSecond, kMaxSaved) - 1;
+  return now + std::chrono::ceil<Duration>(Seconds{std::max(0.0, -balance_) / kPerSecond});
+}
+
+}  // namespace tidemark::collect

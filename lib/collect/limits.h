@@ -1,0 +1,81 @@
+#pragma once
+// The limits on the rate, the concurrency and the retries of requests. They read no clock, and are not thread-safe.
+
+#include <chrono>
+
+#include "base/time.h"
+
+namespace tidemark::collect {
+
+using Instant = std::chrono::time_point<std::chrono::steady_clock, Duration>;
+using Spacing = std::chrono::duration<double, std::milli>;  // the time between two requests
+
+inline Instant steady_now() { return std::chrono::floor<Duration>(std::chrono::steady_clock::now()); }
+
+// Spreads requests evenly over time.
+class RateLimiter {
+ public:
+  // Returns when a request may be sent, which is `earliest` or later. The next one must wait for `spacing` after that.
+  Instant reserve(Instant earliest, Spacing spacing);
+
+ private:
+  std::chrono::time_point<std::chrono::steady_clock, Spacing> next_;
+};
+
+// Finds a rate below a server's httpRequestsMaxPerSecond. Pulsar's HTTP 429 has no Retry-After header.
+class Throttle {
+ public:
+  void on_response(int status);
+  Instant reserve(Instant earliest) { return limiter_.reserve(earliest, spacing_); }
+
+ private:
+  RateLimiter limiter_;
+  Spacing spacing_{0};
+  bool was_rejected_ = false;
+};
+
+// The number of requests that may be in flight, with additive increase and multiplicative decrease (AIMD) as in
+// Netflix's concurrency-limits. Below 1, there are pauses between the requests.
+class ConcurrencyLimit {
+ public:
+  explicit ConcurrencyLimit(int initial) : limit_(initial) {}
+
+  void set_max(int max);
+  int in_flight() const;
+  Spacing spacing() const;
+  // Whether a request that was sent at this time shows the effect of the latest decrease.
+  bool is_current(Instant sent) const { return sent >= decreased_; }
+
+  void on_success(Duration took);
+  // Halves the limit. Requests that fail together count once.
+  void on_error(Instant sent, Instant now);
+  // Call if the server needs `excess` times the tolerated latency. The limit then does not rise until
+  // on_normal_latency(), or for 100 responses.
+  void on_high_latency(double excess, Instant now);
+  void on_normal_latency() { held_responses_ = 0; }
+
+ private:
+  double limit_;
+  int max_ = 1;
+  int held_responses_ = 0;
+  Duration latency_{0};
+  Instant decreased_;
+};
+
+// Keeps retries from multiplying the load on a failing cluster. The share is the default of Envoy's retry budget.
+class RetryBudget {
+ public:
+  static constexpr double kShareOfRequests = 0.2;
+  static constexpr double kPerSecond = 10;  // in addition
+  static constexpr double kMaxSaved = 20;
+
+  void on_first_attempt();
+  // Returns when a retry may be sent, which is `now` unless the budget is exhausted.
+  Instant reserve(Instant now);
+
+ private:
+  double balance_ = kMaxSaved;  // negative while retries are waiting
+  Instant updated_;
+};
+
+}  // namespace tidemark::collect

@@ -1,0 +1,58 @@
+#pragma once
+
+#include <boost/asio/awaitable.hpp>
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "base/result.h"
+#include "base/url.h"
+#include "collect/limits.h"
+#include "http/client/client.h"
+#include "inventory/schedule/request.h"
+
+namespace tidemark::collect {
+
+struct AttemptOptions {
+  urls::Origin server;
+  http::Method method = http::Method::kGet;
+  std::optional<Duration> timeout = {};  // shortens the configured time to wait for a response
+  bool new_connection = false;           // lets a load balancer select a server again
+  // Returns why a redirect to a server must not be followed, or an empty string.
+  std::function<std::string(const urls::Origin&)> ejection_reason = {};
+};
+
+// The result of sending a request once and following its redirects.
+struct Attempt {
+  int status() const { return head ? head->status : 0; }
+  bool timed_out() const { return !head && head.error().code() == Errc::kTimeout; }
+  // True if the redirect's target is unreachable or ejected. Head::reason has the cause.
+  bool ended_at_redirect() const { return status() / 100 == 3; }
+
+  Result<http::Head> head = Error{};
+  std::optional<urls::Origin> server = {};  // the last one that the request led to; empty if it was not sent
+  bool connect_failed = false;              // `server` accepted no connection
+  Instant sent = {};                        // This and `took` are set by AdminClient.
+  Duration took{0};
+};
+
+// The network and the clock of an AdminClient. Tests replace both. I/O thread only.
+class Transport {
+ public:
+  virtual ~Transport() = default;
+
+  // The server to which the request is sent first.
+  virtual urls::Origin origin_of(const inventory::Request& request) const = 0;
+  // Sends the request once, and passes the body of a 2xx response to `sink` as it arrives.
+  virtual boost::asio::awaitable<Attempt> send(inventory::Request request, AttemptOptions options,
+                                               http::BodySink sink) = 0;
+  // The known number of brokers if requests go through the configured URL, or nullopt if they go to each broker.
+  virtual std::optional<std::size_t> brokers_behind_url() const = 0;
+
+  virtual Instant now() const = 0;
+  // Returns false, at once, when the program is stopping.
+  virtual boost::asio::awaitable<bool> sleep_for(Duration length) = 0;
+};
+
+}  // namespace tidemark::collect

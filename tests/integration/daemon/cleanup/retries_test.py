@@ -1,0 +1,83 @@
+"""Plans and cleanups on a broker that rejects, drops or fails requests."""
+import time
+
+import pytest
+
+from integration.daemon.cleanup.plan_file import abandoned, live
+from support.fake_broker import Override, Topic, topic_path
+from support.program import run
+
+REMOVAL = topic_path("orders", "subscription/gone")
+TRANSIENT = [{"status": 429, "body": ""}, {"status": 503, "body": ""}, {"raw": b""}]
+
+
+def leaks(count):
+    return [Topic(f"t{i}", abandoned("gone"), live()) for i in range(count)]
+
+
+def before_each_response(broker, action):
+    """`action(path)` may return an Override."""
+    send = broker._send
+    broker._send = lambda handler, path, fault: send(handler, path, action(path) or fault)
+
+
+@pytest.mark.parametrize("fault", [{"status": 500, "body": '{"reason":"Internal error"}', "delay": 0.3}, {"hang": True}], ids=["error", "hang"])
+@pytest.mark.parametrize("endpoints", [".*", "internal-info"])
+def test_plan_lists_the_readable_topics_and_names_the_others(broker, fault, endpoints):
+    broker.topics = [Topic(f"big-partition-{i}", abandoned("gone", 190)) for i in range(2)] + leaks(10)
+    broker.override(topic_path("big-partition-.", endpoints), **fault)
+    result = run("plan", broker.url, "--format", "json", "--set", "poll.request_timeout=2s")
+    assert (result.code, len(result.json()["remove"])) == (4, 10), result
+    assert "2 topics could not be read completely" in result.err and "The plan is incomplete" in result.err
+    assert "metadata store" not in result.err
+    assert run("plan", broker.url, "--topic", "acme/shop/t1").code == 0
+
+
+def test_cleanup_finishes_under_a_rate_limit(cleanup, broker):
+    seconds = []
+
+    def allow_30_per_second(_):
+        seconds.append(int(time.monotonic()))
+        return Override(429, "") if seconds.count(seconds[-1]) > 30 else None
+
+    cleanup.plan(*leaks(8))
+    before_each_response(broker, allow_30_per_second)
+    cleanup.apply(removed=8)
+
+
+@pytest.mark.parametrize("fault", TRANSIENT, ids=str)
+@pytest.mark.parametrize("used_meanwhile", [False, True])
+def test_removal_is_repeated_only_after_a_new_check(cleanup, broker, fault, used_meanwhile):
+    def acknowledge(path):
+        if path == REMOVAL and used_meanwhile:
+            subscription.backlog -= 1
+
+    subscription = abandoned("gone")
+    cleanup.plan(Topic("orders", subscription, live()))
+    broker.override(REMOVAL, times=1, **fault)
+    before_each_response(broker, acknowledge)
+    cleanup.apply(**{"skipped" if used_meanwhile else "removed": 1})
+    assert len(broker.requests_to(REMOVAL)) == (1 if used_meanwhile else 2)
+
+
+@pytest.mark.parametrize("fault", TRANSIENT, ids=str)
+def test_removal_that_keeps_failing_is_given_up(cleanup, broker, fault):
+    cleanup.plan(Topic("orders", abandoned("gone"), live()), *leaks(1))
+    broker.override(REMOVAL, **fault)
+    cleanup.apply(removed=1, failed=1)
+
+
+def test_failing_topics_do_not_stop_the_cleanup_of_the_others(cleanup, broker):
+    cleanup.plan(*[Topic(f"bad{i}", abandoned("gone", 190)) for i in range(12)], *leaks(2))
+    broker.override(topic_path("bad.*", "internalStats"), status=500)
+    cleanup.apply(removed=2, failed=12)
+
+
+@pytest.mark.parametrize("later_requests, fault, message", [
+    (False, Override(403, "{}"), "denied a removal"), (True, Override(raw=b""), "the cluster keeps failing")], ids=["denied", "down"])
+def test_cleanup_stops_if_no_removal_can_succeed(cleanup, broker, later_requests, fault, message):
+    cleanup.plan(*leaks(5))
+    removals = ".*/subscription/gone"
+    before_each_response(broker, lambda path: fault if path.endswith("/gone") or (later_requests and broker.requests_to(removals)) else None)
+    result = cleanup.run("--apply", "--yes", "--set", "poll.request_timeout=3s")
+    assert (result.code, len(broker.requests_to(removals))) == (1, 1) and message in result.err, result

@@ -1,0 +1,236 @@
+#include "collect/admin_client.h"
+
+#include <random>
+
+#include "unit/collect/simulated_cluster.h"
+
+namespace admin_client_test {
+
+using namespace std::chrono_literals;
+using namespace tidemark;
+using namespace tidemark::testing;
+
+// Returns by how many retries the scan was ahead of its budget at the worst time.
+double retries_beyond_budget(const SimulatedCluster& cluster) {
+  using Budget = collect::RetryBudget;
+  double spent = -Budget::kMaxSaved;
+  double worst = spent;
+  for (const auto& attempt : cluster.attempts) {
+    spent += attempt.is_retry ? 1 : -Budget::kShareOfRequests;
+    worst = std::max(worst, spent - Budget::kPerSecond * std::chrono::duration<double>(attempt.at).count());
+  }
+  return worst;
+}
+
+void add_random_faults(SimulatedCluster& cluster, unsigned seed) {
+  std::mt19937 random(seed);
+  const auto below = [&](int limit) { return static_cast<int>(random() % static_cast<unsigned>(limit)); };
+  const int brokers = 1 + below(3);
+  for (int group = 0; group < 40; ++group) {
+    SimulatedTopic topic{.ns = "ns-" + std::to_string(below(5)), .broker = "broker-" + std::to_string(below(brokers))};
+    if (below(3) == 0) topic.name = "g" + std::to_string(group) + "-partition-";
+    int count = 1 + below(4);
+    switch (below(16)) {
+      case 0:
+        topic.latency = kHangs;
+        break;
+      case 1:
+        topic.status = below(2) == 0 ? 500 : 503;
+        topic.latency = Duration{below(4000)};
+        break;
+      case 2:
+        topic.latency = Duration{200 + below(8000)};
+        break;
+      case 3:
+        topic.unavailable_responses = 1 + below(3);
+        break;
+      default:
+        count = below(20);
+        topic.latency = Duration{2 + below(100)};
+    }
+    cluster.add(count, topic);
+    if (below(100) == 0) cluster.add(50, {.ns = "hung", .broker = topic.broker, .latency = kHangs});
+  }
+  if (below(3) == 0) cluster.max_per_second = 10 + below(100);
+  if (below(2) == 0) {
+    cluster.stalls.push_back({.start = Duration{500 + below(5000)},
+                              .length = Duration{below(45'000)},
+                              .status = below(2) == 0 ? 0 : 503,
+                              .freezes_broker = below(2) == 0});
+  }
+}
+
+TEST_CASE("every readable topic is read among hanging, failing and slow topics, rate limits and stalls") {
+  for (unsigned seed = 1; seed <= 100; ++seed) {
+    INFO("seed " << seed);
+    SimulatedCluster cluster;
+    add_random_faults(cluster, seed);
+    CHECK(cluster.scan() < 10min);
+    for (const auto& topic : cluster.topics) {
+      if (topic.is_readable() && !topic.was_read)
+        FAIL_CHECK(topic.name << " (" << topic.latency.count() << " ms) is unread after " << topic.attempts
+                              << " attempts");
+    }
+    CHECK(retries_beyond_budget(cluster) <= 0);
+    CHECK(cluster.most_in_flight <= collect::kMaxMetadataInFlight);
+  }
+}
+
+TEST_CASE("a healthy broker gets one request per topic, at the rate limit") {
+  SimulatedCluster cluster;
+  cluster.add(1000, {});
+  const auto took = cluster.scan();
+  CHECK(took > 1900ms);
+  CHECK(took < 2100ms);
+  CHECK(cluster.requests == 1000);
+}
+
+TEST_CASE("fast topics do not make the costly ones after them look like overload") {
+  SimulatedCluster all_slow;
+  all_slow.add(170, {.latency = 150ms});
+  SimulatedCluster fast_first;
+  fast_first.add(20, {.latency = 1ms});
+  fast_first.add(150, {.latency = 150ms});
+  const auto baseline = all_slow.scan();
+  CHECK(baseline < 4s);
+  CHECK(fast_first.scan() <= baseline);
+}
+
+TEST_CASE("an overloaded metadata store gets at most one request at a time until it recovers") {
+  const Duration delay{GENERATE(80, 200, 3000)};
+  const int brokers = GENERATE(1, 4);
+  SimulatedCluster cluster;
+  for (int i = 0; i < brokers; ++i) cluster.add(2000 / brokers, {.broker = "broker-" + std::to_string(i)});
+  const auto end = 1s + 400 * delay;
+  cluster.overload = [&](Duration at, int) { return at > 1s && at < end ? delay : 0ms; };
+  CHECK(cluster.scan() < end + 4 * delay + 5s);
+  const auto in_last_quarter = [&](const auto& sent) { return sent.at > end - 100 * delay && sent.at < end; };
+  const auto mean_in_flight = static_cast<double>(std::ranges::count_if(cluster.attempts, in_last_quarter)) / 100;
+  CHECK(mean_in_flight <= (brokers == 1 ? 0.5 : 2));  // A second broker is exempt, in case the first hangs.
+}
+
+TEST_CASE("the concurrency stays low if the requests themselves cause the latency") {
+  SimulatedCluster cluster;
+  cluster.add(1000, {});
+  cluster.overload = [](Duration, int in_flight) { return in_flight * 10ms; };
+  cluster.scan();
+  CHECK(cluster.most_in_flight <= 10);
+}
+
+TEST_CASE("a gradual slowdown does not become the normal latency") {
+  SimulatedCluster cluster;
+  cluster.add(3000, {});
+  cluster.overload = [](Duration at, int) { return std::min(at / 100, 200ms); };
+  CHECK(cluster.scan() > 5min);
+}
+
+TEST_CASE("failing partitions do not hide the other topics of their namespace") {
+  SimulatedCluster cluster;
+  cluster.add(GENERATE(2, 500), {.name = "big-partition-", .latency = GENERATE(Duration{4s}, kHangs), .status = 500});
+  cluster.add(50, {});
+  CHECK(cluster.scan() < 90s);
+  CHECK(cluster.missed() == 0);
+}
+
+TEST_CASE("a namespace that starts with many hanging topics is still read") {
+  SimulatedCluster cluster;
+  cluster.add(30, {.latency = kHangs});
+  cluster.add(30, {});
+  cluster.scan();
+  CHECK(cluster.missed() == 0);
+}
+
+TEST_CASE("hanging namespaces cost a bounded time, however many topics they have") {
+  SimulatedCluster cluster;
+  const int namespaces = GENERATE(1, 5, 200);
+  cluster.add(1, {});
+  for (int i = 0; i < namespaces; ++i)
+    cluster.add(1000 / namespaces, {.ns = "hung" + std::to_string(i), .latency = kHangs});
+  cluster.add(20, {});
+  CHECK(cluster.scan() < 2min);
+  CHECK(cluster.missed() == 0);
+  CHECK(cluster.attempts.size() < 250);
+}
+
+TEST_CASE("a hung broker behind a proxy does not cost one timeout per topic") {
+  SimulatedCluster cluster;
+  for (int i = 0; i < 500; ++i) {
+    cluster.add(2, {});
+    cluster.add(1, {.latency = kHangs});
+  }
+  CHECK(cluster.scan() < 2min);
+  CHECK(cluster.missed() == 0);
+}
+
+TEST_CASE("a 40-second stall only delays the scan") {
+  SimulatedCluster cluster;
+  cluster.add(1000, {});
+  cluster.stalls.push_back(
+      {.start = 1s, .length = 40s, .status = GENERATE(0, 429, 500, 503), .freezes_broker = GENERATE(false, true)});
+  CHECK(cluster.scan() < 55s);
+  CHECK(cluster.missed() == 0);
+  CHECK(cluster.requests < 1150);
+}
+
+TEST_CASE("a scan gives up on a server that does not recover") {
+  SimulatedCluster cluster;
+  cluster.add(3000, {});
+  cluster.stalls.push_back(
+      {.start = 1s, .length = kHangs, .status = GENERATE(0, 429, 503), .freezes_broker = GENERATE(false, true)});
+  CHECK(cluster.scan() < 4min);
+  CHECK(cluster.requests < 1500);
+}
+
+TEST_CASE("HTTP 429 lowers the rate to most of what the broker allows") {
+  SimulatedCluster cluster;
+  cluster.max_per_second = GENERATE(5, 20, 100);
+  cluster.add(1000, {});
+  CHECK(cluster.scan() < 2 * 1000s / cluster.max_per_second);
+  CHECK(cluster.missed() == 0);
+  CHECK(cluster.rejections < 100);
+}
+
+TEST_CASE("an exhausted retry budget delays the retries and drops none") {
+  SimulatedCluster cluster;
+  for (int i = 0; i < 16; ++i) cluster.add(30, {.broker = "broker-" + std::to_string(i), .unavailable_responses = 1});
+  cluster.scan();
+  CHECK(cluster.missed() == 0);
+  CHECK(retries_beyond_budget(cluster) <= 0);
+  CHECK(retries_beyond_budget(cluster) > -5);
+}
+
+TEST_CASE("a poll does not start a retry that would outlast its deadline") {
+  SimulatedCluster cluster;
+  cluster.add(1, {.latency = kHangs});
+  cluster.add(10, {});
+  cluster.client.set_deadline(cluster.now() + 54s);
+  CHECK(cluster.scan() < 54s);
+  CHECK(cluster.missed() == 0);
+}
+
+boost::asio::awaitable<void> send(SimulatedCluster* cluster, collect::Call call, collect::Delivery expected) {
+  const auto response = co_await cluster->client.send(call);
+  CHECK(response.delivery == expected);
+}
+
+TEST_CASE("the client does not repeat a DELETE itself") {
+  SimulatedCluster cluster;
+  cluster.add(1, {.unavailable_responses = 1});
+  collect::Call call;
+  call.request = inventory::topic_request(pulsar::Endpoint::kStats, "broker-0", cluster.topics[0].name);
+  call.method = http::Method::kDelete;
+  cluster.run(send(&cluster, call, collect::Delivery::kRepeatable));
+  CHECK(cluster.requests == 1);
+}
+
+TEST_CASE("a request that can block a bookie is sent once") {
+  SimulatedCluster cluster;
+  cluster.stalls.push_back({.length = kHangs, .status = GENERATE(0, 429, 503)});
+  collect::Call call;
+  call.request.target = model::Target::kBookie;
+  call.request.endpoint = GENERATE(pulsar::Endpoint::kLedgerList, pulsar::Endpoint::kBookiesRegistered);
+  cluster.run(send(&cluster, call, collect::Delivery::kFinal));
+  CHECK(cluster.requests == 1);
+}
+
+}  // namespace admin_client_test
