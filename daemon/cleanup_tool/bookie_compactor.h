@@ -22,6 +22,7 @@ struct CompactionContext {
   cleanup::AuditLog* audit;             // null in a dry run
   std::function<bool(Duration)> sleep;  // returns false after Ctrl-C
   std::ostream& out;                    // receives progress
+  std::string curl_command;             // see curl_command_of()
 
   // Sleeps, and returns kCancelled after Ctrl-C.
   Result<void> pause(Duration length) const;

@@ -174,7 +174,7 @@ std::string BookieSet::removal_warning() const {
     if (!bookie.latest().view.compaction.major_suspended)  // before BookKeeper 4.16
       return text + "To prevent that, first set isForceGCAllowWhenNoSpace=false, and restart one bookie at a time.\n";
     commands += fmt::format(
-        "  curl --fail -X PUT -d '{{\"suspendMajor\":true,\"suspendMinor\":true}}' {}\n",
+        "  {} --fail -X PUT -d '{{\"suspendMajor\":true,\"suspendMinor\":true}}' {}\n", context_->curl_command,
         formats::shell_word(context_->session.bookie_url(bookie.name()) + "/api/v1/bookie/gc/suspend_compaction"));
   }
   return text + "To prevent that, suspend their compaction first:\n" + commands +

@@ -53,6 +53,17 @@ Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, cons
                                         ": the plan's configuration has credentials, which go only to its own "
                                         "URL. To use another server, pass --config FILE and --url URL."};
   if (has_credentials && !arguments.url.empty() && !is_same_server(recorded->url, arguments.url)) return other_server;
+  if (!source.proxy_url.empty() && arguments.url == source.url && !given.sets_key("clusters.0.proxy_url") &&
+      given.config.empty()) {
+    // An edited plan must not divert the configuration's credentials.
+    if (has_credentials) {
+      return Error{Errc::kConfig,
+                   fmt::format("{}: the plan's configuration has credentials, but the proxy is only in the plan. To "
+                               "use it, pass --set {}",
+                               source.config, report::shell_word("clusters.0.proxy_url=" + source.proxy_url))};
+    }
+    arguments.sets.push_back("clusters.0.proxy_url=" + source.proxy_url);
+  }
   auto all = load_settings(arguments);
   if (!all) return all.error();
   const bool has_own_state = given.sets_key("state.path") || (!given.config.empty() && !all->state.path.empty());

@@ -11,7 +11,7 @@ namespace tidemark::daemon {
 
 // The settings of one run of tidemark-cleanup.
 struct CleanupSettings {
-  // Uses the URL, configuration, state directory and bookies of `source`, unless `given` overrides them. Returns
+  // Uses the URL, proxy, configuration, state directory and bookies of `source`, unless `given` overrides them. Returns
   // kConfig if the recorded configuration is missing, or if its credentials would go to another URL than its own.
   static Result<CleanupSettings> load(const ConfigArguments& given, const cleanup::PlanSource& source);
 

@@ -89,7 +89,7 @@ class Cleanup {
         cluster_(session),
         history_(state_file_of(settings, session), settings.needs_history, plan_),
         options_{{}, std::bind_front(&DaemonHistory::current, &history_), sleep_for},
-        context_{session, nullptr, sleep_for, std::cout} {}
+        context_{session, nullptr, sleep_for, std::cout, curl_command_of(settings.cluster)} {}
 
   // Does everything that precedes the first change to the cluster.
   Result<void> prepare() {

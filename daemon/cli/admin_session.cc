@@ -31,10 +31,10 @@ Result<std::unique_ptr<AdminSession>> AdminSession::create(const settings::Setti
   auto connection = connection_of(settings, cluster);
   if (!connection) return connection.error();
   auto session = std::make_unique<AdminSession>();
-  auto client = http::Client::create(session->io_.get_executor(), connection->tls);
+  auto client = http::Client::create(session->io_.get_executor(), connection->tls, connection->proxy);
   if (!client) return client.error();
   connection->tls.cert_file = connection->tls.key_file = "";
-  auto bookie_client = http::Client::create(session->io_.get_executor(), connection->tls);
+  auto bookie_client = http::Client::create(session->io_.get_executor(), connection->tls, connection->proxy);
   if (!bookie_client) return bookie_client.error();
   session->bookie_client_ = std::move(*bookie_client);
   session->bookies_ = connection->bookies;

@@ -102,6 +102,8 @@ Result<void> add_lookups(const PlanArguments& command, const settings::Settings&
   if (!session) return session.error();
   options.source.url = (*session)->url();
   options.source.bookies = cluster.bookies;
+  if (std::ranges::count(command.common.sets, "clusters.0.proxy_url=" + cluster.proxy_url) > 0)
+    options.source.proxy_url = cluster.proxy_url;
   // A configuration file may also be used on a host that has no state files.
   const auto& state = settings.state.path;
   const bool uses_state = command.common.sets_key("state.path") ||

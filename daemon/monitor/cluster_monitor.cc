@@ -106,7 +106,7 @@ Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(const asio::any_i
   if (!options.serving) {  // The daemon instead tries to read the token file in each poll.
     if (auto readable = connection->credentials.check(); !readable) return readable.error();
   }
-  auto client = http::Client::create(io, connection->tls);
+  auto client = http::Client::create(io, connection->tls, connection->proxy);
   if (!client) return client.error();
   auto prometheus = history_client_of(io, settings.restore);
   if (!prometheus) return prometheus.error();

@@ -12,12 +12,20 @@
 #include <utility>
 
 #include "base/text.h"
+#include "formats/text/display_text.h"
 #include "http/client/oauth2.h"
 
 namespace tidemark::daemon {
 namespace {
 
-http::Credentials credentials_of(const settings::Auth& auth, const settings::Tls& tls) {
+// `url` has passed settings::validate().
+std::optional<urls::Proxy> proxy_of(const std::string& url) {
+  if (url.empty()) return std::nullopt;
+  return urls::parse_proxy_url(url).value();
+}
+
+http::Credentials credentials_of(const settings::Auth& auth, const settings::Tls& tls,
+                                 const std::optional<urls::Proxy>& proxy) {
   const auto& secrets = auth.inline_secrets;
   if (auth.uses_oauth2()) {
     const auto& oauth2 = auth.oauth2;
@@ -27,7 +35,8 @@ http::Credentials credentials_of(const settings::Auth& auth, const settings::Tls
                                       .issuer_url = oauth2.issuer_url,
                                       .audience = oauth2.audience,
                                       .scope = oauth2.scope,
-                                      .ca_file = oauth2.ca_file.empty() ? tls.ca_file : oauth2.ca_file});
+                                      .ca_file = oauth2.ca_file.empty() ? tls.ca_file : oauth2.ca_file,
+                                      .proxy = proxy});
   }
   if (!auth.token_file.empty()) return http::Credentials::token_file(auth.token_file);
   if (!auth.basic.password_file.empty()) return http::Credentials::basic(auth.basic.user, auth.basic.password_file);
@@ -151,7 +160,8 @@ Result<Connection> connection_of(const settings::Settings& settings, const setti
     if (!bookie) return bookie.error();
     connection.bookies[bookie->origin.authority()] = bookie->origin;
   }
-  connection.credentials = credentials_of(cluster.auth, cluster.tls);
+  connection.proxy = proxy_of(cluster.proxy_url);
+  connection.credentials = credentials_of(cluster.auth, cluster.tls, connection.proxy);
   connection.tls = tls_of(cluster.tls);
   connection.tls.ca_advice = "pass --ca-file ca.crt (tls.ca_file)";
   if (!cluster.tls.ca_file.empty()) {
@@ -163,6 +173,13 @@ Result<Connection> connection_of(const settings::Settings& settings, const setti
   return connection;
 }
 
+std::string curl_command_of(const settings::Cluster& cluster) {
+  const auto proxy = proxy_of(cluster.proxy_url);
+  if (!proxy) return "curl";
+  return fmt::format("curl --proxy {}{}", formats::shell_word(proxy->url()),
+                     proxy->has_credentials() ? " --proxy-user USER:PASSWORD" : "");
+}
+
 Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> history_client_of(
     boost::asio::any_io_executor io, const settings::Restore& restore) {
   if (restore.prometheus_url.empty()) return std::unique_ptr<prometheus_reader::PrometheusHistoryClient>{};
@@ -170,7 +187,8 @@ Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> history_clie
   if (!base) return base.error().at("restore.prometheus_url");
   prometheus_reader::ExportOptions options;
   options.base = *base;
-  options.credentials = credentials_of(restore.auth, restore.tls);
+  options.proxy = proxy_of(restore.proxy_url);
+  options.credentials = credentials_of(restore.auth, restore.tls, options.proxy);
   options.tls = tls_of(restore.tls);
   options.tls.ca_advice = "pass --set restore.tls.ca_file=ca.crt";
   options.timeout = restore.timeout;
@@ -183,6 +201,7 @@ inventory::Options inventory_options_of(const settings::Settings& settings, cons
   static_cast<settings::Poll&>(options) = settings.poll;
   options.seed = connection.seed.authority();
   options.cluster = cluster.name;
+  options.curl_command = curl_command_of(cluster);
   options.abandoned_after = settings.detect.abandoned_after;
   options.stuck_after = settings.detect.stuck_after;
   options.has_prometheus = !settings.restore.prometheus_url.empty();

@@ -25,12 +25,16 @@ struct Connection {
   std::map<std::string, urls::Origin> bookies;  // Bookie HTTP addresses, keyed by host:port.
   http::Credentials credentials;
   http::TlsOptions tls;
+  std::optional<urls::Proxy> proxy;
 };
 std::string host_name();
 // Returns which shard of the cluster this process monitors: the configured index, or else the ordinal of a StatefulSet
 // host name such as "tidemark-2". Returns kConfig if neither is a valid shard index.
 Result<model::Shard> shard_of(const settings::Cluster& cluster, std::string_view host);
 Result<Connection> connection_of(const settings::Settings& settings, const settings::Cluster& cluster);
+
+// Returns the start of a printed curl command that reaches the cluster's servers. It holds no secret.
+std::string curl_command_of(const settings::Cluster& cluster);
 
 // Creates the client that restores cursor history from Prometheus. Returns nullptr if restore.prometheus_url is not
 // set.

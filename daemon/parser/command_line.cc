@@ -218,8 +218,8 @@ void add_options(CLI::App& command, DemoArguments& demo) {
   command.add_option("--seed", demo.seed, "Random seed of the simulated cluster");
 }
 
-// Returns the arguments given to `command` that each other command accepts too. They are safe to print: options and
-// configuration keys only name the files that hold secrets, and a URL with a password is rejected.
+// Returns the arguments given to `command` that each other command accepts too. They are safe to print: options only
+// name the files that hold secrets, and a secret in --set or in a URL is rejected.
 advice::Invocation invocation_of(const CLI::App& command) {
   advice::Invocation invocation;
   for (const auto* other : command.get_parent()->get_subcommands({})) {

@@ -99,9 +99,9 @@ Action restart_step(const Situation& situation, const Finding& finding) {
           .frees_bytes = finding.bytes};
 }
 
-Action resume_step(const Finding& finding) {
-  auto command = formats::escape_unprintable(detect::resume_command(finding.subject));
-  command.at(command.find(" 'http")) = '\n';  // see Command
+Action resume_step(const Situation& situation, const Finding& finding) {
+  auto command = formats::escape_unprintable(detect::resume_command(situation.snapshot, finding.subject));
+  command.at(command.rfind(" 'http")) = '\n';  // see Command
   return {.step = Step::kResumeCompaction,
           .object = finding.subject,
           .summary = fmt::format("Resume the suspended compaction on bookie {}.", finding.subject),
@@ -120,7 +120,7 @@ std::vector<Action> deleted_data_steps(const Situation& situation, const Holding
   if (is_short(space_of(situation))) return steps;
   for (const auto* finding : findings_of(situation, "reclaim_pending", {"compaction_suspended"})) {
     if (cleanup::check_compaction(bookie_named(situation, finding->subject)).is_safe())
-      steps.push_back(resume_step(*finding));
+      steps.push_back(resume_step(situation, *finding));
   }
   return steps;
 }

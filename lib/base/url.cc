@@ -89,6 +89,32 @@ Result<Url> parse_url(std::string_view text) {
   return Url({tls, server->host, server->port.value_or(tls ? 443 : 80)}, std::move(path));
 }
 
+std::string Proxy::url() const { return (protocol == Protocol::kHttp ? "http://" : "socks5h://") + server.authority(); }
+
+Result<Proxy> parse_proxy_url(std::string_view text) {
+  constexpr std::size_t kMaxSocksFieldBytes = 255;
+  const bool is_socks = text.starts_with("socks5://") || text.starts_with("socks5h://");
+  if (!is_socks && !text.starts_with("http://"))
+    return Error{Errc::kConfig, "must start with http://, socks5:// or socks5h://, e.g. socks5://localhost:1080"};
+  text.remove_prefix(text.find("://") + 3);
+  if (text.ends_with('/')) text.remove_suffix(1);
+  Proxy proxy;
+  proxy.protocol = is_socks ? Proxy::Protocol::kSocks5 : Proxy::Protocol::kHttp;
+  if (const auto at = text.rfind('@'); at != std::string_view::npos) {
+    auto login = text.substr(0, at);
+    proxy.user = percent_decode(take_until(login, ':'));
+    proxy.password = percent_decode(login);
+    text.remove_prefix(at + 1);
+  }
+  if (is_socks && std::max(proxy.user.size(), proxy.password.size()) > kMaxSocksFieldBytes)
+    return Error{Errc::kConfig, "SOCKS5 allows at most 255 bytes each for the user name and the password"};
+  const auto server = parse_host_port(text);
+  if (!server || server->port == 0)
+    return Error{Errc::kConfig, "must end with HOST:PORT or [IPv6]:PORT, with a port from 1 to 65535"};
+  proxy.server = {false, server->host, server->port.value_or(is_socks ? 1080 : 80)};
+  return proxy;
+}
+
 std::string percent_encode(std::string_view text) { return boost::urls::encode(text, unreserved_chars); }
 
 std::string form_encode(std::string_view text) {

@@ -40,6 +40,20 @@ struct Url {
   std::string path;  // Percent-encoded path and query. Always starts with '/'.
 };
 
+// An HTTP or SOCKS5 proxy. `user` and `password` are decoded, and are secrets.
+struct Proxy {
+  enum class Protocol { kHttp, kSocks5 };
+
+  bool has_credentials() const { return !user.empty() || !password.empty(); }
+  // Returns the URL without the credentials. SOCKS5 is "socks5h://", with which curl also leaves DNS to the proxy.
+  std::string url() const;
+
+  Protocol protocol = Protocol::kHttp;
+  Origin server;
+  std::string user;
+  std::string password;
+};
+
 struct HostPort {
   std::string host;  // Lowercase host name, or an IP address without brackets.
   std::optional<std::uint16_t> port;
@@ -51,6 +65,10 @@ std::optional<HostPort> parse_host_port(std::string_view text);
 // Parses an http:// or https:// URL and drops its fragment. The default port is 80 or 443. Returns kConfig if the URL
 // is invalid or contains credentials. Error messages never include the credentials, path or query.
 Result<Url> parse_url(std::string_view text);
+
+// Parses "SCHEME://[USER[:PASSWORD]@]HOST[:PORT]", where SCHEME is http, socks5 or socks5h. The default port is 80 or
+// 1080. Returns kConfig, without quoting `text`, if it is invalid.
+Result<Proxy> parse_proxy_url(std::string_view text);
 
 // Quotes a URL for an error message. Omits the credentials, path and query, which may contain secrets.
 std::string redact(std::string_view url);

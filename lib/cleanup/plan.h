@@ -148,6 +148,7 @@ struct PlanSource {
   std::string config;  // absolute path of the configuration file; empty if there was none
   std::string state;   // absolute path of the daemon's state directory; empty if none was used
   settings::Bookies bookies;
+  std::string proxy_url = {};  // only one from the command line, which cannot contain credentials
 };
 
 struct Plan {

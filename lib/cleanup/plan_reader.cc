@@ -261,6 +261,7 @@ Plan read_plan(const YamlValue& document) {
   plan.created_ms = fields.required("created", as_time);
   plan.cluster = fields.required("cluster", as_text);
   plan.source.url = fields.required("url", as_text);
+  plan.source.proxy_url = fields.optional("proxy_url", as_text).value_or("");
   plan.source.config = fields.optional("config", as_text).value_or("");
   plan.source.state = fields.optional("state", as_text).value_or("");
   if (fields.has("bookies")) plan.source.bookies = read_bookies(Fields(fields.peek("bookies")));

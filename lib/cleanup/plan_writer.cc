@@ -134,6 +134,7 @@ std::string yaml_settings(const Plan& plan) {
   auto text = fmt::format("url: {}\n{}{}bookies: {{metrics_port: {}, urls: [{}]}}\n", yaml_string(source.url),
                           yaml_line("config", source.config), yaml_line("state", source.state),
                           source.bookies.metrics_port, fmt::join(urls, ", "));
+  text += yaml_line("proxy_url", source.proxy_url);
   if (const auto& disk = plan.disk) {
     // The bytes are the cluster's topic data, with all copies, that takes up the size of this disk.
     const auto frees_all =

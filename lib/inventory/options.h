@@ -52,6 +52,7 @@ struct Options : settings::Poll {
   std::vector<std::string> bookies;  // "host:port" of each bookie; if empty, bookies are discovered
   int bookie_metrics_port = settings::Bookies{}.metrics_port;
   Filter filter;
+  std::string curl_command = "curl";  // see model::Snapshot
 
  private:
   double rate_of(std::optional<double> configured, double lowest, std::size_t backlog) const {

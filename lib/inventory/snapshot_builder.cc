@@ -115,6 +115,7 @@ std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
     snapshot->interval = std::max(snapshot->interval, Duration{state.now - state.previous_poll_ms});
   snapshot->cluster = state.topology.cluster();
   snapshot->scope = state.options.scope;
+  snapshot->curl_command = state.options.curl_command;
   snapshot->filtered = state.options.filtered_recording || !state.options.filter.tenant_name().empty();
   snapshot->version = state.topology.version();
   snapshot->namespaces = state.topology.namespaces();

@@ -446,6 +446,8 @@ struct Snapshot {
   Duration interval{60000};
   std::string cluster;
   MonitoringScope scope;
+  // The start of a printed curl command, with the options that reach the cluster through its proxy.
+  std::string curl_command = "curl";
   bool filtered = false;  // the snapshot covers only one tenant, namespace or topic
   std::string version;    // Pulsar version, such as "4.0.7"; empty if unknown
   ProtectionMarks protection_marks;

@@ -63,7 +63,7 @@ Error status_error(const std::string& url, const http::Head& head) {
 
 Result<std::unique_ptr<PrometheusHistoryClient>> PrometheusHistoryClient::create(asio::any_io_executor io,
                                                                                  ExportOptions options) {
-  auto client = http::Client::create(std::move(io), options.tls);
+  auto client = http::Client::create(std::move(io), options.tls, options.proxy);
   if (!client) return client.error().at("restore");
   return std::unique_ptr<PrometheusHistoryClient>(new PrometheusHistoryClient(std::move(options), std::move(*client)));
 }

@@ -27,6 +27,7 @@ struct ExportOptions {
   urls::Url base;  // Prometheus base URL, without "/api/v1/query"
   http::Credentials credentials;
   http::TlsOptions tls;
+  std::optional<urls::Proxy> proxy;
   Duration timeout{0};  // total timeout for all queries of one restore attempt
 };
 

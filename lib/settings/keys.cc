@@ -27,8 +27,13 @@ const Choice<log::Level> kLevel{{{"debug", log::Level::kDebug},
                                  {"error", log::Level::kError},
                                  {"off", log::Level::kOff}}};
 
+Key with_secret_login(Key url) {
+  url.is_secret = [](std::string_view text) { return text.find('@') != std::string_view::npos; };
+  return url;
+}
+
 // clang-format off
-// Returns the definitions of the auth.* and tls.* configuration keys for the section `path`. The function `in` locates
+// Returns the definitions of the auth.*, tls.* and proxy_url keys for the section `path`. The function `in` locates
 // that section's fields in Settings.
 template <class Peer, class In>
 std::vector<Key> access_rows(const std::string& path, In in) {
@@ -42,6 +47,7 @@ std::vector<Key> access_rows(const std::string& path, In in) {
       row(name(".tls.verify_hostname"), in(&Peer::tls, &Tls::verify_hostname), Flag{}, "Verify that the certificate names the host; `false` is meant for a port forward with a private CA."),
       row(name(".tls.cert_file"), in(&Peer::tls, &Tls::cert_file), kFile, "PEM client certificate for mutual TLS."),
       row(name(".tls.key_file"), in(&Peer::tls, &Tls::key_file), kFile, "PEM private key of the client certificate."),
+      with_secret_login(row(name(".proxy_url"), in(&Peer::proxy_url), Text{is_proxy_url}, "HTTP or SOCKS5 [proxy](reach-and-select.md#proxies) for all connections of this section, such as `socks5://localhost:1080` for `ssh -D 1080`.")),
   };
 }
 

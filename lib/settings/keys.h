@@ -30,6 +30,8 @@ struct Key {
   std::function<std::string(Settings, const Index&)> get;
   // Appends an error, prefixed with the key name, for each value of this key that is invalid or missing.
   std::function<void(const Settings&, std::vector<Error>&)> check;
+  // True if `text` holds a secret. --set refuses it, because process lists and printed commands show the command line.
+  std::function<bool(std::string_view text)> is_secret = [](std::string_view) { return false; };
 };
 
 const std::vector<Key>& keys();

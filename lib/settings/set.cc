@@ -74,6 +74,8 @@ Result<void> apply_set(Settings& settings, std::string_view assignment) {
     return set_error(fmt::format("{} is not a single value; set one of its keys, e.g. {}.{}=...", name, name,
                                  below == "[]" ? "0" : below));
   }
+  if (key->is_secret(assignment.substr(equals + 1)))
+    return set_error(name + ": the command line would expose this secret; set it in a file and pass --config FILE");
   auto changed = settings;
   if (auto valid = key->set(changed, target->index, assignment.substr(equals + 1)); !valid) {
     return set_error(valid.error().at(name).text());

@@ -1,6 +1,7 @@
 #pragma once
 // The configuration and its defaults, structured like the YAML file. keys.cc documents and validates every member. An
-// empty string means "not set". Configuration keys refer to secrets only by file path.
+// empty string means "not set". Most configuration keys refer to secrets by file path; see Key::is_secret for the
+// others.
 
 #include <cstdint>
 #include <optional>
@@ -89,6 +90,7 @@ struct Cluster {
   std::string shard;  // Zero-based shard index. If empty, the numeric suffix of the host name is used.
   Auth auth;
   Tls tls;
+  std::string proxy_url;  // Can contain a password. Never log it.
   Bookies bookies;
   std::string prometheus_selector;  // PromQL label matchers, separated by commas.
 };
@@ -155,6 +157,7 @@ struct Restore {
   Duration interval = std::chrono::minutes{5};
   Auth auth;  // Cluster credentials are never sent to Prometheus.
   Tls tls;
+  std::string proxy_url;  // Can contain a password. Never log it.
 };
 
 struct Memory {

@@ -78,6 +78,11 @@ Result<void> is_prometheus_url(std::string_view text) { return is_base_url(text,
 
 Result<void> is_issuer_url(std::string_view text) { return is_base_url(text, "https://HOST"); }
 
+Result<void> is_proxy_url(std::string_view text) {
+  if (const auto proxy = urls::parse_proxy_url(text); !proxy) return proxy.error();
+  return {};
+}
+
 Result<void> is_listen_address(std::string_view text) {
   if (const auto address = urls::parse_host_port(text); address && address->port) return {};
   return invalid_string(in_quotes(text) + " is not a valid listen address; use IP:PORT, e.g. 0.0.0.0:10920");

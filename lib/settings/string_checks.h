@@ -17,6 +17,9 @@ Result<void> is_bookie_url(std::string_view text);
 Result<void> is_prometheus_url(std::string_view text);
 Result<void> is_issuer_url(std::string_view text);
 
+// Accepts what urls::parse_proxy_url() does.
+Result<void> is_proxy_url(std::string_view text);
+
 // Accepts host:port or [IPv6]:port with a port from 0 to 65535.
 Result<void> is_listen_address(std::string_view text);
 

@@ -181,16 +181,18 @@ BodySink append_to(std::string& body) {
 }
 
 struct Client::State {
-  State(const asio::any_io_executor& executor, TlsContext tls_in)
+  State(const asio::any_io_executor& executor, TlsContext tls_in, std::optional<urls::Proxy> proxy_in)
       : resolver(executor),
         pool(std::make_shared<ConnectionPool>(executor)),
         turns(std::make_shared<TurnQueue>(executor)),
-        tls(std::move(tls_in)) {}
+        tls(std::move(tls_in)),
+        proxy(std::move(proxy_in)) {}
 
   Resolver resolver;
   std::shared_ptr<ConnectionPool> pool;
   std::shared_ptr<TurnQueue> turns;
   TlsContext tls;
+  std::optional<urls::Proxy> proxy;
   bool closed = false;
 
   asio::awaitable<Result<std::shared_ptr<Connection>>> connect(CallPointer call);
@@ -201,16 +203,17 @@ struct Client::State {
 
 // Opens a connection. Cached addresses get half of the connect timeout; if they fail, the host name is resolved again.
 asio::awaitable<Result<std::shared_ptr<Connection>>> Client::State::connect(CallPointer call) {
+  const auto& host = proxy ? proxy->server.host : call->origin.host;
   for (;;) {
-    const bool cached = resolver.is_cached(call->origin.host);
-    const auto addresses = co_await resolver.find(call->origin.host, call->connect_deadline);
+    const bool cached = resolver.is_cached(host);
+    const auto addresses = co_await resolver.find(host, call->connect_deadline);
     if (!addresses) co_return addresses.error();
     const auto now = Clock::now();
     const auto deadline = cached ? now + (call->connect_deadline - now) / 2 : call->connect_deadline;
     auto connection = pool->create(call->origin);
-    const auto connected = co_await connection->connect(*addresses, tls, deadline);
+    const auto connected = co_await connection->connect(*addresses, proxy, tls, deadline);
     if (connected) co_return connection;
-    resolver.evict(call->origin.host);
+    resolver.evict(host);
     const auto code = connected.error().code();
     const bool may_have_moved = code == Errc::kNetwork || code == Errc::kTimeout;
     if (!cached || !may_have_moved) co_return connected.error();
@@ -285,10 +288,11 @@ asio::awaitable<Result<Response>> Client::State::collect(std::shared_ptr<State> 
 }
 
 // NOLINTNEXTLINE(performance-unnecessary-value-param): Asio passes executors by value
-Result<std::unique_ptr<Client>> Client::create(asio::any_io_executor executor, const TlsOptions& tls) {
+Result<std::unique_ptr<Client>> Client::create(asio::any_io_executor executor, const TlsOptions& tls,
+                                               std::optional<urls::Proxy> proxy) {
   auto context = make_tls_context(tls);
   if (!context) return context.error();
-  return std::unique_ptr<Client>(new Client(std::make_shared<State>(executor, std::move(*context))));
+  return std::unique_ptr<Client>(new Client(std::make_shared<State>(executor, std::move(*context), std::move(proxy))));
 }
 
 Client::Client(std::shared_ptr<State> state) : state_(std::move(state)) {}

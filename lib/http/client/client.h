@@ -90,8 +90,10 @@ BodySink append_to(std::string& body);
 //   kCancelled  close() was called.
 class Client {
  public:
-  // Returns kConfig, naming the configuration key, if a TLS file cannot be loaded.
-  static Result<std::unique_ptr<Client>> create(boost::asio::any_io_executor executor, const TlsOptions& tls);
+  // Returns kConfig, naming the configuration key, if a TLS file cannot be loaded. With a `proxy`, every connection is
+  // a tunnel through it, and a failure to open the tunnel counts as a failure to connect.
+  static Result<std::unique_ptr<Client>> create(boost::asio::any_io_executor executor, const TlsOptions& tls,
+                                                std::optional<urls::Proxy> proxy = std::nullopt);
   ~Client();  // Calls close(). Requests in progress fail with kCancelled.
 
   Client(const Client&) = delete;

@@ -7,6 +7,8 @@
 #include <string>
 #include <utility>
 
+#include "http/client/tunnel.h"
+
 namespace tidemark::http {
 namespace {
 
@@ -38,23 +40,30 @@ void Connection::close() {
   if (stream_) stream_->close();
 }
 
-asio::awaitable<Result<void>> Connection::connect(Addresses addresses, TlsContext tls, Deadline deadline) {
+asio::awaitable<Result<void>> Connection::connect(Addresses addresses, std::optional<urls::Proxy> proxy, TlsContext tls,
+                                                  Deadline deadline) {
+  const auto port = proxy ? proxy->server.port : origin_.port;
   Error last{Errc::kNetwork, "the host name has no IP address"};
   for (std::size_t i = 0; i < addresses.size() && last.code() != Errc::kCancelled; ++i) {
     const auto now = std::chrono::steady_clock::now();
     const auto share = (deadline - now) / static_cast<std::int64_t>(addresses.size() - i);
-    auto tried = co_await connect_to(addresses[i], now + share);
+    auto tried = co_await connect_to(addresses[i], port, now + share);
+    if (tried && proxy) {
+      const auto opened = co_await open_tunnel(this, *proxy, deadline);
+      if (!opened) co_return opened.error().at("proxy " + proxy->url());
+    }
     if (tried && origin_.tls) co_return co_await handshake(std::move(tls), deadline);
     if (tried) co_return tried;
     last = tried.error();
   }
+  if (proxy) co_return last.at("proxy " + proxy->url());
   co_return last;
 }
 
-asio::awaitable<Result<void>> Connection::connect_to(std::string address, Deadline deadline) {
+asio::awaitable<Result<void>> Connection::connect_to(std::string address, std::uint16_t port, Deadline deadline) {
   error_code ec;
   const auto ip = asio::ip::make_address(address, ec);
-  const tcp::endpoint endpoint(ip, origin_.port);
+  const tcp::endpoint endpoint(ip, port);
   if (!ec && closed_) ec = asio::error::operation_aborted;
   if (!ec) {
     auto& stream = stream_.emplace(tcp::socket(executor_), kReadBufferBytes);

@@ -25,8 +25,10 @@ class Connection {
   Connection(boost::asio::any_io_executor executor, urls::Origin origin)
       : executor_(std::move(executor)), origin_(std::move(origin)) {}
 
-  // Tries the addresses in order, dividing the remaining time equally among the untried ones.
-  boost::asio::awaitable<Result<void>> connect(Addresses addresses, TlsContext tls, Deadline deadline);
+  // Tries the addresses in order, dividing the remaining time equally among the untried ones. With a `proxy`, they are
+  // the proxy's addresses, and TLS starts inside a tunnel to the origin.
+  boost::asio::awaitable<Result<void>> connect(Addresses addresses, std::optional<urls::Proxy> proxy, TlsContext tls,
+                                               Deadline deadline);
   boost::asio::awaitable<Result<void>> write(std::string_view bytes, Deadline deadline);
   // Appends to stream().buffered() and returns the byte count. Returns 0 if the server closed the connection cleanly.
   boost::asio::awaitable<Result<std::size_t>> read(Deadline deadline);
@@ -38,7 +40,7 @@ class Connection {
  private:
   Error error_of(const boost::system::error_code& ec) const;
 
-  boost::asio::awaitable<Result<void>> connect_to(std::string address, Deadline deadline);
+  boost::asio::awaitable<Result<void>> connect_to(std::string address, std::uint16_t port, Deadline deadline);
   boost::asio::awaitable<Result<void>> handshake(TlsContext tls, Deadline deadline);
 
   boost::asio::any_io_executor executor_;

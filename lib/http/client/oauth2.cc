@@ -117,7 +117,7 @@ boost::asio::awaitable<Result<void>> OAuth2Client::renew() {
   tls.add_system_cas = true;
   tls.ca_advice = "pass --oauth2-ca-file ca.crt (auth.oauth2.ca_file)";
   const auto executor = co_await boost::asio::this_coro::executor;
-  auto created = Client::create(executor, tls);
+  auto created = Client::create(executor, tls, options_.proxy);
   if (!created) co_return created.error();
   const std::shared_ptr<Client> client = std::move(*created);
   client_ = client;

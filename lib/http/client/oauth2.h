@@ -4,6 +4,7 @@
 
 #include <boost/asio/awaitable.hpp>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "async/spawn.h"
@@ -22,6 +23,7 @@ struct OAuth2Options {
   std::string audience;
   std::string scope;
   std::string ca_file;  // CAs to trust for the issuer in addition to the system trust store.
+  std::optional<urls::Proxy> proxy = {};
 };
 
 // Obtains access tokens and caches them. Errors never contain the client secret or a token. I/O thread only.

@@ -199,14 +199,14 @@ void describe_suspension(Garbage& garbage) {
       fmt::format("{} compaction is suspended.", garbage.bookie.compaction.major_suspended == true ? "Major" : "Minor");
 }
 
-void add_remedy(Garbage& garbage) {
+void add_remedy(const model::Snapshot& snapshot, Garbage& garbage) {
   if (!garbage.bookie.has_admin_api()) return;
   garbage.command = kCompactionCommand;
   if (is_nearly_full(garbage.bookie)) {
     garbage.summary += " To free deleted data, run: " + *garbage.command;
   } else if (garbage.cause == kSuspended) {
     // BookKeeper resumes by itself only after the disk was full (apache/bookkeeper#4018).
-    garbage.command = resume_command(garbage.bookie.name);
+    garbage.command = resume_command(snapshot, garbage.bookie.name);
     garbage.summary += " Resume it: " + *garbage.command;
   }
 }
@@ -275,10 +275,10 @@ std::string compaction_hint(const model::BookieView& bookie, const ClusterContex
       format_bytes(*bookie.live_bytes), kCompactionCommand);
 }
 
-std::string resume_command(std::string_view bookie) {
+std::string resume_command(const model::Snapshot& snapshot, std::string_view bookie) {
   auto url = fmt::format("http://{}/api/v1/bookie/gc/resume_compaction", bookie);
   std::erase(url, '\'');  // the name comes from the cluster, and must not end the quotes
-  return R"(curl --fail -X PUT -d '{"resumeMajor":true,"resumeMinor":true}' ')" + url + "'";
+  return snapshot.curl_command + R"( --fail -X PUT -d '{"resumeMajor":true,"resumeMinor":true}' ')" + url + "'";
 }
 
 std::vector<Garbage> find_garbage(const ClusterContext& c) {
@@ -299,7 +299,7 @@ std::vector<Garbage> find_garbage(const ClusterContext& c) {
     } else {
       continue;
     }
-    add_remedy(garbage);
+    add_remedy(c.snapshot, garbage);
     found.push_back(std::move(garbage));
   }
   return found;

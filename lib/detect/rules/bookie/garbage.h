@@ -42,7 +42,7 @@ std::int64_t log_bytes_of(const model::BookieView& bookie);
 void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& store);
 
 // Returns the shell command that lifts a suspension on the bookie "host:port". A nearly full bookie suspends again.
-std::string resume_command(std::string_view bookie);
+std::string resume_command(const model::Snapshot& snapshot, std::string_view bookie);
 
 // Why a bookie has not freed the space of deleted ledgers.
 struct Garbage {

@@ -1,0 +1,191 @@
+#include "http/client/tunnel.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <boost/asio/ip/address.hpp>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "base/syntax.h"
+#include "formats/text/base64.h"
+
+namespace tidemark::http {
+namespace {
+
+namespace asio = boost::asio;
+
+namespace socks {
+
+constexpr char kVersion = 5;
+constexpr char kLoginVersion = 1;
+constexpr char kNoLogin = 0;
+constexpr char kPasswordLogin = 2;
+constexpr char kConnect = 1;
+constexpr char kIpv4 = 1;
+constexpr char kHostName = 3;
+constexpr char kIpv6 = 4;
+constexpr char kSuccess = 0;
+
+std::string with_length(const std::string& text) { return static_cast<char>(text.size()) + text; }
+
+std::string address_of(const std::string& host) {
+  const auto as_text = [](const auto& bytes) { return std::string(bytes.begin(), bytes.end()); };
+  boost::system::error_code not_an_ip;
+  const auto ip = asio::ip::make_address(host, not_an_ip);
+  if (not_an_ip) return kHostName + with_length(host);
+  return ip.is_v4() ? kIpv4 + as_text(ip.to_v4().to_bytes()) : kIpv6 + as_text(ip.to_v6().to_bytes());
+}
+
+std::string greeting(const urls::Proxy& proxy) {
+  return proxy.has_credentials() ? std::string{kVersion, 2, kNoLogin, kPasswordLogin}
+                                 : std::string{kVersion, 1, kNoLogin};
+}
+
+std::string connect_request(const urls::Origin& origin) {
+  return std::string{kVersion, kConnect, 0} + address_of(origin.host) +
+         std::string{static_cast<char>(origin.port / 256), static_cast<char>(origin.port % 256)};
+}
+
+const char* reason_of(unsigned char reply) {
+  constexpr std::array kReasons{"success",
+                                "general failure",
+                                "not allowed by its rules",
+                                "network unreachable",
+                                "host unreachable",
+                                "connection refused",
+                                "timeout",
+                                "command not supported",
+                                "address type not supported"};
+  return reply < kReasons.size() ? kReasons.at(reply) : "unknown error";
+}
+
+}  // namespace socks
+
+Error login_error() { return {Errc::kNetwork, "authentication failed; check the user name and password in proxy_url"}; }
+
+Error protocol_error() { return {Errc::kNetwork, "unexpected response; check the scheme and port in proxy_url"}; }
+
+// One handshake. It must outlive its coroutines.
+class TunnelHandshake {
+ public:
+  TunnelHandshake(Connection& connection, urls::Proxy proxy, Deadline deadline)
+      : connection_(connection), proxy_(std::move(proxy)), deadline_(deadline) {}
+
+  asio::awaitable<Result<void>> run() {
+    switch (proxy_.protocol) {
+      case urls::Proxy::Protocol::kHttp:
+        return http_connect();
+      case urls::Proxy::Protocol::kSocks5:
+        break;
+    }
+    return socks_connect();
+  }
+
+ private:
+  Error refused(std::string_view reason) const {
+    return {Errc::kNetwork,
+            fmt::format("no tunnel to {} ({}); check that the proxy can reach and allows this host and port",
+                        connection_.origin().authority(), reason)};
+  }
+
+  // Reads until at least `bytes` are buffered. OpenSSH reports an unreachable server only by closing the connection.
+  asio::awaitable<Result<void>> fill(std::size_t bytes) {
+    while (connection_.stream().buffered().size() < bytes) {
+      const auto got = co_await connection_.read(deadline_);
+      if (!got) co_return Error(got.error().code(), refused(got.error().text()).text());
+      if (*got == 0) co_return refused("connection closed");
+    }
+    co_return Result<void>{};
+  }
+
+  // Sends `request`, which may be empty, and returns the next `bytes` from the proxy.
+  asio::awaitable<Result<std::string>> ask(std::string request, std::size_t bytes) {
+    auto done = co_await connection_.write(request, deadline_);
+    if (done) done = co_await fill(bytes);
+    if (!done) co_return done.error();
+    std::string response(connection_.stream().buffered().substr(0, bytes));
+    connection_.stream().consume(bytes);
+    co_return response;
+  }
+
+  asio::awaitable<Result<void>> http_connect() {
+    constexpr std::string_view kEndOfHead = "\r\n\r\n";
+    static const Syntax status_line(R"(HTTP/1\.[01] (\d{3}))");
+    auto request =
+        fmt::format("CONNECT {0} HTTP/1.1\r\nHost: {0}\r\nUser-Agent: tidemark\r\n", connection_.origin().authority());
+    if (proxy_.has_credentials())
+      request += "Proxy-Authorization: Basic " + formats::encode_base64(proxy_.user + ":" + proxy_.password) + "\r\n";
+    const auto start = co_await ask(request + "\r\n", std::string_view("HTTP/1.1 200").size());
+    if (!start) co_return start.error();
+    const auto status = status_line.capture(*start);
+    if (status.empty()) co_return protocol_error();
+    if (status == "401" || status == "407") co_return login_error();
+    if (!status.starts_with('2')) co_return refused(fmt::format("HTTP {} for CONNECT", status));
+    auto& stream = connection_.stream();
+    while (stream.buffered().find(kEndOfHead) == std::string_view::npos) {
+      if (stream.is_buffer_full()) co_return protocol_error();
+      auto more = co_await fill(stream.buffered().size() + 1);
+      if (!more) co_return more;
+    }
+    stream.consume(stream.buffered().find(kEndOfHead) + kEndOfHead.size());
+    co_return Result<void>{};
+  }
+
+  asio::awaitable<Result<void>> socks_login() {
+    const auto method = co_await ask(socks::greeting(proxy_), 2);
+    if (!method) co_return Error(method.error().code(), "no SOCKS5 response; check the scheme and port in proxy_url");
+    if (method->front() != socks::kVersion) co_return protocol_error();
+    if (method->back() == socks::kNoLogin) co_return Result<void>{};
+    if (method->back() != socks::kPasswordLogin) co_return login_error();
+    const auto login = socks::kLoginVersion + socks::with_length(proxy_.user) + socks::with_length(proxy_.password);
+    const auto status = co_await ask(login, 2);
+    if (!status) co_return status.error();
+    if (status->back() != socks::kSuccess) co_return login_error();
+    co_return Result<void>{};
+  }
+
+  asio::awaitable<Result<void>> socks_connect() {
+    constexpr std::size_t kPortBytes = 2;
+    auto logged_in = co_await socks_login();
+    if (!logged_in) co_return logged_in;
+    // These are the version, the status, a reserved byte, and the type and the first byte of the proxy's own address.
+    const auto reply = co_await ask(socks::connect_request(connection_.origin()), 5);
+    if (!reply) co_return reply.error();
+    if (reply->at(1) != socks::kSuccess) co_return refused(socks::reason_of(static_cast<unsigned char>(reply->at(1))));
+    std::size_t rest_of_address = 0;
+    switch (reply->at(3)) {
+      case socks::kIpv4:
+        rest_of_address = 3;
+        break;
+      case socks::kIpv6:
+        rest_of_address = 15;
+        break;
+      case socks::kHostName:
+        rest_of_address = static_cast<unsigned char>(reply->at(4));
+        break;
+      default:
+        co_return protocol_error();
+    }
+    const auto rest = co_await ask(std::string(), rest_of_address + kPortBytes);
+    if (!rest) co_return rest.error();
+    co_return Result<void>{};
+  }
+
+  Connection& connection_;
+  urls::Proxy proxy_;
+  Deadline deadline_;
+};
+
+}  // namespace
+
+asio::awaitable<Result<void>> open_tunnel(Connection* connection, urls::Proxy proxy, Deadline deadline) {
+  TunnelHandshake handshake(*connection, std::move(proxy), deadline);
+  auto opened = co_await handshake.run();
+  // In HTTP and TLS the client speaks first. Further bytes would bypass TLS, and be read as the server's response.
+  if (opened && !connection->stream().buffered().empty()) co_return protocol_error();
+  co_return opened;
+}
+
+}  // namespace tidemark::http
