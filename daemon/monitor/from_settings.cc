@@ -187,6 +187,7 @@ Result<std::unique_ptr<prometheus_reader::PrometheusHistoryClient>> history_clie
   if (!base) return base.error().at("restore.prometheus_url");
   prometheus_reader::ExportOptions options;
   options.base = *base;
+  options.headers = restore.http_headers;
   options.proxy = proxy_of(restore.proxy_url);
   options.credentials = credentials_of(restore.auth, restore.tls, options.proxy);
   options.tls = tls_of(restore.tls);

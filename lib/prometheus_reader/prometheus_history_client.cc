@@ -8,6 +8,8 @@
 #include <utility>
 
 #include "base/lookup.h"
+#include "base/replace.h"
+#include "base/small_file.h"
 #include "formats/text/escape.h"
 #include "prometheus_reader/history_query.h"
 
@@ -19,7 +21,22 @@ namespace asio = boost::asio;
 // Response size limit, enough for about 160,000 series.
 constexpr std::size_t kMaxResponseBytes = std::size_t{64} << 20;
 
-Error on_one_line(const Error& error) { return {error.code(), formats::one_line(error.text())}; }
+Result<http::Headers> read_headers(const settings::HttpHeaders& configured) {
+  constexpr const char* kWhitespace = " \t\r\n";
+  http::Headers headers;
+  for (const auto& [name, header] : configured) {
+    for (const auto& value : header.values) headers.emplace_back(name, value);
+    for (const auto& value : header.secrets) headers.emplace_back(name, value);
+    for (const auto& file : header.files) {
+      auto value = read_small_file(file, "file for header " + name);
+      if (!value) return value.error();
+      value->erase(value->find_last_not_of(kWhitespace) + 1);
+      value->erase(0, value->find_first_not_of(kWhitespace));
+      headers.emplace_back(name, std::move(*value));
+    }
+  }
+  return headers;
+}
 
 Error with_hint(const Error& error) {
   if (error.code() == Errc::kTimeout) {
@@ -44,7 +61,9 @@ std::string parameters_of(const Query& request) {
 
 // The response body is left out of the error because it may echo the request's credentials.
 Error status_error(const std::string& url, const http::Head& head) {
-  constexpr std::string_view kDenied = "check the credentials in restore.auth.token_file or restore.auth.basic";
+  constexpr std::string_view kDenied =
+      "check the credentials in restore.auth.token_file or restore.auth.basic, and any tenant header in "
+      "restore.http_headers";
   constexpr std::string_view kOverloaded =
       "Prometheus is starting or the query exceeded its limits. Raise its query.max-samples and query.timeout";
   static const std::map<int, std::string_view> by_status{
@@ -75,11 +94,19 @@ PrometheusHistoryClient::PrometheusHistoryClient(ExportOptions options, std::uni
 
 std::string PrometheusHistoryClient::url(const Query& request) const { return base_url() + endpoint_of(request); }
 
+Error PrometheusHistoryClient::printable(const Error& error) const {
+  auto text = error.text();
+  for (const auto& [name, value] : headers_) {
+    if (!value.empty()) text = replace_all(text, value, "<secret>");
+  }
+  return {error.code(), formats::one_line(text)};
+}
+
 asio::awaitable<Result<QueryResult>> PrometheusHistoryClient::query(Query request, Deadline deadline) {
   const auto body = co_await send_query(request, deadline);
   if (!body) co_return body.error();
   auto result = parse_query_result("GET " + url(request), *body);
-  if (!result) co_return on_one_line(result.error());
+  if (!result) co_return printable(result.error());
   co_return result;
 }
 
@@ -117,7 +144,7 @@ asio::awaitable<Result<void>> PrometheusHistoryClient::fetch_earlier(Task task, 
   auto exporters = co_await send_query(request, task.end);
   if (!exporters) co_return exporters.error();
   const auto moments = parse_exporter_end_times("GET " + url(request), *exporters, until != 0 ? until : task.now);
-  if (!moments) co_return on_one_line(moments.error());
+  if (!moments) co_return printable(moments.error());
   for (const auto moment : *moments) {
     auto earlier = co_await fetch_at(task, moment);
     if (!earlier) co_return earlier.error();
@@ -135,7 +162,7 @@ asio::awaitable<Result<history::ExportedCursors>> PrometheusHistoryClient::fetch
     if (!body) co_return body.error();
     const auto kind = static_cast<ExportQuery>(i);
     if (auto ingested = responses.ingest(kind, "GET " + url(request), *body); !ingested)
-      co_return on_one_line(ingested.error());
+      co_return printable(ingested.error());
   }
   co_return responses.cursors(task.now);
 }
@@ -143,7 +170,10 @@ asio::awaitable<Result<history::ExportedCursors>> PrometheusHistoryClient::fetch
 asio::awaitable<Result<std::string>> PrometheusHistoryClient::send_query(Query request, Deadline deadline) {
   auto authorization = co_await options_.credentials.authorization();
   if (!authorization) co_return authorization.error();
+  auto headers = read_headers(options_.headers);
+  if (!headers) co_return headers.error();
   http::GetOptions get;
+  get.headers = headers_ = std::move(*headers);
   get.authorization = *authorization;
   get.max_body = kMaxResponseBytes;
   get.total = get.idle = std::chrono::duration_cast<Duration>(deadline - std::chrono::steady_clock::now());

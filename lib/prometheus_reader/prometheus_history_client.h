@@ -15,6 +15,7 @@
 #include "http/client/client.h"
 #include "http/client/credentials.h"
 #include "prometheus_reader/promql.h"
+#include "settings/settings.h"
 
 namespace tidemark::prometheus_reader {
 
@@ -26,6 +27,7 @@ inline constexpr Duration kLookback = std::chrono::days{7};
 struct ExportOptions {
   urls::Url base;  // Prometheus base URL, without "/api/v1/query"
   http::Credentials credentials;
+  settings::HttpHeaders headers;
   http::TlsOptions tls;
   std::optional<urls::Proxy> proxy;
   Duration timeout{0};  // total timeout for all queries of one restore attempt
@@ -67,6 +69,8 @@ class PrometheusHistoryClient {
     Deadline end;
   };
   std::string url(const Query& request) const;
+  // Makes an error that quotes a response safe to print: on one line, and without the values of the request headers.
+  Error printable(const Error& error) const;
   // fetch_at() reads the cursor metrics from Prometheus as of `moment`. fetch_earlier() reads those of Tidemark
   // instances that stopped before `until`. fetch_until() does both. A time of 0 means now.
   // `exported` receives the cursors and must outlive the coroutine.
@@ -76,7 +80,8 @@ class PrometheusHistoryClient {
   boost::asio::awaitable<Result<std::string>> send_query(Query request, Deadline deadline);
 
   ExportOptions options_;
-  std::string path_;  // path of the base URL, without a trailing slash
+  http::Headers headers_;  // those of the last request
+  std::string path_;       // path of the base URL, without a trailing slash
   std::unique_ptr<http::Client> client_;
   TimeMs failed_ms_ = 0;  // time of the first failed fetch() since the last success; 0 if none
 };

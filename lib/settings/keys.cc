@@ -32,6 +32,24 @@ Key with_secret_login(Key url) {
   return url;
 }
 
+// Returns the definition of a list that each entry of restore.http_headers has.
+Key header_row(const char* name, std::vector<std::string> HttpHeader::* list, Text kind, std::string help) {
+  Key key;
+  key.path = fmt::format("restore.http_headers.{}.{}[]", kAnyHeader, name);
+  key.kind = Text::describe();
+  key.help = std::move(help);
+  const auto find = [list](Settings& settings, const Index& index) {
+    return follow(settings.restore.http_headers[index.header], index.entries.data(), list);
+  };
+  key.set = [=](Settings& settings, const Index& index, std::string_view text) {
+    return assign(find(settings, index), kind, text);
+  };
+  key.get = [=](Settings settings, const Index& index) { return *find(settings, index); };
+  key.check = [](const Settings&, std::vector<Error>&) {};  // No value is required, and set() has checked each one.
+  key.is_secret = [list](std::string_view) { return list != &HttpHeader::files; };
+  return key;
+}
+
 // clang-format off
 // Returns the definitions of the auth.*, tls.* and proxy_url keys for the section `path`. The function `in` locates
 // that section's fields in Settings.
@@ -86,6 +104,9 @@ std::vector<Key> restore_rows() {
       row("restore.prometheus_url", in(&Restore::prometheus_url), Text{is_prometheus_url}, "Base URL, without `/api/v1/query`, of a Prometheus-compatible server from which to read idle times and trends; same as `--prometheus`."),
       row("restore.timeout", in(&Restore::timeout), kDeadline, "Timeout for all queries of one restore attempt, after which the poll continues without them."),
       row("restore.interval", in(&Restore::interval), kPeriod, "Minimum time between restore attempts."),
+      header_row("values", &HttpHeader::values, Text{is_any_text, true}, "Values of a [request header](reach-and-select.md#headers-for-prometheus), such as Mimir's `X-Scope-OrgID`; they are secrets, so `--set` refuses them."),
+      header_row("secrets", &HttpHeader::secrets, Text{is_any_text, true}, "Same as `values`, for a section that is copied from a Prometheus configuration."),
+      header_row("files", &HttpHeader::files, Text{is_file_name, true}, "Files that each contain one value of the header, read before each request."),
   };
 }
 

@@ -14,8 +14,14 @@
 
 namespace tidemark::settings {
 
-// The list index for each "[]" in a key path, from left to right.
-using Index = std::array<std::size_t, 2>;
+// The part of a table path that stands for the name of an HTTP header.
+inline constexpr std::string_view kAnyHeader = "<header>";
+
+// What the placeholders in a key path stand for.
+struct Index {
+  std::array<std::size_t, 2> entries{};  // The list index for each "[]", from left to right.
+  std::string header;                    // The name for kAnyHeader.
+};
 
 struct Key {
   std::string path;

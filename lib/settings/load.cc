@@ -31,9 +31,14 @@ struct Location {
 
   std::string text() const { return path.empty() ? "the file" : display_path(path, index); }
   Location member(const std::string& name) const { return {path.empty() ? name : path + "." + name, index, depth}; }
+  Location header(const std::string& name) const {
+    auto inner = member(std::string(kAnyHeader));
+    inner.index.header = name;
+    return inner;
+  }
   Location entry(std::size_t number) const {
     Location inner{path + "[]", index, depth + 1};
-    inner.index.at(depth) = number;
+    inner.index.entries.at(depth) = number;
     return inner;
   }
 };
@@ -91,7 +96,8 @@ class Reader {
   // As in Prometheus, a path is relative to the configuration file. tidemark-cleanup reads that file again, possibly
   // from another directory. A pipe has no directory, and an invalid path must reach its check unchanged.
   std::string resolved(const Key& key, const std::string& value) const {
-    const bool is_path = key.path.ends_with("_file") && !value.empty() && is_file_name(value);
+    const bool is_path =
+        (key.path.ends_with("_file") || key.path.ends_with(".files[]")) && !value.empty() && is_file_name(value);
     if (std::error_code ignored; !is_path || !std::filesystem::is_regular_file(name_, ignored)) return value;
     return std::filesystem::path(name_).parent_path() / value;
   }
@@ -134,13 +140,16 @@ class Reader {
       return add_error(key.Mark(), display_path(location.path, location.index),
                        "a key must be a string, not " + std::string(kind_of(key)));
     const auto& name = key.Scalar();
-    const bool known = name != "[]" && std::find(names.begin(), names.end(), name) != names.end();
+    const bool is_header = names.front() == kAnyHeader;
+    if (const auto valid = is_header ? is_header_name(name) : Result<void>{}; !valid)
+      return add_error(key.Mark(), location.text(), valid.error().at(location.text()).text());
+    const bool known = is_header || (name != "[]" && std::find(names.begin(), names.end(), name) != names.end());
     // An unknown key may be a misspelled required key, so suppress further errors for this section.
     if (!known) {
       return add_error(key.Mark(), display_path(location.path, location.index),
                        unknown_key(location.path, location.index, name).text());
     }
-    const auto inner = location.member(name);
+    const auto inner = is_header ? location.header(name) : location.member(name);
     const auto [first, is_new] = lines.emplace(name, key.Mark().line + 1);
     if (!is_new) {
       return add_error(key.Mark(), inner.text(),

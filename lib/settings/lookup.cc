@@ -73,7 +73,11 @@ std::string display_path(std::string_view path, const Index& index) {
   std::size_t depth = 0;
   for (const auto part : parts_of(path)) {
     if (!text.empty()) text += '.';
-    text += part == "[]" ? fmt::format("{}", index.at(depth++)) : std::string(part);
+    if (part == "[]") {
+      text += std::to_string(index.entries.at(depth++));
+    } else {
+      text += part == kAnyHeader ? std::string_view(index.header) : part;
+    }
   }
   return text;
 }
@@ -83,7 +87,7 @@ Error unknown_key(std::string_view group, const Index& index, std::string_view n
   const auto location = display_path(group, index);
   const auto list = fmt::format("valid keys: {}", fmt::join(known, ", "));
   const bool near_secrets = group.find("auth") != std::string_view::npos;
-  if (near_secrets && !is_plain(name)) {
+  if ((near_secrets && !is_plain(name)) || group.ends_with(kAnyHeader)) {
     return {Errc::kConfig,
             fmt::format("unknown key in '{}' (not shown because it may be a secret); {}", location, list)};
   }

@@ -48,12 +48,22 @@ void visit(const Object& object, Index& index, std::size_t depth, const Visitor&
   const auto& next = object.*member;
   if constexpr (kIsList<std::decay_t<decltype(next)>>) {
     for (std::size_t i = 0; i < next.size(); ++i) {
-      index[depth] = i;
+      index.entries[depth] = i;
       visit(next[i], index, depth + 1, visitor, rest...);
     }
   } else {
     visit(next, index, depth, visitor, rest...);
   }
+}
+
+// Parses `text` into `target`, which is a result of follow().
+template <class Value, class Kind>
+Result<void> assign(Value* target, const Kind& kind, std::string_view text) {
+  if (target == nullptr) return Error{Errc::kConfig, "list indexes must start at 0 and have no gaps"};
+  auto value = kind.parse(text);
+  if (!value) return value.error();
+  *target = std::move(*value);
+  return {};
 }
 
 template <class... Members>
@@ -64,15 +74,11 @@ std::tuple<Members...> at(Members... members) {
 template <class... Members, class Kind>
 Key row(std::string path, std::tuple<Members...> members, Kind kind, std::string help) {
   const auto get = [=](Settings settings, const Index& index) {
-    return std::apply([&](auto... m) { return kind.print(*follow(settings, index.data(), m...)); }, members);
+    return std::apply([&](auto... m) { return kind.print(*follow(settings, index.entries.data(), m...)); }, members);
   };
   const auto set = [=](Settings& settings, const Index& index, std::string_view text) -> Result<void> {
-    auto* target = std::apply([&](auto... m) { return follow(settings, index.data(), m...); }, members);
-    if (target == nullptr) return Error{Errc::kConfig, "list indexes must start at 0 and have no gaps"};
-    auto value = kind.parse(text);
-    if (!value) return value.error();
-    *target = std::move(*value);
-    return {};
+    auto* target = std::apply([&](auto... m) { return follow(settings, index.entries.data(), m...); }, members);
+    return assign(target, kind, text);
   };
   const auto check = [=](const Settings& settings, std::vector<Error>& errors) {
     const auto visitor = [&](const auto& value, const Index& index) {

@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "settings/keys.h"
 #include "settings/load.h"
+#include "settings/string_checks.h"
 #include "settings/suggest.h"
 
 namespace tidemark::settings {
@@ -34,9 +35,14 @@ Result<void> descend(Target& target, std::size_t& depth, std::string_view part) 
     const auto number = as_number(part);
     const auto list = display_path(target.path, target.index);
     if (!number) return set_error(fmt::format("{} is a list; add an index, e.g. {}.0", list, list));
-    target.index.at(depth++) = *number;
+    target.index.entries.at(depth++) = *number;
     target.path += "[]";
     return {};
+  }
+  if (!known.empty() && known.front() == kAnyHeader) {
+    if (const auto valid = is_header_name(part); !valid) return set_error(valid.error().at(target.path).text());
+    target.index.header = part;
+    part = kAnyHeader;
   }
   if (std::find(known.begin(), known.end(), part) == known.end()) {
     if (!known.empty()) return set_error(unknown_key(target.path, target.index, part).text());

@@ -4,6 +4,7 @@
 // others.
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -150,6 +151,14 @@ struct Metrics {
   int max_finding_series = 500;
 };
 
+// The values of one request header, as in Prometheus. All of them are secrets.
+struct HttpHeader {
+  std::vector<std::string> values;
+  std::vector<std::string> secrets;
+  std::vector<std::string> files;  // Each contains one value.
+};
+using HttpHeaders = std::map<std::string, HttpHeader>;  // by name
+
 // Restores idle times from metrics previously exported to Prometheus. Disabled if the URL is empty.
 struct Restore {
   std::string prometheus_url;
@@ -158,6 +167,7 @@ struct Restore {
   Auth auth;  // Cluster credentials are never sent to Prometheus.
   Tls tls;
   std::string proxy_url;  // Can contain a password. Never log it.
+  HttpHeaders http_headers;
 };
 
 struct Memory {

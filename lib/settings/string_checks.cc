@@ -83,6 +83,17 @@ Result<void> is_proxy_url(std::string_view text) {
   return {};
 }
 
+Result<void> is_header_name(std::string_view text) {
+  static const Syntax name("[A-Za-z0-9_-]{1,128}");
+  static const Syntax reserved(
+      "(?i)(proxy-)?authorization|host|user-agent|connection|keep-alive|content-(length|type)|(accept|content|transfer)"
+      "-encoding");
+  if (!name.matches(text)) return invalid_string("a header name may contain only letters, digits, '-' and '_'");
+  if (!reserved.matches(text)) return {};
+  return invalid_string(
+      fmt::format("the header {} is reserved; set credentials under 'auth' or in 'proxy_url'", in_quotes(text)));
+}
+
 Result<void> is_listen_address(std::string_view text) {
   if (const auto address = urls::parse_host_port(text); address && address->port) return {};
   return invalid_string(in_quotes(text) + " is not a valid listen address; use IP:PORT, e.g. 0.0.0.0:10920");

@@ -20,6 +20,9 @@ Result<void> is_issuer_url(std::string_view text);
 // Accepts what urls::parse_proxy_url() does.
 Result<void> is_proxy_url(std::string_view text);
 
+// Accepts the name of an HTTP header, except one that the HTTP client manages.
+Result<void> is_header_name(std::string_view text);
+
 // Accepts host:port or [IPv6]:port with a port from 0 to 65535.
 Result<void> is_listen_address(std::string_view text);
 

@@ -33,7 +33,7 @@ namespace asio = boost::asio;
 using Clock = std::chrono::steady_clock;
 
 // Beast throws an exception for a header value of about 64 KiB.
-constexpr std::size_t kMaxAuthorizationBytes = std::size_t{63} << 10;
+constexpr std::size_t kMaxHeaderValueBytes = std::size_t{63} << 10;
 
 // Warns, once per process, if credentials for `origin` leave this host without TLS.
 void warn_if_unencrypted(const urls::Origin& origin) {
@@ -70,8 +70,13 @@ struct Call {
     }
     if (has_control_character(options.authorization))
       return Error{Errc::kConfig, where() + ": credentials contain a line break or control character"};
-    if (options.authorization.size() > kMaxAuthorizationBytes)
+    if (options.authorization.size() > kMaxHeaderValueBytes)
       return Error{Errc::kConfig, where() + ": credentials are longer than 63 KiB; check the token or password"};
+    for (const auto& [name, value] : options.headers) {
+      if (value.empty() || has_control_character(value) || value.size() > kMaxHeaderValueBytes)
+        return Error{Errc::kConfig,
+                     fmt::format("{}: the value of header {} must be one line of 1 byte to 63 KiB", where(), name)};
+    }
     return {};
   }
 
@@ -88,6 +93,7 @@ struct Call {
     message.set(field::accept, "*/*");
     message.set(field::accept_encoding, options.accept_gzip ? "gzip" : "identity");
     if (!options.authorization.empty()) message.set(field::authorization, options.authorization);
+    for (const auto& [name, value] : options.headers) message.insert(name, value);
     if (!form.empty()) {
       message.set(field::content_type, "application/x-www-form-urlencoded");
       message.body() = form;

@@ -14,6 +14,8 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "base/result.h"
 #include "base/time.h"
@@ -38,6 +40,8 @@ inline std::string name_of(Method method) {
   return std::array{"GET", "DELETE", "PUT"}.at(static_cast<std::size_t>(method));
 }
 
+using Headers = std::vector<std::pair<std::string, std::string>>;  // names and values
+
 struct GetOptions {
   GetOptions() = default;  // Avoids a g++ 12 bug with aggregates; see docs/coroutines.md.
 
@@ -55,6 +59,7 @@ struct GetOptions {
   // This requires buffering the whole body.
   bool mask_credentials = false;
   std::string authorization;  // Authorization header value, or empty. Never logged.
+  Headers headers;            // Additional headers with valid names. Their values are never logged.
 };
 
 // The status and metadata of a response.
