@@ -237,7 +237,8 @@ class Cleanup {
     auto silences = detect::Silences::compile(thresholds_of(settings_.all).silences);
     if (!silences) return silences.error();
     options_.silences = std::move(*silences);
-    if (auto connected = cluster_.connect(plan_); !connected) return connected;
+    options_.namespaces = settings_.cluster.namespaces;
+    if (auto connected = cluster_.connect(plan_, options_.namespaces); !connected) return connected;
     const auto history = history_.load();
     if (!history) return history.error();
     print(fmt::format("Plan for {}: {} in {}. Topic sizes count one copy.", session_.url(),

@@ -22,6 +22,7 @@ class Player {
   Player(const Recording& recording, const settings::Settings& settings, inventory::Filter filter,
          detect::Patterns patterns, const std::function<void(const ReplayResult&)>& on_poll)
       : recording_(recording),
+        clusters_(settings.clusters),
         on_poll_(on_poll),
         thresholds_(thresholds_of(settings)),
         patterns_(std::move(patterns)),
@@ -37,6 +38,9 @@ class Player {
   Result<void> head(const recording::RecordingHead& head) {
     options_.cluster = head.cluster;
     options_.filtered_recording = head.filtered;
+    for (const auto& cluster : clusters_) {
+      if (clusters_.size() == 1 || cluster.name == head.cluster) options_.filter.namespaces = cluster.namespaces;
+    }
     inventory_ = std::make_unique<inventory::Inventory>(options_);
     model::Exchange version{0, model::Target::kBroker, "recording", "/admin/v2/brokers/version", 200, head.version};
     (void)inventory_->ingest(version);
@@ -119,6 +123,7 @@ class Player {
   }
 
   const Recording& recording_;
+  const std::vector<settings::Cluster>& clusters_;
   const std::function<void(const ReplayResult&)>& on_poll_;
   detect::Thresholds thresholds_;
   detect::Patterns patterns_;

@@ -26,7 +26,7 @@ namespace {
 
 // Topics outside the filter are not restored, because they are not polled and totals would appear to drop.
 storage::TopicFilter topic_predicate(const inventory::Filter& filter) {
-  if (filter.tenant_name().empty()) return {};
+  if (!filter.is_set()) return {};
   return [&filter](std::string_view topic) { return filter.matches_topic(std::string(topic)); };
 }
 
@@ -61,6 +61,8 @@ std::optional<Error> empty_scan_error(const inventory::Filter& filter, const Pol
     return Error{Errc::kConfig, flag + ": '" + name + "' was not found in this cluster"};
   };
   if (result.evaluation->coverage.listed > topics.topics) return std::nullopt;  // it has only topics of an unknown kind
+  if (snapshot.namespaces.empty() && !snapshot.selection_note.empty())
+    return Error{Errc::kConfig, "no namespace is selected. " + snapshot.selection_note};
   if (!filter.topic.empty()) return unknown("--topic", filter.topic);
   const auto has_namespace = [&](auto&& matches) {
     return std::any_of(snapshot.namespaces.begin(), snapshot.namespaces.end(),

@@ -225,6 +225,8 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
     std::cout << "  " << describe_access(state) << "\n";
     for (const auto& limit : access_limits(state)) std::cout << "  cannot see: " << limit << "\n";
     for (const auto& gap : result.snapshot->not_seen) std::cout << "  " << report::escape_unprintable(gap) << "\n";
+    if (const auto& note = result.snapshot->selection_note; !note.empty())
+      std::cout << "  " << report::escape_unprintable(note) << "\n";
     if (const auto warning = version_warning(result.snapshot->version)) std::cout << "  " << *warning << "\n";
   }
   int failures = 0;

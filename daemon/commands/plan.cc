@@ -326,6 +326,7 @@ int run(const PlanArguments& command) {
   if (!input) return recorded ? fail_recording(input.error()) : fail(input.error());
 
   const auto status = [&]() -> int { return input->has_failed_reads ? kPartial : kClean; };
+  if (const auto& note = input->snapshot->selection_note; !note.empty()) print_note(note);
   const bool json = command.format == "json";
   if (*expire) {
     const auto result = cleanup::what_if(*input->snapshot, *input->evaluation, **expire);

@@ -167,7 +167,7 @@ int run(const RecordArguments& arguments) {
   options.single_scan = duration->count() == 0;
   auto monitor = ClusterMonitor::create(io.get_executor(), pool, *settings, *cluster, metrics, options);
   if (!monitor) return fail(monitor.error());
-  observer.writer().head(identity.name, identity.version, !filter->tenant_name().empty());
+  observer.writer().head(identity.name, identity.version, (*monitor)->inventory().options().filter.is_set());
 
   async::Timers timers(io.get_executor());
   RecordingJob job{monitor->get(), &file.stream(), &timers, settings->poll.interval, *duration};

@@ -61,7 +61,11 @@ bool is_reportable(const std::optional<Error>& problem) { return problem && prob
 
 inventory::Options with_overrides(inventory::Options options, const MonitorOptions& overrides) {
   options.single_scan = overrides.single_scan;
-  if (!overrides.filter.tenant_name().empty()) options.filter = overrides.filter;
+  if (!overrides.filter.tenant_name().empty()) {
+    options.filter.tenant = overrides.filter.tenant;
+    options.filter.ns = overrides.filter.ns;
+    options.filter.topic = overrides.filter.topic;
+  }
   options.filter.current_consumers = overrides.filter.current_consumers;
   if (!overrides.serving) options.memory = {};
   const auto scale = [&](Duration length) {

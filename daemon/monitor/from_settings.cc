@@ -208,6 +208,7 @@ inventory::Options inventory_options_of(const settings::Settings& settings, cons
   options.has_prometheus = !settings.restore.prometheus_url.empty();
   options.memory = budget_of(settings);
   options.filter.tenant = cluster.tenant;
+  options.filter.namespaces = cluster.namespaces;
   options.scope = connection.scope;
   for (const auto& [authority, origin] : connection.bookies) options.bookies.push_back(authority);
   options.bookie_metrics_port = cluster.bookies.metrics_port;

@@ -285,7 +285,11 @@ class Advisor {
     // More space is also the alternative to deleting data that is kept on purpose.
     const bool is_solved = is_solved_with_less_than(Loss::kRetainedData);
     const bool is_full = space_ == Space::kAtRisk || has_read_only_bookie_;
-    if (situation_.snapshot.filtered && is_short(space_)) {
+    if (situation_.snapshot.selection.has_patterns() && is_short(space_)) {
+      actions_.push_back(
+          {Step::kAddSpace, "the bookies",
+           "Scan the whole cluster without clusters[].namespaces to see what fills the disks, or add disk space."});
+    } else if (situation_.snapshot.filtered && is_short(space_)) {
       actions_.push_back({Step::kAddSpace, "the bookies", "Scan the whole cluster to see what fills the disks.",
                           invocation_.scan_cluster()});
     } else if ((is_full && !is_solved) || std::ranges::any_of(evaluation_.disks, is_full_index)) {

@@ -132,6 +132,7 @@ bool is_complete(const Situation& situation) {
   const bool has_forecast =
       std::ranges::any_of(evaluation.disks, &results::DiskForecast::is_known) && evaluation.growth.caveat.empty();
   return has_forecast && evaluation.coverage.unknown == 0 && !evaluation.storage.lacks_topics() &&
+         situation.snapshot.selection_note.empty() &&
          std::ranges::all_of(situation.snapshot.bookies, &model::BookieView::reachable);
 }
 
@@ -157,6 +158,7 @@ std::vector<std::string> headline_of(const Situation& situation, const Backlogs&
     lines.emplace_back(is_complete(situation) ? calm : "Nothing is urgent in the data that was read.");
   }
   if (evaluation.disks.empty()) lines.push_back(missing_disks_line(situation.snapshot));
+  if (!situation.snapshot.selection_note.empty()) lines.push_back(situation.snapshot.selection_note);
   return lines;
 }
 

@@ -379,6 +379,7 @@ Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evalu
   plan.include = options.include;
   Planner(snapshot, evaluation, options).fill(plan);
   plan.compaction = ClusterCompaction(snapshot.bookies, plan.frees().disk_bytes);
+  if (!snapshot.selection_note.empty()) plan.notes.push_back(snapshot.selection_note);
   for (const auto& finding : evaluation.findings) {
     if (finding.rule == "stale_topic_metadata")
       plan.notes.push_back("Stale topic metadata, not fixed by this plan: " + finding.subject + ": " + finding.summary);

@@ -159,6 +159,7 @@ WhatIf what_if(const model::Snapshot& snapshot, const results::Evaluation& evalu
   result.expire = expire;
   result.subscriptions = evaluation.totals().subscriptions.by_state.total();
   result.not_evaluated = snapshot.not_seen;
+  if (!snapshot.selection_note.empty()) result.not_evaluated.push_back(snapshot.selection_note);
   if (const auto& coverage = evaluation.coverage; coverage.unknown > 0) {
     result.not_evaluated.push_back(fmt::format("{} of {} could not be evaluated, so more subscriptions may expire.",
                                                coverage.unknown, counted(coverage.listed, "topic")));

@@ -20,6 +20,7 @@
 #include "detect/storage/cluster_storage.h"
 #include "detect/topic_evaluator.h"
 #include "detect/topic_totals.h"
+#include "model/names.h"
 #include "results/builder.h"
 
 namespace tidemark::detect {
@@ -124,7 +125,8 @@ class TopicPass {
 
 void add_deleted_topics(const model::Snapshot& snapshot, history::History& history, results::Evaluation& evaluation) {
   history.for_each_missing(snapshot.at_ms, [&](std::string_view topic, history::Topic& topic_history) {
-    if (snapshot.scope.can_confirm_deletion(topic)) mark_removed(topic_history, snapshot.at_ms);
+    if (snapshot.scope.can_confirm_deletion(topic) && snapshot.selection.contains(model::namespace_of(topic)))
+      mark_removed(topic_history, snapshot.at_ms);
     add_removed(topic, topic_history, snapshot.at_ms, evaluation);
   });
 }

@@ -21,7 +21,10 @@ struct Filter {
   // For a one-time scan that must know the current consumers, which broker stats show up to a minute late. It inspects
   // every loaded topic, and no bookie.
   bool current_consumers = false;
+  NamespaceSelection namespaces = {};  // applies in addition to the other fields
 
+  // True if the filter can leave out topics.
+  bool is_set() const { return !tenant_name().empty() || namespaces.has_patterns(); }
   // The only tenant that can match, or an empty string if there is no filter.
   std::string tenant_name() const;
   bool matches_tenant(const std::string& name) const;

@@ -30,6 +30,20 @@ void describe_unseen_topics(const ClusterState& state, const std::vector<std::st
   }
 }
 
+void apply_selection(const ClusterState& state, model::Snapshot& snapshot) {
+  snapshot.selection = state.options.filter.namespaces;
+  // A recording can have the policies of any namespace.
+  std::erase_if(snapshot.namespaces, [&](const auto& item) { return !snapshot.selection.contains(item.first); });
+  const auto names = state.topology.unselected_namespaces();
+  if (!names.empty()) {
+    snapshot.selection_note =
+        fmt::format("Left out by clusters[].namespaces: {}{}.", names.front(),
+                    names.size() > 1 ? " and " + counted(names.size() - 1, "more namespace") : "");
+  } else if (!state.topology.has_namespace_list()) {
+    snapshot.selection_note = "Only the namespaces that clusters[].namespaces selects are monitored.";
+  }
+}
+
 void add_topics(ClusterState& state, model::Snapshot& snapshot) {
   const AssembleContext context{state.now,
                                 state.topology.stats_period(),
@@ -116,9 +130,10 @@ std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
   snapshot->cluster = state.topology.cluster();
   snapshot->scope = state.options.scope;
   snapshot->curl_command = state.options.curl_command;
-  snapshot->filtered = state.options.filtered_recording || !state.options.filter.tenant_name().empty();
+  snapshot->filtered = state.options.filtered_recording || state.options.filter.is_set();
   snapshot->version = state.topology.version();
   snapshot->namespaces = state.topology.namespaces();
+  if (state.options.filter.namespaces.has_patterns()) apply_selection(state, *snapshot);
   snapshot->defaults = state.topology.defaults();
   snapshot->topic_policies = state.topic_policies.resolve(state.topology);
   snapshot->clock_offset = state.clocks.value();

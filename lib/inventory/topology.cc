@@ -14,6 +14,13 @@ constexpr Duration kPartitionedListInterval{3600000};
 
 bool is_v1_namespace(const std::string& ns) { return std::ranges::count(ns, '/') == 2; }
 
+// Whether the filter's tenant, namespace or topic selects `name`, which starts with a namespace.
+bool is_named_by(const Filter& filter, const std::string& name) {
+  if (!filter.topic.empty()) return filter.topic.find("://" + name + "/") != std::string::npos;
+  if (!filter.ns.empty()) return filter.ns == name || name.starts_with(filter.ns + "/");
+  return filter.tenant.empty() || name.starts_with(filter.tenant + "/");
+}
+
 }  // namespace
 
 std::string Filter::tenant_name() const {
@@ -28,14 +35,16 @@ bool Filter::matches_tenant(const std::string& name) const {
 }
 
 bool Filter::matches_namespace(const std::string& name) const {
-  if (!topic.empty()) return topic.find("://" + name + "/") != std::string::npos;
-  if (!ns.empty()) return ns == name || name.starts_with(ns + "/");
-  return tenant.empty() || name.starts_with(tenant + "/");
+  return is_named_by(*this, name) && namespaces.contains(name);
 }
 
 bool Filter::matches_topic(const std::string& name) const {
+  if (namespaces.has_patterns()) {
+    const auto parts = model::parse_topic(name);  // empty for an unknown domain
+    if (!namespaces.contains(parts ? parts->ns : model::namespace_of(model::scalable_name_of(name)))) return false;
+  }
   if (topic.empty())
-    return (tenant.empty() && ns.empty()) || matches_namespace(std::string(model::without_domain(name)));
+    return (tenant.empty() && ns.empty()) || is_named_by(*this, std::string(model::without_domain(name)));
   if (name == topic || model::without_partition(name) == topic) return true;
   if (!model::is_scalable(topic) && name.starts_with("persistent://")) return false;
   const auto segment = model::parse_segment(name);
@@ -207,6 +216,16 @@ bool Topology::lacks_namespace(const std::string& tenant, const std::string& ns)
 bool Topology::lists(const std::string& ns) const {
   const auto known = namespaces_of_.find(ns.substr(0, ns.find('/')));
   return known != namespaces_of_.end() && known->second.contains(ns);
+}
+
+std::vector<std::string_view> Topology::unselected_namespaces() const {
+  std::vector<std::string_view> names;
+  for (const auto& [tenant, namespaces] : namespaces_of_) {
+    for (const auto& ns : namespaces) {
+      if (!options_.filter.namespaces.contains(ns) && is_named_by(options_.filter, ns)) names.emplace_back(ns);
+    }
+  }
+  return names;
 }
 
 bool Topology::add_active_namespace(const std::string& ns) {

@@ -71,6 +71,8 @@ class Topology {
   const std::map<std::string, model::NamespaceView>& namespaces() const { return namespaces_; }
   // Whether the tenant's latest namespace list contains `ns`.
   bool lists(const std::string& ns) const;
+  // The listed namespaces that only Filter::namespaces leaves out. Valid until the next list is ingested.
+  std::vector<std::string_view> unselected_namespaces() const;
   // Whether `name` is a known tenant or namespace.
   bool knows(const std::string& name) const {
     return tenants_.contains(name) || lists(name) || namespaces_.contains(name);

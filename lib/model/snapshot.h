@@ -16,6 +16,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/name_pattern.h"
 #include "base/time.h"
 #include "model/ledgers.h"
 #include "model/listed_topics.h"
@@ -440,6 +441,9 @@ using TopicViewList = std::vector<std::shared_ptr<const TopicView>>;
 
 // Everything but the topics, which are too large to hold at once. A TopicSource provides those.
 struct Snapshot {
+  // False if the bookies also store topics that this process does not monitor.
+  bool covers_all_topics() const { return !filtered && scope.is_whole_cluster(); }
+
   TimeMs at_ms = 0;       // start time of the poll that produced this snapshot
   TimeMs reached_ms = 0;  // start of the last poll in which any broker responded
   // The poll interval. When replaying a recording, it is at least the time between the last two polls.
@@ -448,8 +452,10 @@ struct Snapshot {
   MonitoringScope scope;
   // The start of a printed curl command, with the options that reach the cluster through its proxy.
   std::string curl_command = "curl";
-  bool filtered = false;  // the snapshot covers only one tenant, namespace or topic
-  std::string version;    // Pulsar version, such as "4.0.7"; empty if unknown
+  bool filtered = false;  // the snapshot covers only some tenants, namespaces or topics
+  NamespaceSelection selection;
+  std::string selection_note;  // a sentence on what `selection` leaves out; empty if that is nothing
+  std::string version;         // Pulsar version, such as "4.0.7"; empty if unknown
   ProtectionMarks protection_marks;
   std::map<std::string, NamespaceView> namespaces;
   // Topic-level policies, keyed by topic name without "-partition-N".

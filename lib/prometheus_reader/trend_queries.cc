@@ -136,7 +136,7 @@ std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::
   const bool unfiltered = filter.tenant.empty() && filter.ns.empty() && filter.topic.empty();
   if (unfiltered && snapshot.scope.reports_cluster())
     queries.push_back(disk_query(labels, snapshot, thresholds.disk_window));
-  if (unfiltered && snapshot.scope.is_whole_cluster())
+  if (unfiltered && snapshot.covers_all_topics())
     add_storage_queries(labels, snapshot, thresholds.disk_window, queries);
   return queries;
 }

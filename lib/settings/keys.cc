@@ -78,6 +78,8 @@ std::vector<Key> cluster_rows() {
       row("clusters[].url", in(&Cluster::url), Text{is_broker_url, true}, "Admin URL of a broker or of a service in front of the brokers."),
       row("clusters[].name", in(&Cluster::name), kOptionalText, "Value of the `pulsar_cluster` label; required for multiple clusters, otherwise read from the cluster."),
       row("clusters[].tenant", in(&Cluster::tenant), kOptionalText, "Monitor only this tenant; required with a tenant admin's credentials."),
+      row("clusters[].namespaces.include[]", in(&Cluster::namespaces, &NamespaceSelection::include), WholeName{true}, "RE2 patterns for the whole `tenant/namespace`; if any is given, only the [matching namespaces](reach-and-select.md#namespaces) are monitored."),
+      row("clusters[].namespaces.exclude[]", in(&Cluster::namespaces, &NamespaceSelection::exclude), WholeName{true}, "RE2 patterns for the whole `tenant/namespace`; matching namespaces are neither monitored nor cleaned up, even if they are included."),
       row("clusters[].mode", in(&Cluster::mode), kMode, "What to monitor: everything (`cluster`), the topics loaded on the broker at `url` (`sidecar`), or unloaded topics, bookies and policies (`sidecar_companion`)."),
       row("clusters[].shards", in(&Cluster::shards), IntegerRange{1, 1000}, "Number of Tidemark instances that divide the cluster's namespaces between them."),
       row("clusters[].shard", in(&Cluster::shard), Text{is_shard}, "Zero-based shard index of this instance; defaults to the number at the end of the host name, as in a StatefulSet."),

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/log.h"
+#include "base/name_pattern.h"
 #include "base/time.h"
 
 namespace tidemark::settings {
@@ -86,6 +87,7 @@ struct Cluster {
   std::string name;  // If empty, the name is read from the cluster.
   std::string url;
   std::string tenant;  // If not empty, only this tenant is monitored.
+  NamespaceSelection namespaces;
   Mode mode = Mode::kCluster;
   int shards = 1;
   std::string shard;  // Zero-based shard index. If empty, the numeric suffix of the host name is used.

@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/name_pattern.h"
 #include "base/result.h"
 #include "base/text.h"
 #include "base/time.h"
@@ -37,6 +38,21 @@ struct Text {
     return {};
   }
   static std::string print(const std::string& value) { return value; }
+  static std::string describe() { return "string"; }
+};
+
+// A NamePattern. An empty one is accepted unless the key is required.
+struct WholeName {
+  bool required = false;
+
+  Result<NamePattern> parse(std::string_view text) const {
+    if (required && text.empty()) return Error{Errc::kConfig, "a value is required"};
+    auto pattern = NamePattern::compile(text);
+    if (!pattern) return Error{Errc::kConfig, fmt::format("{} is {}", in_quotes(text), pattern.error().text())};
+    return pattern;
+  }
+  static Result<void> check(const NamePattern&) { return {}; }
+  static std::string print(const NamePattern& pattern) { return pattern.text(); }
   static std::string describe() { return "string"; }
 };
 

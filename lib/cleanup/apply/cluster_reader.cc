@@ -11,7 +11,7 @@
 
 namespace tidemark::cleanup {
 
-Result<void> ClusterReader::connect(const Plan& plan) {
+Result<void> ClusterReader::connect(const Plan& plan, const NamespaceSelection& namespaces) {
   // These requests test the URL and the credentials. Pulsar 5 denies the cluster list to a tenant admin. The list
   // includes replication peers, and therefore does not identify the cluster.
   const auto clusters = api_.read(pulsar::fixed_path(pulsar::Endpoint::kClusters), pulsar::decode_string_list);
@@ -30,17 +30,17 @@ Result<void> ClusterReader::connect(const Plan& plan) {
             "the plan was written for cluster '{}', but this is cluster '{}'. Pass the right --url or --config.",
             plan.cluster, name)};
   }
-  return compare_topics(plan, names_known);
+  return compare_topics(plan, namespaces, names_known);
 }
 
 // A tenant admin cannot read the cluster name, and unrelated clusters often share a default name. One topic with the
 // same creation time, to the millisecond, identifies the cluster in both cases.
-Result<void> ClusterReader::compare_topics(const Plan& plan, bool name_matches) {
+Result<void> ClusterReader::compare_topics(const Plan& plan, const NamespaceSelection& namespaces, bool name_matches) {
   std::set<std::string_view> seen;
   std::optional<Error> doubt;
   for (const auto* removal : plan.removals()) {
     const auto& cursor = removal->cursors.front();
-    if (!seen.insert(cursor.topic).second) continue;
+    if (!namespaces.contains(model::namespace_of(cursor.topic)) || !seen.insert(cursor.topic).second) continue;
     if (!cursor.topic_created_ms) {
       if (!name_matches)
         doubt = Error{Errc::kConfig,

@@ -23,7 +23,7 @@ class ClusterReader {
 
   // Reads the broker settings and checks that `plan` was written for this cluster. Returns kConfig if it was not, or
   // if that cannot be verified. Call it before the other functions.
-  Result<void> connect(const Plan& plan);
+  Result<void> connect(const Plan& plan, const NamespaceSelection& namespaces);
   // True if a topic's creation time has proven that this is the plan's cluster. Otherwise only the cluster name
   // matches, or none of the plan's topics exists. That is enough for removals, which are checked one by one.
   bool is_identified() const { return is_identified_; }
@@ -39,7 +39,7 @@ class ClusterReader {
   FunctionRegistry& functions() { return functions_; }
 
  private:
-  Result<void> compare_topics(const Plan& plan, bool name_matches);
+  Result<void> compare_topics(const Plan& plan, const NamespaceSelection& namespaces, bool name_matches);
   Result<std::vector<std::optional<TimeMs>>> creation_times(const std::string& topic);
 
   AdminApi& api_;

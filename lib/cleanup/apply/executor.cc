@@ -345,6 +345,12 @@ ExecuteSummary execute(const Plan& plan, const Removals& removals, ClusterReader
   auto& summary = run.summary;
   for (const auto& of_topic : removals_by_topic(removals)) {
     if (summary.stopped) break;
+    if (!options.namespaces.contains(model::namespace_of(of_topic.front()->topic))) {
+      for (const auto* removal : of_topic)
+        run.report(*removal,
+                   run.reject(*removal, {Outcome::kSkipped, "clusters[].namespaces leaves out its namespace"}));
+      continue;
+    }
     process_topic(run, cluster, of_topic);
   }
   return std::move(summary);

@@ -45,6 +45,7 @@ struct ExecuteOptions {
   std::function<bool(Duration)> sleep;  // returns false if the user has interrupted the run
   WriteAccess* write = nullptr;         // null for a dry run
   std::function<void(const PlannedRemoval&, const Outcome&)> report = {};
+  NamespaceSelection namespaces = {};  // removals in other namespaces are skipped without a request
 };
 
 // Counts are subscriptions, not partitions. In a dry run, `removed` counts those that would be removed.

@@ -124,7 +124,7 @@ void observe_disks(const model::Snapshot& snapshot, const results::Evaluation& e
   add(kAllDisks, *usage * kMillion);
   const auto& topics = evaluation.totals().topics;
   add(kProjectedBytes, evaluation.growth.projected_bytes);
-  if (snapshot.scope.is_whole_cluster() && topics.loaded > 0) add(kPublished, topics.published_bytes_per_second);
+  if (snapshot.covers_all_topics() && topics.loaded > 0) add(kPublished, topics.published_bytes_per_second);
 }
 
 void backfill_disks(const model::Snapshot& snapshot, const history::TrendBackfill& trends, const Thresholds& thresholds,

@@ -113,7 +113,7 @@ bool stops_writes(const model::BookieView& bookie, const std::function<bool(std:
 
 std::optional<std::int64_t> cluster_topic_bytes(const model::Snapshot& snapshot,
                                                 const results::Evaluation& evaluation) {
-  if (snapshot.filtered || !snapshot.scope.is_whole_cluster()) return std::nullopt;
+  if (!snapshot.covers_all_topics()) return std::nullopt;
   return evaluation.totals().topics.disk_bytes();
 }
 

@@ -79,7 +79,7 @@ void growth_by_cause(Samples& out, const MetricSource& source) {
     per_day[name_of(one.cause)] += is_expected(one) ? one.bytes_per_day : 0;
   for (const auto& disk : evaluation.disks) {
     const auto bytes = disk.unexplained_per_day.value_or(0) * disk.size_bytes;
-    if (!source.snapshot->scope.is_whole_cluster()) {
+    if (!source.snapshot->covers_all_topics()) {
       per_day["unattributed"] += bytes;  // The alerting rules recognize shards by this series.
     } else if (disk.unexplained_per_day && disk.size_bytes > 0) {
       per_day[name_of(GrowthCause::kUnexplained)] += bytes;

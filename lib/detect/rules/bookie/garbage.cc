@@ -246,7 +246,7 @@ void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& 
 
 std::optional<std::int64_t> uncounted_live_bytes(const model::Snapshot& snapshot,
                                                  const results::Evaluation& evaluation) {
-  if (evaluation.storage.lacks_topics() && evaluation.is_mostly_unknown()) return std::nullopt;
+  if (snapshot.filtered || (evaluation.storage.lacks_topics() && evaluation.is_mostly_unknown())) return std::nullopt;
   auto bytes = evaluation.totals().topics.disk_bytes();
   for (const auto& bookie : snapshot.bookies) bytes -= std::min(bytes, bookie.live_bytes.value_or(0));
   return bytes / std::max<std::int64_t>(1, std::ssize(snapshot.bookies));

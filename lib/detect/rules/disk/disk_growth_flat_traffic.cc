@@ -53,7 +53,7 @@ double unexplained_rate(const auto& c) {
   const auto rate =
       mean_over_disks(c.evaluation, [](const auto& disk) { return disk.unexplained_per_day.value_or(0); });
   const bool is_reported = kState.load(c.store, name_of(GrowthCause::kUnexplained)).since.ms != 0;
-  if (rate <= 0 || is_reported || !c.snapshot.scope.is_whole_cluster()) return rate;
+  if (rate <= 0 || is_reported || !c.snapshot.covers_all_topics()) return rate;
   return std::min(rate, lasting_unexplained_rate(c.evaluation.disks, c.store, c.thresholds));
 }
 
@@ -86,7 +86,9 @@ void update(const UpdateContext& c) {
 // Names the fastest source of `cause`.
 std::string sources_text(const ClusterContext& c, GrowthCause cause) {
   if (cause == GrowthCause::kUnexplained) {
-    return c.snapshot.scope.is_whole_cluster()
+    if (c.snapshot.filtered)
+      return "data that the monitored topics do not explain, which may be in the other namespaces";
+    return c.snapshot.covers_all_topics()
                ? "data that no topic explains, such as deleted ledgers, orphan ledgers or other files"
                : "data that the topics of this instance do not explain; the dashboards show all instances";
   }
@@ -102,7 +104,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
   auto rates = lasting_rates(c);
   const auto since_ms = [&](GrowthCause cause) { return kState.load(c.store, name_of(cause)).since.ms; };
   const auto is_leak = [&](GrowthCause cause) {
-    return cause == GrowthCause::kPinned || (cause == GrowthCause::kUnexplained && c.snapshot.scope.is_whole_cluster());
+    return cause == GrowthCause::kPinned || (cause == GrowthCause::kUnexplained && c.snapshot.covers_all_topics());
   };
   const auto rank = [&](GrowthCause cause) { return std::pair(is_leak(cause), rate_of(rates, cause)); };
   std::optional<GrowthCause> main;

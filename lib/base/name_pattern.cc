@@ -1,0 +1,33 @@
+#include "base/name_pattern.h"
+
+#include <algorithm>
+
+#include "base/syntax.h"
+
+namespace tidemark {
+
+Result<NamePattern> NamePattern::compile(std::string_view text) {
+  NamePattern pattern;
+  if (text.empty()) return pattern;
+  // Anchoring would hide the error in a pattern such as "a)(b".
+  if (const auto plain = Pattern::compile(text); !plain) return plain.error();
+  // "shop/*" is a valid expression, but would silently match no name.
+  static const Syntax glob(R"([\w/.*-]*[\w/-]\*[\w/.*-]*)");
+  if (glob.matches(text)) return Error{Errc::kConfig, "a glob, not a regular expression; write .* to match any text"};
+  pattern.text_ = text;
+  auto anchored = Pattern::compile("(?s)^(?:" + pattern.text_ + ")$");
+  if (!anchored) return anchored.error();
+  pattern.anchored_ = std::move(*anchored);
+  return pattern;
+}
+
+bool NamePattern::matches_namespace(std::string_view ns) const {
+  return matches(ns) || (std::ranges::count(ns, '/') == 2 && matches(ns.substr(0, ns.rfind('/'))));
+}
+
+bool NamespaceSelection::contains(std::string_view ns) const {
+  const auto matches = [ns](const NamePattern& pattern) { return pattern.matches_namespace(ns); };
+  return (include.empty() || std::ranges::any_of(include, matches)) && std::ranges::none_of(exclude, matches);
+}
+
+}  // namespace tidemark

@@ -1,0 +1,43 @@
+#pragma once
+// Configured patterns for the names of namespaces and subscriptions. Const functions are thread-safe.
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/pattern.h"
+#include "base/result.h"
+
+namespace tidemark {
+
+// An RE2 pattern that must match a whole name, as in Prometheus. An empty pattern matches every name.
+class NamePattern {
+ public:
+  // Returns kConfig, without quoting `text`, if it is invalid or looks like a glob.
+  static Result<NamePattern> compile(std::string_view text);
+
+  bool matches(std::string_view name) const { return !anchored_ || anchored_->found_in(name); }
+  // Also tries "a/b" for "a/b/c", which Pulsar reports as the namespace of the topic "c/d" in "a/b".
+  bool matches_namespace(std::string_view ns) const;
+
+  const std::string& text() const { return text_; }
+  bool operator==(const NamePattern& other) const { return text_ == other.text_; }
+
+ private:
+  std::string text_;
+  std::optional<Pattern> anchored_;
+};
+
+// The namespaces to monitor: those that match `include`, or all if it is empty, except those that match `exclude`.
+struct NamespaceSelection {
+  bool operator==(const NamespaceSelection&) const = default;
+
+  bool has_patterns() const { return !include.empty() || !exclude.empty(); }
+  bool contains(std::string_view ns) const;
+
+  std::vector<NamePattern> include;
+  std::vector<NamePattern> exclude;
+};
+
+}  // namespace tidemark
