@@ -237,6 +237,7 @@ class Cleanup {
     auto silences = detect::Silences::compile(thresholds_of(settings_.all).silences);
     if (!silences) return silences.error();
     options_.silences = std::move(*silences);
+    options_.overrides = settings_.all.detect.overrides;
     options_.namespaces = settings_.cluster.namespaces;
     if (auto connected = cluster_.connect(plan_, options_.namespaces); !connected) return connected;
     const auto history = history_.load();

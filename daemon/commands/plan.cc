@@ -320,6 +320,7 @@ int run(const PlanArguments& command) {
   auto options = plan_options(command);
   if (!options) return fail(options.error());
   options->abandoned_after = settings->detect.abandoned_after;
+  options->overrides = settings->detect.overrides;
   if (auto writable = OutputFile::check(command.out, {command.from.file, command.common.config}); !writable)
     return fail(writable.error());
   auto input = recorded ? replay_recording(command, *settings, *filter) : scan_cluster(command, *settings, *filter);

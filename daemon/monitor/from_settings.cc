@@ -204,6 +204,7 @@ inventory::Options inventory_options_of(const settings::Settings& settings, cons
   options.cluster = cluster.name;
   options.curl_command = curl_command_of(cluster);
   options.abandoned_after = settings.detect.abandoned_after;
+  options.overrides = settings.detect.overrides;
   options.stuck_after = settings.detect.stuck_after;
   options.has_prometheus = !settings.restore.prometheus_url.empty();
   options.memory = budget_of(settings);

@@ -31,6 +31,7 @@ BacklogCause cause_without_consumer(const results::Evaluation& evaluation, const
   if (is_plannable(one)) return BacklogCause::kLeak;
   if (one.connection == model::Connection::kConnected) return BacklogCause::kPartlyConsumed;
   if (one.partitions.states.contains(State::kUnknown)) return cause_if_unknown(evaluation, one);
+  if (is_in_allowed_pause(one)) return BacklogCause::kKept;
   if (detect::is_within_schedule(*evaluation.find_topic(one.topic), one, evaluation.at_ms))
     return BacklogCause::kScheduledJob;
   const Duration unused{evaluation.at_ms - one.inactivity.used_ms.value_or(0)};

@@ -154,9 +154,9 @@ class CursorSteps {
   }
 
   Action ask_about_kept() const {
-    const auto reason = cursor_.protection != model::Protection::kNone
-                            ? fmt::format("protected: {}", descriptor_of(cursor_.protection).reason)
-                            : "silenced";
+    std::string reason = cursor_.silence ? "silenced" : "in a pause that detect.overrides allows";
+    if (cursor_.protection != model::Protection::kNone)
+      reason = fmt::format("protected: {}", descriptor_of(cursor_.protection).reason);
     return {Step::kAskAboutKept, object_,
             fmt::format("Keep {}, and ask its owner about the backlog. It is {}.{}", object_, reason, backlog_text())};
   }

@@ -81,7 +81,8 @@ Consumerless consumerless_of(const Situation& situation, const Backlogs& backlog
   Consumerless sum;
   CursorSet cursors;
   for (const auto& backlog : backlogs.list) {
-    if (!results::could_be_removed(backlog.largest) || backlog.cause == BacklogCause::kScheduledJob) continue;
+    const bool stays = backlog.cause == BacklogCause::kScheduledJob || backlog.cause == BacklogCause::kKept;
+    if (stays || !results::could_be_removed(backlog.largest)) continue;
     cursors.insert(backlog.members.begin(), backlog.members.end());
     if (backlog.cause != BacklogCause::kUnread) sum.held_bytes += backlog.own_bytes + backlog.retained_bytes;
     sum.bytes_per_day += backlog.bytes_per_day;

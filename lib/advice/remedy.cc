@@ -50,7 +50,8 @@ std::vector<std::string> remedy_of(const Action& action, const results::Group& g
     remedy.push_back(fmt::format("Its finding is silenced with the reason \"{}\".", worst.silence->reason));
   } else if (is_removal(action.step)) {
     remedy.push_back(
-        fmt::format("A job that runs rarely, such as a monthly one, looks the same. To keep it, {}add a silence.",
+        fmt::format("A job that runs rarely, such as a monthly one, looks the same. To keep it, {}add a silence. To "
+                    "give it more time, use detect.overrides.",
                     model::is_scalable(worst.topic) ? "" : "set its tidemark.keep property or "));
     remedy.emplace_back(cleanup::prevention_of(worst.origin));
   } else if (!is_consumerless(worst.state)) {

@@ -128,6 +128,8 @@ class Planner {
     auto& removal = candidate.removal;
     removal.topic = results::topic_of(subscription);
     removal.subscription = subscription.cursor;
+    removal.abandoned_after =
+        find_override(options_.overrides, model::namespace_of(removal.topic), removal.subscription);
     removal.owner = subscription.owner.value_or("");
     if (subscription.last_consumer) {
       auto consumer = *subscription.last_consumer;
@@ -145,7 +147,7 @@ class Planner {
         candidate.skip(fmt::format("the state on partition {} is {}", verdict->topic, model::name_of(verdict->state)));
       }
     }
-    if (!options_.globs.empty()) check_use(partitions, candidate);
+    if (!options_.globs.empty()) check_use(subscription, partitions, candidate);
     add_risks(subscription, candidate);
     removal.inactive_since_ms += snapshot_.clock_offset.count();
     removal.no_consumer_since_ms += snapshot_.clock_offset.count();
@@ -155,8 +157,9 @@ class Planner {
 
   // Returns why the cursor may belong to a running application, or an empty string. Having no consumer right now proves
   // nothing, because consumers reconnect constantly while bookies are read-only.
-  std::string sign_of_use(const model::CursorVerdict& verdict, const model::TopicView* topic) const {
-    const auto window = std::min(kMaxReconnectTime, options_.abandoned_after);
+  std::string sign_of_use(const model::CursorVerdict& verdict, const model::TopicView* topic,
+                          Duration abandoned_after) const {
+    const auto window = std::min(kMaxReconnectTime, abandoned_after);
     if (counted_state(verdict) == model::State::kOk) return "its state is ok";
     const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
     if (cursor == nullptr) return {};  // add_cursor() has skipped it
@@ -173,17 +176,20 @@ class Planner {
   }
 
   // Skips a subscription that may be in use, unless a glob is its exact name.
-  void check_use(const std::vector<results::TopicPtr>& partitions, Candidate& candidate) const {
+  void check_use(const results::Subscription& subscription, const std::vector<results::TopicPtr>& partitions,
+                 Candidate& candidate) const {
     auto& removal = candidate.removal;
+    const auto abandoned_after = removal.abandoned_after.value_or(options_.abandoned_after);
     std::string sign;
     for (const auto& partition : partitions) {
       const auto* verdict = partition->find(removal.subscription);
       if (verdict == nullptr) continue;
-      sign = sign_of_use(*verdict, partition->view.get());
+      sign = sign_of_use(*verdict, partition->view.get(), abandoned_after);
       if (sign.empty()) continue;
       if (partitions.size() > 1) sign += fmt::format(" ({})", verdict->topic.substr(removal.topic.size() + 1));
       break;
     }
+    if (is_in_allowed_pause(subscription)) sign = allowed_pause_text(abandoned_after);
     if (sign.empty()) return;
     const auto name = detect::glob_of_name(removal.subscription);
     if (std::ranges::count(options_.globs, name) > 0) {

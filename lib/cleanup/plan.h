@@ -89,6 +89,8 @@ struct PlannedRemoval {
   TimeMs inactive_since_ms = 0;        // the latest possible time of the last activity
   TimeMs no_consumer_since_ms = 0;     // it is proven that no consumer has been connected after this time
   std::vector<PlannedCursor> cursors;  // never empty
+  // The value from detect.overrides with which the plan was written, if one matched.
+  std::optional<Duration> abandoned_after;
 
   // The remaining members are only displayed, and parse_plan() does not restore them.
   std::string owner;                                             // empty if unknown
@@ -175,10 +177,11 @@ struct PlanOptions {
   PlanSource source;
   model::ProtectionSet include;
   // If not empty, the plan covers the subscriptions whose names match; see detect::glob_matches(). Only its exact name
-  // selects one that is `ok` on any partition, or was used within the last hour or `abandoned_after`, if that is
-  // shorter.
+  // selects one that is `ok` on any partition, is in an allowed pause, or was used within the last hour or
+  // `abandoned_after`, if that is shorter.
   std::vector<std::string> globs;
   Duration abandoned_after = settings::Detect{}.abandoned_after;
+  settings::Overrides overrides;
   std::int64_t min_bytes = 0;  // see group_removals()
   TopicLookups lookups;
   // For each partition or topic, the newest sampled message that is delayed and not yet due.

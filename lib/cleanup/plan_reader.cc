@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/text.h"
+#include "base/units.h"
 #include "cleanup/plan_formats.h"
 #include "cleanup/plan_groups.h"
 #include "cleanup/yaml_tree.h"
@@ -163,6 +164,7 @@ PlannedRemoval read_removal(const YamlValue& node) {
   removal.subscription = fields.required("subscription", as_text);
   removal.state = fields.required("state", as_text);
   removal.may_be_in_use = fields.optional("may_be_in_use", as_flag).value_or(false);
+  removal.abandoned_after = fields.optional("abandoned_after", parse_duration);
   removal.inactive_since_ms = fields.required("inactive_since", as_time);
   removal.no_consumer_since_ms = fields.required("no_consumer_since", as_time);
   auto& cursor = removal.cursors.emplace_back(read_cursor(fields));

@@ -16,6 +16,7 @@
 #include "formats/json/json_writer.h"
 #include "formats/text/escape.h"
 #include "model/names.h"
+#include "settings/value_types.h"
 
 namespace tidemark::cleanup {
 namespace {
@@ -73,6 +74,8 @@ std::string yaml_cursor(const PlannedRemoval& removal, const PlannedCursor& curs
                                   "backlog_age_seconds: " + yaml_number(cursor.backlog_age_seconds),
                                   "backlog_bytes: " + yaml_number(cursor.backlog_bytes),
                                   "backlog_entries: " + yaml_number(cursor.backlog_entries)};
+  if (removal.abandoned_after)
+    fields.push_back("abandoned_after: " + yaml_string(settings::print_value(*removal.abandoned_after)));
   if (removal.may_be_in_use) fields.emplace_back("may_be_in_use: true");
   if (const auto position = cursor.position_text()) fields.push_back("position: " + yaml_string(*position));
   fields.push_back("frees_bytes: " + yaml_number(known_bytes(cursor.frees)));

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/units.h"
 #include "formats/text/escape.h"
 #include "formats/text/utf8.h"
 #include "model/names.h"
@@ -89,6 +90,10 @@ std::optional<EmptiedTopic> emptied_topic(const model::Snapshot& snapshot, const
                     has_producer ? "Once its producers disconnect, the" : "The", emptied.deleted ? "will" : "may");
   }
   return emptied;
+}
+
+std::string allowed_pause_text(Duration abandoned_after) {
+  return "detect.overrides allows it to pause for " + format_duration(abandoned_after);
 }
 
 std::string in_use_warning(std::string_view subscription) {

@@ -37,6 +37,9 @@ struct EmptiedTopic {
 std::optional<EmptiedTopic> emptied_topic(const model::Snapshot& snapshot, const model::TopicView& topic,
                                           const std::set<std::string_view>& removed);
 
+// Returns a clause that says why an override with this `abandoned_after` keeps a subscription.
+std::string allowed_pause_text(Duration abandoned_after);
+
 // Returns the warning for a subscription with PlannedRemoval::may_be_in_use. It is not escaped.
 std::string in_use_warning(std::string_view subscription);
 

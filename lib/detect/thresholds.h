@@ -24,6 +24,10 @@ struct SilencePattern {
 
 // The detect.* configuration keys, and the patterns that classify subscriptions.
 struct Thresholds : settings::Detect {
+  Duration abandoned_after_of(std::string_view ns, std::string_view subscription) const {
+    return find_override(overrides, ns, subscription).value_or(abandoned_after);
+  }
+
   std::vector<OriginPattern> origins;
   std::vector<settings::Owner> owners;
   std::vector<SilencePattern> silences;

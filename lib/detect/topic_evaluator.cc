@@ -139,7 +139,7 @@ void store_verdict(const CursorContext& c, const model::CursorVerdict& verdict, 
   if (c.pins_fresh && c.pin.bytes) {
     history.pinned.bytes = c.pin.bytes;
     history.pinned.offloaded.pinned = c.pin.offloaded_bytes;
-    history.pinned.samples.add({c.snapshot.at_ms, *c.pin.bytes}, c.thresholds.abandoned_after);
+    history.pinned.samples.add({c.snapshot.at_ms, *c.pin.bytes}, c.abandoned_after);
   }
   if (verdict.state == State::kUnknown) return;
   if (log::debug_enabled() && history.verdict.state != verdict.state) {

@@ -44,6 +44,7 @@ struct Options : settings::Poll {
   std::string cluster;  // configured cluster label; if empty, the name that Pulsar reports is used
   // abandoned_after and stuck_after determine how often a topic's stats and internalStats are requested.
   Duration abandoned_after = settings::Detect{}.abandoned_after;
+  settings::Overrides overrides;
   Duration stuck_after = settings::Detect{}.stuck_after;
   MemoryBudget memory;
   bool skip_unchanged = true;        // does not decode a topic whose broker stats have the same hash as before

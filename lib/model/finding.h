@@ -108,6 +108,7 @@ struct CursorVerdict {
   // reconnecting. Always true for an abandoned or unused cursor. An unknown cursor keeps its last known value. A merged
   // subscription is dormant if each partition is.
   bool dormant = false;
+  bool may_pause_longer = false;  // detect.overrides gives it more time than detect.abandoned_after
   std::optional<int> consumers;
   std::shared_ptr<const ConsumerIdentity> last_consumer;  // null if no consumer was seen
   // The connected consumer that holds the unacknowledged messages. Null unless the statistics single one out. Only its
@@ -192,6 +193,11 @@ inline bool is_plan_candidate(const CursorVerdict& verdict) {
   static const auto kLeftovers = StateSet::where(is_leftover);
   return verdict.partitions.states.intersects(kLeftovers) ||
          (may_be_leftover(counted_state(verdict)) && verdict.dormant);
+}
+
+// True if the operator has configured a longer pause for the subscription, and that is not known to be over.
+inline bool is_in_allowed_pause(const CursorVerdict& verdict) {
+  return verdict.may_pause_longer && !may_be_leftover(counted_state(verdict));
 }
 
 // True if the default cleanup plan lists the subscription, unless one of the plan's own checks fails. Every reclaimable

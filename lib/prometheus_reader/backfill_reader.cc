@@ -31,6 +31,9 @@ std::size_t hash_of(const SubscriptionKey& key) {
   return std::hash<std::string>{}(topic + '\n' + name);
 }
 
+// Look back further than detect.abandoned_after. A shorter history cannot show that a subscription is abandoned.
+Duration lookback_for(Duration abandoned_after) { return std::max(kLookback, 2 * abandoned_after); }
+
 }  // namespace
 
 BackfillReader::BackfillReader(PrometheusHistoryClient& client, std::string selector, inventory::Filter filter,
@@ -38,9 +41,6 @@ BackfillReader::BackfillReader(PrometheusHistoryClient& client, std::string sele
     : client_(client), selector_(std::move(selector)), filter_(std::move(filter)), thresholds_(std::move(thresholds)) {
   if (selector_.starts_with('{') && selector_.ends_with('}')) selector_ = selector_.substr(1, selector_.size() - 2);
 }
-
-// Look back further than detect.abandoned_after. A shorter history cannot show that a subscription is abandoned.
-Duration BackfillReader::lookback() const { return std::max(kLookback, 2 * thresholds_.abandoned_after); }
 
 boost::asio::awaitable<BackfillReader::Response> BackfillReader::read(std::shared_ptr<const model::Snapshot> snapshot,
                                                                       model::TopicViewList idle_topics,
@@ -78,7 +78,7 @@ boost::asio::awaitable<BackfillReader::Response> BackfillReader::read(std::share
 boost::asio::awaitable<Result<void>> BackfillReader::find_labels(std::string cluster, TimeMs now, Deadline deadline) {
   const auto candidates = candidate_labels(cluster, selector_);
   // The short window is much cheaper, but has no subscription metrics if all topics were unloaded.
-  const std::array<Duration, 2> windows{std::chrono::minutes{15}, lookback()};
+  const std::array<Duration, 2> windows{std::chrono::minutes{15}, lookback_for(thresholds_.abandoned_after)};
   for (const auto window : windows) {
     for (const auto& candidate : candidates) {
       const auto query = labels_query(candidate, window, now);
@@ -110,7 +110,7 @@ boost::asio::awaitable<Result<void>> BackfillReader::read_trends(const model::Sn
 // call stays in `searched_`. It expires after a day, which bounds the size of that map.
 std::vector<IdleSubscription> BackfillReader::unsearched(const model::Snapshot& snapshot,
                                                          const model::TopicViewList& topics) {
-  auto idle = idle_subscriptions(snapshot, topics, thresholds_.abandoned_after);
+  auto idle = idle_subscriptions(snapshot, topics, thresholds_);
   for (const auto& subscription : idle) {
     if (const auto found = searched_.find(hash_of(subscription.key)); found != searched_.end())
       found->second = snapshot.at_ms;
@@ -128,7 +128,11 @@ boost::asio::awaitable<Result<void>> BackfillReader::read_inactivity(const model
   std::span<const IdleSubscription> remaining = idle;
   if (auto usable = require_subscription_metrics(*labels_); !usable && !idle.empty()) co_return usable;
   while (!remaining.empty()) {
-    InactivitySearch search(*labels_, remaining, lookback(), snapshot->at_ms + snapshot->clock_offset.count());
+    // One search covers one threshold, so that a long override does not make every query more expensive.
+    const auto threshold = remaining.front().abandoned_after;
+    const std::span<const IdleSubscription> alike =
+        std::ranges::equal_range(remaining, threshold, {}, &IdleSubscription::abandoned_after);
+    InactivitySearch search(*labels_, alike, lookback_for(threshold), snapshot->at_ms + snapshot->clock_offset.count());
     for (auto query = search.next_query(); query; query = search.next_query()) {
       const auto result = co_await client_.query(*query, deadline);
       if (!result) {

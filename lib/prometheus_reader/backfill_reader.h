@@ -47,7 +47,6 @@ class BackfillReader {
                                                        const model::TopicViewList* topics, Deadline deadline,
                                                        history::Backfill* backfill);
   std::vector<IdleSubscription> unsearched(const model::Snapshot& snapshot, const model::TopicViewList& topics);
-  Duration lookback() const;
 
   PrometheusHistoryClient& client_;
   std::string selector_;

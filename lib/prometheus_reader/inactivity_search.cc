@@ -62,17 +62,19 @@ std::optional<CurrentState> current_state(const model::Snapshot& snapshot, const
 }  // namespace
 
 std::vector<IdleSubscription> idle_subscriptions(const model::Snapshot& snapshot, const model::TopicViewList& topics,
-                                                 Duration abandoned_after) {
+                                                 const detect::Thresholds& thresholds) {
   std::vector<IdleSubscription> idle;
   for (const auto& topic : topics) {
     for (const auto& cursor : topic->cursors) {
       if (cursor.kind != model::CursorKind::kSubscription) continue;
+      const auto abandoned_after = thresholds.abandoned_after_of(topic->ns, cursor.name);
       if (cursor.flow_ms && snapshot.at_ms - *cursor.flow_ms < abandoned_after.count()) continue;
       if (const auto current = current_state(snapshot, *topic, cursor))
-        idle.push_back({{topic->name, cursor.name}, *current});
+        idle.push_back({{topic->name, cursor.name}, *current, abandoned_after});
     }
   }
   std::ranges::stable_sort(idle, std::greater<>(), [](const auto& item) { return item.current.backlog; });
+  std::ranges::stable_sort(idle, {}, &IdleSubscription::abandoned_after);
   return idle;
 }
 
@@ -84,7 +86,7 @@ InactivitySearch::InactivitySearch(ClusterLabels labels, std::span<const IdleSub
       step_(std::chrono::floor<std::chrono::hours>(lookback / kMaxWindows) + std::chrono::hours{1}),
       first_end_((now - lookback.count()) / step_.count() * step_.count()),
       end_((now / step_.count() + 1) * step_.count()) {
-  for (const auto& [key, current] : subscriptions) {
+  for (const auto& [key, current, abandoned_after] : subscriptions) {
     requested_.push_back(key);
     if (size() == kMaxSubscriptionsPerQuery || (size() > 0 && !fits_in_url(matchers()))) {
       requested_.pop_back();

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "detect/thresholds.h"
 #include "history/backfill.h"
 #include "model/snapshot.h"
 #include "prometheus_reader/cluster_labels.h"
@@ -24,12 +25,14 @@ using SubscriptionKey = std::pair<std::string, std::string>;
 struct IdleSubscription {
   SubscriptionKey key;
   CurrentState current;
+  Duration abandoned_after{0};
 };
 
 // Returns the subscriptions that may be abandoned: they have a known position and no consumer, and the broker reports
-// no consumer activity within `abandoned_after`. The largest backlog comes first.
+// no consumer activity within their `abandoned_after`. They are sorted by that threshold, and then the largest backlog
+// comes first.
 std::vector<IdleSubscription> idle_subscriptions(const model::Snapshot& snapshot, const model::TopicViewList& topics,
-                                                 Duration abandoned_after);
+                                                 const detect::Thresholds& thresholds);
 
 class InactivitySearch {
  public:

@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "base/log.h"
@@ -116,8 +117,26 @@ struct Poll {
   Duration ledger_list_interval{0};  // How often to list all BookKeeper ledgers to find orphaned ones; 0 means never.
 };
 
+// Replaces Detect::abandoned_after for the subscriptions that match both patterns.
+struct Override {
+  NamePattern ns;
+  NamePattern subscription;
+  std::optional<Duration> abandoned_after;  // validate() requires it
+};
+using Overrides = std::vector<Override>;
+
+// Returns the `abandoned_after` of the first override that matches the subscription, if any does. Thread-safe.
+inline std::optional<Duration> find_override(const Overrides& overrides, std::string_view ns,
+                                             std::string_view subscription) {
+  for (const auto& entry : overrides) {
+    if (entry.ns.matches_namespace(ns) && entry.subscription.matches(subscription)) return entry.abandoned_after;
+  }
+  return std::nullopt;
+}
+
 struct Detect {
   Duration abandoned_after = std::chrono::hours{8 * 24};
+  Overrides overrides;
   Duration stuck_after = std::chrono::minutes{30};
   Duration internal_stuck_after = std::chrono::hours{24};
   Duration lag_window = std::chrono::minutes{30};

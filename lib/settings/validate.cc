@@ -120,6 +120,12 @@ Result<void> validate(const Settings& settings, const ValidationErrors& before) 
   for (const auto& error : values) validator.reject(error);
   check_credentials(settings.restore.auth, settings.restore.tls, "restore", validator);
   check_clusters(settings, validator);
+  for (std::size_t i = 0; i < settings.detect.overrides.size(); ++i) {
+    const auto& entry = settings.detect.overrides[i];
+    if (entry.ns.text().empty() && entry.subscription.text().empty())
+      validator.reject(
+          Error{Errc::kConfig, fmt::format("detect.overrides.{}: requires 'namespace' or 'subscription'", i)});
+  }
   if (settings.detect.disk_min_history > settings.detect.disk_window) {
     validator.reject({"detect.disk_min_history", "detect.disk_window"},
                      "detect.disk_min_history: must not exceed 'detect.disk_window'");

@@ -132,6 +132,19 @@ using Size = Ranged<std::int64_t>;
 using IntegerRange = Ranged<int>;
 using Real = Ranged<double>;
 
+// A duration in `range` that has no default.
+struct RequiredDuration {
+  DurationRange range;
+
+  Result<Duration> parse(std::string_view text) const { return range.parse(text); }
+  Result<void> check(std::optional<Duration> value) const {
+    if (!value) return Error{Errc::kConfig, "a value is required"};
+    return range.check(*value);
+  }
+  static std::string print(std::optional<Duration> value) { return value ? print_value(*value) : ""; }
+  std::string describe() const { return range.describe(); }
+};
+
 // A number in `range`, or "auto", which is stored as an empty optional.
 struct RealOrAuto {
   Real range;

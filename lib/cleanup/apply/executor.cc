@@ -155,7 +155,7 @@ class TopicCleanup {
   }
 
   Recheck check(const PlannedRemoval& removal) {
-    return recheck(run_.plan, removal, topic_, removing_, run_.options.silences, *run_.history);
+    return recheck(run_.plan, removal, topic_, removing_, run_.options.silences, run_.options.overrides, *run_.history);
   }
 
   // A topic counts as loaded only if the plan also saw it loaded, because a crashed broker's topics still look loaded.

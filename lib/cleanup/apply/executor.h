@@ -46,6 +46,7 @@ struct ExecuteOptions {
   WriteAccess* write = nullptr;         // null for a dry run
   std::function<void(const PlannedRemoval&, const Outcome&)> report = {};
   NamespaceSelection namespaces = {};  // removals in other namespaces are skipped without a request
+  settings::Overrides overrides = {};
 };
 
 // Counts are subscriptions, not partitions. In a dry run, `removed` counts those that would be removed.

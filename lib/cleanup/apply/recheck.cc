@@ -142,7 +142,11 @@ const std::vector<model::ProtectionSet>& Removing::protections(
 }
 
 Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, Removing& removing,
-                const detect::Silences& silences, const history::History& history) {
+                const detect::Silences& silences, const settings::Overrides& overrides,
+                const history::History& history) {
+  const auto allowed = find_override(overrides, model::namespace_of(removal.topic), removal.subscription);
+  if (allowed && allowed > removal.abandoned_after && Duration{plan.created_ms - removal.inactive_since_ms} < *allowed)
+    return {allowed_pause_text(*allowed) + "; write a new plan with this configuration", {}};
   const auto snapshot = topic.snapshot();
   // The plan can be based on statistics that were read some time before it was written.
   const auto inactive_ms = std::min(plan.created_ms, removal.inactive_since_ms + kClockToleranceMs);

@@ -46,8 +46,10 @@ class Removing {
 };
 
 // Compares a planned removal with every partition of its topic. The age is not checked again, because loading a topic
-// resets the broker's activity timestamps. `history` is the daemon's, and may be empty. Sends no requests.
+// resets the broker's activity timestamps. Only an override that is longer than the plan's is compared with the plan's
+// age. `history` is the daemon's, and may be empty. Sends no requests.
 Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, Removing& removing,
-                const detect::Silences& silences, const history::History& history);
+                const detect::Silences& silences, const settings::Overrides& overrides,
+                const history::History& history);
 
 }  // namespace tidemark::cleanup

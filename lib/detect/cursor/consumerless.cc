@@ -10,7 +10,7 @@ namespace {
 bool candidate(const CursorContext& c) { return c.is_subscription() && c.consumerless(); }
 
 bool is_long_inactive(const CursorContext& c) {
-  return candidate(c) && c.inactive_for(c.thresholds.abandoned_after) && !c.within_usual_gap();
+  return candidate(c) && c.inactive_for(c.abandoned_after) && !c.within_usual_gap();
 }
 
 // Only the topic stats show a consumer that came and left without acknowledging. An existing finding outlasts their
@@ -38,7 +38,7 @@ bool is_abandoned(const CursorContext& c) {
 bool is_idle(const CursorContext& c) { return candidate(c) && c.has_backlog() == true; }
 
 bool is_suspect(const CursorContext& c) {
-  return is_idle(c) && backlog_age(c, model::State::kSuspect) >= c.thresholds.abandoned_after && has_no_recent_use(c);
+  return is_idle(c) && backlog_age(c, model::State::kSuspect) >= c.abandoned_after && has_no_recent_use(c);
 }
 
 OptionalTime no_consumer_since(const CursorContext& c) {
@@ -55,7 +55,7 @@ OptionalTime no_consumer_since(const CursorContext& c) {
 bool is_dormant(const CursorContext& c) {
   constexpr Duration kMaxReconnectTime = std::chrono::hours{1};
   const Duration absence{c.now - no_consumer_since(c).value_or(c.now)};
-  return absence >= std::min(kMaxReconnectTime, c.thresholds.abandoned_after) && has_no_recent_use(c);
+  return absence >= std::min(kMaxReconnectTime, c.abandoned_after) && has_no_recent_use(c);
 }
 
 bool is_unused(const CursorContext& c) {

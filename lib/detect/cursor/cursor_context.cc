@@ -97,7 +97,7 @@ bool has_only_broker_stats(const model::Snapshot& snapshot, const model::TopicVi
 }
 
 bool CursorContext::age_is_confirmed() const {
-  return is_at_or_before(inactivity.confirmed_since_ms + thresholds.abandoned_after, now);
+  return is_at_or_before(inactivity.confirmed_since_ms + abandoned_after, now);
 }
 
 bool CursorContext::stationary_for(Duration length) const {

@@ -23,6 +23,8 @@ struct CursorContext {
   const Thresholds& thresholds;
 
   TimeMs now = 0;
+  // The value of detect.abandoned_after for this cursor, after detect.overrides.
+  Duration abandoned_after = thresholds.abandoned_after_of(topic.ns, cursor.name);
   history::SourcedInactivity inactivity = {};
   model::PositionAge position_age = {};
   retention::Pin pin = {};
@@ -53,7 +55,7 @@ struct CursorContext {
   // True if `state` is the cursor's last known state.
   bool was(model::State state) const { return history.verdict.state == state; }
   // True if `at` is within the last detect.abandoned_after.
-  bool is_recent(OptionalTime at) const { return is_after(at + thresholds.abandoned_after, now); }
+  bool is_recent(OptionalTime at) const { return is_after(at + abandoned_after, now); }
   // Returns `pins` if it is recent.
   std::optional<bool> pins_now() const { return pins_fresh ? pins : std::nullopt; }
   // When the oldest unacknowledged message was published, at the latest.

@@ -11,7 +11,7 @@ namespace tidemark::detect::states {
 
 bool is_delayed(const CursorContext& c) {
   const auto outstanding = c.cursor.backlog_entries.value_or(c.pin.entries.value_or(0));
-  if (std::min(c.delayed_entries(), outstanding) <= 0 || c.inactive_for(c.thresholds.abandoned_after)) return false;
+  if (std::min(c.delayed_entries(), outstanding) <= 0 || c.inactive_for(c.abandoned_after)) return false;
   const bool is_comparable =
       c.is_unloaded() || is_at_or_before(c.cursor.backlog_at_ms, history::response_time(c.cursor.stats_at_ms));
   if (!is_comparable && c.history.verdict.is_known()) return c.was(model::State::kDelayed);

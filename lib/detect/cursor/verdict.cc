@@ -36,7 +36,7 @@ model::Drain drain_of(const CursorContext& c) {
 
 // True if pinned bytes grew by more than 10% over detect.abandoned_after. The margin allows for traffic variation.
 bool pins_more_than_before(const CursorContext& c) {
-  const auto before = c.history.pinned.samples.before(c.now - c.thresholds.abandoned_after.count());
+  const auto before = c.history.pinned.samples.before(c.now - c.abandoned_after.count());
   return before && c.pin.bytes.value_or(0) > before->value + before->value / 10;
 }
 
@@ -179,7 +179,7 @@ void describe_abandoned(const CursorContext& c, model::CursorVerdict& verdict) {
 }
 
 void describe_threshold(const CursorContext& c, model::CursorVerdict& verdict) {
-  verdict.evidence.emplace_back("abandoned_after_seconds", c.thresholds.abandoned_after.count() / 1000);
+  verdict.evidence.emplace_back("abandoned_after_seconds", c.abandoned_after.count() / 1000);
 }
 
 void describe_unused(const CursorContext& c, model::CursorVerdict& verdict) {
@@ -275,6 +275,7 @@ void fill_consumers(const CursorContext& c, model::CursorVerdict& verdict) {
   if (const auto pause = c.history.pauses.longest()) verdict.longest_pause_ms = pause->count();
   verdict.no_consumer_since_ms = states::no_consumer_since(c).get();
   verdict.dormant = is_leftover(verdict.state) || states::is_dormant(c);
+  verdict.may_pause_longer = c.abandoned_after > c.thresholds.abandoned_after;
   // Internal cursors, such as the compactor's, have no consumer count.
   const bool has_count = c.cursor.consumers || c.is_subscription();
   verdict.stale = has_count ? !c.consumers_fresh : !c.topic_fresh;

@@ -304,7 +304,7 @@ class TopicProjector {
     // The oldest message of a slow consumer is younger than its problem.
     const bool is_dated = stands_still(cursor) && cursor.backlog_age_ms > 0;
     const auto age_days = is_dated ? in_days(Duration{*cursor.backlog_age_ms}) : backlog.bytes / backlog.bytes_per_day;
-    backlog.days_until_old = std::max(0.0, in_days(thresholds_.abandoned_after) - age_days);
+    backlog.days_until_old = std::max(0.0, in_days(context.abandoned_after) - age_days);
     if (backlog.days_until_old == 0 || state == model::State::kAbandoned) return;
     const bool is_same_day = age_days < kTolerance * day;
     backlog.permanence = is_same_day ? Permanence::kSameDay : Permanence::kYoung;

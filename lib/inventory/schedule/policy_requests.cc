@@ -63,7 +63,9 @@ bool lacks_backlog_age(const TopicCacheEntry& entry, TimeMs now, const Options& 
     if (model::kind_of_cursor(item.name, entry.system, {}) != model::CursorKind::kSubscription) return false;
     const auto* ledger = ledgers.of_next_entry(*cursor->mark_delete);
     if (ledger == nullptr) return false;
-    const auto cutoff_ms = now - (item.consumers.empty() ? options.abandoned_after : options.stuck_after).count();
+    const auto abandoned_after =
+        find_override(options.overrides, entry.ns.get(), item.name).value_or(options.abandoned_after);
+    const auto cutoff_ms = now - (item.consumers.empty() ? abandoned_after : options.stuck_after).count();
     if (!item.consumers.empty()) {
       // The consumers may be receiving nothing, or acknowledging nothing.
       const auto connected_long = [&](const auto& consumer) { return consumer.connected_ms <= cutoff_ms; };

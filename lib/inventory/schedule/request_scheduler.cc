@@ -179,7 +179,7 @@ void RequestScheduler::queue_healthy_samples() {
 }
 
 std::vector<TopicCacheEntry*> RequestScheduler::queue_infos() {
-  const RefreshIntervals intervals(state_.options.abandoned_after, state_.options.stuck_after);
+  const IntervalsByNamespace intervals(state_.options);
   const bool reads_unreported = lacks_some_stats(state_);
   std::vector<TopicCacheEntry*> due;
   for (auto* entry : state_.topics.entries()) {
@@ -188,7 +188,8 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_infos() {
     const auto& schedule = entry->rare().info_schedule;
     // Without a topic list, only internal-info shows that an unloaded topic was deleted.
     const bool is_settled = entry->missing_since_ms && state_.topics.has_current_list(*entry);
-    const auto interval = std::min(schedule.interval, is_settled ? intervals.unloaded : intervals.info);
+    const auto interval =
+        std::min(schedule.interval, is_settled ? intervals.of(*entry).unloaded : intervals.of(*entry).info);
     const bool expired = state_.now - schedule.requested_ms >= interval.count();
     // internal-info is the only source for an unloaded topic. Read it after the unload and then periodically.
     const bool unloaded = entry->missing_since_ms && (entry->listed_ms != 0 || !is_settled);
@@ -208,7 +209,7 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_infos() {
     entry->first_reads.on_queued(FirstReads::kInfo);
   }
   const auto is_daily = [&](const auto* entry) {
-    return Duration{state_.now - entry->rare().info_schedule.requested_ms} >= intervals.unloaded;
+    return Duration{state_.now - entry->rare().info_schedule.requested_ms} >= intervals.of(*entry).unloaded;
   };
   scheduled_reads_ += static_cast<std::size_t>(std::ranges::count_if(due, is_daily));
   return due;

@@ -99,6 +99,15 @@ InspectionReason current_reason(const TopicCacheEntry& entry, TimeMs now, const 
 
 }  // namespace
 
+IntervalsByNamespace::IntervalsByNamespace(const Options& options)
+    : usual_(options.abandoned_after, options.stuck_after) {
+  for (const auto& entry : options.overrides) {
+    if (const auto threshold = entry.abandoned_after.value(); threshold < options.abandoned_after)
+      shorter_.emplace_back(entry.ns, RefreshIntervals(threshold, options.stuck_after));
+  }
+  std::ranges::sort(shorter_, {}, [](const auto& item) { return item.second.no_consumer; });
+}
+
 void schedule_after_broker_stats(TopicCacheEntry& entry, bool force, TimeMs now, const RefreshIntervals& intervals) {
   const auto reason = current_reason(entry, now, intervals);
   auto& schedule = entry.schedule;

@@ -2,7 +2,11 @@
 // Decides when to inspect a topic, that is, when to request its stats and internalStats. Inspections cost broker CPU,
 // so the interval for an unchanged backlog without consumers grows from 1 to 6 hours by default.
 
+#include <utility>
+#include <vector>
+
 #include "base/time.h"
+#include "inventory/options.h"
 #include "inventory/topics/topic_cache_entry.h"
 
 namespace tidemark::inventory {
@@ -23,6 +27,23 @@ struct RefreshIntervals {
   Duration info;  // the shortest interval between internal-info requests for a topic
   // The interval for an unloaded topic. It cannot change without a load, and broker stats show that.
   Duration unloaded;
+};
+
+// Gives each topic the intervals for the shortest `abandoned_after` that can apply in its namespace. Immutable.
+class IntervalsByNamespace {
+ public:
+  explicit IntervalsByNamespace(const Options& options);
+
+  const RefreshIntervals& of(const TopicCacheEntry& entry) const {
+    for (const auto& [pattern, intervals] : shorter_) {
+      if (pattern.matches_namespace(entry.ns.get())) return intervals;
+    }
+    return usual_;
+  }
+
+ private:
+  RefreshIntervals usual_;
+  std::vector<std::pair<NamePattern, RefreshIntervals>> shorter_;  // shortest first
 };
 
 // Schedules the topic's stats and internalStats requests if `force` is set. For a topic that looks unhealthy, also

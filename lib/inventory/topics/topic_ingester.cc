@@ -99,7 +99,7 @@ bool TopicIngester::ingest_unchanged(const std::string& broker, std::string_view
   state_.brokers.count_topic(broker);
   state_.namespace_loads.on_loaded(topic, broker);
   entry->confirm_broker_stats(broker, state_.now);
-  if (!state_.options.replay) schedule_after_broker_stats(*entry, /*force=*/false, state_.now, intervals_);
+  if (!state_.options.replay) schedule_after_broker_stats(*entry, /*force=*/false, state_.now, intervals_.of(*entry));
   return true;
 }
 
@@ -131,7 +131,7 @@ void TopicIngester::schedule_largest_topics() {
     for (auto* entry : std::ranges::subrange(begin, end)) {
       const bool large = entry == largest || (largest != nullptr && acknowledged(entry) >= kMinPartitionShare * total);
       if (is_loaded(entry) && std::exchange(entry->among_largest, large) != large)
-        schedule_after_broker_stats(*entry, /*force=*/false, state_.now, intervals_);
+        schedule_after_broker_stats(*entry, /*force=*/false, state_.now, intervals_.of(*entry));
     }
   }
 }
@@ -154,7 +154,7 @@ void TopicIngester::apply_summary(TopicCacheEntry& entry, const std::string& bro
   const bool changed = entry.ingest_broker_stats(std::move(topic), broker, now, state_.topology.stats_period(), json);
   if (state_.options.replay) return;
   if (entry.epoch != epoch) state_.brokers.count_reload(broker);
-  schedule_after_broker_stats(entry, changed || after_gap, now, intervals_);
+  schedule_after_broker_stats(entry, changed || after_gap, now, intervals_.of(entry));
   // Count the new topics whose history should be restored from Prometheus. A sidecar includes healthy topics, because
   // the sidecar of the topic's previous broker may have exported findings that are now outdated.
   if (is_new && (entry.is_candidate() || !state_.options.scope.discovers())) ++state_.new_topics;
@@ -185,7 +185,7 @@ Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Ex
   if (!stats) ++entry.schedule.failures;
   // Replay needs the refresh interval too, because it determines how long a response counts as fresh. A second response
   // in one poll only adds the age of the backlog.
-  if (entry.stats.at_ms != state_.now) schedule_after_inspection(entry, state_.now, intervals_);
+  if (entry.stats.at_ms != state_.now) schedule_after_inspection(entry, state_.now, intervals_.of(entry));
   if (!stats) return stats.error();
   if (auto fits = reserve_excess(state_, entry, pulsar::Endpoint::kStats, *stats); !fits) return fits;
   if (pulsar::requests_earliest_time(exchange.path)) entry.mutable_rare().backlog_age_read_ms = state_.now;
@@ -227,7 +227,7 @@ Result<void> TopicIngester::ingest_internal(TopicCacheEntry& entry, const model:
 
 Result<void> TopicIngester::ingest_info(TopicCacheEntry* entry, const model::Exchange& exchange,
                                         const pulsar::Route& route) {
-  if (entry != nullptr) schedule_after_info(*entry, state_.now, intervals_);
+  if (entry != nullptr) schedule_after_info(*entry, state_.now, intervals_.of(*entry));
   auto info = pulsar::decode_internal_info(exchange.body);
   if (!info) return info.error();
   state_.metadata_read_ms = state_.now;
@@ -235,7 +235,7 @@ Result<void> TopicIngester::ingest_info(TopicCacheEntry* entry, const model::Exc
   if (entry == nullptr || !state_.topics.reserve(*entry, info->cursors, &pulsar::InfoCursor::name)) return {};
   if (auto fits = reserve_excess(state_, *entry, route.endpoint, *info); !fits) return fits;
   if (state_.access.is_per_topic()) update_load_hint(*entry, *info);
-  if (entry->missing_since_ms) entry->mutable_rare().info_schedule.interval = intervals_.unloaded;
+  if (entry->missing_since_ms) entry->mutable_rare().info_schedule.interval = intervals_.of(*entry).unloaded;
   entry->ingest_info(std::move(*info), state_.now);
   return {};
 }
@@ -270,17 +270,18 @@ void TopicIngester::ingest_failure(TopicCacheEntry& entry, const model::Exchange
   }
   if (state_.options.replay) return;
   if (endpoint == Endpoint::kInternalInfo) {
-    schedule_after_info(entry, state_.now, intervals_);
+    schedule_after_info(entry, state_.now, intervals_.of(entry));
     // The topic must not stay unknown for long after an outage has ended.
-    if (!may_be_deleted) entry.mutable_rare().info_schedule.interval = std::min(intervals_.info, intervals_.anomaly);
+    if (!may_be_deleted)
+      entry.mutable_rare().info_schedule.interval = std::min(intervals_.of(entry).info, intervals_.of(entry).anomaly);
     return;
   }
   if (endpoint == Endpoint::kStats && entry.stats.at_ms == state_.now) return;  // only the backlog's age is missing
-  if (endpoint == Endpoint::kStats) return schedule_after_inspection(entry, state_.now, intervals_);
+  if (endpoint == Endpoint::kStats) return schedule_after_inspection(entry, state_.now, intervals_.of(entry));
   if (exchange.status != 0 && exchange.status != 429 && exchange.status < 500) return;
   ++entry.schedule.failures;
   // The stats request may be skipped, and the topic must not stay at the front of the queue.
-  schedule_after_inspection(entry, state_.now, intervals_);
+  schedule_after_inspection(entry, state_.now, intervals_.of(entry));
 }
 
 }  // namespace tidemark::inventory

@@ -12,8 +12,7 @@ namespace tidemark::inventory {
 class TopicIngester {
  public:
   // `state` must outlive the ingester.
-  explicit TopicIngester(ClusterState& state)
-      : state_(state), intervals_(state.options.abandoned_after, state.options.stuck_after) {}
+  explicit TopicIngester(ClusterState& state) : state_(state), intervals_(state.options) {}
 
   // Ingests one topic from the broker stats of `broker`. `json` is the text that it was decoded from.
   void ingest_summary(const std::string& broker, pulsar::BrokerStatsTopic&& topic, std::string_view json);
@@ -49,7 +48,7 @@ class TopicIngester {
   void ingest_failure(TopicCacheEntry& entry, const model::Exchange& exchange, pulsar::Endpoint endpoint);
 
   ClusterState& state_;
-  RefreshIntervals intervals_;
+  IntervalsByNamespace intervals_;
   std::vector<Summary> from_previous_owners_;
 };
 

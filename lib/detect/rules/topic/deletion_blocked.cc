@@ -65,7 +65,10 @@ std::optional<InactivityBound> inactive_since(const TopicContext& c) {
 void check(const TopicContext& c, RuleOutput& out) {
   if (c.topic.system || !has_no_producer(c) || !has_only_leftovers(c)) return;
   const auto since = inactive_since(c);
-  if (!since || c.snapshot.at_ms - since->at < c.thresholds.abandoned_after.count()) return;
+  const auto is_too_recent = [&](const auto& cursor) {
+    return cursor.is_subscription() && cursor.is_recent(since->at);
+  };
+  if (!since || std::ranges::any_of(c.cursors, is_too_recent)) return;
   const std::int64_t cursors = std::ranges::count(c.topic.cursors, CursorKind::kSubscription, &model::CursorView::kind);
   auto& finding = out.add_topic(c.topic);
   finding.since_ms = since->at;
