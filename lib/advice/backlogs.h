@@ -20,7 +20,7 @@ enum class BacklogCause : std::uint8_t {
   kIdle,            // no consumer, but not for long enough to be a leak
   kJustUsed,        // no consumer now, but one was active within the last hour
   kScheduledJob,    // within its learned schedule
-  kKept,            // silenced or protected
+  kKept,            // silenced, protected, or in a pause that detect.overrides allows
   kPartlyConsumed,  // it has consumers only on some partitions
   kUnread,          // the broker of a partition could not be read
   kUnloaded,        // the position on an unloaded partition is unknown

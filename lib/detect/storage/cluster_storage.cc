@@ -50,6 +50,7 @@ void add_unseen_topics(const model::Snapshot& snapshot, results::Evaluation& eva
     not_seen.push_back(fmt::format("The size of {} could not be read.", counted(failed, "topic")));
   if (storage.lacks_topics()) add_ledger_ranking(snapshot, evaluation);
   not_seen.insert(not_seen.end(), snapshot.not_seen.begin(), snapshot.not_seen.end());
+  if (!snapshot.selection_note.empty()) not_seen.push_back(snapshot.selection_note);
   if (storage.unmeasured_last_ledgers > 0) {
     not_seen.push_back(fmt::format("The last ledger of {} is not counted: the stored metadata does not have its size.",
                                    counted(storage.unmeasured_last_ledgers, "topic")));

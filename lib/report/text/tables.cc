@@ -77,10 +77,12 @@ std::string storage_details(const results::Storage& storage, const TableOptions&
 }
 
 // Lists what could not be measured, unless it cannot change the answer.
-Section caveats_section(const results::Evaluation& evaluation, const TableOptions& options) {
+Section caveats_section(const advice::Situation& situation, const TableOptions& options) {
+  const auto& evaluation = situation.evaluation;
   const auto& storage = evaluation.storage;
   auto sentences = storage.not_seen;
   std::erase(sentences, evaluation.outage.value_or(results::Outage{}).cause);  // The headline has it.
+  std::erase(sentences, situation.snapshot.selection_note);                    // likewise
   if (evaluation.disks.empty()) std::erase(sentences, storage.why_no_disks);   // likewise
   const auto matters = [&](std::int64_t bytes) {
     return !advice::is_minor(bytes, options.all ? 0 : storage.stored.total());
@@ -276,7 +278,7 @@ std::string findings_table(const advice::Situation& situation, const TableOption
   if (!gaps.empty()) top += paragraph(gaps, options);
   top += causes_table(evaluation, options);
   if (options.all) top += storage_details(evaluation.storage, options);
-  return fit({fixed_section(top), caveats_section(evaluation, options), subscriptions_section(evaluation, options),
+  return fit({fixed_section(top), caveats_section(situation, options), subscriptions_section(evaluation, options),
               findings_section(evaluation, options), removed_section(evaluation.removed, options),
               fixed_section(footer(evaluation, options)), actions_section(std::move(result.actions), options)},
              kScreenLines, options);
