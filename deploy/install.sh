@@ -3,7 +3,7 @@
 #
 # Usage: deploy/install.sh [GROUP...]
 #   build     compiler and libraries (the default)
-#   test      test frameworks, Prometheus and Alertmanager
+#   test      test frameworks, proxies, Prometheus and Alertmanager
 #   pulsar    Java, Maven, Python, curl and jq, to run and query real Pulsar brokers
 #   aged      libfaketime and pexpect, to test the cleanup on a cluster with weeks of history
 #   lint      formatter and static analyzers
@@ -29,7 +29,7 @@ declare -A groups=(
     libsimdjson-dev libcrypt-dev libspdlog-dev libssl-dev libutf8proc-dev libxxhash-dev libyaml-cpp-dev
     libjs-chart.js libzstd-dev prometheus-cpp-dev rapidjson-dev zlib1g-dev"
   [test]="libcatch2-dev|catch2 ca-certificates curl git jq openssl python3-pytest python3-pytest-xdist python3-venv
-    python3-jsonschema python3-yaml"
+    python3-jsonschema python3-yaml libnss-wrapper microsocks openssh-client python3-asyncssh tinyproxy-bin"
   [pulsar]="openjdk-21-jre-headless|openjdk-17-jre-headless maven ca-certificates curl jq python3-venv"
   [aged]="libfaketime python3-pexpect"
   [lint]="clang-format-19 clang-tidy-19 git pyflakes3 shellcheck"

@@ -1,0 +1,83 @@
+"""detect.overrides: a monthly job needs no silence."""
+import pytest
+
+from integration.daemon.cleanup.plan_file import abandoned, listed, live, suspect, unwrapped
+from support.aged_topic import AgedTopic
+from support.fake_bookie import Bookie
+from support.fake_broker import Subscription, Topic, topic_path
+from support.program import Daemon, options, run, scan, states
+from support.waiting import wait_until
+
+
+def overrides(*entries):
+    return options({f"detect.overrides.{i}.{key}": value for i, entry in enumerate(entries) for key, value in entry.items()})
+
+
+def monthly(after="45d"):
+    return overrides({"subscription": "monthly.*", "abandoned_after": after})
+
+
+def jobs():
+    return Topic("orders", abandoned("monthly"), suspect("monthly-export", 120), abandoned("gone"), live())
+
+
+def test_the_first_override_that_matches_both_whole_names_wins(broker):
+    broker.topics = [Topic(ns, abandoned("job"), abandoned("job2"), Subscription("new", backlog=120, idle_days=2), ns=f"acme/{ns}")
+                     for ns in ("shop", "dev")]
+    result = scan(broker.url, *overrides({"namespace": "acme/dev", "subscription": "job", "abandoned_after": "45d"},
+                                         {"namespace": ".*/dev", "abandoned_after": "1d"}))
+    assert states(result.json()) == {("shop", "job"): "abandoned", ("shop", "job2"): "abandoned", ("shop", "new"): "idle",
+                                     ("dev", "job"): "idle", ("dev", "job2"): "abandoned", ("dev", "new"): "abandoned"}
+
+
+@pytest.mark.parametrize("after, expected", [("45d", ["idle", "idle"]), ("20d", ["abandoned", "suspect"])])
+def test_a_job_is_reported_only_after_its_own_threshold(broker, after, expected):
+    broker.topics = [jobs()]
+    found = states(scan(broker.url, *monthly(after)).json())
+    assert [found["orders", name] for name in ("monthly", "monthly-export")] == expected
+
+
+@pytest.mark.parametrize("selection", [[], ["--subscription", "*"]])
+def test_a_paused_job_survives_a_cleanup_without_the_configuration(cleanup, broker, selection):
+    assert listed(cleanup.plan(jobs(), arguments=monthly() + selection)) == ["gone"]
+    cleanup.apply(removed=1)
+    assert broker.removed == [("orders", "gone")]
+
+
+def test_its_exact_name_selects_a_paused_job(cleanup):
+    cleanup.plan(jobs(), arguments=[*monthly(), "--subscription", "monthly"])
+    assert "may belong to a running application" in cleanup.apply(*monthly(), removed=1)
+
+
+@pytest.mark.parametrize("planned, applied, removed", [([], monthly(), 1), (monthly("20d"), monthly(), 1), ([], monthly("20d"), 2),
+                                                       (monthly("20d"), monthly("20d"), 3), (monthly("20d"), [], 3)])
+def test_the_recheck_honors_an_override_that_is_longer_than_the_plans(cleanup, planned, applied, removed):
+    cleanup.plan(jobs(), arguments=planned)
+    assert cleanup.apply(*applied, removed=removed, skipped=3 - removed).count("detect.overrides allows") == 3 - removed
+
+
+def test_forecast_and_advice_do_not_treat_a_paused_job_as_a_leak(broker):
+    broker.topics = [AgedTopic("orders", Subscription("monthly", backlog=190, idle_days=20))]
+    broker.configuration = {"managedLedgerDefaultWriteQuorum": "1"}
+    with Bookie(85) as bookie:
+        for arguments, cause in (([], "pinned"), (monthly(), "idle")):
+            arguments = [*arguments, "--set", f"clusters.0.bookies.urls.0={bookie.url}"]
+            with Daemon(broker.url, arguments=arguments) as daemon:
+                daemon.wait_total(0, "tidemark_disk_growth_bytes_per_second", cause=cause)
+            text = unwrapped(run("scan", broker.url, *arguments).out)
+            assert ("tidemark plan" in text, "a pause that detect.overrides allows" in text) == (cause == "pinned", cause == "idle"), text
+
+
+def test_a_short_threshold_speeds_up_the_reads_of_its_namespace_only(broker):
+    broker.topics = [Topic("orders", abandoned("gone"), ns=ns) for ns in ("acme/shop", "acme/dev")]
+    with Daemon(broker.url, arguments=overrides({"namespace": "acme/dev", "abandoned_after": "2s"}), poll__healthy_sample_ratio=0):
+        wait_until(lambda: len(broker.requests_to(topic_path("orders", "internalStats", "acme/dev"))) > 4, "repeated reads")
+    assert len(broker.requests_to(topic_path("orders", "internalStats"))) == 1
+
+
+@pytest.mark.parametrize("entry, message", [({"abandoned_after": "1d"}, "requires 'namespace' or 'subscription'"),
+                                            ({"subscription": "job"}, "abandoned_after: a value is required"),
+                                            ({"subscription": "job-*", "abandoned_after": "1d"}, "write .*")])
+def test_mistakes_are_rejected(broker, entry, message):
+    result = scan(broker.url, *overrides(entry))
+    assert result.code == 2 and message in result.err, result
