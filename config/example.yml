@@ -23,6 +23,12 @@ clusters:
     shard: 0
     # Selects this cluster's metrics at restore.prometheus_url. Needed only if the cluster name is not enough.
     prometheus_selector: env="prod"
+    # HTTP or SOCKS5 proxy for the brokers, the bookies and the OAuth2 issuer. This one is `ssh -D 1080`.
+    proxy_url: socks5://localhost:1080
+    # Regular expressions for the whole tenant/namespace. Omit both lists to monitor every namespace.
+    namespaces:
+      include: ['shop/.*', 'billing/.*']
+      exclude: ['.*/scratch']
     auth:
       # The token file is reloaded when it changes, so rotation needs no restart.
       token_file: /run/secrets/tidemark/token
@@ -99,6 +105,9 @@ poll:
 detect:
   # Idle time after which a subscription is abandoned. Eight days allows for a weekly job that runs late.
   abandoned_after: 8d
+  # Replaces abandoned_after where the regular expressions match the whole names. The first match wins.
+  overrides:
+    - {namespace: 'billing/.*', subscription: 'monthly-.*', abandoned_after: 35d}
   # Time without progress after which a cursor is stuck. Keep it longer than a redeployment takes.
   stuck_after: 30m
   # Time without progress after which an internal cursor, such as a system topic's, is stalled.
@@ -163,6 +172,13 @@ restore:
   tls:
     ca_file: /etc/ssl/prometheus-ca.pem
     verify: true
+  # A cluster's proxy_url does not apply to Prometheus.
+  proxy_url: http://proxy.example:3128
+  # Headers for each query, in the format of Prometheus. All values are treated as secrets.
+  http_headers:
+    X-Scope-OrgID: {values: [messaging]}
+    X-Client-Id: {secrets: [tidemark]}
+    X-Api-Key: {files: [/var/run/secrets/prometheus/api-key]}
 
 log:
   # debug, info, warning, error or off.
