@@ -49,16 +49,19 @@ SIZE = {**matching("[0-9]+(B|[KMGT](i?B)?)?"), "type": ["string", "integer"]}
 CORES = {**matching(r"[0-9]+(\.[0-9]+)?m?"), "type": ["string", "number"]}
 BYTES = {**matching(r"[0-9]+(\.[0-9]+)?([kMGT]|[KMGT]i)?"), "type": ["string", "number"]}  # Kubernetes would read 512m as 0.512 bytes.
 IMAGE_TAG = {**matching(r"|[\w.-]+(@sha256:[0-9a-f]{64})?"), "type": ["string", "number"]}  # validate.yaml explains how to quote a number.
-STRING_KEYS = {"pattern": {**STRING, "format": "regex"}, "until": {**STRING, "format": "date"}, "prometheus_url": URL}
+REGEX = {**STRING, "format": "regex"}
+STRING_KEYS = {"pattern": REGEX, "namespace": REGEX, "subscription": REGEX, "until": {**STRING, "format": "date"}, "prometheus_url": URL, "proxy_url": URL}
+# `secrets` is left out, because the configuration is stored in a ConfigMap.
+HTTP_HEADERS = {**OBJECT, "additionalProperties": record(values=array(STRING), files=array(PATH))}
 # Values that can be set to null as a whole or in part, for example to let OpenShift choose the user ID.
 REMOVABLE = {"resources", "podSecurityContext", "securityContext", "labels"}
 
 
 def config_keys():
-    """Returns (key, default, type) for each configuration key that the chart does not set itself."""
+    """Returns (key, default, type) for each configuration key that the chart does not set itself, except HTTP_HEADERS."""
     reference = (ROOT / "docs/reference/configuration.md").read_text()
     rows = re.findall(r"^\| `(\S+)` \| `?(.+?)`? \| (.+?) \|", reference, re.M)
-    return [row for row in rows if not row[0].startswith(("clusters", "listen", "web.", "state."))]
+    return [row for row in rows if not row[0].startswith(("clusters", "listen", "web.", "state.", "restore.http_headers."))]
 
 
 def key_schema(name, kind):
@@ -84,6 +87,7 @@ def config_schema():
         if default == "required":
             parent.setdefault("required", []).append(name)
             parent["properties"][name] = {**parent["properties"][name], "minLength": 1}
+    root["properties"]["restore"]["properties"]["http_headers"] = HTTP_HEADERS
     return root
 
 
@@ -113,7 +117,7 @@ def values_schema():
                      pullPolicy={"enum": ["Always", "IfNotPresent", "Never"]}),
         imagePullSecrets=array(record(name=NAME)),
         pulsar=record(url=URL, clusterName=LINE, prometheusSelector=LINE, tenant=matching(r"[\w=:.-]*"), tokenSecret=secret_key, caSecret=secret_key,
-                      clientCertSecret=record(name=NAME),
+                      clientCertSecret=record(name=NAME), proxyUrl=URL, namespaces=record(include=array(REGEX), exclude=array(REGEX)),
                       oauth2=record(keySecret=secret_key, issuerUrl=URL, audience=LINE, scope=LINE),
                       bookies=record(metricsPort=integer(1, 65535), urls=array(URL))),
         web=record(externalUrl=URL, configSecret=secret_key, tlsSecret=record(name=NAME), clientCaSecret=secret_key),
@@ -170,7 +174,7 @@ def schema_files():
     yield CHART / "values.schema.json", format_json(schema) + "\n"
     ranges = f"# {NOTICE} Ranges of durations and sizes, which JSON Schema cannot express.\n"
     for key, default, kind in config_keys():
-        if match := re.fullmatch(r"(?:duration|size) from (\S+) to (\S+)", kind):
+        if "[]" not in key and (match := re.fullmatch(r"(?:duration|size) from (\S+) to (\S+)", kind)):
             ranges += f"{key}: {{min: {match[1]}, max: {match[2]}, default: {default}}}\n"
     yield CHART / "files/ranges.yaml", ranges
 

@@ -16,6 +16,10 @@ pulsar:
   prometheusSelector: ""
   # Monitors only this tenant. Required with a tenant admin's credentials.
   tenant: ""
+  # The lists `include` and `exclude`, with regular expressions for the whole tenant/namespace.
+  namespaces: {}
+  # HTTP or SOCKS5 proxy for the brokers, the bookies and the OAuth2 issuer, without credentials. Sidecars do not use it.
+  proxyUrl: ""
   # Existing Secret with a superuser or tenant admin token. A rotated token is used without a restart.
   tokenSecret:
     name: ""

@@ -101,6 +101,9 @@ clusters:
     {{- else if eq $values.mode "sidecar-companion" }}
     mode: sidecar_companion
     {{- end }}
+    {{- with $values.pulsar.proxyUrl }}
+    proxy_url: {{ quote . }}
+    {{- end }}
     bookies:
       metrics_port: {{ $values.pulsar.bookies.metricsPort }}
       {{- with $values.pulsar.bookies.urls }}
@@ -119,6 +122,9 @@ clusters:
   {{- end }}
     {{- with $values.pulsar.tenant }}
     tenant: {{ quote . }}
+    {{- end }}
+    {{- with $values.pulsar.namespaces }}
+    namespaces: {{ toJson . }}
     {{- end }}
     {{- with $values.pulsar.prometheusSelector }}
     prometheus_selector: {{ quote . }}

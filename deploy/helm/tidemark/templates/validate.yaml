@@ -42,6 +42,11 @@
     {{- include "tidemark.checkUrl" (dict "key" $key "url" $url "example" "https://HOST:PORT/PATH" "path" true) -}}
   {{- end -}}
 {{- end -}}
+{{- range $key, $url := dict "pulsar.proxyUrl" .Values.pulsar.proxyUrl "config.restore.proxy_url" (dig "restore" "proxy_url" "" .Values.config) -}}
+  {{- if and $url (not (regexMatch `^(http|socks5h?)://[^@/\s]+/?$` (toString $url))) -}}
+    {{- fail (printf "%s must be http://HOST:PORT or socks5://HOST:PORT, without credentials, because it is stored in a ConfigMap" $key) -}}
+  {{- end -}}
+{{- end -}}
 {{- $matcher := `\s*\w+\s*(=|!=|=~|!~)\s*("(\\.|[^"\\])*"|'(\\.|[^'\\])*')\s*` -}}
 {{- if and .Values.pulsar.prometheusSelector (not (regexMatch (printf `^\{?%s(,%s)*\}?$` $matcher $matcher) .Values.pulsar.prometheusSelector)) -}}
   {{- fail `pulsar.prometheusSelector must be label matchers with quoted values, such as env="prod"` -}}

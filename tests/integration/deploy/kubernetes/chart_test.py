@@ -285,6 +285,8 @@ def test_values_that_cannot_work_are_rejected(setting, message):
     ("pulsar.bookies.urls[0]", "http://admin:hunter2@bookie:8000"),
     ("config.restore.prometheus_url", "https://admin:hunter2@prometheus"),
     ("config.restore.prometheus_url", "https://prometheus/?token=hunter2"),
+    ("pulsar.proxyUrl", "http://admin:hunter2@proxy:3128"),
+    ("config.restore.proxy_url", "socks5://admin:hunter2@proxy"),
     ("config.restore.auth.token_file", "hunter2"),
 ])
 def test_misplaced_secret_is_rejected_and_not_printed(name, value):
@@ -452,3 +454,13 @@ def test_chart_and_program_accept_every_config_key_with_its_default(broker, tmp_
 def test_tenant_is_set_on_the_cluster():
     objects = render(*TLS_EXAMPLE, "--set", "pulsar.tenant=acme")
     assert yaml.safe_load(objects["ConfigMap/tidemark"]["data"]["tidemark.yml"])["clusters"][0]["tenant"] == "acme"
+
+
+def test_proxy_headers_and_patterns_reach_the_configuration():
+    objects = render(*TLS_EXAMPLE, "--set", "pulsar.proxyUrl=http://proxy:3128,pulsar.namespaces.exclude[0]=a/.*",
+                     "--set", "config.restore.http_headers.X-Scope-OrgID.values[0]=a",
+                     "--set", "config.detect.overrides[0].subscription=job,config.detect.overrides[0].abandoned_after=35d")
+    config = yaml.safe_load(objects["ConfigMap/tidemark"]["data"]["tidemark.yml"])
+    assert {"proxy_url": "http://proxy:3128", "namespaces": {"exclude": ["a/.*"]}}.items() <= config["clusters"][0].items()
+    assert config["restore"]["http_headers"] == {"X-Scope-OrgID": {"values": ["a"]}}
+    assert config["detect"]["overrides"] == [{"subscription": "job", "abandoned_after": "35d"}]
