@@ -34,16 +34,18 @@ std::vector<history::Point> integrate(std::vector<history::Point> per_day) {
   return per_day;
 }
 
-// Records the namespace's traffic and size. Returns its mean publish rate in bytes per day, or nullopt on the first
-// day. The brokers' rates miss producers that connect only briefly, so the result is at least the growth of the size.
-std::optional<double> observe_rate(const std::string& ns, const results::TopicTotals& totals, TimeMs now,
-                                   const Thresholds& thresholds, history::TimeSeriesStore& store) {
-  const auto record = [&](const SeriesTable& table, double value) {
-    store.add(table.name(ns), now, rounded(value), thresholds.disk_window);
-    return points_in(store, table.name(ns));
-  };
-  const auto rates = record(kNamespaceRate, totals.published_bytes_per_second * kSecondsPerDay);
-  const auto sizes = record(kNamespaceSize, static_cast<double>(totals.stored.total()));
+void observe_namespace(const std::string& ns, const results::TopicTotals& totals, TimeMs now, Duration window,
+                       history::TimeSeriesStore& store) {
+  store.add(kNamespaceRate.name(ns), now, rounded(totals.published_bytes_per_second * kSecondsPerDay), window);
+  store.add(kNamespaceSize.name(ns), now, totals.stored.total(), window);
+}
+
+// Returns the namespace's mean publish rate in bytes per day, or nullopt on the first day. The brokers' rates miss
+// producers that connect only briefly, so the result is at least the growth of the size.
+std::optional<double> mean_rate_of(const std::string& ns, const history::TimeSeriesStore& store,
+                                   const Thresholds& thresholds) {
+  const auto rates = points_in(store, kNamespaceRate.name(ns));
+  const auto sizes = points_in(store, kNamespaceSize.name(ns));
   const auto day = traffic_day(thresholds);
   if (rates.empty() || Duration{rates.back().at - rates.front().at} < day) return std::nullopt;
   const auto rate_of = [&](const auto& bytes) {
@@ -79,17 +81,18 @@ std::span<const double> forecast_days() {
 void add_gains(const results::TopicProjection& topic, double factor, results::Growth& growth) {
   const auto days = forecast_days();
   const auto now = disk_bytes(topic, Scenario::kNone, {});
-  const bool is_certain = std::ranges::all_of(topic.backlogs, [](const auto& backlog) {
-    return backlog.permanence == results::Permanence::kLasting && backlog.period_days == 0;
-  });
-  for (auto& gained : growth.gained_bytes) gained.resize(days.size());
-  for (std::size_t i = 1; i < days.size(); ++i) {
-    double gain = 0;
-    for (const auto scenario : results::kScenarios) {
-      if (!is_certain || scenario == Scenario::kNone)
-        gain = factor * (disk_bytes(topic, scenario, {days[i - 1], days[i]}) - now);
-      growth.gained_bytes.at(static_cast<std::size_t>(scenario))[i] += gain;
+  std::vector<double> retained(days.size());
+  std::ranges::transform(days, retained.begin(), [&](double day) { return retained_bytes(topic, day); });
+  std::vector<double> gains(days.size());
+  for (const auto scenario : results::kScenarios) {
+    const auto changes = [&](const auto& backlog) { return differs_from_previous(backlog, scenario); };
+    if (scenario == Scenario::kNone || std::ranges::any_of(topic.backlogs, changes)) {
+      for (std::size_t i = 1; i < days.size(); ++i)
+        gains[i] = factor * (disk_bytes(topic, scenario, {days[i - 1], days[i]}, retained[i]) - now);
     }
+    auto& gained = growth.gained_bytes.at(static_cast<std::size_t>(scenario));
+    gained.resize(days.size());
+    std::ranges::transform(gained, gains, gained.begin(), std::plus{});
   }
 }
 
@@ -136,11 +139,12 @@ void GrowthSum::add_projection(results::TopicProjection topic, const std::string
 }
 
 void GrowthSum::add_remaining(const std::string& ns, const results::TopicTotals& all, const model::Retention& retention,
-                              std::optional<double> mean_rate, const Thresholds& thresholds) {
+                              const history::TimeSeriesStore& store, const Thresholds& thresholds) {
   const auto added = value_or_default(added_, ns);
   const auto stored = static_cast<double>(all.stored.total());
   if (stored <= added.bytes) return;
   const auto day = traffic_day(thresholds);
+  const auto mean_rate = mean_rate_of(ns, store, thresholds);
   const bool is_mean = mean_rate.has_value();
   const auto per_day = mean_rate.value_or(current_rate(all, thresholds));
   const RemainingTopics rest{static_cast<double>(all.topics) - added.count, stored - added.bytes,
@@ -170,8 +174,8 @@ results::Growth GrowthSum::finish(const model::Snapshot& snapshot, const results
     const auto* totals = find_value(evaluation.namespaces(), name);
     const auto retention = model::retention_of(ns, snapshot.defaults).value.value_or(model::Retention{});
     if (totals == nullptr || !keeps_data(retention)) continue;
-    const auto mean_rate = observe_rate(name, totals->topics, snapshot.at_ms, thresholds, store);
-    add_remaining(name, totals->topics, retention, mean_rate, thresholds);
+    observe_namespace(name, totals->topics, snapshot.at_ms, thresholds.disk_window, store);
+    add_remaining(name, totals->topics, retention, store, thresholds);
   }
   // The other topics hold little more than their open ledgers. Those are half full on average, and stay on the disks
   // for a while after their deletion.

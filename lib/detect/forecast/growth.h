@@ -2,7 +2,6 @@
 // Adds up the projections of all topics.
 
 #include <map>
-#include <optional>
 #include <span>
 #include <string>
 #include <tuple>
@@ -43,9 +42,9 @@ class GrowthSum {
   };
   using SourceKey = std::tuple<results::GrowthCause, results::Permanence, std::string, std::string, std::string>;
 
-  // Adds the namespace's other topics. `mean_rate` is its publish rate in bytes per day, if it was measured.
+  // Adds the namespace's other topics.
   void add_remaining(const std::string& ns, const results::TopicTotals& all, const model::Retention& retention,
-                     std::optional<double> mean_rate, const Thresholds& thresholds);
+                     const history::TimeSeriesStore& store, const Thresholds& thresholds);
   void add_projection(results::TopicProjection topic, const std::string& ns, std::string_view name,
                       std::span<const model::CursorVerdict> cursors);
 

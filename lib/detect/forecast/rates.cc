@@ -1,7 +1,6 @@
 #include "detect/forecast/rates.h"
 
 #include <algorithm>
-#include <cmath>
 
 namespace tidemark::detect {
 namespace {
@@ -12,15 +11,27 @@ double rise_before(Samples points, TimeMs end, Duration length) {
   return value_at(points, end) - value_at(points, end - length.count());
 }
 
+// `next` is the index of the first point after `at`.
+double interpolate(Samples points, std::size_t next, TimeMs at) {
+  if (next == 0) return static_cast<double>(points.front().value);
+  const auto& last = points[next - 1];
+  const auto value = static_cast<double>(last.value);
+  if (next == points.size()) return value;
+  const auto share = static_cast<double>(at - last.at) / static_cast<double>(points[next].at - last.at);
+  return value + share * (static_cast<double>(points[next].value) - value);
+}
+
 }  // namespace
 
 double value_at(Samples points, TimeMs at) {
   const auto next = std::ranges::upper_bound(points, at, {}, &history::Point::at);
-  if (next == points.begin()) return static_cast<double>(next->value);
-  const auto& last = *(next - 1);
-  if (next == points.end()) return static_cast<double>(last.value);
-  return std::lerp(static_cast<double>(last.value), static_cast<double>(next->value),
-                   static_cast<double>(at - last.at) / static_cast<double>(next->at - last.at));
+  return interpolate(points, static_cast<std::size_t>(next - points.begin()), at);
+}
+
+double Interpolator::at(TimeMs time) {
+  while (next_ < points_.size() && points_[next_].at <= time) ++next_;
+  while (next_ > 0 && points_[next_ - 1].at > time) --next_;
+  return interpolate(points_, next_, time);
 }
 
 std::optional<std::array<double, 3>> rates_by_third(Samples points, Duration length) {

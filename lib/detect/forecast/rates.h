@@ -15,6 +15,19 @@ inline double in_days(Duration length) { return static_cast<double>(length.count
 // Interpolates linearly between `points`, which must not be empty. The value is constant outside of them.
 double value_at(std::span<const history::Point> points, TimeMs at);
 
+// Returns value_at() for a sequence of nearby times, without a search for each. Not thread-safe.
+class Interpolator {
+ public:
+  // `points` must outlive this object.
+  explicit Interpolator(std::span<const history::Point> points) : points_(points) {}
+
+  double at(TimeMs time);
+
+ private:
+  std::span<const history::Point> points_;
+  std::size_t next_ = 0;  // the first point after the previous time
+};
+
 // Returns the change per day in each third of the last `length` before the last point, or nullopt if the points cover
 // less than `length`.
 std::optional<std::array<double, 3>> rates_by_third(std::span<const history::Point> points, Duration length);

@@ -391,6 +391,19 @@ double backlog_bytes(const BacklogProjection& backlog, const results::Traffic& t
                    unexpired_bytes(traffic, backlog.max_days, days.until) + overdue});
 }
 
+bool differs_from_previous(const BacklogProjection& backlog, results::Scenario scenario) {
+  using enum results::Scenario;
+  switch (backlog.permanence) {
+    case Permanence::kLasting:
+      return scenario == kJobsReturn && backlog.period_days > 0;
+    case Permanence::kYoung:
+      return scenario != kAllContinue;
+    case Permanence::kSameDay:
+      return scenario == kJobsReturn || scenario == kAllContinue;
+  }
+  return true;
+}
+
 double retained_bytes(const results::TopicProjection& topic, double days) {
   if (topic.max_retained_bytes == 0) return 0;
   const auto& traffic = topic.traffic;
@@ -399,7 +412,11 @@ double retained_bytes(const results::TopicProjection& topic, double days) {
 }
 
 double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days) {
-  auto bytes = retained_bytes(topic, days.until);
+  return disk_bytes(topic, scenario, days, retained_bytes(topic, days.until));
+}
+
+double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days, double retained) {
+  auto bytes = retained;
   for (const auto& backlog : topic.backlogs)
     bytes = std::max(bytes, backlog_bytes(backlog, topic.traffic, scenario, days));
   return topic.copies * std::max(0.0, bytes - topic.offloaded_bytes);

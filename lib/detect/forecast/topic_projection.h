@@ -58,9 +58,13 @@ struct DayRange {
 // Returns the size of a backlog at the end of `days`, or its peak if a periodic job consumes it within them.
 double backlog_bytes(const results::BacklogProjection& backlog, const results::Traffic& traffic,
                      results::Scenario scenario, DayRange days);
+// False if backlog_bytes() is the same as in the preceding scenario of results::kScenarios.
+bool differs_from_previous(const results::BacklogProjection& backlog, results::Scenario scenario);
 // Returns the size of the data that retention alone keeps after `days`.
 double retained_bytes(const results::TopicProjection& topic, double days);
 // Returns the topic's size on the bookies, with all copies, as for backlog_bytes().
 double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days);
+// The same, for a caller that already has the retained_bytes() at the end of `days`.
+double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days, double retained);
 
 }  // namespace tidemark::detect

@@ -23,9 +23,10 @@ Slots slots_of(std::span<const history::Point> published, Duration slot) {
   auto [end_ms, last_bytes] = published.back();
   Slots slots(std::min(4 * kWeekSlots, static_cast<std::size_t>(Duration{end_ms - published.front().at} / slot)));
   auto later = static_cast<double>(last_bytes);
+  Interpolator total(published);
   for (auto& bytes : slots) {
     end_ms -= slot.count();
-    const auto earlier = value_at(published, end_ms);
+    const auto earlier = total.at(end_ms);
     bytes = std::exchange(later, earlier) - earlier;
   }
   return slots;
@@ -77,19 +78,23 @@ void remove_burst(Slots& all, std::size_t length) {
   if (slots.size() < 2 * length) return;
   const auto bytes_at = [&](std::size_t age) { return bytes_in(slots, age, length); };
   std::size_t busiest = 0;
+  auto most = bytes_at(0);
   for (std::size_t age = 1; age < kWeekSlots && age + length <= slots.size(); ++age) {
-    if (bytes_at(age) > bytes_at(busiest)) busiest = age;
+    const auto bytes = bytes_at(age);
+    if (bytes <= most) continue;
+    most = bytes;
+    busiest = age;
   }
-  const auto other_bytes = bytes_in(slots, 0, slots.size()) - bytes_at(busiest);
+  const auto other_bytes = bytes_in(slots, 0, slots.size()) - most;
   auto other = other_bytes * static_cast<double>(length) / static_cast<double>(slots.size() - length);
-  if (bytes_at(busiest) <= 2 * other) return;
+  if (most <= 2 * other) return;
   double highest = 0;
   for (std::size_t age = 0; age < slots.size(); ++age) {
     const bool is_earlier = age >= busiest + length;
     if (is_earlier || age < busiest) highest = std::max(highest, slots[age]);
     if (is_earlier || age + length <= busiest) other = std::max(other, bytes_at(age));
   }
-  if (bytes_at(busiest) <= 2 * other) return;
+  if (most <= 2 * other) return;
   if (slots.size() - length < kLullSlots) highest *= 2;  // The other days may be a weekend.
   for (auto& bytes : slots.subspan(busiest, length)) bytes = std::min(bytes, highest);
   const auto left = bytes_at(busiest);

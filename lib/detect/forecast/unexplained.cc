@@ -30,8 +30,9 @@ Duration shortest_history(const Thresholds& thresholds) { return thresholds.disk
 Usage without_topics(Usage usage, double usage_per_byte, const std::vector<history::Point>& topics) {
   if (usage_per_byte == 0) return usage;
   std::erase_if(usage, [&](const auto& point) { return topics.empty() || point.at < topics.front().at; });
+  Interpolator topic_bytes(topics);
   for (auto& [at, value] : usage)
-    value = std::max<std::int64_t>(0, value - rounded(value_at(topics, at) * usage_per_byte * kMillion));
+    value = std::max<std::int64_t>(0, value - rounded(topic_bytes.at(at) * usage_per_byte * kMillion));
   return usage;
 }
 
@@ -63,7 +64,8 @@ MeanDisk mean_disk(std::span<const DiskForecast> disks, const history::TimeSerie
   for (std::size_t i = 0; i < disks.size(); ++i) {
     if (histories[i].empty()) continue;
     mean.usage_per_byte += weights[i] * disks[i].usage_per_new_byte;
-    for (auto& [at, value] : mean.usage) value += rounded(weights[i] * value_at(histories[i], at));
+    Interpolator usage(histories[i]);
+    for (auto& [at, value] : mean.usage) value += rounded(weights[i] * usage.at(at));
   }
   return mean;
 }
@@ -122,11 +124,12 @@ double median_over(const auto& items, const auto& value) {
 // Returns up to seven days, newest first, each without its mean and their common trend. Needs two days of `usage`.
 std::vector<HourlyUsage> detrended_days(const Usage& usage, Duration day) {
   std::vector<HourlyUsage> days(static_cast<std::size_t>(std::min<std::int64_t>(7, length_of(usage) / day)));
+  Interpolator level(usage);
   auto start_ms = usage.back().at;
   for (auto& hours : days) {
     start_ms -= day.count();
     for (std::int64_t hour = 0; auto& value : hours)
-      value = value_at(usage, start_ms + ++hour * day.count() / std::ssize(hours)) / kMillion;
+      value = level.at(start_ms + ++hour * day.count() / std::ssize(hours)) / kMillion;
   }
   const auto mean_of = [](const HourlyUsage& hours) { return std::reduce(hours.begin(), hours.end()) / kHoursOfCycle; };
   std::vector<double> gains;
