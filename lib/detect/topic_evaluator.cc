@@ -379,7 +379,7 @@ void TopicEvaluator::fill_trim_order() {
 
 void TopicEvaluator::fill_growth(const EvaluatedTopic& evaluated) {
   result_.projection.reset();
-  if (!needs_own_projection(evaluated, result_.totals.topics)) return;
+  if (!needs_own_projection(evaluated, store_, result_.totals.topics, thresholds_)) return;
   result_.projection = project_topic(evaluated, cursors_, store_, result_.totals.topics, thresholds_);
   growth_.add(result_);
   if (!result_.projection) return;

@@ -34,6 +34,11 @@ void observe_published(const model::Snapshot& snapshot, const model::TopicView& 
     store.add(kSummedBytesIn.name(topic.name), snapshot.at_ms, bytes, window, kLow);
 }
 
+bool is_recorded(const history::TimeSeriesStore& store, std::string_view topic, TimeMs now) {
+  const auto* sum = store.find(kSummedBytesIn.name(topic));
+  return sum != nullptr && sum->last_ms() == now;
+}
+
 std::vector<history::Point> publish_history(const history::TimeSeriesStore& store, std::string_view topic,
                                             TimeMs until_ms) {
   const auto* sum = store.find(kSummedBytesIn.name(topic));

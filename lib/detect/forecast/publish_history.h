@@ -16,6 +16,9 @@ namespace tidemark::detect {
 void observe_published(const model::Snapshot& snapshot, const model::TopicView& topic, std::int64_t capacity_bytes,
                        Duration window, history::TimeSeriesStore& store);
 
+// True if observe_published() recorded the topic in the poll at `now`. Thread-safe.
+bool is_recorded(const history::TimeSeriesStore& store, std::string_view topic, TimeMs now);
+
 // Returns the bytes that the topic had published over time, counted from any level. The last point is at `until_ms`.
 // The result is empty if the record does not cover that time. Thread-safe.
 std::vector<history::Point> publish_history(const history::TimeSeriesStore& store, std::string_view topic,

@@ -354,11 +354,16 @@ bool is_within_schedule(const results::Topic& topic, const CursorVerdict& cursor
   return is_within_period(cursor, in_days(Duration{cursor.longest_pause_ms.value_or(0)}), now);
 }
 
-bool needs_own_projection(const EvaluatedTopic& c, const results::TopicTotals& totals) {
+bool needs_own_projection(const EvaluatedTopic& c, const history::TimeSeriesStore& store,
+                          const results::TopicTotals& totals, const Thresholds& thresholds) {
   if (totals.stored.total() == 0) return false;
   if (std::ranges::any_of(c.verdicts, may_grow)) return true;
-  // RowReuse may skip such a topic in the next poll, which must give the same forecast.
-  if (has_only_broker_stats(c.snapshot, c.topic)) return false;
+  if (has_only_broker_stats(c.snapshot, c.topic)) {
+    const bool is_recent = Duration{c.snapshot.at_ms - c.topic.internal_at_ms} < traffic_day(thresholds);
+    if (!is_recent || totals.stored[results::StorageCause::kRetention] == 0) return false;
+    // RowReuse may skip a topic that is not recorded in the next poll, which must give the same forecast.
+    if (!is_recorded(store, c.topic.name, c.snapshot.at_ms)) return false;
+  }
   const auto is_dated = [](const model::Ledger& ledger) { return ledger.closed_ms > 0; };
   return totals.stored[results::StorageCause::kUnknown] > 0 || std::ranges::any_of(ledgers_of(c).list(), is_dated);
 }

@@ -29,8 +29,9 @@ double current_rate(const results::TopicTotals& totals, const Thresholds& thresh
 bool is_within_schedule(const results::Topic& topic, const model::CursorVerdict& cursor, TimeMs now);
 
 // True if the topic has a growing backlog, current ledger close times or data that could not be read. All other topics
-// are left to project_namespace().
-bool needs_own_projection(const EvaluatedTopic& c, const results::TopicTotals& totals);
+// are left to project_namespace(). The close times of a busy topic with retained data stay current for a day.
+bool needs_own_projection(const EvaluatedTopic& c, const history::TimeSeriesStore& store,
+                          const results::TopicTotals& totals, const Thresholds& thresholds);
 
 // Returns nullopt if the topic's growth is unknown: it has no publish rate, was not read, or is being offloaded.
 // `cursors` is in the order of `c.verdicts`.
