@@ -299,6 +299,8 @@ class TopicProjector {
     if (is_within_period(cursor, pause_days, now)) {
       backlog.period_days = pause_days;
       backlog.days_until_run = std::max(0.0, pause_days - idle_days);
+      // A job that is hours late may still run, but the date now depends on that.
+      if (idle_days > pause_days + (kTolerance - 1) * day) backlog.permanence = Permanence::kYoung;
       return;
     }
     // The oldest message of a slow consumer is younger than its problem.
