@@ -42,6 +42,8 @@ constexpr double kHysteresis = 1.5;
 
 // A date counts as different from another if it is less than this fraction as far off.
 constexpr double kNoticeablyEarlier = 0.8;
+// Of two plausible dates, the later one is not shown if it is this many times as far off.
+constexpr double kFarLater = 3;
 
 struct LastForecast : RuleState {
   std::int64_t severity = 0;
@@ -68,20 +70,29 @@ double peak_of(const DiskForecast& disk, const results::Growth& growth, Scenario
   return std::clamp(gained_in(scenario, growth)[step] / 10, 0.0, growth.fluctuation_bytes) * disk.usage_per_new_byte;
 }
 
-// Returns the days until the disk reaches its limit, or kUnlimited if that takes more than ten years.
-double days_left(const DiskForecast& disk, const results::Growth& growth, Scenario scenario) {
+// Returns the days until the disk reaches the usage `level`, or kUnlimited if that takes more than ten years.
+double days_until(double level, const DiskForecast& disk, const results::Growth& growth, Scenario scenario) {
   constexpr double kMaxDays = 3650;
   const auto days = forecast_days();
   const auto trend = [&](std::size_t step) { return usage_after(disk, gained_in(scenario, growth), step); };
   const auto usage = [&](std::size_t step) { return trend(step) + peak_of(disk, growth, scenario, step); };
   std::size_t step = 1;
-  while (step + 1 < days.size() && usage(step) < disk.limit) ++step;
+  while (step + 1 < days.size() && usage(step) < level) ++step;
   // Beyond the last step, its trend continues.
-  const auto rise = usage(step) >= disk.limit ? usage(step) - usage(step - 1) : trend(step) - trend(step - 1);
+  const auto rise = usage(step) >= level ? usage(step) - usage(step - 1) : trend(step) - trend(step - 1);
   if (rise <= 0) return results::kUnlimited;
-  if (disk.usage >= disk.limit) return 0;
-  const auto left = std::lerp(days[step - 1], days[step], (disk.limit - usage(step - 1)) / rise);
+  if (disk.usage >= level) return 0;
+  const auto left = std::lerp(days[step - 1], days[step], (level - usage(step - 1)) / rise);
   return left <= kMaxDays ? left : results::kUnlimited;
+}
+
+// Returns the days until the disk reaches its limit. The projection is not exact, so a peak that takes nearly all of
+// the free space counts too.
+double days_left(const DiskForecast& disk, const results::Growth& growth, Scenario scenario) {
+  constexpr double kNearlyAll = 0.95;
+  const auto full = days_until(disk.limit, disk, growth, scenario);
+  const auto nearly_full = days_until(std::lerp(disk.usage, disk.limit, kNearlyAll), disk, growth, scenario);
+  return nearly_full <= in_days(kForecastHorizon) && full > kFarLater * nearly_full ? nearly_full : full;
 }
 
 Severity severity_of(double days, const Notice& notice, Severity before) {
@@ -114,9 +125,9 @@ struct Outcome {
 };
 
 // Most young backlogs belong to jobs. If a disk fills soon even though they return, that is the likely date. It gives
-// way only to a date that pages.
+// way only to a date that pages or is far earlier.
 bool is_likely(const Outcome& jobs, const Outcome& young) {
-  const bool fills_anyway = jobs.days <= kHysteresis * kOutlookDays;
+  const bool fills_anyway = jobs.days <= std::min(kHysteresis * kOutlookDays, kFarLater * young.days);
   return fills_anyway && young.days < kNoticeablyEarlier * jobs.days && young.severity != Severity::kCritical;
 }
 
@@ -198,15 +209,14 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
   for (auto& disk : disks_of(snapshot.bookies, now, cluster_topic_bytes(snapshot, evaluation))) {
     // An unregistered bookie receives no writes, and may have been decommissioned.
     if (std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name)->status == kUnregistered) continue;
-    auto& forecast = evaluation.disks.emplace_back();
-    forecast.peaks = daily_peaks(disk, store, traffic_day(thresholds));
-    static_cast<results::Disk&>(forecast) = std::move(disk);
+    static_cast<results::Disk&>(evaluation.disks.emplace_back()) = std::move(disk);
   }
   measure_unexplained(evaluation.disks, store, thresholds);
   evaluation.growth.caveat = caveat_of(snapshot, evaluation);
   for (auto& disk : evaluation.disks) {
     const auto key = disk_series(disk.bookie, disk.dir);
     auto last = kLastForecast.load(store, key);
+    disk.peaks = daily_peaks(disk, store, traffic_day(thresholds));
     date_disk(disk, evaluation.growth, now, static_cast<Severity>(last.severity));
     add_fast_rise(disk, store, now);
     last.severity = static_cast<std::int64_t>(disk.severity);

@@ -99,15 +99,47 @@ double measured_rate(const Usage& usage, Estimator estimate, const Thresholds& t
   return std::max(estimate(usage, recent), std::min(estimate(usage, length_of(usage)), highest_rate)) / kMillion;
 }
 
-// Returns the largest gain within the last `length`, spread over that time.
-double highest_gain(const Usage& usage, Duration length) {
+// Returns the largest rise from one point to a later one, as a fraction of the disk size.
+double largest_rise(std::span<const history::Point> usage) {
   std::int64_t lowest = INT64_MAX;
   std::int64_t gain = 0;
-  for (const auto& point : last_points(usage, length)) {
+  for (const auto& point : usage) {
     lowest = std::min(lowest, point.value);
     gain = std::max(gain, point.value - lowest);
   }
-  return static_cast<double>(gain) / kMillion / in_days(length);
+  return static_cast<double>(gain) / kMillion;
+}
+
+// Returns the largest gain within the last `length`, spread over that time.
+double highest_gain(const Usage& usage, Duration length) {
+  return largest_rise(last_points(usage, length)) / in_days(length);
+}
+
+// Returns the highest `value` that the points of two days of the last week reach, or 0. The days must not be adjacent,
+// because one backfill can span both.
+double reached_twice(std::span<const history::Point> usage, Duration day, const auto& value) {
+  std::vector<double> values;
+  double highest = 0;
+  while (usage.size() > 1 && values.size() < 7) {
+    const auto count = std::max<std::size_t>(2, last_points(usage, day).size());
+    values.push_back(value(usage.last(count)));
+    usage = usage.first(usage.size() - count + 1);
+    for (std::size_t i = 0; i + 2 < values.size(); ++i) highest = std::max(highest, std::min(values[i], values.back()));
+  }
+  return highest;
+}
+
+// Returns how far the recurring peaks of the `unexplained` usage are above its last point. The usage was also higher
+// before a cleanup, so a peak counts only as far as the disk has repeatedly risen within a day.
+double recurring_peak(Usage unexplained, const Usage& measured, double trend_per_day, Duration day) {
+  const auto last = unexplained.back();
+  for (auto& [at, value] : unexplained)
+    value += rounded(trend_per_day * kMillion * in_days(Duration{last.at - at})) - last.value;
+  const auto highest = [](std::span<const history::Point> points) {
+    return static_cast<double>(std::ranges::max(points, {}, &history::Point::value).value) / kMillion;
+  };
+  return std::min({reached_twice(unexplained, day, highest), reached_twice(unexplained, day, largest_rise),
+                   reached_twice(measured, day, largest_rise)});
 }
 
 constexpr std::size_t kHoursOfCycle = 24;
@@ -200,7 +232,7 @@ double lasting_unexplained_rate(std::span<const DiskForecast> disks, const histo
   return rate > overhead ? rate : 0;
 }
 
-std::vector<double> daily_peaks(const results::Disk& disk, const history::TimeSeriesStore& store, Duration day) {
+std::vector<double> daily_peaks(const DiskForecast& disk, const history::TimeSeriesStore& store, Duration day) {
   const auto measured = usage_history(disk, store);
   const auto usage = without_topics(measured, disk.usage_per_new_byte, topic_history(store));
   if (length_of(usage) < 2 * day) return {};
@@ -209,10 +241,12 @@ std::vector<double> daily_peaks(const results::Disk& disk, const history::TimeSe
   const auto present =
       std::clamp(past.front().back(), median_over(past, std::ranges::min), median_over(past, std::ranges::max));
   // `usage` also jumps when a topic gains or loses its projection, but then the disk does not.
-  const auto highest = highest_gain(measured, 2 * day) * in_days(2 * day);
+  const auto highest = largest_rise(last_points(measured, 2 * day));
   HourlyUsage cycle{};
   for (std::size_t hour = 0; hour < cycle.size(); ++hour)
     cycle[hour] = std::min(highest, median_over(past, [&](const HourlyUsage& one) { return one[hour]; }) - present);
+  const auto recurring = recurring_peak(usage, measured, disk.unexplained_per_day.value_or(0), day);
+  const auto irregular = std::max(0.0, recurring - std::max(0.0, std::ranges::max(cycle)));
 
   const auto days = forecast_days();
   const auto hour_of = [&](std::size_t step) {
@@ -224,6 +258,7 @@ std::vector<double> daily_peaks(const results::Disk& disk, const history::TimeSe
     const auto end = std::min(hour_of(step), first + kHoursOfCycle);
     peaks[step] = cycle[first % kHoursOfCycle];
     for (auto hour = first + 1; hour < end; ++hour) peaks[step] = std::max(peaks[step], cycle[hour % kHoursOfCycle]);
+    peaks[step] += irregular * std::min(1.0, days[step] / in_days(3 * day));
   }
   return peaks;
 }
