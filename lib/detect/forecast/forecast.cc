@@ -117,6 +117,14 @@ bool depends_on_young_backlogs(const results::Growth& growth) {
   return 10 * young > young + lasting;
 }
 
+// True if the fastest backlog of the same day may be that of a nightly job, and the disk has the space to wait for it.
+bool can_await_nightly_job(const DiskForecast& disk, const results::Growth& growth) {
+  const auto fastest =
+      std::ranges::find(growth.sources, results::Permanence::kSameDay, &results::GrowthSource::permanence);
+  return fastest != growth.sources.end() && fastest->cause == results::GrowthCause::kIdle &&
+         disk.limit - disk.usage > 2 * kNearLimit;
+}
+
 // The days left and their severity in one scenario.
 struct Outcome {
   Scenario scenario;
@@ -134,7 +142,8 @@ bool is_likely(const Outcome& jobs, const Outcome& young) {
 // Sets the date and what follows from it. `before` is the disk's severity in the previous poll.
 void date_disk(DiskForecast& disk, const results::Growth& growth, TimeMs now, Severity before) {
   std::array<Outcome, kNotices.size()> outcomes{};
-  std::ranges::transform(kNotices, outcomes.begin(), [&](const Notice& notice) {
+  std::ranges::transform(kNotices, outcomes.begin(), [&](Notice notice) {
+    if (notice.scenario == Scenario::kAllContinue && can_await_nightly_job(disk, growth)) notice.critical /= 2;
     const auto days = days_left(disk, growth, notice.scenario);
     return Outcome{notice.scenario, days, severity_of(days, notice, before)};
   });
