@@ -32,6 +32,7 @@ struct TestTopic {
   bool has_only_broker_stats = false;
   bool has_rate = true;                       // false if the producers connect too briefly for the broker's rate
   std::optional<std::int64_t> bytes_in = {};  // the broker's counter, if it is not the stored size
+  TimeMs inspection_age_ms = 0;
 };
 
 // By default, two bookies of 100 GB are 86% full. An old leak adds 3 GB per day to each, so three days are left.
@@ -89,7 +90,7 @@ struct TestCluster : TopicBench {
     auto& policies = snapshot.namespaces[topic.ns] = ns;
     policies.name = topic.ns;
     spec.set_policies(policies);
-    topic.ledgers = model::Ledgers(ledgers_of(spec, now));
+    topic.ledgers = model::Ledgers(ledgers_of(spec, now - spec.inspection_age_ms));
     topic.last_confirmed = model::Position{topic.ledgers.list().back().id - 1, 99};
     topic.total_bytes = topic.ledgers.sums().bytes;
     topic.bytes_in = spec.bytes_in ? spec.bytes_in : topic.total_bytes;
@@ -106,7 +107,10 @@ struct TestCluster : TopicBench {
     }
     broker_stats_only = spec.has_only_broker_stats;
     if (broker_stats_only) topic.ledgers = {}, topic.stats_at_ms = topic.internal_at_ms = 0;
-    snapshot.topics.push_back(fetch(now));
+    auto view = *fetch(now);
+    view.stats_at_ms -= spec.inspection_age_ms;
+    view.internal_at_ms -= spec.inspection_age_ms;
+    snapshot.topics.push_back(std::make_shared<model::TopicView>(view));
   }
 };
 
@@ -189,6 +193,7 @@ TEST_CASE("the first scan dates the disk from a topic's ledgers, cursors and pol
       {"a TTL that begins in time", {.set_policies = ttl(22)}, kNever},
       {"a TTL that is not enforced", {.set_policies = ttl(7)}, 3},
       {"a quota that begins in time", {.set_policies = quota(65)}, kNever},
+      {"a quota that leaves almost no space", {.gb_per_day = 3.01, .set_policies = quota(69)}, 3},
       {"a quota that is not enforced", {.set_policies = quota(10)}, 3},
       {"a leak that outgrows retention in two days", {.backlog_days = 18, .set_policies = retention(20)}, 5},
       {"settled retention", {.backlog_days = {}, .set_policies = retention(20)}, kNever},
@@ -292,6 +297,70 @@ TEST_CASE("the daemon remembers the traffic of a large topic whose ledgers are d
     cluster.topics[0].bytes_in = std::llround(3 * std::fmod(day, 0.8) * kGb);  // A topic load resets the counter.
   });
   CHECK(is_about(days_left(evaluation), 3));
+}
+
+TEST_CASE("a large topic keeps its projection between two inspections") {
+  TestCluster cluster;
+  cluster.topics = {{.backlog_days = {}, .set_policies = retention(-1, 500)}};
+  const auto evaluation = cluster.watch(0.5, [&](double day) {
+    cluster.topics[0].bytes_in = std::llround((60 + 3 * day) * kGb);
+    cluster.topics[0].inspection_age_ms = std::llround(std::max(0.0, day - 0.25) * kDay);
+  });
+  CHECK(is_about(days_left(evaluation), 3));
+}
+
+TEST_CASE("a peak brings the date forward only if it recurs") {
+  TestCluster cluster;
+  cluster.topics[0].gb_per_day = 1;
+  const auto days_left_with = [&](const auto& is_high) {
+    return days_left(cluster.watch(8, [&](double day) {
+      cluster.topics[0].backlog_days = cluster.topics[0].stored_days = 20 + day;
+      cluster.usage = 0.67 + 0.01 * day + (is_high(day) ? 0.15 : 0);
+    }));
+  };
+  SECTION("every third day") {
+    CHECK(is_about(days_left_with([](double day) { return std::fmod(day, 3) < 0.5; }), 5));
+  }
+  SECTION("one backfill") {
+    CHECK(is_about(days_left_with([](double day) { return day > 3.5 && day < 4.5; }), 20));
+  }
+  SECTION("a cleanup") {
+    CHECK(is_about(days_left_with([](double day) { return day < 5.5; }), 20));
+  }
+}
+
+TEST_CASE("a job that may return does not hide a far earlier date") {
+  TestCluster cluster;
+  cluster.topics = {{.gb_per_day = 2}, {.name = "audit", .stored_days = 6, .backlog_days = 6}};
+  CHECK(is_about(days_left(cluster.scan()), 9.0 / 5));
+}
+
+TEST_CASE("a possible nightly job pages later than a stalled consumer while the disk has space") {
+  TestCluster cluster;
+  cluster.topics = {{.gb_per_day = 60, .stored_days = 5.0 / 6, .backlog_days = 5.0 / 6}};
+  cluster.usage = 0.7;
+  SECTION("ten hours are left") { CHECK(severity_of(cluster.scan()) == Severity::kWarning); }
+  SECTION("five hours are left") {
+    cluster.usage = 0.82;
+    CHECK(severity_of(cluster.scan()) == Severity::kCritical);
+  }
+  SECTION("a consumer is connected") {
+    cluster.topics[0].consumed_share = 0.01;
+    CHECK(severity_of(cluster.scan()) == Severity::kCritical);
+  }
+}
+
+TEST_CASE("a weekly job that is hours late gives a conditional date") {
+  const auto days_late = GENERATE(-0.25, 0.25);
+  TestCluster cluster;
+  const auto evaluation = cluster.watch(14 + days_late, [&](double day) {
+    const auto idle_days = day < 7 ? day : day - 7;
+    cluster.topics = {{.stored_days = 1 + day, .backlog_days = idle_days}};
+    if (idle_days == 0) cluster.topics[0].consumed_share = 1;
+    cluster.usage = 0.6 + 0.03 * idle_days;
+  });
+  CHECK(is_about(days_left(evaluation), days_late > 0 ? 4.4 : kNever));
+  if (days_late > 0) CHECK(says(evaluation, "disk_full_forecast", "If 'crm-sync' does not return"));
 }
 
 TEST_CASE("each disk has its own date") {
