@@ -225,7 +225,7 @@ void forecast_disks(const model::Snapshot& snapshot, const Thresholds& threshold
   for (auto& disk : evaluation.disks) {
     const auto key = disk_series(disk.bookie, disk.dir);
     auto last = kLastForecast.load(store, key);
-    disk.peaks = daily_peaks(disk, store, traffic_day(thresholds));
+    disk.peaks = daily_peaks(disk, gained_in(Scenario::kJobsReturn, evaluation.growth), store, traffic_day(thresholds));
     date_disk(disk, evaluation.growth, now, static_cast<Severity>(last.severity));
     add_fast_rise(disk, store, now);
     last.severity = static_cast<std::int64_t>(disk.severity);

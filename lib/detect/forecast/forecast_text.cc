@@ -10,6 +10,7 @@
 #include "base/rounded.h"
 #include "base/units.h"
 #include "detect/forecast/disks.h"
+#include "detect/forecast/forecast.h"
 #include "detect/forecast/rates.h"
 #include "detect/rules/constants.h"
 
@@ -34,14 +35,21 @@ std::string date_text(const model::Snapshot& snapshot, const results::DiskForeca
   return fmt::format("{} {}", effect, time_left_text(Duration{disk.full_ms.value() - snapshot.at_ms}));
 }
 
-std::string undated_text(const results::Evaluation& evaluation, const results::DiskForecast& disk) {
+std::string undated_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
+                         const results::DiskForecast& disk) {
   if (!disk.is_known()) {
     const auto per_day = rounded(lasting_bytes_per_day(evaluation.growth));
     if (is_index(disk) || disk.size_bytes > 0 || per_day <= 0) return "There is not enough history for a forecast.";
     return fmt::format("The topics grow by {} per day. A date needs the disk size (httpServerEnabled=true).",
                        format_bytes(per_day));
   }
-  if (!evaluation.growth.caveat.empty()) return "There is no forecast.";
+  if (!evaluation.growth.caveat.empty()) {
+    const bool knows_topics = cluster_topic_bytes(snapshot, evaluation) && !evaluation.storage.lacks_topics() &&
+                              evaluation.growth.unknown_bytes == 0;
+    if (!knows_topics) return "There is no forecast.";
+    return fmt::format("At the current traffic, backlogs and retained data will not fill it within {:.0f} days.",
+                       in_days(kForecastHorizon));
+  }
   if (disk.unexplained_per_day) return "At the current traffic, it is not forecast to fill.";
   return "At the current traffic, topic data will not fill it. The growth of other data is not known yet.";
 }
@@ -94,7 +102,7 @@ std::string condition_text(const results::Evaluation& evaluation, results::Scena
 
 std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                          const results::DiskForecast& disk) {
-  if (!disk.full_ms) return undated_text(evaluation, disk);
+  if (!disk.full_ms) return undated_text(snapshot, evaluation, disk);
   auto condition = condition_text(evaluation, disk.scenario);
   if (condition.empty())
     condition = disk.rises_fast ? "If it keeps rising as in the last hours" : "At the current traffic";

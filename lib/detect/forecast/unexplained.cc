@@ -129,17 +129,45 @@ double reached_twice(std::span<const history::Point> usage, Duration day, const 
   return highest;
 }
 
-// Returns how far the recurring peaks of the `unexplained` usage are above its last point. The usage was also higher
-// before a cleanup, so a peak counts only as far as the disk has repeatedly risen within a day.
-double recurring_peak(Usage unexplained, const Usage& measured, double trend_per_day, Duration day) {
-  const auto last = unexplained.back();
-  for (auto& [at, value] : unexplained)
-    value += rounded(trend_per_day * kMillion * in_days(Duration{last.at - at})) - last.value;
-  const auto highest = [](std::span<const history::Point> points) {
-    return static_cast<double>(std::ranges::max(points, {}, &history::Point::value).value) / kMillion;
-  };
-  return std::min({reached_twice(unexplained, day, highest), reached_twice(unexplained, day, largest_rise),
+// Returns how far each point would be above `present` if it had followed the disk's unexplained growth since.
+Usage relative_to(history::Point present, Usage usage, const DiskForecast& disk) {
+  const auto per_day = disk.unexplained_per_day.value_or(0) * kMillion;
+  for (auto& [at, value] : usage) value += rounded(per_day * in_days(Duration{present.at - at})) - present.value;
+  return usage;
+}
+
+double highest_level(std::span<const history::Point> usage) {
+  return static_cast<double>(std::ranges::max(usage, {}, &history::Point::value).value) / kMillion;
+}
+
+// Returns the height of the peaks that recur in the `unexplained` usage. The usage was also higher before a cleanup,
+// so a peak counts only as far as the disk has repeatedly risen within a day.
+double recurring_peak(const Usage& unexplained, const Usage& measured, Duration day) {
+  return std::min({reached_twice(unexplained, day, highest_level), reached_twice(unexplained, day, largest_rise),
                    reached_twice(measured, day, largest_rise)});
+}
+
+// Returns the highest value of the `day` up to each point. It omits the first day, and covers at most a week.
+std::vector<history::Point> daily_highs(std::span<const history::Point> points, Duration day) {
+  std::vector<history::Point> highs;
+  if (points.empty()) return highs;
+  points = last_points(points, 8 * day);
+  for (std::size_t i = 0; i < points.size(); ++i) {
+    if (Duration{points[i].at - points.front().at} < day) continue;
+    auto& high = highs.emplace_back(points[i]);
+    for (auto j = i; j > 0 && points[j].at > high.at - day.count(); --j)
+      high.value = std::max(high.value, points[j - 1].value);
+  }
+  return highs;
+}
+
+// Returns how far the topics are below their high of the `day` up to `step`. On the first day, it looks ahead too.
+double bytes_below_high(std::span<const double> gained_bytes, std::size_t step, double day) {
+  const auto days = forecast_days();
+  auto high = gained_bytes[step];
+  for (auto i = step; i > 0 && days[i] > days[step] - day; --i) high = std::max(high, gained_bytes[i - 1]);
+  for (auto i = step; days[i] < day; ++i) high = std::max(high, gained_bytes[i + 1]);
+  return high - gained_bytes[step];
 }
 
 constexpr std::size_t kHoursOfCycle = 24;
@@ -232,9 +260,11 @@ double lasting_unexplained_rate(std::span<const DiskForecast> disks, const histo
   return rate > overhead ? rate : 0;
 }
 
-std::vector<double> daily_peaks(const DiskForecast& disk, const history::TimeSeriesStore& store, Duration day) {
+std::vector<double> daily_peaks(const DiskForecast& disk, std::span<const double> gained_bytes,
+                                const history::TimeSeriesStore& store, Duration day) {
   const auto measured = usage_history(disk, store);
-  const auto usage = without_topics(measured, disk.usage_per_new_byte, topic_history(store));
+  const auto topics = topic_history(store);
+  const auto usage = without_topics(measured, disk.usage_per_new_byte, topics);
   if (length_of(usage) < 2 * day) return {};
   const auto past = detrended_days(usage, day);
   // A level outside of the usual range is a step, which the cycle does not take back.
@@ -245,8 +275,15 @@ std::vector<double> daily_peaks(const DiskForecast& disk, const history::TimeSer
   HourlyUsage cycle{};
   for (std::size_t hour = 0; hour < cycle.size(); ++hour)
     cycle[hour] = std::min(highest, median_over(past, [&](const HourlyUsage& one) { return one[hour]; }) - present);
-  const auto recurring = recurring_peak(usage, measured, disk.unexplained_per_day.value_or(0), day);
+  const auto recurring = recurring_peak(relative_to(usage.back(), usage, disk), measured, day);
   const auto irregular = std::max(0.0, recurring - std::max(0.0, std::ranges::max(cycle)));
+  // The backlog that a job has consumed stays on the disk until a compaction, which is a peak of `usage`. It must not
+  // be added to the peak of the backlog itself, so the disk exceeds the topics' daily high only as far as it did
+  // before.
+  const auto excess =
+      relative_to(usage.back(), without_topics(measured, disk.usage_per_new_byte, daily_highs(topics, day)), disk);
+  const auto max_excess =
+      excess.empty() ? results::kUnlimited : std::max(highest_level(excess), std::ranges::min(cycle));
 
   const auto days = forecast_days();
   const auto hour_of = [&](std::size_t step) {
@@ -259,6 +296,9 @@ std::vector<double> daily_peaks(const DiskForecast& disk, const history::TimeSer
     peaks[step] = cycle[first % kHoursOfCycle];
     for (auto hour = first + 1; hour < end; ++hour) peaks[step] = std::max(peaks[step], cycle[hour % kHoursOfCycle]);
     peaks[step] += irregular * std::min(1.0, days[step] / in_days(3 * day));
+    if (peaks[step] <= max_excess) continue;
+    const auto below_high = bytes_below_high(gained_bytes, step, in_days(day)) * disk.usage_per_new_byte;
+    peaks[step] = std::min(peaks[step], max_excess + below_high);
   }
   return peaks;
 }

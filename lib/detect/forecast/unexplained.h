@@ -27,7 +27,8 @@ double lasting_unexplained_rate(std::span<const results::DiskForecast> disks, co
 // Returns how far the daily cycle of the unexplained usage is above its present level in each step of forecast_days().
 // Open ledgers and compactions cause that cycle. It is the median of the last week, after removing each day's mean and
 // the trend. Higher peaks that came on only some days are expected again within three days. The result is empty with
-// less than two days of history. Call measure_unexplained() first.
-std::vector<double> daily_peaks(const results::DiskForecast& disk, const history::TimeSeriesStore& store, Duration day);
+// less than two days of history. Call measure_unexplained() first. `gained_bytes` is the growth if all jobs return.
+std::vector<double> daily_peaks(const results::DiskForecast& disk, std::span<const double> gained_bytes,
+                                const history::TimeSeriesStore& store, Duration day);
 
 }  // namespace tidemark::detect

@@ -350,6 +350,25 @@ TEST_CASE("a possible nightly job pages later than a stalled consumer while the 
   }
 }
 
+TEST_CASE("a job's consumed backlog is not counted twice while it awaits compaction") {
+  TestCluster cluster;
+  const auto evaluation = cluster.watch(5.5, [&](double day) {
+    const auto idle_days = std::fmod(day, 1);
+    cluster.topics = {{.gb_per_day = 40, .stored_days = 2 + day, .backlog_days = idle_days}};
+    if (idle_days == 0) cluster.topics[0].consumed_share = 1;
+    cluster.usage = 0.4 + 0.4 * std::max(idle_days, 1 - 3 * idle_days);
+  });
+  CHECK(days_left(evaluation) == kNever);
+}
+
+TEST_CASE("a disk that holds mostly other files still has an outlook for its topics") {
+  TestCluster cluster;
+  cluster.topics = {{.stored_days = 1, .backlog_days = {}, .set_policies = retention(1)}};
+  const auto evaluation = cluster.scan();
+  CHECK(detect::outlook_text(cluster.snapshot, evaluation, evaluation.disks.at(0)).ends_with("within 30 days."));
+  CHECK(detect::caveats_text(evaluation, evaluation.disks.at(0)).ends_with("may fill sooner."));
+}
+
 TEST_CASE("a weekly job that is hours late gives a conditional date") {
   const auto days_late = GENERATE(-0.25, 0.25);
   TestCluster cluster;
