@@ -245,11 +245,19 @@ class TopicProjector {
     return static_cast<double>(bytes);
   }
 
+  // True if the cursor has moved since its position was read. The broker reports the largest backlog in every poll.
+  bool has_advanced(std::size_t index) const {
+    const auto& view = c_.topic.cursors[index];
+    const auto largest = static_cast<double>(c_.topic.backlog_bytes.value_or(INT64_MAX));
+    const bool has_shrunk = static_cast<double>(known_pinned_bytes(c_.verdicts[index])) > kTolerance * largest;
+    return view.position_outdated || (c_.topic.broker_stats_at_ms > view.position_at_ms && has_shrunk);
+  }
+
   BacklogProjection project_backlog(std::size_t index) const {
     const auto& cursor = c_.verdicts[index];
     if (cursor.kind == model::CursorKind::kReader) return {};
     BacklogProjection backlog{.cursor = index, .bytes = held_bytes(cursor)};
-    if (c_.topic.cursors[index].position_outdated && c_.topic.backlog_bytes)
+    if (c_.topic.backlog_bytes && has_advanced(index))
       backlog.bytes = std::min(backlog.bytes, static_cast<double>(*c_.topic.backlog_bytes));
     if (!may_grow(cursor)) return backlog;
     backlog.bytes_per_day = rate_ * (stands_still(cursor) ? 1 : unread_share(c_.topic.cursors[index]));

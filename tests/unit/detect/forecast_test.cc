@@ -33,6 +33,7 @@ struct TestTopic {
   bool has_rate = true;                       // false if the producers connect too briefly for the broker's rate
   std::optional<std::int64_t> bytes_in = {};  // the broker's counter, if it is not the stored size
   TimeMs inspection_age_ms = 0;
+  std::optional<std::int64_t> backlog_bytes = {};  // in the broker stats, if it has changed since the inspection
 };
 
 // By default, two bookies of 100 GB are 86% full. An old leak adds 3 GB per day to each, so three days are left.
@@ -107,10 +108,12 @@ struct TestCluster : TopicBench {
     }
     broker_stats_only = spec.has_only_broker_stats;
     if (broker_stats_only) topic.ledgers = {}, topic.stats_at_ms = topic.internal_at_ms = 0;
-    auto view = *fetch(now);
-    view.stats_at_ms -= spec.inspection_age_ms;
-    view.internal_at_ms -= spec.inspection_age_ms;
-    snapshot.topics.push_back(std::make_shared<model::TopicView>(view));
+    const auto view = fetch(now);
+    view->stats_at_ms -= spec.inspection_age_ms;
+    view->internal_at_ms -= spec.inspection_age_ms;
+    for (auto& cursor : view->cursors) cursor.position_at_ms -= spec.inspection_age_ms;
+    if (spec.backlog_bytes) view->backlog_bytes = spec.backlog_bytes;
+    snapshot.topics.push_back(view);
   }
 };
 
@@ -307,6 +310,12 @@ TEST_CASE("a large topic keeps its projection between two inspections") {
     cluster.topics[0].inspection_age_ms = std::llround(std::max(0.0, day - 0.25) * kDay);
   });
   CHECK(is_about(days_left(evaluation), 3));
+}
+
+TEST_CASE("a backlog that was consumed after the last inspection is not projected") {
+  TestCluster cluster;
+  cluster.topics = {{.inspection_age_ms = kHour, .backlog_bytes = kGb}};
+  CHECK(is_about(cluster.scan().growth.projected_bytes, 2 * kGb));
 }
 
 TEST_CASE("a peak brings the date forward only if it recurs") {
