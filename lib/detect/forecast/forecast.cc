@@ -90,8 +90,10 @@ double days_until(double level, const DiskForecast& disk, const results::Growth&
 // the free space counts too.
 double days_left(const DiskForecast& disk, const results::Growth& growth, Scenario scenario) {
   constexpr double kNearlyAll = 0.95;
+  constexpr double kMaxGap = 0.01;
+  const auto near_limit = std::max(disk.limit - kMaxGap, std::lerp(disk.usage, disk.limit, kNearlyAll));
   const auto full = days_until(disk.limit, disk, growth, scenario);
-  const auto nearly_full = days_until(std::lerp(disk.usage, disk.limit, kNearlyAll), disk, growth, scenario);
+  const auto nearly_full = days_until(near_limit, disk, growth, scenario);
   return nearly_full <= in_days(kForecastHorizon) && full > kFarLater * nearly_full ? nearly_full : full;
 }
 
