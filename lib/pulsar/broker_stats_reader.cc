@@ -26,13 +26,26 @@ formats::MemberSplitter splitter_of(BrokerStatsContent content, std::size_t max_
                                                : split_broker_stats(max_topic_bytes, std::move(sink));
 }
 
-// Returns the text up to the next topic's key. That is the current topic's JSON object, unless the topic is the last in
-// its bundle or is malformed, so the caller must validate it. Returns an empty view if no topic follows in `text`.
+// Guesses the topic's JSON object at the start of `text` from the position of the next topic's key. The guess can be
+// wrong if the JSON is malformed, so the caller must validate it. Returns an empty view if no topic follows in `text`.
 std::string_view until_next_topic(std::string_view text) {
-  constexpr std::string_view kSeparator = R"(,"persistent:)";
+  constexpr std::string_view kKeyStart = R"("persistent:)";
   const auto slashes = text.find(kSlashes);
-  if (slashes == std::string_view::npos || !text.substr(0, slashes).ends_with(kSeparator)) return {};
-  return text.substr(0, slashes - kSeparator.size());
+  if (slashes == std::string_view::npos || !text.substr(0, slashes).ends_with(kKeyStart)) return {};
+  // All topics are at the same depth, so as many braces close between two of them as open.
+  std::ptrdiff_t opened = 0;
+  for (auto end = slashes - kKeyStart.size(); end > 0; --end) {
+    if (text[end - 1] == '{') ++opened;
+    if (text[end - 1] == '}' && --opened < 0) return text.substr(0, end);
+  }
+  return {};
+}
+
+// Returns the offset after the last "//", which must exist. rfind() with a string would call memcmp() for every byte.
+std::size_t after_last_slashes(std::string_view text) {
+  auto slash = text.rfind('/');
+  while (text[slash - 1] != '/') slash = text.rfind('/', slash - 1);
+  return slash + 1;
 }
 
 }  // namespace
@@ -50,7 +63,7 @@ BrokerStatsReader::BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, Raw
   splitter_.set_fast_path([this](std::span<const std::string> path, std::string_view rest) -> std::size_t {
     if (!path.back().starts_with("persistent://")) return 0;
     const auto item = until_next_topic(rest);
-    return item.ends_with('}') && try_ingest_fast(path, item) ? item.size() : 0;
+    return !item.empty() && try_ingest_fast(path, item) ? item.size() : 0;
   });
 }
 
@@ -59,7 +72,7 @@ BrokerStatsReader::BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, Raw
 Result<void> BrokerStatsReader::feed_whole_topics(std::string_view chunk) {
   const auto first = chunk.find(kSlashes);
   const auto head = first == std::string_view::npos ? 0 : first + kSlashes.size();
-  const auto tail = first == std::string_view::npos ? chunk.size() : chunk.rfind(kSlashes) + kSlashes.size();
+  const auto tail = first == std::string_view::npos ? chunk.size() : after_last_slashes(chunk);
   pending_.append(chunk.substr(0, head));
   auto fed = splitter_.feed(pending_);
   pending_.assign(chunk.substr(tail));

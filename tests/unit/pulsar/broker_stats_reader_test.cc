@@ -148,6 +148,16 @@ TEST_CASE("a subscription named like a topic does not end its topic") {
   CHECK(got.topics == std::vector<std::string>{"persistent://t/n/a", "persistent://t/n/b", "persistent://t/n/z"});
 }
 
+TEST_CASE("the last topic of a bundle or namespace ends at its own brace") {
+  for (const auto* between : {R"(}},"0x1":{"persistent":{)", R"(},"non-persistent":{}}},"t/m":{"0x1":{"persistent":{)",
+                              R"(}},"{":{"persistent":{)", R"(}},"}":{"persistent":{)"}) {
+    const auto got = read(kStart + between + kEnd.substr(1));
+    CHECK(got.topics.size() == 2);
+    CHECK(got.raw.at(0) == R"(t/n persistent://t/n/a {"subscriptions":{}})");
+    CHECK(got.error.empty());
+  }
+}
+
 TEST_CASE("only changed topics are decoded again, wherever the chunks end") {
   std::map<std::string, std::uint64_t> known;
   const auto decoded = [&known](std::size_t chunk) {
