@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/prefetch.h"
+#include "model/topic_folder.h"
 #include "results/packed/topic_row.h"
 
 namespace tidemark::results {
@@ -29,8 +30,6 @@ std::size_t memory_of(const model::TopicView& topic) {
   }
   return bytes;
 }
-
-bool is_partition(const TopicRow& row) { return model::without_partition(row.name()).size() < row.name().size(); }
 
 bool all_healthy_and_connected(const SubscriptionCounts& counts) {
   return counts.by_state[model::State::kOk] == counts.by_state.total() && counts.connected == counts.by_state.total() &&
@@ -166,9 +165,10 @@ void Builder::add_up() {
   Totals* of_folder = nullptr;
   // Parsing every name would be slow, and the topics of a namespace are mostly adjacent.
   const auto namespace_totals = [&](std::string_view topic) -> Totals& {
-    const auto own = topic.substr(0, topic.rfind('/'));
-    if (std::exchange(folder, own) != own || of_folder == nullptr)
+    if (of_folder == nullptr || !model::is_in_folder(topic, folder)) {
+      folder = topic.substr(0, topic.rfind('/') + 1);
       of_folder = &out_.namespaces_[std::string(model::namespace_of(topic))];
+    }
     return *of_folder;
   };
   const auto rows = out_.rows();
@@ -178,15 +178,16 @@ void Builder::add_up() {
   for (std::size_t i = 0; i < rows.size(); ++i) {
     if (i + kPrefetchDistance < rows.size()) rows[i + kPrefetchDistance].prefetch();
     if (added[i]) continue;
-    auto& ns = namespace_totals(rows[i].name());
-    if (is_partition(rows[i])) {
+    const auto name = rows[i].name();
+    auto& ns = namespace_totals(name);
+    if (model::without_partition(name).size() < name.size()) {
       const auto partitions = partition_indices(rows, i);
       for (const auto partition : partitions) added[partition] = true;
       add_partitioned_topic(partitions, ns);
     } else {
       rows[i].read_totals(totals, owners);
       storage_.add_owners(owners, totals.topics.stored);
-      storage_.add_topic(rows[i].name(), totals.topics.stored);
+      storage_.add_topic(name, totals.topics.stored);
       ns += totals;
     }
   }

@@ -106,11 +106,15 @@ void Evaluation::merge_partitions(std::span<const TopicRow> candidates, const Fi
   for (std::size_t i = 0; i < candidates.size(); ++i) {
     if (merged[i] || !may_match(filter, candidates[i])) continue;
     std::map<std::string_view, PartitionMerger> mergers;
-    for (const auto partition : partition_indices(candidates, i)) {
+    const auto partitions = partition_indices(candidates, i);
+    for (const auto partition : partitions) {
       merged[partition] = true;
       if (!filter.matches_topic(candidates[partition].name())) continue;
       for (const auto& cursor : read(candidates[partition], buffer).cursors) {
         if (cursor.kind == model::CursorKind::kReader && filter.name.empty()) continue;
+        // Without other partitions, the cursor's state is that of the subscription.
+        if (partitions.size() == 1 && !filter.states.empty() && !filter.states.contains(counted_state(cursor)))
+          continue;
         if (filter.matches_names(cursor.topic, cursor.cursor)) mergers[cursor.cursor].add(cursor);
       }
     }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/names.h"
+#include "model/topic_folder.h"
 #include "pulsar/internal_info.h"
 #include "pulsar/internal_stats.h"
 #include "pulsar/paths.h"
@@ -26,7 +27,7 @@ void NamespaceLoads::on_listed(std::string_view topic) {
 }
 
 void NamespaceLoads::on_loaded(std::string_view topic, const std::string& broker) {
-  if (broker == loaded_broker_ && topic.substr(0, topic.rfind('/') + 1) == loaded_prefix_) return;
+  if (broker == loaded_broker_ && model::is_in_folder(topic, loaded_prefix_)) return;
   const auto name = model::parse_topic(topic);
   if (!name) return;
   loaded_prefix_ = topic.substr(0, topic.rfind('/') + 1);

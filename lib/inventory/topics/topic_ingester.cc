@@ -125,7 +125,8 @@ void TopicIngester::schedule_largest_topics() {
   for (auto begin = entries.begin(), end = begin; begin != entries.end(); begin = end) {
     const auto topic = model::without_partition((*begin)->name);
     double sum = acknowledged(*end++);
-    while (topic != (*begin)->name && end != entries.end() && model::without_partition((*end)->name) == topic)
+    const bool is_partition = topic.size() < (*begin)->name.size();
+    while (is_partition && end != entries.end() && model::without_partition((*end)->name) == topic)
       sum += acknowledged(*end++);
     const auto* largest = sum >= threshold ? *std::ranges::max_element(begin, end, {}, acknowledged) : nullptr;
     for (auto* entry : std::ranges::subrange(begin, end)) {
