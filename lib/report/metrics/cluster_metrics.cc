@@ -129,14 +129,17 @@ void write_families(RenderedMetrics& rendered, std::span<const FamilyDefinition>
 
 }  // namespace
 
-LabelSet LabelSet::with(std::string_view name, std::string_view value) const {
-  if (value.empty()) return *this;
-  LabelSet extended;
-  extended.labels.reserve(labels.size() + 1);
-  extended.labels.assign(labels.begin(), labels.end());
+LabelSet LabelSet::with(std::string_view name, std::string_view value) const& {
+  LabelSet copy;
+  copy.labels.reserve(labels.size() + 1);
+  copy.labels.assign(labels.begin(), labels.end());
+  return std::move(copy).with(name, value);
+}
+
+LabelSet LabelSet::with(std::string_view name, std::string_view value) && {
   // prometheus-cpp passes invalid UTF-8 through, and Prometheus would reject the whole scrape.
-  extended.labels.push_back({std::string(name), formats::escape_name(value)});
-  return extended;
+  if (!value.empty()) labels.push_back({std::string(name), formats::escape_name(value)});
+  return std::move(*this);
 }
 
 void Samples::add(const LabelSet& set, double value) {

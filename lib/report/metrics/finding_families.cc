@@ -37,8 +37,11 @@ void single_findings(Samples& out, const MetricSource& source) {
   std::map<decltype(LabelSet::labels), int> series;
   for (const auto& finding : source.evaluation->findings) {
     if (++per_rule[finding.rule] > source.limits.max_finding_series) continue;
-    const auto set = object_labels(finding, source).with("cause", finding.cause);
-    ++series[set.with("rule", finding.rule).with("severity", model::name_of(finding.severity)).labels];
+    auto set = object_labels(finding, source)
+                   .with("cause", finding.cause)
+                   .with("rule", finding.rule)
+                   .with("severity", model::name_of(finding.severity));
+    ++series[std::move(set.labels)];
   }
   for (const auto& [labels, count] : series) out.add({labels}, count);
 }

@@ -24,7 +24,8 @@ struct LabelSet {
   std::vector<prometheus::ClientMetric::Label> labels;
 
   // Returns a copy with one more label, with unprintable characters escaped. An empty value adds no label.
-  LabelSet with(std::string_view name, std::string_view value) const;
+  LabelSet with(std::string_view name, std::string_view value) const&;
+  LabelSet with(std::string_view name, std::string_view value) &&;
 };
 
 // Collects the samples of one gauge or counter family in the first `count` elements of `metrics`. Existing elements
