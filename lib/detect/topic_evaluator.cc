@@ -231,8 +231,8 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
   fill_growth(evaluated);
   fill_storage_owners();
   const auto needs_topic = [&](const Rule* rule) { return rule->needs_topic != nullptr && rule->needs_topic(context); };
-  return !findings_.empty() || std::ranges::any_of(result_.cursors, model::is_notable) ||
-         std::ranges::any_of(all_rules(), needs_topic) ||
+  result_.needed_by_rule = std::ranges::any_of(all_rules(), needs_topic);
+  return !findings_.empty() || std::ranges::any_of(result_.cursors, model::is_notable) || result_.needed_by_rule ||
          std::ranges::any_of(result_.cursors, &model::CursorVerdict::handed_over);
 }
 

@@ -45,6 +45,7 @@ struct Topic {
   std::shared_ptr<const model::TopicView> view;
   // Set only for a detailed topic that has dated ledgers or a growing backlog, and a known publish rate.
   std::optional<TopicProjection> projection = {};
+  bool needed_by_rule = false;  // detect::Rule::needs_topic has selected the topic, so it has a view
 };
 using TopicPtr = std::shared_ptr<const Topic>;
 

@@ -103,7 +103,7 @@ struct Rule {
   // silences to the findings. Per-topic callbacks are skipped for healthy topics while only their traffic
   // changes; see RowReuse.
   void (*check_topic)(const TopicContext&, RuleOutput&) = nullptr;
-  // Optional. Returns true if check_cluster needs the view of the topic even if the topic has no finding.
+  // Optional. Returns true if check_cluster needs the topic's view or history. See results::Topic::needed_by_rule.
   bool (*needs_topic)(const TopicContext&) = nullptr;
   // Called once per poll, after all topics.
   void (*check_cluster)(const ClusterContext&, RuleOutput&) = nullptr;

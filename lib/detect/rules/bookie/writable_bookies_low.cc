@@ -28,6 +28,7 @@ std::int64_t count_filling(const ClusterContext& c) {
 std::vector<std::string_view> failing_topics(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
   std::vector<std::string_view> failing;
   for (const auto& detailed : evaluation.detailed_topics()) {
+    if (!detailed->needed_by_rule) continue;
     const auto& topic = detailed->view;
     const bool fresh =
         snapshot.at_ms - topic->internal_at_ms <= (topic->refresh_interval + 2 * snapshot.interval).count();

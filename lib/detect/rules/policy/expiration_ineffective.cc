@@ -96,26 +96,25 @@ void add_to_group(Group& group, const Survivor& survivor, const Cause& cause) {
 // Subscriptions that failed to expire, grouped by namespace and cause.
 using Groups = std::map<std::pair<std::string, std::string_view>, Group>;
 
-void collect_survivors(const ClusterContext& c, const model::TopicView& topic,
-                       std::span<const model::CursorVerdict> verdicts, Groups& groups) {
-  const auto ns = c.snapshot.namespaces.find(topic.ns);
-  if (ns == c.snapshot.namespaces.end()) return;
-  const auto minutes = model::expiration_minutes_of(c.snapshot, ns->second).value.value_or(0);
-  if (minutes <= 0) return;
+// Returns the subscriptions that should have expired.
+std::vector<Survivor> survivors_of(const model::Snapshot& snapshot, const model::TopicView& topic,
+                                   std::span<const model::CursorVerdict> verdicts) {
+  if (std::ranges::none_of(verdicts, is_inactive)) return {};
+  const auto ns = snapshot.namespaces.find(topic.ns);
+  if (ns == snapshot.namespaces.end()) return {};
+  const auto minutes = model::expiration_minutes_of(snapshot, ns->second).value.value_or(0);
+  if (minutes <= 0) return {};
   const Duration allowed =
-      std::chrono::minutes{minutes + c.snapshot.defaults.expiration_check_minutes.value_or(kCheckMinutes)};
-  // Deserialize the topic's history only if a subscription should have expired, which is rare.
-  std::optional<history::Topic> topic_history;
+      std::chrono::minutes{minutes + snapshot.defaults.expiration_check_minutes.value_or(kCheckMinutes)};
+  std::vector<Survivor> survivors;
   for (std::size_t i = 0; i < verdicts.size(); ++i) {
     const auto& cursor = topic.cursors[i];
     if (!is_inactive(verdicts[i])) continue;
     const auto since = *verdicts[i].inactivity.since_ms;
-    if (seen_ms(c.snapshot, topic, cursor) - since <= allowed.count()) continue;
-    if (!topic_history) topic_history = c.history.all_of(topic.name).value_or(history::Topic{});
-    const Survivor survivor{topic, cursor, since, allowed};
-    if (const auto cause = cause_of(c.snapshot, survivor, *topic_history))
-      add_to_group(groups[{topic.ns, cause->name}], survivor, *cause);
+    if (seen_ms(snapshot, topic, cursor) - since > allowed.count())
+      survivors.push_back({topic, cursor, since, allowed});
   }
+  return survivors;
 }
 
 std::string summary_of(std::string_view cause, const Group& group, std::int64_t minutes) {
@@ -149,7 +148,14 @@ void report(const ClusterContext& c, const std::string& ns, std::string_view cau
 
 void check(const ClusterContext& c, RuleOutput& out) {
   Groups groups;
-  for (const auto& topic : c.evaluation.detailed_topics()) collect_survivors(c, *topic->view, topic->cursors, groups);
+  for (const auto& topic : c.evaluation.detailed_topics()) {
+    if (!topic->needed_by_rule) continue;
+    const auto topic_history = c.history.all_of(topic->name).value_or(history::Topic{});
+    for (const auto& survivor : survivors_of(c.snapshot, *topic->view, topic->cursors)) {
+      if (const auto cause = cause_of(c.snapshot, survivor, topic_history))
+        add_to_group(groups[{survivor.topic.ns, cause->name}], survivor, *cause);
+    }
+  }
   for (const auto& [key, group] : groups) report(c, key.first, key.second, group, out);
 }
 
@@ -163,6 +169,7 @@ extern constexpr Rule kRule{
     .description = "Inactive subscriptions still exist after their expiration time.",
     .remedy = "Delete the subscriptions explicitly. The evidence field `cause` says why the broker does not.",
     .update_cursor = update_cursor,
+    .needs_topic = [](const TopicContext& c) { return !survivors_of(c.snapshot, c.topic, c.verdicts).empty(); },
     .check_cluster = check,
 };
 

@@ -139,6 +139,7 @@ bool has_overdue_data(const TopicContext& c) {
 void check(const ClusterContext& c, RuleOutput& out) {
   WorstByCause by_cause;
   for (const auto& detailed : c.evaluation.detailed_topics()) {
+    if (!detailed->needed_by_rule) continue;
     const auto& topic = detailed->view;
     const auto lifetime = lifetime_of(c.snapshot, *topic);
     if (!may_be_old(c.snapshot, *topic, lifetime)) continue;
