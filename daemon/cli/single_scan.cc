@@ -133,7 +133,7 @@ void drop_bookie_problems(PollResult& result) {
 }
 
 Result<PollResult> scan_once(const settings::Settings& settings, const settings::Cluster& cluster,
-                             const inventory::Filter& filter, OnInterrupt on_interrupt) {
+                             const inventory::Filter& filter, OnInterrupt on_interrupt, detect::Detail detail) {
   boost::asio::io_context io(1);
   boost::asio::thread_pool pool(1);
   report::SelfMetrics metrics(TIDEMARK_VERSION);
@@ -143,6 +143,7 @@ Result<PollResult> scan_once(const settings::Settings& settings, const settings:
   MonitorOptions options;
   options.single_scan = true;
   options.filter = filter;
+  options.detail = detail;
   options.observer = &progress;
   auto monitor = ClusterMonitor::create(io.get_executor(), pool, settings, cluster, metrics, options);
   if (!monitor) return monitor.error();

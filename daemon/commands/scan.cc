@@ -17,8 +17,8 @@ int run(const ScanArguments& arguments) {
   if (!filter) return fail(filter.error());
   // Prometheus would take the findings that a partial result lacks as resolved.
   const bool needs_all = arguments.output.format == "prometheus";
-  const auto result =
-      scan_once(*settings, *cluster, *filter, needs_all ? OnInterrupt::kFail : OnInterrupt::kReturnPartial);
+  const auto result = scan_once(*settings, *cluster, *filter,
+                                needs_all ? OnInterrupt::kFail : OnInterrupt::kReturnPartial, detect::Detail::kReport);
   if (!result) return fail(result.error());
   const auto problems = result->problem_lines();
   if (arguments.output.format != "table") {

@@ -127,6 +127,7 @@ ClusterMonitor::ClusterMonitor(const asio::any_io_executor& io, asio::thread_poo
                                const Connection& connection, Clients clients, detect::Patterns patterns)
     : pool_(pool),
       serving_(options.serving),
+      detail_(options.detail),
       address_(connection.seed.authority()),
       invocation_(options.invocation),
       thresholds_(thresholds_of(settings)),
@@ -217,7 +218,7 @@ asio::awaitable<void> ClusterMonitor::seed_inventory() {
 void ClusterMonitor::evaluate(PollResult& result) {
   assert(polling_ && pool_.get_executor().running_in_this_thread());
   const detect::EvaluateOptions options{
-      .detail = serving_ ? detect::Detail::kFindings : command_detail(inventory_.options().filter),
+      .detail = serving_ ? detect::Detail::kFindings : command_detail(inventory_.options().filter, detail_),
       .max_detail_bytes = inventory_.options().memory.max_detail_bytes(inventory_.state().topics.objects()),
       .previous_snapshot = previous_.snapshot.get(),
       .previous = previous_.evaluation.get()};

@@ -52,6 +52,7 @@ struct MonitorOptions {
   // The results are served over HTTP, so memory.max_bytes applies and no step of a poll may block the I/O thread.
   bool serving = false;
   inventory::Filter filter;
+  detect::Detail detail = detect::Detail::kUnhealthy;  // see command_detail(); ignored while `serving`
   collect::Observer* observer = nullptr;  // If set, it receives the request events instead of the request metrics.
   // Simulated seconds per real second.
   double time_scale = 1;
@@ -61,8 +62,9 @@ struct MonitorOptions {
 };
 
 // The topics whose details a command needs. One that is limited to a topic can be asked about a healthy subscription.
-inline detect::Detail command_detail(const inventory::Filter& filter) {
-  return filter.topic.empty() ? detect::Detail::kUnhealthy : detect::Detail::kAll;
+inline detect::Detail command_detail(const inventory::Filter& filter,
+                                     detect::Detail usual = detect::Detail::kUnhealthy) {
+  return filter.topic.empty() ? usual : detect::Detail::kAll;
 }
 
 // Polls one cluster, updates its history and evaluates the rules. Use on the I/O thread only. Evaluation runs on a
@@ -146,6 +148,7 @@ class ClusterMonitor {
 
   boost::asio::thread_pool& pool_;
   bool serving_;
+  detect::Detail detail_;
   std::string address_;
   advice::Invocation invocation_;
   detect::Thresholds thresholds_;

@@ -1,7 +1,9 @@
 #include "detect/evaluate.h"
 
 #include <algorithm>
+#include <boost/algorithm/apply_permutation.hpp>
 #include <iterator>
+#include <numeric>
 #include <utility>
 #include <vector>
 
@@ -30,6 +32,31 @@ void update_bookie_history(const model::Snapshot& snapshot, history::History& hi
   if (snapshot.clock_measured) history.adjust_to_clock({snapshot.at_ms, snapshot.clock_offset});
   observe_bookie_status(snapshot, history.series());
   observe_garbage(snapshot, history.series());
+}
+
+// Whether a topic without a finding is one of the detailed topics.
+bool is_selected(Detail detail, const results::Topic& topic) {
+  switch (detail) {
+    case Detail::kFindings:
+      return false;
+    case Detail::kUnhealthy:
+    case Detail::kReport:
+      return std::ranges::any_of(topic.cursors, [](const auto& verdict) {
+        return verdict.state == model::State::kUnknown || verdict.no_consumer_since_ms;
+      });
+    case Detail::kAll:
+      break;
+  }
+  return true;
+}
+
+// The advice reads the policies behind a rule's finding, and the consumers of a slow or stuck subscription.
+bool advice_reads_view(const results::Topic& topic, std::span<const model::Finding> findings) {
+  const auto may_have_consumers = [](const auto& verdict) {
+    return is_notable(verdict) && !is_consumerless(verdict.state);
+  };
+  return !std::ranges::all_of(findings, &model::Finding::is_state) ||
+         std::ranges::any_of(topic.cursors, may_have_consumers);
 }
 
 // Evaluates the topics of one poll in name order, and adds them to the evaluation.
@@ -97,11 +124,11 @@ class TopicPass {
     auto findings = evaluator_.commit(unpacked);
     auto& topic = evaluator_.result();
     const bool unchanged = builder_.add(topic);
-    const auto is_doubtful = [](const auto& verdict) {
-      return verdict.state == model::State::kUnknown || verdict.no_consumer_since_ms;
-    };
-    if (has_finding || options_.detail == Detail::kAll ||
-        (options_.detail == Detail::kUnhealthy && std::ranges::any_of(topic.cursors, is_doubtful))) {
+    const bool is_detailed = has_finding || is_selected(options_.detail, topic);
+    if (options_.detail == Detail::kReport) {
+      if (is_detailed) keep_for_report(topic, std::move(findings));
+      if (!topic.needed_by_rule) walk_.discard_if_new();
+    } else if (is_detailed) {
       builder_.keep_details(topic, std::move(findings));
     } else if (comparable && unchanged && context_.store.writes() == writes &&
                reuse_.has_steady_cursors(topic, unpacked.topic)) {
@@ -110,6 +137,11 @@ class TopicPass {
                           change != Change::kCursors && reuse_.has_plain_traffic(topic)});
     }
     topic.view.reset();  // lets the source reuse its memory
+  }
+
+  void keep_for_report(results::Topic topic, std::vector<model::Finding> findings) {
+    if (!topic.needed_by_rule && !advice_reads_view(topic, findings)) topic.view.reset();
+    builder_.keep_without_limit(std::move(topic), std::move(findings));
   }
 
   model::TopicSource& topics_;
@@ -154,16 +186,12 @@ void run_cluster_rules(const model::Snapshot& snapshot, const Thresholds& thresh
   std::ranges::move(findings, std::back_inserter(evaluation.findings));
 }
 
-// A stable sort that moves each finding only once.
+// A stable sort that needs no second copy of the findings.
 void sort_by_severity(std::vector<model::Finding>& findings) {
-  std::vector<model::Finding> sorted;
-  sorted.reserve(findings.size());
-  for (const auto severity : {model::Severity::kCritical, model::Severity::kWarning, model::Severity::kInfo}) {
-    for (auto& finding : findings) {
-      if (finding.severity == severity) sorted.push_back(std::move(finding));
-    }
-  }
-  findings = std::move(sorted);
+  std::vector<std::ptrdiff_t> order(findings.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::ranges::stable_sort(order, std::greater{}, [&](auto i) { return findings.begin()[i].severity; });
+  boost::algorithm::apply_permutation(findings, order);
 }
 
 }  // namespace

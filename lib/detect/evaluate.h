@@ -16,6 +16,9 @@ namespace tidemark::detect {
 enum class Detail : std::uint8_t {
   kFindings,   // those with a finding
   kUnhealthy,  // also those with a cursor in the state `unknown`, or a subscription without a consumer
+  // Like kUnhealthy, for a result that is only printed. A topic keeps its view and its new history only if a cluster
+  // rule or the advice reads them, so neither a plan nor another poll can follow. Ignores `max_detail_bytes`.
+  kReport,
   kAll,
 };
 

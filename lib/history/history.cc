@@ -121,6 +121,12 @@ PackedTopic::Change History::Walk::store_current() {
   return history_.repack(*std::exchange(current_, nullptr), open_);
 }
 
+void History::Walk::discard_if_new() {
+  if (added_.empty() || current_ != &added_.back()) return;
+  history_.count(*std::exchange(current_, nullptr), -1);
+  added_.pop_back();
+}
+
 History::Walk::~Walk() {
   store_current();
   merge_into(history_.topics_, added_);

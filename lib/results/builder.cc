@@ -44,6 +44,26 @@ bool differs_by_partition(const Subscription& subscription) {
          (partitions.in_state < partitions.count || !is_plannable(subscription));
 }
 
+// Makes all names in `topic` point into its row.
+void take_names_from(const TopicRow& row, Topic& topic) {
+  Totals totals;
+  StorageOwners owners;
+  std::vector<std::string_view> names;
+  row.read_totals(totals, owners, &names);
+  topic.name = row.name();
+  std::shared_ptr<model::Tie> tie;  // all verdicts of a topic share one
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    auto& verdict = topic.cursors[i];
+    verdict.topic = topic.name;
+    verdict.cursor = names[i];
+    if (!verdict.tie) continue;
+    if (!tie) tie = std::make_shared<model::Tie>(*verdict.tie);
+    verdict.tie = tie;
+  }
+  if (!tie) return;
+  for (auto& name : tie->cursors) name = topic.find(name)->cursor;
+}
+
 }  // namespace
 
 Builder::Builder(Evaluation& out, const Evaluation* previous, std::size_t topics, std::size_t max_detail_bytes)
@@ -117,6 +137,18 @@ void Builder::keep_details(Topic topic, std::vector<model::Finding> findings) {
     omit(details_.back());
     details_.pop_back();
   }
+}
+
+void Builder::keep_without_limit(Topic topic, std::vector<model::Finding> findings) {
+  assert(details_.empty() && topic.name == rows_->back().name());
+  take_names_from(rows_->back(), topic);
+  store(rows_->size() - 1, std::make_shared<const Topic>(std::move(topic)), std::move(findings));
+}
+
+void Builder::store(std::size_t row, TopicPtr topic, std::vector<model::Finding> findings) {
+  (*rows_)[row].detailed = true;
+  out_.detailed_.push_back(std::move(topic));
+  std::ranges::move(findings, std::back_inserter(out_.findings));
 }
 
 void Builder::omit(const Details& details) {
@@ -196,12 +228,7 @@ void Builder::add_up() {
 
 void Builder::finish(const model::Snapshot& snapshot) && {
   std::ranges::sort(details_, {}, &Details::row);
-  for (auto& details : details_) {
-    (*rows_)[details.row].detailed = true;
-    out_.detailed_.push_back(std::move(details.topic));
-    auto findings = std::move(details.findings);  // freed at once, to lower the peak memory
-    std::ranges::move(findings, std::back_inserter(out_.findings));
-  }
+  for (auto& details : details_) store(details.row, std::move(details.topic), std::move(details.findings));
   out_.rows_ = rows_;
   add_up();
   const auto add_coverage = [&](const std::string& ns, std::int64_t topics, std::int64_t evaluated) {

@@ -39,6 +39,9 @@ class Builder {
   // finding are kept first, followed by those with the most reclaimable bytes. The others are counted in
   // Evaluation::omitted.
   void keep_details(Topic topic, std::vector<model::Finding> findings);
+  // Replaces keep_details() for all topics of an evaluation without a memory limit. `topic.view` may be null, and then
+  // the names in `topic` need to be valid only during the call.
+  void keep_without_limit(Topic topic, std::vector<model::Finding> findings);
 
   // Stores the topics, their findings, the totals and the coverage in the evaluation.
   void finish(const model::Snapshot& snapshot) &&;
@@ -54,6 +57,7 @@ class Builder {
 
   static bool ranks_higher(const Details& a, const Details& b);
   void omit(const Details& details);
+  void store(std::size_t row, TopicPtr topic, std::vector<model::Finding> findings);
   // `partitions` are indices in `rows_`.
   void add_partitioned_topic(std::span<const std::size_t> partitions, Totals& sum);
   void add_up();

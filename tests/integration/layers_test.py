@@ -31,6 +31,7 @@ HEADERS = {
     "boost/system/": ALL,
     "fmt/": ALL,
     "sys/": ALL,
+    "boost/algorithm/apply_permutation.hpp": {"detect"},
     "boost/asio": NETWORK,
     "boost/beast": {"async", "http", "sim"},
     "boost/crc.hpp": {"sim", "storage"},

@@ -57,6 +57,7 @@ class Simulation {
       if (random_.fraction() < 0.3) disturb(topics_[random_.next() % topics_.size()]);
       twins_.poll(cluster_, clock_.now() + skew_ms_);
       twins_.require_same_results();
+      if (poll % 10 == 0) twins_.require_same_scan();
       reused += twins_.compact.evaluation.reused_topics;
       traffic_only += twins_.compact.evaluation.traffic_topics;
       with_findings += twins_.compact.evaluation.detailed_topics().size();
@@ -228,6 +229,7 @@ void compare_on_recording(const std::string& path) {
   };
   REQUIRE(recording::RecordingReader::read_file(path, on_head, on_exchange).has_value());
   end_poll();
+  twins.require_same_scan();
 }
 
 }  // namespace

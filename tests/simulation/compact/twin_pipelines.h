@@ -7,6 +7,7 @@
 #include <tuple>
 #include <vector>
 
+#include "advice/advice.h"
 #include "cleanup/what_if.h"
 #include "detect/evaluate.h"
 #include "inventory/inventory.h"
@@ -133,6 +134,20 @@ class TwinPipelines {
     require_same("history", reference.packed_history(), compact.packed_history());
     REQUIRE(reference.history.series() == compact.history.series());
     require_same("table", reference.table(), compact.table());
+  }
+
+  // Scans the latest poll with and without the views that Detail::kReport drops.
+  void require_same_scan() {
+    const auto output = [&](detect::Detail detail) {
+      Pipeline scan({});
+      scan.snapshot = reference.snapshot;
+      scan.evaluation = detect::evaluate(scan.snapshot, reference.inventory.topics(), scan.history, patterns_,
+                                         thresholds, {.detail = detail});
+      const auto steps = advice::advise({scan.snapshot, scan.evaluation}).actions;
+      return scan.table() + scan.metrics() +
+             report::findings_stream(scan.evaluation, report::HealthyCursors::kInclude, steps).rest();
+    };
+    require_same("scan", output(detect::Detail::kUnhealthy), output(detect::Detail::kReport));
   }
 
   Pipeline reference;
