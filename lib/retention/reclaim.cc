@@ -108,6 +108,7 @@ class TrimForecast {
 
  private:
   void fill() {
+    deleted_.reserve(topic_.ledgers->list().size() + 1);
     deleted_.push_back(0);
     if (!topic_.retention || total_bytes(topic_) > kNoCursor / copies_) return;
     walk(topic_, kNoCursor, [this](const model::Ledger& ledger, std::optional<bool> deletable) {
