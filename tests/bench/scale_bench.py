@@ -107,6 +107,13 @@ def jq_seconds(cluster):
     return min(runs) * len(cluster.brokers)
 
 
+def fast_settings(cluster, inspect_all=False):
+    """High request rates shorten the warm-up. The sample ratio keeps the number of inspected healthy topics at its default."""
+    return {"poll.interval": f"{max(2, cluster.total // 10_000)}s", "poll.topic_requests_per_second": 10_000,
+            "poll.metadata_requests_per_second": 10_000,
+            "poll.healthy_sample_ratio": INSPECTIONS_PER_SECOND / 10_000 if inspect_all else "0.00001"}
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
     parser.add_argument("--topics", type=int, default=100_000, help="loaded topics")
@@ -126,11 +133,7 @@ def main():
     cursors = sum(len(cluster.subscriptions(number, 0)) for number in range(cluster.total))
     leaking = {cluster.parent(number) for number in range(cluster.total) if cluster.has_leak(number)}  # partitions count once
     expected = sum(backlog > 0 for number in leaking for _, backlog in cluster.subscriptions(number, 0))
-    # High request rates shorten the warm-up. The sample ratio keeps the number of inspected healthy topics at its default.
-    settings = {"poll.interval": f"{max(2, cluster.total // 10_000)}s", "poll.topic_requests_per_second": 10_000,
-                "poll.metadata_requests_per_second": 10_000,
-                "poll.healthy_sample_ratio": INSPECTIONS_PER_SECOND / 10_000 if args.inspect_all else "0.00001",
-                **dict(assignment.split("=", 1) for assignment in args.set)}
+    settings = {**fast_settings(cluster, args.inspect_all), **dict(assignment.split("=", 1) for assignment in args.set)}
     if args.memory_limit_mb:
         settings["memory.max_bytes"] = args.memory_limit_mb * 10**6
     with (serving(cluster) as poll_started, tempfile.TemporaryDirectory() as state,

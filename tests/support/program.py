@@ -143,8 +143,8 @@ class Daemon:
     """
 
     def __init__(self, url, config=None, url_settings="", environment=None, defaults=FAST, overrides=None,
-                 arguments=("--enable-reload",), **settings):
-        self.arguments = arguments
+                 arguments=("--enable-reload",), program=BINARY, **settings):
+        self.program, self.arguments = program, arguments
         self.overrides = overrides or {}
         self.settings = {**defaults, **dotted(settings)}
         self.folder = Folder()
@@ -175,7 +175,7 @@ class Daemon:
         self.folder.__enter__()
         self.config = self.folder.write("tidemark.yaml", self.text or self.config_text())
         with open(self.folder.path / "stdout", "wb") as out, open(self.folder.path / "stderr", "wb") as log:
-            self.process = subprocess.Popen([BINARY, "serve", *self.target(), *options(self.overrides), *self.arguments],
+            self.process = subprocess.Popen([self.program, "serve", *self.target(), *options(self.overrides), *self.arguments],
                                             stdin=subprocess.DEVNULL, stdout=out, stderr=log, env=self.environment)
         try:
             self.port = int(wait_until(self._listening, "the daemon logs its port").group(1))
