@@ -691,7 +691,7 @@ components:
         topic_bytes: {type: [integer, "null"], description: The data of all monitored topics. Null if none could be read.}
         by_cause: {$ref: "#/components/schemas/StorageByCause"}
         estimated_bytes: {type: integer, description: The part of `topic_bytes` whose cause is estimated without the topic's ledger list.}
-        unmeasured_topics: {type: integer, description: Topics and partitions that are missing from `topic_bytes`.}
+        unmeasured_topics: {type: integer, description: Topics and partitions whose size in `topic_bytes` is missing or outdated.}
         unmeasured_last_ledgers: {type: integer, description: Topics and partitions whose last ledger is missing from `topic_bytes`.}
         reclaimable_bytes: {type: [integer, "null"], description: "What the default cleanup plan frees, counting one copy."}
         disks:

@@ -204,6 +204,7 @@ results::Evaluation evaluate(const model::Snapshot& snapshot, model::TopicSource
   evaluation.growth = TopicPass(snapshot, topics, history, patterns, thresholds, options, evaluation).run();
   add_deleted_topics(snapshot, history, evaluation);
   evaluation.outage = find_outage(snapshot, evaluation.storage);
+  track_first_pass(history.series(), evaluation);
   account_for_disks(snapshot, history.series(), evaluation);
   add_forecast(snapshot, thresholds, history, evaluation);
   run_cluster_rules(snapshot, thresholds, history, evaluation);

@@ -81,7 +81,7 @@ bool RowReuse::has_plain_traffic(const results::Topic& result) const {
   // size.
   const auto& stored = result.totals.topics.stored;
   return topic.total_bytes > 0 && topic.total_bytes == stored[stored.largest_cause()] && topic.backlog_bytes == 0 &&
-         topic.compacted_bytes == 0 && std::ranges::none_of(topic.cursors, has_old_rate);
+         stored[results::StorageCause::kCompacted] == 0 && std::ranges::none_of(topic.cursors, has_old_rate);
 }
 
 }  // namespace tidemark::detect

@@ -225,8 +225,12 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
     if (rule->check_topic != nullptr) rule->check_topic(context, output);
   }
   add_retained_findings(context, findings_, out_);
-  const EvaluatedTopic evaluated{snapshot_, *topic_, result_.cursors, slowest_ ? &trim_.topic : nullptr,
-                                 topic_history.topic_level.last_size};
+  const EvaluatedTopic evaluated{snapshot_,
+                                 *topic_,
+                                 result_.cursors,
+                                 slowest_ ? &trim_.topic : nullptr,
+                                 topic_history.topic_level.last_size,
+                                 topic_history.topic_level.growth.sampled_ms()};
   result_.totals.topics = totals_of(evaluated);
   fill_growth(evaluated);
   fill_storage_owners();

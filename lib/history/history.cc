@@ -86,6 +86,7 @@ std::optional<History::Walk::TrafficUpdate> History::Walk::observe_traffic(std::
   if (known == nullptr) return std::nullopt;
   const auto cursors = known->unpack_topic_level(open_.topic_level);
   observe_topic_level(traffic);
+  open_.topic_level.last_size.total_bytes = traffic.total_bytes;
   history_.count(*known, -1);
   const auto change = known->pack_topic_level(open_.topic_level, cursors, history_.packer_, history_.scratch_);
   history_.count(*known, 1);
@@ -99,7 +100,7 @@ void History::Walk::observe_topic_level(const model::TopicView& topic) {
 
 void History::Walk::open(const model::TopicView& topic) {
   current_ = seek(topic.name);
-  if (current_ == nullptr && (!topic.cursors.empty() || !topic.ledgers.empty())) {
+  if (current_ == nullptr && (!topic.cursors.empty() || topic.has_size())) {
     if (history_.available_bytes() < estimated_size(topic.name)) {
       ++history_.overflow_.topics;
       history_.memory_full_ = true;

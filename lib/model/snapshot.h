@@ -244,6 +244,8 @@ struct TopicView {
 
   // The name under which the topic's policies and protection marks are stored. It may be that of a partition.
   const std::string& classic_name() const { return migrated_from.empty() ? name : migrated_from; }
+  // Whether its statistics or its metadata were read. The metadata of a topic that was never loaded has no ledgers.
+  bool has_size() const { return total_bytes || !ledgers.empty() || modified_ms; }
 };
 
 // Returns a topic's cursor, or nullptr. Tries binary search first, then linear search in case the cursors are unsorted.

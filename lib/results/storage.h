@@ -118,10 +118,13 @@ struct Storage {
 
   StoredBytes stored;  // of all monitored topics
   // The number of topics and partitions whose size is unknown, and of those for which only the size of the last ledger
-  // is unknown. `stored` lacks these bytes.
+  // is unknown. `stored` lacks these bytes, or has those of an earlier poll.
   std::int64_t unmeasured_topics = 0;
   std::int64_t unmeasured_last_ledgers = 0;
   bool has_unread_lists = false;  // see model::Snapshot
+  // Topic sizes are queued, and the history has no earlier totals. The metrics omit the totals meanwhile, because after
+  // a restart without a state file, they would look as if space had been freed.
+  bool is_first_pass = false;
   // Largest first, and only those that store data. The owner with an empty name has all data without a known owner.
   std::vector<StorageShare> namespaces;
   std::vector<StorageShare> owners;

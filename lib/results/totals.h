@@ -42,7 +42,7 @@ struct TopicTotals {
   std::int64_t pending_size = 0;         // the pending topics among `unknown_size`
   std::int64_t inconclusive = 0;         // cleanly unloaded topics that were read, but still have an unknown state
   std::int64_t unread_positions = 0;     // topics that lack only the position of an idle subscription
-  std::int64_t unknown_size = 0;         // topics that are missing from `stored`
+  std::int64_t unknown_size = 0;         // topics that are missing from `stored`, or have an outdated size there
   std::int64_t unknown_last_ledger = 0;  // topics whose last ledger is missing from `stored`
   std::int64_t unsafe_expiration = 0;    // topics with a subscription for which must_not_expire() holds
   StoredBytes stored;

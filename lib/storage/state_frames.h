@@ -15,7 +15,7 @@ namespace tidemark::storage {
 
 // The only state file format that is read or written. Increment it whenever the record encoding changes; see
 // docs/development/state-format.md.
-constexpr std::uint32_t kStateFormat = 13;
+constexpr std::uint32_t kStateFormat = 14;
 
 // Metadata of a frame, which is one compressed block of records in the state file. Stored before the records.
 struct FrameInfo {

@@ -142,6 +142,13 @@ results::DiskUse disk_use(const model::Snapshot& snapshot, const history::TimeSe
 
 }  // namespace
 
+void track_first_pass(history::TimeSeriesStore& store, results::Evaluation& evaluation) {
+  constexpr std::string_view kEnded = "first pass ended";
+  auto& storage = evaluation.storage;
+  storage.is_first_pass = evaluation.totals().topics.pending_size > 0 && store.find(kEnded) == nullptr;
+  if (!storage.is_first_pass && storage.stored.total() > 0) store.add(kEnded, evaluation.at_ms, 1, Duration{1});
+}
+
 void account_for_disks(const model::Snapshot& snapshot, const history::TimeSeriesStore& store,
                        results::Evaluation& evaluation) {
   auto& storage = evaluation.storage;

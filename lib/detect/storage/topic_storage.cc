@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/optional_time.h"
 #include "detect/cursor/cursor_context.h"
 #include "model/policies.h"
 
@@ -89,10 +90,31 @@ bool has_current_ledgers(const model::TopicView& topic) {
          std::ranges::none_of(topic.cursors, &model::CursorView::position_outdated);
 }
 
-// Only internalStats has the size of the compacted ledger.
-bool awaits_compacted_size(const model::TopicView& topic) {
-  return topic.pending && topic.loaded == model::Loaded::kYes && topic.internal_at_ms == 0 &&
-         model::find_cursor(topic, "__compaction") != nullptr;
+bool has_compactor(const model::TopicView& topic) { return model::find_cursor(topic, "__compaction") != nullptr; }
+
+// Only internalStats has the size of the compacted ledger. That ledger is deleted together with its cursor.
+std::int64_t compacted_size(const EvaluatedTopic& c) {
+  if (c.topic.internal_at_ms != 0) return c.topic.compacted_bytes;
+  return c.topic.info_at_ms == 0 || has_compactor(c.topic) ? c.last_size.compacted_bytes : 0;
+}
+
+bool awaits_compacted_size(const EvaluatedTopic& c) {
+  return c.topic.pending && c.topic.loaded == model::Loaded::kYes && c.topic.internal_at_ms == 0 &&
+         has_compactor(c.topic) && c.last_size.compacted_bytes == 0;
+}
+
+// True if the responses since Tidemark's start show only a part of the size in the history, and do not contradict it.
+bool needs_last_size(const EvaluatedTopic& c) {
+  const auto& topic = c.topic;
+  const auto& last = c.last_size.total_bytes;
+  if (topic.has_unseen_segments)
+    return last > topic.total_bytes && std::ranges::any_of(c.snapshot.brokers, &model::BrokerView::partial);
+  if (!last || topic.total_bytes) return false;
+  if (!topic.has_size()) return true;
+  // The metadata lacks the size of the last ledger. A broker modifies it whenever it deletes a ledger.
+  const auto listed = topic.ledgers.sums();
+  const bool is_complete = topic.loaded == model::Loaded::kNo && listed.known;
+  return !is_complete && is_at_or_before(topic.modified_ms, c.size_reported_ms) && last > on_bookies(listed);
 }
 
 results::StoredBytes divide(const EvaluatedTopic& c, std::int64_t total, std::optional<std::int64_t> reported_backlog) {
@@ -102,7 +124,7 @@ results::StoredBytes divide(const EvaluatedTopic& c, std::int64_t total, std::op
   std::optional<AroundPosition> slowest;
   if (inspected && holder == nullptr) slowest = around(ledgers, {ledgers.list().back().id, INT64_MAX - 1});
   if (inspected && holder != nullptr && holder->mark_delete) slowest = around(ledgers, *holder->mark_delete);
-  const bool exact = slowest && c.trim != nullptr && has_current_ledgers(c.topic);
+  const bool exact = slowest && c.trim != nullptr && has_current_ledgers(c.topic) && !needs_last_size(c);
   auto backlog = reported_backlog;
   if (slowest && (exact || !backlog)) backlog = slowest->backlog;
 
@@ -156,24 +178,26 @@ void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals) {
   const auto& topic = c.topic;
   // A shadow topic reports the ledgers of its source topic.
   if (!topic.shadow_source.empty() || (!c.verdicts.empty() && c.verdicts.front().on_shadow_topic)) return;
+  const bool by_history = needs_last_size(c);
+  // The last size keeps the totals steady. It does not make up for a request that has failed.
+  const bool is_measured = topic.has_size() || (by_history && topic.pending);
+  totals.unknown_size = !is_measured || topic.has_unseen_segments || awaits_compacted_size(c) ? 1 : 0;
+  if (!topic.has_size() && !by_history) return;
+  const auto listed = topic.ledgers.sums();
   auto total_bytes = topic.total_bytes;
   auto backlog_bytes = topic.backlog_bytes;
-  if (topic.pending && !total_bytes && topic.ledgers.empty()) {
-    total_bytes = c.last_size.total_bytes;
+  if (by_history) {
+    total_bytes = std::min(*c.last_size.total_bytes, kMaxTopicBytes) + listed.offloaded_bytes;
     backlog_bytes = c.last_size.backlog_bytes;
   }
-  const bool unmeasured = !total_bytes && topic.ledgers.empty();
-  totals.unknown_size = unmeasured || topic.has_unseen_segments || awaits_compacted_size(topic) ? 1 : 0;
-  if (unmeasured) return;
   // The metadata store has the sizes of all ledgers but the last, which only a broker that loads the topic learns.
-  const auto listed = topic.ledgers.sums();
   const bool unloaded = topic.loaded == model::Loaded::kNo && !topic.ledgers.empty();
   const bool by_metadata = !total_bytes || (unloaded && (listed.known || listed.bytes > *total_bytes));
   totals.unknown_last_ledger = by_metadata && !listed.known ? 1 : 0;
   const auto size = std::max<std::int64_t>(0, by_metadata ? listed.bytes : *total_bytes);
   const auto total = std::clamp<std::int64_t>(size - listed.offloaded_bytes, 0, kMaxTopicBytes);
   totals.stored = divide(c, total, backlog_bytes);
-  const auto compacted = std::min(topic.compacted_bytes, kMaxTopicBytes);
+  const auto compacted = std::min(compacted_size(c), kMaxTopicBytes);
   totals.stored[StorageCause::kCompacted] = compacted;
   const auto extra = [&](std::int64_t quorum) { return std::clamp<std::int64_t>(quorum, 1, kMaxCopies) - 1; };
   const auto copies = model::write_quorum_of(c.snapshot, topic).value.value_or(1);
@@ -183,12 +207,10 @@ void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals) {
 }
 
 void remember_size(const model::TopicView& topic, const results::TopicTotals& totals, history::StoredSize& size) {
-  // The size in broker stats changes in every poll, and is available at once after a restart.
-  if (topic.loaded == model::Loaded::kYes && topic.broker_stats_at_ms != 0) {
-    size = {};
-  } else if (totals.unknown_size == 0) {
-    size = {totals.stored.total(), totals.stored.total() - totals.stored.acknowledged()};
-  }
+  if (!topic.has_size() || topic.has_unseen_segments) return;
+  const auto& stored = totals.stored;
+  const auto compacted = stored[StorageCause::kCompacted];
+  size = {stored.total() - compacted, stored.total() - stored.acknowledged(), compacted};
 }
 
 }  // namespace tidemark::detect

@@ -18,6 +18,7 @@ struct EvaluatedTopic {
   std::span<const model::CursorVerdict> verdicts;  // in the order of `topic.cursors`
   const retention::Topic* trim = nullptr;          // null if the position of any durable cursor is unknown
   history::StoredSize last_size = {};
+  TimeMs size_reported_ms = 0;  // when a broker last reported the topic's size, also before a restart of Tidemark
 };
 
 // A larger topic size is an error of the broker. It is clamped so that it cannot overflow the sums over all topics.

@@ -28,6 +28,9 @@ class Growth {
   // Returns the time until which unchanged stats cannot change the result, or 0 if the next poll can change it.
   TimeMs steady_until(Duration window) const { return risen_ms_ == newest_.at ? 0 : first_.at + window.count(); }
 
+  // When a broker last reported the topic's size; 0 if never.
+  TimeMs sampled_ms() const { return newest_.at; }
+
   bool operator==(const Growth&) const = default;
 
   // Serializes the members; see history/encoding/packing.h.

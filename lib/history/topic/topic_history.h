@@ -16,8 +16,9 @@ namespace tidemark::history {
 
 // A topic's logical bytes on the bookies.
 struct StoredSize {
-  std::optional<std::int64_t> total_bytes;
+  std::optional<std::int64_t> total_bytes;  // without the compacted ledger
   std::int64_t backlog_bytes = 0;
+  std::int64_t compacted_bytes = 0;
 
   bool operator==(const StoredSize&) const = default;
 };
@@ -54,7 +55,7 @@ class TopicHistory {
   std::optional<Unneeded> first_unneeded() const;
 
   Growth growth;
-  // The last size of a topic that broker stats do not cover. After a restart, it stands in until the topic is read.
+  // The last size that was read. After a restart, it stands in until the topic is read.
   StoredSize last_size;
 
   // The ID of the oldest ledger that a durable cursor needs, over recent polls. Updated during rule evaluation.
@@ -87,6 +88,7 @@ class TopicHistory {
                  [](Archive& nested, LastFinding& item, const auto& /*before*/) { item.fields(nested); });
     archive.number(last_size.total_bytes);
     archive.number(last_size.backlog_bytes);
+    archive.number(last_size.compacted_bytes);
     // The cursor records follow. This lets PackedTopic replace this record without encoding them again.
     archive.restart_times();
   }

@@ -174,7 +174,7 @@ struct TopicCacheEntry {
     return !rare().previous_owner.get().empty() && broker == rare().previous_owner && broker_stats.at_ms >= before;
   }
 
-  // Whether the state file has no size for this topic. Such topics are read first, because the storage metrics wait for
+  // Whether the state file has no size for this topic. Such topics are read first, because the storage totals lack
   // them.
   bool lacks_saved_size() const { return !restored.unpack().has_size; }
   bool is_candidate() const { return schedule.reason != InspectionReason::kNone; }

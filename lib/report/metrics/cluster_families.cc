@@ -52,7 +52,7 @@ void disk_full_time(Samples& out, const MetricSource& source) {
 }
 
 void disk_used(Samples& out, const MetricSource& source) {
-  if (source.awaits_sizes()) return;
+  if (source.evaluation->storage.is_first_pass) return;
   const auto& storage = source.evaluation->storage;
   const auto& disks = storage.disks ? storage.disks : storage.shared_disks;
   const auto& topics = source.evaluation->totals().topics;

@@ -62,8 +62,6 @@ struct MetricSource {
 
   // Returns the cluster, tenant and namespace labels for "tenant/namespace".
   LabelSet namespace_labels(std::string_view ns) const;
-  // Whether the request for a topic's size is still queued. A storage total would then look as if space had been freed.
-  bool awaits_sizes() const { return evaluation->totals().topics.pending_size > 0; }
 };
 
 // Defines a Prometheus metric family. It is a counter if its name ends in "_total", and a gauge otherwise.

@@ -84,13 +84,13 @@ void add_causes(Samples& out, const LabelSet& labels, const results::StoredBytes
 }
 
 void storage_by_namespace(Samples& out, const MetricSource& source) {
-  if (source.awaits_sizes()) return;
+  if (source.evaluation->storage.is_first_pass) return;
   for (const auto& [ns, totals] : source.evaluation->namespaces())
     add_causes(out, source.namespace_labels(ns), totals.topics.stored);
 }
 
 void storage_by_owner(Samples& out, const MetricSource& source) {
-  if (source.awaits_sizes()) return;
+  if (source.evaluation->storage.is_first_pass) return;
   constexpr std::size_t kMaxOwners = 100;  // clients can choose their owner, so the number of series needs a limit
   results::StoredBytes others;
   std::size_t exported = 0;
@@ -145,7 +145,7 @@ constexpr auto kNamespaceFamilies = std::to_array<FamilyDefinition>({
     {"tidemark_namespace_storage_bytes", "Topic data on the bookies by the reason why it is stored, counting one copy.",
      storage_by_namespace},
     {"tidemark_namespace_unmeasured_topics",
-     "Topics and partitions whose size is missing from tidemark_namespace_storage_bytes, entirely or in part.",
+     "Topics and partitions whose size in tidemark_namespace_storage_bytes is missing, partial or outdated.",
      unmeasured_topics},
     {"tidemark_owner_storage_bytes",
      "Like tidemark_namespace_storage_bytes, for the 100 largest owners. All other data has no owner label.",

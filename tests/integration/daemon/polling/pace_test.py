@@ -293,7 +293,7 @@ def test_queued_topics_are_told_from_unreadable_ones():
 
 
 @pytest.mark.parametrize("compacted", [False, True], ids=["unloaded", "compacted"])
-def test_storage_totals_are_absent_while_sizes_are_queued(compacted):
+def test_storage_totals_are_absent_during_the_first_pass(compacted):
     with StoreBroker(100) as broker:
         if compacted:
             broker.loaded = None
