@@ -6,9 +6,9 @@
 namespace tidemark::detect::rules::read_cache_thrash {
 namespace {
 
-// Read cache misses below this rate are ignored, because they put little load on the disk.
-constexpr double kMinMissesPerSecond = 200;
-constexpr double kMaxHitRatio = 0.5;
+// Fewer unread entries put little load on the disk. The rate of misses says nothing about that load, because one miss
+// prefetches up to dbStorage_readAheadCacheBatchSize entries. Thrashing bookies were measured at 7,500 to 25,000.
+constexpr double kMinUnreadPerSecond = 4000;
 // The read cache counts as thrashing only if clients read at most this fraction of the prefetched entries.
 constexpr double kMaxUsedRatio = 0.1;
 
@@ -39,12 +39,14 @@ double ratio(std::int64_t count, std::int64_t total) {
   return total == 0 ? 0 : static_cast<double>(count) / static_cast<double>(total);
 }
 
+double unread_per_second(const State& state) {
+  return 1000 * ratio(state.entries.increase - state.hits.increase, state.interval_ms);
+}
+
 bool is_thrashing(const State& state) {
-  const auto hits = state.hits.increase;
-  return state.entries.increase > state.fills.increase &&
-         ratio(state.misses.increase, state.interval_ms) >= kMinMissesPerSecond / 1000 &&
-         ratio(hits, hits + state.misses.increase) <= kMaxHitRatio &&
-         ratio(hits, state.entries.increase) <= kMaxUsedRatio;
+  const bool prefetches = state.entries.increase > state.fills.increase;
+  return prefetches && unread_per_second(state) >= kMinUnreadPerSecond &&
+         ratio(state.hits.increase, state.entries.increase) <= kMaxUsedRatio;
 }
 
 void update(const UpdateContext& c) {
@@ -76,9 +78,11 @@ void check(const ClusterContext& c, RuleOutput& out) {
     auto& finding = out.add(bookie.name);
     finding.since_ms = since;
     finding.summary = fmt::format(
-        "Read cache has {:.0f} misses per second. An average miss prefetches {:.0f} entries, of which {:.1f} are read.",
-        misses_per_second, batch, used);
-    finding.evidence = {{"hit_percent", kPercent * ratio(hits, hits + state.misses.increase)},
+        "Bookie prefetches {:.0f} entries per second that are never read. "
+        "An average cache miss prefetches {:.0f} entries, of which {:.1f} are read.",
+        unread_per_second(state), batch, used);
+    finding.evidence = {{"unread_per_second", unread_per_second(state)},
+                        {"hit_percent", kPercent * ratio(hits, hits + state.misses.increase)},
                         {"misses_per_second", misses_per_second},
                         {"entries_per_fill", batch},
                         {"reads_per_fill", used},

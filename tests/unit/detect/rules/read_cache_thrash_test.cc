@@ -69,11 +69,17 @@ TEST_CASE("read_cache_thrash fires after ten minutes of wasted prefetching") {
   CHECK(finding.subject == "bookie-1:8000");
   CHECK(finding.since_ms == kStart);
   CHECK(finding.summary ==
-        "Read cache has 1000 misses per second. An average miss prefetches 100 entries, of which 0.1 are read.");
+        "Bookie prefetches 99950 entries per second that are never read. "
+        "An average cache miss prefetches 100 entries, of which 0.1 are read.");
   CHECK(std::abs(fact<double>(finding, "reads_per_fill").value_or(0) - 0.05) < 1e-9);
   CHECK(std::abs(fact<double>(finding, "hit_percent").value_or(0) - 100.0 / 21) < 1e-9);
   CHECK(bench.pass(kIdle, 1).empty());
   CHECK(bench.pass(kThrash, 9).empty());
+}
+
+TEST_CASE("read_cache_thrash depends on neither the miss rate nor the hit ratio") {
+  CHECK(CacheBench().pass({480, 960, 960, 960'000}, 10).size() == 1);
+  CHECK(CacheBench().pass({2'760, 780, 780, 780'000}, 10).size() == 1);
 }
 
 TEST_CASE("read_cache_thrash ignores effective and idle caches") {
@@ -85,9 +91,8 @@ TEST_CASE("read_cache_thrash ignores effective and idle caches") {
       {"consumers that catch up read nearly all of each batch", {5'940'000, 60'000, 60'000, 6'000'000}},
       {"half of each batch is enough", {3'000'000, 60'000, 60'000, 6'000'000}},
       {"only tailing reads", {0, 0, 0, 0}},
-      {"low miss rate", {0, 6'000, 6'000, 600'000}},
-      {"high hit ratio", {200'000, 60'000, 60'000, 6'000'000}},
-      {"prefetching is disabled", {0, 60'000, 60'000, 60'000}},
+      {"few unread entries", {0, 2'000, 2'000, 200'000}},
+      {"prefetching is disabled", {0, 600'000, 600'000, 600'000}},
   };
   for (const auto& row : rows) {
     INFO(row.why);
