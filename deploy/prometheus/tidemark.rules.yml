@@ -614,9 +614,10 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            The admin API of broker {{ $labels.broker }} in cluster {{ $labels.pulsar_cluster }} is slow or timing out.
+            {{ if $labels.broker }}The admin API of broker {{ $labels.broker }} in cluster {{ $labels.pulsar_cluster }} is slow or timing out.
+            {{- else }}The metadata store of cluster {{ $labels.pulsar_cluster }} appears to be down.{{ end }}
           description: >-
-            Client lookups may be affected too. Findings for the topics on this broker may be out of date.
+            Client lookups may be affected too. Findings for the affected topics may be out of date.
           runbook_url: https://runbooks.example.com/tidemark/daemon.md#admin_api_stall
           ui_url: https://tidemark.example.com/#/status?cluster={{ urlquery $labels.pulsar_cluster }}
 

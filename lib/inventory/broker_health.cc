@@ -74,11 +74,11 @@ void BrokerHealth::assess() {
   }
 }
 
-void BrokerHealth::record_timing(const model::Exchange& exchange, bool streamed) {
+void BrokerHealth::record_timing(const model::Exchange& exchange, bool may_be_large) {
   const auto broker = brokers_.find(exchange.name);
   if (exchange.target != model::Target::kBroker || broker == brokers_.end()) return;
   if (exchange.timed_out) return broker->second.latency.add_timeout();
-  if (!streamed && exchange.took && exchange.status != 0) broker->second.latency.add(now_, *exchange.took);
+  if (!may_be_large && exchange.took && exchange.status != 0) broker->second.latency.add(now_, *exchange.took);
 }
 
 void BrokerHealth::retain(const std::vector<std::string>& names) {
@@ -96,6 +96,12 @@ bool BrokerHealth::stats_complete() const {
 
 bool BrokerHealth::all_stats_empty() const {
   return std::ranges::all_of(brokers_, [](const auto& item) { return item.second.poll.is_empty(); });
+}
+
+bool BrokerHealth::has_large_stats(const std::string& broker) const {
+  constexpr std::int64_t kMaxSmallTopics = 1000;  // a few megabytes
+  const auto found = brokers_.find(broker);
+  return found != brokers_.end() && found->second.poll.topics > kMaxSmallTopics;
 }
 
 bool BrokerHealth::has_empty_stats(const std::string& broker) const {
@@ -120,7 +126,8 @@ std::vector<model::BrokerView> BrokerHealth::views(const ClockOffset& clocks) co
   for (const auto& [name, broker] : brokers_) {
     const auto& poll = broker.poll;
     views.push_back({name, poll.reachable, !poll.complete || poll.partial, poll.problem, poll.topics,
-                     broker.latency.p90(), broker.latency.timeouts(), clocks.of(name), broker.degraded_since_ms});
+                     broker.latency.p90(), broker.latency.timeouts(), clocks.of(name), broker.degraded_since_ms,
+                     broker.latency.median_of_poll(now_)});
   }
   return views;
 }

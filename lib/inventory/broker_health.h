@@ -32,8 +32,10 @@ class BrokerHealth {
   // response of a poll.
   void assess();
 
-  // Records a request's timeout or latency. The latency of a `streamed` response depends on its size and is ignored.
-  void record_timing(const model::Exchange& exchange, bool streamed);
+  // Records a request's timeout or latency. The latency of a response that `may_be_large` is ignored.
+  void record_timing(const model::Exchange& exchange, bool may_be_large);
+  // Whether the broker's stats in this poll had so many topics that their size determines their latency.
+  bool has_large_stats(const std::string& broker) const;
 
   // Discards the health data of brokers that are not in `names`.
   void retain(const std::vector<std::string>& names);

@@ -71,6 +71,7 @@ struct ClusterState {
   TimeMs previous_poll_ms = 0;
   TimeMs metadata_read_ms = 0;             // last poll in which the metadata store was readable
   TimeMs metadata_failed_ms = 0;           // last poll in which a broker failed to read it
+  TimeMs timed_out_ms = 0;                 // last poll in which a request other than for broker stats timed out
   std::int64_t triggered_topic_loads = 0;  // topic loads caused by Tidemark's requests
   // The number of newly seen topics whose cursor history may be restorable from Prometheus.
   std::size_t new_topics = 0;

@@ -164,6 +164,7 @@ bool waits_for_metadata_store(ClusterState& state, const pulsar::Route& route) {
 
 // Looks for signs of a metadata store outage in a broker's response.
 void watch_metadata_store(ClusterState& state, const model::Exchange& exchange, const pulsar::Route& route) {
+  if (exchange.timed_out) state.timed_out_ms = state.now;
   constexpr std::array kErrors{"ConnectionLoss", "SessionExpired", "Session expired"};
   const auto is_in_reason = [&](const char* error) { return exchange.reason.find(error) != std::string::npos; };
   const bool timed_out = exchange.timed_out && waits_for_metadata_store(state, route);
@@ -271,7 +272,7 @@ Result<void> Inventory::ingest(const model::Exchange& exchange, const pulsar::Ro
   watch_metadata_store(state_, exchange, route);
   if (route.endpoint == Endpoint::kTopics) return ingest_buffered_topic_list(*this, exchange, route);
   if (is_streamed(route.endpoint)) return ingest_buffered_broker_stats(*this, exchange);
-  state_.brokers.record_timing(exchange, /*streamed=*/false);
+  state_.brokers.record_timing(exchange, /*may_be_large=*/false);
   if (pulsar::is_topic_policy(route.endpoint)) return state_.topic_policies.ingest(exchange, route);
   switch (route.endpoint) {
     case Endpoint::kStats:
@@ -309,7 +310,7 @@ void Inventory::end_broker_stats(const model::Exchange& exchange, const std::opt
   // trusts them, because recorded polls can be far apart.
   const auto settle_time = options().replay ? Duration::max() : 2 * state_.topology.stats_period();
   state_.brokers.end_stats(exchange.name, error, skipped, settle_time);
-  state_.brokers.record_timing(exchange, /*streamed=*/true);
+  state_.brokers.record_timing(exchange, state_.brokers.has_large_stats(exchange.name));
 }
 
 void Inventory::ingest_listed_topic(const std::string& topic) {
@@ -328,7 +329,7 @@ void Inventory::end_topic_list(const model::Exchange& exchange, const pulsar::Ro
   state_.topics.end_list(route.ns, complete);
   if (complete) state_.list_check.ingest_topics(route.ns, state_.now);
   state_.topology.on_result(exchange, route, valid);
-  state_.brokers.record_timing(exchange, /*streamed=*/true);
+  state_.brokers.record_timing(exchange, /*may_be_large=*/true);
 }
 
 void Inventory::ingest_preload(const model::Exchange& exchange, const pulsar::Route& route) {

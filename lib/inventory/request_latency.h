@@ -27,15 +27,9 @@ class RequestLatency {
   void add_timeout() { ++timeouts_; }
 
   // The 90th percentile latency in milliseconds (nearest rank). Empty with fewer than five samples.
-  std::optional<std::int64_t> p90() const {
-    if (samples_.size() < kMinSamples) return std::nullopt;
-    std::vector<std::int64_t> took;
-    took.reserve(samples_.size());
-    for (const auto& sample : samples_) took.push_back(sample.took_ms);
-    const auto at = took.begin() + static_cast<std::ptrdiff_t>((took.size() * 9 + 9) / 10 - 1);
-    std::nth_element(took.begin(), at, took.end());
-    return *at;
-  }
+  std::optional<std::int64_t> p90() const { return samples_.size() < kMinSamples ? std::nullopt : percentile(90, 0); }
+  // The median latency in milliseconds in the poll that started at `at`. Empty if that poll has no sample.
+  std::optional<std::int64_t> median_of_poll(TimeMs at) const { return percentile(50, at); }
   std::int64_t timeouts() const { return timeouts_; }  // requests that timed out in the current poll
 
  private:
@@ -47,6 +41,17 @@ class RequestLatency {
     TimeMs at;
     std::int64_t took_ms;
   };
+
+  std::optional<std::int64_t> percentile(std::ptrdiff_t percent, TimeMs since) const {
+    std::vector<std::int64_t> took;
+    for (const auto& sample : samples_) {
+      if (sample.at >= since) took.push_back(sample.took_ms);
+    }
+    if (took.empty()) return std::nullopt;
+    const auto at = took.begin() + (std::ssize(took) * percent - 1) / 100;
+    std::nth_element(took.begin(), at, took.end());
+    return *at;
+  }
 
   std::int64_t timeouts_ = 0;
   std::deque<Sample> samples_;

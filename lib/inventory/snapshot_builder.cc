@@ -131,6 +131,7 @@ std::shared_ptr<model::Snapshot> build_snapshot(ClusterState& state) {
   snapshot->scope = state.options.scope;
   snapshot->curl_command = state.options.curl_command;
   snapshot->filtered = state.options.filtered_recording || state.options.filter.is_set();
+  snapshot->is_scan = state.options.single_scan || (state.options.replay && state.previous_poll_ms == 0);
   snapshot->version = state.topology.version();
   snapshot->namespaces = state.topology.namespaces();
   if (state.options.filter.namespaces.has_patterns()) apply_selection(state, *snapshot);

@@ -326,6 +326,7 @@ struct BrokerView {
   std::int64_t request_timeouts = 0;  // requests of any kind that timed out in this poll
   Duration clock_offset{0};           // broker clock minus local clock
   TimeMs degraded_since_ms = 0;       // when the broker's stats became missing or incomplete; 0 if healthy
+  std::optional<std::int64_t> poll_latency_ms = {};  // median latency in this poll; empty without a sample
 };
 
 // Entry log statistics from a bookie's garbage collector, summed over its ledger directories. Excludes open entry logs.
@@ -455,6 +456,7 @@ struct Snapshot {
   // The start of a printed curl command, with the options that reach the cluster through its proxy.
   std::string curl_command = "curl";
   bool filtered = false;  // the snapshot covers only some tenants, namespaces or topics
+  bool is_scan = false;   // a one-time scan, or the first poll of a recording; rules cannot wait for a later poll
   NamespaceSelection selection;
   std::string selection_note;  // a sentence on what `selection` leaves out; empty if that is nothing
   std::string version;         // Pulsar version, such as "4.0.7"; empty if unknown

@@ -120,6 +120,7 @@ void RequestScheduler::rebuild_queues() {
   // A one-time scan neither samples healthy topics nor checks partition counts. Both need later polls to compare with.
   if (!state_.options.single_scan) {
     queue_healthy_samples();
+    queue_metadata_store_probe();
     for (auto& topic : state_.list_check.uncounted(state_.now)) partitions_.push_back(std::move(topic));
   } else {
     // Only the partitioned topic's metadata shows that an unloaded partition belongs to a shadow topic.
@@ -176,6 +177,27 @@ void RequestScheduler::queue_healthy_samples() {
     last_sampled_topic_ = entry.name;
     --budget;
   }
+}
+
+// Brokers answer most polls from memory, so these show neither that the metadata store is down nor that it has
+// recovered. After a failure, this reads the metadata of one loaded topic. Each poll picks another one at random,
+// because a topic or a namespace can be broken by itself.
+void RequestScheduler::queue_metadata_store_probe() {
+  const auto failed_ms = std::max(state_.timed_out_ms, state_.metadata_failed_ms);
+  if (failed_ms == 0 || failed_ms < state_.previous_poll_ms || lacks_some_stats(state_)) return;
+  const auto entries = state_.topics.entries();
+  const auto start = random_();
+  TopicCacheEntry* probe = nullptr;
+  for (std::size_t i = 0; i < entries.size(); ++i) {
+    auto* entry = entries[(start + i) % entries.size()];
+    if (entry->system || entry->broker_stats.at_ms != state_.now) continue;
+    probe = entry;
+    if (entry->rare().info_schedule.requested_ms < state_.previous_poll_ms) break;
+  }
+  if (probe == nullptr) return;
+  auto& queue = infos_[info_server(probe->ns, probe->name)];
+  std::erase(queue, probe);
+  queue.push_front(probe);
 }
 
 std::vector<TopicCacheEntry*> RequestScheduler::queue_infos() {

@@ -4,6 +4,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <random>
 #include <string>
 #include <vector>
 
@@ -86,6 +87,7 @@ class RequestScheduler {
   std::vector<Request> next_for_any_broker();
   void queue_candidates();
   void queue_healthy_samples();
+  void queue_metadata_store_probe();
   bool can_choose_broker() const;
   // Returns the queued topics.
   std::vector<TopicCacheEntry*> queue_infos();
@@ -104,6 +106,7 @@ class RequestScheduler {
   std::deque<std::string> schemas_;
   std::deque<std::string> partitions_;
   std::string last_sampled_topic_;
+  std::minstd_rand random_;
   std::size_t scheduled_reads_ = 0;
   std::int64_t pending_before_ = 0;  // pending topics at the start of this poll
   TopicSweep sweep_{state_};

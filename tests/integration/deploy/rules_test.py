@@ -50,6 +50,7 @@ FINDING_ALERTS = [
     ("TidemarkWritesFail", "writable_bookies_low", "critical", CLUSTER, 1, 10, "too few writable bookies."),
     ("TidemarkBookieReadOnly", "bookie_read_only", "critical", BOOKIE, 2, 10, "is read-only."),
     ("TidemarkAdminApiStall", "admin_api_stall", "warning", BROKER, 3, 10, "is slow or timing out."),
+    ("TidemarkAdminApiStall", "admin_api_stall", "warning", CLUSTER, 3, 10, "appears to be down."),
 ]
 
 

@@ -18,13 +18,31 @@ TEST_CASE("the 90th percentile latency covers the last five minutes") {
   latency.begin_poll(kStart + kMinute);
   for (int i = 1; i <= 100; ++i) latency.add(kStart + kMinute, Duration{i});
   CHECK(latency.p90() == 94);  // includes the four samples of 1000 ms
+  CHECK(latency.median_of_poll(kStart + kMinute) == 50);
+  CHECK_FALSE(latency.median_of_poll(kStart + 2 * kMinute));
   latency.begin_poll(kStart + 5 * kMinute);
   CHECK(latency.p90() == 90);
   latency.begin_poll(kStart + 6 * kMinute);
   CHECK_FALSE(latency.p90());
 }
 
-TEST_CASE("streamed responses count for timeouts but not for latency") {
+TEST_CASE("only small broker stats count for latency") {
+  const int topics = GENERATE(1000, 1001);
+  inventory::Inventory inventory(inventory::Options{});
+  auto exchange = from_broker(kStart, pulsar::fixed_path(pulsar::Endpoint::kBrokerStats), "");
+  exchange.took = Duration{10'000};
+  inventory.begin_poll(kStart);
+  inventory.begin_broker_stats(exchange.name);
+  for (int i = 0; i < topics; ++i) {
+    pulsar::BrokerStatsTopic topic;
+    topic.name = kOrders + std::to_string(i);
+    inventory.ingest_loaded_topic(exchange.name, std::move(topic), {});
+  }
+  inventory.end_broker_stats(exchange, std::nullopt, {});
+  CHECK(inventory.state().brokers.views({}).at(0).poll_latency_ms.has_value() == (topics == 1000));
+}
+
+TEST_CASE("timeouts are counted per poll and are not latency samples") {
   inventory::Options options;
   options.seed = "broker-0:8080";
   options.replay = true;
@@ -38,7 +56,7 @@ TEST_CASE("streamed responses count for timeouts but not for latency") {
     (void)inventory.ingest(exchange);
   };
   inventory.begin_poll(kStart);
-  ingest(pulsar::fixed_path(pulsar::Endpoint::kBrokerStats), Duration{90000});
+  ingest(pulsar::fixed_path(pulsar::Endpoint::kBrokerStats), {});
   for (int i = 0; i < 5; ++i) ingest(pulsar::stats_path(kOrders), Duration{20});
   ingest(pulsar::stats_path(kOrders), {});
   auto brokers = inventory.end_poll()->brokers;

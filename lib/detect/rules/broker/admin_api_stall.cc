@@ -15,6 +15,7 @@ namespace {
 constexpr std::int64_t kMinSlowPolls = 3;  // a single slow poll may be a JVM garbage collection pause
 constexpr std::int64_t kMinLatencyMs = 1000;
 constexpr std::int64_t kSlowdownFactor = 3;
+constexpr std::int64_t kLimitWithoutBaselineMs = 5000;
 
 struct State : RuleState {
   std::optional<std::int64_t> baseline_ms;  // normal p90 latency, kept across monitoring gaps
@@ -26,6 +27,13 @@ struct State : RuleState {
 };
 constexpr StateTable<State> kState{"admin_api_stall"};
 constexpr SeriesTable kLatency{"calls p90"};
+
+struct StoreState : RuleState {
+  Timestamp down_since;
+
+  auto fields() { return std::tie(down_since); }
+};
+constexpr StateTable<StoreState> kStoreState{"metadata_store"};
 
 // Returns the median latency of the last day, or nullopt if the samples cover less than half of the day.
 std::optional<std::int64_t> daily_median(std::vector<history::Point> points, const model::Snapshot& snapshot) {
@@ -42,7 +50,25 @@ std::optional<std::int64_t> daily_median(std::vector<history::Point> points, con
   return median->value;
 }
 
+std::int64_t limit_ms(const State& state) {
+  return state.baseline_ms ? std::max(kMinLatencyMs, kSlowdownFactor * *state.baseline_ms) : kLimitWithoutBaselineMs;
+}
+
+// Only a baseline shows whether the slowest requests are unusual, or are those for costly topics.
+std::optional<std::int64_t> judged_latency_ms(const model::BrokerView& broker, const State& state) {
+  return state.baseline_ms ? std::max(broker.latency_p90_ms, broker.poll_latency_ms) : broker.poll_latency_ms;
+}
+
+void update_metadata_store(const UpdateContext& c) {
+  auto state = kStoreState.load(c.store, "");
+  const bool is_down = !c.snapshot.metadata_store_symptom.empty();
+  if (!is_down && state.down_since.ms == 0) return;
+  state.down_since.track(is_down, c.snapshot.at_ms);
+  kStoreState.save(c.store, "", c.snapshot.at_ms, state);
+}
+
 void update(const UpdateContext& c) {
+  update_metadata_store(c);
   const auto now = c.snapshot.at_ms;
   for (const auto& broker : c.snapshot.brokers) {
     auto state = kState.load(c.store, broker.name);
@@ -50,12 +76,12 @@ void update(const UpdateContext& c) {
     if (const auto median = daily_median(points_in(c.store, kLatency.name(broker.name)), c.snapshot))
       state.baseline_ms = median;
     if (p90) c.store.add(kLatency.name(broker.name), now, *p90, kOneDay);
+    const auto latency_ms = judged_latency_ms(broker, state);
     // A poll without latency samples or timeouts says nothing about the broker's speed. It leaves `slow_polls`
     // unchanged, unless the broker has just recovered from timeouts.
-    if (p90 || broker.request_timeouts > 0 || (state.timeouts > 0 && broker.reachable)) {
+    if (latency_ms || broker.request_timeouts > 0 || (state.timeouts > 0 && broker.reachable)) {
       state.timeouts = broker.request_timeouts;
-      const bool slow = state.timeouts > 0 || (p90 && state.baseline_ms &&
-                                               *p90 >= std::max(kMinLatencyMs, kSlowdownFactor * *state.baseline_ms));
+      const bool slow = state.timeouts > 0 || latency_ms >= limit_ms(state);
       state.slow_polls = slow ? state.slow_polls + 1 : 0;
       state.slow_since.track(slow, now);
     }
@@ -66,20 +92,41 @@ void update(const UpdateContext& c) {
 std::string summary_of(const model::BrokerView& broker, const State& state) {
   if (broker.request_timeouts > 0)
     return counted(broker.request_timeouts, "admin API request") + " timed out in the last poll.";
-  if (!broker.latency_p90_ms || !state.baseline_ms) return "The most recent admin API requests were slow.";
-  return fmt::format("Admin API p90 latency is {}; it is normally {}.",
-                     format_duration(Duration{*broker.latency_p90_ms}), format_duration(Duration{*state.baseline_ms}));
+  if (state.baseline_ms && broker.latency_p90_ms >= limit_ms(state)) {
+    return fmt::format("Admin API p90 latency is {}; it is normally {}.",
+                       format_duration(Duration{*broker.latency_p90_ms}),
+                       format_duration(Duration{*state.baseline_ms}));
+  }
+  if (!broker.poll_latency_ms) return "The most recent admin API requests were slow.";
+  return fmt::format("Admin API median latency is {}. Check the broker's CPU and JVM pauses, and the metadata store.",
+                     format_duration(Duration{*broker.poll_latency_ms}));
+}
+
+// One broken topic can cause the symptom for one poll. A scan names the outage in its headline instead.
+void check_metadata_store(const ClusterContext& c, RuleOutput& out) {
+  const auto since_ms = kStoreState.load(c.store, "").down_since.ms;
+  if (c.snapshot.is_scan || !c.evaluation.outage || since_ms == 0 || since_ms == c.snapshot.at_ms) return;
+  auto& finding = out.add(c.snapshot.cluster);
+  finding.level = model::Level::kCluster;
+  finding.since_ms = since_ms;
+  finding.cause = "metadata_store";
+  finding.summary = fmt::format("{} First, {}.", c.evaluation.outage->cause, c.evaluation.outage->remedy);
+  finding.evidence = {{"cause", finding.cause}};
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
+  check_metadata_store(c, out);
   for (const auto& broker : c.snapshot.brokers) {
     const auto state = kState.load(c.store, broker.name);
-    if (state.slow_polls < kMinSlowPolls) continue;
+    const bool slowed_scan =
+        c.snapshot.is_scan && broker.poll_latency_ms >= std::max(kLimitWithoutBaselineMs, limit_ms(state));
+    if (state.slow_polls < kMinSlowPolls && !slowed_scan) continue;
     auto& finding = out.add(broker.name);
-    finding.since_ms = state.slow_since.ms;
+    if (state.slow_since.ms != 0) finding.since_ms = state.slow_since.ms;
     finding.summary = summary_of(broker, state);
     finding.evidence = {{"p90_ms", fact_of(broker.latency_p90_ms)},
                         {"usual_p90_ms", fact_of(state.baseline_ms)},
+                        {"median_ms", fact_of(broker.poll_latency_ms)},
                         {"timed_out", broker.request_timeouts},
                         {"polls", state.slow_polls}};
   }
@@ -92,7 +139,7 @@ extern constexpr Rule kRule{
     .level = model::Level::kBroker,
     .severity = model::Severity::kWarning,
     .inputs = kBrokerStats,
-    .description = "A broker's admin API timed out or was much slower than usual in three consecutive polls.",
+    .description = "A broker's admin API times out or is slow, or the metadata store appears to be down.",
     .remedy = "Check the broker's CPU, JVM garbage collection and metadata store latency.",
     .update = update,
     .check_cluster = check,

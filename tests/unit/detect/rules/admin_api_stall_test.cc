@@ -10,6 +10,7 @@ namespace {
 struct BrokerBench {
   TopicBench bench;
   TimeMs now = kStart;
+  std::optional<std::int64_t> median;
 
   // Evaluates one poll with the given p90 latency in milliseconds and number of timeouts.
   std::vector<model::Finding> poll(std::optional<std::int64_t> p90, std::int64_t timeouts = 0) {
@@ -17,6 +18,7 @@ struct BrokerBench {
     broker.name = "broker-0:8080";
     broker.reachable = timeouts == 0;
     broker.latency_p90_ms = p90;
+    broker.poll_latency_ms = median;
     broker.request_timeouts = timeouts;
     bench.snapshot.brokers = {broker};
     auto found = findings_of(bench.poll(now), "admin_api_stall");
@@ -54,7 +56,7 @@ TEST_CASE("admin_api_stall fires after three polls at triple the normal latency"
   CHECK(bench.poll(5000).size() == 1);
 }
 
-TEST_CASE("admin_api_stall ignores normal latency and missing baselines") {
+TEST_CASE("admin_api_stall ignores a p90 latency that is normal or has no baseline") {
   struct Row {
     const char* why;
     int usual_polls;
@@ -74,6 +76,31 @@ TEST_CASE("admin_api_stall ignores normal latency and missing baselines") {
     BrokerBench bench;
     CHECK(bench.polls(row.usual_polls, row.usual).empty());
     CHECK(bench.polls(10, row.now).empty());
+  }
+}
+
+TEST_CASE("admin_api_stall compares the median with a fixed limit until there is a baseline") {
+  BrokerBench bench;
+  bench.median = 4999;
+  CHECK(bench.polls(5, 20'000).empty());
+  bench.median = 10'000;
+  CHECK(bench.polls(2, 10).empty());  // the first pass has left many fast samples
+  CHECK(bench.poll(10).size() == 1);
+  bench.median.reset();
+  CHECK(bench.poll(10).size() == 1);
+  bench.median = 10;
+  CHECK(bench.poll(10'000).empty());
+}
+
+TEST_CASE("admin_api_stall reports the metadata store from the second poll of an outage") {
+  BrokerBench bench;
+  auto& symptom = bench.bench.snapshot.metadata_store_symptom;
+  for (int outage = 0; outage < 2; ++outage) {
+    symptom = "the brokers respond, but cannot read it";
+    CHECK(bench.poll(10).empty());
+    CHECK(bench.poll(10).at(0).cause == "metadata_store");
+    symptom.clear();
+    CHECK(bench.poll(10).empty());
   }
 }
 

@@ -1,0 +1,50 @@
+"""A slow broker and a metadata store outage are reported without any history."""
+import pytest
+
+from support.fake_broker import Broker, Subscription, Topic, topic_path
+from support.program import run
+from support.waiting import wait_until
+
+INFO = ".*/internal-info"
+
+
+def store_findings(report):
+    return [finding for finding in report.findings if (finding["rule"], finding["level"]) == ("admin_api_stall", "cluster")]
+
+
+@pytest.fixture
+def healthy():
+    with Broker([Topic(f"t{i}", Subscription("live", consumers=1)) for i in range(4)]) as broker:
+        yield broker
+
+
+@pytest.mark.slow
+def test_scan_names_a_slow_broker():
+    topics = [Topic(name, Subscription("nightly", backlog=3)) for name in ("near", "far")]
+    with Broker(topics) as seed, Broker(topics) as slow:
+        seed.brokers, seed.loaded, slow.loaded = [seed.authority, slow.authority], ["near"], ["far"]
+        slow.override(".*", delay=5.1)
+        result = run("scan", seed.url)
+        assert f"admin_api_stall {slow.authority} warning Admin API median latency is 5s." in " ".join(result.out.split()), result
+
+
+def test_daemon_has_a_finding_for_as_long_as_the_metadata_store_is_down(healthy, serve):
+    daemon = serve(healthy.url, poll__request_timeout="500ms")
+    daemon.wait_polls(2)
+    healthy.override(".*/internal(Stats|-info)", hang=True)
+    finding, = wait_until(lambda: store_findings(daemon.report()), "the finding")
+    assert "The metadata store appears to be down" in finding["summary"]
+    assert all(map(store_findings, daemon.follow(bool, "more polls", polls=3)))
+    healthy.clear_overrides()
+    wait_until(lambda: not store_findings(daemon.report()), "the finding ends")
+    daemon.wait_polls(2)
+    probes = len(healthy.requests_to(INFO))
+    daemon.wait_polls(3)
+    assert len(healthy.requests_to(INFO)) == probes
+
+
+def test_one_hanging_topic_is_no_metadata_store_outage(healthy, serve):
+    healthy.override(topic_path("t1", "internal(Stats|-info)"), hang=True)
+    daemon = serve(healthy.url, poll__request_timeout="500ms")
+    daemon.wait_ready()
+    assert not any(map(store_findings, daemon.follow(bool, "more polls", polls=8)))
