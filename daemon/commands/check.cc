@@ -45,7 +45,7 @@ constexpr std::array<EndpointInfo, 18> kEndpoints{{
     {Endpoint::kNamespaces, "namespace list", "unloaded topics are not found"},
     {Endpoint::kPolicies, "namespace policies", "retention is unknown, so reclaimable bytes are not reported"},
     {Endpoint::kTopics, "topic list", "unloaded topics are not found"},
-    {Endpoint::kPartitionedTopics, "list of partitioned topics", "the stale_topic_metadata rule cannot run"},
+    {Endpoint::kPartitionedTopics, "list of partitioned topics", "stale_topic_metadata cannot compare the topic lists"},
     {Endpoint::kScalableTopics, "list of scalable topics", "unloaded scalable topics are not found"},
     {Endpoint::kSegmentLayout, "scalable topic layout", "no subscription of a scalable topic can be removed"},
     {Endpoint::kSegmentStats, "segment stats", "the subscriptions of scalable topics are unknown"},

@@ -376,6 +376,7 @@ groups:
         annotations:
           summary: >-
             {{ if eq $labels.rule "growth_without_publishers" }}Topic {{ $labels.topic }} is growing faster than producers publish.
+            {{- else if eq $labels.cause "empty_topics" }}Most topics in {{ $labels.pulsar_namespace }} look empty and unused.
             {{- else if eq $labels.rule "stale_topic_metadata" }}Topic metadata in {{ $labels.pulsar_namespace }} is inconsistent (cause: {{ $labels.cause }}).
             {{- else if eq $labels.rule "ttl_retention" }}Namespace {{ $labels.pulsar_namespace }} stores {{ $labels.cause }} data that is older than its policies allow.
             {{- else if eq $labels.rule "reclaim_pending" }}Compaction is suspended on bookie {{ $labels.bookie }}.

@@ -78,6 +78,21 @@ results::TopicTotals totals_of(const EvaluatedTopic& c) {
   return totals;
 }
 
+bool is_long_empty(const EvaluatedTopic& c, const results::TopicTotals& totals, Duration min_age) {
+  const auto& topic = c.topic;
+  // A load creates a ledger, so a topic without one is unloaded even if no broker stats confirm that.
+  const bool is_unloaded =
+      topic.loaded == model::Loaded::kNo || (topic.loaded == model::Loaded::kUnknown && topic.ledgers.empty());
+  if (topic.system || !is_unloaded || totals.stored.total() > 0 || topic.ledgers.sums().bytes > 0) return false;
+  const auto is_old = [&](std::optional<TimeMs> at) { return at > 0 && Duration{c.snapshot.at_ms - *at} >= min_age; };
+  const auto is_on_an_entry = [&](const std::optional<model::Position>& at) {
+    return at && at->entry_id >= 0 && !topic.ledgers.empty() && at->ledger_id == topic.ledgers.list().back().id;
+  };
+  return is_old(topic.modified_ms) && std::ranges::all_of(topic.cursors, [&](const auto& cursor) {
+           return is_old(std::max(cursor.modified_ms, cursor.copied_ms)) && !is_on_an_entry(cursor.mark_delete);
+         });
+}
+
 results::TopicTraffic traffic_of(const model::TopicView& topic) {
   results::TopicTotals totals;
   add_traffic(topic, totals);

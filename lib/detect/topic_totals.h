@@ -8,6 +8,10 @@ namespace tidemark::detect {
 
 results::TopicTotals totals_of(const EvaluatedTopic& c);
 
+// True if an application's topic is unloaded, shows no data, and has not been modified for `min_age`. Its last ledger
+// may have an unknown size. `totals` is the result of totals_of().
+bool is_long_empty(const EvaluatedTopic& c, const results::TopicTotals& totals, Duration min_age);
+
 // Returns the traffic values that totals_of() computes for a loaded topic that has no backlog, has no offloaded ledgers
 // and is not a shadow topic. `topic` may be a TopicSource::traffic_view().
 results::TopicTraffic traffic_of(const model::TopicView& topic);

@@ -188,6 +188,16 @@ void drop_unlisted(ClusterState& state) {
   });
 }
 
+// Call at the end of a poll, when its partition counts have been read.
+void compare_topic_lists(ClusterState& state) {
+  for (const auto& ns : state.list_check.due()) {
+    // Skip the topic list check if topics were filtered out or did not fit in the cache. It would wrongly report them
+    // as missing.
+    if (!state.options.filter.topic.empty() || state.topics.rejected_in(ns) > 0) continue;
+    state.list_check.compare(ns, state.topics.in_namespace(ns), state.now, state.metadata_read_ms);
+  }
+}
+
 }  // namespace
 
 Inventory::Inventory(Options options) : state_(std::move(options)) {
@@ -233,18 +243,13 @@ void Inventory::reconcile() {
   state_.topics.evict(state_.metadata_read_ms);
   state_.topics.limit_inspections();
   state_.new_topics += state_.topics.hand_over();
-  for (const auto& ns : state_.list_check.due()) {
-    // Skip the topic list check if topics were filtered out or did not fit in the cache. It would wrongly report them
-    // as missing.
-    if (!options().filter.topic.empty() || state_.topics.rejected_in(ns) > 0) continue;
-    state_.list_check.compare(ns, state_.topics.in_namespace(ns), state_.now, state_.metadata_read_ms);
-  }
   if (scheduler_) scheduler_->rebuild_queues();
 }
 
 std::shared_ptr<const model::Snapshot> Inventory::end_poll() {
   reconcile();
   state_.topology.pin_label();
+  compare_topic_lists(state_);
   finish_ledger_audit(state_);
   if (!scheduler_) return build_snapshot(state_);
   state_.bookies.retain(state_.topology.bookies());

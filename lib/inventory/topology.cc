@@ -64,9 +64,9 @@ void Topology::begin_poll(TimeMs now) {
   if (now >= next_round_ms_) {
     in_round_ = true;
     next_round_ms_ = now + options_.topology_interval.count();
-    // A one-time scan skips the partitioned topic lists. They serve to find stale metadata, which is reported only
-    // after two checks.
-    with_partitioned_ = !options_.single_scan && options_.scope.discovers() && now >= next_partitioned_ms_;
+    // The partitioned topic lists serve only to find the stale metadata of a whole namespace.
+    const bool compares_lists = options_.filter.topic.empty() && !options_.filter.current_consumers;
+    with_partitioned_ = compares_lists && options_.scope.discovers() && now >= next_partitioned_ms_;
     if (with_partitioned_) next_partitioned_ms_ = now + kPartitionedListInterval.count();
     requested_.clear();
     unread_lists_.clear();

@@ -18,9 +18,10 @@ enum class ListFault : std::uint8_t {
   kNoPartitionedTopic,  // a partition is listed but its partitioned topic is not
   kNoMetadata,          // a listed topic had no stored metadata in two consecutive checks
   kNotListed,           // a topic is loaded on a broker but is missing from the topic list
+  kExcessPartition,     // a listed partition is beyond the partition count of its topic
 };
-inline constexpr std::array<std::string_view, 5> kListFaults{"no_partitions", "missing_partition",
-                                                             "no_partitioned_topic", "no_metadata", "not_listed"};
+inline constexpr std::array<std::string_view, 6> kListFaults{
+    "no_partitions", "missing_partition", "no_partitioned_topic", "no_metadata", "not_listed", "excess_partition"};
 
 // Result of one consistency check of a namespace's topic lists.
 struct ListCheckResult {

@@ -280,7 +280,7 @@ struct NamespaceView {
   std::vector<DispatchRate> subscription_dispatch_rates;
   std::map<std::string, std::string> properties;
   // Results of the last two checks that the namespace's topic list agrees with its partitioned topics, stored metadata
-  // and loaded topics. `lists` is the newer result. Either may be null.
+  // and loaded topics. `lists` is newer by at least a minute. Either may be null.
   std::shared_ptr<const ListCheckResult> lists;
   std::shared_ptr<const ListCheckResult> lists_before;
 

@@ -93,6 +93,19 @@ void Evaluation::for_each_topic(const std::string& ns,
   }
 }
 
+std::vector<std::string_view> Evaluation::first_topics(const std::string& ns, std::int64_t TopicTotals::* counter,
+                                                       std::size_t limit) const {
+  std::vector<std::string_view> names;
+  Totals totals;
+  StorageOwners owners;
+  for (const auto& row : rows("persistent://" + ns + "/")) {
+    if (names.size() == limit) break;
+    row.read_totals(totals, owners);
+    if (totals.topics.*counter > 0) names.push_back(row.name());
+  }
+  return names;
+}
+
 void Evaluation::subscriptions_by_topic(const Filter& filter,
                                         const std::function<void(std::span<const Subscription>)>& visit) const {
   for (const auto part : candidates(filter)) merge_partitions(part, filter, visit);

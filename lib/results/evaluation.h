@@ -84,6 +84,9 @@ class Evaluation : public model::Measurements {
   // Calls `visit` with the name and the totals of each partition and non-partitioned topic of a namespace.
   void for_each_topic(const std::string& ns,
                       const std::function<void(std::string_view, const TopicTotals&)>& visit) const;
+  // Returns the names of the first `limit` classic topics of a namespace that count toward `counter`.
+  std::vector<std::string_view> first_topics(const std::string& ns, std::int64_t TopicTotals::* counter,
+                                             std::size_t limit) const;
 
   // Calls `visit` once for each topic that has matching subscriptions or internal cursors. They are sorted by name, and
   // valid only during the call. Readers are left out unless `filter.name` asks for one.

@@ -37,6 +37,7 @@ struct TopicTotals {
   std::int64_t listed = 0;  // topics that are in their namespace's topic list
   std::int64_t loaded = 0;
   std::int64_t empty = 0;                // topics that are known to store no data
+  std::int64_t long_empty = 0;           // topics for which detect::is_long_empty() holds
   std::int64_t evaluated = 0;            // topics that were read and have no unknown state or unread position
   std::int64_t pending = 0;              // topics that are not evaluated because their first request is still queued
   std::int64_t pending_size = 0;         // the pending topics among `unknown_size`

@@ -80,6 +80,19 @@ std::vector<TopicCacheEntry*> interleaved(const std::vector<TopicCacheEntry*>& e
 
 using pulsar::Endpoint;
 
+std::vector<Request> RequestScheduler::topology_requests() {
+  auto requests = state_.topology.due();
+  if (!requests.empty()) return requests;
+  for (const auto& ns : state_.list_check.take_repeats(state_.now)) {
+    const auto add = [&](Endpoint endpoint, std::string path) {
+      requests.push_back({{endpoint, {}, ns}, model::Target::kBroker, state_.options.seed, std::move(path)});
+    };
+    add(Endpoint::kTopics, pulsar::topics_path(ns));
+    add(Endpoint::kPartitionedTopics, pulsar::partitioned_topics_path(ns));
+  }
+  return requests;
+}
+
 std::vector<Request> RequestScheduler::broker_stats_requests() const {
   if (!state_.access.wants_broker_stats(state_.now)) return {};
   const bool names_only = !state_.options.scope.sees_loaded_topics();
@@ -117,7 +130,7 @@ void RequestScheduler::rebuild_queues() {
   pending_before_ = count_pending();
   scheduled_reads_ += static_cast<std::size_t>(pending_before_);
 
-  // A one-time scan neither samples healthy topics nor checks partition counts. Both need later polls to compare with.
+  // A one-time scan samples no healthy topics, because that needs later polls to compare with.
   if (!state_.options.single_scan) {
     queue_healthy_samples();
     queue_metadata_store_probe();
@@ -130,6 +143,11 @@ void RequestScheduler::rebuild_queues() {
       if (name && name->partition && parents.insert(name->parent).second) partitions_.emplace_back(name->parent);
     };
     std::ranges::for_each(infos, queue_parent, &TopicCacheEntry::name);
+    // That covers most partitions beyond a count, because they have no clients. The other counts must not slow a scan.
+    constexpr std::size_t kMaxCounts = 200;
+    for (auto& topic : state_.list_check.uncounted(state_.now)) {
+      if (partitions_.size() < kMaxCounts && !parents.contains(topic)) partitions_.push_back(std::move(topic));
+    }
   }
   queue_ledger_references();
 }

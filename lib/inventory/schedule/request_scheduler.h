@@ -23,7 +23,7 @@ class RequestScheduler {
 
   // These methods return the next requests to send. A response can lead to further requests, so ingest the responses
   // and call again until the result is empty.
-  std::vector<Request> topology_requests() { return state_.topology.due(); }
+  std::vector<Request> topology_requests();
   std::vector<Request> bookie_requests() {
     if (state_.options.filter.current_consumers) return {};
     return state_.bookies.due(state_.topology.bookies());

@@ -16,6 +16,9 @@ using model::ListCheckResult;
 using model::ListFault;
 
 constexpr Duration kPartitionCountInterval{24LL * 3600000};
+// Creating or deleting a topic causes a shorter mismatch.
+constexpr Duration kComparisonGap = std::chrono::minutes{1};
+constexpr std::size_t kMaxRepeatsPerPoll = 100;
 
 void add(ListCheckResult& pass, ListFault fault, std::string name) {
   auto& names = pass.of(fault);
@@ -31,9 +34,15 @@ bool is_system(const std::string& topic) {
 // (0), only gaps below the highest listed partition are found.
 void add_missing(ListCheckResult& pass, const std::string& topic, const std::set<int>& listed, int count) {
   if (listed.empty()) return add(pass, ListFault::kNoPartitions, topic);
-  const auto last = std::max(count - 1, *listed.rbegin());
+  const auto last = count > 0 ? count - 1 : *listed.rbegin();
   for (int i = 0; i <= last && pass.of(ListFault::kMissingPartition).size() < ListCheckResult::kMaxNames; ++i) {
     if (!listed.contains(i)) add(pass, ListFault::kMissingPartition, fmt::format("{}-partition-{}", topic, i));
+  }
+}
+
+void add_excess(ListCheckResult& pass, const std::string& topic, const std::set<int>& listed, int count) {
+  for (const int index : listed) {
+    if (index >= count) add(pass, ListFault::kExcessPartition, fmt::format("{}-partition-{}", topic, index));
   }
 }
 
@@ -55,8 +64,7 @@ std::vector<std::string> ListCheck::uncounted(TimeMs now) const {
   for (const auto& [ns, known] : namespaces_) {
     for (const auto& topic : known.partitioned) {
       const auto count = known.counts.find(topic);
-      if (count == known.counts.end() || now - count->second.requested_ms >= kPartitionCountInterval.count())
-        topics.push_back(topic);
+      if (count == known.counts.end() || now >= count->second.due_ms) topics.push_back(topic);
     }
   }
   return topics;
@@ -66,15 +74,31 @@ void ListCheck::ingest_count(const std::string& ns, const std::string& topic, st
                              TimeMs at) {
   auto& count = namespaces_[ns].counts[topic];
   count.requested_ms = at;
-  if (partitions) count.partitions = *partitions;
+  count.due_ms = at + kPartitionCountInterval.count();
+  if (!partitions) return;
+  count.partitions = *partitions;
+  count.disputed = false;
 }
 
 std::vector<std::string> ListCheck::due() const {
   std::vector<std::string> names;
   for (const auto& [ns, known] : namespaces_) {
     const auto compared_ms = known.now ? known.now->at_ms : 0;
-    if (std::min(known.topics_ms, known.partitioned_ms) > compared_ms) names.push_back(ns);
+    if (Duration{std::min(known.topics_ms, known.partitioned_ms) - compared_ms} >= kComparisonGap) names.push_back(ns);
   }
+  return names;
+}
+
+std::vector<std::string> ListCheck::take_repeats(TimeMs now) {
+  if (std::exchange(repeats_taken_ms_, now) == now) return {};
+  std::vector<std::string> names;
+  for (const auto& [ns, known] : namespaces_) {
+    const bool was_read = std::min(known.topics_ms, known.partitioned_ms) == now;
+    if (known.repeat_ms && now >= *known.repeat_ms && !was_read) names.push_back(ns);
+  }
+  std::ranges::stable_sort(names, {}, [&](const auto& ns) { return namespaces_.at(ns).repeat_ms; });
+  names.resize(std::min(names.size(), kMaxRepeatsPerPoll));
+  for (const auto& ns : names) namespaces_.at(ns).repeat_ms = now + kComparisonGap.count();
   return names;
 }
 
@@ -100,11 +124,22 @@ void ListCheck::compare(const std::string& ns, std::span<TopicCacheEntry* const>
       add(*pass, ListFault::kNoPartitionedTopic, topic->name);
     }
   }
+  const auto next_ms = at + kComparisonGap.count();
+  known.repeat_ms.reset();
   for (const auto& topic : known.partitioned) {
-    const auto count = known.counts.find(topic);
-    add_missing(*pass, topic, listed[topic], count == known.counts.end() ? 0 : count->second.partitions);
+    auto& count = known.counts[topic];
+    const auto& indices = listed[topic];
+    add_missing(*pass, topic, indices, count.partitions);
+    if (count.partitions <= 0 || indices.empty() || *indices.rbegin() == count.partitions - 1) continue;
+    // Partitions may have been added since the count was read, so only a new count can confirm the excess.
+    if (!std::exchange(count.disputed, true)) add_excess(*pass, topic, indices, count.partitions);
+    count.due_ms = std::min(count.due_ms, next_ms);
+    known.repeat_ms = next_ms;
   }
-  for (auto& names : pass->names) std::sort(names.begin(), names.end());
+  for (auto& names : pass->names) {
+    std::ranges::sort(names);
+    if (!names.empty()) known.repeat_ms = next_ms;
+  }
   known.before = std::exchange(known.now, std::move(pass));
 }
 

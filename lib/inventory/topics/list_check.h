@@ -25,16 +25,22 @@ class ListCheck {
   void ingest_topics(const std::string& ns, TimeMs at) { namespaces_[ns].topics_ms = at; }
   void ingest_partitioned(const std::string& ns, const std::vector<std::string>& topics, TimeMs at);
 
-  // Returns the partitioned topics whose partition count has not been requested in the last day.
+  // Returns the partitioned topics whose partition count is due: daily, and for each repeated comparison that it
+  // disagreed with.
   std::vector<std::string> uncounted(TimeMs now) const;
   // Records a partition count response. If `partitions` is empty, the previous count is kept.
   void ingest_count(const std::string& ns, const std::string& topic, std::optional<int> partitions, TimeMs at);
 
-  // Returns the namespaces whose topic list and partitioned topic list have both been read since their last compare().
+  // Returns the namespaces whose topic list and partitioned topic list have both been read at least a minute after
+  // their last compare().
   std::vector<std::string> due() const;
   // Records inconsistencies (ListFault) between a namespace's topic list, its partitioned topic list and its cached
   // `topics`, such as a missing partition. Ignores system topics. `at` is the start of the current poll.
   void compare(const std::string& ns, std::span<TopicCacheEntry* const> topics, TimeMs at, TimeMs metadata_read_ms);
+
+  // Returns the namespaces whose two lists must be requested again, because their last compare() found a mismatch a
+  // minute ago. Only the first call in a poll returns any.
+  std::vector<std::string> take_repeats(TimeMs now);
 
   void retain(const std::function<bool(const std::string& ns)>& keep);
   // Copies each namespace's last two compare() results into `namespaces`.
@@ -44,10 +50,13 @@ class ListCheck {
   struct Count {
     int partitions = 0;  // 0 if the partition count is unknown
     TimeMs requested_ms = 0;
+    TimeMs due_ms = 0;
+    bool disputed = false;  // the topic list has disagreed with the count since it was read
   };
   struct Namespace {
     TimeMs topics_ms = 0;
     TimeMs partitioned_ms = 0;
+    std::optional<TimeMs> repeat_ms;  // when to request both lists again
     std::set<std::string, std::less<>> partitioned;
     // Partition counts by topic. Separate from `partitioned`, because a count can arrive before the partitioned topic
     // list.
@@ -57,6 +66,7 @@ class ListCheck {
   };
 
   std::map<std::string, Namespace> namespaces_;
+  TimeMs repeats_taken_ms_ = 0;
 };
 
 }  // namespace tidemark::inventory

@@ -40,6 +40,7 @@ FINDING_ALERTS = [
     ("TidemarkBacklogQuota", "quota_eviction", "warning", CURSOR, 15, 125, "discards unread messages of billing."),
     ("TidemarkNotice", "growth_without_publishers", "info", TOPIC, 60, 65, "faster than producers publish."),
     ("TidemarkNotice", "stale_topic_metadata", "info", NAMESPACE | {"cause": "not_listed"}, 60, 65, "is inconsistent"),
+    ("TidemarkNotice", "stale_topic_metadata", "info", NAMESPACE | {"cause": "empty_topics"}, 60, 65, "look empty"),
     ("TidemarkNotice", "ttl_retention", "info", NAMESPACE | {"cause": "acknowledged"}, 60, 65, "stores acknowledged data"),
     ("TidemarkNotice", "reclaim_pending", "info", BOOKIE | {"cause": "compaction_suspended"}, 60, 65, "Compaction is suspended"),
     ("TidemarkOrphanLedgers", "orphan_ledgers", "warning", CLUSTER, 60, 365, "nothing in Pulsar references."),

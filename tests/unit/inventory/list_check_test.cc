@@ -24,8 +24,7 @@ struct Topic {
 };
 
 // Runs one comparison. `counts` maps each partitioned topic to its partition count, or to 0 if that is unknown.
-std::array<std::vector<std::string>, 5> faults(const std::vector<Topic>& topics,
-                                               const std::map<std::string, int>& counts) {
+auto faults(const std::vector<Topic>& topics, const std::map<std::string, int>& counts) {
   inventory::ListCheck check;
   check.ingest_topics(kNs, kStart);
   std::vector<std::string> partitioned;
@@ -101,6 +100,11 @@ TEST_CASE("inconsistencies between a namespace's topic lists are detected") {
        ListFault::kMissingPartition,
        {"p-partition-1"}},
       {"a system topic's partitions", {{"a"}}, {{"__transaction_buffer_snapshot", 2}}, none, {}},
+      {"a gap beyond the count is not missing",
+       {{"p-partition-0"}, {"p-partition-2"}},
+       {{"p", 1}},
+       ListFault::kExcessPartition,
+       {"p-partition-2"}},
   };
   for (const auto& row : rows) {
     INFO(row.why);
@@ -127,6 +131,9 @@ TEST_CASE("a namespace is compared after both of its lists are refreshed") {
   CHECK(check.due() == std::vector{kNs});
   check.compare(kNs, {}, kStart + kMinute, kStart);
   CHECK(check.due().empty());
+  check.ingest_topics(kNs, kStart + 2 * kMinute - 1);
+  check.ingest_partitioned(kNs, {}, kStart + 2 * kMinute - 1);
+  CHECK(check.due().empty());  // too early to confirm a mismatch
   check.ingest_topics(kNs, kStart + kHour);
   CHECK(check.due().empty());
   check.ingest_partitioned(kNs, {}, kStart + kHour);
@@ -140,6 +147,37 @@ TEST_CASE("a namespace is compared after both of its lists are refreshed") {
   views.at(kNs) = {};
   check.add_results(views);
   CHECK(views.at(kNs).lists == nullptr);
+}
+
+TEST_CASE("a mismatch is compared again after a minute, with a new partition count") {
+  inventory::ListCheck check;
+  TopicCacheEntry first;
+  TopicCacheEntry second;
+  first.name = full("p-partition-0");
+  second.name = full("p-partition-1");
+  first.ns = second.ns = kNs;
+  const auto has_excess = [&](TimeMs at, std::optional<int> count) {
+    first.listed_ms = second.listed_ms = at;
+    check.ingest_topics(kNs, at);
+    check.ingest_partitioned(kNs, {full("p")}, at);
+    REQUIRE(check.uncounted(at) == std::vector{full("p")});
+    check.ingest_count(kNs, full("p"), count, at);
+    check.compare(kNs, std::vector{&first, &second}, at, at);
+    std::map<std::string, model::NamespaceView> views{{kNs, {}}};
+    check.add_results(views);
+    return !views.at(kNs).lists->of(ListFault::kExcessPartition).empty();
+  };
+  CHECK(has_excess(kStart, 1));
+  CHECK(check.take_repeats(kStart + kMinute - 1).empty());
+  CHECK(check.uncounted(kStart + kMinute - 1).empty());
+  CHECK(check.take_repeats(kStart + kMinute) == std::vector{kNs});
+  CHECK(check.take_repeats(kStart + kMinute).empty());
+  CHECK_FALSE(has_excess(kStart + kMinute, std::nullopt));  // the old count confirms nothing
+  CHECK(check.take_repeats(kStart + 2 * kMinute) == std::vector{kNs});
+  CHECK(has_excess(kStart + 2 * kMinute, 1));
+  CHECK_FALSE(has_excess(kStart + 3 * kMinute, 2));
+  CHECK(check.take_repeats(kStart + kHour).empty());
+  CHECK(check.uncounted(kStart + kHour).empty());
 }
 
 TEST_CASE("the partition count of a listed topic is requested once a day") {

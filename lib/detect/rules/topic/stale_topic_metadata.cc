@@ -1,5 +1,4 @@
-// A topic metadata mismatch is reported only if two checks find it, because creating or deleting a topic also causes a
-// brief mismatch.
+// Creating or deleting a topic causes a brief mismatch, so the daemon reports only those that two comparisons find.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -17,8 +16,8 @@ namespace {
 
 using model::ListFault;
 
-constexpr Duration kMinComparisonGap{60000};
-constexpr std::size_t kMaxListed = 10;  // maximum number of topic names in the evidence
+constexpr std::int64_t kMinTopics = 100;  // a smaller namespace puts no load on the metadata store
+constexpr std::size_t kMaxListed = 10;    // maximum number of topic names in the evidence
 
 std::vector<std::string> in_both(const std::vector<std::string>& current, const std::vector<std::string>& previous) {
   std::vector<std::string> names;
@@ -38,6 +37,9 @@ std::string summary_of(ListFault fault, std::size_t count) {
              " no partitioned topic metadata and cannot be discovered by clients.";
     case ListFault::kNoMetadata:
       return counted(count, "listed topic has", "listed topics have") + " no stored metadata.";
+    case ListFault::kExcessPartition:
+      return counted(count, "partition is", "partitions are") +
+             " beyond the partition count and cannot be discovered by clients.";
     case ListFault::kNotListed:
       break;
   }
@@ -45,26 +47,60 @@ std::string summary_of(ListFault fault, std::size_t count) {
          " missing from the topic list and will not be found after an unload.";
 }
 
+void check_lists(const ClusterContext& c, const std::string& ns, const model::NamespaceView& view, RuleOutput& out) {
+  const auto& before = view.lists_before;
+  if (!view.lists || (!before && !c.snapshot.is_scan)) return;
+  const auto& now = *view.lists;
+  for (std::size_t i = 0; i < now.names.size(); ++i) {
+    const auto names = before ? in_both(now.names.at(i), before->names.at(i)) : now.names.at(i);
+    if (names.empty()) continue;
+    auto& finding = out.add_namespace(ns);
+    finding.summary = summary_of(static_cast<ListFault>(i), names.size());
+    finding.cause = model::kListFaults.at(i);
+    finding.evidence = {
+        {"cause", model::kListFaults.at(i)},
+        {"topics", static_cast<std::int64_t>(names.size())},
+        {"names", fmt::to_string(fmt::join(std::span(names).first(std::min(names.size(), kMaxListed)), ", "))},
+        {"compared_ms", now.at_ms}};
+    if (before) {
+      finding.since_ms = before->at_ms;
+      finding.evidence.emplace_back("compared_before_ms", before->at_ms);
+    } else {
+      finding.summary +=
+          fmt::format(" Example: {}. This is unconfirmed until a second scan, a minute later, agrees.", names.front());
+    }
+  }
+}
+
+// Brokers list the leftover metadata of a deleted topic as an ordinary topic, so the only sign of a leak is its size.
+void check_empty_topics(const ClusterContext& c, const std::string& ns, const model::NamespaceView& view,
+                        RuleOutput& out) {
+  constexpr std::size_t kNamesInSummary = 2;
+  const auto found = c.evaluation.namespaces().find(ns);
+  if (found == c.evaluation.namespaces().end()) return;
+  const auto& totals = found->second.topics;
+  const auto topics = totals.topics - totals.system + view.evaluated_elsewhere + view.untracked_topics;
+  if (topics < kMinTopics || 2 * totals.long_empty <= topics) return;
+  const auto names = c.evaluation.first_topics(ns, &results::TopicTotals::long_empty, kMaxListed);
+  auto& finding = out.add_namespace(ns);
+  finding.cause = "empty_topics";
+  finding.summary = fmt::format(
+      "{} of {} topics are unloaded, look empty and have not been modified for {}, such as {}. "
+      "They may be leftover metadata of deleted topics, but never-used topics look the same.",
+      totals.long_empty, topics, format_duration(c.thresholds.abandoned_after),
+      fmt::join(std::span(names).first(std::min(names.size(), kNamesInSummary)), " and "));
+  if (totals.unknown_last_ledger > 0) finding.summary += " So can a topic whose messages are all in its last ledger.";
+  finding.evidence = {{"cause", finding.cause},
+                      {"topics", totals.long_empty},
+                      {"namespace_topics", topics},
+                      {"names", fmt::to_string(fmt::join(names, ", "))}};
+}
+
 void check(const ClusterContext& c, RuleOutput& out) {
   for (const auto& [ns, view] : c.snapshot.namespaces) {
-    if (view.deleted || !view.lists || !view.lists_before) continue;
-    const auto& now = *view.lists;
-    const auto& before = *view.lists_before;
-    if (now.at_ms - before.at_ms < kMinComparisonGap.count()) continue;
-    for (std::size_t i = 0; i < now.names.size(); ++i) {
-      const auto names = in_both(now.names.at(i), before.names.at(i));
-      if (names.empty()) continue;
-      auto& finding = out.add_namespace(ns);
-      finding.since_ms = before.at_ms;
-      finding.summary = summary_of(static_cast<ListFault>(i), names.size());
-      finding.cause = model::kListFaults.at(i);
-      finding.evidence = {
-          {"cause", model::kListFaults.at(i)},
-          {"topics", static_cast<std::int64_t>(names.size())},
-          {"names", fmt::to_string(fmt::join(std::span(names).first(std::min(names.size(), kMaxListed)), ", "))},
-          {"compared_ms", now.at_ms},
-          {"compared_before_ms", before.at_ms}};
-    }
+    if (view.deleted) continue;
+    check_lists(c, ns, view, out);
+    check_empty_topics(c, ns, view, out);
   }
 }
 
@@ -75,9 +111,12 @@ extern constexpr Rule kRule{
     .level = model::Level::kNamespace,
     .severity = model::Severity::kInfo,
     .inputs = kTopicList | kPartitionedTopics,
-    .description = "The topic list, the partition metadata and the loaded topics of a namespace disagree.",
+    .description =
+        "The topic list, the partition metadata and the loaded topics of a namespace disagree, or most of its 100 or "
+        "more topics are unloaded, empty and unmodified for detect.abandoned_after.",
     .remedy =
-        "Inspect the topics in `names` in the evidence. Create the missing partitions or delete the obsolete metadata.",
+        "Inspect the topics in `names` in the evidence. Create missing partitions, raise a partition count that is too "
+        "low, and ask the owner whether empty topics are needed.",
     .check_cluster = check,
 };
 

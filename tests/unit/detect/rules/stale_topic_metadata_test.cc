@@ -38,6 +38,8 @@ TEST_CASE("stale_topic_metadata reports mismatches found in two comparisons") {
       {ListFault::kMissingPartition, "missing_partition", "2 partitions are missing from the topic list."},
       {ListFault::kNoPartitionedTopic, "no_partitioned_topic",
        "2 partitions have no partitioned topic metadata and cannot be discovered by clients."},
+      {ListFault::kExcessPartition, "excess_partition",
+       "2 partitions are beyond the partition count and cannot be discovered by clients."},
       {ListFault::kNoMetadata, "no_metadata", "2 listed topics have no stored metadata."},
       {ListFault::kNotListed, "not_listed",
        "2 loaded topics are missing from the topic list and will not be found after an unload."},
@@ -58,12 +60,11 @@ TEST_CASE("stale_topic_metadata reports mismatches found in two comparisons") {
   }
 }
 
-TEST_CASE("stale_topic_metadata requires two matching comparisons a minute apart") {
+TEST_CASE("stale_topic_metadata requires two matching comparisons") {
   const auto fault = ListFault::kMissingPartition;
   const auto now = pass(kStart, fault, {"a"});
   CHECK(evaluate(nullptr, now).empty());
   CHECK(evaluate(now, nullptr).empty());
-  CHECK(evaluate(pass(kStart - 30'000, fault, {"a"}), now).empty());
   CHECK(evaluate(pass(kStart - kHour, fault, {"b"}), now).empty());
   CHECK(evaluate(pass(kStart - kHour, ListFault::kNoPartitions, {"a"}), now).empty());
   CHECK(evaluate(pass(kStart - kHour, fault, {"a"}), now, true).empty());  // the namespace is being deleted
