@@ -92,6 +92,7 @@ struct Rule {
   // The data that the rule reads, as a bitmask of RuleInput flags.
   unsigned inputs;
   std::string_view description;  // one sentence that says what the rule detects
+  std::string_view needs;        // how long Tidemark must watch before the rule can report
   std::string_view remedy;       // what the operator should do
   // Optional callback that records the data the rule needs across polls. Called once per poll, before check_cluster.
   void (*update)(const UpdateContext&) = nullptr;

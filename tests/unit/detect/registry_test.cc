@@ -18,6 +18,7 @@ TEST_CASE("every rule has a unique name, documentation and one check function") 
     CHECK_FALSE(model::state_named(rule->name));
     CHECK(rule->inputs != 0);
     CHECK(rule->description.ends_with('.'));
+    CHECK(rule->needs.ends_with('.'));
     CHECK(rule->remedy.ends_with('.'));
     CHECK((rule->check_topic != nullptr || rule->check_cluster != nullptr));
   }
@@ -31,7 +32,8 @@ TEST_CASE("the rule reference is up to date") {
 <!-- Generated from the descriptors in the code. Update with: TIDEMARK_UPDATE_DOCS=1 tests/run.sh unit -->
 
 The `rule` field of a finding names a cursor state or a rule. The scopes and severities below are defaults; a single
-finding can differ. A silenced finding always has severity `info`.
+finding can differ. A silenced finding always has severity `info`. "Needs" says how long Tidemark must watch before a rule
+can report. A scan is one poll.
 
 ## Cursor states
 
@@ -50,7 +52,7 @@ Each cursor has the first state in this table whose condition holds. States with
   for (const auto* rule : rules) {
     page << "\n### `" << rule->name << "`\n\n"
          << rule->description << "\n\n- Scope: " << name_of(rule->level) << "\n- Severity: " << name_of(rule->severity)
-         << "\n- Remedy: " << rule->remedy << "\n";
+         << "\n- Needs: " << rule->needs << "\n- Remedy: " << rule->remedy << "\n";
   }
   testing::check_generated_file("docs/reference/rules.md", page.str());
 }

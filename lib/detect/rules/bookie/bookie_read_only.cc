@@ -64,6 +64,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kCritical,
     .inputs = kBookieMetrics,
     .description = "A bookie is read-only.",
+    .needs = "One poll.",
     .remedy =
         "Delete data and force a compaction, or enlarge the disk and then restart the bookie. If `stuck` is true in "
         "the "

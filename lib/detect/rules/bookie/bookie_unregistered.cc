@@ -22,6 +22,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kCritical,
     .inputs = kBookieMetrics,
     .description = "A bookie is not registered in the metadata store, so clients cannot use it.",
+    .needs = "One poll.",
     .remedy = "Check that the bookie is running and can reach the metadata store.",
     .check_cluster = check,
 };

@@ -98,6 +98,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .inputs = kBookieMetrics,
     .description = "A bookie evicts prefetched entries from its read cache before they are read.",
+    .needs = "Ten minutes of polls, or detect.lag_window if that is shorter.",
     .remedy = "Raise dbStorage_readAheadCacheMaxSizeMb or lower dbStorage_readAheadCacheBatchSize.",
     .update = update,
     .check_cluster = check,

@@ -87,6 +87,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kCritical,
     .inputs = kBookieMetrics | kPolicies | kBrokerConfiguration,
     .description = "Fewer bookies are writable than the ensemble size requires, or this is about to happen.",
+    .needs = "One poll.",
     .remedy = "Free disk space, start any stopped bookies, or add bookies.",
     .needs_topic = [](const TopicContext& c) { return c.topic.last_ledger_failed; },
     .check_cluster = check,

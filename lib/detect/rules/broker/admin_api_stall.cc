@@ -140,6 +140,9 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .inputs = kBrokerStats,
     .description = "A broker's admin API times out or is slow, or the metadata store appears to be down.",
+    .needs =
+        "Three slow polls or one scan; two polls for the metadata store. A latency below 5 seconds counts only after "
+        "12 hours.",
     .remedy = "Check the broker's CPU, JVM garbage collection and metadata store latency.",
     .update = update,
     .check_cluster = check,

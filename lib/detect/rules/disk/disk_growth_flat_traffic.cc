@@ -138,6 +138,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .inputs = kBookieMetrics | kBrokerStats | kPolicies | kBrokerConfiguration,
     .description = "Bookie disk usage keeps growing although the publish rate does not.",
+    .needs = "One poll. Growth that no topic explains needs about a week.",
     .remedy =
         "Remove or repair what the finding names. If no topic explains the growth, check compaction and other files.",
     .update = update,

@@ -90,6 +90,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .inputs = kTopicStats | kInternalStats | kPolicies,
     .description = "Delayed messages are about to expire, or have expired, before delivery.",
+    .needs = "Up to three quarters of the TTL for the warning, and two inspections of the topic for a loss.",
     .remedy = "Raise the TTL above the longest delivery delay.",
     .update_cursor = update_cursor,
     .check_topic = check,

@@ -56,6 +56,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .inputs = kTopicStats | kInternalStats | kPolicies | kBrokerConfiguration,
     .description = "A periodically used subscription may expire, with its backlog, before its consumer returns.",
+    .needs = "Two observed pauses of the consumer.",
     .remedy = "Raise the subscription expiration time above 1.5 times the consumer's longest pause.",
     .check_topic = check,
 };

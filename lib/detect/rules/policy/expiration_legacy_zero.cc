@@ -28,6 +28,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kInfo,
     .inputs = kPolicies,
     .description = "A namespace stores an expiration time of 0, which disables subscription expiration.",
+    .needs = "One poll.",
     .remedy = "Before you remove this override, preview the broker default with `tidemark plan --what-if expire=TIME`.",
     .check_cluster = check,
 };

@@ -34,6 +34,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kInfo,
     .inputs = kTopicStats | kInternalStats | kPolicies | kBrokerConfiguration,
     .description = "A namespace has abandoned subscriptions, and subscription expiration is disabled.",
+    .needs = "One poll.",
     .remedy =
         "Fix the clients that leave subscriptions behind. Expiration also deletes needed ones, so preview it with "
         "`tidemark plan --what-if expire=TIME`.",

@@ -120,6 +120,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kInfo,
     .inputs = kPolicies | kBrokerConfiguration,
     .description = "A namespace policy is ineffective, unknown or allows unlimited storage growth.",
+    .needs = "One poll.",
     .remedy = "Ask the owner of the namespace whether its policies are intended.",
     .check_cluster = check,
 };

@@ -66,6 +66,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .inputs = kTopicStats | kInternalStats | kInternalInfo | kPolicies | kBrokerConfiguration,
     .description = "Messages are older than their TTL, but the broker is not expiring them.",
+    .needs = "Two inspections of the topic, with one of the broker's expiry checks between them.",
     .remedy = "Check the broker log for expiry errors and check the producers' clocks.",
     .update_cursor = update_cursor,
     .check_topic = check,

@@ -160,6 +160,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kInfo,
     .inputs = kTopicStats | kInternalStats | kInternalInfo | kPolicies | kBrokerConfiguration,
     .description = "A namespace holds data that is older than its TTL and retention allow.",
+    .needs = "One poll for unacknowledged data, and two of the broker's retention checks for acknowledged data.",
     .remedy =
         "Inspect `worst_topic` in the evidence. If it is unloaded, load it so that the broker expires and trims its "
         "data.",

@@ -35,6 +35,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kInfo,
     .inputs = kTopicStats | kInternalStats,
     .description = "The reported backlog is negative, or contradicts the cursor position in two consecutive polls.",
+    .needs = "One poll for a negative backlog, otherwise two inspections of the topic.",
     .remedy = "Request a precise backlog in the topic stats, or unload the topic to reset the counter.",
     .check_topic = check,
 };

@@ -35,6 +35,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .inputs = kInternalStats,
     .description = "A cursor moved back to before the oldest remaining ledger and pins the whole topic.",
+    .needs = "Two inspections of the topic.",
     .remedy = "Reset the cursor to a valid position, or delete the subscription if it is not needed.",
     .check_topic = check,
 };

@@ -55,6 +55,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .inputs = kInternalStats | kPolicies,
     .description = "A replicator cursor remains for a cluster that the namespace no longer replicates to.",
+    .needs = "One poll, or a day if the broker still runs the replicator.",
     .remedy =
         "Confirm that no topic policy replicates to that cluster, then unload and load the topic so that the broker "
         "deletes the cursor.",

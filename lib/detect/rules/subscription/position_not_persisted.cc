@@ -37,6 +37,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .inputs = kInternalStats,
     .description = "A cursor advances in memory, but the broker is not persisting its position.",
+    .needs = "Two inspections of the topic.",
     .remedy = "Check the broker log for cursor ledger errors, and check that enough bookies are writable.",
     .check_topic = check,
 };

@@ -134,6 +134,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .inputs = kBrokerStats | kInternalInfo | kPolicies,
     .description = "New subscriptions keep replacing old ones, which remain without a consumer.",
+    .needs = "One poll.",
     .remedy =
         "Find the client that creates a new subscription on each start, and give it a stable name or use a reader.",
     .check_cluster = check,

@@ -88,6 +88,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kInfo,
     .inputs = kBrokerStats | kTopicStats | kInternalStats,
     .description = "Only abandoned or unused subscriptions prevent the deletion of an inactive topic.",
+    .needs = "One poll if timestamps prove the inactivity, otherwise detect.abandoned_after.",
     .remedy = "Delete the subscriptions if the topic is no longer needed.",
     .check_topic = check,
 };

@@ -38,6 +38,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kInfo,
     .inputs = kBrokerStats,
     .description = "A topic's storage grows by more than its producers publish.",
+    .needs = "Polls for the length of detect.lag_window.",
     .remedy = "Check for replicated subscriptions without a consumer, because their snapshot markers accumulate.",
     .check_topic = check,
 };

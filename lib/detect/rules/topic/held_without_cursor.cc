@@ -245,6 +245,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kInfo,
     .inputs = kTopicStats | kInternalStats,
     .description = "A topic stores data that no durable cursor pins.",
+    .needs = "One poll.",
     .remedy =
         "Check `cause` in the evidence. Unload the topic if its rollover is overdue, load it if it is unloaded, or "
         "close the slow reader.",

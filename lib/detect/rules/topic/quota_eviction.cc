@@ -67,6 +67,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .inputs = kBrokerStats | kPolicies | kBrokerConfiguration,
     .description = "A backlog is at 85% or more of a quota that discards unread messages.",
+    .needs = "One poll.",
     .remedy = "Start or speed up the consumers, or raise the quota. Remove the subscription if it is no longer needed.",
     .check_topic = check,
 };

@@ -218,6 +218,7 @@ extern constexpr Rule kRule{
     .severity = model::Severity::kWarning,
     .inputs = kBrokerStats | kPolicies | kBrokerConfiguration,
     .description = "A backlog has reached, or will reach, a quota that blocks or rejects producers.",
+    .needs = "One poll for a reached quota or an age quota, and detect.disk_min_history to forecast a size.",
     .remedy =
         "Consume or remove the oldest backlog, or raise the quota. If pulsar.dedup holds it, set a deduplication "
         "snapshot interval.",

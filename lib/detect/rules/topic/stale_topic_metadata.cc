@@ -114,6 +114,9 @@ extern constexpr Rule kRule{
     .description =
         "The topic list, the partition metadata and the loaded topics of a namespace disagree, or most of its 100 or "
         "more topics are unloaded, empty and unmodified for detect.abandoned_after.",
+    .needs =
+        "One poll for empty topics. A mismatch needs the hourly comparison and a second one a minute later; a scan "
+        "shows it as unconfirmed.",
     .remedy =
         "Inspect the topics in `names` in the evidence. Create missing partitions, raise a partition count that is too "
         "low, and ask the owner whether empty topics are needed.",
