@@ -18,6 +18,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1]))
 
 from bench.large_cluster import LargeCluster  # noqa: E402
 from bench.scale_bench import WARM_UP_POLLS, fast_settings, memory_bytes, serving, watch  # noqa: E402
+from integration.daemon.polling.pace_test import StoreBroker  # noqa: E402
+from support.fake_broker import topic_path  # noqa: E402
 from support.program import BINARY, Daemon  # noqa: E402
 
 POLLS = 5
@@ -43,6 +45,18 @@ def measure_serve(program, topics):
         return {"serve: CPU per poll (ms)": 1000 * statistics.median(used), "serve: peak RSS (MB)": memory_bytes(daemon.process.pid, "VmHWM") / 1e6}
 
 
+def measure_costly_topics(program, _):
+    """Each of 170 unloaded topics takes 150 ms. In the second scan, the first 20 respond at once."""
+    seconds = []
+    for slow in ("T...", "T(?!0[01])..."):
+        with StoreBroker(170) as broker:
+            broker.override(topic_path(slow, "internal-info"), delay=0.15)
+            start = time.monotonic()
+            subprocess.run([program, "scan", broker.url, "--fail-on", "never"], capture_output=True, check=True)
+            seconds.append(time.monotonic() - start)
+    return {"scan: fast first / slow": seconds[1] / seconds[0]}
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
     parser.add_argument("previous", help="the tidemark program of the previous build")
@@ -51,7 +65,7 @@ def main():
     args = parser.parse_args()
 
     pairs = collections.defaultdict(list)
-    for measure in [measure_scan, measure_serve] * args.pairs:
+    for measure in [measure_scan, measure_serve, measure_costly_topics] * args.pairs:
         previous, current = measure(args.previous, args.topics), measure(BINARY, args.topics)
         for name in current:
             pairs[name].append((previous[name], current[name], current[name] / previous[name]))

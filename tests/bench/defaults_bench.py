@@ -94,13 +94,16 @@ class Bench:
         """The scans take turns, so that a change in the machine's speed affects all of them."""
         producer = self.clients.producer(f"persistent://{self.namespaces[0]}/probe")
         loads = {"no scan": lambda: time.sleep(5)} | {program: lambda program=program: self.scan(program) for program in programs}
-        samples = {name: [] for name in loads}
-        for name in [*loads] * 3:
-            with LatencyProbe(producer, samples[name]):
+        runs = {name: [] for name in loads}  # the 99th percentile of each run
+        for name in [*loads] * 5:
+            samples = []
+            with LatencyProbe(producer, samples):
                 loads[name]()
-        for name, values in samples.items():
-            percentiles = statistics.quantiles(values, n=100)
-            print(f"Producer latency, {name}: median {percentiles[49]:.1f} ms, 99th percentile {percentiles[98]:.1f} ms, {len(values)} messages")
+            runs[name].append(statistics.quantiles(samples, n=100)[98])
+        for name, values in runs.items():
+            print(f"Producer's 99th percentile latency, {name}: {statistics.median(values):.1f} ms (runs: {', '.join(f'{ms:.1f}' for ms in values)})")
+        for other in programs[1:]:
+            self.require(f"latency / {other}", statistics.median(ours / theirs for ours, theirs in zip(runs[programs[0]], runs[other])), 1.2)
 
     def measure_reads(self, plan_file):
         with self.measure("scan") as scan:
