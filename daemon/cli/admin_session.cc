@@ -78,7 +78,7 @@ boost::asio::awaitable<void> AdminSession::read_broker_list() {
   body.clear();
   if (!cluster.empty()) body = co_await read_body(pulsar::brokers_path(cluster));
   const auto brokers = pulsar::decode_string_list(body);
-  if (brokers) co_await fetcher_->update_brokers(cluster, *brokers);
+  if (brokers) co_await fetcher_->update_brokers(&*admin_client_, cluster, *brokers);
   has_broker_list_ = has_broker_list_ || brokers;
   fetcher_->route_through_seed(true, has_broker_list_);
 }

@@ -244,12 +244,12 @@ asio::awaitable<Attempt> AdminClient::send_to_owner(const Call* call, http::Body
   constexpr std::size_t kAttemptsPerBroker = 16;
   // The HTTP client repeats a GET request that fails on a pooled connection.
   AttemptOptions options{transport_.origin_of(call->request), call->method, timeout_of(*call),
-                         /*new_connection=*/can_block_bookie(call->request)};
+                         /*new_connection=*/can_block_bookie(call->request), call->follows_redirects};
   const auto started = now();
   for (std::size_t attempts = 1;; ++attempts) {
     call->on_attempt();
     auto attempt = co_await send_once(call->request, options, sink);
-    if (!attempt.ended_at_redirect()) co_return attempt;
+    if (!attempt.ended_at_redirect() || !call->follows_redirects) co_return attempt;
     if (attempt.connect_failed) eject(attempt);
     auto& owner = servers_[*attempt.server];
     const auto brokers = transport_.brokers_behind_url();

@@ -48,6 +48,7 @@ struct Call {
   // Called before each attempt. Unless the endpoint is streamed, it must discard what `sink` has received.
   std::function<void()> on_attempt = [] {};
   http::Method method = http::Method::kGet;
+  bool follows_redirects = true;
 };
 
 enum class Delivery : std::uint8_t {

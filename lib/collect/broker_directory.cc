@@ -10,6 +10,22 @@ namespace tidemark::collect {
 
 namespace asio = boost::asio;
 
+namespace {
+
+asio::awaitable<Result<http::Response>> get_without_redirect(AdminClient* client, std::string broker,
+                                                             std::string path) {
+  http::Response response;
+  const inventory::Request request{pulsar::parse_path(path), model::Target::kBroker, broker, path};
+  Call call{request, {broker}, http::append_to(response.body), [&response] { response.body.clear(); }};
+  call.follows_redirects = false;
+  const auto sent = co_await client->send(call);
+  if (!sent.attempt.head) co_return sent.attempt.head.error();
+  response.head = *sent.attempt.head;
+  co_return response;
+}
+
+}  // namespace
+
 void BrokerDirectory::set_brokers(const std::vector<std::string>& ids) {
   std::erase_if(brokers_, [&](const auto& item) { return std::find(ids.begin(), ids.end(), item.first) == ids.end(); });
   for (const auto& id : ids) {
@@ -44,27 +60,28 @@ bool BrokerDirectory::needs_lookup() const {
   return std::any_of(brokers_.begin(), brokers_.end(), [](const auto& item) { return item.second.needs_lookup; });
 }
 
-asio::awaitable<void> BrokerDirectory::discover_tls_ports(std::string cluster, http::GetOptions options) {
+asio::awaitable<void> BrokerDirectory::discover_tls_ports(AdminClient* client, std::string cluster) {
   if (!seed_.tls || brokers_.size() <= 1 || !needs_lookup()) co_return;
-  const bool seed_responds = co_await look_up_by_redirect(seed_, cluster, options);
+  const bool seed_responds = co_await look_up_by_redirect(client, seed_.authority(), cluster);
   // TLS ports are read from redirects, but the broker behind the configured URL never redirects to itself. Ask another
   // broker to learn that broker's port.
   const auto peer =
       std::find_if(brokers_.begin(), brokers_.end(), [](const auto& item) { return !item.second.needs_lookup; });
-  if (peer != brokers_.end()) co_await look_up_by_redirect(peer->second.origin, cluster, options);
-  if (seed_responds && needs_lookup()) co_await look_up_in_configuration(options);
+  if (peer != brokers_.end()) co_await look_up_by_redirect(client, peer->first, cluster);
+  if (seed_responds && needs_lookup()) co_await look_up_in_configuration(client);
   for (auto& [id, broker] : brokers_) broker.needs_lookup = false;
 }
 
 // Discovers TLS ports by asking `server` for other brokers' ownedNamespaces, which it redirects to their TLS URLs. Only
 // the port is taken from a redirect, so it cannot divert credentials to another host. Returns false if `server` does
 // not respond.
-asio::awaitable<bool> BrokerDirectory::look_up_by_redirect(urls::Origin server, std::string cluster,
-                                                           http::GetOptions options) {
+asio::awaitable<bool> BrokerDirectory::look_up_by_redirect(AdminClient* client, std::string server,
+                                                           std::string cluster) {
   for (auto& item : brokers_) {
     auto& broker = item.second;
     if (!broker.needs_lookup) continue;
-    const auto response = co_await client_.get(server, pulsar::owned_namespaces_path(cluster, item.first), options);
+    const auto response =
+        co_await get_without_redirect(client, server, pulsar::owned_namespaces_path(cluster, item.first));
     if (!response) co_return false;
     const auto url = urls::parse_url(response->head.location);
     if (!url || !url->origin.tls || url->origin.host != broker.origin.host) continue;
@@ -78,10 +95,9 @@ asio::awaitable<bool> BrokerDirectory::look_up_by_redirect(urls::Origin server, 
 
 // Guesses the TLS ports that redirects did not reveal. Reads the configuration of the broker behind the configured URL,
 // and assumes that brokers with the same HTTP port also have the same TLS port.
-asio::awaitable<void> BrokerDirectory::look_up_in_configuration(http::GetOptions options) {
-  options.mask_credentials = true;
-  const auto response =
-      co_await client_.get(seed_, pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration), options);
+asio::awaitable<void> BrokerDirectory::look_up_in_configuration(AdminClient* client) {
+  const auto response = co_await get_without_redirect(client, seed_.authority(),
+                                                      pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration));
   if (!response) co_return;
   const auto ports = pulsar::decode_web_ports(response->body);
   if (!ports || ports->tls == 0) co_return;

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/url.h"
-#include "http/client/client.h"
+#include "collect/admin_client.h"
 
 namespace tidemark::collect {
 
@@ -18,8 +18,8 @@ namespace tidemark::collect {
 // configured URL, so a failed discovery never causes credentials to be sent unencrypted.
 class BrokerDirectory {
  public:
-  // `seed` is the configured URL. `client` must outlive the directory.
-  BrokerDirectory(http::Client& client, urls::Origin seed) : client_(client), seed_(std::move(seed)) {}
+  // `seed` is the configured URL.
+  explicit BrokerDirectory(urls::Origin seed) : seed_(std::move(seed)) {}
 
   // Sets the cluster's brokers, given as "host:port" IDs. Brokers that were already known keep their discovered TLS
   // ports.
@@ -27,7 +27,7 @@ class BrokerDirectory {
 
   // Looks up the TLS ports of brokers that are new or were passed to invalidate(). A broker keeps its previous address
   // if the lookup fails.
-  boost::asio::awaitable<void> discover_tls_ports(std::string cluster, http::GetOptions options);
+  boost::asio::awaitable<void> discover_tls_ports(AdminClient* client, std::string cluster);
 
   // Makes the next discover_tls_ports() look up this broker's port again. Call after a connection to the broker fails.
   void invalidate(const std::string& id);
@@ -49,10 +49,9 @@ class BrokerDirectory {
   };
 
   bool needs_lookup() const;
-  boost::asio::awaitable<bool> look_up_by_redirect(urls::Origin server, std::string cluster, http::GetOptions options);
-  boost::asio::awaitable<void> look_up_in_configuration(http::GetOptions options);
+  boost::asio::awaitable<bool> look_up_by_redirect(AdminClient* client, std::string server, std::string cluster);
+  boost::asio::awaitable<void> look_up_in_configuration(AdminClient* client);
 
-  http::Client& client_;
   urls::Origin seed_;
   std::map<std::string, Broker> brokers_;
 };

@@ -61,17 +61,15 @@ Fetcher::Fetcher(const asio::any_io_executor& executor, http::Client& client, ht
                  urls::Origin seed, std::map<std::string, urls::Origin> bookies, settings::Poll options)
     : client_(client),
       credentials_(std::move(credentials)),
-      brokers_(client, std::move(seed)),
+      brokers_(std::move(seed)),
       bookies_(std::move(bookies)),
       options_(options),
       timers_(executor) {}
 
-asio::awaitable<void> Fetcher::update_brokers(std::string cluster, std::vector<std::string> brokers) {
+asio::awaitable<void> Fetcher::update_brokers(AdminClient* client, std::string cluster,
+                                              std::vector<std::string> brokers) {
   brokers_.set_brokers(brokers);
-  // If the credentials are unreadable, the requests that follow report the error.
-  const inventory::Request to_broker{};
-  const auto options = co_await options_for(to_broker);
-  if (options) co_await brokers_.discover_tls_ports(std::move(cluster), *options);
+  co_await brokers_.discover_tls_ports(client, std::move(cluster));
 }
 
 urls::Origin Fetcher::origin_of(const inventory::Request& request) const {
@@ -172,7 +170,7 @@ asio::awaitable<Attempt> Fetcher::send(inventory::Request request, AttemptOption
     }
     attempt.head = head;
     if (head->status == 401 && !get->authorization.empty() && !is_missing_permission(*head)) credentials_.invalidate();
-    if (!is_redirect(head->status)) co_return attempt;
+    if (!is_redirect(head->status) || !options.follows_redirects) co_return attempt;
     auto target = redirect_target(request, url.origin, head->location);
     if (!target) {
       attempt.head = target.error().at(where());

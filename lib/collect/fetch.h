@@ -31,8 +31,9 @@ class Fetcher final : public Transport {
   Fetcher(const boost::asio::any_io_executor& executor, http::Client& client, http::Credentials credentials,
           urls::Origin seed, std::map<std::string, urls::Origin> bookies, settings::Poll options);
 
-  // Sets the broker IDs of the Pulsar cluster and discovers their TLS ports if needed. Calls must not overlap.
-  boost::asio::awaitable<void> update_brokers(std::string cluster, std::vector<std::string> brokers);
+  // Sets the broker IDs of the Pulsar cluster and discovers their TLS ports through `client`. Calls must not overlap.
+  boost::asio::awaitable<void> update_brokers(AdminClient* client, std::string cluster,
+                                              std::vector<std::string> brokers);
 
   // Enable this if requests go to the configured URL instead of a topic's owner. `has_broker_list` is whether
   // update_brokers() got the cluster's own list.

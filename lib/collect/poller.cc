@@ -144,7 +144,7 @@ asio::awaitable<void> Poller::poll_topology() {
   const auto& topology = inventory_.state().topology;
   while (!stopped_) {
     // Update the broker list first, because the next requests may be redirected to these brokers.
-    co_await fetcher_.update_brokers(topology.pulsar_name(), topology.brokers());
+    co_await fetcher_.update_brokers(&client_, topology.pulsar_name(), topology.brokers());
     auto requests = inventory_.scheduler().topology_requests();
     if (requests.empty()) break;
     co_await send_all(std::move(requests));
@@ -287,7 +287,7 @@ asio::awaitable<Poller::Outcome> Poller::fetch(Call call) {
   attempted_.insert({request.name, request.endpoint});
   attempted_.insert({request.name, std::nullopt});
   outcome.exchange.per_topic = inventory_.state().access.is_per_topic();
-  if (!inventory::is_streamed(request.endpoint)) outcome.exchange.took = attempt.took;
+  outcome.exchange.took = attempt.took;
   if (!attempt.head) {
     outcome.error = attempt.head.error();
     outcome.connect_failed = attempt.connect_failed;

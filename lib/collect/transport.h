@@ -19,6 +19,7 @@ struct AttemptOptions {
   http::Method method = http::Method::kGet;
   std::optional<Duration> timeout = {};  // shortens the configured time to wait for a response
   bool new_connection = false;           // lets a load balancer select a server again
+  bool follows_redirects = true;
   // Returns why a redirect to a server must not be followed, or an empty string.
   std::function<std::string(const urls::Origin&)> ejection_reason = {};
 };
