@@ -141,8 +141,8 @@ extern constexpr Rule kRule{
     .inputs = kBrokerStats,
     .description = "A broker's admin API times out or is slow, or the metadata store appears to be down.",
     .needs =
-        "Three slow polls or one scan; two polls for the metadata store. A latency below 5 seconds counts only after "
-        "12 hours.",
+        "Three slow polls or one scan; some minutes for the metadata store. A latency below 5 seconds counts only "
+        "after 12 hours.",
     .remedy = "Check the broker's CPU, JVM garbage collection and metadata store latency.",
     .update = update,
     .check_cluster = check,

@@ -89,7 +89,7 @@ void check_empty_topics(const ClusterContext& c, const std::string& ns, const mo
       "They may be leftover metadata of deleted topics, but never-used topics look the same.",
       totals.long_empty, topics, format_duration(c.thresholds.abandoned_after),
       fmt::join(std::span(names).first(std::min(names.size(), kNamesInSummary)), " and "));
-  if (totals.unknown_last_ledger > 0) finding.summary += " So can a topic whose messages are all in its last ledger.";
+  if (totals.unknown_last_ledger > 0) finding.summary += " So does a topic whose messages are all in its last ledger.";
   finding.evidence = {{"cause", finding.cause},
                       {"topics", totals.long_empty},
                       {"namespace_topics", topics},
