@@ -151,7 +151,7 @@ stage_versions() { install_node && run_e2e versions "${e2e_options[@]}"; }
 stage_cluster() {
   deploy/install.sh aged || return
   check run_e2e cluster "${e2e_options[@]}" -k "not ReadCacheThrash"
-  # This scenario must cause 200 cache misses per second, so it cannot share the CPU with other clusters.
+  # This scenario must prefetch 4,000 large entries per second, so it cannot share the CPU with other clusters.
   check run_e2e cluster "${e2e_options[@]}" -k ReadCacheThrash -n 0
 }
 

@@ -22,7 +22,7 @@ ALL_SKIPPED = 77  # the exit status that tests/run.sh reports as a skipped stage
 
 def pytest_addoption(parser):
     parser.addoption("--pulsar", action="append", metavar="VERSION", help="Pulsar version; repeatable (default: depends on the test)")
-    parser.addoption("--extended", action="store_true", help="run each test on every Pulsar version that it supports")
+    parser.addoption("--extended", action="store_true", help="add the longest tests, and run each test on every Pulsar version that it supports")
     parser.addoption("--reclaim-table", type=pathlib.Path, metavar="FILE", help="write predicted and freed bytes to this Markdown file")
 
 
@@ -52,6 +52,8 @@ def pytest_collection_modifyitems(items):
         version = item.callspec.params["version"] if "version" in item.fixturenames else DEFAULT_VERSION
         # The tests that share Pulsar processes run in one worker, in their order.
         item.add_marker(pytest.mark.xdist_group(f"{item.path.stem}-{version}"))
+        if item.get_closest_marker("extended") and not item.config.getoption("extended"):
+            item.add_marker(pytest.mark.skip("runs only with --extended"))
         if item.get_closest_marker("single_version") and version != DEFAULT_VERSION:
             item.add_marker(pytest.mark.skip(f"runs only on Pulsar {DEFAULT_VERSION}"))
 

@@ -17,7 +17,7 @@ Usage: tests/e2e/run.sh COMMAND [VERSION...] [PYTEST_OPTION...]
   record    regenerate the recordings in tests/data/pulsar-VERSION
 
 Useful pytest options:
-  --extended    add the remaining Pulsar versions
+  --extended    add the remaining Pulsar versions and the longest tests
   -k aged_test  select one module
   -n 0          run one module at a time
 

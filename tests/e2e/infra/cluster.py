@@ -306,10 +306,17 @@ class Cluster:
         found = [broker for broker in self.brokers if response and json.loads(response)["httpUrl"] == broker.url]
         return found[0] if found else None
 
+    def create_metadata(self, paths):
+        """Creates empty ZooKeeper nodes."""
+        self._zookeeper_shell(input="".join(f'create {path} ""\n' for path in paths), text=True)
+
     def delete_metadata(self, path):
         """Deletes a ZooKeeper node and its children."""
+        self._zookeeper_shell("deleteall", path)
+
+    def _zookeeper_shell(self, *arguments, **options):
         subprocess.run(java_command(self._java, self.jars, 64, 32, "org.apache.zookeeper.ZooKeeperMain", "-server", self._zookeeper_address,
-                                    "deleteall", path), check=True, timeout=START_DEADLINE)
+                                    *arguments), check=True, timeout=START_DEADLINE, **options)
 
     def bookie_settings(self):
         """Returns the Tidemark settings needed to scrape the bookies."""

@@ -1,4 +1,4 @@
-"""Makes brokers unreachable, as they are from outside a Kubernetes cluster."""
+"""Makes brokers unreachable, as they are from outside a Kubernetes cluster, or slow."""
 import concurrent.futures
 import contextlib
 import ctypes
@@ -7,6 +7,7 @@ import itertools
 import socket
 import struct
 import threading
+import time
 import urllib.parse
 
 import pytest
@@ -48,24 +49,37 @@ def empty_network_namespace():
             assert libc.setns(original.fileno(), CLONE_NEWNET) == 0
 
 
-def forward(listener, addresses):
+@contextlib.contextmanager
+def delayed_route(source, target, delay):
+    """Forwards connections from one (host, port) to another. Each request waits for `delay()` seconds."""
+    with socket.create_server(source, backlog=128) as listener:
+        threading.Thread(target=forward, args=(listener, [target], delay), daemon=True).start()
+        try:
+            yield
+        finally:
+            listener.shutdown(socket.SHUT_RDWR)
+
+
+def forward(listener, addresses, delay=None):
     with contextlib.suppress(OSError):  # accept() fails when the listener is shut down
         for address in itertools.cycle(addresses):
-            threading.Thread(target=relay, args=(listener.accept()[0], address), daemon=True).start()
+            threading.Thread(target=relay, args=(listener.accept()[0], address, delay), daemon=True).start()
 
 
-def relay(client, address):
+def relay(client, address, delay=None):
     with contextlib.suppress(OSError), client, socket.create_connection(address) as server:
         responses = threading.Thread(target=copy, args=(server, client), daemon=True)
         responses.start()
-        copy(client, server)
+        copy(client, server, delay)
         responses.join()
 
 
-def copy(source, destination):
+def copy(source, destination, delay=None):
     with contextlib.suppress(OSError):
         destination.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         while data := source.recv(65536):
+            if delay:
+                time.sleep(delay())
             destination.sendall(data)
     with contextlib.suppress(OSError):
         destination.shutdown(socket.SHUT_WR)
