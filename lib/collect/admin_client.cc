@@ -195,6 +195,12 @@ asio::awaitable<Response> AdminClient::send_with_retries(const Call* call, Failu
   while (true) {
     co_await wait_while(&servers_[transport_.origin_of(request)].health.is_failing);
     co_await wait_while(&queue.health.is_failing);
+    if (call->queue.kind == QueueKind::kStats) {
+      // A topic's first internalStats also needs the metadata store. A canary does not, because the broker has cached
+      // it.
+      const QueueId metadata{call->queue.server, QueueKind::kMetadata};
+      co_await wait_while(&queue_of(metadata).health.is_failing);
+    }
     if (auto refusal = refusal_of(*call, *failures)) co_return std::move(*refusal);
     if (!failures->last) retries_.on_first_attempt();
     if (failures->last && call->method == http::Method::kGet) co_await back_off(failures->count);
