@@ -232,8 +232,9 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
                                  topic_history.topic_level.last_size,
                                  topic_history.topic_level.growth.sampled_ms()};
   result_.totals.topics = totals_of(evaluated);
-  result_.totals.topics.long_empty =
-      is_long_empty(evaluated, result_.totals.topics, thresholds_.abandoned_after) ? 1 : 0;
+  const auto min_age =
+      find_override(thresholds_.overrides, evaluated.topic.ns, "").value_or(thresholds_.abandoned_after);
+  result_.totals.topics.long_empty = is_long_empty(evaluated, result_.totals.topics, min_age) ? 1 : 0;
   fill_growth(evaluated);
   fill_storage_owners();
   const auto needs_topic = [&](const Rule* rule) { return rule->needs_topic != nullptr && rule->needs_topic(context); };

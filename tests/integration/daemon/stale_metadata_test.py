@@ -42,6 +42,11 @@ def test_namespace_of_mostly_empty_topics(info):
     assert finding["evidence"]["names"].split(", ") == [topic_name(f"old-{i:02}") for i in range(10)]
 
 
+def test_empty_topics_honor_the_threshold_of_their_namespace():
+    with broker_with(99, 1, NO_LEDGERS) as broker:
+        assert stale(scan(broker.url, detect__overrides__0__namespace="acme/shop", detect__overrides__0__abandoned_after="365d").json()) == []
+
+
 def test_table_names_empty_topics_and_no_command_that_deletes():
     with broker_with(99, 1, NO_LEDGERS) as broker:
         table = run("scan", broker.url).out

@@ -81,13 +81,14 @@ void check_empty_topics(const ClusterContext& c, const std::string& ns, const mo
   const auto& totals = found->second.topics;
   const auto topics = totals.topics - totals.system + view.evaluated_elsewhere + view.untracked_topics;
   if (topics < kMinTopics || 2 * totals.long_empty <= topics) return;
+  const auto min_age = find_override(c.thresholds.overrides, ns, "").value_or(c.thresholds.abandoned_after);
   const auto names = c.evaluation.first_topics(ns, &results::TopicTotals::long_empty, kMaxListed);
   auto& finding = out.add_namespace(ns);
   finding.cause = "empty_topics";
   finding.summary = fmt::format(
       "{} of {} topics are unloaded, look empty and have not been modified for {}, such as {}. "
       "They may be leftover metadata of deleted topics, but never-used topics look the same.",
-      totals.long_empty, topics, format_duration(c.thresholds.abandoned_after),
+      totals.long_empty, topics, format_duration(min_age),
       fmt::join(std::span(names).first(std::min(names.size(), kNamesInSummary)), " and "));
   if (totals.unknown_last_ledger > 0) finding.summary += " So does a topic whose messages are all in its last ledger.";
   finding.evidence = {{"cause", finding.cause},
