@@ -129,10 +129,12 @@ std::vector<Repeats> other_findings(const results::Evaluation& evaluation, bool 
     ++repeats.others;
     if (size_of(finding) > size_of(*repeats.largest)) repeats.largest = &finding;
   }
-  // Among findings of equal severity, those about a bookie matter most when a disk is filling.
+  // Among findings of equal severity, those about a bookie matter most when a disk is filling. Advice on policies
+  // matters least.
   std::ranges::stable_sort(list, std::greater{}, [&](const Repeats& repeats) {
     const auto& finding = *repeats.largest;
-    return std::tuple(finding.severity, finding.level == model::Level::kBookie, size_of(finding));
+    return std::tuple(finding.severity, finding.level == model::Level::kBookie, finding.rule != "policy_audit",
+                      size_of(finding));
   });
   return list;
 }
