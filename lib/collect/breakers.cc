@@ -40,7 +40,7 @@ void Breakers::begin(Pass pass) {
       restart(ns);
     }
     operation.in_readable = operation.in_others = {};
-    operation.timed_out = false;
+    operation.timeouts = 0;
   }
   pass_ = pass;
   if (pass == Pass::kFirst) has_timeouts_ = false;
@@ -55,7 +55,7 @@ void Breakers::on_success(const Scope& scope) {
   const bool is_new = operation.readable.insert(scope.ns).second;
   if (is_new) operation.in_others = {};
   operation.in_readable = {};
-  operation.timed_out = false;
+  operation.timeouts = 0;
 }
 
 void Breakers::on_failure(const Scope& scope, Instant sent, Instant now, bool timed_out) {
@@ -66,7 +66,7 @@ void Breakers::on_failure(const Scope& scope, Instant sent, Instant now, bool ti
   };
   has_timeouts_ |= timed_out;
   auto& operation = operations_[scope.operation];
-  operation.timed_out |= timed_out;
+  if (timed_out) ++operation.timeouts;
   extend(topics_[scope.topic], scope.path);
   extend(operation.namespaces[scope.ns], scope.topic);
   if (operation.readable.contains(scope.ns)) {
@@ -105,7 +105,9 @@ Blame Breakers::blame(const Scope& scope, Instant now) const {
 bool Breakers::has_timeouts(const Scope& scope) const {
   if (pass_ != Pass::kLast) return has_timeouts_;
   const bool topic_fails = !find_or_empty(topics_, scope.topic).members.empty();
-  return find_or_empty(operations_, scope.operation).timed_out || (topic_fails && has_timeouts_);
+  const auto& operation = find_or_empty(operations_, scope.operation);
+  const auto tolerated = operation.readable.contains(scope.ns) ? kSuspiciousFailures : 0;
+  return operation.timeouts > tolerated || (topic_fails && has_timeouts_);
 }
 
 bool Breakers::has_only_failures(const Scope& scope) const {

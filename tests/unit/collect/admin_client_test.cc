@@ -140,6 +140,15 @@ TEST_CASE("a namespace that starts with many hanging topics is still read") {
   CHECK(cluster.missed() == 0);
 }
 
+TEST_CASE("a few hanging topics leave very slow ones the whole timeout") {
+  SimulatedCluster cluster;
+  cluster.add(1, {});
+  cluster.add(3, {.latency = kHangs});
+  cluster.add(10, {.latency = 25s});
+  cluster.scan();
+  CHECK(cluster.missed() == 0);
+}
+
 TEST_CASE("hanging namespaces cost a bounded time, however many topics they have") {
   SimulatedCluster cluster;
   const int namespaces = GENERATE(1, 5, 200);
