@@ -116,7 +116,9 @@ cleanup::Get AdminSession::async_get() {
 }
 
 cleanup::Reply AdminSession::send(http::Method method, const std::string& path) {
-  return wait_for(fetch_from_any_broker(method, path));
+  auto reply = wait_for(fetch_from_any_broker(method, path));
+  if (reply.may_repeat) ++delays_;
+  return reply;
 }
 
 boost::asio::awaitable<cleanup::Reply> AdminSession::fetch_from_any_broker(http::Method method, std::string path) {
@@ -169,7 +171,10 @@ boost::asio::awaitable<cleanup::Reply> AdminSession::fetch(http::Method method, 
   if (*status == collect::JobStatus::kPostponed) co_return reply;
   const inventory::Request request{cleanup_route_of(path), model::Target::kBroker, seed_.authority(), path};
   const collect::Call call{request, queue, http::append_to(reply.body), [&reply] { reply.body.clear(); }, method};
+  const auto started = admin_client_->now();
   const auto response = co_await admin_client_->send(call);
+  // The retries under a rate limit take less than this. They are too frequent to repeat a whole check for each.
+  if (response.attempt.sent - started > std::chrono::seconds{2}) ++delays_;
   if (response.delivery == collect::Delivery::kPostponed) *status = collect::JobStatus::kPostponed;
   reply.may_repeat = response.delivery == collect::Delivery::kRepeatable;
   const auto& head = response.attempt.head;

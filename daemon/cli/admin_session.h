@@ -25,6 +25,7 @@ class AdminSession final : public cleanup::AdminApi {
   static Result<std::unique_ptr<AdminSession>> create(const settings::Settings& settings,
                                                       const settings::Cluster& cluster);
 
+  std::int64_t delays() const override { return delays_; }
   cleanup::Get async_get() override;
   void wait_for_completion(boost::asio::awaitable<void> work) override;
   std::string broker_metric(const std::string& broker, std::string_view name) override;
@@ -58,6 +59,7 @@ class AdminSession final : public cleanup::AdminApi {
 
   boost::asio::io_context io_{1};
   bool has_broker_list_ = false;
+  std::int64_t delays_ = 0;
   std::set<std::string> without_metrics_;  // brokers that failed once; each further attempt could take a timeout
   std::string redirected_removal_;         // the path of the last DELETE whose redirect was rejected
   urls::Origin seed_;

@@ -4,6 +4,7 @@
 
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <optional>
@@ -37,6 +38,10 @@ using Get = std::function<boost::asio::awaitable<Reply>(std::string path)>;
 class AdminApi {
  public:
   virtual ~AdminApi() = default;
+
+  // Counts the failed DELETE requests that may be repeated, and the other requests whose retries took seconds.
+  // Responses from before such a delay are out of date.
+  virtual std::int64_t delays() const = 0;
 
   virtual Get async_get() = 0;
   // These block until the coroutine has finished. Do not call them from a coroutine.

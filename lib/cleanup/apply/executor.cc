@@ -24,6 +24,7 @@ constexpr Duration kMaxBatchTime = std::chrono::seconds{1};
 constexpr const char* kStillExists = "the broker accepted the removal, but the subscription exists";
 
 using SteadyClock = std::chrono::steady_clock;
+using Cursors = std::span<const PlannedCursor>;
 
 // The broker decodes the subscription name twice. Dots are encoded too, because ".." would address the topic itself.
 std::string subscription_path(const std::string& topic, const std::string& subscription) {
@@ -98,6 +99,7 @@ struct Run {
 
   const Plan& plan;
   const ExecuteOptions& options;
+  const AdminApi& api;
   const history::History* history = nullptr;
   SteadyClock::time_point next_deletion = SteadyClock::now();
   ExecuteSummary summary = {};
@@ -170,6 +172,7 @@ class TopicCleanup {
   // A failure applies to the topic's remaining subscriptions, because the client has already retried the request.
   void read_topic() {
     read_error_.reset();
+    checked_delays_ = run_.api.delays();
     checked_until_ = SteadyClock::time_point::max();
     for (const auto& [name, partition] : topic_.partitions()) {
       const bool must_stay_unloaded = run_.is_dry() && !is_loaded(name, partition);
@@ -242,9 +245,10 @@ class TopicCleanup {
     const std::chrono::duration<double> interval(1 / run_.options.write->deletions_per_second);
     run_.next_deletion = SteadyClock::now() + std::chrono::ceil<SteadyClock::duration>(interval);
     std::size_t removed = 0;
-    for (const auto& cursor : removal.cursors) {
+    for (Cursors remaining = removal.cursors; !remaining.empty(); remaining = remaining.subspan(1)) {
+      const auto& cursor = remaining.front();
       if (topic_.find(cursor.topic, removal.subscription) == nullptr) continue;
-      auto outcome = unsubscribe(removal, cursor);
+      auto outcome = unsubscribe(removal, remaining);
       run_.audit(outcome.event(), removal, cursor, outcome.detail);
       if (outcome.kind == Outcome::kGone) continue;
       if (outcome.kind != Outcome::kRemoved) {
@@ -256,12 +260,33 @@ class TopicCleanup {
     return {removed > 0 ? Outcome::kRemoved : Outcome::kGone};
   }
 
-  Outcome unsubscribe(const PlannedRemoval& removal, const PlannedCursor& cursor) {
+  // Reads the partitions of `cursors` again. Returns an outcome if the first must no longer be removed.
+  std::optional<Outcome> check_again(const PlannedRemoval& removal, Cursors cursors) {
+    for (const auto& cursor : cursors) {
+      if (topic_.find(cursor.topic, removal.subscription) == nullptr) continue;
+      if (const auto read = topic_.refresh(cursor.topic); !read) return run_.fail(read.error());
+    }
+    if (auto reason = check(removal).skip_reason; !reason.empty()) return Outcome{Outcome::kSkipped, reason};
+    if (topic_.find(cursors.front().topic, removal.subscription) == nullptr) return Outcome{Outcome::kGone};
+    return std::nullopt;
+  }
+
+  // Removes the first of the subscription's `remaining` cursors.
+  Outcome unsubscribe(const PlannedRemoval& removal, Cursors remaining) {
+    constexpr int kMaxDelayedChecks = 3;
+    const auto& cursor = remaining.front();
     // Reading or removing many partitions can take longer than a batch may.
     if (SteadyClock::now() - topic_.partitions().at(cursor.topic).read_at > kMaxBatchTime) {
-      if (const auto read = topic_.refresh(cursor.topic); !read) return run_.fail(read.error());
-      if (topic_.find(cursor.topic, removal.subscription) == nullptr) return {Outcome::kGone};
-      if (auto reason = check(removal).skip_reason; !reason.empty()) return {Outcome::kSkipped, reason};
+      if (auto outcome = check_again(removal, remaining.first(1))) return *outcome;
+    }
+    // While a request was being retried, the application may have returned to any partition.
+    for (int checks = 0; checked_delays_ != run_.api.delays(); ++checks) {
+      checked_until_ = SteadyClock::now();
+      if (checks == kMaxDelayedChecks)
+        return {Outcome::kFailed,
+                "failing requests keep delaying the check; repeat the command when the broker is stable"};
+      checked_delays_ = run_.api.delays();
+      if (auto outcome = check_again(removal, remaining)) return *outcome;
     }
     run_.audit("removing", removal, cursor, {});
     if (run_.summary.stopped) return run_.fail(*run_.summary.stopped);
@@ -285,10 +310,7 @@ class TopicCleanup {
     const auto read = topic_.refresh(cursor.topic);
     if (!read) return run_.fail(reply.ok() ? read.error().at("cannot confirm the removal") : reply.error);
     if (topic_.find(cursor.topic, removal.subscription) == nullptr) return {Outcome::kRemoved};
-    if (reply.may_repeat) {
-      if (auto reason = check(removal).skip_reason; !reason.empty()) return {Outcome::kSkipped, reason};
-      return unsubscribe(removal, cursor);
-    }
+    if (reply.may_repeat) return unsubscribe(removal, remaining);
     // With ZooKeeper, Pulsar 5.0 fails like this until the registration of a stream consumer that has left is gone.
     if (reply.status == 500 && is_scalable)
       return {Outcome::kFailed,
@@ -304,6 +326,7 @@ class TopicCleanup {
   std::vector<std::string_view> simulated_;  // passed the checks in an earlier batch, but were not deleted
   std::map<std::string, std::shared_ptr<const model::TopicView>> checked_views_;  // as of the last read_topic()
   SteadyClock::time_point checked_until_;  // a later removal needs a new read_topic()
+  std::int64_t checked_delays_ = 0;        // AdminApi::delays() when the latest read of the partitions began
   std::optional<Error> read_error_;
   bool has_unconfirmed_deletions_ = false;
 };
@@ -341,7 +364,7 @@ std::vector<Removals> removals_by_topic(const Removals& removals) {
 
 ExecuteSummary execute(const Plan& plan, const Removals& removals, ClusterReader& cluster,
                        const ExecuteOptions& options) {
-  Run run{plan, options};
+  Run run{plan, options, cluster.api()};
   auto& summary = run.summary;
   for (const auto& of_topic : removals_by_topic(removals)) {
     if (summary.stopped) break;

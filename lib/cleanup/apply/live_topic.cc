@@ -194,6 +194,7 @@ Result<void> LiveTopic::refresh(const std::string& name) {
   auto& partition = partitions_.at(name);
   const auto internal = read_internal_stats(cluster_->api(), name);
   if (!internal) return internal.error();
+  const auto read_at = std::chrono::steady_clock::now();
   const auto& cursor_names = policies_.defaults.cursor_names;
   if (!partition.sampled) {
     const auto positions = merged_view(name, shadow_source_, cursor_names, partition.stored, &*internal, nullptr);
@@ -212,7 +213,7 @@ Result<void> LiveTopic::refresh(const std::string& name) {
   const auto stats = cluster_->api().read(pulsar::stats_path(name), pulsar::decode_topic_stats);
   if (!stats) return stats.error();
   partition.view = merged_view(name, shadow_source_, cursor_names, partition.stored, &*internal, &*stats);
-  partition.read_at = std::chrono::steady_clock::now();
+  partition.read_at = read_at;
   return {};
 }
 

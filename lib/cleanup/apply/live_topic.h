@@ -24,7 +24,7 @@ class LiveTopic {
     // from the metadata store to respond.
     pulsar::InternalInfo stored;
     std::shared_ptr<const model::TopicView> view;
-    std::chrono::steady_clock::time_point read_at;  // when refresh() last read the consumers
+    std::chrono::steady_clock::time_point read_at;  // when refresh() last read the positions
     bool sampled = false;                           // whether sample_messages() has run
     std::optional<model::Position> last_delayed;    // the newest of those messages that is not yet due
     std::vector<pulsar::Segment> segments;          // of a scalable topic, which has no `stored` metadata

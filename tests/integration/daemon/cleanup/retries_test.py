@@ -60,6 +60,23 @@ def test_removal_is_repeated_only_after_a_new_check(cleanup, broker, fault, used
     assert len(broker.requests_to(REMOVAL)) == (1 if used_meanwhile else 2)
 
 
+@pytest.mark.parametrize("delayed, fault, used", [
+    ("parts-partition-0/subscription/gone", Override(503, ""), 2),
+    ("parts-partition-2/stats", Override(hang=True), 2),
+    ("parts-partition-2/stats", Override(hang=True), 1)], ids=["removal", "same partition", "earlier partition"])
+def test_use_of_any_partition_during_a_retry_keeps_all(cleanup, broker, delayed, fault, used):
+    def fail_once_and_rewind(path):
+        subscription = broker.topics[used].subscriptions[0]
+        if path.endswith(delayed) and subscription.backlog == 120:
+            subscription.backlog = 200
+            return fault
+
+    cleanup.plan(*[Topic(f"parts-partition-{i}", abandoned("gone", 120), live()) for i in range(3)])
+    before_each_response(broker, fail_once_and_rewind)
+    cleanup.apply("--set", "poll.request_timeout=3s", skipped=1)
+    assert broker.removed == []
+
+
 @pytest.mark.parametrize("fault", TRANSIENT, ids=str)
 def test_removal_that_keeps_failing_is_given_up(cleanup, broker, fault):
     cleanup.plan(Topic("orders", abandoned("gone"), live()), *leaks(1))
