@@ -128,10 +128,11 @@ std::string AdminClient::ejection_reason(const urls::Origin& origin) const {
 }
 
 // The ejection lasts in proportion to the time that the server has cost: a second for a refused connection, and
-// minutes for a timeout.
+// two minutes for a timeout. A server that has recovered but is slow then gets the whole timeout again.
 void AdminClient::eject(const Attempt& attempt) {
   auto& server = servers_[*attempt.server];
-  server.ejected_until = now() + std::chrono::seconds{1} + 10 * (now() - attempt.sent);
+  server.ejected_until = now() + std::chrono::seconds{1} + std::min(10 * (now() - attempt.sent), 4 * timeout_);
+  server.has_responded = false;
   server.ejection_reason = error_text({}, attempt);
   server.refuses_connections = attempt.connect_failed;
 }

@@ -43,7 +43,6 @@ void Breakers::begin(Pass pass) {
     operation.timeouts = 0;
   }
   pass_ = pass;
-  if (pass == Pass::kFirst) has_timeouts_ = false;
 }
 
 void Breakers::on_success(const Scope& scope) {
