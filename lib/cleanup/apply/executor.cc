@@ -291,7 +291,10 @@ class TopicCleanup {
     run_.audit("removing", removal, cursor, {});
     if (run_.summary.stopped) return run_.fail(*run_.summary.stopped);
     // Without force=true, the broker refuses if a consumer has connected since the check.
-    const auto reply = run_.options.write->send_delete(subscription_path(cursor.topic, removal.subscription));
+    auto reply = run_.options.write->send_delete(subscription_path(cursor.topic, removal.subscription));
+    if (reply.error.code() == Errc::kTimeout)
+      reply.error = {Errc::kTimeout,
+                     reply.error.text() + "; the broker may still carry out the removal, so repeat the command to see"};
     if (reply.status == 412) {
       checked_until_ = SteadyClock::now();  // The application may be returning to its other subscriptions too.
       return {Outcome::kSkipped, "the broker refused (HTTP 412), which means that a consumer has just connected"};
@@ -310,7 +313,12 @@ class TopicCleanup {
     const auto read = topic_.refresh(cursor.topic);
     if (!read) return run_.fail(reply.ok() ? read.error().at("cannot confirm the removal") : reply.error);
     if (topic_.find(cursor.topic, removal.subscription) == nullptr) return {Outcome::kRemoved};
-    if (reply.may_repeat) return unsubscribe(removal, remaining);
+    if (reply.may_repeat) {
+      auto outcome = unsubscribe(removal, remaining);
+      if (outcome.kind == Outcome::kSkipped && reply.error.code() == Errc::kTimeout)
+        return {Outcome::kFailed, outcome.detail + ", after " + reply.error.text()};
+      return outcome;
+    }
     // With ZooKeeper, Pulsar 5.0 fails like this until the registration of a stream consumer that has left is gone.
     if (reply.status == 500 && is_scalable)
       return {Outcome::kFailed,

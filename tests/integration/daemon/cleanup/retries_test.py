@@ -84,6 +84,12 @@ def test_removal_that_keeps_failing_is_given_up(cleanup, broker, fault):
     cleanup.apply(removed=1, failed=1)
 
 
+def test_removal_that_timed_out_is_not_said_to_have_had_no_effect(cleanup, broker):
+    cleanup.plan(Topic("orders", abandoned("gone"), live()))
+    broker.override(REMOVAL, hang=True)
+    assert "may still carry out the removal" in cleanup.apply("--set", "poll.request_timeout=2s", failed=1)
+
+
 def test_failing_topics_do_not_stop_the_cleanup_of_the_others(cleanup, broker):
     cleanup.plan(*[Topic(f"bad{i}", abandoned("gone", 190)) for i in range(12)], *leaks(2))
     broker.override(topic_path("bad.*", "internalStats"), status=500)
