@@ -72,12 +72,16 @@ std::vector<std::string> ListCheck::uncounted(TimeMs now) const {
 
 void ListCheck::ingest_count(const std::string& ns, const std::string& topic, std::optional<int> partitions,
                              TimeMs at) {
-  auto& count = namespaces_[ns].counts[topic];
+  auto& known = namespaces_[ns];
+  auto& count = known.counts[topic];
   count.requested_ms = at;
   count.due_ms = at + kPartitionCountInterval.count();
   if (!partitions) return;
   count.partitions = *partitions;
   count.disputed = false;
+  // In a large cluster, the first counts arrive some polls after the first comparison.
+  if (count.listed != 0 && count.listed != count.partitions && !known.repeat_ms)
+    known.repeat_ms = at + kComparisonGap.count();
 }
 
 std::vector<std::string> ListCheck::due() const {
@@ -130,7 +134,8 @@ void ListCheck::compare(const std::string& ns, std::span<TopicCacheEntry* const>
     auto& count = known.counts[topic];
     const auto& indices = listed[topic];
     add_missing(*pass, topic, indices, count.partitions);
-    if (count.partitions <= 0 || indices.empty() || *indices.rbegin() == count.partitions - 1) continue;
+    count.listed = indices.empty() ? 0 : std::int64_t{*indices.rbegin()} + 1;
+    if (count.partitions <= 0 || count.listed == 0 || count.listed == count.partitions) continue;
     // Partitions may have been added since the count was read, so only a new count can confirm the excess.
     if (!std::exchange(count.disputed, true)) add_excess(*pass, topic, indices, count.partitions);
     count.due_ms = std::min(count.due_ms, next_ms);

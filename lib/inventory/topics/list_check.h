@@ -48,7 +48,8 @@ class ListCheck {
 
  private:
   struct Count {
-    int partitions = 0;  // 0 if the partition count is unknown
+    int partitions = 0;       // 0 if the partition count is unknown
+    std::int64_t listed = 0;  // the count that the topic list suggested at the last comparison, or 0
     TimeMs requested_ms = 0;
     TimeMs due_ms = 0;
     bool disputed = false;  // the topic list has disagreed with the count since it was read

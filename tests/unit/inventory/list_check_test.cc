@@ -57,6 +57,24 @@ auto faults(const std::vector<Topic>& topics, const std::map<std::string, int>& 
 
 }  // namespace
 
+TEST_CASE("a partition count that arrives after the comparison repeats it only if the list disagrees") {
+  const int count = GENERATE(1, 2);
+  inventory::ListCheck check;
+  check.ingest_topics(kNs, kStart);
+  check.ingest_partitioned(kNs, {full("p")}, kStart);
+  std::vector<TopicCacheEntry> partitions(2);
+  std::vector<TopicCacheEntry*> listed;
+  for (auto& partition : partitions) {
+    partition.name = full("p-partition-" + std::to_string(listed.size()));
+    partition.ns = kNs;
+    partition.listed_ms = kStart;
+    listed.push_back(&partition);
+  }
+  check.compare(kNs, listed, kStart, kStart);
+  check.ingest_count(kNs, full("p"), count, kStart + kMinute);
+  CHECK(check.take_repeats(kStart + 2 * kMinute).empty() == (count == 2));
+}
+
 TEST_CASE("inconsistencies between a namespace's topic lists are detected") {
   using Names = std::vector<std::string>;
   struct Row {
