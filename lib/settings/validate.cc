@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/syntax.h"
 #include "base/units.h"
 #include "settings/keys.h"
 #include "settings/load.h"
@@ -120,8 +121,23 @@ Result<void> validate(const Settings& settings, const ValidationErrors& before) 
   for (const auto& error : values) validator.reject(error);
   check_credentials(settings.restore.auth, settings.restore.tls, "restore", validator);
   check_clusters(settings, validator);
+  // A pattern that matches nothing would silently fail to protect subscriptions.
+  const auto check_namespace = [&](const NamePattern& pattern, const std::string& key) {
+    static const Syntax single_names(R"([\w|()^$-]+)");
+    if (single_names.matches(pattern.text()))
+      validator.reject(
+          Error{Errc::kConfig, key + ": the pattern must match TENANT/NAMESPACE; for a whole tenant, write TENANT/.*"});
+  };
+  for (std::size_t i = 0; i < settings.clusters.size(); ++i) {
+    const auto& namespaces = settings.clusters[i].namespaces;
+    for (const auto& pattern : namespaces.include)
+      check_namespace(pattern, fmt::format("clusters.{}.namespaces.include", i));
+    for (const auto& pattern : namespaces.exclude)
+      check_namespace(pattern, fmt::format("clusters.{}.namespaces.exclude", i));
+  }
   for (std::size_t i = 0; i < settings.detect.overrides.size(); ++i) {
     const auto& entry = settings.detect.overrides[i];
+    check_namespace(entry.ns, fmt::format("detect.overrides.{}.namespace", i));
     if (entry.ns.text().empty() && entry.subscription.text().empty())
       validator.reject(
           Error{Errc::kConfig, fmt::format("detect.overrides.{}: requires 'namespace' or 'subscription'", i)});

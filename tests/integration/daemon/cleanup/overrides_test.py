@@ -81,3 +81,10 @@ def test_a_short_threshold_speeds_up_the_reads_of_its_namespace_only(broker):
 def test_mistakes_are_rejected(broker, entry, message):
     result = scan(broker.url, *overrides(entry))
     assert result.code == 2 and message in result.err, result
+
+
+@pytest.mark.parametrize("settings", [{"clusters.0.namespaces.exclude.0": "acme"},
+                                      {"detect.overrides.0.namespace": "acme", "detect.overrides.0.abandoned_after": "35d"}], ids=["exclude", "override"])
+def test_name_of_a_tenant_is_rejected_because_it_would_protect_nothing(broker, settings):
+    result = run("plan", broker.url, *options(settings))
+    assert result.code == 2 and "TENANT/.*" in result.err, result
