@@ -40,7 +40,7 @@ void Breakers::begin(Pass pass) {
       restart(ns);
     }
     operation.in_readable = operation.in_others = {};
-    operation.timeouts = 0;
+    operation.earlier_timeouts += std::exchange(operation.timeouts, 0);
   }
   pass_ = pass;
 }
@@ -88,6 +88,11 @@ Blame Breakers::blame(const Scope& scope, Instant now) const {
   // A suspicion is enough in the first pass, because it only changes the order of the requests.
   if (pass_ == Pass::kFirst && !topic.members.empty()) return Blame::kTopic;
   if (pass_ == Pass::kFirst && !is_readable && ns.members.size() >= kSuspiciousFailures) return Blame::kNamespace;
+
+  // Nothing has ever worked, as while the metadata store is down, and waiting the whole timeout again has not helped.
+  if (pass_ == Pass::kLast && operation.readable.empty() && operation.earlier_timeouts >= kMaxFailures &&
+      operation.timeouts > 0)
+    return Blame::kServer;
 
   const auto is_open = [&](const Streak& streak, std::size_t min_failures) {
     return is_lasting(streak, min_failures) && now - streak.last < 2 * timeout_;

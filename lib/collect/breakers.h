@@ -71,9 +71,10 @@ class Breakers {
     std::map<std::string, Streak> namespaces;  // of topics
     // The server has two streaks. While the bookies are full, all unloaded namespaces hang, and the others must be
     // read.
-    Streak in_readable;        // of topics
-    Streak in_others;          // of namespaces
-    std::size_t timeouts = 0;  // in this pass, since its last success
+    Streak in_readable;                // of topics
+    Streak in_others;                  // of namespaces
+    std::size_t timeouts = 0;          // in this pass, since its last success
+    std::size_t earlier_timeouts = 0;  // the same, summed over the earlier passes
   };
 
   bool is_lasting(const Streak& streak, std::size_t min_failures) const;

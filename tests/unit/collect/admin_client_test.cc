@@ -181,6 +181,15 @@ TEST_CASE("a 40-second stall only delays the scan") {
   CHECK(cluster.requests < 1150);
 }
 
+TEST_CASE("a scan that starts during a stall outlasts 40 seconds, and otherwise ends after about two timeouts") {
+  const auto length = GENERATE(Duration{40s}, kHangs);
+  SimulatedCluster cluster;
+  for (const auto* ns : {"a", "b", "c"}) cluster.add(10, {.ns = ns});
+  cluster.stalls.push_back({.start = 1ms, .length = length});
+  CHECK(cluster.scan() < 80s);
+  CHECK(cluster.missed() == (length == kHangs ? 30 : 0));
+}
+
 TEST_CASE("a scan gives up on a server that does not recover") {
   SimulatedCluster cluster;
   cluster.add(3000, {});
