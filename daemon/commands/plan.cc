@@ -113,8 +113,8 @@ Result<void> add_lookups(const PlanArguments& command, const settings::Settings&
   const auto errors = (*session)->run_lookups(cleanup::plan_lookups(*snapshot, *input.evaluation, options));
   if (!errors.empty()) {
     const auto& [subject, error] = *errors.begin();
-    print_note(
-        fmt::format("{} failed, for example on {}: {}", counted(errors.size(), "safety check"), subject, error.text()));
+    print_note(fmt::format("{} failed, and tidemark-cleanup removes nothing unchecked. Example: {}: {}",
+                           counted(errors.size(), "safety check"), subject, error.text()));
   }
   input.has_failed_reads |=
       std::ranges::any_of(options.lookups, [](const auto& lookup) { return !lookup.second.empty(); });

@@ -67,7 +67,8 @@ void check_lists(const ClusterContext& c, const std::string& ns, const model::Na
       finding.evidence.emplace_back("compared_before_ms", before->at_ms);
     } else {
       finding.summary +=
-          fmt::format(" Example: {}. This is unconfirmed until a second scan, a minute later, agrees.", names.front());
+          fmt::format(" Example: {}. This is unconfirmed: it is a fault only if a scan a minute later also shows it.",
+                      names.front());
     }
   }
 }
@@ -90,7 +91,9 @@ void check_empty_topics(const ClusterContext& c, const std::string& ns, const mo
       "They may be leftover metadata of deleted topics, but never-used topics look the same.",
       totals.long_empty, topics, format_duration(min_age),
       fmt::join(std::span(names).first(std::min(names.size(), kNamesInSummary)), " and "));
-  if (totals.unknown_last_ledger > 0) finding.summary += " So does a topic whose messages are all in its last ledger.";
+  if (totals.unknown_last_ledger > 0)
+    finding.summary +=
+        " Some may hold messages, because an unloaded topic does not report the size of its last ledger.";
   finding.evidence = {{"cause", finding.cause},
                       {"topics", totals.long_empty},
                       {"namespace_topics", topics},
