@@ -185,13 +185,23 @@ void RequestScheduler::queue_healthy_samples() {
   const auto seconds = static_cast<double>(options.interval.count()) / 1000;
   auto budget = std::max(1L, std::lround(options.healthy_sample_ratio * options.topic_rate() * seconds));
   const auto entries = state_.topics.entries();
+  // On a quiet cluster, brokers answer all other requests from memory, even while the metadata store is down. One
+  // sample then reads the topic's metadata instead of its statistics.
+  const Duration without_metadata{state_.now - state_.metadata_read_ms};
+  bool tests_store = total_length(infos_) == 0 && state_.metadata_read_ms != 0 &&
+                     without_metadata > std::max<Duration>(options.interval, std::chrono::minutes{1}) * 3 / 2;
   auto it = std::ranges::upper_bound(entries, last_sampled_topic_, {}, &TopicCacheEntry::name);
   for (std::size_t visited = 0; visited < entries.size() && budget > 0; ++visited, ++it) {
     if (it == entries.end()) it = entries.begin();
     auto& entry = **it;
     if (entry.is_candidate() || entry.schedule.due_ms != 0) continue;
     if (entry.broker_stats.at_ms != state_.now || entry.stats.at_ms == state_.now) continue;
-    inspections_[entry.owner].push_back(&entry);
+    if (tests_store && !entry.system && !is_paused(entry.owner)) {
+      infos_[info_server(entry.ns, entry.name)].push_back(&entry);
+      tests_store = false;
+    } else {
+      inspections_[entry.owner].push_back(&entry);
+    }
     last_sampled_topic_ = entry.name;
     --budget;
   }

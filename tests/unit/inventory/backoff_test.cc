@@ -89,6 +89,25 @@ TEST_CASE("a failed policy request is retried once, whatever the poll interval")
   CHECK(retries == 1);
 }
 
+TEST_CASE("after two minutes without a metadata read, one sample tests the metadata store instead") {
+  const int minutes = GENERATE(1, 2);
+  auto configured = options();
+  configured.healthy_sample_ratio = 0.02;
+  inventory::Inventory inventory(configured);
+  const Listed healthy{{kOrders, {{"live", 0, 1}}}};
+  inventory.begin_poll(kStart);
+  CHECK(inventory.ingest(from_broker(kStart, pulsar::policies_path("acme/shop"), "{}")).has_value());
+  feed_broker_stats(inventory, kStart, broker_stats_of(healthy));
+  inventory.end_poll();
+
+  const auto later = kStart + minutes * kMinute;
+  inventory.begin_poll(later);
+  feed_broker_stats(inventory, later, broker_stats_of(healthy));
+  inventory.reconcile();
+  CHECK(inventory.scheduler().inspection_queue_length() == 1);
+  CHECK(inventory.scheduler().metadata_queue_length(kBroker) == (minutes == 2 ? 1 : 0));
+}
+
 TEST_CASE("failing topics do not keep the other topics of their broker from being read") {
   inventory::Inventory inventory(options());
   const auto is_broken = [](const std::string& topic) { return topic.back() < '5'; };

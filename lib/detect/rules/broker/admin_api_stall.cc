@@ -141,8 +141,8 @@ extern constexpr Rule kRule{
     .inputs = kBrokerStats,
     .description = "A broker's admin API times out or is slow, or the metadata store appears to be down.",
     .needs =
-        "Three slow polls or one scan; some minutes for the metadata store. A latency below 5 seconds counts only "
-        "after 12 hours.",
+        "A slow broker needs three polls or one scan, and 12 hours of history if it takes under 5 seconds. A metadata "
+        "store outage needs about four minutes, or eleven if no healthy topic is loaded.",
     .remedy = "Check the broker's CPU, JVM garbage collection and metadata store latency.",
     .update = update,
     .check_cluster = check,
