@@ -52,7 +52,10 @@ bool has_failed_reads(const PollResult& result) {
       return true;
     return key != kRestoreProblem && has_unread_topics(*result.evaluation);
   };
-  return result.evaluation->storage.lacks_topics() || std::ranges::any_of(result.problems, hides_topics);
+  // HTTP 500 without a reason is not among the problems, because a deleted topic causes it too. It only leaves a size
+  // unknown.
+  const bool has_unexplained_gap = result.evaluation->storage.lacks_topics() && result.snapshot->not_seen.empty();
+  return has_unexplained_gap || std::ranges::any_of(result.problems, hides_topics);
 }
 
 Result<PlanInput> scan_cluster(const PlanArguments& command, const settings::Settings& settings,

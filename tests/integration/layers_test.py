@@ -24,7 +24,7 @@ ALL = set(LAYER_OF)
 # Only these modules and files may use Asio and coroutines.
 NETWORK = {"async", "http", "collect", "prometheus_reader", "daemon"}
 NETWORK_FILES = ("lib/sim/http_", "lib/cleanup/admin_api.")
-RESTRICTED_MODULES = {"async": NETWORK | {"sim"}, "http": NETWORK, "sim": {"daemon"}}
+RESTRICTED_MODULES = {"async": NETWORK | {"sim", "cleanup"}, "http": NETWORK, "sim": {"daemon"}}
 
 # Header prefix -> the modules that may include it.
 HEADERS = {

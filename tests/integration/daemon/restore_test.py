@@ -65,7 +65,7 @@ class FromPrometheus(unittest.TestCase):
             self.assertEqual(daemon.log_lines("restore"), [])
 
     def test_last_state_is_abandoned_until_the_position_is_read(self):
-        self.broker.override(topic_path("orders", "internalStats"), status=503, times=1)
+        self.broker.override(topic_path("orders", "internalStats"), status=503)
         with Daemon(self.broker.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url, poll__interval="10s") as daemon:
             daemon.wait_ready()
             found = cursor(daemon.findings())

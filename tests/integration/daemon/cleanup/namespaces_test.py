@@ -56,7 +56,7 @@ def test_outputs_say_what_was_left_out(broker, command):
 
 
 @pytest.mark.parametrize("arguments, message", [((*EXCLUDE, "--namespace", "acme/vault"), NOTE), ((*EXCLUDE, "--topic", "acme/vault/keys"), NOTE),
-                                                (select("include", "shop"), "no namespace is selected"), (select("exclude", "acme/*"), "write .*"),
+                                                (select("include", "acme/typo"), "no namespace is selected"), (select("exclude", "acme/*"), "write .*"),
                                                 (select("exclude", ""), "required"), (select("exclude", "a)(b"), "unmatched")])
 def test_mistakes_are_rejected(broker, arguments, message):
     result = run("plan", broker.url, *arguments)
