@@ -94,7 +94,7 @@ TEST_CASE("after two minutes without a metadata read, one sample tests the metad
   auto configured = options();
   configured.healthy_sample_ratio = 0.02;
   inventory::Inventory inventory(configured);
-  const Listed healthy{{kOrders, {{"live", 0, 1}}}};
+  const Listed healthy{{kOrders, {{.name = "live", .backlog = 1, .consumers = 1}}}};
   inventory.begin_poll(kStart);
   CHECK(inventory.ingest(from_broker(kStart, pulsar::policies_path("acme/shop"), "{}")).has_value());
   feed_broker_stats(inventory, kStart, broker_stats_of(healthy));
