@@ -66,6 +66,8 @@ class FromPrometheus(unittest.TestCase):
 
     def test_last_state_is_abandoned_until_the_position_is_read(self):
         self.broker.override(topic_path("orders", "internalStats"), status=503)
+        self.addCleanup(reset_timestamps, self.broker)  # runs last, and restores the override that all tests share
+        self.addCleanup(self.broker.clear_overrides)
         with Daemon(self.broker.url, detect__abandoned_after="5d", restore__prometheus_url=self.prometheus.url, poll__interval="10s") as daemon:
             daemon.wait_ready()
             found = cursor(daemon.findings())
