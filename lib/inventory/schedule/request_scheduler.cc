@@ -39,7 +39,7 @@ bool reaches_only_some_brokers(const ClusterState& state) {
          std::ranges::any_of(state.brokers.views(state.clocks), refuses);
 }
 
-// Returns why a topic is in a broker's queue. docs/troubleshooting.md lists the values.
+// Returns why a topic is in a broker's queue, for the debug log.
 const char* queue_reason(const TopicCacheEntry& entry) {
   if (entry.missing_since_ms) return "load_topics";
   if (entry.schedule.reason == InspectionReason::kNoConsumer) return "no_consumer";
