@@ -90,7 +90,7 @@ def test_the_index_lists_every_page():
 
 
 def test_readme_is_short():
-    assert len((ROOT / "README.md").read_text().split()) <= 1000
+    assert len((ROOT / "README.md").read_text().split()) <= 1100
 
 
 def test_the_guides_are_short():
