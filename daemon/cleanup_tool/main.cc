@@ -208,7 +208,9 @@ class Cleanup {
   // Prints the outcome of --compact. Returns `compacted`.
   bool report_compaction(bool compacted) const {
     if (!compacts()) {
-      std::cout << "\n" << kClusterUnproven << "If it is, compact without the plan:\n" << compact_command();
+      std::cout << "\n"
+                << kClusterUnproven << "If this is the right cluster, compact without the plan:\n"
+                << compact_command();
       return false;
     }
     std::cout << "\n" << bookies_->summary();

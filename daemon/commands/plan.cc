@@ -116,7 +116,7 @@ Result<void> add_lookups(const PlanArguments& command, const settings::Settings&
   const auto errors = (*session)->run_lookups(cleanup::plan_lookups(*snapshot, *input.evaluation, options));
   if (!errors.empty()) {
     const auto& [subject, error] = *errors.begin();
-    print_note(fmt::format("{} failed, and tidemark-cleanup removes nothing unchecked. Example: {}: {}",
+    print_note(fmt::format("{} failed. tidemark-cleanup keeps any subscription that it cannot check. Example: {}: {}",
                            counted(errors.size(), "safety check"), subject, error.text()));
   }
   input.has_failed_reads |=
@@ -163,8 +163,7 @@ void carry_over_declines(const std::string& file, cleanup::Plan& plan) {
           decisions[{member.topic, member.subscription}] = {group.answer == cleanup::Answer::kDeclined, member.kept};
       }
     } else if (cleanup::holds_declines(text)) {
-      print_note(name +
-                 " is not a valid plan, so the subscriptions that it declines or keeps may no longer be declined.");
+      print_note(name + " is not a valid plan, so its answers may be lost. Decline or keep those subscriptions again.");
     }
   }
   for (auto& group : plan.groups) {
@@ -266,7 +265,7 @@ void print_omitted(const results::Evaluation& evaluation) {
   }
   if (!counts.empty()) {
     std::cerr << fmt::format(
-        "Not listed: {} that may have had a consumer recently. Select any by name with --subscription GLOB.\n",
+        "Not listed: {} that may have had a consumer recently. To select one, pass --subscription NAME.\n",
         fmt::join(counts, " and "));
   }
   if (const auto unknown = evaluation.totals().subscriptions.by_state[model::State::kUnknown])

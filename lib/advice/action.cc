@@ -32,9 +32,10 @@ std::string size_text(const Action& action) {
   if (action.frees_bytes == 0 && action.held_bytes == 0) return "Frees no space yet.";
   if (*action.frees_bytes >= action.held_bytes / 4 * 3)
     return fmt::format("Frees about {}.", action.format.size_and_growth(*action.frees_bytes, action.bytes_per_day));
-  return fmt::format("Frees {} of {}. {} stays because of retention, other cursors or open ledgers.",
-                     action.frees_bytes > 0 ? "about " + action.format.size(*action.frees_bytes) : "none", held,
-                     action.frees_bytes > 0 ? "The rest" : "That data");
+  if (action.frees_bytes == 0)
+    return fmt::format("Frees no space, because retention, other cursors or open ledgers keep the {}.", held);
+  return fmt::format("Frees about {} of {}. Retention, other cursors or open ledgers keep the rest.",
+                     action.format.size(*action.frees_bytes), held);
 }
 
 std::string_view verdict_text(const Outcome& outcome) {

@@ -154,7 +154,7 @@ class CursorSteps {
   }
 
   Action ask_about_kept() const {
-    std::string reason = cursor_.silence ? "silenced" : "in a pause that detect.overrides allows";
+    std::string reason = cursor_.silence ? "silenced" : "allowed to be idle this long (detect.overrides)";
     if (cursor_.protection != model::Protection::kNone)
       reason = fmt::format("protected: {}", descriptor_of(cursor_.protection).reason);
     return {Step::kAskAboutKept, object_,
@@ -183,7 +183,7 @@ class CursorSteps {
     const auto dispatch = dispatch_of(situation_, cursor_);
     if (hole_predates(dispatch.connected_since_ms)) {
       const auto summary = fmt::format(
-          "Use the command to see why {} does not acknowledge the oldest message of {}. A restart has not helped: the "
+          "Run this command to see why {} does not acknowledge the oldest message of {}. A restart has not helped: the "
           "cursor has been stuck for {}, and every consumer connected within the last {}. It has {}. Fix the consumer "
           "so that it handles such messages.",
           cursor_.holder ? holder_text(*cursor_.holder) : "the consumer", object_, time_since(*cursor_.age.since_ms),

@@ -171,7 +171,7 @@ class Planner {
     const bool lacks_stats = topic->loaded == model::Loaded::kYes && !topic->scalable && cursor->stats_at_ms == 0;
     if (lacks_stats && !verdict.dormant) return "the topic's stats, which show its last use, were not read";
     const Duration inactive{snapshot_.at_ms - verdict.inactivity.since_ms.value_or(snapshot_.at_ms)};
-    if (inactive < window && !verdict.dormant) return "its recent use is unknown, as after a topic load";
+    if (inactive < window && !verdict.dormant) return "the time of its last use is unknown (a topic load resets it)";
     return {};
   }
 

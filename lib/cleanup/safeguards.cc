@@ -93,7 +93,7 @@ std::optional<EmptiedTopic> emptied_topic(const model::Snapshot& snapshot, const
 }
 
 std::string allowed_pause_text(Duration abandoned_after) {
-  return "detect.overrides allows it to pause for " + format_duration(abandoned_after);
+  return "detect.overrides allows it to be idle for " + format_duration(abandoned_after);
 }
 
 std::string in_use_warning(std::string_view subscription) {

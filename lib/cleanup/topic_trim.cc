@@ -24,7 +24,7 @@ Freed& Freed::operator+=(const Freed& other) {
 }
 
 std::string to_text(const Freed& freed) {
-  if (freed == kUnknownSize) return "an unknown amount";
+  if (freed == kUnknownSize) return "an unknown number of bytes";
   return (freed.known ? "" : "at least ") + format_stored_bytes(freed.bytes, freed.offloaded_bytes);
 }
 

@@ -197,7 +197,8 @@ Explanation explain(const advice::Situation& situation, const results::Group& gr
                                        format_duration(Duration{*group.backlog_age_ms})));
   }
   for (const auto& [bytes, topic] : group.largest_topics)
-    out.evidence.push_back(fmt::format("Pins {} on {}.", bytes > 0 ? format_bytes(*bytes) : "no known bytes", topic));
+    out.evidence.push_back(
+        fmt::format("Pins {} on {}.", bytes > 0 ? format_bytes(*bytes) : "no storage that could be measured", topic));
   out.evidence.emplace_back("Sizes count one copy.");
   out.evidence.push_back(fmt::format("One member is {}. {}", worst.cursor, detect::finding_of(worst).summary));
   if (group.frees_bytes) {

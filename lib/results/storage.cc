@@ -28,7 +28,7 @@ std::optional<std::int64_t> MeasuredBytes::at_least() const {
 }
 
 std::string MeasuredBytes::text() const {
-  if (!at_least()) return "an unknown amount";
+  if (!at_least()) return "size unknown";
   return (complete_ ? "" : "at least ") + format_bytes(bytes_);
 }
 

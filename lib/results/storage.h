@@ -83,7 +83,7 @@ class MeasuredBytes {
 
   // Returns the bytes that were read, or nullopt if there are none and a size is missing.
   std::optional<std::int64_t> at_least() const;
-  // Returns "2.0 GB", "at least 2.0 GB" or "an unknown amount".
+  // Returns "2.0 GB", "at least 2.0 GB" or "size unknown".
   std::string text() const;
 
  private:

@@ -126,7 +126,7 @@ function selectionSummary(api, topic, remove, select) {
   }
   const { partition, all_partitions: all } = topic.selection;
   const amount = (freed) => [
-    el("strong", freed.frees_bytes == null ? "an unknown amount" : format.bytes(freed.frees_bytes)),
+    el("strong", freed.frees_bytes == null ? "an unknown number of bytes" : format.bytes(freed.frees_bytes)),
     freed.frees_offloaded_bytes > 0 &&
       ` (${format.bytes(freed.frees_bookie_bytes)} on the bookies, ${format.bytes(freed.frees_offloaded_bytes)} in tiered storage)`,
   ];

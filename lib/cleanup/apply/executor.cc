@@ -294,7 +294,8 @@ class TopicCleanup {
     auto reply = run_.options.write->send_delete(subscription_path(cursor.topic, removal.subscription));
     if (reply.error.code() == Errc::kTimeout)
       reply.error = {Errc::kTimeout,
-                     reply.error.text() + "; the broker may still carry out the removal, so repeat the command to see"};
+                     reply.error.text() +
+                         "; the broker may still carry out the removal, so repeat the command to check the result"};
     if (reply.status == 412) {
       checked_until_ = SteadyClock::now();  // The application may be returning to its other subscriptions too.
       return {Outcome::kSkipped, "the broker refused (HTTP 412), which means that a consumer has just connected"};

@@ -208,7 +208,7 @@ std::string caveat_of(const model::Snapshot& snapshot, const results::Evaluation
   // The size of an unread topic is unknown too, so the other data may be topic data.
   const auto unread = evaluation.storage.lacks_topics() ? std::max(0.0, used - topic_bytes) : 0;
   if (unknown_topics + unread <= kMuchTopicData * used && unknown_topics + other <= kMuchUsedSpace * used) return {};
-  return fmt::format("The growth of {:.0f}% of the used space is unknown, so a disk may fill sooner.",
+  return fmt::format("{:.0f}% of the stored data has no known growth rate, so a disk may fill sooner.",
                      kPercent * (unknown_topics + other) / std::max({1.0, used, topic_bytes}));
 }
 

@@ -40,7 +40,7 @@ std::string undated_text(const model::Snapshot& snapshot, const results::Evaluat
   if (!disk.is_known()) {
     const auto per_day = rounded(lasting_bytes_per_day(evaluation.growth));
     if (is_index(disk) || disk.size_bytes > 0 || per_day <= 0) return "There is not enough history for a forecast.";
-    return fmt::format("The topics grow by {} per day. A date needs the disk size (httpServerEnabled=true).",
+    return fmt::format("The topics grow by {} per day. A forecast needs the disk size (httpServerEnabled=true).",
                        format_bytes(per_day));
   }
   if (!evaluation.growth.caveat.empty()) {

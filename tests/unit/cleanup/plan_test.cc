@@ -162,7 +162,7 @@ TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
   const auto plan = cluster.plan();
   CHECK(plan.frees() == kUnknownSize);
   CHECK(contains(plan_yaml(plan), "frees_bytes: null"));
-  CHECK(contains(plan_yaml(plan), "would free an unknown amount"));
+  CHECK(contains(plan_yaml(plan), "would free an unknown number of bytes"));
 }
 
 TEST_CASE("only abandoned, unused and dormant suspect subscriptions are removed") {

@@ -65,7 +65,7 @@ def test_forecast_and_advice_do_not_treat_a_paused_job_as_a_leak(broker):
             with Daemon(broker.url, arguments=arguments) as daemon:
                 daemon.wait_total(0, "tidemark_disk_growth_bytes_per_second", cause=cause)
             text = unwrapped(run("scan", broker.url, *arguments).out)
-            assert ("tidemark plan" in text, "a pause that detect.overrides allows" in text) == (cause == "pinned", cause == "idle"), text
+            assert ("tidemark plan" in text, "allowed to be idle this long" in text) == (cause == "pinned", cause == "idle"), text
 
 
 def test_a_short_threshold_speeds_up_the_reads_of_its_namespace_only(broker):

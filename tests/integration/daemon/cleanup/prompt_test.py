@@ -227,7 +227,7 @@ def test_groups_are_asked_about_again_if_all_were_declined(three_groups, broker)
 def test_failed_check_is_not_shown_as_zero(three_groups, broker):
     broker.override(".*/internalStats", status=500)
     text = three_groups.review("y", "q", "no", code=2)
-    assert all(part in text for part in ("Connected: unknown", "Frees: an unknown amount", "Remove 1 subscription and free an unknown amount")), text
+    assert all(part in text for part in ("Connected: unknown", "Frees: an unknown number of bytes", "Remove 1 subscription and free an unknown number of bytes")), text
 
 
 def test_wildcard_does_not_override_a_declined_group(three_groups, broker):
@@ -263,7 +263,7 @@ def test_new_plan_says_which_declines_it_keeps(three_groups, broker):
     three_groups.review("n", "q")
     assert "a in acme/shop stays declined" in run(*command).err
     three_groups.edit("remove:", "remove: [")
-    assert "may no longer be declined" in run(*command).err
+    assert "answers may be lost" in run(*command).err
 
 
 @pytest.mark.parametrize("output, pattern, replacement", [
