@@ -51,9 +51,9 @@ class Inventory {
   void ingest_loaded_topic(const std::string& broker, pulsar::BrokerStatsTopic&& topic, std::string_view json) {
     ingester_.ingest_summary(broker, std::move(topic), json);
   }
-  // Ingests a topic without decoding it if its JSON has the same hash as in the last poll. Otherwise returns false.
-  bool ingest_unchanged_topic(const std::string& broker, std::string_view topic, std::uint64_t fingerprint) {
-    return ingester_.ingest_unchanged(broker, topic, fingerprint);
+  // Ingests a topic without decoding it if its JSON is unchanged; see pulsar::BrokerStatsReader::UnchangedFilter.
+  std::size_t ingest_unchanged_topic(const std::string& broker, std::string_view topic, std::string_view text) {
+    return ingester_.ingest_unchanged(broker, topic, text);
   }
   void end_broker_stats(const model::Exchange& exchange, const std::optional<Error>& error,
                         const pulsar::SkippedTopics& skipped);

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cassert>
 
 #include "base/units.h"
 #include "inventory/topics/assemble.h"
@@ -63,13 +62,15 @@ void add_topics(ClusterState& state, model::Snapshot& snapshot) {
     for (const auto& name : subscriptions) marks.all.emplace("", model::Protection::kFunction, name);
   }
   auto found = snapshot.namespaces.end();
-  const auto entries = state.topics.entries();
-  assert(std::ranges::is_sorted(entries, {}, &TopicCacheEntry::name));
-  for (auto* entry : entries) {
+  InternedName current_ns;  // the key of `found`; interned names are compared without reading their text
+  for (auto* entry : state.topics.entries()) {
     const bool is_segment = !state.scalable.topic_of_legacy(entry->name).empty();
     if (only_scalable && !is_segment) continue;
     if (clocks_changed || is_segment) entry->changed = true;
-    if (found == snapshot.namespaces.end() || entry->ns != found->first) found = snapshot.namespaces.find(entry->ns);
+    if (entry->ns != current_ns) {
+      current_ns = entry->ns;
+      found = snapshot.namespaces.find(entry->ns);
+    }
     if (found != snapshot.namespaces.end()) {
       auto& ns = found->second;
       if (ns.deleted) continue;

@@ -12,6 +12,7 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "formats/json/member_splitter.h"
+#include "pulsar/fingerprint.h"
 
 namespace tidemark::pulsar {
 
@@ -55,7 +56,7 @@ struct BrokerStatsTopic {
   double rate_in = 0;
   std::vector<BrokerStatsSubscription> subscriptions;
   std::vector<Replicator> replicators;
-  std::uint64_t fingerprint = 0;  // hash of the topic's JSON object, set by BrokerStatsReader; 0 if unknown
+  Fingerprint fingerprint = {};  // set by BrokerStatsReader
 
   bool operator==(const BrokerStatsTopic&) const = default;
 };

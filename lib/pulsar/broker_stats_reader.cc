@@ -1,10 +1,5 @@
 #include "pulsar/broker_stats_reader.h"
 
-#include <xxhash.h>
-#if defined(__x86_64__) && __has_include(<xxh_x86dispatch.h>)
-#include <xxh_x86dispatch.h>  // makes XXH3_64bits() use the widest SIMD instructions that the CPU has
-#endif
-
 #include <algorithm>
 #include <utility>
 
@@ -62,6 +57,7 @@ BrokerStatsReader::BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, Raw
   splitter_.on_skipped_item([this](std::span<const std::string> path) { note_skipped(path.back()); });
   splitter_.set_fast_path([this](std::span<const std::string> path, std::string_view rest) -> std::size_t {
     if (!path.back().starts_with("persistent://")) return 0;
+    if (const auto bytes = skip_if_unchanged(path, rest); bytes > 0) return bytes;
     const auto item = until_next_topic(rest);
     return !item.empty() && try_ingest_fast(path, item) ? item.size() : 0;
   });
@@ -92,7 +88,7 @@ Result<void> BrokerStatsReader::ingest(std::span<const std::string> path, std::s
   // Skip non-persistent topics. Check the topic name rather than the enclosing "non-persistent" JSON key, which can be
   // lost if an earlier part of the response was malformed.
   if (path.back().starts_with("non-persistent://")) return {};
-  if (try_ingest_fast(path, item)) return {};
+  if (skip_if_unchanged(path, item) > 0 || try_ingest_fast(path, item)) return {};
   // A later Pulsar version may add a kind of topic, such as queue://, with statistics in any format. Pass on its name,
   // so that it is counted and recorded.
   const bool unknown = path.back().find("://") != std::string::npos && !model::parse_topic(path.back());
@@ -111,18 +107,21 @@ Result<void> BrokerStatsReader::ingest(std::span<const std::string> path, std::s
   return {};
 }
 
+// Returns the length of the unchanged topic at the start of `text`, or 0 if it must be decoded.
+std::size_t BrokerStatsReader::skip_if_unchanged(std::span<const std::string> path, std::string_view text) {
+  const std::string& key = path.back();
+  const bool key_is_name = key.find('\\') == std::string::npos;
+  if (content_ != BrokerStatsContent::kStatistics || !unchanged_ || !key_is_name) return 0;
+  const auto bytes = unchanged_(key, text);
+  if (bytes > 0) note_accepted(path, text.substr(0, bytes), key);
+  return bytes;
+}
+
 bool BrokerStatsReader::try_ingest_fast(std::span<const std::string> path, std::string_view item) {
   if (content_ != BrokerStatsContent::kStatistics) return false;
-  const std::string& key = path.back();
-  const std::uint64_t fingerprint = XXH3_64bits(item.data(), item.size());
-  const bool key_is_name = key.find('\\') == std::string::npos;
-  if (unchanged_ && key_is_name && unchanged_(key, fingerprint)) {
-    note_accepted(path, item, key);
-    return true;
-  }
-  auto topic = try_decode_broker_stats_topic_fast(key, item);
+  auto topic = try_decode_broker_stats_topic_fast(path.back(), item);
   if (!topic) return false;
-  topic->fingerprint = fingerprint;
+  topic->fingerprint = Fingerprint::of(item);
   note_accepted(path, item, topic->name);
   sink_(std::move(*topic));
   return true;

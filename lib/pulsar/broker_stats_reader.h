@@ -35,10 +35,10 @@ class BrokerStatsReader {
   BrokerStatsReader(const BrokerStatsReader&) = delete;
   BrokerStatsReader& operator=(const BrokerStatsReader&) = delete;
 
-  // Sets a callback that avoids decoding idle topics again. It returns true if the caller already has the topic `name`
-  // with this BrokerStatsTopic::fingerprint. That topic is then counted and passed to RawSink, but not to Sink. After
-  // returning false, the callback may be called again for the same topic.
-  using UnchangedFilter = std::function<bool(std::string_view name, std::uint64_t fingerprint)>;
+  // Sets a callback that avoids decoding idle topics again. `text` starts with the JSON object of the topic `name`. If
+  // that matches the topic's last Fingerprint, the callback returns its length, and the topic is counted and passed to
+  // RawSink, but not to Sink. Otherwise it returns 0, and may be called again for the same topic.
+  using UnchangedFilter = std::function<std::size_t(std::string_view name, std::string_view text)>;
   void skip_unchanged(UnchangedFilter filter) { unchanged_ = std::move(filter); }
 
   // Decodes the next chunk of the response. To stop an endless response, fails with kTooLarge if no topic appears
@@ -61,6 +61,7 @@ class BrokerStatsReader {
  private:
   Result<void> feed_whole_topics(std::string_view chunk);
   Result<void> ingest(std::span<const std::string> path, std::string_view item);
+  std::size_t skip_if_unchanged(std::span<const std::string> path, std::string_view text);
   bool try_ingest_fast(std::span<const std::string> path, std::string_view item);
   void note_accepted(std::span<const std::string> path, std::string_view item, const std::string& name);
   void note_skipped(std::string_view raw_name);

@@ -233,6 +233,9 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_infos() {
   const bool reads_unreported = lacks_some_stats(state_);
   std::vector<TopicCacheEntry*> due;
   for (auto* entry : state_.topics.entries()) {
+    const bool is_loaded_and_healthy =
+        entry->broker_stats.at_ms != 0 && !entry->missing_since_ms && !entry->is_candidate();
+    if (is_loaded_and_healthy) continue;
     // A sidecar can ask only its own broker, which would keep a reader on the namespace; see NamespaceLoads.
     if (entry->missing_since_ms && !state_.options.scope.discovers()) continue;
     const auto& schedule = entry->rare().info_schedule;

@@ -38,6 +38,7 @@ TopicCacheEntry* TopicCache::admit(const std::string& topic, Source source) {
   entry.epoch = initial_epoch_;
   entry.ns = ns;
   entry.system = model::is_system_topic(*name);
+  entry.is_partition = name->partition.has_value();
   entry.evaluated_here = options_.scope.sees_loaded_topics();
   return &entry;
 }

@@ -194,7 +194,7 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
   backlog_bytes = std::max<std::int64_t>(0, response.backlog_bytes);
   storage_bytes = std::max<std::int64_t>(0, response.storage_bytes);
   // The fingerprint also covers fields that are not decoded, so it must not be part of the comparison.
-  fingerprint = std::exchange(response.fingerprint, 0);
+  fingerprint = std::exchange(response.fingerprint, {});
   response.name.clear();
   if (broker_stats.response.assign(response)) traffic_changed = true;
   if (before == nullptr || !differs_only_in_traffic(buffer, response)) changed = true;

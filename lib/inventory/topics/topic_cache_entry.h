@@ -114,6 +114,7 @@ struct TopicCacheEntry {
   InternedName ns;
   std::uint32_t tracked_objects = 0;  // cache capacity reserved for the topic and its subscriptions
   bool system = false;
+  bool is_partition = false;
   // Whether the topic has more subscriptions than the cache has room for.
   bool oversized = false;
 
@@ -134,7 +135,7 @@ struct TopicCacheEntry {
 
   // Values derived from the latest broker stats, so that scheduling need not unpack them.
   InspectionReason broker_stats_reason = InspectionReason::kUnconsumedBacklog;
-  std::uint64_t fingerprint = 0;          // hash of the topic's JSON
+  pulsar::Fingerprint fingerprint;
   std::int64_t backlog_bytes = 0;         // never negative
   std::int64_t storage_bytes = 0;         // never negative
   model::OptionalInt64 backlog_since_ms;  // the earliest time in `backlog_floors`

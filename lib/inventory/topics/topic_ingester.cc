@@ -85,22 +85,22 @@ bool TopicIngester::is_after_gap(const TopicCacheEntry& entry) const {
   return entry.is_candidate() && state_.now - entry.broker_stats.at_ms > max_gap.count();
 }
 
-bool TopicIngester::ingest_unchanged(const std::string& broker, std::string_view topic, std::uint64_t fingerprint) {
+std::size_t TopicIngester::ingest_unchanged(const std::string& broker, std::string_view topic, std::string_view text) {
   auto* entry = state_.topics.find_reported(broker, topic);
-  if (entry == nullptr) return false;
-  if (entry->fingerprint != fingerprint || entry->owner != broker) {
+  if (entry == nullptr) return 0;
+  if (!entry->fingerprint.matches_start_of(text) || entry->owner != broker) {
     // The caller now decodes the topic, which takes long enough to load its previous stats into the CPU cache.
     entry->broker_stats.response.prefetch();
-    return false;
+    return 0;
   }
   // Decode the topic in rare cases: it is too large for the cache, an internal-info response may have changed its
   // subscription count, or monitoring was interrupted.
-  if (entry->oversized || entry->info.at_ms >= entry->broker_stats.at_ms || is_after_gap(*entry)) return false;
+  if (entry->oversized || entry->info.at_ms >= entry->broker_stats.at_ms || is_after_gap(*entry)) return 0;
   state_.brokers.count_topic(broker);
   state_.namespace_loads.on_loaded(topic, broker);
   entry->confirm_broker_stats(broker, state_.now);
   if (!state_.options.replay) schedule_after_broker_stats(*entry, /*force=*/false, state_.now, intervals_.of(*entry));
-  return true;
+  return entry->fingerprint.bytes;
 }
 
 void TopicIngester::resolve_owners() {
@@ -123,9 +123,9 @@ void TopicIngester::schedule_largest_topics() {
   for (const auto* entry : entries) total += is_loaded(entry) ? static_cast<double>(entry->storage_bytes) : 0;
   const auto threshold = std::max(kMinBytes, kMinShare * total);
   for (auto begin = entries.begin(), end = begin; begin != entries.end(); begin = end) {
-    const auto topic = model::without_partition((*begin)->name);
+    const bool is_partition = (*begin)->is_partition;
+    const auto topic = is_partition ? model::without_partition((*begin)->name) : std::string_view((*begin)->name);
     double sum = acknowledged(*end++);
-    const bool is_partition = topic.size() < (*begin)->name.size();
     while (is_partition && end != entries.end() && model::without_partition((*end)->name) == topic)
       sum += acknowledged(*end++);
     const auto* largest = sum >= threshold ? *std::ranges::max_element(begin, end, {}, acknowledged) : nullptr;

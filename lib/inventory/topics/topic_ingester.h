@@ -16,8 +16,8 @@ class TopicIngester {
 
   // Ingests one topic from the broker stats of `broker`. `json` is the text that it was decoded from.
   void ingest_summary(const std::string& broker, pulsar::BrokerStatsTopic&& topic, std::string_view json);
-  // Ingests a topic without decoding it, if its stored broker stats have this fingerprint. Otherwise returns false.
-  bool ingest_unchanged(const std::string& broker, std::string_view topic, std::uint64_t fingerprint);
+  // Ingests a topic without decoding it if its JSON is unchanged; see pulsar::BrokerStatsReader::UnchangedFilter.
+  std::size_t ingest_unchanged(const std::string& broker, std::string_view topic, std::string_view text);
   // Call after all broker stats of a poll are ingested. Decides which broker owns each topic that moved but is still
   // reported by its previous broker.
   void resolve_owners();

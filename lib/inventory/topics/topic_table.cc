@@ -63,7 +63,7 @@ void TopicTable::erase_if(const std::function<bool(const TopicCacheEntry&)>& sho
   sorted_count_ = order_.size();
   last_reported_ = nullptr;
   for (auto& [broker, order] : report_orders_)
-    order.end_poll([&](const auto* entry) { return erased.contains(entry); });
+    order.end_poll([&](const auto* entry) { return !erased.empty() && erased.contains(entry); });
   std::erase_if(report_orders_, [](const auto& item) { return item.second.empty(); });
   for (const auto* entry : erased) {
     auto& slots = index_->slots_for(entry->name);

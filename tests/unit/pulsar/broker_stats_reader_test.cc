@@ -159,7 +159,7 @@ TEST_CASE("the last topic of a bundle or namespace ends at its own brace") {
 }
 
 TEST_CASE("only changed topics are decoded again, wherever the chunks end") {
-  std::map<std::string, std::uint64_t> known;
+  std::map<std::string, Fingerprint> known;
   const auto decoded = [&known](std::size_t chunk) {
     const auto text =
         kStart + R"(,"persistent://t/n/b":{"subscriptions":{},"msgInCount":)" + std::to_string(chunk) + "}" + kEnd;
@@ -172,8 +172,10 @@ TEST_CASE("only changed topics are decoded again, wherever the chunks end") {
           known[topic.name] = topic.fingerprint;
         },
         [&recorded](auto, auto, auto) { ++recorded; });
-    reader.skip_unchanged(
-        [&known](std::string_view name, std::uint64_t hash) { return known[std::string(name)] == hash; });
+    reader.skip_unchanged([&known](std::string_view name, std::string_view rest) {
+      const auto& fingerprint = known[std::string(name)];
+      return fingerprint.matches_start_of(rest) ? fingerprint.bytes : 0;
+    });
     for (std::size_t i = 0; i < text.size(); i += chunk) REQUIRE(reader.feed(text.substr(i, chunk)).has_value());
     CHECK(reader.finish().has_value());
     CHECK(reader.topics() == 3);

@@ -1,0 +1,20 @@
+#include "pulsar/fingerprint.h"
+
+#include <xxhash.h>
+#if defined(__x86_64__) && __has_include(<xxh_x86dispatch.h>)
+#include <xxh_x86dispatch.h>  // makes XXH3_64bits() use the widest SIMD instructions that the CPU has
+#endif
+
+namespace tidemark::pulsar {
+
+Fingerprint Fingerprint::of(std::string_view object) {
+  return {XXH3_64bits(object.data(), object.size()), object.size()};
+}
+
+bool Fingerprint::matches_start_of(std::string_view text) const {
+  const auto start = text.substr(0, bytes);
+  // Most changes alter the length, so the check of the last byte usually saves the hash.
+  return start.ends_with('}') && of(start) == *this;
+}
+
+}  // namespace tidemark::pulsar
