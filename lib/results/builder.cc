@@ -147,6 +147,7 @@ void Builder::keep_without_limit(Topic topic, std::vector<model::Finding> findin
 
 void Builder::store(std::size_t row, TopicPtr topic, std::vector<model::Finding> findings) {
   (*rows_)[row].detailed = true;
+  (*rows_)[row].detailed_index = static_cast<std::uint32_t>(out_.detailed_.size());
   out_.detailed_.push_back(std::move(topic));
   std::ranges::move(findings, std::back_inserter(out_.findings));
 }

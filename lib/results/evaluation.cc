@@ -52,7 +52,7 @@ const TopicPtr* Evaluation::find_detailed(std::string_view name) const {
 }
 
 const Topic& Evaluation::read(const TopicRow& row, Topic& buffer) const {
-  if (row.detailed) return **find_detailed(row.name());
+  if (row.detailed) return *detailed_[row.detailed_index];
   row.unpack(at_ms, buffer);
   return buffer;
 }
@@ -117,7 +117,7 @@ void Evaluation::merge_partitions(std::span<const TopicRow> candidates, const Fi
   Topic buffer;
   std::vector<Subscription> subscriptions;
   for (std::size_t i = 0; i < candidates.size(); ++i) {
-    if (merged[i] || !may_match(filter, candidates[i])) continue;
+    if (!may_match(filter, candidates[i]) || merged[i]) continue;
     std::map<std::string_view, PartitionMerger> mergers;
     const auto partitions = partition_indices(candidates, i);
     for (const auto partition : partitions) {

@@ -78,9 +78,12 @@ void PartitionMerger::add(const model::CursorVerdict& partition) {
                             ? is_worse(state, merged_state)
                             : std::tuple(partition.severity, is_notable(partition), partition.pinned_bytes) >
                                   std::tuple(merged.severity, is_notable(merged), worst_pinned_bytes);
-  if (partitions.count == 0 || is_worst) {
+  if (partitions.count == 0) {
+    merged = partition;
+    worst_pinned_bytes = partition.pinned_bytes;
+  } else if (is_worst) {
     const auto earlier = std::exchange(merged, partition);
-    if (partitions.count > 0) add_partition(merged, earlier);
+    add_partition(merged, earlier);
     if (state != merged_state) partitions.in_state = 0;
     worst_pinned_bytes = partition.pinned_bytes;
   } else {

@@ -2,6 +2,7 @@
 // Private to lib/results.
 
 #include <cstddef>
+#include <cstdint>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -33,9 +34,10 @@ class TopicRow {
   TopicTraffic traffic;
   ReuseHints hints;
   // Copies of packed values, so that a search can skip the row without unpacking it.
-  model::StateSet states;  // the counted_state() of each cursor
-  bool notable = false;    // model::is_notable() holds for a cursor
-  bool detailed = false;   // the topic is in Evaluation::detailed_topics()
+  model::StateSet states;            // the counted_state() of each cursor
+  bool notable = false;              // model::is_notable() holds for a cursor
+  bool detailed = false;             // the topic is in Evaluation::detailed_topics()
+  std::uint32_t detailed_index = 0;  // its position there
 
  private:
   static constexpr std::size_t kTypicalHeadBytes = 128;
