@@ -1,6 +1,7 @@
 #include "detect/forecast/traffic.h"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cmath>
 #include <numeric>
@@ -76,7 +77,11 @@ bool has_stopped(const Slots& slots) {
 void remove_burst(Slots& all, std::size_t length) {
   const auto slots = std::span(all).first(std::min(all.size(), 2 * kWeekSlots));
   if (slots.size() < 2 * length) return;
-  const auto bytes_at = [&](std::size_t age) { return bytes_in(slots, age, length); };
+  std::array<double, 2 * kWeekSlots + 1> newer_bytes{};  // by age
+  std::partial_sum(slots.begin(), slots.end(), newer_bytes.begin() + 1);
+  const auto bytes_at = [&](std::size_t age) {
+    return newer_bytes[std::min(age + length, slots.size())] - newer_bytes[age];
+  };
   std::size_t busiest = 0;
   auto most = bytes_at(0);
   for (std::size_t age = 1; age < kWeekSlots && age + length <= slots.size(); ++age) {
@@ -85,7 +90,7 @@ void remove_burst(Slots& all, std::size_t length) {
     most = bytes;
     busiest = age;
   }
-  const auto other_bytes = bytes_in(slots, 0, slots.size()) - most;
+  const auto other_bytes = newer_bytes[slots.size()] - most;
   auto other = other_bytes * static_cast<double>(length) / static_cast<double>(slots.size() - length);
   if (most <= 2 * other) return;
   double highest = 0;
@@ -97,7 +102,7 @@ void remove_burst(Slots& all, std::size_t length) {
   if (most <= 2 * other) return;
   if (slots.size() - length < kLullSlots) highest *= 2;  // The other days may be a weekend.
   for (auto& bytes : slots.subspan(busiest, length)) bytes = std::min(bytes, highest);
-  const auto left = bytes_at(busiest);
+  const auto left = bytes_in(slots, busiest, length);
   if (left <= 2 * other) return;
   for (auto& bytes : slots.subspan(busiest, length)) bytes *= 2 * other / left;
 }
