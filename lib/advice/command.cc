@@ -23,6 +23,8 @@ std::string arguments(const Invocation& invocation, const std::string& command,
   const auto& given = invocation.by_command;
   std::string text;
   for (const auto& [name, value] : given.contains(command) ? given.at(command) : invocation.placeholder) {
+    // An empty plan prints steps too. They select their own subscriptions, and name their own file.
+    if (name == "--out" || name == "--subscription" || name == "--min-bytes") continue;
     auto words = name.empty() ? std::string(url_option) : name;
     if (!value.empty()) words += " " + formats::shell_word(value);
     if (std::ranges::none_of(except, [&](auto prefix) { return words.starts_with(prefix); }))

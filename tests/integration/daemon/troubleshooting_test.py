@@ -165,3 +165,8 @@ def test_the_guide_and_this_file_have_the_same_messages():
 def test_the_program_prints_the_message(message, broker, tmp_path):
     result = CAUSES[message](broker, tmp_path)
     assert message in unwrapped(result.out + result.err), result
+
+
+def test_step_of_an_empty_plan_names_one_output_file(broker, tmp_path):
+    step = recent_broker_restart(broker, tmp_path).err.partition("Next step:")[2]
+    assert "tidemark plan" in step and step.count("--out") == 1, step
