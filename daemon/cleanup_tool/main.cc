@@ -294,9 +294,10 @@ class Cleanup {
     std::cout << fmt::format("\n{} of {} {}, {} skipped, {} already gone, {} failed\n", summary.removed,
                              removals.size() + declined.size(), arguments_.apply ? "removed" : "to be removed",
                              summary.skipped, summary.gone, summary.failed);
-    print(cleanup::approval_text({summary.removed, summary.storage.predicted()}, summary.waiting, declined.size()));
+    const auto approved = static_cast<std::size_t>(std::ranges::count_if(removals, &cleanup::PlannedRemoval::approved));
+    print(cleanup::approval_text({approved, summary.storage.predicted()}, summary.waiting, declined.size()));
     std::cout << unconfirmed_text(plan_);
-    if (summary.waiting.subscriptions > 0 && summary.removed == 0)
+    if (summary.waiting.subscriptions > 0 && approved == 0)
       print("To approve a group, set `approved: true` in the plan, pass --approve GLOB, or use --apply on a terminal.");
     if (arguments_.apply) {
       wait_for_ledgers(summary.storage, wait);

@@ -255,8 +255,14 @@ void print_shortfall(const cleanup::Plan& plan, const results::Evaluation& evalu
 // Prints how many suspect, idle and unknown subscriptions the default plan omits.
 void print_omitted(const results::Evaluation& evaluation) {
   results::StateCounts omitted;
+  auto unknown = evaluation.totals().subscriptions.by_state[model::State::kUnknown];
   evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& one) {
-    if (results::could_be_removed(one) && !is_plan_candidate(one)) ++omitted[counted_state(one)];
+    if (!results::could_be_removed(one) || is_plan_candidate(one)) return;
+    if (evaluation.find_topic(one.topic)->totals.topics.unread_positions > 0) {
+      ++unknown;
+    } else {
+      ++omitted[counted_state(one)];
+    }
   });
   std::vector<std::string> counts;
   for (const auto& state : model::kStates) {
@@ -268,8 +274,7 @@ void print_omitted(const results::Evaluation& evaluation) {
         "Not listed: {} that may have had a consumer recently. To select one, pass --subscription NAME.\n",
         fmt::join(counts, " and "));
   }
-  if (const auto unknown = evaluation.totals().subscriptions.by_state[model::State::kUnknown])
-    std::cerr << counted(unknown, "subscription") << " could not be evaluated. See `tidemark scan`.\n";
+  if (unknown > 0) std::cerr << counted(unknown, "subscription") << " could not be evaluated. See `tidemark scan`.\n";
 }
 
 // An empty plan must not look like a cluster without leaks.

@@ -29,7 +29,7 @@ def test_plan_lists_the_readable_topics_and_names_the_others(broker, fault, endp
     result = run("plan", broker.url, "--format", "json", "--set", "poll.request_timeout=2s")
     assert (result.code, len(result.json()["remove"])) == (4, 10), result
     assert "2 topics could not be read completely" in result.err and "The plan is incomplete" in result.err
-    assert "metadata store" not in result.err
+    assert "metadata store" not in result.err and "idle subscription" not in result.err
     assert run("plan", broker.url, "--topic", "acme/shop/t1").code == 0
 
 
@@ -81,7 +81,7 @@ def test_use_of_any_partition_during_a_retry_keeps_all(cleanup, broker, delayed,
 def test_removal_that_keeps_failing_is_given_up(cleanup, broker, fault):
     cleanup.plan(Topic("orders", abandoned("gone"), live()), *leaks(1))
     broker.override(REMOVAL, **fault)
-    cleanup.apply(removed=1, failed=1)
+    assert "Approved: 2 subscriptions" in cleanup.apply(removed=1, failed=1)
 
 
 def test_removal_that_timed_out_is_not_said_to_have_had_no_effect(cleanup, broker):
