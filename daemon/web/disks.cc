@@ -3,7 +3,6 @@
 #include "detect/forecast/disks.h"
 
 #include <algorithm>
-#include <array>
 
 #include "daemon/web/endpoints.h"
 #include "daemon/web/json_values.h"
@@ -43,10 +42,19 @@ void write_forecast(JsonWriter& json, const PollResult& poll, std::string_view b
 }
 
 std::optional<std::string_view> status_name(const model::BookieView& bookie) {
-  // In the order of model::BookieState.
-  constexpr std::array<std::optional<std::string_view>, 5> kNames{std::nullopt, "writable", "read_only", "unregistered",
-                                                                  "not_responding"};
-  return kNames.at(static_cast<std::size_t>(bookie.state()));
+  switch (bookie.state()) {
+    case model::BookieState::kWritable:
+      return "writable";
+    case model::BookieState::kReadOnly:
+      return "read_only";
+    case model::BookieState::kUnregistered:
+      return "unregistered";
+    case model::BookieState::kNotResponding:
+      return "not_responding";
+    case model::BookieState::kUnknown:
+      break;
+  }
+  return std::nullopt;
 }
 
 void write_bookie(JsonWriter& json, const PollResult& poll, const model::BookieView& bookie) {

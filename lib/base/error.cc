@@ -1,4 +1,3 @@
-#include <array>
 #include <stdexcept>
 
 #include "base/result.h"
@@ -6,12 +5,35 @@
 namespace tidemark {
 
 const char* name_of(Errc code) {
-  // In the order of Errc.
-  constexpr std::array kNames{"none",      "config",       "io",        "network",     "tls",
-                              "timeout",   "unauthorized", "forbidden", "http_status", "malformed",
-                              "truncated", "too_large",    "cancelled"};
-  static_assert(kNames.size() == static_cast<std::size_t>(Errc::kCancelled) + 1);
-  return kNames.at(static_cast<std::size_t>(code));
+  switch (code) {
+    case Errc::kConfig:
+      return "config";
+    case Errc::kIo:
+      return "io";
+    case Errc::kNetwork:
+      return "network";
+    case Errc::kTls:
+      return "tls";
+    case Errc::kTimeout:
+      return "timeout";
+    case Errc::kUnauthorized:
+      return "unauthorized";
+    case Errc::kForbidden:
+      return "forbidden";
+    case Errc::kHttpStatus:
+      return "http_status";
+    case Errc::kMalformed:
+      return "malformed";
+    case Errc::kTruncated:
+      return "truncated";
+    case Errc::kTooLarge:
+      return "too_large";
+    case Errc::kCancelled:
+      return "cancelled";
+    case Errc::kNone:
+      break;
+  }
+  return "none";
 }
 
 void throw_exception_from_error(const Error& error, const boost::source_location& where) {

@@ -3,8 +3,6 @@
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
-#include <array>
-
 namespace tidemark::log {
 namespace {
 
@@ -18,13 +16,25 @@ spdlog::logger& logger() {
   return *instance;
 }
 
+spdlog::level::level_enum to_spdlog(Level level) {
+  switch (level) {
+    case Level::kDebug:
+      return spdlog::level::debug;
+    case Level::kInfo:
+      return spdlog::level::info;
+    case Level::kWarning:
+      return spdlog::level::warn;
+    case Level::kError:
+      return spdlog::level::err;
+    case Level::kOff:
+      break;
+  }
+  return spdlog::level::off;
+}
+
 }  // namespace
 
-void set_level(Level level) {
-  namespace to = spdlog::level;
-  constexpr std::array kLevels{to::debug, to::info, to::warn, to::err, to::off};  // in the order of Level
-  logger().set_level(kLevels.at(static_cast<std::size_t>(level)));
-}
+void set_level(Level level) { logger().set_level(to_spdlog(level)); }
 bool debug_enabled() { return logger().should_log(spdlog::level::debug); }
 void debug(std::string_view module_name, std::string_view text) { logger().debug("[{}] {}", module_name, text); }
 void info(std::string_view module_name, std::string_view text) { logger().info("[{}] {}", module_name, text); }

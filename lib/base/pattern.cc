@@ -3,11 +3,8 @@
 #include <re2/re2.h>
 #include <re2/stringpiece.h>
 
-#include <array>
 #include <string>
 #include <utility>
-
-#include "base/syntax.h"
 
 namespace tidemark {
 namespace {
@@ -18,35 +15,40 @@ constexpr const char* kNoClass = "unknown character class";
 
 // Describes a regex syntax error. RE2's own messages quote the pattern and do not mention unsupported features.
 const char* describe_error(const RE2& regex) {
-  struct Description {
-    RE2::ErrorCode code;
-    const char* fragment;  // matches the part of the pattern that RE2 rejected
-    const char* text;
-  };
-  static constexpr auto kDescriptions = std::to_array<Description>({
-      {RE2::ErrorMissingParen, R"(\(\?.*)", kNoLookaround},
-      {RE2::ErrorMissingParen, ".*", "unmatched '(' or ')'"},
-      {RE2::ErrorUnexpectedParen, R"(\(\?.*)", kNoLookaround},
-      {RE2::ErrorUnexpectedParen, ".*", "unmatched '(' or ')'"},
-      {RE2::ErrorBadPerlOp, ".*", kNoLookaround},
-      {RE2::ErrorBadNamedCapture, ".*", kNoLookaround},
-      {RE2::ErrorMissingBracket, ".*", "missing ']'"},
-      {RE2::ErrorRepeatArgument, ".*", "'*', '+', '?' or '{' has nothing to repeat"},
-      {RE2::ErrorRepeatOp, ".*", "two consecutive repetition operators"},
-      {RE2::ErrorRepeatSize, ".*", "repetition count exceeds 1000 or its minimum exceeds its maximum"},
-      {RE2::ErrorBadCharRange, R"((\[:|\\).*)", kNoClass},
-      {RE2::ErrorBadCharRange, ".*", "reversed character range such as 'z-a'"},
-      {RE2::ErrorBadCharClass, ".*", kNoClass},
-      {RE2::ErrorTrailingBackslash, ".*", "trailing backslash"},
-      {RE2::ErrorBadEscape, R"(\\[1-9].*)", "RE2 does not support backreferences ('\\1')"},
-      {RE2::ErrorBadEscape, ".*", "invalid escape sequence"},
-      {RE2::ErrorBadUTF8, ".*", "invalid UTF-8"},
-      {RE2::ErrorPatternTooLarge, ".*", "pattern is too large"},
-  });
-  for (const auto& [code, fragment, text] : kDescriptions) {
-    if (code == regex.error_code() && Syntax(fragment).matches(regex.error_arg())) return text;
+  const auto& fragment = regex.error_arg();  // the part of the pattern that RE2 rejected
+  switch (regex.error_code()) {
+    case RE2::ErrorMissingParen:
+    case RE2::ErrorUnexpectedParen:
+      return fragment.starts_with("(?") ? kNoLookaround : "unmatched '(' or ')'";
+    case RE2::ErrorBadPerlOp:
+    case RE2::ErrorBadNamedCapture:
+      return kNoLookaround;
+    case RE2::ErrorMissingBracket:
+      return "missing ']'";
+    case RE2::ErrorRepeatArgument:
+      return "'*', '+', '?' or '{' has nothing to repeat";
+    case RE2::ErrorRepeatOp:
+      return "two consecutive repetition operators";
+    case RE2::ErrorRepeatSize:
+      return "repetition count exceeds 1000 or its minimum exceeds its maximum";
+    case RE2::ErrorBadCharRange:
+      if (fragment.starts_with("[:") || fragment.starts_with('\\')) return kNoClass;
+      return "reversed character range such as 'z-a'";
+    case RE2::ErrorBadCharClass:
+      return kNoClass;
+    case RE2::ErrorTrailingBackslash:
+      return "trailing backslash";
+    case RE2::ErrorBadEscape:
+      if (fragment.size() > 1 && fragment[1] >= '1' && fragment[1] <= '9')
+        return "RE2 does not support backreferences ('\\1')";
+      return "invalid escape sequence";
+    case RE2::ErrorBadUTF8:
+      return "invalid UTF-8";
+    case RE2::ErrorPatternTooLarge:
+      return "pattern is too large";
+    default:
+      return "pattern is too complex";
   }
-  return "pattern is too complex";
 }
 
 }  // namespace

@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/time.h"
@@ -20,8 +19,9 @@ enum class ListFault : std::uint8_t {
   kNotListed,           // a topic is loaded on a broker but is missing from the topic list
   kExcessPartition,     // a listed partition is beyond the partition count of its topic
 };
-inline constexpr std::array<std::string_view, 6> kListFaults{
-    "no_partitions", "missing_partition", "no_partitioned_topic", "no_metadata", "not_listed", "excess_partition"};
+inline constexpr std::array kListFaults{ListFault::kNoPartitions,       ListFault::kMissingPartition,
+                                        ListFault::kNoPartitionedTopic, ListFault::kNoMetadata,
+                                        ListFault::kNotListed,          ListFault::kExcessPartition};
 
 // Result of one consistency check of a namespace's topic lists.
 struct ListCheckResult {

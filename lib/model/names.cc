@@ -119,8 +119,21 @@ std::string_view function_namespace(std::string_view subscription) {
 }
 
 const char* name_of(CursorKind kind) {
-  constexpr const char* kNames[] = {"subscription", "replicator", "dedup", "compaction", "system", "reader"};
-  return kNames[static_cast<std::size_t>(kind)];
+  switch (kind) {
+    case CursorKind::kReplicator:
+      return "replicator";
+    case CursorKind::kDedup:
+      return "dedup";
+    case CursorKind::kCompaction:
+      return "compaction";
+    case CursorKind::kSystem:
+      return "system";
+    case CursorKind::kReader:
+      return "reader";
+    case CursorKind::kSubscription:
+      break;
+  }
+  return "subscription";
 }
 
 CursorKind kind_of_cursor(std::string_view name, bool system_topic, const CursorNames& names) {

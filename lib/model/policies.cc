@@ -1,14 +1,11 @@
 #include "model/policies.h"
 
 #include <algorithm>
-#include <array>
 
 #include "model/version.h"
 
 namespace tidemark::model {
 namespace {
-
-constexpr std::array<const char*, 4> kSources{"unknown", "topic", "namespace", "broker"};
 
 // Returns the topic's namespace, or a placeholder with unknown policies if it has not been fetched.
 const NamespaceView& namespace_of(const Snapshot& snapshot, const TopicView& topic) {
@@ -82,7 +79,19 @@ void override_from_stats(std::optional<std::int64_t>& limit, PolicySource& sourc
 
 }  // namespace
 
-const char* name_of(PolicySource source) { return kSources[static_cast<std::size_t>(source)]; }
+const char* name_of(PolicySource source) {
+  switch (source) {
+    case PolicySource::kTopic:
+      return "topic";
+    case PolicySource::kNamespace:
+      return "namespace";
+    case PolicySource::kBroker:
+      return "broker";
+    case PolicySource::kUnknown:
+      break;
+  }
+  return "unknown";
+}
 
 Policy<Retention> retention_of(const Snapshot& snapshot, const TopicView& topic) {
   const auto& ns = namespace_of(snapshot, topic);

@@ -3,34 +3,93 @@
 #include <cstddef>
 
 namespace tidemark::model {
-namespace {
 
-constexpr std::array<const char*, 3> kSeverities{"info", "warning", "critical"};
-constexpr std::array<const char*, 7> kLevels{"cursor", "subscription", "topic",  "namespace",
-                                             "bookie", "broker",       "cluster"};
-constexpr std::array<const char*, 3> kDrains{"none", "ttl", "eviction"};
-constexpr std::array<const char*, 2> kEvidence{"observed", "bounded"};
-constexpr std::array<const char*, 6> kOrigins{"per_instance",     "batch_job",   "test_or_dev",
-                                              "function_or_sink", "reader_like", "named"};
+const char* name_of(Severity severity) {
+  switch (severity) {
+    case Severity::kCritical:
+      return "critical";
+    case Severity::kWarning:
+      return "warning";
+    case Severity::kInfo:
+      break;
+  }
+  return "info";
+}
 
-template <class Enum, std::size_t N>
-std::optional<Enum> named(const std::array<const char*, N>& names, std::string_view name) {
-  for (std::size_t i = 0; i < N; ++i) {
-    if (name == names[i]) return static_cast<Enum>(i);
+const char* name_of(Level level) {
+  switch (level) {
+    case Level::kCursor:
+      return "cursor";
+    case Level::kSubscription:
+      return "subscription";
+    case Level::kTopic:
+      return "topic";
+    case Level::kNamespace:
+      return "namespace";
+    case Level::kBookie:
+      return "bookie";
+    case Level::kBroker:
+      return "broker";
+    case Level::kCluster:
+      break;
+  }
+  return "cluster";
+}
+
+const char* name_of(Drain drain) {
+  switch (drain) {
+    case Drain::kTtl:
+      return "ttl";
+    case Drain::kEviction:
+      return "eviction";
+    case Drain::kNone:
+      break;
+  }
+  return "none";
+}
+
+const char* name_of(EvidenceKind kind) {
+  switch (kind) {
+    case EvidenceKind::kObserved:
+      return "observed";
+    case EvidenceKind::kBounded:
+      break;
+  }
+  return "bounded";
+}
+
+const char* name_of(Origin origin) {
+  switch (origin) {
+    case Origin::kPerInstance:
+      return "per_instance";
+    case Origin::kBatchJob:
+      return "batch_job";
+    case Origin::kTestOrDev:
+      return "test_or_dev";
+    case Origin::kFunctionOrSink:
+      return "function_or_sink";
+    case Origin::kReaderLike:
+      return "reader_like";
+    case Origin::kNamed:
+      break;
+  }
+  return "named";
+}
+
+std::optional<Severity> severity_named(std::string_view name) {
+  for (const auto severity : {Severity::kInfo, Severity::kWarning, Severity::kCritical}) {
+    if (name == name_of(severity)) return severity;
   }
   return std::nullopt;
 }
 
-}  // namespace
-
-const char* name_of(Severity severity) { return kSeverities[static_cast<std::size_t>(severity)]; }
-const char* name_of(Level level) { return kLevels[static_cast<std::size_t>(level)]; }
-const char* name_of(Drain drain) { return kDrains[static_cast<std::size_t>(drain)]; }
-const char* name_of(EvidenceKind kind) { return kEvidence[static_cast<std::size_t>(kind)]; }
-const char* name_of(Origin origin) { return kOrigins[static_cast<std::size_t>(origin)]; }
-
-std::optional<Severity> severity_named(std::string_view name) { return named<Severity>(kSeverities, name); }
-std::optional<Origin> origin_named(std::string_view name) { return named<Origin>(kOrigins, name); }
+std::optional<Origin> origin_named(std::string_view name) {
+  for (const auto origin : {Origin::kPerInstance, Origin::kBatchJob, Origin::kTestOrDev, Origin::kFunctionOrSink,
+                            Origin::kReaderLike, Origin::kNamed}) {
+    if (name == name_of(origin)) return origin;
+  }
+  return std::nullopt;
+}
 
 std::optional<State> state_named(std::string_view name) {
   for (const auto& descriptor : kStates) {

@@ -4,10 +4,8 @@
 
 #include <algorithm>
 #include <chrono>
-#include <map>
 #include <utility>
 
-#include "base/lookup.h"
 #include "base/replace.h"
 #include "base/small_file.h"
 #include "formats/text/escape.h"
@@ -59,23 +57,25 @@ std::string parameters_of(const Query& request) {
   return request.end != 0 ? fmt::format("{}&time={}", text, request.end / 1000) : text;
 }
 
+std::string_view advice_for_status(int status) {
+  switch (status) {
+    case 400:
+      return "check restore.prometheus_url, and that clusters[].prometheus_selector has the form label=\"value\"";
+    case 401:
+    case 403:
+      return "check the credentials in restore.auth.token_file or restore.auth.basic, and any tenant header in "
+             "restore.http_headers";
+    case 422:
+    case 503:
+      return "Prometheus is starting or the query exceeded its limits. Raise its query.max-samples and query.timeout";
+    default:
+      return "check that restore.prometheus_url is the Prometheus base URL";
+  }
+}
+
 // The response body is left out of the error because it may echo the request's credentials.
 Error status_error(const std::string& url, const http::Head& head) {
-  constexpr std::string_view kDenied =
-      "check the credentials in restore.auth.token_file or restore.auth.basic, and any tenant header in "
-      "restore.http_headers";
-  constexpr std::string_view kOverloaded =
-      "Prometheus is starting or the query exceeded its limits. Raise its query.max-samples and query.timeout";
-  static const std::map<int, std::string_view> by_status{
-      {400, "check restore.prometheus_url, and that clusters[].prometheus_selector has the form label=\"value\""},
-      {401, kDenied},
-      {403, kDenied},
-      {422, kOverloaded},
-      {503, kOverloaded},
-  };
-  const auto advice =
-      value_or_default(by_status, head.status, "check that restore.prometheus_url is the Prometheus base URL");
-  return {Errc::kHttpStatus, fmt::format("GET {}: status {}; {}", url, head.status, advice)};
+  return {Errc::kHttpStatus, fmt::format("GET {}: status {}; {}", url, head.status, advice_for_status(head.status))};
 }
 
 }  // namespace

@@ -1,7 +1,6 @@
 #include "pulsar/broker_stats.h"
 
 #include <algorithm>
-#include <array>
 #include <optional>
 #include <utility>
 
@@ -26,12 +25,16 @@ struct PartialTopic : BrokerStatsTopic {
   }
 };
 
-constexpr std::array<std::string_view, 6> kTypeNames{"", "None", "Exclusive", "Shared", "Failover", "Key_Shared"};
+SubscriptionType subscription_type_named(std::string_view name) {
+  using enum SubscriptionType;
+  for (const auto type : {kNone, kExclusive, kShared, kFailover, kKeyShared}) {
+    if (name == name_of(type)) return type;
+  }
+  return kUnknown;
+}
 
 void set_type(BrokerStatsSubscription& self, const Scalar& value) {
-  const auto found = std::ranges::find(kTypeNames, value.as_text().value_or(""));
-  self.type = found == kTypeNames.end() ? SubscriptionType::kUnknown
-                                        : static_cast<SubscriptionType>(found - kTypeNames.begin());
+  self.type = subscription_type_named(value.as_text().value_or(""));
 }
 
 void or_blocked(BrokerStatsSubscription& self, const Scalar& value) {
@@ -87,7 +90,23 @@ const Shape<PartialTopic>& bulk_topic_shape() {
 
 }  // namespace
 
-std::string_view name_of(SubscriptionType type) { return kTypeNames.at(static_cast<std::size_t>(type)); }
+std::string_view name_of(SubscriptionType type) {
+  switch (type) {
+    case SubscriptionType::kNone:
+      return "None";
+    case SubscriptionType::kExclusive:
+      return "Exclusive";
+    case SubscriptionType::kShared:
+      return "Shared";
+    case SubscriptionType::kFailover:
+      return "Failover";
+    case SubscriptionType::kKeyShared:
+      return "Key_Shared";
+    case SubscriptionType::kUnknown:
+      break;
+  }
+  return "";
+}
 
 Result<BrokerStatsTopic> decode_broker_stats_topic(std::string_view raw_name, std::string_view object) {
   auto name = formats::unescape_json(raw_name);

@@ -239,9 +239,17 @@ PolicyQuery policy_query_of(std::string_view path) {
   return path.find("applied=true") != std::string_view::npos ? PolicyQuery::kApplied : PolicyQuery::kLocal;
 }
 std::string topic_path(std::string_view topic, Endpoint endpoint, PolicyQuery query) {
-  constexpr std::array kQueries{"", "?applied=true", "?isGlobal=true"};
   if (endpoint == Endpoint::kSchemaMetadata) return schema_metadata_path(topic);
-  return topic_resource_path(topic, names_of(endpoint).topic_resource) + kQueries.at(static_cast<std::size_t>(query));
+  auto path = topic_resource_path(topic, names_of(endpoint).topic_resource);
+  switch (query) {
+    case PolicyQuery::kApplied:
+      return path + "?applied=true";
+    case PolicyQuery::kGlobal:
+      return path + "?isGlobal=true";
+    case PolicyQuery::kLocal:
+      break;
+  }
+  return path;
 }
 std::string functions_path(std::string_view ns, bool sinks) {
   const auto slash = ns.find('/');

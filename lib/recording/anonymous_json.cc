@@ -1,10 +1,8 @@
 #include "recording/anonymous_json.h"
 
-#include <map>
 #include <optional>
 #include <vector>
 
-#include "base/lookup.h"
 #include "base/text.h"
 #include "formats/json/json_writer.h"
 #include "formats/json/sax_reader.h"
@@ -40,12 +38,16 @@ FieldRule rule_for_key(Shape shape, std::string_view key) {
 FieldRule rule_for_response(Endpoint endpoint) {
   if (const auto kind = kind_listed_by(endpoint)) return named(*kind);
   if (is_configuration(endpoint)) return map_of(Shape::kConfiguration);
-  static const std::map<Endpoint, FieldRule> rules{
-      {Endpoint::kBrokerStats, map_of(NameKind::kNamespace, Shape::kNamespaces)},
-      {Endpoint::kBookiesRegistered, map_of(NameKind::kHost)},
-      {Endpoint::kLoadedTopics, kDropped},  // never written to recordings
-  };
-  return value_or_default(rules, endpoint, map_of(Shape::kMembers));
+  switch (endpoint) {
+    case Endpoint::kBrokerStats:
+      return map_of(NameKind::kNamespace, Shape::kNamespaces);
+    case Endpoint::kBookiesRegistered:
+      return map_of(NameKind::kHost);
+    case Endpoint::kLoadedTopics:
+      return kDropped;  // never written to recordings
+    default:
+      return map_of(Shape::kMembers);
+  }
 }
 
 // True if the whole text is a number or a boolean. An IP address does not qualify.

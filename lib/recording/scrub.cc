@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <map>
 #include <utility>
 #include <vector>
 
@@ -108,14 +107,24 @@ bool is_configuration(pulsar::Endpoint endpoint) {
 
 std::optional<NameKind> kind_listed_by(pulsar::Endpoint endpoint) {
   using pulsar::Endpoint;
-  static const std::map<Endpoint, NameKind> lists{
-      {Endpoint::kClusters, NameKind::kCluster},     {Endpoint::kBrokers, NameKind::kHost},
-      {Endpoint::kTenants, NameKind::kTenant},       {Endpoint::kNamespaces, NameKind::kNamespace},
-      {Endpoint::kTopics, NameKind::kTopic},         {Endpoint::kPartitionedTopics, NameKind::kTopic},
-      {Endpoint::kScalableTopics, NameKind::kTopic}, {Endpoint::kFunctions, NameKind::kCursor},
-  };
-  const auto found = lists.find(endpoint);
-  return found != lists.end() ? std::optional(found->second) : std::nullopt;
+  switch (endpoint) {
+    case Endpoint::kClusters:
+      return NameKind::kCluster;
+    case Endpoint::kBrokers:
+      return NameKind::kHost;
+    case Endpoint::kTenants:
+      return NameKind::kTenant;
+    case Endpoint::kNamespaces:
+      return NameKind::kNamespace;
+    case Endpoint::kTopics:
+    case Endpoint::kPartitionedTopics:
+    case Endpoint::kScalableTopics:
+      return NameKind::kTopic;
+    case Endpoint::kFunctions:
+      return NameKind::kCursor;
+    default:
+      return std::nullopt;
+  }
 }
 
 Result<std::string> scrub(pulsar::Endpoint endpoint, std::string_view json) {

@@ -27,10 +27,28 @@ enum class GrowthCause : std::uint8_t {
   kRetention,    // acknowledged data under a retention policy
   kUnexplained,  // measured growth that no topic explains
 };
-// The names in JSON and metric labels, in the order of GrowthCause.
-inline constexpr std::array<std::string_view, 6> kGrowthCauses{"pinned",      "idle",      "lagging",
-                                                               "replication", "retention", "unexplained"};
-inline std::string_view name_of(GrowthCause cause) { return kGrowthCauses.at(static_cast<std::size_t>(cause)); }
+inline constexpr std::array kGrowthCauses{GrowthCause::kPinned,    GrowthCause::kIdle,
+                                          GrowthCause::kLagging,   GrowthCause::kReplication,
+                                          GrowthCause::kRetention, GrowthCause::kUnexplained};
+
+// Returns the name used in JSON and metric labels.
+inline std::string_view name_of(GrowthCause cause) {
+  switch (cause) {
+    case GrowthCause::kPinned:
+      return "pinned";
+    case GrowthCause::kIdle:
+      return "idle";
+    case GrowthCause::kLagging:
+      return "lagging";
+    case GrowthCause::kReplication:
+      return "replication";
+    case GrowthCause::kRetention:
+      return "retention";
+    case GrowthCause::kUnexplained:
+      break;
+  }
+  return "unexplained";
+}
 
 // How sure it is that a backlog keeps growing. One scan cannot tell a periodic job from a new leak.
 enum class Permanence : std::uint8_t {

@@ -355,8 +355,19 @@ void process_topic(Run& run, ClusterReader& cluster, const Removals& removals) {
 }  // namespace
 
 std::string_view Outcome::event() const {
-  constexpr std::string_view kEvents[] = {"removed", "skipped", "gone", "failed", "needs approval"};
-  return kEvents[kind];
+  switch (kind) {
+    case kRemoved:
+      return "removed";
+    case kSkipped:
+      return "skipped";
+    case kGone:
+      return "gone";
+    case kFailed:
+      return "failed";
+    case kUnapproved:
+      break;
+  }
+  return "needs approval";
 }
 
 std::vector<Removals> removals_by_topic(const Removals& removals) {

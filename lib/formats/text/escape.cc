@@ -5,10 +5,8 @@
 #include <algorithm>
 #include <array>
 #include <iterator>
-#include <map>
 #include <optional>
 
-#include "base/lookup.h"
 #include "base/text.h"
 #include "formats/text/utf8.h"
 
@@ -59,11 +57,24 @@ void append_escaped(std::string& out, char32_t value) {
   }
 }
 
+// Returns the number of hex digits in an escape sequence that starts with `letter`.
+std::size_t hex_digits_after(char letter) {
+  switch (letter) {
+    case 'x':
+      return 2;
+    case 'u':
+      return 4;
+    case 'U':
+      return 8;
+    default:
+      return 0;
+  }
+}
+
 // Decodes the escape sequence after a backslash and removes it from `escape`. Unknown sequences are kept literally.
 void append_unescaped(std::string& out, std::string_view& escape) {
   const auto letter = escape.empty() ? '\0' : escape[0];
-  static const std::map<char, std::size_t> hex_digits{{'x', 2}, {'u', 4}, {'U', 8}};
-  const auto digits = value_or_default(hex_digits, letter);
+  const auto digits = hex_digits_after(letter);
   const auto number = escape.size() > digits ? parse_number<std::uint32_t>(escape.substr(1, digits), 16) : std::nullopt;
   const auto plain = kEscapeLetters.find(letter);
   if (number && letter == 'x') {

@@ -5,7 +5,6 @@
 // Store a BodySink callback in a variable before passing it to stream(): g++ 12 destroys a temporary lambda twice in a
 // co_await expression.
 
-#include <array>
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <cstddef>
@@ -37,7 +36,15 @@ struct TlsOptions {
 // Only tidemark-cleanup uses kDelete and kPut.
 enum class Method { kGet, kDelete, kPut };
 inline std::string name_of(Method method) {
-  return std::array{"GET", "DELETE", "PUT"}.at(static_cast<std::size_t>(method));
+  switch (method) {
+    case Method::kDelete:
+      return "DELETE";
+    case Method::kPut:
+      return "PUT";
+    case Method::kGet:
+      break;
+  }
+  return "GET";
 }
 
 using Headers = std::vector<std::pair<std::string, std::string>>;  // names and values

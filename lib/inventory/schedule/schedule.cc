@@ -1,7 +1,6 @@
 #include "inventory/schedule/schedule.h"
 
 #include <algorithm>
-#include <array>
 #include <ranges>
 
 namespace tidemark::inventory {
@@ -32,9 +31,17 @@ bool has_anomaly(const pulsar::BrokerStatsTopic& topic) {
 }
 
 Duration initial_interval(InspectionReason reason, const RefreshIntervals& intervals) {
-  // In the order of InspectionReason.
-  const std::array by_reason{intervals.backlog_max, intervals.no_consumer, intervals.backlog_min, intervals.anomaly};
-  return by_reason.at(static_cast<std::size_t>(reason));
+  switch (reason) {
+    case InspectionReason::kNoConsumer:
+      return intervals.no_consumer;
+    case InspectionReason::kUnconsumedBacklog:
+      return intervals.backlog_min;
+    case InspectionReason::kAnomaly:
+      return intervals.anomaly;
+    case InspectionReason::kNone:
+      break;
+  }
+  return intervals.backlog_max;
 }
 
 }  // namespace

@@ -73,7 +73,7 @@ void growth_by_cause(Samples& out, const MetricSource& source) {
   using results::GrowthCause;
   const auto& evaluation = *source.evaluation;
   std::map<std::string_view, double> per_day;
-  for (const auto cause : results::kGrowthCauses) per_day[cause] = 0;
+  for (const auto cause : results::kGrowthCauses) per_day[name_of(cause)] = 0;
   per_day.erase(name_of(GrowthCause::kUnexplained));
   for (const auto& one : evaluation.growth.sources)
     per_day[name_of(one.cause)] += is_expected(one) ? one.bytes_per_day : 0;

@@ -1,7 +1,6 @@
 #include "report/text/table_layout.h"
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "report/text/display_text.h"
@@ -14,8 +13,15 @@ constexpr std::string_view kGap = "  ";
 constexpr std::size_t kMinNameWidth = 16;
 
 std::string_view color_of(model::Severity severity) {
-  constexpr std::array<std::string_view, 3> kColors{"\x1b[36m", "\x1b[33m", "\x1b[1;31m"};
-  return kColors[static_cast<std::size_t>(severity)];
+  switch (severity) {
+    case model::Severity::kCritical:
+      return "\x1b[1;31m";  // bold red
+    case model::Severity::kWarning:
+      return "\x1b[33m";  // yellow
+    case model::Severity::kInfo:
+      break;
+  }
+  return "\x1b[36m";  // cyan
 }
 
 // Width of the widest cell of each table column, in terminal columns.

@@ -2,7 +2,6 @@
 #include "sim/broker/topic.h"
 
 #include <algorithm>
-#include <array>
 #include <stdexcept>
 #include <utility>
 
@@ -21,8 +20,17 @@ std::int64_t average_bytes(const ManagedLedger& ledger) {
 }  // namespace
 
 const char* name_of(SubscriptionType type) {
-  constexpr std::array kNames{"Exclusive", "Shared", "Failover", "Key_Shared"};
-  return kNames.at(static_cast<std::size_t>(type));
+  switch (type) {
+    case SubscriptionType::kShared:
+      return "Shared";
+    case SubscriptionType::kFailover:
+      return "Failover";
+    case SubscriptionType::kKeyShared:
+      return "Key_Shared";
+    case SubscriptionType::kExclusive:
+      break;
+  }
+  return "Exclusive";
 }
 
 Topic::Topic(std::string name, Storage& storage, const BrokerSettings& settings, TimeMs now,

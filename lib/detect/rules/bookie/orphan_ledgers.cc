@@ -4,13 +4,14 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <iterator>
 #include <limits>
+#include <map>
 #include <ranges>
 #include <string>
 #include <vector>
 
+#include "base/lookup.h"
 #include "base/units.h"
 #include "detect/rules/rule.h"
 
@@ -53,12 +54,12 @@ struct Sums {
   std::int64_t bytes = 0;
   std::int64_t physical_bytes = 0;
   std::int64_t unsized = 0;
-  std::array<std::int64_t, 4> by_reason{};
-  std::array<std::int64_t, 6> by_use{};
+  std::map<Unreferenced, std::int64_t> by_reason;
+  std::map<LedgerUse, std::int64_t> by_use;
   std::int64_t oldest_ms = std::numeric_limits<std::int64_t>::max();
 
-  std::int64_t of(LedgerUse use) const { return by_use.at(static_cast<std::size_t>(use)); }
-  std::int64_t of(Unreferenced why) const { return by_reason.at(static_cast<std::size_t>(why)); }
+  std::int64_t of(LedgerUse use) const { return value_or_default(by_use, use); }
+  std::int64_t of(Unreferenced why) const { return value_or_default(by_reason, why); }
 };
 
 Sums sum(const Orphans& orphans) {
@@ -68,8 +69,8 @@ Sums sum(const Orphans& orphans) {
     sums.bytes += ledger.bytes.value_or(0);
     sums.physical_bytes += ledger.bytes.value_or(0) * ledger.copies;
     sums.unsized += ledger.bytes ? 0 : 1;
-    ++sums.by_reason.at(static_cast<std::size_t>(orphan->why));
-    ++sums.by_use.at(static_cast<std::size_t>(ledger.use));
+    ++sums.by_reason[orphan->why];
+    ++sums.by_use[ledger.use];
     sums.oldest_ms = std::min(sums.oldest_ms, *ledger.created_ms);
   }
   return sums;

@@ -34,6 +34,26 @@ constexpr StateTable<State> kState{"disk_growth"};
 using Rates = std::array<double, results::kGrowthCauses.size()>;
 
 double& rate_of(Rates& rates, GrowthCause cause) { return rates.at(static_cast<std::size_t>(cause)); }
+double rate_of(const Rates& rates, GrowthCause cause) { return rates.at(static_cast<std::size_t>(cause)); }
+
+// Returns a string literal, because a finding does not copy the names of its details.
+std::string_view rate_name(GrowthCause cause) {
+  switch (cause) {
+    case GrowthCause::kPinned:
+      return "pinned_percent_per_day";
+    case GrowthCause::kIdle:
+      return "idle_percent_per_day";
+    case GrowthCause::kLagging:
+      return "lagging_percent_per_day";
+    case GrowthCause::kReplication:
+      return "replication_percent_per_day";
+    case GrowthCause::kRetention:
+      return "retention_percent_per_day";
+    case GrowthCause::kUnexplained:
+      break;
+  }
+  return "unexplained_percent_per_day";
+}
 
 // Returns the mean of `value` over the ledger disks, or 0 if there are none.
 double mean_over_disks(const results::Evaluation& evaluation, const auto& value) {
@@ -74,12 +94,12 @@ Rates lasting_rates(const auto& context) {
 
 void update(const UpdateContext& c) {
   const auto rates = lasting_rates(c);
-  for (std::size_t i = 0; i < rates.size(); ++i) {
-    auto state = kState.load(c.store, results::kGrowthCauses.at(i));
+  for (const auto cause : results::kGrowthCauses) {
+    auto state = kState.load(c.store, name_of(cause));
     const bool was_growing = state.since.ms != 0;
-    const auto rise = rates.at(i) * in_days(c.thresholds.disk_window);
+    const auto rise = rate_of(rates, cause) * in_days(c.thresholds.disk_window);
     state.since.track(rise >= (was_growing ? kMinRise / 2 : kMinRise), c.snapshot.at_ms);
-    if (was_growing || state.since.ms != 0) kState.save(c.store, results::kGrowthCauses.at(i), c.snapshot.at_ms, state);
+    if (was_growing || state.since.ms != 0) kState.save(c.store, name_of(cause), c.snapshot.at_ms, state);
   }
 }
 
@@ -121,12 +141,9 @@ void check(const ClusterContext& c, RuleOutput& out) {
   finding.summary = fmt::format("Even at constant traffic, the disks grow by {} because of {}.",
                                 growth_rate_text(rate_of(rates, *main)), sources_text(c, *main));
   finding.evidence = {{"cause", finding.cause}, {"usage_percent", *finding.usage_percent}};
-  // Evidence keeps only views of its keys.
-  constexpr std::array<std::string_view, results::kGrowthCauses.size()> kKeys{
-      "pinned_percent_per_day",      "idle_percent_per_day",      "lagging_percent_per_day",
-      "replication_percent_per_day", "retention_percent_per_day", "unexplained_percent_per_day"};
-  for (std::size_t i = 0; i < rates.size(); ++i) {
-    if (rates.at(i) != 0) finding.evidence.emplace_back(kKeys.at(i), rates.at(i) * kPercent);
+  for (const auto cause : results::kGrowthCauses) {
+    const auto rate = rate_of(rates, cause);
+    if (rate != 0) finding.evidence.emplace_back(rate_name(cause), rate * kPercent);
   }
 }
 

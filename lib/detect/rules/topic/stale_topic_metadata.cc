@@ -25,6 +25,24 @@ std::vector<std::string> in_both(const std::vector<std::string>& current, const 
   return names;
 }
 
+std::string_view cause_of(ListFault fault) {
+  switch (fault) {
+    case ListFault::kNoPartitions:
+      return "no_partitions";
+    case ListFault::kMissingPartition:
+      return "missing_partition";
+    case ListFault::kNoPartitionedTopic:
+      return "no_partitioned_topic";
+    case ListFault::kNoMetadata:
+      return "no_metadata";
+    case ListFault::kNotListed:
+      return "not_listed";
+    case ListFault::kExcessPartition:
+      break;
+  }
+  return "excess_partition";
+}
+
 std::string summary_of(ListFault fault, std::size_t count) {
   switch (fault) {
     case ListFault::kNoPartitions:
@@ -51,14 +69,14 @@ void check_lists(const ClusterContext& c, const std::string& ns, const model::Na
   const auto& before = view.lists_before;
   if (!view.lists || (!before && !c.snapshot.is_scan)) return;
   const auto& now = *view.lists;
-  for (std::size_t i = 0; i < now.names.size(); ++i) {
-    const auto names = before ? in_both(now.names.at(i), before->names.at(i)) : now.names.at(i);
+  for (const auto fault : model::kListFaults) {
+    const auto names = before ? in_both(now.of(fault), before->of(fault)) : now.of(fault);
     if (names.empty()) continue;
     auto& finding = out.add_namespace(ns);
-    finding.summary = summary_of(static_cast<ListFault>(i), names.size());
-    finding.cause = model::kListFaults.at(i);
+    finding.summary = summary_of(fault, names.size());
+    finding.cause = cause_of(fault);
     finding.evidence = {
-        {"cause", model::kListFaults.at(i)},
+        {"cause", cause_of(fault)},
         {"topics", static_cast<std::int64_t>(names.size())},
         {"names", fmt::to_string(fmt::join(std::span(names).first(std::min(names.size(), kMaxListed)), ", "))},
         {"compared_ms", now.at_ms}};
