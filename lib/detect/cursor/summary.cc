@@ -2,9 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <map>
-#include <utility>
-
 #include "base/units.h"
 
 namespace tidemark::detect {
@@ -55,66 +52,98 @@ std::string consumerless_text(const model::CursorVerdict& verdict) {
   return fmt::format("No {}. The time of the last activity is unknown.", connected);
 }
 
-std::string_view template_of(State state, Symptom symptom) {
-  constexpr auto kRetained = "Last known state; no current broker data is available to confirm it.";
-  static const std::map<std::pair<State, Symptom>, std::string_view> kTemplates{
-      {{State::kUnknown, Symptom::kNone}, kRetained},
-      {{State::kUnknown, Symptom::kTopicUnloaded}, kRetained},
-      {{State::kUnknown, Symptom::kUnverified},
-       "Unverified: the topic's broker could not be read. The stored position leaves {stored} in closed ledgers, but "
-       "consumers may have advanced since."},
-      {{State::kOk, Symptom::kUnjudged},
-       "Pins {pinned} of backlog. There is not enough history to tell whether the cursor is catching up."},
-      {{State::kRewound, Symptom::kNone}, "Cursor was moved back by a seek or reset. Pins {pinned}."},
-      {{State::kDelayed, Symptom::kNone}, "Backlog consists of delayed messages that are not yet due. Pins {pinned}."},
-      {{State::kAbandoned, Symptom::kNone}, "{inactive} Pins {pinned}."},
-      {{State::kSuspect, Symptom::kNone}, "{inactive} Pins {pinned}."},
-      {{State::kIdle, Symptom::kNone}, "{inactive} Pins {pinned}."},
-      {{State::kUnused, Symptom::kNone}, "{inactive} The backlog is empty, but new messages will be pinned."},
-      {{State::kUnused, Symptom::kTopicUnloaded}, "{inactive} Pins at most the last ledger of the unloaded topic."},
-      {{State::kUnused, Symptom::kLacksSegments},
-       "{inactive} It has no cursor on the newest segments, so it neither pins nor counts their unread messages."},
-      {{State::kUnackedBlocked, Symptom::kNone},
-       "Consumers are blocked by unacknowledged messages. Cursor has not advanced for {age} and pins {pinned}."},
-      {{State::kUnackedBlocked, Symptom::kNoAcknowledgment},
-       "Consumers have received messages but do not acknowledge them. Cursor has not advanced for {age} and pins "
-       "{pinned}."},
-      {{State::kAckHole, Symptom::kNone},
-       "{hole} back {acknowledged}. Cursor has not advanced for {age} and pins {pinned}."},
-      {{State::kStalled, Symptom::kNone}, "Cursor has a backlog but has not advanced for {age}. Pins {pinned}.{disks}"},
-      {{State::kStalled, Symptom::kCompactionFails},
-       "The last topic compaction failed. Cursor has not advanced for {age} and pins {pinned}."},
-      {{State::kStalled, Symptom::kBookiesDown},
-       "Cursor has a backlog but has not advanced for {age}. Pins {pinned}. The backlog may be on the bookies that are "
-       "down."},
-      {{State::kStalled, Symptom::kDisconnected},
-       "Replicator has a backlog and is disconnected from the remote cluster. Pins {pinned}.{disks}"},
-      {{State::kStalled, Symptom::kOpenTransaction},
-       "An open transaction blocks dispatch until it is committed or aborted. Cursor has not advanced for {age} and "
-       "pins {pinned}."},
-      {{State::kLagging, Symptom::kNone},
-       "Consumption is not keeping up with publishing. The backlog of {backlog} is not shrinking."},
-      {{State::kLagging, Symptom::kNotConsuming},
-       "Backlog is not being consumed although publishing has stopped. The backlog of {backlog} is not shrinking."},
-      {{State::kLagging, Symptom::kNoPermits},
-       "Consumers have no available permits and publishing has stopped. The backlog of {backlog} is not shrinking."},
-  };
-  const auto found = kTemplates.find({state, symptom});
-  return found != kTemplates.end() ? found->second : descriptor_of(state).description;
+std::string no_advance_text(const model::CursorVerdict& verdict) {
+  return fmt::format("Cursor has not advanced for {} and pins {}.", age_text(verdict), pinned_text(verdict));
+}
+
+std::string unknown_summary(const model::CursorVerdict& verdict) {
+  if (!is_unverified(verdict)) return "Last known state; no current broker data is available to confirm it.";
+  return fmt::format(
+      "Unverified: the topic's broker could not be read. The stored position leaves {} in closed ledgers, but "
+      "consumers may have advanced since.",
+      format_bytes(known_pinned_bytes(verdict)));
+}
+
+std::string unused_summary(const model::CursorVerdict& verdict) {
+  const auto inactive = consumerless_text(verdict);
+  if (verdict.symptom == Symptom::kTopicUnloaded)
+    return inactive + " Pins at most the last ledger of the unloaded topic.";
+  if (verdict.symptom == Symptom::kLacksSegments)
+    return inactive + " It has no cursor on the newest segments, so it neither pins nor counts their unread messages.";
+  return inactive + " The backlog is empty, but new messages will be pinned.";
+}
+
+std::string blocked_summary(const model::CursorVerdict& verdict) {
+  if (verdict.symptom == Symptom::kNoAcknowledgment)
+    return "Consumers have received messages but do not acknowledge them. " + no_advance_text(verdict);
+  return "Consumers are blocked by unacknowledged messages. " + no_advance_text(verdict);
+}
+
+std::string hole_summary(const model::CursorVerdict& verdict) {
+  const auto hole = verdict.hole.value_or(model::Hole{});
+  return fmt::format(
+      "{} back {}. {}", counted(hole.entries, "unacknowledged entry holds", "unacknowledged entries hold"),
+      counted(hole.acked_entries_behind, "acknowledged entry", "acknowledged entries"), no_advance_text(verdict));
+}
+
+std::string stalled_summary(const model::CursorVerdict& verdict) {
+  if (verdict.symptom == Symptom::kCompactionFails)
+    return "The last topic compaction failed. " + no_advance_text(verdict);
+  if (verdict.symptom == Symptom::kOpenTransaction)
+    return "An open transaction blocks dispatch until it is committed or aborted. " + no_advance_text(verdict);
+  const auto problem = verdict.symptom == Symptom::kDisconnected
+                           ? "Replicator has a backlog and is disconnected from the remote cluster."
+                           : fmt::format("Cursor has a backlog but has not advanced for {}.", age_text(verdict));
+  auto text = fmt::format("{} Pins {}.", problem, pinned_text(verdict));
+  if (verdict.symptom == Symptom::kBookiesDown) return text + " The backlog may be on the bookies that are down.";
+  if (verdict.severity == model::Severity::kCritical) return text + " Bookie disks are forecast to fill up.";
+  return text;
+}
+
+std::string lagging_summary(const model::CursorVerdict& verdict) {
+  const auto backlog = fmt::format("The backlog of {} is not shrinking.",
+                                   counted(verdict.backlog_entries.value_or(0), "entry", "entries"));
+  if (verdict.symptom == Symptom::kNotConsuming)
+    return "Backlog is not being consumed although publishing has stopped. " + backlog;
+  if (verdict.symptom == Symptom::kNoPermits)
+    return "Consumers have no available permits and publishing has stopped. " + backlog;
+  return "Consumption is not keeping up with publishing. " + backlog;
+}
+
+std::string ok_summary(const model::CursorVerdict& verdict) {
+  if (!is_unjudged(verdict)) return std::string(descriptor_of(State::kOk).description);
+  return fmt::format("Pins {} of backlog. There is not enough history to tell whether the cursor is catching up.",
+                     pinned_text(verdict));
 }
 
 }  // namespace
 
 std::string summary_of(const model::CursorVerdict& verdict) {
-  const auto hole = verdict.hole.value_or(model::Hole{});
-  const auto* disks = verdict.severity == model::Severity::kCritical ? " Bookie disks are forecast to fill up." : "";
-  return fmt::format(
-      fmt::runtime(template_of(verdict.state, verdict.symptom)), fmt::arg("inactive", consumerless_text(verdict)),
-      fmt::arg("age", age_text(verdict)), fmt::arg("pinned", pinned_text(verdict)),
-      fmt::arg("backlog", counted(verdict.backlog_entries.value_or(0), "entry", "entries")),
-      fmt::arg("hole", counted(hole.entries, "unacknowledged entry holds", "unacknowledged entries hold")),
-      fmt::arg("acknowledged", counted(hole.acked_entries_behind, "acknowledged entry", "acknowledged entries")),
-      fmt::arg("stored", format_bytes(known_pinned_bytes(verdict))), fmt::arg("disks", disks));
+  switch (verdict.state) {
+    case State::kUnknown:
+      return unknown_summary(verdict);
+    case State::kRewound:
+      return fmt::format("Cursor was moved back by a seek or reset. Pins {}.", pinned_text(verdict));
+    case State::kDelayed:
+      return fmt::format("Backlog consists of delayed messages that are not yet due. Pins {}.", pinned_text(verdict));
+    case State::kAbandoned:
+    case State::kSuspect:
+    case State::kIdle:
+      return fmt::format("{} Pins {}.", consumerless_text(verdict), pinned_text(verdict));
+    case State::kUnused:
+      return unused_summary(verdict);
+    case State::kUnackedBlocked:
+      return blocked_summary(verdict);
+    case State::kAckHole:
+      return hole_summary(verdict);
+    case State::kStalled:
+      return stalled_summary(verdict);
+    case State::kLagging:
+      return lagging_summary(verdict);
+    case State::kOk:
+      break;
+  }
+  return ok_summary(verdict);
 }
 
 }  // namespace tidemark::detect
