@@ -249,7 +249,8 @@ bool BookieSet::writes_fail() const {
   const auto path = pulsar::fixed_path(pulsar::Endpoint::kRuntimeConfiguration);
   if (auto defaults = context_->session.read(path, pulsar::decode_runtime_configuration))
     snapshot.defaults = std::move(*defaults);
-  return detect::WriteCapacity(snapshot).spare().value_or(-1) < 0;
+  const auto spare = detect::WriteCapacity(snapshot).spare();
+  return !spare || *spare < 0;
 }
 
 Result<void> BookieSet::compact_all() {

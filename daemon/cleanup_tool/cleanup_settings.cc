@@ -44,9 +44,11 @@ Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, cons
   const auto recorded = use_recorded_config(source, arguments);
   if (!recorded) return recorded.error();
   // The plan's URL applies only if no option names a cluster, so that configured credentials go to the configured URL.
-  if ((given.url + given.config + arguments.cluster + given.credentials.client_conf).empty())
-    arguments.url = source.url;
-  if ((arguments.url + arguments.config + given.credentials.client_conf).empty())
+  const bool has_client_conf = !given.credentials.client_conf.empty();
+  const bool names_cluster =
+      !given.url.empty() || !given.config.empty() || !arguments.cluster.empty() || has_client_conf;
+  if (!names_cluster) arguments.url = source.url;
+  if (arguments.url.empty() && arguments.config.empty() && !has_client_conf)
     return Error{Errc::kConfig, "no cluster is given, and no plan has a URL. Pass --url or --config."};
   const bool has_credentials = recorded->auth != settings::Auth{} || !recorded->tls.key_file.empty();
   Error other_server{Errc::kConfig, source.config +

@@ -23,7 +23,7 @@ Result<Preview::Effects> Preview::of_approved(const std::set<std::string_view>& 
       const auto summary = cleanup::execute(plan_, removals, cluster_, options);
       if (summary.stopped) return *summary.stopped;
       effects.removed = {summary.removed, summary.storage.predicted()};
-      effects.removed.frees.known &= summary.failed == 0;
+      if (summary.failed != 0) effects.removed.frees.known = false;
       effects.connected.assign(summary.connected.begin(), summary.connected.end());
     }
     total.outcomes.insert(effects.outcomes.begin(), effects.outcomes.end());

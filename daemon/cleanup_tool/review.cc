@@ -86,9 +86,11 @@ struct GroupEffects {
       removed.frees += outcome.frees;
       // A member whose check failed is tried again, so it counts.
       if (outcome.passed_checks() || outcome.kind == Outcome::kFailed) ++removed.subscriptions;
-      removed.frees.known &= outcome.kind != Outcome::kFailed;
       if (outcome.kind == Outcome::kSkipped) kept[outcome.detail].insert(member.subscription);
-      if (outcome.kind == Outcome::kFailed) unchecked = outcome.detail;
+      if (outcome.kind == Outcome::kFailed) {
+        unchecked = outcome.detail;
+        removed.frees.known = false;
+      }
     }
   }
 
@@ -226,7 +228,7 @@ class Review {
     say_field("Connected:", (own.unchecked.empty() ? on_topics : "unknown") +
                                 (std::cmp_greater(group.connected, connected) ? elsewhere : ""));
     say_field("Age:", cleanup::ages_text(group.members, plan_.created_ms));
-    say_field("Owner:", (group.owner + group.last_consumer).empty() ? "unknown" : group.owner);
+    say_field("Owner:", group.owner.empty() && group.last_consumer.empty() ? "unknown" : group.owner);
     say_field("Consumer:", group.last_consumer);
     auto frees = with.removed.frees;
     frees.bytes -= std::min(frees.bytes, without.removed.frees.bytes);

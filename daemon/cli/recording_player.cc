@@ -80,7 +80,8 @@ class Player {
     end_poll();
     if (!current_poll_ms_) return no_polls_error();
     const auto& filter = options_.filter;
-    if (result_.evaluation.coverage.listed == 0 && !(filter.tenant + filter.ns + filter.topic).empty()) {
+    const bool has_filter = !filter.tenant.empty() || !filter.ns.empty() || !filter.topic.empty();
+    if (result_.evaluation.coverage.listed == 0 && has_filter) {
       const auto* text = ": no recorded topic matches --tenant, --namespace or --topic";
       return Error{Errc::kConfig, recording_.file + text};
     }

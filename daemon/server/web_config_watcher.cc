@@ -1,21 +1,17 @@
 #include "daemon/server/web_config_watcher.h"
 
-#include <bitset>
-
 #include "base/log.h"
 
 namespace tidemark::daemon {
 namespace {
 
-// Has one bit for each security feature that `config` enables.
-std::bitset<4> security_features(const http::WebConfig& config) {
-  const auto tls = config.tls.value_or(http::ServerTlsConfig{});
-  std::bitset<4> features;
-  features[0] = config.tls.has_value();
-  features[1] = tls.require_client_cert;
-  features[2] = tls.verify_client_cert;
-  features[3] = !config.users.empty();
-  return features;
+// True if `next` turns off basic authentication, TLS or a check of client certificates that `current` has.
+bool weakens_security(const http::WebConfig& current, const http::WebConfig& next) {
+  if (!current.users.empty() && next.users.empty()) return true;
+  if (!current.tls) return false;
+  if (!next.tls) return true;
+  return (current.tls->require_client_cert && !next.tls->require_client_cert) ||
+         (current.tls->verify_client_cert && !next.tls->verify_client_cert);
 }
 
 }  // namespace
@@ -27,12 +23,11 @@ Result<void> WebConfigWatcher::load() {
     const auto& current = policy_->config();
     if (*config == current) return {};
     // An empty or half-written file is often valid, and must not open the port to everyone.
-    const auto turned_off = security_features(current) & ~security_features(*config);
-    if (turned_off.any()) {
+    if (weakens_security(current, *config)) {
       return Error{Errc::kConfig, path_ + ": turning off TLS or authentication requires a restart"};
     }
   }
-  if (security_features(*config).none())
+  if (!config->tls && config->users.empty())
     log::warning("web", "Web configuration enables neither TLS nor authentication. path=" + path_);
   auto created = http::AccessPolicy::create(std::move(*config), password_worker_.get_executor());
   if (!created) return created.error().at(path_);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <map>
 #include <utility>
 
 #include "base/text.h"
@@ -33,10 +32,14 @@ void set_major_threshold(Configuration& self, const Scalar& value) {
 // Bookies encode booleans as strings.
 template <auto Member, class T>
 void set_flag(T& self, const Scalar& value) {
-  static const std::map<std::string_view, bool> flags{{"true", true},   {"True", true},   {"TRUE", true},
-                                                      {"false", false}, {"False", false}, {"FALSE", false}};
-  const auto flag = flags.find(value.as_text().value_or(""));
-  self.*Member = flag != flags.end() ? flag->second : value.as_bool();
+  const auto text = value.as_text();
+  if (text == "true" || text == "True" || text == "TRUE") {
+    self.*Member = true;
+  } else if (text == "false" || text == "False" || text == "FALSE") {
+    self.*Member = false;
+  } else {
+    self.*Member = value.as_bool();
+  }
 }
 
 std::optional<std::int64_t> positive_integer(const Scalar& value) {

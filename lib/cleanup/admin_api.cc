@@ -88,7 +88,8 @@ boost::asio::awaitable<Result<std::optional<model::Position>>> sample_messages(G
   if (!reply.ok() && reply.status != 404) co_return reply.error;
   // Pulsar's clients add this property to every message that they send to a dead-letter or retry topic. The properties
   // of a batched message are in the body.
-  if ((reply.message_headers + reply.body).find("REAL_TOPIC") != std::string::npos)
+  if (reply.message_headers.find("REAL_TOPIC") != std::string::npos ||
+      reply.body.find("REAL_TOPIC") != std::string::npos)
     marks->all.emplace(model::without_partition(topic->name), model::Protection::kDeadLetter, "");
   co_return delayed;
 }

@@ -123,7 +123,7 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
         if (defaults.cursor_names != topology.defaults().cursor_names) {
           // A different replicator prefix can reveal shadow replicators in the stored internalStats.
           for (auto* entry : state.topics.entries())
-            entry->may_need_protection |= static_cast<bool>(entry->internal.response);
+            if (entry->internal.response) entry->may_need_protection = true;
         }
         topology.ingest_defaults(std::move(defaults));
       });

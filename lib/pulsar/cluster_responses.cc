@@ -205,9 +205,9 @@ struct Schema {
 }  // namespace
 
 std::string decode_version(std::string_view body) {
-  static const Syntax quoted(R"(".*")");
   body = trimmed(body);
-  if (!quoted.matches(body)) return std::string(body);
+  const bool is_quoted = body.size() >= 2 && body.starts_with('"') && body.ends_with('"');
+  if (!is_quoted) return std::string(body);
   body = body.substr(1, body.size() - 2);
   const auto plain = formats::unescape_json(body);
   return plain ? *plain : std::string(body);

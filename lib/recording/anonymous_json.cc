@@ -108,16 +108,30 @@ class Renamer final : public formats::SaxHandler {
   }
 
   bool open(bool array) {
-    if (!is_shown()) return ++hidden_, true;
+    if (!is_shown()) {
+      ++hidden_;
+      return true;
+    }
     write_key();
     levels_.push_back({array, rule_});
-    array ? writer_.begin_array() : writer_.begin_object();
+    if (array) {
+      writer_.begin_array();
+    } else {
+      writer_.begin_object();
+    }
     return true;
   }
 
   bool close() {
-    if (hidden_ > 0) return --hidden_, true;
-    levels_.back().array ? writer_.end_array() : writer_.end_object();
+    if (hidden_ > 0) {
+      --hidden_;
+      return true;
+    }
+    if (levels_.back().array) {
+      writer_.end_array();
+    } else {
+      writer_.end_object();
+    }
     levels_.pop_back();
     // All elements of a JSON array are anonymized in the same way, so restore the enclosing array's FieldRule.
     if (!levels_.empty()) rule_ = levels_.back().rule;

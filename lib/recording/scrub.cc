@@ -66,7 +66,10 @@ class Scrubber final : public formats::SaxHandler {
 
   bool open(Bracket begin, Bracket end) {
     const auto action = std::exchange(action_, Action::kCopy);
-    if (hidden_depth_ > 0 || action == Action::kDrop) return ++hidden_depth_, true;
+    if (hidden_depth_ > 0 || action == Action::kDrop) {
+      ++hidden_depth_;
+      return true;
+    }
     (writer_.*begin)();
     if (action == Action::kEmpty) {
       (writer_.*end)();
@@ -78,7 +81,10 @@ class Scrubber final : public formats::SaxHandler {
   }
 
   bool close(Bracket end) {
-    if (hidden_depth_ > 0) return --hidden_depth_, true;
+    if (hidden_depth_ > 0) {
+      --hidden_depth_;
+      return true;
+    }
     parents_.pop_back();
     (writer_.*end)();
     return true;
@@ -88,7 +94,11 @@ class Scrubber final : public formats::SaxHandler {
   bool put(Value value, Empty empty) {
     const auto action = std::exchange(action_, Action::kCopy);
     if (hidden_depth_ > 0 || action == Action::kDrop) return true;
-    action == Action::kEmpty ? writer_.value(empty) : writer_.value(value);
+    if (action == Action::kEmpty) {
+      writer_.value(empty);
+    } else {
+      writer_.value(value);
+    }
     return true;
   }
 

@@ -15,7 +15,6 @@
 #include <system_error>
 #include <vector>
 
-#include "base/syntax.h"
 #include "base/text.h"
 #include "settings/keys.h"
 #include "settings/string_checks.h"
@@ -199,9 +198,10 @@ YAML::Mark find_tab(const std::string& text) {
   std::istringstream lines(text);
   YAML::Mark mark;
   for (std::string line; std::getline(lines, line); ++mark.line) {
-    const auto indent = std::min(line.find_first_not_of(' '), line.size());
+    const auto indent = line.find_first_not_of(' ');
+    if (indent == std::string::npos || line[indent] != '\t') continue;
     mark.column = static_cast<int>(indent);
-    if (line[indent] == '\t') return mark;
+    return mark;
   }
   return YAML::Mark::null_mark();
 }
@@ -270,8 +270,11 @@ Result<std::string> read_file(const std::string& path) {
 }
 
 bool is_binary(std::string_view text) {
-  static const Syntax plain_text(R"([[:^cntrl:]\n\r\t]*)");
-  return !plain_text.matches(text);
+  return std::ranges::any_of(text, [](char c) {
+    const auto byte = static_cast<unsigned char>(c);
+    const bool is_control = byte < 0x20 || byte == 0x7f;
+    return is_control && c != '\n' && c != '\r' && c != '\t';
+  });
 }
 
 }  // namespace

@@ -20,7 +20,7 @@ bool topic_is_fresh(const model::Snapshot& snapshot, const model::TopicView& top
 // True if the backlog consists of entries published after the ledger list was last fetched.
 bool backlog_is_newer_than_ledgers(const model::Snapshot& snapshot, const model::TopicView& topic,
                                    const model::CursorView& cursor, const history::CursorHistory& history) {
-  const auto ledgers_ms = history::response_time(topic.internal_at_ms).value_or(topic.info_at_ms);
+  const auto ledgers_ms = topic.internal_at_ms != 0 ? topic.internal_at_ms : topic.info_at_ms;
   const auto counted_ms = cursor.backlog_at_ms - 1000 * snapshot.defaults.stats_period_seconds.value_or(60);
   return cursor.backlog_entries.value_or(0) > std::max<std::int64_t>(0, history.backlog.counter_error) &&
          counted_ms > ledgers_ms;

@@ -94,11 +94,11 @@ OptionalTime dispatch_stopped_ms(const CursorContext& c, OptionalTime observed_m
 }
 
 bool has_growing_backlog(const CursorContext& c) {
-  const auto entries = c.cursor.backlog_entries.value_or(0);
-  return entries > c.history.backlog.at_stop.value_or(entries);
+  const auto& before = c.history.backlog.at_stop;
+  return before && c.cursor.backlog_entries.value_or(0) > *before;
 }
 
-bool is_shared(const model::CursorView& cursor) { return cursor.type.ends_with("Shared"); }
+bool is_shared(const model::CursorView& cursor) { return cursor.type == "Shared" || cursor.type == "Key_Shared"; }
 
 bool waits_for_transaction(const CursorContext& c, Duration length) {
   return awaits_dispatch(c, c.history.dispatch.transaction_wait_since_ms, length);

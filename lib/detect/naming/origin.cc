@@ -64,7 +64,8 @@ std::optional<std::size_t> reader_hash(std::string_view name) {
   if (dash == std::string_view::npos) return std::nullopt;
   const auto hash = name.substr(dash + 1);
   const auto before = name.substr(0, dash);
-  const auto prefix = before.substr(before.rfind('-') + 1);
+  const auto previous_dash = before.rfind('-');
+  const auto prefix = previous_dash == std::string_view::npos ? before : before.substr(previous_dash + 1);
   if (!all<is_hex>(hash) || (prefix != "reader" && prefix != "multiTopicsReader")) return std::nullopt;
   const bool alone = prefix.size() == before.size();
   return hash.size() == 10 || (alone && hash.size() >= 6) ? std::optional(dash + 1) : std::nullopt;

@@ -84,29 +84,29 @@ class ShapeReader {
   ShapeReader(const ShapeTable& root, void* out) : root_(root), out_(out) {}
 
   bool start_object() {
-    if (skip_depth_ > 0) return ++skip_depth_, true;
+    if (skip_depth_ > 0) return skip_container();
     if (frames_.empty()) return push({&root_, nullptr, out_, root_.required_bits()});
     Frame& top = frames_.back();
     const Field* field = current();
-    if (!field) return ++skip_depth_, true;
+    if (!field) return skip_container();
     if (in_members(top) && field->kind == Kind::kMap) {
       top.missing &= ~field->bit;
       field->clear(top.self);
       return push({nullptr, field, top.self});
     }
     const bool expected = in_members(top) ? field->kind == Kind::kObject : field->inner != nullptr;
-    if (!expected) return ++skip_depth_, true;
+    if (!expected) return skip_container();
     top.missing &= ~field->bit;
     return push({field->inner, nullptr, field->element(top.self, key_), field->inner->required_bits()});
   }
 
   bool start_array() {
-    if (skip_depth_ > 0) return ++skip_depth_, true;
+    if (skip_depth_ > 0) return skip_container();
     if (frames_.empty()) return fail("expected an object");
     Frame& top = frames_.back();
     const Field* field = current();
     if (misplaced(top)) return fail("expected an object, got an array");
-    if (!field || !in_members(top) || field->kind != Kind::kList) return ++skip_depth_, true;
+    if (!field || !in_members(top) || field->kind != Kind::kList) return skip_container();
     top.missing &= ~field->bit;
     field->clear(top.self);
     return push({nullptr, field, top.self});
@@ -158,8 +158,17 @@ class ShapeReader {
     return true;
   }
 
+  // Ignores the object or array that has just started.
+  bool skip_container() {
+    ++skip_depth_;
+    return true;
+  }
+
   bool end() {
-    if (skip_depth_ > 0) return --skip_depth_, true;
+    if (skip_depth_ > 0) {
+      --skip_depth_;
+      return true;
+    }
     const Frame top = frames_.back();
     frames_.pop_back();
     if (top.missing != 0) return fail("missing required field '" + std::string(top.table->key_of(top.missing)) + "'");

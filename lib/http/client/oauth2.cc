@@ -97,7 +97,7 @@ Result<void> OAuth2Client::store(const std::string& response, TimeMs requested_m
   if (received.empty() || has_control_character(received))
     return Error{Errc::kNetwork, "the response has no valid access_token; check the issuer URL"};
   auto lifetime_ms = kDefaultLifetimeMs;
-  if (const auto seconds = parse_number<std::uint32_t>(members["expires_in"]); seconds.value_or(0) > 0) {
+  if (const auto seconds = parse_number<std::uint32_t>(members["expires_in"]); seconds && *seconds > 0) {
     lifetime_ms = TimeMs{*seconds} * 1000;
   } else if (const auto expiry = read_jwt_claims(received).expires_ms; expiry && *expiry > clock_.now()) {
     lifetime_ms = *expiry - clock_.now();

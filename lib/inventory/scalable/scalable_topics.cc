@@ -85,11 +85,11 @@ void ScalableTopics::update(bool per_topic) {
       auto& entry = *cache_.find(entry_name);
       entry.listed_ms = now_;  // keeps it in the cache
       // A split or merge adds a segment. A segment that leaves the broker stats may have been deleted.
-      topic.layout_due |= !has_segment(layout, id) || entry.missing_since_ms > topic.layout_ms;
+      if (!has_segment(layout, id) || entry.missing_since_ms > topic.layout_ms) topic.layout_due = true;
     }
     for (const auto& segment : layout) {
       const auto* classic = segment.legacy_topic.empty() ? nullptr : cache_.find(segment.legacy_topic);
-      topic.layout_due |= classic != nullptr && classic->missing_since_ms > topic.layout_ms;
+      if (classic != nullptr && classic->missing_since_ms > topic.layout_ms) topic.layout_due = true;
     }
     // Without broker stats, nothing else would show a split.
     if (topic.layout_due || is_expired(topic) || (per_topic && options_.load_topics && !topic.absent)) {
@@ -126,7 +126,7 @@ Result<void> ScalableTopics::ingest(const model::Exchange& exchange, const pulsa
   auto* topic = admit(route.topic);
   if (topic == nullptr) return {};
   if (route.endpoint == Endpoint::kSegmentLayout) return ingest_layout(exchange, route.topic, *topic);
-  topic->layout_due |= exchange.status == 404;
+  if (exchange.status == 404) topic->layout_due = true;
   return exchange.status == 200 ? ingest_stats(exchange, route, *topic) : Result<void>{};
 }
 
@@ -140,7 +140,9 @@ Result<void> ScalableTopics::ingest_list(const model::Exchange& exchange, const 
   for (auto it = topics_.lower_bound(prefix); it != topics_.end() && it->first.starts_with(prefix); ++it) {
     auto& topic = it->second;
     topic.listed = std::ranges::binary_search(*names, it->first);
-    topic.layout_due |= topic.listed == topic.absent;
+    const bool has_appeared = topic.listed && topic.absent;
+    const bool has_disappeared = !topic.listed && !topic.absent;
+    if (has_appeared || has_disappeared) topic.layout_due = true;
   }
   return {};
 }

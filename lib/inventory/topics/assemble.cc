@@ -76,7 +76,7 @@ std::optional<TimeMs> load_ms_by_ledgers(const TopicView& view, std::int64_t ent
   const auto& ledgers = view.ledgers.list();
   auto loaded_ms = view.last_ledger_created_ms;
   for (auto i = ledgers.size(); i-- > 1;) {
-    loaded_ms = OptionalTime(ledgers[i - 1].closed_ms).or_else(loaded_ms).get();
+    if (ledgers[i - 1].closed_ms) loaded_ms = ledgers[i - 1].closed_ms;
     if (entries_added <= ledgers[i].entries.value_or(0)) break;
     entries_added -= ledgers[i].entries.value_or(0);
   }

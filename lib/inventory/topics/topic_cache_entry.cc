@@ -265,7 +265,7 @@ void TopicCacheEntry::ingest_internal(pulsar::InternalStats response, TimeMs at)
     if (!std::ranges::equal(before.cursors, response.cursors, same)) schedule.interval = Duration{0};
   }
   if (rare_) rare_->outdated_positions.reset();
-  may_need_protection |= has_replicated(response.cursors);
+  if (has_replicated(response.cursors)) may_need_protection = true;
   internal.response = response;
   internal.at_ms = at;
   restored.modify([](RestoredTopic& saved) { saved.cursors.clear(); });
@@ -275,7 +275,7 @@ void TopicCacheEntry::ingest_internal(pulsar::InternalStats response, TimeMs at)
 void TopicCacheEntry::ingest_info(pulsar::InternalInfo response, TimeMs at) {
   std::ranges::sort(response.ledgers, {}, &model::Ledger::id);
   sort_by_name(response.cursors);
-  may_need_protection |= !response.shadow_source.empty() || has_replicated(response.cursors);
+  if (!response.shadow_source.empty() || has_replicated(response.cursors)) may_need_protection = true;
   info.response = response;
   info.at_ms = at;
   if (rare_) rare_->not_found_since_ms = rare_->not_found_ms = 0;

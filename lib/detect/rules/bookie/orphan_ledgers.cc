@@ -101,8 +101,8 @@ Doubtful doubtful_ledgers(const model::LedgerScanResult& scan) {
   for (const auto& [ledger, why] : scan.unreferenced) {
     const bool young = ledger.created_ms && !model::is_settled(ledger, scan.at_ms);
     const bool checked = why != Unreferenced::kUnproven;
-    // An old, checked ledger is an orphan. A young, unchecked one is normal, because its topic is not read for it.
-    if (young != checked) continue;
+    if (checked && !young) continue;  // a proven orphan
+    if (!checked && young) continue;  // normal, because the scan does not read the topics of new ledgers
     doubtful.physical_bytes += ledger.bytes.value_or(0) * ledger.copies;
     if (young) continue;
     ++sums.count;

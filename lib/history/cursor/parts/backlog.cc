@@ -32,7 +32,7 @@ void BacklogHistory::observe_stats(const model::CursorView& cursor) {
   stats_ms_ = cursor.stats_at_ms;
   // A reloaded topic reports 0 delayed messages until a consumer connects, so accept a lower count only with consumers.
   const auto lowest_credible = has_consumer(cursor) ? 0 : delayed.value_or(0);
-  if (cursor.delayed_entries.value_or(-1) >= lowest_credible) delayed = cursor.delayed_entries;
+  if (cursor.delayed_entries && *cursor.delayed_entries >= lowest_credible) delayed = cursor.delayed_entries;
   if (!has_ttl || !cursor.earliest_publish_ms) return;
   oldest_publish_ms = cursor.earliest_publish_ms;
   oldest_reported_ms = stats_ms_;

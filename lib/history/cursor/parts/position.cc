@@ -15,7 +15,7 @@ bool was_evicted(const Observation& seen) {
   constexpr double kEvictedDownTo = 0.8;  // leaves a margin for uneven entry sizes
   const auto& quota = seen.drains.quota;
   const auto position = seen.topic.ledgers.normalise(*seen.cursor.mark_delete);
-  if (position > seen.drains.slowest.value_or(position)) return false;
+  if (seen.drains.slowest && position > *seen.drains.slowest) return false;
   const auto backlog_bytes = static_cast<double>(seen.topic.backlog_bytes.value_or(-1));
   if (evicts_by_size(quota) && backlog_bytes >= kEvictedDownTo * static_cast<double>(*quota.bytes)) return true;
   const auto closed_ms = previous_ledger_close(seen.topic.ledgers, position);
@@ -101,7 +101,7 @@ PositionChange PositionHistory::observe_mark_delete(const Observation& seen, con
   const auto acked = individually_acked_entries(ledgers, cursor);
   if (mark_delete) change.entries = model::entries_between(ledgers, *mark_delete, at_end_, *cursor.mark_delete);
   // The entries that the cursor has passed cannot be counted once their ledgers are deleted.
-  if (cursor.mark_delete->ledger_id > backlog_ledger_.value_or(INT64_MAX))
+  if (backlog_ledger_ && cursor.mark_delete->ledger_id > *backlog_ledger_)
     change.entries = std::max<std::int64_t>(1, change.entries);
   if (change.entries > 0) {
     record_advance(seen, clients, change);
