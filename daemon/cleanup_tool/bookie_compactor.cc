@@ -49,7 +49,7 @@ BookieCompactor::BookieCompactor(const CompactionContext& context, std::string n
 Result<void> BookieCompactor::read() {
   latest_ = read_bookie(context_->session, name_);
   if (first_.view.dir_usage_ratio.empty()) first_ = latest_;
-  // Live data is a lower bound for a directory's size, so keep the higher figures from before the removal.
+  // The live data serves as a lower bound for a directory's size. A removal lowers it, so keep the first reading.
   for (const auto& [directory, bytes] : first_.view.dir_live_bytes)
     latest_.view.dir_live_bytes[directory] = std::max(latest_.view.dir_live_bytes[directory], bytes);
   if (auto recorded = record_full_disk(); !recorded) return recorded;
@@ -104,7 +104,8 @@ Result<void> BookieCompactor::advance(Goal goal) {
   if (is_compacted_ || !failure_.empty()) return {};
   if (auto started = is_running() ? Result<void>{} : start(goal); !started || !is_running()) return started;
   if (auto finished = finish(Pass::kMajor, goal); !finished || is_running() || !failure_.empty()) return finished;
-  // A forced run ignores a suspension. Resuming comes last, because each check of a nearly full disk suspends again.
+  // A forced compaction runs even while compaction is suspended. Resume only after it has freed space, because the
+  // bookie suspends compaction again as long as its disk is nearly full.
   if (auto resumed = check().is_safe() ? resume() : Result<void>{}; !resumed) return resumed;
   is_compacted_ = failure_.empty();
   return {};
@@ -114,7 +115,7 @@ Result<void> BookieCompactor::advance(Goal goal) {
 Result<void> BookieCompactor::start(Goal goal) {
   if (auto done = read(); !done) return done;
   if (!check().is_safe() && !check().may_delete_unused_logs()) return {};
-  // During a run, the bookie accepts the request but ignores it.
+  // A bookie ignores the request while a garbage collection is running, so wait until it is idle.
   const auto is_idle = wait(BookieReading(latest_), {}, goal);
   if (!is_idle) return is_idle.error();
   if (!*is_idle) return {};
@@ -124,7 +125,8 @@ Result<void> BookieCompactor::start(Goal goal) {
     if (auto finished = finish(Pass::kDeleteOnly, Goal::kEnd); !finished) return finished;
   }
   if (auto measured = measure_writes(); !measured || !check().is_safe()) return measured;
-  // With isForceGCAllowWhenNoSpace, one of the bookie's own runs can displace ours, and they honor a suspension.
+  // With isForceGCAllowWhenNoSpace, the bookie may run its own garbage collection in place of the requested one. That
+  // one does not compact while compaction is suspended, so resume first.
   if (latest_.view.compaction.forced_when_full == true) {
     if (auto resumed = resume(); !resumed || !failure_.empty()) return resumed;
   }
@@ -147,7 +149,7 @@ Result<void> BookieCompactor::measure_writes() {
 Result<void> BookieCompactor::force(Pass pass) {
   print(pass == Pass::kMajor ? "major compaction" : "deleting unused entry logs to make room");
   const auto json = fmt::format(R"({{"forceMajor":{0},"forceMinor":{0}}})", pass == Pass::kMajor);
-  forced_at_ = latest_;  // also if the response is lost
+  forced_at_ = latest_;  // set even if the response is lost, because the run may have started
   auto sent = put("compact", "/api/v1/bookie/gc", json);
   if (!failure_.empty()) forced_at_.reset();
   return sent;
@@ -174,8 +176,8 @@ Result<void> BookieCompactor::finish(Pass pass, Goal goal) {
   return {};
 }
 
-// Returns true once the run has ended, or false if the goal is reached earlier. For the time `patience`, also waits for
-// a major compaction to begin.
+// Waits for the bookie's garbage collection to end and returns true. Returns false if `goal` is reached first. If the
+// bookie is idle but has not compacted yet, waits up to `patience` for a major compaction to begin.
 Result<bool> BookieCompactor::wait(const BookieReading& since, Duration patience, Goal goal) {
   constexpr Duration kInterval{500};
   constexpr Duration kStateInterval{2000};
@@ -200,7 +202,7 @@ Result<bool> BookieCompactor::wait(const BookieReading& since, Duration patience
     if (auto paused = context_->pause(kInterval); !paused) return paused.error();
     waited += kInterval;
     if (waited % (goal == Goal::kWritable ? kStateInterval : kProgressInterval) != Duration{0}) continue;
-    // This is not read(), because a safe compaction may briefly leave less than one entry log free.
+    // Avoid read(), which would record a full disk: a safe compaction may briefly leave less than one entry log free.
     const auto current = read_bookie(context_->session, name_);
     if (!current.error.empty()) continue;
     if (goal == Goal::kWritable && !current.is_read_only()) {

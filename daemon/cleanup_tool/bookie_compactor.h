@@ -36,7 +36,7 @@ class BookieCompactor {
   // `context` must outlive the compactor.
   BookieCompactor(const CompactionContext& context, std::string name, cleanup::BookieRecord record);
 
-  // Reads the bookie, and adds what later runs must know to the audit log.
+  // Reads the bookie's state. Records a full disk and the size of its other files in the audit log, for later runs.
   Result<void> read();
   // Takes into account that a removal is about to free `bytes` on this bookie.
   void expect_removal(std::int64_t bytes);
@@ -89,7 +89,7 @@ class BookieCompactor {
   BookieReading latest_;
   std::optional<BookieReading> forced_at_;  // the reading before the forced run, until that run has ended
   std::string failure_;                     // why a request or a forced run failed, and the fix
-  double written_bytes_per_second_ = 0;     // just before the compaction
+  double written_bytes_per_second_ = 0;     // the bookie's write rate just before the compaction
   bool has_deleted_logs_ = false;
   bool was_forced_ = false;
   bool is_compacted_ = false;

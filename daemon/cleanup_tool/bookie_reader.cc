@@ -12,14 +12,14 @@ bool BookieReading::is_suspended() const {
   return view.compaction.major_suspended == true || view.compaction.minor_suspended == true;
 }
 
-// A bookie without JVM metrics reports its start only until its first major compaction.
+// Without JVM metrics, use the time of the last major compaction. A bookie initializes it with its start time.
 TimeMs BookieReading::started_ms() const {
   if (view.started_ms) return *view.started_ms;
   return !collectors.empty() && collectors.front().major_runs == 0 ? collectors.front().major_ms : 0;
 }
 
 BookieReading read_bookie(AdminSession& session, const std::string& name) {
-  // With a single name, this never requests list_bookies, which can block a bookie's HTTP server.
+  // Given only one bookie, inventory::Bookies never requests list_bookies, which can block a bookie's HTTP server.
   inventory::Bookies known;
   const auto now = SystemClock{}.now();
   known.begin_poll(now);
@@ -32,7 +32,7 @@ BookieReading read_bookie(AdminSession& session, const std::string& name) {
           known.ingest({now, request.target, name, request.path, reply.status, reply.body}, request.endpoint);
       const bool is_optional = request.endpoint == pulsar::Endpoint::kBookieSuspension;  // since BookKeeper 4.16
       if (ingested && reply.status == 200) {
-        // The view has only a summary of them.
+        // Keep the garbage collector of each directory, because BookieView has only a summary.
         if (request.endpoint == pulsar::Endpoint::kBookieCollectors)
           reading.collectors = bookie::decode_collectors(reply.body).value();
       } else if (!is_optional && reading.error.empty()) {

@@ -14,8 +14,8 @@ namespace tidemark::daemon {
 struct BookieReading {
   model::BookieView view;  // has_admin_api() is true only if every request that a compaction needs has succeeded
   std::vector<bookie::Collector> collectors;
-  TimeMs read_ms = 0;  // on this machine's clock
-  std::string error;   // of the first request that failed, or empty; not escaped
+  TimeMs read_ms = 0;  // when the bookie was read, on this machine's clock
+  std::string error;   // the error of the first failed request, or empty; not escaped
 
   // The usage ratio (0 to 1) of the fullest ledger directory, or 0 if it is unknown.
   double usage() const;

@@ -61,7 +61,7 @@ std::string note_after_compaction(const BookieCompactor& bookie) {
   if (bookie.check().needs_restart() || !latest.error.empty()) return bookie.refusal();
   std::vector<std::string> steps;
   if (!bookie.is_compacted()) steps.emplace_back("Not compacted yet.");
-  // A bookie that was read-only before the run needs its compaction first.
+  // If the bookie was read-only from the start, give this advice only after a compaction has failed to help.
   if (latest.is_read_only() && (bookie.is_compacted() || bookie.became_read_only()))
     steps.push_back(cleanup::read_only_advice(latest.view));
   if (latest.is_suspended() && !bookie.check().is_safe())
@@ -86,7 +86,8 @@ std::string format_disk_changes(const BookieCompactor& bookie) {
   return text;
 }
 
-// Fails if the bookie's compaction has done harm, which the next one could repeat on another copy of the data.
+// Fails if the compaction has filled the disk or made the bookie read-only. The run must then stop, because the same
+// could happen to the next bookie, which holds another copy of the data.
 Result<void> check_outcome(const BookieCompactor& bookie) {
   if (!bookie.was_forced() || bookie.is_running()) return {};
   if (bookie.check().needs_restart()) return Error{Errc::kIo, "the disk of " + bookie.name() + " is full"};
@@ -233,7 +234,7 @@ bool BookieSet::compact() {
     stopped_ =
         fmt::format("Compaction stopped: {}. No further bookie was started.\n", formats::one_line(done.error().text()));
   }
-  // Bookies also change on their own, and the summary must show how each one has ended.
+  // Read all bookies again for the summary, because even those that were not compacted may have changed.
   const bool is_current = read_again().has_value();
   return is_current && stopped_.empty() && unlisted_.empty() &&
          std::ranges::all_of(bookies_, [](const BookieCompactor& bookie) {
@@ -241,7 +242,7 @@ bool BookieSet::compact() {
          });
 }
 
-// Assumes that they do if the ensemble size is unknown.
+// True if too few bookies are writable to create a ledger, or if that is unknown.
 bool BookieSet::writes_fail() const {
   model::Snapshot snapshot;
   snapshot.bookies = views();
@@ -259,7 +260,7 @@ Result<void> BookieSet::compact_all() {
   if (auto paused = context_->pause(kLedgerDeletion); !paused) return paused;
   if (auto read = read_again(); !read) return read;
   context_->out << "Compacting the bookies\n" << std::flush;
-  // One compacted entry log can make a bookie writable, but all of them can take hours.
+  // Restore writes first: compact each read-only bookie only until it is writable. A whole compaction can take hours.
   for (auto& bookie : bookies_) {
     if (!bookie.latest().is_read_only() || !writes_fail()) continue;
     if (auto done = bookie.make_writable(); !done) return done;

@@ -25,7 +25,7 @@ class BookieSet {
   std::vector<model::BookieView> views() const;
   bool has_admin_api() const;
 
-  // Reads the bookies that have responded again.
+  // Refreshes the readings of the bookies that responded before.
   Result<void> read_again();
   // True if the size of a removal can change what the other methods return.
   bool depends_on_removal() const;
@@ -40,7 +40,8 @@ class BookieSet {
   std::string preview() const;
   // Returns how to fix each bookie that must not be compacted now.
   std::string refusals() const;
-  // Returns the refusals of the bookies that may be damaged. A removal lets them accept writes again.
+  // Returns the advice to restart each bookie whose open entry log may be damaged. After a removal, such a bookie would
+  // accept writes again.
   std::string restart_advice() const;
   // Returns the next step for each bookie that was writable when it was first read, and is read-only now.
   std::string newly_read_only() const;

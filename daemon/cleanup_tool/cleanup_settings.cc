@@ -73,7 +73,8 @@ Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, cons
   const bool needs_history = given.sets_key("state.path") || !source.state.empty();
   auto cluster = chosen_cluster(*all, arguments);
   if (!cluster) return cluster.error();
-  if (has_credentials && !is_same_server(recorded->url, cluster->url)) return other_server;  // changed with --set
+  // --set may have changed the URL.
+  if (has_credentials && !is_same_server(recorded->url, cluster->url)) return other_server;
   const bool has_own_bookies =
       given.sets_key(".bookies.") || (!given.config.empty() && cluster->bookies != settings::Bookies{});
   if (!has_own_bookies) cluster->bookies = source.bookies;

@@ -43,7 +43,8 @@ Result<const history::History*> DaemonHistory::current() {
 
 DaemonHistory::Version DaemonHistory::version() const {
   namespace fs = std::filesystem;
-  std::error_code ignored;  // A missing file has a version of its own.
+  // For a missing file, the calls below return fixed error values, which also work as a version.
+  std::error_code ignored;
   return {fs::last_write_time(path_, ignored), fs::file_size(path_, ignored), fs::status(path_, ignored).permissions()};
 }
 

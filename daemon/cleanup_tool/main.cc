@@ -162,7 +162,7 @@ class Cleanup {
     return {};
   }
 
-  // Returns lines on what `removal` and --compact do to the bookies, and sets `is_refused_`.
+  // Returns lines that describe how `removal` and --compact affect the bookies. Sets `is_refused_`.
   std::string describe_bookies(const cleanup::Tally& removal) {
     std::string text;
     if (bookies_) bookies_->expect_removal(removal.frees.disk_bytes);
@@ -174,7 +174,8 @@ class Cleanup {
     return text + bookies_->removal_warning();
   }
 
-  // Like describe_bookies(), but reads them again, because a review can take hours. Fails if the removal is refused.
+  // Like describe_bookies(), but reads the bookies again first, because a review can take hours. Fails if the removal
+  // is refused.
   Result<std::string> check_bookies(const cleanup::Tally& removal) {
     if (!compacts() && removal.subscriptions == 0) return std::string();
     if (const auto read = bookies_ ? bookies_->read_again() : Result<void>{}; !read) return read.error();
@@ -184,7 +185,8 @@ class Cleanup {
     return Error{Errc::kConfig, "nothing was removed. " + std::string(kRemovalRefused)};
   }
 
-  // Takes the place of the confirmation with --yes. A dry run doubles the requests, so it runs only if it matters.
+  // With --yes, prints the effects on the bookies instead of asking for confirmation. A dry run doubles the requests,
+  // so it is made only if those effects depend on the freed bytes.
   Result<void> announce(Preview& preview) {
     cleanup::Tally removal{
         static_cast<std::size_t>(std::ranges::count_if(plan_.removals(), &cleanup::PlannedRemoval::approved)), {}};
@@ -199,7 +201,8 @@ class Cleanup {
     return {};
   }
 
-  // The audit log tells the next run which bookies need a restart. A run finds those in its own folder by itself.
+  // Returns the command that compacts the bookies later. It needs the audit log to know which bookies must be
+  // restarted, so the command names that file unless it is in the current directory.
   std::string compact_command() const {
     const bool is_found = arguments_.audit_log.empty() && !std::filesystem::path(arguments_.plan).has_parent_path();
     return "  " + settings_.compact_command(is_found ? "" : audit_log_path()) + "\n";

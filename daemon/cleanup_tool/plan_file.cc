@@ -28,7 +28,7 @@ Result<std::vector<std::string>> read_plan_lines(const std::string& path) {
 
 std::string joined_lines(const std::vector<std::string>& lines) { return fmt::format("{}\n", fmt::join(lines, "\n")); }
 
-// Returns false if no lower-case word starts at `column`.
+// Replaces the lowercase word that starts at `column`. Returns false if there is none.
 bool replace_word(std::string& line, std::size_t column, std::string_view word) {
   const auto end = std::min(line.size(), line.find_first_not_of("abcdefghijklmnopqrstuvwxyz", column));
   if (end <= column) return false;
@@ -62,7 +62,7 @@ Result<PlanFile> PlanFile::load(const std::string& path, Duration max_age) {
 
 Result<void> PlanFile::save() {
   if (path_.empty()) return Error{Errc::kIo, "the plan is not a regular file"};
-  // Last position first, so that a replacement does not move the values that are still to be replaced.
+  // Replace from the end of the file, so that a replacement does not move the values that are still to be replaced.
   std::map<cleanup::FilePosition, std::string_view, std::greater<>> values;
   for (const auto& group : plan.groups) {
     values[group.answer_position] = value_of(group.answer);

@@ -25,8 +25,8 @@ class PlanFile {
 
  private:
   std::string path_;                       // empty unless the plan comes from a regular file
-  std::vector<std::string> loaded_lines_;  // the positions in `plan` refer to these
-  std::vector<std::string> lines_;         // as last read or written
+  std::vector<std::string> loaded_lines_;  // the file as it was loaded; the positions in `plan` refer to it
+  std::vector<std::string> lines_;         // the file as it was last read or written
 };
 
 }  // namespace tidemark::daemon

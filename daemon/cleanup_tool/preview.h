@@ -11,8 +11,8 @@
 
 namespace tidemark::daemon {
 
-// Tells what the approved removals of a plan would do, by dry runs. A topic is read again only if its approvals have
-// changed, so the confirmation needs no request after the last question. Not thread-safe.
+// Predicts the effects of a plan's approved removals with dry runs. The result for a topic is cached until its
+// approvals change, so the final confirmation sends no requests. Not thread-safe.
 class Preview {
  public:
   struct Effects {
@@ -33,7 +33,7 @@ class Preview {
   const cleanup::Plan& plan_;
   cleanup::ClusterReader& cluster_;
   cleanup::ExecuteOptions options_;
-  std::map<cleanup::Removals, Effects> known_;  // by the approved removals of one topic
+  std::map<cleanup::Removals, Effects> known_;  // cached results, by the approved removals of one topic
 };
 
 }  // namespace tidemark::daemon

@@ -42,7 +42,7 @@ void say_field(std::string_view label, const std::string& value) {
                    .replace(2, label.size(), label);
 }
 
-// Splits at spaces and commas.
+// Splits a line into words at spaces and commas.
 std::vector<std::string> words_of(std::string line) {
   std::ranges::replace(line, ',', ' ');
   std::istringstream stream(line);
@@ -63,7 +63,7 @@ std::string ask(const std::string& question) {
   return fmt::to_string(fmt::join(words_of(line), " "));
 }
 
-// Accepts a word or its first letter.
+// True if `answer` is `word` or its first letter.
 bool means(std::string_view answer, std::string_view word) { return answer == word || answer == word.substr(0, 1); }
 
 std::string first_names(const std::set<std::string_view>& names) {
@@ -84,7 +84,7 @@ struct GroupEffects {
       const auto& outcome = effects.outcomes.at(&member);
       ++approved;
       removed.frees += outcome.frees;
-      // A member whose check failed is tried again, so it counts.
+      // Count a subscription whose check failed, because the real run checks it again and may remove it.
       if (outcome.passed_checks() || outcome.kind == Outcome::kFailed) ++removed.subscriptions;
       if (outcome.kind == Outcome::kSkipped) kept[outcome.detail].insert(member.subscription);
       if (outcome.kind == Outcome::kFailed) {
@@ -107,7 +107,7 @@ struct GroupEffects {
   cleanup::Tally removed;
   std::vector<std::string> kept_on_request;
   std::map<std::string, std::set<std::string_view>> kept;  // subscription names by reason
-  std::string unchecked;                                   // the last error
+  std::string unchecked;                                   // the error of the last check that failed
 };
 
 void print_warnings(const Preview::Effects& effects) {
@@ -118,7 +118,7 @@ void print_warnings(const Preview::Effects& effects) {
   for (const auto& [warning, names] : topics) say_field("Warning:", fmt::format("{}: {}", first_names(names), warning));
 }
 
-// Approves the members as if the group's answer were confirmed. Nothing is removed before the confirmation.
+// Marks the group's members as approved, except the kept ones. The user must still confirm the whole run.
 void propose(PlannedGroup& group) {
   for (auto& member : group.members) member.approved = !member.kept;
 }
@@ -151,7 +151,7 @@ class Review {
 
   Result<void> run(const BookieCheck& check_bookies) && {
     const auto count = asks_about_groups_ ? plan_.groups.size() : 0;
-    // If all groups were declined in an earlier run, this one can only be meant to reconsider them.
+    // If an earlier run declined every group, the user must want to reconsider, so ask about them again.
     asks_again_ = std::ranges::all_of(plan_.groups, [](const auto& one) { return one.answer == Answer::kDeclined; });
     std::size_t index = 0;
     if (count > 0) {
@@ -285,7 +285,7 @@ class Review {
                         group.members.size()));
         continue;
       }
-      // The members have changed, so the group needs a new yes.
+      // The selected members have changed, so the group must be approved again.
       decide(group, group.answer == Answer::kDeclined ? Answer::kDeclined : Answer::kNone);
       if (const auto shown = show(index); !shown) return shown.error();
     }
@@ -314,7 +314,8 @@ class Review {
     if (has_changed) save();
   }
 
-  // A member that was shown as kept must stay, even if the reason ends before its turn.
+  // Withdraws the approval of the subscriptions that the dry run skipped. The user was told that they stay, so they
+  // must stay even if they pass the checks later.
   Step withdraw_skipped(const Preview::Effects& effects) {
     for (auto& group : plan_.groups) {
       for (auto& member : group.members) {
@@ -355,7 +356,7 @@ class Review {
     }
     auto answer =
         ask(fmt::format("{}Type 'yes' to continue: ", can_go_back ? "Type 'back' to change an answer. " : ""));
-    // A `y` must not confirm, because it can be a stray answer to a question. It must not end the review either.
+    // A `y` may be a stray answer to the previous question, so it neither confirms nor cancels. Ask again.
     while (answer == "y") answer = ask("Type 'yes' in full to continue, or press Enter to cancel: ");
     if (answer == "yes") {
       save_confirmation();
@@ -370,11 +371,12 @@ class Review {
   Preview& preview_;
   bool asks_about_groups_;
   bool asks_again_ = false;
-  std::set<const PlannedGroup*> answered_earlier_;  // their yes is from an earlier run that was never confirmed
+  std::set<const PlannedGroup*> answered_earlier_;  // approved in an earlier run that was never confirmed
 };
 
 bool is_named_by(const std::string& glob, const PlannedGroup& group) {
-  // A plan prints a group of one under its member's name, whereas the scan may print the pattern.
+  // Accept both names of a group with one member: a plan shows the subscription's name, and a scan may show the
+  // pattern.
   return glob == group.name || glob == group.members.front().group;
 }
 
@@ -395,7 +397,7 @@ std::vector<PlannedRemoval*> matches_of(const std::string& glob, cleanup::Plan& 
   return matches;
 }
 
-// Returns why a glob with `match_count` matches does not approve this one, or an empty string.
+// Returns why --approve does not apply to a subscription that `glob` matches, or an empty string if it applies.
 std::string_view approval_objection(const std::string& glob, std::size_t match_count, const PlannedRemoval& member) {
   if (member.kept) return "not approved where the plan says `keep: true`";
   const bool is_exact_name = glob == detect::glob_of_name(member.subscription);

@@ -103,8 +103,8 @@ std::string AdminSession::broker_metric(const std::string& broker, std::string_v
     const inventory::Request request{{pulsar::Endpoint::kBrokerStats}, target, broker, "/metrics/"};
     return wait_for(admin_client_->send({request, {broker}, sink})).attempt.status() == 200;
   };
-  // Without a broker list, the first request goes to the configured URL. The second goes to the broker itself, which
-  // nothing vouches for, so it is sent like a bookie's: without credentials.
+  // Without a broker list, the first request goes to the configured URL, which may be another broker. Then also ask the
+  // broker directly. Its address cannot be verified, so use Target::kBookie, which sends no credentials.
   bool succeeded = read(model::Target::kBroker);
   if (!has_broker_list_ && broker != seed_.authority()) succeeded = read(model::Target::kBookie);
   if (!succeeded) without_metrics_.insert(broker);
@@ -173,7 +173,7 @@ boost::asio::awaitable<cleanup::Reply> AdminSession::fetch(http::Method method, 
   const collect::Call call{request, queue, http::append_to(reply.body), [&reply] { reply.body.clear(); }, method};
   const auto started = admin_client_->now();
   const auto response = co_await admin_client_->send(call);
-  // The retries under a rate limit take less than this. They are too frequent to repeat a whole check for each.
+  // A long delay makes the cleanup repeat its checks. Ignore short ones, which are frequent under a rate limit.
   if (response.attempt.sent - started > std::chrono::seconds{2}) ++delays_;
   if (response.delivery == collect::Delivery::kPostponed) *status = collect::JobStatus::kPostponed;
   reply.may_repeat = response.delivery == collect::Delivery::kRepeatable;

@@ -49,7 +49,7 @@ class AdminSession final : public cleanup::AdminApi {
  private:
   boost::asio::awaitable<void> read_broker_list();
   boost::asio::awaitable<std::string> read_body(std::string path);
-  // Sets `*status` if the request is postponed, and sends nothing if an earlier one was.
+  // Sends one request of a job. If it is postponed, sets `*status`, and the job's later requests are not sent.
   boost::asio::awaitable<cleanup::Reply> fetch(http::Method method, std::string path, collect::QueueId queue,
                                                collect::JobStatus* status);
   boost::asio::awaitable<cleanup::Reply> fetch_from_any_broker(http::Method method, std::string path);
@@ -60,7 +60,7 @@ class AdminSession final : public cleanup::AdminApi {
   boost::asio::io_context io_{1};
   bool has_broker_list_ = false;
   std::int64_t delays_ = 0;
-  std::set<std::string> without_metrics_;  // brokers that failed once; each further attempt could take a timeout
+  std::set<std::string> without_metrics_;  // brokers whose /metrics request failed; it is not repeated
   std::string redirected_removal_;         // the path of the last DELETE whose redirect was rejected
   urls::Origin seed_;
   std::unique_ptr<http::Client> client_;

@@ -44,7 +44,7 @@ void print_findings(const PrintablePoll& printable, const OutputArguments& outpu
   } else {
     auto options = terminal_options();
     options.all = output.all;
-    // A redirected first screen is read by a person too, such as in a pod's log. --all keeps its lines whole.
+    // Wrap redirected output too, because people read it in a pod's log. With --all, leave the lines unwrapped.
     constexpr std::size_t kRedirectedWidth = 100;
     if (options.width == 0 && !output.all) options.width = kRedirectedWidth;
     options.problems = printable.problems;

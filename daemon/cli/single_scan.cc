@@ -60,7 +60,8 @@ std::optional<Error> empty_scan_error(const inventory::Filter& filter, const Pol
   const auto unknown = [](const std::string& flag, const std::string& name) {
     return Error{Errc::kConfig, flag + ": '" + name + "' was not found in this cluster"};
   };
-  if (result.evaluation->coverage.listed > topics.topics) return std::nullopt;  // it has only topics of an unknown kind
+  // The topics exist, but their kind is unsupported.
+  if (result.evaluation->coverage.listed > topics.topics) return std::nullopt;
   if (snapshot.namespaces.empty() && !snapshot.selection_note.empty())
     return Error{Errc::kConfig, "no namespace is selected. " + snapshot.selection_note};
   if (!filter.topic.empty()) return unknown("--topic", filter.topic);
@@ -112,7 +113,7 @@ boost::asio::awaitable<PollResult> resume_and_poll(ClusterMonitor* monitor) {
 }  // namespace
 
 std::string first_problem(const PollResult& result) {
-  // For a tenant admin, a wrong tenant name explains more than the denied broker stats.
+  // For a tenant admin, report a wrong tenant name in preference to the denied broker stats.
   for (const auto& [key, text] : result.problems) {
     if (key.endpoint == pulsar::Endpoint::kNamespaces) return text;
   }

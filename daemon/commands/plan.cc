@@ -52,8 +52,8 @@ bool has_failed_reads(const PollResult& result) {
       return true;
     return key != kRestoreProblem && has_unread_topics(*result.evaluation);
   };
-  // HTTP 500 without a reason is not among the problems, because a deleted topic causes it too. It only leaves a size
-  // unknown.
+  // HTTP 500 without a reason is not reported as a problem, because brokers also return it for a deleted topic. Detect
+  // it by a topic size that is missing without an explanation.
   const bool has_unexplained_gap = result.evaluation->storage.lacks_topics() && result.snapshot->not_seen.empty();
   return has_unexplained_gap || std::ranges::any_of(result.problems, hides_topics);
 }
@@ -97,7 +97,7 @@ Result<cleanup::PlanOptions> plan_options(const PlanArguments& command) {
   return options;
 }
 
-// Adds the cluster's addresses, the state directory, and the evidence for protections that a scan does not read.
+// Adds the cluster's addresses and the state directory, and reads the data for protections that a scan omits.
 Result<void> add_lookups(const PlanArguments& command, const settings::Settings& settings, PlanInput& input,
                          cleanup::PlanOptions& options) {
   const auto cluster = chosen_cluster(settings, command.common).value();
@@ -130,7 +130,7 @@ std::string plan_text(const cleanup::Plan& plan, const std::string& format) {
   return format == "markdown" ? cleanup::plan_markdown(plan) : cleanup::plan_yaml(plan);
 }
 
-// Returns what writing to `file` would replace: nothing for a new file, a pipe or a device.
+// Returns the current content of `file`. It is empty for a new file, a pipe or a device.
 std::string replaced_text(const std::string& file) {
   std::ostringstream text;
   if (std::error_code ignored; std::filesystem::is_regular_file(file, ignored)) text << std::ifstream(file).rdbuf();
@@ -145,8 +145,8 @@ std::vector<std::string> backups_of(const std::string& file) {
   return names;
 }
 
-// The backups count too, because a filtered plan lacks the other groups. The latest plan that lists a subscription
-// decides. Approvals are not carried over, because they were given for other members, positions and risks.
+// Copies into `plan` what the user declined or kept in `file` and its backups. The latest plan that lists a
+// subscription decides. Approvals are not copied, because the members, positions and risks may have changed.
 void carry_over_declines(const std::string& file, cleanup::Plan& plan) {
   auto names = backups_of(file);
   names.push_back(file);
@@ -277,7 +277,7 @@ void print_omitted(const results::Evaluation& evaluation) {
   if (unknown > 0) std::cerr << counted(unknown, "subscription") << " could not be evaluated. See `tidemark scan`.\n";
 }
 
-// An empty plan must not look like a cluster without leaks.
+// Prints what could not be read, so that an empty plan is not mistaken for a cluster without leaks.
 void print_gaps(const PlanInput& input) {
   const auto& evaluation = *input.evaluation;
   if (input.has_failed_reads || has_unread_topics(evaluation))
@@ -285,7 +285,7 @@ void print_gaps(const PlanInput& input) {
   if (const auto& outage = evaluation.outage) print_note(fmt::format("{} First, {}.", outage->cause, outage->remedy));
 }
 
-// Ends an empty plan with the first action that does not repeat it.
+// After an empty plan, prints the best next step other than writing the same plan again.
 void print_other_action(const advice::Situation& situation, bool has_selection) {
   auto actions = advise(situation).actions;
   std::erase_if(actions, [&](const auto& action) {

@@ -15,7 +15,7 @@ int run(const ScanArguments& arguments) {
   if (!cluster) return fail(cluster.error());
   auto filter = parse_filter(arguments.filter);
   if (!filter) return fail(filter.error());
-  // Prometheus would take the findings that a partial result lacks as resolved.
+  // An interrupted scan must not print metrics, because Prometheus would treat the missing findings as resolved.
   const bool needs_all = arguments.output.format == "prometheus";
   const auto result = scan_once(*settings, *cluster, *filter,
                                 needs_all ? OnInterrupt::kFail : OnInterrupt::kReturnPartial, detect::Detail::kReport);
@@ -30,7 +30,7 @@ int run(const ScanArguments& arguments) {
       situation,          problems, result->partial() || !problems.empty(), false, metric_limits_of(*settings),
       result->interrupted};
   // Without broker stats, a failed request can hide any number of subscriptions, so the scan must not look clean.
-  // A failed Prometheus query hides no subscription.
+  // Ignore failed Prometheus queries, which hide none.
   const bool request_failed = problems.size() > result->problems.count(kRestoreProblem);
   auto output = arguments.output;
   output.strict = output.strict || (result->access != inventory::AccessMode::kDirect && request_failed);

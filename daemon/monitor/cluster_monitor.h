@@ -61,7 +61,8 @@ struct MonitorOptions {
   advice::Invocation invocation;  // see PollDetails
 };
 
-// The topics whose details a command needs. One that is limited to a topic can be asked about a healthy subscription.
+// Selects the topics that a command keeps in full. With a topic filter, it keeps even a healthy topic, because the user
+// may ask about any of its subscriptions.
 inline detect::Detail command_detail(const inventory::Filter& filter,
                                      detect::Detail usual = detect::Detail::kUnhealthy) {
   return filter.topic.empty() ? usual : detect::Detail::kAll;

@@ -75,7 +75,7 @@ void PollLog::log_access(const PollResult& result) {
                                   name_of(access_)));
   }
   const auto& not_seen = result.snapshot->not_seen;
-  // The sentences contain counts, so log them only when a kind of gap is added.
+  // Log these sentences only when there are more of them. Their text contains counts, which change in every poll.
   if (std::exchange(gaps_, not_seen.size()) < not_seen.size()) {
     for (const auto& gap : not_seen) log::warning("poll", formats::one_line(gap) + " cluster=" + cluster_);
   }

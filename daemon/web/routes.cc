@@ -78,7 +78,7 @@ http::ServerResponse respond_for_cluster(const Endpoint& endpoint, const Cluster
     if (implied || cluster.result.snapshot->cluster == wanted) return endpoint.respond(cluster.result, query);
     names.push_back(cluster.result.snapshot->cluster);
   }
-  // A cluster may get its name from the first poll, so no name is wrong before that.
+  // A cluster may get its name only from its first poll, so an unknown name is not an error until then.
   if (clusters.polled().empty() || is_pending) return error_response(503, "the first poll has not completed yet");
   return error_response(wanted.empty() ? 400 : 404, fmt::format("cluster must be one of: {}", fmt::join(names, ", ")));
 }
