@@ -15,7 +15,7 @@
 namespace tidemark::advice {
 namespace {
 
-// Continues "the disk would".
+// Returns the end of a sentence that starts with "the disk would", such as "last over 30 days".
 std::string date_text(const Outcome& outcome) {
   if (outcome.days_left == 0) return "stay over its limit";
   const bool is_near = outcome.days_left <= detect::in_days(detect::kForecastHorizon);

@@ -14,7 +14,7 @@
 namespace tidemark::advice {
 
 enum class Step : std::uint8_t {
-  // Cursors.
+  // Steps for cursors.
   kRemoveLeaks,
   kStartOrRemove,
   kAskAboutConsumer,
@@ -31,18 +31,18 @@ enum class Step : std::uint8_t {
   kRestoreReplication,
   kFixTopicCompaction,
   kSnapshotDeduplication,
-  // Policies.
+  // Steps for policies.
   kRaiseQuota,
   kRaiseTtl,
   kReviewRetention,
   kLimitRetention,
-  // Other topic data.
+  // Steps for other topic data.
   kCloseLedger,
   kAwaitRollover,
   kTrim,
   kReviewKeys,
   kListTopics,
-  // Bookies.
+  // Steps for bookies.
   kCompact,
   kPrepareCompaction,
   kRestartBookie,
@@ -51,20 +51,20 @@ enum class Step : std::uint8_t {
   kInspectOrphans,
   kFindOtherFiles,
   kAddSpace,
-  // The cluster.
+  // Steps for the whole cluster.
   kEndOutage,
   kCheckBookies,
   kCheckAccess,
   kMonitor,
 };
 
-// What ending the risk this way may cost, from the least to the most.
+// What the operator loses by taking a step, from the least to the most.
 enum class Loss : std::uint8_t { kNothing, kAbandonedBacklog, kIdleBacklog, kRetainedData };
 
 enum class Effect : std::uint8_t {
-  kFrees,        // the holding and its growth go
-  kStopsGrowth,  // the holding keeps its size
-  kUnknown,      // an inspection, which promises nothing
+  kFrees,        // frees the data and ends its growth
+  kStopsGrowth,  // ends the growth, but frees nothing
+  kUnknown,      // only investigates, so the effect is unknown
 };
 
 struct StepTraits {
@@ -82,21 +82,23 @@ inline bool is_removal(Step step) { return step == Step::kRemoveLeaks || step ==
 // From the least to the most urgent.
 enum class Urgency : std::uint8_t { kNone, kLosesMessages, kBlocksWrites, kOutage };
 
-// `object` and `summary` contain untrusted names, so escape them for display. Sizes count all copies on the bookies.
+// One step for one object, with its expected effect. `object` and `summary` contain untrusted names, so escape them for
+// display. Sizes count all copies on the bookies.
 struct Action {
   Step step = Step::kMonitor;
   std::string object;
-  std::string summary;   // what to do, and the facts that decide it
+  std::string summary;   // what to do, and why
   Command command = {};  // may be empty
   Urgency urgency = Urgency::kNone;
   std::int64_t held_bytes = 0;
   double bytes_per_day = 0;
   std::optional<std::int64_t> frees_bytes = {};  // after a compaction; empty if that is unknown
-  // Set while a disk is at risk. For Effect::kUnknown, it assumes that the data is gone, and only ranks the action.
+  // The predicted state of the disks after this action. Set only while a disk is at risk. For Effect::kUnknown, it
+  // assumes that all the data is freed, and is used only for ranking.
   std::optional<Outcome> outcome = {};
   SizeFormat format = {};
   bool is_major = false;      // see Holding
-  bool is_essential = false;  // a shortened list must keep it
+  bool is_essential = false;  // shown even when the list of actions is shortened
 };
 
 inline bool ends_risk(const Action& action) {

@@ -19,7 +19,7 @@
 namespace tidemark::advice {
 namespace {
 
-// Up to 19 holdings can be major by their size, and as many by their growth.
+// Enough for all major holdings: at most 19 can exceed 5% of the used space, and 19 can exceed 5% of the growth.
 constexpr std::size_t kMaxPerKind = 40;
 
 enum class Tier : std::uint8_t { kEndsRisk, kHelps, kFallback, kMinor };
@@ -31,7 +31,7 @@ Tier tier_of(const Action& action, Space space) {
 }
 
 double importance_of(const Action& action, Space space) {
-  // Data that is kept on purpose outweighs a leak only if the disks need the space.
+  // Retained data is kept on purpose, so its size counts toward the ranking only while a disk is at risk.
   if (traits_of(action.step).loss == Loss::kRetainedData && space != Space::kAtRisk)
     return space == Space::kAmple ? 0 : weight_of(0, action.bytes_per_day);
   return weight_of(action.frees_bytes.value_or(action.held_bytes), action.bytes_per_day);
@@ -39,7 +39,7 @@ double importance_of(const Action& action, Space space) {
 
 // Lower ranks come first.
 auto rank_of(const Action& action, Space space) {
-  // Raising a quota lets the producers in at once, whereas a consumer needs time.
+  // Among equally urgent actions, raising a quota comes first, because it unblocks the producers at once.
   return std::tuple(-static_cast<int>(action.urgency), action.step != Step::kRaiseQuota, tier_of(action, space),
                     ends_risk(action) ? traits_of(action.step).loss : Loss::kNothing,
                     action.outcome ? -action.outcome->days_gained : 0, -importance_of(action, space),
@@ -49,7 +49,7 @@ auto rank_of(const Action& action, Space space) {
 Urgency urgency_of(const Backlog& backlog) {
   if (backlog.quota == nullptr) return Urgency::kNone;
   if (blocks_producers(*backlog.quota)) return Urgency::kBlocksWrites;
-  // No consumer is waiting for the messages that a quota evicts from a leak.
+  // Eviction from a leaked subscription is not urgent, because no consumer is waiting for those messages.
   return backlog.cause == BacklogCause::kLeak ? Urgency::kNone : Urgency::kLosesMessages;
 }
 
@@ -94,7 +94,7 @@ class Advisor {
       actions_.push_back({Step::kEndOutage, "the cluster", fmt::format("First, {}. Then scan again.", outage->remedy),
                           invocation_.scan(), Urgency::kOutage});
     } else if (bookies_may_be_down(situation_.snapshot)) {
-      // Without other failures, a wrong port is the likelier reason.
+      // This is urgent only if other requests failed too. Otherwise the bookies probably just use another port.
       actions_.push_back({Step::kCheckBookies, "the bookies",
                           fmt::format("Check that the bookies are running, starting with {}. If they use another HTTP "
                                       "port, scan with --set clusters.0.bookies.metrics_port=PORT.",
@@ -107,7 +107,7 @@ class Advisor {
 
   void add_step(const Holding& holding) {
     const auto object = model::short_topic_name(holding.name);
-    // With a filter, the shares are not those of the disks.
+    // A filtered scan sees only some topics, so a holding that is major in it may be a small part of the disks.
     const bool is_needed = holding.is_major && is_short(space_) && !situation_.snapshot.filtered;
     const bool may_be_needed = holding.is_major && space_ != Space::kAmple;
     const auto is_reported = [&](std::string_view cause) {
@@ -148,7 +148,7 @@ class Advisor {
               holding);
         break;
       case Cause::kSmallTopics:
-        // No single change frees this data, so it gains no days.
+        // No single change frees this data, so the action does not move the forecast.
         if (is_needed)
           add({Step::kListTopics, "the smaller topics",
                "Compare the namespaces and owners of the data that is spread over many smaller topics.",
@@ -183,7 +183,7 @@ class Advisor {
     const auto& backlog = most_urgent(holding);
     if (backlog.cause == BacklogCause::kLeak || backlog.quota != nullptr) return true;
     if (backlog.cause == BacklogCause::kScheduledJob) return false;
-    // A silence is the operator's decision to keep a backlog. Only a lack of space is a reason to raise it again.
+    // A silence means that the operator has decided to keep the backlog. Mention it only if space may be short.
     const bool is_settled = backlog.cause == BacklogCause::kKept && space_ == Space::kAmple;
     return backlog.has_warning() || (holding.is_major && !is_settled);
   }
@@ -211,7 +211,8 @@ class Advisor {
         actions_, [&](const Action& action) { return ends_risk(action) && traits_of(action.step).loss < loss; });
   }
 
-  // An idle subscription may belong to a job. Its removal is offered only under a warning that no smaller loss ends.
+  // Adds the steps for idle subscriptions. They may belong to periodic jobs, so their removal is offered only if a disk
+  // has a warning and no action with a smaller loss ends the risk.
   void add_idle_steps(const std::vector<const Holding*>& idle) {
     const bool needs_space = has_disk_warning(evaluation_) && !is_solved_with_less_than(Loss::kIdleBacklog);
     std::vector<Action> steps;
@@ -247,7 +248,7 @@ class Advisor {
                     {[&](const model::CursorVerdict& cursor) { return contains(cursors, cursor); }, freed});
   }
 
-  // Adds a step that, if it frees anything, frees the whole holding.
+  // Adds an action that applies to all of the holding's bytes.
   void add_whole(Action action, const Holding& holding) {
     if (traits_of(action.step).effect == Effect::kFrees) action.frees_bytes = holding.bytes;
     add(std::move(action), holding, {.freed_bytes = holding.bytes});
@@ -266,7 +267,7 @@ class Advisor {
     actions_.push_back(measured(std::move(action), holding, relief));
   }
 
-  // Adds the holding's sizes, and what the relief changes about the disks.
+  // Returns `action` with the holding's size and growth, and with the disk forecast after `relief`.
   Action measured(Action action, const Holding& holding, const detect::Relief& relief) const {
     action.held_bytes = std::max(action.held_bytes, holding.bytes);
     action.bytes_per_day = holding.bytes_per_day;
@@ -282,7 +283,7 @@ class Advisor {
     const auto is_full_index = [&](const auto& disk) {
       return detect::is_index(disk) && is_at_risk(disk, evaluation_.at_ms);
     };
-    // More space is also the alternative to deleting data that is kept on purpose.
+    // Suggest more disk space also if the only other solution is to delete retained data.
     const bool is_solved = is_solved_with_less_than(Loss::kRetainedData);
     const bool is_full = space_ == Space::kAtRisk || has_read_only_bookie_;
     if (situation_.snapshot.selection.has_patterns() && is_short(space_)) {
@@ -327,7 +328,7 @@ class Advisor {
     if (first.step == Step::kEndOutage || first.step == Step::kPrepareCompaction) return;
     keep(Step::kAddSpace, &Action::step);
     keep(Step::kCheckAccess, &Action::step);
-    // Urgent steps for single topics must not displace the best one for the disks.
+    // If the first action does not end the risk to the disks, also show the best of the actions that are not urgent.
     if (space_ == Space::kAtRisk && !ends_risk(first)) keep(Urgency::kNone, &Action::urgency);
   }
 
@@ -339,7 +340,7 @@ class Advisor {
       std::ranges::count(situation_.snapshot.bookies, model::BookieState::kReadOnly, &model::BookieView::state) > 0;
   const Backlogs backlogs_ = find_backlogs(evaluation_);
   const std::vector<Holding> holdings_ = find_holdings(situation_, backlogs_);
-  std::vector<const Holding*> backlog_holdings_;  // those that need a step
+  std::vector<const Holding*> backlog_holdings_;  // the backlog holdings that need a step
   std::vector<Action> actions_;
 };
 
@@ -351,7 +352,8 @@ Action action_for(const Situation& situation, const results::Group& group) {
   const auto backlog = backlog_of(situation.evaluation, group);
   if (backlog.cause == BacklogCause::kLeak) return single_removal_step(situation, backlog);
   auto action = cursor_step(situation, std::array{&backlog}, is_consumerless(group.worst.state));
-  if (action.step == Step::kAskAboutConsumer) action.command = {};  // It would only repeat this explanation.
+  // Its command is `explain`, whose output this already is.
+  if (action.step == Step::kAskAboutConsumer) action.command = {};
   if (backlog.cause == BacklogCause::kJustUsed)
     action.summary += " It was used recently, so its consumer may only be reconnecting.";
   return action;

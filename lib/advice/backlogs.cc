@@ -66,7 +66,7 @@ BacklogCause cause_of(const results::Evaluation& evaluation, const Subscription&
       break;
   }
   if (one.connection == model::Connection::kIdle) return BacklogCause::kJustUsed;
-  // A quota can be reached long before detect.stuck_after has passed.
+  // A consumer that does not acknowledge can fill a quota long before detect.stuck_after marks the cursor as stuck.
   return holds_quota && one.holder ? BacklogCause::kUnacknowledged : BacklogCause::kLagging;
 }
 
@@ -161,7 +161,8 @@ class BacklogFinder {
     for (const auto& [index, bytes] : pinned) owner.shared_bytes[index] += bytes;
   }
 
-  // The forecast does not tell a pattern's causes apart, except that it knows which are idle.
+  // Assigns the forecast growth of a name pattern to one of its backlogs. A pattern has one backlog per cause, so
+  // prefer an idle one for idle growth, and then the largest.
   void add_growth(const results::GrowthSource& source) {
     const auto by_cause = index_.find({source.ns, source.group});
     if (by_cause == index_.end() || !is_expected_growth(source)) return;
@@ -175,7 +176,7 @@ class BacklogFinder {
 
   const results::Evaluation& evaluation_;
   const Quotas quotas_ = reached_quotas(evaluation_);
-  std::map<results::GroupKey, std::map<BacklogCause, std::size_t>> index_;  // into `found_.list`
+  std::map<results::GroupKey, std::map<BacklogCause, std::size_t>> index_;  // indices into `found_.list`
   Backlogs found_;
 };
 

@@ -1,5 +1,5 @@
 #pragma once
-// Sorts the cursors that need attention by why they have a backlog. Sizes count all copies on the bookies. The
+// Groups the cursors that need attention by the cause of their backlog. Sizes count all copies on the bookies. The
 // functions are thread-safe, and their results point into the Evaluation.
 
 #include <cstdint>
@@ -19,7 +19,7 @@ enum class BacklogCause : std::uint8_t {
   kLeak,            // the default plan lists it
   kIdle,            // no consumer, but not for long enough to be a leak
   kJustUsed,        // no consumer now, but one was active within the last hour
-  kScheduledJob,    // within its learned schedule
+  kScheduledJob,    // a periodic job whose next run is not overdue
   kKept,            // silenced, protected, or in a pause that detect.overrides allows
   kPartlyConsumed,  // it has consumers only on some partitions
   kUnread,          // the broker of a partition could not be read
@@ -35,7 +35,7 @@ enum class BacklogCause : std::uint8_t {
 
 // The cursors of one namespace that have the same cause, and the same name or name pattern.
 struct Backlog {
-  // Such as "'audit' on shop/orders/created" or "'cache-*' in shop/catalog".
+  // Returns the display name, such as "'audit' on shop/orders/created" or "'cache-*' in shop/catalog".
   std::string object() const;
   bool has_warning() const { return quota != nullptr || severity > model::Severity::kInfo; }
 
@@ -48,10 +48,10 @@ struct Backlog {
   const model::Finding* quota = nullptr;  // a quota that a member has reached; preferably one that blocks producers
 
   std::int64_t pinned_bytes = 0;    // other backlogs may pin the same data
-  std::int64_t own_bytes = 0;       // on the partitions where a member is the slowest cursor
-  std::int64_t retained_bytes = 0;  // replaces `own_bytes` where retention would keep the backlog anyway
+  std::int64_t own_bytes = 0;       // the backlog on the partitions where a member is the slowest cursor
+  std::int64_t retained_bytes = 0;  // like `own_bytes`, for partitions whose retention would keep the backlog anyway
   double bytes_per_day = 0;         // its part of the disks' growth
-  // On the partitions where a member is the slowest cursor: what other backlogs, by their index, pin there too.
+  // The bytes that other backlogs also pin on the partitions of `own_bytes`. The key is an index in Backlogs::list.
   std::map<std::size_t, std::int64_t> shared_bytes;
 };
 
@@ -59,7 +59,7 @@ struct Backlogs {
   std::vector<Backlog> list;
   // Backlog::retained_bytes, by partition.
   std::map<std::string_view, std::int64_t> retained_bytes;
-  std::set<std::string_view> covered_partitions;  // those whose backlog is counted in `list`
+  std::set<std::string_view> covered_partitions;  // the partitions whose backlog is counted in `list`
 };
 
 Backlogs find_backlogs(const results::Evaluation& evaluation);

@@ -33,15 +33,15 @@ std::int64_t bytes_of(const std::vector<const Finding*>& findings) {
   return bytes;
 }
 
-// Returns an unreachable bookie if the snapshot has none of that name.
+// Returns the bookie with this name, or an unreachable placeholder if the snapshot lacks it.
 model::BookieView bookie_named(const Situation& situation, const std::string& name) {
   const auto& bookies = situation.snapshot.bookies;
   const auto found = std::ranges::find(bookies, name, &model::BookieView::name);
   return found == bookies.end() ? model::BookieView{} : *found;
 }
 
-// Unlike a plain request to a bookie, tidemark-cleanup checks that a compaction has enough free space. If no bookie can
-// be compacted, the step is to make that possible.
+// Returns the step that compacts with tidemark-cleanup, which checks the free space first. If no bookie is safe to
+// compact, the step says how to make one safe.
 Action compaction_step(const Situation& situation, const std::string& summary) {
   constexpr std::size_t kMaxRefusals = 2;
   const cleanup::ClusterCompaction compaction(situation.snapshot.bookies);
@@ -60,7 +60,8 @@ Action compaction_step(const Situation& situation, const std::string& summary) {
           situation.invocation.scan()};
 }
 
-// A compaction also ends a suspension, but does not reach a garbage collector that has stopped.
+// Adds the step that compacts the bookies. It leaves out the data of bookies whose garbage collector has stopped,
+// because a compaction cannot free that.
 void add_compaction(const Situation& situation, const Holding& holding, bool is_needed, std::vector<Action>& out) {
   auto garbage = findings_of(situation, "reclaim_", {"compaction_suspended", "garbage", "reclaiming", ""});
   std::erase_if(garbage, [](const Finding* finding) { return finding->level != model::Level::kBookie; });

@@ -1,6 +1,6 @@
 #pragma once
-// The steps for the disk space that is not topic data, with their sizes. A finding has its step even on roomy disks.
-// `is_needed` asks for a step without one. The functions are thread-safe.
+// The steps for disk space that is not topic data, with their sizes. A step is returned if a rule has reported the
+// problem, or if the caller sets `is_needed`. The functions are thread-safe.
 
 #include <vector>
 

@@ -16,8 +16,8 @@ namespace {
 constexpr std::string_view kLoadTopics = "--set poll.load_topics";
 constexpr std::string_view kListLedgers = "--set poll.ledger_list_interval";
 
-// Returns the arguments for a command of `tidemark`, as marked text. Leaves out those that start with one of `except`.
-// `url_option` precedes the URL.
+// Returns the arguments for a `tidemark` command, with newlines where it may be wrapped (see Command). Omits the
+// arguments that start with one of `except`. `url_option` precedes the URL.
 std::string arguments(const Invocation& invocation, const std::string& command,
                       std::initializer_list<std::string_view> except, std::string_view url_option = {}) {
   const auto& given = invocation.by_command;
@@ -98,14 +98,14 @@ Command Invocation::plan_prefix() const { return Command("tidemark plan" + argum
 
 Command Invocation::explain(std::string_view topic, std::string_view subscription) const {
   if (subscription.starts_with('-') || model::short_topic_name(topic).starts_with('-'))
-    return {};  // It would be an option.
+    return {};  // A name that starts with '-' would be parsed as an option.
   return Command(fmt::format("tidemark explain {}\n{}{}", formats::shell_word(model::short_topic_name(topic)),
                              formats::shell_word(subscription), arguments(*this, "explain", {kListLedgers})));
 }
 
 Command Invocation::check() const { return Command("tidemark check" + arguments(*this, "check", {})); }
 
-// The daemon would keep loading topics.
+// Omits the option that loads topics, because a daemon would keep loading them.
 Command Invocation::serve() const {
   return Command(fmt::format("tidemark serve{}\n--state state", arguments(*this, "serve", {kLoadTopics})));
 }

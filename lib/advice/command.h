@@ -26,7 +26,8 @@ class Command {
   std::string marked_text_;
 };
 
-// `subcommand` is marked text with the options. `target` is a topic or namespace, and gets quoted.
+// Returns a pulsar-admin command. `subcommand` includes the options, with newlines as for Command. `target` is a topic
+// or namespace, and is quoted here.
 Command pulsar_admin(std::string_view subcommand, std::string_view target);
 
 // An argument from the command line. `name` is empty for the URL, and `value` is empty for a flag.
@@ -35,16 +36,16 @@ struct GivenArgument {
   std::string value;
 };
 
-// Makes Tidemark's own commands, with the arguments that reach the same cluster as the running one. They hold no
-// secrets.
+// Builds the `tidemark` commands that the advice suggests. They repeat the connection options of the running command,
+// and contain no secrets.
 struct Invocation {
   Command scan() const;
   Command scan_all() const;      // with --all
   Command scan_cluster() const;  // without any filter
   Command scan_and_load(std::string_view topic) const;
-  // `suffix` and the `selections` are marked text for a Command, and start with a newline.
+  // `suffix` and each of the `selections` are further options. They start with a newline; see Command.
   Command scan_with_ledger_list(std::string_view suffix = {}) const;
-  Command plans(const std::vector<std::string>& selections) const;  // one plan file for each
+  Command plans(const std::vector<std::string>& selections) const;  // writes one plan file per selection
   Command default_plan() const;
   Command plan_prefix() const;  // without --out, so that the web UI can add a filter
   Command explain(std::string_view topic, std::string_view subscription) const;

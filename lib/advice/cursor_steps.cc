@@ -43,7 +43,7 @@ std::string selection_of(std::span<const Backlog* const> backlogs) {
   return options;
 }
 
-// Such as "'audit' on shop/orders/created and 2 more groups".
+// Returns the display name of several backlogs, such as "'audit' on shop/orders/created and 2 more groups".
 std::string object_of(std::span<const Backlog* const> backlogs) {
   std::set<std::pair<std::string_view, std::string_view>> groups;
   for (const auto* one : backlogs) groups.emplace(model::namespace_of(one->largest.topic), pattern_of(one->largest));
@@ -51,7 +51,7 @@ std::string object_of(std::span<const Backlog* const> backlogs) {
   return backlogs.front()->object() + (groups.size() > 1 ? " and " + counted(groups.size() - 1, "more group") : "");
 }
 
-// Writes the step for the backlogs of one holding. The facts are those of its largest member.
+// Writes the step for the backlogs of one holding. The text describes the largest subscription.
 class CursorSteps {
  public:
   CursorSteps(const Situation& situation, std::span<const Backlog* const> backlogs)
@@ -109,14 +109,14 @@ class CursorSteps {
   }
 
  private:
-  // Returns a sentence with a space in front, or an empty string.
+  // Returns a sentence on the backlog's age with a leading space, or an empty string.
   std::string backlog_text() const {
     if (cursor_.backlog_age_ms.value_or(0) < 1000) return {};
     return fmt::format(" Its backlog is at least {} old.", format_duration(Duration{*cursor_.backlog_age_ms}));
   }
 
   Action remove_leaks() const {
-    // A scan cannot know that a group was declined in an earlier cleanup.
+    // A scan keeps suggesting a group that was declined in a cleanup, so say how to keep a subscription for good.
     const auto* hint = space_of(situation_) == Space::kAmple
                            ? " (set the property tidemark.keep on any subscription that must stay)"
                            : "";
@@ -171,7 +171,8 @@ class CursorSteps {
             situation_.invocation.check()};
   }
 
-  // A new subscription's first consumer also connects after the cursor's last move, but only by moments.
+  // True if the acknowledgment hole already existed when the consumer connected. The margin excludes the first consumer
+  // of a new subscription, which connects moments after the cursor is created.
   bool hole_predates(std::optional<TimeMs> connected_ms) const {
     constexpr TimeMs kMarginMs = 60'000;
     if (cursor_.state != model::State::kAckHole || !cursor_.age.since_ms) return false;

@@ -1,5 +1,5 @@
 #pragma once
-// The steps for backlogs, with the facts that decide them. They have no sizes yet. The functions are thread-safe.
+// The steps for backlogs. The caller adds their sizes. The functions are thread-safe.
 
 #include <span>
 #include <string>
@@ -9,13 +9,14 @@
 
 namespace tidemark::advice {
 
-// `backlogs` are those of one Holding. Without `offers_removal`, the step for idle backlogs is only a question.
+// Returns the step for the backlogs of one Holding. Without `offers_removal`, the step for idle backlogs only asks
+// whether their consumer will return.
 Action cursor_step(const Situation& situation, std::span<const Backlog* const> backlogs, bool offers_removal);
 
 // Returns the step that plans the removal of only this backlog.
 Action single_removal_step(const Situation& situation, const Backlog& backlog);
 
-// Such as "consumer sender-1 at /10.0.0.7:41234".
+// Describes a consumer, such as "consumer sender-1 at /10.0.0.7:41234".
 std::string holder_text(const model::ConsumerIdentity& consumer);
 
 }  // namespace tidemark::advice

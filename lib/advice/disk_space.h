@@ -16,12 +16,12 @@ namespace tidemark::advice {
 
 // Converts one copy of data to disk bytes, with the mean write quorum of `topics`. Negative sizes count as 0.
 std::int64_t disk_bytes(const results::TopicTotals& topics, std::int64_t bytes);
-// The same for data of `topic`, which may be partitioned.
+// Converts one copy of the data of `topic`, which may be partitioned, to disk bytes.
 std::int64_t disk_bytes(const results::Evaluation& evaluation, std::string_view topic, std::int64_t bytes);
 // Returns the disk bytes of one cause on all topics.
 std::int64_t disk_bytes(const results::Evaluation& evaluation, results::StorageCause cause);
 
-// True for at most 1% of `total`. The first screen leaves out such details.
+// True if `bytes` is at most 1% of `total`. The short report omits such sizes.
 inline bool is_minor(std::int64_t bytes, std::int64_t total) { return bytes <= total / 100; }
 
 // One cause of the used disk space.
@@ -32,14 +32,15 @@ struct DiskShare {
   bool is_backlog = false;
 };
 
-// Returns the causes that take up space, largest first. Without results::Storage::disks, they have no remainder.
+// Returns the causes that take up space, largest first. They include the remainder only if the disk sizes are known.
 std::vector<DiskShare> disk_shares(const results::Evaluation& evaluation);
 // Returns the sum of the disk_shares().
 std::int64_t total_of(std::span<const DiskShare> shares);
-// Such as "82%" or "<1%". `total` must be positive.
+// Formats `bytes` as a share of `total`, such as "82%" or "<1%". `total` must be positive.
 std::string share_text(std::int64_t bytes, std::int64_t total);
 
-// False for data that shrinks, and for a backlog that is as young as that of a nightly job.
+// True if the source is expected to keep growing. A backlog of less than a day is not, because it may belong to a
+// nightly job.
 inline bool is_expected_growth(const results::GrowthSource& source) {
   return source.bytes_per_day > 0 && source.permanence != results::Permanence::kSameDay;
 }
@@ -51,12 +52,12 @@ inline bool contains(const CursorSet& cursors, const model::CursorVerdict& curso
   return cursors.contains({results::topic_of(cursor), cursor.cursor});
 }
 
-// Returns the bytes on the bookies that are freed once the cursors are removed or have caught up. Leaves out the
-// partitions for which that is unknown, and returns nullopt if those are all.
+// Returns the bytes on the bookies that are freed once the cursors are removed or have caught up. Skips partitions with
+// an unknown result. Returns nullopt if no partition has a known one.
 std::optional<std::int64_t> freed_without(const results::Evaluation& evaluation, const CursorSet& cursors,
                                           Copies copies = Copies::kAll);
 
-// Formats disk bytes as Situation::copies asks.
+// Formats sizes with one copy or with all copies, according to Situation::copies.
 struct SizeFormat {
   std::string size(std::int64_t bytes) const;
   // Such as "2.0 GB (all copies, growing by 30.0 MB per day)".

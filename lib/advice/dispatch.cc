@@ -12,12 +12,12 @@
 namespace tidemark::advice {
 namespace {
 
-// A rate far above the limit shows that a topic policy overrides it.
+// True if `rate` is close to `limit`. A much higher rate means that a topic policy overrides the limit.
 bool is_at_limit(double rate, double limit, double tolerance) {
   return limit > 0 && rate > limit / tolerance && rate < limit * tolerance;
 }
 
-// Returns the limit of this cluster at which `rate_out` is, or an empty string.
+// Returns the dispatch rate limit that `rate_out` has reached, such as "100/s", or an empty string.
 std::string limit_reached_by(double rate_out, std::span<const model::DispatchRate> limits,
                              const model::Snapshot& snapshot, const model::TopicView& topic) {
   constexpr double kMessageTolerance = 1.25;

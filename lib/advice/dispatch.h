@@ -18,14 +18,14 @@ struct Dispatch {
   std::string text() const;
 
   std::optional<int> consumers;
-  std::optional<TimeMs> connected_since_ms;  // of the consumer that has been connected the longest
+  std::optional<TimeMs> connected_since_ms;  // when the longest-connected consumer connected
   std::string partition;                     // such as "partition-2"; empty if the topic has none
   double rate_in = 0;
   double rate_out = 0;
   std::int64_t unacked_messages = 0;
   bool has_permits = false;    // every consumer is waiting for messages
   bool was_throttled = false;  // see model::CursorView
-  std::string reached_limit;   // a namespace limit that the rates are at, such as "1/s" or "2.0 MB/s"
+  std::string reached_limit;   // the namespace's dispatch rate limit if it is reached, such as "1/s" or "2.0 MB/s"
 };
 
 Dispatch dispatch_of(const Situation& situation, const results::Subscription& subscription);

@@ -22,7 +22,7 @@ std::string usage_text(const results::Disk& disk) {
                      disk.bookie);
 }
 
-// Names the disk that fills first. A read-only bookie comes before it, and any other disk near its limit after it.
+// Describes the disk that fills first. Also names the fullest disk if it is read-only or near its limit.
 std::string disk_line(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
   const auto is_read_only = [&](const results::Disk& disk) {
     const auto bookie = std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name);
@@ -69,10 +69,11 @@ std::string missing_disks_line(const model::Snapshot& snapshot) {
       first.problem);
 }
 
-// The subscriptions that a plan can select, by default or by name.
+// The totals of the subscriptions without a consumer that a plan could remove.
 struct Consumerless {
   std::int64_t freed_bytes = 0;
-  std::int64_t held_bytes = 0;  // `freed_bytes`, unless retention or other cursors would keep much of their backlog
+  // The size to report. It equals `freed_bytes`, unless retention or other cursors would keep much of the backlog.
+  std::int64_t held_bytes = 0;
   double bytes_per_day = 0;
   SizeFormat format;
 };
@@ -108,7 +109,8 @@ void add_cause_lines(const Situation& situation, const Backlogs& backlogs, bool 
   if (shares.empty()) return;
   const auto consumerless = consumerless_of(situation, backlogs);
   const auto& largest = shares.front();
-  // These subscriptions are part of two causes, and `pinned` also includes stuck consumers.
+  // Lead with these subscriptions if they free as much as the largest storage cause. If that cause is a backlog, 80% is
+  // enough, because it may consist mostly of the same subscriptions.
   const bool leaks_lead = consumerless.freed_bytes >= largest.bytes - (largest.is_backlog ? largest.bytes / 5 : 0);
   const auto share_line = [&](std::int64_t bytes, std::string_view description) {
     return fmt::format("{} of the {} is {}.", share_text(bytes, total_of(shares)),

@@ -86,7 +86,7 @@ class HoldingFinder {
     holdings_.push_back(std::move(holding));
   }
 
-  // Many small holdings of one cause can fill a disk together. The largest then stands for them.
+  // If the holdings of one cause are major only in sum, marks the largest as major, so that the cause gets an action.
   void mark_largest_of_many() {
     std::map<std::pair<Cause, BacklogCause>, std::vector<Holding*>> by_cause;
     for (auto& one : holdings_)
@@ -119,7 +119,8 @@ class HoldingFinder {
     return holding;
   }
 
-  // One plan removes all leaks, and one better connection reads all unread backlogs.
+  // Adds a holding for each backlog that is not idle. All leaks share one holding, because one plan removes them. So do
+  // all backlogs on unreadable brokers.
   void add_backlogs() {
     std::map<BacklogCause, std::vector<const Backlog*>> joined;
     for (const auto& backlog : backlogs_.list) {
@@ -132,7 +133,7 @@ class HoldingFinder {
     for (auto& [cause, backlogs] : joined) add(holding_of(cause, std::move(backlogs)));
   }
 
-  // The small ones share a holding, because together they can fill a disk.
+  // Adds the holdings of idle backlogs. Small backlogs share one holding, because together they can fill a disk.
   void add_idle_backlogs() {
     std::vector<const Backlog*> small;
     const auto is_idle = [](const Backlog* one) { return one->cause == BacklogCause::kIdle; };
@@ -149,7 +150,7 @@ class HoldingFinder {
     if (!small.empty()) add(holding_of(BacklogCause::kIdle, std::move(small)));
   }
 
-  // Returns the namespaces whose retained data may be a major holding.
+  // Returns the namespaces that may retain enough data for a major holding.
   std::set<std::string> retaining_namespaces() const {
     std::map<std::string_view, std::int64_t> bytes;
     for (const auto& [name, ns] : evaluation_.namespaces())
@@ -216,7 +217,7 @@ class HoldingFinder {
     }
   }
 
-  // Returns what retention keeps in tiered storage. It lacks the partitions that keep less than detect.held_min_bytes.
+  // Returns the bytes that retention keeps in tiered storage. Omits partitions with less than detect.held_min_bytes.
   std::map<std::string_view, std::int64_t> offloaded_by_partition() const {
     std::map<std::string_view, std::int64_t> bytes;
     for (const auto& finding : evaluation_.findings) {

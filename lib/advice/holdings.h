@@ -1,6 +1,6 @@
 #pragma once
-// Divides the used disk space into holdings, each of which one step can address. Sizes count all copies. The functions
-// are thread-safe, and their results point into the Situation.
+// Divides the used disk space into holdings. A holding is data that one step can address, such as all leaks. Sizes
+// count all copies. The functions are thread-safe, and their results point into the Situation.
 
 #include <cstdint>
 #include <string>
@@ -15,16 +15,16 @@ namespace tidemark::advice {
 
 enum class Cause : std::uint8_t {
   kBacklog,    // see BacklogCause
-  kRetention,  // what one policy keeps
-  // These are about one of the largest topics.
-  kActiveBacklog,  // of cursors that have no finding
+  kRetention,  // the data that one retention policy keeps
+  // Each of the following causes applies to a single large topic.
+  kActiveBacklog,  // the backlog of cursors that have no finding
   kUnknownUse,     // its cursors or policies could not be read
   kOpenLedger,
   kAwaitingTrim,
   kCompacted,
   // All remaining topic data.
   kSmallTopics,
-  // These are not topic data. See results::DiskUse.
+  // The following causes are not topic data. See results::DiskUse.
   kDeleted,
   kUnreferenced,
   kOtherFiles,
@@ -41,13 +41,13 @@ struct RetainedData {
 struct Holding {
   Cause cause = Cause::kOtherFiles;
   std::int64_t bytes = 0;  // The holdings add up to the used space, or to the known data.
-  std::string name = {};   // of the topic or namespace
+  std::string name = {};   // the name of the topic or namespace
   double bytes_per_day = 0;
-  // True if it pins over 5% of the used space, or causes over 5% of the growth. Also true for the largest holding of
-  // a cause that does so as a whole.
+  // True if the holding has over 5% of the used space or of the growth. If the holdings of one cause reach that only in
+  // sum, the largest of them is major.
   bool is_major = false;
-  // For Cause::kBacklog, the most important first. They have one BacklogCause, except that idle backlogs are followed
-  // by the leaks that must be removed with them. Those leaks do not count toward `bytes`.
+  // For Cause::kBacklog: the backlogs, most important first. All have the same BacklogCause, except that idle backlogs
+  // may be followed by leaks that pin the same ledgers. Those leaks do not count toward `bytes`.
   std::vector<const Backlog*> backlogs = {};
   RetainedData retained = {};  // for Cause::kRetention
 };
@@ -57,7 +57,7 @@ inline double weight_of(std::int64_t bytes, double bytes_per_day) {
   return static_cast<double>(bytes) + 14 * bytes_per_day;
 }
 
-// The result also points into `backlogs`.
+// Returns the holdings. They point into `backlogs`, which must outlive them.
 std::vector<Holding> find_holdings(const Situation& situation, const Backlogs& backlogs);
 
 }  // namespace tidemark::advice

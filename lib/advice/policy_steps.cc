@@ -21,7 +21,7 @@ struct BlockingQuota {
   std::string_view policy;  // empty if unknown
   std::int64_t limit = 0;
   std::int64_t used = 0;
-  std::int64_t retention = 0;  // Brokers accept only a quota below this, if it is positive.
+  std::int64_t retention = 0;  // The retention limit. If it is positive, brokers accept only a smaller quota.
 };
 
 BlockingQuota blocking_quota(const model::Snapshot& snapshot, const model::TopicView& topic,
@@ -76,7 +76,7 @@ Action raise_quota(std::string_view scope, const BlockingQuota& quota) {
           Urgency::kBlocksWrites};
 }
 
-// Such as "7d, unlimited size, set on the namespace".
+// Describes a retention policy, such as "7d, unlimited size, set on the namespace".
 std::string policy_text(const model::Policy<model::Retention>& policy) {
   const auto [minutes, megabytes] = policy.value.value();
   const std::chrono::minutes time{std::min<std::int64_t>(minutes, INT32_MAX)};

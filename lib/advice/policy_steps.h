@@ -18,7 +18,7 @@ std::string quota_text(const results::Evaluation& evaluation, const Backlog& bac
 // Returns a step for each topic whose TTL has expired delayed messages before their delivery.
 std::vector<Action> ttl_steps(const Situation& situation);
 
-// The step proposes no value, and its command only reads the policy.
+// Returns the step that reviews a retention policy. It proposes no new value, and its command only reads the policy.
 Action retention_step(const Situation& situation, const Holding& holding);
 
 }  // namespace tidemark::advice

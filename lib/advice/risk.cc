@@ -18,13 +18,13 @@ auto ledger_disks(std::span<const DiskForecast> disks) {
 
 double days_left_on(const DiskForecast& disk, TimeMs now) {
   if (disk.usage >= disk.limit) return 0;
-  // Such a date assumes that even the nightly jobs never return. Otherwise the disk lasts for over 30 days.
+  // Ignore a date that assumes that even nightly jobs never return, unless it is near enough for a warning.
   const bool is_far_fetched =
       disk.scenario == results::Scenario::kAllContinue && disk.severity == model::Severity::kInfo;
   return disk.full_ms && !is_far_fetched ? detect::in_days(Duration{*disk.full_ms - now}) : results::kUnlimited;
 }
 
-// Sets the members that need no comparison.
+// Returns the usage, free room and time left of the worst ledger disks. The caller sets the other members.
 Outcome state_of(std::span<const DiskForecast> disks, TimeMs now) {
   Outcome state;
   for (const auto& disk : ledger_disks(disks)) {
@@ -88,7 +88,7 @@ Space space_of(const Situation& situation) {
 std::optional<Outcome> outcome_of(const results::Evaluation& evaluation, const detect::Relief& relief) {
   constexpr double kMinDaysLeft = 14;
   constexpr double kMaxDays = 365;
-  constexpr double kMinGain = 0.05;  // of the time left
+  constexpr double kMinGain = 0.05;  // the smallest gain that counts, as a share of the time left
   const auto lacks_size = [](const DiskForecast& disk) { return disk.usage_per_old_byte <= 0; };
   if (ledger_disks(evaluation.disks).empty() || std::ranges::any_of(ledger_disks(evaluation.disks), lacks_size))
     return std::nullopt;

@@ -1,5 +1,5 @@
 #pragma once
-// Judges the disks, and what a step changes about them. The functions are thread-safe.
+// Decides whether the disks are at risk, and predicts how a step changes that. The functions are thread-safe.
 
 #include <cstdint>
 #include <optional>
@@ -23,16 +23,17 @@ inline bool is_short(Space space) { return space == Space::kTight || space == Sp
 
 bool is_near_limit(const results::Disk& disk);
 
-// True if the disk is near its limit or has a date within 30 days, unless that date is conditional and no warning.
+// True if the disk is near its limit or is forecast to fill within 30 days. A forecast that depends on a consumer not
+// returning counts only if it raises a warning.
 bool is_at_risk(const results::DiskForecast& disk, TimeMs now);
 
 // True if a ledger disk is near its limit, or its date is a warning.
 bool has_disk_warning(const results::Evaluation& evaluation);
 
-// True if the date of the most urgent disk assumes that the idle subscriptions are jobs that return.
+// True if the forecast for the most urgent disk assumes that the consumers of idle subscriptions return.
 bool expects_jobs_to_return(const results::Evaluation& evaluation);
 
-// True if the only bookie, which has never responded, may be the one inside Pulsar standalone. That has no HTTP port.
+// True if the cluster may be Pulsar standalone, whose bookie has no HTTP port: its only bookie has never responded.
 bool may_be_standalone(const model::Snapshot& snapshot);
 
 // True if every bookie refuses the connection, and may_be_standalone() does not explain that.
@@ -43,11 +44,11 @@ struct Outcome {
   double usage = 0;                        // of the fullest disk, from 0 to 1
   double room = 1;                         // the smallest distance of a disk from its limit
   double days_left = results::kUnlimited;  // until the first disk is full
-  bool is_conditional = false;             // that date assumes that the other young backlogs keep growing
+  bool is_conditional = false;             // `days_left` assumes that the remaining recent backlogs keep growing
   bool is_uncertain = false;               // much of the growth is unknown
   double days_gained = 0;                  // 0 if the change is too small to matter
-  // The step at least doubles the time left and leaves at least 14 days. If no time is left, or the risk has no date,
-  // the disk must also no longer be near its limit. If the growth is uncertain, the free space must double too.
+  // True if the step at least doubles the time left, and leaves at least 14 days. A disk that is already full, or has
+  // no forecast date, must also drop well below its limit. If the growth is uncertain, the free space must double too.
   bool ends_risk = false;
 };
 

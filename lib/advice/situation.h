@@ -8,7 +8,7 @@
 
 namespace tidemark::advice {
 
-// How a size of topic data counts the copies that the write quorum makes.
+// Whether a size counts all copies that the write quorum makes, or only one.
 enum class Copies : std::uint8_t { kAll, kOne };
 
 // The input of the advice. It only refers to the snapshot and its evaluation, which must outlive it.
@@ -18,7 +18,7 @@ struct Situation {
   Invocation invocation = {};
   bool requests_failed = false;
   bool is_unmonitored = false;   // the results come from one scan, without a daemon's history
-  Copies copies = Copies::kAll;  // in the text, to match the rest of the screen
+  Copies copies = Copies::kAll;  // how the sizes in the advice text are counted
 };
 
 }  // namespace tidemark::advice

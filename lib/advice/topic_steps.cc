@@ -13,7 +13,7 @@
 namespace tidemark::advice {
 namespace {
 
-// A loaded topic that is missing from its namespace's topic list loses its data when it is unloaded.
+// True if the topic may be missing from its namespace's topic list. Unloading such a topic would lose its data.
 bool may_be_unlisted(const results::Evaluation& evaluation, std::string_view topic) {
   const auto was_never_listed = [&](auto name) { return evaluation.find_topic(name)->totals.topics.listed == 0; };
   // The finding about topics that have disappeared from the list names only their namespace.
@@ -24,7 +24,7 @@ bool may_be_unlisted(const results::Evaluation& evaluation, std::string_view top
          std::ranges::any_of(evaluation.findings, reports_unlisted);
 }
 
-// Only a loaded topic is trimmed, and a topic without clients stays unloaded until its statistics are requested.
+// Returns a pulsar-admin subcommand that loads the topic, because brokers delete ledgers only from loaded topics.
 std::string_view subcommand_that_loads(const results::Evaluation& evaluation, std::string_view topic) {
   if (model::is_scalable(topic)) return "scalable-topics stats";
   return evaluation.find_topic(topic) ? "topics stats" : "topics partitioned-stats";

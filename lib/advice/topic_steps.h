@@ -11,7 +11,8 @@ namespace tidemark::advice {
 // True if a finding about the topic, on any partition, has this cause.
 bool has_finding(const results::Evaluation& evaluation, std::string_view topic, std::string_view cause);
 
-// Reloads the topic if that is needed and safe. Otherwise the step is to wait.
+// Returns the step that closes the topic's open ledger by reloading the topic. If that is unnecessary or unsafe, the
+// step is to wait.
 Action open_ledger_step(const Situation& situation, const std::string& topic);
 Action trim_step(const Situation& situation, const std::string& topic);
 Action active_backlog_step(const Situation& situation, const std::string& topic);
