@@ -38,7 +38,7 @@ boost::asio::awaitable<bool> has_no_function_worker(Get get, int status) {
 
 bool reads_topic(const pulsar::FunctionConfig& function, std::string_view topic) {
   return std::ranges::any_of(function.inputs, [&](const auto& input) {
-    // A function keeps its configuration when its input topic is migrated, so the domain does not count.
+    // Compare the names without their domain: a function keeps its configuration when its input topic is migrated.
     return input.is_pattern ||
            model::scalable_name_of(model::full_topic_name(input.topic)) == model::scalable_name_of(topic);
   });
@@ -97,7 +97,7 @@ boost::asio::awaitable<Result<std::optional<model::Position>>> sample_messages(G
 boost::asio::awaitable<Result<void>> read_topic_policy(Get get, std::string topic, pulsar::Endpoint endpoint,
                                                        model::TopicPolicies* policies) {
   using pulsar::PolicyQuery;
-  // The applied policy ignores the global one.
+  // Query the global topic policy separately, because applied=true ignores it.
   static constexpr std::array kQueries{PolicyQuery::kLocal, PolicyQuery::kGlobal, PolicyQuery::kApplied};
   for (const auto query : kQueries) {
     const auto reply = co_await get(pulsar::topic_path(topic, endpoint, query));
@@ -208,7 +208,7 @@ std::vector<Lookup> plan_lookups(model::Snapshot& snapshot, const results::Evalu
   const auto draft = make_plan(snapshot, evaluation, draft_options);
   std::vector<Lookup> lookups;
   std::map<std::string_view, Subscriptions> by_namespace;
-  std::map<std::string_view, model::Position> slowest;  // of each loaded partition
+  std::map<std::string_view, model::Position> slowest;  // the slowest planned cursor of each loaded partition
   for (const auto* removal : draft.removals()) {
     const auto ns = model::namespace_of(removal->topic);
     by_namespace[ns].emplace_back(removal->topic, removal->subscription);

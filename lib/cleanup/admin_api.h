@@ -39,8 +39,8 @@ class AdminApi {
  public:
   virtual ~AdminApi() = default;
 
-  // Counts the failed DELETE requests that may be repeated, and the other requests whose retries took seconds.
-  // Responses from before such a delay are out of date.
+  // Returns a counter that rises when a DELETE must be repeated, or when a request's retries take seconds. If it has
+  // changed since a subscription was checked, that check is out of date.
   virtual std::int64_t delays() const = 0;
 
   virtual Get async_get() = 0;
@@ -87,10 +87,9 @@ boost::asio::awaitable<Result<void>> read_protecting_policies(Get get, std::stri
 boost::asio::awaitable<Result<void>> read_topic_policy(Get get, std::string topic, pulsar::Endpoint endpoint,
                                                        model::TopicPolicies* policies);
 
-// Reads a few messages, spread from the first one after `from` to the newest. Only messages identify a dead-letter
-// topic that has a custom name and no producer, which is added to `marks`. They are also the only sign of delayed
-// messages that no consumer has been offered since the topic was loaded. Returns the newest of them that is not yet
-// due, or an error if the newest message cannot be read. The requests load the topic.
+// Reads a few messages between `from` and the end of the topic, which loads the topic. They reveal two things that
+// statistics can miss. A dead-letter topic with a custom name is added to `marks`. The position of the newest delayed
+// message that is not yet due is returned. Fails if the topic's newest message cannot be read.
 boost::asio::awaitable<Result<std::optional<model::Position>>> sample_messages(Get get, const model::TopicView* topic,
                                                                                model::Position from,
                                                                                model::ProtectionMarks* marks);
@@ -116,16 +115,16 @@ class FunctionRegistry {
   std::map<std::string, Cached> by_namespace_;
 };
 
-// Requests that depend on each other, and the use of their responses.
+// A sequence of requests about one topic or namespace, with the code that stores their results.
 struct Lookup {
   std::string broker;   // the owner of the topic; empty if unknown
   std::string subject;  // the topic or namespace
-  // Is called again if one of its requests was postponed. The last call decides the result.
+  // Sends the requests. It runs again if one of them is postponed, and only the last run counts.
   std::function<boost::asio::awaitable<Result<void>>(Get)> run;
 };
 
-// Returns the lookups that add to `snapshot` and `options` the evidence that a scan does not read, for the
-// subscriptions that make_plan() would list. They may run in any order, and refer to all three arguments.
+// Returns the additional lookups that make_plan() needs for the subscriptions that it would list. They store their
+// results in `snapshot` and `options`, and may run in any order. All three arguments must outlive them.
 std::vector<Lookup> plan_lookups(model::Snapshot& snapshot, const results::Evaluation& evaluation,
                                  PlanOptions& options);
 

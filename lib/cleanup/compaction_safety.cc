@@ -17,7 +17,8 @@ namespace tidemark::cleanup {
 namespace {
 
 constexpr Duration kDefaultDiskCheck = std::chrono::seconds{10};
-// The free entry logs with which a bookie below diskUsageWarnThreshold may compact. It does so on its own anyway.
+// A bookie below diskUsageWarnThreshold may be compacted if it has room for this many entry logs. Such a bookie also
+// compacts on its own schedule.
 constexpr double kAmpleLogs = 3;
 
 std::string size_text(double bytes) { return format_bytes(rounded(bytes)); }
@@ -50,8 +51,8 @@ struct DiskLimits {
   // A compaction copies the live data of one entry log before it deletes that log.
   double copy_bytes() const { return max_live_share * log_bytes; }
 
-  // The least room for what producers write above the limit: the write cache, and a quarter of an entry log for every
-  // ten seconds until the next disk check. BookieRules::max_write_rate() covers faster producers.
+  // Returns the space to reserve for writes that arrive after the disk has passed its limit: the write cache, plus a
+  // quarter of an entry log per ten seconds until the next disk check. See also BookieRules::max_write_rate().
   double margin_bytes() const {
     const auto checks = static_cast<double>(disk_check.count()) / static_cast<double>(kDefaultDiskCheck.count());
     return write_cache_bytes + checks * log_bytes / 4;
@@ -75,7 +76,7 @@ double used_bytes(const model::BookieView& bookie) {
   return static_cast<double>(total) * detect::mean_usage(bookie).value_or(0);
 }
 
-// Applies the rules to a bookie whose directories are known. The arguments must outlive it.
+// Checks whether one bookie is safe to compact. Its directories must be known, and the arguments must outlive it.
 class BookieRules {
  public:
   BookieRules(const model::BookieView& bookie, const CompactionHistory& history,
@@ -122,7 +123,8 @@ class BookieRules {
                           "pause them.",
                           size_text(history_.written_bytes_per_second), size_text(*max_rate))};
     }
-    // Without a lower mark, writes resume as soon as the compaction has deleted the entry log that it copied.
+    // Without a low-water mark, a bookie is read-only only briefly, until the compaction deletes the entry log it
+    // copied.
     if (!has_low_water_mark(bookie_) || !may_become_read_only()) return {.max_bytes_per_second = max_rate};
     if (final_usage() >= limits_.writable_below) return {kStaysReadOnly, low_water_advice()};
     return {.caution = fmt::format("The bookie may reject writes until the compaction has brought its disk below "
@@ -152,7 +154,8 @@ class BookieRules {
     return lowest;
   }
 
-  // Producers can use up all the space below the limit while the compaction runs, so only the rest counts.
+  // True if a compaction fits in a directory of `bytes`. Unless the room is ample, only the space above the read-only
+  // limit counts, because producers can fill the rest meanwhile.
   bool has_room(const LedgerDirectory& directory, double bytes) const {
     const auto free = bytes * (1 - directory.usage);
     const auto reserved = bytes * (1 - limits_.read_only_above);
@@ -168,7 +171,8 @@ class BookieRules {
     return (has_one_disk || detect::stops_on_any_disk(bookie_) ? 1 : kAmpleLogs) * limits_.log_bytes;
   }
 
-  // Includes what the index takes after a restart, and half an entry log for the writes until then.
+  // Returns the free space to recommend. It includes what the index allocates after a restart, and half an entry log
+  // for the writes until then.
   double enough_free_bytes() const {
     return std::max(min_free_bytes(), limits_.peak_bytes()) + limits_.index_allocation_bytes + limits_.log_bytes / 2;
   }
@@ -186,7 +190,7 @@ class BookieRules {
                        directories_.size() > 1 ? " for each directory on it" : "");
   }
 
-  // Any directory counts, because the others may be full already or fill at the same time.
+  // True if the compaction could take any directory over the limit. One is enough, because the others may be full too.
   bool may_become_read_only() const {
     // A bookie reports a full disk only after its next disk check.
     const auto is_below_limit = [&](const auto& one) { return one.usage <= limits_.read_only_above; };
@@ -283,7 +287,7 @@ CompactionCheck check_compaction(const model::BookieView& bookie, const Compacti
   return check;
 }
 
-// Only proven entry log bytes count, because the disk may also hold a journal or unrelated files.
+// Subtracts only the bytes that are certain to be entry logs, because the disk may also hold a journal or other files.
 std::optional<std::int64_t> other_bytes_of(const model::BookieView& bookie) {
   if (!bookie.capacity_bytes || !bookie.live_bytes) return std::nullopt;
   const auto& logs = bookie.logs;
@@ -297,7 +301,7 @@ std::int64_t freed_on(const model::BookieView& bookie, std::span<const model::Bo
                       std::int64_t freed_bytes) {
   const auto used = used_bytes(bookie);
   double cluster_used = 0;
-  // A bookie that did not report its size is taken to be like this one.
+  // If a bookie does not report its used space, assume the same as for `bookie`.
   for (const auto& one : cluster) cluster_used += one.has_admin_api() ? used_bytes(one) : used;
   return cluster_used > 0 ? rounded(static_cast<double>(freed_bytes) * used / cluster_used) : 0;
 }

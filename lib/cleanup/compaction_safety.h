@@ -20,7 +20,7 @@ enum class CompactionVerdict : std::uint8_t {
   kNeedsRestart,   // the disk was that full earlier, and the bookie has not restarted since
   kIndexFull,      // compaction also writes to the index
   kTooLittleRoom,  // the compaction could fill a disk
-  kUnknownRoom,    // the same, unless a directory is larger than can be proven
+  kUnknownRoom,    // the compaction could fill a directory whose exact size is unknown
   kTooBusy,        // producers write so fast that they could fill a disk together with the compaction
   kStaysReadOnly,  // the compaction could leave a writable bookie read-only
 };
@@ -52,8 +52,8 @@ struct CompactionCheck {
   }
   // True if a compaction could damage an entry log, or move messages into a damaged one.
   bool risks_data() const;
-  // True if deleting the entry logs without live data can change the verdict, and is harmless. It is not on a
-  // damaged bookie, which would accept writes again and store them in the damaged entry log.
+  // True if it is safe and may help to delete the entry logs that have no live data. That is unsafe on a bookie with a
+  // damaged entry log, which would become writable and append to that log.
   bool may_delete_unused_logs() const;
 };
 
@@ -98,7 +98,7 @@ struct ClusterCompaction {
   // `freed_bytes` is as for freed_on().
   explicit ClusterCompaction(std::span<const model::BookieView> bookies, std::int64_t freed_bytes = 0);
 
-  bool has_admin_api = false;  // of any bookie; without it, `--compact` cannot work
+  bool has_admin_api = false;  // true if any bookie has it; `--compact` needs it
   bool has_safe_bookie = false;
   std::vector<std::string> refusals;  // see lines_of()
 };

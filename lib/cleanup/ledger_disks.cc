@@ -10,8 +10,8 @@ namespace tidemark::cleanup {
 namespace {
 
 // Returns a lower bound for the total size of the disks that have exactly this `usage`. The bookie's overall usage is
-// the mean of all disks, weighted by size. If it is above that of every other disk, these disks must have pulled it
-// there, which takes a share of at least (overall - highest other) / (usage - highest other). Likewise if it is below.
+// the mean of all disks, weighted by size. If that mean is above the usage of every other disk, these disks hold a
+// share of at least (overall - highest other) / (usage - highest other). A mean below all others works the same way.
 double min_bytes_by_mean(const model::BookieView& bookie, double usage) {
   const auto total = static_cast<double>(bookie.capacity_bytes.value());
   std::vector<double> others;

@@ -11,7 +11,7 @@ namespace tidemark::cleanup {
 // Directories on one disk compact at the same time, so each one's size is an equal share of that disk.
 struct LedgerDirectory {
   std::string name;
-  double usage = 0;  // of its disk, from 0 to 1
+  double usage = 0;  // the usage of the directory's disk, from 0 to 1
   double min_bytes = 0;
   double max_bytes = 0;
 };

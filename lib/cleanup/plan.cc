@@ -56,8 +56,8 @@ std::string retention_text(const model::Policy<model::Retention>& policy) {
                      model::name_of(policy.source));
 }
 
-// Returns the state that the plan shows. The inactivity of a subscription that is abandoned or unused on only some
-// partitions is not proven.
+// Returns the state that the plan shows. A subscription that is abandoned or unused on only some partitions is not
+// shown as such, because its inactivity is not proven.
 model::State shown_state(const results::Subscription& subscription) {
   static const auto kOthers = model::StateSet::where([](model::State state) { return !is_leftover(state); });
   const bool is_partial = is_leftover(subscription.state) && subscription.partitions.states.intersects(kOthers);
@@ -226,7 +226,7 @@ class Planner {
     planned.moved_by_ttl = verdict.drain == model::Drain::kTtl;
     planned.evidence =
         is_finding(counted_state(verdict)) ? detect::finding_of(verdict).summary : "No consumer is connected.";
-    // The daemon can remember such a protection from responses that it no longer has.
+    // The daemon's history can know of a protection that the current responses do not show.
     if (descriptor_of(verdict.protection).mutes_finding) candidate.protections.insert(verdict.protection);
     if (verdict.consumers > 0) candidate.skip("a consumer is connected");
     if (verdict.silence) candidate.skip("silenced: " + verdict.silence->reason);
@@ -299,7 +299,7 @@ class Planner {
             found[static_cast<std::size_t>(model::find_cursor(topic, name) - topic.cursors.data())]);
     }
     for (auto& candidate : candidates_) {
-      // A protection is the more useful reason, because planning again does not remove it.
+      // A protection replaces any other skip reason, because it would also apply to a new plan.
       if (auto reason = protection_objection(candidate.protections, options_.include); !reason.empty())
         candidate.skip_reason = std::move(reason);
       for (const auto protection : candidate.protections)
@@ -372,7 +372,7 @@ std::string approval_text(const Tally& approved, const Tally& waiting, std::size
       fmt::format("Approved: {}, freeing {}. Waiting for approval: {}", counted(approved.subscriptions, "subscription"),
                   to_text(approved.frees), counted(waiting.subscriptions, "subscription"));
   if (declined == 0) return fmt::format("{}, freeing {} more.", text, to_text(waiting.frees));
-  // The plan's sizes for the waiting removals can include data that a declined subscription still pins.
+  // Omit what the waiting removals free: that size can include data that a declined subscription still pins.
   return fmt::format("{}. Declined or kept at the prompt: {}.", text, counted(declined, "subscription"));
 }
 

@@ -48,7 +48,7 @@ struct PlannedCursor {
   model::Position mark_delete;
   // On a scalable topic, these replace the position, and `topic_created_ms` is that of the newest segment.
   std::vector<model::SegmentCursor> segments;
-  std::optional<TimeMs> topic_created_ms;  // tells the topic from one of the same name in another cluster
+  std::optional<TimeMs> topic_created_ms;  // distinguishes the topic from a namesake in another cluster
   bool unloaded = false;
   bool moved_by_ttl = false;                     // message expiry keeps advancing the position
   std::int64_t acked_entries = 0;                // see history::individually_acked_entries()
@@ -56,7 +56,7 @@ struct PlannedCursor {
   TimeMs position_ms = 0;  // when the position was read; saved only with `moved_by_ttl` or `cursor_ledger`
   Freed frees;             // bytes freed by this removal after the earlier ones in the plan
   std::optional<std::int64_t> backlog_age_seconds;  // a lower bound
-  // What the removal discards. Both are estimates on an unloaded topic, whose last ledger has no known size.
+  // The backlog that the removal discards. It is an estimate on an unloaded topic, whose last ledger has no known size.
   std::optional<std::int64_t> backlog_bytes;
   std::optional<std::int64_t> backlog_entries;
   std::optional<FilePosition> keep_position;  // set by parse_plan() if the cursor has the key `keep`
@@ -80,7 +80,7 @@ struct PlannedRemoval {
   std::string topic;  // without "-partition-N"
   std::string subscription;
   std::string group;                   // the name pattern
-  bool kept = false;                   // a person has taken it out of its group's answer; stored as `keep`
+  bool kept = false;                   // the user has excluded it from its group's approval; `keep` in the plan file
   bool approved = false;               // this run removes it
   bool declined = false;               // it stays by a person's decision; never set together with `approved`
   bool has_delayed_messages = false;   // an approval covers delayed messages only if this is set
@@ -120,7 +120,7 @@ struct PlannedGroup {
   FilePosition answer_position;  // set by parse_plan()
 
   // parse_plan() does not restore these, because tidemark-cleanup reads them from the cluster.
-  Freed frees;  // by removing only this group
+  Freed frees;  // what removing only this group frees
   std::set<std::string> warnings;
 
   // Sets `answer`, and derives each member's `approved` and `declined` from it and from the member's `kept`.
@@ -150,7 +150,7 @@ struct PlanSource {
   std::string config;  // absolute path of the configuration file; empty if there was none
   std::string state;   // absolute path of the daemon's state directory; empty if none was used
   settings::Bookies bookies;
-  std::string proxy_url = {};  // only one from the command line, which cannot contain credentials
+  std::string proxy_url = {};  // set only from the command line, where it cannot contain credentials
 };
 
 struct Plan {
@@ -166,7 +166,7 @@ struct Plan {
 
   // Returns the members of all groups, in order.
   Removals removals() const;
-  // Returns what removing all of them frees.
+  // Returns what removing all groups frees.
   Freed frees() const;
 };
 
@@ -176,9 +176,9 @@ using TopicLookups = std::map<std::string, std::string, std::less<>>;
 struct PlanOptions {
   PlanSource source;
   model::ProtectionSet include;
-  // If not empty, the plan covers the subscriptions whose names match; see detect::glob_matches(). Only its exact name
-  // selects one that is `ok` on any partition, is in an allowed pause, or was used within the last hour or
-  // `abandoned_after`, if that is shorter.
+  // If not empty, the plan lists the subscriptions whose names match; see detect::glob_matches(). A subscription that
+  // may be in use needs its exact name. That applies if it is `ok` on any partition, is in an allowed pause, or was
+  // used within the last hour (or `abandoned_after`, if shorter).
   std::vector<std::string> globs;
   Duration abandoned_after = settings::Detect{}.abandoned_after;
   settings::Overrides overrides;

@@ -16,7 +16,7 @@
 namespace tidemark::cleanup {
 namespace {
 
-// Names are untrusted, but none contains a NUL character; see is_addressable().
+// The key's parts can be separated by NUL, because is_addressable() rejects names that contain it.
 std::string group_key(const PlannedRemoval& removal) {
   return removal.has_delayed_messages ? removal.topic + '\0' + removal.subscription : removal.group;
 }
@@ -88,7 +88,7 @@ PlannedGroup describe(const results::Group& found, std::vector<PlannedRemoval> m
   return group;
 }
 
-// Such as "11d", or "11d (oldest member: 38d)".
+// Formats the ages of a group's members, such as "11d" or "11d (oldest member: 38d)".
 std::string range_text(const std::set<Duration>& ages) {
   const auto youngest = format_duration(*ages.begin());
   const bool are_alike = *ages.rbegin() - *ages.begin() <= *ages.begin() / 10;
@@ -105,7 +105,7 @@ std::vector<PlannedGroup> group_removals(std::vector<PlannedRemoval> removals, c
   }
   ConnectedSubscriptions connected(evaluation);
   std::vector<PlannedGroup> groups;
-  // Rank them again, because the small groups now keep their ledgers.
+  // Measure the large groups again. The small ones were dropped from the plan, so the ledgers that they pin stay.
   for (auto& [found, members] : rank(std::move(large), evaluation)) {
     auto& group = groups.emplace_back(describe(found, std::move(members)));
     group.connected = connected.count(group.ns, found.worst.group);

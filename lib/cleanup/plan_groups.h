@@ -11,8 +11,8 @@
 
 namespace tidemark::cleanup {
 
-// Returns the groups of `removals`, largest first, without those that pin less than `min_bytes` of what the removals
-// free. A subscription with delayed messages gets a group of its own. Does not fill `risks` or `warnings` from members.
+// Groups `removals`, largest first, and drops the groups that account for less than `min_bytes` of the freed data. A
+// subscription with delayed messages gets its own group. Call collect_risks() to add the members' risks and warnings.
 std::vector<PlannedGroup> group_removals(std::vector<PlannedRemoval> removals, const results::Evaluation& evaluation,
                                          std::int64_t min_bytes);
 

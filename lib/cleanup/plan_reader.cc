@@ -203,7 +203,8 @@ PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) 
     auto removal = read_removal(line);
     removal.group = pattern;
     removal.has_delayed_messages = has_delayed_messages;
-    // Without this check, deleting only the head of a block would give its lines the previous block's approval.
+    // If the user deletes only a group's header, its cursors land in the previous group. They must not inherit its
+    // approval.
     const bool belongs = model::namespace_of(removal.topic) == group.ns &&
                          (group.name == removal.subscription || group.name == pattern_of(removal.subscription) ||
                           group.name == detect::glob_of_name(removal.subscription));
@@ -219,7 +220,7 @@ PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) 
     if (std::ranges::count(cursors, removal.cursors.front().topic, &PlannedCursor::topic) > 0)
       reject(line, "the subscription is listed twice");
     cursors.push_back(std::move(removal.cursors.front()));
-    if (removal.kept) group.members[found->second].kept = true;  // on all partitions
+    if (removal.kept) group.members[found->second].kept = true;  // keeping one partition keeps all
   }
   group.set_answer(answer);
   if (has_delayed_messages && group.members.size() > 1)

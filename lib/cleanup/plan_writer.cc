@@ -53,7 +53,7 @@ std::string yaml_list(std::string_view key, const Texts& items) {
   return text;
 }
 
-// Returns nothing for an empty value. `key` includes the indentation.
+// Returns the line "key: value", or an empty string for an empty value. `key` includes the indentation.
 std::string yaml_line(std::string_view key, std::string_view value) {
   return value.empty() ? "" : fmt::format("{}: {}\n", key, yaml_string(value));
 }
@@ -139,7 +139,8 @@ std::string yaml_settings(const Plan& plan) {
                           source.bookies.metrics_port, fmt::join(urls, ", "));
   text += yaml_line("proxy_url", source.proxy_url);
   if (const auto& disk = plan.disk) {
-    // The bytes are the cluster's topic data, with all copies, that takes up the size of this disk.
+    // How much topic data, with all copies, the cluster must delete to lower this disk's usage by 100 percentage
+    // points.
     const auto frees_all =
         disk->usage_per_old_byte > 0 ? std::optional(rounded(1 / disk->usage_per_old_byte)) : std::nullopt;
     text += fmt::format("fullest_disk: {{bookie: {}, usage: {:.4f}, {}: {}}}\n", yaml_string(disk->bookie), disk->usage,
@@ -150,8 +151,8 @@ std::string yaml_settings(const Plan& plan) {
 
 constexpr std::string_view kChecksumLabel = "# Checksum before any edit: ";
 
-// A person can keep a subscription by deleting its lines, which only a checksum reveals. If another build has a
-// different hash function, its plans merely count as edited.
+// Appends a checksum, which later shows whether the user has edited the plan, for example by deleting lines. A plan
+// from a build with another hash function merely counts as edited.
 std::string with_last_lines(const std::string& body) {
   return fmt::format("{}{}{:x}\nend_of_plan: true\n", body, kChecksumLabel, std::hash<std::string>{}(body));
 }

@@ -7,7 +7,7 @@
 
 namespace tidemark::cleanup {
 
-// Applies to every group, so a plan or a review says it once.
+// A warning that applies to every group, so a plan or a review shows it only once.
 inline constexpr std::string_view kGeneralCaution =
     "A monthly job looks like a leak, and a recent consumer can go unnoticed. Ask the owner if you are not sure.";
 

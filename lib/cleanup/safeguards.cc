@@ -63,7 +63,7 @@ std::optional<EmptiedTopic> emptied_topic(const model::Snapshot& snapshot, const
   const auto policy = model::inactive_topic_policy_of(snapshot, topic).value;
   const bool has_producer = topic.loaded != model::Loaded::kNo && topic.publishers > 0;
   if (std::ranges::any_of(topic.cursors, stays)) {
-    // Without a producer, this is Protection::kTopicDeletion.
+    // Warn only if the topic has a producer. Without one, Protection::kTopicDeletion already prevents the removal.
     if (!has_producer || policy != model::InactiveTopicPolicy{true, true}) return std::nullopt;
     bool loses_backlog = false;
     for (const auto& cursor : topic.cursors) {

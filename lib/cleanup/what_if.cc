@@ -91,7 +91,7 @@ void preview_partition(const model::Snapshot& snapshot, const ExpirationPolicy& 
   for (std::size_t i = 0; i < freed.size(); ++i) freeing[i]->frees += freed[i];
 }
 
-// Returns the number of entries that were dropped.
+// Sorts `list` and shortens it to `max_entries`. Returns the number of dropped entries.
 std::size_t sort_and_truncate(std::vector<ExpiringSubscription>& list, std::size_t max_entries) {
   std::ranges::stable_sort(list, {}, [](const auto& entry) {
     return std::tuple(!is_marked_to_keep(entry), entry.expires_ms, -entry.frees.bytes);

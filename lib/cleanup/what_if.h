@@ -19,24 +19,24 @@ namespace tidemark::cleanup {
 // What the policy does to a subscription, most urgent first. Brokers apply it to each partition separately.
 enum class Expiry {
   kNow,         // no consumer, and nothing shows that the broker's timer is still running
-  kLater,       // no consumer
+  kLater,       // no consumer, and the broker's timer is still running
   kOnceLoaded,  // brokers do not check unloaded topics
   kUnknown,     // it is not known whether a consumer is connected
   kInPause,     // connected, but an earlier pause was longer than the expiration time
   kReplicated,  // no consumer, but brokers never expire replicated subscriptions
-  kConnected,   // not listed
+  kConnected,   // a consumer is connected; the preview omits it
 };
 
 struct ExpiringSubscription {
   std::string topic;  // without "-partition-N"
   std::string subscription;
   model::State state = model::State::kUnknown;
-  Expiry expiry = Expiry::kConnected;  // of the most urgent partition
+  Expiry expiry = Expiry::kConnected;  // the outcome on the partition that expires first
   // The earliest time at which a broker could delete it from a partition. Never in the past.
   std::optional<TimeMs> expires_ms;
   std::int64_t partitions = 0;
   std::int64_t affected_partitions = 0;
-  std::optional<std::int64_t> longest_pause_seconds;  // after which a consumer returned
+  std::optional<std::int64_t> longest_pause_seconds;  // the longest pause after which a consumer returned
   std::optional<std::int64_t> pinned_bytes;
   Freed frees;                             // on the partitions with Expiry::kNow; 0 if it is protected
   std::optional<std::string> keep_reason;  // set if it is silenced

@@ -14,7 +14,7 @@ struct YamlValue {
 
   Kind kind = Kind::kNull;
   YAML::Mark mark = YAML::Mark::null_mark();
-  std::string text = {};              // of a scalar
+  std::string text = {};              // the value of a scalar
   std::vector<YamlValue> items = {};  // in a map, keys and values alternate
 };
 

@@ -35,7 +35,8 @@ struct BookieEntry {
 };
 
 void add_entry(const BookieEntry& entry, BookieRecords& records) {
-  constexpr Duration kMaxAge = std::chrono::days{1};  // other files can grow
+  // An older size of the disk's other files is ignored, because they may have grown.
+  constexpr Duration kMaxAge = std::chrono::days{1};
   if (entry.event == kFullDiskEvent) records[entry.bookie].full_starts.insert(entry.started_ms);
   const bool is_recent = parse_iso8601(entry.time) > SystemClock{}.now() - kMaxAge.count();
   if (entry.event != kDiskUseEvent || !is_recent || entry.other_bytes < 0) return;

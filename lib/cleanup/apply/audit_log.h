@@ -37,9 +37,9 @@ class AuditLog {
   // Appends an entry and waits until it is on disk. `reason` may be empty.
   Result<void> write(std::string_view event, const PlannedRemoval& removal, const PlannedCursor& cursor,
                      std::string_view reason);
-  // The same for a request to `bookie` ("host:port") with the body `request`.
+  // Appends an entry for a request to `bookie` ("host:port") with the body `request`.
   Result<void> write(std::string_view event, std::string_view bookie, std::string_view request);
-  // The same for the two parts of a BookieRecord.
+  // Append the entries that read_bookie_records() reads back.
   Result<void> write_full_disk(std::string_view bookie, TimeMs started_ms);
   Result<void> write_other_bytes(std::string_view bookie, std::int64_t bytes);
 

@@ -56,7 +56,7 @@ struct Run {
     return {Outcome::kFailed, error.text()};
   }
 
-  // Writes the outcome of a subscription that stays on all partitions to the audit log.
+  // Records in the audit log that a subscription is not removed from any partition. Returns `outcome`.
   Outcome reject(const PlannedRemoval& removal, Outcome outcome) {
     for (const auto& cursor : removal.cursors) audit(outcome.event(), removal, cursor, outcome.detail);
     return outcome;
@@ -84,7 +84,7 @@ struct Run {
     options.report(removal, outcome);
   }
 
-  // Waits until the rate limit allows a deletion, and updates `history`. Returns false if the run must stop.
+  // Waits until the rate limit allows a deletion, and reloads the daemon's history. Returns false if the run must stop.
   bool may_continue() {
     if (summary.stopped) return false;
     if (!options.sleep(std::chrono::ceil<Duration>(next_deletion - SteadyClock::now()))) {
@@ -114,7 +114,7 @@ class TopicCleanup {
   }
 
   void run() && {
-    // The checks of the approved removals must assume that the others stay.
+    // Process the approved removals first and separately, so that their checks assume that the unapproved ones stay.
     const auto unapproved = std::ranges::partition_point(removals_, &PlannedRemoval::approved);
     process_all({removals_.begin(), unapproved});
     process_all({unapproved, removals_.end()});
@@ -185,7 +185,8 @@ class TopicCleanup {
         if (cursor.consumers > 0) run_.summary.connected.insert(cursor.name);
       }
     }
-    // The broker removes the subscription of a scalable topic even if a consumer has connected, so each gets a check.
+    // Check a scalable topic before every removal, because the broker removes its subscription even if a consumer is
+    // connected.
     const auto batch_time = model::is_scalable(removals_.front()->topic) ? Duration{0} : kMaxBatchTime;
     if (!run_.is_dry()) checked_until_ = SteadyClock::now() + batch_time;
   }
@@ -260,7 +261,7 @@ class TopicCleanup {
     return {removed > 0 ? Outcome::kRemoved : Outcome::kGone};
   }
 
-  // Reads the partitions of `cursors` again. Returns an outcome if the first must no longer be removed.
+  // Reads the partitions of `cursors` again. Returns an outcome only if the first cursor is no longer safe to remove.
   std::optional<Outcome> check_again(const PlannedRemoval& removal, Cursors cursors) {
     for (const auto& cursor : cursors) {
       if (topic_.find(cursor.topic, removal.subscription) == nullptr) continue;
@@ -275,7 +276,7 @@ class TopicCleanup {
   Outcome unsubscribe(const PlannedRemoval& removal, Cursors remaining) {
     constexpr int kMaxDelayedChecks = 3;
     const auto& cursor = remaining.front();
-    // Reading or removing many partitions can take longer than a batch may.
+    // Check the partition again if its last read is too old, which happens on a topic with many partitions.
     if (SteadyClock::now() - topic_.partitions().at(cursor.topic).read_at > kMaxBatchTime) {
       if (auto outcome = check_again(removal, remaining.first(1))) return *outcome;
     }
@@ -297,10 +298,11 @@ class TopicCleanup {
                      reply.error.text() +
                          "; the broker may still carry out the removal, so repeat the command to check the result"};
     if (reply.status == 412) {
-      checked_until_ = SteadyClock::now();  // The application may be returning to its other subscriptions too.
+      // Check the topic's other subscriptions again, because their consumers may be returning too.
+      checked_until_ = SteadyClock::now();
       return {Outcome::kSkipped, "the broker refused (HTTP 412), which means that a consumer has just connected"};
     }
-    // Continuing would load every remaining topic in vain.
+    // Stop if the removal is denied. Continuing would load every remaining topic without removing anything.
     if (reply.status == 401 || reply.status == 403)
       run_.summary.stopped = Error{
           reply.error.code(),
@@ -331,8 +333,9 @@ class TopicCleanup {
   LiveTopic topic_;
   const Removals& removals_;
   Removing removing_;
-  std::vector<std::pair<const PlannedRemoval*, Outcome>> batch_;  // not reported yet
-  std::vector<std::string_view> simulated_;  // passed the checks in an earlier batch, but were not deleted
+  std::vector<std::pair<const PlannedRemoval*, Outcome>> batch_;  // outcomes that are not reported yet
+  // Subscriptions that passed the checks in an earlier batch, but were not deleted.
+  std::vector<std::string_view> simulated_;
   std::map<std::string, std::shared_ptr<const model::TopicView>> checked_views_;  // as of the last read_topic()
   SteadyClock::time_point checked_until_;  // a later removal needs a new read_topic()
   std::int64_t checked_delays_ = 0;        // AdminApi::delays() when the latest read of the partitions began

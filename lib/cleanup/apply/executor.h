@@ -30,9 +30,9 @@ struct Outcome {
   enum Kind { kRemoved, kSkipped, kGone, kFailed, kUnapproved } kind;
   std::string detail = {};
   std::set<std::string> warnings = {};
-  Freed frees = {};  // after the earlier removals from the same topic
+  Freed frees = {};  // what this removal frees after the earlier ones from the same topic
 
-  // True if nothing but a missing approval would keep the subscription.
+  // True if the subscription passed all checks, whether or not its removal is approved.
   bool passed_checks() const { return kind == kRemoved || kind == kUnapproved; }
   std::string_view event() const;
 };

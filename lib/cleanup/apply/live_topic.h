@@ -26,8 +26,8 @@ class LiveTopic {
     std::shared_ptr<const model::TopicView> view;
     std::chrono::steady_clock::time_point read_at;  // when refresh() last read the positions
     bool sampled = false;                           // whether sample_messages() has run
-    std::optional<model::Position> last_delayed;    // the newest of those messages that is not yet due
-    std::vector<pulsar::Segment> segments;          // of a scalable topic, which has no `stored` metadata
+    std::optional<model::Position> last_delayed;    // the newest sampled message that is delayed and not yet due
+    std::vector<pulsar::Segment> segments;          // set only for a scalable topic, which has no `stored` metadata
   };
 
   // Reads the policies and metadata of the topic that all `removals` belong to. A classic topic stays unloaded. A
@@ -54,10 +54,10 @@ class LiveTopic {
 
   ClusterReader* cluster_;
   std::string topic_;                    // without "-partition-N"
-  std::set<std::string> subscriptions_;  // the planned ones
+  std::set<std::string> subscriptions_;  // the subscriptions that the plan lists
   bool needs_messages_ = true;
   model::Snapshot policies_;
-  model::ProtectionMarks marks_;  // the evidence that is not in the partitions' views
+  model::ProtectionMarks marks_;  // reasons for a protection that the partitions' views do not show
   std::string shadow_source_;
   std::map<std::string, Partition> partitions_;
 };

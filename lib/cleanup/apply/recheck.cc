@@ -19,8 +19,9 @@ bool has_moved(const PlannedCursor& planned, const LiveTopic::Partition& partiti
   const auto now = *cursor.mark_delete;
   if (now == planned.mark_delete) return false;
   if (cursor.position_is_lower_bound && now < planned.mark_delete) return false;  // only in a dry run
-  // A load or rollover moves a cursor from the end of a ledger to the start of the next one. If the old ledger is gone,
-  // a consumer may have read the rest of it instead. Only the position stored before the load rules that out.
+  // A topic load or ledger rollover moves a cursor from the end of a ledger to the start of the next, which is not
+  // progress. If the old ledger is deleted, that looks the same as a consumer that has read the rest of it. Assume a
+  // consumer, unless the position stored before the load matches the plan.
   const auto& ledgers = partition.view->ledgers;
   const bool stored_unchanged = std::ranges::any_of(partition.stored.cursors, [&](const auto& stored) {
     return stored.name == cursor.name && stored.cursor_ledger == -1 && stored.mark_delete == planned.mark_delete;
@@ -41,7 +42,8 @@ bool has_only_expired(const PlannedCursor& planned, const model::TopicView& topi
   const auto& ledgers = topic.ledgers.list();
   if (position.entry_id >= 0 && !ledgers.empty() && position.ledger_id == ledgers.back().id)
     written_ms = written_ms.or_else(topic.last_ledger_created_ms);
-  // The plan does not record the TTL, but the backlog that the TTL had left cannot have been much older.
+  // The plan does not record the TTL, so estimate it from the backlog's age. Passing a much younger message was a
+  // reset.
   const std::chrono::seconds age{std::min<std::int64_t>(planned.backlog_age_seconds.value_or(0), INT32_MAX)};
   return !is_after(written_ms + std::max(Duration{0}, (age - kMaxExpiryDelay) / 2), advanced_ms);
 }
@@ -54,7 +56,8 @@ std::string change_of_segments(Duration plan_age, const PlannedCursor& planned, 
   for (auto& own : segments) {
     const auto before = std::ranges::find(planned.segments, own.segment, &model::SegmentCursor::segment);
     if (before == planned.segments.end()) continue;
-    // The caller has checked the flow time. Without one, a consumer that has returned looks like the one before it.
+    // The caller has checked the time of the last consumer request. If that time is unknown and the segment has had a
+    // consumer before, a new consumer cannot be detected.
     const bool verified = own.flow_ms != 0 || !before->had_consumer;
     unverified = unverified || (!verified && own.backlog_entries != before->backlog_entries);
     own.has_expired = verified && planned.moved_by_ttl;  // segment stats do not report expiry

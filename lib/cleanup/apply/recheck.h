@@ -19,12 +19,12 @@ struct Recheck {
   std::set<std::string> warnings;  // the effects of the removal, as they are now
 };
 
-// The subscriptions of one topic during a cleanup. Their names must outlive it. Not thread-safe.
+// Tracks which subscriptions of one topic a cleanup removes. Their names must outlive it. Not thread-safe.
 class Removing {
  public:
   // Adds a subscription that is expected to be removed.
   void expect(std::string_view subscription);
-  // Takes a subscription back that stays after all.
+  // Undoes expect() for a subscription that will not be removed.
   void keep(std::string_view subscription);
 
   // Returns the protections of each of the partition's cursors if the expected subscriptions are removed. The result is
@@ -32,7 +32,8 @@ class Removing {
   const std::vector<model::ProtectionSet>& protections(const Plan& plan, const model::Snapshot& snapshot,
                                                        const std::shared_ptr<const model::TopicView>& partition);
 
-  std::set<std::string_view> removed;  // those that are removed or would be, including the one that is being checked
+  // The subscriptions removed so far (also in a dry run), and the one being checked.
+  std::set<std::string_view> removed;
 
  private:
   struct Classified {
@@ -45,9 +46,9 @@ class Removing {
   std::map<std::string, Classified> classified_;  // by partition
 };
 
-// Compares a planned removal with every partition of its topic. The age is not checked again, because loading a topic
-// resets the broker's activity timestamps. Only an override that is longer than the plan's is compared with the plan's
-// age. `history` is the daemon's, and may be empty. Sends no requests.
+// Checks on every partition that a planned removal is still safe. It does not measure the inactivity again, because
+// loading a topic resets the broker's timestamps. If detect.overrides now requires a longer inactivity, the age in the
+// plan must satisfy it. `history` is the daemon's, and may be empty. Sends no requests.
 Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, Removing& removing,
                 const detect::Silences& silences, const settings::Overrides& overrides,
                 const history::History& history);
