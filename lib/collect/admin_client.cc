@@ -13,7 +13,7 @@ namespace {
 using pulsar::Endpoint;
 
 enum class Fault {
-  kNone,          // includes a denial and HTTP 404, which the server has answered as it should
+  kNone,          // the server works; includes HTTP 401, 403 and 404
   kPermanent,     // a retry cannot help: a rejected redirect, an invalid certificate or response, a shutdown
   kBusy,          // HTTP 429 or 503
   kMaybeMissing,  // the HTTP 500 with which a broker reports a deleted topic, and also some outages
@@ -100,7 +100,8 @@ void AdminClient::retain_canaries(const std::function<bool(const inventory::Requ
 
 void AdminClient::retain_servers(const std::function<bool(const std::string&)>& keep) {
   std::erase_if(queues_, [&](const auto& item) { return !keep(item.first.server); });
-  // A broker's name lacks its TLS port, and a tenant admin knows no names.
+  // Also keep servers that respond, because `keep` may not know them: a broker ID lacks the TLS port, and a tenant
+  // admin cannot list the brokers.
   std::erase_if(servers_, [&](const auto& item) {
     const auto& [origin, server] = item;
     return !keep(origin.authority()) && !server.has_responded && server.ejected_until < now();
@@ -127,8 +128,8 @@ std::string AdminClient::ejection_reason(const urls::Origin& origin) const {
   return found != servers_.end() && now() < found->second.ejected_until ? found->second.ejection_reason : "";
 }
 
-// The ejection lasts in proportion to the time that the server has cost: a second for a refused connection, and
-// two minutes for a timeout. A server that has recovered but is slow then gets the whole timeout again.
+// Stops topic requests to a server for a time that grows with the duration of the failed attempt: one second after a
+// refused connection, and two minutes after a default timeout.
 void AdminClient::eject(const Attempt& attempt) {
   auto& server = servers_[*attempt.server];
   server.ejected_until = now() + std::chrono::seconds{1} + std::min(10 * (now() - attempt.sent), 4 * timeout_);
@@ -137,12 +138,12 @@ void AdminClient::eject(const Attempt& attempt) {
   server.refuses_connections = attempt.connect_failed;
 }
 
-// For a request that will get another try in the last pass.
+// Returns the timeout for a request that will get another try in the last pass.
 Duration AdminClient::short_timeout(const urls::Origin& origin) {
   return std::chrono::seconds{1} + std::chrono::ceil<Duration>(4 * servers_[origin].mean_latency);
 }
 
-// For a request that only tests the server, or is optional.
+// Returns the timeout for a health check or an optional request.
 Duration AdminClient::check_timeout(const urls::Origin& origin) {
   return std::max(timeout_ / 10, short_timeout(origin));
 }
@@ -156,13 +157,13 @@ std::optional<Duration> AdminClient::timeout_of(const Call& call) {
   return postpones(breakers.pass()) ? short_timeout(origin) : std::max(timeout_ / 3, short_timeout(origin));
 }
 
-// Returns the response to a request that must not be sent now.
+// Returns a failed or postponed response if the request must not be sent now, and otherwise nullopt.
 std::optional<Response> AdminClient::refusal_of(const Call& call, const Failures& failures) {
   const auto give_up = [&](Blame blame, const std::string& cause) {
     if (failures.last) return Response{Delivery::kFinal, *failures.last};
     return Response{Delivery::kSkipped, {not_sent(blame, cause)}};
   };
-  // The other requests, such as the one for broker stats, show when an ejected server has recovered.
+  // Refuse only topic requests to an ejected server. Other requests, such as for broker stats, detect its recovery.
   if (!call.request.topic.empty() && is_ejected(call.request))
     return give_up(Blame::kServer, ejection_reason(transport_.origin_of(call.request)));
   const auto& queue = queue_of(call.queue);
@@ -190,15 +191,16 @@ asio::awaitable<Response> AdminClient::send_with_retries(const Call* call, Failu
   auto& queue = queue_of(call->queue);
   bool may_repeat = !request.is_optional && !can_block_bookie(request);
   const http::BodySink sink = [&](std::string_view chunk) {
-    if (inventory::is_streamed(request.endpoint)) may_repeat = false;  // The caller has used a part of the response.
+    // The caller has already consumed part of the response.
+    if (inventory::is_streamed(request.endpoint)) may_repeat = false;
     return call->sink(chunk);
   };
   while (true) {
     co_await wait_while(&servers_[transport_.origin_of(request)].health.is_failing);
     co_await wait_while(&queue.health.is_failing);
     if (call->queue.kind == QueueKind::kStats) {
-      // A topic's first internalStats also needs the metadata store. A canary does not, because the broker has cached
-      // it.
+      // Also wait during a metadata store outage, because a topic's first internalStats request reads the store. This
+      // queue's own health check would miss the outage: it repeats a request whose metadata the broker has cached.
       const QueueId metadata{call->queue.server, QueueKind::kMetadata};
       co_await wait_while(&queue_of(metadata).health.is_failing);
     }
@@ -218,7 +220,9 @@ asio::awaitable<Response> AdminClient::send_with_retries(const Call* call, Failu
     if (next == Next::kPostpone) response.delivery = Delivery::kPostponed;
     if (next != Next::kRetry) co_return response;
     if (call->method != http::Method::kGet) {
-      co_await back_off(failures->count);  // now, so that the DELETE follows the caller's check without a pause
+      // Back off before the caller checks the subscription again, so that no pause separates that check from the
+      // DELETE.
+      co_await back_off(failures->count);
       response.delivery = Delivery::kRepeatable;
       co_return response;
     }
@@ -228,7 +232,7 @@ asio::awaitable<Response> AdminClient::send_with_retries(const Call* call, Failu
 asio::awaitable<void> AdminClient::wait_for_slot(const Call* call) {
   constexpr Spacing kSecond{1000};
   auto& queue = queue_of(call->queue);
-  // A DELETE must follow its check closely.
+  // Space out only GET requests. A DELETE must follow the check of its subscription without a pause.
   auto spacing = call->method == http::Method::kGet ? queue.limit.spacing() : Spacing{0};
   if (call->queue.kind == QueueKind::kStats) spacing = std::max(spacing, kSecond / limits_.stats_per_second);
   co_await sleep_until(queue.rate.reserve(now(), spacing));
@@ -265,7 +269,7 @@ asio::awaitable<Attempt> AdminClient::send_to_owner(const Call* call, http::Body
       owner.unselected_until = now() + std::chrono::seconds{1} + 30 * (now() - started);
       co_return attempt;
     }
-    // Without the random reuse, concurrent requests can stay in step with a round-robin load balancer.
+    // Sometimes reuse the connection. Otherwise a round-robin load balancer can send every attempt to the same broker.
     options.new_connection = random_() % 4 != 0;
   }
 }
@@ -313,7 +317,8 @@ asio::awaitable<void> AdminClient::on_success(const Call* call, const Attempt* a
   const auto latency = endpoint.canaries.add(request, attempt->took, now());
   if (latency == Canaries::Latency::kUnknown || call->queue.kind == QueueKind::kOther) co_return;
   if (latency == Canaries::Latency::kHigh) {
-    // The topics may only be costly. The server is overloaded if a request that was fast is now slow too.
+    // High latency may just mean large topics. The server is overloaded only if a request that was fast is now slow
+    // too.
     const int in_flight = queue.limit.in_flight();
     if (now() < endpoint.next_latency_check && in_flight <= endpoint.checked_in_flight + 1) co_return;
     endpoint.checked_in_flight = in_flight;
@@ -345,14 +350,16 @@ asio::awaitable<AdminClient::Next> AdminClient::on_failure(const Call* call, Fai
   queue.last_error = error_text(call->request, attempt);
   ++failures->count;
 
-  // The next poll is soon enough for a server on which retries have not helped.
+  // If every request to this server failed in the last poll, retry only topic requests. The others wait for the next
+  // poll.
   const bool retries_help = !call->request.topic.empty() || !servers_[*attempt.server].failed_last_poll;
   const bool is_first = failures->count == 1 && !failures->was_postponed;
   // A timeout or HTTP 500 is usually about one topic. The health check below finds out.
   const bool suggests_overload = !attempt.timed_out() && attempt.status() != 500;
   if (is_first && suggests_overload) queue.limit.on_error(attempt.sent, now());
   if (fault == Fault::kBusy) {
-    // HTTP 503 can be about one topic, which should not keep the queue waiting.
+    // HTTP 503 may affect only this topic. If the request can be postponed, retry it just once, so that the queue moves
+    // on.
     const bool is_brief = attempt.status() == 503 && postpones(queue.breakers.pass());
     if (retries_help && failures->count < (is_brief ? 2 : kMaxBusyAttempts)) co_return Next::kRetry;
   }
@@ -401,7 +408,8 @@ asio::awaitable<bool> AdminClient::wait_out_outage(const Call* call, const Attem
 
   co_await wait_while(&server.health.is_running);
   if (!failed->head && !has_recovered() && !is_down()) {
-    // A server that has not responded yet may never do so, and one that refuses connections has lost its topics.
+    // Wait longest for a server that timed out. Wait less if it refuses connections, because its topics move to other
+    // brokers. Do not wait for one that has not responded in this poll.
     auto until = failed->timed_out() ? give_up : failed->sent + timeout_ / 3;
     if (!server.has_responded) until = now();
     const inventory::Request version{
@@ -417,15 +425,15 @@ asio::awaitable<bool> AdminClient::wait_out_outage(const Call* call, const Attem
   const bool is_being_checked = queue.health.is_running;
   co_await wait_while(&queue.health.is_running);
   auto canaries = canaries_for(*call);
-  // Before the first success, only the failed request can show when a busy server has recovered.
+  // If no request has succeeded yet, there is no canary. Probe the busy server with the failed request itself.
   if (fault_of(call->request, *failed) == Fault::kBusy && call->method == http::Method::kGet &&
       !queue.health.has_given_up && queue.breakers.has_only_failures({call->request, call->method}))
     canaries.push_back({call->request, transport_.origin_of(call->request), timeout_ / 3});
   if (!is_being_checked && !has_recovered() && !canaries.empty()) {
     const bool is_healthy = co_await check_health(&queue.health, canaries, give_up);
-    // Failing topics must not keep the limit low on a healthy server.
+    // The server is healthy and only the topic has failed, so let the concurrency limit rise again.
     if (is_healthy) queue.limit.on_success(Duration{0});
-    // The canaries' own topics may have failed. The breakers decide from here on.
+    // Discard the canaries, because their own topics may be broken. The circuit breakers handle further failures.
     if (!is_healthy) queue.endpoints[call->request.endpoint].canaries = {};
   }
   co_return has_recovered();

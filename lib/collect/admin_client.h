@@ -70,7 +70,7 @@ class AdminClient {
   // The references must outlive the client. `timeout` is poll.request_timeout.
   AdminClient(Transport& transport, Observer& observer, Duration timeout, PaceLimits limits);
 
-  // A request is postponed only while a Dispatcher runs its queue.
+  // Sends a request, with retries. It can be postponed only while a Dispatcher runs its queue.
   boost::asio::awaitable<Response> send(Call call);
 
   // Forgets which topics have failed. Call before each poll.
@@ -78,13 +78,14 @@ class AdminClient {
   // After this time, requests get no retry and do not wait for the end of an outage.
   void set_deadline(Instant deadline) { deadline_ = deadline; }
   void set_limits(PaceLimits limits) { limits_ = limits; }
-  // Forgets the canaries that could now load a topic, and the servers that have left. No request may be in flight.
+  // Drop the canaries whose repetition could now load a topic, and the servers that have left the cluster. Call them
+  // only while no request is in flight.
   void retain_canaries(const std::function<bool(const inventory::Request&)>& keep);
   void retain_servers(const std::function<bool(const std::string& name)>& keep);
   // Whether the request's server is known not to respond. It then gets no request about a topic.
   bool is_ejected(const inventory::Request& request) const;
 
-  // For the Dispatcher.
+  // Only the Dispatcher calls the following functions.
   int allowed_in_flight(const QueueId& id) { return queue_of(id).limit.in_flight(); }
   void begin_pass(const QueueId& id, Pass pass) { queue_of(id).breakers.begin(pass); }
   Instant now() const { return transport_.now(); }
@@ -101,14 +102,14 @@ class AdminClient {
   // Requests that fail together share one health check.
   struct HealthCheck {
     bool is_running = false;
-    bool is_failing = false;  // new requests wait meanwhile
+    bool is_failing = false;  // new requests wait while this is set
     bool has_given_up = false;
     Instant recovered;  // when the last outage ended
   };
   struct EndpointState {
     Canaries canaries;
     bool is_overloaded = false;
-    // A passed check of the latency is valid until this time, for about this concurrency.
+    // When the latency must be checked again, and the concurrency at which the last check passed.
     Instant next_latency_check;
     int checked_in_flight = 0;
   };
@@ -118,7 +119,7 @@ class AdminClient {
     RateLimiter rate = {};
     HealthCheck health = {};
     std::map<pulsar::Endpoint, EndpointState> endpoints = {};
-    std::map<std::string, Failures> unfinished = {};  // by path
+    std::map<std::string, Failures> unfinished = {};  // the failures of requests that will be sent again, by path
     std::string last_error = {};
   };
   struct Server {
@@ -131,7 +132,8 @@ class AdminClient {
     Instant ejected_until;
     std::string ejection_reason;
     bool refuses_connections = false;
-    Instant unselected_until;  // a load balancer has never selected it, even after many attempts
+    // Set if many attempts through a load balancer all missed this server. Until then, a request gets only one.
+    Instant unselected_until;
   };
   struct Probe {
     inventory::Request request;

@@ -7,10 +7,10 @@
 namespace tidemark::collect {
 namespace {
 
-// How many consecutive failures postpone the rest of a namespace, and how many end the requests to a scope.
+// Numbers of consecutive failures. The first postpones the rest of a namespace, and the second opens a breaker.
 constexpr std::size_t kSuspiciousFailures = 3;
 constexpr std::size_t kMaxFailures = 8;
-// Where other topics were read, the failing ones are often mixed with some that are only slow.
+// The higher limit for a namespace in which requests have succeeded. Its remaining topics may only be slow.
 constexpr std::size_t kMaxFailuresInReadable = 32;
 
 template <class Map>
@@ -47,7 +47,7 @@ void Breakers::begin(Pass pass) {
 
 void Breakers::on_success(const Scope& scope) {
   topics_.erase(scope.topic);
-  // The metadata of system topics stays readable when that of the other topics is not.
+  // Reading a system topic's metadata proves nothing, because it can succeed while all other topics fail.
   if (scope.is_system_topic && scope.operation.second == pulsar::Endpoint::kInternalInfo) return;
   auto& operation = operations_[scope.operation];
   operation.namespaces.erase(scope.ns);
@@ -75,7 +75,7 @@ void Breakers::on_failure(const Scope& scope, Instant sent, Instant now, bool ti
   }
 }
 
-// Failures that cost no time are no reason to leave topics unread.
+// True if the failures are numerous and have lasted long enough to open a breaker. Fast failures delay nothing.
 bool Breakers::is_lasting(const Streak& streak, std::size_t min_failures) const {
   return (streak.was_lasting || streak.members.size() >= min_failures) && streak.last - streak.first >= timeout_ / 3;
 }
@@ -85,11 +85,12 @@ Blame Breakers::blame(const Scope& scope, Instant now) const {
   const bool is_readable = operation.readable.contains(scope.ns);
   const auto& topic = find_or_empty(topics_, scope.topic);
   const auto& ns = find_or_empty(operation.namespaces, scope.ns);
-  // A suspicion is enough in the first pass, because it only changes the order of the requests.
+  // The first pass needs fewer failures, because it only postpones requests and skips none.
   if (pass_ == Pass::kFirst && !topic.members.empty()) return Blame::kTopic;
   if (pass_ == Pass::kFirst && !is_readable && ns.members.size() >= kSuspiciousFailures) return Blame::kNamespace;
 
-  // Nothing has ever worked, as while the metadata store is down, and waiting the whole timeout again has not helped.
+  // Give up on the server if this operation has never succeeded and still times out in the last pass, as during a
+  // metadata store outage.
   if (pass_ == Pass::kLast && operation.readable.empty() && operation.earlier_timeouts >= kMaxFailures &&
       operation.timeouts > 0)
     return Blame::kServer;
@@ -100,7 +101,7 @@ Blame Breakers::blame(const Scope& scope, Instant now) const {
   const auto min_failures = is_readable ? kMaxFailuresInReadable : kMaxFailures;
   if (is_open(topic, kMaxFailures)) return Blame::kTopic;
   if (is_open(ns, min_failures)) return Blame::kNamespace;
-  // The server needs more failures than one namespace can cause.
+  // The limits for the server are so high that one broken namespace cannot reach them.
   const bool is_server_open = is_readable ? is_open(operation.in_readable, 2 * kMaxFailuresInReadable)
                                           : is_open(operation.in_others, kMaxFailures);
   return is_server_open ? Blame::kServer : Blame::kNothing;

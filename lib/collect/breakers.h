@@ -24,7 +24,7 @@ enum class Pass : std::uint8_t {
 // What a series of failures is attributed to.
 enum class Blame : std::uint8_t { kNothing, kTopic, kNamespace, kServer };
 
-// What a request has in common with others.
+// The operation, namespace and topic of a request. Failures are counted for each of them.
 struct Scope {
   Scope(const inventory::Request& request, http::Method method);
 
@@ -35,14 +35,14 @@ struct Scope {
   bool is_system_topic = false;
 };
 
-// The circuit breakers of one queue. Like Envoy's outlier detection, they count consecutive failures. Each scope counts
-// only different members, so that the partitions of one topic never block its namespace. Not thread-safe.
+// The circuit breakers of one queue. Like Envoy's outlier detection, they count consecutive failures. A namespace
+// counts distinct topics, so the partitions of one broken topic never open its breaker. Not thread-safe.
 class Breakers {
  public:
   // `timeout` is poll.request_timeout.
   explicit Breakers(Duration timeout) : timeout_(timeout) {}
 
-  // Closes all breakers. One that was open reopens at the first slow failure.
+  // Starts a pass and closes all breakers. A breaker that was open reopens at the first slow failure.
   void begin(Pass pass);
   Pass pass() const { return pass_; }
 
@@ -51,8 +51,8 @@ class Breakers {
 
   // Returns the narrowest scope whose breaker is open.
   Blame blame(const Scope& scope, Instant now) const;
-  // Whether requests have timed out, so that the next ones should not wait as long. In the last pass, only those since
-  // the operation's latest success count.
+  // True if requests have timed out, so that the next ones get a shorter timeout. The last pass counts only the
+  // timeouts since the operation last succeeded.
   bool has_timeouts(const Scope& scope) const;
   // Whether many topics have failed in this pass, and the operation has never succeeded.
   bool has_only_failures(const Scope& scope) const;
@@ -63,16 +63,16 @@ class Breakers {
     std::set<std::string> members = {};
     Instant first = {};
     Instant last = {};
-    bool was_lasting = false;  // in an earlier pass
+    bool was_lasting = false;  // is_lasting() held in an earlier pass
   };
   // One operation can fail while others work, as when topics can be listed but not loaded.
   struct Operation {
     std::set<std::string> readable;            // the namespaces in which it has succeeded
-    std::map<std::string, Streak> namespaces;  // of topics
-    // The server has two streaks. While the bookies are full, all unloaded namespaces hang, and the others must be
-    // read.
-    Streak in_readable;                // of topics
-    Streak in_others;                  // of namespaces
+    std::map<std::string, Streak> namespaces;  // the failed topics of each namespace
+    // The server's failures are counted separately for readable and other namespaces. While the bookies are full, all
+    // unloaded namespaces hang, and that must not stop the requests to the loaded ones.
+    Streak in_readable;                // failed topics in the `readable` namespaces
+    Streak in_others;                  // failed namespaces that are not `readable`
     std::size_t timeouts = 0;          // in this pass, since its last success
     std::size_t earlier_timeouts = 0;  // the same, summed over the earlier passes
   };
@@ -82,7 +82,7 @@ class Breakers {
   Duration timeout_;
   Pass pass_ = Pass::kLast;
   bool has_timeouts_ = false;
-  std::map<std::string, Streak> topics_;  // of paths
+  std::map<std::string, Streak> topics_;  // the failed request paths of each topic
   std::map<std::pair<http::Method, pulsar::Endpoint>, Operation> operations_;
 };
 

@@ -19,7 +19,7 @@ class Canaries {
 
   enum class Latency { kUnknown, kNormal, kHigh };
 
-  // Records a successful request. After every ninth, compares their median with tolerated_latency().
+  // Records a successful request. After every nine requests, compares their median latency with tolerated_latency().
   Latency add(const inventory::Request& request, Duration took, Instant now);
 
   // Twice the lowest median, plus 20 ms. The median includes the network, so a distant broker does not count as slow.
@@ -31,7 +31,7 @@ class Canaries {
  private:
   std::optional<Canary> fastest_;
   std::optional<Canary> latest_;
-  std::vector<Duration> samples_;  // since the last median
+  std::vector<Duration> samples_;  // the latencies since the last median was computed
   Duration lowest_median_ = std::chrono::hours{1};
   Instant last_normal_;
 };

@@ -26,7 +26,8 @@ struct JobList final : JobSource {
   std::map<QueueId, std::deque<Job>> jobs;
 };
 
-// Failing topics tend to be neighbors. In this order, they do not open a breaker before the others have had a try.
+// Shuffles the jobs and alternates between namespaces. Failing topics are often adjacent, and would otherwise open a
+// breaker before the healthy topics are tried.
 std::deque<Job> mixed(std::vector<Job> jobs, std::minstd_rand& random) {
   std::ranges::shuffle(jobs, random);
   std::map<std::string, std::size_t> turns;  // by namespace
@@ -45,7 +46,7 @@ struct Dispatcher::Queue {
   QueueId id;
   Pass pass = Pass::kFirst;
   int running = 0;
-  std::int64_t last_job = 0;        // the number of its latest job, counted over all queues
+  std::int64_t last_job = 0;        // the sequence number of the queue's latest job, among all queues
   std::deque<Job> resumed = {};     // postponed in the previous pass
   std::vector<Job> postponed = {};  // in this pass
 };
@@ -81,11 +82,11 @@ class Dispatcher::Run {
   }
 
  private:
-  // All metadata queues together.
+  // The combined load of all metadata queues on the metadata store.
   struct Store {
     int running = 0;
     int busy_queues = 0;
-    int limit = 1;  // the highest of the queues that have work; a slow store lowers them all
+    int limit = 1;  // the highest concurrency limit among the queues that have work
     std::size_t length = 0;
   };
 
@@ -121,7 +122,8 @@ class Dispatcher::Run {
   }
 
   std::optional<Job> next_job(Queue& queue) {
-    // A daemon's queue can outlast every poll. Its postponed jobs must not wait for its end.
+    // In the daemon, a queue may never become empty. End the first pass at half time, so that postponed jobs get a
+    // turn.
     if (queue.pass == Pass::kFirst && client_.now() >= halfway_) begin_pass(queue, Pass::kUntried);
     const bool is_late = client_.now() >= client_.deadline();
     if (queue.resumed.empty() || is_late) {

@@ -17,8 +17,8 @@
 
 namespace tidemark::collect {
 
-// Returns the first line of the explanation in a Pulsar error response, escaped and at most 300 bytes long before that.
-// Returns an empty string for any other body, such as an HTML page. Thread-safe.
+// Returns the first line of the reason in a Pulsar error response, truncated to 300 bytes and escaped. Returns an empty
+// string for any other body, such as an HTML page. Thread-safe.
 std::string reason_of(const http::Head& head);
 
 // The HTTP transport to brokers and bookies. Only brokers receive credentials. I/O thread only.
@@ -35,8 +35,8 @@ class Fetcher final : public Transport {
   boost::asio::awaitable<void> update_brokers(AdminClient* client, std::string cluster,
                                               std::vector<std::string> brokers);
 
-  // Enable this if requests go to the configured URL instead of a topic's owner. `has_broker_list` is whether
-  // update_brokers() got the cluster's own list.
+  // Sets whether requests go to the configured URL instead of each topic's owner. `has_broker_list` is true if the IDs
+  // passed to update_brokers() came from the cluster's broker list.
   void route_through_seed(bool enabled, bool has_broker_list) {
     through_seed_ = enabled;
     unlisted_owners_ = enabled && !has_broker_list;

@@ -43,7 +43,7 @@ class ConcurrencyLimit {
   void set_max(int max);
   int in_flight() const;
   Spacing spacing() const;
-  // Whether a request that was sent at this time shows the effect of the latest decrease.
+  // True if a request was sent after the latest decrease of the limit, so that its result reflects that decrease.
   bool is_current(Instant sent) const { return sent >= decreased_; }
 
   void on_success(Duration took);
@@ -66,7 +66,7 @@ class ConcurrencyLimit {
 class RetryBudget {
  public:
   static constexpr double kShareOfRequests = 0.2;
-  static constexpr double kPerSecond = 10;  // in addition
+  static constexpr double kPerSecond = 10;  // retries allowed per second in addition to the share
   static constexpr double kMaxSaved = 20;
 
   void on_first_attempt();

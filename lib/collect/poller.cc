@@ -111,8 +111,8 @@ void Poller::apply_access_mode() {
   std::erase_if(new_problems_, is_normal);
 }
 
-// The other jobs of the namespace wait meanwhile. They would otherwise repeat these requests, or load __change_events
-// before its metadata has been read.
+// Sends the requests that must precede `next`; see inventory::NamespaceLoads. Other jobs of the namespace wait, so that
+// they neither repeat these requests nor load __change_events before its metadata is read.
 asio::awaitable<JobStatus> Poller::send_preloads(Request next, QueueId queue) {
   constexpr Duration kRecheckDelay{2};
   auto& scheduler = inventory_.scheduler();
@@ -133,7 +133,8 @@ asio::awaitable<JobStatus> Poller::send_preloads(Request next, QueueId queue) {
     const auto outcome = co_await fetch_buffered(request, queue);
     if (outcome.delivery == Delivery::kPostponed) co_return JobStatus::kPostponed;
     inventory_.ingest_preload(outcome.exchange, request);
-    // A server error has the reason why the namespace cannot be read, which a later timeout lacks.
+    // Report a failed preload, because its error explains why the namespace cannot be read. Later requests only time
+    // out.
     if (outcome.exchange.status >= 500 || outcome.exchange.timed_out || !scheduler.should_send(next))
       report(request, outcome.error);
   }
@@ -162,7 +163,7 @@ asio::awaitable<void> Poller::poll_broker_stats() {
   }
   co_await tasks.join();
   const auto& state = inventory_.state();
-  // A daemon sees the stats in a later poll. AccessMode::kRestarted needs none.
+  // Only a one-time scan waits for empty broker stats to fill. It need not wait if it can use AccessMode::kRestarted.
   if (!state.options.single_scan || (state.options.has_prometheus && state.brokers.all_stats_empty())) co_return;
   const auto deadline = client_.now() + state.topology.stats_period() + kStatsUpdateTime;
   for (const auto& request : requests) co_await wait_for_broker_stats(request, deadline);
@@ -185,7 +186,8 @@ asio::awaitable<void> Poller::wait_for_broker_stats(Request request, Instant dea
   }
 }
 
-// Returns nullopt if the request fails. That is not reported, because the broker's empty stats already are.
+// Returns the number of topics that the broker has loaded, or nullopt if the request fails. The failure is not
+// reported, because the broker's empty stats are already reported.
 asio::awaitable<std::optional<std::int64_t>> Poller::count_loaded_topics(std::string broker) {
   pulsar::BrokerStatsReader reader(
       static_cast<std::size_t>(inventory_.options().max_response_bytes) / 8, [](pulsar::BrokerStatsTopic&&) {}, {},
@@ -404,7 +406,7 @@ asio::awaitable<void> Poller::stream_broker_stats(Request request) {
   auto outcome = co_await fetch(call);
   if (!outcome.error) outcome.error = with_url(request, reader.finish());
   if (started) observer_.on_broker_stats_end();
-  // Without the failure, a replay would take this broker's topics for unloaded.
+  // Record the failure. Otherwise a replay would treat this broker's topics as unloaded.
   if (!started && !names_only) observer_.on_exchange(outcome.exchange);
   const int status = outcome.exchange.status;
   // A server that reports neither its version nor broker stats is probably a login page or another service.

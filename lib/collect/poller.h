@@ -42,7 +42,8 @@ struct ProblemKey {
 };
 using Problems = std::map<ProblemKey, std::string>;  // The values are error messages.
 
-// The problem that lists the topics whose requests failed or were skipped, unless one other problem says it all.
+// The key of the error that lists the topics whose requests failed or were skipped. It is omitted if another error
+// already covers them.
 inline const ProblemKey kMissedTopicsProblem{"topics", pulsar::Endpoint::kOther};
 
 // Polls one Pulsar cluster: sends the requests that inventory::Inventory schedules, within limits on rate, concurrency
@@ -108,15 +109,16 @@ class Poller : private JobSource {
   PollOptions options_;
   AdminClient client_;
   Dispatcher dispatcher_;
-  // By queue and namespace. The job in send_preloads() owns the pointer, so it expires even if that job throws.
+  // Marks each queue and namespace whose preloads are running. send_preloads() owns the pointer, so the mark expires
+  // even after an exception.
   std::map<std::pair<QueueId, std::string>, std::weak_ptr<void>> preloading_;
-  std::set<std::string> missed_topics_;  // in this poll
-  std::string skip_reason_;              // why the first of them that got no request was skipped
+  std::set<std::string> missed_topics_;  // topics whose requests failed or were skipped in this poll
+  std::string skip_reason_;              // why the first skipped topic got no request
   Problems problems_;
   Problems new_problems_;
   std::set<ProblemKey> attempted_;  // the servers and endpoints contacted in this poll
   TimeMs at_ = 0;
-  Instant started_;                 // of the poll
+  Instant started_;                 // when the current poll began
   std::size_t buffered_bytes_ = 0;  // estimated memory of the responses that fetch_buffered() is receiving
   bool stopped_ = false;
   ThreadChecker io_thread_;

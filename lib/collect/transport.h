@@ -32,7 +32,7 @@ struct Attempt {
   bool ended_at_redirect() const { return status() / 100 == 3; }
 
   Result<http::Head> head = Error{};
-  std::optional<urls::Origin> server = {};  // the last one that the request led to; empty if it was not sent
+  std::optional<urls::Origin> server = {};  // the last server contacted, after redirects; empty if nothing was sent
   bool connect_failed = false;              // `server` accepted no connection
   Instant sent = {};                        // This and `took` are set by AdminClient.
   Duration took{0};
