@@ -12,7 +12,7 @@
 
 namespace tidemark::detect {
 
-// The topics that keep their view and evidence. See results::Evaluation::detailed_topics().
+// Selects the topics whose view and verdict details are kept. See results::Evaluation::detailed_topics().
 enum class Detail : std::uint8_t {
   kFindings,   // those with a finding
   kUnhealthy,  // also those with a cursor in the state `unknown`, or a subscription without a consumer

@@ -370,7 +370,8 @@ void TopicEvaluator::fill_storage_owners() {
   if (owners.backlog.empty()) owners.backlog = owners.acknowledged;
 }
 
-// Sets what results::PinnedTotals and results::TrimOrder need to tell what a removal of any cursors frees.
+// Sets `freed_if_kept_bytes` and `freed_by_all_bytes` of each verdict. From these, results::TrimOrder computes what
+// removing any set of cursors frees.
 void TopicEvaluator::fill_trim_order() {
   if (std::ranges::none_of(result_.cursors, model::is_notable)) return;
   std::vector<std::size_t> all(trim_.cursor_of.size());

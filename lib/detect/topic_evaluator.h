@@ -11,9 +11,9 @@
 
 namespace tidemark::detect {
 
-// Evaluates the topics of one poll, and adds them to `growth`, and measurements and deleted cursors to `out`. For each
-// topic, call update_history(), run_rules() and commit() in that order. The constructor arguments must outlive the
-// evaluator. Not thread-safe.
+// Evaluates the topics of one poll. Adds their projections to `growth`, and measurements and deleted cursors to `out`.
+// For each topic, call update_history(), run_rules() and commit() in that order. The constructor arguments must outlive
+// the evaluator. Not thread-safe.
 class TopicEvaluator {
  public:
   TopicEvaluator(const model::Snapshot& snapshot, const history::TimeSeriesStore& store, const Patterns& patterns,
@@ -58,11 +58,12 @@ class TopicEvaluator {
   const model::TopicView* topic_ = nullptr;  // `result_.view`
   const Properties* ns_properties_ = nullptr;
   std::vector<CursorContext> cursors_;
-  std::vector<model::Severity> unmuted_severities_;  // of the cursors, before silences and protections are applied
+  // The cursors' severities before silences and protections are applied.
+  std::vector<model::Severity> unmuted_severities_;
   TrimView trim_;
   // The topic's slowest cursors. If any cursor position is unknown, this is empty and `trim_` must not be used.
   std::optional<retention::Slowest> slowest_;
-  std::vector<model::Finding> findings_;  // of the rules; commit() adds those of the cursor states
+  std::vector<model::Finding> findings_;  // the rules' findings; commit() adds the findings for cursor states
 };
 
 }  // namespace tidemark::detect

@@ -32,8 +32,9 @@ bool position_is_fresh(const CursorContext& c) {
   return fresh(c.cursor.position_at_ms, c.now, c.topic.refresh_interval + 2 * c.snapshot.interval);
 }
 
-// Returns the latest time at which a consumer may have committed by a seek, or nullopt if nothing suggests one. A seek
-// sets no timestamp, but it writes to the cursor ledger, drops the acknowledged ranges and reconnects every consumer.
+// Returns the latest time at which a consumer may have moved the cursor with a seek, or nullopt if nothing suggests
+// one. A seek sets no timestamp, but it writes to the cursor ledger, drops the acknowledged ranges and reconnects every
+// consumer.
 OptionalTime possible_seek_ms(const CursorContext& c) {
   const auto& cursor = c.cursor;
   if (!history::has_consumer(cursor) || !cursor.mark_delete) return {};
@@ -54,19 +55,21 @@ model::PositionAge position_age_of(const CursorContext& c) {
                      not_before(advanced_ms.or_else(loaded_ms), possible_seek_ms(c)))};
 }
 
-// Returns since when the broker's times show a backlog and no advance. A time of 0 means "not since the cursor was
-// opened". The backlog must be as old, because a skip, a reset and sometimes the first acknowledgment set no time.
+// Returns since when the cursor has had a backlog without advancing, according to the broker's timestamps. The
+// backlog's age limits the result, because a skip, a reset and sometimes the first acknowledgment set no timestamp.
 OptionalTime waiting_since(const CursorContext& c) {
   const auto& cursor = c.cursor;
   if (c.topic.stats_at_ms < cursor.position_at_ms || c.history.position.was_seen_to_move()) return {};
-  // A rollover overwrites the cursor's own time. A consumer connects only to an open cursor.
+  // The timestamps cover only the time since the broker opened the cursor. That happened no later than its last ledger
+  // switch, its oldest consumer's connection, and its creation or the topic load.
   const auto opened_ms = earlier_of(earlier_of(cursor.ledger_switched_ms, cursor.connected_since_ms),
                                     not_before(cursor.created_ms, c.topic.epoch_started_ms.value_or(c.now)));
   const auto unmoved_ms = later_of(opened_ms.or_else(c.now), cursor.mark_delete_advanced_ms);
   const auto waiting_ms = not_before(c.backlog_since_ms(), unmoved_ms);
   if (cursor.kind == model::CursorKind::kCompaction)
     return not_before(c.topic.last_compaction_failed ? unmoved_ms : waiting_ms, c.topic.compacted_ms.value_or(c.now));
-  // A deduplication snapshot moves its cursor to the newest entry. No time shows the advance of a replicator.
+  // The result holds for consumers and for deduplication, whose snapshots clear the backlog. It does not hold for a
+  // replicator, whose advances have no timestamp.
   return history::has_consumer(cursor) || cursor.kind == model::CursorKind::kDedup ? waiting_ms : std::nullopt;
 }
 

@@ -49,18 +49,18 @@ struct CursorContext {
   bool is_subscription() const { return cursor.kind == model::CursorKind::kSubscription; }
   bool is_replicator() const { return cursor.kind == model::CursorKind::kReplicator; }
   bool is_unloaded() const { return topic.loaded == model::Loaded::kNo; }
-  // True if the topic is unloaded and was read since, so that the cursor cannot have moved after that read.
+  // True if the topic is unloaded and its metadata was read after the unload, so that the position is still current.
   bool is_stored() const { return is_unloaded() && topic.read_since_absent; }
   bool consumerless() const { return consumers_fresh && !history::has_consumer(cursor); }
   // True if `state` is the cursor's last known state.
   bool was(model::State state) const { return history.verdict.state == state; }
   // True if `at` is within the last detect.abandoned_after.
   bool is_recent(OptionalTime at) const { return is_after(at + abandoned_after, now); }
-  // Returns `pins` if it is recent.
+  // Returns whether the cursor pins entries, or nullopt if that is unknown or out of date.
   std::optional<bool> pins_now() const { return pins_fresh ? pins : std::nullopt; }
   // When the oldest unacknowledged message was published, at the latest.
   OptionalTime backlog_since_ms() const { return oldest ? OptionalTime(oldest->published_ms) : std::nullopt; }
-  // True if a condition that polls have observed `since` then already held when the position was first read.
+  // True if `since` is no later than the first poll that read the cursor's position.
   bool predates_polls(OptionalTime since) const { return is_at_or_before(since, history.position.first_read_ms); }
   std::int64_t delayed_entries() const { return history.backlog.delayed.value_or(0); }
   // True if nothing shows activity within the last `length`.

@@ -43,7 +43,7 @@ std::int64_t compaction_threshold(const CursorContext& c) {
   return model::compaction_threshold_of(c.snapshot, c.topic).value.value_or(0);
 }
 
-// True if no size triggers the broker's task, as with manual compaction, so that only a time limit applies.
+// True if the broker's task has no size threshold, as with manual compaction. Only a time limit then applies.
 bool runs_on_demand(const CursorContext& c) {
   if (c.cursor.kind == model::CursorKind::kCompaction) return compaction_threshold(c) <= 0;
   return c.cursor.kind == model::CursorKind::kSystem;
@@ -64,8 +64,8 @@ bool has_undispatched_entries(const CursorContext& c) {
   return history::has_unread_entries(c.topic, c.cursor) && c.cursor.backlog_entries.value_or(0) > c.delayed_entries();
 }
 
-// Returns since when the broker's times show a consumer, a backlog and no dispatch. The time of the last dispatch
-// covers only the connected consumers, so an advance counts too.
+// Returns since when a connected consumer has received nothing despite a backlog, according to the broker's timestamps.
+// A cursor advance counts as a dispatch, because the dispatch time omits consumers that have left.
 OptionalTime undispatched_since(const CursorContext& c) {
   const auto& cursor = c.cursor;
   if (c.delayed_entries() > 0) return {};  // the age of the backlog does not tell when it became due
@@ -73,7 +73,8 @@ OptionalTime undispatched_since(const CursorContext& c) {
   return not_before(cursor.dispatched_ms, later_of(ready_ms, cursor.mark_delete_advanced_ms));
 }
 
-// True if a consumer is ready for entries that the broker has not dispatched, and has been from `since` for `length`.
+// True if the broker has dispatched nothing for `length`, although entries are waiting and a consumer has permits.
+// `since` is when polls first saw that.
 bool awaits_dispatch(const CursorContext& c, OptionalTime since, Duration length) {
   if (!c.details_fresh || !c.position_fresh || c.cursor.rate_out > 0) return false;
   return is_at_or_before(dispatch_stopped_ms(c, since) + length, c.history.dispatch.read_ms) &&
@@ -81,7 +82,8 @@ bool awaits_dispatch(const CursorContext& c, OptionalTime since, Duration length
 }
 
 bool dispatch_stalled(const CursorContext& c) {
-  // On a quiet topic, a transaction that has just begun looks like a long stall, so only its own time counts.
+  // With an open transaction, count only the time spent waiting for it. On a quiet topic, the last dispatch may be much
+  // older.
   if (c.topic.open_transactions > 0 && c.history.verdict.state != model::State::kStalled)
     return waits_for_transaction(c, c.thresholds.stuck_after);
   return awaits_dispatch(c, c.history.dispatch.unchanged_since_ms, c.thresholds.stuck_after);
@@ -128,7 +130,7 @@ bool is_unjudged(const CursorContext& c) {
   // lag_window, the lack of old samples means that its consumers have caught up within that time.
   const bool is_mostly_delayed = c.delayed_entries() > c.cursor.backlog_entries.value_or(0) / 2;
   if (is_mostly_delayed && !c.predates_polls(c.now - c.thresholds.lag_window.count())) return false;
-  // The backlog's age is only a lower bound. It can be as old as the position.
+  // The known age of the backlog is only a lower bound, so also consider how long the position has not moved.
   const auto since_ms = earlier_of(c.backlog_since_ms(), c.position_age.unchanged_since_ms);
   return is_at_or_before(since_ms + c.thresholds.stuck_after, c.cursor.position_at_ms);
 }

@@ -22,8 +22,8 @@ bool is_lagging(const CursorContext& c);
 // observed it for long enough to rule out `stalled` and `lagging`.
 bool is_unjudged(const CursorContext& c);
 
-// Returns when a pause in dispatch began that polls have seen since `observed_ms`. The broker's times extend a pause
-// that was already there at the first poll.
+// Returns when dispatch stopped. That is `observed_ms`, when polls first saw it stopped. If it had stopped before the
+// first poll, the broker's timestamps may give an earlier time.
 OptionalTime dispatch_stopped_ms(const CursorContext& c, OptionalTime observed_ms);
 
 // Returns the consumer that holds the subscription's oldest messages, or null if the statistics single none out. The

@@ -63,7 +63,8 @@ OptionalTime unacknowledged_since(const CursorContext& c) {
   const auto& cursor = c.cursor;
   const bool is_known = c.details_fresh && c.position_fresh;
   if (!is_known || !history::has_consumer(cursor) || !has_delivered_backlog(c)) return std::nullopt;
-  // A hole consists of acknowledgments, and a transaction can hold some. A delayed message is old when it is delivered.
+  // Three cases are excluded. A hole shows that consumers do acknowledge. An open transaction may hold their
+  // acknowledgments. And a delayed message is already old when it is delivered.
   if (c.hole || has_long_transaction(c) || c.delayed_entries() > 0) return std::nullopt;
   // The backlog is sampled only while a consumer is connected, which also covers one that keeps reconnecting.
   auto connected = cursor.connected_since_ms.value_or(c.now);
@@ -74,8 +75,8 @@ OptionalTime unacknowledged_since(const CursorContext& c) {
                     later_of(connected, OptionalTime(cursor.mark_delete_advanced_ms).or_else(seen_ms)));
 }
 
-// A busy consumer can have more messages in flight than a hung one, so the last acknowledgment counts before the
-// number.
+// Prefers a consumer that has stopped acknowledging to the one with the most unacknowledged messages. A busy consumer
+// can have more messages in flight than a hung one.
 const model::Consumer* find_holder(const CursorContext& c) {
   const auto& cursor = c.cursor;
   const auto max_pause = std::min<Duration>(std::chrono::minutes{1}, c.thresholds.stuck_after);
@@ -95,7 +96,7 @@ const model::Consumer* find_holder(const CursorContext& c) {
     return std::tuple(holds(one), is_silent(one), !may_be_working(one), one.available_permits <= 0,
                       one.unacked_messages);
   });
-  // On a quiet topic, working consumers are silent too, and their counts do not tell which has the oldest message.
+  // On a quiet topic, healthy consumers acknowledge nothing either. If several look alike, blame none of them.
   const auto is_equally_silent = [&](const model::Consumer& one) { return holds(one) && is_silent(one); };
   if (may_be_working(first) && std::ranges::count_if(cursor.consumer_list, is_equally_silent) > 1) return nullptr;
   const bool is_in_order = first.acked_ms && !c.hole;

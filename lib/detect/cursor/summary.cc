@@ -27,13 +27,14 @@ std::string pinned_text(const model::CursorVerdict& verdict) {
            format_stored_bytes(known_pinned_bytes(verdict), offloaded_of(verdict).pinned);
   }
   if (const auto least = known_pinned_bytes(verdict); least > 0) return "at least " + format_bytes(least);
-  // For a merged subscription, the evidence describes only one partition.
+  // For a merged subscription, this upper bound covers only one partition.
   const auto most = verdict.max_pinned_bytes;
   if (!most || verdict.partitions.count > 1) return "an unknown amount of storage";
   return fmt::format("up to {} and the topic's last ledger", format_bytes(*most));
 }
 
-// The time since the last activity is known only as a range, which can start at zero and have no end.
+// Describes for how long a subscription has been inactive. That time is a range, which can start at zero and have no
+// end.
 std::string consumerless_text(const model::CursorVerdict& verdict) {
   const auto& partitions = verdict.partitions;
   std::string connected = "consumer is connected";

@@ -73,7 +73,7 @@ void show_inactivity(const CursorContext& c, model::CursorVerdict& verdict) {
 OptionalTime expiration_start(const CursorContext& c) {
   const auto& cursor = c.cursor;
   auto start = later_of(later_of(cursor.created_ms, cursor.flow_ms), history::last_acknowledgment_ms(cursor));
-  // A broker that crashed has not stored the consumers from before the topic's load.
+  // Ignore a consumer that was seen before the topic's last load. After a crash, the broker does not remember it.
   const auto connected_ms = c.history.consumers.connected_ms;
   if (is_at_or_before(c.topic.epoch_started_ms, connected_ms)) start = later_of(start, connected_ms);
   // Only a cursor without a cursor ledger shows the exact time of the load.
@@ -82,8 +82,8 @@ OptionalTime expiration_start(const CursorContext& c) {
   return start;
 }
 
-// Sizes come from the topic's last inspection. Returns its time if it is older than a poll interval, unless the latest
-// statistics show that the sizes still apply.
+// Returns when the cursor's sizes were measured, if they may be out of date. Returns nullopt if they are from the last
+// poll interval, or if the topic has not changed since.
 std::optional<TimeMs> outdated_measurement_ms(const CursorContext& c) {
   const auto at = history::response_time(c.topic.internal_at_ms);
   if (c.is_unloaded() || !is_before(at + c.snapshot.interval, c.now)) return std::nullopt;
@@ -151,7 +151,7 @@ void describe_unknown(const CursorContext& c, model::CursorVerdict& verdict) {
   if (states::is_stuck(c.history.verdict.state)) show_position_age(c, verdict);
 }
 
-// Any broker can read a topic's stored metadata, so it is available when the topic's owner is not.
+// True if the topic's broker is unreachable, and only the stored position is known. Any broker can read that position.
 bool has_only_stored_position(const CursorContext& c) {
   return c.topic.owner_unreachable && c.is_subscription() && c.cursor.mark_delete && !c.history.verdict.is_known() &&
          states::is_unknown(c);

@@ -13,8 +13,7 @@ void fill_verdict(const CursorContext& c, model::CursorVerdict& verdict);
 void escalate_replicator_stall(const CursorContext& c, std::optional<TimeMs> disk_full_ms,
                                model::CursorVerdict& verdict);
 
-// Copies the cursor's pinned bytes, reclaimable bytes and owner into `verdict.evidence`, the key-value details of its
-// finding. Call before finding_of().
+// Adds the cursor's pinned bytes, reclaimable bytes and owner to the details of its finding. Call before finding_of().
 void add_storage_evidence(model::CursorVerdict& verdict);
 
 // Adds the reason for a protection to a finding, and lowers its severity if the protection mutes it.

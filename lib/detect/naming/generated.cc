@@ -31,7 +31,7 @@ bool has_allocated_id(std::string_view name) {
 
 Generated find_generated(std::string_view name) {
   Generated found;
-  // A program assembled a name that has such an ID, so its short numbers are node or channel numbers.
+  // A name with a 64-bit ID was built by a program, so treat its short numbers as generated too.
   const bool all_numbers = has_allocated_id(name);
   bool after_part = false;
   std::size_t star_end = 0;  // the length of the group up to its last wildcard

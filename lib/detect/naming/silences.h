@@ -34,7 +34,7 @@ class Silences {
   std::vector<std::pair<CursorPattern, model::Silence>> patterns_;
 };
 
-// Lowers the finding's severity to `info` and adds the silence reason to its summary and evidence.
+// Lowers the finding's severity to `info` and adds the silence reason to its summary and details.
 void apply_silence(model::Finding& finding, const model::Silence& silence);
 
 }  // namespace tidemark::detect

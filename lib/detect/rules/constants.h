@@ -18,7 +18,7 @@ inline constexpr std::int64_t kDefaultRolloverMinutes = 240;  // default of mana
 inline constexpr int kReadOnly = 0;
 inline constexpr int kUnregistered = -1;
 
-// The share of a quota from which a backlog counts as held at it. An eviction trims a backlog to about 90%.
+// A backlog above this share of its quota counts as limited by the quota. An eviction trims a backlog to about 90%.
 inline constexpr double kHeldAtQuota = 0.85;
 
 }  // namespace tidemark::detect

@@ -117,7 +117,7 @@ struct RuleOutput {
   model::Measurements& measurements;
 
   // Each function appends a finding with the rule's name, level and severity. The caller fills in the summary and
-  // evidence. The returned reference is valid until the next finding is added.
+  // details. The returned reference is valid until the next finding is added.
   model::Finding& add(std::string subject);
   model::Finding& add_namespace(const std::string& ns);
   model::Finding& add_topic(const model::TopicView& topic);
@@ -126,7 +126,7 @@ struct RuleOutput {
   model::Finding& add_bookie_status(const model::BookieView& bookie);
 };
 
-// Converts an optional to an evidence value. An unknown value becomes null.
+// Converts an optional to a value for a finding's details. An unknown value becomes null.
 template <class T>
 model::Fact fact_of(const std::optional<T>& value) {
   return value ? model::Fact(*value) : model::Fact(nullptr);

@@ -19,7 +19,8 @@ std::int64_t backlog_of(const CursorVerdict& verdict) {
   return std::max(verdict.pinned_entries.value_or(0), verdict.backlog_entries.value_or(0));
 }
 
-// `rank` is lowest for the slowest cursor. Among equals, a leak wins over a cursor that may still advance.
+// Returns the cursor with the lowest `rank`, among those with or without a position. On a tie, it prefers an abandoned
+// or stuck cursor to one that may still advance.
 template <class Rank>
 const CursorVerdict* slowest_by(std::span<const CursorVerdict> cursors, bool positioned, Rank rank) {
   const auto key = [&](const CursorVerdict& cursor) { return std::pair(rank(cursor), backlog_cause(cursor)); };
@@ -75,8 +76,8 @@ void divide_by_ledgers(const EvaluatedTopic& c, const AroundPosition& slowest, D
   const auto deletable = held.deletable - held.deletable_offloaded + held.boundary;
   const auto closed = on_bookies(c.topic.ledgers.sums()) - slowest.backlog - slowest.acknowledged;
   bytes.take(StorageCause::kRetention, retained);
-  bytes.take(cause_by_policy(c), closed - retained - deletable, true);  // their close time or the policy is unknown
-  // Deletable ledgers come last, because they are the ones that have gone if the topic has shrunk since.
+  bytes.take(cause_by_policy(c), closed - retained - deletable, true);  // ledgers whose close time or policy is unknown
+  // Assign the deletable ledgers last. If the topic has shrunk since its ledgers were read, they are what was deleted.
   const auto in_use = slowest.in_last_ledger ? StorageCause::kOpenLedger : StorageCause::kPartialLedger;
   bytes.take(in_use, std::min(slowest.acknowledged, closed + slowest.acknowledged - retained - deletable));
   bytes.take(StorageCause::kAwaitingTrim, deletable);
@@ -103,7 +104,7 @@ bool awaits_compacted_size(const EvaluatedTopic& c) {
          has_compactor(c.topic) && c.last_size.compacted_bytes == 0;
 }
 
-// True if the responses since Tidemark's start show only a part of the size in the history, and do not contradict it.
+// True if the topic's size in the history should be used, because the current responses show only a part of the topic.
 bool needs_last_size(const EvaluatedTopic& c) {
   const auto& topic = c.topic;
   const auto& last = c.last_size.total_bytes;
@@ -111,7 +112,8 @@ bool needs_last_size(const EvaluatedTopic& c) {
     return last > topic.total_bytes && std::ranges::any_of(c.snapshot.brokers, &model::BrokerView::partial);
   if (!last || topic.total_bytes) return false;
   if (!topic.has_size()) return true;
-  // The metadata lacks the size of the last ledger. A broker modifies it whenever it deletes a ledger.
+  // The stored metadata omits the size of the last ledger, so the size in the history may be more complete. It is still
+  // valid if the metadata has not been modified since, because deleting a ledger modifies the metadata.
   const auto listed = topic.ledgers.sums();
   const bool is_complete = topic.loaded == model::Loaded::kNo && listed.known;
   return !is_complete && is_at_or_before(topic.modified_ms, c.size_reported_ms) && last > on_bookies(listed);
@@ -134,7 +136,7 @@ results::StoredBytes divide(const EvaluatedTopic& c, std::int64_t total, std::op
              c.topic.scalable);
   if (slowest && c.trim != nullptr) divide_by_ledgers(c, *slowest, bytes);
   if (exact) {
-    bytes.take(StorageCause::kOpenLedger, bytes.left);  // written between the requests
+    bytes.take(StorageCause::kOpenLedger, bytes.left);  // data that was written between the two requests
   } else {
     // Without the broker's backlog size, a cursor whose position is unknown may need any of the remaining bytes.
     bytes.take(reported_backlog ? cause_by_policy(c) : StorageCause::kUnknown, bytes.left, true);
@@ -179,7 +181,7 @@ void add_storage(const EvaluatedTopic& c, results::TopicTotals& totals) {
   // A shadow topic reports the ledgers of its source topic.
   if (!topic.shadow_source.empty() || (!c.verdicts.empty() && c.verdicts.front().on_shadow_topic)) return;
   const bool by_history = needs_last_size(c);
-  // The last size keeps the totals steady. It does not make up for a request that has failed.
+  // The size in the history counts as measured only while the topic's first request is queued, not after it has failed.
   const bool is_measured = topic.has_size() || (by_history && topic.pending);
   totals.unknown_size = !is_measured || topic.has_unseen_segments || awaits_compacted_size(c) ? 1 : 0;
   if (!topic.has_size() && !by_history) return;

@@ -144,7 +144,8 @@ std::optional<bool> is_suspended(const model::BookieView& bookie) {
   return compaction.forced_when_full == true ? std::optional(false) : std::nullopt;
 }
 
-// The timer is updated before the topics are known, so it can count new data as garbage. `garbage.deleted` does not.
+// True if at least half of the bookie's entry logs is deleted data. `state` alone can mistake newly written data for
+// garbage, so `garbage.deleted`, which excludes that data, must confirm it.
 bool is_half_garbage(const Garbage& garbage, const GarbageState& state) {
   const auto& bookie = garbage.bookie;
   if (state.since.ms == 0 || !garbage.deleted || !bookie.logs.reclaimed_bytes) return false;
@@ -255,7 +256,7 @@ std::optional<std::int64_t> uncounted_live_bytes(const model::Snapshot& snapshot
 std::optional<DeletedBytes> deleted_bytes_of(const model::BookieView& bookie, const history::TimeSeriesStore& store,
                                              std::optional<std::int64_t> uncounted) {
   const auto deleted = deleted_bytes(bookie, kGarbage.load(store, bookie.name), uncounted.value_or(0));
-  // An estimate would count the new data of unread topics as deleted.
+  // Without `uncounted`, an estimate would mistake the new data of unread topics for deleted data.
   return deleted && deleted->estimated && !uncounted ? std::nullopt : deleted;
 }
 

@@ -17,9 +17,8 @@ struct DeletedBytes {
   bool estimated = false;  // true before BookKeeper 4.18, which is the first to report the size of the entry logs
 };
 
-// Returns the topic data, per bookie and with all copies, that the bookies do not count as live yet. They measure live
-// data only during garbage collection, so an estimate would otherwise take newer data for deleted data.
-// Empty if most topics could not be read.
+// Returns how much topic data per bookie, with all copies, is missing from the bookies' live bytes. Bookies update that
+// figure only during garbage collection, so newer data would look deleted. Empty if most topics could not be read.
 std::optional<std::int64_t> uncounted_live_bytes(const model::Snapshot& snapshot,
                                                  const results::Evaluation& evaluation);
 

@@ -24,7 +24,7 @@ using model::UnreferencedLedger;
 
 // Minimum time between the two scans that confirm an orphaned ledger. It lets a deletion in progress finish.
 constexpr Duration kMinScanGap{3600000};
-constexpr std::size_t kMaxListed = 100;  // maximum number of ledger IDs in the evidence
+constexpr std::size_t kMaxListed = 100;  // maximum number of ledger IDs in a finding
 // A healthy cluster leaves duplicate schema ledgers of a few kilobytes. They are not worth the risk of a deletion.
 constexpr std::int64_t kHarmlessSchemaBytes = 100'000'000;
 
@@ -92,7 +92,7 @@ std::string summary_of(std::size_t count, const Sums& sums) {
 // The ledgers without a known reference that are not proven to be orphans.
 struct Doubtful {
   model::UnattributedLedgers unattributed;
-  std::int64_t physical_bytes = 0;  // also of the ledgers that are only too young to be orphans
+  std::int64_t physical_bytes = 0;  // all copies; includes unreferenced ledgers that are too new to count as orphans
 };
 
 Doubtful doubtful_ledgers(const model::LedgerScanResult& scan) {
@@ -150,7 +150,7 @@ void report_orphans(const ClusterContext& c, Orphans orphans, RuleOutput& out) {
   }
 }
 
-// An explanation for data that is live on the bookies, but in no topic.
+// A possible reason why the bookies hold live data that belongs to no topic.
 struct Cause {
   std::string_view name;
   std::string_view text;

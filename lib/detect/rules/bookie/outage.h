@@ -15,7 +15,7 @@ struct WriteCapacity {
   explicit WriteCapacity(const model::Snapshot& snapshot);
 
   std::int64_t lost() const { return read_only + unregistered + not_responding; }
-  // An upper bound, because it includes the bookies whose state is unknown.
+  // Returns an upper bound on the writable bookies, which includes those whose state is unknown.
   std::int64_t writable() const { return all - lost(); }
   // How many more bookies can be lost. Negative if too few are writable, and empty if that cannot be told.
   std::optional<std::int64_t> spare() const;
@@ -32,7 +32,8 @@ struct WriteCapacity {
   std::string too_large;                 // a namespace whose ensemble size exceeds the number of bookies
 };
 
-// Returns nullopt if a cleanup can proceed. It can on read-only bookies, as long as the topics are readable.
+// Returns the failure that prevents a cleanup, or nullopt. Read-only bookies do not prevent one while the topics are
+// readable.
 std::optional<results::Outage> find_outage(const model::Snapshot& snapshot, const results::Storage& storage);
 
 // True if the bookie is writable, or its state is unknown.

@@ -6,8 +6,9 @@
 namespace tidemark::detect::rules::read_cache_thrash {
 namespace {
 
-// Fewer unread entries put little load on the disk. The rate of misses says nothing about that load, because one miss
-// prefetches up to dbStorage_readAheadCacheBatchSize entries. Thrashing bookies were measured at 7,500 to 25,000.
+// The minimum rate of entries that are prefetched but never read. Thrashing bookies were measured at 7,500 to 25,000.
+// The miss rate is no measure of disk load, because one miss prefetches up to dbStorage_readAheadCacheBatchSize
+// entries.
 constexpr double kMinUnreadPerSecond = 4000;
 // The read cache counts as thrashing only if clients read at most this fraction of the prefetched entries.
 constexpr double kMaxUsedRatio = 0.1;
@@ -65,7 +66,7 @@ void update(const UpdateContext& c) {
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
-  // Thrashing makes consumers lag, so report it no later than the lag.
+  // Thrashing makes consumers lag, so it must not take longer to report than the lag itself.
   const auto min_duration = std::min<Duration>(std::chrono::minutes{10}, c.thresholds.lag_window);
   for (const auto& bookie : c.snapshot.bookies) {
     const auto state = kState.load(c.store, bookie.name);

@@ -81,14 +81,14 @@ std::map<std::string, StoppedCollector> find_stopped_collectors(const model::Sna
 
   std::map<std::string, StoppedCollector> stopped;
   for (const auto& reading : late) {
-    // The bookie's own count of live data is outdated. It needs as much space as its peers, or more if they do not
-    // hold the rest of the topic data, as when they were added recently.
+    // The bookie's own figure for live data is outdated, so estimate the space it needs. Use the mean of the other
+    // bookies, or its share of the topic data that they do not hold, if that is larger.
     const auto share = (topic_bytes - peers.total_live_bytes) / static_cast<double>(late.size());
     const auto needed_bytes = std::max(peers.mean_used_bytes, share);
     const bool has_size = reading.capacity_bytes > 0;
     const auto excess = reading.usage - (has_size ? needed_bytes / reading.capacity_bytes : peers.mean_usage);
     if (excess < kMinExcessUsage) continue;
-    // Without the disk size, the peers' live data gives a lower bound on it.
+    // If the disk size is unknown, derive a lower bound from the other bookies' live data.
     const auto capacity = has_size ? reading.capacity_bytes : peers.mean_live_bytes / std::max(0.01, peers.mean_usage);
     stopped[reading.bookie->name] = {reading.last_run_ms, peers.mean_usage,
                                      rounded(std::max(peers.mean_live_bytes, share)),

@@ -54,7 +54,8 @@ std::int64_t limit_ms(const State& state) {
   return state.baseline_ms ? std::max(kMinLatencyMs, kSlowdownFactor * *state.baseline_ms) : kLimitWithoutBaselineMs;
 }
 
-// Only a baseline shows whether the slowest requests are unusual, or are those for costly topics.
+// Returns the latency to compare with the threshold. Without a baseline, it uses only this poll's median, because the
+// 90th percentile may just reflect large topics.
 std::optional<std::int64_t> judged_latency_ms(const model::BrokerView& broker, const State& state) {
   return state.baseline_ms ? std::max(broker.latency_p90_ms, broker.poll_latency_ms) : broker.poll_latency_ms;
 }
@@ -102,7 +103,8 @@ std::string summary_of(const model::BrokerView& broker, const State& state) {
                      format_duration(Duration{*broker.poll_latency_ms}));
 }
 
-// One broken topic can cause the symptom for one poll. A scan names the outage in its headline instead.
+// Reports a metadata store outage from its second poll on, because one broken topic can look like an outage for one
+// poll. A scan reports it in the headline instead.
 void check_metadata_store(const ClusterContext& c, RuleOutput& out) {
   const auto since_ms = kStoreState.load(c.store, "").down_since.ms;
   if (c.snapshot.is_scan || !c.evaluation.outage || since_ms == 0 || since_ms == c.snapshot.at_ms) return;

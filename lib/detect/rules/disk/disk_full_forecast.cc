@@ -14,7 +14,7 @@
 namespace tidemark::detect::rules::disk_full_forecast {
 namespace {
 
-// A disk that was near its limit must fall this far below it, so that usage around the threshold does not flap.
+// Hysteresis: a disk stops counting as near its limit once its usage is this far below the limit.
 constexpr double kRecovered = 0.07;
 
 struct State : RuleState {
@@ -70,14 +70,14 @@ void update(const UpdateContext& c) {
   }
 }
 
-// A bookie gets at most one finding. A date that is a warning takes precedence over a disk near its limit.
+// A bookie gets at most one finding. A forecast that raises a warning takes precedence over a disk near its limit.
 void check(const ClusterContext& c, RuleOutput& out) {
   for (const auto& bookie : c.snapshot.bookies) {
     const auto* urgent = most_urgent_disk(c.evaluation, bookie.name);
     if (urgent == nullptr || bookie.status == kReadOnly) continue;  // bookie_read_only reports that
     const auto& fullest = *fullest_disk(c.evaluation, bookie);
     const auto since_ms = kState.load(c.store, bookie.name).near_limit_since.ms;
-    // The state is missing if the history is full, which must not hide a full disk.
+    // Check the usage directly too, because the rule's state is not saved while the history is at its memory limit.
     const bool is_near_limit = since_ms != 0 || fullest.usage >= fullest.limit - kNearLimit;
     if (!is_near_limit && !has_near_date(*urgent, c.snapshot.at_ms)) continue;
     auto& finding = out.add(bookie.name);

@@ -19,7 +19,8 @@ namespace {
 
 using results::GrowthCause;
 
-// A cause is reported if it adds this share of the disks within detect.disk_window, and then until it adds half of it.
+// A cause is reported once it fills this share of the disks per detect.disk_window. The finding ends below half of
+// that.
 constexpr double kMinRise = 0.02;
 
 struct State : RuleState {
@@ -67,8 +68,8 @@ double mean_over_disks(const results::Evaluation& evaluation, const auto& value)
   return sum / std::max(1.0, count);
 }
 
-// Unexplained growth is reported after a week, and then for as long as the forecast has it. A shard cannot tell a leak
-// from other growth anyway, and reports its latest rate for the alerting rule to judge.
+// Returns the rate of the growth that no topic explains. To start a finding, it must have lasted for a week. A shard
+// cannot explain all growth anyway, so it returns the latest rate and leaves the decision to the alerting rule.
 double unexplained_rate(const auto& c) {
   const auto rate =
       mean_over_disks(c.evaluation, [](const auto& disk) { return disk.unexplained_per_day.value_or(0); });

@@ -44,8 +44,8 @@ void update_cursor(const CursorContext& c, history::RuleMemory& memory) {
   }
 }
 
-// Returns since when the cursor has had a backlog without advancing. On a quiet topic, it stops before the backlog
-// begins.
+// Returns since when the cursor has had a backlog without advancing. On a quiet topic, the backlog can be much newer
+// than the last advance.
 OptionalTime waiting_since(const CursorContext& c) {
   const auto stopped_ms = c.history.position.unchanged_since_ms;
   if (!c.position_fresh) return std::nullopt;

@@ -23,7 +23,7 @@ namespace {
 
 constexpr std::size_t kMinSubscriptions = 5;
 constexpr std::size_t kMinGenerations = 3;
-// This many need not span half of the window, so that a crash loop is reported within a day.
+// This many leaked subscriptions are reported even if they span less than half of the window, as in a crash loop.
 constexpr std::size_t kManySubscriptions = 50;
 
 // A subscription without a consumer.
@@ -112,8 +112,8 @@ void check_members(const ClusterContext& c, const std::string& ns, const std::st
 void check(const ClusterContext& c, RuleOutput& out) {
   const auto window = c.thresholds.growth_window;
   for (const auto& [ns, patterns] : members_by_namespace(c)) {
-    // Leaked names may share no pattern, so the patterns with one generation are also checked together. Those of a
-    // short pause or of the distant past would add up in any large namespace, and are left out.
+    // Leaked subscriptions may have unrelated names, so also check them across name patterns. Leave out those last used
+    // very recently or very long ago, because every large namespace has many of them.
     Members unrelated;
     for (const auto& [pattern, members] : patterns) {
       check_members(c, ns, pattern, members, out);

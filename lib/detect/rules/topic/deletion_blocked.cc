@@ -24,7 +24,7 @@ bool has_no_producer(const TopicContext& c) {
   return updated_ms != 0 && c.snapshot.at_ms - updated_ms <= allowed && c.topic.publishers == 0 && c.topic.rate_in <= 0;
 }
 
-// Returns true if removable abandoned or unused subscriptions are the only thing preventing topic deletion.
+// Returns true if only abandoned or unused subscriptions that the default plan lists prevent the topic's deletion.
 bool has_only_leftovers(const TopicContext& c) {
   bool kept = false;
   for (std::size_t i = 0; i < c.cursors.size(); ++i) {

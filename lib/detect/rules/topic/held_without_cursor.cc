@@ -46,7 +46,7 @@ bool is_reportable(std::int64_t bytes, const Thresholds& thresholds) {
 }
 
 // Reports `bytes` of acknowledged data that are still stored for `cause`, unless that is below detect.held_min_bytes.
-// `facts` adds evidence to the finding. `offloaded` is the part of `bytes` that is in tiered storage.
+// `facts` is a callback that extends the finding. `offloaded` is the part of `bytes` that is in tiered storage.
 template <class Facts>
 void report(const TopicContext& c, const Cause& cause, std::int64_t bytes, Facts facts, RuleOutput& out,
             std::int64_t offloaded = 0) {

@@ -12,7 +12,7 @@
 namespace tidemark::detect::rules::quota_eviction {
 namespace {
 
-// Returns 0 if there is no limit.
+// Returns the used share of a quota, or 0 if there is no limit.
 double share_of(std::int64_t used, std::optional<std::int64_t> limit) {
   return limit > 0 ? static_cast<double>(used) / static_cast<double>(*limit) : 0;
 }

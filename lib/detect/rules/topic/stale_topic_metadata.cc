@@ -17,7 +17,7 @@ namespace {
 using model::ListFault;
 
 constexpr std::int64_t kMinTopics = 100;  // a smaller namespace puts no load on the metadata store
-constexpr std::size_t kMaxListed = 10;    // maximum number of topic names in the evidence
+constexpr std::size_t kMaxListed = 10;    // maximum number of topic names in a finding
 
 std::vector<std::string> in_both(const std::vector<std::string>& current, const std::vector<std::string>& previous) {
   std::vector<std::string> names;
@@ -91,7 +91,7 @@ void check_lists(const ClusterContext& c, const std::string& ns, const model::Na
   }
 }
 
-// Brokers list the leftover metadata of a deleted topic as an ordinary topic, so the only sign of a leak is its size.
+// The stale metadata of a deleted topic is listed like any other topic. It can be recognized only by being empty.
 void check_empty_topics(const ClusterContext& c, const std::string& ns, const model::NamespaceView& view,
                         RuleOutput& out) {
   constexpr std::size_t kNamesInSummary = 2;
