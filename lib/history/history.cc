@@ -204,7 +204,7 @@ void History::Walk::add_prometheus_results(Observation& seen) const {
     seen.by_broker_metrics = *traced;
 }
 
-// A cursor's exports stay queued until its position is read, because only that shows whether they still apply.
+// Drops a cursor's values from Prometheus once they have been compared with its current position.
 void History::Walk::finish_restore(const Observation& seen, CursorHistory& history) {
   const auto& newest = seen.exports.front();
   history.lifetime.handed_over = is_finding(newest.state);
@@ -215,14 +215,15 @@ void History::Walk::finish_restore(const Observation& seen, CursorHistory& histo
     topic->second.cursors.erase(seen.cursor.name);
     if (topic->second.cursors.empty()) topics.erase(topic);
   } else if (!history.verdict.is_known() && may_be_leftover(newest.state)) {
-    // Keep reporting the finding meanwhile.
+    // Until the position is read, report the state that was exported to Prometheus.
     history.verdict.state = newest.state;
     history.verdict.severity = model::descriptor_of(newest.state).severity;
     history.verdict.state_since_ms = newest.state_since_ms;
   }
 }
 
-// Polls in which the topic's broker did not respond count as a gap too. A consumer count is valid for two intervals.
+// True if the topic was not monitored for too long before this poll, because Tidemark or the topic's broker was down. A
+// consumer count covers the two poll intervals after it.
 bool History::Walk::follows_gap() const {
   const auto& topic = open_.topic_level;
   const auto max_gap = std::max(kMaxMonitoringGap, 2 * snapshot_.interval);
@@ -233,7 +234,7 @@ bool History::Walk::follows_gap() const {
 
 void History::Walk::update_last_consumer(const model::CursorView& cursor, CursorHistory& history) const {
   if (!cursor.consumer_identity) return;
-  // Consumers must not use up the memory that detection needs for new cursors.
+  // Store consumer identities only while half of the history's memory is free, to leave room for new cursors.
   const bool has_room = history_.bytes_ < history_.options_.max_bytes / 2;
   history.consumers.remember(has_room ? *cursor.consumer_identity : model::ConsumerIdentity{}, snapshot_.at_ms);
 }
@@ -261,7 +262,8 @@ History::OpenTopic History::Walk::observe(const model::TopicView& topic) {
     }
     if (topic.segment_of.empty()) continue;
     legacy_.add(seen, history);
-    history.verdict.state = model::State::kUnknown;  // its deletion is reported for the scalable topic
+    // Clear the state, so that the cursor's deletion is reported only for the scalable topic.
+    history.verdict.state = model::State::kUnknown;
   }
   mark_removed(topic);
   return {open_, seen_};

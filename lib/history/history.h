@@ -66,7 +66,7 @@ class History {
 
     // Packs the history that observe() returned, and returns which part of it changed. Calling it is optional.
     PackedTopic::Change store_current();
-    // Discards that history instead, unless the topic had one before this poll.
+    // Discards the history that observe() returned, unless the topic had a history before this poll.
     void discard_if_new();
 
     // Advances the timestamps of the poll at `previous_ms` to this poll, without unpacking the topic's history. Returns

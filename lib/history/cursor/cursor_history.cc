@@ -9,7 +9,8 @@ namespace {
 
 Use last_of(const Use& a, const Use& b) { return {later_of(a.earliest, b.earliest), later_of(a.latest, b.latest)}; }
 
-// The creation time is read only while there is no consumer, so the new subscription may already have had one.
+// Returns a new history for a subscription that was deleted and created again. That is noticed only once it has no
+// consumer, so keep the last consumer if it was seen after the new creation time.
 CursorHistory history_of_successor(const CursorHistory& old, const model::CursorView& cursor) {
   CursorHistory fresh;
   const auto consumer = old.consumers.last();

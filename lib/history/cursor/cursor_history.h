@@ -31,12 +31,12 @@ struct HistoryOptions {
   std::size_t max_series = 20000;    // capacity of the TimeSeriesStore
 };
 
-// No member reads another. What one needs from another, observe() passes as an argument.
+// The members are independent of each other. observe() passes values between them as arguments.
 struct CursorHistory {
   Lifetime lifetime;
   ActivityEvidence evidence;
 
-  // The previous responses, which the next ones are compared with.
+  // The following members summarize the previous responses, for comparison with the next ones.
   Coverage coverage;
   ConsumerHistory consumers;
   Pauses pauses;
@@ -45,7 +45,7 @@ struct CursorHistory {
   DispatchHistory dispatch;
   BacklogHistory backlog;
 
-  // The evaluation writes these.
+  // The rule evaluation writes the following members.
   LastVerdict verdict;
   PinnedStorage pinned;
   RuleMemory rules;

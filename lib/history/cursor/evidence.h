@@ -33,13 +33,13 @@ struct Quiet {
   Certainty certainty;
 };
 
-// What one source knows. A fact whose time is unknown says nothing, so a source need not test for that.
+// What one source knows about a cursor. A fact with an unknown time is ignored, so a source need not check for that.
 struct Facts {
   boost::container::small_vector<Use, 2> uses = {};
   boost::container::small_vector<Quiet, 3> quiet = {};
-  // A sign of use that has other explanations too. It changes no age, but keeps the cursor from being a suspect.
+  // A sign of use that may have another cause. It changes no age, but keeps the cursor out of the state `suspect`.
   OptionalTime possible_use_ms = {};
-  // When a response contradicted the broker's timestamps. Later responses may no longer show that.
+  // When a response last contradicted the broker's activity timestamps. Timestamps up to then are not trusted.
   OptionalTime timestamps_doubted_ms = {};
 };
 
@@ -108,7 +108,7 @@ class ActivityEvidence {
   struct Period {
     TimeMs from = 0;
     TimeMs to = 0;
-    SourceId source = 0;  // of `from`
+    SourceId source = 0;  // the source that reported `from`
 
     bool operator==(const Period&) const = default;
   };

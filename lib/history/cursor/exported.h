@@ -31,7 +31,7 @@ struct Exported {
 struct ExportedTopic {
   TimeMs queried_ms = 0;
   std::map<std::string, std::vector<Exported>, std::less<>> cursors;
-  OptionalTime taken_over_ms = {};  // the first poll since the query that knew whether the topic is loaded
+  OptionalTime taken_over_ms = {};  // the first poll after the Prometheus query that knew whether the topic is loaded
 
   bool operator==(const ExportedTopic&) const = default;
 };

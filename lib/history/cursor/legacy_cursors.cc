@@ -20,7 +20,8 @@ void LegacyCursors::pass_on(Observation& scalable, ConsumerHistory& consumers) c
   if (found == cursors_.end()) return;
   const auto& [inactivity, segments, consumer] = found->second;
   if (consumer && !consumers.last()) consumers.remember(*consumer, consumer->seen_ms);
-  // A subscription that has a cursor on a successor has moved on, and may have been used there.
+  // Pass the inactivity on only if all of the subscription's cursors are on legacy segments. Otherwise it may have been
+  // used on a newer segment.
   if (!scalable.topic.has_unseen_segments && segments == scalable.cursor.segments.size())
     scalable.on_legacy_segments = inactivity;
 }

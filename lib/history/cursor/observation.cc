@@ -30,7 +30,7 @@ bool is_left_to_ttl(const Observation& seen) {
   const bool was_delivered =
       model::entries_between(seen.topic.ledgers, model::with_bounded_entry(*cursor.mark_delete), true, read) > 1;
   if (was_delivered || cursor.acked_ranges > 0) return false;
-  // A backlog that is younger than the advance may follow a later reset.
+  // If the oldest backlog message was published after the expiry, a later reset may have moved the cursor.
   if (last_advance_was_expiry(cursor)) return is_at_or_before(backlog_ms, cursor.mark_delete_advanced_ms);
   // An expiry stops at a message that is almost as old as the TTL. An acknowledgment leaves a younger one.
   const Duration ttl = std::chrono::seconds{seen.drains.ttl_seconds};
@@ -91,7 +91,7 @@ BacklogStart backlog_start(const model::TopicView& topic, const model::CursorVie
   if (topic.ledger_open && ledger == &topic.ledgers.list().back())
     opened = opened.or_else(topic.last_ledger_created_ms);
   const auto published = has_matching_stats(cursor) ? cursor.earliest_publish_ms : std::nullopt;
-  // The producer sets the publish time, so it counts only within the lifetime of the ledger.
+  // The publish time comes from the producer's clock, so clamp it to the time during which the ledger was open.
   const auto existed = not_before(clean_unload_ms(topic, cursor).or_else(published), opened);
   return {opened, earlier_of(existed, ledger->closed_ms)};
 }

@@ -20,7 +20,7 @@ struct DrainPolicies {
   std::optional<model::Position> slowest = {};  // normalised position of the slowest durable cursor, if a quota evicts
 };
 
-// Holds references: must not outlive the poll.
+// The input for updating one cursor's history. It holds references, and must not outlive the poll.
 struct Observation {
   const model::TopicView& topic;
   const model::CursorView& cursor;
@@ -35,9 +35,10 @@ struct Observation {
   model::Inactivity on_legacy_segments = {};  // see LegacyCursors
 
   bool is_unloaded() const { return topic.loaded == model::Loaded::kNo; }
-  // True if the topic is unloaded, and its stored metadata was read since.
+  // True if the topic is unloaded and its metadata was read after the unload.
   bool is_stored() const { return is_unloaded() && topic.read_since_absent; }
-  // True if the topic was not closed cleanly. Only the cursor ledger, which no response shows, has the position.
+  // True if the topic was not closed cleanly. The exact position is then only in the cursor ledger, which no response
+  // shows.
   bool has_crashed() const { return is_stored() && cursor.cursor_ledger != -1; }
 };
 
@@ -73,9 +74,9 @@ OptionalTime written_after(const model::Ledgers& ledgers, const model::Position&
 // counts as one entry.
 std::int64_t individually_acked_entries(const model::Ledgers& ledgers, const model::CursorView& cursor);
 
-// True if a client has written to the cursor ledger, whose last entry was `before` when it was read at `before_ms`.
-// `before` has a negative ledger ID if there was no such ledger. With an unchanged mark-delete position, this shows a
-// reset to that position.
+// True if a client has written to the cursor ledger since `before_ms`, when its last entry was `before`. If the
+// mark-delete position is unchanged, that write was a reset to the same position. `before` has a negative ledger ID if
+// there was no cursor ledger.
 bool wrote_to_cursor_ledger(const model::CursorView& cursor, const model::Position& before, OptionalTime before_ms);
 
 // Returns when the topic was closed cleanly. Empty if it is loaded, or if its broker may have crashed.

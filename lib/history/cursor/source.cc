@@ -43,7 +43,8 @@ Facts use_before_polls(const CursorHistory& history, OptionalTime used_ms) {
   return {.uses = {reported_use(history, not_after(used_ms, first_check_ms), first_check_ms, kMaxClockSkew)}};
 }
 
-// The TTL and the backlog quota write to the cursor ledger too. A rollover writes only entry 0.
+// A write suggests a reset only if neither the TTL nor the backlog quota has moved the cursor. Entry 0 does not count,
+// because every rollover writes it.
 OptionalTime possible_reset_ms(const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   const auto& position = in.history.position;

@@ -17,7 +17,7 @@ struct Changes {
   bool has_new_creation_date = false;
 };
 
-// Holds references: must not outlive the poll.
+// The input of a Source. It holds references, and must not outlive the poll.
 struct SourceInput {
   const Observation& seen;
   const Changes& changes;
@@ -40,13 +40,13 @@ std::span<const Source> all_sources();
 // Returns an empty name if no source has this ID. Thread-safe.
 std::string_view source_name(SourceId id);
 
-// Returns a use at or after `earliest`. If the stored evidence calls that time quiet, it is wrong. The use then lasts
-// until `latest`, which cuts the wrong period off. `tolerance` allows for the error of `earliest`.
+// Returns a use at or after `earliest`. If a stored quiet period covers that time, the period is wrong, so the use is
+// extended to `latest` to cancel it. `tolerance` is the possible error of `earliest`.
 Use reported_use(const CursorHistory& history, OptionalTime earliest, OptionalTime latest,
                  Duration tolerance = kClockError);
 
-// Returns the facts for a use at or after `used_ms`, a time from a broker's clock. It is a Use if it precedes the first
-// check by polls. Otherwise it is only a possible use, because polls see later uses and do not depend on that clock.
+// Converts a broker's timestamp of a use to facts. A time before Tidemark's first position check becomes a Use. A later
+// one is only a possible use, because polls detect those without relying on the broker's clock.
 Facts use_before_polls(const CursorHistory& history, OptionalTime used_ms);
 
 // Returns a time after which a client probably wrote to the cursor ledger. That write is the only trace of a reset.

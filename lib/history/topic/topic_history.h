@@ -55,7 +55,7 @@ class TopicHistory {
   std::optional<Unneeded> first_unneeded() const;
 
   Growth growth;
-  // The last size that was read. After a restart, it stands in until the topic is read.
+  // The topic's last known size. After Tidemark restarts, it is used until the topic is read again.
   StoredSize last_size;
 
   // The ID of the oldest ledger that a durable cursor needs, over recent polls. Updated during rule evaluation.

@@ -8,7 +8,8 @@
 namespace tidemark::history {
 namespace {
 
-// Pulsar 2.x reports no close times, so a backlog can be as old as its subscription.
+// Returns when the backlog of a subscription without consumers began. Falls back to the subscription's creation time,
+// because Pulsar 2.x reports no ledger close times.
 OptionalTime start_of_unconsumed_backlog(const Observation& seen) {
   if (has_consumer(seen.cursor) || seen.cursor.backlog_entries.value_or(0) <= 0) return {};
   return backlog_start(seen.topic, seen.cursor).estimate().or_else(seen.cursor.created_ms);

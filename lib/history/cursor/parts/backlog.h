@@ -40,10 +40,9 @@ struct BacklogHistory {
   // newly published delayed messages would then look like consumer lag.
   std::optional<std::int64_t> due_entries(const model::CursorView& cursor) const;
 
-  // Records the error of the broker's counter once two consecutive checks confirm it. The error must exceed the number
-  // of entries published between the checks. If the cursor has moved since the previous check, as `moved_ms` shows,
-  // the error must instead be steady and exceed `in_flight`, the number of entries that can arrive or be acknowledged
-  // between the two requests of one check.
+  // Sets `counter_error` once two consecutive checks confirm that the broker's backlog counter is wrong. For a cursor
+  // that has not moved (see `moved_ms`), the error must exceed the entries published between the checks. Otherwise it
+  // must be steady and exceed `in_flight`, the entries that can arrive or be acknowledged during one check.
   void compare_counter(const CounterCheck& check, OptionalTime moved_ms, double in_flight);
 
   bool operator==(const BacklogHistory&) const = default;

@@ -20,7 +20,8 @@ ConsumerChange ConsumerHistory::observe(const Observation& seen, OptionalTime ch
     if (has_consumer(cursor)) change.present_ms = connected_ms = counted_ms;
   }
   if (is_new_response(cursor.stats_at_ms, stats_ms_)) {
-    // If the broker's clock is behind, a new request can have a time from before the previous stats.
+    // Allow for a broker clock that is behind: a consumer's new flow request can then be dated before the previous
+    // stats.
     const auto unseen_ms = earlier_of(stats_ms_, later_of(stats_ms_ - kMaxClockSkew, flow_ms_ + kClockError));
     if (change.has_new_request && is_after(flow_ms, unseen_ms.or_else(checked_ms)))
       change.present_ms = later_of(change.present_ms, flow_ms);

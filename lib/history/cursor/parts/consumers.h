@@ -1,5 +1,5 @@
 #pragma once
-// Follows the consumers of a subscription: when they were connected, who they were, and how long they usually pause.
+// Follows the consumers of a subscription: when they were connected, their identity, and how long they usually pause.
 
 #include <boost/container/static_vector.hpp>
 #include <memory>
@@ -21,16 +21,17 @@ struct ConsumerChange {
 
 struct ConsumerHistory {
   OptionalTime counted_ms;
-  OptionalTime connected_ms;  // the last count that found a consumer
+  OptionalTime connected_ms;  // the last poll that found a connected consumer
 
-  // A request for messages counts as new if it follows the previous stats or, without any, `checked_ms`.
+  // Updates the history from one poll. A consumer's flow request counts as new if it is later than the previous topic
+  // stats, or than `checked_ms` if there are none.
   ConsumerChange observe(const Observation& seen, OptionalTime checked_ms);
   bool is_connected() const { return is_at_or_before(counted_ms, connected_ms); }
 
   // Returns the last consumer with the time when it was last seen, or null if it is unknown.
   std::shared_ptr<const model::ConsumerIdentity> last() const;
   void remember(model::ConsumerIdentity consumer, TimeMs seen_ms);
-  // Returns true if there was a consumer to forget.
+  // Erases the last consumer. Returns true if there was one.
   bool forget();
 
   bool operator==(const ConsumerHistory&) const = default;
@@ -47,7 +48,7 @@ struct ConsumerHistory {
 
  private:
   std::string last_;           // in the form of model::encode_consumer(); empty if unknown
-  OptionalTime last_seen_ms_;  // set if `connected_ms` does not show it
+  OptionalTime last_seen_ms_;  // when the last consumer was seen, unless that is `connected_ms`
   OptionalTime stats_ms_;
   OptionalTime flow_ms_;  // lastConsumedFlowTimestamp as of `stats_ms_`
 };

@@ -8,7 +8,7 @@ Check Coverage::observe(const Observation& seen, OptionalTime position_ms, const
   assert(!is_after(use.earliest, use.latest));
   use_end_ms = later_of(use_end_ms, not_after(use.latest, seen.now));
   if (seen.follows_gap) gap_end_ms = seen.now;
-  // After the clock steps back, a cached response is dated in the future. No fact can cover the time until then.
+  // Limit the time to now, because a cached response is dated in the future after the clock steps back.
   const auto at = not_after(seen.has_crashed() ? response_time(seen.cursor.position_at_ms) : position_ms, seen.now);
   if (!at || is_at_or_before(at, check_ms)) return {};
 

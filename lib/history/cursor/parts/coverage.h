@@ -18,11 +18,11 @@ struct Check {
 struct Coverage {
   OptionalTime first_check_ms;
   OptionalTime check_ms;
-  OptionalTime gap_end_ms;  // polls have counted the consumers without a gap since then
-  OptionalTime use_end_ms;  // the last use that polls saw had ended by then
+  OptionalTime gap_end_ms;  // end of the last monitoring gap
+  OptionalTime use_end_ms;  // upper bound on the end of the last use that polls saw
   bool was_unloaded = false;
 
-  // `position_ms` is set if the poll has read a new position. `use` is what it saw a client do.
+  // Updates the times from one poll. `position_ms` is set if it has read a new position. `use` is any use that it saw.
   Check observe(const Observation& seen, OptionalTime position_ms, const Use& use);
 
   bool operator==(const Coverage&) const = default;

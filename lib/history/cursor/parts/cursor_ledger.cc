@@ -21,7 +21,7 @@ Use CursorLedgerHistory::observe(const Observation& seen, const PositionChange& 
   const bool persists_nothing = !is_open_ && last_entry_ == before.last_entry_;
   if (before.unsaved_from_) {
     if (persists_nothing) unsaved_from_ = before.unsaved_from_;
-    return {};  // a write is the broker catching up
+    return {};  // not a reset: a write now only persists the earlier advances
   }
   if (persists_nothing && change.entries > 0) unsaved_from_ = change.previous;
   const bool was_reset =

@@ -35,7 +35,7 @@ class CursorLedgerHistory {
   std::uint64_t epoch_ = 0;
   model::Position last_entry_{-1, -1};
   bool is_open_ = false;           // in the state Open, the broker persists every advance
-  bool may_be_switching_ = false;  // it was open in the read before, so it may only be switching to a new ledger
+  bool may_be_switching_ = false;  // the previous read showed the state Open, so this may be only a ledger rollover
   std::optional<model::Position> unsaved_from_;
 };
 

@@ -1,5 +1,5 @@
 #pragma once
-// Tells a cursor from an earlier one of the same name, and records when polls listed it.
+// Records when polls listed a cursor, and detects when it is deleted and created again under the same name.
 
 #include <cassert>
 #include <cstdint>
@@ -11,9 +11,10 @@
 namespace tidemark::history {
 
 struct Lifetime {
-  std::optional<std::int64_t> identity;  // CursorView::metadata_created_ms, which a new subscription does not share
-  OptionalTime seen_ms;                  // last poll that listed the cursor
-  OptionalTime removed_ms;               // first poll that found the cursor deleted
+  // CursorView::metadata_created_ms; changes if the subscription is created again.
+  std::optional<std::int64_t> identity;
+  OptionalTime seen_ms;     // last poll that listed the cursor
+  OptionalTime removed_ms;  // first poll that found the cursor deleted
 
   // These two describe the current poll, and are not saved.
   bool untracked = false;    // the memory limit is reached, so the history will be discarded after the poll

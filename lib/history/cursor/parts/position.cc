@@ -30,7 +30,8 @@ bool must_wait_for_stats(const Observation& seen) {
   return is_drained && has_older_stats && !seen.is_unloaded();
 }
 
-// The broker's timestamp gives only the start of the use, because an admin reset may have followed.
+// Sets the interval in which a client advanced the cursor. The broker's acknowledgment time is only its start, because
+// a reset, which sets no timestamp, may have followed.
 void date_advance(const model::CursorView& cursor, PositionChange& change) {
   const auto acknowledged_ms = last_acknowledgment_ms(cursor);
   change.is_dated = is_after(acknowledged_ms, change.previous_ms) && is_at_or_before(acknowledged_ms, change.read_ms);
@@ -86,7 +87,7 @@ void PositionHistory::record_advance(const Observation& seen, const ClientSigns&
   } else {
     return date_advance(seen.cursor, change);
   }
-  // The broker's move hides a consumer's acknowledgments if a topic load has also erased the timestamps.
+  // A consumer may have acknowledged messages too. If the topic was reloaded, no timestamp would show that.
   if (!expired_counter_continues(seen)) change.may_hide_use = true;
 }
 

@@ -1,5 +1,5 @@
 #pragma once
-// Follows a cursor's mark-delete position from poll to poll, and tells who moved it.
+// Follows a cursor's mark-delete position from poll to poll, and decides whether a client or the broker moved it.
 
 #include <cstdint>
 #include <optional>
@@ -34,7 +34,7 @@ struct PositionHistory {
   OptionalTime read_ms;
   std::int64_t acked_entries = 0;  // individually acknowledged entries after the position
 
-  // The last advances that the broker made by itself.
+  // When the TTL and the backlog quota last advanced the cursor.
   OptionalTime expiry_moved_ms;
   OptionalTime eviction_moved_ms;
 
@@ -49,7 +49,7 @@ struct PositionHistory {
 
   PositionChange observe(const Observation& seen, const ClientSigns& clients);
   bool was_seen_to_move() const { return unchanged_since_ms != first_read_ms; }
-  // True if the cursor reached its position before polls could tell who moved it.
+  // True if the cursor reached its position before polls could tell whether a client or the broker moved it.
   bool predates_polls(const model::CursorView& cursor) const;
 
   bool operator==(const PositionHistory&) const = default;
@@ -91,7 +91,7 @@ struct PositionHistory {
   bool is_same_load(const Observation& seen) const { return seen.topic.epoch == epoch_ && !seen.is_unloaded(); }
   void record_read(TimeMs at, bool has_moved);
 
-  // These are as of `read_ms`.
+  // The following members describe the cursor at `read_ms`.
   bool at_end_ = false;                         // `mark_delete` was the last entry of its ledger
   std::optional<std::int64_t> backlog_ledger_;  // the ledger of the oldest unacknowledged entry
   std::uint64_t epoch_ = 0;                     // the topic's reload count

@@ -50,10 +50,10 @@ struct LastVerdict {
   model::Severity severity = model::Severity::kInfo;
   model::Drain drain = model::Drain::kNone;
   bool dormant = false;  // see model::CursorVerdict
-  // These two apply after a restart, until the topic stats are read.
+  // After Tidemark restarts, the next two members are used until the topic stats are read.
   std::optional<SubscriptionAnnotations> annotations;
   model::Protection protection = model::Protection::kNone;
-  std::vector<LastFinding> findings;  // of cursor-level rules
+  std::vector<LastFinding> findings;  // the findings of cursor-level rules
 
   bool is_known() const { return state != model::State::kUnknown; }
 
@@ -75,7 +75,7 @@ struct LastVerdict {
 // The bytes that a cursor keeps from being deleted.
 struct PinnedStorage {
   std::optional<std::int64_t> bytes;  // the last known value
-  SampleWindow samples;               // over detect.abandoned_after
+  SampleWindow samples;               // the pinned bytes over the last detect.abandoned_after
   std::optional<Leftover> leftover;
   model::OffloadedBytes offloaded;  // the parts of `bytes` and `leftover` that are in tiered storage
 

@@ -13,7 +13,8 @@ Facts facts(const SourceInput& in) {
   if (in.history.evidence.has_use_after(since_ms)) return facts;
   // After a crash, a client may have moved the cursor since the last scrape.
   facts.quiet.push_back({confirmed_ms, in.seen.now, in.seen.has_crashed() ? Certainty::kLikely : Certainty::kProven});
-  // An estimate that adds nothing to the proven age would only make that age look unconfirmed.
+  // Add the estimate only if it is clearly longer than the proven age. Otherwise it would make that age look
+  // unconfirmed.
   const auto proven_ms = earlier_of(confirmed_ms, in.history.inactivity().confirmed_since_ms);
   if (is_before(since_ms + kClockError, proven_ms)) facts.quiet.push_back({since_ms, in.seen.now, Certainty::kLikely});
   return facts;

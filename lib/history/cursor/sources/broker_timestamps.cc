@@ -37,8 +37,8 @@ model::Position last_dispatched(const model::CursorView& cursor) {
   return {cursor.read_position->ledger_id, model::with_bounded_entry(*cursor.read_position).entry_id - 1};
 }
 
-// The read position stays where dispatch stopped until the next consumer connects, whereas a reset moves it to the
-// first unacknowledged message. A consumer would have received that message if it existed at the time.
+// True if the read position suggests a use after `traffic_ms`. Either messages written after that time were dispatched,
+// or the read position is back at the start of an older backlog, where a reset leaves it.
 bool read_position_suggests_use(const Observation& seen, OptionalTime traffic_ms, OptionalTime backlog_ms) {
   const auto& cursor = seen.cursor;
   const auto& ledgers = seen.topic.ledgers;
@@ -51,22 +51,22 @@ bool read_position_suggests_use(const Observation& seen, OptionalTime traffic_ms
 
 // True if the cursor ledger or the dispatch counter shows something that no acknowledgment explains.
 bool counters_suggest_use(const model::CursorView& cursor, OptionalTime traffic_ms) {
-  // Without a consumer, an advance was a skip or an expiry. Its write to the cursor ledger can hide a later reset.
+  // An advance counts as an acknowledgment only if there was a consumer. Otherwise it was a skip or an expiry.
   const bool has_acknowledged = (cursor.flow_ms && cursor.mark_delete_advanced_ms) || cursor.acked_ranges > 0;
-  // A consumer that has filled its queue without ever acknowledging can stay connected without a trace. No response
-  // shows the size of that queue.
+  // A consumer that fills its receiver queue and never acknowledges can stay connected without changing any timestamp.
   if (!has_acknowledged && cursor.messages_out.value_or(0) > 0) return true;
   if (!has_open_ledger(cursor)) return false;
   // Creating a subscription writes entries 0 and 1.
   const bool was_reopened = is_after(cursor.ledger_switched_ms, cursor.created_ms + kMaxWriteDelay);
   if (!has_acknowledged && cursor.cursor_ledger_last_entry > (was_reopened ? 0 : 1)) return true;
-  // A rollover can hide a reset. It is harmless only if a consumer shows that the client does not commit by resets.
+  // A rollover of the cursor ledger can hide a reset. Ignore a periodic rollover if the subscription has had a
+  // consumer, because jobs that commit with resets connect none.
   if (cursor.flow_ms && may_be_idle_rollover(cursor)) return false;
   return is_after(later_of(cursor.ledger_switched_ms, cursor.modified_ms), traffic_ms + kMaxWriteDelay);
 }
 
-// Returns when a message arrived that a waiting consumer would have taken. A consumer that left a hole did not
-// acknowledge the oldest message, but it would have received the next unread one.
+// Returns the arrival time of the first message that a connected consumer would have received. With an acknowledgment
+// hole, that is the first unread message instead of the oldest unacknowledged one.
 OptionalTime first_untaken_message_ms(const Observation& seen, OptionalTime backlog_ms) {
   const auto& cursor = seen.cursor;
   if (!cursor.flow_ms || cursor.acked_ranges <= 0) return backlog_ms;
@@ -79,10 +79,11 @@ Facts signs_of_use(const SourceInput& in) {
   const auto& position = in.history.position;
   const bool may_be_client = position.predates_polls(cursor) && !is_left_to_ttl(in.seen);
   const auto acknowledged_ms = may_be_client ? last_acknowledgment_ms(cursor) : std::nullopt;
-  // A use cannot be withdrawn, and the TTL that explains an advance may be read in a later poll.
+  // If the TTL may have caused the advance, report only a possible use. A Use could not be withdrawn later.
   const auto certain_ms = last_advance_may_be_expiry(cursor) ? std::nullopt : acknowledged_ms;
   auto facts = use_before_polls(in.history, later_of(cursor.flow_ms, certain_ms));
-  // Responses are dated at the start of their poll, so a request during the first poll looks later than its check.
+  // Also report a flow request made during the first poll. It looks later than that poll's check, because responses are
+  // dated at the start of their poll.
   facts.uses.push_back({not_after(cursor.flow_ms, in.history.coverage.first_check_ms)});
   facts.possible_use_ms = later_of(facts.possible_use_ms, later_of(acknowledged_ms, possible_reset_ms(in)));
   return facts;

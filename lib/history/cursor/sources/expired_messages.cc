@@ -20,11 +20,12 @@ double share_of_lifetime(const Observation& seen) {
   return static_cast<double>(seen.now - *cursor_ms) / static_cast<double>(seen.now - *topic_ms);
 }
 
-// A job can commit by resets. The messages that it skips that way count neither as delivered nor as expired.
+// True if too many published messages were neither delivered nor expired. A job may have skipped them with cursor
+// resets.
 bool may_commit_by_resets(const Observation& seen, double untaken_entries) {
   constexpr double kMinCountedShare = 0.9;  // the expired counter can be too low
   const auto& topic = seen.topic;
-  // Messages from before the subscription are not counted either. That excuse needs a sign of an ordinary consumer.
+  // Exclude the messages from before the subscription was created, but only if it has had an ordinary consumer.
   const auto published =
       static_cast<double>(topic.messages_in.value_or(0)) * (seen.cursor.flow_ms ? share_of_lifetime(seen) : 1);
   const auto undelivered = published - static_cast<double>(seen.cursor.messages_out.value_or(0));
@@ -41,15 +42,15 @@ Facts facts(const SourceInput& in) {
   const auto untaken = static_cast<double>(*cursor.expired_total) + backlog;
   if (!request_ms || may_commit_by_resets(seen, untaken)) return {};
 
-  // After its last request, a consumer took up to `taken` messages, and then left `untaken` behind. Their ratio divides
-  // the time since that request.
+  // Since its last flow request, the consumer received at most `taken` messages and missed `untaken`. At a steady
+  // publish rate, it has been absent for the missed share of that time.
   const auto taken = static_cast<double>(
       std::clamp<std::int64_t>(cursor.messages_out.value_or(kMaxMessagesPerRequest), 0, kMaxMessagesPerRequest));
   const auto read_ms = cursor.position_at_ms;
   const auto since_request_ms = static_cast<double>(read_ms - *request_ms);
   const auto by_ratio_ms = since_request_ms * untaken / (taken + untaken);
-  // The backlog's publish rate sets two limits. Messages may have expired before the request, so the consumer gets the
-  // time to receive `taken`. The topic may have been quiet, so `untaken` must fill at least half of the absence.
+  // The publish rate may have varied, so limit the absence using the rate of the current backlog. Subtract the time
+  // needed to publish `taken`, and allow at most twice the time needed to publish `untaken`.
   const auto ms_per_entry = static_cast<double>(read_ms - *backlog_start(seen.topic, cursor).latest) / backlog;
   const auto absent_ms = std::min({by_ratio_ms, since_request_ms - taken * ms_per_entry, 2 * untaken * ms_per_entry});
   if (absent_ms <= 0) return {};

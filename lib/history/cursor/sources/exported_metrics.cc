@@ -15,7 +15,7 @@ bool has_changed_since(const Exported& exported, const SourceInput& in) {
   if (!exported.mark_delete) return false;
   // The history counts one entry for each range beyond model::kMaxAckRanges, and the export counts none.
   const auto unlisted_ranges = std::max<std::int64_t>(0, cursor.acked_ranges - std::ssize(cursor.acked));
-  // If the exported ledger is gone, only the state shows whether it had more entries.
+  // If the ledger of the exported position is deleted, only the exported state tells whether a backlog followed it.
   const bool was_caught_up = exported.state == model::State::kUnused || exported.state == model::State::kOk;
   return position.acked_entries - unlisted_ranges > exported.acked_entries ||
          model::entries_between(ledgers, model::with_bounded_entry(*exported.mark_delete), was_caught_up,
@@ -49,7 +49,7 @@ Facts facts(const SourceInput& in) {
   Facts facts{.uses = {reported_use(in.history, last_used->earliest, use_end_ms)}};
   if (in.seen.drains.ttl_seconds == 0) facts.possible_use_ms = changed_ms;
 
-  // An exported age includes the time since its instance last read the position, so it can have missed a reset.
+  // The exporting instance may have missed a reset after its last position read, so check the cursor ledger for one.
   const auto used_ms = later_of(last_used->earliest, possible_reset_ms(in));
 
   // A scalable topic has no position that could confirm an export.

@@ -5,8 +5,8 @@
 namespace tidemark::history::sources::polls {
 namespace {
 
-// A consumer that came and left unseen would probably have acknowledged some of a backlog, unless all of it is delayed.
-// An abandoned subscription has a backlog even if its size is unknown.
+// True if the cursor had a backlog that a briefly connected consumer would probably have acknowledged. Delayed messages
+// do not count. An abandoned subscription has a backlog even if its size is unknown.
 bool had_backlog(const CursorHistory& history) {
   const auto state = history.verdict.state;
   return state == model::State::kAbandoned || (history.pinned.bytes.value_or(0) > 0 && state != model::State::kDelayed);

@@ -10,20 +10,21 @@ Facts facts(const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   if (!cursor.mark_delete) return {};
 
-  // An entry is acknowledged after it is written. Until polls have seen who moves the cursor, a move by a quota
-  // or an expiry before the last load counts too, which errs towards a lower age.
+  // The entry at the mark-delete position was acknowledged after it was written, which dates the last use. A move by a
+  // quota or TTL before the last topic load can be mistaken for a use, which only lowers the age.
   const auto acknowledged_ms = written_after(topic.ledgers, *cursor.mark_delete);
   const bool may_be_client = in.history.position.predates_polls(cursor) && !is_left_to_ttl(in.seen);
   const auto used_ms = may_be_client ? acknowledged_ms : std::nullopt;
   const bool may_be_expiry = last_advance_may_be_expiry(cursor) && is_before(used_ms, cursor.mark_delete_advanced_ms);
   auto facts = may_be_expiry ? Facts{.possible_use_ms = used_ms} : use_before_polls(in.history, used_ms);
   if (!cursor.acked.empty()) facts.possible_use_ms = previous_ledger_close(topic.ledgers, cursor.acked.back().through);
-  // Creating a subscription is a use. It is reported once, because the date of a copied record looks like a creation
-  // after the broker has rewritten the metadata.
+  // Creating a subscription is a use. Report it only once: after a metadata store migration, the time of the copy can
+  // later appear as the creation date.
   if (in.changes.has_new_creation_date) facts.uses.push_back({cursor.created_ms});
   if (!in.seen.is_unloaded()) return facts;
 
-  // A copy does not show how the topic was closed. But an acknowledgment would have opened a cursor ledger.
+  // A record copied from another metadata store does not show a clean unload. If it has no cursor ledger, though,
+  // nothing was acknowledged since the copy.
   const bool is_untouched_copy = !cursor.modified_ms && cursor.cursor_ledger == -1;
   const auto unchanged_ms = is_untouched_copy ? cursor.copied_ms : clean_unload_ms(topic, cursor);
   if (is_after(acknowledged_ms, unchanged_ms) || in.history.evidence.has_use_after(unchanged_ms)) return facts;
