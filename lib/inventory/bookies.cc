@@ -105,7 +105,7 @@ std::string Bookies::metadata_store_symptom() const {
   const auto responding = std::ranges::count_if(all, &model::BookieView::reachable, &Bookie::view);
   if (2 * std::ranges::count_if(all, reports_unregistered, &Bookie::view) > responding)
     return "running bookies are not registered in it";
-  // A bookie that stays silent for longer may have failed by itself.
+  // Blame the metadata store only shortly after the timeout. A bookie that stays unresponsive may itself have failed.
   if (now_ < queries_resume_ms_ && std::ranges::any_of(all, &Bookie::blocked)) return "a bookie timed out reading it";
   return {};
 }
@@ -122,7 +122,7 @@ bool Bookies::is_due(const Bookie& bookie, Endpoint endpoint) const {
   if (requested->second == now_) return false;
   // A bookie that just started has no disk usage metrics yet, but its admin API already reports free space.
   if (endpoint == Endpoint::kBookieInfo && bookie.info && !bookie.blank_dirs.empty()) return true;
-  // An operator ends a read-only state by raising the limit or by enlarging the disk.
+  // Read it again after the bookie's status changes: the operator may have raised the limit or enlarged the disk.
   if (requested->second < bookie.view.status_since_ms) return true;
   if (endpoint == Endpoint::kBookieSuspension && may_be_suspended(bookie.view)) return true;
   // An outdated response would make a long compaction look like a stopped garbage collector.

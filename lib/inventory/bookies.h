@@ -88,7 +88,7 @@ class Bookies {
   Registrations registrations_;
   TimeMs registrations_requested_ms_ = 0;
   std::multiset<std::string, std::less<>> listed_hosts_;
-  bool any_responded_ = false;  // ever, which includes the restored state
+  bool any_responded_ = false;  // some bookie has responded, in this run or according to the state file
   TimeMs store_suspected_ms_ = 0;
   TimeMs queries_resume_ms_ = 0;  // end of the pause after a query of the metadata store has timed out
 };

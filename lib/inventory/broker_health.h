@@ -46,7 +46,7 @@ class BrokerHealth {
   bool stats_complete() const;
   // Whether every broker returned valid stats without a topic in this poll, as in the first minute after a restart.
   bool all_stats_empty() const;
-  // Whether this broker returned such stats in this poll.
+  // Whether this broker returned valid stats without a topic in this poll.
   bool has_empty_stats(const std::string& broker) const;
   // Trusts the broker's empty stats at once. Call if another request shows that it has no topic loaded.
   void confirm_empty_stats(const std::string& broker);

@@ -29,8 +29,8 @@ struct ClusterState {
   ClusterState(const ClusterState&) = delete;
   ClusterState& operator=(const ClusterState&) = delete;
 
-  // Whether only the stored metadata can tell that a topic is unloaded, because a broker's stats are empty for an
-  // unknown reason. A daemon waits until it can trust such stats, but a scan or a replay has no later poll.
+  // True if a scan or replay must infer from stored metadata which topics are unloaded. That is needed when a broker's
+  // stats are empty for an unknown reason. The daemon instead waits for a later poll.
   bool infers_unloaded_topics() const {
     return (options.single_scan || options.replay) && !access.is_per_topic() && brokers.lacks_only_empty_stats();
   }

@@ -156,7 +156,7 @@ bool waits_for_metadata_store(ClusterState& state, const pulsar::Route& route) {
   if (route.endpoint != Endpoint::kInternalInfo) return std::ranges::count(kLists, route.endpoint) > 0;
   const auto* topic = state.topics.find(route.topic);
   if (topic == nullptr || topic->broker_stats.at_ms != state.now || state.bookies.has_unwritable()) return false;
-  // The fault is the topic's own if another topic has been read in this poll, or since its last request failed.
+  // The store works if another topic's metadata was read in this poll, or since this topic's last failed request.
   const auto requested_ms = topic->rare().info_schedule.requested_ms;
   const auto since_ms = requested_ms > topic->info.at_ms ? requested_ms : state.now;
   return std::ranges::none_of(state.topics.entries(), [&](const auto* entry) { return entry->info.at_ms >= since_ms; });

@@ -42,7 +42,7 @@ class Inventory {
 
   // Ingests a buffered response or a failed request. Returns an error if the body is invalid; the poll can continue.
   Result<void> ingest(const model::Exchange& exchange, const pulsar::Route& route);
-  // The same for a recorded response, whose route is known only from its path.
+  // Ingests a recorded response, whose route is derived from its path.
   Result<void> ingest(const model::Exchange& exchange) { return ingest(exchange, pulsar::parse_path(exchange.path)); }
 
   // Call these methods to ingest a broker stats response one topic at a time. `skipped` describes topics that were

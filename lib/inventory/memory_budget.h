@@ -22,7 +22,7 @@ class MemoryBudget {
   // How many objects a topic or subscription counts as. A long name uses about four times its length.
   static std::size_t objects_of(const std::string& name) { return std::max<std::size_t>(1, name.size() / 64); }
 
-  // Leaves at least a fifth of the memory for inspections and findings.
+  // Returns how many objects can be monitored. It leaves at least a fifth of the memory for inspections and findings.
   std::size_t max_objects() const { return bytes_ == SIZE_MAX ? 5'000'000 : bytes_ / 5 * 4 / kBytesPerObject; }
   // The limits for inspected objects and for the memory of findings, given the number of monitored `objects`.
   std::size_t max_inspected_objects(std::size_t objects) const { return spare(objects) / 2 / kBytesPerInspectedObject; }

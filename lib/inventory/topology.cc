@@ -14,7 +14,7 @@ constexpr Duration kPartitionedListInterval{3600000};
 
 bool is_v1_namespace(const std::string& ns) { return std::ranges::count(ns, '/') == 2; }
 
-// Whether the filter's tenant, namespace or topic selects `name`, which starts with a namespace.
+// True if the filter's tenant, namespace or topic selects `name`, which starts with "tenant/namespace".
 bool is_named_by(const Filter& filter, const std::string& name) {
   if (!filter.topic.empty()) return filter.topic.find("://" + name + "/") != std::string::npos;
   if (!filter.ns.empty()) return filter.ns == name || name.starts_with(filter.ns + "/");

@@ -64,7 +64,7 @@ class Topology {
   // Whether a list of tenants, namespaces or topics has failed in this refresh round, so that topics may be missing.
   bool has_unread_lists() const { return !unread_lists_.empty(); }
   const std::vector<std::string>& bookies() const { return bookies_; }
-  // A host that runs several bookies, or "". The default metrics port reaches only one of those bookies.
+  // Returns a host that runs several bookies, or "". The default metrics port reaches only one of those bookies.
   const std::string& shared_bookie_host() const { return shared_bookie_host_; }
   // Whether the tenant and namespace lists prove that this namespace does not exist.
   bool lacks_namespace(const std::string& tenant, const std::string& ns) const;
@@ -110,7 +110,7 @@ class Topology {
   std::size_t budget_ = 0;           // topology requests that may still be sent in this poll
   std::set<std::string> requested_;  // admin API paths already requested in this topology refresh
   std::set<std::string> failed_;
-  std::set<std::string> unread_lists_;  // request paths
+  std::set<std::string> unread_lists_;  // the request paths of the lists that could not be read
   std::string probed_;                  // path of the failed request that was retried last
   bool probing_ = false;                // whether this poll retries a failed topology request
   std::string reported_name_;           // the cluster name that Pulsar reports; empty until known

@@ -79,7 +79,7 @@ class NamespaceLoads {
 
   std::map<std::string, Namespace, std::less<>> namespaces_;
   std::string loaded_prefix_;  // "persistent://tenant/namespace/" of the last on_loaded() call, to skip most lookups
-  std::string loaded_broker_;  // of the same call
+  std::string loaded_broker_;  // the broker of the last on_loaded() call
   TimeMs now_ = 0;
 };
 

@@ -14,7 +14,7 @@ namespace {
 
 using pulsar::Endpoint;
 
-// A change of the layout also changes the broker stats, so this interval is only a safeguard.
+// How often a segment layout is read again. This is only a safeguard, because broker stats also reveal a change.
 constexpr Duration kLayoutInterval = std::chrono::hours{1};
 
 bool has_segment(const std::vector<pulsar::Segment>& layout, std::int64_t id) {
@@ -190,7 +190,7 @@ std::vector<std::string_view> ScalableTopics::finish_poll() {
     for (const auto& segment : topic.layout.unpack()) {
       if (segment.legacy_topic.empty()) continue;
       legacy_[segment.legacy_topic] = name;
-      selected = true;  // a filter that names the classic topic selects what it has become
+      selected = true;  // a filter for a classic topic also selects the scalable topic it was migrated to
     }
     if (selected && !topic.absent && options_.scope.discovers()) names.push_back(name);
   }

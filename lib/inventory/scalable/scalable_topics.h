@@ -60,7 +60,8 @@ class ScalableTopics {
     bool layout_due = true;
     bool absent = false;
     bool listed = false;  // the latest list of its namespace had it, and it has not been deleted since
-    std::vector<std::string> restored_cursors;  // until all segments have been seen
+    // Cursor names from the state file, kept until all segments have been seen.
+    std::vector<std::string> restored_cursors;
   };
 
   Topic* admit(const std::string& name);

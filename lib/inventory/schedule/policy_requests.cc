@@ -88,7 +88,7 @@ void PolicyRequests::begin_poll() {
   // Retry once. After a second failure, wait for the topic's next inspection.
   for (const auto& [path, route] : state_.topic_policies.take_failed()) {
     auto& retried_ms = requested_ms_[key_of(route.topic, Purpose::kRetry)];
-    // The previous poll is not recent if Options::interval is as long as Options::topology_interval.
+    // Test for the previous poll separately, because is_recent() excludes it if the poll interval is very long.
     const bool was_retried = is_recent(retried_ms) || retried_ms == state_.previous_poll_ms;
     if (retried_ms != state_.now && was_retried) continue;
     retried_ms = state_.now;
@@ -141,7 +141,8 @@ bool PolicyRequests::should_request(const model::TopicName& name, bool loaded) {
   return version && version->major >= 4;
 }
 
-// This is a second request, so that a failure to read an entry from the bookies does not cost the other statistics.
+// The backlog's age is a separate request. It reads from the bookies, and its failure must not lose the other
+// statistics.
 void PolicyRequests::queue_backlog_age(TopicCacheEntry& entry, pulsar::Endpoint after, const std::string& broker) {
   const auto now = state_.now;
   const bool inspected = entry.stats.at_ms == now && entry.internal.at_ms == now && entry.info.response;

@@ -14,7 +14,7 @@ struct Request : pulsar::Route {
   model::Target target = model::Target::kBroker;
   std::string name;  // "host:port" of the broker or bookie
   std::string path;
-  bool is_optional = false;  // it gets one attempt, with a short timeout
+  bool is_optional = false;  // if true, the request gets one attempt, with a short timeout
 };
 
 inline Request topic_request(pulsar::Endpoint endpoint, const std::string& broker, std::string_view topic,

@@ -143,7 +143,8 @@ void RequestScheduler::rebuild_queues() {
       if (name && name->partition && parents.insert(name->parent).second) partitions_.emplace_back(name->parent);
     };
     std::ranges::for_each(infos, queue_parent, &TopicCacheEntry::name);
-    // That covers most partitions beyond a count, because they have no clients. The other counts must not slow a scan.
+    // The loop above covers most partitions that exceed their topic's partition count, because they have no clients.
+    // Limit the remaining count requests, so that they do not slow down the scan.
     constexpr std::size_t kMaxCounts = 200;
     for (auto& topic : state_.list_check.uncounted(state_.now)) {
       if (partitions_.size() < kMaxCounts && !parents.contains(topic)) partitions_.push_back(std::move(topic));
@@ -207,9 +208,8 @@ void RequestScheduler::queue_healthy_samples() {
   }
 }
 
-// Brokers answer most polls from memory, so these show neither that the metadata store is down nor that it has
-// recovered. After a failure, this reads the metadata of one loaded topic. Each poll picks another one at random,
-// because a topic or a namespace can be broken by itself.
+// After a failure, queues a metadata request for one loaded topic to test the metadata store. Brokers answer most other
+// requests from memory. The topic is random, because any single topic or namespace may be broken.
 void RequestScheduler::queue_metadata_store_probe() {
   const auto failed_ms = std::max(state_.timed_out_ms, state_.metadata_failed_ms);
   if (failed_ms == 0 || failed_ms < state_.previous_poll_ms || lacks_some_stats(state_)) return;
@@ -369,7 +369,7 @@ std::vector<Request> RequestScheduler::preloads_before(const Request& request) c
   std::vector<Request> requests;
   for (const auto& topic : loads.pending_preloads(request.ns))
     requests.push_back(topic_request(Endpoint::kInternalStats, request.name, topic));
-  // If __change_events looks loaded, the preloads are only a precaution. The queue must not wait long for its owner.
+  // If __change_events looks loaded, the preloads are only a precaution, so give them one attempt with a short timeout.
   const bool is_precaution = state_.access.is_per_topic() && !loads.is_unloaded(request.ns, /*per_topic=*/true);
   for (auto& preload : requests) preload.is_optional = is_precaution;
   const auto events = loads.events_topic(request.ns);
@@ -386,7 +386,7 @@ bool RequestScheduler::can_choose_broker() const {
 const std::string& RequestScheduler::info_server(const std::string& ns, const std::string& topic) const {
   const auto& owners = state_.namespace_loads.owners(ns);
   if (owners.empty() || !can_choose_broker()) return state_.options.seed;
-  // A loaded topic must depend only on its own broker.
+  // Ask a loaded topic's own broker, so that the failure of another broker cannot affect the topic.
   const auto* entry = state_.topics.find(topic);
   const bool loaded = entry != nullptr && entry->broker_stats.at_ms == state_.now;
   const auto& owner = loaded ? entry->owner.get() : owners[std::hash<std::string>{}(topic) % owners.size()];

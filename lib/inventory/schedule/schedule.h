@@ -25,7 +25,8 @@ struct RefreshIntervals {
   Duration backlog_max;
   Duration anomaly;
   Duration info;  // the shortest interval between internal-info requests for a topic
-  // The interval for an unloaded topic. It cannot change without a load, and broker stats show that.
+  // The interval for an unloaded topic. It can be long, because only a load changes the topic, and broker stats show
+  // that.
   Duration unloaded;
 };
 

@@ -16,7 +16,7 @@ using model::ListCheckResult;
 using model::ListFault;
 
 constexpr Duration kPartitionCountInterval{24LL * 3600000};
-// Creating or deleting a topic causes a shorter mismatch.
+// The minimum time between two comparisons. A mismatch from creating or deleting a topic ends sooner.
 constexpr Duration kComparisonGap = std::chrono::minutes{1};
 constexpr std::size_t kMaxRepeatsPerPoll = 100;
 
@@ -79,7 +79,7 @@ void ListCheck::ingest_count(const std::string& ns, const std::string& topic, st
   if (!partitions) return;
   count.partitions = *partitions;
   count.disputed = false;
-  // In a large cluster, the first counts arrive some polls after the first comparison.
+  // In a large cluster, a count can arrive after the first comparison. If it disagrees with the list, compare again.
   if (count.listed != 0 && count.listed != count.partitions && !known.repeat_ms)
     known.repeat_ms = at + kComparisonGap.count();
 }
@@ -136,7 +136,7 @@ void ListCheck::compare(const std::string& ns, std::span<TopicCacheEntry* const>
     add_missing(*pass, topic, indices, count.partitions);
     count.listed = indices.empty() ? 0 : std::int64_t{*indices.rbegin()} + 1;
     if (count.partitions <= 0 || count.listed == 0 || count.listed == count.partitions) continue;
-    // Partitions may have been added since the count was read, so only a new count can confirm the excess.
+    // Report excess partitions only once per count response, because partitions may have been added since it was read.
     if (!std::exchange(count.disputed, true)) add_excess(*pass, topic, indices, count.partitions);
     count.due_ms = std::min(count.due_ms, next_ms);
     known.repeat_ms = next_ms;

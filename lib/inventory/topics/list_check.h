@@ -25,8 +25,8 @@ class ListCheck {
   void ingest_topics(const std::string& ns, TimeMs at) { namespaces_[ns].topics_ms = at; }
   void ingest_partitioned(const std::string& ns, const std::vector<std::string>& topics, TimeMs at);
 
-  // Returns the partitioned topics whose partition count is due: daily, and for each repeated comparison that it
-  // disagreed with.
+  // Returns the partitioned topics whose partition count must be requested: once a day, and again if it disagrees with
+  // the topic list.
   std::vector<std::string> uncounted(TimeMs now) const;
   // Records a partition count response. If `partitions` is empty, the previous count is kept.
   void ingest_count(const std::string& ns, const std::string& topic, std::optional<int> partitions, TimeMs at);

@@ -112,7 +112,7 @@ class TopicCache {
   // The number of topics and subscriptions that count toward the cache limit. Topics known only from a topic list are
   // left out, so that they do not use up the room for subscriptions.
   std::size_t tracked_objects_ = 0;
-  std::size_t topic_objects_ = 0;  // what all topics count without their subscriptions
+  std::size_t topic_objects_ = 0;  // the part of the object count that is topics, not subscriptions
   // The initial reload counter (`epoch`) of a newly cached topic. It exceeds that of every evicted topic, so a topic
   // that is evicted and added again counts as reloaded.
   std::uint64_t initial_epoch_ = 0;

@@ -53,7 +53,7 @@ struct Schedule {
   bool forced = false;  // a change in the topic calls for a new request, regardless of `interval`
 };
 
-// Tells a topic that has not been read yet from one that could not be read.
+// Distinguishes a topic that has not been read yet from one that could not be read.
 class FirstReads {
  public:
   enum Kind : std::uint8_t { kInspection = 1, kInfo = 2 };
@@ -186,9 +186,9 @@ struct TopicCacheEntry {
     const auto since_ms = rare().not_found_since_ms;
     return rare().not_found_ms > since_ms && since_ms != 0 && metadata_read_ms >= since_ms;
   }
-  // Schedules internal-info, the only source of creation times, if a durable subscription without consumers is missing
-  // from it. Schedules it at once if one switched its ledger later, as it does when it is deleted and created again.
-  // Call after ingest_stats(). `clock_offset` is the broker's clock minus the local clock.
+  // Schedules an internal-info request to get the creation time of a new durable subscription without consumers. The
+  // request is due at once if a newer cursor ledger suggests that a subscription was deleted and created again. Call
+  // after ingest_stats(). `clock_offset` is the broker's clock minus the local clock.
   void schedule_creation_times(Duration clock_offset);
   // Stores the topic's broker stats, which can be up to `age` old. Returns true if the topic's stats and internalStats
   // should be requested immediately. If the consumers have changed, they are read from `json` unless it is empty.

@@ -142,7 +142,7 @@ void TopicIngester::apply_summary(TopicCacheEntry& entry, const std::string& bro
   const auto now = state_.now;
   if (!state_.topics.reserve(entry, topic.subscriptions, &pulsar::BrokerStatsSubscription::name))
     return entry.mark_loaded(broker, now);
-  // Replicators do not count as objects.
+  // reserve() covers only subscriptions, so reserve memory for the replicators separately.
   if (!topic.replicators.empty() && !reserve_excess(state_, entry, pulsar::Endpoint::kBrokerStats, topic.replicators)) {
     entry.oversized = true;
     return entry.mark_loaded(broker, now);
@@ -281,7 +281,7 @@ void TopicIngester::ingest_failure(TopicCacheEntry& entry, const model::Exchange
   if (endpoint == Endpoint::kStats) return schedule_after_inspection(entry, state_.now, intervals_.of(entry));
   if (exchange.status != 0 && exchange.status != 429 && exchange.status < 500) return;
   ++entry.schedule.failures;
-  // The stats request may be skipped, and the topic must not stay at the front of the queue.
+  // Reschedule the topic here, because the stats request that normally does so may be skipped after this failure.
   schedule_after_inspection(entry, state_.now, intervals_.of(entry));
 }
 
