@@ -44,11 +44,11 @@ constexpr bool is_before(OptionalTime a, OptionalTime b) { return a && b && *a <
 constexpr bool is_after(OptionalTime a, OptionalTime b) { return is_before(b, a); }
 constexpr bool is_at_or_before(OptionalTime a, OptionalTime b) { return a && b && *a <= *b; }
 
-// These ignore an unknown time.
+// Return the earlier or the later time. If only one is known, they return that one.
 constexpr OptionalTime earlier_of(OptionalTime a, OptionalTime b) { return is_before(b, a) ? b : a.or_else(b); }
 constexpr OptionalTime later_of(OptionalTime a, OptionalTime b) { return is_after(b, a) ? b : a.or_else(b); }
 
-// These limit `at`. It stays unknown if it was, and an unknown limit does not apply.
+// Clamp `at` to a lower or upper limit. An unknown `at` stays unknown, and an unknown limit is ignored.
 constexpr OptionalTime not_before(OptionalTime at, OptionalTime limit) { return is_before(at, limit) ? limit : at; }
 constexpr OptionalTime not_after(OptionalTime at, OptionalTime limit) { return is_after(at, limit) ? limit : at; }
 

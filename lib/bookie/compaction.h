@@ -18,7 +18,7 @@ struct Collector {
   // Major compactions that have ended since the bookie started, even if they failed. BookKeeper 4.14 and older report
   // the sum over all directories.
   std::int64_t major_runs = 0;
-  // When the last compaction of each kind ended, in Unix milliseconds. Until then, the bookie's start.
+  // When the last major and minor compaction ended, in Unix milliseconds. Initially the bookie's start time.
   std::int64_t major_ms = 0;
   std::int64_t minor_ms = 0;
 

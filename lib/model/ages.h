@@ -29,7 +29,7 @@ struct PositionAge {
 // How old a message is, such as the oldest one of a backlog.
 struct MessageAge {
   TimeMs published_ms = 0;  // it was published at or before this time
-  std::string_view source;  // a string literal that names the evidence
+  std::string_view source;  // a string literal that says where the time comes from
   TimeMs seen_ms = 0;       // when the message was last known to exist
 };
 

@@ -37,10 +37,10 @@ std::string owner_in_metadata(const ConsumerIdentity& consumer);
 
 // Returns each reported field as FIELD=VALUE, such as "name=worker-1" or "metadata.team=search".
 std::vector<std::string> fields_of(const ConsumerIdentity& consumer);
-// Returns those fields, separated by commas.
+// Returns the result of fields_of(), separated by commas.
 std::string to_string(const ConsumerIdentity& consumer);
 
-// Returns nullopt if `consumer` is null.
+// Returns the consumer's name, or nullopt if `consumer` is null.
 inline std::optional<std::string> name_of(const std::shared_ptr<const ConsumerIdentity>& consumer) {
   return consumer ? std::optional(consumer->name) : std::nullopt;
 }

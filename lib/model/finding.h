@@ -56,11 +56,11 @@ struct Tie {
 struct MergedPartitions {
   std::int32_t count = 0;
   std::int32_t in_state = 0;  // how many are in the subscription's state
-  StateSet states;            // the counted_state() of each
-  bool unsized = false;       // the backlog or pinned bytes of one that is not `ok` are unknown
+  StateSet states;            // the counted_state() of each partition
+  bool unsized = false;       // the backlog or pinned bytes of an unhealthy partition are unknown
 };
 
-// What distinguishes a cursor from others in the same state. It selects the summary and the remedy.
+// Refines a cursor state, to select the summary and the remedy. Each comment names the state that the symptom refines.
 enum class Symptom : std::uint8_t {
   kNone,
   kTopicUnloaded,     // unknown or unused, because the position or the backlog cannot be read
@@ -73,7 +73,7 @@ enum class Symptom : std::uint8_t {
   kBookiesDown,       // stalled subscription, while bookies do not respond
   kDisconnected,      // stalled replicator
   kNotConsuming,      // lagging, although nothing is published
-  kNoPermits,         // the same, with consumers that have no permits
+  kNoPermits,         // like kNotConsuming, and the consumers have no permits
 };
 
 // The state of one cursor and the measurements that support it. An empty optional means the value is unknown. All
@@ -102,11 +102,11 @@ struct CursorVerdict {
   bool handed_over = false;
   // True if the inactivity is an estimate, and its confirmed part is shorter than detect.abandoned_after.
   bool relies_on_estimate = false;
-  // True if the consumers cannot be counted, so that the inactivity from before is only assumed to continue.
+  // True if the consumers cannot be counted now, so the earlier inactivity is only assumed to continue.
   bool assumes_inactivity = false;
   // True if no use within detect.abandoned_after is known, and the consumer has been gone for too long to be
-  // reconnecting. Always true for an abandoned or unused cursor. An unknown cursor keeps its last known value. A merged
-  // subscription is dormant if each partition is.
+  // reconnecting. Always true for an abandoned or unused cursor. An unknown cursor keeps its last known value. For a
+  // merged subscription, it must hold on every partition.
   bool dormant = false;
   bool may_pause_longer = false;  // detect.overrides gives it more time than detect.abandoned_after
   std::optional<int> consumers;
@@ -138,14 +138,15 @@ struct CursorVerdict {
   // Replaces `pinned_bytes` on an unloaded topic, and leaves out the last ledger, whose size is unknown. For an
   // unverified subscription, it is the backlog at the stored position, which may have been consumed since.
   OptionalInt64 min_pinned_bytes;
-  // Set if the position is only a lower bound, as after a crash. It also leaves out the last ledger.
+  // An upper bound on the pinned bytes, without the last ledger. Set if the exact position is unknown, as after a
+  // crash.
   OptionalInt64 max_pinned_bytes;
   // Bytes that would be freed by removing this cursor together with any equally slow cursors.
   OptionalInt64 reclaimable_bytes;
   // Bytes freed by removing the cursors of this topic or partition for which is_plannable() holds.
   OptionalInt64 topic_reclaimable_bytes;
-  // Bytes freed by removing all slower cursors, and by removing all of the topic's cursors. Set only if the topic has
-  // a cursor for which is_notable() holds. See results::TrimOrder.
+  // The first is what removing all slower cursors frees while this one stays. The second is what removing all of the
+  // topic's cursors frees. Set only if is_notable() holds for a cursor of the topic. See results::TrimOrder.
   OptionalInt64 freed_if_kept_bytes;
   OptionalInt64 freed_by_all_bytes;
   // The mean growth in the next ten days of a backlog that is older than a day and has no known schedule.
@@ -188,14 +189,14 @@ inline bool has_estimated_sizes(const CursorVerdict& verdict) { return is_scalab
 inline bool is_kept(const CursorVerdict& verdict) { return verdict.silence || verdict.protection != Protection::kNone; }
 
 // True if the default cleanup plan mentions the subscription, as a removal or with a reason to skip it: it is abandoned
-// or unused on any partition, or a dormant suspect.
+// or unused on any partition, or it is a suspect whose consumer is gone.
 inline bool is_plan_candidate(const CursorVerdict& verdict) {
   static const auto kLeftovers = StateSet::where(is_leftover);
   return verdict.partitions.states.intersects(kLeftovers) ||
          (may_be_leftover(counted_state(verdict)) && verdict.dormant);
 }
 
-// True if the operator has configured a longer pause for the subscription, and that is not known to be over.
+// True if detect.overrides allows the subscription a longer pause, and it is not known to have exceeded that pause.
 inline bool is_in_allowed_pause(const CursorVerdict& verdict) {
   return verdict.may_pause_longer && !may_be_leftover(counted_state(verdict));
 }
@@ -253,7 +254,7 @@ struct Finding {
   // its cause, but the decision to keep that cursor must not mute it.
   std::string affected_cursor() const { return level == Level::kTopic ? "" : cursor.value_or(""); }
 
-  // Copies the evidence, cause, owner and pinned bytes of the cursor whose state this finding reports.
+  // Copies the details, cause, owner and pinned bytes of the cursor whose state this finding reports.
   void copy_details(const CursorVerdict& verdict) {
     evidence = verdict.evidence;
     if (verdict.symptom == Symptom::kOpenTransaction) cause = "open_transaction";

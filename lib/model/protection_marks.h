@@ -11,10 +11,11 @@ namespace tidemark::model {
 
 struct TopicView;
 
-// The evidence for protections that is not in a topic's own view. It is collected before topics are evaluated, because
-// evidence on one topic can protect its other partitions or its shadow topics.
+// Reasons to protect subscriptions that a topic's own view does not show. They are collected before the topics are
+// evaluated, because one partition can protect the other partitions, and a source topic its shadow topics.
 struct ProtectionMarks {
-  // Topic name without "-partition-N", protection and subscription name. An empty name stands for any.
+  // Each mark is (topic without "-partition-N", protection, subscription). A mark for a whole topic has an empty
+  // subscription name, and a mark for a subscription on every topic has an empty topic name.
   std::set<std::tuple<std::string, Protection, std::string>, std::less<>> all;
 
   void add(const TopicView& topic);

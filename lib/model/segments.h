@@ -35,9 +35,8 @@ enum class SegmentProgress : std::uint8_t { kNone, kExpiry, kClient };
 // miss.
 SegmentProgress progress_between(std::span<const SegmentCursor> before, std::span<const SegmentCursor> after);
 
-// Returns true if a consumer could have come and gone between the two reads although they show no progress. That takes
-// a segment that already had a consumer, and a backlog that is empty or has grown by fewer entries than messages were
-// published. Batching has the same effect.
+// Returns true if a consumer could have come and gone unnoticed between the two reads. This is possible on a segment
+// that already had a consumer, if its backlog is empty or grew by less than the number of published messages.
 bool may_hide_consumer(std::span<const SegmentCursor> before, std::span<const SegmentCursor> after);
 
 }  // namespace tidemark::model

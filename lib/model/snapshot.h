@@ -77,7 +77,7 @@ struct CursorView {
   std::string type;                          // subscription type; "None" until a consumer connects after a topic load
   // Consumer details from topic stats. The list is cleared when the consumers change.
   std::vector<Consumer> consumer_list;
-  std::shared_ptr<const ConsumerIdentity> consumer_identity;  // of one connected consumer; may be null
+  std::shared_ptr<const ConsumerIdentity> consumer_identity;  // identifies one connected consumer; may be null
   std::optional<std::int64_t> backlog_entries;
   TimeMs backlog_at_ms = 0;
   std::optional<std::int64_t> delayed_entries;  // number of delayed entries; only topic stats report it
@@ -237,7 +237,7 @@ struct TopicView {
   bool scalable = false;
   bool has_unseen_segments = false;  // its sizes and backlogs are lower bounds, and it may have more subscriptions
   std::string migrated_from;         // the classic topic that still holds its oldest segments; empty if there is none
-  // Set for that classic topic and its partitions: the name of the scalable topic, whose view includes this one.
+  // If this classic topic or partition was migrated: the name of the scalable topic that now contains it.
   std::string segment_of;
 
   std::vector<CursorView> cursors;
@@ -409,7 +409,7 @@ struct BookieView {
   FullDiskPolicy when_full;
   std::optional<double> usage_threshold;       // disk usage ratio (0 to 1) above which a directory counts as full
   std::optional<std::int64_t> capacity_bytes;  // total size of the ledger disks
-  std::optional<std::int64_t> free_bytes;      // of the ledger disks; empty unless it was read in this poll
+  std::optional<std::int64_t> free_bytes;      // free space on the ledger disks; empty unless it was read in this poll
   // Entry log bytes that belong to existing ledgers, as of the last garbage collection.
   std::optional<std::int64_t> live_bytes;
   std::map<std::string, std::int64_t> dir_live_bytes;  // the same by ledger directory (BookKeeper 4.15 and later)
@@ -420,10 +420,10 @@ struct BookieView {
   Compaction compaction;
   GarbageCollector collector;
   std::optional<TimeMs> started_ms;  // start of the process, on the bookie's clock
-  // The bookie does not respond, although it or another bookie has. If none ever has, as through a port-forward, the
-  // silence says nothing about the bookie.
+  // True if the bookie does not respond. Stays false until some bookie has responded, because Tidemark may have no
+  // route to the bookies, as through a port-forward.
   bool down = false;
-  bool refuses_connection = false;  // on its HTTP port
+  bool refuses_connection = false;  // its HTTP port refuses connections
 };
 
 struct Coverage {
@@ -442,7 +442,7 @@ struct Coverage {
 // Views that are sorted by topic name.
 using TopicViewList = std::vector<std::shared_ptr<const TopicView>>;
 
-// Everything but the topics, which are too large to hold at once. A TopicSource provides those.
+// The cluster's state without its topics, which are too large to hold at once. A TopicSource provides the topics.
 struct Snapshot {
   // False if the bookies also store topics that this process does not monitor.
   bool covers_all_topics() const { return !filtered && scope.is_whole_cluster(); }

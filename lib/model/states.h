@@ -77,7 +77,7 @@ std::optional<State> state_named(std::string_view name);
 // so is a candidate for deletion.
 constexpr bool is_leftover(State state) { return state == State::kAbandoned || state == State::kUnused; }
 
-// True for abandoned, unused and suspect: the states in which no use within detect.abandoned_after is known.
+// True for the states in which no use within detect.abandoned_after is known.
 constexpr bool may_be_leftover(State state) { return is_leftover(state) || state == State::kSuspect; }
 
 // True for the states in which no consumer is connected.

@@ -143,7 +143,7 @@ bool InactivityTracer::cross_gap(const Sample& before) {
   const bool had_consumer = connected_ms_ >= before.at - scrape_ms_ / 2;
   if (had_consumer || before.value > after) return false;
   if (is_newest && !current_.max_backlog && is_continuous(before.at, since_ms_)) return true;
-  // A consumer leaves no trace in a backlog that was empty.
+  // If the backlog was empty, a consumer could have come and gone during the gap without changing it.
   if (before.value <= 0) return false;
   if (!bridged_gap_ms_) bridged_gap_ms_ = since_ms_;
   return true;

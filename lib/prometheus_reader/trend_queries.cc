@@ -143,7 +143,7 @@ std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::
 
 model::Snapshot with_scraped_disks(model::Snapshot snapshot, const TrendBackfill& trends) {
   constexpr Duration kMaxAge = std::chrono::hours{2};
-  // Older samples must not bring a dead bookie back, under its own name or another one.
+  // If a bookie is down, use no samples from Prometheus. Its old samples would make it look reachable.
   if (std::ranges::any_of(snapshot.bookies, &model::BookieView::down)) return snapshot;
   for (const auto& [name, dirs] : trends.disks) {
     model::BookieView scraped;

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::uint64_t kMaxGapFactor = 64;
 constexpr std::uint64_t kLargeTopic = std::uint64_t{8} << 20;
-// Every topic name has these. Slashes are rare in broker stats, which makes them the fastest thing to search for.
+// Every topic name contains "//". Slashes are otherwise rare in broker stats, so searching for them is fast.
 constexpr std::string_view kSlashes = "//";
 
 formats::MemberSplitter splitter_of(BrokerStatsContent content, std::size_t max_topic_bytes,
@@ -97,7 +97,7 @@ Result<void> BrokerStatsReader::ingest(std::span<const std::string> path, std::s
     note_skipped(path.back());
     return Result<void>{};
   };
-  // Real statistics have long objects. Megabytes of tiny ones would take 20 times their size when decoded.
+  // Reject a topic with implausibly many tiny JSON objects, which would take 20 times their size when decoded.
   if (std::ranges::count(item, '{') > 20'000 + std::ssize(item) / 100) return reject();
   auto topic = content_ == BrokerStatsContent::kNames || unknown ? decode_broker_stats_name(path.back())
                                                                  : decode_broker_stats_topic(path.back(), item);

@@ -167,7 +167,7 @@ class Explainer {
   }
 
   void add_findings() {
-    std::set<std::string_view> rules;  // One partition stands for the others.
+    std::set<std::string_view> rules;  // Show each rule's finding for only one partition.
     for (const auto& finding : evaluation_.findings) {
       if (finding.is_state() || !is_about(finding, verdict_) || !rules.insert(finding.rule).second) continue;
       add("{} (rule {})", finding.summary, finding.rule);
@@ -178,7 +178,7 @@ class Explainer {
   const results::Evaluation& evaluation_;
   const model::CursorVerdict& verdict_;
   State state_;
-  std::vector<std::string> other_remedies_;  // of the findings that are not about the state
+  std::vector<std::string> other_remedies_;  // the remedies for findings of rules, as opposed to the cursor state
   Explanation out_;
 };
 

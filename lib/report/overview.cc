@@ -22,7 +22,7 @@ namespace tidemark::report {
 namespace {
 
 constexpr std::size_t kNamesShown = 3;
-// A shorter age is only the time between two requests.
+// Shorter ages are not shown, because they only measure the time between two of Tidemark's requests.
 constexpr Duration kMinAge = std::chrono::seconds{1};
 
 // Formats a duration with its largest unit only, such as "8d".

@@ -13,7 +13,7 @@
 namespace tidemark::results {
 namespace {
 
-// Estimated memory per object, including its strings, its evidence and the metrics that are built from it.
+// Estimated memory per object, including its strings, its details and the metrics that are built from it.
 constexpr std::size_t kBytesPerVerdict = sizeof(model::CursorVerdict) + 250;
 constexpr std::size_t kBytesPerLedger = sizeof(model::Ledger) + sizeof(model::LedgerSums);
 constexpr std::size_t kBytesPerFinding = sizeof(model::Finding) + 1300;

@@ -35,8 +35,8 @@ class Builder {
   bool add(Topic& topic);
   // Stores the hints of the topic that was added last.
   void set_hints(ReuseHints hints);
-  // Keeps the view, evidence and findings of the topic that was added last. If memory runs out, topics with a critical
-  // finding are kept first, followed by those with the most reclaimable bytes. The others are counted in
+  // Keeps the view, verdict details and findings of the topic that was added last. If memory runs out, topics with a
+  // critical finding are kept first, followed by those with the most reclaimable bytes. The others are counted in
   // Evaluation::omitted.
   void keep_details(Topic topic, std::vector<model::Finding> findings);
   // Replaces keep_details() for all topics of an evaluation without a memory limit. `topic.view` may be null, and then
@@ -66,7 +66,7 @@ class Builder {
   std::shared_ptr<std::vector<TopicRow>> rows_;
   const Evaluation* previous_;
   std::size_t next_previous_ = 0;           // index of the first row of `previous_` that start() has not passed
-  const TopicRow* previous_row_ = nullptr;  // of the current topic
+  const TopicRow* previous_row_ = nullptr;  // the current topic's row in the previous poll
   std::size_t max_detail_bytes_;
   std::size_t detail_bytes_ = 0;
   std::vector<Details> details_;  // a heap with the lowest-ranking topic on top

@@ -17,7 +17,7 @@ bool may_match(const Filter& filter, const TopicRow& row) {
   const auto has_any = [&](model::StateSet states) { return states.empty() || states.intersects(row.states); };
   const bool needs_notable = filter.notable || !filter.group.empty();
   if (!has_any(filter.states) || (needs_notable && !row.notable) || (filter.detailed && !row.detailed)) return false;
-  // The worst partition passes the checks above, but another one may be in `partition_states`.
+  // Test `partition_states` only if no other state filter is set, because different partitions may satisfy each.
   if (filter.states.empty() && !needs_notable && !has_any(filter.partition_states)) return false;
   const auto topic = row.name();
   if (!filter.matches_topic(topic)) return false;

@@ -25,7 +25,7 @@ namespace tidemark::results {
 
 class TopicRow;
 
-// Who to ask about a topic's data. A name is empty if the owner is unknown.
+// The owners of a topic's data. A name is empty if the owner is unknown.
 struct StorageOwners {
   std::string backlog;       // the owner of the slowest cursor
   std::string acknowledged;  // the owner of the topic
@@ -95,8 +95,9 @@ class Evaluation : public model::Measurements {
   void for_each_subscription(const Filter& filter, const std::function<void(const Subscription&)>& visit) const;
   // If `topic` names a partition, the result covers only that partition. Fails with not_found().
   Result<Subscription> find_subscription(std::string_view topic, std::string_view name) const;
-  // Returns the error for a search without a result in `topic`, or in all topics if that is empty. It is kConfig with
-  // the text `absence` only if those topics were read. Otherwise it is kNetwork, and says why `object` may still exist.
+  // Returns the error for an `object` that was not found in `topic`, or in any topic if that is empty. If the topics
+  // were read, it is kConfig with the text `absence`. Otherwise it is kNetwork, and says that the object may still
+  // exist.
   Error not_found(std::string_view topic, std::string_view object, std::string absence) const;
   // Whether more than half of the topics could not be evaluated.
   bool is_mostly_unknown() const;
@@ -146,7 +147,7 @@ class CursorReader {
  private:
   const Evaluation& evaluation_;
   Filter filter_;
-  std::array<std::span<const TopicRow>, 2> rows_;              // not read yet
+  std::array<std::span<const TopicRow>, 2> rows_;              // the rows that have not been read yet
   std::shared_ptr<Topic> buffer_ = std::make_shared<Topic>();  // on the heap, so that moving keeps `unread_` valid
   std::span<const model::CursorVerdict> unread_;
 };

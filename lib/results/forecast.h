@@ -52,9 +52,9 @@ inline std::string_view name_of(GrowthCause cause) {
 
 // How sure it is that a backlog keeps growing. One scan cannot tell a periodic job from a new leak.
 enum class Permanence : std::uint8_t {
-  kLasting,  // older than detect.abandoned_after, or that of a job whose schedule is known
-  kYoung,    // younger than that, so a weekly job may return
-  kSameDay,  // at most about a day old, like that of every nightly job
+  kLasting,  // older than detect.abandoned_after, or belongs to a job with a known schedule
+  kYoung,    // younger than detect.abandoned_after, so it may belong to a weekly job
+  kSameDay,  // at most about a day old, so it may belong to a nightly job
 };
 
 // What a forecast assumes about the backlogs that are not Permanence::kLasting. They are in the order of how fast
@@ -93,7 +93,7 @@ struct Traffic {
     double bytes = 0;
   };
 
-  double bytes_per_day = 0;  // the mean of the future
+  double bytes_per_day = 0;  // the expected mean publish rate
   double age_days = 0;       // since the ledgers were read, which is also when the first cycle starts
   double cycle_days = 0;
   // The bytes by which the traffic is ahead of its mean, in equal steps from the start of a cycle to its end. Empty if
@@ -159,15 +159,15 @@ struct DiskForecast : Disk {
   std::vector<double> peaks = {};
   // When the disk reaches its limit. Empty if it does not, or if that is far off and much of the growth is unknown.
   std::optional<TimeMs> full_ms = {};
-  Scenario scenario = Scenario::kJobsReturn;  // what `full_ms` assumes; any other value is a condition
+  Scenario scenario = Scenario::kJobsReturn;  // what `full_ms` assumes; other scenarios make it conditional
   // Set if a further condition gives a noticeably earlier date than `full_ms`.
   std::optional<TimeMs> earlier_ms = {};
   Scenario earlier_scenario = Scenario::kYoungContinue;
   // Set if `full_ms` is conditional, but the disk fills within 30 days even if those backlogs stop growing.
   std::optional<TimeMs> later_ms = {};
-  bool rises_fast = false;                            // `full_ms` continues the rise of the last hours instead
-  double per_day = 0;                                 // the mean growth until `full_ms`, or else in the next ten days
-  model::Severity severity = model::Severity::kInfo;  // of the date; every output and alert follows it
+  bool rises_fast = false;  // `full_ms` extrapolates the last hours, not the topics' projections
+  double per_day = 0;       // the mean growth until `full_ms`, or else in the next ten days
+  model::Severity severity = model::Severity::kInfo;  // how urgent `full_ms` is; all outputs and alerts use it
 
   // False if neither the topics nor the history say anything about this disk.
   bool is_known() const { return usage_per_new_byte > 0 || unexplained_per_day || rises_fast; }

@@ -104,7 +104,7 @@ class JointRemoval {
     if (merged) merged->joint_bytes += *joint;
   }
 
-  // Returns how much less the removal frees if the group stays.
+  // Returns the bytes that the joint removal frees only if this group is part of it.
   std::int64_t stake_of(const Group& group) { return stakes_[&group]; }
 
   std::optional<Overlap> overlap_of(const Group& group) {
@@ -212,8 +212,8 @@ std::vector<Group> ranked_groups(const Evaluation& evaluation, const GroupQuery&
     }
   });
   for (auto& [key, group] : groups) {
-    // Every leak shares its newest ledgers with a job that ran last night. Idle groups therefore count only if
-    // they keep more than half of what the group could free.
+    // Almost every leak shares its newest ledgers with an idle nightly job. Report an overlap with idle groups only if
+    // they pin more than half of what this group could free.
     auto& removal = 2 * of_listed.stake_of(group) >= with_idle.stake_of(group) ? of_listed : with_idle;
     group.overlap = removal.overlap_of(group);
     group.rank_bytes = group.frees_bytes ? removal.stake_of(group) : group.pinned.pinned_bytes.value_or(0);

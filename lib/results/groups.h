@@ -47,7 +47,7 @@ struct Group {
   bool estimated = false;  // the age of at least one member is an unconfirmed estimate
 
   std::optional<std::int64_t> backlog_entries;
-  std::optional<std::int64_t> backlog_age_ms;  // of the member with the oldest backlog
+  std::optional<std::int64_t> backlog_age_ms;  // the age of the oldest backlog of any member
   // Members on the same topic pin the same messages, so each topic counts once.
   PinnedTotals pinned;
   std::optional<std::int64_t> growth_bytes_per_day;  // of the topics where it is known; see model::CursorVerdict

@@ -113,17 +113,17 @@ struct Storage {
   bool lacks_topics() const { return unmeasured_topics > 0 || has_unread_lists; }
   // Returns `disks`, or else `unsized_disks`, or else empty values.
   DiskUse known_disk_use() const { return disks.value_or(unsized_disks.value_or(DiskUse{})); }
-  // Qualifies a sum over the topics in `stored`.
+  // Wraps a sum over the topics, marking it as a lower bound if topics may be missing.
   MeasuredBytes measured(std::int64_t bytes) const { return {bytes, !lacks_topics() && unmeasured_last_ledgers == 0}; }
 
-  StoredBytes stored;  // of all monitored topics
+  StoredBytes stored;  // the data of all monitored topics
   // The number of topics and partitions whose size is unknown, and of those for which only the size of the last ledger
   // is unknown. `stored` lacks these bytes, or has those of an earlier poll.
   std::int64_t unmeasured_topics = 0;
   std::int64_t unmeasured_last_ledgers = 0;
   bool has_unread_lists = false;  // see model::Snapshot
-  // Topic sizes are queued, and the history has no earlier totals. The metrics omit the totals meanwhile, because after
-  // a restart without a state file, they would look as if space had been freed.
+  // True while topic sizes are being read for the first time. The metrics omit the totals meanwhile, because partial
+  // totals after a restart would look like freed space.
   bool is_first_pass = false;
   // Largest first, and only those that store data. The owner with an empty name has all data without a known owner.
   std::vector<StorageShare> namespaces;

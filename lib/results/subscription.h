@@ -30,7 +30,7 @@ std::string_view group_of(const Subscription& subscription);
 std::weak_ordering compare_urgency(const Subscription& a, const Subscription& b);
 
 // Merges the cursors of one subscription. The partition with the worst state represents it. Among equal states, the
-// higher severity wins, then an unjudged backlog, and then the most pinned bytes.
+// higher severity wins, then model::is_notable(), and then the most pinned bytes.
 struct PartitionMerger {
   void add(const model::CursorVerdict& partition);
 
@@ -49,7 +49,7 @@ struct Filter {
   std::string tenant = {};
   std::string ns = {};
   std::string topic = {};  // the name of a partitioned topic matches all its partitions
-  std::string name = {};   // of the cursor
+  std::string name = {};   // the name of the cursor
   // Text in the topic or cursor name, in any case. An asterisk matches any text, so a group name finds its members.
   std::string search = {};
   model::StateSet states = {};            // compared with counted_state()

@@ -59,7 +59,8 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
     const auto* merged = find_sorted(subscriptions, cursor.cursor, &CursorVerdict::cursor);
     const auto& subscription = merged != nullptr ? *merged : cursor;
     if (!is_plannable(subscription)) {
-      // The topic's sizes already leave out a cursor that is not plannable on this partition either.
+      // This cursor stays, which limits what the plan frees. Without merged partitions, the topic's sizes already
+      // reflect that.
       if (&subscription == &cursor) continue;
       const auto limit = cursor.freed_if_kept_bytes.value_or(is_plannable(cursor) ? 0 : INT64_MAX);
       max_reclaimable = std::min(max_reclaimable, limit);

@@ -8,14 +8,15 @@ TrimOrder::TrimOrder(const Topic& partition) : partition_(partition) {
   for (const auto& cursor : partition.cursors) {
     if (cursor.kind != model::CursorKind::kReader) slowest_first_.push_back(&cursor);
   }
-  // A size is unknown from some ledger onward, so the cursors without one are the fastest.
+  // Cursors without `freed_if_kept_bytes` sort last, because they are beyond the first ledger of unknown size.
   std::ranges::sort(slowest_first_, {}, [](const auto* one) { return one->freed_if_kept_bytes.value_or(INT64_MAX); });
 }
 
 std::optional<std::int64_t> TrimOrder::freed_by(const IsRemoved& is_removed) const {
   const bool has_positions = !slowest_first_.empty() && slowest_first_.front()->freed_if_kept_bytes;
   if (!has_positions) {
-    // The history still has one size: that of removing exactly the plannable subscriptions.
+    // Without positions, only the size saved in the history is known. It applies if exactly the plannable subscriptions
+    // are removed.
     const bool matches_saved_size = std::ranges::all_of(slowest_first_, [&](const auto* cursor) {
       return cursor->state == model::State::kOk || is_removed(*cursor) == is_plannable(*cursor);
     });

@@ -35,7 +35,7 @@ bool has_consumer(const model::TopicView& topic, const model::CursorView& cursor
   return topic.loaded != model::Loaded::kNo && cursor.consumers > 0;
 }
 
-// Empty if unknown.
+// Returns whether the cursor has a backlog, or nullopt if that is unknown.
 std::optional<bool> has_backlog(const model::TopicView& topic, const model::CursorView& cursor) {
   if (topic.loaded != model::Loaded::kNo && cursor.backlog_entries) return *cursor.backlog_entries > 0;
   if (!cursor.mark_delete || cursor.position_is_lower_bound) return std::nullopt;
@@ -59,7 +59,7 @@ void protect_readers(const model::Snapshot& snapshot, const model::TopicView& vi
   for (std::size_t i = 0; i < cursor_of.size(); ++i) {
     if (leaving[cursor_of[i]]) removed.push_back(i);
   }
-  // A durable cursor in the reader's place would keep what the reader needs.
+  // Predict the deletion again as if the slowest reader were durable. If less is freed, the reader would lose messages.
   const auto freed = reclaimable_together(topic, removed);
   const auto bound = bound_without(topic, removed);
   topic.durable.push_back(view.ledgers.normalise(*slowest_reader));
@@ -95,7 +95,7 @@ void protect_topic(const model::Snapshot& snapshot, const model::TopicView& topi
     const auto backlog = has_backlog(topic, cursor);
     if (!leaving[i] && backlog == true && !has_consumer(topic, cursor)) return;
     if (leaving[i] && backlog != false) last_backlogs.push_back(i);
-    // A candidate without a backlog counts too, because its removal may not be approved.
+    // Deleting the topic would also delete a candidate that has no backlog, whose removal may not be approved.
     has_others = has_others || !leaving[i] || backlog == false;
   }
   if (!has_others) return;
@@ -117,7 +117,8 @@ model::ProtectionSet Protections::of_topic(const model::TopicView& topic) const 
     if (snapshot_.protection_marks.contains(topic.classic_name(), protection)) found.insert(protection);
   }
   if (has_dead_letter_name(topic.name)) found.insert(Protection::kDeadLetter);
-  // Pulsar 5 terminates a topic when it migrates it. This applies only while no layout names the topic as a segment.
+  // Pulsar 5 terminates a topic when it migrates it. This covers a migrated topic whose scalable topic is not known
+  // yet.
   if (topic.terminated && model::parse_version(snapshot_.version).value_or(model::Version{5, 0, 0}).major >= 5)
     found.insert(Protection::kMigrated);
   return found;

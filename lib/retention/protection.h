@@ -14,7 +14,7 @@ namespace tidemark::retention {
 // True if the topic has a replicator, or its namespace has several replication clusters. Thread-safe.
 bool is_geo_replicated(const model::Snapshot& snapshot, const model::TopicView& topic);
 
-// Immutable and thread-safe. The snapshot must outlive it.
+// Finds the protections of a topic's subscriptions. Immutable and thread-safe. The snapshot must outlive it.
 class Protections {
  public:
   // Tells whether the cursor with this index in TopicView::cursors is to be removed unless it is protected.

@@ -150,7 +150,8 @@ class TunnelHandshake {
     constexpr std::size_t kPortBytes = 2;
     auto logged_in = co_await socks_login();
     if (!logged_in) co_return logged_in;
-    // These are the version, the status, a reserved byte, and the type and the first byte of the proxy's own address.
+    // Read the start of the reply: the version, the status, a reserved byte, the address type and the first address
+    // byte.
     const auto reply = co_await ask(socks::connect_request(connection_.origin()), 5);
     if (!reply) co_return reply.error();
     if (reply->at(1) != socks::kSuccess) co_return refused(socks::reason_of(static_cast<unsigned char>(reply->at(1))));

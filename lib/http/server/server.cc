@@ -75,10 +75,10 @@ struct Session {
   std::shared_ptr<AccessPolicy> policy;
   Stream stream;
   bool close_on_stop = false;  // True if the server can close this connection without waiting for a response.
-  // When the connection last began to wait for the client. The maximum while the client waits for the server.
+  // When the connection last began to wait for the client. It is time_point::max() while the server builds a response.
   steady_clock::time_point waiting_since = steady_clock::now();
   std::size_t unsent_bytes = 0;   // What the current response counts toward ServerLimits::unsent_bytes.
-  std::int64_t data_version = 0;  // Of the current response.
+  std::int64_t data_version = 0;  // ServerResponse::data_version of the current response.
   bool keep_alive = false;
   bool accepts_chunks = false;  // False for HTTP/1.0, where closing the connection ends a body of unknown length.
 };
@@ -365,7 +365,7 @@ void Server::State::close_longest_waiting() {
   sessions.erase(oldest);
 }
 
-// Without this, slow clients could keep the results of any number of polls in memory.
+// Aborts the downloads of old poll results. Slow clients could otherwise keep any number of them in memory.
 void Server::State::close_outdated() {
   std::set<std::int64_t> versions;
   for (const auto& session : sessions) versions.insert(session->data_version);

@@ -61,7 +61,7 @@ CardinalityLimiter::Selection CardinalityLimiter::select(const results::Evaluati
     const auto topic = evaluation.find_topic(name);
     std::erase_if(cursors, [&](const auto& entry) {
       const auto* verdict = topic ? topic->find(entry.first) : nullptr;
-      // A finding without a view was omitted because of memory.max_bytes.
+      // Also drop a cursor whose finding was omitted because of memory.max_bytes. Its topic then has no view.
       return verdict == nullptr || now - entry.second >= kRetentionMs || (is_candidate(*verdict) && !topic->view);
     });
     for (const auto& [cursor, chosen_ms] : cursors) {

@@ -65,7 +65,7 @@ void disk_used(Samples& out, const MetricSource& source) {
   out.add(source.cluster.with("part", "remainder"), disks->remainder_bytes);
 }
 
-// Most backlogs of the same day belong to nightly jobs.
+// A backlog of less than a day is not expected to keep growing, because it usually belongs to a nightly job.
 bool is_expected(const results::GrowthSource& source) { return source.permanence != results::Permanence::kSameDay; }
 
 // No shard or sidecar sees all topics, so the alerting rules add up these rates to forecast the disks.

@@ -97,7 +97,7 @@ void group_pinned(Samples& out, const MetricSource& source) {
 // Counts the subscriptions without a consumer that can raise an alert (see model::is_muted), per group of similar
 // names. Groups beyond metrics.max_cursor_series are counted without a `group` label, so that totals stay correct.
 void group_subscriptions(Samples& out, const MetricSource& source) {
-  // Clients can choose their owner, through a subscription property or consumer metadata.
+  // Limits the number of series, because clients can set any owner in a subscription property or consumer metadata.
   constexpr std::size_t kMaxOwners = 1000;
   std::set<std::string> owners;
   std::map<std::tuple<results::GroupKey, std::string, std::string_view>, int> counts;

@@ -84,7 +84,7 @@ struct SelfMetrics::Impl {
   Family<Gauge>& reload_success = family(registry, prometheus::BuildGauge(), "tidemark_config_reload_success",
                                          "1 if the last configuration load succeeded, 0 if it failed.");
 
-  // rate() misses the first error of a counter that appears only with that error.
+  // Creates the error counters at zero. Otherwise PromQL's rate() would miss the first error.
   void start_decode_errors(Labels labels) {
     for (const auto reason : {Errc::kMalformed, Errc::kTruncated, Errc::kTooLarge}) {
       labels["reason"] = name_of(reason);

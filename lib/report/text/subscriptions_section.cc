@@ -76,7 +76,7 @@ TableRow full_row(const results::Group& group, TimeMs now) {
   return row;
 }
 
-// True if the reclaimable bytes say enough about the group's size.
+// True if removing the group frees at least half of what it pins.
 bool frees_most(const results::Group& group) { return group.frees_bytes >= group.pinned.pinned_bytes.value_or(0) / 2; }
 
 // Returns one line. A note follows only where the sizes would mislead, or to name the consumer at fault.
@@ -96,8 +96,8 @@ TableRow short_row(const results::Group& group, TimeMs now) {
   return row;
 }
 
-// A removal frees nothing under a long retention, and a stuck consumer can still be small. So besides the largest
-// suspects, the screen always has the group that pins the most, and the first of each kind of warning.
+// Returns the priority of each row. Besides the largest groups, two kinds are always shown: the group that pins the
+// most, even if retention keeps its data, and the first group with each kind of warning, even if it is small.
 std::vector<Priority> priorities_of(const std::vector<results::Group>& groups, std::int64_t stored_bytes) {
   constexpr std::size_t kLargest = 8;
   const auto pins_most = std::ranges::max_element(groups, {}, [](const auto& one) { return one.pinned.pinned_bytes; });

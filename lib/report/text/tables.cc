@@ -76,7 +76,7 @@ std::string storage_details(const results::Storage& storage, const TableOptions&
          largest_text("topics", storage.largest_topics, options) + largest_text("owners", storage.owners, options);
 }
 
-// Lists what could not be measured, unless it cannot change the answer.
+// Lists what could not be measured. Omits gaps that are too small to matter.
 Section caveats_section(const advice::Situation& situation, const TableOptions& options) {
   const auto& evaluation = situation.evaluation;
   const auto& storage = evaluation.storage;
@@ -93,7 +93,7 @@ Section caveats_section(const advice::Situation& situation, const TableOptions& 
   const auto disks = storage.disks.value_or(results::DiskUse{});
   if (const auto excess = -disks.remainder_bytes.value_or(0); matters(excess))
     sentences.push_back(fmt::format("These figures exceed the used space by {}.", format_bytes(excess)));
-  // Indexes and entry headers alone take a few percent.
+  // A small remainder needs no explanation, because indexes and entry headers alone take a few percent.
   const auto unexplained = disks.remainder_bytes.value_or(disks.used_bytes) + disks.unreferenced_bytes.value_or(0);
   const auto of_remainder = unexplained < disks.used_bytes / 20 ? Priority::kHidden : Priority::kLow;
   const auto of_others = storage.lacks_topics() ? Priority::kAlways : Priority::kNormal;
@@ -141,7 +141,7 @@ std::vector<Repeats> other_findings(const results::Evaluation& evaluation, bool 
 
 Section findings_section(const results::Evaluation& evaluation, const TableOptions& options) {
   constexpr std::size_t kAlwaysShown = 2;
-  // The answer and the subscriptions already tell most of what these warnings would.
+  // These warnings get a lower priority, because they mostly repeat the headline and the table of subscriptions.
   static const std::set<std::string_view> kTrends{"disk_growth_flat_traffic", "subscription_count_growth",
                                                   "writable_bookies_low"};
   auto findings = other_findings(evaluation, !options.all);
@@ -150,7 +150,7 @@ Section findings_section(const results::Evaluation& evaluation, const TableOptio
   for (const auto& [finding, others] : findings) {
     const auto min_severity = kTrends.contains(finding->rule) ? model::Severity::kCritical : model::Severity::kWarning;
     auto& priority = section.priorities.emplace_back(Priority::kLow);
-    // The headline and the steps repeat these.
+    // The headline and the next steps already show these findings.
     if (finding->rule == "disk_full_forecast" || advice::blocks_producers(*finding)) continue;
     if (finding->severity >= min_severity) priority = ++urgent <= kAlwaysShown ? Priority::kAlways : Priority::kNormal;
   }

@@ -1,5 +1,5 @@
 #pragma once
-// The terminal report: the answer, the causes, the subscriptions, other findings and the actions. Names are
+// The terminal report: the headline, the storage causes, the subscriptions, other findings and the actions. Names are
 // untrusted input and are escaped. The functions are thread-safe.
 
 #include <cstddef>

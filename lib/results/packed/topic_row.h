@@ -12,8 +12,8 @@
 
 namespace tidemark::results {
 
-// A Topic without its view and evidence, packed into about 70 bytes per cursor. Times are stored in a form that does
-// not depend on the poll time, so a poll reuses the previous poll's buffer while only `traffic` changes.
+// A Topic without its view and verdict details, packed into about 70 bytes per cursor. Times are stored in a form that
+// does not depend on the poll time, so a poll reuses the previous poll's buffer while only `traffic` changes.
 class TopicRow {
  public:
   // `now` is the poll time. `previous` is the topic's row from the previous poll, or null.
