@@ -5,7 +5,7 @@
 namespace tidemark {
 
 // How many topics ahead a loop over all topics should prefetch.
-inline constexpr std::size_t kPrefetchDistance = 8;
+inline constexpr std::size_t kPrefetchDistance = 24;
 
 // Starts loading memory into the CPU cache. Per-topic data is scattered over the heap, so without this a loop over all
 // topics mostly waits for memory. Does nothing for null, and otherwise loads at least one cache line. The memory need

@@ -64,11 +64,17 @@ void take_names_from(const TopicRow& row, Topic& topic) {
   for (auto& name : tie->cursors) name = topic.find(name)->cursor;
 }
 
+// Releasing a row is an atomic operation, so without the prefetch the CPU would wait for each one in turn.
+void delete_rows(std::vector<TopicRow>* rows) {
+  for (; rows->size() > kPrefetchDistance; rows->pop_back()) (*rows)[rows->size() - kPrefetchDistance].prefetch();
+  delete rows;
+}
+
 }  // namespace
 
 Builder::Builder(Evaluation& out, const Evaluation* previous, std::size_t topics, std::size_t max_detail_bytes)
     : out_(out),
-      rows_(std::make_shared<std::vector<TopicRow>>()),
+      rows_(new std::vector<TopicRow>, delete_rows),
       previous_(previous),
       max_detail_bytes_(max_detail_bytes) {
   rows_->reserve(topics);
