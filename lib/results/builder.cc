@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 #include <iterator>
+#include <map>
 #include <tuple>
 #include <utility>
 
@@ -199,37 +200,44 @@ void Builder::add_partitioned_topic(std::span<const std::size_t> partitions, Tot
   sum += of_topic;
 }
 
-void Builder::add_up() {
-  std::string_view folder;
-  Totals* of_folder = nullptr;
-  // Parsing every name would be slow, and the topics of a namespace are mostly adjacent.
-  const auto namespace_totals = [&](std::string_view topic) -> Totals& {
-    if (of_folder == nullptr || !model::is_in_folder(topic, folder)) {
-      folder = topic.substr(0, topic.rfind('/') + 1);
-      of_folder = &out_.namespaces_[std::string(model::namespace_of(topic))];
-    }
-    return *of_folder;
-  };
+std::size_t Builder::add_folder(std::size_t first, std::vector<bool>& added) {
   const auto rows = out_.rows();
-  std::vector<bool> added(rows.size());
+  const auto first_name = rows[first].name();
+  const auto folder = first_name.substr(0, first_name.rfind('/') + 1);
+  auto& sum = out_.namespaces_[std::string(model::namespace_of(first_name))];
+  std::map<std::string_view, AlikeRows> by_summary;
   Totals totals;
   StorageOwners owners;
-  for (std::size_t i = 0; i < rows.size(); ++i) {
+  auto i = first;
+  for (; i < rows.size() && model::is_in_folder(rows[i].name(), folder); ++i) {
     if (i + kPrefetchDistance < rows.size()) rows[i + kPrefetchDistance].prefetch();
     if (added[i]) continue;
-    const auto name = rows[i].name();
-    auto& ns = namespace_totals(name);
+    const auto& row = rows[i];
+    const auto name = row.name();
     if (model::without_partition(name).size() < name.size()) {
       const auto partitions = partition_indices(rows, i);
       for (const auto partition : partitions) added[partition] = true;
-      add_partitioned_topic(partitions, ns);
+      add_partitioned_topic(partitions, sum);
+    } else if (!row.notable && row.traffic.stored_bytes > 0 && storage_.is_too_small(row.traffic.stored_bytes)) {
+      by_summary[row.summary()].add(row);
     } else {
-      rows[i].read_totals(totals, owners);
+      row.read_totals(totals, owners);
       storage_.add_owners(owners, totals.topics.stored);
       storage_.add_topic(name, totals.topics.stored);
-      ns += totals;
+      sum += totals;
     }
   }
+  for (const auto& [summary, alike] : by_summary) {
+    alike.read_totals(totals, owners);
+    storage_.add_owners(owners, totals.topics.stored);
+    sum += totals;
+  }
+  return i;
+}
+
+void Builder::add_up() {
+  std::vector<bool> added(rows_->size());
+  for (std::size_t next = 0; next < rows_->size();) next = add_folder(next, added);
   for (const auto& [name, ns] : out_.namespaces_) out_.totals_ += ns;
 }
 

@@ -60,6 +60,9 @@ class Builder {
   void store(std::size_t row, TopicPtr topic, std::vector<model::Finding> findings);
   // `partitions` are indices in `rows_`.
   void add_partitioned_topic(std::span<const std::size_t> partitions, Totals& sum);
+  // Adds row `first` and the following rows of its folder (see model::is_in_folder) to their namespace's totals.
+  // `added` marks the partitions that are already counted. Returns the index of the next row.
+  std::size_t add_folder(std::size_t first, std::vector<bool>& added);
   void add_up();
 
   Evaluation& out_;

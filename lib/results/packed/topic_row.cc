@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cassert>
 #include <memory>
 #include <span>
 #include <utility>
@@ -76,9 +77,25 @@ void write_verdicts(std::span<const CursorVerdict> verdicts, TimeMs now, ByteWri
   }
 }
 
+void read_summary(std::string_view summary, Totals& totals, StorageOwners& owners) {
+  ByteReader in(summary);
+  in.read(totals);
+  in.read(owners);
+}
+
+// Totals can only be added, so this multiplies by doubling.
+Totals multiplied(const Totals& totals, std::size_t count) {
+  if (count == 1) return totals;
+  const auto half = multiplied(totals, count / 2);
+  auto product = half;
+  product += half;
+  if (count % 2 == 1) product += totals;
+  return product;
+}
+
 }  // namespace
 
-// The bytes are the name, the totals, the owners, the load state, the cursor names and the verdicts.
+// The bytes are the name, the summary, the load state, the cursor names and the verdicts.
 TopicRow::TopicRow(const Topic& topic, TimeMs now, const TopicRow* previous)
     : notable(std::ranges::any_of(topic.cursors, model::is_notable)) {
   auto totals = topic.totals;
@@ -86,8 +103,11 @@ TopicRow::TopicRow(const Topic& topic, TimeMs now, const TopicRow* previous)
   thread_local ByteWriter out;
   out.clear();
   out.write(topic.name);
-  out.write(totals);
-  out.write(topic.owners);
+  thread_local ByteWriter summary;
+  summary.clear();
+  summary.write(totals);
+  summary.write(topic.owners);
+  out.write(summary.bytes());
   out.write(topic.loaded);
   out.write(topic.cursors.size());
   for (const auto& cursor : topic.cursors) {
@@ -101,12 +121,17 @@ TopicRow::TopicRow(const Topic& topic, TimeMs now, const TopicRow* previous)
 
 std::string_view TopicRow::name() const { return ByteReader(bytes_.view()).read<std::string_view>(); }
 
+std::string_view TopicRow::summary() const {
+  ByteReader in(bytes_.view());
+  in.read<std::string_view>();
+  return in.read<std::string_view>();
+}
+
 void TopicRow::read_totals(Totals& totals, StorageOwners& owners, std::vector<std::string_view>* cursor_names) const {
   ByteReader in(bytes_.view());
   in.read<std::string_view>();
-  in.read(totals);
+  read_summary(in.read<std::string_view>(), totals, owners);
   restore_traffic(traffic, totals.topics);
-  in.read(owners);
   if (cursor_names == nullptr) return;
   in.read<model::Loaded>();
   in.read(*cursor_names);
@@ -115,9 +140,8 @@ void TopicRow::read_totals(Totals& totals, StorageOwners& owners, std::vector<st
 void TopicRow::unpack(TimeMs now, Topic& topic) const {
   ByteReader in(bytes_.view());
   in.read(topic.name);
-  in.read(topic.totals);
+  read_summary(in.read<std::string_view>(), topic.totals, topic.owners);
   restore_traffic(traffic, topic.totals.topics);
-  in.read(topic.owners);
   in.read(topic.loaded);
   topic.cursors.resize(in.read<std::size_t>());
   for (auto& verdict : topic.cursors) in.read(verdict.cursor);
@@ -136,6 +160,24 @@ void TopicRow::unpack(TimeMs now, Topic& topic) const {
     if (tie->count++ < model::Tie::kMaxNames) tie->cursors.push_back(name);
     verdict.tie = tie;
   }
+}
+
+void AlikeRows::add(const TopicRow& row) {
+  assert(row.traffic.stored_bytes > 0);
+  if (count_++ == 0) summary_ = row.summary();
+  traffic_.stored_bytes += row.traffic.stored_bytes;
+  traffic_.published_bytes_per_second += row.traffic.published_bytes_per_second;
+  traffic_.dispatched_bytes_per_second += row.traffic.dispatched_bytes_per_second;
+}
+
+void AlikeRows::read_totals(Totals& sum, StorageOwners& owners) const {
+  Totals each;
+  read_summary(summary_, each, owners);
+  sum = multiplied(each, count_);
+  // These two are packed per stored byte, not per topic.
+  sum.topics.stored = each.topics.stored;
+  sum.topics.extra_copies_bytes = each.topics.extra_copies_bytes;
+  restore_traffic(traffic_, sum.topics);
 }
 
 std::vector<std::size_t> partition_indices(std::span<const TopicRow> rows, std::size_t index) {

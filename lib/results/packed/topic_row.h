@@ -21,6 +21,8 @@ class TopicRow {
 
   // All returned names are valid as long as the row or a copy of it exists.
   std::string_view name() const;
+  // The packed totals and owners, without `traffic`.
+  std::string_view summary() const;
   // Overwrites `totals` and `owners`, and `cursor_names` unless it is null.
   void read_totals(Totals& totals, StorageOwners& owners, std::vector<std::string_view>* cursor_names = nullptr) const;
   // Overwrites `topic`. `now` is Evaluation::at_ms.
@@ -43,6 +45,21 @@ class TopicRow {
   static constexpr std::size_t kTypicalHeadBytes = 128;
 
   model::SharedBytes bytes_;
+};
+
+// Adds up rows with an equal summary(), which it then unpacks only once. Most healthy topics of a namespace share a few
+// summaries. The rows must outlive this object.
+class AlikeRows {
+ public:
+  // `row.traffic.stored_bytes` must be positive.
+  void add(const TopicRow& row);
+  // Overwrites `sum` and `owners`. At least one row must have been added.
+  void read_totals(Totals& sum, StorageOwners& owners) const;
+
+ private:
+  std::string_view summary_;
+  std::size_t count_ = 0;
+  TopicTraffic traffic_;
 };
 
 // Returns the indices of all partitions of the topic in `rows[index]`, or only `index` if it is not partitioned.
