@@ -86,19 +86,6 @@ class StringAppender final : public std::streambuf {
   std::string& text_;
 };
 
-std::size_t hash_of(const prometheus::MetricFamily& family) {
-  const std::hash<std::string> hash_text;
-  auto hash = hash_text(family.name);
-  for (const auto& metric : family.metric) {
-    for (const auto& [name, value] : metric.label) {
-      boost::hash_combine(hash, hash_text(name));
-      boost::hash_combine(hash, hash_text(value));
-    }
-    boost::hash_combine(hash, metric.gauge.value);
-  }
-  return hash;
-}
-
 // Serializes one family at a time, because a MetricFamily takes several times the memory of its text.
 void write_families(RenderedMetrics& rendered, std::span<const FamilyDefinition> definitions,
                     const std::vector<MetricSource>& sources, const RenderedMetrics& previous) {
@@ -109,18 +96,18 @@ void write_families(RenderedMetrics& rendered, std::span<const FamilyDefinition>
   std::vector<prometheus::MetricFamily> batch(1);
   auto& family = batch.front();
   for (const auto& [name, help, collect] : definitions) {
-    Samples samples{family.metric};
+    Samples samples{family.metric, std::hash<std::string_view>{}(name)};
     for (const auto& source : sources) collect(samples, source);
     if (samples.count == 0) continue;
-    family.metric.resize(samples.count);
-    family.name = name;
-    family.help = help;
-    family.type = name.ends_with("_total") ? prometheus::MetricType::Counter : prometheus::MetricType::Gauge;
-    const auto hash = hash_of(family);
+    const auto hash = samples.hash;
     const auto offset = text.size();
     if (const auto unchanged = previous.families.find(hash); unchanged != previous.families.end()) {
       text.append(previous.text, unchanged->second.offset, unchanged->second.size);
     } else {
+      family.metric.resize(samples.count);
+      family.name = name;
+      family.help = help;
+      family.type = name.ends_with("_total") ? prometheus::MetricType::Counter : prometheus::MetricType::Gauge;
       prometheus::TextSerializer{}.Serialize(out, batch);
     }
     rendered.families[hash] = {offset, text.size() - offset};
@@ -131,18 +118,24 @@ void write_families(RenderedMetrics& rendered, std::span<const FamilyDefinition>
 
 LabelSet LabelSet::with(std::string_view name, std::string_view value) const& {
   LabelSet copy;
+  copy.hash = hash;
   copy.labels.reserve(labels.size() + 1);
   copy.labels.assign(labels.begin(), labels.end());
   return std::move(copy).with(name, value);
 }
 
 LabelSet LabelSet::with(std::string_view name, std::string_view value) && {
+  if (value.empty()) return std::move(*this);
+  boost::hash_combine(hash, std::hash<std::string_view>{}(name));
+  boost::hash_combine(hash, std::hash<std::string_view>{}(value));
   // prometheus-cpp passes invalid UTF-8 through, and Prometheus would reject the whole scrape.
-  if (!value.empty()) labels.push_back({std::string(name), formats::escape_name(value)});
+  labels.push_back({std::string(name), formats::escape_name(value)});
   return std::move(*this);
 }
 
 void Samples::add(const LabelSet& set, double value) {
+  boost::hash_combine(hash, set.hash);
+  boost::hash_combine(hash, value);
   if (count == metrics.size()) metrics.emplace_back();
   auto& metric = metrics[count++];
   metric.label.resize(set.labels.size());  // Assigning a longer vector would free the existing strings.

@@ -34,16 +34,16 @@ LabelSet object_labels(const model::Finding& finding, const MetricSource& source
 void single_findings(Samples& out, const MetricSource& source) {
   std::map<std::string_view, std::size_t> per_rule;
   // Findings with identical labels share one series, because Prometheus rejects duplicate series.
-  std::map<decltype(LabelSet::labels), int> series;
+  std::map<LabelSet, int> series;
   for (const auto& finding : source.evaluation->findings) {
     if (++per_rule[finding.rule] > source.limits.max_finding_series) continue;
     auto set = object_labels(finding, source)
                    .with("cause", finding.cause)
                    .with("rule", finding.rule)
                    .with("severity", model::name_of(finding.severity));
-    ++series[std::move(set.labels)];
+    ++series[std::move(set)];
   }
-  for (const auto& [labels, count] : series) out.add({labels}, count);
+  for (const auto& [labels, count] : series) out.add(labels, count);
 }
 
 // Exports the number of findings per rule and severity. Pass the per-rule series limit as `skip` to count only the

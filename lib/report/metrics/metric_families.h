@@ -22,6 +22,9 @@ namespace tidemark::report {
 
 struct LabelSet {
   std::vector<prometheus::ClientMetric::Label> labels;
+  std::size_t hash = 0;  // of `labels`; with() updates it
+
+  bool operator<(const LabelSet& other) const { return labels < other.labels; }
 
   // Returns a copy with one more label, with unprintable characters escaped. An empty value adds no label.
   LabelSet with(std::string_view name, std::string_view value) const&;
@@ -32,6 +35,7 @@ struct LabelSet {
 // are overwritten, which reuses the memory of their labels.
 struct Samples {
   std::vector<prometheus::ClientMetric>& metrics;
+  std::size_t hash = 0;  // of the family's name and the samples so far
   std::size_t count = 0;
 
   void add(const LabelSet& set, double value);
