@@ -149,7 +149,7 @@ class TopicPass {
   UpdateContext context_;
   const std::int64_t capacity_bytes_ = capacity_of(context_.snapshot);
   history::History::Walk walk_;
-  GrowthSum growth_;
+  GrowthSum growth_{context_.snapshot};
   TopicEvaluator evaluator_;
   RowReuse reuse_;
   results::Builder builder_;

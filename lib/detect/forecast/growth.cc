@@ -113,7 +113,7 @@ void GrowthSum::add(const results::Topic& topic) {
 // Each scenario's growth beyond that of the one before belongs to the backlog that is then the largest.
 void GrowthSum::add_projection(results::TopicProjection topic, const std::string& ns, std::string_view name,
                                std::span<const model::CursorVerdict> cursors) {
-  add_gains(topic, 1, growth_);
+  if (has_bookies_) add_gains(topic, 1, growth_);
   auto before = disk_bytes(topic, Scenario::kNone, {});
   growth_.projected_bytes += before;
   topic.traffic.cycle.clear();  // The rate of a source must not depend on the day of the week.

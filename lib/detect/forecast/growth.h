@@ -25,6 +25,9 @@ void add_gains(const results::TopicProjection& topic, double factor, results::Gr
 // Sums up one poll. It keeps nothing per topic. Not thread-safe.
 class GrowthSum {
  public:
+  // Only disks need Growth::gained_bytes, which is costly. Without bookies, as in a sidecar, it stays 0.
+  explicit GrowthSum(const model::Snapshot& snapshot) : has_bookies_(!snapshot.bookies.empty()) {}
+
   // Adds a topic for which needs_own_projection() holds. Without a projection, its growth counts as unknown.
   void add(const results::Topic& topic);
 
@@ -48,6 +51,7 @@ class GrowthSum {
   void add_projection(results::TopicProjection topic, const std::string& ns, std::string_view name,
                       std::span<const model::CursorVerdict> cursors);
 
+  bool has_bookies_;
   results::Growth growth_;
   std::map<std::string, AddedTopics, std::less<>> added_;
   std::map<SourceKey, results::GrowthSource> sources_;
