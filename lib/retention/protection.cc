@@ -156,6 +156,7 @@ std::vector<model::ProtectionSet> Protections::classify(const model::TopicView& 
 std::vector<Protection> Protections::against_expiration(const model::TopicView& topic) const {
   const auto may_expire = [&](std::size_t i) { return !has_consumer(topic, topic.cursors[i]); };
   std::vector<Protection> first;
+  first.reserve(topic.cursors.size());
   for (const auto& found : classify(topic, may_expire))
     first.push_back(found.empty() || topic.cursors[first.size()].replicated ? Protection::kNone : *found.begin());
   return first;

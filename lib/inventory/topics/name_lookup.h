@@ -8,7 +8,9 @@ namespace tidemark::inventory {
 
 template <class List>
 void sort_by_name(List& list) {
-  std::stable_sort(list.begin(), list.end(), [](const auto& a, const auto& b) { return a.name < b.name; });
+  const auto by_name = [](const auto& a, const auto& b) { return a.name < b.name; };
+  // std::stable_sort() allocates a buffer and moves the items, even if they are in order.
+  if (!std::ranges::is_sorted(list, by_name)) std::ranges::stable_sort(list, by_name);
 }
 
 // Returns the item with this name, or nullptr. The list must be sorted by name.
