@@ -1,0 +1,45 @@
+#include <fmt/format.h>
+
+#include <cstdint>
+
+#include "model/snapshot.h"
+#include "results/builder.h"
+#include "support/catch.h"
+
+namespace totals_test {
+
+using namespace tidemark;
+
+TEST_CASE("topics that differ only in size and rate add up exactly") {
+  constexpr std::int64_t kTopics = 75;  // Most of them are too small for the list of the largest topics.
+  results::Evaluation evaluation;
+  results::Builder builder(evaluation, /*previous=*/nullptr, kTopics, /*max_detail_bytes=*/0);
+  std::int64_t all_bytes = 0;
+  for (std::int64_t i = 0; i < kTopics; ++i) {
+    const auto name = fmt::format("persistent://t/n/topic{:02}", i);
+    const auto bytes = 1000 - i;
+    results::Topic topic;
+    topic.name = name;
+    topic.owners.acknowledged = topic.owners.backlog = "team";
+    auto& totals = topic.totals.topics;
+    totals.topics = 1;
+    totals.consumers = i % 3;  // 1 on average
+    totals.published_bytes_per_second = 10;
+    totals.stored[results::StorageCause::kRetention] = bytes;
+    totals.extra_copies_bytes = 2 * bytes;
+    builder.start(name);
+    builder.add(topic);
+    all_bytes += bytes;
+  }
+  std::move(builder).finish(model::Snapshot{});
+
+  const auto& sum = evaluation.totals().topics;
+  CHECK(sum.topics == kTopics);
+  CHECK(sum.consumers == kTopics);
+  CHECK(sum.published_bytes_per_second == 10.0 * kTopics);
+  CHECK(sum.stored[results::StorageCause::kRetention] == all_bytes);
+  CHECK(sum.disk_bytes() == 3 * all_bytes);
+  CHECK(evaluation.storage.owners.at(0).stored.total() == all_bytes);
+}
+
+}  // namespace totals_test
