@@ -7,7 +7,8 @@ import time
 import pytest
 
 from support.aged_topic import BYTES_PER_DAY, DAYS, AgedTopic
-from support.fake_broker import DAY, INHERITED, STARTED, TOPOLOGY, Broker, Subscription, Topic, iso, refusing_url, topic_path
+from support.daily_topic import DailyTopic
+from support.fake_broker import INHERITED, TOPOLOGY, Broker, Subscription, Topic, iso, refusing_url, topic_path
 from support.headline import headline_of
 from support.program import FAST, Daemon, options, run
 
@@ -221,34 +222,6 @@ def test_filtered_scan_of_a_full_cluster_leads_to_the_whole_scan():
     assert "whole cluster" in action["summary"] and "--topic" not in action["command"], action
 
 
-class Daily(Topic):
-    """Has one ledger of `gb` per day. A subscription's backlog counts 100 entries per day."""
-
-    def __init__(self, name, *subscriptions, days=20, gb=2, **more):
-        super().__init__(name, Subscription("live", consumers=1), *subscriptions, **more)
-        self.days, size = days, int(gb * 10**9)
-        closed = [{"ledgerId": self.first + i, "entries": 100, "size": size, "timestamp": int((STARTED - (days - 1 - i) * DAY) * 1000)} for i in range(days)]
-        self.extra_info = {"totalSize": days * size, "lastLedgerCreatedTimestamp": iso(STARTED),
-                           "ledgers": [*closed, {"ledgerId": self.first + days, "entries": 0, "size": 0}]}
-        self.sizes = {"storageSize": days * size, "backlogSize": days * size if subscriptions else 0, "msgRateIn": 1.0}
-
-    @property
-    def ids(self):
-        return [self.first, self.first + self.days - 1, self.first + self.days]
-
-    def mark_delete(self, subscription):
-        return divmod(100 * (self.first + self.days) - 1 - subscription.backlog, 100)
-
-    def stats(self):
-        return super().stats() | self.sizes
-
-    def broker_stats(self):
-        return super().broker_stats() | self.sizes
-
-    def internal_stats(self):
-        return super().internal_stats() | self.extra_info
-
-
 def stopped(name, days):
     return Subscription(name, backlog=100 * days - 10, idle_days=days)
 
@@ -260,36 +233,36 @@ def steps_at(percent, *topics):
 
 
 def test_a_leak_that_ends_the_risk_precedes_larger_retained_data():
-    archive = Daily("archive", gb=1.1)
+    archive = DailyTopic("archive", gb=1.1)
     archive.policies["retention"] = FOREVER
-    first, second = steps_at(88, archive, Daily("orders", stopped("export", days=20), gb=0.9))
+    first, second = steps_at(88, archive, DailyTopic("orders", stopped("export", days=20), gb=0.9))
     assert (first["cause"], second["cause"]) == ("no_consumer", "retention") and "That is enough" in first["summary"]
 
 
 def test_a_small_old_namesake_does_not_hide_a_large_young_backlog():
-    first = steps_at(88, Daily("orders", stopped("billing", days=5), days=5, gb=8), Topic("old", leak("billing")))[0]
+    first = steps_at(88, DailyTopic("orders", stopped("billing", days=5), days=5, gb=8), Topic("old", leak("billing")))[0]
     assert first["frees_bytes"] > 60 * 10**9 and "--namespace acme/shop --subscription billing" in first["command"]
 
 
 def test_an_idle_subscription_is_not_offered_for_removal_if_the_leaks_are_enough():
-    leaks, job = steps_at(88, Daily("orders", stopped("export", days=20), gb=1.8), Daily("books", stopped("weekly", days=4), days=4, gb=1))
+    leaks, job = steps_at(88, DailyTopic("orders", stopped("export", days=20), gb=1.8), DailyTopic("books", stopped("weekly", days=4), days=4, gb=1))
     assert leaks["cause"] == "no_consumer" and (job["cause"], job["loses"]) == ("idle", "")
 
 
 def test_idle_backlogs_that_are_enough_only_together_get_one_step_with_a_plan_per_namespace():
-    [step] = steps_at(88, *(Daily("events", stopped("sync", days=5), days=5, gb=4, ns=ns) for ns in ("acme/shop", "acme/other")))
+    [step] = steps_at(88, *(DailyTopic("events", stopped("sync", days=5), days=5, gb=4, ns=ns) for ns in ("acme/shop", "acme/other")))
     assert "That is enough" in step["summary"] and sorted(re.findall(r"--topic persistent://(\S+)", step["command"])) == ["acme/other/events", "acme/shop/events"]
 
 
 def test_many_small_idle_groups_get_one_step():
     names = [first + second for first in ("red", "blue", "green", "gray", "pink") for second in ("wood", "stone", "field", "lake", "hill")]
-    first = steps_at(88, *(Daily(name, stopped(name, days=5), days=5, gb=0.32) for name in names))[0]
+    first = steps_at(88, *(DailyTopic(name, stopped(name, days=5), days=5, gb=0.32) for name in names))[0]
     assert "and 24 more groups" in first["object"] and "--subscription '*'" in first["command"]
 
 
 @pytest.mark.parametrize("url, words", [(refusing_url, "every bookie refused the connection"), (lambda: "http://bookie.invalid:8000", "cannot resolve host")])
 def test_without_bookies_the_leaks_lead_and_the_real_error_follows(url, words):
-    with Broker([Daily("orders", stopped("export", days=20))]) as broker:
+    with Broker([DailyTopic("orders", stopped("export", days=20))]) as broker:
         headline = headline_of(run("scan", broker.url, *options({"clusters.0.bookies.urls.0": url()})).out)
     assert re.match(r"Subscriptions without a consumer hold about \d+.0 GB \(all copies, growing by 2.0 GB per day", headline)
     assert words in headline and "may be down" in headline
@@ -306,13 +279,13 @@ def test_each_screen_gives_the_reclaimable_total_in_its_own_unit():
 
 
 def test_a_topic_quota_is_raised_with_its_own_policy():
-    topic = Daily("orders", stopped("export", days=20))
+    topic = DailyTopic("orders", stopped("export", days=20))
     topic.sizes["backlogQuotaLimitSize"] = 10**9
     topic.policies["messageTTL"] = 0  # Any policy makes the namespace's __change_events non-empty.
     with Broker([topic]) as broker:
         broker.configuration = {"backlogQuotaDefaultLimitBytes": "-1"}
         broker.override(topic_path("orders", "backlogQuotaMap"), body=json.dumps({"destination_storage": {"limitSize": 10**9, "policy": "producer_exception"}}))
-        assert actions_of(broker.url)[0]["command"] == f"pulsar-admin topicPolicies set-backlog-quota --limit {80 * 10**9} --policy producer_exception {topic.name}"
+        assert actions_of(broker.url)[0]["command"] == f"pulsar-admin topicPolicies set-backlog-quota --limit {2 * topic.sizes['backlogSize']} --policy producer_exception {topic.name}"
 
 
 def test_bookies_that_refuse_the_connection_come_first_and_nothing_is_called_fine():
@@ -322,7 +295,7 @@ def test_bookies_that_refuse_the_connection_come_first_and_nothing_is_called_fin
 
 
 def test_a_conditional_date_does_not_hide_that_the_disk_fills_anyway():
-    topics = [Daily("orders", stopped("export", days=20), gb=1.5), Daily("books", stopped("sync", days=3), days=3, gb=3)]
+    topics = [DailyTopic("orders", stopped("export", days=20), gb=1.5), DailyTopic("books", stopped("sync", days=3), days=3, gb=3)]
     with cluster(topics, 85, retention_policies=INHERITED["retention"]) as (_, target):
         assert re.search(r"If 'sync' does not return, .* Other growth alone fills it in about 3 days", headline_of(run("scan", *target).out))
 

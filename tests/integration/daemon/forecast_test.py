@@ -5,8 +5,9 @@ import time
 
 import pytest
 
+from support.daily_topic import DailyTopic
 from support.fake_bookie import Bookie
-from support.fake_broker import BROKER_STATS, DAY, STARTED, TOPOLOGY, Broker, Subscription, Topic, iso
+from support.fake_broker import BROKER_STATS, DAY, TOPOLOGY, Broker, Subscription, Topic
 from support.headline import days_in, headline_of
 from support.program import run, scan
 from support.waiting import wait_until
@@ -19,34 +20,11 @@ def retention(minutes, megabytes=-1):
     return {"retentionTimeInMinutes": minutes, "retentionSizeInMB": megabytes}
 
 
-class LeakingTopic(Topic):
-    """Has a producer and one ledger per day, of 4% of a fake bookie's disk. The subscription "gone" pins all ledgers."""
-
-    def __init__(self, days=20, offloaded=0, **policies):
-        super().__init__("orders", Subscription("live", consumers=1), Subscription("gone", backlog=100 * days - 10, idle_days=days))
-        self.days, self.policies, size = days, policies, 2 * GB
-        closed = [{"ledgerId": self.first + i, "entries": 100, "size": size, "offloaded": i < offloaded, "isOffloaded": i < offloaded,
-                   "timestamp": int((STARTED - (days - 1 - i) * DAY) * 1000)} for i in range(days)]
-        self.sizes = {"storageSize": days * size, "offloadedStorageSize": offloaded * size, "msgRateIn": 1.0,
-                      "backlogSize": (100 * days - 10) * size // 100}
-        self.extra_info = {"totalSize": days * size, "lastLedgerCreatedTimestamp": iso(STARTED),
-                           "ledgers": [*closed, {"ledgerId": self.first + days, "entries": 0, "size": 0}]}
-
-    @property
-    def ids(self):
-        return [self.first, self.first + self.days - 1, self.first + self.days]
-
-    def mark_delete(self, subscription):
-        return divmod(100 * (self.first + self.days) - 1 - subscription.backlog, 100)
-
-    def stats(self):
-        return super().stats() | self.sizes
-
-    def broker_stats(self):
-        return super().broker_stats() | self.sizes
-
-    def internal_stats(self):
-        return super().internal_stats() | self.extra_info
+def leaking_topic(days=20, offloaded=0, **policies):
+    """Returns a topic that fills 4% of a fake bookie's disk per day. The subscription "gone" pins all ledgers."""
+    topic = DailyTopic("orders", Subscription("gone", backlog=100 * days - 10, idle_days=days), days=days, offloaded=offloaded)
+    topic.policies = policies
+    return topic
 
 
 def leaking_broker(topic, **namespace_policies):
@@ -105,13 +83,13 @@ def test_retained_data_that_levels_off_does_not_cancel_other_growth(tmp_path, to
     pytest.param({"days": 21, "offloaded": 1}, {}, id="offloading stopped 20 days ago"),
 ])
 def test_a_policy_that_does_not_limit_a_leak_does_not_cancel_the_date(topic, namespace_policies):
-    with leaking_broker(LeakingTopic(**topic), **namespace_policies) as broker, Bookie(88) as bookie:
+    with leaking_broker(leaking_topic(**topic), **namespace_policies) as broker, Bookie(88) as bookie:
         assert_warns(scan(broker.url, "--set", f"clusters.0.bookies.urls.0={bookie.url}").json(), days=7 / 4)
 
 
 @pytest.mark.parametrize("days, condition", [(5, "If 'gone' does not return"), (20, "At the current traffic")])
 def test_the_date_of_a_young_backlog_states_its_condition(days, condition):
-    with leaking_broker(LeakingTopic(days)) as broker, Bookie(79) as bookie:
+    with leaking_broker(leaking_topic(days)) as broker, Bookie(79) as bookie:
         screen = run("scan", broker.url, "--set", f"clusters.0.bookies.urls.0={bookie.url}").out
     assert f"{condition}, read-only in about 4 days." in headline_of(screen)
 
@@ -124,7 +102,7 @@ def test_the_headline_names_the_disk_that_fills_first(tmp_path):
 
 def test_the_headline_the_finding_the_metric_and_the_api_show_the_same_date(serve):
     """Each of the two disks gains 2 points a day, so the fuller one has four days left."""
-    with leaking_broker(LeakingTopic()) as broker, Bookie(60) as other, Bookie(87) as fuller:
+    with leaking_broker(leaking_topic()) as broker, Bookie(60) as other, Bookie(87) as fuller:
         screen = run("scan", broker.url, *(f"--set=clusters.0.bookies.urls.{i}={bookie.url}" for i, bookie in enumerate([other, fuller]))).out
         daemon = serve(broker.url, url_settings=f"    bookies: {{urls: ['{other.url}', '{fuller.url}']}}", poll__interval="1s")
         daemon.wait_states(gone="abandoned")
