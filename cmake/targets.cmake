@@ -71,13 +71,17 @@ function(tidemark_test_program name)
   tidemark_configure_target(${name} ${ARGN})
 endfunction()
 
+# Unit tests initialize only the fields that matter to them. This is a library so that its option follows -Wextra.
+add_library(tidemark_unit_test_flags INTERFACE)
+target_compile_options(tidemark_unit_test_flags INTERFACE -Wno-missing-field-initializers)
+
 # tidemark_unit_test(NAME ...) declares the Catch2 program bin/NAME_test, which runs in the project's root folder.
 # Test code is not optimized, because that takes much longer than running it.
 function(tidemark_unit_test name)
   tidemark_test_program(${name}_test PCH catch ${ARGN})
   target_compile_options(${name}_test PRIVATE -O0)
   target_compile_definitions(${name}_test PRIVATE TIDEMARK_TEST_DATA="tests/data" TIDEMARK_SOURCE_DIR=".")
-  target_link_libraries(${name}_test PRIVATE Catch2::Catch2WithMain)
+  target_link_libraries(${name}_test PRIVATE Catch2::Catch2WithMain tidemark_unit_test_flags)
   # Cases tagged [slow] take minutes under ASan.
   if(TIDEMARK_SANITIZE MATCHES address)
     set(filter "~[slow]")

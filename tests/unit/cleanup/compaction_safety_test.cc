@@ -97,7 +97,7 @@ TEST_CASE("an accepted compaction never leaves a writable bookie read-only") {
     if (bookie.is_read_only) continue;
     bookie.has_written = true;  // The first write would allocate the index with or without a compaction.
     const auto verdict = verdict_of(bookie);
-    const bool is_read_only = bookie.compact(0).is_read_only;
+    const bool is_read_only = bookie.compact(/*producer_logs=*/0).is_read_only;
     if (verdict == kStaysReadOnly) read_only_if_refused += is_read_only ? 1 : 0;
     if (verdict == kSafe && is_read_only) FAIL("seed " << seed);
   }
@@ -166,9 +166,9 @@ TEST_CASE("the write rate is limited only where the space above the limit must a
     const auto view = bookie_with({{.gib = 50, .usage = usage}}).view();
     return check_compaction(view, {.written_bytes_per_second = mb_per_second * 1e6}).verdict;
   };
-  CHECK(verdict_at(0.92, 39) == kSafe);
-  CHECK(verdict_at(0.92, 41) == kTooBusy);
-  CHECK(verdict_at(0.5, 400) == kSafe);
+  CHECK(verdict_at(/*usage=*/0.92, /*mb_per_second=*/39) == kSafe);
+  CHECK(verdict_at(/*usage=*/0.92, /*mb_per_second=*/41) == kTooBusy);
+  CHECK(verdict_at(/*usage=*/0.5, /*mb_per_second=*/400) == kSafe);
 }
 
 TEST_CASE("a bookie that has not written since its start needs room for its index") {

@@ -42,8 +42,10 @@ struct Cluster {
     view->name = name;
     view->info_at_ms = 1;
     view->ns = "acme/orders";
-    view->ledgers = model::Ledgers(
-        {{1, 10, 100, 1000, false}, {2, 10, 100, 2000, false}, {3, 10, 100, 3000, false}, {4, 0, 0, {}, false}});
+    view->ledgers = model::Ledgers({{.id = 1, .entries = 10, .bytes = 100, .closed_ms = 1000},
+                                    {.id = 2, .entries = 10, .bytes = 100, .closed_ms = 2000},
+                                    {.id = 3, .entries = 10, .bytes = 100, .closed_ms = 3000},
+                                    {.id = 4, .entries = 0, .bytes = 0}});
     for (auto& verdict : cursors) {
       model::CursorView cursor;
       cursor.name = verdict.cursor;
@@ -55,7 +57,7 @@ struct Cluster {
     for (auto& verdict : cursors) verdicts.push_back(std::move(verdict));
     auto& ns = snapshot.namespaces["acme/orders"];
     ns.policies_known = true;
-    ns.retention = model::Retention{0, 0};
+    ns.retention = model::Retention{.minutes = 0, .megabytes = 0};
     return *view;
   }
 
@@ -107,12 +109,12 @@ TEST_CASE("a group shows the risks of its members") {
   }
   SECTION("only a producer would keep the caught-up topic") {
     topic.publishers = topic.cursors[2].backlog_entries = 1;
-    cluster.snapshot.defaults.inactive_topics = {true, true};
+    cluster.snapshot.defaults.inactive_topics = {.deletes = true, .when_caught_up = true};
     risk = "will delete the topic with its other subscriptions";
   }
   SECTION("the broker would delete the topic") {
     topic.cursors.pop_back();
-    cluster.snapshot.defaults.inactive_topics = {true, false};
+    cluster.snapshot.defaults.inactive_topics = {.deletes = true, .when_caught_up = false};
     risk = "will delete the topic with its schema";
   }
   const auto plan = cluster.plan();
@@ -158,7 +160,7 @@ TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
   Cluster cluster;
   auto live = report_samples::cursor(kTopic, "live", State::kOk);
   live.mark_delete.reset();
-  cluster.topic(kTopic, {leftover(kTopic, "gone", 3), live});
+  cluster.topic(kTopic, {leftover(kTopic, "gone", /*entry=*/3), live});
   const auto plan = cluster.plan();
   CHECK(plan.frees() == kUnknownSize);
   CHECK(contains(plan_yaml(plan), "frees_bytes: null"));
@@ -170,27 +172,27 @@ TEST_CASE("only abandoned, unused and dormant suspect subscriptions are removed"
   cluster.options.include = {Protection::kMaybeReplicated};  // the topic has a replicator
   std::vector<model::CursorVerdict> cursors;
   for (const auto& word : model::kStates) {
-    auto candidate = leftover(kTopic, std::string(word.name), 1);
+    auto candidate = leftover(kTopic, std::string(word.name), /*entry=*/1);
     candidate.state = word.state;
     cursors.push_back(candidate);
   }
   for (const auto kind : {model::CursorKind::kReplicator, model::CursorKind::kDedup, model::CursorKind::kCompaction,
                           model::CursorKind::kSystem, model::CursorKind::kReader}) {
-    auto candidate = leftover(kTopic, model::name_of(kind), 1);
+    auto candidate = leftover(kTopic, model::name_of(kind), /*entry=*/1);
     candidate.kind = kind;
     cursors.push_back(candidate);
   }
-  auto kept = leftover(kTopic, "kept", 1);
-  kept.silence = model::Silence{"read once a year", std::nullopt};
-  auto stale = leftover(kTopic, "stale", 1);
+  auto kept = leftover(kTopic, "kept", /*entry=*/1);
+  kept.silence = model::Silence{.reason = "read once a year"};
+  auto stale = leftover(kTopic, "stale", /*entry=*/1);
   stale.stale = true;
-  auto no_position = leftover(kTopic, "placeless", 1);
+  auto no_position = leftover(kTopic, "placeless", /*entry=*/1);
   no_position.mark_delete.reset();
-  auto was_abandoned = leftover(kTopic, "was-abandoned", 1);
+  auto was_abandoned = leftover(kTopic, "was-abandoned", /*entry=*/1);
   was_abandoned.state = State::kUnknown;
   was_abandoned.last_state = State::kAbandoned;
-  auto garbage = leftover(kTopic, "bad\xFF", 1);
-  auto reconnecting = leftover(kTopic, "reconnecting", 1);
+  auto garbage = leftover(kTopic, "bad\xFF", /*entry=*/1);
+  auto reconnecting = leftover(kTopic, "reconnecting", /*entry=*/1);
   reconnecting.state = State::kSuspect;
   reconnecting.dormant = false;
   for (const auto& candidate : {kept, stale, no_position, was_abandoned, garbage, reconnecting})
@@ -206,16 +208,16 @@ TEST_CASE("only abandoned, unused and dormant suspect subscriptions are removed"
 
 TEST_CASE("a topic whose name is a dot segment is skipped") {
   Cluster cluster;
-  cluster.topic("persistent://acme/orders/..", {leftover("persistent://acme/orders/..", "gone", 1)});
+  cluster.topic("persistent://acme/orders/..", {leftover("persistent://acme/orders/..", "gone", /*entry=*/1)});
   CHECK(names_of(cluster.plan()).empty());
   CHECK(cluster.plan().skipped.size() == 1);
 }
 
 TEST_CASE("a glob selects an idle subscription, and the others keep their ledgers") {
   Cluster cluster;
-  auto fast = leftover(kTopic, "fast", 0);
+  auto fast = leftover(kTopic, "fast", /*entry=*/0);
   fast.mark_delete = model::Position{2, 5};
-  auto& topic = cluster.topic(kTopic, {fast, leftover(kTopic, "slow", 1)});
+  auto& topic = cluster.topic(kTopic, {fast, leftover(kTopic, "slow", /*entry=*/1)});
   auto& slow = cluster.verdicts[1];
   slow.state = State::kIdle;
   slow.dormant = false;
@@ -227,14 +229,14 @@ TEST_CASE("a glob selects an idle subscription, and the others keep their ledger
   SECTION("ok") { slow.state = State::kOk; }
   SECTION("its consumer just requested messages") { topic.cursors[1].flow_ms = report_samples::kNow - 1000; }
   SECTION("only the history knows of a recent use") { slow.inactivity.used_ms = report_samples::kNow - 1000; }
-  SECTION("silenced") { slow.silence = model::Silence{"audit", {}}; }
+  SECTION("silenced") { slow.silence = model::Silence{.reason = "audit"}; }
   SECTION("protected") { topic.dead_letter_producer = true; }
   CHECK(names_of(cluster.plan()).empty());
 }
 
 TEST_CASE("never having acknowledged is a risk") {
   Cluster cluster;
-  auto& topic = cluster.topic(kTopic, {leftover(kTopic, "history", 3)});
+  auto& topic = cluster.topic(kTopic, {leftover(kTopic, "history", /*entry=*/3)});
   topic.cursors[0].created_ms = 500;
   REQUIRE(contains(plan_yaml(cluster.plan()), std::string(kNeverAcknowledgedRisk)));
   SECTION("acknowledged since the load") { topic.cursors[0].mark_delete_advanced_ms = 600; }
@@ -245,7 +247,7 @@ TEST_CASE("never having acknowledged is a risk") {
 TEST_CASE("an unloaded topic is planned only after a lookup of its shadow topics") {
   Cluster cluster;
   const auto partition = kTopic + "-partition-0";
-  cluster.topic(partition, {leftover(partition, "billing", 3)}).loaded = model::Loaded::kNo;
+  cluster.topic(partition, {leftover(partition, "billing", /*entry=*/3)}).loaded = model::Loaded::kNo;
   CHECK(contains(cluster.plan().skipped.at(0).reason, "may be the source of a shadow topic"));
   SECTION("the lookup found none") { cluster.options.lookups[kTopic] = {}; }
   SECTION("a recording has no lookups") { cluster.options.require_metadata = false; }
@@ -254,7 +256,7 @@ TEST_CASE("an unloaded topic is planned only after a lookup of its shadow topics
 
 TEST_CASE("a missing replicated flag is not trusted after a geo-replicated topic was unloaded") {
   Cluster cluster;
-  auto& topic = cluster.topic(kTopic, {leftover(kTopic, "billing", 3)});
+  auto& topic = cluster.topic(kTopic, {leftover(kTopic, "billing", /*entry=*/3)});
   cluster.snapshot.namespaces["acme/orders"].replication_clusters = {"east", "west"};
   topic.loaded = model::Loaded::kNo;
   cluster.options.lookups[kTopic] = {};
@@ -275,14 +277,14 @@ TEST_CASE("common custom names of dead-letter topics are protected") {
         "orders.retry.5m", "orders_retry2", "orders-retry-30s-partition-1"}) {
     Cluster cluster;
     const auto topic = "persistent://acme/orders/" + name;
-    cluster.topic(topic, {leftover(topic, "parked", 1)});
+    cluster.topic(topic, {leftover(topic, "parked", /*entry=*/1)});
     CHECK(contains(cluster.plan().skipped.at(0).reason, "--include dead-letter"));
   }
 }
 
 TEST_CASE("including one kind does not override the other reasons to keep a subscription") {
   Cluster cluster;
-  auto verdict = leftover(kTopic, "billing", 1);
+  auto verdict = leftover(kTopic, "billing", /*entry=*/1);
   verdict.protection = Protection::kReplicated;
   auto& topic = cluster.topic(kTopic, {verdict});
   topic.cursors[0].replicated = true;
@@ -290,46 +292,47 @@ TEST_CASE("including one kind does not override the other reasons to keep a subs
   CHECK(contains(plan_yaml(cluster.plan()), "Included on request, although the subscription is replicated"));
   SECTION("shadow topic") { topic.shadow_source = "acme/orders/source"; }
   SECTION("dead letters") { topic.dead_letter_producer = true; }
-  SECTION("silence") { cluster.verdicts[0].silence = model::Silence{"audit", {}}; }
+  SECTION("silence") { cluster.verdicts[0].silence = model::Silence{.reason = "audit"}; }
   CHECK(cluster.plan().groups.empty());
 }
 
 TEST_CASE("the plan says whether the broker deletes a topic that loses its last subscription") {
   Cluster cluster;
-  cluster.topic(kTopic, {leftover(kTopic, "gone", 1)});
+  cluster.topic(kTopic, {leftover(kTopic, "gone", /*entry=*/1)});
   const auto says = [&](const char* text) { return contains(plan_yaml(cluster.plan()), text); };
   CHECK(says("loses its last subscription. The broker may delete"));
-  cluster.snapshot.defaults.inactive_topics = {true, false};
+  cluster.snapshot.defaults.inactive_topics = {.deletes = true, .when_caught_up = false};
   CHECK(says("will delete the topic"));
-  cluster.snapshot.namespaces["acme/orders"].inactive_topics = {false, false};
+  cluster.snapshot.namespaces["acme/orders"].inactive_topics = {.deletes = false, .when_caught_up = false};
   CHECK(says("will keep the topic"));
-  cluster.snapshot.topic_policies[kTopic].inactive_topics = {true, false};
+  cluster.snapshot.topic_policies[kTopic].inactive_topics = {.deletes = true, .when_caught_up = false};
   CHECK(says("will delete the topic"));
-  cluster.snapshot.topic_policies[kTopic].retention = model::Retention{-1, -1};
+  cluster.snapshot.topic_policies[kTopic].retention = model::Retention{.minutes = -1, .megabytes = -1};
   CHECK(says("will keep the topic"));
   CHECK(says("Retention: unlimited time, unlimited size (topic policy)"));
 }
 
 TEST_CASE("data in tiered storage is reported separately") {
   Cluster cluster;
-  auto& topic = cluster.topic(kTopic, {leftover(kTopic, "gone", 1)});
+  auto& topic = cluster.topic(kTopic, {leftover(kTopic, "gone", /*entry=*/1)});
   auto ledgers = topic.ledgers.list();
   ledgers[0].offloaded = true;
   topic.ledgers = model::Ledgers(ledgers);
   const auto plan = cluster.plan();
   CHECK(contains(plan_json(plan), R"("frees_bytes":300,"frees_bookie_bytes":200,"frees_offloaded_bytes":100)"));
   CHECK(contains(plan_markdown(plan), "deletes data from tiered storage."));
-  CHECK(parse_plan(plan_yaml(plan), "plan").value().frees() == Freed{300, 100, true});
+  CHECK(parse_plan(plan_yaml(plan), "plan").value().frees() ==
+        Freed{.bytes = 300, .offloaded_bytes = 100, .known = true});
 }
 
 TEST_CASE("untrusted text cannot add lines to a plan, and names survive a round trip") {
   Cluster cluster;
   const std::string evil = "x\"\ninjected: [a](b) \\n\r\xC2\x85\xC2\xA0\xE2\x80\xA8\xEF\xBB\xBF\xC3\xA9 #";
-  auto candidate = leftover(kTopic, evil, 1);
+  auto candidate = leftover(kTopic, evil, /*entry=*/1);
   candidate.owner = evil;
-  auto kept = leftover(kTopic, evil + "2", 1);
+  auto kept = leftover(kTopic, evil + "2", /*entry=*/1);
   kept.mark_delete = model::Position{3, 1};
-  kept.silence = model::Silence{evil, std::nullopt};
+  kept.silence = model::Silence{.reason = evil};
   cluster.topic(kTopic, {candidate, kept});
   cluster.snapshot.defaults.cluster = evil;
   auto& finding = cluster.findings.emplace_back();
@@ -347,7 +350,7 @@ TEST_CASE("untrusted text cannot add lines to a plan, and names survive a round 
 
 TEST_CASE("a plan that is cut off at any byte is rejected") {
   Cluster cluster;
-  cluster.topic(kTopic, {leftover(kTopic, "gone", 1)});
+  cluster.topic(kTopic, {leftover(kTopic, "gone", /*entry=*/1)});
   const auto text = plan_yaml(cluster.plan());
   REQUIRE(parse_plan(text, "plan").has_value());
   for (std::size_t size = 0; size + 1 < text.size(); ++size)
@@ -369,7 +372,9 @@ TEST_CASE("an expiration time is offered only while every subscription has a con
   SECTION("caught up without a consumer") { live.connection = model::Connection::kIdle; }
   SECTION("consumers unknown") { live.connection = model::Connection::kUnknown; }
   SECTION("protected") { live.expiration_protection = Protection::kDeadLetter; }
-  SECTION("silenced") { silences = detect::Silences::compile({{"live", {"audit", {}}}}).value(); }
+  SECTION("silenced") {
+    silences = detect::Silences::compile({{.pattern = "live", .silence = {.reason = "audit"}}}).value();
+  }
   SECTION("already set") { cluster.snapshot.defaults.expiration_minutes = 90 * 1440; }
   CHECK(advice().empty());
 }

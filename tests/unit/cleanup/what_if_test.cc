@@ -16,6 +16,14 @@ namespace {
 
 const std::string kTopic = "persistent://acme/orders/events";
 
+struct SubscriptionSpec {
+  State state = State::kOk;
+  std::int64_t inactive_days = 0;
+  std::int64_t ledger = 1;  // the cursor is at the start of this ledger
+  int consumers = 0;
+};
+
+// One topic with two closed ledgers of 100 bytes, on day 100.
 struct Cluster {
   testing::Poll snapshot;
   std::vector<model::CursorVerdict> verdicts;
@@ -25,24 +33,25 @@ struct Cluster {
     topic->name = kTopic;
     topic->ns = "acme/orders";
     topic->loaded = model::Loaded::kYes;
-    topic->ledgers = model::Ledgers({{1, 10, 100, 1000, false}, {2, 10, 100, 2000, false}, {3, 0, 0, {}, false}});
+    topic->ledgers = model::Ledgers({{.id = 1, .entries = 10, .bytes = 100, .closed_ms = 1000},
+                                     {.id = 2, .entries = 10, .bytes = 100, .closed_ms = 2000},
+                                     {.id = 3, .entries = 0, .bytes = 0}});
     snapshot.topics.push_back(topic);
     auto& ns = snapshot.namespaces["acme/orders"];
     ns.policies_known = true;
-    ns.retention = model::Retention{0, 0};
+    ns.retention = model::Retention{.minutes = 0, .megabytes = 0};
     snapshot.at_ms = 100 * kDay;
   }
 
-  // Adds a subscription that has been inactive for `days` and is positioned at the start of `ledger`.
-  void add(const std::string& name, State state, std::int64_t days, std::int64_t ledger = 1, int consumers = 0) {
-    auto verdict = report_samples::cursor(topic->name, name, state);
-    verdict.expiration_start_ms = snapshot.at_ms - days * kDay;
-    verdict.connection = consumers > 0 ? model::Connection::kConnected : model::Connection::kIdle;
-    verdict.consumers = consumers;
+  void add(const std::string& name, const SubscriptionSpec& spec) {
+    auto verdict = report_samples::cursor(topic->name, name, spec.state);
+    verdict.expiration_start_ms = snapshot.at_ms - spec.inactive_days * kDay;
+    verdict.connection = spec.consumers > 0 ? model::Connection::kConnected : model::Connection::kIdle;
+    verdict.consumers = spec.consumers;
     verdicts.push_back(verdict);
     model::CursorView cursor;
     cursor.name = name;
-    cursor.mark_delete = model::Position{ledger, -1};
+    cursor.mark_delete = model::Position{spec.ledger, -1};
     topic->cursors.push_back(cursor);
   }
   void pause(const std::string& name, std::int64_t days) {
@@ -56,7 +65,7 @@ struct Cluster {
   }
 
   // Completes the verdicts from the topics as detect::evaluate() does, and runs the simulation.
-  WhatIf simulate(std::int64_t days, std::size_t max_entries = SIZE_MAX) const {
+  WhatIf expire_after_days(std::int64_t days, std::size_t max_entries = SIZE_MAX) const {
     const auto marked = snapshot.with_marks();
     auto complete = verdicts;
     std::size_t next = 0;
@@ -84,10 +93,13 @@ bool mentions(const WhatIf& result, std::string_view text) {
 
 TEST_CASE("the preview dates every subscription without a consumer") {
   Cluster cluster;
-  cluster.add("gone", State::kAbandoned, 30);
-  cluster.add("live", State::kOk, 0, 3, 1);
-  cluster.add("monthly", GENERATE(State::kOk, State::kIdle, State::kDelayed, State::kRewound, State::kUnknown), 2, 2);
-  const auto result = cluster.simulate(8);
+  cluster.add("gone", {.state = State::kAbandoned, .inactive_days = 30});
+  cluster.add("live", {.state = State::kOk, .inactive_days = 0, .ledger = 3, .consumers = 1});
+  cluster.add("monthly",
+              {.state = GENERATE(State::kOk, State::kIdle, State::kDelayed, State::kRewound, State::kUnknown),
+               .inactive_days = 2,
+               .ledger = 2});
+  const auto result = cluster.expire_after_days(8);
   CHECK(only(result, Expiry::kNow).expires_ms == 100 * kDay);
   CHECK(only(result, Expiry::kLater).expires_ms == 106 * kDay);
   CHECK(result.frees.bytes == 100);
@@ -98,22 +110,22 @@ TEST_CASE("the preview dates every subscription without a consumer") {
 
 TEST_CASE("the preview follows the broker's conditions for expiration") {
   Cluster cluster;
-  cluster.add("job", State::kIdle, 2);
+  cluster.add("job", {.state = State::kIdle, .inactive_days = 2});
   SECTION("a subscription of unknown age can expire at once") {
     cluster.verdicts[0].expiration_start_ms = std::nullopt;
-    CHECK(only(cluster.simulate(8), Expiry::kNow).expires_ms == 100 * kDay);
+    CHECK(only(cluster.expire_after_days(8), Expiry::kNow).expires_ms == 100 * kDay);
   }
   SECTION("only some versions restart the timer when they load the topic") {
     cluster.topic->loaded = model::Loaded::kNo;
     for (const auto& [version, day] : {std::pair("4.0.7", 108), {"3.0.7", 106}, {"5.0.1", 106}, {"", 106}}) {
       cluster.snapshot.version = version;
-      CHECK(only(cluster.simulate(8), Expiry::kOnceLoaded).expires_ms == day * kDay);
+      CHECK(only(cluster.expire_after_days(8), Expiry::kOnceLoaded).expires_ms == day * kDay);
     }
   }
   SECTION("a replicated subscription never expires") {
     cluster.topic->cursors[0].replicated = true;
     cluster.verdicts[0].protection = model::Protection::kReplicated;
-    const auto result = cluster.simulate(1);
+    const auto result = cluster.expire_after_days(1);
     CHECK_FALSE(only(result, Expiry::kReplicated).expires_ms);
     CHECK(result.must_keep == 0);
     CHECK_FALSE(mentions(result, "0 of"));
@@ -122,21 +134,21 @@ TEST_CASE("the preview follows the broker's conditions for expiration") {
     cluster.verdicts[0].consumers = 1;
     cluster.verdicts[0].connection = model::Connection::kUnknown;
     cluster.verdicts[0].state = State::kUnknown;
-    CHECK(only(cluster.simulate(8), Expiry::kUnknown).expires_ms == 106 * kDay);
-    CHECK(mentions(cluster.simulate(8), "Incomplete: 1 of 1 topic could not be evaluated"));
+    CHECK(only(cluster.expire_after_days(8), Expiry::kUnknown).expires_ms == 106 * kDay);
+    CHECK(mentions(cluster.expire_after_days(8), "Incomplete: 1 of 1 topic could not be evaluated"));
   }
   SECTION("internal cursors are left out") {
     cluster.verdicts[0].kind = model::CursorKind::kReplicator;
-    CHECK_FALSE(mentions(cluster.simulate(1), "[job]"));
+    CHECK_FALSE(mentions(cluster.expire_after_days(1), "[job]"));
   }
 }
 
 TEST_CASE("the preview lists a connected subscription whose earlier pause was too long") {
   Cluster cluster;
-  cluster.add("weekly", State::kOk, 0, 3, 1);
-  cluster.pause("weekly", 7);
-  CHECK(only(cluster.simulate(6), Expiry::kInPause).longest_pause_seconds == 7 * kDay / 1000);
-  CHECK(cluster.simulate(7).expiring == 0);
+  cluster.add("weekly", {.state = State::kOk, .inactive_days = 0, .ledger = 3, .consumers = 1});
+  cluster.pause("weekly", /*days=*/7);
+  CHECK(only(cluster.expire_after_days(6), Expiry::kInPause).longest_pause_seconds == 7 * kDay / 1000);
+  CHECK(cluster.expire_after_days(7).expiring == 0);
 }
 
 TEST_CASE("a partitioned subscription is listed once, with the date of its first partition") {
@@ -145,18 +157,20 @@ TEST_CASE("a partitioned subscription is listed once, with the date of its first
   for (int i = 0; i < 3; ++i) {
     Cluster one;
     one.topic->name += "-partition-" + std::to_string(i);
-    one.add("half", i == 2 ? State::kOk : State::kAbandoned, 30 + i, 1, i / 2);
-    one.add("live", State::kOk, 0, 3, 1);
-    if (i == 1) one.verdicts[0].silence = model::Silence{"needed", {}};
+    one.add(
+        "half",
+        {.state = i == 2 ? State::kOk : State::kAbandoned, .inactive_days = 30 + i, .ledger = 1, .consumers = i / 2});
+    one.add("live", {.state = State::kOk, .inactive_days = 0, .ledger = 3, .consumers = 1});
+    if (i == 1) one.verdicts[0].silence = model::Silence{.reason = "needed"};
     all.merge(one);
   }
-  const auto result = all.simulate(40);
+  const auto result = all.expire_after_days(40);
   CHECK(only(result, Expiry::kLater).topic == kTopic);
   CHECK(only(result, Expiry::kLater).expires_ms == 109 * kDay);
   CHECK(mentions(result, "(2 of 3 partitions)"));
   CHECK(result.must_keep == 1);
-  CHECK(all.simulate(31).frees.bytes == 200);
-  CHECK(all.simulate(10).frees.bytes == 400);
+  CHECK(all.expire_after_days(31).frees.bytes == 200);
+  CHECK(all.expire_after_days(10).frees.bytes == 400);
 }
 
 TEST_CASE("the preview warns about protected and silenced subscriptions, whenever they expire") {
@@ -164,17 +178,18 @@ TEST_CASE("the preview warns about protected and silenced subscriptions, wheneve
   cluster.topic->loaded = GENERATE(model::Loaded::kYes, model::Loaded::kNo);
   const auto days = GENERATE(1, 30);
   SECTION("silenced") {
-    cluster.add("yearly", State::kOk, days);
-    cluster.verdicts[0].silence = model::Silence{"read once a year", {}};
-    CHECK(mentions(cluster.simulate(7), "; silenced: read once a year\n"));
+    cluster.add("yearly", {.state = State::kOk, .inactive_days = days});
+    cluster.verdicts[0].silence = model::Silence{.reason = "read once a year"};
+    CHECK(mentions(cluster.expire_after_days(7), "; silenced: read once a year\n"));
   }
   SECTION("protected") {
     cluster.topic->name += "-DLQ";
-    cluster.add("inspector", State::kIdle, days);
-    CHECK(mentions(cluster.simulate(7), "; protected: "));
-    CHECK(cluster.simulate(7).frees.bytes == 0);
+    cluster.add("inspector", {.state = State::kIdle, .inactive_days = days});
+    CHECK(mentions(cluster.expire_after_days(7), "; protected: "));
+    CHECK(cluster.expire_after_days(7).frees.bytes == 0);
   }
-  CHECK(what_if_text(cluster.simulate(7)).starts_with("Do not set this expiration time: it would delete 1 protected"));
+  CHECK(what_if_text(cluster.expire_after_days(7))
+            .starts_with("Do not set this expiration time: it would delete 1 protected"));
 }
 
 TEST_CASE("limited lists keep their first entries and do not change the totals") {
@@ -183,23 +198,24 @@ TEST_CASE("limited lists keep their first entries and do not change the totals")
   for (std::int64_t i = 10; i < 30; ++i) {
     Cluster one;
     one.topic->name += std::to_string(i);
-    one.topic->ledgers = model::Ledgers({{1, 10, 100 + i * 7 % 20, 1000, false}, {2, 0, 0, {}, false}});
-    one.add("gone", State::kAbandoned, 30);
+    one.topic->ledgers = model::Ledgers(
+        {{.id = 1, .entries = 10, .bytes = 100 + i * 7 % 20, .closed_ms = 1000}, {.id = 2, .entries = 0, .bytes = 0}});
+    one.add("gone", {.state = State::kAbandoned, .inactive_days = 30});
     all.merge(one);
   }
-  auto expected = all.simulate(10);
+  auto expected = all.expire_after_days(10);
   auto& list = expected.lists.at(Expiry::kNow);
   REQUIRE(list.size() == 20);
   CHECK(list[0].frees.bytes == 119);
   list.resize(3);
   expected.omitted = 17;
-  CHECK(what_if_json(all.simulate(10, 3)) == what_if_json(expected));
+  CHECK(what_if_json(all.expire_after_days(10, /*max_entries=*/3)) == what_if_json(expected));
 }
 
 TEST_CASE("the preview escapes control characters") {
   Cluster cluster;
-  cluster.add(report_samples::hostile_name(), State::kAbandoned, 30);
-  CHECK_FALSE(mentions(cluster.simulate(10), "\x1b"));
+  cluster.add(report_samples::hostile_name(), {.state = State::kAbandoned, .inactive_days = 30});
+  CHECK_FALSE(mentions(cluster.expire_after_days(10), "\x1b"));
 }
 
 }  // namespace what_if_test

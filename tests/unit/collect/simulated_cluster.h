@@ -87,7 +87,9 @@ class SimulatedCluster final : public collect::Transport {
     return std::ranges::count_if(topics, [](const auto& topic) { return topic.is_readable() && !topic.was_read; });
   }
 
-  urls::Origin origin_of(const inventory::Request& request) const override { return {false, request.name, 8080}; }
+  urls::Origin origin_of(const inventory::Request& request) const override {
+    return {/*tls_in=*/false, request.name, 8080};
+  }
   std::optional<std::size_t> brokers_behind_url() const override { return std::nullopt; }
   collect::Instant now() const override { return collect::Instant{std::chrono::hours{1000} + elapsed_}; }
 

@@ -13,8 +13,8 @@ TEST_CASE("valid query parameters are parsed") {
   CHECK(query.topic() == "persistent://t/n/x");
   CHECK(query.text("cursor") == "c");
   CHECK(query.states().bits == model::StateSet::where([](auto state) { return state == model::State::kIdle; }).bits);
-  CHECK(query.count("limit", 1000, 1000) == 5);
-  CHECK(query.count("offset", 7, 1000) == 7);
+  CHECK(query.count("limit", /*fallback=*/1000, /*max=*/1000) == 5);
+  CHECK(query.count("offset", /*fallback=*/7, /*max=*/1000) == 7);
   CHECK_FALSE(query.error());
 }
 
@@ -24,7 +24,7 @@ TEST_CASE("invalid query parameters are rejected") {
     INFO(text);
     Query query(text);
     query.subscription_filter();
-    query.count("limit", 1000, 1000);
+    query.count("limit", /*fallback=*/1000, /*max=*/1000);
     CHECK(query.error());
   }
 }

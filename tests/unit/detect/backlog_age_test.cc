@@ -1,4 +1,4 @@
-#include "unit/detect/rules/topic_bench.h"
+#include "unit/builders/cluster_builder.h"
 
 namespace backlog_age_test {
 
@@ -11,14 +11,14 @@ namespace {
 
 // A subscription without consumers whose backlog starts in a ledger that was closed 20 days ago. The topic was loaded a
 // minute ago.
-struct Restarted : TopicBench {
+struct Restarted : ClusterBuilder {
   Restarted() {
-    topic.ledgers = model::Ledgers{{{101, 100, 1000, kStart - 20 * kDay, false},
-                                    {102, 100, 1000, kStart - kDay, false},
-                                    {103, 50, 500, {}, false}}};
+    topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000, .closed_ms = kStart - 20 * kDay},
+                                    {.id = 102, .entries = 100, .bytes = 1000, .closed_ms = kStart - kDay},
+                                    {.id = 103, .entries = 50, .bytes = 500}}};
     topic.total_bytes = 2500;
     topic.refresh_interval = Duration{kHour};
-    auto& added = add("sub", {101, 19});
+    auto& added = add_cursor({.name = "sub", .mark_delete = {101, 19}});
     added.cursor_state = "NoLedger";
     added.ledger_switched_ms = kStart - kMinute;
     added.created_ms = kStart - 30 * kDay;
@@ -32,61 +32,61 @@ struct Restarted : TopicBench {
 }  // namespace
 
 TEST_CASE("the backlog age uses the best available bound") {
-  Restarted bench;
-  SECTION("the close time of the ledger") { CHECK(bench.verdict().backlog_age_ms == 20 * kDay); }
+  Restarted cluster;
+  SECTION("the close time of the ledger") { CHECK(cluster.verdict().backlog_age_ms == 20 * kDay); }
   SECTION("an unloaded topic") {
-    bench.topic.loaded = model::Loaded::kNo;
-    CHECK(bench.verdict().backlog_age_ms == 20 * kDay);
+    cluster.topic.loaded = model::Loaded::kNo;
+    CHECK(cluster.verdict().backlog_age_ms == 20 * kDay);
   }
   SECTION("the position is at the end of a ledger") {
-    bench.cursor().mark_delete = model::Position{101, 99};
-    CHECK(bench.verdict().backlog_age_ms == kDay);
+    cluster.cursor().mark_delete = model::Position{101, 99};
+    CHECK(cluster.verdict().backlog_age_ms == kDay);
   }
   SECTION("the publish time dates a message in the open ledger") {
-    bench.cursor().mark_delete = model::Position{103, 9};
-    bench.cursor().earliest_publish_ms = kStart - kHour;
-    CHECK(bench.verdict().backlog_age_ms == kHour);
+    cluster.cursor().mark_delete = model::Position{103, 9};
+    cluster.cursor().earliest_publish_ms = kStart - kHour;
+    CHECK(cluster.verdict().backlog_age_ms == kHour);
   }
   SECTION("without timestamps, the age counts from the first poll") {
-    bench.cursor().mark_delete = model::Position{103, 9};
-    CHECK(bench.verdict().backlog_age_ms == std::int64_t{0});
-    CHECK(bench.verdict(kStart + kMinute).backlog_age_ms == kMinute);
+    cluster.cursor().mark_delete = model::Position{103, 9};
+    CHECK(cluster.verdict().backlog_age_ms == std::int64_t{0});
+    CHECK(cluster.verdict(kStart + kMinute).backlog_age_ms == kMinute);
   }
   SECTION("Pulsar 2.x reports only when the last ledger was created") {
-    bench.topic.ledgers = OneCursor{}.topic.ledgers;
-    bench.topic.last_ledger_created_ms = kStart - kHour;
-    CHECK(bench.verdict().backlog_age_ms == kHour);
+    cluster.topic.ledgers = orders_topic().ledgers;
+    cluster.topic.last_ledger_created_ms = kStart - kHour;
+    CHECK(cluster.verdict().backlog_age_ms == kHour);
   }
   SECTION("an old position of a healthy cursor dates nothing") {
-    bench.cursor().consumers = 1;
-    CHECK(bench.verdict().backlog_age_ms == 20 * kDay);
-    bench.broker_stats_only = true;
-    CHECK(bench.verdict(kStart + 3 * kMinute).backlog_age_ms == std::int64_t{0});
+    cluster.cursor().consumers = 1;
+    CHECK(cluster.verdict().backlog_age_ms == 20 * kDay);
+    cluster.broker_stats_only = true;
+    CHECK(cluster.verdict(kStart + 3 * kMinute).backlog_age_ms == std::int64_t{0});
   }
   SECTION("no backlog") {
-    bench.cursor().mark_delete = model::Position{103, 49};
-    bench.cursor().backlog_entries = 0;
-    CHECK(!bench.verdict().backlog_age_ms);
+    cluster.cursor().mark_delete = kCaughtUp;
+    cluster.cursor().backlog_entries = 0;
+    CHECK(!cluster.verdict().backlog_age_ms);
   }
 }
 
 TEST_CASE("a partitioned subscription has the age of its oldest backlog") {
-  Restarted bench;
-  const auto evaluation = bench.poll_partitions(kStart, 3, [](int partition, model::TopicView& topic) {
+  Restarted cluster;
+  const auto evaluation = cluster.poll_partitions(kStart, 3, [](int partition, model::TopicView& topic) {
     topic.cursors.front().mark_delete = model::Position{102, 0};
     if (partition != 1) return;
     topic.cursors.front().mark_delete = model::Position{101, 19};
     topic.cursors.front().consumers = 1;
   });
-  const auto merged = evaluation.find_subscription(bench.topic.name, "sub");
+  const auto merged = evaluation.find_subscription(cluster.topic.name, "sub");
   REQUIRE(merged.has_value());
   CHECK(merged->state == State::kIdle);
   CHECK(merged->backlog_age_ms == 20 * kDay);
 }
 
 TEST_CASE("a subscription with an old backlog is a suspect after a restart") {
-  Restarted bench;
-  const auto evaluation = bench.poll(kStart);
+  Restarted cluster;
+  const auto evaluation = cluster.poll(kStart);
   const auto& verdict = evaluation.cursors.at(0);
   CHECK(verdict.state == State::kSuspect);
   CHECK(!is_plannable(verdict));
@@ -96,59 +96,59 @@ TEST_CASE("a subscription with an old backlog is a suspect after a restart") {
   CHECK(finding.severity == Severity::kWarning);
   CHECK(finding.summary.starts_with("Suspect: the backlog is at least 20d old"));
 
-  const auto during_outage = bench.poll_without_data(kStart + 5 * kMinute).cursors.at(0);
+  const auto during_outage = cluster.poll_without_data(kStart + 5 * kMinute).cursors.at(0);
   CHECK(during_outage.state == State::kUnknown);
   CHECK(during_outage.last_state == State::kSuspect);
 }
 
 TEST_CASE("a dormant suspect is reclaimable without history, and stays so during an outage") {
-  Restarted bench;
-  bench.cursor().ledger_switched_ms = kStart - 2 * kHour;
-  const auto evaluation = bench.poll(kStart);
+  Restarted cluster;
+  cluster.cursor().ledger_switched_ms = kStart - 2 * kHour;
+  const auto evaluation = cluster.poll(kStart);
   CHECK(evaluation.cursors.at(0).state == State::kSuspect);
   CHECK(evaluation.totals().pinned.reclaimable_bytes == 2000);
-  CHECK(bench.poll_without_data(kStart + 5 * kMinute).totals().pinned.reclaimable_bytes == 2000);
+  CHECK(cluster.poll_without_data(kStart + 5 * kMinute).totals().pinned.reclaimable_bytes == 2000);
 }
 
 TEST_CASE("a silenced suspect keeps its state, but is no warning and not reclaimable") {
-  Restarted bench;
-  bench.cursor().ledger_switched_ms = kStart - 2 * kHour;
-  bench.cursor().properties["tidemark.keep"] = "audit";
-  const auto evaluation = bench.poll(kStart);
+  Restarted cluster;
+  cluster.cursor().ledger_switched_ms = kStart - 2 * kHour;
+  cluster.cursor().properties["tidemark.keep"] = "audit";
+  const auto evaluation = cluster.poll(kStart);
   CHECK(findings_of(evaluation, "suspect").at(0).severity == Severity::kInfo);
   CHECK(evaluation.totals().pinned.reclaimable_bytes == 0);
 }
 
 TEST_CASE("recent use or a young backlog rules out a suspect") {
-  Restarted bench;
-  auto& cursor = bench.cursor();
+  Restarted cluster;
+  auto& cursor = cluster.cursor();
   SECTION("the backlog is young") { cursor.mark_delete = model::Position{102, 0}; }
   SECTION("created at the earliest position") { cursor.created_ms = kStart - 7 * kDay; }
   SECTION("a consumer requested messages") { cursor.flow_ms = kStart - kMinute / 2; }
-  SECTION("a recent message was acknowledged") { cursor.acked = {{{101, 20}, {103, 5}}}; }
+  SECTION("a recent message was acknowledged") { cursor.acked = {{.after = {101, 20}, .through = {103, 5}}}; }
   SECTION("an administrator reset the cursor") {
     cursor.cursor_state = "Open";
     cursor.cursor_ledger_last_entry = 1;
   }
   SECTION("a poll saw a consumer") {
     cursor.consumers = 1;
-    bench.poll(kStart - 2 * kMinute);
+    cluster.poll(kStart - 2 * kMinute);
     cursor.consumers = 0;
   }
-  const auto verdict = bench.verdict();
+  const auto verdict = cluster.verdict();
   CHECK(verdict.state == State::kIdle);
   CHECK(verdict.severity == Severity::kInfo);
 }
 
 TEST_CASE("a size from an earlier inspection has its time once the topic has changed") {
-  Restarted bench;
-  CHECK(!bench.verdict().measured_ms);
-  bench.broker_stats_only = true;
-  CHECK(!bench.verdict(kStart + 2 * kMinute).measured_ms);
-  bench.topic.total_bytes = 2600;
-  CHECK(bench.verdict(kStart + 3 * kMinute).measured_ms == kStart);
-  bench.broker_stats_only = false;
-  CHECK(!bench.verdict(kStart + 4 * kMinute).measured_ms);
+  Restarted cluster;
+  CHECK(!cluster.verdict().measured_ms);
+  cluster.broker_stats_only = true;
+  CHECK(!cluster.verdict(kStart + 2 * kMinute).measured_ms);
+  cluster.topic.total_bytes = 2600;
+  CHECK(cluster.verdict(kStart + 3 * kMinute).measured_ms == kStart);
+  cluster.broker_stats_only = false;
+  CHECK(!cluster.verdict(kStart + 4 * kMinute).measured_ms);
 }
 
 }  // namespace backlog_age_test

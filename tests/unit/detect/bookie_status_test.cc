@@ -1,6 +1,6 @@
 #include "detect/rules/bookie/bookie_status.h"
 
-#include "unit/detect/rules/topic_bench.h"
+#include "unit/builders/cluster_builder.h"
 
 namespace bookie_status_test {
 

@@ -1,5 +1,5 @@
 #include "support/catch.h"
-#include "unit/detect/bench.h"
+#include "unit/builders/subscription_builder.h"
 
 namespace evaluate_test {
 
@@ -9,9 +9,9 @@ using namespace tidemark::testing;
 namespace {
 
 // Returns the verdict of a cursor that has not moved for nine days.
-model::CursorVerdict make_abandoned(Bench& bench) {
-  bench.poll(kStart, {101, 19});
-  auto found = bench.poll(kStart + 9 * kDay, {101, 19}).cursors.at(0);
+model::CursorVerdict make_abandoned(SubscriptionBuilder& sub) {
+  sub.poll(kStart);
+  auto found = sub.poll(kStart + 9 * kDay).cursors.at(0);
   REQUIRE(found.state == State::kAbandoned);
   REQUIRE(found.topic_reclaimable_bytes == 2000);
   found.topic = found.cursor = {};  // they point into the destroyed evaluation
@@ -21,10 +21,10 @@ model::CursorVerdict make_abandoned(Bench& bench) {
 }  // namespace
 
 TEST_CASE("a cursor becomes abandoned after it is observed idle for abandoned_after") {
-  Bench bench;
-  CHECK(bench.state(kStart, {101, 19}) == State::kIdle);
-  CHECK(bench.state(kStart + 8 * kDay - kMinute, {101, 19}) == State::kIdle);
-  const auto evaluation = bench.poll(kStart + 8 * kDay, {101, 19});
+  SubscriptionBuilder sub;
+  CHECK(sub.state_at(kStart, {.mark_delete = {101, 19}}) == State::kIdle);
+  CHECK(sub.state_at(kStart + 8 * kDay - kMinute, {.mark_delete = {101, 19}}) == State::kIdle);
+  const auto evaluation = sub.poll(kStart + 8 * kDay, {.mark_delete = {101, 19}});
   const auto& cursor = evaluation.cursors.at(0);
   CHECK(cursor.state == State::kAbandoned);
   CHECK(cursor.age.evidence_kind == model::EvidenceKind::kObserved);
@@ -38,63 +38,68 @@ TEST_CASE("a cursor becomes abandoned after it is observed idle for abandoned_af
 }
 
 TEST_CASE("broker timestamps can prove abandonment in the first poll") {
-  Bench bench;
-  bench.seen.cursor.flow_ms = kStart - 40 * kDay;
-  const auto cursor = bench.poll(kStart, {101, 19}).cursors.at(0);
+  SubscriptionBuilder sub;
+  sub.cursor.flow_ms = kStart - 40 * kDay;
+  const auto cursor = sub.poll(kStart).cursors.at(0);
   CHECK(cursor.state == State::kAbandoned);
   CHECK(cursor.age.evidence_kind == model::EvidenceKind::kBounded);
   CHECK(cursor.age.low_ms == 40 * kDay);
 }
 
 TEST_CASE("activity ends the abandoned state") {
-  Bench bench;
-  bench.poll(kStart, {101, 19});
-  REQUIRE(bench.state(kStart + 9 * kDay, {101, 19}) == State::kAbandoned);
-  SECTION("consumer") { CHECK(bench.state(kStart + 10 * kDay, {101, 19}, 1) == State::kOk); }
+  SubscriptionBuilder sub;
+  sub.poll(kStart, {.mark_delete = {101, 19}});
+  REQUIRE(sub.state_at(kStart + 9 * kDay, {.mark_delete = {101, 19}}) == State::kAbandoned);
+  SECTION("consumer") {
+    CHECK(sub.state_at(kStart + 10 * kDay, {.mark_delete = {101, 19}, .consumers = 1}) == State::kOk);
+  }
   SECTION("reset by a connector that never connects") {
-    CHECK(bench.state(kStart + 10 * kDay, {102, 5}) == State::kIdle);
-    CHECK(bench.state(kStart + 17 * kDay, {102, 5}) == State::kIdle);
-    CHECK(bench.state(kStart + 18 * kDay, {102, 5}) == State::kAbandoned);
+    CHECK(sub.state_at(kStart + 10 * kDay, {.mark_delete = {102, 5}}) == State::kIdle);
+    CHECK(sub.state_at(kStart + 17 * kDay, {.mark_delete = {102, 5}}) == State::kIdle);
+    CHECK(sub.state_at(kStart + 18 * kDay, {.mark_delete = {102, 5}}) == State::kAbandoned);
   }
 }
 
 TEST_CASE("a cursor stays rewound until it advances or stuck_after passes") {
-  Bench bench;
-  bench.poll(kStart, {102, 19}, 1);
-  CHECK(bench.state(kStart + kMinute, {101, 4}) == State::kRewound);
-  CHECK(bench.state(kStart + 20 * kMinute, {101, 4}) == State::kRewound);
-  SECTION("it advances") { CHECK(bench.state(kStart + 21 * kMinute, {101, 9}) == State::kIdle); }
-  SECTION("it does not advance") { CHECK(bench.state(kStart + 31 * kMinute, {101, 4}) == State::kIdle); }
+  SubscriptionBuilder sub;
+  sub.poll(kStart, {.mark_delete = {102, 19}, .consumers = 1});
+  CHECK(sub.state_at(kStart + kMinute, {.mark_delete = {101, 4}}) == State::kRewound);
+  CHECK(sub.state_at(kStart + 20 * kMinute, {.mark_delete = {101, 4}}) == State::kRewound);
+  SECTION("it advances") { CHECK(sub.state_at(kStart + 21 * kMinute, {.mark_delete = {101, 9}}) == State::kIdle); }
+  SECTION("it does not advance") {
+    CHECK(sub.state_at(kStart + 31 * kMinute, {.mark_delete = {101, 4}}) == State::kIdle);
+  }
 }
 
 TEST_CASE("an inactive cursor without backlog is ok, then unused") {
-  Bench bench;
-  bench.interval = Duration{4 * kDay};  // a long interval avoids a monitoring gap between the polls
-  CHECK(bench.state(kStart, {103, 49}) == State::kOk);
-  const auto evaluation = bench.poll(kStart + 8 * kDay, {103, 49});
+  SubscriptionBuilder sub;
+  sub.snapshot.interval = Duration{4 * kDay};  // a long interval avoids a monitoring gap between the polls
+  CHECK(sub.state_at(kStart, {.mark_delete = kCaughtUp}) == State::kOk);
+  const auto evaluation = sub.poll(kStart + 8 * kDay, {.mark_delete = kCaughtUp});
   CHECK(evaluation.cursors.at(0).state == State::kUnused);
   CHECK(evaluation.cursors.at(0).age.low_ms == 0);
   CHECK(has_finding(evaluation, "unused"));
 }
 
 TEST_CASE("a weekly job is idle, not abandoned, during its usual pause") {
-  Bench bench;
-  bench.thresholds.abandoned_after = Duration{2 * kDay};
-  bench.interval = Duration{kDay};
-  bench.seen.topic.ledgers = model::Ledgers{{{101, 100, 1000, {}, false}}};
-  for (int week = 0; week < 4; ++week) bench.poll(kStart + 7 * week * kDay, {101, week * 10}, 1);
+  SubscriptionBuilder sub;
+  sub.thresholds.abandoned_after = Duration{2 * kDay};
+  sub.snapshot.interval = Duration{kDay};
+  sub.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000}}};
+  for (int week = 0; week < 4; ++week)
+    sub.poll(kStart + 7 * week * kDay, {.mark_delete = {101, week * 10}, .consumers = 1});
   const auto last = kStart + 21 * kDay;
-  bench.poll(last + kMinute, {101, 30});
-  CHECK(bench.state(last + 6 * kDay, {101, 30}) == State::kIdle);
-  CHECK(bench.state(last + 10 * kDay, {101, 30}) == State::kIdle);
-  CHECK(bench.state(last + 11 * kDay, {101, 30}) == State::kAbandoned);
+  sub.poll(last + kMinute, {.mark_delete = {101, 30}});
+  CHECK(sub.state_at(last + 6 * kDay, {.mark_delete = {101, 30}}) == State::kIdle);
+  CHECK(sub.state_at(last + 10 * kDay, {.mark_delete = {101, 30}}) == State::kIdle);
+  CHECK(sub.state_at(last + 11 * kDay, {.mark_delete = {101, 30}}) == State::kAbandoned);
 }
 
 TEST_CASE("stale data neither creates nor resolves a finding") {
-  Bench bench;
-  bench.poll(kStart, {101, 19});
-  REQUIRE(bench.state(kStart + 9 * kDay, {101, 19}) == State::kAbandoned);
-  const auto evaluation = bench.poll(kStart + 9 * kDay + 10 * kMinute, {101, 19}, 0, false);
+  SubscriptionBuilder sub;
+  sub.poll(kStart);
+  REQUIRE(sub.state_at(kStart + 9 * kDay) == State::kAbandoned);
+  const auto evaluation = sub.poll_without_reading(kStart + 9 * kDay + 10 * kMinute);
   const auto& cursor = evaluation.cursors.at(0);
   CHECK(cursor.state == State::kUnknown);
   CHECK(cursor.last_state == State::kAbandoned);
@@ -102,56 +107,56 @@ TEST_CASE("stale data neither creates nor resolves a finding") {
   CHECK(has_finding(evaluation, "abandoned"));
   CHECK(evaluation.coverage.unknown == 1);
 
-  Bench young;
-  young.poll(kStart, {101, 19});
-  const auto later = young.poll(kStart + 30 * kDay, {101, 19}, 0, false);
+  SubscriptionBuilder young;
+  young.poll(kStart);
+  const auto later = young.poll_without_reading(kStart + 30 * kDay);
   CHECK(later.cursors.at(0).state == State::kUnknown);
   CHECK_FALSE(has_finding(later, "abandoned"));
 }
 
 TEST_CASE("an outdated position retains the last state but cannot prove a new one") {
-  const auto later = [](Bench& bench, TimeMs now) {
+  const auto later = [](SubscriptionBuilder& sub, TimeMs now) {
     // Broker stats still show no consumer, but the topic stats are not refreshed.
-    const auto read_at = bench.seen.cursor.position_at_ms;
-    bench.seen.at(now, {101, 19});
-    bench.seen.cursor.position_at_ms = bench.seen.cursor.stats_at_ms = read_at;
-    bench.seen.cursor.backlog_entries = 230;
-    return bench.poll(now, {101, 19}, 0, false);
+    const auto read_at = sub.cursor.position_at_ms;
+    sub.at(now, {.mark_delete = {101, 19}});
+    sub.cursor.position_at_ms = sub.cursor.stats_at_ms = read_at;
+    sub.cursor.backlog_entries = 230;
+    return sub.poll_without_reading(now);
   };
-  Bench bench;
-  bench.poll(kStart, {101, 19});
-  REQUIRE(bench.state(kStart + 9 * kDay, {101, 19}) == State::kAbandoned);
-  const auto kept = later(bench, kStart + 9 * kDay + kHour);
+  SubscriptionBuilder sub;
+  sub.poll(kStart, {.mark_delete = {101, 19}});
+  REQUIRE(sub.state_at(kStart + 9 * kDay, {.mark_delete = {101, 19}}) == State::kAbandoned);
+  const auto kept = later(sub, kStart + 9 * kDay + kHour);
   CHECK(kept.cursors.at(0).state == State::kUnknown);
   CHECK(kept.cursors.at(0).last_state == State::kAbandoned);
   CHECK(has_finding(kept, "abandoned"));
 
   // After a restart, the only known position is the one in the history.
-  bench.seen.at(kStart + 9 * kDay + 2 * kHour, {101, 19});
-  bench.seen.cursor.mark_delete.reset();
-  bench.seen.cursor.position_at_ms = bench.seen.cursor.stats_at_ms = 0;
-  bench.seen.cursor.backlog_entries = 230;
-  const auto restarted = bench.poll(kStart + 9 * kDay + 2 * kHour, {}, 0, false);
+  sub.at(kStart + 9 * kDay + 2 * kHour, {.mark_delete = {101, 19}});
+  sub.cursor.mark_delete.reset();
+  sub.cursor.position_at_ms = sub.cursor.stats_at_ms = 0;
+  sub.cursor.backlog_entries = 230;
+  const auto restarted = sub.poll_without_reading(kStart + 9 * kDay + 2 * kHour);
   CHECK(restarted.cursors.at(0).state == State::kUnknown);
   CHECK(restarted.cursors.at(0).last_state == State::kAbandoned);
   CHECK(restarted.cursors.at(0).mark_delete == model::Position{101, 19});
   CHECK(restarted.cursors.at(0).stale);
 
-  Bench young;
-  young.poll(kStart, {101, 19});
+  SubscriptionBuilder young;
+  young.poll(kStart, {.mark_delete = {101, 19}});
   CHECK(later(young, kStart + 30 * kDay).cursors.at(0).state == State::kIdle);
 }
 
 TEST_CASE("after a restart, a cursor keeps its verdict until its topic is read") {
-  Bench bench;
-  const auto before = make_abandoned(bench);
+  SubscriptionBuilder sub;
+  const auto before = make_abandoned(sub);
 
-  const auto name = bench.seen.cursor.name;
-  bench.seen.topic.loaded = model::Loaded::kUnknown;
-  bench.seen.topic.ledgers = {};
-  bench.seen.cursor = {};
-  bench.seen.cursor.name = name;
-  const auto after = bench.poll(kStart + 9 * kDay + kMinute, {}, 0, false);
+  const auto name = sub.cursor.name;
+  sub.topic.loaded = model::Loaded::kUnknown;
+  sub.topic.ledgers = {};
+  sub.cursor = {};
+  sub.cursor.name = name;
+  const auto after = sub.poll_without_reading(kStart + 9 * kDay + kMinute);
   const auto& cursor = after.cursors.at(0);
   CHECK(cursor.state == State::kUnknown);
   CHECK(cursor.last_state == State::kAbandoned);
@@ -167,19 +172,19 @@ TEST_CASE("after a restart, a cursor keeps its verdict until its topic is read")
 
 // Only internal-info has been fetched, which gives no exact position for a loaded topic.
 TEST_CASE("silences, owners and positions survive a restart") {
-  Bench bench;
-  bench.seen.cursor.properties = {{"tidemark.keep", "audit of 2026"}, {"owner", "team-a"}};
-  bench.poll(kStart, {101, 19});
-  const auto before = bench.poll(kStart + 9 * kDay, {101, 19}).cursors.at(0);
+  SubscriptionBuilder sub;
+  sub.cursor.properties = {{"tidemark.keep", "audit of 2026"}, {"owner", "team-a"}};
+  sub.poll(kStart);
+  const auto before = sub.poll(kStart + 9 * kDay).cursors.at(0);
   REQUIRE(before.silence);
   REQUIRE(before.severity == model::Severity::kInfo);
 
-  const auto name = bench.seen.cursor.name;
-  bench.seen.cursor = {};
-  bench.seen.cursor.name = name;
-  bench.seen.cursor.position_at_ms = kStart + 9 * kDay + kMinute;
-  bench.seen.cursor.position_is_lower_bound = true;
-  const auto after = bench.poll(kStart + 9 * kDay + kMinute, {}, 0, false);
+  const auto name = sub.cursor.name;
+  sub.cursor = {};
+  sub.cursor.name = name;
+  sub.cursor.position_at_ms = kStart + 9 * kDay + kMinute;
+  sub.cursor.position_is_lower_bound = true;
+  const auto after = sub.poll_without_reading(kStart + 9 * kDay + kMinute);
   const auto& cursor = after.cursors.at(0);
   CHECK(cursor.last_state == State::kAbandoned);
   CHECK(cursor.owner == "team-a");
@@ -191,147 +196,147 @@ TEST_CASE("silences, owners and positions survive a restart") {
   CHECK(cursor.stale);
 
   // New topic stats without the properties take effect immediately.
-  bench.seen.cursor.stats_at_ms = kStart + 9 * kDay + 2 * kMinute;
-  const auto refreshed = bench.poll(kStart + 9 * kDay + 2 * kMinute, {}, 0, false).cursors.at(0);
+  sub.cursor.stats_at_ms = kStart + 9 * kDay + 2 * kMinute;
+  const auto refreshed = sub.poll_without_reading(kStart + 9 * kDay + 2 * kMinute).cursors.at(0);
   CHECK_FALSE(refreshed.silence);
   CHECK_FALSE(refreshed.owner);
 }
 
 TEST_CASE("a position flagged as outdated does not clear the last state") {
-  Bench bench;
-  bench.poll(kStart, {101, 19});
-  REQUIRE(bench.state(kStart + 9 * kDay, {101, 19}) == State::kAbandoned);
-  bench.seen.cursor.position_outdated = true;
-  bench.seen.cursor.backlog_entries = 100;
-  const auto cursor = bench.poll(kStart + 9 * kDay + kMinute, {101, 19}).cursors.at(0);
+  SubscriptionBuilder sub;
+  sub.poll(kStart);
+  REQUIRE(sub.state_at(kStart + 9 * kDay) == State::kAbandoned);
+  sub.cursor.position_outdated = true;
+  sub.cursor.backlog_entries = 100;
+  const auto cursor = sub.poll(kStart + 9 * kDay + kMinute).cursors.at(0);
   CHECK(cursor.state == State::kUnknown);
   CHECK(cursor.last_state == State::kAbandoned);
 }
 
 TEST_CASE("acknowledgments in the broker stats end the abandoned state before the position is read again") {
-  Bench bench;
-  make_abandoned(bench);
+  SubscriptionBuilder sub;
+  make_abandoned(sub);
   const auto now = kStart + 9 * kDay + kMinute;
-  auto& cursor = bench.seen.cursor;
+  auto& cursor = sub.cursor;
   cursor.consumers_at_ms = cursor.backlog_at_ms = now;
   cursor.position_outdated = true;
   cursor.backlog_entries = 100;
   cursor.acked_ranges = 1;
-  const auto verdict = bench.poll(now, {}, 0, /*fetched=*/false).cursors.at(0);
+  const auto verdict = sub.poll_without_reading(now).cursors.at(0);
   CHECK(counted_state(verdict) == State::kIdle);
   CHECK(verdict.age.low_ms == 0);
 }
 
 TEST_CASE("a subscription does not become abandoned while its topic stats fail") {
-  Bench bench;
-  auto& cursor = bench.seen.cursor;
+  SubscriptionBuilder sub;
+  auto& cursor = sub.cursor;
   cursor.read_position = {101, 20};
   const auto state_without_stats = [&](TimeMs now) {
     cursor.position_at_ms = cursor.consumers_at_ms = now;
-    return bench.poll(now, {}, 0, /*fetched=*/false).cursors.at(0).state;
+    return sub.poll_without_reading(now).cursors.at(0).state;
   };
-  bench.poll(kStart, {101, 19});
+  sub.poll(kStart, {.mark_delete = {101, 19}});
   CHECK(state_without_stats(kStart + 9 * kDay) == State::kSuspect);
-  CHECK(bench.state(kStart + 10 * kDay, {101, 19}) == State::kAbandoned);
+  CHECK(sub.state_at(kStart + 10 * kDay, {.mark_delete = {101, 19}}) == State::kAbandoned);
   CHECK(state_without_stats(kStart + 11 * kDay) == State::kAbandoned);
 }
 
 TEST_CASE("a position contradicted by newer broker stats cannot prove abandonment") {
-  Bench bench;
-  bench.poll(kStart, {101, 19});
-  bench.seen.cursor.position_outdated = true;
-  bench.seen.cursor.backlog_entries = 100;
-  CHECK(bench.state(kStart + 9 * kDay, {101, 19}) == State::kIdle);
+  SubscriptionBuilder sub;
+  sub.poll(kStart);
+  sub.cursor.position_outdated = true;
+  sub.cursor.backlog_entries = 100;
+  CHECK(sub.state_at(kStart + 9 * kDay) == State::kIdle);
 }
 
 TEST_CASE("an unloaded topic is evaluated from its stored position") {
-  Bench bench;
-  bench.seen.topic.loaded = model::Loaded::kNo;
-  bench.seen.topic.ledgers = model::Ledgers{{{101, 100, 1000, {}, false}, {102, {}, {}, {}, false}}};
-  bench.seen.cursor.modified_ms = kStart - 30 * kDay;
-  auto cursor = bench.poll(kStart, {101, 19}).cursors.at(0);
+  SubscriptionBuilder sub;
+  sub.topic.loaded = model::Loaded::kNo;
+  sub.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000}, {.id = 102}}};
+  sub.cursor.modified_ms = kStart - 30 * kDay;
+  auto cursor = sub.poll(kStart, {.mark_delete = {101, 19}}).cursors.at(0);
   CHECK(cursor.state == State::kAbandoned);
   CHECK(cursor.consumers == 0);
   CHECK_FALSE(cursor.pinned_bytes);
 
   SECTION("only the last ledger follows the position, and its size is unknown") {
-    CHECK(bench.state(kStart + kMinute, {101, 99}) == State::kUnknown);
+    CHECK(sub.state_at(kStart + kMinute, {.mark_delete = {101, 99}}) == State::kUnknown);
   }
   SECTION("the stored position is only a lower bound") {
-    bench.seen.cursor.position_is_lower_bound = true;
-    cursor = bench.poll(kStart + kMinute, {101, 19}).cursors.at(0);
+    sub.cursor.position_is_lower_bound = true;
+    cursor = sub.poll(kStart + kMinute, {.mark_delete = {101, 19}}).cursors.at(0);
     CHECK(cursor.state == State::kUnknown);
     CHECK_FALSE(cursor.mark_delete);
   }
 }
 
 TEST_CASE("a stored position stays valid while the topic is known to be unloaded") {
-  Bench bench;
-  bench.seen.topic.loaded = model::Loaded::kNo;
-  bench.seen.topic.ledgers = model::Ledgers{{{101, 100, 1000, {}, false}, {102, {}, {}, {}, false}}};
-  bench.seen.topic.read_since_absent = true;
-  bench.seen.cursor.modified_ms = kStart - 7 * kDay;
-  CHECK(bench.state(kStart, {101, 19}) == State::kIdle);
+  SubscriptionBuilder sub;
+  sub.topic.loaded = model::Loaded::kNo;
+  sub.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000}, {.id = 102}}};
+  sub.topic.read_since_absent = true;
+  sub.cursor.modified_ms = kStart - 7 * kDay;
+  CHECK(sub.state_at(kStart) == State::kIdle);
   // Without recent broker stats, the state does not escalate.
-  auto cursor = bench.poll(kStart + 2 * kDay, {101, 19}, 0, false).cursors.at(0);
+  auto cursor = sub.poll_without_reading(kStart + 2 * kDay).cursors.at(0);
   CHECK(cursor.state == State::kUnknown);
   CHECK(cursor.last_state == State::kIdle);
   // New broker stats confirm that the topic is still unloaded, so the old position is usable.
-  bench.seen.at(kStart + 3 * kDay, {101, 19});
-  bench.seen.cursor.position_at_ms = kStart;
-  bench.absent_at = kStart + 3 * kDay;
-  cursor = bench.poll(kStart + 3 * kDay, {101, 19}, 0, false).cursors.at(0);
+  sub.at(kStart + 3 * kDay);
+  sub.cursor.position_at_ms = kStart;
+  sub.topic.absent_at_ms = kStart + 3 * kDay;
+  cursor = sub.poll_without_reading(kStart + 3 * kDay).cursors.at(0);
   CHECK(cursor.state == State::kAbandoned);
   // The finding remains when broker stats become unavailable again.
-  const auto later = bench.poll(kStart + 4 * kDay, {101, 19}, 0, false);
+  const auto later = sub.poll_without_reading(kStart + 4 * kDay);
   CHECK(later.cursors.at(0).state == State::kUnknown);
   CHECK(has_finding(later, "abandoned"));
 }
 
 TEST_CASE("an unload changes neither verdict nor age") {
-  Bench bench;
-  bench.poll(kStart, {101, 19});
-  REQUIRE(bench.state(kStart + 9 * kDay, {101, 19}) == State::kAbandoned);
-  ++bench.seen.topic.epoch;
-  bench.seen.topic.epoch_started_ms = kStart + 9 * kDay + kMinute;
-  bench.seen.cursor.type = "None";
-  const auto cursor = bench.poll(kStart + 9 * kDay + 2 * kMinute, {101, 19}).cursors.at(0);
+  SubscriptionBuilder sub;
+  sub.poll(kStart);
+  REQUIRE(sub.state_at(kStart + 9 * kDay) == State::kAbandoned);
+  ++sub.topic.epoch;
+  sub.topic.epoch_started_ms = kStart + 9 * kDay + kMinute;
+  sub.cursor.type = "None";
+  const auto cursor = sub.poll(kStart + 9 * kDay + 2 * kMinute).cursors.at(0);
   CHECK(cursor.state == State::kAbandoned);
   CHECK(cursor.age.low_ms == 9 * kDay + 2 * kMinute);
 }
 
 TEST_CASE("an abandoned cursor that only the TTL advances has info severity") {
-  Bench bench;
-  bench.poll(kStart, {101, 19});
-  bench.seen.cursor.expired_total = 30;
-  bench.seen.cursor.expired_ms = bench.seen.cursor.mark_delete_advanced_ms = kStart + 9 * kDay - kMinute;
-  const auto evaluation = bench.poll(kStart + 9 * kDay, {101, 49});
+  SubscriptionBuilder sub;
+  sub.poll(kStart, {.mark_delete = {101, 19}});
+  sub.cursor.expired_total = 30;
+  sub.cursor.expired_ms = sub.cursor.mark_delete_advanced_ms = kStart + 9 * kDay - kMinute;
+  const auto evaluation = sub.poll(kStart + 9 * kDay, {.mark_delete = {101, 49}});
   CHECK(evaluation.cursors.at(0).state == State::kAbandoned);
   CHECK(evaluation.cursors.at(0).drain == model::Drain::kTtl);
   CHECK(evaluation.findings.at(0).severity == model::Severity::kInfo);
 }
 
 TEST_CASE("messages published after the ledger list was read count as backlog") {
-  Bench bench;
-  CHECK(bench.state(kStart, {103, 49}) == State::kOk);
-  bench.seen.topic.refresh_interval = Duration{kHour};
-  auto& cursor = bench.seen.cursor;
+  SubscriptionBuilder sub;
+  CHECK(sub.state_at(kStart, {.mark_delete = kCaughtUp}) == State::kOk);
+  sub.topic.refresh_interval = Duration{kHour};
+  auto& cursor = sub.cursor;
   cursor.consumers_at_ms = cursor.backlog_at_ms = kStart + kMinute;
   cursor.backlog_entries = 10;
   // The backlog count may predate the position.
-  CHECK(bench.poll(kStart + kMinute, {}, 0, false).cursors.at(0).state == State::kOk);
+  CHECK(sub.poll_without_reading(kStart + kMinute).cursors.at(0).state == State::kOk);
   cursor.consumers_at_ms = cursor.backlog_at_ms = kStart + 2 * kMinute;
-  const auto idle = bench.poll(kStart + 2 * kMinute, {}, 0, false).cursors.at(0);
+  const auto idle = sub.poll_without_reading(kStart + 2 * kMinute).cursors.at(0);
   CHECK(idle.state == State::kIdle);
   CHECK_FALSE(idle.pinned_bytes);
 }
 
 TEST_CASE("a healthy cursor that was read long ago shows no position rather than an old one") {
-  Bench bench;
-  CHECK(bench.poll(kStart, {102, 19}, 1).cursors.at(0).pinned_entries == 130);
-  bench.seen.at(kStart + kDay, {102, 19}, 1);
-  bench.seen.cursor.position_at_ms = kStart;
-  const auto cursor = bench.poll(kStart + kDay, {102, 19}, 1, false).cursors.at(0);
+  SubscriptionBuilder sub;
+  CHECK(sub.poll(kStart, {.mark_delete = {102, 19}, .consumers = 1}).cursors.at(0).pinned_entries == 130);
+  sub.at(kStart + kDay, {.mark_delete = {102, 19}, .consumers = 1});
+  sub.cursor.position_at_ms = kStart;
+  const auto cursor = sub.poll_without_reading(kStart + kDay).cursors.at(0);
   CHECK(cursor.state == State::kOk);
   CHECK_FALSE(cursor.mark_delete);
   CHECK_FALSE(cursor.pinned_bytes);
@@ -340,83 +345,86 @@ TEST_CASE("a healthy cursor that was read long ago shows no position rather than
 }
 
 TEST_CASE("a backlog of only delayed messages gives the delayed state") {
-  Bench bench;
-  bench.seen.cursor.type = "Shared";
-  bench.seen.cursor.backlog_entries = 230;
-  bench.seen.cursor.delayed_entries = 230;
-  CHECK(bench.state(kStart, {101, 19}, 1) == State::kDelayed);
-  CHECK(bench.state(kStart + kDay, {101, 19}) == State::kDelayed);
-  bench.seen.cursor.delayed_entries = 100;
-  CHECK(bench.state(kStart + kDay + kMinute, {101, 19}, 1) == State::kOk);
-  CHECK(bench.state(kStart + kDay + 2 * kMinute, {101, 19}) == State::kIdle);
+  SubscriptionBuilder sub;
+  sub.cursor.type = "Shared";
+  sub.cursor.backlog_entries = 230;
+  sub.cursor.delayed_entries = 230;
+  CHECK(sub.state_at(kStart, {.consumers = 1}) == State::kDelayed);
+  CHECK(sub.state_at(kStart + kDay) == State::kDelayed);
+  sub.cursor.delayed_entries = 100;
+  CHECK(sub.state_at(kStart + kDay + kMinute, {.consumers = 1}) == State::kOk);
+  CHECK(sub.state_at(kStart + kDay + 2 * kMinute) == State::kIdle);
 }
 
 TEST_CASE("the delayed state persists when the backlog grows between topic stats") {
-  Bench bench;
-  auto& cursor = bench.seen.cursor;
+  SubscriptionBuilder sub;
+  auto& cursor = sub.cursor;
   cursor.type = "Shared";
   cursor.backlog_entries = cursor.delayed_entries = 230;
-  REQUIRE(bench.state(kStart, {101, 19}, 1) == State::kDelayed);
+  REQUIRE(sub.state_at(kStart, {.consumers = 1}) == State::kDelayed);
   // Broker stats report the backlog but not how much of it is delayed.
   const auto poll_broker_stats = [&](TimeMs now, std::int64_t backlog) {
     cursor.consumers_at_ms = cursor.backlog_at_ms = now;
     cursor.backlog_entries = backlog;
-    return bench.poll(now, {101, 19}, 1, false).cursors.at(0);
+    return sub.poll_without_reading(now).cursors.at(0);
   };
-  bench.seen.topic.refresh_interval = Duration{10 * kMinute};
-  CHECK(poll_broker_stats(kStart + kMinute, 240).state == State::kDelayed);
+  sub.topic.refresh_interval = Duration{10 * kMinute};
+  CHECK(poll_broker_stats(kStart + kMinute, /*backlog=*/240).state == State::kDelayed);
   SECTION("new topic stats show messages that are not delayed") {
-    CHECK(bench.state(kStart + 10 * kMinute, {101, 19}, 1) == State::kOk);
-    CHECK(poll_broker_stats(kStart + 11 * kMinute, 250).state == State::kOk);
+    CHECK(sub.state_at(kStart + 10 * kMinute, {.consumers = 1}) == State::kOk);
+    CHECK(poll_broker_stats(kStart + 11 * kMinute, /*backlog=*/250).state == State::kOk);
   }
   SECTION("no new topic stats arrive") {
-    const auto kept = poll_broker_stats(kStart + kHour, 250);
+    const auto kept = poll_broker_stats(kStart + kHour, /*backlog=*/250);
     CHECK(kept.state == State::kUnknown);
     CHECK(kept.last_state == State::kDelayed);
   }
-  SECTION("the backlog becomes empty") { CHECK(poll_broker_stats(kStart + kMinute * 2, 0).state == State::kOk); }
+  SECTION("the backlog becomes empty") {
+    CHECK(poll_broker_stats(kStart + kMinute * 2, /*backlog=*/0).state == State::kOk);
+  }
   SECTION("only broker stats are available after a restart") {
     cursor.mark_delete.reset();
     cursor.delayed_entries.reset();
     cursor.position_at_ms = cursor.stats_at_ms = 0;
-    const auto kept = poll_broker_stats(kStart + 2 * kMinute, 240);
+    const auto kept = poll_broker_stats(kStart + 2 * kMinute, /*backlog=*/240);
     CHECK(kept.state == State::kUnknown);
     CHECK(kept.last_state == State::kDelayed);
   }
 }
 
 TEST_CASE("internal cursors are never called abandoned, and readers pin nothing") {
-  Bench bench;
-  bench.seen.cursor.kind = model::CursorKind::kCompaction;
-  bench.poll(kStart, {101, 19});
-  CHECK(bench.state(kStart + 9 * kDay, {101, 19}) == State::kStalled);
-  bench.seen.cursor.kind = model::CursorKind::kReader;
-  const auto evaluation = bench.poll(kStart + 10 * kDay, {101, 19});
+  SubscriptionBuilder sub;
+  sub.cursor.kind = model::CursorKind::kCompaction;
+  sub.poll(kStart);
+  CHECK(sub.state_at(kStart + 9 * kDay) == State::kStalled);
+  sub.cursor.kind = model::CursorKind::kReader;
+  const auto evaluation = sub.poll(kStart + 10 * kDay);
   CHECK(evaluation.cursors.at(0).pinned_bytes == 0);
   CHECK(evaluation.findings.empty());
 }
 
 TEST_CASE("reclaimable bytes are unknown if retention is unknown") {
-  Bench bench;
-  bench.retention.reset();
-  CHECK_FALSE(bench.poll(kStart, {101, 19}).cursors.at(0).reclaimable_bytes);
+  SubscriptionBuilder sub;
+  sub.ns.retention.reset();
+  CHECK_FALSE(sub.poll(kStart).cursors.at(0).reclaimable_bytes);
 }
 
 TEST_CASE("an unpinned open ledger is a finding from detect.held_min_bytes") {
-  Bench bench;
-  CHECK_FALSE(has_finding(bench.poll(kStart, {103, 49}, 1), "held_without_cursor"));
-  bench.thresholds.held_min_bytes = 0;
-  CHECK(has_finding(bench.poll(kStart + kMinute, {103, 49}, 1), "held_without_cursor"));
-  CHECK_FALSE(has_finding(bench.poll(kStart + 2 * kMinute, {103, 48}, 1), "held_without_cursor"));
+  SubscriptionBuilder sub;
+  CHECK_FALSE(has_finding(sub.poll(kStart, {.mark_delete = kCaughtUp, .consumers = 1}), "held_without_cursor"));
+  sub.thresholds.held_min_bytes = 0;
+  CHECK(has_finding(sub.poll(kStart + kMinute, {.mark_delete = kCaughtUp, .consumers = 1}), "held_without_cursor"));
+  CHECK_FALSE(
+      has_finding(sub.poll(kStart + 2 * kMinute, {.mark_delete = {103, 48}, .consumers = 1}), "held_without_cursor"));
 }
 
 TEST_CASE("a deleted cursor with a finding is reported as removed") {
-  Bench bench;
-  bench.poll(kStart, {101, 19});
-  REQUIRE(bench.state(kStart + 9 * kDay, {101, 19}) == State::kAbandoned);
-  bench.listed = false;
+  SubscriptionBuilder sub;
+  sub.poll(kStart);
+  REQUIRE(sub.state_at(kStart + 9 * kDay) == State::kAbandoned);
+  sub.is_listed = false;
   const auto gone = kStart + 9 * kDay + kMinute;
-  auto evaluation = bench.poll(gone, {101, 19});
+  auto evaluation = sub.poll(gone);
   CHECK_FALSE(has_finding(evaluation, "abandoned"));
   REQUIRE(evaluation.removed.size() == 1);
   CHECK(evaluation.removed.at(0).cursor == "sub");
@@ -424,12 +432,12 @@ TEST_CASE("a deleted cursor with a finding is reported as removed") {
   CHECK(evaluation.removed.at(0).removed_ms == gone);
   CHECK(evaluation.removed.at(0).pinned_bytes == 2300);
   SECTION("it is listed for one day") {
-    CHECK(bench.poll(gone + kDay - kMinute, {101, 19}).removed.size() == 1);
-    CHECK(bench.poll(gone + kDay, {101, 19}).removed.empty());
+    CHECK(sub.poll(gone + kDay - kMinute).removed.size() == 1);
+    CHECK(sub.poll(gone + kDay).removed.empty());
   }
   SECTION("a new cursor with the same name starts without history") {
-    bench.listed = true;
-    evaluation = bench.poll(gone + kMinute, {101, 19});
+    sub.is_listed = true;
+    evaluation = sub.poll(gone + kMinute);
     CHECK(evaluation.removed.empty());
     CHECK(evaluation.cursors.at(0).state == State::kIdle);
     CHECK(evaluation.cursors.at(0).age.low_ms == 0);
@@ -437,52 +445,52 @@ TEST_CASE("a deleted cursor with a finding is reported as removed") {
 }
 
 TEST_CASE("the cursors of a deleted topic are reported as removed") {
-  Bench bench;
-  bench.poll(kStart, {101, 19});
-  REQUIRE(bench.state(kStart + 9 * kDay, {101, 19}) == State::kAbandoned);
+  SubscriptionBuilder sub;
+  sub.poll(kStart);
+  REQUIRE(sub.state_at(kStart + 9 * kDay) == State::kAbandoned);
   testing::Poll empty;
   const auto gone = kStart + 9 * kDay + kMinute;
   for (const auto at : {gone, gone + kMinute}) {
     empty.at_ms = at;
-    const auto evaluation = testing::evaluate(empty, bench.history, bench.patterns, bench.thresholds);
+    const auto evaluation = testing::evaluate(empty, sub.history, detect::Patterns{}, sub.thresholds);
     REQUIRE(evaluation.removed.size() == 1);
     CHECK(evaluation.removed.at(0).topic == "persistent://acme/shop/orders");
     CHECK(evaluation.removed.at(0).removed_ms == gone);
   }
   empty.at_ms = gone + kDay;
-  CHECK(testing::evaluate(empty, bench.history, bench.patterns, bench.thresholds).removed.empty());
+  CHECK(testing::evaluate(empty, sub.history, detect::Patterns{}, sub.thresholds).removed.empty());
 }
 
 TEST_CASE("an unknown cursor retains its severity and drain") {
-  Bench bench;
-  bench.poll(kStart, {101, 19});
-  bench.seen.cursor.expired_total = 30;
-  bench.seen.cursor.expired_ms = bench.seen.cursor.mark_delete_advanced_ms = kStart + 9 * kDay - kMinute;
-  REQUIRE(bench.poll(kStart + 9 * kDay, {101, 49}).cursors.at(0).state == State::kAbandoned);
-  const auto kept = bench.poll(kStart + 9 * kDay + kHour, {101, 49}, 0, false).cursors.at(0);
+  SubscriptionBuilder sub;
+  sub.poll(kStart, {.mark_delete = {101, 19}});
+  sub.cursor.expired_total = 30;
+  sub.cursor.expired_ms = sub.cursor.mark_delete_advanced_ms = kStart + 9 * kDay - kMinute;
+  REQUIRE(sub.poll(kStart + 9 * kDay, {.mark_delete = {101, 49}}).cursors.at(0).state == State::kAbandoned);
+  const auto kept = sub.poll_without_reading(kStart + 9 * kDay + kHour).cursors.at(0);
   CHECK(kept.state == State::kUnknown);
   CHECK(kept.severity == model::Severity::kInfo);
   CHECK(kept.drain == model::Drain::kTtl);
 }
 
 TEST_CASE("a cursor that does not fit in the history is evaluated as newly seen") {
-  Bench bench;
+  SubscriptionBuilder sub;
   history::HistoryOptions options;
   options.max_bytes = 0;
-  bench.history = history::History(options);
+  sub.history = history::History(options);
   SECTION("without broker timestamps") {
-    for (int day = 0; day < 20; ++day) CHECK(bench.state(kStart + day * kDay, {101, 19}) == State::kIdle);
+    for (int day = 0; day < 20; ++day) CHECK(sub.state_at(kStart + day * kDay) == State::kIdle);
   }
   SECTION("with broker timestamps") {
-    bench.seen.cursor.flow_ms = kStart - 40 * kDay;
+    sub.cursor.flow_ms = kStart - 40 * kDay;
     for (int day = 0; day < 3; ++day) {
-      const auto cursor = bench.poll(kStart + day * kDay, {101, 19}).cursors.at(0);
+      const auto cursor = sub.poll(kStart + day * kDay).cursors.at(0);
       CHECK(cursor.state == State::kAbandoned);
       CHECK(cursor.age.evidence_kind == model::EvidenceKind::kBounded);
       CHECK(cursor.reclaimable_bytes == 2000);
     }
   }
-  CHECK(bench.history.topics() == 0);
+  CHECK(sub.history.topics() == 0);
 }
 
 }  // namespace evaluate_test

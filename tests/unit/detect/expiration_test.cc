@@ -13,12 +13,13 @@ constexpr Duration kDay{86'400'000};
 }  // namespace
 
 TEST_CASE("may_expire_before_return allows 1.5 times the longest pause") {
-  CHECK(detect::may_expire_before_return({2 * kDay, 8 * kDay}, 7 * kDay));
-  CHECK(detect::may_expire_before_return({2 * kDay, 5 * kDay}, 7 * kDay));
-  CHECK_FALSE(detect::may_expire_before_return({2 * kDay, 4 * kDay}, 7 * kDay));
-  CHECK_FALSE(detect::may_expire_before_return({9 * kDay, 5 * kDay}, 7 * kDay));  // already overdue
-  CHECK_FALSE(detect::may_expire_before_return({std::nullopt, 8 * kDay}, 7 * kDay));
-  CHECK_FALSE(detect::may_expire_before_return({2 * kDay, std::nullopt}, 7 * kDay));
+  CHECK(detect::may_expire_before_return({.present = 2 * kDay, .longest = 8 * kDay}, 7 * kDay));
+  CHECK(detect::may_expire_before_return({.present = 2 * kDay, .longest = 5 * kDay}, 7 * kDay));
+  CHECK_FALSE(detect::may_expire_before_return({.present = 2 * kDay, .longest = 4 * kDay}, 7 * kDay));
+  CHECK_FALSE(
+      detect::may_expire_before_return({.present = 9 * kDay, .longest = 5 * kDay}, 7 * kDay));  // already overdue
+  CHECK_FALSE(detect::may_expire_before_return({.present = std::nullopt, .longest = 8 * kDay}, 7 * kDay));
+  CHECK_FALSE(detect::may_expire_before_return({.present = 2 * kDay, .longest = std::nullopt}, 7 * kDay));
 }
 
 }  // namespace expiration_test

@@ -6,7 +6,7 @@
 
 #include "detect/forecast/forecast_text.h"
 #include "detect/forecast/rates.h"
-#include "unit/detect/rules/bookie_bench.h"
+#include "unit/detect/rules/full_bookie.h"
 
 namespace forecast_test {
 
@@ -37,7 +37,7 @@ struct TestTopic {
 };
 
 // By default, two bookies of 100 GB are 86% full. An old leak adds 3 GB per day to each, so three days are left.
-struct TestCluster : TopicBench {
+struct TestCluster : ClusterBuilder {
   std::vector<TestTopic> topics{{}};
   double usage = 0.86;
   double imbalance = 0;  // the first disk has this much more usage, and the second this much less
@@ -101,7 +101,7 @@ struct TestCluster : TopicBench {
     const auto first_unread = std::llround((spec.stored_days - spec.backlog_days.value_or(0)) * 6);
     topic.backlog_bytes = topic.ledgers.sums_from(first_unread).bytes;
     if (spec.backlog_days) {
-      auto& cursor = add("crm-sync", {first_unread, -1});
+      auto& cursor = add_cursor({.name = "crm-sync", .mark_delete = {first_unread, -1}});
       cursor.backlog_entries = topic.ledgers.sums_from(first_unread).entries;
       cursor.consumers = spec.consumed_share ? 1 : 0;
       cursor.rate_out = topic.rate_in * spec.consumed_share.value_or(0);

@@ -1,6 +1,6 @@
 #include "support/catch.h"
-#include "unit/detect/bench.h"
-#include "unit/detect/rules/topic_bench.h"
+#include "unit/builders/cluster_builder.h"
+#include "unit/builders/subscription_builder.h"
 
 namespace lag_test {
 
@@ -10,142 +10,146 @@ using namespace tidemark::testing;
 namespace {
 
 // A topic with enough entries for any backlog that the lag tests report.
-Bench long_topic() {
-  Bench bench;
-  bench.seen.topic.ledgers = model::Ledgers{{{101, 100000, 1000000, {}, false}}};
-  return bench;
+SubscriptionBuilder long_topic() {
+  SubscriptionBuilder sub;
+  sub.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100000, .bytes = 1000000}}};
+  return sub;
 }
 
 }  // namespace
 
 TEST_CASE("evaluating the same response twice does not complete the lag window") {
-  TopicBench bench;
-  bench.snapshot.interval = Duration{kHour};
-  auto& cursor = bench.add("sub", {101, 9});
+  ClusterBuilder cluster;
+  cluster.snapshot.interval = Duration{kHour};
+  auto& cursor = cluster.add_cursor({.name = "sub", .mark_delete = {101, 9}});
   cursor.consumers = 1;
   cursor.backlog_entries = 40;
-  CHECK(bench.poll(kStart).cursors.at(0).state == State::kOk);
-  CHECK(bench.poll_without_data(kStart + kHour).cursors.at(0).state == State::kOk);
-  CHECK(bench.poll(kStart + 2 * kHour).cursors.at(0).state == State::kLagging);
+  CHECK(cluster.poll(kStart).cursors.at(0).state == State::kOk);
+  CHECK(cluster.poll_without_data(kStart + kHour).cursors.at(0).state == State::kOk);
+  CHECK(cluster.poll(kStart + 2 * kHour).cursors.at(0).state == State::kLagging);
 }
 
 TEST_CASE("lag detection requires a current delayed count") {
-  TopicBench bench;
-  bench.snapshot.interval = Duration{kHour};
-  auto& cursor = bench.add("sub", {101, 9});
+  ClusterBuilder cluster;
+  cluster.snapshot.interval = Duration{kHour};
+  auto& cursor = cluster.add_cursor({.name = "sub", .mark_delete = {101, 9}});
   cursor.consumers = 1;
   cursor.backlog_entries = cursor.delayed_entries = 40;
-  bench.poll(kStart);
-  bench.broker_stats_only = true;
+  cluster.poll(kStart);
+  cluster.broker_stats_only = true;
   cursor.backlog_entries = 90;
-  CHECK(bench.poll(kStart + kHour).cursors.at(0).state != State::kLagging);
+  CHECK(cluster.poll(kStart + kHour).cursors.at(0).state != State::kLagging);
   cursor.backlog_entries = 200;  // exceeds the backlog at the start of the window
-  CHECK(bench.poll(kStart + 2 * kHour).cursors.at(0).state != State::kLagging);
-  bench.broker_stats_only = false;
-  CHECK(bench.poll(kStart + 3 * kHour).cursors.at(0).state != State::kLagging);  // the lag window starts here
-  CHECK(bench.poll(kStart + 4 * kHour).cursors.at(0).state == State::kLagging);
+  CHECK(cluster.poll(kStart + 2 * kHour).cursors.at(0).state != State::kLagging);
+  cluster.broker_stats_only = false;
+  CHECK(cluster.poll(kStart + 3 * kHour).cursors.at(0).state != State::kLagging);  // the lag window starts here
+  CHECK(cluster.poll(kStart + 4 * kHour).cursors.at(0).state == State::kLagging);
 }
 
 TEST_CASE("consumers that do not keep up are reported as lagging") {
-  auto bench = long_topic();
-  auto& cursor = bench.seen.cursor;
-  bench.seen.topic.messages_in = 1000;
+  auto sub = long_topic();
+  auto& cursor = sub.cursor;
+  sub.topic.messages_in = 1000;
   cursor.backlog_entries = 600;
-  CHECK(bench.state(kStart, {101, 19}, 1) == State::kOk);
-  bench.seen.topic.messages_in = 2800;  // 60 messages per minute
-  const auto state = [&](std::int64_t backlog) {
+  CHECK(sub.state_at(kStart, {.mark_delete = {101, 19}, .consumers = 1}) == State::kOk);
+  sub.topic.messages_in = 2800;  // 60 messages per minute
+  const auto state_with_backlog = [&](std::int64_t backlog) {
     cursor.backlog_entries = backlog;
-    return bench.state(kStart + 30 * kMinute, {101, 20}, 1);
+    return sub.state_at(kStart + 30 * kMinute, {.mark_delete = {101, 20}, .consumers = 1});
   };
-  SECTION("a backlog equal to lag_floor is healthy") { CHECK(state(600) == State::kOk); }
-  SECTION("a backlog above lag_floor that is not shrinking is lagging") { CHECK(state(601) == State::kLagging); }
-  SECTION("a shrinking backlog is healthy") { CHECK(state(599) == State::kOk); }
+  SECTION("a backlog equal to lag_floor is healthy") { CHECK(state_with_backlog(600) == State::kOk); }
+  SECTION("a backlog above lag_floor that is not shrinking is lagging") {
+    CHECK(state_with_backlog(601) == State::kLagging);
+  }
+  SECTION("a shrinking backlog is healthy") { CHECK(state_with_backlog(599) == State::kOk); }
   SECTION("batching is taken into account") {
-    bench.seen.topic.entries_per_message = 0.1;
-    CHECK(state(600) == State::kLagging);
+    sub.topic.entries_per_message = 0.1;
+    CHECK(state_with_backlog(600) == State::kLagging);
   }
   SECTION("without publishing any persistent backlog is lagging") {
-    bench.seen.topic.messages_in = 1000;
-    CHECK(state(600) == State::kLagging);
+    sub.topic.messages_in = 1000;
+    CHECK(state_with_backlog(600) == State::kLagging);
   }
   SECTION("the summary describes the cause of the lag") {
     const auto line = [&](std::int64_t messages_in, std::int64_t permits) {
-      bench.seen.topic.messages_in = messages_in;
+      sub.topic.messages_in = messages_in;
       cursor.type = "Shared";
-      cursor.consumer_list = {{"c-1", permits, 0, false}};
+      cursor.consumer_list = {{.name = "c-1", .available_permits = permits, .unacked_messages = 0}};
       cursor.backlog_entries = 6000;
-      const auto evaluation = bench.poll(kStart + 30 * kMinute, {101, 20}, 1);
+      const auto evaluation = sub.poll(kStart + 30 * kMinute, {.mark_delete = {101, 20}, .consumers = 1});
       REQUIRE(evaluation.findings.size() == 1);
       return evaluation.findings[0].summary;
     };
     const std::string rest = ". The backlog of 6000 entries is not shrinking.";
-    CHECK(line(2800, 10) == "Consumption is not keeping up with publishing" + rest);
-    CHECK(line(2800, 0) == "Consumption is not keeping up with publishing" + rest);
-    CHECK(line(1000, 10) == "Backlog is not being consumed although publishing has stopped" + rest);
-    CHECK(line(1000, 0) == "Consumers have no available permits and publishing has stopped" + rest);
+    CHECK(line(/*messages_in=*/2800, /*permits=*/10) == "Consumption is not keeping up with publishing" + rest);
+    CHECK(line(/*messages_in=*/2800, /*permits=*/0) == "Consumption is not keeping up with publishing" + rest);
+    CHECK(line(/*messages_in=*/1000, /*permits=*/10) ==
+          "Backlog is not being consumed although publishing has stopped" + rest);
+    CHECK(line(/*messages_in=*/1000, /*permits=*/0) ==
+          "Consumers have no available permits and publishing has stopped" + rest);
   }
   SECTION("an empty backlog is healthy") {
     cursor.delayed_entries = 1;
-    CHECK(state(0) == State::kOk);
+    CHECK(state_with_backlog(0) == State::kOk);
   }
   SECTION("lagging ends only when the backlog is clearly smaller") {
-    REQUIRE(state(620) == State::kLagging);
+    REQUIRE(state_with_backlog(620) == State::kLagging);
     const auto next = [&](int minute, std::int64_t backlog) {
-      bench.seen.topic.messages_in = 2800 + 60 * (minute - 30);
+      sub.topic.messages_in = 2800 + 60 * (minute - 30);
       cursor.backlog_entries = backlog;
-      return bench.state(kStart + minute * kMinute, {101, 20}, 1);
+      return sub.state_at(kStart + minute * kMinute, {.mark_delete = {101, 20}, .consumers = 1});
     };
-    CHECK(next(31, 590) == State::kLagging);
-    CHECK(next(32, 630) == State::kLagging);
-    CHECK(next(33, 585) == State::kLagging);
-    CHECK(next(34, 470) == State::kOk);
-    CHECK(next(35, 590) == State::kOk);
+    CHECK(next(/*minute=*/31, /*backlog=*/590) == State::kLagging);
+    CHECK(next(/*minute=*/32, /*backlog=*/630) == State::kLagging);
+    CHECK(next(/*minute=*/33, /*backlog=*/585) == State::kLagging);
+    CHECK(next(/*minute=*/34, /*backlog=*/470) == State::kOk);
+    CHECK(next(/*minute=*/35, /*backlog=*/590) == State::kOk);
   }
   SECTION("lag is not reported before a full window has passed") {
     cursor.backlog_entries = 900;
-    CHECK(bench.state(kStart + 29 * kMinute, {101, 20}, 1) == State::kOk);
+    CHECK(sub.state_at(kStart + 29 * kMinute, {.mark_delete = {101, 20}, .consumers = 1}) == State::kOk);
   }
   SECTION("a reconnecting consumer starts a new window") {
     cursor.backlog_entries = 900;
-    bench.state(kStart + 20 * kMinute, {101, 20}, 0);
-    CHECK(bench.state(kStart + 30 * kMinute, {101, 20}, 1) == State::kOk);
+    sub.poll(kStart + 20 * kMinute, {.mark_delete = {101, 20}, .consumers = 0});
+    CHECK(sub.state_at(kStart + 30 * kMinute, {.mark_delete = {101, 20}, .consumers = 1}) == State::kOk);
     cursor.backlog_entries = 9000;
-    CHECK(bench.state(kStart + 60 * kMinute, {101, 20}, 1) == State::kLagging);
+    CHECK(sub.state_at(kStart + 60 * kMinute, {.mark_delete = {101, 20}, .consumers = 1}) == State::kLagging);
   }
 }
 
 // Broker stats report the backlog every minute, but the delayed count is fetched less often.
 TEST_CASE("delayed messages published since the last topic stats do not count as lag") {
-  auto bench = long_topic();
-  auto& cursor = bench.seen.cursor;
+  auto sub = long_topic();
+  auto& cursor = sub.cursor;
   const auto broker_stats = [&](int minute, std::int64_t backlog) {
     cursor.backlog_entries = backlog;
     cursor.backlog_at_ms = cursor.consumers_at_ms = cursor.position_at_ms = kStart + minute * kMinute;
-    bench.seen.topic.messages_in = 1000 + 60 * minute;
-    return bench.poll(cursor.backlog_at_ms, {101, 19}, 1, false).cursors.at(0).state;
+    sub.topic.messages_in = 1000 + 60 * minute;
+    return sub.poll_without_reading(cursor.backlog_at_ms).cursors.at(0).state;
   };
-  const auto statistics = [&](int minute, std::int64_t backlog, std::int64_t delayed) {
+  const auto topic_stats = [&](int minute, std::int64_t backlog, std::int64_t delayed) {
     cursor.backlog_entries = backlog;
     cursor.delayed_entries = delayed;
-    bench.seen.topic.messages_in = 1000 + 60 * minute;
-    return bench.state(kStart + minute * kMinute, {101, 19}, 1);
+    sub.topic.messages_in = 1000 + 60 * minute;
+    return sub.state_at(kStart + minute * kMinute, {.consumers = 1});
   };
   // Only five messages are due.
-  CHECK(statistics(0, 600, 595) == State::kOk);
+  CHECK(topic_stats(/*minute=*/0, /*backlog=*/600, /*delayed=*/595) == State::kOk);
   for (int minute = 1; minute < 120; ++minute) CHECK(broker_stats(minute, 600 + 10 * minute) == State::kOk);
-  CHECK(statistics(120, 1800, 1795) == State::kOk);
+  CHECK(topic_stats(/*minute=*/120, /*backlog=*/1800, /*delayed=*/1795) == State::kOk);
 
   // Topic stats show a due backlog. The state stays `lagging` until newer topic stats contradict it.
-  CHECK(statistics(160, 1900, 600) == State::kLagging);
-  CHECK(broker_stats(161, 1910) == State::kLagging);
-  CHECK(broker_stats(170, 1800) == State::kLagging);
+  CHECK(topic_stats(/*minute=*/160, /*backlog=*/1900, /*delayed=*/600) == State::kLagging);
+  CHECK(broker_stats(/*minute=*/161, /*backlog=*/1910) == State::kLagging);
+  CHECK(broker_stats(/*minute=*/170, /*backlog=*/1800) == State::kLagging);
   // A backlog below an outdated delayed count must not switch the state to `delayed`.
-  CHECK(broker_stats(170, 590) == State::kLagging);
-  CHECK(statistics(171, 600, 600) == State::kDelayed);
-  CHECK(broker_stats(172, 610) == State::kDelayed);
-  CHECK(broker_stats(173, 590) == State::kDelayed);
-  CHECK(statistics(180, 610, 600) == State::kOk);
-  CHECK(broker_stats(181, 590) == State::kOk);
+  CHECK(broker_stats(/*minute=*/170, /*backlog=*/590) == State::kLagging);
+  CHECK(topic_stats(/*minute=*/171, /*backlog=*/600, /*delayed=*/600) == State::kDelayed);
+  CHECK(broker_stats(/*minute=*/172, /*backlog=*/610) == State::kDelayed);
+  CHECK(broker_stats(/*minute=*/173, /*backlog=*/590) == State::kDelayed);
+  CHECK(topic_stats(/*minute=*/180, /*backlog=*/610, /*delayed=*/600) == State::kOk);
+  CHECK(broker_stats(/*minute=*/181, /*backlog=*/590) == State::kOk);
 }
 
 }  // namespace lag_test

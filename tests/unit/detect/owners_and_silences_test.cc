@@ -1,8 +1,7 @@
 // Tests for subscription owners and silences.
 #include "detect/naming/silences.h"
 #include "support/catch.h"
-#include "support/evaluate.h"
-#include "unit/history/topics.h"
+#include "unit/builders/cluster_builder.h"
 
 namespace owners_and_silences_test {
 
@@ -14,43 +13,7 @@ using model::State;
 namespace {
 
 constexpr TimeMs kNow = kStart + 20 * kDay;
-
-// Fixture with subscriptions that have been inactive for twenty days.
-struct Leftovers {
-  detect::Thresholds thresholds;
-  model::NamespaceView ns;
-  OneCursor seen;
-  std::vector<model::CursorView> cursors;
-  history::History history;
-
-  Leftovers() {
-    ns.policies_known = true;
-    ns.retention = model::Retention{0, 0};
-    ns.ttl_seconds = 0;
-    thresholds.held_min_bytes = 0;
-  }
-
-  void add(const std::string& name, model::Position position, int consumers = 0) {
-    auto cursor = seen.at(kNow, position, consumers).cursor;
-    cursor.name = name;
-    cursor.flow_ms = kStart;
-    cursors.push_back(cursor);
-  }
-
-  testing::Evaluated evaluate(TimeMs now = kNow) {
-    testing::Poll snapshot;
-    snapshot.at_ms = now;
-    snapshot.version = "4.0.7";
-    snapshot.namespaces["acme/shop"] = ns;
-    auto topic = std::make_shared<model::TopicView>(seen.topic);
-    topic->broker_stats_at_ms = topic->internal_at_ms = kNow;
-    topic->cursors = cursors;
-    snapshot.topics = {topic};
-    const auto patterns = detect::Patterns::compile(thresholds);
-    REQUIRE(patterns.has_value());
-    return testing::evaluate(snapshot, history, *patterns, thresholds);
-  }
-};
+constexpr TimeMs kTwentyDaysAgo = kStart;
 
 const model::Finding& finding_on(const results::Evaluation& evaluation, std::string_view cursor) {
   for (const auto& finding : evaluation.findings) {
@@ -69,64 +32,65 @@ std::optional<std::string> text_in(const model::Evidence& evidence, const std::s
 }  // namespace
 
 TEST_CASE("the owner comes from the subscription, then the namespace, then a pattern") {
-  Leftovers bench;
-  bench.thresholds.owners = {
-      {" \\[audit-", "team-audit"}, {"^persistent://acme/shop/", "team-shop"}, {".", "platform"}};
-  bench.add("mine", {101, 19});
-  bench.add("audit-1", {101, 19});
-  bench.add("other", {101, 19});
-  auto& mine = bench.cursors.at(0);
+  ClusterBuilder cluster;
+  cluster.thresholds.owners = {{.pattern = " \\[audit-", .owner = "team-audit"},
+                               {.pattern = "^persistent://acme/shop/", .owner = "team-shop"},
+                               {.pattern = ".", .owner = "platform"}};
+  cluster.add_cursor({.name = "mine", .mark_delete = {101, 19}, .flow_ms = kTwentyDaysAgo});
+  cluster.add_cursor({.name = "audit-1", .mark_delete = {101, 19}, .flow_ms = kTwentyDaysAgo});
+  cluster.add_cursor({.name = "other", .mark_delete = {101, 19}, .flow_ms = kTwentyDaysAgo});
+  auto& mine = cluster.topic.cursors.at(0);
   const auto owners = [&] {
     std::string text;
-    for (const auto& cursor : bench.evaluate().cursors) text += cursor.owner.value_or("-") + " ";
+    for (const auto& cursor : cluster.poll(kNow).cursors) text += cursor.owner.value_or("-") + " ";
     return text;
   };
   CHECK(owners() == "team-shop team-audit team-shop ");
   mine.properties["owner"] = "anna";
   CHECK(owners() == "anna team-audit team-shop ");
-  bench.ns.properties["owner"] = "team-ns";
+  cluster.ns.properties["owner"] = "team-ns";
   CHECK(owners() == "anna team-ns team-ns ");
   mine.properties["owner"] = "";  // an empty owner is ignored
-  bench.ns.properties["owner"] = "";
+  cluster.ns.properties["owner"] = "";
   CHECK(owners() == "team-shop team-audit team-shop ");
-  CHECK(text_in(finding_on(bench.evaluate(), "audit-1").evidence, "owner") == "team-audit");
+  CHECK(text_in(finding_on(cluster.poll(kNow), "audit-1").evidence, "owner") == "team-audit");
 }
 
 TEST_CASE("healthy cursors get an owner from properties but not from patterns") {
-  Leftovers bench;
-  bench.thresholds.owners = {{".", "platform"}};
-  bench.thresholds.silences = {{".", {"all is well", {}}}};
-  bench.add("alive", {103, 49}, 1);
-  CHECK(bench.evaluate().cursors.at(0).state == State::kOk);
-  CHECK_FALSE(bench.evaluate().cursors.at(0).owner);
-  CHECK_FALSE(bench.evaluate().cursors.at(0).silence);
-  bench.cursors.at(0).properties["owner"] = "anna";
-  CHECK(bench.evaluate().cursors.at(0).owner == "anna");
+  ClusterBuilder cluster;
+  cluster.thresholds.owners = {{.pattern = ".", .owner = "platform"}};
+  cluster.thresholds.silences = {{.pattern = ".", .silence = {.reason = "all is well"}}};
+  cluster.add_cursor({.name = "alive", .mark_delete = kCaughtUp, .consumers = 1, .flow_ms = kTwentyDaysAgo});
+  CHECK(cluster.poll(kNow).cursors.at(0).state == State::kOk);
+  CHECK_FALSE(cluster.poll(kNow).cursors.at(0).owner);
+  CHECK_FALSE(cluster.poll(kNow).cursors.at(0).silence);
+  cluster.topic.cursors.at(0).properties["owner"] = "anna";
+  CHECK(cluster.poll(kNow).cursors.at(0).owner == "anna");
 }
 
 TEST_CASE("a cursor that has never been classified is not silenced") {
-  Leftovers bench;
-  bench.thresholds.owners = {{".", "platform"}};
-  bench.thresholds.silences = {{".", {"all is well", {}}}};
-  bench.add("new", {101, 19});
-  bench.cursors.at(0).consumers.reset();
-  bench.cursors.at(0).consumers_at_ms = 0;
-  const auto evaluation = bench.evaluate();
+  ClusterBuilder cluster;
+  cluster.thresholds.owners = {{.pattern = ".", .owner = "platform"}};
+  cluster.thresholds.silences = {{.pattern = ".", .silence = {.reason = "all is well"}}};
+  cluster.add_cursor({.name = "new", .mark_delete = {101, 19}, .flow_ms = kTwentyDaysAgo});
+  cluster.topic.cursors.at(0).consumers.reset();
+  const auto evaluation = cluster.poll(kNow);
   CHECK(evaluation.cursors.at(0).state == State::kUnknown);
   CHECK_FALSE(evaluation.cursors.at(0).silence);
   CHECK(evaluation.findings.empty());
 }
 
 TEST_CASE("a silence lowers the severity but keeps the state and byte counts") {
-  Leftovers bench;
-  bench.add("slow", {101, 19});
-  bench.add("gone", {102, 19});
-  const auto before = bench.evaluate();
+  ClusterBuilder cluster;
+  cluster.add_cursor({.name = "slow", .mark_delete = {101, 19}, .flow_ms = kTwentyDaysAgo});
+  cluster.add_cursor({.name = "gone", .mark_delete = {102, 19}, .flow_ms = kTwentyDaysAgo});
+  const auto before = cluster.poll(kNow);
   REQUIRE(finding_on(before, "slow").severity == Severity::kWarning);
   REQUIRE(before.cursors.at(0).topic_reclaimable_bytes > before.cursors.at(1).reclaimable_bytes);
 
-  bench.thresholds.silences = {{" \\[slow\\]$", {"read once a year", kNow + kDay}}};
-  const auto evaluation = bench.evaluate();
+  cluster.thresholds.silences = {
+      {.pattern = " \\[slow\\]$", .silence = {.reason = "read once a year", .until_ms = kNow + kDay}}};
+  const auto evaluation = cluster.poll(kNow);
   const auto& slow = evaluation.cursors.at(0);
   CHECK(slow.state == State::kAbandoned);
   CHECK(slow.severity == Severity::kInfo);
@@ -149,11 +113,11 @@ TEST_CASE("a silence lowers the severity but keeps the state and byte counts") {
 }
 
 TEST_CASE("a finding retained during an outage stays silenced") {
-  Leftovers bench;
-  bench.add("slow", {101, 19});
-  bench.thresholds.silences = {{"slow", {"why", {}}}};
-  REQUIRE(bench.evaluate().cursors.at(0).state == State::kAbandoned);
-  const auto later = bench.evaluate(kNow + 3 * kDay);  // no new responses for three days
+  ClusterBuilder cluster;
+  cluster.add_cursor({.name = "slow", .mark_delete = {101, 19}, .flow_ms = kTwentyDaysAgo});
+  cluster.thresholds.silences = {{.pattern = "slow", .silence = {.reason = "why"}}};
+  REQUIRE(cluster.poll(kNow).cursors.at(0).state == State::kAbandoned);
+  const auto later = cluster.poll_without_data(kNow + 3 * kDay);  // no new responses for three days
   CHECK(later.cursors.at(0).state == State::kUnknown);
   CHECK(later.cursors.at(0).last_state == State::kAbandoned);
   CHECK(later.cursors.at(0).severity == Severity::kInfo);
@@ -161,9 +125,9 @@ TEST_CASE("a finding retained during an outage stays silenced") {
 }
 
 TEST_CASE("the tidemark.keep property silences a subscription unless it is false") {
-  Leftovers bench;
-  bench.add("slow", {101, 19});
-  auto& slow = bench.cursors.at(0);
+  ClusterBuilder cluster;
+  cluster.add_cursor({.name = "slow", .mark_delete = {101, 19}, .flow_ms = kTwentyDaysAgo});
+  auto& slow = cluster.topic.cursors.at(0);
   struct Row {
     const char* value;
     std::optional<std::string> reason;
@@ -176,18 +140,20 @@ TEST_CASE("the tidemark.keep property silences a subscription unless it is false
   for (const auto& [value, reason] : rows) {
     INFO(value);
     slow.properties["tidemark.keep"] = value;
-    const auto evaluation = bench.evaluate();
+    const auto evaluation = cluster.poll(kNow);
     const auto& silence = evaluation.cursors.at(0).silence;
     CHECK((silence ? std::optional(silence->reason) : std::nullopt) == reason);
     CHECK(finding_on(evaluation, "slow").severity == (reason ? Severity::kInfo : Severity::kWarning));
   }
   slow.properties["tidemark.keep"] = std::string(5000, 'x');
-  CHECK(bench.evaluate().cursors.at(0).silence->reason.size() == 200);
+  CHECK(cluster.poll(kNow).cursors.at(0).silence->reason.size() == 200);
 }
 
 TEST_CASE("the next matching silence applies when one expires") {
   detect::Thresholds thresholds;
-  thresholds.silences = {{"slow", {"first", kNow}}, {"slow", {"second", kNow + kDay}}, {"[", {"bad", {}}}};
+  thresholds.silences = {{.pattern = "slow", .silence = {.reason = "first", .until_ms = kNow}},
+                         {.pattern = "slow", .silence = {.reason = "second", .until_ms = kNow + kDay}},
+                         {.pattern = "[", .silence = {.reason = "bad"}}};
   const auto bad = detect::Silences::compile(thresholds.silences);
   REQUIRE(bad.has_error());
   CHECK(bad.error().text() == "silences: '[' is not a regular expression: missing ']'");
@@ -208,12 +174,11 @@ TEST_CASE("the next matching silence applies when one expires") {
 }
 
 TEST_CASE("owners and silences also apply to topic findings") {
-  Leftovers bench;
-  bench.seen.topic.ledger_open = true;
-  bench.add("alive", {103, 49}, 1);
-  bench.thresholds.owners = {{"/orders$", "team-shop"}};
-  bench.thresholds.silences = {{"/orders$", {"small", {}}}};
-  const auto evaluation = bench.evaluate();
+  ClusterBuilder cluster;
+  cluster.add_cursor({.name = "alive", .mark_delete = kCaughtUp, .consumers = 1, .flow_ms = kTwentyDaysAgo});
+  cluster.thresholds.owners = {{.pattern = "/orders$", .owner = "team-shop"}};
+  cluster.thresholds.silences = {{.pattern = "/orders$", .silence = {.reason = "small"}}};
+  const auto evaluation = cluster.poll(kNow);
   REQUIRE(evaluation.findings.size() == 1);
   CHECK(evaluation.findings[0].rule == "held_without_cursor");
   CHECK(text_in(evaluation.findings[0].evidence, "owner") == "team-shop");
@@ -233,10 +198,10 @@ TEST_CASE("a topic pattern also matches the topic's partitions") {
 }
 
 TEST_CASE("patterns handle very long names") {
-  Leftovers bench;
-  bench.thresholds.silences = {{R"(\[(a|b)*c)", {"why", {}}}};
-  bench.add(std::string(1 << 20, 'a'), {101, 19});
-  CHECK_FALSE(bench.evaluate().cursors.at(0).silence);
+  ClusterBuilder cluster;
+  cluster.thresholds.silences = {{.pattern = R"(\[(a|b)*c)", .silence = {.reason = "why"}}};
+  cluster.add_cursor({.name = std::string(1 << 20, 'a'), .mark_delete = {101, 19}, .flow_ms = kTwentyDaysAgo});
+  CHECK_FALSE(cluster.poll(kNow).cursors.at(0).silence);
 }
 
 }  // namespace owners_and_silences_test

@@ -1,4 +1,4 @@
-#include "unit/detect/rules/topic_bench.h"
+#include "unit/builders/cluster_builder.h"
 
 namespace retained_findings_test {
 
@@ -7,10 +7,10 @@ using namespace tidemark::testing;
 
 namespace {
 
-struct Dangling : TopicBench {
+struct Dangling : ClusterBuilder {
   Dangling() {
-    add("sub", {102, 5});
-    add("zombie", {101, 5});
+    add_cursor({.name = "sub", .mark_delete = {102, 5}});
+    add_cursor({.name = "zombie", .mark_delete = {101, 5}});
     poll(kStart);
     topic.cursors[0].mark_delete = model::Position{99, 5};
     REQUIRE(findings_of(poll(kStart + kMinute), kRule).size() == 1);
@@ -39,90 +39,90 @@ std::vector<model::Finding> of_topic(const results::Evaluation& evaluation) {
 }  // namespace
 
 TEST_CASE("a cursor finding is retained as stale while the stats are outdated") {
-  Dangling bench;
+  Dangling cluster;
   for (const auto at : {kStart + kDay, kStart + 2 * kDay}) {
-    const auto found = findings_of(bench.poll_without_data(at), Dangling::kRule);
+    const auto found = findings_of(cluster.poll_without_data(at), Dangling::kRule);
     REQUIRE(found.size() == 1);
     CHECK(found[0].severity == model::Severity::kWarning);
     CHECK(found[0].cursor == "sub");
-    CHECK(found[0].subject == bench.topic.name + " [sub]");
-    CHECK(found[0].ns == bench.topic.ns);
+    CHECK(found[0].subject == cluster.topic.name + " [sub]");
+    CHECK(found[0].ns == cluster.topic.ns);
     CHECK(fact<bool>(found[0], "stale") == true);
   }
   SECTION("new stats confirm the finding") {
-    const auto found = findings_of(bench.poll(kStart + 3 * kDay), Dangling::kRule);
+    const auto found = findings_of(cluster.poll(kStart + 3 * kDay), Dangling::kRule);
     REQUIRE(found.size() == 1);
     CHECK_FALSE(fact<bool>(found[0], "stale").has_value());
   }
   SECTION("new stats resolve the finding") {
-    bench.topic.cursors[0].mark_delete = model::Position{102, 7};
-    CHECK(findings_of(bench.poll(kStart + 3 * kDay), Dangling::kRule).empty());
-    CHECK(findings_of(bench.poll_without_data(kStart + 4 * kDay), Dangling::kRule).empty());
+    cluster.topic.cursors[0].mark_delete = model::Position{102, 7};
+    CHECK(findings_of(cluster.poll(kStart + 3 * kDay), Dangling::kRule).empty());
+    CHECK(findings_of(cluster.poll_without_data(kStart + 4 * kDay), Dangling::kRule).empty());
   }
   SECTION("the cursor is deleted") {
-    bench.topic.cursors.erase(bench.topic.cursors.begin());
-    CHECK(findings_of(bench.poll(kStart + 3 * kDay), Dangling::kRule).empty());
+    cluster.topic.cursors.erase(cluster.topic.cursors.begin());
+    CHECK(findings_of(cluster.poll(kStart + 3 * kDay), Dangling::kRule).empty());
   }
 }
 
 TEST_CASE("a finding is retained after a restart until the topic is read") {
-  Dangling bench;
-  bench.clear_stats();
-  const auto found = findings_of(bench.poll_without_data(kStart + kHour), Dangling::kRule);
+  Dangling cluster;
+  cluster.clear_stats();
+  const auto found = findings_of(cluster.poll_without_data(kStart + kHour), Dangling::kRule);
   REQUIRE(found.size() == 1);
   CHECK(fact<bool>(found[0], "stale") == true);
 }
 
 TEST_CASE("a finding is not retained after the topic is unloaded") {
-  Dangling bench;
-  bench.topic.loaded = model::Loaded::kNo;
-  for (auto& cursor : bench.topic.cursors) cursor.position_is_lower_bound = true;
-  const auto evaluation = bench.poll(kStart + kHour);
+  Dangling cluster;
+  cluster.topic.loaded = model::Loaded::kNo;
+  for (auto& cursor : cluster.topic.cursors) cursor.position_is_lower_bound = true;
+  const auto evaluation = cluster.poll(kStart + kHour);
   CHECK(evaluation.cursors.at(0).state == model::State::kUnknown);
   CHECK(findings_of(evaluation, Dangling::kRule).empty());
 }
 
 TEST_CASE("silences apply to retained findings") {
-  Dangling bench;
-  bench.thresholds.silences = {{" \\[sub\\]$", {"known", {}}}};
-  const auto found = findings_of(bench.poll_without_data(kStart + kDay), Dangling::kRule);
+  Dangling cluster;
+  cluster.thresholds.silences = {{.pattern = " \\[sub\\]$", .silence = {.reason = "known"}}};
+  const auto found = findings_of(cluster.poll_without_data(kStart + kDay), Dangling::kRule);
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kInfo);
 }
 
 TEST_CASE("a topic finding is retained while all cursors are unknown") {
-  TopicBench bench;
-  bench.add("sub", {103, 49});
-  bench.topic.ledgers = model::Ledgers{{{103, 50, 500, {}, false}}};
-  bench.topic.last_ledger_created_ms = kStart - 5 * kHour;
-  bench.snapshot.defaults.max_rollover_minutes = 240;
-  auto found = of_topic(bench.poll(kStart));
+  ClusterBuilder cluster;
+  cluster.add_cursor({.name = "sub", .mark_delete = kCaughtUp});
+  cluster.topic.ledgers = model::Ledgers{{{.id = 103, .entries = 50, .bytes = 500}}};
+  cluster.topic.last_ledger_created_ms = kStart - 5 * kHour;
+  cluster.snapshot.defaults.max_rollover_minutes = 240;
+  auto found = of_topic(cluster.poll(kStart));
   REQUIRE(found.size() == 1);
   const auto severity = found[0].severity;
   SECTION("the stats are outdated") {
-    bench.thresholds.held_min_bytes = 501;  // prevents the rule from reporting a new finding
-    found = of_topic(bench.poll_without_data(kStart + kDay));
+    cluster.thresholds.held_min_bytes = 501;  // prevents the rule from reporting a new finding
+    found = of_topic(cluster.poll_without_data(kStart + kDay));
     REQUIRE(found.size() == 1);
     CHECK(found[0].severity == severity);
     CHECK(fact<bool>(found[0], "stale") == true);
   }
   SECTION("a cursor's state is known") {
-    bench.thresholds.held_min_bytes = 501;
-    CHECK(of_topic(bench.poll(kStart + kDay)).empty());
+    cluster.thresholds.held_min_bytes = 501;
+    CHECK(of_topic(cluster.poll(kStart + kDay)).empty());
   }
 }
 
 TEST_CASE("findings based only on broker stats are not retained") {
-  TopicBench bench;
-  bench.add("sub", {102, 9});
-  const auto topic = bench.poll(kStart);
-  bench.snapshot.topics = {std::make_shared<model::TopicView>(bench.topic)};
+  ClusterBuilder cluster;
+  cluster.add_cursor({.name = "sub", .mark_delete = {102, 9}});
+  const auto topic = cluster.poll(kStart);
+  cluster.snapshot.topics = {std::make_shared<model::TopicView>(cluster.topic)};
   history::LastFinding grew{"growth_without_publishers", model::Severity::kInfo, kStart};
   {
-    auto walk = start_walk(bench.history, bench.snapshot);
-    walk.observe(bench.topic).topic.topic_level.last_findings = {grew};
+    auto walk = start_walk(cluster.history, cluster.snapshot);
+    walk.observe(cluster.topic).topic.topic_level.last_findings = {grew};
   }
-  CHECK(findings_of(bench.poll_without_data(kStart + kDay), grew.rule).empty());
+  CHECK(findings_of(cluster.poll_without_data(kStart + kDay), grew.rule).empty());
 }
 
 }  // namespace retained_findings_test

@@ -6,7 +6,7 @@
 #include "storage/state.h"
 #include "support/catch.h"
 #include "support/save_state.h"
-#include "unit/history/topics.h"
+#include "unit/builders/times.h"
 
 namespace rule_state_test {
 
@@ -27,7 +27,8 @@ constexpr Example kSaved{{}, -3, 0, {kStart - kHour}};
 TEST_CASE("rule state survives a restart through the state file") {
   auto folder = (std::filesystem::temp_directory_path() / "tidemark-rule-state-XXXXXX").string();
   REQUIRE(::mkdtemp(folder.data()) != nullptr);
-  const storage::StateFile::Options options{folder + "/state", "west", "test", 1 << 20};
+  const storage::StateFile::Options options{
+      .path = folder + "/state", .cluster = "west", .version = "test", .max_bytes = 1 << 20};
   {
     history::History history;
     storage::StateFile file(options);
@@ -51,7 +52,7 @@ TEST_CASE("rule state survives a restart through the state file") {
 }
 
 TEST_CASE("cleared fields of a rule state stay empty") {
-  history::TimeSeriesStore store(10);
+  history::TimeSeriesStore store(/*capacity=*/10);
   kTable.save(store, "a", kStart, kSaved);
   kTable.save(store, "a", kStart + 1, {{}, 5, {}, {}});
   kTable.save(store, "a", kStart + 1, kSaved);  // ignored: a state is saved once per poll
@@ -62,7 +63,7 @@ TEST_CASE("cleared fields of a rule state stay empty") {
 }
 
 TEST_CASE("a clock correction shifts only the timestamps of a rule state") {
-  history::TimeSeriesStore store(10);
+  history::TimeSeriesStore store(/*capacity=*/10);
   kTable.save(store, "a", kStart, kSaved);
   store.shift(Duration{kHour});
   CHECK(kTable.load(store, "a").since.ms == kStart);
@@ -70,7 +71,7 @@ TEST_CASE("a clock correction shifts only the timestamps of a rule state") {
 }
 
 TEST_CASE("a rule state that does not fit in the store is discarded entirely") {
-  history::TimeSeriesStore store(3);
+  history::TimeSeriesStore store(/*capacity=*/3);
   kTable.save(store, "a", kStart, {});
   REQUIRE(kTable.load(store, "a").updated_ms == kStart);
   kTable.save(store, "a", kStart + 1, kSaved);

@@ -61,9 +61,9 @@ TEST_CASE("a single instance reports all findings") {
 }
 
 TEST_CASE("shards report each finding once") {
-  const auto reported = reported_by({{DeploymentMode::kCluster, {0, 3}, ""},
-                                     {DeploymentMode::kCluster, {1, 3}, ""},
-                                     {DeploymentMode::kCluster, {2, 3}, ""}});
+  const auto reported = reported_by({{.mode = DeploymentMode::kCluster, .shard = {.index = 0, .count = 3}},
+                                     {.mode = DeploymentMode::kCluster, .shard = {.index = 1, .count = 3}},
+                                     {.mode = DeploymentMode::kCluster, .shard = {.index = 2, .count = 3}}});
   std::set<std::string> expected{"bookie_read_only bookie-0:8000", "writable_bookies_low blue"};
   for (const auto& ns : kNamespaces) {
     for (const auto* rule :
@@ -80,17 +80,18 @@ TEST_CASE("shards report each finding once") {
 
 TEST_CASE("disk growth is reported once in each deployment") {
   CHECK(reported_by({MonitoringScope{}}).contains("disk_growth_flat_traffic blue"));
-  const auto shards = reported_by({{DeploymentMode::kCluster, {0, 2}, ""}, {DeploymentMode::kCluster, {1, 2}, ""}});
+  const auto shards = reported_by({{.mode = DeploymentMode::kCluster, .shard = {.index = 0, .count = 2}},
+                                   {.mode = DeploymentMode::kCluster, .shard = {.index = 1, .count = 2}}});
   CHECK(shards.at("disk_growth_flat_traffic blue") == 1);
-  const auto sidecars =
-      reported_by({{DeploymentMode::kSidecar, {}, "b0:8080"}, {DeploymentMode::kSidecarCompanion, {}, ""}});
+  const auto sidecars = reported_by(
+      {{.mode = DeploymentMode::kSidecar, .broker = "b0:8080"}, {.mode = DeploymentMode::kSidecarCompanion}});
   CHECK(sidecars.at("disk_growth_flat_traffic blue") == 1);
 }
 
 TEST_CASE("the companion reports cluster findings and each sidecar reports its own part") {
-  const auto reported = reported_by({{DeploymentMode::kSidecar, {}, "b0:8080"},
-                                     {DeploymentMode::kSidecar, {}, "b1:8080"},
-                                     {DeploymentMode::kSidecarCompanion, {}, ""}});
+  const auto reported = reported_by({{.mode = DeploymentMode::kSidecar, .broker = "b0:8080"},
+                                     {.mode = DeploymentMode::kSidecar, .broker = "b1:8080"},
+                                     {.mode = DeploymentMode::kSidecarCompanion}});
   for (const auto* key :
        {"bookie_read_only bookie-0:8000", "writable_bookies_low blue", "policy_audit acme/a",
         "expiration_legacy_zero acme/a", "expiration_unset acme/a (on b0:8080)", "expiration_unset acme/a (on b1:8080)",

@@ -1,9 +1,9 @@
-// The storage totals of an evaluation. The fixture's topic has the ledgers 101 and 102 with 100 entries and the open
+// The storage totals of an evaluation. The default topic has the ledgers 101 and 102 with 100 entries and the open
 // ledger 103 with 50. Every entry has 10 bytes.
 #include <map>
 #include <string_view>
 
-#include "unit/detect/rules/topic_bench.h"
+#include "unit/builders/cluster_builder.h"
 
 namespace storage_test {
 
@@ -23,19 +23,11 @@ Causes causes_of(const results::StoredBytes& stored) {
 
 Causes causes_of(const results::Evaluation& evaluation) { return causes_of(evaluation.storage.stored); }
 
-struct Bench : TopicBench {
-  Bench() { topic.total_bytes = 2500; }
-
-  // Adds a bookie with a disk of 100 kB.
-  model::BookieView& add_bookie(double usage) {
-    auto& bookie = snapshot.bookies.emplace_back();
-    bookie.name = "bookie-" + std::to_string(snapshot.bookies.size());
-    bookie.reachable = true;
-    bookie.capacity_bytes = 100'000;
-    bookie.dir_usage_ratio = {{"/data", usage}};
-    return bookie;
-  }
-};
+ClusterBuilder storing_2500_bytes() {
+  ClusterBuilder cluster;
+  cluster.topic.total_bytes = 2500;
+  return cluster;
+}
 
 bool mentions(const results::Storage& storage, std::string_view words) {
   return std::ranges::any_of(storage.not_seen, [&](const auto& text) { return text.find(words) != std::string::npos; });
@@ -44,70 +36,71 @@ bool mentions(const results::Storage& storage, std::string_view words) {
 }  // namespace
 
 TEST_CASE("the ledger list divides an inspected topic exactly") {
-  Bench bench;
+  auto cluster = storing_2500_bytes();
   Causes expected;
   SECTION("a cursor in a closed ledger") {
-    bench.add("sub", {102, 29});
+    cluster.add_cursor({.name = "sub", .mark_delete = {102, 29}});
     expected = {{"awaiting_trim", 1000}, {"partial_ledger", 300}, {"idle", 1200}};
   }
   SECTION("a connected consumer in the open ledger, with retention") {
-    bench.ns.retention = model::Retention{-1, -1};
-    bench.add("sub", {103, 39}).consumers = 1;
+    cluster.ns.retention = model::Retention{.minutes = -1, .megabytes = -1};
+    cluster.add_cursor({.name = "sub", .mark_delete = {103, 39}, .consumers = 1});
     expected = {{"retention", 2000}, {"open_ledger", 400}, {"lagging", 100}};
   }
   SECTION("no cursor") { expected = {{"awaiting_trim", 2000}, {"open_ledger", 500}}; }
   SECTION("a replicator") {
-    bench.add("pulsar.repl.west", {101, -1}).kind = model::CursorKind::kReplicator;
+    cluster.add_cursor({.name = "pulsar.repl.west", .mark_delete = {101, -1}}).kind = model::CursorKind::kReplicator;
     expected = {{"replication", 2500}};
   }
   SECTION("the retention policy is unknown") {
-    bench.ns.retention.reset();
-    bench.add("sub", {103, 49});
+    cluster.ns.retention.reset();
+    cluster.add_cursor({.name = "sub", .mark_delete = kCaughtUp});
     expected = {{"unknown", 2000}, {"open_ledger", 500}};
   }
   SECTION("an offloaded ledger is left out") {
-    bench.ns.retention = model::Retention{-1, -1};
-    bench.topic.ledgers =
-        model::Ledgers{{{101, 100, 1000, {}, true}, {102, 100, 1000, {}, false}, {103, 50, 500, {}, false}}};
-    bench.add("sub", {103, 49});
+    cluster.ns.retention = model::Retention{.minutes = -1, .megabytes = -1};
+    cluster.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000, .offloaded = true},
+                                            {.id = 102, .entries = 100, .bytes = 1000},
+                                            {.id = 103, .entries = 50, .bytes = 500}}};
+    cluster.add_cursor({.name = "sub", .mark_delete = kCaughtUp});
     expected = {{"retention", 1000}, {"open_ledger", 500}};
   }
   SECTION("messages were published between the requests") {
-    bench.topic.total_bytes = 2530;
-    bench.add("sub", {101, -1});
+    cluster.topic.total_bytes = 2530;
+    cluster.add_cursor({.name = "sub", .mark_delete = {101, -1}});
     expected = {{"idle", 2500}, {"open_ledger", 30}};
   }
-  const auto evaluation = bench.poll(kStart);
+  const auto evaluation = cluster.poll(kStart);
   CHECK(causes_of(evaluation) == expected);
   CHECK(evaluation.storage.stored.estimated == 0);
 }
 
 TEST_CASE("a topic that is not inspected is divided by its backlog size and retention policy") {
-  Bench bench;
-  bench.broker_stats_only = true;
-  bench.topic.ledgers = {};
-  bench.topic.backlog_bytes = 100;
-  auto& cursor = bench.add("sub", {});
+  auto cluster = storing_2500_bytes();
+  cluster.broker_stats_only = true;
+  cluster.topic.ledgers = {};
+  cluster.topic.backlog_bytes = 100;
+  auto& cursor = cluster.add_cursor({.name = "sub", .mark_delete = {}});
   cursor.mark_delete.reset();
   cursor.consumers = 1;
-  CHECK(causes_of(bench.poll(kStart)) == Causes{{"lagging", 100}, {"open_ledger", 2400}});
-  bench.ns.retention = model::Retention{60, -1};
-  const auto evaluation = bench.poll(kStart + kMinute);
+  CHECK(causes_of(cluster.poll(kStart)) == Causes{{"lagging", 100}, {"open_ledger", 2400}});
+  cluster.ns.retention = model::Retention{.minutes = 60, .megabytes = -1};
+  const auto evaluation = cluster.poll(kStart + kMinute);
   CHECK(causes_of(evaluation) == Causes{{"lagging", 100}, {"retention", 2400}});
   CHECK(evaluation.storage.stored.estimated == 2400);
-  bench.ns.retention.reset();
-  CHECK(causes_of(bench.poll(kStart + 2 * kMinute)) == Causes{{"lagging", 100}, {"unknown", 2400}});
+  cluster.ns.retention.reset();
+  CHECK(causes_of(cluster.poll(kStart + 2 * kMinute)) == Causes{{"lagging", 100}, {"unknown", 2400}});
 }
 
 TEST_CASE("an unloaded topic counts without its last ledger") {
-  Bench bench;
-  bench.topic.loaded = model::Loaded::kNo;
-  bench.topic.total_bytes.reset();
-  bench.topic.ledgers =
-      model::Ledgers{{{101, 100, 1000, {}, false}, {102, 100, 1000, {}, false}, {103, {}, {}, {}, false}}};
-  auto& cursor = bench.add("sub", {101, 49});
+  auto cluster = storing_2500_bytes();
+  cluster.topic.loaded = model::Loaded::kNo;
+  cluster.topic.total_bytes.reset();
+  cluster.topic.ledgers = model::Ledgers{
+      {{.id = 101, .entries = 100, .bytes = 1000}, {.id = 102, .entries = 100, .bytes = 1000}, {.id = 103}}};
+  auto& cursor = cluster.add_cursor({.name = "sub", .mark_delete = {101, 49}});
   SECTION("the position is known") {
-    const auto evaluation = bench.poll(kStart);
+    const auto evaluation = cluster.poll(kStart);
     CHECK(causes_of(evaluation) == Causes{{"idle", 1500}, {"partial_ledger", 500}});
     CHECK(evaluation.storage.unmeasured_last_ledgers == 1);
     CHECK(mentions(evaluation.storage, "The last ledger of 1 topic"));
@@ -115,36 +108,36 @@ TEST_CASE("an unloaded topic counts without its last ledger") {
   }
   SECTION("a crash left the position unknown") {
     cursor.position_is_lower_bound = true;
-    CHECK(causes_of(bench.poll(kStart)) == Causes{{"unknown", 2000}});
+    CHECK(causes_of(cluster.poll(kStart)) == Causes{{"unknown", 2000}});
   }
 }
 
 TEST_CASE("a topic without any size is counted as unmeasured") {
-  Bench bench;
-  bench.topic.total_bytes.reset();
-  bench.topic.ledgers = {};
-  const auto evaluation = bench.poll(kStart);
+  auto cluster = storing_2500_bytes();
+  cluster.topic.total_bytes.reset();
+  cluster.topic.ledgers = {};
+  const auto evaluation = cluster.poll(kStart);
   CHECK(evaluation.storage.unmeasured_topics == 1);
   CHECK(mentions(evaluation.storage, "The size of 1 topic could not be read"));
 }
 
 TEST_CASE("the backlog belongs to the owner of the slowest cursor, and the rest to the owner of the topic") {
-  Bench bench;
-  bench.ns.properties["owner"] = "platform";
-  bench.add("sub", {102, 29}).properties["owner"] = "billing";
-  const auto evaluation = bench.poll_partitions(kStart, 2);
+  auto cluster = storing_2500_bytes();
+  cluster.ns.properties["owner"] = "platform";
+  cluster.add_cursor({.name = "sub", .mark_delete = {102, 29}}).properties["owner"] = "billing";
+  const auto evaluation = cluster.poll_partitions(kStart, 2);
   const auto& storage = evaluation.storage;
   REQUIRE(storage.owners.size() == 2);
   CHECK(storage.owners[0].name == "platform");
   CHECK(causes_of(storage.owners[0].stored) == Causes{{"awaiting_trim", 2000}, {"partial_ledger", 600}});
   CHECK(causes_of(storage.owners[1].stored) == Causes{{"idle", 2400}});
   REQUIRE(storage.largest_topics.size() == 1);
-  CHECK((storage.largest_topics[0].name == bench.topic.name && storage.largest_topics[0].stored.total() == 5000));
+  CHECK((storage.largest_topics[0].name == cluster.topic.name && storage.largest_topics[0].stored.total() == 5000));
 }
 
 TEST_CASE("only the largest topics are ranked") {
-  Bench bench;
-  const auto evaluation = bench.poll_partitions(kStart, 30, [](int i, model::TopicView& view) {
+  auto cluster = storing_2500_bytes();
+  const auto evaluation = cluster.poll_partitions(kStart, 30, [](int i, model::TopicView& view) {
     view.name = "persistent://acme/shop/t" + std::to_string(100 + i);
     view.total_bytes = 1000 + i * 7 % 30;
   });
@@ -154,83 +147,83 @@ TEST_CASE("only the largest topics are ranked") {
 }
 
 TEST_CASE("used disk space is topic data times the write quorum, deleted data and a remainder") {
-  Bench bench;
-  bench.ns.write_quorum = 2;
+  auto cluster = storing_2500_bytes();
+  cluster.ns.write_quorum = 2;
   for (const double usage : {0.1, 0.2}) {
-    auto& bookie = bench.add_bookie(usage);
+    auto& bookie = cluster.add_bookie({.usage = usage, .capacity_bytes = 100'000});
     bookie.live_bytes = 2000;
     bookie.logs.total_bytes = 6000;
   }
   SECTION("all bookies report") {
-    const auto storage = bench.poll(kStart).storage;
+    const auto storage = cluster.poll(kStart).storage;
     const auto disks = storage.disks.value();
     CHECK((disks.capacity_bytes == 200'000 && disks.used_bytes == 30'000));
     CHECK((disks.topic_bytes.at_least() == 5000 && disks.deleted_bytes == 8000 && disks.remainder_bytes == 17'000));
     CHECK((!disks.deleted_is_estimate && storage.not_seen.empty()));
   }
   SECTION("a bookie does not report deleted data") {
-    bench.add_bookie(0.1);
-    const auto storage = bench.poll(kStart).storage;
+    cluster.add_bookie({.usage = 0.1, .capacity_bytes = 100'000});
+    const auto storage = cluster.poll(kStart).storage;
     CHECK((storage.disks.value().remainder_bytes == 27'000 && storage.disks.value().deleted_is_estimate));
     CHECK(mentions(storage, "1 of 3 bookies"));
   }
 }
 
 TEST_CASE("data written since the last garbage collection is not taken for deleted data") {
-  Bench bench;
-  bench.ns.write_quorum = 1;
-  bench.topic.total_bytes = 80'000;
-  auto& bookie = bench.add_bookie(0.93);
+  auto cluster = storing_2500_bytes();
+  cluster.ns.write_quorum = 1;
+  cluster.topic.total_bytes = 80'000;
+  auto& bookie = cluster.add_bookie({.usage = 0.93, .capacity_bytes = 100'000});
   bookie.live_bytes = 2000;
   bookie.logs.count = 9;
   bookie.logs.written_bytes = 80'000;
   bookie.logs.reclaimed_bytes = 0;
-  const auto evaluation = bench.poll(kStart);
+  const auto evaluation = cluster.poll(kStart);
   CHECK(evaluation.storage.disks.value().deleted_bytes == 0);
   for (const auto& finding : evaluation.findings) CHECK(finding.summary.find("compaction") == std::string::npos);
 }
 
 TEST_CASE("disks are not compared with topics if either is incomplete") {
-  Bench bench;
-  bench.ns.write_quorum = 2;
-  auto& bookie = bench.add_bookie(0.1);
+  auto cluster = storing_2500_bytes();
+  cluster.ns.write_quorum = 2;
+  auto& bookie = cluster.add_bookie({.usage = 0.1, .capacity_bytes = 100'000});
   std::string_view reason = "only part of the cluster";
-  SECTION("a filter") { bench.snapshot.filtered = true; }
+  SECTION("a filter") { cluster.snapshot.filtered = true; }
   SECTION("a shard") {
-    bench.snapshot.scope.shard.count = 2;
+    cluster.snapshot.scope.shard.count = 2;
     reason = "only in the dashboards";
   }
   SECTION("no bookie") {
-    bench.snapshot.bookies.clear();
+    cluster.snapshot.bookies.clear();
     reason = "no bookie was found";
   }
   SECTION("an unreachable bookie") {
     bookie.reachable = false;
-    reason = "bookie-1 could not be read";
+    reason = "bookie-1:8000 could not be read";
   }
   SECTION("no disk size") {
     bookie.capacity_bytes.reset();
     reason = "no disk size";
   }
   SECTION("no write quorum") {
-    bench.ns.write_quorum.reset();
+    cluster.ns.write_quorum.reset();
     reason = "write quorum of namespace acme/shop";
   }
-  const auto storage = bench.poll(kStart).storage;
+  const auto storage = cluster.poll(kStart).storage;
   CHECK_FALSE(storage.disks);
-  CHECK(storage.shared_disks.has_value() == (bench.snapshot.scope.shard.count == 2));
+  CHECK(storage.shared_disks.has_value() == (cluster.snapshot.scope.shard.count == 2));
   CHECK(mentions(storage, reason));
 }
 
 TEST_CASE("partitions that are large only together get one finding") {
-  Bench bench;
-  bench.ns.retention = model::Retention{-1, -1};
-  bench.add("sub", {103, 49}).consumers = 1;
-  bench.thresholds.held_min_bytes = 5000;
-  CHECK(findings_of(bench.poll_partitions(kStart, 2), "held_without_cursor").empty());
-  const auto findings = findings_of(bench.poll_partitions(kStart + kMinute, 3), "held_without_cursor");
+  auto cluster = storing_2500_bytes();
+  cluster.ns.retention = model::Retention{.minutes = -1, .megabytes = -1};
+  cluster.add_cursor({.name = "sub", .mark_delete = kCaughtUp, .consumers = 1});
+  cluster.thresholds.held_min_bytes = 5000;
+  CHECK(findings_of(cluster.poll_partitions(kStart, 2), "held_without_cursor").empty());
+  const auto findings = findings_of(cluster.poll_partitions(kStart + kMinute, 3), "held_without_cursor");
   REQUIRE(findings.size() == 1);
-  CHECK((findings[0].subject == bench.topic.name && fact<std::int64_t>(findings[0], "bytes") == 6000));
+  CHECK((findings[0].subject == cluster.topic.name && fact<std::int64_t>(findings[0], "bytes") == 6000));
   CHECK(fact<std::string>(findings[0], "cause") == "retention");
 }
 

@@ -16,9 +16,10 @@ namespace {
 
 constexpr const char* kNs = "acme/shop";
 
-struct StoredBench {
-  model::CursorVerdict& cursor(State state, std::int64_t backlog, std::optional<model::Position> position) {
-    auto& verdict = evaluation.emplace_back();
+// Sums the storage of a topic from hand-written verdicts.
+struct TopicStorage {
+  model::CursorVerdict& add_cursor(State state, std::int64_t backlog, std::optional<model::Position> position) {
+    auto& verdict = verdicts.emplace_back();
     verdict.state = state;
     verdict.backlog_entries = backlog;
     verdict.mark_delete = position;
@@ -26,30 +27,30 @@ struct StoredBench {
   }
 
   // Adds a cursor whose state and position were restored from the history.
-  void kept(State state, std::int64_t backlog, std::optional<model::Position> position) {
-    cursor(State::kUnknown, backlog, position).last_state = state;
+  void add_restored_cursor(State state, std::int64_t backlog, std::optional<model::Position> position) {
+    add_cursor(State::kUnknown, backlog, position).last_state = state;
   }
 
-  void observe() {
+  void sum() {
     topic.name = "persistent://acme/shop/orders";
     topic.ns = kNs;
-    topic.cursors.resize(evaluation.size());
+    topic.cursors.resize(verdicts.size());
     testing::Poll snapshot;
     snapshot.at_ms = 1'790'000'100'000;
     snapshot.topics = {std::make_shared<model::TopicView>(topic)};
-    totals = testing::summarized(snapshot, evaluation).totals().topics;
+    totals = testing::summarized(snapshot, verdicts).totals().topics;
   }
 
   // Returns the category to which the topic's backlog is assigned.
-  StorageCause holder() {
+  StorageCause backlog_cause() {
     topic.total_bytes = topic.backlog_bytes = 100;
-    observe();
+    sum();
     CHECK(totals.stored[totals.stored.largest_cause()] == 100);
     return totals.stored.largest_cause();
   }
 
   model::TopicView topic;
-  std::vector<model::CursorVerdict> evaluation;
+  std::vector<model::CursorVerdict> verdicts;
   results::TopicTotals totals;
 };
 
@@ -59,36 +60,36 @@ constexpr model::Position kSecond{9, 1};
 }  // namespace
 
 TEST_CASE("a backlog is assigned to the category of the slowest cursor") {
-  StoredBench bench;
+  TopicStorage storage;
   SECTION("positions take precedence over backlog sizes") {
-    bench.cursor(State::kLagging, 50, kSecond);
-    bench.cursor(State::kAckHole, 3, kFirst);
-    CHECK(bench.holder() == StorageCause::kPinned);
+    storage.add_cursor(State::kLagging, /*backlog=*/50, kSecond);
+    storage.add_cursor(State::kAckHole, /*backlog=*/3, kFirst);
+    CHECK(storage.backlog_cause() == StorageCause::kPinned);
   }
   SECTION("a restored position is used") {
-    bench.cursor(State::kLagging, 50, kSecond);
-    bench.kept(State::kAckHole, 3, kFirst);
-    CHECK(bench.holder() == StorageCause::kPinned);
+    storage.add_cursor(State::kLagging, /*backlog=*/50, kSecond);
+    storage.add_restored_cursor(State::kAckHole, /*backlog=*/3, kFirst);
+    CHECK(storage.backlog_cause() == StorageCause::kPinned);
   }
   SECTION("a healthy cursor without a position does not outrank a stuck one") {
-    bench.cursor(State::kOk, 70, {});
-    bench.kept(State::kAckHole, 3, kFirst);
-    CHECK(bench.holder() == StorageCause::kPinned);
+    storage.add_cursor(State::kOk, /*backlog=*/70, {});
+    storage.add_restored_cursor(State::kAckHole, /*backlog=*/3, kFirst);
+    CHECK(storage.backlog_cause() == StorageCause::kPinned);
   }
   SECTION("backlog sizes decide if no position is known") {
-    bench.cursor(State::kOk, 3, {});
-    bench.cursor(State::kUnknown, 50, {}).connection = model::Connection::kIdle;
-    CHECK(bench.holder() == StorageCause::kIdle);
+    storage.add_cursor(State::kOk, /*backlog=*/3, {});
+    storage.add_cursor(State::kUnknown, /*backlog=*/50, {}).connection = model::Connection::kIdle;
+    CHECK(storage.backlog_cause() == StorageCause::kIdle);
   }
   SECTION("an unknown cursor can be the slowest") {
-    bench.cursor(State::kLagging, 50, kSecond);
-    bench.cursor(State::kUnknown, 90, {}).connection = model::Connection::kIdle;
-    CHECK(bench.holder() == StorageCause::kIdle);
+    storage.add_cursor(State::kLagging, /*backlog=*/50, kSecond);
+    storage.add_cursor(State::kUnknown, /*backlog=*/90, {}).connection = model::Connection::kIdle;
+    CHECK(storage.backlog_cause() == StorageCause::kIdle);
   }
   SECTION("readers are ignored") {
-    bench.cursor(State::kLagging, 50, kSecond);
-    bench.cursor(State::kOk, 90, kFirst).kind = model::CursorKind::kReader;
-    CHECK(bench.holder() == StorageCause::kLagging);
+    storage.add_cursor(State::kLagging, /*backlog=*/50, kSecond);
+    storage.add_cursor(State::kOk, /*backlog=*/90, kFirst).kind = model::CursorKind::kReader;
+    CHECK(storage.backlog_cause() == StorageCause::kLagging);
   }
 }
 
@@ -99,36 +100,40 @@ TEST_CASE("offloaded ledgers do not count as stored on bookies") {
     std::int64_t pinned;
     std::int64_t kept;
   };
-  for (const auto& row : {Row{100, 100, 30, 0}, Row{100, 20, 20, 10}, Row{{}, 20, 20, 10}}) {
-    StoredBench bench;
-    bench.cursor(State::kAbandoned, 50, kFirst);
-    bench.topic.loaded = row.total ? model::Loaded::kYes : model::Loaded::kNo;
-    bench.topic.total_bytes = row.total;
-    bench.topic.backlog_bytes = row.backlog;
-    bench.topic.ledgers = model::Ledgers{{{7, 10, 70, {}, true}, {8, 10, 30, {}, false}}};
-    bench.observe();
-    CHECK(bench.totals.stored.total() == 30);
-    CHECK(bench.totals.stored[StorageCause::kPinned] == row.pinned);
-    CHECK(bench.totals.stored.acknowledged() == row.kept);
+  for (const auto& row : {Row{.total = 100, .backlog = 100, .pinned = 30, .kept = 0},
+                          Row{.total = 100, .backlog = 20, .pinned = 20, .kept = 10},
+                          Row{.total = {}, .backlog = 20, .pinned = 20, .kept = 10}}) {
+    TopicStorage storage;
+    storage.add_cursor(State::kAbandoned, /*backlog=*/50, kFirst);
+    storage.topic.loaded = row.total ? model::Loaded::kYes : model::Loaded::kNo;
+    storage.topic.total_bytes = row.total;
+    storage.topic.backlog_bytes = row.backlog;
+    storage.topic.ledgers = model::Ledgers{
+        {{.id = 7, .entries = 10, .bytes = 70, .offloaded = true}, {.id = 8, .entries = 10, .bytes = 30}}};
+    storage.sum();
+    CHECK(storage.totals.stored.total() == 30);
+    CHECK(storage.totals.stored[StorageCause::kPinned] == row.pinned);
+    CHECK(storage.totals.stored.acknowledged() == row.kept);
   }
 }
 
 TEST_CASE("the size of an unloaded topic without stats comes from its ledger metadata") {
-  StoredBench bench;
-  bench.kept(State::kAbandoned, 50, kFirst);
-  bench.topic.ledgers = model::Ledgers{{{7, 10, 30, {}, false}, {8, 10, 70, {}, false}}};
+  TopicStorage storage;
+  storage.add_restored_cursor(State::kAbandoned, /*backlog=*/50, kFirst);
+  storage.topic.ledgers =
+      model::Ledgers{{{.id = 7, .entries = 10, .bytes = 30}, {.id = 8, .entries = 10, .bytes = 70}}};
   SECTION("all ledger sizes are known") {
-    bench.topic.loaded = GENERATE(model::Loaded::kNo, model::Loaded::kUnknown);
-    bench.observe();
-    CHECK(bench.totals.stored.total() == 100);
-    CHECK(bench.totals.stored[StorageCause::kPinned] == 88);
-    CHECK(bench.totals.stored.acknowledged() == 12);
+    storage.topic.loaded = GENERATE(model::Loaded::kNo, model::Loaded::kUnknown);
+    storage.sum();
+    CHECK(storage.totals.stored.total() == 100);
+    CHECK(storage.totals.stored[StorageCause::kPinned] == 88);
+    CHECK(storage.totals.stored.acknowledged() == 12);
   }
   SECTION("the last ledger's size is not known") {
-    bench.topic.loaded = model::Loaded::kNo;
-    bench.topic.ledgers = model::Ledgers{{{7, 10, 30, {}, false}, {8, {}, {}, {}, false}}};
-    bench.observe();
-    CHECK(bench.totals.unknown_last_ledger == 1);
+    storage.topic.loaded = model::Loaded::kNo;
+    storage.topic.ledgers = model::Ledgers{{{.id = 7, .entries = 10, .bytes = 30}, {.id = 8}}};
+    storage.sum();
+    CHECK(storage.totals.unknown_last_ledger == 1);
   }
 }
 

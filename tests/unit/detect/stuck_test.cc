@@ -1,5 +1,5 @@
 #include "support/catch.h"
-#include "unit/detect/bench.h"
+#include "unit/builders/subscription_builder.h"
 
 namespace stuck_test {
 
@@ -15,38 +15,41 @@ model::Fact fact(const model::CursorVerdict& verdict, const std::string& name) {
 }
 
 // A subscription with undispatched backlog and a consumer that has available permits.
-Bench unsent() {
-  Bench bench;
-  auto& cursor = bench.seen.cursor;
+SubscriptionBuilder with_undispatched_backlog() {
+  SubscriptionBuilder sub;
+  auto& cursor = sub.cursor;
   cursor.type = "Exclusive";
-  cursor.consumer_list = {{"c-1", 1000, 0, false}};
+  cursor.consumer_list = {{.name = "c-1", .available_permits = 1000, .unacked_messages = 0}};
   cursor.read_position = model::Position{101, 20};
   cursor.messages_out = 20;
   cursor.backlog_entries = 230;
-  bench.seen.topic.last_confirmed = model::Position{103, 49};
-  bench.seen.topic.messages_in = 1000;
-  return bench;
+  sub.topic.last_confirmed = model::Position{103, 49};
+  sub.topic.messages_in = 1000;
+  return sub;
 }
 
 }  // namespace
 
 TEST_CASE("the number of unacknowledged messages does not single out one of two working consumers") {
-  Bench bench;
-  bench.seen.cursor.acked = {{{101, 29}, {101, 99}}};
-  auto& consumers = bench.seen.cursor.consumer_list = {{"c-1", 100, 1, false}, {"c-2", 100, 6, false}};
-  bench.poll(kStart, {101, 19}, 2);
+  SubscriptionBuilder sub;
+  sub.cursor.acked = {{.after = {101, 29}, .through = {101, 99}}};
+  auto& consumers = sub.cursor.consumer_list = {{.name = "c-1", .available_permits = 100, .unacked_messages = 1},
+                                                {.name = "c-2", .available_permits = 100, .unacked_messages = 6}};
+  sub.poll(kStart, {.mark_delete = {101, 19}, .consumers = 2});
   consumers[0].acked_ms = consumers[1].acked_ms = kStart + 28 * kMinute;
-  CHECK(bench.poll(kStart + 30 * kMinute, {101, 19}, 2).cursors.at(0).holder == nullptr);
+  CHECK(sub.poll(kStart + 30 * kMinute, {.mark_delete = {101, 19}, .consumers = 2}).cursors.at(0).holder == nullptr);
   consumers[1].acked_ms = kStart + 58 * kMinute;
-  CHECK(name_of(bench.poll(kStart + 60 * kMinute, {101, 19}, 2).cursors.at(0).holder) == "c-1");
+  CHECK(name_of(sub.poll(kStart + 60 * kMinute, {.mark_delete = {101, 19}, .consumers = 2}).cursors.at(0).holder) ==
+        "c-1");
 }
 
 TEST_CASE("a hole that persists for stuck_after is reported as ack_hole") {
-  Bench bench;
-  bench.seen.cursor.acked = {{{101, 29}, {101, 99}}};
-  bench.seen.cursor.consumer_list = {{"c-1", 100, 3, false}, {"c-2", 100, 9, false}};
-  CHECK(bench.state(kStart, {101, 19}, 2) == State::kOk);
-  const auto evaluation = bench.poll(kStart + 30 * kMinute, {101, 19}, 2);
+  SubscriptionBuilder sub;
+  sub.cursor.acked = {{.after = {101, 29}, .through = {101, 99}}};
+  sub.cursor.consumer_list = {{.name = "c-1", .available_permits = 100, .unacked_messages = 3},
+                              {.name = "c-2", .available_permits = 100, .unacked_messages = 9}};
+  CHECK(sub.state_at(kStart, {.mark_delete = {101, 19}, .consumers = 2}) == State::kOk);
+  const auto evaluation = sub.poll(kStart + 30 * kMinute, {.mark_delete = {101, 19}, .consumers = 2});
   const auto& cursor = evaluation.cursors.at(0);
   CHECK(cursor.state == State::kAckHole);
   REQUIRE(cursor.hole.has_value());
@@ -56,213 +59,221 @@ TEST_CASE("a hole that persists for stuck_after is reported as ack_hole") {
   CHECK(cursor.age.low_ms == 30 * kMinute);
   CHECK(has_finding(evaluation, "ack_hole"));
 
-  SECTION("the cursor advances") { CHECK(bench.state(kStart + 31 * kMinute, {101, 20}, 2) == State::kOk); }
+  SECTION("the cursor advances") {
+    CHECK(sub.state_at(kStart + 31 * kMinute, {.mark_delete = {101, 20}, .consumers = 2}) == State::kOk);
+  }
   SECTION("delayed messages explain the hole") {
-    bench.seen.cursor.delayed_entries = 10;
-    bench.seen.cursor.backlog_entries = 160;
-    bench.seen.cursor.type = "Shared";
-    CHECK(bench.state(kStart + 31 * kMinute, {101, 19}, 2) == State::kOk);
+    sub.cursor.delayed_entries = 10;
+    sub.cursor.backlog_entries = 160;
+    sub.cursor.type = "Shared";
+    CHECK(sub.state_at(kStart + 31 * kMinute, {.mark_delete = {101, 19}, .consumers = 2}) == State::kOk);
   }
   SECTION("an open transaction may explain the hole") {
-    bench.seen.topic.open_transactions = 1;
-    CHECK(bench.state(kStart + 31 * kMinute, {101, 19}, 2) == State::kOk);
+    sub.topic.open_transactions = 1;
+    CHECK(sub.state_at(kStart + 31 * kMinute, {.mark_delete = {101, 19}, .consumers = 2}) == State::kOk);
   }
   SECTION("transactions that end do not explain the hole") {
-    bench.seen.topic.open_transactions = 1;
-    bench.seen.topic.ended_transactions = 284;
-    CHECK(bench.state(kStart + 31 * kMinute, {101, 19}, 2) == State::kAckHole);
+    sub.topic.open_transactions = 1;
+    sub.topic.ended_transactions = 284;
+    CHECK(sub.state_at(kStart + 31 * kMinute, {.mark_delete = {101, 19}, .consumers = 2}) == State::kAckHole);
   }
   SECTION("replicators are also checked") {
-    bench.seen.cursor.kind = model::CursorKind::kReplicator;
-    CHECK(bench.state(kStart + 31 * kMinute, {101, 19}, 0) == State::kAckHole);
+    sub.cursor.kind = model::CursorKind::kReplicator;
+    CHECK(sub.state_at(kStart + 31 * kMinute, {.mark_delete = {101, 19}, .consumers = 0}) == State::kAckHole);
   }
 }
 
 TEST_CASE("stuck time is measured up to the last position read") {
-  Bench bench;
-  bench.seen.topic.refresh_interval = Duration{kHour};
-  bench.seen.cursor.acked = {{{101, 29}, {101, 99}}};
+  SubscriptionBuilder sub;
+  sub.topic.refresh_interval = Duration{kHour};
+  sub.cursor.acked = {{.after = {101, 29}, .through = {101, 99}}};
   const auto unread = [&](TimeMs now, TimeMs read_at) {
-    bench.seen.at(now, {101, 19}, 2);
-    bench.seen.cursor.position_at_ms = bench.seen.cursor.stats_at_ms = read_at;
-    return bench.poll(now, {101, 19}, 2, false).cursors.at(0).state;
+    sub.at(now, {.mark_delete = {101, 19}, .consumers = 2});
+    sub.cursor.position_at_ms = sub.cursor.stats_at_ms = read_at;
+    return sub.poll_without_reading(now).cursors.at(0).state;
   };
-  CHECK(bench.state(kStart, {101, 19}, 2) == State::kOk);
-  CHECK(bench.state(kStart + 20 * kMinute, {101, 19}, 2) == State::kOk);
+  CHECK(sub.state_at(kStart, {.mark_delete = {101, 19}, .consumers = 2}) == State::kOk);
+  CHECK(sub.state_at(kStart + 20 * kMinute, {.mark_delete = {101, 19}, .consumers = 2}) == State::kOk);
   CHECK(unread(kStart + 40 * kMinute, kStart + 20 * kMinute) == State::kOk);
-  CHECK(bench.state(kStart + 41 * kMinute, {101, 19}, 2) == State::kAckHole);
+  CHECK(sub.state_at(kStart + 41 * kMinute, {.mark_delete = {101, 19}, .consumers = 2}) == State::kAckHole);
   CHECK(unread(kStart + 50 * kMinute, kStart + 41 * kMinute) == State::kAckHole);
 }
 
 TEST_CASE("consumers blocked by unacknowledged messages are reported") {
-  Bench bench;
-  bench.seen.cursor.type = "Shared";
-  bench.seen.cursor.unacked_messages = 50;
-  bench.poll(kStart, {101, 19}, 2);
-  const auto later = [&] { return bench.state(kStart + 30 * kMinute, {101, 19}, 2); };
+  SubscriptionBuilder sub;
+  sub.cursor.type = "Shared";
+  sub.cursor.unacked_messages = 50;
+  sub.poll(kStart, {.consumers = 2});
+  const auto after_30_minutes = [&] { return sub.state_at(kStart + 30 * kMinute, {.consumers = 2}); };
   SECTION("the subscription is blocked") {
-    bench.seen.cursor.blocked_on_unacked = true;
-    CHECK(later() == State::kUnackedBlocked);
+    sub.cursor.blocked_on_unacked = true;
+    CHECK(after_30_minutes() == State::kUnackedBlocked);
   }
   SECTION("a blocked flag without unacknowledged messages is ignored") {
-    bench.seen.cursor.blocked_on_unacked = true;
-    bench.seen.cursor.unacked_messages = 0;
-    CHECK(later() == State::kOk);
+    sub.cursor.blocked_on_unacked = true;
+    sub.cursor.unacked_messages = 0;
+    CHECK(after_30_minutes() == State::kOk);
   }
   SECTION("all consumers are blocked") {
-    bench.seen.cursor.consumer_list = {{"a", 980, 25, true}, {"b", 0, 25, false}};
-    CHECK(later() == State::kUnackedBlocked);
+    sub.cursor.consumer_list = {{.name = "a", .available_permits = 980, .unacked_messages = 25, .blocked = true},
+                                {.name = "b", .available_permits = 0, .unacked_messages = 25}};
+    CHECK(after_30_minutes() == State::kUnackedBlocked);
   }
   SECTION("only one of two consumers is blocked") {
-    bench.seen.cursor.consumer_list = {{"a", 980, 25, true}, {"b", 900, 0, false}};
-    CHECK(later() == State::kOk);
-    bench.seen.cursor.type = "Key_Shared";
-    const auto evaluation = bench.poll(kStart + 31 * kMinute, {101, 19}, 2);
+    sub.cursor.consumer_list = {{.name = "a", .available_permits = 980, .unacked_messages = 25, .blocked = true},
+                                {.name = "b", .available_permits = 900, .unacked_messages = 0}};
+    CHECK(after_30_minutes() == State::kOk);
+    sub.cursor.type = "Key_Shared";
+    const auto evaluation = sub.poll(kStart + 31 * kMinute, {.consumers = 2});
     CHECK(evaluation.cursors.at(0).state == State::kUnackedBlocked);
     CHECK(fact(evaluation.cursors.at(0), "holder") == model::Fact{std::string("a")});
     // A consumer need not have a name.
-    bench.seen.cursor.consumer_list.at(0).name.clear();
-    CHECK(fact(bench.poll(kStart + 32 * kMinute, {101, 19}, 2).cursors.at(0), "holder") == model::Fact{nullptr});
+    sub.cursor.consumer_list.at(0).name.clear();
+    CHECK(fact(sub.poll(kStart + 32 * kMinute, {.consumers = 2}).cursors.at(0), "holder") == model::Fact{nullptr});
   }
 }
 
 TEST_CASE("a subscription is stalled if nothing is dispatched despite available permits") {
-  auto bench = unsent();
-  auto& cursor = bench.seen.cursor;
-  CHECK(bench.state(kStart, {101, 19}, 1) == State::kOk);
-  bench.seen.topic.messages_in = 1'000'000;  // a high publish rate keeps the backlog below the lag threshold
-  const auto later = [&] { return bench.poll(kStart + 30 * kMinute, {101, 19}, 1).cursors.at(0); };
+  auto sub = with_undispatched_backlog();
+  auto& cursor = sub.cursor;
+  CHECK(sub.state_at(kStart, {.mark_delete = {101, 19}, .consumers = 1}) == State::kOk);
+  sub.topic.messages_in = 1'000'000;  // a high publish rate keeps the backlog below the lag threshold
+  const auto after_30_minutes = [&] {
+    return sub.poll(kStart + 30 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}).cursors.at(0);
+  };
   SECTION("the stall is reported only after stuck_after") {
-    CHECK(bench.state(kStart + 29 * kMinute, {101, 19}, 1) == State::kOk);
-    const auto verdict = later();
+    CHECK(sub.state_at(kStart + 29 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}) == State::kOk);
+    const auto verdict = after_30_minutes();
     CHECK(verdict.state == State::kStalled);
     CHECK(fact(verdict, "false_block") == model::Fact{false});
     CHECK(verdict.age.low_ms == 30 * kMinute);
   }
   SECTION("a spurious blocked flag on the subscription appears in the evidence") {
     cursor.blocked_on_unacked = true;
-    CHECK(fact(later(), "false_block") == model::Fact{true});
+    CHECK(fact(after_30_minutes(), "false_block") == model::Fact{true});
   }
   SECTION("a spurious blocked flag on a consumer appears in the evidence") {
-    cursor.consumer_list = {{"c-1", 1000, 0, true}};
-    CHECK(fact(later(), "false_block") == model::Fact{true});
+    cursor.consumer_list = {{.name = "c-1", .available_permits = 1000, .unacked_messages = 0, .blocked = true}};
+    CHECK(fact(after_30_minutes(), "false_block") == model::Fact{true});
   }
   SECTION("a message was dispatched") {
     cursor.messages_out = 21;
-    CHECK(later().state == State::kOk);
+    CHECK(after_30_minutes().state == State::kOk);
   }
   SECTION("the read position advanced, but nothing is acknowledged") {
     cursor.read_position = model::Position{101, 21};
-    CHECK(later().state == State::kUnackedBlocked);
+    CHECK(after_30_minutes().state == State::kUnackedBlocked);
   }
   SECTION("everything is sent, but nothing is acknowledged") {
     cursor.read_position = model::Position{103, 50};
-    CHECK(later().state == State::kUnackedBlocked);
+    CHECK(after_30_minutes().state == State::kUnackedBlocked);
   }
   SECTION("the whole backlog is delayed") {
     cursor.delayed_entries = 230;
-    CHECK(later().state == State::kDelayed);
+    CHECK(after_30_minutes().state == State::kDelayed);
   }
   SECTION("no consumer has permits") {
-    cursor.consumer_list = {{"c-1", 0, 0, false}};
-    CHECK(later().state == State::kOk);
+    cursor.consumer_list = {{.name = "c-1", .available_permits = 0, .unacked_messages = 0}};
+    CHECK(after_30_minutes().state == State::kOk);
   }
   SECTION("only a standby consumer has permits") {
     cursor.type = "Failover";
     cursor.active_consumer = "c-2";
-    cursor.consumer_list = {{"c-1", 1000, 0, false}, {"c-2", 0, 0, false}};
-    CHECK(later().state == State::kOk);
+    cursor.consumer_list = {{.name = "c-1", .available_permits = 1000, .unacked_messages = 0},
+                            {.name = "c-2", .available_permits = 0, .unacked_messages = 0}};
+    CHECK(after_30_minutes().state == State::kOk);
     cursor.active_consumer = "";
-    CHECK(bench.state(kStart + 31 * kMinute, {101, 19}, 1) == State::kOk);
+    CHECK(sub.state_at(kStart + 31 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}) == State::kOk);
   }
   SECTION("a short transaction neither hides nor explains a stall") {
-    REQUIRE(later().state == State::kStalled);
-    bench.seen.topic.open_transactions = 1;
-    const auto verdict = bench.poll(kStart + 31 * kMinute, {101, 19}, 1).cursors.at(0);
+    REQUIRE(after_30_minutes().state == State::kStalled);
+    sub.topic.open_transactions = 1;
+    const auto verdict = sub.poll(kStart + 31 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}).cursors.at(0);
     CHECK(verdict.state == State::kStalled);
     CHECK(fact(verdict, "cause") == model::Fact{});
   }
   SECTION("an open transaction blocks dispatch") {
-    bench.seen.topic.open_transactions = 1;
-    CHECK(later().state == State::kOk);
-    CHECK(bench.state(kStart + 59 * kMinute, {101, 19}, 1) == State::kOk);
-    const auto verdict = bench.poll(kStart + 60 * kMinute, {101, 19}, 1).cursors.at(0);
+    sub.topic.open_transactions = 1;
+    CHECK(after_30_minutes().state == State::kOk);
+    CHECK(sub.state_at(kStart + 59 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}) == State::kOk);
+    const auto verdict = sub.poll(kStart + 60 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}).cursors.at(0);
     CHECK(verdict.state == State::kStalled);
     CHECK(fact(verdict, "cause") == model::Fact{std::string_view("open_transaction")});
   }
   SECTION("a topic reload restarts the timer") {
-    ++bench.seen.topic.epoch;
-    CHECK(later().state == State::kOk);
+    ++sub.topic.epoch;
+    CHECK(after_30_minutes().state == State::kOk);
   }
   SECTION("the finding is retained on stale data and cleared when the backlog is empty") {
-    REQUIRE(later().state == State::kStalled);
+    REQUIRE(after_30_minutes().state == State::kStalled);
     cursor.consumers_at_ms = cursor.backlog_at_ms = kStart + 50 * kMinute;
-    const auto kept = bench.poll(kStart + 50 * kMinute, {101, 19}, 1, false).cursors.at(0);
+    const auto kept = sub.poll_without_reading(kStart + 50 * kMinute).cursors.at(0);
     CHECK(kept.state == State::kUnknown);
     CHECK(kept.last_state == State::kStalled);
     CHECK(kept.age.low_ms == 50 * kMinute);  // the age is the time since the position last moved
     cursor.consumers_at_ms = cursor.backlog_at_ms = kStart + 51 * kMinute;
     cursor.backlog_entries = 0;
-    CHECK(bench.poll(kStart + 51 * kMinute, {101, 19}, 1, false).cursors.at(0).state == State::kOk);
+    CHECK(sub.poll_without_reading(kStart + 51 * kMinute).cursors.at(0).state == State::kOk);
   }
 }
 
 TEST_CASE("consumers get time to acknowledge the first messages after a stall") {
-  auto bench = unsent();
-  auto& cursor = bench.seen.cursor;
+  auto sub = with_undispatched_backlog();
+  auto& cursor = sub.cursor;
   cursor.type = "Shared";
-  bench.poll(kStart, {101, 19}, 1);
-  REQUIRE(bench.state(kStart + 30 * kMinute, {101, 19}, 1) == State::kStalled);
+  sub.poll(kStart, {.mark_delete = {101, 19}, .consumers = 1});
+  REQUIRE(sub.state_at(kStart + 30 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}) == State::kStalled);
   cursor.read_position = model::Position{103, 50};
   cursor.messages_out = 250;
   cursor.unacked_messages = 230;
-  cursor.consumer_list = {{"c-1", 0, 230, false}};
-  CHECK(bench.state(kStart + 31 * kMinute, {101, 19}, 1) != State::kUnackedBlocked);
-  CHECK(bench.state(kStart + 41 * kMinute, {101, 19}, 1) == State::kUnackedBlocked);
+  cursor.consumer_list = {{.name = "c-1", .available_permits = 0, .unacked_messages = 230}};
+  CHECK(sub.state_at(kStart + 31 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}) != State::kUnackedBlocked);
+  CHECK(sub.state_at(kStart + 41 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}) == State::kUnackedBlocked);
 }
 
 TEST_CASE("a consumer that keeps receiving without acknowledging is not reported as lagging") {
-  auto bench = unsent();
-  auto& cursor = bench.seen.cursor;
+  auto sub = with_undispatched_backlog();
+  auto& cursor = sub.cursor;
   const auto state_at = [&](int minute, model::Position position) {
     const auto now = kStart + minute * kMinute;
     cursor.connected_since_ms = now;  // the job restarts all the time
     cursor.read_position = model::Position{103, minute % 50};
     cursor.messages_out = cursor.backlog_entries = 230 + minute;
-    return bench.state(now, position, 1);
+    return sub.state_at(now, {.mark_delete = position, .consumers = 1});
   };
-  for (int minute = 0; minute < 30; ++minute) CHECK(state_at(minute, {101, 19}) == State::kOk);
-  for (int minute = 30; minute < 90; ++minute) CHECK(state_at(minute, {101, 19}) == State::kUnackedBlocked);
-  CHECK(state_at(90, {101, 20}) == State::kLagging);
+  for (int minute = 0; minute < 30; ++minute) CHECK(state_at(minute, model::Position{101, 19}) == State::kOk);
+  for (int minute = 30; minute < 90; ++minute)
+    CHECK(state_at(minute, model::Position{101, 19}) == State::kUnackedBlocked);
+  CHECK(state_at(90, model::Position{101, 20}) == State::kLagging);
 }
 
 TEST_CASE("consumer details stay valid until their refresh is overdue") {
-  auto bench = unsent();
-  auto& cursor = bench.seen.cursor;
-  bench.seen.topic.refresh_interval = Duration{10 * kMinute};
-  bench.state(kStart, {101, 19}, 1);
-  bench.seen.topic.messages_in = 1'000'000;
+  auto sub = with_undispatched_backlog();
+  auto& cursor = sub.cursor;
+  sub.topic.refresh_interval = Duration{10 * kMinute};
+  sub.poll(kStart, {.consumers = 1});
+  sub.topic.messages_in = 1'000'000;
   const auto read = kStart + 30 * kMinute;
   const auto holds = [&](State state, bool positions) {
     for (auto now = read + kMinute; now <= read + 13 * kMinute; now += kMinute) {
       INFO((now - read) / kMinute);
       cursor.consumers_at_ms = cursor.backlog_at_ms = now;
       if (positions) cursor.position_at_ms = now;
-      const auto verdict = bench.poll(now, {101, 19}, 1, false).cursors.at(0);
+      const auto verdict = sub.poll_without_reading(now).cursors.at(0);
       const bool stale = now > read + 12 * kMinute;  // the refresh interval plus two polls
       CHECK(verdict.state == (stale ? State::kUnknown : state));
       CHECK(verdict.last_state == (stale ? std::optional(state) : std::nullopt));
     }
   };
   SECTION("stalled subscription") {
-    REQUIRE(bench.state(read, {101, 19}, 1) == State::kStalled);
+    REQUIRE(sub.state_at(read, {.consumers = 1}) == State::kStalled);
     holds(State::kStalled, GENERATE(true, false));
   }
   SECTION("blocked consumers") {
     cursor.type = "Shared";
-    cursor.consumer_list = {{"a", 0, 25, false}};
+    cursor.consumer_list = {{.name = "a", .available_permits = 0, .unacked_messages = 25}};
     cursor.messages_out = 21;
-    REQUIRE(bench.state(read, {101, 19}, 1) == State::kUnackedBlocked);
+    REQUIRE(sub.state_at(read, {.consumers = 1}) == State::kUnackedBlocked);
     holds(State::kUnackedBlocked, GENERATE(true, false));
   }
 }

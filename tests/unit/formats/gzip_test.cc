@@ -15,14 +15,14 @@ TEST_CASE("gzip round-trips") {
   const auto packed = gzip(text);
   CHECK(packed.size() < text.size() / 4);
   CHECK(gunzip(packed, text.size()).value() == text);
-  CHECK(gunzip(gzip(""), 0).value().empty());
+  CHECK(gunzip(gzip(""), /*max_bytes=*/0).value().empty());
 }
 
 TEST_CASE("truncated, invalid and oversized gzip data is rejected") {
   const auto packed = gzip("some text that is long enough to be cut");
-  CHECK(gunzip(packed.substr(0, packed.size() / 2), 1000).error().code() == Errc::kTruncated);
-  CHECK(gunzip("not gzip at all", 1000).error().code() == Errc::kMalformed);
-  CHECK(gunzip(packed, 5).error().code() == Errc::kTooLarge);
+  CHECK(gunzip(packed.substr(0, packed.size() / 2), /*max_bytes=*/1000).error().code() == Errc::kTruncated);
+  CHECK(gunzip("not gzip at all", /*max_bytes=*/1000).error().code() == Errc::kMalformed);
+  CHECK(gunzip(packed, /*max_bytes=*/5).error().code() == Errc::kTooLarge);
 }
 
 }  // namespace gzip_test

@@ -66,19 +66,20 @@ TEST_CASE("only the malformed topic is lost") {
   for (const auto& broken : kBroken) {
     const auto text = document(broken);
     INFO(broken);
-    const auto whole = split_whole(text, 4, 1U << 20U, topic_resync());
+    const auto whole = split_whole(text, /*depth=*/4, /*cap=*/1U << 20U, topic_resync());
     const auto got = names(whole.items);
     // The malformed topic may also be delivered if its brackets closed before the error.
     Items others = got;
     others.erase(std::remove(others.begin(), others.end(), "b"), others.end());
     CHECK(others == Items{"a", "c", "d", "e"});
     CHECK(whole.skipped >= 1);
-    for (std::size_t size = 1; size <= 50; ++size) CHECK(split_in(size, text, 4, 1U << 20U, topic_resync()) == whole);
+    for (std::size_t size = 1; size <= 50; ++size)
+      CHECK(split_in(size, text, /*depth=*/4, /*cap=*/1U << 20U, topic_resync()) == whole);
   }
 }
 
 TEST_CASE("key paths are correct again after a resync") {
-  const auto got = split_whole(document(R"({"publishers":[)"), 4, 1U << 20U, topic_resync());
+  const auto got = split_whole(document(R"({"publishers":[)"), /*depth=*/4, /*cap=*/1U << 20U, topic_resync());
   CHECK(got.code == Errc::kNone);
   REQUIRE(got.items.size() == 4);
   CHECK(got.items[1] == "///persistent://t/n/c: " + kGood);  // The parent keys are unknown after a resync.
@@ -89,7 +90,7 @@ TEST_CASE("key paths are correct again after a resync") {
 TEST_CASE("an oversized malformed topic does not hide later topics") {
   const auto text = document(R"({"publishers":[{"producerName":")" + std::string(5000, 'x') + "\"");
   for (const std::size_t size : {1U, 100U, 3000U, 100000U}) {
-    const auto got = split_in(size, text, 4, 1000, topic_resync());
+    const auto got = split_in(size, text, /*depth=*/4, /*cap=*/1000, topic_resync());
     CHECK(names(got.items) == Items{"a", "c", "d", "e"});
     CHECK(got.skipped == 1);
     CHECK(got.code == Errc::kNone);
@@ -99,7 +100,7 @@ TEST_CASE("an oversized malformed topic does not hide later topics") {
 TEST_CASE("each malformed topic is counted") {
   const auto text = R"({"t/n":{"0x0":{"persistent":{)" + topic("a", "{\"x\":[") + "," + topic("b", kGood) + "," +
                     topic("c", "{\"x\":[}") + "," + topic("d", "{\"x\":{") + "," + topic("e", kGood) + "}}}}";
-  const auto got = split_whole(text, 4, 1U << 20U, topic_resync());
+  const auto got = split_whole(text, /*depth=*/4, /*cap=*/1U << 20U, topic_resync());
   CHECK(names(got.items) == Items{"b", "e"});
   CHECK(got.skipped == 3);
   CHECK(got.code == Errc::kNone);
@@ -107,7 +108,7 @@ TEST_CASE("each malformed topic is counted") {
 
 TEST_CASE("earlier topics are kept if the last topic is malformed") {
   const auto text = R"({"t/n":{"0x0":{"persistent":{)" + topic("a", kGood) + "," + topic("b", "{\"x\":[") + "}}}}";
-  const auto got = split_whole(text, 4, 1U << 20U, topic_resync());
+  const auto got = split_whole(text, /*depth=*/4, /*cap=*/1U << 20U, topic_resync());
   CHECK(names(got.items) == Items{"a"});
   CHECK(got.code == Errc::kMalformed);
   CHECK(got.skipped == 1);
@@ -119,7 +120,7 @@ TEST_CASE("a subscription named like a topic does not trigger a resync") {
       R"("non-persistent://x/y/z":{}},"storageSize":1})";
   const auto text = document(nasty);
   for (const std::size_t cap : {std::size_t{1} << 20U, std::size_t{60}}) {  // The small limit skips the item.
-    const auto whole = split_whole(text, 4, cap, topic_resync());
+    const auto whole = split_whole(text, /*depth=*/4, cap, topic_resync());
     CHECK(whole.code == Errc::kNone);
     if (cap > 1000) {
       CHECK(names(whole.items) == Items{"a", "b", "c", "d", "e"});
@@ -128,19 +129,21 @@ TEST_CASE("a subscription named like a topic does not trigger a resync") {
       CHECK(whole.items.empty());
       CHECK(whole.skipped == 5);
     }
-    for (std::size_t size = 1; size <= 50; ++size) CHECK(split_in(size, text, 4, cap, topic_resync()) == whole);
+    for (std::size_t size = 1; size <= 50; ++size)
+      CHECK(split_in(size, text, /*depth=*/4, cap, topic_resync()) == whole);
   }
 }
 
 TEST_CASE("a topic name inside a string value does not start an item") {
   const auto text =
       document(R"({"publishers":[,"note":"\",\"persistent://t/n/fake\":{\"x\":1}","x":["persistent://t/n/y",{}])");
-  const auto got = split_whole(text, 4, 1U << 20U, topic_resync());
+  const auto got = split_whole(text, /*depth=*/4, /*cap=*/1U << 20U, topic_resync());
   CHECK(names(got.items) == Items{"a", "c", "d", "e"});
 }
 
 TEST_CASE("a non-JSON response is rejected") {
-  const auto got = split_whole("<html><body>\"500\" {oops}</body></html>", 4, 1U << 20U, topic_resync());
+  const auto got =
+      split_whole("<html><body>\"500\" {oops}</body></html>", /*depth=*/4, /*cap=*/1U << 20U, topic_resync());
   CHECK(got.items.empty());
   CHECK(got.code == Errc::kMalformed);
   CHECK(got.error == "byte 0: not a JSON object; no valid item follows");

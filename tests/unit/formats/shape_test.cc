@@ -59,7 +59,7 @@ const Shape<Root>& root_shape() {
         .object<&Root::maybe_leaf>("maybeLeaf", leaf)
         .list<&Root::list>("list", leaf)
         .named<&Root::named, &Leaf::name>("named", leaf)
-        .named<&Root::strict, &Leaf::name>("strict", leaf, true)
+        .named<&Root::strict, &Leaf::name>("strict", leaf, /*objects_only=*/true)
         .texts<&Root::texts>("texts")
         .for_each<&Root::counted>("counted", adding)
         .flat("inner", adding)

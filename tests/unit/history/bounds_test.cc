@@ -8,8 +8,8 @@
 #include "history/history.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "unit/builders/cursor_builder.h"
 #include "unit/history/find_cursor.h"
-#include "unit/history/topics.h"
 
 namespace bounds_test {
 
@@ -20,16 +20,9 @@ namespace {
 
 constexpr std::string_view kTopic = "persistent://acme/shop/orders";
 
-history::HistoryOptions small(std::size_t max_bytes, std::size_t max_removed) {
-  history::HistoryOptions options;
-  options.max_bytes = max_bytes;
-  options.max_removed = max_removed;
-  return options;
-}
-
 std::shared_ptr<model::TopicView> topic_of(const std::string& name, std::vector<std::string> cursors, TimeMs now) {
-  OneCursor seen;
-  seen.at(now, {101, 19});
+  CursorBuilder seen;
+  seen.at(now);
   auto topic = std::make_shared<model::TopicView>(seen.topic);
   topic->name = name;
   topic->internal_at_ms = now;
@@ -76,7 +69,7 @@ std::vector<std::string> with_old(std::vector<std::string> cursors) {
 }  // namespace
 
 TEST_CASE("cursor churn stays within the limits and preserves live cursors") {
-  history::History history(small(1 << 20, 500));
+  history::History history(history::HistoryOptions{.max_bytes = 1 << 20, .max_removed = 500});
   std::size_t early_bytes = 0;
   for (int i = 0; i < 400; ++i) {
     const auto now = kStart + i * kMinute;
@@ -96,7 +89,7 @@ TEST_CASE("cursor churn stays within the limits and preserves live cursors") {
 }
 
 TEST_CASE("topic churn stays within the limits") {
-  history::History history(small(1 << 20, 500));
+  history::History history(history::HistoryOptions{.max_bytes = 1 << 20, .max_removed = 500});
   for (int i = 0; i < 3000; ++i) {
     const auto now = kStart + i * kMinute;
     poll(history, now,
@@ -111,7 +104,7 @@ TEST_CASE("topic churn stays within the limits") {
 }
 
 TEST_CASE("deleted topics without cursors are also evicted") {
-  history::History history(small(1 << 20, 100));
+  history::History history(history::HistoryOptions{.max_bytes = 1 << 20, .max_removed = 100});
   for (int i = 0; i < 1000; ++i) {
     const auto now = kStart + i * kMinute;
     poll(history, now, {topic_of("persistent://acme/shop/t" + std::to_string(i), {}, now)});
@@ -120,7 +113,7 @@ TEST_CASE("deleted topics without cursors are also evicted") {
 }
 
 TEST_CASE("deleted cursors that had a finding are evicted last") {
-  history::History history(small(1 << 20, 100));
+  history::History history(history::HistoryOptions{.max_bytes = 1 << 20, .max_removed = 100});
   const std::string topic(kTopic);
   auto view = topic_of(topic, {"leftover"}, kStart);
   testing::Poll snapshot;
@@ -140,7 +133,7 @@ TEST_CASE("deleted cursors that had a finding are evicted last") {
 }
 
 TEST_CASE("cursors deleted in the same poll are evicted down to the limit") {
-  history::History history(small(1 << 20, 100));
+  history::History history(history::HistoryOptions{.max_bytes = 1 << 20, .max_removed = 100});
   const std::string topic(kTopic);
   poll(history, kStart, {topic_of(topic, with_old(names("s", 1000)), kStart)});
   for (int i = 1; i < 4; ++i) poll(history, kStart + i * kMinute, {topic_of(topic, {"old"}, kStart + i * kMinute)});
@@ -150,7 +143,7 @@ TEST_CASE("cursors deleted in the same poll are evicted down to the limit") {
 
 TEST_CASE("new cursors are untracked while the memory limit is reached") {
   constexpr std::size_t kMax = 20000;
-  history::History history(small(kMax, 0));
+  history::History history(history::HistoryOptions{.max_bytes = kMax, .max_removed = 0});
   const std::string topic(kTopic);
   poll(history, kStart, {topic_of(topic, {"old"}, kStart)});
   TimeMs now = kStart;
@@ -194,7 +187,7 @@ TEST_CASE("new cursors are untracked while the memory limit is reached") {
 }
 
 TEST_CASE("an untracked topic uses no memory") {
-  history::History history(small(0, 10));
+  history::History history(history::HistoryOptions{.max_bytes = 0, .max_removed = 10});
   for (int i = 0; i < 3; ++i) poll(history, kStart + i * kMinute, {topic_of(std::string(kTopic), {"a", "b"}, kStart)});
   CHECK(history.topics() == 0);
   CHECK(history.bytes() == 0);
@@ -204,7 +197,7 @@ TEST_CASE("an untracked topic uses no memory") {
 }
 
 TEST_CASE("deleted cursors are evicted for live ones") {
-  history::History history(small(20000, 100000));
+  history::History history(history::HistoryOptions{.max_bytes = 20000, .max_removed = 100000});
   const std::string topic(kTopic);
   poll(history, kStart + kMinute, {topic_of(topic, names("first-", 400), kStart + kMinute)});
   CHECK(history.release_overflow().cursors > 0);

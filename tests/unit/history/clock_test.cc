@@ -5,8 +5,8 @@
 #include "history/history.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "unit/builders/cursor_builder.h"
 #include "unit/history/random_topic.h"
-#include "unit/history/topics.h"
 
 namespace clock_test {
 
@@ -44,19 +44,20 @@ TEST_CASE("an ambiguous clock jump is resolved in favor of shorter ages") {
   };
   for (const auto& row : rows) {
     INFO(row.name);
-    CHECK(clock_shift({kStart, row.was}, {kStart + row.passed.count(), row.is}) == row.shift);
+    CHECK(clock_shift({.at_ms = kStart, .ahead = row.was}, {.at_ms = kStart + row.passed.count(), .ahead = row.is}) ==
+          row.shift);
   }
-  CHECK(clock_shift({}, {kStart, day}) == none);
+  CHECK(clock_shift({}, {.at_ms = kStart, .ahead = day}) == none);
 }
 
 TEST_CASE("all stored timestamps are shifted when the local clock jumps forward") {
   constexpr auto kBehind = 10 * kDay;
   history::History right;
   history::History set;  // recorded with a clock that was ten days behind
-  right.adjust_to_clock({kStart, Duration{0}});
-  set.adjust_to_clock({kStart - kBehind, Duration{kBehind}});
+  right.adjust_to_clock({.at_ms = kStart, .ahead = Duration{0}});
+  set.adjust_to_clock({.at_ms = kStart - kBehind, .ahead = Duration{kBehind}});
   for (const auto& [history, from] : {std::pair{&right, kStart}, std::pair{&set, kStart - kBehind}}) {
-    RandomTopic generator(5);
+    RandomTopic generator(/*seed=*/5);
     for (int poll = 0; poll < 50; ++poll) {
       testing::Poll snapshot;
       snapshot.at_ms = from + poll * kMinute;
@@ -66,8 +67,8 @@ TEST_CASE("all stored timestamps are shifted when the local clock jumps forward"
     }
   }
   const auto now = kStart + kHour;
-  right.adjust_to_clock({now, Duration{0}});
-  set.adjust_to_clock({now, Duration{0}});
+  right.adjust_to_clock({.at_ms = now, .ahead = Duration{0}});
+  set.adjust_to_clock({.at_ms = now, .ahead = Duration{0}});
   CHECK(right.release_clock_shift() == Duration{0});
   CHECK(set.release_clock_shift() == Duration{kBehind});
   CHECK(set.release_clock_shift() == Duration{0});

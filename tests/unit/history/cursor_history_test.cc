@@ -1,7 +1,7 @@
 #include "history/cursor/cursor_history.h"
 
 #include "support/catch.h"
-#include "unit/history/topics.h"
+#include "unit/builders/cursor_builder.h"
 
 namespace cursor_history_test {
 
@@ -13,8 +13,8 @@ using history::SampleWindow;
 
 namespace {
 
-void observe(CursorHistory& history, const OneCursor& seen) {
-  history.observe({seen.topic, seen.cursor, seen.cursor.position_at_ms}, {});
+void observe(CursorHistory& history, const CursorBuilder& seen, const DrainPolicies& drains = {}) {
+  history.observe({seen.topic, seen.cursor, seen.cursor.position_at_ms, drains}, {});
 }
 
 bool was_rewound(const CursorHistory& history) {
@@ -25,25 +25,25 @@ bool was_rewound(const CursorHistory& history) {
 
 TEST_CASE("an advance is dated by the broker timestamp or the interval between polls") {
   CursorHistory history;
-  OneCursor seen;
-  observe(history, seen.at(kStart, {101, 19}));
+  CursorBuilder seen;
+  observe(history, seen.at(kStart, {.mark_delete = {101, 19}}));
   CHECK_FALSE(history.coverage.use_end_ms);
   CHECK(history.position.first_read_ms == kStart);
-  observe(history, seen.at(kStart + kHour, {101, 40}));
+  observe(history, seen.at(kStart + kHour, {.mark_delete = {101, 40}}));
   REQUIRE(history.coverage.use_end_ms);
   CHECK(history.inactivity().used_ms == kStart);
   CHECK(history.coverage.use_end_ms == kStart + kHour);
   seen.cursor.mark_delete_advanced_ms = kStart + kHour + kMinute;
-  observe(history, seen.at(kStart + 2 * kHour, {101, 41}));
+  observe(history, seen.at(kStart + 2 * kHour, {.mark_delete = {101, 41}}));
   CHECK(history.inactivity().used_ms == kStart + kHour + kMinute);
   CHECK(history.coverage.use_end_ms == kStart + 2 * kHour);  // the consumer may have stayed until this poll
 }
 
 TEST_CASE("an advance is not dated by stats that are older than the position") {
   CursorHistory history;
-  OneCursor seen;
-  observe(history, seen.at(kStart, {101, 19}));
-  seen.at(kStart + kHour, {101, 40});
+  CursorBuilder seen;
+  observe(history, seen.at(kStart, {.mark_delete = {101, 19}}));
+  seen.at(kStart + kHour, {.mark_delete = {101, 40}});
   seen.cursor.mark_delete_advanced_ms = kStart + kMinute;
   seen.cursor.stats_at_ms = seen.cursor.consumers_at_ms = kStart + 2 * kMinute;
   observe(history, seen);
@@ -53,48 +53,48 @@ TEST_CASE("an advance is not dated by stats that are older than the position") {
 
 TEST_CASE("an admin reset by a connector that never connects is activity") {
   CursorHistory history;
-  OneCursor seen;
-  observe(history, seen.at(kStart, {101, 19}));
-  observe(history, seen.at(kStart + kHour, {102, 5}));
+  CursorBuilder seen;
+  observe(history, seen.at(kStart, {.mark_delete = {101, 19}}));
+  observe(history, seen.at(kStart + kHour, {.mark_delete = {102, 5}}));
   REQUIRE(history.coverage.use_end_ms);
   CHECK(history.coverage.use_end_ms == kStart + kHour);
 }
 
 TEST_CASE("crossing a ledger boundary without consuming is not activity") {
   CursorHistory history;
-  OneCursor seen;
-  observe(history, seen.at(kStart, {101, 99}));
-  observe(history, seen.at(kStart + kHour, {102, -1}));
+  CursorBuilder seen;
+  observe(history, seen.at(kStart, {.mark_delete = {101, 99}}));
+  observe(history, seen.at(kStart + kHour, {.mark_delete = {102, -1}}));
   CHECK_FALSE(history.coverage.use_end_ms);
   CHECK(history.position.unchanged_since_ms == kStart);
 }
 
 TEST_CASE("consuming whole ledgers that are deleted before the next poll is activity") {
   CursorHistory history;
-  OneCursor seen;
-  observe(history, seen.at(kStart, {101, 99}));
-  seen.topic.ledgers = model::Ledgers{{{104, 0, 0, {}, false}}};
-  observe(history, seen.at(kStart + kHour, {104, -1}));
+  CursorBuilder seen;
+  observe(history, seen.at(kStart, {.mark_delete = {101, 99}}));
+  seen.topic.ledgers = model::Ledgers{{{.id = 104, .entries = 0, .bytes = 0}}};
+  observe(history, seen.at(kStart + kHour, {.mark_delete = {104, -1}}));
   CHECK(history.inactivity().since_ms == kStart + kHour);
 }
 
 TEST_CASE("a new request for messages is activity even if the broker dates it before the previous poll") {
   CursorHistory history;
-  OneCursor seen;
-  for (const auto now : {kStart, kStart + kDay}) observe(history, seen.at(now, {101, 19}));
+  CursorBuilder seen;
+  for (const auto now : {kStart, kStart + kDay}) observe(history, seen.at(now));
   seen.cursor.flow_ms = kStart + kDay - 500;
-  observe(history, seen.at(kStart + kDay + kMinute, {101, 19}));
+  observe(history, seen.at(kStart + kDay + kMinute));
   CHECK(history.inactivity().since_ms == seen.cursor.flow_ms);
 }
 
 TEST_CASE("an advance caused by the TTL is not activity") {
   CursorHistory history;
-  OneCursor seen;
-  observe(history, seen.at(kStart, {101, 19}));
+  CursorBuilder seen;
+  observe(history, seen.at(kStart, {.mark_delete = {101, 19}}));
   seen.cursor.expired_total = 30;
   seen.cursor.expired_ms = kStart + 50 * kMinute;
   seen.cursor.mark_delete_advanced_ms = kStart + 50 * kMinute + 90;
-  observe(history, seen.at(kStart + kHour, {101, 49}));
+  observe(history, seen.at(kStart + kHour, {.mark_delete = {101, 49}}));
   CHECK_FALSE(history.coverage.use_end_ms);
   CHECK(history.position.expiry_moved_ms == kStart + kHour);
 
@@ -102,65 +102,67 @@ TEST_CASE("an advance caused by the TTL is not activity") {
     seen.cursor.expired_total = 60;
     seen.cursor.expired_ms = kStart + 110 * kMinute;
     seen.cursor.mark_delete_advanced_ms = kStart + 110 * kMinute;
-    observe(history, seen.at(kStart + 2 * kHour, {101, 79}, 1));
+    observe(history, seen.at(kStart + 2 * kHour, {.mark_delete = {101, 79}, .consumers = 1}));
     CHECK(history.coverage.use_end_ms);
   }
   SECTION("an advance without newly expired messages is activity") {
     seen.cursor.mark_delete_advanced_ms = kStart + 110 * kMinute;
-    observe(history, seen.at(kStart + 2 * kHour, {101, 79}));
+    observe(history, seen.at(kStart + 2 * kHour, {.mark_delete = {101, 79}}));
     CHECK(history.coverage.use_end_ms);
   }
 }
 
 TEST_CASE("a TTL advance is recognized across a topic reload") {
   CursorHistory history;
-  OneCursor seen;
+  CursorBuilder seen;
   seen.cursor.expired_total = 5000;
   seen.cursor.flow_ms = kStart - kDay;
-  observe(history, seen.at(kStart, {101, 19}));
+  observe(history, seen.at(kStart, {.mark_delete = {101, 19}}));
   ++seen.topic.epoch;
   seen.cursor.flow_ms.reset();
   seen.cursor.expired_total = 30;
   seen.cursor.expired_ms = kStart + 50 * kMinute;
   SECTION("by matching timestamps") { seen.cursor.mark_delete_advanced_ms = kStart + 50 * kMinute + 90; }
   SECTION("by the expired counter") { seen.cursor.mark_delete_advanced_ms = kStart + 40 * kMinute; }
-  observe(history, seen.at(kStart + kHour, {101, 49}));
+  observe(history, seen.at(kStart + kHour, {.mark_delete = {101, 49}}));
   CHECK_FALSE(history.coverage.use_end_ms);
   CHECK(history.position.expiry_moved_ms == kStart + kHour);
 }
 
 TEST_CASE("TTL advances are still assumed after a reload resets the expired counter") {
   CursorHistory history;
-  OneCursor seen;
-  observe(history, seen.at(kStart, {101, 19}));
+  CursorBuilder seen;
+  observe(history, seen.at(kStart, {.mark_delete = {101, 19}}));
   seen.cursor.expired_total = 30;
-  observe(history, seen.at(kStart + kHour, {101, 49}));
+  observe(history, seen.at(kStart + kHour, {.mark_delete = {101, 49}}));
   REQUIRE(history.position.expiry_moved_ms);
   ++seen.topic.epoch;
   seen.cursor.expired_total = 0;
-  observe(history, seen.at(kStart + 2 * kHour, {101, 79}));
+  observe(history, seen.at(kStart + 2 * kHour, {.mark_delete = {101, 79}}));
   CHECK_FALSE(history.coverage.use_end_ms);
   CHECK(history.position.expiry_moved_ms == kStart + 2 * kHour);
 }
 
 TEST_CASE("an advance across a reload is activity only if no TTL applies") {
-  OneCursor seen;
+  CursorBuilder seen;
   CursorHistory history;
   const bool expires = GENERATE(true, false);
-  const DrainPolicies drains{expires ? 3600 : 0, {}};
-  history.observe({seen.topic, seen.at(kStart, {101, 19}).cursor, kStart, drains}, {});
+  const DrainPolicies drains{.ttl_seconds = expires ? 3600 : 0};
+  observe(history, seen.at(kStart, {.mark_delete = {101, 19}}), drains);
   ++seen.topic.epoch;
-  history.observe({seen.topic, seen.at(kStart + kHour, {101, 49}).cursor, kStart + kHour, drains}, {});
+  observe(history, seen.at(kStart + kHour, {.mark_delete = {101, 49}}), drains);
   CHECK(history.coverage.use_end_ms.has_value() == !expires);
 }
 
 TEST_CASE("with a TTL a new position is ignored until matching topic stats arrive") {
-  OneCursor seen;
+  CursorBuilder seen;
   CursorHistory history;
-  const auto poll = [&](TimeMs now) { history.observe({seen.topic, seen.cursor, now, DrainPolicies{3600, {}}}, {}); };
-  seen.at(kStart, {101, 19});
+  const auto poll = [&](TimeMs now) {
+    history.observe({seen.topic, seen.cursor, now, DrainPolicies{.ttl_seconds = 3600}}, {});
+  };
+  seen.at(kStart, {.mark_delete = {101, 19}});
   poll(kStart);
-  seen.at(kStart + kHour, {101, 49});
+  seen.at(kStart + kHour, {.mark_delete = {101, 49}});
   seen.cursor.stats_at_ms = kStart;
   // The position is also ignored while it is unknown whether the topic is loaded.
   for (const auto loaded : {model::Loaded::kYes, model::Loaded::kUnknown}) {
@@ -170,7 +172,7 @@ TEST_CASE("with a TTL a new position is ignored until matching topic stats arriv
     CHECK_FALSE(history.coverage.use_end_ms);
   }
   seen.topic.loaded = model::Loaded::kYes;
-  seen.at(kStart + 2 * kHour, {101, 59});
+  seen.at(kStart + 2 * kHour, {.mark_delete = {101, 59}});
   seen.cursor.expired_total = 40;
   poll(kStart + 2 * kHour);
   CHECK_FALSE(history.coverage.use_end_ms);
@@ -178,16 +180,18 @@ TEST_CASE("with a TTL a new position is ignored until matching topic stats arriv
 }
 
 TEST_CASE("expired messages counted between position reads explain the next advance") {
-  OneCursor seen;
+  CursorBuilder seen;
   CursorHistory history;
-  const auto poll = [&](TimeMs now) { history.observe({seen.topic, seen.cursor, now, DrainPolicies{3600, {}}}, {}); };
-  seen.at(kStart, {101, 19});
+  const auto poll = [&](TimeMs now) {
+    history.observe({seen.topic, seen.cursor, now, DrainPolicies{.ttl_seconds = 3600}}, {});
+  };
+  seen.at(kStart, {.mark_delete = {101, 19}});
   poll(kStart);
   // Messages expired, but this poll read only the counter and not the position.
   seen.cursor.expired_total = 30;
   seen.cursor.stats_at_ms = kStart + kHour;
   poll(kStart + kHour);
-  seen.at(kStart + 2 * kHour, {101, 49});
+  seen.at(kStart + 2 * kHour, {.mark_delete = {101, 49}});
   poll(kStart + 2 * kHour);
   CHECK_FALSE(history.coverage.use_end_ms);
   CHECK(history.position.expiry_moved_ms == kStart + 2 * kHour);
@@ -195,125 +199,125 @@ TEST_CASE("expired messages counted between position reads explain the next adva
 
 TEST_CASE("advancing further than the expired count is activity") {
   CursorHistory history;
-  OneCursor seen;
-  observe(history, seen.at(kStart, {101, 19}));
+  CursorBuilder seen;
+  observe(history, seen.at(kStart, {.mark_delete = {101, 19}}));
   seen.cursor.expired_total = 3;
   seen.cursor.expired_ms = kStart + 50 * kMinute;
   seen.cursor.mark_delete_advanced_ms = kStart + 40 * kMinute;
-  observe(history, seen.at(kStart + kHour, {101, 49}));
+  observe(history, seen.at(kStart + kHour, {.mark_delete = {101, 49}}));
   CHECK(history.coverage.use_end_ms);
 }
 
 TEST_CASE("moving back is a rewind unless the topic was reloaded") {
   CursorHistory history;
-  OneCursor seen;
-  observe(history, seen.at(kStart, {102, 19}));
+  CursorBuilder seen;
+  observe(history, seen.at(kStart, {.mark_delete = {102, 19}}));
   SECTION("rewind") {
-    observe(history, seen.at(kStart + kHour, {101, 19}));
+    observe(history, seen.at(kStart + kHour, {.mark_delete = {101, 19}}));
     CHECK(history.position.setback.at == kStart + kHour);
     CHECK(history.position.setback.from == model::Position{102, 19});
     CHECK(history.coverage.use_end_ms);
     CHECK_FALSE(history.position.setback.during_reload);
-    observe(history, seen.at(kStart + 2 * kHour, {101, 20}));
+    observe(history, seen.at(kStart + 2 * kHour, {.mark_delete = {101, 20}}));
     CHECK_FALSE(was_rewound(history));
   }
   SECTION("the reload is detected before the position is read again") {
     ++seen.topic.epoch;
     seen.cursor.consumers_at_ms = kStart + kMinute;
     history.observe({seen.topic, seen.cursor, kStart + kMinute}, {});
-    observe(history, seen.at(kStart + kHour, {101, 19}));
+    observe(history, seen.at(kStart + kHour, {.mark_delete = {101, 19}}));
     CHECK_FALSE(was_rewound(history));
     CHECK_FALSE(history.coverage.use_end_ms);
   }
   SECTION("the position is lost in a reload") {
     ++seen.topic.epoch;
-    observe(history, seen.at(kStart + kHour, {101, 19}));
+    observe(history, seen.at(kStart + kHour, {.mark_delete = {101, 19}}));
     CHECK_FALSE(was_rewound(history));
     CHECK_FALSE(history.coverage.use_end_ms);
     CHECK(history.position.setback.from == model::Position{102, 19});
-    observe(history, seen.at(kStart + 2 * kHour, {101, 20}));
+    observe(history, seen.at(kStart + 2 * kHour, {.mark_delete = {101, 20}}));
     CHECK_FALSE(history.position.setback.during_reload);
   }
 }
 
 TEST_CASE("a connected consumer counts as activity") {
   CursorHistory history;
-  OneCursor seen;
-  observe(history, seen.at(kStart, {101, 19}, 2));
+  CursorBuilder seen;
+  observe(history, seen.at(kStart, {.consumers = 2}));
   CHECK(history.consumers.connected_ms == kStart);
   CHECK(history.coverage.use_end_ms == kStart);
 }
 
 TEST_CASE("a disconnect is dated between the two polls") {
   CursorHistory history;
-  OneCursor seen;
-  observe(history, seen.at(kStart, {101, 19}, 1));
-  observe(history, seen.at(kStart + 6 * kHour, {101, 19}));
+  CursorBuilder seen;
+  observe(history, seen.at(kStart, {.consumers = 1}));
+  observe(history, seen.at(kStart + 6 * kHour));
   CHECK(history.inactivity().used_ms == kStart);
   CHECK(history.coverage.use_end_ms == kStart + 6 * kHour);
-  observe(history, seen.at(kStart + 7 * kHour, {101, 19}));
+  observe(history, seen.at(kStart + 7 * kHour));
   CHECK(history.coverage.use_end_ms == kStart + 6 * kHour);
 }
 
 TEST_CASE("a flow timestamp is activity only if it is later than the previous poll") {
   CursorHistory history;
-  OneCursor seen;
+  CursorBuilder seen;
   seen.cursor.flow_ms = kStart - kDay;
-  observe(history, seen.at(kStart, {101, 19}));
+  observe(history, seen.at(kStart));
   CHECK_FALSE(history.coverage.use_end_ms);
-  observe(history, seen.at(kStart + kHour, {101, 19}));
+  observe(history, seen.at(kStart + kHour));
   CHECK_FALSE(history.coverage.use_end_ms);
   seen.cursor.flow_ms = kStart + 90 * kMinute;
-  observe(history, seen.at(kStart + 2 * kHour, {101, 19}));
+  observe(history, seen.at(kStart + 2 * kHour));
   REQUIRE(history.coverage.use_end_ms);
   CHECK(history.inactivity().used_ms == kStart + 90 * kMinute);
 }
 
 TEST_CASE("the delayed count survives a reload until the cursor moves") {
   CursorHistory history;
-  OneCursor seen;
+  CursorBuilder seen;
   seen.cursor.type = "Shared";
   seen.cursor.delayed_entries = 20;
-  observe(history, seen.at(kStart, {101, 19}));
+  observe(history, seen.at(kStart, {.mark_delete = {101, 19}}));
   seen.cursor.delayed_entries = 0;  // the topic is being unloaded
-  observe(history, seen.at(kStart + kMinute, {101, 19}));
+  observe(history, seen.at(kStart + kMinute, {.mark_delete = {101, 19}}));
   CHECK(history.backlog.delayed == 20);
   ++seen.topic.epoch;
   seen.cursor.type = "None";
-  observe(history, seen.at(kStart + kHour, {101, 19}));
+  observe(history, seen.at(kStart + kHour, {.mark_delete = {101, 19}}));
   CHECK(history.backlog.delayed == 20);
-  observe(history, seen.at(kStart + kHour + kMinute, {101, 19}));
+  observe(history, seen.at(kStart + kHour + kMinute, {.mark_delete = {101, 19}}));
   CHECK(history.backlog.delayed == 20);
-  observe(history, seen.at(kStart + 2 * kHour, {101, 25}));
+  observe(history, seen.at(kStart + 2 * kHour, {.mark_delete = {101, 25}}));
   CHECK(history.backlog.delayed != 20);
 }
 
 TEST_CASE("a lower delayed count is accepted while a consumer is connected") {
   CursorHistory history;
-  OneCursor seen;
+  CursorBuilder seen;
   seen.cursor.delayed_entries = 20;
-  observe(history, seen.at(kStart, {101, 19}));
+  observe(history, seen.at(kStart));
   seen.cursor.delayed_entries = 5;
-  observe(history, seen.at(kStart + kMinute, {101, 19}, 1));
+  observe(history, seen.at(kStart + kMinute, {.consumers = 1}));
   CHECK(history.backlog.delayed == 5);
 }
 
 TEST_CASE("older and repeated responses are ignored") {
   CursorHistory history;
-  OneCursor seen;
-  observe(history, seen.at(kStart + kHour, {101, 40}));
-  observe(history, seen.at(kStart, {101, 19}));
-  observe(history, seen.at(kStart + kHour, {101, 60}));
+  CursorBuilder seen;
+  observe(history, seen.at(kStart + kHour, {.mark_delete = {101, 40}}));
+  observe(history, seen.at(kStart, {.mark_delete = {101, 19}}));
+  observe(history, seen.at(kStart + kHour, {.mark_delete = {101, 60}}));
   CHECK(history.position.mark_delete == model::Position{101, 40});
   CHECK_FALSE(history.coverage.use_end_ms);
 }
 
 TEST_CASE("a position that is only a lower bound is ignored") {
   CursorHistory history;
-  OneCursor seen;
-  observe(history, seen.at(kStart, {102, 40}));
+  CursorBuilder seen;
+  observe(history, seen.at(kStart, {.mark_delete = {102, 40}}));
   seen.cursor.position_is_lower_bound = true;
-  observe(history, seen.at(kStart + kHour, {101, -1}));
+  observe(history, seen.at(kStart + kHour, {.mark_delete = {101, -1}}));
   CHECK(history.position.mark_delete == model::Position{102, 40});
   CHECK_FALSE(was_rewound(history));
 }
@@ -333,72 +337,79 @@ TEST_CASE("Pauses returns the longest of the last eight pauses") {
 
 TEST_CASE("a consumer that stays connected between polls records no pause") {
   CursorHistory history;
-  OneCursor seen;
+  CursorBuilder seen;
   seen.cursor.connected_since_ms = kStart - kHour;
-  for (int week = 0; week < 4; ++week) observe(history, seen.at(kStart + week * 7 * kDay, {101, 10 + week}, 1));
+  for (int week = 0; week < 4; ++week)
+    observe(history, seen.at(kStart + week * 7 * kDay, {.mark_delete = {101, 10 + week}, .consumers = 1}));
   CHECK_FALSE(history.pauses.longest());
   SECTION("a pause ends at the consumer's connection time") {
     for (int time = 0; time < 2; ++time) {
       const auto left = kStart + (30 + time * 10) * kDay;
-      observe(history, seen.at(left, {102, time * 2}, 1));
-      observe(history, seen.at(left + kHour, {102, time * 2}, 0));
+      observe(history, seen.at(left, {.mark_delete = {102, time * 2}, .consumers = 1}));
+      observe(history, seen.at(left + kHour, {.mark_delete = {102, time * 2}, .consumers = 0}));
       seen.cursor.connected_since_ms = left + 3 * kDay;
-      observe(history, seen.at(left + 8 * kDay, {102, time * 2 + 1}, 1));
+      observe(history, seen.at(left + 8 * kDay, {.mark_delete = {102, time * 2 + 1}, .consumers = 1}));
     }
     CHECK(history.pauses.longest() == Duration{3 * kDay});
   }
   SECTION("poll times are used if the connection time is unknown") {
     seen.cursor.connected_since_ms.reset();
-    for (int week = 4; week < 7; ++week) observe(history, seen.at(kStart + week * 7 * kDay, {102, week}, 1));
+    for (int week = 4; week < 7; ++week)
+      observe(history, seen.at(kStart + week * 7 * kDay, {.mark_delete = {102, week}, .consumers = 1}));
     CHECK(history.pauses.longest() == Duration{7 * kDay});
   }
 }
 
 TEST_CASE("backlog quota eviction is not activity") {
-  OneCursor seen;
+  CursorBuilder seen;
   CursorHistory history;
   model::BacklogQuota quota;
   quota.bytes = 2400;
   quota.evicts_by_size = true;
   std::optional<model::Position> slowest;
   const auto poll = [&](TimeMs now, model::Position position, int consumers = 0) {
-    history.observe({seen.topic, seen.at(now, position, consumers).cursor, now, {0, quota, slowest}}, {});
+    history.observe({seen.topic,
+                     seen.at(now, {.mark_delete = position, .consumers = consumers}).cursor,
+                     now,
+                     {.ttl_seconds = 0, .quota = quota, .slowest = slowest}},
+                    {});
   };
   seen.topic.cursors = {seen.cursor};
-  poll(kStart, {101, 9});
+  poll(kStart, model::Position{101, 9});
   seen.topic.backlog_bytes = 2200;
   SECTION("the slowest cursor advances near the quota without consumers") {
-    poll(kStart + kHour, {101, 29});
+    poll(kStart + kHour, model::Position{101, 29});
     CHECK_FALSE(history.coverage.use_end_ms);
     CHECK(history.position.eviction_moved_ms == kStart + kHour);
   }
   SECTION("the backlog is far below the quota") {
     seen.topic.backlog_bytes = 1900;
-    poll(kStart + kHour, {101, 29});
+    poll(kStart + kHour, model::Position{101, 29});
     CHECK(history.coverage.use_end_ms);
   }
   SECTION("another cursor is slower") {
     slowest = model::Position{101, 3};
-    poll(kStart + kHour, {101, 29});
+    poll(kStart + kHour, model::Position{101, 29});
     CHECK(history.coverage.use_end_ms);
   }
   SECTION("a consumer is connected") {
-    poll(kStart + kHour, {101, 29}, 1);
+    poll(kStart + kHour, model::Position{101, 29}, /*consumers=*/1);
     CHECK(history.coverage.use_end_ms);
   }
   SECTION("the policy holds producers instead") {
     quota.evicts_by_size = false;
-    poll(kStart + kHour, {101, 29});
+    poll(kStart + kHour, model::Position{101, 29});
     CHECK(history.coverage.use_end_ms);
   }
   SECTION("a time quota evicts whole ledgers") {
     quota = {};
     quota.seconds = 3600;
     quota.evicts_by_age = true;
-    seen.topic.ledgers = model::Ledgers{
-        {{101, 100, 1000, kStart - kHour, false}, {102, 100, 1000, {}, false}, {103, 50, 500, {}, false}}};
-    SECTION("position at the end of the evicted ledger") { poll(kStart + kHour, {101, 99}); }
-    SECTION("position at the start of the next ledger") { poll(kStart + kHour, {102, -1}); }
+    seen.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000, .closed_ms = kStart - kHour},
+                                         {.id = 102, .entries = 100, .bytes = 1000},
+                                         {.id = 103, .entries = 50, .bytes = 500}}};
+    SECTION("position at the end of the evicted ledger") { poll(kStart + kHour, model::Position{101, 99}); }
+    SECTION("position at the start of the next ledger") { poll(kStart + kHour, model::Position{102, -1}); }
     CHECK_FALSE(history.coverage.use_end_ms);
     CHECK(history.position.eviction_moved_ms == kStart + kHour);
   }
@@ -406,26 +417,28 @@ TEST_CASE("backlog quota eviction is not activity") {
     quota = {};
     quota.seconds = 3 * 3600;
     quota.evicts_by_age = true;
-    seen.topic.ledgers = model::Ledgers{
-        {{101, 100, 1000, kStart - kHour, false}, {102, 100, 1000, {}, false}, {103, 50, 500, {}, false}}};
-    SECTION("the ledger is too recent") { poll(kStart + kHour, {101, 99}); }
+    seen.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000, .closed_ms = kStart - kHour},
+                                         {.id = 102, .entries = 100, .bytes = 1000},
+                                         {.id = 103, .entries = 50, .bytes = 500}}};
+    SECTION("the ledger is too recent") { poll(kStart + kHour, model::Position{101, 99}); }
     SECTION("only part of the ledger was skipped") {
       quota.seconds = 60;
-      poll(kStart + kHour, {101, 50});
+      poll(kStart + kHour, model::Position{101, 50});
     }
     CHECK(history.coverage.use_end_ms);
   }
 }
 
 TEST_CASE("passing entries younger than the TTL across a reload is activity") {
-  OneCursor seen;
+  CursorBuilder seen;
   CursorHistory history;
-  seen.topic.ledgers = model::Ledgers{
-      {{101, 100, 1000, kStart - kMinute, false}, {102, 100, 1000, {}, false}, {103, 50, 500, {}, false}}};
-  const DrainPolicies drains{2 * 3600, {}};
-  history.observe({seen.topic, seen.at(kStart, {101, 19}).cursor, kStart, drains}, {});
+  seen.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000, .closed_ms = kStart - kMinute},
+                                       {.id = 102, .entries = 100, .bytes = 1000},
+                                       {.id = 103, .entries = 50, .bytes = 500}}};
+  const DrainPolicies drains{.ttl_seconds = 2 * 3600};
+  observe(history, seen.at(kStart, {.mark_delete = {101, 19}}), drains);
   ++seen.topic.epoch;
-  history.observe({seen.topic, seen.at(kStart + kHour, {102, 5}).cursor, kStart + kHour, drains}, {});
+  observe(history, seen.at(kStart + kHour, {.mark_delete = {102, 5}}), drains);
   CHECK(history.coverage.use_end_ms);
 }
 
@@ -462,26 +475,26 @@ TEST_CASE("Pauses does not count continuous activity as a pause") {
 }
 
 TEST_CASE("an advance just before an unload is attributed to the TTL") {
-  OneCursor seen;
+  CursorBuilder seen;
   CursorHistory history;
   seen.cursor.expired_total = 5000;
-  history.observe({seen.topic, seen.at(kStart, {101, 19}).cursor, kStart, DrainPolicies{3600, {}}}, {});
+  observe(history, seen.at(kStart, {.mark_delete = {101, 19}}), DrainPolicies{.ttl_seconds = 3600});
   // The position comes from metadata; the topic stats predate the unload.
   seen.topic.loaded = model::Loaded::kNo;
-  seen.at(kStart + kHour, {101, 49});
+  seen.at(kStart + kHour, {.mark_delete = {101, 49}});
   seen.cursor.stats_at_ms = kStart;
-  history.observe({seen.topic, seen.cursor, kStart + kHour, DrainPolicies{3600, {}}}, {});
+  history.observe({seen.topic, seen.cursor, kStart + kHour, DrainPolicies{.ttl_seconds = 3600}}, {});
   CHECK_FALSE(history.coverage.use_end_ms);
   CHECK(history.position.expiry_moved_ms == kStart + kHour);
 }
 
 TEST_CASE("a decrease of the expired counter is treated as a reload") {
-  OneCursor seen;
+  CursorBuilder seen;
   CursorHistory history;
   seen.cursor.expired_total = 13142;
-  history.observe({seen.topic, seen.at(kStart, {101, 19}).cursor, kStart, DrainPolicies{3600, {}}}, {});
+  observe(history, seen.at(kStart, {.mark_delete = {101, 19}}), DrainPolicies{.ttl_seconds = 3600});
   seen.cursor.expired_total = 30;
-  history.observe({seen.topic, seen.at(kStart + kHour, {101, 49}).cursor, kStart + kHour, DrainPolicies{3600, {}}}, {});
+  observe(history, seen.at(kStart + kHour, {.mark_delete = {101, 49}}), DrainPolicies{.ttl_seconds = 3600});
   CHECK_FALSE(history.coverage.use_end_ms);
   CHECK(history.position.expiry_moved_ms == kStart + kHour);
 }

@@ -6,8 +6,8 @@
 #include "history/history.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "unit/builders/cursor_builder.h"
 #include "unit/history/find_cursor.h"
-#include "unit/history/topics.h"
 
 namespace exported_test {
 
@@ -25,30 +25,21 @@ history::ExportedCursors exports_of(std::vector<Exported> exports, TimeMs querie
   return exported;
 }
 
-history::SourcedInactivity activity_of(const history::History& history, const OneCursor& seen) {
+history::SourcedInactivity activity_of(const history::History& history, const CursorBuilder& seen) {
   return testing::find_cursor(history, seen.topic.name, "sub")->inactivity();
 }
 
-testing::Poll snapshot_of(const OneCursor& seen, TimeMs now) {
-  testing::Poll snapshot;
-  snapshot.at_ms = now;
-  auto topic = std::make_shared<model::TopicView>(seen.topic);
-  topic->cursors = {seen.cursor};
-  snapshot.topics = {topic};
-  return snapshot;
-}
-
 // Returns the activity bounds of a new cursor after restoring the given exported samples.
-history::SourcedInactivity after(const OneCursor& seen, std::vector<Exported> exports) {
+history::SourcedInactivity restored_from(const CursorBuilder& seen, std::vector<Exported> exports) {
   history::History history;
   history.expect(exports_of(std::move(exports), kStart));
   testing::observe_poll(history, snapshot_of(seen, seen.cursor.position_at_ms));
   return activity_of(history, seen);
 }
 
-OneCursor idle_cursor() {
-  OneCursor seen;
-  seen.at(kStart, kPosition);
+CursorBuilder idle_cursor() {
+  CursorBuilder seen;
+  seen.at(kStart, {.mark_delete = kPosition});
   seen.cursor.cursor_ledger_last_entry = 5;  // prevents the topic load time from bounding the age
   return seen;
 }
@@ -56,224 +47,263 @@ OneCursor idle_cursor() {
 }  // namespace
 
 TEST_CASE("an exported age is restored if the position is unchanged") {
-  const auto known = after(idle_cursor(), {{kStart - kMinute, kPosition, kStart - 21 * kDay, kStart - 20 * kDay}});
+  const auto known = restored_from(idle_cursor(), {{.at = kStart - kMinute,
+                                                    .mark_delete = kPosition,
+                                                    .earliest = kStart - 21 * kDay,
+                                                    .latest = kStart - 20 * kDay}});
   CHECK(known.since_ms == kStart - 20 * kDay);
   CHECK(history::source_name(known.since_source) == "Prometheus history");
   CHECK(known.used_ms == kStart - 21 * kDay);
 }
 
 TEST_CASE("an exported age is restored for an equivalent position") {
-  const auto known = after(idle_cursor().at(kStart, {102, -1}), {{kStart, {{101, 99}}, {}, kStart - 20 * kDay}});
+  const auto known = restored_from(idle_cursor().at(kStart, {.mark_delete = {102, -1}}),
+                                   {{.at = kStart, .mark_delete = {{101, 99}}, .latest = kStart - 20 * kDay}});
   CHECK(known.since_ms == kStart - 20 * kDay);
 }
 
 TEST_CASE("simultaneous exports with different positions are both ignored") {
-  const Exported here{kStart - kMinute, kPosition, kStart - 21 * kDay, kStart - 20 * kDay};
+  const Exported here{
+      .at = kStart - kMinute, .mark_delete = kPosition, .earliest = kStart - 21 * kDay, .latest = kStart - 20 * kDay};
   auto there = here;
   there.mark_delete->entry_id += 1;
-  const auto alone = after(idle_cursor(), {});
-  CHECK(after(idle_cursor(), {here, there}).since_ms == alone.since_ms);
-  CHECK(after(idle_cursor(), {there, here}).since_ms == alone.since_ms);
+  const auto alone = restored_from(idle_cursor(), {});
+  CHECK(restored_from(idle_cursor(), {here, there}).since_ms == alone.since_ms);
+  CHECK(restored_from(idle_cursor(), {there, here}).since_ms == alone.since_ms);
 }
 
 TEST_CASE("shift moves all exported timestamps") {
-  auto all = exports_of(
-      {{kStart, kPosition, kStart - 2 * kDay, kStart - kDay}, {kStart - kDay, kPosition, {}, kStart - kDay}}, kStart);
-  auto later = exports_of({{kStart + kHour, kPosition, kStart - 2 * kDay + kHour, kStart - kDay + kHour},
-                           {kStart - kDay + kHour, kPosition, {}, kStart - kDay + kHour}},
+  auto all =
+      exports_of({{.at = kStart, .mark_delete = kPosition, .earliest = kStart - 2 * kDay, .latest = kStart - kDay},
+                  {.at = kStart - kDay, .mark_delete = kPosition, .latest = kStart - kDay}},
+                 kStart);
+  auto later = exports_of({{.at = kStart + kHour,
+                            .mark_delete = kPosition,
+                            .earliest = kStart - 2 * kDay + kHour,
+                            .latest = kStart - kDay + kHour},
+                           {.at = kStart - kDay + kHour, .mark_delete = kPosition, .latest = kStart - kDay + kHour}},
                           kStart + kHour);
   all.shift(Duration{kHour});
   CHECK(all.topics == later.topics);
 }
 
 TEST_CASE("an export with a different position invalidates itself and older exports") {
-  CHECK(after(idle_cursor(), {{kStart - kMinute, {{101, 18}}, {}, kStart - 20 * kDay}}).since_ms == kStart);
-  CHECK(after(idle_cursor(), {{kStart - kMinute, {{101, 18}}, {}, kStart - kDay},
-                              {kStart - 2 * kMinute, kPosition, {}, kStart - 20 * kDay}})
+  CHECK(
+      restored_from(idle_cursor(), {{.at = kStart - kMinute, .mark_delete = {{101, 18}}, .latest = kStart - 20 * kDay}})
+          .since_ms == kStart);
+  CHECK(restored_from(idle_cursor(),
+                      {{.at = kStart - kMinute, .mark_delete = {{101, 18}}, .latest = kStart - kDay},
+                       {.at = kStart - 2 * kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay}})
             .since_ms == kStart);
 }
 
 TEST_CASE("an export is ignored if the cursor ledger shows a reset that the exporter had not yet read") {
-  const std::vector<Exported> exports{{kStart - kMinute, kPosition, {}, kStart - 20 * kDay}};
+  const std::vector<Exported> exports{{.at = kStart - kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay}};
   auto seen = idle_cursor();
   seen.cursor.ledger_switched_ms = kStart - 2 * kMinute;
   seen.cursor.cursor_ledger_last_entry = 0;  // a rollover
-  CHECK(after(seen, exports).since_ms == kStart - 20 * kDay);
+  CHECK(restored_from(seen, exports).since_ms == kStart - 20 * kDay);
   seen.cursor.cursor_ledger_last_entry = 1;
-  CHECK(after(seen, exports).since_ms == after(seen, {}).since_ms);
+  CHECK(restored_from(seen, exports).since_ms == restored_from(seen, {}).since_ms);
 }
 
 TEST_CASE("a position that has changed since the export is a possible use") {
-  const auto known = after(idle_cursor(), {{kStart - kMinute, {{101, 18}}, {}, kStart - 20 * kDay}});
+  const auto known = restored_from(
+      idle_cursor(), {{.at = kStart - kMinute, .mark_delete = {{101, 18}}, .latest = kStart - 20 * kDay}});
   CHECK(known.possible_use_ms == kStart - kMinute);
 }
 
 TEST_CASE("an export without a position can only prove activity") {
-  const Exported before{kStart - 10 * kMinute, kPosition, {}, kStart - 20 * kDay};
+  const Exported before{.at = kStart - 10 * kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay};
   SECTION("the exporter saw a client") {
-    const Exported between{kStart - kMinute, {}, kStart - 2 * kMinute, kStart - 2 * kMinute};
-    CHECK(after(idle_cursor(), {between, before}).since_ms == kStart);
+    const Exported between{.at = kStart - kMinute, .earliest = kStart - 2 * kMinute, .latest = kStart - 2 * kMinute};
+    CHECK(restored_from(idle_cursor(), {between, before}).since_ms == kStart);
   }
   SECTION("the exporter saw no client") {
-    const Exported between{kStart - kMinute, {}, {}, kStart - 9 * kMinute};
-    CHECK(after(idle_cursor(), {between, before}).since_ms == kStart - 20 * kDay);
-    CHECK(after(idle_cursor(), {between}).since_ms == kStart);
+    const Exported between{.at = kStart - kMinute, .latest = kStart - 9 * kMinute};
+    CHECK(restored_from(idle_cursor(), {between, before}).since_ms == kStart - 20 * kDay);
+    CHECK(restored_from(idle_cursor(), {between}).since_ms == kStart);
   }
 }
 
 TEST_CASE("only broker timestamps can bridge a monitoring gap") {
-  const std::vector<Exported> exports{{kStart - 3 * kDay, kPosition, {}, kStart - 20 * kDay}};
+  const std::vector<Exported> exports{
+      {.at = kStart - 3 * kDay, .mark_delete = kPosition, .latest = kStart - 20 * kDay}};
   auto seen = idle_cursor();
-  CHECK(after(seen, exports).since_ms == kStart);
+  CHECK(restored_from(seen, exports).since_ms == kStart);
   SECTION("no consumer flow since the export") {
     seen.cursor.flow_ms = kStart - 20 * kDay;
-    CHECK(after(seen, exports).since_ms == kStart - 20 * kDay);
+    CHECK(restored_from(seen, exports).since_ms == kStart - 20 * kDay);
   }
   SECTION("consumer flow after the export") {
     seen.cursor.flow_ms = kStart - kDay;
-    CHECK(after(seen, exports).since_ms == kStart - kDay);
+    CHECK(restored_from(seen, exports).since_ms == kStart - kDay);
   }
   SECTION("topic loaded before the export") {
     seen.cursor.cursor_state = "NoLedger";
     seen.topic.epoch_started_ms = kStart - 4 * kDay;
-    CHECK(after(seen, exports).since_ms == kStart - 20 * kDay);
-    CHECK(after(seen, exports).confirmed_since_ms == kStart);  // the age of the backlog is unknown
+    CHECK(restored_from(seen, exports).since_ms == kStart - 20 * kDay);
+    CHECK(restored_from(seen, exports).confirmed_since_ms == kStart);  // the age of the backlog is unknown
   }
   SECTION("topic loaded after the export") {
     seen.cursor.cursor_state = "NoLedger";
     seen.topic.epoch_started_ms = kStart - 2 * kDay;
-    CHECK(after(seen, exports).since_ms == kStart - 2 * kDay);
+    CHECK(restored_from(seen, exports).since_ms == kStart - 2 * kDay);
   }
 }
 
 TEST_CASE("idle periods from consecutive exporters are joined") {
-  const std::vector<Exported> exports{{kStart, kPosition, {}, kStart - 2 * kDay},
-                                      {kStart - 2 * kDay, kPosition, {}, kStart - 20 * kDay}};
-  CHECK(after(idle_cursor(), exports).since_ms == kStart - 20 * kDay);
+  const std::vector<Exported> exports{
+      {.at = kStart, .mark_delete = kPosition, .latest = kStart - 2 * kDay},
+      {.at = kStart - 2 * kDay, .mark_delete = kPosition, .latest = kStart - 20 * kDay}};
+  CHECK(restored_from(idle_cursor(), exports).since_ms == kStart - 20 * kDay);
 }
 
 TEST_CASE("activity between two exporters ends the idle period") {
   const auto activity_ms = kStart - 2 * kDay + 5 * kMinute;
-  const std::vector<Exported> exports{{kStart, kPosition, activity_ms, activity_ms},
-                                      {kStart - 2 * kDay, kPosition, {}, kStart - 20 * kDay}};
-  CHECK(after(idle_cursor(), exports).since_ms == activity_ms);
+  const std::vector<Exported> exports{
+      {.at = kStart, .mark_delete = kPosition, .earliest = activity_ms, .latest = activity_ms},
+      {.at = kStart - 2 * kDay, .mark_delete = kPosition, .latest = kStart - 20 * kDay}};
+  CHECK(restored_from(idle_cursor(), exports).since_ms == activity_ms);
 }
 
 TEST_CASE("an older export does not override a newer one") {
-  const std::vector<Exported> exports{{kStart, kPosition, {}, kStart - kDay},
-                                      {kStart - 2 * kDay, kPosition, {}, kStart - 20 * kDay}};
-  CHECK(after(idle_cursor(), exports).since_ms == kStart - kDay);
+  const std::vector<Exported> exports{
+      {.at = kStart, .mark_delete = kPosition, .latest = kStart - kDay},
+      {.at = kStart - 2 * kDay, .mark_delete = kPosition, .latest = kStart - 20 * kDay}};
+  CHECK(restored_from(idle_cursor(), exports).since_ms == kStart - kDay);
 }
 
 TEST_CASE("a recreated subscription does not inherit the exported age") {
   auto seen = idle_cursor();
   seen.cursor.created_ms = kStart - kDay;
-  CHECK(after(seen, {{kStart, kPosition, {}, kStart - 20 * kDay}}).since_ms == kStart);
+  CHECK(restored_from(seen, {{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}).since_ms ==
+        kStart);
 }
 
 TEST_CASE("an export that dates the first consumer just before the creation is used") {
   auto seen = idle_cursor();
   seen.cursor.created_ms = kStart - 20 * kDay + 6;
-  CHECK(after(seen, {{kStart - kMinute, kPosition, {}, kStart - 20 * kDay}}).since_ms == seen.cursor.created_ms);
+  CHECK(restored_from(seen, {{.at = kStart - kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay}})
+            .since_ms == seen.cursor.created_ms);
 }
 
 TEST_CASE("a topic that moves back takes over the activity that another instance saw") {
   auto seen = idle_cursor();
   history::History history;
-  history.expect(exports_of({{kStart - kMinute, kPosition, kStart - 21 * kDay, kStart - 20 * kDay}}, kStart));
+  history.expect(exports_of({{.at = kStart - kMinute,
+                              .mark_delete = kPosition,
+                              .earliest = kStart - 21 * kDay,
+                              .latest = kStart - 20 * kDay}},
+                            kStart));
   testing::observe_poll(history, snapshot_of(seen, kStart));
   const auto back = kStart + 10 * kMinute;
-  seen.at(back, kPosition);
-  history.expect(
-      exports_of({{back - kMinute, kPosition, kStart + 4 * kMinute, kStart + 5 * kMinute, model::State::kIdle}}, back));
+  seen.at(back, {.mark_delete = kPosition});
+  history.expect(exports_of({{.at = back - kMinute,
+                              .mark_delete = kPosition,
+                              .earliest = kStart + 4 * kMinute,
+                              .latest = kStart + 5 * kMinute,
+                              .state = model::State::kIdle}},
+                            back));
   testing::observe_poll(history, snapshot_of(seen, back));
   CHECK(activity_of(history, seen).since_ms == kStart + 5 * kMinute);
 }
 
 TEST_CASE("a consumer that was connected at the last scrape may have stayed until the handover") {
   const auto scraped_ms = kStart - 10 * kMinute;
-  const Exported stuck{scraped_ms, kPosition, scraped_ms, scraped_ms, model::State::kUnackedBlocked};
+  const Exported stuck{.at = scraped_ms,
+                       .mark_delete = kPosition,
+                       .earliest = scraped_ms,
+                       .latest = scraped_ms,
+                       .state = model::State::kUnackedBlocked};
   auto seen = idle_cursor();
   SECTION("without timestamps") {}
   SECTION("with timestamps that do not show the consumer") { seen.cursor.flow_ms = kStart - 30 * kDay; }
-  CHECK(after(seen, {stuck}).since_ms == kStart);
+  CHECK(restored_from(seen, {stuck}).since_ms == kStart);
 }
 
 TEST_CASE("a consumer that came and left during the first poll overrides an exported age") {
   auto seen = idle_cursor();
   seen.cursor.flow_ms = kStart + kMinute;
-  CHECK(after(seen, {{kStart - kMinute, kPosition, {}, kStart - 20 * kDay}}).since_ms == kStart);
+  CHECK(restored_from(seen, {{.at = kStart - kMinute, .mark_delete = kPosition, .latest = kStart - 20 * kDay}})
+            .since_ms == kStart);
 }
 
 TEST_CASE("observed activity overrides an exported age") {
-  CHECK(after(idle_cursor().at(kStart, kPosition, 1), {{kStart, kPosition, {}, kStart - 20 * kDay}}).since_ms ==
-        kStart);
+  CHECK(restored_from(idle_cursor().at(kStart, {.mark_delete = kPosition, .consumers = 1}),
+                      {{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}})
+            .since_ms == kStart);
 }
 
 TEST_CASE("exports date an advance that happened while another instance monitored the topic") {
   history::History history;
-  auto seen = idle_cursor().at(kStart, {101, 5}, 1);
+  auto seen = idle_cursor().at(kStart, {.mark_delete = {101, 5}, .consumers = 1});
   testing::observe_poll(history, snapshot_of(seen, kStart));
   const auto back = kStart + 20 * kDay;
   const auto position = GENERATE(kPosition, model::Position{101, 10});
-  history.expect(exports_of({{back - kMinute, position, {}, kStart + kDay}}, back));
-  seen.at(back, kPosition).cursor.mark_delete.reset();  // broker stats arrive before the position
+  history.expect(exports_of({{.at = back - kMinute, .mark_delete = position, .latest = kStart + kDay}}, back));
+  seen.at(back, {.mark_delete = kPosition}).cursor.mark_delete.reset();  // broker stats arrive before the position
   testing::observe_poll(history, snapshot_of(seen, back));
-  testing::observe_poll(history, snapshot_of(seen.at(back + kMinute, kPosition), back + kMinute));
+  testing::observe_poll(history, snapshot_of(seen.at(back + kMinute, {.mark_delete = kPosition}), back + kMinute));
   CHECK(activity_of(history, seen).since_ms == (position == kPosition ? kStart + kDay : back + kMinute));
 }
 
 TEST_CASE("an exported age is not restored if the topic is first seen long after the query") {
-  auto seen = idle_cursor().at(kStart + kHour, kPosition);
+  auto seen = idle_cursor().at(kStart + kHour, {.mark_delete = kPosition});
   seen.topic.broker_stats_at_ms = kStart + kHour;
-  CHECK(after(seen, {{kStart, kPosition, {}, kStart - 20 * kDay}}).since_ms == kStart + kHour);
+  CHECK(restored_from(seen, {{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}).since_ms ==
+        kStart + kHour);
 }
 
 TEST_CASE("an exported age is not restored after a consumer has read to the end of ledgers that are now deleted") {
-  const Exported exported{kStart - kMinute, {{90, 9}}, {}, kStart - 20 * kDay, model::State::kAbandoned};
+  const Exported exported{.at = kStart - kMinute,
+                          .mark_delete = {{90, 9}},
+                          .latest = kStart - 20 * kDay,
+                          .state = model::State::kAbandoned};
   const auto position = GENERATE(model::Position{90, 99}, model::Position{95, 99}, model::Position{101, -1});
-  CHECK(after(idle_cursor().at(kStart, position), {exported}).since_ms == kStart);
+  CHECK(restored_from(idle_cursor().at(kStart, {.mark_delete = position}), {exported}).since_ms == kStart);
 }
 
 TEST_CASE("exports fetched before a topic moved to this instance are discarded") {
   history::History history;
-  history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay}}, kStart));
+  history.expect(exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}, kStart));
   testing::Poll elsewhere;
   elsewhere.at_ms = kStart;
   testing::observe_poll(history, elsewhere);
   const auto activity_ms = kStart + 5 * kMinute;
-  const auto seen = idle_cursor().at(activity_ms, kPosition);
+  const auto seen = idle_cursor().at(activity_ms, {.mark_delete = kPosition});
   testing::observe_poll(history, snapshot_of(seen, activity_ms));
   CHECK(activity_of(history, seen).since_ms == activity_ms);
   CHECK(history.release_unrestored_count() == 1);
   // A new query returns the other instance's last sample, which shows recent activity.
-  history.expect(
-      exports_of({{activity_ms, kPosition, {}, activity_ms - kMinute, model::State::kIdle}}, activity_ms + kMinute));
+  history.expect(exports_of(
+      {{.at = activity_ms, .mark_delete = kPosition, .latest = activity_ms - kMinute, .state = model::State::kIdle}},
+      activity_ms + kMinute));
   testing::observe_poll(history, snapshot_of(seen, activity_ms + kMinute));
   CHECK(activity_of(history, seen).since_ms == activity_ms - kMinute);
 }
 
 TEST_CASE("an exported age stays queued only while its topic is monitored") {
   history::History history;
-  history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay}}, kStart));
+  history.expect(exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}, kStart));
   auto seen = idle_cursor();
   seen.cursor.mark_delete.reset();
   const auto sample = [&](TimeMs now) { testing::observe_poll(history, snapshot_of(seen, now)); };
   SECTION("the broker responds") {
     for (auto now = kStart; now < kStart + kHour; now += kMinute) sample(seen.topic.broker_stats_at_ms = now);
-    seen.at(kStart + kHour, kPosition);
+    seen.at(kStart + kHour, {.mark_delete = kPosition});
     sample(kStart + kHour);
     CHECK(activity_of(history, seen).since_ms == kStart - 20 * kDay);
   }
   SECTION("the topic is unloaded") {
     for (auto now = kStart; now < kStart + kHour; now += kMinute) sample(seen.topic.absent_at_ms = now);
-    seen.at(kStart + kHour, kPosition);
+    seen.at(kStart + kHour, {.mark_delete = kPosition});
     sample(kStart + kHour);
     CHECK(activity_of(history, seen).since_ms == kStart - 20 * kDay);
   }
   SECTION("the broker is unreachable for an hour") {
     for (auto now = kStart; now < kStart + kHour; now += kMinute) sample(now);
-    seen.at(kStart + kHour, kPosition);
+    seen.at(kStart + kHour, {.mark_delete = kPosition});
     sample(seen.topic.broker_stats_at_ms = kStart + kHour);
     CHECK(activity_of(history, seen).since_ms == kStart + kHour);
   }
@@ -283,7 +313,7 @@ TEST_CASE("an exported age stays queued only while its topic is monitored") {
     topic->broker_stats_at_ms = kStart;
     without.topics = {topic};
     testing::observe_poll(history, without);
-    seen.at(kStart + kMinute, kPosition);
+    seen.at(kStart + kMinute, {.mark_delete = kPosition});
     sample(seen.topic.broker_stats_at_ms = kStart + kMinute);
     CHECK(activity_of(history, seen).since_ms == kStart + kMinute);
   }
@@ -294,10 +324,10 @@ TEST_CASE("a later query does not replace queued exports") {
   auto seen = idle_cursor();
   seen.cursor.mark_delete.reset();
   for (auto now = kStart; now <= kStart + kHour; now += 10 * kMinute) {
-    history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay}}, now));
+    history.expect(exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}, now));
     testing::observe_poll(history, snapshot_of(seen, seen.topic.broker_stats_at_ms = now));
   }
-  seen.at(kStart + kHour + kMinute, kPosition);
+  seen.at(kStart + kHour + kMinute, {.mark_delete = kPosition});
   testing::observe_poll(history, snapshot_of(seen, kStart + kHour + kMinute));
   CHECK(activity_of(history, seen).since_ms == kStart - 20 * kDay);
 }
@@ -306,11 +336,12 @@ TEST_CASE("exports fetched before a clock jump are discarded") {
   history::History history;
   auto seen = idle_cursor();
   seen.cursor.mark_delete.reset();
-  history.adjust_to_clock({kStart - 30 * kDay, Duration{30 * kDay}});
-  history.expect(exports_of({{kStart - 30 * kDay, kPosition, {}, kStart - 31 * kDay}}, kStart - 30 * kDay));
+  history.adjust_to_clock({.at_ms = kStart - 30 * kDay, .ahead = Duration{30 * kDay}});
+  history.expect(exports_of({{.at = kStart - 30 * kDay, .mark_delete = kPosition, .latest = kStart - 31 * kDay}},
+                            kStart - 30 * kDay));
   testing::observe_poll(history, snapshot_of(seen, seen.topic.broker_stats_at_ms = kStart - 30 * kDay));
-  history.adjust_to_clock({kStart, Duration{0}});
-  seen.at(kStart, kPosition);
+  history.adjust_to_clock({.at_ms = kStart, .ahead = Duration{0}});
+  seen.at(kStart, {.mark_delete = kPosition});
   testing::observe_poll(history, snapshot_of(seen, seen.topic.broker_stats_at_ms = kStart));
   CHECK(activity_of(history, seen).since_ms == kStart);
 }
@@ -324,7 +355,8 @@ TEST_CASE("new cursors without consumers or exports are counted once") {
   testing::observe_poll(history, snapshot);
   CHECK(history.release_unrestored_count() == 0);
   // A later query still restores the age of a cursor whose position is already known.
-  history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay}}, kStart + kMinute));
+  history.expect(
+      exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}, kStart + kMinute));
   testing::observe_poll(history, snapshot);
   CHECK(testing::find_cursor(history, seen.topic.name, "sub")->inactivity().confirmed_since_ms == kStart - 20 * kDay);
 }
@@ -335,7 +367,12 @@ TEST_CASE("an exported abandoned state is adopted before the position is read") 
   const auto state =
       GENERATE(model::State::kAbandoned, model::State::kSuspect, model::State::kIdle, model::State::kUnknown);
   history::History history;
-  history.expect(exports_of({{kStart, kPosition, {}, kStart - 20 * kDay, state, kStart - 12 * kDay}}, kStart));
+  history.expect(exports_of({{.at = kStart,
+                              .mark_delete = kPosition,
+                              .latest = kStart - 20 * kDay,
+                              .state = state,
+                              .state_since_ms = kStart - 12 * kDay}},
+                            kStart));
   testing::observe_poll(history, snapshot_of(seen, kStart));
   auto known = *testing::find_cursor(history, seen.topic.name, "sub");
   CHECK(known.verdict.is_known() == (state == model::State::kAbandoned || state == model::State::kSuspect));
@@ -345,18 +382,18 @@ TEST_CASE("an exported abandoned state is adopted before the position is read") 
     CHECK(known.verdict.state_since_ms == kStart - 12 * kDay);
   }
   // The age is restored once the position is known.
-  seen.at(kStart + kMinute, kPosition);
+  seen.at(kStart + kMinute, {.mark_delete = kPosition});
   testing::observe_poll(history, snapshot_of(seen, kStart + kMinute));
   CHECK(activity_of(history, seen).since_ms == kStart - 20 * kDay);
 }
 
 TEST_CASE("merged exports are sorted newest first") {
-  auto all = exports_of({{kStart, kPosition, {}, kStart - kHour}}, kStart);
-  all.add(exports_of({{kStart - kDay, kPosition, {}, kStart - 20 * kDay}}, kStart));
-  CHECK(
-      all.topics ==
-      exports_of({{kStart, kPosition, {}, kStart - kHour}, {kStart - kDay, kPosition, {}, kStart - 20 * kDay}}, kStart)
-          .topics);
+  auto all = exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - kHour}}, kStart);
+  all.add(exports_of({{.at = kStart - kDay, .mark_delete = kPosition, .latest = kStart - 20 * kDay}}, kStart));
+  CHECK(all.topics == exports_of({{.at = kStart, .mark_delete = kPosition, .latest = kStart - kHour},
+                                  {.at = kStart - kDay, .mark_delete = kPosition, .latest = kStart - 20 * kDay}},
+                                 kStart)
+                          .topics);
 }
 
 }  // namespace exported_test

@@ -2,31 +2,18 @@
 
 #include "support/catch.h"
 #include "support/poll.h"
+#include "unit/builders/cursor_builder.h"
 #include "unit/history/find_cursor.h"
-#include "unit/history/topics.h"
 
 namespace history_test {
 
 using namespace tidemark;
 using namespace tidemark::testing;
 
-namespace {
-
-testing::Poll snapshot_of(const OneCursor& seen, TimeMs now) {
-  testing::Poll snapshot;
-  snapshot.at_ms = now;
-  auto topic = std::make_shared<model::TopicView>(seen.topic);
-  topic->cursors = {seen.cursor};
-  snapshot.topics = {topic};
-  return snapshot;
-}
-
-}  // namespace
-
 TEST_CASE("each cursor has its own history; readers have none") {
   history::History history;
-  OneCursor seen;
-  testing::observe_poll(history, snapshot_of(seen.at(kStart, {101, 19}), kStart));
+  CursorBuilder seen;
+  testing::observe_poll(history, snapshot_of(seen.at(kStart), kStart));
   REQUIRE(testing::find_cursor(history, "persistent://acme/shop/orders", "sub").has_value());
   CHECK_FALSE(testing::find_cursor(history, "persistent://acme/shop/orders", "other").has_value());
   seen.cursor.name = "reader-1";
@@ -37,8 +24,8 @@ TEST_CASE("each cursor has its own history; readers have none") {
 
 TEST_CASE("a deleted topic is evicted after keep_removed") {
   history::History history;
-  OneCursor seen;
-  testing::observe_poll(history, snapshot_of(seen.at(kStart, {101, 19}), kStart));
+  CursorBuilder seen;
+  testing::observe_poll(history, snapshot_of(seen.at(kStart), kStart));
   CHECK(history.bytes() > 0);
   history.evict_expired(kStart + 30 * kDay);
   CHECK(history.cursors() == 1);
@@ -49,23 +36,23 @@ TEST_CASE("a deleted topic is evicted after keep_removed") {
 
 TEST_CASE("a cursor keeps its history across a long monitoring gap") {
   history::History history;
-  OneCursor seen;
-  testing::observe_poll(history, snapshot_of(seen.at(kStart, {101, 19}), kStart));
-  testing::observe_poll(history, snapshot_of(seen.at(kStart + 100 * kDay, {101, 19}), kStart + 100 * kDay));
+  CursorBuilder seen;
+  testing::observe_poll(history, snapshot_of(seen.at(kStart), kStart));
+  testing::observe_poll(history, snapshot_of(seen.at(kStart + 100 * kDay), kStart + 100 * kDay));
   CHECK(testing::find_cursor(history, "persistent://acme/shop/orders", "sub")->position.unchanged_since_ms == kStart);
 }
 
 TEST_CASE("polls without a broker response count as a monitoring gap") {
   const auto back = kStart + GENERATE(10 * kMinute, kHour);
   history::History history;
-  OneCursor seen;
+  CursorBuilder seen;
   seen.topic.publishers = 0;
   seen.topic.broker_stats_at_ms = kStart;
-  seen.at(kStart, {103, 49}).cursor.flow_ms = kStart - 20 * kDay;
+  seen.at(kStart, {.mark_delete = kCaughtUp}).cursor.flow_ms = kStart - 20 * kDay;
   for (auto now = kStart; now < back; now += kMinute) testing::observe_poll(history, snapshot_of(seen, now));
   testing::observe_poll(
-      history, snapshot_of(seen, seen.topic.broker_stats_at_ms = back));  // new broker stats, but old topic stats
-  seen.at(back + kMinute, {103, 49}).cursor.flow_ms.reset();              // the topic was reloaded during the gap
+      history, snapshot_of(seen, seen.topic.broker_stats_at_ms = back));       // new broker stats, but old topic stats
+  seen.at(back + kMinute, {.mark_delete = kCaughtUp}).cursor.flow_ms.reset();  // the topic was reloaded during the gap
   testing::observe_poll(history, snapshot_of(seen, back + kMinute));
   const auto known = testing::find_cursor(history, seen.topic.name, "sub")->inactivity();
   CHECK(known.since_ms == (back == kStart + kHour ? back : kStart - 20 * kDay));
@@ -75,32 +62,32 @@ TEST_CASE("idle time survives a long monitoring gap only if the cursor had a bac
   const auto pinned = GENERATE(0, 500);
   const auto away = GENERATE(10 * kMinute, kDay);
   history::History history;
-  OneCursor seen;
+  CursorBuilder seen;
   seen.cursor.cursor_ledger_last_entry = 5;  // prevents the topic load time from bounding the age
   const auto poll = [&](TimeMs now, int consumers) {
-    testing::observe_poll(history, snapshot_of(seen.at(now, {101, 19}, consumers), now));
+    testing::observe_poll(history, snapshot_of(seen.at(now, {.consumers = consumers}), now));
     const auto known = *testing::find_cursor(history, "persistent://acme/shop/orders", "sub");
     return known.inactivity();
   };
-  poll(kStart, 1);
-  poll(kStart + kMinute, 0);
+  poll(kStart, /*consumers=*/1);
+  poll(kStart + kMinute, /*consumers=*/0);
   const auto left = kStart + kMinute;
   {
     const auto snapshot = snapshot_of(seen, left);
     auto walk = testing::start_walk(history, snapshot);
     walk.observe(*snapshot.topics[0]).cursors[0]->pinned.bytes = pinned;  // normally set by the evaluator
   }
-  const auto back = poll(left + away, 0);
+  const auto back = poll(left + away, /*consumers=*/0);
   CHECK(back.since_ms == (pinned > 0 || away < kHour ? left : left + away));
   CHECK(back.used_ms == kStart);
 }
 
 TEST_CASE("a deleted cursor is evicted while its topic still exists") {
   history::History history;
-  OneCursor seen;
-  testing::observe_poll(history, snapshot_of(seen.at(kStart, {101, 19}), kStart));
+  CursorBuilder seen;
+  testing::observe_poll(history, snapshot_of(seen.at(kStart), kStart));
   seen.cursor.name = "other";
-  const auto poll = [&](TimeMs now) { testing::observe_poll(history, snapshot_of(seen.at(now, {101, 19}), now)); };
+  const auto poll = [&](TimeMs now) { testing::observe_poll(history, snapshot_of(seen.at(now), now)); };
   poll(kStart + kDay);
   poll(kStart + 31 * kDay);
   CHECK(testing::find_cursor(history, "persistent://acme/shop/orders", "sub")->lifetime.removed_ms == kStart + kDay);
@@ -111,8 +98,8 @@ TEST_CASE("a deleted cursor is evicted while its topic still exists") {
 
 TEST_CASE("cursors are not marked deleted before the topic's first response") {
   history::History history;
-  OneCursor seen;
-  testing::observe_poll(history, snapshot_of(seen.at(kStart, {101, 19}), kStart));
+  CursorBuilder seen;
+  testing::observe_poll(history, snapshot_of(seen.at(kStart), kStart));
   testing::Poll blank;
   blank.at_ms = kStart + kMinute;
   auto topic = std::make_shared<model::TopicView>();
@@ -128,12 +115,12 @@ TEST_CASE("cursors are not marked deleted before the topic's first response") {
 
 TEST_CASE("the history of an idle cursor does not grow over time") {
   history::History history;
-  OneCursor seen;
-  testing::observe_poll(history, snapshot_of(seen.at(kStart, {101, 19}), kStart));
+  CursorBuilder seen;
+  testing::observe_poll(history, snapshot_of(seen.at(kStart), kStart));
   const auto bytes = history.bytes();
   for (int poll = 1; poll <= 1000; ++poll) {
     const auto now = kStart + poll * kMinute;
-    testing::observe_poll(history, snapshot_of(seen.at(now, {101, 19}), now));
+    testing::observe_poll(history, snapshot_of(seen.at(now), now));
   }
   CHECK(history.bytes() <= bytes + 16);  // larger time deltas need slightly longer varints
 }

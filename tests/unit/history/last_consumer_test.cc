@@ -2,8 +2,8 @@
 #include "model/consumer_identity.h"
 #include "support/catch.h"
 #include "support/poll.h"
+#include "unit/builders/cursor_builder.h"
 #include "unit/history/find_cursor.h"
-#include "unit/history/topics.h"
 
 namespace last_consumer_test {
 
@@ -19,14 +19,14 @@ ConsumerIdentity worker(const std::string& name = "worker-1", const std::string&
 
 struct Polls {
   history::History history;
-  OneCursor seen;
+  CursorBuilder seen;
   std::vector<std::string> names{"sub"};
 
   // Every subscription has `consumers` consumers. As in the inventory, `identity` is set only if it was just read.
   void poll(TimeMs now, int consumers, const std::optional<ConsumerIdentity>& identity = {}) {
     auto topic = std::make_shared<model::TopicView>(seen.topic);
     for (const auto& name : names) {
-      auto& cursor = topic->cursors.emplace_back(seen.at(now, {101, 19}, consumers).cursor);
+      auto& cursor = topic->cursors.emplace_back(seen.at(now, {.consumers = consumers}).cursor);
       cursor.name = name;
       if (identity) cursor.consumer_identity = std::make_shared<ConsumerIdentity>(*identity);
     }
@@ -45,26 +45,26 @@ struct Polls {
 
 TEST_CASE("the last consumer is dated by the last poll that counted a consumer") {
   Polls polls;
-  polls.poll(kStart, 1, worker());
-  polls.poll(kStart + kMinute, 1);
-  polls.poll(kStart + 2 * kMinute, 0);
+  polls.poll(kStart, /*consumers=*/1, worker());
+  polls.poll(kStart + kMinute, /*consumers=*/1);
+  polls.poll(kStart + 2 * kMinute, /*consumers=*/0);
   auto expected = worker();
   expected.seen_ms = kStart + kMinute;
   REQUIRE(polls.last());
   CHECK(*polls.last() == expected);
   // Only the broker stats listed this consumer. The newer topic stats no longer did.
-  polls.poll(kStart + 3 * kMinute, 0, worker("brief"));
-  polls.poll(kStart + 4 * kMinute, 0);
+  polls.poll(kStart + 3 * kMinute, /*consumers=*/0, worker("brief"));
+  polls.poll(kStart + 4 * kMinute, /*consumers=*/0);
   CHECK(polls.last()->name == "brief");
   CHECK(polls.last()->seen_ms == kStart + 3 * kMinute);
 }
 
 TEST_CASE("a role is kept for the same consumer only") {
   Polls polls;
-  polls.poll(kStart, 1, worker("worker-1", "etl"));
-  polls.poll(kStart + kMinute, 2, worker());
+  polls.poll(kStart, /*consumers=*/1, worker("worker-1", "etl"));
+  polls.poll(kStart + kMinute, /*consumers=*/2, worker());
   CHECK(polls.last()->role == "etl");
-  polls.poll(kStart + 2 * kMinute, 1, worker("worker-2"));
+  polls.poll(kStart + 2 * kMinute, /*consumers=*/1, worker("worker-2"));
   CHECK(polls.last()->role.empty());
 }
 
@@ -72,9 +72,9 @@ TEST_CASE("a recreated subscription keeps only a consumer of its own") {
   const bool own = GENERATE(false, true);
   Polls polls;
   polls.seen.cursor.metadata_created_ms = kStart - kDay;
-  polls.poll(kStart, 1, worker());
+  polls.poll(kStart, /*consumers=*/1, worker());
   polls.seen.cursor.metadata_created_ms = own ? kStart - 1 : kStart + 1;
-  polls.poll(kStart + kMinute, 0);
+  polls.poll(kStart + kMinute, /*consumers=*/0);
   REQUIRE((polls.last() != nullptr) == own);
   if (own) CHECK(polls.last()->seen_ms == kStart);
 }
@@ -83,7 +83,7 @@ TEST_CASE("the consumers of a topic share their common text") {
   const auto bytes_with = [](const std::optional<ConsumerIdentity>& identity) {
     Polls polls;
     for (int i = 100; i < 199; ++i) polls.names.push_back("sub-" + std::to_string(i));
-    polls.poll(kStart, 1, identity);
+    polls.poll(kStart, /*consumers=*/1, identity);
     if (identity) CHECK(polls.last("sub-198")->metadata == identity->metadata);
     return polls.history.bytes();
   };
@@ -92,15 +92,15 @@ TEST_CASE("the consumers of a topic share their common text") {
 
 TEST_CASE("consumers leave half of the history's memory to detection") {
   Polls polls;
-  polls.poll(kStart, 1, worker());
+  polls.poll(kStart, /*consumers=*/1, worker());
   polls.history.set_options({.max_bytes = 2 * polls.history.bytes()});
-  polls.poll(kStart + kMinute, 1, worker("worker-2"));
+  polls.poll(kStart + kMinute, /*consumers=*/1, worker("worker-2"));
   CHECK_FALSE(polls.last());
 }
 
 TEST_CASE("turning remember_consumers off also erases the consumers of topics that are no longer listed") {
   Polls polls;
-  polls.poll(kStart, 1, worker());
+  polls.poll(kStart, /*consumers=*/1, worker());
   CHECK_FALSE(polls.history.release_erased_consumers());
   polls.history.set_options({.remember_consumers = false});
   testing::Poll empty;

@@ -45,8 +45,9 @@ void set_evaluation(CursorHistory& history, TimeMs now, std::int64_t number) {
   history.verdict.drain = static_cast<model::Drain>(number % 3);
   history.verdict.state_since_ms = now - number;
   history.pinned.bytes = number * 1000;
-  history.pinned.samples.add({now, number * 1000, 0}, Duration{kHour});
-  history.backlog.compare_counter({now, number % 5 - 2, number, 0}, {}, 0);
+  history.pinned.samples.add({.at = now, .value = number * 1000, .counter = 0}, Duration{kHour});
+  history.backlog.compare_counter({.at = now, .excess = number % 5 - 2, .behind = number, .acked = 0}, {},
+                                  /*in_flight=*/0);
   const history::ExpiredCounter expired{now, 3, number};
   history.rules = {{expired, now - 1, now - 2}, {expired, number, 1, number, 2, now - 3}, {4, now - 4}};
   history.verdict.findings = {{"dangling_position", static_cast<model::Severity>(number % 3), now - number}};
@@ -64,7 +65,7 @@ TEST_CASE("packing after every poll loses no history") {
       const auto topic = generator.at(now);
       const auto snapshot = snapshot_of(topic, now);
       INFO("seed " << seed << " poll " << poll);
-      plain.observe(*topic, now, history::DrainPolicies{3600, model::BacklogQuota{}});
+      plain.observe(*topic, now, history::DrainPolicies{.ttl_seconds = 3600, .quota = model::BacklogQuota{}});
       {
         auto walk = testing::start_walk(history, snapshot);
         const auto seen = walk.observe(*topic);

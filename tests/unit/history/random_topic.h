@@ -7,14 +7,14 @@
 #include <string>
 
 #include "support/poll.h"
-#include "unit/history/topics.h"
+#include "unit/builders/cursor_builder.h"
 
 namespace tidemark::testing {
 
 class RandomTopic {
  public:
   explicit RandomTopic(unsigned seed) : rng_(seed) {
-    topic_ = OneCursor{}.topic;
+    topic_ = orders_topic();
     topic_.publishers = 0;
     topic_.messages_in = 0;
     topic_.internal_at_ms = kStart;
@@ -31,7 +31,7 @@ class RandomTopic {
         now;
     auto list = topic_.ledgers.list();
     list.back().entries = *list.back().entries + roll(0, 30);
-    if (one_in(10)) list.push_back({list.back().id + roll(1, 1000), 0, 0, {}, false});
+    if (one_in(10)) list.push_back({.id = list.back().id + roll(1, 1000), .entries = 0, .bytes = 0});
     topic_.ledgers = model::Ledgers(list);
     auto view = std::make_shared<model::TopicView>(topic_);
     for (const auto* name : {"a", "b", "reader", "replicator", "z"}) {

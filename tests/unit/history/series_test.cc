@@ -3,7 +3,7 @@
 #include <random>
 
 #include "support/catch.h"
-#include "unit/history/topics.h"
+#include "unit/builders/times.h"
 
 namespace series_test {
 
@@ -20,32 +20,32 @@ constexpr TimeMs kFullHour = kStart / kHour * kHour;
 
 TEST_CASE("a slot holds the time-weighted mean of its samples") {
   Series series;
-  series.add(kFullHour, 10, kWindow);
-  series.add(kFullHour + 45 * kMinute, 50, kWindow);
-  for (int i = 1; i < 15; ++i) series.add(kFullHour + (45 + i) * kMinute, 50, kWindow);
-  series.add(kFullHour + kHour, 70, kWindow);
+  series.add(kFullHour, /*value=*/10, kWindow);
+  series.add(kFullHour + 45 * kMinute, /*value=*/50, kWindow);
+  for (int i = 1; i < 15; ++i) series.add(kFullHour + (45 + i) * kMinute, /*value=*/50, kWindow);
+  series.add(kFullHour + kHour, /*value=*/70, kWindow);
   const auto points = series.points();
   REQUIRE(points.size() == 1);
-  CHECK(points[0] == history::Point{kFullHour + 30 * kMinute, 20});
+  CHECK(points[0] == history::Point{.at = kFullHour + 30 * kMinute, .value = 20});
 }
 
 TEST_CASE("slots without samples produce no points") {
   Series series;
-  series.add(kFullHour, 10, kWindow);
-  series.add(kFullHour + 10 * kHour, 30, kWindow);
-  series.add(kFullHour + 11 * kHour, 30, kWindow);
+  series.add(kFullHour, /*value=*/10, kWindow);
+  series.add(kFullHour + 10 * kHour, /*value=*/30, kWindow);
+  series.add(kFullHour + 11 * kHour, /*value=*/30, kWindow);
   const auto points = series.points();
   REQUIRE(points.size() == 2);
-  CHECK(points[0] == history::Point{kFullHour + 30 * kMinute, 10});
-  CHECK(points[1] == history::Point{kFullHour + 10 * kHour + 30 * kMinute, 30});
+  CHECK(points[0] == history::Point{.at = kFullHour + 30 * kMinute, .value = 10});
+  CHECK(points[1] == history::Point{.at = kFullHour + 10 * kHour + 30 * kMinute, .value = 30});
 }
 
 TEST_CASE("out-of-order samples are ignored") {
   Series series;
-  series.add(kFullHour + kHour, 10, kWindow);
+  series.add(kFullHour + kHour, /*value=*/10, kWindow);
   auto same = series;
-  same.add(kFullHour + kHour, 99, kWindow);
-  same.add(kFullHour, 99, kWindow);
+  same.add(kFullHour + kHour, /*value=*/99, kWindow);
+  same.add(kFullHour, /*value=*/99, kWindow);
   CHECK(same == series);
 }
 
@@ -53,7 +53,7 @@ TEST_CASE("a series has bounded size and compresses constant values") {
   Series flat;
   Series moving;
   for (TimeMs at = kFullHour; at <= kFullHour + 10 * kWindow.count(); at += kMinute) {
-    flat.add(at, 7, kWindow);
+    flat.add(at, /*value=*/7, kWindow);
     moving.add(at, (at - kFullHour) / kMinute, kWindow);
   }
   CHECK(flat.bytes() <= 64);
@@ -104,7 +104,7 @@ TEST_CASE("corrupt bytes decode to an empty or bounded series") {
     Series read;
     if (!read.unpack(bytes)) CHECK(read == Series{});
     CHECK(read.points().size() < 2000);
-    read.add(kFullHour + 400 * kHour, 1, kWindow);
+    read.add(kFullHour + 400 * kHour, /*value=*/1, kWindow);
   }
 }
 
@@ -112,15 +112,15 @@ TEST_CASE("prepend adds older samples within the window and keeps the recorded o
   constexpr std::int64_t kStep = 1000;
   constexpr Duration kLength{kStep * history::Series::kSlots};
   history::Series series;
-  for (std::int64_t step = 500; step <= 510; ++step) series.add(step * kStep, 7, kLength);
+  for (std::int64_t step = 500; step <= 510; ++step) series.add(step * kStep, /*value=*/7, kLength);
   const auto recorded = series.points();
   std::vector<history::Point> older;
-  for (std::int64_t step = 1; step <= 520; ++step) older.push_back({step * kStep, step});
+  for (std::int64_t step = 1; step <= 520; ++step) older.push_back({.at = step * kStep, .value = step});
 
   series.prepend(older, kLength);
   const auto points = series.points();
   REQUIRE(points.size() == 192);
-  CHECK(points.front() == history::Point{318500, 318});
+  CHECK(points.front() == history::Point{.at = 318500, .value = 318});
   CHECK(std::vector(points.end() - 10, points.end()) == recorded);
   CHECK(series.last_value() == 7);
 

@@ -1,6 +1,6 @@
 #include "history/cursor/source.h"
 #include "support/catch.h"
-#include "unit/history/topics.h"
+#include "unit/builders/cursor_builder.h"
 
 namespace sources_test {
 
@@ -9,21 +9,22 @@ using namespace tidemark::testing;
 
 namespace {
 
-history::SourcedInactivity without_history(const OneCursor& seen) {
+history::SourcedInactivity without_history(const CursorBuilder& seen) {
   history::CursorHistory history;
   history.observe({seen.topic, seen.cursor, kStart}, {});
   return history.inactivity(history::backlog_start(seen.topic, seen.cursor));
 }
 
 // A consumer stopped 20 days ago in ledger 101, and the backlog began in the same ledger a day later.
-struct Stopped : OneCursor {
+struct StoppedConsumer : CursorBuilder {
   history::CursorHistory history;
   bool follows_gap = false;  // applies to the next poll
 
-  Stopped() {
-    topic.ledgers = model::Ledgers{{{101, 100, 1000, kStart - 19 * kDay, false}, {102, 50, 500, {}, false}}};
+  StoppedConsumer() {
+    topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000, .closed_ms = kStart - 19 * kDay},
+                                    {.id = 102, .entries = 50, .bytes = 500}}};
     topic.ledger_open = true;
-    at(kStart, {101, 19});
+    at(kStart, {.mark_delete = {101, 19}});
     cursor.read_position = {101, 20};
     cursor.flow_ms = cursor.mark_delete_advanced_ms = kStart - 20 * kDay;
     cursor.ledger_switched_ms = cursor.created_ms = cursor.modified_ms = cursor.metadata_created_ms =
@@ -33,7 +34,8 @@ struct Stopped : OneCursor {
   }
 
   void close_first_ledger(std::optional<TimeMs> closed_ms) {
-    topic.ledgers = model::Ledgers{{{101, 100, 1000, closed_ms, false}, {102, 50, 500, {}, false}}};
+    topic.ledgers = model::Ledgers{
+        {{.id = 101, .entries = 100, .bytes = 1000, .closed_ms = closed_ms}, {.id = 102, .entries = 50, .bytes = 500}}};
   }
 
   void unload(TimeMs now) {
@@ -46,7 +48,7 @@ struct Stopped : OneCursor {
   }
 
   history::SourcedInactivity poll(TimeMs now, const history::DrainPolicies& drains = {}) {
-    at(now, *cursor.mark_delete);
+    at(now, {.mark_delete = *cursor.mark_delete});
     if (topic.loaded == model::Loaded::kNo) {
       cursor.stats_at_ms = 0;
       topic.absent_at_ms = now;
@@ -59,8 +61,8 @@ struct Stopped : OneCursor {
 }  // namespace
 
 TEST_CASE("broker timestamps bound the last activity") {
-  OneCursor seen;
-  seen.at(kStart, {101, 19});
+  CursorBuilder seen;
+  seen.at(kStart);
   seen.cursor.flow_ms = kStart - 2 * kDay;
   seen.cursor.mark_delete_advanced_ms = kStart - kDay;
   const auto bounds = without_history(seen);
@@ -70,7 +72,7 @@ TEST_CASE("broker timestamps bound the last activity") {
 }
 
 TEST_CASE("stats without timestamps do not confirm the opening time from an older response") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
   seen.cursor.cursor_state = "NoLedger";
   CHECK(without_history(seen).confirmed_since_ms == kStart - 19 * kDay);
@@ -79,8 +81,8 @@ TEST_CASE("stats without timestamps do not confirm the opening time from an olde
 }
 
 TEST_CASE("an advance caused by expiry does not prove client activity") {
-  OneCursor seen;
-  seen.at(kStart, {101, 19});
+  CursorBuilder seen;
+  seen.at(kStart);
   seen.cursor.flow_ms = kStart - 9 * kDay;
   seen.cursor.mark_delete_advanced_ms = kStart - kDay;
   seen.cursor.expired_ms = kStart - kDay + 80;
@@ -90,8 +92,8 @@ TEST_CASE("an advance caused by expiry does not prove client activity") {
 }
 
 TEST_CASE("without broker timestamps the topic load time bounds the last activity") {
-  OneCursor seen;
-  seen.at(kStart, {101, 19});
+  CursorBuilder seen;
+  seen.at(kStart);
   seen.topic.epoch_started_ms = kStart - 3 * kDay;
   SECTION("the cursor never moved") {
     seen.cursor.cursor_state = "NoLedger";
@@ -108,8 +110,8 @@ TEST_CASE("without broker timestamps the topic load time bounds the last activit
 }
 
 TEST_CASE("a subscription that was never used is idle since its creation") {
-  OneCursor seen;
-  seen.at(kStart, {101, -1});
+  CursorBuilder seen;
+  seen.at(kStart, {.mark_delete = {101, -1}});
   seen.topic.epoch_started_ms = kStart - 3 * kDay;
   seen.cursor.cursor_ledger_last_entry = 0;
   seen.cursor.ledger_switched_ms = kStart - kHour;
@@ -120,9 +122,9 @@ TEST_CASE("a subscription that was never used is idle since its creation") {
 }
 
 TEST_CASE("the metadata modification date bounds activity on an unloaded topic") {
-  OneCursor seen;
+  CursorBuilder seen;
   seen.topic.loaded = model::Loaded::kNo;
-  seen.at(kStart, {101, 19});
+  seen.at(kStart);
   seen.cursor.stats_at_ms = 0;
   seen.cursor.modified_ms = kStart - 20 * kDay;
   seen.cursor.created_ms = kStart - 90 * kDay;
@@ -134,9 +136,9 @@ TEST_CASE("the metadata modification date bounds activity on an unloaded topic")
 }
 
 TEST_CASE("cursor metadata that was never rewritten gives no upper bound") {
-  OneCursor seen;
+  CursorBuilder seen;
   seen.topic.loaded = model::Loaded::kNo;
-  seen.at(kStart, {101, -1});
+  seen.at(kStart, {.mark_delete = {101, -1}});
   seen.cursor.stats_at_ms = 0;
   seen.cursor.modified_ms = seen.cursor.created_ms = kStart - 90 * kDay;
   const auto bounds = without_history(seen);
@@ -145,43 +147,44 @@ TEST_CASE("cursor metadata that was never rewritten gives no upper bound") {
 }
 
 TEST_CASE("the previous ledger's close time is a lower bound on the last activity") {
-  OneCursor seen;
-  seen.topic.ledgers = model::Ledgers{{{101, 100, 1000, kStart - 5 * kDay, false}, {102, 50, 500, {}, false}}};
-  seen.at(kStart, {102, 3});
+  CursorBuilder seen;
+  seen.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000, .closed_ms = kStart - 5 * kDay},
+                                       {.id = 102, .entries = 50, .bytes = 500}}};
+  seen.at(kStart, {.mark_delete = {102, 3}});
   CHECK(without_history(seen).used_ms == kStart - 5 * kDay);
-  seen.at(kStart, {102, -1});
+  seen.at(kStart, {.mark_delete = {102, -1}});
   CHECK_FALSE(without_history(seen).used_ms);
 }
 
 TEST_CASE("activity bounds survive a topic reload") {
-  OneCursor seen;
+  CursorBuilder seen;
   history::CursorHistory history;
   const auto poll = [&] {
     history.observe({seen.topic, seen.cursor, seen.cursor.position_at_ms}, {});
     return history.inactivity(history::backlog_start(seen.topic, seen.cursor));
   };
   seen.cursor.flow_ms = kStart - 9 * kDay;
-  seen.at(kStart, {101, 19});
+  seen.at(kStart);
   CHECK(poll().since_ms == kStart - 9 * kDay);
   ++seen.topic.epoch;
   seen.topic.epoch_started_ms = kStart + kHour;
   seen.cursor.flow_ms.reset();
-  seen.at(kStart + 2 * kHour, {101, 19});
+  seen.at(kStart + 2 * kHour);
   CHECK(poll().since_ms == kStart - 9 * kDay);
   // A connecting consumer replaces the stored bounds.
-  seen.at(kStart + 3 * kHour, {101, 19}, 1);
+  seen.at(kStart + 3 * kHour, {.consumers = 1});
   CHECK(poll().since_ms == kStart + 3 * kHour);
 }
 
 TEST_CASE("without broker evidence the bounds come from observed polls") {
-  OneCursor seen;
+  CursorBuilder seen;
   history::CursorHistory history;
   seen.cursor.cursor_ledger_last_entry = 9;
-  seen.at(kStart, {101, 19});
+  seen.at(kStart, {.mark_delete = {101, 19}});
   history.observe({seen.topic, seen.cursor, kStart}, {});
   CHECK(history.inactivity(history::backlog_start(seen.topic, seen.cursor)).since_ms == kStart);
   seen.cursor.mark_delete_advanced_ms = kStart - 9 * kDay;  // an admin reset does not update this timestamp
-  seen.at(kStart + kHour, {101, 30});
+  seen.at(kStart + kHour, {.mark_delete = {101, 30}});
   history.observe({seen.topic, seen.cursor, kStart + kHour}, {});
   const auto after = history.inactivity(history::backlog_start(seen.topic, seen.cursor));
   CHECK(after.since_ms == kStart + kHour);
@@ -189,9 +192,10 @@ TEST_CASE("without broker evidence the bounds come from observed polls") {
 }
 
 TEST_CASE("broker timestamps older than the position give no upper bound") {
-  OneCursor seen;
-  seen.topic.ledgers = model::Ledgers{{{101, 100, 1000, kStart - kMinute, false}, {102, 50, 500, {}, false}}};
-  seen.at(kStart, {102, 3});
+  CursorBuilder seen;
+  seen.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000, .closed_ms = kStart - kMinute},
+                                       {.id = 102, .entries = 50, .bytes = 500}}};
+  seen.at(kStart, {.mark_delete = {102, 3}});
   seen.cursor.mark_delete_advanced_ms = kStart - 9 * kDay;
   const auto bounds = without_history(seen);
   CHECK(bounds.since_ms == kStart);
@@ -199,7 +203,7 @@ TEST_CASE("broker timestamps older than the position give no upper bound") {
 }
 
 TEST_CASE("timestamps give no age above that of the oldest unacknowledged message") {
-  Stopped seen;
+  StoppedConsumer seen;
   auto expected = kStart - 19 * kDay;
   SECTION("the ledger's close time") {}
   SECTION("messages arrived after a quiet consumer left") { seen.close_first_ledger(expected = kStart - kMinute); }
@@ -209,7 +213,7 @@ TEST_CASE("timestamps give no age above that of the oldest unacknowledged messag
   }
   SECTION("a producer's clock cannot date a message before its ledger") {
     seen.close_first_ledger(expected = kStart - kHour);
-    seen.at(kStart, {101, 99});
+    seen.at(kStart, {.mark_delete = {101, 99}});
     seen.cursor.read_position = {102, 0};
     seen.cursor.earliest_publish_ms = kStart - 15 * kDay;
   }
@@ -218,23 +222,23 @@ TEST_CASE("timestamps give no age above that of the oldest unacknowledged messag
 }
 
 TEST_CASE("an age from timestamps is unconfirmed without the age of a backlog") {
-  Stopped seen;
+  StoppedConsumer seen;
   auto expected = kStart - 20 * kDay;
   SECTION("no backlog") {
     seen.close_first_ledger(kStart - 21 * kDay);
-    seen.at(kStart, {102, 49});
+    seen.at(kStart, {.mark_delete = {102, 49}});
   }
   SECTION("the broker reports no close times") { seen.close_first_ledger(std::nullopt); }
   SECTION("the backlog is no older than the open ledger") {
     seen.close_first_ledger(expected = kStart - kHour);
-    seen.at(kStart, {101, 99});
+    seen.at(kStart, {.mark_delete = {101, 99}});
   }
   CHECK(without_history(seen).since_ms == expected);
   CHECK(without_history(seen).confirmed_since_ms == kStart);
 }
 
 TEST_CASE("an age from timestamps is unconfirmed if something suggests a cursor reset") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.close_first_ledger(kStart - 21 * kDay);
   seen.cursor.read_position = {102, 50};
   REQUIRE(without_history(seen).confirmed_since_ms == kStart - 20 * kDay);
@@ -256,9 +260,10 @@ TEST_CASE("an age from timestamps is unconfirmed if something suggests a cursor 
 }
 
 TEST_CASE("a consumer that left messages unacknowledged may have stayed until the first one that it did not receive") {
-  Stopped seen;
-  seen.topic.ledgers = model::Ledgers{
-      {{101, 100, 1000, kStart - 21 * kDay, false}, {102, 100, 1000, kStart - kDay, false}, {103, 50, 500, {}, false}}};
+  StoppedConsumer seen;
+  seen.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000, .closed_ms = kStart - 21 * kDay},
+                                       {.id = 102, .entries = 100, .bytes = 1000, .closed_ms = kStart - kDay},
+                                       {.id = 103, .entries = 50, .bytes = 500}}};
   seen.cursor.read_position = {102, 50};
   REQUIRE(without_history(seen).confirmed_since_ms == kStart - 20 * kDay);
   SECTION("it acknowledged later messages") {
@@ -272,7 +277,7 @@ TEST_CASE("a consumer that left messages unacknowledged may have stayed until th
 }
 
 TEST_CASE("a consumer that never acknowledged may have stayed with a full queue of any size") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.cursor.mark_delete_advanced_ms.reset();
   seen.cursor.cursor_ledger_last_entry = 1;
   seen.cursor.messages_out = 0;
@@ -283,7 +288,7 @@ TEST_CASE("a consumer that never acknowledged may have stayed with a full queue 
 }
 
 TEST_CASE("the rollover of an idle cursor ledger is not activity") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.poll(kStart - 2 * kHour);
   seen.cursor.ledger_switched_ms = seen.cursor.modified_ms = kStart - kHour;
   seen.cursor.cursor_ledger = 8;
@@ -298,7 +303,7 @@ TEST_CASE("the rollover of an idle cursor ledger is not activity") {
 }
 
 TEST_CASE("a modification date from before the topic's last load proves nothing") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.topic.loaded = model::Loaded::kNo;
   seen.cursor.cursor_ledger = -1;
   seen.cursor.modified_ms = kStart - 10 * kDay;
@@ -309,7 +314,7 @@ TEST_CASE("a modification date from before the topic's last load proves nothing"
 }
 
 TEST_CASE("watching a topic stay unloaded after a crash counts as inactivity") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.topic.loaded = model::Loaded::kNo;
   seen.topic.read_since_absent = seen.cursor.position_is_lower_bound = true;
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
@@ -334,7 +339,7 @@ TEST_CASE("watching a topic stay unloaded after a crash counts as inactivity") {
 }
 
 TEST_CASE("a crash can hide an acknowledgment, so the age before it is an estimate") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.poll(kStart);
   seen.topic.loaded = model::Loaded::kNo;
   seen.topic.read_since_absent = true;
@@ -349,7 +354,7 @@ TEST_CASE("a crash can hide an acknowledgment, so the age before it is an estima
 }
 
 TEST_CASE("polling sees activity that leaves the position unchanged") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.poll(kStart);
   SECTION("the subscription was created again") {
     seen.cursor.created_ms = seen.cursor.metadata_created_ms = seen.cursor.ledger_switched_ms = kStart + kMinute;
@@ -358,7 +363,7 @@ TEST_CASE("polling sees activity that leaves the position unchanged") {
   }
   SECTION("a reset to the same position") { ++seen.cursor.cursor_ledger_last_entry; }
   SECTION("acknowledgments behind a hole, and a reload") {
-    seen.cursor.acked = {{{101, 20}, {101, 79}}};
+    seen.cursor.acked = {{.after = {101, 20}, .through = {101, 79}}};
     seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
     seen.cursor.cursor_state = "NoLedger";
     ++seen.topic.epoch;
@@ -367,10 +372,11 @@ TEST_CASE("polling sees activity that leaves the position unchanged") {
 }
 
 TEST_CASE("a consumer may have stayed connected until the end of a monitoring gap") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.poll(kStart);
   const auto end = kStart + 10 * kDay;
-  seen.topic.ledgers = model::Ledgers{{{102, 100, 1000, end - kMinute, false}, {103, 5, 50, {}, false}}};
+  seen.topic.ledgers = model::Ledgers{
+      {{.id = 102, .entries = 100, .bytes = 1000, .closed_ms = end - kMinute}, {.id = 103, .entries = 5, .bytes = 50}}};
   seen.cursor.mark_delete = {102, 49};
   seen.cursor.read_position = {102, 50};
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = kStart + kHour;
@@ -379,8 +385,8 @@ TEST_CASE("a consumer may have stayed connected until the end of a monitoring ga
 }
 
 TEST_CASE("older timestamps do not override a consumer that was seen before a monitoring gap") {
-  Stopped seen;
-  seen.history.observe({seen.at(kStart, {101, 19}, /*consumers=*/1).topic, seen.cursor, kStart}, {});
+  StoppedConsumer seen;
+  seen.history.observe({seen.at(kStart, {.consumers = 1}).topic, seen.cursor, kStart}, {});
   seen.poll(kStart + kMinute);
   const auto end = kStart + kHour;
   seen.follows_gap = true;
@@ -391,7 +397,7 @@ TEST_CASE("older timestamps do not override a consumer that was seen before a mo
 }
 
 TEST_CASE("a timestamp that is first read after a monitoring gap does not override a consumer that was seen later") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.poll(kStart);
   const auto poll_broker_stats = [&](TimeMs now, int consumers) {
     seen.cursor.consumers = consumers;
@@ -399,8 +405,8 @@ TEST_CASE("a timestamp that is first read after a monitoring gap does not overri
     seen.history.observe({seen.topic, seen.cursor, now}, {});
   };
   const auto connected = kStart + 10 * kMinute;
-  poll_broker_stats(connected, 1);
-  poll_broker_stats(connected + kMinute, 0);
+  poll_broker_stats(connected, /*consumers=*/1);
+  poll_broker_stats(connected + kMinute, /*consumers=*/0);
   const auto end = kStart + kHour;
   seen.follows_gap = true;
   seen.cursor.flow_ms = kStart + kMinute;
@@ -408,7 +414,7 @@ TEST_CASE("a timestamp that is first read after a monitoring gap does not overri
 }
 
 TEST_CASE("a cursor that moved back during a topic reload may have been reset") {
-  Stopped seen;
+  StoppedConsumer seen;
   CHECK(seen.poll(kStart).confirmed_since_ms == kStart - 19 * kDay);
   const auto loaded = kStart + kHour;
   ++seen.topic.epoch;
@@ -420,7 +426,7 @@ TEST_CASE("a cursor that moved back during a topic reload may have been reset") 
 }
 
 TEST_CASE("a cursor that moved back before a clean unload was reset") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.poll(kStart);
   seen.cursor.mark_delete = {101, 2};
   seen.unload(kStart + kMinute);
@@ -428,7 +434,7 @@ TEST_CASE("a cursor that moved back before a clean unload was reset") {
 }
 
 TEST_CASE("an unload does not change the estimate on a broker that reports no close times") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.close_first_ledger(std::nullopt);
   seen.cursor.backlog_entries = 130;
   auto expected = kStart - 20 * kDay;
@@ -440,7 +446,7 @@ TEST_CASE("an unload does not change the estimate on a broker that reports no cl
 }
 
 TEST_CASE("an age stays only as an estimate if a consumer could have come and gone unseen") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.poll(kStart);
   seen.history.pinned.bytes = 1000;
   const auto end = kStart + 2 * kDay;
@@ -454,13 +460,13 @@ TEST_CASE("an age stays only as an estimate if a consumer could have come and go
     seen.cursor.expired_total = 31;
     seen.cursor.expired_ms = seen.cursor.mark_delete_advanced_ms = end - kMinute;
   }
-  const auto bounds = seen.poll(end, {3600, {}, {}});
+  const auto bounds = seen.poll(end, {.ttl_seconds = 3600});
   CHECK(bounds.since_ms == kStart - 19 * kDay);
   CHECK(bounds.confirmed_since_ms.get().value() >= end - kMinute);
 }
 
 TEST_CASE("an abandoned subscription of unknown size keeps its estimated age across a monitoring gap") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.poll(kStart);
   seen.history.verdict.state = model::State::kAbandoned;
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
@@ -471,16 +477,16 @@ TEST_CASE("an abandoned subscription of unknown size keeps its estimated age acr
 }
 
 TEST_CASE("a message that arrives after the first poll withdraws an age that only timestamps supported") {
-  Stopped seen;
-  seen.topic.ledgers = model::Ledgers{{{101, 20, 200, {}, false}}};
+  StoppedConsumer seen;
+  seen.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 20, .bytes = 200}}};
   CHECK(seen.poll(kStart).since_ms == kStart - 20 * kDay);
   seen.close_first_ledger(kStart + kMinute);
   CHECK(seen.poll(kStart + 2 * kMinute).since_ms == kStart);
 }
 
 TEST_CASE("inactivity does not start while the last count showed a consumer") {
-  Stopped seen;
-  seen.at(kStart, {101, 19}, /*consumers=*/1);
+  StoppedConsumer seen;
+  seen.at(kStart, {.consumers = 1});
   for (const auto now : {kStart, kStart + 10 * kMinute}) seen.history.observe({seen.topic, seen.cursor, now}, {});
   CHECK(seen.history.inactivity().since_ms == kStart + 10 * kMinute);
   // After a restart of Tidemark, an unloaded topic has no count.
@@ -492,7 +498,7 @@ TEST_CASE("inactivity does not start while the last count showed a consumer") {
 }
 
 TEST_CASE("the date of a copied record is no use, even after the signs of the copy are gone") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.poll(kStart);
   seen.cursor.copied_ms = seen.cursor.metadata_created_ms = kStart + kMinute;
   seen.cursor.created_ms = seen.cursor.modified_ms = std::nullopt;
@@ -502,16 +508,16 @@ TEST_CASE("the date of a copied record is no use, even after the signs of the co
 }
 
 TEST_CASE("a reset to the same position is seen while a TTL applies and the topic stats fail") {
-  Stopped seen;
-  seen.poll(kStart, {3600});
+  StoppedConsumer seen;
+  seen.poll(kStart, {.ttl_seconds = 3600});
   seen.cursor.position_at_ms = kStart + kMinute;
   ++seen.cursor.cursor_ledger_last_entry;
-  seen.history.observe({seen.topic, seen.cursor, kStart + kMinute, {3600}}, {});
+  seen.history.observe({seen.topic, seen.cursor, kStart + kMinute, {.ttl_seconds = 3600}}, {});
   CHECK(seen.history.inactivity().since_ms == kStart + kMinute);
 }
 
 TEST_CASE("a close time that is read late disproves the age from timestamps") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.cursor.mark_delete = {102, 3};
   seen.close_first_ledger(std::nullopt);
   CHECK(seen.poll(kStart).since_ms == kStart - 20 * kDay);
@@ -520,16 +526,16 @@ TEST_CASE("a close time that is read late disproves the age from timestamps") {
 }
 
 TEST_CASE("a response from before a backward clock step leaves no hole in the evidence") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.poll(kStart);
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
-  seen.at(kStart + kHour + kMinute, {101, 19});
+  seen.at(kStart + kHour + kMinute);
   seen.history.observe({seen.topic, seen.cursor, kStart + kHour}, {});
   CHECK(seen.poll(kStart + 2 * kHour).confirmed_since_ms == kStart - 19 * kDay);
 }
 
 TEST_CASE("one response with an impossible time does not erase an age") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.poll(kStart);
   const auto advanced_ms = std::exchange(seen.cursor.mark_delete_advanced_ms, kStart + 100 * kDay);
   seen.poll(kStart + kMinute);
@@ -538,7 +544,7 @@ TEST_CASE("one response with an impossible time does not erase an age") {
 }
 
 TEST_CASE("polls measure the age of a subscription whose creation date is in the future") {
-  Stopped seen;
+  StoppedConsumer seen;
   seen.cursor.created_ms = seen.cursor.metadata_created_ms = kStart + 100 * kDay;
   seen.poll(kStart);
   CHECK(seen.poll(kStart + 10 * kDay).confirmed_since_ms == kStart);

@@ -2,7 +2,7 @@
 
 #include "history/history.h"
 #include "support/catch.h"
-#include "unit/history/topics.h"
+#include "unit/builders/times.h"
 
 namespace time_series_store_test {
 
@@ -16,9 +16,9 @@ TEST_CASE("time series are stored by name and expire") {
   auto& store = history.series();
   const Duration window{kDay};
   CHECK(store.find("a") == nullptr);
-  REQUIRE(store.add("a", kStart, 1, window));
-  REQUIRE(store.add("a", kStart + kHour, 1, window));
-  REQUIRE(store.add("b", kStart + kDay, 5, window));
+  REQUIRE(store.add("a", kStart, /*value=*/1, window));
+  REQUIRE(store.add("a", kStart + kHour, /*value=*/1, window));
+  REQUIRE(store.add("b", kStart + kDay, /*value=*/5, window));
   REQUIRE(store.find("a") != nullptr);
   CHECK(store.find("a")->points().size() == 1);
   const auto before = store.bytes();
@@ -31,10 +31,10 @@ TEST_CASE("time series are stored by name and expire") {
 
 TEST_CASE("a full store rejects low-priority series first and evicts stale ones") {
   const Duration window{kDay};
-  history::TimeSeriesStore store(100);
-  const auto add = [&](const std::string& name, TimeMs at) { return store.add(name, at, 1, window); };
+  history::TimeSeriesStore store(/*capacity=*/100);
+  const auto add = [&](const std::string& name, TimeMs at) { return store.add(name, at, /*value=*/1, window); };
   const auto add_topic = [&](std::size_t i, TimeMs at) {
-    return store.add("topic " + std::to_string(i), at, 1, window, history::TimeSeriesStore::Priority::kLow);
+    return store.add("topic " + std::to_string(i), at, /*value=*/1, window, history::TimeSeriesStore::Priority::kLow);
   };
   for (std::size_t i = 0; i < 90; ++i) REQUIRE(add_topic(i, kStart + static_cast<TimeMs>(i)));
   CHECK_FALSE(add_topic(90, kStart));
@@ -56,12 +56,12 @@ TEST_CASE("a full store rejects low-priority series first and evicts stale ones"
 }
 
 TEST_CASE("a time series store survives a packing round trip") {
-  history::TimeSeriesStore store(10);
+  history::TimeSeriesStore store(/*capacity=*/10);
   for (int i = 0; i < 500; ++i) {
     store.add("disk", kStart + i * kMinute, i, Duration{kDay});
-    store.add("count", kStart + i * kMinute, 3, Duration{kDay});
+    store.add("count", kStart + i * kMinute, /*value=*/3, Duration{kDay});
   }
-  history::TimeSeriesStore read(10);
+  history::TimeSeriesStore read(/*capacity=*/10);
   store.for_each([&](std::string_view name, const history::Series& series) {
     std::string bytes;
     series.pack(bytes);

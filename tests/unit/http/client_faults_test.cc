@@ -23,12 +23,12 @@ using Sizes = std::initializer_list<std::size_t>;
 struct Pair {
   Pair()
       : server(sim::HttpServer::listen(
-                   io.executor(), "127.0.0.1", 0,
+                   io.executor(), "127.0.0.1", /*port=*/0,
                    [this](const auto&, auto* socket) { return send_with_faults(socket, response, faults); })
                    .value()),
         client(Client::create(io.executor(), TlsOptions{}).value()) {}
 
-  urls::Origin origin() const { return {false, "127.0.0.1", server->port()}; }
+  urls::Origin origin() const { return {/*tls_in=*/false, "127.0.0.1", server->port()}; }
   Error failure(const GetOptions& options = {}, const std::string& path = "/") {
     const auto got = io.run(client->get(origin(), path, options));
     REQUIRE(got.has_error());
@@ -56,22 +56,22 @@ bool has(const Error& error, const std::string& text) { return error.text().find
 }  // namespace
 
 TEST_CASE("injected faults chunk and truncate the body") {
-  CHECK(encode_body("hello", {0, {}}) == "hello");
-  CHECK(encode_body("hello", {0, 2}) == "he");
-  CHECK(encode_body("hello", {3, 2}) == "3\r\nhe");
-  CHECK(encode_body("hello", {3, 5}) == "3\r\nhel\r\n2\r\nlo\r\n");
-  CHECK(encode_body("hello", {3, {}}) == "3\r\nhel\r\n2\r\nlo\r\n0\r\n\r\n");
+  CHECK(encode_body("hello", {.chunk_bytes = 0}) == "hello");
+  CHECK(encode_body("hello", {.chunk_bytes = 0, .cut_after = 2}) == "he");
+  CHECK(encode_body("hello", {.chunk_bytes = 3, .cut_after = 2}) == "3\r\nhe");
+  CHECK(encode_body("hello", {.chunk_bytes = 3, .cut_after = 5}) == "3\r\nhel\r\n2\r\nlo\r\n");
+  CHECK(encode_body("hello", {.chunk_bytes = 3}) == "3\r\nhel\r\n2\r\nlo\r\n0\r\n\r\n");
 }
 
 TEST_CASE("a request times out if the server never responds") {
   Pair pair;
   pair.faults.hang = true;
-  const auto idle = pair.failure(within(5000, 60, 5000), "/x?token=hunter2");
+  const auto idle = pair.failure(within(/*connect=*/5000, /*idle=*/60, /*total=*/5000), "/x?token=hunter2");
   CHECK(idle.code() == Errc::kTimeout);
   CHECK(has(idle, "GET http://127.0.0.1:"));
   CHECK(has(idle, "no data received for 60ms"));
   CHECK_FALSE(has(idle, "hunter2"));
-  const auto total = pair.failure(within(5000, 5000, 60));
+  const auto total = pair.failure(within(/*connect=*/5000, /*idle=*/5000, /*total=*/60));
   CHECK(total.code() == Errc::kTimeout);
   CHECK(has(total, "request timed out after 60ms"));
 }
@@ -79,19 +79,22 @@ TEST_CASE("a request times out if the server never responds") {
 TEST_CASE("a delayed response fails only if it exceeds the timeout") {
   Pair pair;
   pair.faults.delay = Duration{10'000};
-  CHECK(pair.failure(within(5000, 60, 5000)).code() == Errc::kTimeout);
+  CHECK(pair.failure(within(/*connect=*/5000, /*idle=*/60, /*total=*/5000)).code() == Errc::kTimeout);
   pair.faults.delay = Duration{20};
-  CHECK(pair.io.run(pair.client->get(pair.origin(), "/", within(5000, 5000, 5000))).has_value());
+  CHECK(pair.io.run(pair.client->get(pair.origin(), "/", within(/*connect=*/5000, /*idle=*/5000, /*total=*/5000)))
+            .has_value());
 }
 
 TEST_CASE("a request times out if the server never accepts the connection") {
   Io io;
   boost::asio::ip::tcp::acceptor silent(io.context(), {boost::asio::ip::make_address("127.0.0.1"), 0});
   auto client = Client::create(io.executor(), TlsOptions{}).value();
-  urls::Origin origin(false, "127.0.0.1", silent.local_endpoint().port());
-  CHECK(io.run(client->get(origin, "/", within(5000, 60, 5000))).error().code() == Errc::kTimeout);
+  urls::Origin origin(/*tls_in=*/false, "127.0.0.1", silent.local_endpoint().port());
+  CHECK(io.run(client->get(origin, "/", within(/*connect=*/5000, /*idle=*/60, /*total=*/5000))).error().code() ==
+        Errc::kTimeout);
   origin.tls = true;  // The client now blocks in the TLS handshake.
-  CHECK(io.run(client->get(origin, "/", within(60, 5000, 5000))).error().code() == Errc::kTimeout);
+  CHECK(io.run(client->get(origin, "/", within(/*connect=*/60, /*idle=*/5000, /*total=*/5000))).error().code() ==
+        Errc::kTimeout);
 }
 
 TEST_CASE("the total timeout stops a slowly arriving body") {
@@ -110,8 +113,8 @@ TEST_CASE("the total timeout stops a slowly arriving body") {
   };
   async::spawn(io.executor(), "trickle", trickle());
   auto client = Client::create(io.executor(), TlsOptions{}).value();
-  const urls::Origin origin(false, "127.0.0.1", acceptor.local_endpoint().port());
-  const auto got = io.run(client->get(origin, "/", within(5000, 5000, 150)));
+  const urls::Origin origin(/*tls_in=*/false, "127.0.0.1", acceptor.local_endpoint().port());
+  const auto got = io.run(client->get(origin, "/", within(/*connect=*/5000, /*idle=*/5000, /*total=*/150)));
   REQUIRE(got.has_error());
   CHECK(got.error().code() == Errc::kTimeout);
   CHECK(has(got.error(), "request timed out"));
@@ -191,12 +194,13 @@ TEST_CASE("a refused connection fails with kNetwork") {
     port = closed.local_endpoint().port();
   }
   auto client = Client::create(io.executor(), TlsOptions{}).value();
-  const auto refused = io.run(client->get({false, "127.0.0.1", port}, "/", GetOptions{}));
+  const auto refused = io.run(client->get({/*tls_in=*/false, "127.0.0.1", port}, "/", GetOptions{}));
   REQUIRE(refused.has_error());
   CHECK(refused.error().code() == Errc::kNetwork);
   CHECK(has(refused.error(), "refused"));
   for (int i = 0; i < 2; ++i) {  // A second attempt must fail in the same way.
-    CHECK(io.run(client->get({false, "localhost", port}, "/", GetOptions{})).error().code() == Errc::kNetwork);
+    CHECK(io.run(client->get({/*tls_in=*/false, "localhost", port}, "/", GetOptions{})).error().code() ==
+          Errc::kNetwork);
   }
 }
 
@@ -204,7 +208,8 @@ TEST_CASE("a DNS error names the host") {
   Io io;
   auto client = Client::create(io.executor(), TlsOptions{}).value();
   // ".invalid" never resolves (RFC 6761). The lookup times out instead if no DNS server is reachable.
-  const auto got = io.run(client->get({false, "nowhere.invalid", 80}, "/", within(3000, 5000, 5000)));
+  const auto got = io.run(client->get({/*tls_in=*/false, "nowhere.invalid", 80}, "/",
+                                      within(/*connect=*/3000, /*idle=*/5000, /*total=*/5000)));
   REQUIRE(got.has_error());
   CHECK((got.error().code() == Errc::kNetwork || got.error().code() == Errc::kTimeout));
   CHECK(has(got.error(), "nowhere.invalid"));

@@ -25,7 +25,7 @@ using Sizes = std::initializer_list<std::size_t>;
 // A client and a server that returns `response` for every path.
 struct Pair {
   Pair()
-      : server(sim::HttpServer::listen(io.executor(), "127.0.0.1", 0,
+      : server(sim::HttpServer::listen(io.executor(), "127.0.0.1", /*port=*/0,
                                        [this](const auto& request, auto* socket) {
                                          requests.push_back(request);
                                          return send_with_faults(socket, response, faults);
@@ -33,7 +33,7 @@ struct Pair {
                    .value()),
         client(Client::create(io.executor(), TlsOptions{}).value()) {}
 
-  urls::Origin origin() const { return {false, "127.0.0.1", server->port()}; }
+  urls::Origin origin() const { return {/*tls_in=*/false, "127.0.0.1", server->port()}; }
   Result<Response> get(const std::string& path = "/", const GetOptions& options = {}) {
     return io.run(client->get(origin(), path, options));
   }
@@ -241,7 +241,8 @@ TEST_CASE("credentials that do not fit in a header are a configuration error") {
 
 TEST_CASE("host names are resolved") {
   Pair pair;
-  const auto got = pair.io.run(pair.client->get({false, "localhost", pair.server->port()}, "/", GetOptions{}));
+  const auto got =
+      pair.io.run(pair.client->get({/*tls_in=*/false, "localhost", pair.server->port()}, "/", GetOptions{}));
   CHECK(got.has_value());
 }
 

@@ -13,8 +13,9 @@ using namespace tidemark::http;
 // An issuer that numbers its tokens, and a client whose clock the test sets.
 struct Flow final : tidemark::Clock {
   Flow() {
-    server =
-        Server::listen(io.executor(), "127.0.0.1", 0, [this](const auto& request) { return respond(request); }).value();
+    server = Server::listen(io.executor(), "127.0.0.1", /*port=*/0, [this](const auto& request) {
+               return respond(request);
+             }).value();
     OAuth2Options options;
     options.key = R"({"client_id":"a","client_secret":"b"})";
     options.issuer_url = url();
@@ -64,30 +65,30 @@ TEST_CASE("an OAuth2 token is renewed after half of its lifetime") {
     flow.expires_in = "null";
     flow.prefix = "header." + formats::encode_base64(R"({"exp":100})") + ".";
   }
-  CHECK(flow.token_at(0) == "1");
-  CHECK(flow.token_at(49) == "1");
-  CHECK(flow.token_at(50) == "2");
+  CHECK(flow.token_at(/*second=*/0) == "1");
+  CHECK(flow.token_at(/*second=*/49) == "1");
+  CHECK(flow.token_at(/*second=*/50) == "2");
 }
 
 TEST_CASE("an issuer outage causes errors only after the token expires") {
   Flow flow;
-  CHECK(flow.token_at(0) == "1");
+  CHECK(flow.token_at(/*second=*/0) == "1");
   flow.status = 503;
-  CHECK(flow.token_at(50) == "1");
-  CHECK(flow.token_at(60) == "1");
-  CHECK(flow.token_at(99) == "1");
-  CHECK(flow.token_at(100) == name_of(Errc::kNetwork));
+  CHECK(flow.token_at(/*second=*/50) == "1");
+  CHECK(flow.token_at(/*second=*/60) == "1");
+  CHECK(flow.token_at(/*second=*/99) == "1");
+  CHECK(flow.token_at(/*second=*/100) == name_of(Errc::kNetwork));
   CHECK(flow.requests == 3);
   flow.status = 200;
-  CHECK(flow.token_at(104) == "4");
+  CHECK(flow.token_at(/*second=*/104) == "4");
 }
 
 TEST_CASE("a rejected OAuth2 token is renewed early, but not for every request") {
   Flow flow;
-  CHECK(flow.token_at(0) == "1");
+  CHECK(flow.token_at(/*second=*/0) == "1");
   flow.client->invalidate();
-  CHECK(flow.token_at(29) == "1");
-  CHECK(flow.token_at(30) == "2");
+  CHECK(flow.token_at(/*second=*/29) == "1");
+  CHECK(flow.token_at(/*second=*/30) == "2");
 }
 
 TEST_CASE("concurrent callers share one token request and are cancelled together") {

@@ -112,7 +112,7 @@ TEST_CASE("responses without a body, and bodies that end with the connection") {
   for (const auto* text : {"HTTP/1.1 204 No Content\r\n\r\n", "HTTP/1.1 304 Not Modified\r\nContent-Length: 5\r\n\r\n",
                            "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"}) {
     INFO(text);
-    CHECK(read_every_way(text, false).code == Errc::kNone);
+    CHECK(read_every_way(text, /*close=*/false).code == Errc::kNone);
   }
   const auto to_end = read_every_way("HTTP/1.0 200 OK\r\n\r\nuntil the end");
   CHECK(to_end.code == Errc::kNone);
@@ -135,9 +135,9 @@ TEST_CASE("an incomplete response fails with kTruncated") {
   for (const auto& text : texts) {
     INFO(text);
     CHECK(read_every_way(text).code == Errc::kTruncated);
-    CHECK(read_every_way(text, false).code == Errc::kTimeout);
+    CHECK(read_every_way(text, /*close=*/false).code == Errc::kTimeout);
   }
-  CHECK(read({}, true, 10).code == Errc::kNetwork);
+  CHECK(read({}, /*close=*/true, /*max_body=*/10).code == Errc::kNetwork);
 }
 
 TEST_CASE("invalid or unsupported responses fail with kMalformed") {
@@ -152,9 +152,10 @@ TEST_CASE("invalid or unsupported responses fail with kMalformed") {
   };
   for (const auto& text : texts) {
     INFO(text);
-    CHECK(read({text}, true, 1000).code == Errc::kMalformed);
+    CHECK(read({text}, /*close=*/true, /*max_body=*/1000).code == Errc::kMalformed);
   }
-  CHECK(read({ok("X: " + std::string(40 * 1024, 'x') + "\r\n", "")}, true, 1000).code == Errc::kMalformed);
+  CHECK(read({ok("X: " + std::string(40 * 1024, 'x') + "\r\n", "")}, /*close=*/true, /*max_body=*/1000).code ==
+        Errc::kMalformed);
 }
 
 TEST_CASE("gzip responses") {
@@ -181,36 +182,37 @@ TEST_CASE("gzip responses") {
 TEST_CASE("the body limit applies to decompressed bytes") {
   const auto bomb = gzip(std::string(std::size_t{8} << 20, '\0'));
   REQUIRE(bomb.size() < 100'000);
-  const auto got = read({with_length("Content-Encoding: gzip\r\n", bomb)}, true, 100'000);
+  const auto got = read({with_length("Content-Encoding: gzip\r\n", bomb)}, /*close=*/true, /*max_body=*/100'000);
   CHECK(got.code == Errc::kTooLarge);
   CHECK(got.body.size() <= 100'000);
-  CHECK(read_every_way(with_length("", "12345"), true, 5).code == Errc::kNone);
-  CHECK(read_every_way(with_length("", "123456"), true, 5).code == Errc::kTooLarge);
-  CHECK(read({ok("Content-Length: 6\r\n", "1")}, false, 5).code ==
+  CHECK(read_every_way(with_length("", "12345"), /*close=*/true, /*max_body=*/5).code == Errc::kNone);
+  CHECK(read_every_way(with_length("", "123456"), /*close=*/true, /*max_body=*/5).code == Errc::kTooLarge);
+  CHECK(read({ok("Content-Length: 6\r\n", "1")}, /*close=*/false, /*max_body=*/5).code ==
         Errc::kTooLarge);  // Content-Length exceeds the limit.
-  CHECK(read_every_way(ok("Transfer-Encoding: chunked\r\n", "3\r\nabc\r\n3\r\ndef\r\n"), true, 5).code ==
-        Errc::kTooLarge);
+  CHECK(read_every_way(ok("Transfer-Encoding: chunked\r\n", "3\r\nabc\r\n3\r\ndef\r\n"), /*close=*/true, /*max_body=*/5)
+            .code == Errc::kTooLarge);
 }
 
 TEST_CASE("error pages are truncated to 2 KiB") {
   const auto page = [](std::size_t size) {
     return "HTTP/1.1 404 Not Found\r\nContent-Length: " + std::to_string(size) + "\r\n\r\n" + std::string(size, 'e');
   };
-  const auto brief = read_every_way(page(100), true, 10);
+  const auto brief = read_every_way(page(100), /*close=*/true, /*max_body=*/10);
   CHECK(brief.code == Errc::kNone);
   CHECK(brief.head.reason == std::string(100, 'e'));
   CHECK(brief.body.empty());
   CHECK(brief.keep_alive);
-  const auto longer = read({page(60'000)}, true, 10);
+  const auto longer = read({page(60'000)}, /*close=*/true, /*max_body=*/10);
   CHECK(longer.head.reason.size() == 2048);
   CHECK(longer.keep_alive);
-  const auto endless = read({page(std::size_t{1} << 20).substr(0, 70'000)}, false, 10);
+  const auto endless = read({page(std::size_t{1} << 20).substr(0, 70'000)}, /*close=*/false, /*max_body=*/10);
   CHECK(endless.code == Errc::kNone);
   CHECK_FALSE(endless.keep_alive);
 }
 
 TEST_CASE("a sink error stops parsing") {
-  ResponseReader reader(100, [](std::string_view) -> Result<void> { return Error{Errc::kForbidden, "enough"}; });
+  ResponseReader reader(/*max_body=*/100,
+                        [](std::string_view) -> Result<void> { return Error{Errc::kForbidden, "enough"}; });
   const auto got = reader.feed(with_length("", "abc"));
   REQUIRE(got.has_error());
   CHECK(got.error().code() == Errc::kForbidden);
@@ -221,11 +223,11 @@ TEST_CASE("response headers are serialized") {
   response.body = shared("hello");
   response.gzip_body = true;
   response.headers.emplace_back("X-A", "b");
-  CHECK(serialize_header(response, false) ==
+  CHECK(serialize_header(response, /*chunked=*/false) ==
         "HTTP/1.1 200 OK\r\nContent-Type: text/plain; charset=utf-8\r\n"
         "Content-Length: 5\r\nContent-Encoding: gzip\r\nVary: Accept-Encoding\r\nX-A: b\r\n\r\n");
   response.status = 204;
-  CHECK(serialize_header(response, false) == "HTTP/1.1 204 No Content\r\nX-A: b\r\n\r\n");
+  CHECK(serialize_header(response, /*chunked=*/false) == "HTTP/1.1 204 No Content\r\nX-A: b\r\n\r\n");
   CHECK(response.payload().empty());
 }
 

@@ -25,7 +25,7 @@ class ScriptedServer {
     async::spawn(io.executor(), "scripted server", accept());
   }
 
-  urls::Origin origin() const { return {false, "127.0.0.1", acceptor_.local_endpoint().port()}; }
+  urls::Origin origin() const { return {/*tls_in=*/false, "127.0.0.1", acceptor_.local_endpoint().port()}; }
   std::size_t connections() const { return connections_; }
   std::size_t open_connections() const { return open_; }
   const std::string& last_request() const { return last_request_; }

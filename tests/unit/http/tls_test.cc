@@ -69,7 +69,7 @@ class TlsServer {
   }
 
   urls::Origin origin(const std::string& host = "localhost") const {
-    return {true, host, acceptor_.local_endpoint().port()};
+    return {/*tls_in=*/true, host, acceptor_.local_endpoint().port()};
   }
   int connections() const { return connections_; }
   std::string server_name() const { return server_name_; }
@@ -174,7 +174,7 @@ TEST_CASE("servers that are not trusted") {
 
 TEST_CASE("client certificates") {
   Io io;
-  TlsServer server(io, "server", true);
+  TlsServer server(io, "server", /*wants_certificate=*/true);
   auto options = trusting("ca.pem");
   const auto without = get(io, options, server.origin());
   REQUIRE(without.has_error());

@@ -19,7 +19,7 @@ TopicCacheEntry orders() {
   return entry;
 }
 
-pulsar::BrokerStatsTopic summary_of(std::vector<Sub> subs) {
+pulsar::BrokerStatsTopic summary_of(std::vector<SubscriptionSpec> subs) {
   pulsar::BrokerStatsTopic topic;
   topic.name = kOrders;
   for (const auto& sub : subs) {
@@ -32,13 +32,21 @@ pulsar::BrokerStatsTopic summary_of(std::vector<Sub> subs) {
   return topic;
 }
 
-inventory::AssembleContext at(TimeMs now) { return {now, Duration{kMinute}, nullptr, true, true, {}}; }
+inventory::AssembleContext at(TimeMs now) {
+  return {.now = now,
+          .stats_period = Duration{kMinute},
+          .clocks = nullptr,
+          .broker_stats_complete = true,
+          .has_broker_stats = true,
+          .cursor_names = {}};
+}
 
 void ingest_all(TopicCacheEntry& entry, TimeMs now) {
-  entry.ingest_broker_stats(summary_of({{"sub", 80, 0}}), "broker-0:8080", now);
+  entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 80, .consumers = 0}}), "broker-0:8080", now);
   entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:19")).value(), now);
-  entry.ingest_stats(pulsar::decode_topic_stats(stats_of({"sub", 130, 0})).value(), now);
-  entry.ingest_info(pulsar::decode_internal_info(info_of(9)).value(), now);
+  entry.ingest_stats(pulsar::decode_topic_stats(stats_of({.name = "sub", .backlog = 130, .consumers = 0})).value(),
+                     now);
+  entry.ingest_info(pulsar::decode_internal_info(info_of(/*cursor_ledger=*/9)).value(), now);
 }
 
 }  // namespace
@@ -62,24 +70,26 @@ TEST_CASE("per-topic responses take precedence over broker stats from the same p
 
 TEST_CASE("connected_since_ms is the earliest connection time in the newest response") {
   auto entry = orders();
-  entry.ingest_broker_stats(summary_of({{"sub", 80, 1}}), "broker-0:8080", kStart);
-  auto stats = pulsar::decode_topic_stats(stats_of({"sub", 130, 3})).value();
+  entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 80, .consumers = 1}}), "broker-0:8080", kStart);
+  auto stats = pulsar::decode_topic_stats(stats_of({.name = "sub", .backlog = 130, .consumers = 3})).value();
   stats.subscriptions.at(0).consumers.at(1).connected_ms = kStart - kHour;
   stats.subscriptions.at(0).consumers.at(2).connected_ms = kStart - 2 * kHour;
   entry.ingest_stats(std::move(stats), kStart);
   CHECK(inventory::assemble(entry, at(kStart))->cursors.at(0).connected_since_ms == kStart - 2 * kHour);
-  auto broker_stats = summary_of({{"sub", 80, 1}});
+  auto broker_stats = summary_of({{.name = "sub", .backlog = 80, .consumers = 1}});
   broker_stats.subscriptions.at(0).connected_ms = kStart + 1000;
   entry.ingest_broker_stats(std::move(broker_stats), "broker-0:8080", kStart + kMinute);
   CHECK(inventory::assemble(entry, at(kStart + kMinute))->cursors.at(0).connected_since_ms == kStart + 1000);
-  entry.ingest_broker_stats(summary_of({{"sub", 80, 0}}), "broker-0:8080", kStart + 2 * kMinute);
+  entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 80, .consumers = 0}}), "broker-0:8080",
+                            kStart + 2 * kMinute);
   CHECK_FALSE(inventory::assemble(entry, at(kStart + 2 * kMinute))->cursors.at(0).connected_since_ms);
 }
 
 TEST_CASE("newer broker stats update the consumers but not the position") {
   auto entry = orders();
   ingest_all(entry, kStart);
-  entry.ingest_broker_stats(summary_of({{"sub", 140, 2}}), "broker-0:8080", kStart + kMinute);
+  entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 140, .consumers = 2}}), "broker-0:8080",
+                            kStart + kMinute);
   const auto view = inventory::assemble(entry, at(kStart + kMinute));
   CHECK(view->cursors.at(0).consumers == 2);
   CHECK(view->cursors.at(0).consumers_at_ms == kStart + kMinute);
@@ -98,7 +108,8 @@ TEST_CASE("a subscription is removed when a newer response omits it") {
     CHECK(inventory::assemble(entry, at(kStart + 2 * kMinute))->cursors.empty());
   }
   SECTION("topic stats remove the subscription at once") {
-    entry.ingest_stats(pulsar::decode_topic_stats(stats_of({"other", 0, 0})).value(), kStart + 1000);
+    entry.ingest_stats(pulsar::decode_topic_stats(stats_of({.name = "other", .backlog = 0, .consumers = 0})).value(),
+                       kStart + 1000);
     const auto view = inventory::assemble(entry, at(kStart + 1000));
     REQUIRE(view->cursors.size() == 1);
     CHECK(view->cursors[0].name == "other");
@@ -107,7 +118,7 @@ TEST_CASE("a subscription is removed when a newer response omits it") {
 
 TEST_CASE("a removed subscription is not brought back by older metadata") {
   auto entry = orders();
-  entry.ingest_info(pulsar::decode_internal_info(info_of(9, "removed")).value(), kStart);
+  entry.ingest_info(pulsar::decode_internal_info(info_of(/*cursor_ledger=*/9, "removed")).value(), kStart);
   const auto names = [&](TimeMs now) {
     std::vector<std::string> found;
     const auto view = inventory::assemble(entry, at(now));
@@ -116,37 +127,51 @@ TEST_CASE("a removed subscription is not brought back by older metadata") {
   };
   SECTION("newer topic stats omit the subscription") {
     entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:19")).value(), kStart + 1000);
-    entry.ingest_stats(pulsar::decode_topic_stats(stats_of({"sub", 130, 0})).value(), kStart + 1000);
+    entry.ingest_stats(pulsar::decode_topic_stats(stats_of({.name = "sub", .backlog = 130, .consumers = 0})).value(),
+                       kStart + 1000);
     CHECK(names(kStart + 1000) == std::vector<std::string>{"sub"});
   }
   SECTION("much newer broker stats omit the subscription") {
-    entry.ingest_broker_stats(summary_of({{"sub", 80, 0}}), "broker-0:8080", kStart + 2 * kMinute);
+    entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 80, .consumers = 0}}), "broker-0:8080",
+                              kStart + 2 * kMinute);
     CHECK(names(kStart + 2 * kMinute) == std::vector<std::string>{"sub"});
   }
   SECTION("broker stats within one stats period may not list a new subscription yet") {
-    entry.ingest_broker_stats(summary_of({{"sub", 80, 0}}), "broker-0:8080", kStart + kMinute / 2);
+    entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 80, .consumers = 0}}), "broker-0:8080",
+                              kStart + kMinute / 2);
     CHECK(names(kStart + kMinute / 2) == std::vector<std::string>{"removed", "sub"});
   }
 }
 
 TEST_CASE("the durable flag identifies a reader regardless of its name") {
   auto entry = orders();
-  entry.ingest_broker_stats(summary_of({{"reader-0123456789", 5, 1}}), "broker-0:8080", kStart);
+  entry.ingest_broker_stats(summary_of({{.name = "reader-0123456789", .backlog = 5, .consumers = 1}}), "broker-0:8080",
+                            kStart);
   CHECK(inventory::assemble(entry, at(kStart))->cursors.at(0).kind == model::CursorKind::kReader);
-  entry.ingest_stats(pulsar::decode_topic_stats(stats_of({"reader-0123456789", 5, 1}, true)).value(), kStart);
+  entry.ingest_stats(pulsar::decode_topic_stats(
+                         stats_of({.name = "reader-0123456789", .backlog = 5, .consumers = 1}, /*durable=*/true))
+                         .value(),
+                     kStart);
   CHECK(inventory::assemble(entry, at(kStart))->cursors.at(0).kind == model::CursorKind::kSubscription);
-  entry.ingest_stats(pulsar::decode_topic_stats(stats_of({"reader-0123456789", 5, 1}, false)).value(), kStart + 1);
+  entry.ingest_stats(pulsar::decode_topic_stats(
+                         stats_of({.name = "reader-0123456789", .backlog = 5, .consumers = 1}, /*durable=*/false))
+                         .value(),
+                     kStart + 1);
   CHECK(inventory::assemble(entry, at(kStart + 1))->cursors.at(0).kind == model::CursorKind::kReader);
 }
 
 TEST_CASE("a shrinking backlog marks only that subscription's position as outdated") {
   auto entry = orders();
-  entry.ingest_broker_stats(summary_of({{"a", 80, 0}, {"b", 80, 0}}), "broker-0:8080", kStart);
+  entry.ingest_broker_stats(
+      summary_of({{.name = "a", .backlog = 80, .consumers = 0}, {.name = "b", .backlog = 80, .consumers = 0}}),
+      "broker-0:8080", kStart);
   auto internal = pulsar::decode_internal_stats(internal_of("7:19", "2025-01-01T00:00:00Z", "a")).value();
   internal.cursors.push_back(internal.cursors[0]);
   internal.cursors[1].name = "b";
   entry.ingest_internal(internal, kStart);
-  entry.ingest_broker_stats(summary_of({{"a", 60, 0}, {"b", 80, 0}}), "broker-0:8080", kStart + kMinute);
+  entry.ingest_broker_stats(
+      summary_of({{.name = "a", .backlog = 60, .consumers = 0}, {.name = "b", .backlog = 80, .consumers = 0}}),
+      "broker-0:8080", kStart + kMinute);
   const auto view = inventory::assemble(entry, at(kStart + kMinute));
   CHECK(view->cursors.at(0).position_outdated);
   CHECK_FALSE(view->cursors.at(1).position_outdated);
@@ -155,7 +180,9 @@ TEST_CASE("a shrinking backlog marks only that subscription's position as outdat
 TEST_CASE("a subscription created after internal-info was read is not mistaken for a reader") {
   auto entry = orders();
   ingest_all(entry, kStart);
-  entry.ingest_broker_stats(summary_of({{"new", 5, 1}, {"sub", 80, 0}}), "broker-0:8080", kStart + kMinute);
+  entry.ingest_broker_stats(
+      summary_of({{.name = "new", .backlog = 5, .consumers = 1}, {.name = "sub", .backlog = 80, .consumers = 0}}),
+      "broker-0:8080", kStart + kMinute);
   const auto view = inventory::assemble(entry, at(kStart + kMinute));
   REQUIRE(view->cursors.size() == 2);
   CHECK(view->cursors[0].name == "new");
@@ -164,7 +191,8 @@ TEST_CASE("a subscription created after internal-info was read is not mistaken f
 
 TEST_CASE("a durable subscription can have a name that starts with reader-") {
   auto entry = orders();
-  entry.ingest_broker_stats(summary_of({{"reader-billing", 5, 0}}), "broker-0:8080", kStart);
+  entry.ingest_broker_stats(summary_of({{.name = "reader-billing", .backlog = 5, .consumers = 0}}), "broker-0:8080",
+                            kStart);
   CHECK(inventory::assemble(entry, at(kStart))->cursors.at(0).kind == model::CursorKind::kSubscription);
 }
 
@@ -176,7 +204,7 @@ TEST_CASE("a missing topic counts as unloaded after one stats period or a clean 
   CHECK(inventory::assemble(entry, at(kStart + kMinute))->loaded == Loaded::kUnknown);
   CHECK(inventory::assemble(entry, at(kStart + 3 * kMinute))->loaded == Loaded::kNo);
 
-  entry.ingest_info(pulsar::decode_internal_info(info_of(-1)).value(), kStart + kMinute);
+  entry.ingest_info(pulsar::decode_internal_info(info_of(/*cursor_ledger=*/-1)).value(), kStart + kMinute);
   const auto view = inventory::assemble(entry, at(kStart + kMinute));
   CHECK(view->loaded == Loaded::kNo);
   CHECK(view->cursors.at(0).position_at_ms == kStart + kMinute);
@@ -186,7 +214,7 @@ TEST_CASE("a missing topic counts as unloaded after one stats period or a clean 
 
 TEST_CASE("a topic that was just loaded does not become unloaded while the broker stats fail") {
   auto entry = orders();
-  auto info = pulsar::decode_internal_info(info_of(-1)).value();
+  auto info = pulsar::decode_internal_info(info_of(/*cursor_ledger=*/-1)).value();
   info.modified_ms = kStart - 1000;
   entry.ingest_info(info, kStart);
   entry.missing_since_ms = entry.mutable_rare().missing_ms = kStart;
@@ -197,9 +225,9 @@ TEST_CASE("a topic that was just loaded does not become unloaded while the broke
 
 TEST_CASE("an unloaded topic has no consumers, even if its last stats listed one") {
   auto entry = orders();
-  entry.ingest_broker_stats(summary_of({{"sub", 80, 1}}), "broker-0:8080", kStart);
+  entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 80, .consumers = 1}}), "broker-0:8080", kStart);
   entry.missing_since_ms = entry.mutable_rare().missing_ms = kStart + kMinute;
-  entry.ingest_info(pulsar::decode_internal_info(info_of(-1)).value(), kStart + kMinute);
+  entry.ingest_info(pulsar::decode_internal_info(info_of(/*cursor_ledger=*/-1)).value(), kStart + kMinute);
   const auto view = inventory::assemble(entry, at(kStart + kMinute));
   REQUIRE(view->loaded == Loaded::kNo);
   CHECK(view->cursors.at(0).consumers == 0);
@@ -208,13 +236,13 @@ TEST_CASE("an unloaded topic has no consumers, even if its last stats listed one
 
 TEST_CASE("an unloaded topic uses internalStats if internal-info is older") {
   auto entry = orders();
-  entry.ingest_info(pulsar::decode_internal_info(info_of(-1)).value(), kStart - kMinute);
+  entry.ingest_info(pulsar::decode_internal_info(info_of(/*cursor_ledger=*/-1)).value(), kStart - kMinute);
   auto internal = pulsar::decode_internal_stats(internal_of("8:19")).value();
   internal.last_confirmed = model::Position{9, 4};
   internal.total_bytes += 70;
   internal.ledgers.back().entries = 50;
   internal.ledgers.back().bytes = 500;
-  internal.ledgers.push_back({9, 0, 0, {}, false});
+  internal.ledgers.push_back({.id = 9, .entries = 0, .bytes = 0});
   entry.ingest_internal(internal, kStart);
   entry.missing_since_ms = kStart + kMinute;
   const auto view = inventory::assemble(entry, at(kStart + 3 * kMinute));
@@ -226,7 +254,7 @@ TEST_CASE("an unloaded topic uses internalStats if internal-info is older") {
 
 TEST_CASE("the stored position of a topic that is loaded, or was closed uncleanly, is only a lower bound") {
   auto entry = orders();
-  entry.ingest_info(pulsar::decode_internal_info(info_of(9)).value(), kStart);
+  entry.ingest_info(pulsar::decode_internal_info(info_of(/*cursor_ledger=*/9)).value(), kStart);
   entry.missing_since_ms = kStart - 2 * kMinute;
   const auto view = inventory::assemble(entry, at(kStart));
   CHECK(view->loaded == Loaded::kNo);
@@ -236,8 +264,9 @@ TEST_CASE("the stored position of a topic that is loaded, or was closed uncleanl
 TEST_CASE("consumer details are kept while broker stats show the same consumers") {
   auto entry = orders();
   ingest_all(entry, kStart);
-  entry.ingest_stats(pulsar::decode_topic_stats(stats_of({"sub", 130, 2})).value(), kStart);
-  auto broker_stats = summary_of({{"sub", 140, 2}});
+  entry.ingest_stats(pulsar::decode_topic_stats(stats_of({.name = "sub", .backlog = 130, .consumers = 2})).value(),
+                     kStart);
+  auto broker_stats = summary_of({{.name = "sub", .backlog = 140, .consumers = 2}});
   const auto listed = [&] {
     entry.ingest_broker_stats(broker_stats, "broker-0:8080", kStart + kMinute);
     const auto view = inventory::assemble(entry, at(kStart + kMinute));
@@ -280,14 +309,17 @@ TEST_CASE("a topic load counts once even if several endpoints show it") {
   auto entry = orders();
   ingest_all(entry, kStart);
   CHECK(entry.epoch == 0);
-  auto reloaded = summary_of({{"sub", 80, 0}});
+  auto reloaded = summary_of({{.name = "sub", .backlog = 80, .consumers = 0}});
   reloaded.messages_in = -1;
   entry.ingest_broker_stats(reloaded, "broker-0:8080", kStart + kMinute);
   CHECK(entry.epoch == 1);
   entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:19", "2025-01-02T00:00:00Z")).value(),
                         kStart + 2 * kMinute);
   CHECK(entry.epoch == 1);
-  entry.ingest_stats(pulsar::decode_topic_stats(stats_of({"sub", 130, 0}, true, 0)).value(), kStart + 2 * kMinute);
+  entry.ingest_stats(pulsar::decode_topic_stats(
+                         stats_of({.name = "sub", .backlog = 130, .consumers = 0}, /*durable=*/true, /*messages_in=*/0))
+                         .value(),
+                     kStart + 2 * kMinute);
   CHECK(entry.epoch == 1);
   entry.ingest_internal(switched_on_day_3("NoLedger"), kStart + 3 * kMinute);
   CHECK(entry.epoch == 2);
@@ -302,22 +334,22 @@ TEST_CASE("topic loads are detected across a Tidemark restart") {
   };
   const auto loaded_ms = parse_iso8601("2025-01-02T00:00:00Z").value();
   const auto internal = pulsar::decode_internal_stats(internal_of("7:19", "2025-01-02T00:00:00Z")).value();
-  auto broker_stats = summary_of({{"sub", 80, 0}});
+  auto broker_stats = summary_of({{.name = "sub", .backlog = 80, .consumers = 0}});
   broker_stats.messages_in = 100;
 
-  auto same = restored_entry(loaded_ms + kMinute, 100);
+  auto same = restored_entry(loaded_ms + kMinute, /*messages_in=*/100);
   same.ingest_broker_stats(broker_stats, "broker-0:8080", loaded_ms + 2 * kMinute);
   same.ingest_internal(internal, loaded_ms + 2 * kMinute);
   CHECK(same.epoch == 4);
 
-  auto fell = restored_entry(loaded_ms - kMinute, 101);
+  auto fell = restored_entry(loaded_ms - kMinute, /*messages_in=*/101);
   fell.ingest_broker_stats(broker_stats, "broker-0:8080", loaded_ms + 2 * kMinute);
   CHECK(fell.epoch == 5);
   fell.ingest_internal(internal, loaded_ms + 2 * kMinute);
   CHECK(fell.epoch == 5);
 
   // If no counter decreased, only the cursor timestamps reveal the load.
-  auto idle = restored_entry(loaded_ms - kMinute, 0);
+  auto idle = restored_entry(loaded_ms - kMinute, /*messages_in=*/0);
   idle.ingest_broker_stats(broker_stats, "broker-0:8080", loaded_ms + 2 * kMinute);
   CHECK(idle.epoch == 4);
   idle.ingest_internal(internal, loaded_ms + 2 * kMinute);
@@ -329,7 +361,7 @@ TEST_CASE("topic loads are detected across a Tidemark restart") {
 TEST_CASE("internalStats reveals a topic load even if it missed the previous one") {
   auto entry = orders();
   ingest_all(entry, kStart);
-  auto reloaded = summary_of({{"sub", 80, 0}});
+  auto reloaded = summary_of({{.name = "sub", .backlog = 80, .consumers = 0}});
   reloaded.messages_in = -1;
   entry.ingest_broker_stats(reloaded, "broker-0:8080", kStart + 2 * kMinute);
   REQUIRE(entry.epoch == 1);
@@ -342,7 +374,8 @@ TEST_CASE("internalStats reveals a topic load even if it missed the previous one
 TEST_CASE("a backlog that shrinks without consumers marks the position as outdated until it is read again") {
   auto entry = orders();
   ingest_all(entry, kStart);
-  entry.ingest_broker_stats(summary_of({{"sub", 60, 0}}), "broker-0:8080", kStart + kMinute);
+  entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 60, .consumers = 0}}), "broker-0:8080",
+                            kStart + kMinute);
   CHECK(inventory::assemble(entry, at(kStart + kMinute))->cursors.at(0).position_outdated);
   entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:39")).value(), kStart + kMinute);
   CHECK_FALSE(inventory::assemble(entry, at(kStart + kMinute))->cursors.at(0).position_outdated);
@@ -350,7 +383,9 @@ TEST_CASE("a backlog that shrinks without consumers marks the position as outdat
 
 TEST_CASE("a reader can have an empty name") {
   auto entry = orders();
-  entry.ingest_stats(pulsar::decode_topic_stats(stats_of({"", 5, 1}, false)).value(), kStart);
+  entry.ingest_stats(
+      pulsar::decode_topic_stats(stats_of({.name = "", .backlog = 5, .consumers = 1}, /*durable=*/false)).value(),
+      kStart);
   entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:19", "2025-01-01T00:00:00Z", "")).value(), kStart);
   const auto view = inventory::assemble(entry, at(kStart));
   REQUIRE(view->cursors.size() == 1);
@@ -360,7 +395,7 @@ TEST_CASE("a reader can have an empty name") {
 
 TEST_CASE("without the durable flag, the cursor state identifies a reader") {
   auto entry = orders();
-  entry.ingest_broker_stats(summary_of({{"dashboard", 5, 1}}), "broker-0:8080", kStart);
+  entry.ingest_broker_stats(summary_of({{.name = "dashboard", .backlog = 5, .consumers = 1}}), "broker-0:8080", kStart);
   auto internal = pulsar::decode_internal_stats(internal_of("7:19", "2025-01-01T00:00:00Z", "dashboard")).value();
   const auto kind = [&](const std::string& state, std::optional<std::int64_t> ledger) {
     internal.cursors[0].state = state;
@@ -368,25 +403,29 @@ TEST_CASE("without the durable flag, the cursor state identifies a reader") {
     entry.ingest_internal(internal, kStart);
     return inventory::assemble(entry, at(kStart))->cursors.at(0).kind;
   };
-  CHECK(kind("Open", -1) == model::CursorKind::kReader);
-  CHECK(kind("Uninitialized", -1) == model::CursorKind::kReader);  // as reported by Pulsar 2.8.2
-  CHECK(kind("Open", 12) == model::CursorKind::kSubscription);
-  CHECK(kind("NoLedger", -1) == model::CursorKind::kSubscription);
+  CHECK(kind("Open", /*ledger=*/-1) == model::CursorKind::kReader);
+  CHECK(kind("Uninitialized", /*ledger=*/-1) == model::CursorKind::kReader);  // as reported by Pulsar 2.8.2
+  CHECK(kind("Open", /*ledger=*/12) == model::CursorKind::kSubscription);
+  CHECK(kind("NoLedger", /*ledger=*/-1) == model::CursorKind::kSubscription);
   CHECK(kind("Open", std::nullopt) == model::CursorKind::kSubscription);
   // A cursor in the metadata store is durable, unless the durable flag in the topic stats says otherwise.
-  entry.ingest_info(pulsar::decode_internal_info(info_of(9, "dashboard")).value(), kStart - kHour);
-  CHECK(kind("Open", -1) == model::CursorKind::kSubscription);
-  entry.ingest_stats(pulsar::decode_topic_stats(stats_of({"dashboard", 5, 1}, false)).value(), kStart);
-  CHECK(kind("Open", 12) == model::CursorKind::kReader);
+  entry.ingest_info(pulsar::decode_internal_info(info_of(/*cursor_ledger=*/9, "dashboard")).value(), kStart - kHour);
+  CHECK(kind("Open", /*ledger=*/-1) == model::CursorKind::kSubscription);
+  entry.ingest_stats(
+      pulsar::decode_topic_stats(stats_of({.name = "dashboard", .backlog = 5, .consumers = 1}, /*durable=*/false))
+          .value(),
+      kStart);
+  CHECK(kind("Open", /*ledger=*/12) == model::CursorKind::kReader);
 }
 
 TEST_CASE("readers on a system topic are not classified as system cursors") {
   auto entry = orders();
   entry.system = true;
   // Reader names used by Pulsar 3.0 and 4.0.
-  entry.ingest_broker_stats(
-      summary_of({{"reader-f7b6e2a5c1", 0, 1}, {"__system_reader-reader-470c80df07", 0, 1}, {"other", 0, 1}}),
-      "broker-0:8080", kStart);
+  entry.ingest_broker_stats(summary_of({{.name = "reader-f7b6e2a5c1", .backlog = 0, .consumers = 1},
+                                        {.name = "__system_reader-reader-470c80df07", .backlog = 0, .consumers = 1},
+                                        {.name = "other", .backlog = 0, .consumers = 1}}),
+                            "broker-0:8080", kStart);
   const auto view = inventory::assemble(entry, at(kStart));
   CHECK(view->cursors.at(0).kind == model::CursorKind::kReader);
   CHECK(view->cursors.at(1).kind == model::CursorKind::kSystem);
@@ -395,15 +434,15 @@ TEST_CASE("readers on a system topic are not classified as system cursors") {
 
 TEST_CASE("cursor kinds follow the broker's replicator prefix and system cursor names") {
   auto entry = orders();
-  auto broker_stats = summary_of({{"auditor", 40, 0}});
-  broker_stats.replicators.push_back({"west", true, 7});
+  auto broker_stats = summary_of({{.name = "auditor", .backlog = 40, .consumers = 0}});
+  broker_stats.replicators.push_back({.cluster = "west", .connected = true, .backlog_entries = 7});
   entry.ingest_broker_stats(broker_stats, "broker-0:8080", kStart);
   auto internal = pulsar::decode_internal_stats(internal_of("7:19", "2025-01-01T00:00:00Z", "geo.west")).value();
   internal.cursors.push_back(internal.cursors[0]);
   internal.cursors[1].name = "auditor";
   entry.ingest_internal(internal, kStart);
   auto context = at(kStart);
-  context.cursor_names = {"geo", {"auditor"}};
+  context.cursor_names = {.replicator_prefix = "geo", .system = {"auditor"}};
   const auto view = inventory::assemble(entry, context);
   REQUIRE(view->cursors.size() == 2);
   CHECK(view->cursors[0].kind == model::CursorKind::kSystem);
@@ -417,8 +456,8 @@ TEST_CASE("cursor kinds follow the broker's replicator prefix and system cursor 
 TEST_CASE("during a ledger rollover the last listed ledger keeps its reported size") {
   auto entry = orders();
   auto internal = pulsar::decode_internal_stats(internal_of("7:19")).value();
-  internal.ledgers.back() = {8, 50, 500, {}, false};  // this ledger is already closed
-  internal.last_confirmed = model::Position{9, 3};    // ledger 9 is not listed yet
+  internal.ledgers.back() = {.id = 8, .entries = 50, .bytes = 500};  // this ledger is already closed
+  internal.last_confirmed = model::Position{9, 3};                   // ledger 9 is not listed yet
   entry.ingest_internal(internal, kStart);
   const auto ledgers = inventory::assemble(entry, at(kStart))->ledgers;
   CHECK(ledgers.find(8)->entries == 50);
@@ -428,7 +467,7 @@ TEST_CASE("during a ledger rollover the last listed ledger keeps its reported si
 TEST_CASE("extreme ledger sizes do not overflow") {
   auto entry = orders();
   auto internal = pulsar::decode_internal_stats(internal_of("7:19")).value();
-  internal.ledgers.assign(5000, {7, std::int64_t{1} << 53, std::int64_t{1} << 53, {}, false});
+  internal.ledgers.assign(5000, {.id = 7, .entries = std::int64_t{1} << 53, .bytes = std::int64_t{1} << 53});
   for (const auto total : {-5LL, 1LL << 53}) {
     internal.total_bytes = total;
     entry.ingest_internal(internal, kStart);
@@ -440,7 +479,8 @@ TEST_CASE("broker stats do not mark a position from the same poll as outdated") 
   auto entry = orders();
   ingest_all(entry, kStart);
   entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:39")).value(), kStart + kMinute);
-  entry.ingest_broker_stats(summary_of({{"sub", 60, 0}}), "broker-0:8080", kStart + kMinute);
+  entry.ingest_broker_stats(summary_of({{.name = "sub", .backlog = 60, .consumers = 0}}), "broker-0:8080",
+                            kStart + kMinute);
   CHECK_FALSE(inventory::assemble(entry, at(kStart + kMinute))->cursors.at(0).position_outdated);
 }
 

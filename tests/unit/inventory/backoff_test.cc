@@ -11,11 +11,12 @@ using namespace tidemark::testing;
 
 namespace {
 
-using Listed = std::vector<std::pair<std::string, std::vector<Sub>>>;
+using Listed = std::vector<std::pair<std::string, std::vector<SubscriptionSpec>>>;
 
 Listed abandoned(int count) {
   Listed topics;
-  for (int i = 0; i < count; ++i) topics.push_back({fmt::format("persistent://acme/shop/t{}", i), {{"gone", 40, 0}}});
+  for (int i = 0; i < count; ++i)
+    topics.push_back({fmt::format("persistent://acme/shop/t{}", i), {{.name = "gone", .backlog = 40, .consumers = 0}}});
   return topics;
 }
 
@@ -33,7 +34,10 @@ std::set<std::string> poll(inventory::Inventory& inventory, TimeMs at, const Lis
     const int status = broken(topic) ? 500 : 200;
     requested.insert(topic);
     CHECK(inventory.ingest(from_broker(at, requests[0].path, internal_of("7:19"), status)).has_value());
-    CHECK(inventory.ingest(from_broker(at, requests[1].path, stats_of({"gone", 40, 0}), status)).has_value());
+    CHECK(inventory
+              .ingest(
+                  from_broker(at, requests[1].path, stats_of({.name = "gone", .backlog = 40, .consumers = 0}), status))
+              .has_value());
   }
   inventory.end_poll();
   return requested;
@@ -45,13 +49,13 @@ TEST_CASE("a candidate topic is inspected at once after a long monitoring gap") 
   const int minutes = GENERATE(10, 20);
   inventory::Inventory inventory(options());
   const auto never = [](const std::string&) { return false; };
-  CHECK(poll(inventory, kStart, abandoned(1), never).size() == 1);
-  CHECK(poll(inventory, kStart + minutes * kMinute, abandoned(1), never).size() == (minutes == 20 ? 1 : 0));
+  CHECK(poll(inventory, kStart, abandoned(/*count=*/1), never).size() == 1);
+  CHECK(poll(inventory, kStart + minutes * kMinute, abandoned(/*count=*/1), never).size() == (minutes == 20 ? 1 : 0));
 }
 
 TEST_CASE("a permanently broken topic is retried occasionally and does not block other topics") {
   inventory::Inventory inventory(options());
-  const auto topics = abandoned(4);
+  const auto topics = abandoned(/*count=*/4);
   const auto is_broken = [](const std::string& topic) { return topic.ends_with("t1"); };
   CHECK(poll(inventory, kStart, topics, is_broken).size() == 4);
   int broken = 0;
@@ -111,7 +115,7 @@ TEST_CASE("after two minutes without a metadata read, one sample tests the metad
 TEST_CASE("failing topics do not keep the other topics of their broker from being read") {
   inventory::Inventory inventory(options());
   const auto is_broken = [](const std::string& topic) { return topic.back() < '5'; };
-  CHECK(poll(inventory, kStart, abandoned(9), is_broken).size() == 9);
+  CHECK(poll(inventory, kStart, abandoned(/*count=*/9), is_broken).size() == 9);
 }
 
 }  // namespace backoff_test

@@ -24,7 +24,7 @@ Result<void> ingest(inventory::Bookies& bookies, TimeMs at, Endpoint endpoint, c
   return bookies.ingest({at, model::Target::kBookie, kBookie, "/", status, body}, endpoint);
 }
 
-model::BookieView after(const std::vector<Sample>& samples) {
+model::BookieView view_after(const std::vector<Sample>& samples) {
   inventory::Bookies bookies;
   for (const auto& [at, text, status] : samples) {
     bookies.begin_poll(at);
@@ -33,45 +33,56 @@ model::BookieView after(const std::vector<Sample>& samples) {
   return bookies.views().at(0);
 }
 
-std::string metrics(int status, const std::string& usage, int writable) {
-  return fmt::format("bookie_SERVER_STATUS {}\nbookie_ledger_dir__a_usage {}\nbookie_ledger_writable_dirs {}\n", status,
-                     usage, writable);
+struct Metrics {
+  int status = 0;     // 1 is writable, and 0 is read-only
+  std::string usage;  // in percent
+  int writable_dirs = 0;
+};
+
+std::string metrics(const Metrics& values) {
+  return fmt::format("bookie_SERVER_STATUS {}\nbookie_ledger_dir__a_usage {}\nbookie_ledger_writable_dirs {}\n",
+                     values.status, values.usage, values.writable_dirs);
 }
 
-const std::string kFull = metrics(0, "93.8", 0);
-const std::string kJustStarted = metrics(1, "0.0", 1);  // a bookie before its first disk check
+const std::string kFull = metrics({.status = 0, .usage = "93.8", .writable_dirs = 0});
+const std::string kJustStarted =
+    metrics({.status = 1, .usage = "0.0", .writable_dirs = 1});  // a bookie before its first disk check
 const std::string kInfo = R"({"freeSpace":250,"totalSpace":1000})";
 
 }  // namespace
 
 TEST_CASE("a bookie restarted on a full disk stays read-only") {
-  const auto restarted = after({{kStart, kFull}, {kStart + kMinute, kJustStarted}});
+  const auto restarted = view_after({{kStart, kFull}, {kStart + kMinute, kJustStarted}});
   CHECK(restarted.status == 0);
   CHECK(restarted.writable_dirs == 0);
   CHECK(restarted.dir_usage_ratio.empty());
   CHECK(restarted.status_since_ms == kStart);
 
-  const auto checked = after({{kStart, kFull}, {kStart + kMinute, kJustStarted}, {kStart + 2 * kMinute, kFull}});
+  const auto checked = view_after({{kStart, kFull}, {kStart + kMinute, kJustStarted}, {kStart + 2 * kMinute, kFull}});
   CHECK(checked.status == 0);
   CHECK(checked.status_since_ms == kStart);
 
-  const auto emptied = after({{kStart, kFull}, {kStart + kMinute, metrics(1, "33.4", 1)}});
+  const auto emptied =
+      view_after({{kStart, kFull}, {kStart + kMinute, metrics({.status = 1, .usage = "33.4", .writable_dirs = 1})}});
   CHECK(emptied.status == 1);
   CHECK(emptied.status_since_ms == kStart + kMinute);
 }
 
 TEST_CASE("a writable status is accepted unless a read-only bookie has just restarted") {
-  CHECK(after({{kStart, kJustStarted}}).status == 1);
-  CHECK(after({{kStart, metrics(1, "50", 1)}, {kStart + kMinute, kJustStarted}}).status == 1);
+  CHECK(view_after({{kStart, kJustStarted}}).status == 1);
+  CHECK(view_after(
+            {{kStart, metrics({.status = 1, .usage = "50", .writable_dirs = 1})}, {kStart + kMinute, kJustStarted}})
+            .status == 1);
   // The time allowed for the first disk check has passed.
-  CHECK(after({{kStart, kFull}, {kStart + kMinute, kJustStarted}, {kStart + 2 * kMinute, kJustStarted}}).status == 1);
+  CHECK(view_after({{kStart, kFull}, {kStart + kMinute, kJustStarted}, {kStart + 2 * kMinute, kJustStarted}}).status ==
+        1);
   // The bookie has no disk usage metric.
-  CHECK(after({{kStart, kFull}, {kStart + kMinute, "bookie_SERVER_STATUS 1\n"}}).status == 1);
+  CHECK(view_after({{kStart, kFull}, {kStart + kMinute, "bookie_SERVER_STATUS 1\n"}}).status == 1);
 }
 
 TEST_CASE("a restored bookie status holds until valid metrics arrive") {
   inventory::Bookies bookies;
-  bookies.restore(kBookie, 0, kStart);
+  bookies.restore(kBookie, /*status=*/0, kStart);
   bookies.begin_poll(kStart + kMinute);
   CHECK(bookies.due({kBookie}).size() == 1);
   CHECK(ingest(bookies, kStart + kMinute, Endpoint::kBookieMetrics, "<html></html>").has_error());
@@ -79,24 +90,26 @@ TEST_CASE("a restored bookie status holds until valid metrics arrive") {
   CHECK(bookies.views().at(0).status == 0);
   CHECK(bookies.views().at(0).status_since_ms == kStart);
   bookies.begin_poll(kStart + 2 * kMinute);
-  REQUIRE(ingest(bookies, kStart + 2 * kMinute, Endpoint::kBookieMetrics, metrics(1, "50", 1)).has_value());
+  REQUIRE(ingest(bookies, kStart + 2 * kMinute, Endpoint::kBookieMetrics,
+                 metrics({.status = 1, .usage = "50", .writable_dirs = 1}))
+              .has_value());
   CHECK(bookies.views().at(0).status == 1);
   CHECK(bookies.views().at(0).status_since_ms == kStart + 2 * kMinute);
 }
 
 TEST_CASE("metrics without a status keep the previous bookie status") {
-  const auto view = after({{kStart, kFull}, {kStart + kMinute, "bookie_ledger_dir__a_usage 50\n"}});
+  const auto view = view_after({{kStart, kFull}, {kStart + kMinute, "bookie_ledger_dir__a_usage 50\n"}});
   CHECK(view.status == 0);
   CHECK(view.status_since_ms == kStart);
 }
 
 TEST_CASE("an unreachable bookie keeps its last status") {
-  const auto view = after({{kStart, kFull}, {kStart + kMinute, "", 503}});
+  const auto view = view_after({{kStart, kFull}, {.at = kStart + kMinute, .text = "", .status = 503}});
   CHECK(view.status == 0);
   CHECK_FALSE(view.reachable);
   CHECK(view.problem == "/ returned HTTP 503");
-  CHECK(after({{kStart, "", 0}}).problem == "/ did not respond");
-  CHECK(after({{kStart, "", 403}}).problem ==
+  CHECK(view_after({{.at = kStart, .text = "", .status = 0}}).problem == "/ did not respond");
+  CHECK(view_after({{.at = kStart, .text = "", .status = 403}}).problem ==
         "/ returned HTTP 403; Tidemark sends no credentials to bookies, so allow anonymous access");
 }
 
@@ -138,7 +151,9 @@ TEST_CASE("an unreachable bookie is unregistered once another bookie stops listi
     for (auto requests = bookies.due(names); !requests.empty(); requests = bookies.due(names)) {
       for (const auto& request : requests) {
         const bool responds = up.find(request.name.front()) != std::string::npos;
-        auto body = request.endpoint == Endpoint::kBookieMetrics ? metrics(1, "50.0", 1) : kInfo;
+        auto body = request.endpoint == Endpoint::kBookieMetrics
+                        ? metrics({.status = 1, .usage = "50.0", .writable_dirs = 1})
+                        : kInfo;
         if (request.endpoint == Endpoint::kBookieSuspension) body = R"({"isMajorGcSuspended":"false"})";
         if (request.endpoint == Endpoint::kBookieCollectors) body = "[{}]";
         if (request.endpoint == Endpoint::kBookiesRegistered) {
@@ -187,7 +202,9 @@ TEST_CASE("a bookie that was down before Tidemark started is reported as unregis
   for (auto requests = inventory.scheduler().bookie_requests(); !requests.empty();
        requests = inventory.scheduler().bookie_requests()) {
     for (const auto& request : requests) {
-      std::string body = request.endpoint == Endpoint::kBookieMetrics ? metrics(1, "50.0", 1) : kInfo;
+      std::string body = request.endpoint == Endpoint::kBookieMetrics
+                             ? metrics({.status = 1, .usage = "50.0", .writable_dirs = 1})
+                             : kInfo;
       if (request.endpoint == Endpoint::kBookiesRegistered)
         body = request.path.ends_with("=ro") ? "{}" : R"({"b-0:3181":null})";
       (void)inventory.ingest(
@@ -221,11 +238,11 @@ TEST_CASE("a host with several bookies is reported") {
 
 TEST_CASE("a bookie is missing only if it was known and both bookie lists omit it") {
   inventory::Registrations registrations;
-  registrations.ingest(kStart, "a:8000", false, {"a:3181", "b:3181"});
-  registrations.ingest(kStart, "a:8000", true, {});
-  registrations.ingest(kStart + 1, "a:8000", false, {"a:3181"});
+  registrations.ingest(kStart, "a:8000", /*read_only=*/false, {"a:3181", "b:3181"});
+  registrations.ingest(kStart, "a:8000", /*read_only=*/true, {});
+  registrations.ingest(kStart + 1, "a:8000", /*read_only=*/false, {"a:3181"});
   CHECK(registrations.missing_since_ms("b:8000") == 0);  // the read-only list has not arrived yet
-  registrations.ingest(kStart + 1, "a:8000", true, {});
+  registrations.ingest(kStart + 1, "a:8000", /*read_only=*/true, {});
   CHECK(registrations.missing_since_ms("b:8000") == kStart + 1);
   CHECK(registrations.missing_since_ms("c:8000") == 0);
   inventory::Bookies bookies;
@@ -266,8 +283,10 @@ TEST_CASE("disk usage of a just-started bookie comes from its admin API") {
   CHECK(poll(kStart + kMinute, kJustStarted) == std::vector{Endpoint::kBookieMetrics, Endpoint::kBookieInfo});
   CHECK(usage() == std::map<std::string, double>{{"_a", 0.75}});
   CHECK(bookies.views().at(0).status == 0);  // free space does not prove that the bookie is writable
-  CHECK(poll(kStart + 2 * kMinute, metrics(1, "75.2", 1)).size() == 5);  // the status has changed
-  CHECK(poll(kStart + 2 * kMinute + 1, metrics(1, "75.2", 1)) == std::vector{Endpoint::kBookieMetrics});
+  CHECK(poll(kStart + 2 * kMinute, metrics({.status = 1, .usage = "75.2", .writable_dirs = 1})).size() ==
+        5);  // the status has changed
+  CHECK(poll(kStart + 2 * kMinute + 1, metrics({.status = 1, .usage = "75.2", .writable_dirs = 1})) ==
+        std::vector{Endpoint::kBookieMetrics});
   CHECK(usage().at("_a") == 0.752);
   // Total disk usage cannot be attributed to two directories.
   CHECK(poll(kStart + 3 * kMinute, kJustStarted + "bookie_ledger_dir__b_usage 0.0\n").size() == 2);
@@ -291,8 +310,8 @@ TEST_CASE("compaction status is read in every poll while a bookie is nearly full
     return requested;
   };
   const auto suspended = [&] { return bookies.views().at(0).compaction.major_suspended; };
-  const auto half = metrics(1, "50.0", 1);
-  const auto nearly = metrics(1, "81.0", 1);
+  const auto half = metrics({.status = 1, .usage = "50.0", .writable_dirs = 1});
+  const auto nearly = metrics({.status = 1, .usage = "81.0", .writable_dirs = 1});
   CHECK(poll(kStart, half, 200, "false"));
   CHECK_FALSE(poll(kStart + kMinute, half, 200, "true"));
   CHECK(poll(kStart + 2 * kMinute, nearly, 200, "true"));
@@ -335,7 +354,8 @@ TEST_CASE("ledger directories above the limit are reported and ignored") {
 TEST_CASE("invalid metric values are reported and the previous status is kept") {
   inventory::Bookies bookies;
   bookies.begin_poll(kStart);
-  REQUIRE(ingest(bookies, kStart, Endpoint::kBookieMetrics, metrics(0, "93.8", 0)).has_value());
+  REQUIRE(ingest(bookies, kStart, Endpoint::kBookieMetrics, metrics({.status = 0, .usage = "93.8", .writable_dirs = 0}))
+              .has_value());
   bookies.begin_poll(kStart + kMinute);
   const auto result =
       ingest(bookies, kStart + kMinute, Endpoint::kBookieMetrics,

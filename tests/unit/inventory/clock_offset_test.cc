@@ -68,7 +68,7 @@ TEST_CASE("broker timestamps are converted to local time and poll times are unch
   model::TopicView view;
   view.broker_stats_at_ms = kNow;
   view.epoch_started_ms = kNow;
-  view.ledgers = model::Ledgers{{{7, 10, 100, kNow, false}, {8, {}, {}, {}, false}}};
+  view.ledgers = model::Ledgers{{{.id = 7, .entries = 10, .bytes = 100, .closed_ms = kNow}, {.id = 8}}};
   model::CursorView cursor;
   cursor.position_at_ms = kNow;
   cursor.flow_ms = cursor.mark_delete_advanced_ms = cursor.created_ms = cursor.connected_since_ms = kNow;

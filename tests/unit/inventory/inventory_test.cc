@@ -43,8 +43,8 @@ TEST_CASE("the broker list is requested with Pulsar's cluster name instead of th
     CHECK(inventory.state().topology.cluster() == "blue");
     return paths;
   };
-  CHECK(requested_paths(true) == std::vector{pulsar::brokers_path("c1")});
-  CHECK(requested_paths(false) == std::vector{pulsar::brokers_path("blue")});
+  CHECK(requested_paths(/*name_readable=*/true) == std::vector{pulsar::brokers_path("c1")});
+  CHECK(requested_paths(/*name_readable=*/false) == std::vector{pulsar::brokers_path("blue")});
 }
 
 TEST_CASE("topology discovery uses no endpoint with side effects") {
@@ -70,7 +70,9 @@ TEST_CASE("an inspection is queued for the broker that owns the topic") {
   inventory::Inventory inventory(options());
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart);
-  feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {{"gone", 40, 0}}}, {kOther, {{"live", 0, 1}}}}));
+  feed_broker_stats(inventory, kStart,
+                    broker_stats_of({{kOrders, {{.name = "gone", .backlog = 40, .consumers = 0}}},
+                                     {kOther, {{.name = "live", .backlog = 0, .consumers = 1}}}}));
   inventory.reconcile();
   CHECK(inventory.scheduler().inspection_queue_length() >= 1);
   CHECK(inventory.scheduler().next_inspection("broker-9:8080").empty());
@@ -83,7 +85,9 @@ TEST_CASE("a healthy_sample_ratio of 0 disables inspections of healthy topics") 
   inventory::Inventory inventory(chosen);
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart);
-  feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {{"gone", 40, 0}}}, {kOther, {{"live", 50, 1}}}}));
+  feed_broker_stats(inventory, kStart,
+                    broker_stats_of({{kOrders, {{.name = "gone", .backlog = 40, .consumers = 0}}},
+                                     {kOther, {{.name = "live", .backlog = 50, .consumers = 1}}}}));
   inventory.reconcile();
   CHECK(inspected_topics(inventory) == std::set<std::string>{kOrders});
 }
@@ -92,7 +96,7 @@ TEST_CASE("an unloaded topic gets only an internal-info request") {
   inventory::Inventory inventory(options());
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart, "[\"" + kOrders + "\",\"" + kOther + "\"]");
-  feed_broker_stats(inventory, kStart, broker_stats_of({{kOther, {{"live", 0, 1}}}}));
+  feed_broker_stats(inventory, kStart, broker_stats_of({{kOther, {{.name = "live", .backlog = 0, .consumers = 1}}}}));
   inventory.reconcile();
   CHECK_FALSE(inspected_topics(inventory).contains(kOrders));
   // The loaded topic reports a backlog size, so it comes first.
@@ -106,7 +110,9 @@ TEST_CASE("loaded suspects and unloaded topics take turns") {
   inventory::Inventory inventory(options());
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart, "[\"" + kOrders + "\"]");
-  feed_broker_stats(inventory, kStart, broker_stats_of({{kOther, {{"gone", 9, 0}}}, {kOther + "2", {{"gone", 9, 0}}}}));
+  feed_broker_stats(inventory, kStart,
+                    broker_stats_of({{kOther, {{.name = "gone", .backlog = 9, .consumers = 0}}},
+                                     {kOther + "2", {{.name = "gone", .backlog = 9, .consumers = 0}}}}));
   inventory.reconcile();
   for (const auto& topic : {kOther, kOrders, kOther + "2"})
     CHECK(testing::next_metadata_request(inventory).value().topic == topic);
@@ -121,10 +127,12 @@ TEST_CASE("an unloaded topic is read daily, and again after a load or a gap in m
     inventory.begin_poll(at);
     disable_topic_policies(inventory, at);
     feed_topology(inventory, at, "[\"" + kOrders + "\"]");
-    feed_broker_stats(inventory, at, broker_stats_of({{hour == 30 ? kOrders : kOther, {{"live", 0, 1}}}}));
+    feed_broker_stats(
+        inventory, at,
+        broker_stats_of({{hour == 30 ? kOrders : kOther, {{.name = "live", .backlog = 0, .consumers = 1}}}}));
     inventory.reconcile();
     while (const auto info = testing::next_metadata_request(inventory)) {
-      CHECK(inventory.ingest(from_broker(at, info->path, info_of(9))).has_value());
+      CHECK(inventory.ingest(from_broker(at, info->path, info_of(/*cursor_ledger=*/9))).has_value());
       if (info->topic == kOrders) hours.push_back(hour);
     }
     inventory.end_poll();
@@ -136,22 +144,24 @@ TEST_CASE("every topic that has been read is in exactly one preview") {
   inventory::Inventory inventory(options());
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart, "[\"" + kOrders + "\",\"" + kOrders + "2\"]");
-  feed_broker_stats(inventory, kStart, broker_stats_of({{kOther, {{"gone", 9, 0}}}}));
+  feed_broker_stats(inventory, kStart, broker_stats_of({{kOther, {{.name = "gone", .backlog = 9, .consumers = 0}}}}));
   inventory.reconcile();
   for (const auto& topic : {kOther, kOrders, kOrders + "2"})
-    CHECK(inventory.ingest(from_broker(kStart, pulsar::internal_info_path(topic), info_of(9))).has_value());
+    CHECK(inventory.ingest(from_broker(kStart, pulsar::internal_info_path(topic), info_of(/*cursor_ledger=*/9)))
+              .has_value());
   for (const auto& topic : {kOrders, kOrders + "2"}) {
-    inventory.preview(1);
+    inventory.preview(/*max_topics=*/1);
     REQUIRE(inventory.topics().size() == 1);
     CHECK(inventory.topics().name(0) == topic);
   }
-  inventory.preview(1);
+  inventory.preview(/*max_topics=*/1);
   CHECK(inventory.topics().size() == 0);  // the loaded topic still lacks its stats
 }
 
 TEST_CASE("findings get the memory that inspections cannot use") {
   // 600,000 topics with 180,000 leaks have about 1.25 GB of findings, which exist twice during a poll.
-  const auto bytes = inventory::MemoryBudget(std::size_t{4} << 30, 1).max_detail_bytes(1'600'000);
+  const auto bytes =
+      inventory::MemoryBudget(std::size_t{4} << 30, /*clusters=*/1).max_detail_bytes(/*objects=*/1'600'000);
   CHECK(bytes > 1'250'000'000);
   CHECK(bytes < 1'500'000'000);
 }
@@ -162,14 +172,15 @@ TEST_CASE("internal-info is refreshed for a new subscription at most once an hou
   const auto reads = [&](TimeMs at, const std::string& name) {
     inventory.begin_poll(at);
     disable_topic_policies(inventory, at);
-    feed_broker_stats(inventory, at, broker_stats_of({{kOrders, {{name, 40, 0}}}}));
+    feed_broker_stats(inventory, at, broker_stats_of({{kOrders, {{.name = name, .backlog = 40, .consumers = 0}}}}));
     inventory.reconcile();
     if (const auto requests = inventory.scheduler().next_inspection(kBroker); !requests.empty()) {
       CHECK(inventory.ingest(from_broker(at, requests[0].path, internal_of("7:19"))).has_value());
-      CHECK(inventory.ingest(from_broker(at, requests[1].path, stats_of({name, 40, 0}))).has_value());
+      CHECK(inventory.ingest(from_broker(at, requests[1].path, stats_of({.name = name, .backlog = 40, .consumers = 0})))
+                .has_value());
     }
     const auto info = testing::next_metadata_request(inventory);
-    if (info) CHECK(inventory.ingest(from_broker(at, info->path, info_of(9, name))).has_value());
+    if (info) CHECK(inventory.ingest(from_broker(at, info->path, info_of(/*cursor_ledger=*/9, name))).has_value());
     inventory.end_poll();
     return info.has_value();
   };
@@ -188,15 +199,20 @@ TEST_CASE("internal-info is read at once for a subscription that may have been c
     const bool recreated = minute >= 10;
     inventory.begin_poll(at);
     disable_topic_policies(inventory, at);
-    feed_broker_stats(inventory, at, broker_stats_of({{kOrders, {{"sub", 40, 0, recreated ? "None" : "Shared"}}}}));
+    feed_broker_stats(
+        inventory, at,
+        broker_stats_of(
+            {{kOrders, {{.name = "sub", .backlog = 40, .consumers = 0, .type = recreated ? "None" : "Shared"}}}}));
     inventory.reconcile();
     if (const auto requests = inventory.scheduler().next_inspection(kBroker); !requests.empty()) {
       const auto opened = format_iso8601(kStart + (recreated ? 9 : -1) * kMinute);
       CHECK(inventory.ingest(from_broker(at, requests[0].path, internal_of("7:19", opened))).has_value());
-      CHECK(inventory.ingest(from_broker(at, requests[1].path, stats_of({"sub", 40, 0}))).has_value());
+      CHECK(
+          inventory.ingest(from_broker(at, requests[1].path, stats_of({.name = "sub", .backlog = 40, .consumers = 0})))
+              .has_value());
     }
     if (const auto info = testing::next_metadata_request(inventory)) {
-      CHECK(inventory.ingest(from_broker(at, info->path, info_of(9))).has_value());
+      CHECK(inventory.ingest(from_broker(at, info->path, info_of(/*cursor_ledger=*/9))).has_value());
       minutes.push_back(minute);
     }
     testing::end_poll(inventory);
@@ -208,19 +224,21 @@ TEST_CASE("a topic missing from both the topic list and the broker stats is evic
   inventory::Inventory inventory(options());
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart, "[\"" + kOrders + "\",\"" + kOther + "\"]");
-  feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {{"gone", 40, 0}}}, {kOther, {{"live", 0, 1}}}}));
+  feed_broker_stats(inventory, kStart,
+                    broker_stats_of({{kOrders, {{.name = "gone", .backlog = 40, .consumers = 0}}},
+                                     {kOther, {{.name = "live", .backlog = 0, .consumers = 1}}}}));
   CHECK(testing::end_poll(inventory)->topics.size() == 2);
   const auto later = kStart + 10 * kMinute;
   inventory.begin_poll(later);
   feed_topology(inventory, later, "[\"" + kOther + "\"]");
-  feed_broker_stats(inventory, later, broker_stats_of({{kOther, {{"live", 0, 1}}}}));
+  feed_broker_stats(inventory, later, broker_stats_of({{kOther, {{.name = "live", .backlog = 0, .consumers = 1}}}}));
   CHECK(testing::end_poll(inventory)->topics.size() == 1);
 }
 
 TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
   inventory::Inventory inventory(options());
   inventory.begin_poll(kStart);
-  feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {{"sub", 40, 0}}}}));
+  feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {{.name = "sub", .backlog = 40, .consumers = 0}}}}));
   inventory.reconcile();
   SECTION("the topic was loaded long before the poll") {
     REQUIRE(inventory
@@ -254,7 +272,7 @@ TEST_CASE("only topic loads caused by Tidemark's requests are counted") {
     const auto request = inventory::topic_request(pulsar::Endpoint::kStats, kBroker, kOrders);
     for (const TimeMs now : {kStart, kStart + 1000}) {
       if (now > kStart) inventory.begin_poll(now);
-      feed_broker_stats(inventory, now, broker_stats_of({{kOrders, {{"sub", 40, 0}}}}));
+      feed_broker_stats(inventory, now, broker_stats_of({{kOrders, {{.name = "sub", .backlog = 40, .consumers = 0}}}}));
       inventory.reconcile();
       inventory.on_request_sent(request, now);
       REQUIRE(inventory
@@ -277,7 +295,7 @@ TEST_CASE("an invalid response is retried in the next poll and then every ten mi
   inventory::Inventory inventory(options());
   const auto inspected_at = [&](TimeMs now) {
     inventory.begin_poll(now);
-    feed_broker_stats(inventory, now, broker_stats_of({{kOrders, {{"gone", 40, 0}}}}));
+    feed_broker_stats(inventory, now, broker_stats_of({{kOrders, {{.name = "gone", .backlog = 40, .consumers = 0}}}}));
     inventory.reconcile();
     return inspected_topics(inventory).contains(kOrders);
   };
@@ -286,7 +304,10 @@ TEST_CASE("an invalid response is retried in the next poll and then every ten mi
     const auto* half =
         R"({"numberOfEntries":70,"totalSize":17000,"ledgers":[],"cursors":{"gone":{"markDeletePosition":"3:9"}}})";
     CHECK(inventory.ingest(from_broker(now, pulsar::internal_stats_path(kOrders), half)).has_error());
-    CHECK(inventory.ingest(from_broker(now, pulsar::stats_path(kOrders), stats_of({"gone", 40, 0}))).has_value());
+    CHECK(inventory
+              .ingest(from_broker(now, pulsar::stats_path(kOrders),
+                                  stats_of({.name = "gone", .backlog = 40, .consumers = 0})))
+              .has_value());
     CHECK_FALSE(testing::end_poll(inventory)->topics.at(0)->cursors.at(0).mark_delete);
   };
   CHECK(inspected_at(kStart));
@@ -303,45 +324,51 @@ TEST_CASE("replay uses the same refresh interval as live polling") {
     result.replay = replay;
     inventory::Inventory inventory(result);
     inventory.begin_poll(kStart);
-    feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {{"gone", 40, 0}}}}));
+    feed_broker_stats(inventory, kStart,
+                      broker_stats_of({{kOrders, {{.name = "gone", .backlog = 40, .consumers = 0}}}}));
     inventory.reconcile();
     CHECK(inventory.ingest(from_broker(kStart, pulsar::internal_stats_path(kOrders), internal_of("7:19"))).has_value());
-    CHECK(inventory.ingest(from_broker(kStart, pulsar::stats_path(kOrders), stats_of({"gone", 40, 0}))).has_value());
+    CHECK(inventory
+              .ingest(from_broker(kStart, pulsar::stats_path(kOrders),
+                                  stats_of({.name = "gone", .backlog = 40, .consumers = 0})))
+              .has_value());
     return find(*testing::end_poll(inventory), kOrders)->refresh_interval;
   };
-  CHECK(interval(true) == interval(false));
-  CHECK(interval(true) == kHour * Duration{1});
+  CHECK(interval(/*replay=*/true) == interval(/*replay=*/false));
+  CHECK(interval(/*replay=*/true) == kHour * Duration{1});
 }
 
 TEST_CASE("after a rewind the topic is inspected until the cursor advances") {
   inventory::Inventory inventory(options());
   const auto poll = [&](TimeMs now, std::int64_t backlog, const std::string& mark_delete) {
     inventory.begin_poll(now);
-    feed_broker_stats(inventory, now, broker_stats_of({{kOrders, {{"sub", backlog, 1}}}}));
+    feed_broker_stats(inventory, now,
+                      broker_stats_of({{kOrders, {{.name = "sub", .backlog = backlog, .consumers = 1}}}}));
     inventory.reconcile();
     const bool requested = inspected_topics(inventory).contains(kOrders);
     if (requested) {
       (void)inventory.ingest(from_broker(now, pulsar::internal_stats_path(kOrders), internal_of(mark_delete)));
-      (void)inventory.ingest(from_broker(now, pulsar::stats_path(kOrders), stats_of({"sub", backlog, 1})));
+      (void)inventory.ingest(
+          from_broker(now, pulsar::stats_path(kOrders), stats_of({.name = "sub", .backlog = backlog, .consumers = 1})));
     }
     testing::end_poll(inventory);
     return requested;
   };
-  CHECK(poll(kStart, 50, "7:99"));                // inspected as a healthy sample
-  CHECK(poll(kStart + kMinute, 140, "7:9"));      // the backlog grew without publishes, which indicates a seek
-  CHECK(poll(kStart + 2 * kMinute, 90, "7:59"));  // the same consumer acknowledges again
+  CHECK(poll(kStart, /*backlog=*/50, "7:99"));            // inspected as a healthy sample
+  CHECK(poll(kStart + kMinute, /*backlog=*/140, "7:9"));  // the backlog grew without publishes, which indicates a seek
+  CHECK(poll(kStart + 2 * kMinute, /*backlog=*/90, "7:59"));  // the same consumer acknowledges again
   CHECK(testing::end_poll(inventory)->topics.at(0)->cursors.at(0).mark_delete == model::Position{7, 59});
 }
 
 TEST_CASE("a filter matches its tenant, namespace or topic, including partitions") {
-  const inventory::Filter topic{"", "", kOrders};
+  const inventory::Filter topic{.topic = kOrders};
   CHECK(topic.matches_topic(kOrders));
   CHECK(topic.matches_topic(kOrders + "-partition-3"));
   CHECK_FALSE(topic.matches_topic(kOther));
   CHECK_FALSE(topic.matches_topic(kOrders + "-partition-archive"));
   CHECK(topic.matches_tenant("acme"));
   CHECK_FALSE(topic.matches_namespace("acme/else"));
-  const inventory::Filter ns{"", "acme/shop", ""};
+  const inventory::Filter ns{.ns = "acme/shop"};
   CHECK(ns.matches_topic(kOrders));
   CHECK(ns.matches_tenant("acme"));
   CHECK_FALSE(ns.matches_tenant("ac"));
@@ -387,7 +414,8 @@ TEST_CASE("requests for ten thousand namespaces are spread over several polls") 
 TEST_CASE("topic views are rebuilt when the broker's system cursor names change") {
   inventory::Inventory inventory(options());
   inventory.begin_poll(kStart);
-  feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {{"auditor", 40, 0}}}}));
+  feed_broker_stats(inventory, kStart,
+                    broker_stats_of({{kOrders, {{.name = "auditor", .backlog = 40, .consumers = 0}}}}));
   CHECK(find(*testing::end_poll(inventory), kOrders)->cursors.at(0).kind == model::CursorKind::kSubscription);
   inventory.begin_poll(kStart + kMinute);
   REQUIRE(inventory
@@ -405,8 +433,8 @@ TEST_CASE("a topic reported by two brokers belongs to the newer owner") {
   // The old owner still reports a consumer and high counters after the new owner has loaded the topic.
   const auto list = [&](const std::string& broker) {
     const bool is_old = broker == old_broker;
-    const auto body =
-        broker_stats_of({{kOrders, {{"sub", 40, is_old ? 1 : 0}}}}, is_old ? 5000 : 10 + (now - kStart) / kMinute);
+    const auto body = broker_stats_of({{kOrders, {{.name = "sub", .backlog = 40, .consumers = is_old ? 1 : 0}}}},
+                                      is_old ? 5000 : 10 + (now - kStart) / kMinute);
     REQUIRE(inventory.ingest(from_broker(now, pulsar::fixed_path(pulsar::Endpoint::kBrokerStats), body, 200, broker))
                 .has_value());
   };
@@ -441,12 +469,31 @@ TEST_CASE("the backlog age is requested once a day if a TTL applies") {
     bool expected;
   };
   const Row kRows[] = {
-      {"a TTL of the namespace", "2.10.5", R"({"message_ttl_in_seconds":60})", "{}", true},
-      {"a TTL of the broker", "4.0.7", "{}", R"({"ttlDurationDefaultInSeconds":"60"})", true},
-      {"none", "4.0.7", "{}", R"({"ttlDurationDefaultInSeconds":"0"})", false},
-      {"the namespace disables the TTL", "4.0.7", R"({"message_ttl_in_seconds":0})",
-       R"({"ttlDurationDefaultInSeconds":"60"})", false},
-      {"Pulsar 2.9 does not report the backlog age", "2.9.3", R"({"message_ttl_in_seconds":60})", "{}", false},
+      {.why = "a TTL of the namespace",
+       .version = "2.10.5",
+       .policies = R"({"message_ttl_in_seconds":60})",
+       .configuration = "{}",
+       .expected = true},
+      {.why = "a TTL of the broker",
+       .version = "4.0.7",
+       .policies = "{}",
+       .configuration = R"({"ttlDurationDefaultInSeconds":"60"})",
+       .expected = true},
+      {.why = "none",
+       .version = "4.0.7",
+       .policies = "{}",
+       .configuration = R"({"ttlDurationDefaultInSeconds":"0"})",
+       .expected = false},
+      {.why = "the namespace disables the TTL",
+       .version = "4.0.7",
+       .policies = R"({"message_ttl_in_seconds":0})",
+       .configuration = R"({"ttlDurationDefaultInSeconds":"60"})",
+       .expected = false},
+      {.why = "Pulsar 2.9 does not report the backlog age",
+       .version = "2.9.3",
+       .policies = R"({"message_ttl_in_seconds":60})",
+       .configuration = "{}",
+       .expected = false},
   };
   for (const auto& row : kRows) {
     INFO(row.why);
@@ -480,7 +527,7 @@ TEST_CASE("the backlog age is requested again for a new backlog of delayed messa
   auto now = kStart;
   // Polls for two hours, and returns how often the backlog age was requested.
   const auto age_requests = [&](int delayed) {
-    const Sub sub{.name = "sub", .backlog = delayed, .consumers = 1};
+    const SubscriptionSpec sub{.name = "sub", .backlog = delayed, .consumers = 1};
     auto stats = stats_of(sub);
     stats.insert(stats.find(R"("msgBacklog")"), fmt::format(R"("msgDelayed":{},)", delayed));
     int count = 0;
@@ -502,9 +549,9 @@ TEST_CASE("the backlog age is requested again for a new backlog of delayed messa
     }
     return count;
   };
-  CHECK(age_requests(5) == 1);
-  CHECK(age_requests(0) == 0);
-  CHECK(age_requests(5) == 1);
+  CHECK(age_requests(/*delayed=*/5) == 1);
+  CHECK(age_requests(/*delayed=*/0) == 0);
+  CHECK(age_requests(/*delayed=*/5) == 1);
 }
 
 TEST_CASE("a deleted namespace is dropped once no broker reports its topics") {
@@ -533,13 +580,13 @@ TEST_CASE("a deleted namespace is dropped once no broker reports its topics") {
         loaded ? R"({"acme/ci":{"0x0_0xf":{"persistent":{")" + topic + R"(":{"subscriptions":{}}}}}})" : "{}");
     return testing::end_poll(inventory);
   };
-  auto snapshot = poll(kStart, false, true);
+  auto snapshot = poll(kStart, /*deleted=*/false, /*loaded=*/true);
   CHECK(find(*snapshot, topic) != nullptr);
   CHECK(snapshot->namespaces.contains("acme/ci"));
   CHECK(snapshot->namespaces.contains("acme/shop"));
-  snapshot = poll(kStart + 10 * kMinute, true, true);
+  snapshot = poll(kStart + 10 * kMinute, /*deleted=*/true, /*loaded=*/true);
   CHECK(find(*snapshot, topic) != nullptr);
-  snapshot = poll(kStart + 20 * kMinute, true, false);
+  snapshot = poll(kStart + 20 * kMinute, /*deleted=*/true, /*loaded=*/false);
   CHECK(find(*snapshot, topic) == nullptr);
   CHECK_FALSE(snapshot->namespaces.contains("acme/ci"));
   CHECK(snapshot->namespaces.contains("acme/shop"));
@@ -553,7 +600,7 @@ TEST_CASE("the backlog quota in topic stats applies until the namespace quota ch
     const auto policies =
         fmt::format(R"({{"backlog_quota_map":{{"destination_storage":{{"limitSize":{}}}}}}})", of_namespace);
     REQUIRE(inventory.ingest(from_broker(at, pulsar::policies_path("acme/shop"), policies)).has_value());
-    feed_broker_stats(inventory, at, broker_stats_of({{kOrders, {{"sub", 5, 0}}}}));
+    feed_broker_stats(inventory, at, broker_stats_of({{kOrders, {{.name = "sub", .backlog = 5, .consumers = 0}}}}));
     if (of_topic != 0) {
       const auto stats = fmt::format(R"({{"backlogQuotaLimitSize":{},"subscriptions":{{}}}})", of_topic);
       REQUIRE(inventory.ingest(from_broker(at, pulsar::stats_path(kOrders), stats)).has_value());
@@ -561,12 +608,12 @@ TEST_CASE("the backlog quota in topic stats applies until the namespace quota ch
     const auto snapshot = testing::end_poll(inventory);
     return model::quota_of(*snapshot, *find(*snapshot, kOrders)).limits.bytes;
   };
-  CHECK(quota_at(kStart, 100, 0) == 100);
-  CHECK(quota_at(kStart + kMinute, 100, 5000) == 5000);
-  CHECK(quota_at(kStart + 2 * kMinute, 100, 0) == 5000);
-  CHECK(quota_at(kStart + 3 * kMinute, 200, 0) == 200);
-  CHECK(quota_at(kStart + 4 * kMinute, 200, 0) == 200);
-  CHECK(quota_at(kStart + 5 * kMinute, 200, 5000) == 5000);
+  CHECK(quota_at(kStart, /*of_namespace=*/100, /*of_topic=*/0) == 100);
+  CHECK(quota_at(kStart + kMinute, /*of_namespace=*/100, /*of_topic=*/5000) == 5000);
+  CHECK(quota_at(kStart + 2 * kMinute, /*of_namespace=*/100, /*of_topic=*/0) == 5000);
+  CHECK(quota_at(kStart + 3 * kMinute, /*of_namespace=*/200, /*of_topic=*/0) == 200);
+  CHECK(quota_at(kStart + 4 * kMinute, /*of_namespace=*/200, /*of_topic=*/0) == 200);
+  CHECK(quota_at(kStart + 5 * kMinute, /*of_namespace=*/200, /*of_topic=*/5000) == 5000);
 }
 
 }  // namespace inventory_test

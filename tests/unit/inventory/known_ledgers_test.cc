@@ -11,8 +11,8 @@ TEST_CASE("close times are merged into a very long ledger list") {
   pulsar::InternalStats internal;
   pulsar::InternalInfo info;
   for (std::int64_t id = 0; id < kCount; ++id) {
-    internal.ledgers.push_back({id, 10, 100, {}, false});
-    info.ledgers.push_back({id, 10, 100, 1000 + id, false});
+    internal.ledgers.push_back({.id = id, .entries = 10, .bytes = 100});
+    info.ledgers.push_back({.id = id, .entries = 10, .bytes = 100, .closed_ms = 1000 + id});
   }
   const inventory::TopicCacheEntry entry;
   inventory::TopicResponses responses(entry);
@@ -24,9 +24,12 @@ TEST_CASE("close times are merged into a very long ledger list") {
 
 TEST_CASE("ledgers that a broker lists out of order get their close times") {
   pulsar::InternalStats internal;
-  internal.ledgers = {{9, 0, 0, {}, false}, {8, 10, 100, {}, false}, {6, 10, 100, {}, false}};
+  internal.ledgers = {{.id = 9, .entries = 0, .bytes = 0},
+                      {.id = 8, .entries = 10, .bytes = 100},
+                      {.id = 6, .entries = 10, .bytes = 100}};
   pulsar::InternalInfo info;
-  info.ledgers = {{7, 10, 100, 7000, false}, {6, 10, 100, 6000, false}};
+  info.ledgers = {{.id = 7, .entries = 10, .bytes = 100, .closed_ms = 7000},
+                  {.id = 6, .entries = 10, .bytes = 100, .closed_ms = 6000}};
   inventory::TopicCacheEntry entry;
   entry.ingest_internal(internal, 1);
   entry.ingest_info(info, 1);

@@ -17,7 +17,6 @@ using pulsar::Endpoint;
 
 namespace {
 
-constexpr TimeMs kDay = 24 * kHour;
 const std::string kBroker = "broker-0:8080";
 const std::string kBookie = "bookie-0:8000";
 const std::string kLost = "persistent://acme/shop/lost";
@@ -29,12 +28,12 @@ std::string entry(std::int64_t id, const std::vector<std::pair<std::string, std:
                      id, created, text);
 }
 
-std::string data(std::int64_t id, const std::string& topic = "orders", TimeMs created = kStart - 2 * kDay) {
+std::string data_ledger(std::int64_t id, const std::string& topic = "orders", TimeMs created = kStart - 2 * kDay) {
   return entry(id, {{"component", "managed-ledger"}, {"pulsar/managed-ledger", "acme/shop/persistent/" + topic}},
                created);
 }
 
-std::string cursor(std::int64_t id, const std::string& name) {
+std::string cursor_ledger(std::int64_t id, const std::string& name) {
   return entry(id,
                {{"component", "managed-ledger"},
                 {"pulsar/managed-ledger", "acme/shop/persistent/orders"},
@@ -42,11 +41,11 @@ std::string cursor(std::int64_t id, const std::string& name) {
                kStart - 2 * kDay);
 }
 
-std::string schema(std::int64_t id, const std::string& topic = "orders") {
+std::string schema_ledger(std::int64_t id, const std::string& topic = "orders") {
   return entry(id, {{"component", "schema"}, {"pulsar/schemaId", "acme/shop/" + topic}}, kStart - 2 * kDay);
 }
 
-std::string compacted(std::int64_t id, const std::string& topic) {
+std::string compacted_ledger(std::int64_t id, const std::string& topic) {
   return entry(id, {{"component", "compacted-ledger"}, {"pulsar/compactedTopic", "persistent://acme/shop/" + topic}},
                kStart - 2 * kDay);
 }
@@ -65,8 +64,9 @@ struct Cluster {
         {"/admin/v2/namespaces/acme", {200, R"(["acme/shop"])"}},
         {"/admin/v2/namespaces/acme/shop", {200, "{}"}},
         {"/admin/v2/persistent/acme/shop?includeSystemTopic=true", {200, "[\"" + kOrders + "\"]"}},
-        {pulsar::fixed_path(pulsar::Endpoint::kBrokerStats), {200, broker_stats_of({{kOrders, {{"sub", 0, 1}}}})}},
-        {pulsar::internal_info_path(kOrders), {200, info_of(9)}},
+        {pulsar::fixed_path(pulsar::Endpoint::kBrokerStats),
+         {200, broker_stats_of({{kOrders, {{.name = "sub", .backlog = 0, .consumers = 1}}}})}},
+        {pulsar::internal_info_path(kOrders), {200, info_of(/*cursor_ledger=*/9)}},
         {pulsar::internal_info_path(kLost), {500, "<html>"}},
         {pulsar::schema_metadata_path(kOrders), {200, R"({"info":{"ledgerId":30},"index":[{"ledgerId":30}]})"}}};
   }
@@ -124,7 +124,7 @@ inventory::Options options(Duration interval = Duration{kDay}) {
 }
 
 // Returns why ledger `id` is unreferenced, or nullopt if it is referenced.
-std::optional<Unreferenced> why(const model::LedgerScanResult& pass, std::int64_t id) {
+std::optional<Unreferenced> why_unreferenced(const model::LedgerScanResult& pass, std::int64_t id) {
   for (const auto& unreferenced : pass.unreferenced) {
     if (unreferenced.ledger.id == id) return unreferenced.why;
   }
@@ -135,25 +135,26 @@ std::optional<Unreferenced> why(const model::LedgerScanResult& pass, std::int64_
 
 TEST_CASE("each ledger is checked against the topic, cursor or schema in its metadata") {
   Cluster cluster(options());
-  cluster.list({data(5), data(7), data(11, "lost"), cursor(9, "sub"), cursor(12, "sub"), cursor(13, "left"), schema(30),
-                schema(31), compacted(40, "orders"), compacted(41, "lost"), R"("50":null)",
-                data(60, "orders", kStart - kHour)});
+  cluster.list({data_ledger(5), data_ledger(7), data_ledger(11, "lost"), cursor_ledger(9, "sub"),
+                cursor_ledger(12, "sub"), cursor_ledger(13, "left"), schema_ledger(30), schema_ledger(31),
+                compacted_ledger(40, "orders"), compacted_ledger(41, "lost"), R"("50":null)",
+                data_ledger(60, "orders", kStart - kHour)});
   const auto pass = cluster.poll(kStart)->ledgers;
   REQUIRE(pass);
   CHECK(pass->at_ms == kStart);
   CHECK(pass->ledgers == 12);
-  CHECK(why(*pass, 5) == Unreferenced::kUnlisted);
-  CHECK_FALSE(why(*pass, 7));
-  CHECK(why(*pass, 11) == Unreferenced::kTopicDeleted);
-  CHECK_FALSE(why(*pass, 9));
-  CHECK(why(*pass, 12) == Unreferenced::kUnlisted);
-  CHECK(why(*pass, 13) == Unreferenced::kCursorDeleted);
-  CHECK_FALSE(why(*pass, 30));
-  CHECK(why(*pass, 31) == Unreferenced::kUnlisted);
-  CHECK(why(*pass, 40) == Unreferenced::kCursorDeleted);  // the topic has no compaction cursor
-  CHECK(why(*pass, 41) == Unreferenced::kTopicDeleted);
-  CHECK(why(*pass, 50) == Unreferenced::kUnproven);
-  CHECK(why(*pass, 60) == Unreferenced::kUnlisted);  // the detection rule filters out recent ledgers
+  CHECK(why_unreferenced(*pass, 5) == Unreferenced::kUnlisted);
+  CHECK_FALSE(why_unreferenced(*pass, 7));
+  CHECK(why_unreferenced(*pass, 11) == Unreferenced::kTopicDeleted);
+  CHECK_FALSE(why_unreferenced(*pass, 9));
+  CHECK(why_unreferenced(*pass, 12) == Unreferenced::kUnlisted);
+  CHECK(why_unreferenced(*pass, 13) == Unreferenced::kCursorDeleted);
+  CHECK_FALSE(why_unreferenced(*pass, 30));
+  CHECK(why_unreferenced(*pass, 31) == Unreferenced::kUnlisted);
+  CHECK(why_unreferenced(*pass, 40) == Unreferenced::kCursorDeleted);  // the topic has no compaction cursor
+  CHECK(why_unreferenced(*pass, 41) == Unreferenced::kTopicDeleted);
+  CHECK(why_unreferenced(*pass, 50) == Unreferenced::kUnproven);
+  CHECK(why_unreferenced(*pass, 60) == Unreferenced::kUnlisted);  // the detection rule filters out recent ledgers
 }
 
 TEST_CASE("compacted ledgers are checked against internalStats, delayed indexes against their cursor") {
@@ -165,18 +166,19 @@ TEST_CASE("compacted ledgers are checked against internalStats, delayed indexes 
                   {"pulsar/delayedIndexCursor", sub}},
                  kStart - 2 * kDay);
   };
-  cluster.list({compacted(40, "orders"), compacted(42, "orders"), bucket(50, "__compaction"), bucket(51, "left")});
-  cluster.responses[pulsar::internal_info_path(kOrders)] = {200, info_of(9, "__compaction")};
+  cluster.list(
+      {compacted_ledger(40, "orders"), compacted_ledger(42, "orders"), bucket(50, "__compaction"), bucket(51, "left")});
+  cluster.responses[pulsar::internal_info_path(kOrders)] = {200, info_of(/*cursor_ledger=*/9, "__compaction")};
   auto internal = internal_of("8:49");
   internal.insert(1, R"("compactedLedger":{"ledgerId":42,"entries":1,"size":5},)");
   cluster.responses[pulsar::internal_stats_path(kOrders)] = {200, internal};
-  cluster.responses[pulsar::stats_path(kOrders)] = {200, stats_of({"sub", 0, 1})};
+  cluster.responses[pulsar::stats_path(kOrders)] = {200, stats_of({.name = "sub", .backlog = 0, .consumers = 1})};
   const auto pass = cluster.poll(kStart)->ledgers;
   REQUIRE(pass);
-  CHECK(why(*pass, 40) == Unreferenced::kUnlisted);
-  CHECK_FALSE(why(*pass, 42));
-  CHECK(why(*pass, 50) == Unreferenced::kUnproven);  // no response lists delayed index ledgers
-  CHECK(why(*pass, 51) == Unreferenced::kCursorDeleted);
+  CHECK(why_unreferenced(*pass, 40) == Unreferenced::kUnlisted);
+  CHECK_FALSE(why_unreferenced(*pass, 42));
+  CHECK(why_unreferenced(*pass, 50) == Unreferenced::kUnproven);  // no response lists delayed index ledgers
+  CHECK(why_unreferenced(*pass, 51) == Unreferenced::kCursorDeleted);
 }
 
 TEST_CASE("a ledger stays unproven if the needed response is unavailable") {
@@ -193,44 +195,44 @@ TEST_CASE("a ledger stays unproven if the needed response is unavailable") {
   for (const auto& row : rows) {
     INFO(row.why);
     Cluster cluster(options());
-    cluster.list({data(5), data(11, "lost"), schema(31)});
+    cluster.list({data_ledger(5), data_ledger(11, "lost"), schema_ledger(31)});
     cluster.responses[row.path] = {403, ""};
     const auto pass = cluster.poll(kStart)->ledgers;
     REQUIRE(pass);
-    CHECK(why(*pass, row.id) == Unreferenced::kUnproven);
+    CHECK(why_unreferenced(*pass, row.id) == Unreferenced::kUnproven);
   }
   // HTTP 500 from internal-info does not prove that a listed topic was deleted.
   Cluster cluster(options());
-  cluster.list({data(5)});
+  cluster.list({data_ledger(5)});
   cluster.responses[pulsar::internal_info_path(kOrders)] = {500, ""};
   const auto pass = cluster.poll(kStart)->ledgers;
   REQUIRE(pass);
-  CHECK(why(*pass, 5) == Unreferenced::kUnproven);
+  CHECK(why_unreferenced(*pass, 5) == Unreferenced::kUnproven);
 }
 
 TEST_CASE("before Pulsar 4.0, schema ledgers are read from internalStats") {
   Cluster cluster(options());
   cluster.responses["/admin/v2/brokers/version"] = {200, "3.0.7"};
-  cluster.list({schema(30), schema(31)});
+  cluster.list({schema_ledger(30), schema_ledger(31)});
   auto internal = internal_of("8:49");
   internal.insert(1, R"("schemaLedgers":[{"ledgerId":30,"entries":1,"size":5}],)");
   cluster.responses[pulsar::internal_stats_path(kOrders)] = {200, internal};
-  cluster.responses[pulsar::stats_path(kOrders)] = {200, stats_of({"sub", 0, 1})};
+  cluster.responses[pulsar::stats_path(kOrders)] = {200, stats_of({.name = "sub", .backlog = 0, .consumers = 1})};
   const auto pass = cluster.poll(kStart)->ledgers;
   REQUIRE(pass);
   CHECK_FALSE(cluster.was_requested(pulsar::schema_metadata_path(kOrders)));
-  CHECK_FALSE(why(*pass, 30));
-  CHECK(why(*pass, 31) == Unreferenced::kUnlisted);
+  CHECK_FALSE(why_unreferenced(*pass, 30));
+  CHECK(why_unreferenced(*pass, 31) == Unreferenced::kUnlisted);
 }
 
 TEST_CASE("the ledger list is read once per interval, and only if enabled") {
   Cluster off(options(Duration{0}));
-  off.list({data(5)});
+  off.list({data_ledger(5)});
   CHECK_FALSE(off.poll(kStart)->ledgers);
   CHECK_FALSE(off.was_requested(pulsar::ledger_list_path(1)));
 
   Cluster cluster(options());
-  cluster.list({data(5)});
+  cluster.list({data_ledger(5)});
   const auto first = cluster.poll(kStart)->ledgers;
   REQUIRE(first);
   CHECK(cluster.was_requested(pulsar::ledger_list_path(2)));
@@ -243,7 +245,7 @@ TEST_CASE("the ledger list is read once per interval, and only if enabled") {
 
 TEST_CASE("a failed page is retried, and five failures abort the scan") {
   Cluster cluster(options());
-  cluster.list({data(5)});
+  cluster.list({data_ledger(5)});
   cluster.responses[pulsar::ledger_list_path(2)] = {500, ""};
   CHECK_FALSE(cluster.poll(kStart)->ledgers);
   cluster.responses[pulsar::ledger_list_path(2)] = {200, "{}"};
@@ -260,7 +262,7 @@ TEST_CASE("a failed page is retried, and five failures abort the scan") {
   }
   (void)broken.poll(kStart + 5 * kMinute);
   CHECK_FALSE(broken.was_requested(pulsar::ledger_list_path(1)));
-  broken.list({data(5)});
+  broken.list({data_ledger(5)});
   CHECK(broken.poll(kStart + kDay)->ledgers);
 }
 
@@ -269,7 +271,7 @@ TEST_CASE("the metadata request rate limits the pages per poll") {
   slow.metadata_requests_per_second = 5;  // 300 metadata reads per minute, or 3 pages
   Cluster cluster(slow);
   for (int page = 1; page <= 5; ++page)
-    cluster.responses[pulsar::ledger_list_path(page)] = {200, "{" + data(page) + "}"};
+    cluster.responses[pulsar::ledger_list_path(page)] = {200, "{" + data_ledger(page) + "}"};
   cluster.responses[pulsar::ledger_list_path(6)] = {200, "{}"};
   CHECK_FALSE(cluster.poll(kStart)->ledgers);
   CHECK(cluster.was_requested(pulsar::ledger_list_path(3)));
@@ -281,13 +283,13 @@ TEST_CASE("the metadata request rate limits the pages per poll") {
 
 TEST_CASE("the ledger scan does not add unlisted topics to the snapshot") {
   Cluster cluster(options());
-  cluster.list({data(11, "lost")});
+  cluster.list({data_ledger(11, "lost")});
   // The topic exists but is not listed.
-  cluster.responses[pulsar::internal_info_path(kLost)] = {200, info_of(-1)};
+  cluster.responses[pulsar::internal_info_path(kLost)] = {200, info_of(/*cursor_ledger=*/-1)};
   const auto snapshot = cluster.poll(kStart);
   CHECK(snapshot->topics.size() == 1);
   REQUIRE(snapshot->ledgers);
-  CHECK(why(*snapshot->ledgers, 11) == Unreferenced::kUnproven);
+  CHECK(why_unreferenced(*snapshot->ledgers, 11) == Unreferenced::kUnproven);
 }
 
 }  // namespace ledger_scan_test

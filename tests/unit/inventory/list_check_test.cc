@@ -87,7 +87,7 @@ TEST_CASE("inconsistencies between a namespace's topic lists are detected") {
   const auto none = ListFault::kNoPartitions;
   const std::vector<Row> rows{
       {"consistent lists", {{"a"}, {"p-partition-0"}, {"p-partition-1"}}, {{"p", 2}}, none, {}},
-      {"loaded and listed", {{"a", true, true}}, {}, ListFault::kNotListed, {}},
+      {"loaded and listed", {{.local = "a", .listed = true, .loaded = true}}, {}, ListFault::kNotListed, {}},
       {"all partitions are missing", {{"a"}}, {{"p", 2}}, none, {"p"}},
       {"a middle partition is missing",
        {{"p-partition-0"}, {"p-partition-2"}},
@@ -109,11 +109,15 @@ TEST_CASE("inconsistencies between a namespace's topic lists are detected") {
        {},
        ListFault::kNoPartitionedTopic,
        {"p-partition-0", "p-partition-1"}},
-      {"no stored metadata", {{"a", true, false, true}}, {}, ListFault::kNoMetadata, {"a"}},
-      {"loaded, and not listed", {{"a", false, true}}, {}, ListFault::kNotListed, {"a"}},
-      {"known from before, neither loaded nor listed", {{"a", false, false}}, {}, ListFault::kNotListed, {}},
+      {"no stored metadata", {{.local = "a", .listed = true, .unknown = true}}, {}, ListFault::kNoMetadata, {"a"}},
+      {"loaded, and not listed", {{.local = "a", .listed = false, .loaded = true}}, {}, ListFault::kNotListed, {"a"}},
+      {"known from before, neither loaded nor listed",
+       {{.local = "a", .listed = false}},
+       {},
+       ListFault::kNotListed,
+       {}},
       {"a partition that is loaded and not listed is missing, too",
-       {{"p-partition-0"}, {"p-partition-1", false, true}},
+       {{"p-partition-0"}, {.local = "p-partition-1", .listed = false, .loaded = true}},
        {{"p", 2}},
        ListFault::kMissingPartition,
        {"p-partition-1"}},
@@ -185,15 +189,15 @@ TEST_CASE("a mismatch is compared again after a minute, with a new partition cou
     check.add_results(views);
     return !views.at(kNs).lists->of(ListFault::kExcessPartition).empty();
   };
-  CHECK(has_excess(kStart, 1));
+  CHECK(has_excess(kStart, /*count=*/1));
   CHECK(check.take_repeats(kStart + kMinute - 1).empty());
   CHECK(check.uncounted(kStart + kMinute - 1).empty());
   CHECK(check.take_repeats(kStart + kMinute) == std::vector{kNs});
   CHECK(check.take_repeats(kStart + kMinute).empty());
   CHECK_FALSE(has_excess(kStart + kMinute, std::nullopt));  // the old count confirms nothing
   CHECK(check.take_repeats(kStart + 2 * kMinute) == std::vector{kNs});
-  CHECK(has_excess(kStart + 2 * kMinute, 1));
-  CHECK_FALSE(has_excess(kStart + 3 * kMinute, 2));
+  CHECK(has_excess(kStart + 2 * kMinute, /*count=*/1));
+  CHECK_FALSE(has_excess(kStart + 3 * kMinute, /*count=*/2));
   CHECK(check.take_repeats(kStart + kHour).empty());
   CHECK(check.uncounted(kStart + kHour).empty());
 }
@@ -203,13 +207,13 @@ TEST_CASE("the partition count of a listed topic is requested once a day") {
   const auto topic = full("p");
   check.ingest_partitioned(kNs, {topic}, kStart);
   CHECK(check.uncounted(kStart) == std::vector{topic});
-  check.ingest_count(kNs, topic, 3, kStart);
+  check.ingest_count(kNs, topic, /*partitions=*/3, kStart);
   CHECK(check.uncounted(kStart + 23 * kHour).empty());
   check.ingest_partitioned(kNs, {topic}, kStart + 23 * kHour);
   CHECK(check.uncounted(kStart + 23 * kHour).empty());
   CHECK(check.uncounted(kStart + 24 * kHour) == std::vector{topic});
   check.ingest_partitioned(kNs, {}, kStart + 24 * kHour);
-  check.ingest_count(kNs, topic, 3, kStart + 24 * kHour);
+  check.ingest_count(kNs, topic, /*partitions=*/3, kStart + 24 * kHour);
   CHECK(check.uncounted(kStart + 24 * kHour).empty());
 }
 

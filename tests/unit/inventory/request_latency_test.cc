@@ -65,8 +65,8 @@ TEST_CASE("timeouts are counted per poll and are not latency samples") {
   CHECK(brokers.front().request_timeouts == 0);
 
   inventory.begin_poll(kStart + kMinute);
-  ingest(pulsar::stats_path(kOrders), Duration{30000}, true);
-  ingest(pulsar::fixed_path(pulsar::Endpoint::kBrokerStats), Duration{30000}, true);
+  ingest(pulsar::stats_path(kOrders), Duration{30000}, /*timed_out=*/true);
+  ingest(pulsar::fixed_path(pulsar::Endpoint::kBrokerStats), Duration{30000}, /*timed_out=*/true);
   brokers = inventory.end_poll()->brokers;
   CHECK(brokers.front().request_timeouts == 2);
   CHECK(brokers.front().latency_p90_ms == 20);

@@ -7,22 +7,20 @@
 #include <vector>
 
 #include "model/exchange.h"
+#include "unit/builders/times.h"
 
 namespace tidemark::testing {
 
-inline constexpr TimeMs kMinute = 60000;
-inline constexpr TimeMs kHour = 60 * kMinute;
-inline constexpr TimeMs kStart = 1735776000000;
 inline const std::string kOrders = "persistent://acme/shop/orders";
 
-struct Sub {
+struct SubscriptionSpec {
   std::string name = "sub";
   std::int64_t backlog = 0;
   int consumers = 0;
   std::string type = "Shared";
 };
 
-inline std::string broker_stats_of(const std::vector<std::pair<std::string, std::vector<Sub>>>& topics,
+inline std::string broker_stats_of(const std::vector<std::pair<std::string, std::vector<SubscriptionSpec>>>& topics,
                                    std::int64_t messages_in = 100) {
   std::string members;
   for (const auto& [topic, subs] : topics) {
@@ -41,7 +39,7 @@ inline std::string broker_stats_of(const std::vector<std::pair<std::string, std:
   return fmt::format(R"({{"acme/shop":{{"0x00000000_0x40000000":{{"persistent":{{{}}}}}}}}})", members);
 }
 
-inline std::string stats_of(const Sub& sub, bool durable = true, std::int64_t messages_in = 100) {
+inline std::string stats_of(const SubscriptionSpec& sub, bool durable = true, std::int64_t messages_in = 100) {
   std::string consumers;
   for (int i = 0; i < sub.consumers; ++i)
     consumers += fmt::format(R"({}{{"consumerName":"c{}"}})", i > 0 ? "," : "", i);

@@ -12,7 +12,7 @@ using namespace tidemark::testing;
 
 TEST_CASE("a restored topic exists until a topic list omits it") {
   inventory::Inventory inventory(options());
-  inventory.restore_topic({kOrders, kStart - kMinute, 3, 50, {}});
+  inventory.restore_topic({.name = kOrders, .seen_ms = kStart - kMinute, .epoch = 3, .messages_in = 50});
   inventory.begin_poll(kStart);
   const auto before = testing::end_poll(inventory);  // a poll without any response
   REQUIRE(find(*before, kOrders) != nullptr);
@@ -25,7 +25,8 @@ TEST_CASE("a restored topic exists until a topic list omits it") {
 
 TEST_CASE("a restored cursor exists until a response that should list it does not") {
   inventory::Inventory inventory(options());
-  inventory.restore_topic({kOrders, kStart - kMinute / 4, 0, 0, {"gone", "pulsar.dedup", "sub"}});
+  inventory.restore_topic(
+      {.name = kOrders, .seen_ms = kStart - kMinute / 4, .cursors = {"gone", "pulsar.dedup", "sub"}});
   const auto names = [&](TimeMs now, const std::string& body) {
     inventory.begin_poll(now);
     feed_topology(inventory, now, "[\"" + kOrders + "\"]");
@@ -58,10 +59,10 @@ TEST_CASE("a subscription deleted since the previous run triggers an inspection"
   once.single_scan = true;
   for (const auto& [cursor_name, requested] : {std::pair("gone", true), std::pair("pulsar.dedup", false)}) {
     inventory::Inventory inventory(once);
-    inventory.restore_topic({kOrders, kStart - kMinute / 4, 0, 0, {cursor_name, "sub"}});
+    inventory.restore_topic({.name = kOrders, .seen_ms = kStart - kMinute / 4, .cursors = {cursor_name, "sub"}});
     inventory.begin_poll(kStart);
     feed_topology(inventory, kStart, "[\"" + kOrders + "\"]");
-    feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {{"sub", 9, 1}}}}));
+    feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {{.name = "sub", .backlog = 9, .consumers = 1}}}}));
     inventory.reconcile();
     CHECK(inventory.scheduler().inspection_queue_length() == (requested ? 1 : 0));
   }
@@ -69,11 +70,15 @@ TEST_CASE("a subscription deleted since the previous run triggers an inspection"
 
 TEST_CASE("a restored unloaded topic keeps the size of its last ledger") {
   inventory::Inventory inventory(options());
-  inventory.restore_topic({kOrders, kStart - kMinute, 0, 0, {"sub"}, model::Ledger{8, 50, 500, {}, false}});
+  inventory.restore_topic({.name = kOrders,
+                           .seen_ms = kStart - kMinute,
+                           .cursors = {"sub"},
+                           .last_ledger = model::Ledger{.id = 8, .entries = 50, .bytes = 500}});
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart, "[\"" + kOrders + "\"]");
   feed_broker_stats(inventory, kStart, broker_stats_of({{kOther, {{"sub"}}}}));
-  REQUIRE(inventory.ingest(from_broker(kStart, pulsar::internal_info_path(kOrders), info_of(-1))).has_value());
+  REQUIRE(inventory.ingest(from_broker(kStart, pulsar::internal_info_path(kOrders), info_of(/*cursor_ledger=*/-1)))
+              .has_value());
   const auto snapshot = testing::end_poll(inventory);
   REQUIRE(find(*snapshot, kOrders) != nullptr);
   CHECK(find(*snapshot, kOrders)->loaded == model::Loaded::kNo);
@@ -86,14 +91,15 @@ TEST_CASE("without topic lists, an unloaded topic is evicted when its metadata d
   const auto is_cached = [&](TimeMs now, bool loaded, int info_status) {
     inventory.begin_poll(now);
     feed_topology(inventory, now, "", 403);
-    std::vector<std::pair<std::string, std::vector<Sub>>> topics{{kOther, {{"sub"}}}};
+    std::vector<std::pair<std::string, std::vector<SubscriptionSpec>>> topics{{kOther, {{"sub"}}}};
     if (loaded) topics.push_back({kOrders, {{"sub"}}});
     feed_broker_stats(inventory, now, broker_stats_of(topics));
     inventory.reconcile();
     for (auto request = testing::next_metadata_request(inventory); request;
          request = testing::next_metadata_request(inventory)) {
       const bool orders = pulsar::parse_path(request->path).topic == kOrders;
-      (void)inventory.ingest(from_broker(now, request->path, info_of(-1), orders ? info_status : 200));
+      (void)inventory.ingest(
+          from_broker(now, request->path, info_of(/*cursor_ledger=*/-1), orders ? info_status : 200));
     }
     const auto snapshot = testing::end_poll(inventory);
     CHECK(find(*snapshot, kOther) != nullptr);
@@ -104,27 +110,27 @@ TEST_CASE("without topic lists, an unloaded topic is evicted when its metadata d
     REQUIRE(inventory.ingest(from_broker(now, pulsar::topics_path("acme/shop"), "[\"" + kOrders + "\"]")).has_value());
     now += kMinute;
   }
-  CHECK(is_cached(now, true, 200));
+  CHECK(is_cached(now, /*loaded=*/true, 200));
   const auto polls = [&](int count, Duration step, int info_status) {
     bool found = true;
-    for (int i = 0; i < count && found; ++i) found = is_cached(now += step.count(), false, info_status);
+    for (int i = 0; i < count && found; ++i) found = is_cached(now += step.count(), /*loaded=*/false, info_status);
     return found;
   };
   const Duration minute{kMinute};
   const Duration hours{6 * kHour};
   SECTION("two not-found responses evict the topic") {
-    CHECK(polls(61, minute, 500));
-    CHECK_FALSE(polls(2, minute, 500));
+    CHECK(polls(/*count=*/61, minute, 500));
+    CHECK_FALSE(polls(/*count=*/2, minute, 500));
   }
   SECTION("one not-found response does not evict the topic") {
-    CHECK(polls(30, minute, 500));
-    CHECK(is_cached(now += kMinute, true, 500));
-    CHECK(polls(60, minute, 500));
+    CHECK(polls(/*count=*/30, minute, 500));
+    CHECK(is_cached(now += kMinute, /*loaded=*/true, 500));
+    CHECK(polls(/*count=*/60, minute, 500));
   }
-  SECTION("an unloaded topic with metadata is never evicted") { CHECK(polls(200, hours, 200)); }
+  SECTION("an unloaded topic with metadata is never evicted") { CHECK(polls(/*count=*/200, hours, 200)); }
   SECTION("the topic expires after 30 days if internal-info is forbidden too") {
-    CHECK(polls(119, hours, 403));
-    CHECK_FALSE(polls(3, hours, 403));
+    CHECK(polls(/*count=*/119, hours, 403));
+    CHECK_FALSE(polls(/*count=*/3, hours, 403));
   }
 }
 

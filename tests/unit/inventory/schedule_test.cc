@@ -13,66 +13,79 @@ namespace {
 
 const inventory::RefreshIntervals kIntervals(std::chrono::hours{8 * 24}, std::chrono::minutes{30});
 
-pulsar::BrokerStatsTopic topic_with(std::int64_t backlog, int consumers) {
+pulsar::BrokerStatsTopic topic_with(const SubscriptionSpec& sub) {
   pulsar::BrokerStatsTopic topic;
   topic.name = kOrders;
   pulsar::BrokerStatsSubscription subscription;
-  subscription.name = "sub";
-  subscription.backlog_entries = backlog;
-  subscription.consumers = consumers;
-  subscription.rate_out = consumers;
+  subscription.name = sub.name;
+  subscription.backlog_entries = sub.backlog;
+  subscription.consumers = sub.consumers;
+  subscription.rate_out = sub.consumers;
   topic.subscriptions = {subscription};
-  topic.backlog_bytes = backlog * 10;
+  topic.backlog_bytes = sub.backlog * 10;
   return topic;
 }
 
 }  // namespace
 
 TEST_CASE("broker stats determine the inspection reason") {
-  CHECK(inventory::inspection_reason(topic_with(0, 1)) == InspectionReason::kNone);
-  CHECK(inventory::inspection_reason(topic_with(50, 1)) == InspectionReason::kNone);
-  CHECK(inventory::inspection_reason(topic_with(0, 0)) == InspectionReason::kNoConsumer);
-  CHECK(inventory::inspection_reason(topic_with(5, 0)) == InspectionReason::kUnconsumedBacklog);
-  auto odd = topic_with(-1, 1);
+  CHECK(inventory::inspection_reason(topic_with({.backlog = 0, .consumers = 1})) == InspectionReason::kNone);
+  CHECK(inventory::inspection_reason(topic_with({.backlog = 50, .consumers = 1})) == InspectionReason::kNone);
+  CHECK(inventory::inspection_reason(topic_with({.backlog = 0, .consumers = 0})) == InspectionReason::kNoConsumer);
+  CHECK(inventory::inspection_reason(topic_with({.backlog = 5, .consumers = 0})) ==
+        InspectionReason::kUnconsumedBacklog);
+  auto odd = topic_with({.backlog = -1, .consumers = 1});
   CHECK(inventory::inspection_reason(odd) == InspectionReason::kAnomaly);
-  odd = topic_with(0, 1);
+  odd = topic_with({.backlog = 0, .consumers = 1});
   odd.subscriptions[0].acked_ranges = 3;
   CHECK(inventory::inspection_reason(odd) == InspectionReason::kAnomaly);
-  odd = topic_with(0, 1);
+  odd = topic_with({.backlog = 0, .consumers = 1});
   odd.backlog_bytes = 10;
   CHECK(inventory::inspection_reason(odd) == InspectionReason::kAnomaly);
-  odd = topic_with(0, 1);
+  odd = topic_with({.backlog = 0, .consumers = 1});
   odd.storage_bytes = (1LL << 30) + 1;
   CHECK(inventory::inspection_reason(odd) == InspectionReason::kAnomaly);
-  odd = topic_with(0, 1);
-  odd.replicators.push_back({"far", true, 7});
+  odd = topic_with({.backlog = 0, .consumers = 1});
+  odd.replicators.push_back({.cluster = "far", .connected = true, .backlog_entries = 7});
   CHECK(inventory::inspection_reason(odd) == InspectionReason::kAnomaly);
 }
 
 TEST_CASE("a possibly stuck cursor takes priority over an unconsumed backlog") {
-  auto topic = topic_with(5, 1);
-  topic.subscriptions.push_back({"left", pulsar::SubscriptionType::kNone, 0, {}, 5, 0, 0, false, 0});
+  auto topic = topic_with({.backlog = 5, .consumers = 1});
+  topic.subscriptions.push_back({.name = "left",
+                                 .type = pulsar::SubscriptionType::kNone,
+                                 .consumers = 0,
+                                 .backlog_entries = 5,
+                                 .unacked_messages = false,
+                                 .blocked_on_unacked = 0});
   CHECK(inventory::inspection_reason(topic) == InspectionReason::kUnconsumedBacklog);
   SECTION("no messages are dispatched") { topic.subscriptions[0].rate_out = 0; }
   SECTION("there are acknowledgement holes") { topic.subscriptions[0].acked_ranges = 3; }
   SECTION("the subscription is blocked on unacknowledged messages") {
     topic.subscriptions[0].blocked_on_unacked = true;
   }
-  SECTION("a replicator has a backlog") { topic.replicators.push_back({"far", true, 7}); }
+  SECTION("a replicator has a backlog") {
+    topic.replicators.push_back({.cluster = "far", .connected = true, .backlog_entries = 7});
+  }
   CHECK(inventory::inspection_reason(topic) == InspectionReason::kAnomaly);
 }
 
 TEST_CASE("a flapping anomaly is inspected at most once per anomaly interval") {
   inventory::TopicCacheEntry entry;
-  auto topic = topic_with(5, 1);
-  topic.subscriptions.push_back({"left", pulsar::SubscriptionType::kNone, 0, {}, 5, 0, 0, false, 0});
+  auto topic = topic_with({.backlog = 5, .consumers = 1});
+  topic.subscriptions.push_back({.name = "left",
+                                 .type = pulsar::SubscriptionType::kNone,
+                                 .consumers = 0,
+                                 .backlog_entries = 5,
+                                 .unacked_messages = false,
+                                 .blocked_on_unacked = 0});
   int requested = 0;
   for (int minute = 0; minute < 60; ++minute) {
     const auto now = kStart + minute * kMinute;
     topic.subscriptions[0].rate_out = minute % 2;
     topic.subscriptions[0].backlog_entries = 5 - minute % 2;
     entry.ingest_broker_stats(topic, "broker-0:8080", now);
-    inventory::schedule_after_broker_stats(entry, false, now, kIntervals);
+    inventory::schedule_after_broker_stats(entry, /*force=*/false, now, kIntervals);
     if (entry.schedule.due_ms == 0) continue;
     ++requested;
     inventory::schedule_after_inspection(entry, now, kIntervals);
@@ -82,17 +95,32 @@ TEST_CASE("a flapping anomaly is inspected at most once per anomaly interval") {
 }
 
 TEST_CASE("acknowledgement holes in an unconsumed backlog are not an anomaly") {
-  auto topic = topic_with(5, 1);
-  topic.subscriptions.push_back({"left", pulsar::SubscriptionType::kNone, 0, {}, 5, 3, 0, false, 0});
+  auto topic = topic_with({.backlog = 5, .consumers = 1});
+  topic.subscriptions.push_back({.name = "left",
+                                 .type = pulsar::SubscriptionType::kNone,
+                                 .consumers = 0,
+                                 .backlog_entries = 5,
+                                 .acked_ranges = 3,
+                                 .unacked_messages = false,
+                                 .blocked_on_unacked = 0});
   CHECK(inventory::inspection_reason(topic) == InspectionReason::kUnconsumedBacklog);
 }
 
 TEST_CASE("shrinking storage triggers inspections for a day after a cleanup") {
   inventory::TopicCacheEntry entry;
   entry.ingest_internal({}, kStart);
-  auto topic = topic_with(0, 1);
-  topic.subscriptions.push_back({"gone", pulsar::SubscriptionType::kNone, 0, 5, 0, 0, false, 0});
-  topic.subscriptions.push_back({"reader", pulsar::SubscriptionType::kExclusive, 1, 0, 0, 0, false, 0});
+  auto topic = topic_with({.backlog = 0, .consumers = 1});
+  topic.subscriptions.push_back({.name = "gone",
+                                 .type = pulsar::SubscriptionType::kNone,
+                                 .consumers = 0,
+                                 .backlog_entries = 5,
+                                 .unacked_messages = false,
+                                 .blocked_on_unacked = 0});
+  topic.subscriptions.push_back({.name = "reader",
+                                 .type = pulsar::SubscriptionType::kExclusive,
+                                 .consumers = 1,
+                                 .unacked_messages = false,
+                                 .blocked_on_unacked = 0});
   topic.storage_bytes = 1000;
   const auto broker_stats = [&](TimeMs at) { return entry.ingest_broker_stats(topic, "broker-0:8080", at); };
   broker_stats(kStart);
@@ -117,14 +145,14 @@ TEST_CASE("shrinking storage triggers inspections for a day after a cleanup") {
 
 TEST_CASE("a forced inspection stays due even if the topic then looks healthy") {
   inventory::TopicCacheEntry entry;
-  entry.ingest_broker_stats(topic_with(0, 1), "broker", kStart);
-  inventory::schedule_after_broker_stats(entry, true, kStart, kIntervals);
+  entry.ingest_broker_stats(topic_with({.backlog = 0, .consumers = 1}), "broker", kStart);
+  inventory::schedule_after_broker_stats(entry, /*force=*/true, kStart, kIntervals);
   CHECK(entry.schedule.due_ms == kStart);
-  inventory::schedule_after_broker_stats(entry, false, kStart + kMinute, kIntervals);
+  inventory::schedule_after_broker_stats(entry, /*force=*/false, kStart + kMinute, kIntervals);
   CHECK(entry.schedule.due_ms == kStart);
   inventory::schedule_after_inspection(entry, kStart + 2 * kMinute, kIntervals);
   CHECK(entry.schedule.due_ms == 0);
-  inventory::schedule_after_broker_stats(entry, false, kStart + 3 * kMinute, kIntervals);
+  inventory::schedule_after_broker_stats(entry, /*force=*/false, kStart + 3 * kMinute, kIntervals);
   CHECK(entry.schedule.due_ms == 0);
 }
 
@@ -144,32 +172,32 @@ TEST_CASE("a previously unloaded topic is inspected when it loads and while its 
 TEST_CASE("a backlog that does not shrink despite consumers triggers an inspection") {
   inventory::TopicCacheEntry entry;
   const auto poll = [&](std::int64_t backlog, TimeMs now) {
-    entry.ingest_broker_stats(topic_with(backlog, 1), "broker-0:8080", now);
-    inventory::schedule_after_broker_stats(entry, false, now, kIntervals);
+    entry.ingest_broker_stats(topic_with({.backlog = backlog, .consumers = 1}), "broker-0:8080", now);
+    inventory::schedule_after_broker_stats(entry, /*force=*/false, now, kIntervals);
     return entry.schedule.due_ms == now;
   };
-  CHECK_FALSE(poll(50, kStart));
-  CHECK_FALSE(poll(60, kStart + 9 * kMinute));
-  SECTION("the backlog has not shrunk for ten minutes") { CHECK(poll(50, kStart + 10 * kMinute)); }
+  CHECK_FALSE(poll(/*backlog=*/50, kStart));
+  CHECK_FALSE(poll(/*backlog=*/60, kStart + 9 * kMinute));
+  SECTION("the backlog has not shrunk for ten minutes") { CHECK(poll(/*backlog=*/50, kStart + 10 * kMinute)); }
   SECTION("a smaller backlog restarts the timer") {
-    CHECK_FALSE(poll(49, kStart + 10 * kMinute));
-    CHECK_FALSE(poll(55, kStart + 19 * kMinute));
-    CHECK(poll(55, kStart + 20 * kMinute));
+    CHECK_FALSE(poll(/*backlog=*/49, kStart + 10 * kMinute));
+    CHECK_FALSE(poll(/*backlog=*/55, kStart + 19 * kMinute));
+    CHECK(poll(/*backlog=*/55, kStart + 20 * kMinute));
   }
   SECTION("an empty backlog restarts the timer") {
-    CHECK_FALSE(poll(0, kStart + 10 * kMinute));
-    CHECK_FALSE(poll(90, kStart + 11 * kMinute));
+    CHECK_FALSE(poll(/*backlog=*/0, kStart + 10 * kMinute));
+    CHECK_FALSE(poll(/*backlog=*/90, kStart + 11 * kMinute));
   }
 }
 
 TEST_CASE("a backlog of more than ten minutes of dispatch is inspected in the first poll") {
-  auto topic = topic_with(600, 1);
+  auto topic = topic_with({.backlog = 600, .consumers = 1});
   topic.messages_in = 100'000;
   topic.bytes_in = 1'000'000;
   const auto reason_of = [](const pulsar::BrokerStatsTopic& stats) {
     inventory::TopicCacheEntry entry;
     entry.ingest_broker_stats(stats, "broker-0:8080", kStart);
-    inventory::schedule_after_broker_stats(entry, false, kStart, kIntervals);
+    inventory::schedule_after_broker_stats(entry, /*force=*/false, kStart, kIntervals);
     return entry.schedule.reason;
   };
   CHECK(reason_of(topic) == InspectionReason::kNone);
@@ -177,7 +205,12 @@ TEST_CASE("a backlog of more than ten minutes of dispatch is inspected in the fi
   SECTION("batches") {
     topic.backlog_bytes = 6010;
     auto with_leak = topic;
-    with_leak.subscriptions.push_back({"left", pulsar::SubscriptionType::kNone, 0, {}, 601, 0, 0, false, 0});
+    with_leak.subscriptions.push_back({.name = "left",
+                                       .type = pulsar::SubscriptionType::kNone,
+                                       .consumers = 0,
+                                       .backlog_entries = 601,
+                                       .unacked_messages = false,
+                                       .blocked_on_unacked = 0});
     CHECK(reason_of(with_leak) == InspectionReason::kUnconsumedBacklog);
   }
   CHECK(reason_of(topic) == InspectionReason::kAnomaly);
@@ -194,30 +227,30 @@ TEST_CASE("a backlog with delayed messages is inspected like an anomaly") {
     entry.ingest_stats(stats, kStart - kMinute);
   }
   const auto due = [&](std::int64_t backlog, TimeMs now) {
-    entry.ingest_broker_stats(topic_with(backlog, 1), "broker-0:8080", now);
-    inventory::schedule_after_broker_stats(entry, false, now, kIntervals);
+    entry.ingest_broker_stats(topic_with({.backlog = backlog, .consumers = 1}), "broker-0:8080", now);
+    inventory::schedule_after_broker_stats(entry, /*force=*/false, now, kIntervals);
     return entry.schedule.due_ms != 0;
   };
-  CHECK(due(50, kStart));
-  CHECK_FALSE(due(0, kStart + kMinute));
-  CHECK(due(40, kStart + 2 * kMinute));
+  CHECK(due(/*backlog=*/50, kStart));
+  CHECK_FALSE(due(/*backlog=*/0, kStart + kMinute));
+  CHECK(due(/*backlog=*/40, kStart + 2 * kMinute));
   entry.ingest_stats({}, kStart + 2 * kMinute);
-  CHECK_FALSE(due(39, kStart + 3 * kMinute));
+  CHECK_FALSE(due(/*backlog=*/39, kStart + 3 * kMinute));
 }
 
 TEST_CASE("an unchanged backlog is inspected after 1, 2, 4, 6 and 6 hours") {
   inventory::TopicCacheEntry entry;
-  entry.ingest_broker_stats(topic_with(5, 0), "broker-0:8080", kStart);
-  inventory::schedule_after_broker_stats(entry, false, kStart, kIntervals);
+  entry.ingest_broker_stats(topic_with({.backlog = 5, .consumers = 0}), "broker-0:8080", kStart);
+  inventory::schedule_after_broker_stats(entry, /*force=*/false, kStart, kIntervals);
   CHECK(entry.schedule.due_ms == kStart);
   TimeMs now = kStart;
   for (const int hours : {1, 2, 4, 6, 6}) {
     inventory::schedule_after_inspection(entry, now, kIntervals);
     CHECK(entry.schedule.interval == Duration{hours * kHour});
-    inventory::schedule_after_broker_stats(entry, false, now + hours * kHour - kMinute, kIntervals);
+    inventory::schedule_after_broker_stats(entry, /*force=*/false, now + hours * kHour - kMinute, kIntervals);
     CHECK(entry.schedule.due_ms == 0);
     now += hours * kHour;
-    inventory::schedule_after_broker_stats(entry, false, now, kIntervals);
+    inventory::schedule_after_broker_stats(entry, /*force=*/false, now, kIntervals);
     CHECK(entry.schedule.due_ms == now);
   }
   // A cursor movement resets the interval.
@@ -242,8 +275,8 @@ TEST_CASE("refresh intervals shrink with the thresholds but never exceed their d
 
 TEST_CASE("a subscription without consumers or backlog is inspected daily") {
   inventory::TopicCacheEntry entry;
-  entry.ingest_broker_stats(topic_with(0, 0), "broker-0:8080", kStart);
-  inventory::schedule_after_broker_stats(entry, false, kStart, kIntervals);
+  entry.ingest_broker_stats(topic_with({.backlog = 0, .consumers = 0}), "broker-0:8080", kStart);
+  inventory::schedule_after_broker_stats(entry, /*force=*/false, kStart, kIntervals);
   CHECK(entry.schedule.due_ms == kStart);
   inventory::schedule_after_inspection(entry, kStart, kIntervals);
   CHECK(entry.schedule.interval == Duration{24 * kHour});
@@ -252,18 +285,18 @@ TEST_CASE("a subscription without consumers or backlog is inspected daily") {
 TEST_CASE("a topic is inspected at once only if its condition gets worse") {
   inventory::TopicCacheEntry entry;
   const auto due_after = [&](std::int64_t backlog, int consumers, TimeMs now) {
-    entry.ingest_broker_stats(topic_with(backlog, consumers), "broker-0:8080", now);
-    inventory::schedule_after_broker_stats(entry, false, now, kIntervals);
+    entry.ingest_broker_stats(topic_with({.backlog = backlog, .consumers = consumers}), "broker-0:8080", now);
+    inventory::schedule_after_broker_stats(entry, /*force=*/false, now, kIntervals);
     const bool due = entry.schedule.due_ms == now;
     if (due) inventory::schedule_after_inspection(entry, now, kIntervals);
     return due;
   };
-  CHECK(due_after(0, 0, kStart));
-  CHECK_FALSE(due_after(0, 0, kStart + kMinute));
+  CHECK(due_after(/*backlog=*/0, /*consumers=*/0, kStart));
+  CHECK_FALSE(due_after(/*backlog=*/0, /*consumers=*/0, kStart + kMinute));
   // A producer publishes, so the subscription now has a backlog.
-  CHECK(due_after(5, 0, kStart + 2 * kMinute));
-  CHECK_FALSE(due_after(9, 0, kStart + 3 * kMinute));
-  CHECK_FALSE(due_after(0, 0, kStart + 4 * kMinute));
+  CHECK(due_after(/*backlog=*/5, /*consumers=*/0, kStart + 2 * kMinute));
+  CHECK_FALSE(due_after(/*backlog=*/9, /*consumers=*/0, kStart + 3 * kMinute));
+  CHECK_FALSE(due_after(/*backlog=*/0, /*consumers=*/0, kStart + 4 * kMinute));
 }
 
 TEST_CASE("changes in broker stats that trigger an immediate inspection") {
@@ -277,19 +310,22 @@ TEST_CASE("changes in broker stats that trigger an immediate inspection") {
     if (read_before) entry.ingest_internal(pulsar::decode_internal_stats(internal_of("7:19")).value(), kStart);
     return entry.ingest_broker_stats(now, "b", kStart + kMinute);
   };
-  CHECK_FALSE(triggers_inspection(topic_with(5, 0), topic_with(5, 0)));
-  CHECK(triggers_inspection(topic_with(5, 0), topic_with(5, 1)));
-  CHECK(triggers_inspection(topic_with(5, 0), topic_with(4, 0)));
-  CHECK(triggers_inspection(topic_with(5, 0), topic_with(9, 0)));
+  CHECK_FALSE(
+      triggers_inspection(topic_with({.backlog = 5, .consumers = 0}), topic_with({.backlog = 5, .consumers = 0})));
+  CHECK(triggers_inspection(topic_with({.backlog = 5, .consumers = 0}), topic_with({.backlog = 5, .consumers = 1})));
+  CHECK(triggers_inspection(topic_with({.backlog = 5, .consumers = 0}), topic_with({.backlog = 4, .consumers = 0})));
+  CHECK(triggers_inspection(topic_with({.backlog = 5, .consumers = 0}), topic_with({.backlog = 9, .consumers = 0})));
   // The backlog grew by the number of published messages, so the cursor did not move.
-  auto published = topic_with(9, 0);
+  auto published = topic_with({.backlog = 9, .consumers = 0});
   published.messages_in = 4;
-  CHECK_FALSE(triggers_inspection(topic_with(5, 0), published));
+  CHECK_FALSE(triggers_inspection(topic_with({.backlog = 5, .consumers = 0}), published));
   // With a consumer, a shrinking backlog is normal and a sudden increase indicates a seek.
-  CHECK_FALSE(triggers_inspection(topic_with(500, 1), topic_with(5, 1)));
-  CHECK(triggers_inspection(topic_with(5, 1), topic_with(500, 1)));
+  CHECK_FALSE(
+      triggers_inspection(topic_with({.backlog = 500, .consumers = 1}), topic_with({.backlog = 5, .consumers = 1})));
+  CHECK(triggers_inspection(topic_with({.backlog = 5, .consumers = 1}), topic_with({.backlog = 500, .consumers = 1})));
   // A topic that was never inspected has no earlier positions to compare with.
-  CHECK_FALSE(triggers_inspection(topic_with(5, 1), topic_with(500, 1), false));
+  CHECK_FALSE(triggers_inspection(topic_with({.backlog = 5, .consumers = 1}),
+                                  topic_with({.backlog = 500, .consumers = 1}), /*read_before=*/false));
 }
 
 }  // namespace schedule_test

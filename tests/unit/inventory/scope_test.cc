@@ -14,14 +14,16 @@ using namespace tidemark::testing;
 
 TEST_CASE("a sidecar skips discovery and evicts topics that leave its broker") {
   auto sidecar = options();
-  sidecar.scope = {model::DeploymentMode::kSidecar, {}, kBroker};
+  sidecar.scope = {.mode = model::DeploymentMode::kSidecar, .broker = kBroker};
   inventory::Inventory inventory(sidecar);
   inventory.begin_poll(kStart);
   for (const auto& request : inventory.scheduler().topology_requests()) {
     CHECK(request.endpoint != pulsar::Endpoint::kTenants);
     CHECK(request.endpoint != pulsar::Endpoint::kBrokers);
   }
-  feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {{"gone", 40, 0}}}, {kOther, {{"live", 0, 1}}}}));
+  feed_broker_stats(inventory, kStart,
+                    broker_stats_of({{kOrders, {{.name = "gone", .backlog = 40, .consumers = 0}}},
+                                     {kOther, {{.name = "live", .backlog = 0, .consumers = 1}}}}));
   const auto requests = inventory.scheduler().topology_requests();
   REQUIRE(requests.size() == 1);
   CHECK(requests[0].path == pulsar::policies_path("acme/shop"));
@@ -29,7 +31,7 @@ TEST_CASE("a sidecar skips discovery and evicts topics that leave its broker") {
   for (int poll = 1; poll <= 4; ++poll) {
     const auto now = kStart + poll * kMinute;
     inventory.begin_poll(now);
-    feed_broker_stats(inventory, now, broker_stats_of({{kOther, {{"live", 0, 1}}}}));
+    feed_broker_stats(inventory, now, broker_stats_of({{kOther, {{.name = "live", .backlog = 0, .consumers = 1}}}}));
     inventory.reconcile();
     // Its broker may no longer own a part of the namespace.
     while (const auto request = testing::next_metadata_request(inventory)) CHECK(request->topic != kOrders);
@@ -42,7 +44,7 @@ TEST_CASE("each shard monitors its own namespaces, and shard 0 also reads all po
   std::set<std::string> topics;
   for (int index = 0; index < 3; ++index) {
     auto sharded = options();
-    sharded.scope.shard = {index, 3};
+    sharded.scope.shard = {.index = index, .count = 3};
     inventory::Inventory inventory(sharded);
     inventory.begin_poll(kStart);
     std::set<std::string> listed;
@@ -65,8 +67,9 @@ TEST_CASE("each shard monitors its own namespaces, and shard 0 also reads all po
     }
     CHECK(bookies == (index == 0));
     CHECK(policies == (index == 0 ? std::set(all.begin(), all.end()) : listed));
-    std::vector<std::pair<std::string, std::vector<Sub>>> loaded;
-    for (const auto& ns : all) loaded.push_back({"persistent://" + ns + "/x", {{"gone", 40, 0}}});
+    std::vector<std::pair<std::string, std::vector<SubscriptionSpec>>> loaded;
+    for (const auto& ns : all)
+      loaded.push_back({"persistent://" + ns + "/x", {{.name = "gone", .backlog = 40, .consumers = 0}}});
     feed_broker_stats(inventory, kStart, broker_stats_of(loaded));
     const auto snapshot = testing::end_poll(inventory);
     CHECK(snapshot->topics.size() == listed.size());
@@ -98,7 +101,7 @@ std::shared_ptr<const testing::Poll> poll_companion(inventory::Inventory& invent
   inventory.reconcile();
   CHECK(inspected_topics(inventory).empty());
   for (auto info = testing::next_metadata_request(inventory); info; info = testing::next_metadata_request(inventory)) {
-    REQUIRE(inventory.ingest(from_broker(now, info->path, info_of(-1))).has_value());
+    REQUIRE(inventory.ingest(from_broker(now, info->path, info_of(/*cursor_ledger=*/-1))).has_value());
   }
   return testing::end_poll(inventory);
 }
@@ -141,7 +144,7 @@ TEST_CASE("a sidecar companion keeps a reloaded topic until the sidecar has had 
 TEST_CASE("a restarted sidecar companion keeps its topics unless they were loaded") {
   for (const bool loaded : {false, true}) {
     inventory::Inventory inventory(companion_options());
-    inventory.restore_topic({kOrders, kStart - kMinute, 0, 0, {}});
+    inventory.restore_topic({.name = kOrders, .seen_ms = kStart - kMinute});
     std::vector<std::string> names{kOther};
     if (loaded) names.push_back(kOrders);
     CHECK(poll_companion(inventory, kStart, names)->topics.size() == (loaded ? 0 : 1));

@@ -28,8 +28,9 @@ TEST_CASE("empty broker stats are not trusted at first") {
 
 TEST_CASE("broker stats that lose most topics are treated as partial") {
   inventory::Inventory inventory(options());
-  std::vector<std::pair<std::string, std::vector<Sub>>> topics;
-  for (int i = 0; i < 10; ++i) topics.push_back({kOrders + std::to_string(i), {{"gone", 40, 0}}});
+  std::vector<std::pair<std::string, std::vector<SubscriptionSpec>>> topics;
+  for (int i = 0; i < 10; ++i)
+    topics.push_back({kOrders + std::to_string(i), {{.name = "gone", .backlog = 40, .consumers = 0}}});
   inventory.begin_poll(kStart);
   feed_broker_stats(inventory, kStart, broker_stats_of(topics));
   inventory.end_poll();
@@ -48,7 +49,8 @@ TEST_CASE("an invalid topic in the broker stats does not prevent detecting unloa
   const auto poll = [&](TimeMs now, const std::string& unloaded, const std::string& damaged) {
     inventory.begin_poll(now);
     feed_topology(inventory, now, "[\"" + kOrders + "\",\"" + kOther + "\",\"" + kOther + "2\"]");
-    auto body = broker_stats_of({{kOther + "2", {{"live", 0, 1}}}, {unloaded, {{"live", 0, 1}}}});
+    auto body = broker_stats_of({{kOther + "2", {{.name = "live", .backlog = 0, .consumers = 1}}},
+                                 {unloaded, {{.name = "live", .backlog = 0, .consumers = 1}}}});
     body.insert(body.rfind("}}}}"), damaged);
     feed_broker_stats(inventory, now, body);
     return testing::end_poll(inventory);
@@ -69,34 +71,35 @@ TEST_CASE("a broker is degraded from its first failure until it recovers") {
   const auto degraded_since = [&](int minute, int status) {
     const auto now = kStart + minute * kMinute;
     inventory.begin_poll(now);
-    feed_broker_stats(inventory, now, broker_stats_of({{kOrders, {{"live", 0, 1}}}}), status);
+    feed_broker_stats(inventory, now, broker_stats_of({{kOrders, {{.name = "live", .backlog = 0, .consumers = 1}}}}),
+                      status);
     return testing::end_poll(inventory)->brokers.at(0).degraded_since_ms;
   };
-  CHECK(degraded_since(0, 200) == 0);
-  CHECK(degraded_since(1, 0) == kStart + kMinute);
-  CHECK(degraded_since(2, 500) == kStart + kMinute);
-  CHECK(degraded_since(3, 200) == 0);
-  CHECK(degraded_since(4, 0) == kStart + 4 * kMinute);
+  CHECK(degraded_since(/*minute=*/0, 200) == 0);
+  CHECK(degraded_since(/*minute=*/1, /*status=*/0) == kStart + kMinute);
+  CHECK(degraded_since(/*minute=*/2, 500) == kStart + kMinute);
+  CHECK(degraded_since(/*minute=*/3, 200) == 0);
+  CHECK(degraded_since(/*minute=*/4, /*status=*/0) == kStart + 4 * kMinute);
 }
 
 // Returns the smallest memory budget that holds `objects` topics and subscriptions.
 static inventory::MemoryBudget budget_for(std::size_t objects) {
   std::size_t bytes = 0;
-  while (inventory::MemoryBudget(bytes, 1).max_objects() < objects) bytes += 64;
-  return {bytes, 1};
+  while (inventory::MemoryBudget(bytes, /*clusters=*/1).max_objects() < objects) bytes += 64;
+  return {bytes, /*clusters=*/1};
 }
 
 TEST_CASE("a full cache keeps its topics and counts the rejected ones") {
   auto small = options();
-  small.memory = budget_for(4);
+  small.memory = budget_for(/*objects=*/4);
   inventory::Inventory inventory(small);
   const auto poll = [&](TimeMs now, const std::vector<std::string>& listed, const std::vector<std::string>& loaded) {
     inventory.begin_poll(now);
     std::string list;
     for (const auto& topic : listed) list += (list.empty() ? "[\"" : ",\"") + topic + '"';
     feed_topology(inventory, now, list + "]");
-    std::vector<std::pair<std::string, std::vector<Sub>>> topics;
-    for (const auto& topic : loaded) topics.push_back({topic, {{"gone", 40, 0}}});
+    std::vector<std::pair<std::string, std::vector<SubscriptionSpec>>> topics;
+    for (const auto& topic : loaded) topics.push_back({topic, {{.name = "gone", .backlog = 40, .consumers = 0}}});
     feed_broker_stats(inventory, now, broker_stats_of(topics));
     return testing::end_poll(inventory);
   };
@@ -121,18 +124,20 @@ TEST_CASE("a full cache keeps its topics and counts the rejected ones") {
 
 TEST_CASE("a topic keeps its previous state if its new subscriptions do not fit in the cache") {
   auto small = options();
-  small.memory = budget_for(6);
+  small.memory = budget_for(/*objects=*/6);
   inventory::Inventory inventory(small);
   const auto poll = [&](TimeMs now, int others) {
-    std::vector<Sub> subs{{"gone", 40, 0}};
-    for (int i = 0; i < others; ++i) subs.push_back({"other-" + std::to_string(i), 1, 0});
+    std::vector<SubscriptionSpec> subs{{.name = "gone", .backlog = 40, .consumers = 0}};
+    for (int i = 0; i < others; ++i)
+      subs.push_back({.name = "other-" + std::to_string(i), .backlog = 1, .consumers = 0});
     inventory.begin_poll(now);
     feed_topology(inventory, now, "[\"" + kOrders + "\",\"" + kOther + "\"]");
-    feed_broker_stats(inventory, now, broker_stats_of({{kOrders, subs}, {kOther, {{"live", 0, 1}}}}));
+    feed_broker_stats(inventory, now,
+                      broker_stats_of({{kOrders, subs}, {kOther, {{.name = "live", .backlog = 0, .consumers = 1}}}}));
     return testing::end_poll(inventory);
   };
-  CHECK(find(*poll(kStart, 1), kOrders)->cursors.size() == 2);
-  const auto full = poll(kStart + kMinute, 4);
+  CHECK(find(*poll(kStart, /*others=*/1), kOrders)->cursors.size() == 2);
+  const auto full = poll(kStart + kMinute, /*others=*/4);
   CHECK(full->namespaces.at("acme/shop").oversized_topics == 1);
   CHECK(full->namespaces.at("acme/shop").untracked_topics == 0);
   CHECK(find(*full, kOrders)->cursors.size() == 2);
@@ -143,18 +148,20 @@ TEST_CASE("a topic keeps its previous state if its new subscriptions do not fit 
   for (auto requests = inventory.scheduler().next_inspection(kBroker); !requests.empty();
        requests = inventory.scheduler().next_inspection(kBroker))
     CHECK(requests.front().path.find("orders") == std::string::npos);
-  const auto later = poll(kStart + 2 * kMinute, 2);
+  const auto later = poll(kStart + 2 * kMinute, /*others=*/2);
   CHECK(later->namespaces.at("acme/shop").oversized_topics == 0);
   CHECK(find(*later, kOrders)->cursors.size() == 3);
 }
 
 TEST_CASE("topics whose subscriptions do not fit share the cache capacity with the others") {
   auto small = options();
-  small.memory = budget_for(10);
+  small.memory = budget_for(/*objects=*/10);
   inventory::Inventory inventory(small);
   // Each topic needs six objects, because its subscription has a long name.
-  std::vector<std::pair<std::string, std::vector<Sub>>> topics;
-  for (int i = 0; i < 20; ++i) topics.push_back({kOrders + std::to_string(i), {{std::string(5 * 64, 's'), 40, 0}}});
+  std::vector<std::pair<std::string, std::vector<SubscriptionSpec>>> topics;
+  for (int i = 0; i < 20; ++i)
+    topics.push_back(
+        {kOrders + std::to_string(i), {{.name = std::string(5 * 64, 's'), .backlog = 40, .consumers = 0}}});
   inventory.begin_poll(kStart);
   feed_topology(inventory, kStart, "[]");
   feed_broker_stats(inventory, kStart, broker_stats_of(topics));
@@ -166,7 +173,7 @@ TEST_CASE("topics whose subscriptions do not fit share the cache capacity with t
 TEST_CASE("topics keep their state when a broker stats request fails") {
   inventory::Inventory inventory(options());
   inventory.begin_poll(kStart);
-  feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {{"gone", 40, 0}}}}));
+  feed_broker_stats(inventory, kStart, broker_stats_of({{kOrders, {{.name = "gone", .backlog = 40, .consumers = 0}}}}));
   inventory.end_poll();
   const auto [body, status] = GENERATE(table<std::string, int>(
       {{"", 500}, {"", 401}, {"", 0}, {"not json", 200}, {R"({"acme/shop":{"0x0_0x1":{"persistent":{)", 200}}));
@@ -207,7 +214,7 @@ TEST_CASE("a topic with a slash in its name gets the policies of its three-part 
     ttl.reset();
   }
   SECTION("no namespace is known") { ttl.reset(); }
-  feed_broker_stats(inventory, kStart, broker_stats_of({{topic, {{"gone", 40, 0}}}}));
+  feed_broker_stats(inventory, kStart, broker_stats_of({{topic, {{.name = "gone", .backlog = 40, .consumers = 0}}}}));
   const auto snapshot = testing::end_poll(inventory);
   const auto* view = find(*snapshot, topic);
   REQUIRE(view != nullptr);

@@ -24,7 +24,7 @@ std::vector<std::string> namespaces(int count) {
 int owner_of(const std::string& ns, int count) {
   int owner = -1;
   for (int i = 0; i < count; ++i) {
-    if (!Shard{i, count}.owns(ns)) continue;
+    if (!Shard{.index = i, .count = count}.owns(ns)) continue;
     CHECK(owner == -1);  // only one shard may own the namespace
     owner = i;
   }
@@ -48,8 +48,8 @@ TEST_CASE("namespaces are distributed evenly with exactly one owner each") {
 TEST_CASE("adding a shard moves namespaces only to the new shard") {
   int moved = 0;
   for (const auto& ns : namespaces(3000)) {
-    const auto before = owner_of(ns, 3);
-    const auto after = owner_of(ns, 4);
+    const auto before = owner_of(ns, /*count=*/3);
+    const auto after = owner_of(ns, /*count=*/4);
     if (before == after) continue;
     ++moved;
     CHECK(after == 3);
@@ -65,23 +65,26 @@ TEST_CASE("shard assignment is stable across versions") {
     int of_3;
     int of_5;
   };
-  constexpr std::array kCases{Case{"public/default", 2, 3}, Case{"acme/shop", 0, 0}, Case{"acme/billing", 1, 1},
-                              Case{"t/n", 2, 2}, Case{"pulsar/system", 1, 1}};
+  constexpr std::array kCases{Case{.ns = "public/default", .of_3 = 2, .of_5 = 3},
+                              Case{.ns = "acme/shop", .of_3 = 0, .of_5 = 0},
+                              Case{.ns = "acme/billing", .of_3 = 1, .of_5 = 1}, Case{.ns = "t/n", .of_3 = 2, .of_5 = 2},
+                              Case{.ns = "pulsar/system", .of_3 = 1, .of_5 = 1}};
   for (const auto& [ns, of_3, of_5] : kCases) {
     INFO(ns);
-    CHECK(owner_of(ns, 3) == of_3);
-    CHECK(owner_of(ns, 5) == of_5);
+    CHECK(owner_of(ns, /*count=*/3) == of_3);
+    CHECK(owner_of(ns, /*count=*/5) == of_5);
   }
 }
 
 TEST_CASE("only an instance that monitors the whole namespace can confirm a topic deletion") {
   const std::string topic = "persistent://acme/shop/orders";
   CHECK(MonitoringScope{}.can_confirm_deletion(topic));
-  CHECK_FALSE(MonitoringScope{DeploymentMode::kSidecar, {}, "b:8080"}.can_confirm_deletion(topic));
-  CHECK_FALSE(MonitoringScope{DeploymentMode::kSidecarCompanion, {}, ""}.can_confirm_deletion(topic));
-  const auto owner = owner_of("acme/shop", 3);
+  CHECK_FALSE(MonitoringScope{.mode = DeploymentMode::kSidecar, .broker = "b:8080"}.can_confirm_deletion(topic));
+  CHECK_FALSE(MonitoringScope{.mode = DeploymentMode::kSidecarCompanion}.can_confirm_deletion(topic));
+  const auto owner = owner_of("acme/shop", /*count=*/3);
   for (int i = 0; i < 3; ++i)
-    CHECK(MonitoringScope{DeploymentMode::kCluster, {i, 3}, ""}.can_confirm_deletion(topic) == (i == owner));
+    CHECK(MonitoringScope{.mode = DeploymentMode::kCluster, .shard = {.index = i, .count = 3}}.can_confirm_deletion(
+              topic) == (i == owner));
 }
 
 }  // namespace monitoring_scope_test

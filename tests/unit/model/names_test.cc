@@ -54,13 +54,13 @@ TEST_CASE("cursors are classified by name") {
   };
   CHECK(kind("orders-sub") == CursorKind::kSubscription);
   CHECK(kind("__compaction") == CursorKind::kCompaction);
-  CHECK(kind("__compaction", true) == CursorKind::kCompaction);
+  CHECK(kind("__compaction", /*system_topic=*/true) == CursorKind::kCompaction);
   CHECK(kind("pulsar.dedup") == CursorKind::kDedup);
   CHECK(kind("pulsar.repl.cluster-b") == CursorKind::kReplicator);
   // Replicators of shadow topics.
   CHECK(kind("pulsar.repl-persistent%3A%2F%2Fa%2Fb%2Fc") == CursorKind::kReplicator);
   CHECK(kind("pulsar.repl-persistent://a/b/c") == CursorKind::kReplicator);
-  CHECK(kind("anything", true) == CursorKind::kSystem);
+  CHECK(kind("anything", /*system_topic=*/true) == CursorKind::kSystem);
   CHECK(kind("__pending_ack_state") == CursorKind::kSystem);
   CHECK(kind("transaction.subscription") == CursorKind::kSystem);
   // Subscription names that resemble internal cursor names.
@@ -71,13 +71,13 @@ TEST_CASE("cursors are classified by name") {
 }
 
 TEST_CASE("cursor classification follows the broker configuration") {
-  const CursorNames names{"geo", {"auditor", "billing sync"}};
-  CHECK(kind_of_cursor("geo.cluster-b", false, names) == CursorKind::kReplicator);
-  CHECK(kind_of_cursor("geo-persistent://a/b/c", false, names) == CursorKind::kReplicator);
-  CHECK(kind_of_cursor("geography", false, names) == CursorKind::kSubscription);
-  CHECK(kind_of_cursor("pulsar.repl.cluster-b", false, names) == CursorKind::kSubscription);
-  CHECK(kind_of_cursor("billing sync", false, names) == CursorKind::kSystem);
-  CHECK(kind_of_cursor("auditor2", false, names) == CursorKind::kSubscription);
+  const CursorNames names{.replicator_prefix = "geo", .system = {"auditor", "billing sync"}};
+  CHECK(kind_of_cursor("geo.cluster-b", /*system_topic=*/false, names) == CursorKind::kReplicator);
+  CHECK(kind_of_cursor("geo-persistent://a/b/c", /*system_topic=*/false, names) == CursorKind::kReplicator);
+  CHECK(kind_of_cursor("geography", /*system_topic=*/false, names) == CursorKind::kSubscription);
+  CHECK(kind_of_cursor("pulsar.repl.cluster-b", /*system_topic=*/false, names) == CursorKind::kSubscription);
+  CHECK(kind_of_cursor("billing sync", /*system_topic=*/false, names) == CursorKind::kSystem);
+  CHECK(kind_of_cursor("auditor2", /*system_topic=*/false, names) == CursorKind::kSubscription);
 }
 
 TEST_CASE("URL-encoded cursor names are decoded") {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "support/catch.h"
-#include "unit/history/topics.h"
+#include "unit/builders/cursor_builder.h"
 
 namespace history_query_test {
 
@@ -65,8 +65,10 @@ TEST_CASE("real Prometheus responses yield one sample per cursor and exporter") 
   const auto& cursors = exported.topics.at("persistent://acme/shop/orders").cursors;
   REQUIRE(cursors.size() == 1);
   const model::Position position{10, 79};
-  CHECK(cursors.at("gone") == std::vector<Exported>{{1796031239889, position, 1793439225591, 1793439225591},
-                                                    {1796031239545, position, 1793439225542, 1793439225542}});
+  CHECK(cursors.at("gone") ==
+        std::vector<Exported>{
+            {.at = 1796031239889, .mark_delete = position, .earliest = 1793439225591, .latest = 1793439225591},
+            {.at = 1796031239545, .mark_delete = position, .earliest = 1793439225542, .latest = 1793439225542}});
 }
 
 TEST_CASE("escaped topic and subscription labels are decoded") {

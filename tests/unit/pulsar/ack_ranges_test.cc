@@ -43,8 +43,8 @@ TEST_CASE("malformed ranges are skipped") {
 }
 
 TEST_CASE("range parsing stops at the limit") {
-  CHECK(read("[(1:1..1:2],(1:3..1:4],(1:5..1:6]]", 2) == "1:1>1:2 1:3>1:4 ");
-  CHECK(read("[(1:1..1:2]]", 0).empty());
+  CHECK(read("[(1:1..1:2],(1:3..1:4],(1:5..1:6]]", /*limit=*/2) == "1:1>1:2 1:3>1:4 ");
+  CHECK(read("[(1:1..1:2]]", /*limit=*/0).empty());
 }
 
 TEST_CASE("ranges can span ledgers and use negative or 64-bit IDs") {

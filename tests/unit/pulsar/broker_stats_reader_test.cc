@@ -55,7 +55,7 @@ TEST_CASE("the reader returns persistent topics with their raw JSON") {
 // Without this limit, an endless response would be read until the request times out.
 TEST_CASE("the reader aborts a long response that contains no topic") {
   const auto bytes_read = [](std::string_view start, std::string_view more) {
-    BrokerStatsReader reader(1000, [](const BrokerStatsTopic&) {});
+    BrokerStatsReader reader(/*max_topic_bytes=*/1000, [](const BrokerStatsTopic&) {});
     REQUIRE(reader.feed(start).has_value());
     std::size_t bytes = 0;
     for (Result<void> fed; fed && bytes < 1'000'000; bytes += more.size()) {
@@ -75,20 +75,21 @@ TEST_CASE("malformed and oversized topics are skipped and reported") {
     std::string text;
     bool named;
   } kDamaged[] = {
-      {R"(,"persistent://t/n/b":{"storageSize":)", false},                                  // unclosed object
-      {R"(,"persistent://t/n/b":{"subscriptions":{"s":{},"x":5}})", true},                  // wrong field type
-      {R"(,"persistent://t/n/b":{"storageSize":1 1})", true},                               // invalid JSON
-      {R"(,"persistent://t/n/b":{"x":")" + std::string(3000, 'x') + "\"}", true},           // too large
-      {R"(,"persistent://t/n/b":{"x":")" + std::string(3000, 'x') + R"(","y":[})", false},  // too large and unclosed
-      {R"(,"persistent://t/n/b":{"x":)" + std::string(100, '[') + std::string(100, ']') + "}", true},
-      {R"(,"persistent://t/n/b":{"subscriptions":{"\ud83d":{}}})", true},  // unpaired UTF-16 surrogate
-      {R"(,"persistent://t/n/b\ud83d":{"subscriptions":{}})", false},
-      {R"(,"persistent://t/n/b":{})", true},  // missing `subscriptions` field
-      {R"(,"persistent://t/n/b":{"storageSize":1e400,"subscriptions":{}})", true},
+      {.text = R"(,"persistent://t/n/b":{"storageSize":)", .named = false},                         // unclosed object
+      {.text = R"(,"persistent://t/n/b":{"subscriptions":{"s":{},"x":5}})", .named = true},         // wrong field type
+      {.text = R"(,"persistent://t/n/b":{"storageSize":1 1})", .named = true},                      // invalid JSON
+      {.text = R"(,"persistent://t/n/b":{"x":")" + std::string(3000, 'x') + "\"}", .named = true},  // too large
+      {.text = R"(,"persistent://t/n/b":{"x":")" + std::string(3000, 'x') + R"(","y":[})",
+       .named = false},  // too large and unclosed
+      {.text = R"(,"persistent://t/n/b":{"x":)" + std::string(100, '[') + std::string(100, ']') + "}", .named = true},
+      {.text = R"(,"persistent://t/n/b":{"subscriptions":{"\ud83d":{}}})", .named = true},  // unpaired UTF-16 surrogate
+      {.text = R"(,"persistent://t/n/b\ud83d":{"subscriptions":{}})", .named = false},
+      {.text = R"(,"persistent://t/n/b":{})", .named = true},  // missing `subscriptions` field
+      {.text = R"(,"persistent://t/n/b":{"storageSize":1e400,"subscriptions":{}})", .named = true},
   };
   for (const auto& damaged : kDamaged) {
     INFO(damaged.text.substr(0, 80));
-    const auto got = read(kStart + damaged.text + kEnd, 1000);
+    const auto got = read(kStart + damaged.text + kEnd, /*cap=*/1000);
     CHECK(got.topics == std::vector<std::string>{"persistent://t/n/a", "persistent://t/n/z"});
     CHECK(got.rejected == 1);
     CHECK(got.skipped.count == 1);
@@ -122,7 +123,8 @@ TEST_CASE("loaded topic names are read from the bookieops response") {
   for (std::size_t cut = 0; cut <= text.size(); cut += 7) {
     std::vector<BrokerStatsTopic> topics;
     BrokerStatsReader reader(
-        1, [&](BrokerStatsTopic topic) { topics.push_back(std::move(topic)); }, {}, BrokerStatsContent::kNames);
+        /*max_topic_bytes=*/1, [&](BrokerStatsTopic topic) { topics.push_back(std::move(topic)); }, {},
+        BrokerStatsContent::kNames);
     REQUIRE(reader.feed(std::string_view(text).substr(0, cut)).has_value());
     REQUIRE(reader.feed(std::string_view(text).substr(cut)).has_value());
     REQUIRE(reader.finish().has_value());
@@ -131,7 +133,7 @@ TEST_CASE("loaded topic names are read from the bookieops response") {
     CHECK(topics[1].name == "persistent://public/default/a");
     CHECK(topics[1].subscriptions.empty());
   }
-  BrokerStatsReader truncated(1, [](const BrokerStatsTopic&) {}, {}, BrokerStatsContent::kNames);
+  BrokerStatsReader truncated(/*max_topic_bytes=*/1, [](const BrokerStatsTopic&) {}, {}, BrokerStatsContent::kNames);
   REQUIRE(truncated.feed(std::string_view(text).substr(0, 100)).has_value());
   CHECK_FALSE(truncated.finish().has_value());
 }
@@ -166,7 +168,7 @@ TEST_CASE("only changed topics are decoded again, wherever the chunks end") {
     std::vector<std::string> names;
     int recorded = 0;
     BrokerStatsReader reader(
-        4096,
+        /*max_topic_bytes=*/4096,
         [&](const BrokerStatsTopic& topic) {
           names.push_back(topic.name);
           known[topic.name] = topic.fingerprint;
@@ -182,7 +184,7 @@ TEST_CASE("only changed topics are decoded again, wherever the chunks end") {
     CHECK(recorded == 3);
     return names;
   };
-  CHECK(decoded(4096).size() == 3);
+  CHECK(decoded(/*chunk=*/4096).size() == 3);
   for (std::size_t chunk = 1; chunk < 250; ++chunk)
     CHECK(decoded(chunk) == std::vector<std::string>{"persistent://t/n/b"});
 }

@@ -58,10 +58,10 @@ TEST_CASE("broker stats: blocked consumer") {
     std::int64_t storage;
     double rate_in, rate_out;
     std::size_t topics;
-  } kWants[] = {{"2.10.5", 13799, 0.701, 0, 1},
-                {"3.0.7", 13817, 0.894, 0, 2},
-                {"4.0.7", 13799, 4.83, 1.511, 2},
-                {"5.0.1", 13747, 3.916, 1.276, 2}};
+  } kWants[] = {{.version = "2.10.5", .storage = 13799, .rate_in = 0.701, .rate_out = 0, .topics = 1},
+                {.version = "3.0.7", .storage = 13817, .rate_in = 0.894, .rate_out = 0, .topics = 2},
+                {.version = "4.0.7", .storage = 13799, .rate_in = 4.83, .rate_out = 1.511, .topics = 2},
+                {.version = "5.0.1", .storage = 13747, .rate_in = 3.916, .rate_out = 1.276, .topics = 2}};
   for (const auto& want : kWants) {
     INFO(want.version);
     auto stats = read(sample(want.version, "sweep-blocked.json"));

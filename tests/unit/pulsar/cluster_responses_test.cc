@@ -74,7 +74,7 @@ TEST_CASE("the runtime configuration is decoded") {
     other = with(other, R"("subscriptionExpirationTimeMinutes":"0")", R"("subscriptionExpirationTimeMinutes":"x")");
     other = with(other, R"("replicatorPrefix":"pulsar.repl")", R"("replicatorPrefix":"geo")");
     const auto defaults = decode_runtime_configuration(other).value();
-    CHECK(defaults.cursor_names == model::CursorNames{"geo", {}});
+    CHECK(defaults.cursor_names == model::CursorNames{.replicator_prefix = "geo", .system = {}});
     CHECK(defaults.retention->minutes == -1);
     CHECK(defaults.retention->megabytes == 500);
     CHECK(defaults.ttl_seconds == 3600);
@@ -154,7 +154,7 @@ TEST_CASE("topic-level policies are decoded") {
     return decode_topic_policy(endpoint, body, own).has_value();
   };
   CHECK(ingest(Endpoint::kTopicRetention, R"({"retentionTimeInMinutes":-1,"retentionSizeInMB":10})"));
-  CHECK(own.retention == model::Retention{-1, 10});
+  CHECK(own.retention == model::Retention{.minutes = -1, .megabytes = 10});
   CHECK(ingest(Endpoint::kTopicTtl, "3600"));
   CHECK(own.ttl_seconds == 3600);
   CHECK(ingest(Endpoint::kTopicCompaction, "0"));

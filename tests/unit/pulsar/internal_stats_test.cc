@@ -49,10 +49,46 @@ TEST_CASE("internalStats of a cursor with ack holes") {
     TimeMs switched;
   };
   const Want kWants[] = {
-      {"2.10.5", 24986, {172, 19}, "ClosedLedger", 1795989324863, 5, 140, 5032, 145, 1795989321813},
-      {"3.0.7", 23698, {338, 19}, "LedgerOpened", 1795989380682, 6, 334, 4648, 341, 1795989380051},
-      {"4.0.7", 22273, {334, 19}, "LedgerOpened", 1795988744999, 6, 326, 4834, 338, 1795988743807},
-      {"5.0.1", 23347, {321, 19}, "LedgerOpened", 1795988744835, 6, 313, 4651, 326, 1795988743693},
+      {.version = "2.10.5",
+       .total = 24986,
+       .last_confirmed = {172, 19},
+       .state = "ClosedLedger",
+       .created = 1795989324863,
+       .ledgers = 5,
+       .first_ledger = 140,
+       .first_bytes = 5032,
+       .cursor_ledger = 145,
+       .switched = 1795989321813},
+      {.version = "3.0.7",
+       .total = 23698,
+       .last_confirmed = {338, 19},
+       .state = "LedgerOpened",
+       .created = 1795989380682,
+       .ledgers = 6,
+       .first_ledger = 334,
+       .first_bytes = 4648,
+       .cursor_ledger = 341,
+       .switched = 1795989380051},
+      {.version = "4.0.7",
+       .total = 22273,
+       .last_confirmed = {334, 19},
+       .state = "LedgerOpened",
+       .created = 1795988744999,
+       .ledgers = 6,
+       .first_ledger = 326,
+       .first_bytes = 4834,
+       .cursor_ledger = 338,
+       .switched = 1795988743807},
+      {.version = "5.0.1",
+       .total = 23347,
+       .last_confirmed = {321, 19},
+       .state = "LedgerOpened",
+       .created = 1795988744835,
+       .ledgers = 6,
+       .first_ledger = 313,
+       .first_bytes = 4651,
+       .cursor_ledger = 326,
+       .switched = 1795988743693},
   };
   for (const auto& want : kWants) {
     INFO(want.version);
@@ -95,10 +131,10 @@ TEST_CASE("internalStats of a topic that was just loaded") {
     const char* version;
     std::int64_t total, mark_ledger, open_ledger;
     Position last_confirmed;
-  } kWants[] = {{"2.10.5", 11305, 28, 231, {79, 9}},
-                {"3.0.7", 11713, 43, 264, {90, 9}},
-                {"4.0.7", 12135, 37, 246, {79, 9}},
-                {"5.0.1", 11492, 52, 243, {96, 9}}};
+  } kWants[] = {{.version = "2.10.5", .total = 11305, .mark_ledger = 28, .open_ledger = 231, .last_confirmed = {79, 9}},
+                {.version = "3.0.7", .total = 11713, .mark_ledger = 43, .open_ledger = 264, .last_confirmed = {90, 9}},
+                {.version = "4.0.7", .total = 12135, .mark_ledger = 37, .open_ledger = 246, .last_confirmed = {79, 9}},
+                {.version = "5.0.1", .total = 11492, .mark_ledger = 52, .open_ledger = 243, .last_confirmed = {96, 9}}};
   for (const auto& want : kWants) {
     INFO(want.version);
     const auto stats = read(want.version, "internal-stats-noledger.json");

@@ -22,17 +22,22 @@ LoadHint infer(TimeMs topic_modified_ms, std::vector<pulsar::InfoCursor> cursors
 }
 
 TEST_CASE("a topic is unloaded only if all its cursors were closed together after its last change") {
-  CHECK(infer(100, {cursor(1, 200), cursor(150, 210)}) == LoadHint::kUnloaded);
-  CHECK(infer(300, {cursor(1, 200)}) == LoadHint::kLoaded);
-  CHECK(infer(100, {cursor(1, 200), cursor(1, 200, 7)}) == LoadHint::kLoaded);
-  CHECK(infer(100, {cursor(1, 200), cursor(200, 200)}) == LoadHint::kLoaded);
-  CHECK(infer(100, {cursor(1, 200), cursor(1, 3600000)}) == LoadHint::kLoaded);
+  CHECK(infer(/*topic_modified_ms=*/100, {cursor(/*created_ms=*/1, /*modified_ms=*/200),
+                                          cursor(/*created_ms=*/150, /*modified_ms=*/210)}) == LoadHint::kUnloaded);
+  CHECK(infer(/*topic_modified_ms=*/300, {cursor(/*created_ms=*/1, /*modified_ms=*/200)}) == LoadHint::kLoaded);
+  CHECK(infer(/*topic_modified_ms=*/100, {cursor(/*created_ms=*/1, /*modified_ms=*/200),
+                                          cursor(/*created_ms=*/1, /*modified_ms=*/200, /*ledger=*/7)}) ==
+        LoadHint::kLoaded);
+  CHECK(infer(/*topic_modified_ms=*/100, {cursor(/*created_ms=*/1, /*modified_ms=*/200),
+                                          cursor(/*created_ms=*/200, /*modified_ms=*/200)}) == LoadHint::kLoaded);
+  CHECK(infer(/*topic_modified_ms=*/100, {cursor(/*created_ms=*/1, /*modified_ms=*/200),
+                                          cursor(/*created_ms=*/1, /*modified_ms=*/3600000)}) == LoadHint::kLoaded);
 }
 
 TEST_CASE("without cursors or dates, it is unknown whether a topic is loaded") {
-  CHECK(infer(100, {}) == LoadHint::kUnknown);
-  CHECK(infer(0, {cursor(0, 0)}) == LoadHint::kUnknown);
-  CHECK(infer(100, {cursor(1, std::nullopt)}) == LoadHint::kUnknown);
+  CHECK(infer(/*topic_modified_ms=*/100, {}) == LoadHint::kUnknown);
+  CHECK(infer(/*topic_modified_ms=*/0, {cursor(/*created_ms=*/0, /*modified_ms=*/0)}) == LoadHint::kUnknown);
+  CHECK(infer(/*topic_modified_ms=*/100, {cursor(/*created_ms=*/1, std::nullopt)}) == LoadHint::kUnknown);
 }
 
 }  // namespace load_state_test

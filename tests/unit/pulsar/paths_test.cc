@@ -76,10 +76,10 @@ TEST_CASE("request paths match the admin API") {
   CHECK(parse_path("/admin/v2/schemas/acme/ns-1/x/schema").endpoint == Endpoint::kOther);
   CHECK(parse_path(fixed_path(Endpoint::kBookieConfiguration)).endpoint == Endpoint::kBookieConfiguration);
   CHECK(parse_path(fixed_path(Endpoint::kBookieMetrics)).endpoint == Endpoint::kBookieMetrics);
-  CHECK(bookies_registered_path(false) == "/api/v1/bookie/list_bookies?type=rw");
-  CHECK(parse_path(bookies_registered_path(true)).endpoint == Endpoint::kBookiesRegistered);
-  CHECK(requests_read_only(bookies_registered_path(true)));
-  CHECK_FALSE(requests_read_only(bookies_registered_path(false)));
+  CHECK(bookies_registered_path(/*read_only=*/false) == "/api/v1/bookie/list_bookies?type=rw");
+  CHECK(parse_path(bookies_registered_path(/*read_only=*/true)).endpoint == Endpoint::kBookiesRegistered);
+  CHECK(requests_read_only(bookies_registered_path(/*read_only=*/true)));
+  CHECK_FALSE(requests_read_only(bookies_registered_path(/*read_only=*/false)));
   CHECK(parse_path(fixed_path(Endpoint::kBookieInfo)).endpoint == Endpoint::kBookieInfo);
   CHECK(parse_path(fixed_path(Endpoint::kBookieSuspension)).endpoint == Endpoint::kBookieSuspension);
 }
@@ -95,10 +95,11 @@ TEST_CASE("topic names survive building and parsing a path") {
   check_topic("persistent://stats/internal-info/partitioned", "stats", "stats/internal-info");
   std::mt19937 random(7);
   for (int round = 0; round < 3000; ++round) {
-    const auto tenant = random_name(random, false);
+    const auto tenant = random_name(random, /*anything=*/false);
     // Only a topic of a three-part namespace can have more slashes in its name.
     const bool v1 = round % 2 == 0;
-    const auto ns = tenant + "/" + random_name(random, false) + (v1 ? "/" + random_name(random, false) : "");
+    const auto ns = tenant + "/" + random_name(random, /*anything=*/false) +
+                    (v1 ? "/" + random_name(random, /*anything=*/false) : "");
     check_topic((round % 5 == 0 ? "non-persistent://" : "persistent://") + ns + "/" + random_name(random, v1), tenant,
                 ns);
   }
@@ -114,9 +115,10 @@ TEST_CASE("tenant and namespace names survive building and parsing a path") {
       CHECK(parse_path(namespaces_path(tenant)).tenant == tenant);
     }
     CHECK(parse_path(brokers_path(tenant)).endpoint == Endpoint::kBrokers);
-    const auto plain = random_name(random, false);
+    const auto plain = random_name(random, /*anything=*/false);
     const bool old = round % 3 == 0;  // use the V1 format, tenant/cluster/namespace
-    const auto ns = plain + "/" + random_name(random, false) + (old ? "/" + random_name(random, false) : "");
+    const auto ns = plain + "/" + random_name(random, /*anything=*/false) +
+                    (old ? "/" + random_name(random, /*anything=*/false) : "");
     const std::pair<std::string, Endpoint> kPaths[] = {{policies_path(ns), Endpoint::kPolicies},
                                                        {topics_path(ns), Endpoint::kTopics},
                                                        {partitioned_topics_path(ns), Endpoint::kPartitionedTopics}};

@@ -35,14 +35,50 @@ TEST_CASE("stats of a live and an abandoned subscription") {
     const char* consumer;
   };
   const Want kWants[] = {
-      {"2.10.5", 25492, 23342, 30465, 7.866804852526704, 7.867803296078625, 1795989303331, 1795989322382, 1795989304446,
-       1795989322382, "43fc30d2d8"},
-      {"3.0.7", 25810, 23190, 30350, 6.0159828746461645, 5.7243246485009145, 1795989228887, 1795989243279,
-       1795989229240, 1795989243223, "80b8afe9a1"},
-      {"4.0.7", 24384, 22204, 29311, 6.434908112778903, 6.538724319732372, 1795988573817, 1795988597034, 1795988574989,
-       1795988597079, "cf981a278f"},
-      {"5.0.1", 25129, 22869, 29753, 4.719754372079411, 4.133927602145582, 1795988576175, 1795988597191, 1795988576592,
-       1795988597144, "27d3d0c8d2"},
+      {.version = "2.10.5",
+       .storage = 25492,
+       .backlog = 23342,
+       .bytes_in = 30465,
+       .rate_in = 7.866804852526704,
+       .live_rate_out = 7.867803296078625,
+       .live_flow = 1795989303331,
+       .live_advanced = 1795989322382,
+       .abandoned_flow = 1795989304446,
+       .abandoned_advanced = 1795989322382,
+       .consumer = "43fc30d2d8"},
+      {.version = "3.0.7",
+       .storage = 25810,
+       .backlog = 23190,
+       .bytes_in = 30350,
+       .rate_in = 6.0159828746461645,
+       .live_rate_out = 5.7243246485009145,
+       .live_flow = 1795989228887,
+       .live_advanced = 1795989243279,
+       .abandoned_flow = 1795989229240,
+       .abandoned_advanced = 1795989243223,
+       .consumer = "80b8afe9a1"},
+      {.version = "4.0.7",
+       .storage = 24384,
+       .backlog = 22204,
+       .bytes_in = 29311,
+       .rate_in = 6.434908112778903,
+       .live_rate_out = 6.538724319732372,
+       .live_flow = 1795988573817,
+       .live_advanced = 1795988597034,
+       .abandoned_flow = 1795988574989,
+       .abandoned_advanced = 1795988597079,
+       .consumer = "cf981a278f"},
+      {.version = "5.0.1",
+       .storage = 25129,
+       .backlog = 22869,
+       .bytes_in = 29753,
+       .rate_in = 4.719754372079411,
+       .live_rate_out = 4.133927602145582,
+       .live_flow = 1795988576175,
+       .live_advanced = 1795988597191,
+       .abandoned_flow = 1795988576592,
+       .abandoned_advanced = 1795988597144,
+       .consumer = "27d3d0c8d2"},
   };
   for (const auto& want : kWants) {
     INFO(want.version);
@@ -94,10 +130,10 @@ TEST_CASE("stats of a subscription that never had a consumer and is drained by t
     const char* version;
     TimeMs advanced, expired;
     std::int64_t total;
-  } kWants[] = {{"2.10.5", 1795989337838, 1795989337725, 70},
-                {"3.0.7", 1795989263194, 1795989263055, 80},
-                {"4.0.7", 1795988611100, 1795988611095, 70},
-                {"5.0.1", 1795988610729, 1795988610673, 70}};
+  } kWants[] = {{.version = "2.10.5", .advanced = 1795989337838, .expired = 1795989337725, .total = 70},
+                {.version = "3.0.7", .advanced = 1795989263194, .expired = 1795989263055, .total = 80},
+                {.version = "4.0.7", .advanced = 1795988611100, .expired = 1795988611095, .total = 70},
+                {.version = "5.0.1", .advanced = 1795988610729, .expired = 1795988610673, .total = 70}};
   for (const auto& want : kWants) {
     INFO(want.version);
     auto stats = read(want.version, "stats-ttl.json");

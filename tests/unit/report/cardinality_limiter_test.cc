@@ -32,46 +32,50 @@ std::string names(const CardinalityLimiter::Selection& selection) {
 TEST_CASE("the limiter selects the cursors with the most reclaimable bytes and counts the rest") {
   CardinalityLimiter limiter;
   std::vector<model::CursorVerdict> cursors;
-  auto reader = cursor("r", 90);
+  auto reader = cursor("r", /*reclaimable=*/90);
   reader.kind = model::CursorKind::kReader;
-  cursors = {
-      cursor("a", 1), cursor("b", 30), cursor("c", 20), cursor("o", 99, State::kOk), cursor("u", 99, State::kUnknown),
-      reader};
-  const auto selection = limiter.select(evaluation_of(cursors), 2, 0);
+  cursors = {cursor("a", /*reclaimable=*/1),
+             cursor("b", /*reclaimable=*/30),
+             cursor("c", /*reclaimable=*/20),
+             cursor("o", /*reclaimable=*/99, State::kOk),
+             cursor("u", /*reclaimable=*/99, State::kUnknown),
+             reader};
+  const auto selection = limiter.select(evaluation_of(cursors), /*max=*/2, /*now=*/0);
   CHECK(names(selection) == "bc");
   CHECK(selection.suppressed == 1);
-  CHECK(names(limiter.select(evaluation_of(cursors), 0, 100 * kHour)).empty());
+  CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/0, 100 * kHour)).empty());
 }
 
 TEST_CASE("a selected cursor keeps its series for a day after it recovers") {
   CardinalityLimiter limiter;
   std::vector<model::CursorVerdict> cursors;
-  cursors = {cursor("a", 10), cursor("b", 5)};
-  CHECK(names(limiter.select(evaluation_of(cursors), 2, 0)) == "ab");
+  cursors = {cursor("a", /*reclaimable=*/10), cursor("b", /*reclaimable=*/5)};
+  CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/2, /*now=*/0)) == "ab");
   cursors[0].state = State::kOk;
-  const auto later = limiter.select(evaluation_of(cursors), 2, 23 * kHour);
+  const auto later = limiter.select(evaluation_of(cursors), /*max=*/2, 23 * kHour);
   CHECK(names(later) == "ab");
   CHECK(later.suppressed == 0);
-  CHECK(names(limiter.select(evaluation_of(cursors), 2, 24 * kHour)) == "b");
-  CHECK(names(limiter.select(evaluation_of(cursors), 2, 25 * kHour)) == "b");
+  CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/2, 24 * kHour)) == "b");
+  CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/2, 25 * kHour)) == "b");
 }
 
 TEST_CASE("a recovered cursor keeps its series although its topic is packed") {
   CardinalityLimiter limiter;
-  CHECK(names(limiter.select(evaluation_of({cursor("a", 10)}), 1, 0)) == "a");
-  const auto recovered = testing::build_evaluation({cursor("a", 0, State::kOk)}, {}, testing::all_packed);
-  CHECK(names(limiter.select(recovered, 1, kHour)) == "a");
+  CHECK(names(limiter.select(evaluation_of({cursor("a", /*reclaimable=*/10)}), /*max=*/1, /*now=*/0)) == "a");
+  const auto recovered =
+      testing::build_evaluation({cursor("a", /*reclaimable=*/0, State::kOk)}, {}, testing::all_packed);
+  CHECK(names(limiter.select(recovered, /*max=*/1, kHour)) == "a");
 }
 
 TEST_CASE("a cursor taken over from another instance keeps its series for a day") {
   CardinalityLimiter limiter;
   std::vector<model::CursorVerdict> cursors;
-  cursors = {cursor("a", 0, State::kOk), cursor("b", 0, State::kOk)};
+  cursors = {cursor("a", /*reclaimable=*/0, State::kOk), cursor("b", /*reclaimable=*/0, State::kOk)};
   cursors[0].handed_over = true;
-  CHECK(names(limiter.select(evaluation_of(cursors), 5, kHour)) == "a");
+  CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/5, kHour)) == "a");
   cursors[0].handed_over = false;
-  CHECK(names(limiter.select(evaluation_of(cursors), 5, 24 * kHour)) == "a");
-  CHECK(names(limiter.select(evaluation_of(cursors), 5, 25 * kHour)).empty());
+  CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/5, 24 * kHour)) == "a");
+  CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/5, 25 * kHour)).empty());
 }
 
 TEST_CASE("previously selected cursors count toward the limit and never displace a worse cursor") {
@@ -81,7 +85,7 @@ TEST_CASE("previously selected cursors count toward the limit and never displace
   for (int worst = 0; worst < 6; ++worst) {
     cursors.clear();
     for (int i = 0; i < 6; ++i) cursors.push_back(cursor(std::to_string(i), i == worst ? 100 : 1));
-    const auto chosen = names(limiter.select(evaluation_of(cursors), 1, worst * kHour));
+    const auto chosen = names(limiter.select(evaluation_of(cursors), /*max=*/1, worst * kHour));
     CHECK(chosen == std::to_string(worst));
   }
 }
@@ -89,12 +93,12 @@ TEST_CASE("previously selected cursors count toward the limit and never displace
 TEST_CASE("a deleted cursor loses its series immediately") {
   CardinalityLimiter limiter;
   std::vector<model::CursorVerdict> cursors;
-  cursors = {cursor("a", 10)};
-  CHECK(names(limiter.select(evaluation_of(cursors), 1, 0)) == "a");
-  cursors = {cursor("b", 10)};
-  CHECK(names(limiter.select(evaluation_of(cursors), 2, kHour)) == "b");
-  cursors = {cursor("a", 1, State::kOk), cursor("b", 10)};
-  CHECK(names(limiter.select(evaluation_of(cursors), 2, 2 * kHour)) == "b");
+  cursors = {cursor("a", /*reclaimable=*/10)};
+  CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/1, /*now=*/0)) == "a");
+  cursors = {cursor("b", /*reclaimable=*/10)};
+  CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/2, kHour)) == "b");
+  cursors = {cursor("a", /*reclaimable=*/1, State::kOk), cursor("b", /*reclaimable=*/10)};
+  CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/2, 2 * kHour)) == "b");
 }
 
 }  // namespace cardinality_limiter_test

@@ -94,10 +94,10 @@ class ExpectedMetrics final : public prometheus::Collectable {
 
   void add_topics() {
     const std::string audit = "persistent://acme/orders/audit";
-    add_topic("acme/orders", audit, 900);
-    add_topic("acme/orders", "persistent://acme/orders/events-partition-0", 4000);
-    add_topic("acme/orders", "persistent://acme/orders/events-partition-1", 0);  // Has a topic finding.
-    add_topic("acme/orders", "persistent://acme/orders/other", 700);
+    add_topic("acme/orders", audit, /*reclaimable=*/900);
+    add_topic("acme/orders", "persistent://acme/orders/events-partition-0", /*reclaimable=*/4000);
+    add_topic("acme/orders", "persistent://acme/orders/events-partition-1", /*reclaimable=*/0);  // Has a topic finding.
+    add_topic("acme/orders", "persistent://acme/orders/other", /*reclaimable=*/700);
     add_topic("beta/jobs", report_samples::hostile_topic(), std::nullopt);
     add_topic("beta/jobs", "persistent://beta/jobs/kept", std::nullopt);
   }
@@ -145,10 +145,10 @@ class ExpectedMetrics final : public prometheus::Collectable {
     };
     const auto billing = with(with(orders, "group", "billing"), "subscription_owner", "payments");
     add("group_subscriptions", with(billing, "state", "abandoned"), 1);
-    group(orders, "worker-*", "abandoned", 3);
-    group(orders, "worker-*", "unused", 1);
-    group(orders, "spark-*", "abandoned", 1);
-    group(jobs, "nightly", "abandoned", 1);
+    group(orders, "worker-*", "abandoned", /*count=*/3);
+    group(orders, "worker-*", "unused", /*count=*/1);
+    group(orders, "spark-*", "abandoned", /*count=*/1);
+    group(jobs, "nightly", "abandoned", /*count=*/1);
     const auto hostile = with(jobs, "group", report_samples::hostile_name().c_str());
     add("group_subscriptions", with(hostile, "state", "idle"), 1);
     add("group_pinned_bytes", hostile, 1000);
@@ -303,7 +303,8 @@ TEST_CASE("updated metrics equal newly rendered metrics after each kind of chang
 
 TEST_CASE("every family has a sample and no family uses a reserved label") {
   auto cursors = report_samples::cursors();
-  for (auto& cursor : cursors) cursor.offloaded = model::OffloadedBytes{1, 1, 1};
+  for (auto& cursor : cursors)
+    cursor.offloaded = model::OffloadedBytes{.pinned = 1, .reclaimable = 1, .topic_reclaimable = 1};
   auto evaluation = sample_evaluation(cursors);
   const auto text = rendered(report_samples::snapshot(), evaluation);
   const MetricsText metrics(text);
@@ -324,7 +325,7 @@ TEST_CASE("every family has a sample and no family uses a reserved label") {
 TEST_CASE("silenced subscriptions keep their state but do not count as the oldest abandoned") {
   auto cursors = report_samples::cursors();
   for (auto& cursor : cursors) {
-    if (cursor.cursor == "nightly" || cursor.cursor == "billing") cursor.silence = model::Silence{"kept", {}};
+    if (cursor.cursor == "nightly" || cursor.cursor == "billing") cursor.silence = model::Silence{.reason = "kept"};
   }
   const MetricsText metrics(rendered(report_samples::snapshot(), report_samples::evaluation(cursors)));
   const auto of = [](const std::string& family, const std::string& ns) {
@@ -364,7 +365,7 @@ TEST_CASE("an empty cluster exports its polling metrics") {
 }
 
 TEST_CASE("cursor series are limited and suppressed cursors are counted") {
-  const auto text = rendered(report_samples::snapshot(), report_samples::evaluation(), 2);
+  const auto text = rendered(report_samples::snapshot(), report_samples::evaluation(), /*max=*/2);
   const MetricsText metrics(text);
   const auto count = [&metrics](const std::string& family) {
     return std::ranges::count_if(metrics.samples,
@@ -380,8 +381,8 @@ TEST_CASE("cursor series are limited and suppressed cursors are counted") {
 TEST_CASE("groups beyond the limit are counted without a group label, excluding silenced subscriptions") {
   auto cursors = report_samples::cursors();
   std::ranges::find(cursors, std::string_view("nightly"), &model::CursorVerdict::cursor)->silence =
-      model::Silence{"read once a year", std::nullopt};
-  const MetricsText metrics(rendered(report_samples::snapshot(), report_samples::evaluation(cursors), 1));
+      model::Silence{.reason = "read once a year"};
+  const MetricsText metrics(rendered(report_samples::snapshot(), report_samples::evaluation(cursors), /*max=*/1));
   const std::string ns = R"(tidemark_group_subscriptions{pulsar_cluster="prod \"eu\"",tenant="acme",)"
                          R"(pulsar_namespace="acme/orders",)";
   std::map<std::string, double> found;
@@ -427,11 +428,23 @@ TEST_CASE("the last activity is exported with the bounds that are known") {
     std::optional<double> latest;
   };
   const std::vector<Row> rows{
-      {"nothing known", {}, std::nullopt, std::nullopt},
-      {"no known use", {{}, kNow - 5000, kNow - 5000}, std::nullopt, 1736467195},
-      {"both", {kNow - 8000, kNow - 5000, kNow - 5000}, 1736467192, 1736467195},
-      {"only the confirmed part of an estimate", {{}, kNow - 9000, kNow - 5000}, std::nullopt, 1736467195},
-      {"only an estimate", {{}, kNow - 9000, {}}, std::nullopt, std::nullopt},
+      {.description = "nothing known", .inactivity = {}, .earliest = std::nullopt, .latest = std::nullopt},
+      {.description = "no known use",
+       .inactivity = {{}, kNow - 5000, kNow - 5000},
+       .earliest = std::nullopt,
+       .latest = 1736467195},
+      {.description = "both",
+       .inactivity = {kNow - 8000, kNow - 5000, kNow - 5000},
+       .earliest = 1736467192,
+       .latest = 1736467195},
+      {.description = "only the confirmed part of an estimate",
+       .inactivity = {{}, kNow - 9000, kNow - 5000},
+       .earliest = std::nullopt,
+       .latest = 1736467195},
+      {.description = "only an estimate",
+       .inactivity = {{}, kNow - 9000, {}},
+       .earliest = std::nullopt,
+       .latest = std::nullopt},
   };
   for (const auto& row : rows) {
     INFO(row.description);

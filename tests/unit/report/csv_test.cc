@@ -58,12 +58,13 @@ TEST_CASE("CSV fields are quoted and protected against formula injection") {
 TEST_CASE("CSV has one CRLF-terminated row per cursor") {
   auto cursor = report_samples::cursor("persistent://t/n/x", "s", model::State::kAckHole);
   cursor.mark_delete = model::Position{101, -1};
-  cursor.hole = model::Hole{{100, 15}, {100, 19}, 5, 1, 90};
+  cursor.hole =
+      model::Hole{.first = {100, 15}, .last = {100, 19}, .entries = 5, .holes = 1, .acked_entries_behind = 90};
   cursor.holder = std::make_shared<model::ConsumerIdentity>(model::ConsumerIdentity{"-consumer", "", "", "", {}});
   cursor.tie = report_samples::tie({"a", "b", "s"});
   cursor.created_ms = std::nullopt;
   cursor.offloaded = model::OffloadedBytes{.pinned = 600};
-  cursor.silence = model::Silence{"kept, by law", 1767225600000};
+  cursor.silence = model::Silence{.reason = "kept, by law", .until_ms = 1767225600000};
   const auto evaluation = report_samples::evaluation_of({cursor});
   CHECK(csv_rows(evaluation) ==
         "1736467200000,persistent://t/n/x,s,subscription,ack_hole,,1736380800000,warning,none,named,s,,1735689600000,,"

@@ -54,11 +54,11 @@ TEST_CASE("display_width counts terminal columns") {
 }
 
 TEST_CASE("names are shortened in the middle") {
-  CHECK(shorten("abcdefghijklmnop", 0) == "abcdefghijklmnop");
-  CHECK(shorten("abcdefghijklmnop", 16) == "abcdefghijklmnop");
-  CHECK(shorten("abcdefghijklmnop", 10) == "abcd..mnop");
-  CHECK(shorten("abcdefghijklmnop", 4) == "abop");
-  CHECK(shorten("abcdefghijklmnop", 1) == "a");
+  CHECK(shorten("abcdefghijklmnop", /*width=*/0) == "abcdefghijklmnop");
+  CHECK(shorten("abcdefghijklmnop", /*width=*/16) == "abcdefghijklmnop");
+  CHECK(shorten("abcdefghijklmnop", /*width=*/10) == "abcd..mnop");
+  CHECK(shorten("abcdefghijklmnop", /*width=*/4) == "abop");
+  CHECK(shorten("abcdefghijklmnop", /*width=*/1) == "a");
   std::string wide;
   for (int i = 0; i < 12; ++i) wide += kWideCharacter + "e\xCC\x81";
   for (std::size_t width = 1; width < 40; ++width) {

@@ -106,11 +106,11 @@ TEST_CASE("unknown values are null instead of being omitted") {
 
 TEST_CASE("the JSON contains the reason and expiry of a silence") {
   auto cursors = report_samples::cursors();
-  cursors.front().silence = model::Silence{"read once a year", 1767225600000};
+  cursors.front().silence = model::Silence{.reason = "read once a year", .until_ms = 1767225600000};
   const auto document = parsed(findings_json(report_samples::evaluation(cursors)));
   CHECK(document["cursors"][0]["silence"]["reason"] == "read once a year");
   CHECK(document["cursors"][0]["silence"]["until_ms"].GetInt64() == 1767225600000);
-  cursors.front().silence = model::Silence{"read once a year", std::nullopt};
+  cursors.front().silence = model::Silence{.reason = "read once a year"};
   CHECK(parsed(findings_json(report_samples::evaluation(cursors)))["cursors"][0]["silence"]["until_ms"].IsNull());
 }
 
@@ -154,12 +154,12 @@ TEST_CASE("cursors are filtered and paged") {
   abandoned.add(State::kAbandoned);
   const results::Filter filter{.ns = "acme/orders", .states = abandoned};
   CHECK(names(page_of(filter)) == "worker-1 worker-2 worker-3 billing spark-7");
-  const auto page = parsed(page_of(filter, 1, 2));
+  const auto page = parsed(page_of(filter, /*offset=*/1, /*limit=*/2));
   CHECK(page["total"].GetInt() == 5);
   CHECK(page["offset"].GetInt() == 1);
   CHECK(page["limit"].GetInt() == 2);
-  CHECK(names(page_of(filter, 1, 2)) == "worker-2 worker-3");
-  CHECK(names(page_of(filter, 100, 2)).empty());
+  CHECK(names(page_of(filter, /*offset=*/1, /*limit=*/2)) == "worker-2 worker-3");
+  CHECK(names(page_of(filter, /*offset=*/100, /*limit=*/2)).empty());
 
   CHECK(names(page_of({.topic = "persistent://acme/orders/events"})) == "billing billing");
   CHECK(names(page_of({.topic = "persistent://acme/orders/events-partition-1"})) == "billing");

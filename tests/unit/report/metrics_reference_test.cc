@@ -66,7 +66,8 @@ std::string row(const MetricsText& metrics, const std::string& name) {
 TEST_CASE("docs/reference/metrics.md is current") {
   auto cursors = report_samples::cursors();
   // The series for tiered storage exist only if something is offloaded.
-  for (auto& cursor : cursors) cursor.offloaded = model::OffloadedBytes{1, 1, 1};
+  for (auto& cursor : cursors)
+    cursor.offloaded = model::OffloadedBytes{.pinned = 1, .reclaimable = 1, .topic_reclaimable = 1};
   auto evaluation = report_samples::evaluation(cursors);
   evaluation.storage.owners.front().name = "payments";
   // These findings supply the tidemark_finding labels that the sample cluster lacks.

@@ -67,7 +67,8 @@ void add_edge_cases(std::vector<CursorVerdict>& out) {
   auto hostile = cursor(hostile_topic(), hostile_name(), State::kIdle);
   hostile.evidence.emplace_back("note", hostile_name());
   hostile.group = hostile_name();
-  hostile.hole = model::Hole{{100, 15}, {100, 19}, 5, 1, 90};
+  hostile.hole =
+      model::Hole{.first = {100, 15}, .last = {100, 19}, .entries = 5, .holes = 1, .acked_entries_behind = 90};
   out.push_back(std::move(hostile));
 
   const std::string kept_topic = "persistent://beta/jobs/kept";
@@ -202,14 +203,41 @@ results::Evaluation evaluation(const std::vector<CursorVerdict>& verdicts) {
   filling.per_day = *(filling.unexplained_per_day = 0.025);
   filling.full_ms = kNow + 5 * kDay;
   filling.severity = model::Severity::kWarning;
-  out.storage.disks = results::DiskUse{20000, 15000, {10000, true}, 4000, false, {}, 1000};
+  out.storage.disks = results::DiskUse{.capacity_bytes = 20000,
+                                       .used_bytes = 15000,
+                                       .topic_bytes = {10000, true},
+                                       .deleted_bytes = 4000,
+                                       .deleted_is_estimate = false,
+                                       .unreferenced_bytes = {},
+                                       .remainder_bytes = 1000};
   out.growth.sources = {{results::GrowthCause::kPinned, results::Permanence::kLasting, "acme/orders", "billing", 1100}};
-  out.coverage = {7, 5, 2};
-  out.removed.push_back({"persistent://acme/orders/old", "a", State::kAbandoned, kNow - 5000, {}, 900});
-  out.removed.push_back({"persistent://acme/orders/old", "b", State::kUnused, kNow - 5000, {}, 0});
-  out.removed.push_back({"persistent://acme/orders/other", "c", State::kAbandoned, kNow, {}, 9});
-  out.removed.push_back({"persistent://beta/jobs/x", "idle", State::kIdle, kNow, {}, 9});
-  out.coverage_by_namespace = {{"acme/orders", {5, 5, 0}}, {"beta/jobs", {2, 0, 2}}};
+  out.coverage = {.listed = 7, .evaluated = 5, .unknown = 2};
+  out.removed.push_back({.topic = "persistent://acme/orders/old",
+                         .cursor = "a",
+                         .state = State::kAbandoned,
+                         .removed_ms = kNow - 5000,
+                         .since_ms = {},
+                         .pinned_bytes = 900});
+  out.removed.push_back({.topic = "persistent://acme/orders/old",
+                         .cursor = "b",
+                         .state = State::kUnused,
+                         .removed_ms = kNow - 5000,
+                         .since_ms = {},
+                         .pinned_bytes = 0});
+  out.removed.push_back({.topic = "persistent://acme/orders/other",
+                         .cursor = "c",
+                         .state = State::kAbandoned,
+                         .removed_ms = kNow,
+                         .since_ms = {},
+                         .pinned_bytes = 9});
+  out.removed.push_back({.topic = "persistent://beta/jobs/x",
+                         .cursor = "idle",
+                         .state = State::kIdle,
+                         .removed_ms = kNow,
+                         .since_ms = {},
+                         .pinned_bytes = 9});
+  out.coverage_by_namespace = {{"acme/orders", {.listed = 5, .evaluated = 5, .unknown = 0}},
+                               {"beta/jobs", {.listed = 2, .evaluated = 0, .unknown = 2}}};
   return out;
 }
 
@@ -218,8 +246,8 @@ testing::Poll snapshot() {
   out.at_ms = out.reached_ms = kNow;
   out.cluster = "prod \"eu\"";
   out.version = "4.0.7";
-  out.topics = {topic(kAudit, "acme/orders", model::Loaded::kYes, 5000),
-                topic(kEvents + "0", "acme/orders", model::Loaded::kYes, 0),
+  out.topics = {topic(kAudit, "acme/orders", model::Loaded::kYes, /*bytes=*/5000),
+                topic(kEvents + "0", "acme/orders", model::Loaded::kYes, /*bytes=*/0),
                 topic(kOther, "acme/orders", model::Loaded::kNo, std::nullopt),
                 topic("persistent://gamma/quiet/t", "gamma/quiet", model::Loaded::kNo, std::nullopt)};
   model::BrokerView healthy;
@@ -248,12 +276,13 @@ std::string self_metrics() {
   const auto cluster = snapshot().cluster;
   report::SelfMetrics metrics("0.1.0");
   metrics.add_cluster(cluster);
-  metrics.poll_done(cluster, Duration{1500}, true);
+  metrics.poll_done(cluster, Duration{1500}, /*reached=*/true);
   metrics.request_done(cluster, "stats", 200, Duration{30});
   metrics.decode_failed(cluster, "stats", Errc::kMalformed);
-  metrics.history_used(cluster, {4096, 1, 2, 3, 4});
+  metrics.history_used(
+      cluster, {.bytes = 4096, .untracked_topics = 1, .untracked_cursors = 2, .untracked_series = 3, .evicted = 4});
   metrics.state_written(cluster, kNow);
-  metrics.config_loaded(true);
+  metrics.config_loaded(/*succeeded=*/true);
   return metrics.serialize();
 }
 

@@ -21,20 +21,22 @@ TEST_CASE("a cluster has self metrics before its first poll") {
 
 TEST_CASE("self metrics record polls, requests, decode errors, state writes and reloads") {
   SelfMetrics metrics("0.1.0");
-  metrics.poll_done("c", Duration{1500}, true);
-  metrics.poll_done("c", Duration{20}, false);
+  metrics.poll_done("c", Duration{1500}, /*reached=*/true);
+  metrics.poll_done("c", Duration{20}, /*reached=*/false);
   metrics.request_done("c", "stats", 200, Duration{30});
   metrics.request_done("c", "stats", 200, Duration{300});
   metrics.request_failed("c", "stats", Errc::kTimeout, Duration{30000});
-  metrics.decode_failed("c", "broker-stats/topics", Errc::kTooLarge, 3);
+  metrics.decode_failed("c", "broker-stats/topics", Errc::kTooLarge, /*count=*/3);
   metrics.decode_failed("c", "broker-stats/topics", Errc::kMalformed);
-  metrics.history_used("c", {4000, 7, 8, 9, 10});
-  metrics.history_used("c", {4096, 2, 3, 0, 5});
-  metrics.state_written("c", 1736467200000);
+  metrics.history_used(
+      "c", {.bytes = 4000, .untracked_topics = 7, .untracked_cursors = 8, .untracked_series = 9, .evicted = 10});
+  metrics.history_used(
+      "c", {.bytes = 4096, .untracked_topics = 2, .untracked_cursors = 3, .untracked_series = 0, .evicted = 5});
+  metrics.state_written("c", /*now=*/1736467200000);
   metrics.state_failed("c");
   metrics.state_failed("c");
-  metrics.config_loaded(true);
-  metrics.config_loaded(false);
+  metrics.config_loaded(/*succeeded=*/true);
+  metrics.config_loaded(/*succeeded=*/false);
   const MetricsText text(metrics.serialize());
   CHECK(text[R"(tidemark_build_info{version="0.1.0"})"] == 1);
   CHECK(text[R"(tidemark_up{pulsar_cluster="c"})"] == 0);

@@ -84,7 +84,7 @@ TEST_CASE("the table shows groups, subscriptions, other findings and coverage") 
 TEST_CASE("silenced subscriptions are marked") {
   auto cursors = report_samples::cursors();
   for (auto& cursor : cursors) {
-    if (cursor.cursor == "billing" || cursor.cursor == "worker-4") cursor.silence = model::Silence{"kept", {}};
+    if (cursor.cursor == "billing" || cursor.cursor == "worker-4") cursor.silence = model::Silence{.reason = "kept"};
   }
   const auto text = table_of(report_samples::evaluation(cursors));
   CHECK(contains(line_with(text, {"billing"}), "abandoned (silenced)"));
@@ -198,8 +198,8 @@ TEST_CASE("findings with the same cause are merged into the largest, and no warn
     return finding;
   };
   for (const auto bytes : {1, 9, 2}) add("held_without_cursor", "retention", bytes);
-  add("held_without_cursor", "open_ledger", 5);
-  for (int i = 0; i < 3; ++i) add("urgent_" + std::to_string(i), "", 0).severity = model::Severity::kWarning;
+  add("held_without_cursor", "open_ledger", /*bytes=*/5);
+  for (int i = 0; i < 3; ++i) add("urgent_" + std::to_string(i), "", /*bytes=*/0).severity = model::Severity::kWarning;
   auto text = table_of(evaluation, {});
   CHECK(text.find("topic-9 (and 2 more)") < text.find("topic-5 "));
   CHECK((contains(text, "topic-5 ") && !contains(text, "topic-1 ") && contains(table_of(evaluation), "topic-1 ")));
@@ -256,11 +256,11 @@ TEST_CASE("a cursor that is in use has no age") {
 }
 
 TEST_CASE("text is wrapped at spaces and long words are shortened") {
-  CHECK(wrap("one two three", 0) == "one two three\n");
-  CHECK(wrap("one two three", 8) == "one two\nthree\n");
-  CHECK(wrap("one two three", 8, 2) == "  one\n  two\n  three\n");
-  CHECK(wrap("abcdefghijklmnop", 10) == "abcd..mnop\n");
-  CHECK(wrap("", 10).empty());
+  CHECK(wrap("one two three", /*width=*/0) == "one two three\n");
+  CHECK(wrap("one two three", /*width=*/8) == "one two\nthree\n");
+  CHECK(wrap("one two three", /*width=*/8, /*indent=*/2) == "  one\n  two\n  three\n");
+  CHECK(wrap("abcdefghijklmnop", /*width=*/10) == "abcd..mnop\n");
+  CHECK(wrap("", /*width=*/10).empty());
 }
 
 }  // namespace tables_test

@@ -30,8 +30,9 @@ results::Topic leak(const std::string& name, std::int64_t reclaimable) {
 // Five topics of equal size in memory. "b" and "d" free the same bytes, and only "e" has a critical finding.
 results::Evaluation with_budget(std::size_t max_detail_bytes) {
   results::Evaluation evaluation;
-  results::Builder builder(evaluation, nullptr, 5, max_detail_bytes);
-  for (auto topic : {leak("a", 10), leak("b", 20), leak("c", 30), leak("d", 20), leak("e", 1)}) {
+  results::Builder builder(evaluation, nullptr, /*topics=*/5, max_detail_bytes);
+  for (auto topic : {leak("a", /*reclaimable=*/10), leak("b", /*reclaimable=*/20), leak("c", /*reclaimable=*/30),
+                     leak("d", /*reclaimable=*/20), leak("e", /*reclaimable=*/1)}) {
     model::Finding finding;
     finding.rule = "abandoned";
     finding.severity = topic.name.ends_with('e') ? Severity::kCritical : Severity::kWarning;
@@ -74,8 +75,8 @@ TEST_CASE("critical and large topics keep their details, and the totals include 
 
 TEST_CASE("a topic that exceeds the whole budget does not evict the others") {
   results::Evaluation evaluation;
-  results::Builder builder(evaluation, nullptr, 2, 20'000);
-  for (auto topic : {leak("a", 1), leak("b", 1000)}) {
+  results::Builder builder(evaluation, nullptr, /*topics=*/2, /*max_detail_bytes=*/20'000);
+  for (auto topic : {leak("a", /*reclaimable=*/1), leak("b", /*reclaimable=*/1000)}) {
     builder.start(topic.name);
     builder.add(topic);
     builder.keep_details(topic, std::vector<model::Finding>(topic.name.ends_with('b') ? 100 : 1));
@@ -88,8 +89,9 @@ TEST_CASE("a topic that exceeds the whole budget does not evict the others") {
 TEST_CASE("a repeated topic ages with the poll time and outlives the previous evaluation") {
   auto previous = std::make_unique<results::Evaluation>();
   previous->at_ms = kNow;
-  results::Builder first(*previous, nullptr, 5, SIZE_MAX);
-  for (auto topic : {leak("a", 1), leak("c", 1), leak("d", 1), leak("e", 1), leak("f", 1)}) {
+  results::Builder first(*previous, nullptr, /*topics=*/5, SIZE_MAX);
+  for (auto topic : {leak("a", /*reclaimable=*/1), leak("c", /*reclaimable=*/1), leak("d", /*reclaimable=*/1),
+                     leak("e", /*reclaimable=*/1), leak("f", /*reclaimable=*/1)}) {
     topic.cursors[0].state = State::kOk;
     topic.cursors[0].age.since_ms = kNow;
     topic.cursors[0].age.high_ms = 500;
@@ -98,24 +100,25 @@ TEST_CASE("a repeated topic ages with the poll time and outlives the previous ev
     topic.totals.topics.extra_copies_bytes = 6;
     CHECK(first.start(topic.name) == nullptr);
     CHECK_FALSE(first.add(topic));
-    first.set_hints({kNow + kDay, true});
+    first.set_hints({.valid_until_ms = kNow + kDay, .steady = true});
   }
   std::move(first).finish({});
 
   results::Evaluation evaluation;
   evaluation.at_ms = kNow + 1000;
-  results::Builder second(evaluation, previous.get(), 5, SIZE_MAX);
-  auto added = leak("b", 1);
+  results::Builder second(evaluation, previous.get(), /*topics=*/5, SIZE_MAX);
+  auto added = leak("b", /*reclaimable=*/1);
   CHECK(second.start(added.name) == nullptr);
   CHECK_FALSE(second.add(added));
   const auto* hints = second.start(topic_name("c"));
   REQUIRE(hints != nullptr);
   CHECK((hints->valid_until_ms == kNow + kDay && hints->steady));
   second.repeat(nullptr, *hints);
-  const results::TopicTraffic traffic{7, 20, 30};
+  const results::TopicTraffic traffic{
+      .stored_bytes = 7, .published_bytes_per_second = 20, .dispatched_bytes_per_second = 30};
   REQUIRE(second.start(topic_name("d")) != nullptr);
   second.repeat(&traffic, {});
-  for (auto topic : {leak("e", 1), leak("f", 2)}) {
+  for (auto topic : {leak("e", /*reclaimable=*/1), leak("f", /*reclaimable=*/2)}) {
     topic.cursors[0].state = State::kOk;
     topic.cursors[0].age.since_ms = evaluation.at_ms;
     topic.cursors[0].age.high_ms = 1500;

@@ -187,11 +187,11 @@ TEST_CASE("a verdict is read as it was added") {
   full.consumers = 3;
   full.group = "f*";
   full.owner = std::string("payments");
-  full.silence = model::Silence{"kept", kNow + kDay};
+  full.silence = model::Silence{.reason = "kept", .until_ms = kNow + kDay};
   full.longest_pause_ms = kDay;
   full.mark_delete = model::Position{101, -1};
-  full.offloaded = model::OffloadedBytes{3, 2, 1};
-  full.hole = model::Hole{{100, 15}, {100, 19}, 5, 1, 90};
+  full.offloaded = model::OffloadedBytes{.pinned = 3, .reclaimable = 2, .topic_reclaimable = 1};
+  full.hole = model::Hole{.first = {100, 15}, .last = {100, 19}, .entries = 5, .holes = 1, .acked_entries_behind = 90};
   full.holder = std::make_shared<model::ConsumerIdentity>(model::ConsumerIdentity{"consumer", "", "", "", {}});
   // The members of "b" must not keep values from the topic that was unpacked before it.
   std::vector cursors{full,
@@ -201,7 +201,8 @@ TEST_CASE("a verdict is read as it was added") {
                       verdict("b", "tied-1"),
                       verdict("b", "tied-2")};
   cursors[3].group.clear();
-  cursors[4].tie = cursors[5].tie = std::make_shared<model::Tie>(model::Tie{{"tied-1", "tied-2"}, 2});
+  cursors[4].tie = cursors[5].tie =
+      std::make_shared<model::Tie>(model::Tie{.cursors = {"tied-1", "tied-2"}, .count = 2});
   // Packing stores times relative to the poll time.
   for (const TimeMs time : {TimeMs{-1}, TimeMs{0}, TimeMs{1}, kNow - 1, kNow, kNow + 1}) {
     auto& cursor = cursors.emplace_back(verdict("c", std::to_string(cursors.size() + 10)));
@@ -232,12 +233,12 @@ TEST_CASE("totals count the bytes that several cursors pin once, and a partition
                       verdict("u/n/unsized", "s")};
   cursors[0].topic_reclaimable_bytes = cursors[1].topic_reclaimable_bytes = 900;
   cursors[1].pinned_bytes = 3000;
-  cursors[1].offloaded = model::OffloadedBytes{300, 100, 200};
+  cursors[1].offloaded = model::OffloadedBytes{.pinned = 300, .reclaimable = 100, .topic_reclaimable = 200};
   cursors[1].inactivity.since_ms = kNow - 20 * kDay;
   cursors[2].kind = model::CursorKind::kReader;
   cursors[2].pinned_bytes = 9000;
   cursors[3].kind = model::CursorKind::kReplicator;
-  cursors[4].silence = model::Silence{"kept", {}};
+  cursors[4].silence = model::Silence{.reason = "kept"};
   cursors[4].inactivity.since_ms = kNow - 30 * kDay;
   cursors[6].on_shadow_topic = true;
   cursors[7].pinned_bytes = std::nullopt;

@@ -10,12 +10,12 @@ using results::find_groups;
 
 namespace {
 
-// A cursor that has passed the first `passed` bytes of a topic of 1000 bytes.
-CursorVerdict leftover(const std::string& name, const std::string& group, std::int64_t passed,
+// A cursor that has passed the first `passed_bytes` bytes of a topic of 1000 bytes.
+CursorVerdict leftover(const std::string& name, const std::string& group, std::int64_t passed_bytes,
                        const std::string& topic = "x") {
   auto cursor = verdict(topic, name);
   cursor.group = group;
-  cursor.freed_if_kept_bytes = passed;
+  cursor.freed_if_kept_bytes = passed_bytes;
   cursor.freed_by_all_bytes = 1000;
   return cursor;
 }
@@ -44,47 +44,50 @@ std::string ranking_of(const std::vector<CursorVerdict>& cursors, const IsDetail
 TEST_CASE("a group frees the ledgers before the slowest cursor that remains") {
   const auto storage = every_storage();
   const auto ranking = [&](const std::vector<CursorVerdict>& cursors) { return ranking_of(cursors, storage); };
-  CHECK(ranking({leftover("a", "g", 0), leftover("b", "g", 100)}) == "g=1000");
-  CHECK(ranking({leftover("a", "g", 0), leftover("b", "g", 100), leftover("h", "h", 900)}) ==
-        "g=900+h=1000 h=0+g=1000");
-  CHECK(ranking({leftover("g", "g", 0), leftover("h", "h", 1000)}) == "g=1000 h=0");
-  CHECK(ranking({leftover("a", "g", 0), idle(leftover("b", "g", 600))}) == "g=600");
-  CHECK(ranking({idle(leftover("a", "g", 0)), idle(leftover("b", "g", 600))}) == "g=1000");
-  auto silenced = leftover("b", "g", 300);
-  silenced.silence = model::Silence{"kept", {}};
-  CHECK(ranking({leftover("a", "g", 0), silenced}) == "g=300");
-  auto unsized = leftover("a", "g", 0);
+  CHECK(ranking({leftover("a", "g", /*passed_bytes=*/0), leftover("b", "g", /*passed_bytes=*/100)}) == "g=1000");
+  CHECK(ranking({leftover("a", "g", /*passed_bytes=*/0), leftover("b", "g", /*passed_bytes=*/100),
+                 leftover("h", "h", /*passed_bytes=*/900)}) == "g=900+h=1000 h=0+g=1000");
+  CHECK(ranking({leftover("g", "g", /*passed_bytes=*/0), leftover("h", "h", /*passed_bytes=*/1000)}) == "g=1000 h=0");
+  CHECK(ranking({leftover("a", "g", /*passed_bytes=*/0), idle(leftover("b", "g", /*passed_bytes=*/600))}) == "g=600");
+  CHECK(ranking({idle(leftover("a", "g", /*passed_bytes=*/0)), idle(leftover("b", "g", /*passed_bytes=*/600))}) ==
+        "g=1000");
+  auto silenced = leftover("b", "g", /*passed_bytes=*/300);
+  silenced.silence = model::Silence{.reason = "kept"};
+  CHECK(ranking({leftover("a", "g", /*passed_bytes=*/0), silenced}) == "g=300");
+  auto unsized = leftover("a", "g", /*passed_bytes=*/0);
   unsized.freed_by_all_bytes = std::nullopt;
   CHECK(ranking({unsized}) == "g=?");
 }
 
 TEST_CASE("groups that free nothing alone rank by what they free together") {
-  auto small = leftover("a", "a", 0, "small");
+  auto small = leftover("a", "a", /*passed_bytes=*/0, "small");
   small.freed_by_all_bytes = 10;
-  CHECK(ranking_of({small, leftover("f", "f", 0), leftover("g", "g", 0), leftover("g", "g", 0, "y"),
-                    leftover("h", "h", 0, "y")},
+  CHECK(ranking_of({small, leftover("f", "f", /*passed_bytes=*/0), leftover("g", "g", /*passed_bytes=*/0),
+                    leftover("g", "g", /*passed_bytes=*/0, "y"), leftover("h", "h", /*passed_bytes=*/0, "y")},
                    every_storage()) == "g=0+f+h=2000 f=0+g+h=2000 h=0+f+g=2000 a=10");
 }
 
 TEST_CASE("an idle group is part of a leak's overlap only if it keeps most of the leak's ledgers") {
   const auto storage = every_storage();
-  CHECK(ranking_of({leftover("g", "g", 0), idle(leftover("h", "h", 990))}, storage) == "g=990 h=0+g=1000");
-  CHECK(ranking_of({leftover("g", "g", 0), idle(leftover("h", "h", 10))}, storage) == "g=10+h=1000 h=0+g=1000");
+  CHECK(ranking_of({leftover("g", "g", /*passed_bytes=*/0), idle(leftover("h", "h", /*passed_bytes=*/990))}, storage) ==
+        "g=990 h=0+g=1000");
+  CHECK(ranking_of({leftover("g", "g", /*passed_bytes=*/0), idle(leftover("h", "h", /*passed_bytes=*/10))}, storage) ==
+        "g=10+h=1000 h=0+g=1000");
 }
 
 TEST_CASE("a group counts each subscription and each topic once") {
-  std::vector cursors{leftover("w-1", "w-*", 0, "p-partition-0"),
-                      leftover("w-2", "w-*", 10, "p-partition-0"),
-                      leftover("w-1", "w-*", 0, "p-partition-1"),
-                      leftover("w-3", "w-*", 0, "q"),
-                      leftover("w-4", "w-*", 0, "q"),
-                      leftover("w-5", "w-*", 0, "t/other/q")};
+  std::vector cursors{leftover("w-1", "w-*", /*passed_bytes=*/0, "p-partition-0"),
+                      leftover("w-2", "w-*", /*passed_bytes=*/10, "p-partition-0"),
+                      leftover("w-1", "w-*", /*passed_bytes=*/0, "p-partition-1"),
+                      leftover("w-3", "w-*", /*passed_bytes=*/0, "q"),
+                      leftover("w-4", "w-*", /*passed_bytes=*/0, "q"),
+                      leftover("w-5", "w-*", /*passed_bytes=*/0, "t/other/q")};
   for (auto& cursor : cursors) cursor.backlog_entries = 1;
   cursors[0].owner = cursors[2].owner = std::string("team");
   cursors[1].pinned_bytes = 500;
   cursors[1].age.since_ms = kNow - 20 * kDay;
   cursors[3].state = State::kIdle;
-  cursors[3].silence = model::Silence{"kept", {}};
+  cursors[3].silence = model::Silence{.reason = "kept"};
   cursors[3].pinned_bytes = 5000;
   cursors[4].protection = model::Protection::kDeadLetter;
   cursors[4].age.evidence_kind = model::EvidenceKind::kBounded;
@@ -123,10 +126,10 @@ TEST_CASE("a subscription with a consumer has nothing reclaimable") {
 }
 
 TEST_CASE("the reclaimable total counts a subscription on all partitions or on none") {
-  auto old = leftover("s", "s", 0, "p-partition-0");
+  auto old = leftover("s", "s", /*passed_bytes=*/0, "p-partition-0");
   old.state = GENERATE(State::kAbandoned, State::kSuspect);
   old.topic_reclaimable_bytes = 1000;
-  auto other = leftover("s", "s", 0, "p-partition-1");
+  auto other = leftover("s", "s", /*passed_bytes=*/0, "p-partition-1");
   other.state = GENERATE(State::kSuspect, State::kIdle);
   other.dormant = GENERATE(true, false);
   other.topic_reclaimable_bytes = is_plannable(other) ? 1000 : 0;
@@ -146,16 +149,20 @@ TEST_CASE("a group names only its largest topics") {
 }
 
 TEST_CASE("subscriptions that have a consumer or exceed the limit on groups are ungrouped") {
-  std::vector cursors{verdict("a", "named-1"),       verdict("a", "named-2"),   verdict("a", "slow", State::kLagging),
-                      leftover("v-1", "v-*", 0),     leftover("w-1", "w-*", 0), verdict("y", "named-1"),
-                      leftover("v-2", "v-*", 0, "y")};
+  std::vector cursors{verdict("a", "named-1"),
+                      verdict("a", "named-2"),
+                      verdict("a", "slow", State::kLagging),
+                      leftover("v-1", "v-*", /*passed_bytes=*/0),
+                      leftover("w-1", "w-*", /*passed_bytes=*/0),
+                      verdict("y", "named-1"),
+                      leftover("v-2", "v-*", /*passed_bytes=*/0, "y")};
   const auto evaluation = build(cursors, every_storage());
   std::string ungrouped;
   const auto add = [&](const auto& one) { append_name(ungrouped, one.topic, one.cursor); };
-  CHECK(find_groups(evaluation, {{}, add}).size() == 4);
+  CHECK(find_groups(evaluation, {.ungrouped = add}).size() == 4);
   CHECK(std::exchange(ungrouped, "") == "a:slow");
   // Names that are not a pattern get half of the room. Existing groups still grow.
-  const auto groups = find_groups(evaluation, {{}, add, 2});
+  const auto groups = find_groups(evaluation, {.ungrouped = add, .max_groups = 2});
   CHECK(ungrouped == "a:named-2 a:slow x:w-1");
   REQUIRE(groups.size() == 2);
   CHECK(groups.at({"t/n", "named-1"}).members.total() == 2);

@@ -27,12 +27,12 @@ TEST_CASE("partitions merge into the worst state and the sums, in any order") {
   partitions[0].longest_pause_ms = 70;
   partitions[1].pinned_bytes = 5;
   partitions[1].longest_pause_ms = 30;
-  partitions[1].offloaded = model::OffloadedBytes{4, 2, 1};
+  partitions[1].offloaded = model::OffloadedBytes{.pinned = 4, .reclaimable = 2, .topic_reclaimable = 1};
   partitions[2].pinned_bytes = 7;
   partitions[3].pinned_bytes = 100;
   partitions[3].consumers = 1;
   partitions[3].stale = true;
-  partitions[3].offloaded = model::OffloadedBytes{40, 20, 10};
+  partitions[3].offloaded = model::OffloadedBytes{.pinned = 40, .reclaimable = 20, .topic_reclaimable = 10};
   for (auto& partition : partitions) {
     partition.backlog_entries = 10;
     partition.pinned_entries = 20;
@@ -62,7 +62,7 @@ TEST_CASE("a subscription is silenced or protected if any partition is") {
   auto other = verdict("x-partition-1", "s");
   other.pinned_bytes = GENERATE(1, 9000);
   CHECK(is_plannable(merge({kept, other})));
-  SECTION("silenced") { kept.silence = model::Silence{"kept", {}}; }
+  SECTION("silenced") { kept.silence = model::Silence{.reason = "kept"}; }
   SECTION("protected") { kept.protection = model::Protection::kReader; }
   for (const auto& merged : {merge({kept, other}), merge({other, kept})}) {
     CHECK((merged.silence.has_value() == kept.silence.has_value() && merged.protection == kept.protection));
@@ -90,7 +90,7 @@ TEST_CASE("sums are lower bounds if an unhealthy partition has no size") {
 TEST_CASE("urgency depends on muting, then on the state, and then on the size") {
   std::vector ascending{verdict("x", "ok", State::kOk), verdict("x", "muted"),     verdict("x", "idle", State::kIdle),
                         verdict("x", "small"),          verdict("x", "pins more"), verdict("x", "frees more")};
-  ascending[1].silence = model::Silence{"kept", {}};
+  ascending[1].silence = model::Silence{.reason = "kept"};
   ascending[4].pinned_bytes = 2000;
   ascending[5].reclaimable_bytes = 1;
   for (std::size_t a = 0; a < ascending.size(); ++a) {

@@ -8,14 +8,14 @@ using namespace tidemark;
 
 TEST_CASE("pinned and reclaimable bytes match the example in docs/detection.md") {
   constexpr std::int64_t kMiB = 1 << 20;
-  const model::Ledgers ledgers{{{101, 100, 100 * kMiB, {}, false},
-                                {102, 100, 100 * kMiB, {}, false},
-                                {103, 100, 100 * kMiB, {}, false},
-                                {104, 50, 50 * kMiB, {}, false}}};
+  const model::Ledgers ledgers{{{.id = 101, .entries = 100, .bytes = 100 * kMiB},
+                                {.id = 102, .entries = 100, .bytes = 100 * kMiB},
+                                {.id = 103, .entries = 100, .bytes = 100 * kMiB},
+                                {.id = 104, .entries = 50, .bytes = 50 * kMiB}}};
   retention::Topic topic;
   topic.ledgers = &ledgers;
   topic.durable = {{101, 19}, {102, 49}, {104, 9}};
-  topic.retention = model::Retention{0, 0};
+  topic.retention = model::Retention{.minutes = 0, .megabytes = 0};
 
   CHECK(retention::pinned(ledgers, topic.durable[0]).bytes == 330 * kMiB);
   CHECK(retention::pinned(ledgers, topic.durable[1]).bytes == 200 * kMiB);
@@ -24,9 +24,9 @@ TEST_CASE("pinned and reclaimable bytes match the example in docs/detection.md")
   CHECK(retention::reclaimable_together(topic, {1}) == 0);
   CHECK(retention::reclaimable_together(topic, {2}) == 0);
   CHECK(retention::reclaimable_together(topic, {0, 1}) == 300 * kMiB);
-  CHECK(retention::reclaimable_together(topic, {0, 1}, 2) == 600 * kMiB);
+  CHECK(retention::reclaimable_together(topic, {0, 1}, /*copies=*/2) == 600 * kMiB);
 
-  topic.retention = model::Retention{-1, 200};
+  topic.retention = model::Retention{.minutes = -1, .megabytes = 200};
   CHECK(retention::reclaimable_together(topic, {0, 1}) == 100 * kMiB);
 }
 

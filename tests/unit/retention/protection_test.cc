@@ -25,13 +25,15 @@ struct Topic {
     view->name = "persistent://acme/shop/orders";
     view->ns = "acme/shop";
     view->loaded = model::Loaded::kYes;
-    view->ledgers =
-        model::Ledgers({{1, 10, 100, 1, false}, {2, 10, 100, 2, false}, {3, 10, 100, 3, false}, {4, 5, 50, {}, false}});
+    view->ledgers = model::Ledgers({{.id = 1, .entries = 10, .bytes = 100, .closed_ms = 1},
+                                    {.id = 2, .entries = 10, .bytes = 100, .closed_ms = 2},
+                                    {.id = 3, .entries = 10, .bytes = 100, .closed_ms = 3},
+                                    {.id = 4, .entries = 5, .bytes = 50}});
     snapshot.topics.push_back(view);
     snapshot.version = "4.0.7";
     snapshot.namespaces["acme/shop"].policies_known = true;
     snapshot.defaults.retention = model::Retention{};
-    add("old", {1, 3});
+    add("old", model::Position{1, 3});
   }
 
   model::CursorView& add(const std::string& name, model::Position position, int consumers = 0) const {
@@ -57,39 +59,45 @@ struct Topic {
 
 TEST_CASE("a connected reader protects the subscriptions that keep its ledgers") {
   Topic topic;
-  topic.add("reader-1", {2, 5}, 1).kind = model::CursorKind::kReader;
+  topic.add("reader-1", model::Position{2, 5}, /*consumers=*/1).kind = model::CursorKind::kReader;
   REQUIRE(topic.of_old() == ProtectionSet{Protection::kReader});
   SECTION("it has passed the closed ledgers") { topic.view->cursors[1].mark_delete = {3, 9}; }
-  SECTION("another subscription keeps them") { topic.add("stays", {2, 0}); }
-  SECTION("retention keeps them") { topic.snapshot.defaults.retention = model::Retention{-1, -1}; }
+  SECTION("another subscription keeps them") { topic.add("stays", model::Position{2, 0}); }
+  SECTION("retention keeps them") {
+    topic.snapshot.defaults.retention = model::Retention{.minutes = -1, .megabytes = -1};
+  }
   SECTION("the topic was unloaded") { topic.view->loaded = model::Loaded::kNo; }
   CHECK(topic.of_old().empty());
 }
 
 TEST_CASE("the last backlog is protected if the broker deletes caught-up topics") {
   Topic topic;
-  topic.add("billing", {4, 4});
+  topic.add("billing", model::Position{4, 4});
   REQUIRE(topic.of_old().empty());
-  const model::InactiveTopicPolicy caught_up{true, true};
+  const model::InactiveTopicPolicy caught_up{.deletes = true, .when_caught_up = true};
   SECTION("broker") { topic.snapshot.defaults.inactive_topics = caught_up; }
   SECTION("namespace") { topic.snapshot.namespaces["acme/shop"].inactive_topics = caught_up; }
   SECTION("topic") { topic.snapshot.topic_policies[topic.view->name].inactive_topics = caught_up; }
   SECTION("the other backlogs are to be removed or are being consumed") {
     topic.snapshot.defaults.inactive_topics = caught_up;
-    topic.add("old-2", {2, 0});
-    topic.add("live", {3, 0}, 1);
+    topic.add("old-2", model::Position{2, 0});
+    topic.add("live", model::Position{3, 0}, /*consumers=*/1);
   }
   CHECK(topic.of_old() == ProtectionSet{Protection::kTopicDeletion});
 }
 
 TEST_CASE("a backlog is not protected if something else keeps the caught-up topic") {
   Topic topic;
-  topic.snapshot.defaults.inactive_topics = {true, true};
-  topic.add("billing", {4, 4});
+  topic.snapshot.defaults.inactive_topics = {.deletes = true, .when_caught_up = true};
+  topic.add("billing", model::Position{4, 4});
   SECTION("a producer") { topic.view->publishers = 1; }
-  SECTION("another backlog") { topic.add("stays", {3, 0}); }
-  SECTION("unlimited retention") { topic.snapshot.defaults.retention = model::Retention{-1, -1}; }
-  SECTION("the topic's own policy") { topic.snapshot.topic_policies[topic.view->name].inactive_topics = {false, true}; }
+  SECTION("another backlog") { topic.add("stays", model::Position{3, 0}); }
+  SECTION("unlimited retention") {
+    topic.snapshot.defaults.retention = model::Retention{.minutes = -1, .megabytes = -1};
+  }
+  SECTION("the topic's own policy") {
+    topic.snapshot.topic_policies[topic.view->name].inactive_topics = {.deletes = false, .when_caught_up = true};
+  }
   CHECK(topic.of_old().empty());
 }
 

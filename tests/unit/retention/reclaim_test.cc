@@ -15,170 +15,181 @@ using testing::reclaimable_by;
 namespace {
 
 constexpr std::int64_t kMb = 1048576;
+constexpr TimeMs kNow = 600'000;
 
 // Four closed ledgers of 1 MiB and an open ledger of 0.5 MiB.
 const Ledgers& ledgers() {
-  static const Ledgers five{{{1, 10, kMb, 1000, false},
-                             {2, 10, kMb, 2000, false},
-                             {3, 10, kMb, 3000, false},
-                             {4, 10, kMb, 4000, false},
-                             {5, 5, kMb / 2, {}, false}}};
+  static const Ledgers five{{{.id = 1, .entries = 10, .bytes = kMb, .closed_ms = 1000},
+                             {.id = 2, .entries = 10, .bytes = kMb, .closed_ms = 2000},
+                             {.id = 3, .entries = 10, .bytes = kMb, .closed_ms = 3000},
+                             {.id = 4, .entries = 10, .bytes = kMb, .closed_ms = 4000},
+                             {.id = 5, .entries = 5, .bytes = kMb / 2}}};
   return five;
 }
 
-Topic topic(std::vector<model::Position> durable, std::optional<Retention> keep = Retention{0, 0}) {
-  return {&ledgers(), std::move(durable), keep, 600000, {}};
+Topic with_cursors_at(std::vector<model::Position> durable,
+                      std::optional<Retention> keep = Retention{.minutes = 0, .megabytes = 0}) {
+  return {.ledgers = &ledgers(), .durable = std::move(durable), .retention = keep, .now = kNow};
 }
 
 }  // namespace
 
 TEST_CASE("only removing the slowest cursor frees ledgers") {
-  const auto t = topic({{1, 3}, {3, 5}, {5, 4}});
-  CHECK(reclaimable_by(t, 0).bytes == 2 * kMb);
-  CHECK(reclaimable_by(t, 1).bytes == 0);
-  CHECK(reclaimable_by(t, 2).bytes == 0);
-  CHECK(reclaimable_by(t, 0).shared_with.empty());
+  const auto topic = with_cursors_at({{1, 3}, {3, 5}, {5, 4}});
+  CHECK(reclaimable_by(topic, /*index=*/0).bytes == 2 * kMb);
+  CHECK(reclaimable_by(topic, /*index=*/1).bytes == 0);
+  CHECK(reclaimable_by(topic, /*index=*/2).bytes == 0);
+  CHECK(reclaimable_by(topic, /*index=*/0).shared_with.empty());
 }
 
 TEST_CASE("removing the only cursor frees all closed ledgers but not the open ledger") {
-  CHECK(reclaimable_by(topic({{1, 3}}), 0).bytes == 4 * kMb);
-  CHECK(reclaimable_by(topic({{5, 2}}), 0).bytes == 0);
+  CHECK(reclaimable_by(with_cursors_at({{1, 3}}), /*index=*/0).bytes == 4 * kMb);
+  CHECK(reclaimable_by(with_cursors_at({{5, 2}}), /*index=*/0).bytes == 0);
 }
 
 TEST_CASE("sequential removals free the same total as a combined removal") {
   using Expected = std::vector<std::optional<std::int64_t>>;
-  const auto t = topic({{1, 3}, {3, 5}, {1, 7}, {5, 4}});
-  CHECK(retention::freed_in_order(t, {0, 2, 1}) == Expected{0, 2 * kMb, 2 * kMb});
-  CHECK(retention::freed_in_order(t, {1, 0, 2}) == Expected{0, 0, 4 * kMb});
-  CHECK(retention::freed_in_order(t, {0, 1, 2, 3}) == Expected{0, 0, 4 * kMb, 0});
-  CHECK(retention::reclaimable_together(t, {0, 1, 2}) == 4 * kMb);
-  CHECK(retention::freed_in_order(topic({{1, 3}}, std::nullopt), {0}) == Expected{std::nullopt});
-  CHECK(retention::freed_in_order(t, {}).empty());
+  const auto topic = with_cursors_at({{1, 3}, {3, 5}, {1, 7}, {5, 4}});
+  CHECK(retention::freed_in_order(topic, {0, 2, 1}) == Expected{0, 2 * kMb, 2 * kMb});
+  CHECK(retention::freed_in_order(topic, {1, 0, 2}) == Expected{0, 0, 4 * kMb});
+  CHECK(retention::freed_in_order(topic, {0, 1, 2, 3}) == Expected{0, 0, 4 * kMb, 0});
+  CHECK(retention::reclaimable_together(topic, {0, 1, 2}) == 4 * kMb);
+  CHECK(retention::freed_in_order(with_cursors_at({{1, 3}}, std::nullopt), {0}) == Expected{std::nullopt});
+  CHECK(retention::freed_in_order(topic, {}).empty());
 }
 
 TEST_CASE("cursors that need the same ledger share their reclaimable bytes") {
   // Position 1:9 is the last entry of ledger 1, so it is equivalent to 2:-1.
-  const auto t = topic({{1, 9}, {2, 4}, {5, 4}});
-  CHECK(reclaimable_by(t, 0).bytes == 3 * kMb);
-  CHECK(reclaimable_by(t, 0).shared_with == std::vector<std::size_t>{1});
-  CHECK(reclaimable_by(t, 1).bytes == 3 * kMb);
+  const auto topic = with_cursors_at({{1, 9}, {2, 4}, {5, 4}});
+  CHECK(reclaimable_by(topic, /*index=*/0).bytes == 3 * kMb);
+  CHECK(reclaimable_by(topic, /*index=*/0).shared_with == std::vector<std::size_t>{1});
+  CHECK(reclaimable_by(topic, /*index=*/1).bytes == 3 * kMb);
 }
 
 TEST_CASE("on 2.x a cursor on the last entry of a closed ledger still pins it") {
-  auto t = topic({{1, 9}, {2, 4}});
-  t.behavior.boundary_pins = true;
-  CHECK(reclaimable_by(t, 0).bytes == kMb);
+  auto topic = with_cursors_at({{1, 9}, {2, 4}});
+  topic.behavior.boundary_pins = true;
+  CHECK(reclaimable_by(topic, /*index=*/0).bytes == kMb);
 }
 
 TEST_CASE("ledgers kept by retention are not reclaimable") {
   // The topic has 4.5 MiB. With a 2 MiB limit, a ledger is deleted only if at least 2 MiB remain.
-  CHECK(reclaimable_by(topic({{1, 3}}, Retention{-1, 2}), 0).bytes == 2 * kMb);
-  CHECK(reclaimable_by(topic({{1, 3}}, Retention{-1, -1}), 0).bytes == 0);
+  CHECK(reclaimable_by(with_cursors_at({{1, 3}}, Retention{.minutes = -1, .megabytes = 2}), /*index=*/0).bytes ==
+        2 * kMb);
+  CHECK(reclaimable_by(with_cursors_at({{1, 3}}, Retention{.minutes = -1, .megabytes = -1}), /*index=*/0).bytes == 0);
   // At 600 seconds, all four closed ledgers are between 9 and 10 minutes old.
-  CHECK(reclaimable_by(topic({{1, 3}}, Retention{9, -1}), 0).bytes == 4 * kMb);
-  CHECK(reclaimable_by(topic({{1, 3}}, Retention{10, -1}), 0).bytes == 0);
+  CHECK(reclaimable_by(with_cursors_at({{1, 3}}, Retention{.minutes = 9, .megabytes = -1}), /*index=*/0).bytes ==
+        4 * kMb);
+  CHECK(reclaimable_by(with_cursors_at({{1, 3}}, Retention{.minutes = 10, .megabytes = -1}), /*index=*/0).bytes == 0);
   // With unknown retention the result is unknown, unless there is no closed ledger.
-  CHECK_FALSE(reclaimable_by(topic({{1, 3}}, std::nullopt), 0).bytes);
-  const Ledgers only_open{{{229, 51, 5100, {}, false}}};
-  const Topic t{&only_open, {{229, 49}, {229, 50}}, std::nullopt, 600000, {}};
-  CHECK(reclaimable_by(t, 0).bytes == 0);
+  CHECK_FALSE(reclaimable_by(with_cursors_at({{1, 3}}, std::nullopt), /*index=*/0).bytes);
+  const Ledgers only_open{{{.id = 229, .entries = 51, .bytes = 5100}}};
+  const Topic topic{.ledgers = &only_open, .durable = {{229, 49}, {229, 50}}, .now = kNow};
+  CHECK(reclaimable_by(topic, /*index=*/0).bytes == 0);
 }
 
 TEST_CASE("an unknown close time makes the result unknown under time-based retention") {
-  const Ledgers unknown{{{1, 10, kMb, {}, false}, {2, 1, 10, {}, false}}};
-  Topic t{&unknown, {{1, 3}}, Retention{9, -1}, 600000, {}};
-  CHECK_FALSE(reclaimable_by(t, 0).bytes);
-  t.retention = Retention{0, 0};
-  CHECK(reclaimable_by(t, 0).bytes == kMb);
+  const Ledgers unknown{{{.id = 1, .entries = 10, .bytes = kMb}, {.id = 2, .entries = 1, .bytes = 10}}};
+  Topic topic{
+      .ledgers = &unknown, .durable = {{1, 3}}, .retention = Retention{.minutes = 9, .megabytes = -1}, .now = kNow};
+  CHECK_FALSE(reclaimable_by(topic, /*index=*/0).bytes);
+  topic.retention = Retention{.minutes = 0, .megabytes = 0};
+  CHECK(reclaimable_by(topic, /*index=*/0).bytes == kMb);
 }
 
 TEST_CASE("several cursors removed together") {
-  const auto t = topic({{1, 3}, {3, 5}, {5, 4}});
-  CHECK(retention::reclaimable_together(t, {0, 1}) == 4 * kMb);
-  CHECK(retention::reclaimable_together(t, {1}) == 0);
-  CHECK(retention::reclaimable_together(t, {}) == 0);
+  const auto topic = with_cursors_at({{1, 3}, {3, 5}, {5, 4}});
+  CHECK(retention::reclaimable_together(topic, {0, 1}) == 4 * kMb);
+  CHECK(retention::reclaimable_together(topic, {1}) == 0);
+  CHECK(retention::reclaimable_together(topic, {}) == 0);
 }
 
 TEST_CASE("physical bytes count every replica, but offloaded ledgers only once") {
-  const Ledgers mixed{{{1, 10, kMb, 1000, true}, {2, 10, kMb, 2000, false}, {3, 1, 10, {}, false}}};
-  const Topic t{&mixed, {{1, 3}}, Retention{0, 0}, 600000, {}};
-  CHECK(retention::reclaimable_together(t, {0}) == 2 * kMb);
-  CHECK(retention::reclaimable_together(t, {0}, 3) == 4 * kMb);
+  const Ledgers mixed{{{.id = 1, .entries = 10, .bytes = kMb, .closed_ms = 1000, .offloaded = true},
+                       {.id = 2, .entries = 10, .bytes = kMb, .closed_ms = 2000},
+                       {.id = 3, .entries = 1, .bytes = 10}}};
+  const Topic topic{
+      .ledgers = &mixed, .durable = {{1, 3}}, .retention = Retention{.minutes = 0, .megabytes = 0}, .now = kNow};
+  CHECK(retention::reclaimable_together(topic, {0}) == 2 * kMb);
+  CHECK(retention::reclaimable_together(topic, {0}, /*copies=*/3) == 4 * kMb);
 }
 
 TEST_CASE("an unknown last ledger size makes the result unknown under size-based retention") {
-  const Ledgers unloaded{{{1, 10, 2 * kMb, 1000, false}, {2, 10, 2 * kMb, 2000, false}, {3, {}, {}, {}, false}}};
-  Topic t{&unloaded, {{1, 3}}, Retention{-1, 2}, 600000, {}};
-  CHECK_FALSE(reclaimable_by(t, 0).bytes);  // deleting ledger 2 depends on the size of ledger 3
-  t.retention = Retention{-1, -1};
-  CHECK(reclaimable_by(t, 0).bytes == 0);
-  t.retention = Retention{0, 0};
-  CHECK(reclaimable_by(t, 0).bytes == 4 * kMb);
+  const Ledgers unloaded{{{.id = 1, .entries = 10, .bytes = 2 * kMb, .closed_ms = 1000},
+                          {.id = 2, .entries = 10, .bytes = 2 * kMb, .closed_ms = 2000},
+                          {.id = 3}}};
+  Topic topic{
+      .ledgers = &unloaded, .durable = {{1, 3}}, .retention = Retention{.minutes = -1, .megabytes = 2}, .now = kNow};
+  CHECK_FALSE(reclaimable_by(topic, /*index=*/0).bytes);  // deleting ledger 2 depends on the size of ledger 3
+  topic.retention = Retention{.minutes = -1, .megabytes = -1};
+  CHECK(reclaimable_by(topic, /*index=*/0).bytes == 0);
+  topic.retention = Retention{.minutes = 0, .megabytes = 0};
+  CHECK(reclaimable_by(topic, /*index=*/0).bytes == 4 * kMb);
 }
 
 TEST_CASE("a removal loads an unloaded topic, which closes its last ledger") {
-  auto t = topic({{1, 3}, {5, 1}, {5, 4}});
-  CHECK(retention::reclaimable_together(t, {0, 1}) == 4 * kMb);
-  t.unloaded = true;
-  CHECK(reclaimable_by(t, 0).bytes == 4 * kMb);
-  CHECK(reclaimable_by(t, 1).shared_with.empty());
-  CHECK(retention::reclaimable_together(t, {0, 1}) == 4 * kMb + kMb / 2);  // the remaining cursor is caught up
-  CHECK(retention::reclaimable_together(t, {0, 1, 2}) == 4 * kMb + kMb / 2);
-  CHECK(retention::unpinned(t).deletable == 0);
-  CHECK(retention::unpinned(topic({{5, 4}})).last == kMb / 2);
+  auto topic = with_cursors_at({{1, 3}, {5, 1}, {5, 4}});
+  CHECK(retention::reclaimable_together(topic, {0, 1}) == 4 * kMb);
+  topic.unloaded = true;
+  CHECK(reclaimable_by(topic, /*index=*/0).bytes == 4 * kMb);
+  CHECK(reclaimable_by(topic, /*index=*/1).shared_with.empty());
+  CHECK(retention::reclaimable_together(topic, {0, 1}) == 4 * kMb + kMb / 2);  // the remaining cursor is caught up
+  CHECK(retention::reclaimable_together(topic, {0, 1, 2}) == 4 * kMb + kMb / 2);
+  CHECK(retention::unpinned(topic).deletable == 0);
+  CHECK(retention::unpinned(with_cursors_at({{5, 4}})).last == kMb / 2);
   SECTION("the age of the last ledger is reset") {
-    t.retention = Retention{1, -1};
-    CHECK(retention::reclaimable_together(t, {0, 1}) == 4 * kMb);
-    t.retention = Retention{1, 0};
-    CHECK(retention::reclaimable_together(t, {0, 1}) == 4 * kMb + kMb / 2);
+    topic.retention = Retention{.minutes = 1, .megabytes = -1};
+    CHECK(retention::reclaimable_together(topic, {0, 1}) == 4 * kMb);
+    topic.retention = Retention{.minutes = 1, .megabytes = 0};
+    CHECK(retention::reclaimable_together(topic, {0, 1}) == 4 * kMb + kMb / 2);
   }
   SECTION("a fully acknowledged last ledger is deletable") {
-    t.durable = {{5, 4}};
-    CHECK(retention::unpinned(t).deletable == 4 * kMb + kMb / 2);
-    CHECK(retention::unpinned(t).last == 0);
-    CHECK(reclaimable_by(t, 0).bytes == 0);
+    topic.durable = {{5, 4}};
+    CHECK(retention::unpinned(topic).deletable == 4 * kMb + kMb / 2);
+    CHECK(retention::unpinned(topic).last == 0);
+    CHECK(reclaimable_by(topic, /*index=*/0).bytes == 0);
   }
   SECTION("on Pulsar 2.x the load moves cursors past fully acknowledged ledgers") {
-    t.behavior = retention::trim_behavior_of("2.10.5");
-    t.durable = {{1, 9}, {2, 4}};
-    CHECK(reclaimable_by(t, 0).shared_with == std::vector<std::size_t>{1});
-    CHECK(retention::unpinned(t).boundary == 0);
+    topic.behavior = retention::trim_behavior_of("2.10.5");
+    topic.durable = {{1, 9}, {2, 4}};
+    CHECK(reclaimable_by(topic, /*index=*/0).shared_with == std::vector<std::size_t>{1});
+    CHECK(retention::unpinned(topic).boundary == 0);
   }
   SECTION("a last ledger of unknown size is not counted") {
-    const Ledgers unknown{{{1, 10, kMb, 1000, false}, {2, {}, {}, {}, false}}};
-    t.ledgers = &unknown;
-    t.durable = {{1, 3}};
-    CHECK(reclaimable_by(t, 0).bytes == kMb);
+    const Ledgers unknown{{{.id = 1, .entries = 10, .bytes = kMb, .closed_ms = 1000}, {.id = 2}}};
+    topic.ledgers = &unknown;
+    topic.durable = {{1, 3}};
+    CHECK(reclaimable_by(topic, /*index=*/0).bytes == kMb);
   }
 }
 
 TEST_CASE("unpinned bytes are split by the reason why they are still stored") {
-  const auto free = retention::unpinned(topic({{3, 5}}));
+  const auto free = retention::unpinned(with_cursors_at({{3, 5}}));
   CHECK(free.deletable == 2 * kMb);
   CHECK(free.deletable_ids == std::vector<std::int64_t>{1, 2});
   CHECK(free.retained == 0);
-  CHECK(retention::unpinned(topic({{3, 5}}, Retention{-1, 4})).retained == 2 * kMb);
-  CHECK(retention::unpinned(topic({{3, 5}}, Retention{9, -1})).deletable == 2 * kMb);
-  CHECK(retention::unpinned(topic({{3, 5}}, std::nullopt)).deletable == 0);
-  CHECK(retention::unpinned(topic({{5, 4}})).last == kMb / 2);
-  CHECK(retention::unpinned(topic({{5, 3}})).last == 0);
-  CHECK(retention::unpinned(topic({{5, 4}, {4, 2}})).last == 0);
-  CHECK(retention::unpinned(topic({})).deletable == 4 * kMb);
-  CHECK(retention::unpinned(topic({})).last == kMb / 2);
+  CHECK(retention::unpinned(with_cursors_at({{3, 5}}, Retention{.minutes = -1, .megabytes = 4})).retained == 2 * kMb);
+  CHECK(retention::unpinned(with_cursors_at({{3, 5}}, Retention{.minutes = 9, .megabytes = -1})).deletable == 2 * kMb);
+  CHECK(retention::unpinned(with_cursors_at({{3, 5}}, std::nullopt)).deletable == 0);
+  CHECK(retention::unpinned(with_cursors_at({{5, 4}})).last == kMb / 2);
+  CHECK(retention::unpinned(with_cursors_at({{5, 3}})).last == 0);
+  CHECK(retention::unpinned(with_cursors_at({{5, 4}, {4, 2}})).last == 0);
+  CHECK(retention::unpinned(with_cursors_at({})).deletable == 4 * kMb);
+  CHECK(retention::unpinned(with_cursors_at({})).last == kMb / 2);
 }
 
 TEST_CASE("on Pulsar 2.x a cursor on the last entry keeps a fully acknowledged ledger") {
-  auto t = topic({{2, 9}, {4, 3}});
-  CHECK(retention::unpinned(t).boundary == 0);
-  CHECK(retention::unpinned(t).deletable == 2 * kMb);
-  t.behavior = retention::trim_behavior_of("2.10.5");
-  CHECK(retention::unpinned(t).boundary == kMb);
-  CHECK(retention::unpinned(t).deletable == kMb);
-  t.retention.reset();
-  CHECK(retention::unpinned(t).boundary == kMb);
-  t.retention = Retention{-1, -1};
-  CHECK(retention::unpinned(t).boundary == 0);
-  CHECK(retention::unpinned(t).retained == 2 * kMb);
+  auto topic = with_cursors_at({{2, 9}, {4, 3}});
+  CHECK(retention::unpinned(topic).boundary == 0);
+  CHECK(retention::unpinned(topic).deletable == 2 * kMb);
+  topic.behavior = retention::trim_behavior_of("2.10.5");
+  CHECK(retention::unpinned(topic).boundary == kMb);
+  CHECK(retention::unpinned(topic).deletable == kMb);
+  topic.retention.reset();
+  CHECK(retention::unpinned(topic).boundary == kMb);
+  topic.retention = Retention{.minutes = -1, .megabytes = -1};
+  CHECK(retention::unpinned(topic).boundary == 0);
+  CHECK(retention::unpinned(topic).retained == 2 * kMb);
 }
 
 TEST_CASE("trim behavior is derived from the broker version") {
@@ -198,37 +209,41 @@ TEST_CASE("trim behavior is derived from the broker version") {
 
 TEST_CASE("only some versions continue trimming past a retained ledger") {
   // The first ledger has the newest close time, as can happen after a topic load.
-  const Ledgers odd{{{1, 10, kMb, 590000, false}, {2, 10, kMb, 2000, false}, {3, 1, 10, {}, false}}};
-  Topic t{&odd, {}, Retention{1, -1}, 600000, {}};
-  CHECK(retention::unpinned(t).deletable == 0);
-  CHECK(retention::unpinned(t).retained == 2 * kMb);
-  t.behavior = retention::trim_behavior_of("2.10.5");
-  CHECK(retention::unpinned(t).deletable == kMb);
-  CHECK(retention::unpinned(t).retained == kMb);
+  const Ledgers odd{{{.id = 1, .entries = 10, .bytes = kMb, .closed_ms = 590000},
+                     {.id = 2, .entries = 10, .bytes = kMb, .closed_ms = 2000},
+                     {.id = 3, .entries = 1, .bytes = 10}}};
+  Topic topic{.ledgers = &odd, .retention = Retention{.minutes = 1, .megabytes = -1}, .now = kNow};
+  CHECK(retention::unpinned(topic).deletable == 0);
+  CHECK(retention::unpinned(topic).retained == 2 * kMb);
+  topic.behavior = retention::trim_behavior_of("2.10.5");
+  CHECK(retention::unpinned(topic).deletable == kMb);
+  CHECK(retention::unpinned(topic).retained == kMb);
 }
 
 TEST_CASE("Pulsar 2.8.0 deletes all closed ledgers once the total size exceeds the limit") {
-  auto t = topic({{5, 4}}, Retention{-1, 4});
-  CHECK(retention::unpinned(t).deletable == 0);
-  t.behavior = retention::trim_behavior_of("2.8.0");
-  CHECK(retention::unpinned(t).deletable == 4 * kMb);
-  t.retention = Retention{-1, 5};
-  CHECK(retention::unpinned(t).deletable == 0);
+  auto topic = with_cursors_at({{5, 4}}, Retention{.minutes = -1, .megabytes = 4});
+  CHECK(retention::unpinned(topic).deletable == 0);
+  topic.behavior = retention::trim_behavior_of("2.8.0");
+  CHECK(retention::unpinned(topic).deletable == 4 * kMb);
+  topic.retention = Retention{.minutes = -1, .megabytes = 5};
+  CHECK(retention::unpinned(topic).deletable == 0);
 }
 
 TEST_CASE("very large retention limits keep all ledgers without overflowing") {
   constexpr auto kHuge = std::int64_t{1} << 53;
-  CHECK(reclaimable_by(topic({{1, 3}}, Retention{-1, kHuge}), 0).bytes == 0);
-  CHECK(reclaimable_by(topic({{1, 3}}, Retention{kHuge, -1}), 0).bytes == 0);
+  CHECK(reclaimable_by(with_cursors_at({{1, 3}}, Retention{.minutes = -1, .megabytes = kHuge}), /*index=*/0).bytes ==
+        0);
+  CHECK(reclaimable_by(with_cursors_at({{1, 3}}, Retention{.minutes = kHuge, .megabytes = -1}), /*index=*/0).bytes ==
+        0);
 }
 
 TEST_CASE("a cursor before the first ledger pins everything and a cursor after the last pins nothing") {
-  CHECK(reclaimable_by(topic({{-1, -2}, {5, 4}}), 0).bytes == 4 * kMb);
-  CHECK(reclaimable_by(topic({{9, 2}, {5, 4}}), 0).bytes == 0);
-  CHECK(reclaimable_by(topic({{9, 2}, {5, 4}}), 1).bytes == 0);
-  CHECK(retention::pinned(ledgers(), {-1, -2}).bytes == 4 * kMb + kMb / 2);
-  CHECK(retention::pinned(ledgers(), {9, 2}).bytes == 0);
-  CHECK(retention::pins_entries(ledgers(), {9, 2}) == false);
+  CHECK(reclaimable_by(with_cursors_at({{-1, -2}, {5, 4}}), /*index=*/0).bytes == 4 * kMb);
+  CHECK(reclaimable_by(with_cursors_at({{9, 2}, {5, 4}}), /*index=*/0).bytes == 0);
+  CHECK(reclaimable_by(with_cursors_at({{9, 2}, {5, 4}}), /*index=*/1).bytes == 0);
+  CHECK(retention::pinned(ledgers(), model::Position{-1, -2}).bytes == 4 * kMb + kMb / 2);
+  CHECK(retention::pinned(ledgers(), model::Position{9, 2}).bytes == 0);
+  CHECK(retention::pins_entries(ledgers(), model::Position{9, 2}) == false);
 }
 
 // Code that visits every ledger per ledger or per cursor needs many minutes for this test.
@@ -236,18 +251,18 @@ TEST_CASE("predictions scale to a topic with many ledgers and cursors") {
   constexpr std::int64_t kCount = 100'000;
   std::vector<model::Ledger> list;
   std::vector<std::size_t> order;
-  auto t = topic({}, Retention{1, 2 * kCount});
+  auto topic = with_cursors_at({}, Retention{.minutes = 1, .megabytes = 2 * kCount});
   for (std::int64_t id = 0; id < kCount; ++id) {
-    list.push_back({id, 10, kMb, 1000, false});
-    order.push_back(t.durable.size());
-    t.durable.push_back({id, -1});
+    list.push_back({.id = id, .entries = 10, .bytes = kMb, .closed_ms = 1000});
+    order.push_back(topic.durable.size());
+    topic.durable.push_back({id, -1});
   }
   const Ledgers many(std::move(list));
-  t.ledgers = &many;
-  CHECK(retention::freed_in_order(t, order)[kCount / 2] == kMb);
-  CHECK(retention::freed_by_slower_cursors(t, order).back() == (kCount - 1) * kMb);
+  topic.ledgers = &many;
+  CHECK(retention::freed_in_order(topic, order)[kCount / 2] == kMb);
+  CHECK(retention::freed_by_slower_cursors(topic, order).back() == (kCount - 1) * kMb);
   std::int64_t pinned = 0;
-  for (const auto& position : t.durable) pinned += retention::pinned(many, position).entries.value_or(0);
+  for (const auto& position : topic.durable) pinned += retention::pinned(many, position).entries.value_or(0);
   CHECK(pinned == 10 * kCount * (kCount + 1) / 2);
 }
 

@@ -149,13 +149,15 @@ SlowBroker random_broker(Dice& dice) {
 model::Ledgers ledgers_of(const SlowBroker& broker) {
   std::vector<model::Ledger> list;
   for (const auto& ledger : broker.ledgers) {
-    list.push_back({ledger.id, ledger.entries, ledger.bytes, ledger.closed, false});
+    list.push_back({.id = ledger.id, .entries = ledger.entries, .bytes = ledger.bytes, .closed_ms = ledger.closed});
   }
   return model::Ledgers(std::move(list));
 }
 
 retention::Topic topic_of(const SlowBroker& broker, const model::Ledgers& ledgers) {
-  retention::Topic topic{&ledgers, {}, model::Retention{broker.minutes, broker.megabytes}, kNow, {}};
+  retention::Topic topic{.ledgers = &ledgers,
+                         .retention = model::Retention{.minutes = broker.minutes, .megabytes = broker.megabytes},
+                         .now = kNow};
   for (const auto& [ledger, entry] : broker.cursors) topic.durable.push_back({ledger, entry});
   topic.behavior.boundary_pins = broker.pulsar_2;
   topic.behavior.skips_retained = broker.skips_retained;
@@ -166,7 +168,7 @@ retention::Topic topic_of(const SlowBroker& broker, const model::Ledgers& ledger
 }  // namespace
 
 TEST_CASE("reclaimable bytes equal the bytes that the naive broker model deletes") {
-  Dice dice(20250117);
+  Dice dice(/*seed=*/20250117);
   std::int64_t freed_something = 0;
   for (int round = 0; round < 20000; ++round) {
     const auto broker = random_broker(dice);
@@ -209,7 +211,7 @@ TEST_CASE("reclaimable bytes equal the bytes that the naive broker model deletes
 }
 
 TEST_CASE("every unpinned byte is assigned to exactly one category") {
-  Dice dice(20250118);
+  Dice dice(/*seed=*/20250118);
   for (int round = 0; round < 5000; ++round) {
     auto broker = random_broker(dice);
     const auto ledgers = ledgers_of(broker);
@@ -232,7 +234,7 @@ TEST_CASE("every unpinned byte is assigned to exactly one category") {
 }
 
 TEST_CASE("pinned bytes match an entry-by-entry count") {
-  Dice dice(20250119);
+  Dice dice(/*seed=*/20250119);
   for (int round = 0; round < 5000; ++round) {
     const auto broker = random_broker(dice);
     const auto ledgers = ledgers_of(broker);
@@ -247,7 +249,7 @@ TEST_CASE("pinned bytes match an entry-by-entry count") {
         entries += behind;
         if (behind > 0) bytes += ledger.bytes - ledger.bytes / ledger.entries * (ledger.entries - behind);
       }
-      const auto pin = retention::pinned(ledgers, {cursor.first, cursor.second});
+      const auto pin = retention::pinned(ledgers, model::Position{cursor.first, cursor.second});
       INFO("round " << round);
       REQUIRE(pin.entries == entries);
       REQUIRE(pin.bytes == bytes);

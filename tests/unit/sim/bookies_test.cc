@@ -32,8 +32,8 @@ TEST_CASE("suspended compaction keeps garbage in entry logs that contain live da
   for (const bool suspended : {false, true}) {
     auto bookie = make_bookie();
     bookie.suspend_compaction(suspended);
-    bookie.add(600'000, 0, 10);
-    bookie.add(0, 400'000, 0);
+    bookie.add(/*written=*/600'000, /*deleted=*/0, /*entries=*/10);
+    bookie.add(/*written=*/0, /*deleted=*/400'000, /*entries=*/0);
     collect_until(bookie, kStart, kStart + 48 * kHour);
     CHECK(bookie.used_bytes() == (suspended ? 400'000 : 200'000));
     CHECK(bookie.active_bytes() == 200'000);
@@ -42,7 +42,7 @@ TEST_CASE("suspended compaction keeps garbage in entry logs that contain live da
 
 TEST_CASE("a restarted bookie reports no active bytes until its first garbage collection") {
   auto bookie = make_bookie();
-  bookie.add(600'000, 0, 10);
+  bookie.add(/*written=*/600'000, /*deleted=*/0, /*entries=*/10);
   collect_until(bookie, kStart, kStart + 2 * kHour);
   REQUIRE(bookie.active_bytes() == 600'000);
   bookie.restart(kStart + 2 * kHour);
@@ -54,18 +54,18 @@ TEST_CASE("a restarted bookie reports no active bytes until its first garbage co
 
 TEST_CASE("a replacement bookie recovers all ledgers except those deleted in the meantime") {
   auto bookie = make_bookie();
-  bookie.add(600'000, 0, 10);
+  bookie.add(/*written=*/600'000, /*deleted=*/0, /*entries=*/10);
   bookie.replace("other:8000", kStart);
   CHECK(bookie.address() == "other:8000");
   CHECK(bookie.used_bytes() == 0);
   collect_until(bookie, kStart, kStart + 12 * kHour);  // Autorecovery copies half a disk per day.
   CHECK(bookie.recovered_bytes() > 240'000);
   CHECK(bookie.recovered_bytes() < 260'000);
-  bookie.add(0, 300'000, 0);
+  bookie.add(/*written=*/0, /*deleted=*/300'000, /*entries=*/0);
   collect_until(bookie, kStart + 12 * kHour, kStart + 96 * kHour);
   CHECK(bookie.used_bytes() > 290'000);
   CHECK(bookie.used_bytes() < 310'000);
-  const auto text = bookie.metrics(kStart + 96 * kHour, 1, 0);
+  const auto text = bookie.metrics(kStart + 96 * kHour, /*ledgers=*/1, /*ledgers_deleted=*/0);
   CHECK(text.find("bookie_BOOKIE_RECOVERY_ADD_ENTRY_count{success=\"true\"} 0") == std::string::npos);
 }
 
@@ -76,11 +76,11 @@ TEST_CASE("a full disk with live data in every entry log frees space only after 
   BookieSettings settings;
   settings.base_share = 0;
   SimBookie bookie("b:8000", options, settings, kStart);
-  bookie.add(960'000, 0, 10);
+  bookie.add(/*written=*/960'000, /*deleted=*/0, /*entries=*/10);
   collect_until(bookie, kStart, kStart + kHour);
   REQUIRE_FALSE(bookie.writable());
   CHECK(bookie.suspension().find(R"("isMajorGcSuspended" : "true")") != std::string::npos);
-  bookie.add(0, 900'000, 0);
+  bookie.add(/*written=*/0, /*deleted=*/900'000, /*entries=*/0);
   collect_until(bookie, kStart + kHour, kStart + 30 * kHour);
   CHECK(bookie.used_bytes() == 960'000);
   bookie.force_compaction();
@@ -94,16 +94,17 @@ TEST_CASE("an unregistered bookie reports status -1 and is not writable") {
   auto bookie = make_bookie();
   bookie.set_registered(false);
   CHECK_FALSE(bookie.writable());
-  CHECK(bookie.metrics(kStart + kHour, 1, 0).find("bookie_SERVER_STATUS -1\n") != std::string::npos);
+  CHECK(bookie.metrics(kStart + kHour, /*ledgers=*/1, /*ledgers_deleted=*/0).find("bookie_SERVER_STATUS -1\n") !=
+        std::string::npos);
   bookie.set_registered(true);
   CHECK(bookie.writable());
 }
 
 TEST_CASE("backlog reads count as cache misses and read-ahead batches") {
   auto bookie = make_bookie();
-  bookie.serve_catch_up(10, 3);
+  bookie.serve_catch_up(/*fills_per_second=*/10, /*hits_per_fill=*/3);
   bookie.collect(kStart + kMinute);
-  const auto text = bookie.metrics(kStart + kMinute, 1, 0);
+  const auto text = bookie.metrics(kStart + kMinute, /*ledgers=*/1, /*ledgers_deleted=*/0);
   CHECK(text.find("bookie_read_cache_misses{indexDir=\"/pulsar/data/bookkeeper/ledgers/current\",ledgerDir=\"/pulsar/"
                   "data/bookkeeper/ledgers/current\"} 600\n") != std::string::npos);
   CHECK(text.find("bookie_readahead_batch_count_count{success=\"true\"} 600\n") != std::string::npos);

@@ -20,7 +20,7 @@ Reply ok_reply() {
 }  // namespace
 
 TEST_CASE("a fault rule applies only to its node, path and time range") {
-  Faults faults(1);
+  Faults faults(/*seed=*/1);
   FaultRule rule;
   rule.name = "broker-0:8080";
   rule.path_contains = "/stats";
@@ -32,30 +32,30 @@ TEST_CASE("a fault rule applies only to its node, path and time range") {
     faults.apply(model::Target::kBroker, name, path, now, reply);
     return reply.status;
   };
-  CHECK(status("broker-0:8080", "/a/stats", 1000) == 503);
-  CHECK(status("broker-1:8080", "/a/stats", 1000) == 200);
-  CHECK(status("broker-0:8080", "/a/internal-info", 1000) == 200);
-  CHECK(status("broker-0:8080", "/a/stats", 999) == 200);
-  CHECK(status("broker-0:8080", "/a/stats", 2000) == 200);
+  CHECK(status("broker-0:8080", "/a/stats", /*now=*/1000) == 503);
+  CHECK(status("broker-1:8080", "/a/stats", /*now=*/1000) == 200);
+  CHECK(status("broker-0:8080", "/a/internal-info", /*now=*/1000) == 200);
+  CHECK(status("broker-0:8080", "/a/stats", /*now=*/999) == 200);
+  CHECK(status("broker-0:8080", "/a/stats", /*now=*/2000) == 200);
   auto bookie = ok_reply();
-  faults.apply(model::Target::kBookie, "broker-0:8080", "/a/stats", 1000, bookie);
+  faults.apply(model::Target::kBookie, "broker-0:8080", "/a/stats", /*now=*/1000, bookie);
   CHECK(bookie.status == 200);
 }
 
 TEST_CASE("each fault kind modifies the response") {
-  Faults faults(1);
+  Faults faults(/*seed=*/1);
   FaultRule rule;
   Reply reply = ok_reply();
   SECTION("lost response") {
     rule.kind = FaultKind::kLost;
     faults.add(rule);
-    faults.apply(model::Target::kBroker, "b", "/", 0, reply);
+    faults.apply(model::Target::kBroker, "b", "/", /*now=*/0, reply);
     CHECK(reply.lost);
   }
   SECTION("HTTP 429 with a Jetty error page") {
     rule.status = 429;
     faults.add(rule);
-    faults.apply(model::Target::kBroker, "b", "/", 0, reply);
+    faults.apply(model::Target::kBroker, "b", "/", /*now=*/0, reply);
     CHECK(reply.status == 429);
     CHECK(reply.body.find("Injected fault") != std::string::npos);
   }
@@ -63,7 +63,7 @@ TEST_CASE("each fault kind modifies the response") {
     rule.kind = FaultKind::kTruncated;
     rule.bytes = 4;
     faults.add(rule);
-    faults.apply(model::Target::kBroker, "b", "/", 0, reply);
+    faults.apply(model::Target::kBroker, "b", "/", /*now=*/0, reply);
     CHECK(reply.body == "0123");
   }
 }
@@ -82,9 +82,9 @@ TEST_CASE("the same seed injects the same faults") {
     }
     return text;
   };
-  CHECK(hits(1) == hits(1));
-  CHECK(hits(1) != hits(2));
-  const auto text = hits(3);
+  CHECK(hits(/*seed=*/1) == hits(/*seed=*/1));
+  CHECK(hits(/*seed=*/1) != hits(/*seed=*/2));
+  const auto text = hits(/*seed=*/3);
   CHECK(std::count(text.begin(), text.end(), 'x') > 30);
   CHECK(std::count(text.begin(), text.end(), 'x') < 90);
 }

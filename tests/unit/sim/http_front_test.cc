@@ -18,14 +18,14 @@ namespace {
 
 constexpr TimeMs kStart = 1'767'225'600'000;
 
-struct Fixture {
+struct DemoOverHttp {
   static ClusterOptions options() {
-    ClusterOptions result = demo(kStart, 5);
+    ClusterOptions result = demo(kStart, /*seed=*/5);
     result.world.step = std::chrono::minutes{5};
     result.scenarios.incidents = false;
     return result;
   }
-  Fixture() : cluster(options(), clock) {
+  DemoOverHttp() : cluster(options(), clock) {
     front = HttpFront::open(io.executor(), cluster).value();
     client = http::Client::create(io.executor(), {}).value();
     clock.advance(std::chrono::hours{48});
@@ -33,7 +33,8 @@ struct Fixture {
 
   Result<http::Response> get(const std::string& base, const std::string& path, http::GetOptions get_options = {}) {
     const auto colon = base.rfind(':');
-    const urls::Origin origin(false, "127.0.0.1", static_cast<std::uint16_t>(std::stoi(base.substr(colon + 1))));
+    const urls::Origin origin(/*tls_in=*/false, "127.0.0.1",
+                              static_cast<std::uint16_t>(std::stoi(base.substr(colon + 1))));
     return io.run(client->get(origin, path, std::move(get_options)));
   }
   std::string body(const std::string& base, const std::string& path) { return get(base, path).value().body; }
@@ -47,7 +48,7 @@ struct Fixture {
 
 }  // namespace
 
-TEST_CASE_METHOD(Fixture, "the whole cluster can be discovered from one URL") {
+TEST_CASE_METHOD(DemoOverHttp, "the whole cluster can be discovered from one URL") {
   CHECK(body(front->url(), "/admin/v2/clusters") == R"(["demo"])");
   const auto brokers = body(front->url(), "/admin/v2/brokers/demo");
   for (const auto& url : front->broker_urls()) CHECK(brokers.find(url.substr(7)) != std::string::npos);
@@ -64,14 +65,14 @@ TEST_CASE_METHOD(Fixture, "the whole cluster can be discovered from one URL") {
   }
 }
 
-TEST_CASE_METHOD(Fixture, "a large response arrives completely") {
+TEST_CASE_METHOD(DemoOverHttp, "a large response arrives completely") {
   const std::string path = "/admin/v2/broker-stats/topics";
   const auto received = body(front->url(), path);
   CHECK(received.size() > 32'768);
   CHECK(received == cluster.get(model::Target::kBroker, path).body);
 }
 
-TEST_CASE_METHOD(Fixture, "a broker redirects to the topic owner") {
+TEST_CASE_METHOD(DemoOverHttp, "a broker redirects to the topic owner") {
   const std::string path = "/admin/v2/persistent/shop/core/payments-0/stats";
   int redirects = 0;
   for (const auto& url : front->broker_urls()) {
@@ -86,12 +87,12 @@ TEST_CASE_METHOD(Fixture, "a broker redirects to the topic owner") {
   CHECK(cluster.world().loads_by_get() == 0);
 }
 
-TEST_CASE_METHOD(Fixture, "responses have no Date header") {
+TEST_CASE_METHOD(DemoOverHttp, "responses have no Date header") {
   // A Date header with simulated time would look like years of clock skew.
   CHECK_FALSE(get(front->bookie_urls()[0], "/metrics").value().head.date);
 }
 
-TEST_CASE_METHOD(Fixture, "injected faults reach the HTTP client") {
+TEST_CASE_METHOD(DemoOverHttp, "injected faults reach the HTTP client") {
   test::FaultRule rule;
   SECTION("error status") {
     rule.status = 429;
@@ -107,11 +108,11 @@ TEST_CASE_METHOD(Fixture, "injected faults reach the HTTP client") {
   }
 }
 
-TEST_CASE_METHOD(Fixture, "a stopped broker refuses connections until it restarts") {
+TEST_CASE_METHOD(DemoOverHttp, "a stopped broker refuses connections until it restarts") {
   cluster.advance_to(clock.now());
   const auto urls = front->broker_urls();
   CHECK(get(urls[0], "/admin/v2/clusters").value().head.status == 200);
-  cluster.world().stop_broker(0);
+  cluster.world().stop_broker(/*broker=*/0);
   CHECK(body(urls[1], "/admin/v2/brokers") == "[\"" + urls[1].substr(7) + "\"]");
   CHECK(get(urls[0], "/admin/v2/clusters").error().code() == Errc::kNetwork);
   cluster.world().start_broker(0);
@@ -119,15 +120,15 @@ TEST_CASE_METHOD(Fixture, "a stopped broker refuses connections until it restart
   CHECK(body(urls[0], "/admin/v2/broker-stats/topics") == "{}");
 }
 
-TEST_CASE_METHOD(Fixture, "a request fails if its broker has just stopped") {
+TEST_CASE_METHOD(DemoOverHttp, "a request fails if its broker has just stopped") {
   cluster.advance_to(clock.now());
-  cluster.world().stop_broker(0);
+  cluster.world().stop_broker(/*broker=*/0);
   CHECK(get(front->url(), "/admin/v2/clusters").has_error());
 }
 
 TEST_CASE("the clock is paused while the simulation catches up with it") {
   test::Io io;
-  ScaledClock clock(kStart + 60'000, 1000);  // One simulation step is already due.
+  ScaledClock clock(kStart + 60'000, /*factor=*/1000);  // One simulation step is already due.
   ClusterOptions empty;
   empty.world.start_ms = kStart;
   empty.scenarios = Scenarios::none();
@@ -144,7 +145,8 @@ TEST_CASE("the clock is paused while the simulation catches up with it") {
   options.clock_to_pause = &clock;
   const auto front = HttpFront::open(io.executor(), cluster, options).value();
   const auto client = http::Client::create(io.executor(), {}).value();
-  const urls::Origin origin(false, "127.0.0.1", static_cast<std::uint16_t>(std::stoi(front->url().substr(17))));
+  const urls::Origin origin(/*tls_in=*/false, "127.0.0.1",
+                            static_cast<std::uint16_t>(std::stoi(front->url().substr(17))));
   REQUIRE(io.run(client->get(origin, "/admin/v2/clusters", {})).has_value());
   CHECK(paused);
 }

@@ -11,8 +11,9 @@
 #include "support/catch.h"
 #include "support/test_cluster.h"
 #include "support/virtual_clock.h"
+#include "unit/sim/test_world.h"
 
-namespace honesty_test {
+namespace response_schema_test {
 
 using namespace tidemark;
 using namespace tidemark::sim;
@@ -87,18 +88,17 @@ void require_same(const Shape& real, const Shape& simulated, const std::set<std:
 }
 
 // Creates a topic with the same kinds of subscriptions as the recorded responses.
-struct Fixture {
+struct ClusterAsRecorded {
   static ClusterOptions options() {
     ClusterOptions result;
     result.scenarios = Scenarios::none();
     result.world.start_ms = 1'700'000'040'000;
     result.world.brokers = 1;
-    result.world.settings.ledgers.max_entries = 20;
-    result.world.settings.ledgers.min_rollover = Duration{0};
+    result.world.settings.ledgers = twenty_entries_per_ledger();
     return result;
   }
 
-  Fixture() {
+  ClusterAsRecorded() {
     auto& world = cluster.world();
     auto& topic = world.create_topic("persistent://acme/ns/orders");
     PublishRate rate;
@@ -114,8 +114,8 @@ struct Fixture {
       topic.connect(name, consumer, world.now());
     }
     topic.subscribe("never-used", SubscriptionType::kExclusive, Start::kEarliest, world.now());
-    topic.publish(50, 200, world.now(), world.now() + 1);
-    topic.ack_range("Shared", 3, 8, world.now() + 2);
+    topic.publish(/*entries=*/50, /*entry_bytes=*/200, world.now(), world.now() + 1);
+    topic.ack_range("Shared", /*from=*/3, /*to=*/8, world.now() + 2);
     clock.advance(std::chrono::minutes{10});
     cluster.advance_to(clock.now());
   }
@@ -130,50 +130,51 @@ const std::string kTopic = "/admin/v2/persistent/acme/ns/orders/";
 
 }  // namespace
 
-TEST_CASE_METHOD(Fixture, "broker stats match the recorded schema") {
-  require_same(recorded({"broker-stats.json"}, 4), shape_of(get("/admin/v2/broker-stats/topics"), 4));
+TEST_CASE_METHOD(ClusterAsRecorded, "broker stats match the recorded schema") {
+  require_same(recorded({"broker-stats.json"}, /*maps=*/4), shape_of(get("/admin/v2/broker-stats/topics"), /*maps=*/4));
 }
 
-TEST_CASE_METHOD(Fixture, "topic stats match the recorded schema") {
-  require_same(recorded({"stats-exclusive.json", "stats-shared.json"}), shape_of(get(kTopic + "stats"), 0));
+TEST_CASE_METHOD(ClusterAsRecorded, "topic stats match the recorded schema") {
+  require_same(recorded({"stats-exclusive.json", "stats-shared.json"}), shape_of(get(kTopic + "stats"), /*maps=*/0));
 }
 
-TEST_CASE_METHOD(Fixture, "internalStats matches the recorded schema") {
+TEST_CASE_METHOD(ClusterAsRecorded, "internalStats matches the recorded schema") {
   require_same(recorded({"internal-stats.json", "internal-stats-hole.json"}),
-               shape_of(get(kTopic + "internalStats"), 0));
+               shape_of(get(kTopic + "internalStats"), /*maps=*/0));
 }
 
-TEST_CASE_METHOD(Fixture, "internal-info of loaded and unloaded topics matches the recorded schema") {
-  auto shape = shape_of(get(kTopic + "internal-info"), 0);
+TEST_CASE_METHOD(ClusterAsRecorded, "internal-info of loaded and unloaded topics matches the recorded schema") {
+  auto shape = shape_of(get(kTopic + "internal-info"), /*maps=*/0);
   auto& topic = *cluster.world().find("persistent://acme/ns/orders");
   cluster.world().unload(topic);
-  for (auto& [path, types] : shape_of(get(kTopic + "internal-info"), 0)) shape[path].insert(types.begin(), types.end());
+  for (auto& [path, types] : shape_of(get(kTopic + "internal-info"), /*maps=*/0))
+    shape[path].insert(types.begin(), types.end());
   require_same(recorded({"internal-info-loaded.json", "internal-info-unloaded.json"}), shape);
 }
 
-TEST_CASE_METHOD(Fixture, "internal-info of a partitioned topic matches the recorded schema") {
-  cluster.world().create_partitioned("persistent://acme/ns/parts", 2);
+TEST_CASE_METHOD(ClusterAsRecorded, "internal-info of a partitioned topic matches the recorded schema") {
+  cluster.world().create_partitioned("persistent://acme/ns/parts", /*partitions=*/2);
   for (int i = 0; i < 2; ++i) {
     auto& part = *cluster.world().find("persistent://acme/ns/parts-partition-" + std::to_string(i));
     part.subscribe("gone", SubscriptionType::kShared, Start::kEarliest, cluster.world().now());
-    part.publish(30, 100, cluster.world().now(), cluster.world().now() + 1);
+    part.publish(/*entries=*/30, /*entry_bytes=*/100, cluster.world().now(), cluster.world().now() + 1);
   }
   require_same(recorded({"internal-info-partitioned.json"}),
-               shape_of(get("/admin/v2/persistent/acme/ns/parts/internal-info"), 0));
+               shape_of(get("/admin/v2/persistent/acme/ns/parts/internal-info"), /*maps=*/0));
 }
 
-TEST_CASE_METHOD(Fixture, "namespace policies match the recorded schema") {
-  auto shape = shape_of(get("/admin/v2/namespaces/acme/ns"), 0);
+TEST_CASE_METHOD(ClusterAsRecorded, "namespace policies match the recorded schema") {
+  auto shape = shape_of(get("/admin/v2/namespaces/acme/ns"), /*maps=*/0);
   require_same(recorded({"policies.json"}), shape);
   auto& policies = cluster.world().ns("acme/ns");
   policies.ttl_seconds = 10;
-  policies.retention = RetentionPolicy{60, 1};
+  policies.retention = RetentionPolicy{.minutes = 60, .megabytes = 1};
   policies.expiration_minutes = 1;
   require_same(recorded({"policies-ttl.json", "policies-retention.json", "policies-expiration.json"}),
-               shape_of(get("/admin/v2/namespaces/acme/ns"), 0));
+               shape_of(get("/admin/v2/namespaces/acme/ns"), /*maps=*/0));
 }
 
-TEST_CASE_METHOD(Fixture, "list, version and configuration endpoints use Pulsar's format") {
+TEST_CASE_METHOD(ClusterAsRecorded, "list, version and configuration endpoints use Pulsar's format") {
   CHECK(get("/admin/v2/clusters") == R"(["demo"])");
   CHECK(get("/admin/v2/brokers/demo") == R"(["broker-0:8080"])");
   CHECK(get("/admin/v2/brokers") == R"(["broker-0:8080"])");
@@ -185,10 +186,10 @@ TEST_CASE_METHOD(Fixture, "list, version and configuration endpoints use Pulsar'
   CHECK(get("/admin/v2/bookies/all") ==
         R"({"bookies":[{"bookieId":"bookie-0:3181"},{"bookieId":"bookie-1:3181"},{"bookieId":"bookie-2:3181"}]})");
   // Every runtime configuration value must be a string.
-  const auto shape = shape_of(get("/admin/v2/brokers/configuration/runtime"), 0);
+  const auto shape = shape_of(get("/admin/v2/brokers/configuration/runtime"), /*maps=*/0);
   for (const auto& [path, types] : shape) {
     if (!path.empty()) CHECK(types == std::set<std::string>{"string"});
   }
 }
 
-}  // namespace honesty_test
+}  // namespace response_schema_test

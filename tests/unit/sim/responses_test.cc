@@ -8,6 +8,7 @@
 #include "sim/responses/request_handler.h"
 #include "sim/world.h"
 #include "support/catch.h"
+#include "unit/sim/test_world.h"
 
 namespace responses_test {
 
@@ -48,27 +49,12 @@ TEST_CASE("timestamps omit trailing zeros") {
 
 TEST_CASE("topics hash to the same bundles as in Pulsar") {
   // The expected bundles were recorded from Pulsar 4.0.7.
-  CHECK(bundle_of("persistent://acme/s01-abandoned/orders", 4) == "0x40000000_0x80000000");
-  CHECK(bundle_of("persistent://acme/s13-ret-size/orders", 4) == "0xc0000000_0xffffffff");
-  CHECK(bundle_of("persistent://acme/s13-ret-size/__change_events", 4) == "0x80000000_0xc0000000");
+  CHECK(bundle_of("persistent://acme/s01-abandoned/orders", /*bundles=*/4) == "0x40000000_0x80000000");
+  CHECK(bundle_of("persistent://acme/s13-ret-size/orders", /*bundles=*/4) == "0xc0000000_0xffffffff");
+  CHECK(bundle_of("persistent://acme/s13-ret-size/__change_events", /*bundles=*/4) == "0x80000000_0xc0000000");
 }
 
-namespace {
-
-struct Fixture {
-  static WorldOptions options() {
-    WorldOptions result;
-    result.start_ms = 1'700'000'000'000;
-    result.brokers = 2;
-    return result;
-  }
-  Reply get(std::string_view path, std::size_t broker = 0) { return broker_reply(world, broker, {path}); }
-  World world{options()};
-};
-
-}  // namespace
-
-TEST_CASE_METHOD(Fixture, "missing objects return the same errors as in Pulsar") {
+TEST_CASE_METHOD(EmptyWorld, "missing objects return the same errors as in Pulsar") {
   world.create_topic("persistent://acme/ns/orders");
   CHECK(get("/admin/v2/persistent/acme/ns/nothing/internal-info").status == 500);
   CHECK(get("/admin/v2/persistent/acme/ns/nothing/internal-info").body.find("Request failed.") != std::string::npos);
@@ -80,17 +66,17 @@ TEST_CASE_METHOD(Fixture, "missing objects return the same errors as in Pulsar")
   CHECK(get("/admin/v2/brokers/any-cluster").status == 200);
 }
 
-TEST_CASE_METHOD(Fixture, "names in paths are URL-decoded like in Java") {
+TEST_CASE_METHOD(EmptyWorld, "names in paths are URL-decoded like in Java") {
   world.ns("acme/ns");  // The slash puts the topic in another namespace, so creating it does not create this one.
   world.create_topic("persistent://acme/ns/a b/c%d");
   CHECK(get("/admin/v2/persistent/acme/ns/a+b%2Fc%25d/internal-info").status == 200);
   CHECK(get("/admin/v2/persistent/acme/ns/a%20b%2Fc%25d/internal-info?x=1").status == 200);
 }
 
-TEST_CASE_METHOD(Fixture, "a stats request is redirected to the owner and loads the topic") {
+TEST_CASE_METHOD(EmptyWorld, "a stats request is redirected to the owner and loads the topic") {
   auto& topic = world.create_topic("persistent://acme/ns/orders");
   topic.subscribe("gone", SubscriptionType::kExclusive, Start::kEarliest, world.now());
-  topic.publish(100, 1000, world.now(), world.now() + 1000);
+  topic.publish(/*entries=*/100, /*entry_bytes=*/1000, world.now(), world.now() + 1000);
   world.unload(topic);
   world.advance_to(world.now() + 600'000);
   const std::size_t owner = world.owner_of(topic);
@@ -115,9 +101,9 @@ TEST_CASE_METHOD(Fixture, "a stats request is redirected to the owner and loads 
   CHECK(topic.ledger().ledgers().size() == 2);  // The load created a second ledger.
 }
 
-TEST_CASE_METHOD(Fixture, "internal-info reports the last ledger without an entry count and with the request time") {
+TEST_CASE_METHOD(EmptyWorld, "internal-info reports the last ledger without an entry count and with the request time") {
   auto& topic = world.create_topic("persistent://acme/ns/orders");
-  topic.publish(10, 1000, world.now(), world.now() + 1000);
+  topic.publish(/*entries=*/10, /*entry_bytes=*/1000, world.now(), world.now() + 1000);
   const std::string path = "/admin/v2/persistent/acme/ns/orders/internal-info";
   const auto first = get(path).body;
   CHECK(first.find("\"entries\"") == std::string::npos);
@@ -126,7 +112,7 @@ TEST_CASE_METHOD(Fixture, "internal-info reports the last ledger without an entr
   CHECK(get(path).body != first);
 }
 
-TEST_CASE_METHOD(Fixture, "the earliest backlog publish time is returned only on request") {
+TEST_CASE_METHOD(EmptyWorld, "the earliest backlog publish time is returned only on request") {
   auto& topic = world.create_topic("persistent://acme/ns/orders");
   topic.subscribe("gone", SubscriptionType::kExclusive, Start::kEarliest, world.now());
   const std::string stats = "/admin/v2/persistent/acme/ns/orders/stats";
@@ -137,7 +123,7 @@ TEST_CASE_METHOD(Fixture, "the earliest backlog publish time is returned only on
   };
   CHECK(reports_time(-1, "?getEarliestTimeInBacklog=true"));
   const auto published = world.now() + 60'000;
-  topic.publish(1, 1000, world.now(), published);
+  topic.publish(/*entries=*/1, /*entry_bytes=*/1000, world.now(), published);
   CHECK(reports_time(0, ""));
   CHECK(reports_time(published, "?getEarliestTimeInBacklog=true"));
 }

@@ -24,7 +24,7 @@ constexpr TimeMs kHour = 3'600'000;
 constexpr TimeMs kDay = 24 * kHour;
 
 ClusterOptions coarse() {
-  auto options = demo(kStart, 7);
+  auto options = demo(kStart, /*seed=*/7);
   options.world.step = std::chrono::minutes{5};
   return options;
 }
@@ -150,11 +150,11 @@ TEST_CASE("responses depend on the seed but not on how often the simulation is a
     }
     return all;
   };
-  const auto once = responses(3, 1);
+  const auto once = responses(/*seed=*/3, /*advances=*/1);
   CHECK(once.size() > 100'000);
-  CHECK((once == responses(3, 1)));
-  CHECK((once == responses(3, 57)));
-  CHECK((once != responses(4, 1)));
+  CHECK((once == responses(/*seed=*/3, /*advances=*/1)));
+  CHECK((once == responses(/*seed=*/3, /*advances=*/57)));
+  CHECK((once != responses(/*seed=*/4, /*advances=*/1)));
 }
 
 TEST_CASE("an abandoned subscription fills the smallest disk until compaction is forced", "[slow]") {

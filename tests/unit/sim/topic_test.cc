@@ -5,6 +5,7 @@
 #include "sim/responses/responses.h"
 #include "support/catch.h"
 #include "support/test_cluster.h"
+#include "unit/sim/test_world.h"
 
 namespace topic_test {
 
@@ -16,20 +17,19 @@ namespace {
 constexpr TimeMs kStart = 1'699'999'980'000;
 constexpr TimeMs kMinute = 60'000;
 
-struct Fixture {
-  Fixture() {
-    settings.ledgers.max_entries = 20;
-    settings.ledgers.min_rollover = Duration{0};
+struct EmptyTopic {
+  EmptyTopic() {
+    settings.ledgers = twenty_entries_per_ledger();
     topic = std::make_unique<Topic>("persistent://acme/ns/orders", storage, settings, kStart);
   }
 
   // Advances the topic by one minute.
-  void minute() {
-    topic->step(policies, now, now + kMinute, 0);
+  void run_minute() {
+    topic->step(policies, now, now + kMinute, /*day_shape=*/0);
     now += kMinute;
   }
-  void minutes(int count) {
-    for (int i = 0; i < count; ++i) minute();
+  void run_minutes(int count) {
+    for (int i = 0; i < count; ++i) run_minute();
   }
   SimSubscription& sub(const char* name = "sub") { return *topic->find(name); }
   Position mark_delete(const char* name = "sub") { return sub(name).cursor.mark_delete(); }
@@ -56,28 +56,29 @@ struct Fixture {
 
 }  // namespace
 
-TEST_CASE_METHOD(Fixture, "consumer activity updates the timestamps and a load resets them (recording 16-timestamps)") {
+TEST_CASE_METHOD(EmptyTopic,
+                 "consumer activity updates the timestamps and a load resets them (recording 16-timestamps)") {
   subscribe();
-  topic->publish(70, 200, now, now + 1000);
+  topic->publish(/*entries=*/70, /*entry_bytes=*/200, now, now + 1000);
   CHECK(type() == "None");
   CHECK(sub().flow_ms == 0);
 
   connect(AckMode::kNone);
   CHECK(sub().flow_ms == now);
   CHECK(type() == "Exclusive");
-  minute();
+  run_minute();
   CHECK(sub().consumers[0].consumed_ms == now);
   CHECK(sub().consumers[0].acked_ms == 0);
   CHECK(sub().mark_delete_advanced_ms == 0);
 
-  test::ack_next(*topic, "sub", 10, now);
+  test::ack_next(*topic, "sub", /*entries=*/10, now);
   CHECK(sub().mark_delete_advanced_ms == now);
   CHECK(mark_delete().entry_id == 9);
   const TimeMs flow = sub().flow_ms;
   const TimeMs advanced = sub().mark_delete_advanced_ms;
 
   topic->disconnect("sub", "c", now);
-  minute();
+  run_minute();
   CHECK(type() == "Exclusive");  // The subscription keeps its type after a disconnect.
   CHECK(sub().flow_ms == flow);
   CHECK(sub().mark_delete_advanced_ms == advanced);
@@ -93,29 +94,29 @@ TEST_CASE_METHOD(Fixture, "consumer activity updates the timestamps and a load r
   CHECK(topic->ledger().bytes_after(mark_delete()) == 60 * 200);
 }
 
-TEST_CASE_METHOD(Fixture, "a reset persists the position without updating timestamps") {
+TEST_CASE_METHOD(EmptyTopic, "a reset persists the position without updating timestamps") {
   subscribe();
-  topic->publish(70, 200, now, now + 1000);
-  minute();
-  topic->expire("sub", 0, now + kMinute);
+  topic->publish(/*entries=*/70, /*entry_bytes=*/200, now, now + 1000);
+  run_minute();
+  topic->expire("sub", /*older_than_seconds=*/0, now + kMinute);
   CHECK(sub().expired_total == 70);
   CHECK(sub().mark_delete_advanced_ms - sub().expire_ms < 100);
   CHECK(backlog() == 0);
   CHECK(sub().cursor.cursor_ledger_last_entry() == 1);
   const TimeMs advanced = sub().mark_delete_advanced_ms;
 
-  topic->publish(30, 200, now, now + 1000);
+  topic->publish(/*entries=*/30, /*entry_bytes=*/200, now, now + 1000);
   topic->reset("sub", topic->ledger().end_index(), now + 3000);
   CHECK(backlog() == 0);
   CHECK(sub().cursor.cursor_ledger_last_entry() == 2);
-  topic->reset("sub", 0, now + 4000);  // Moves to the start of the oldest remaining ledger.
+  topic->reset("sub", /*index=*/0, now + 4000);  // Moves to the start of the oldest remaining ledger.
   CHECK(mark_delete() == Position{topic->ledger().ledgers().front().id, -1});
   CHECK(sub().cursor.cursor_ledger_last_entry() == 3);
   CHECK(sub().mark_delete_advanced_ms == advanced);
   CHECK(sub().flow_ms == 0);
 }
 
-TEST_CASE_METHOD(Fixture, "only a subscription created through the admin API starts with a cursor ledger") {
+TEST_CASE_METHOD(EmptyTopic, "only a subscription created through the admin API starts with a cursor ledger") {
   topic->subscribe("by-client", SubscriptionType::kExclusive, Start::kLatest, now);
   topic->subscribe("by-admin", SubscriptionType::kExclusive, Start::kLatest, now, CreatedBy::kAdmin);
   CHECK_FALSE(sub("by-client").cursor.open());
@@ -123,10 +124,10 @@ TEST_CASE_METHOD(Fixture, "only a subscription created through the admin API sta
   CHECK(sub("by-admin").cursor.cursor_ledger_last_entry() == 1);
 }
 
-TEST_CASE_METHOD(Fixture, "an idle cursor ledger rolls over only if it is open") {
+TEST_CASE_METHOD(EmptyTopic, "an idle cursor ledger rolls over only if it is open") {
   subscribe("client");
   topic->subscribe("admin", SubscriptionType::kExclusive, Start::kEarliest, now, CreatedBy::kAdmin);
-  minutes(245);
+  run_minutes(245);
   const auto& cursor = sub("admin").cursor;
   CHECK(cursor.ledger_switched_ms() > kStart + 240 * kMinute);
   CHECK(cursor.stored().modified_ms == cursor.ledger_switched_ms());
@@ -134,23 +135,23 @@ TEST_CASE_METHOD(Fixture, "an idle cursor ledger rolls over only if it is open")
   CHECK(sub("client").cursor.ledger_switched_ms() == kStart);
 }
 
-TEST_CASE_METHOD(Fixture, "a consumer on a quiet topic updates no timestamp") {
+TEST_CASE_METHOD(EmptyTopic, "a consumer on a quiet topic updates no timestamp") {
   subscribe();
   connect(AckMode::kAll);
-  minutes(10);
+  run_minutes(10);
   topic->disconnect("sub", "c", now);
   CHECK(sub().flow_ms == kStart);
   CHECK(sub().mark_delete_advanced_ms == 0);
   CHECK(sub().activity.disconnected_ms == now);
 }
 
-TEST_CASE_METHOD(Fixture, "TTL expires the backlog of a subscription without consumers") {
+TEST_CASE_METHOD(EmptyTopic, "TTL expires the backlog of a subscription without consumers") {
   policies.ttl_seconds = 600;
   subscribe();
   PublishRate rate;
   rate.per_minute = 10;
   topic->add_publisher("p", "/10.0.0.1:1", rate, now);
-  minutes(60);
+  run_minutes(60);
   // The TTL check runs every 5 minutes, so 10 to 15 minutes of messages remain.
   CHECK(backlog() >= 90);
   CHECK(backlog() <= 170);
@@ -162,50 +163,51 @@ TEST_CASE_METHOD(Fixture, "TTL expires the backlog of a subscription without con
   CHECK(topic->ledger().total_entries() <= backlog() + 20);
 }
 
-TEST_CASE_METHOD(Fixture, "a small backlog with a connected consumer expires after 1.5 times the TTL") {
+TEST_CASE_METHOD(EmptyTopic, "a small backlog with a connected consumer expires after 1.5 times the TTL") {
   policies.ttl_seconds = 600;
   subscribe();
-  topic->publish(10, 200, now, now + 1000);
+  topic->publish(/*entries=*/10, /*entry_bytes=*/200, now, now + 1000);
   connect(AckMode::kNone);
-  minutes(12);
+  run_minutes(12);
   CHECK(backlog() == 10);
-  minutes(8);
+  run_minutes(8);
   CHECK(backlog() == 0);
   CHECK(sub().expired_total == 10);
 }
 
-TEST_CASE_METHOD(Fixture, "an inactive subscription expires, and a load restarts its timer on Pulsar 4.0") {
+TEST_CASE_METHOD(EmptyTopic, "an inactive subscription expires, and a load restarts its timer on Pulsar 4.0") {
   policies.expiration_minutes = 30;
   subscribe();
-  topic->publish(50, 200, now, now + 1000);
-  minutes(20);
+  topic->publish(/*entries=*/50, /*entry_bytes=*/200, now, now + 1000);
+  run_minutes(20);
   topic->unload(now);
   topic->load(now + 1000);
-  minutes(20);
+  run_minutes(20);
   CHECK(topic->find("sub") != nullptr);
-  minutes(20);
+  run_minutes(20);
   CHECK(topic->find("sub") == nullptr);
-  minutes(3);
+  run_minutes(3);
   CHECK(topic->ledger().total_entries() == 0);
 
   SECTION("Pulsar 3.0 keeps the timer across a load") {
     settings.expiration_survives_load = true;
     subscribe("other");
-    minutes(20);
+    run_minutes(20);
     topic->unload(now);
     topic->load(now + 1000);
-    minutes(20);
+    run_minutes(20);
     CHECK(topic->find("other") == nullptr);
   }
 }
 
-TEST_CASE_METHOD(Fixture, "a reader does not pin ledgers and is advanced by trimming (recording 09-reader)") {
-  topic->subscribe("reader-1", SubscriptionType::kExclusive, Start::kEarliest, now, CreatedBy::kClient, false);
+TEST_CASE_METHOD(EmptyTopic, "a reader does not pin ledgers and is advanced by trimming (recording 09-reader)") {
+  topic->subscribe("reader-1", SubscriptionType::kExclusive, Start::kEarliest, now, CreatedBy::kClient,
+                   /*durable=*/false);
   connect(AckMode::kNone, "reader-1");
   subscribe("live");
   connect(AckMode::kAll, "live");
-  topic->publish(130, 200, now, now + 1000);
-  minute();
+  topic->publish(/*entries=*/130, /*entry_bytes=*/200, now, now + 1000);
+  run_minute();
   const auto& ledgers = topic->ledger().ledgers();
   CHECK(ledgers.size() == 1);
   CHECK(mark_delete("reader-1").entry_id == 19);
@@ -217,19 +219,19 @@ TEST_CASE_METHOD(Fixture, "a reader does not pin ledgers and is advanced by trim
   CHECK(topic->find("reader-1") == nullptr);
 }
 
-TEST_CASE_METHOD(Fixture, "delayed messages are counted only while a dispatcher exists (recording 07-delayed)") {
+TEST_CASE_METHOD(EmptyTopic, "delayed messages are counted only while a dispatcher exists (recording 07-delayed)") {
   subscribe("sub", SubscriptionType::kShared);
-  topic->publish(5, 200, now, now + 1000);
-  topic->publish(20, 200, now + 1000, now + 2000, std::chrono::hours{1});
+  topic->publish(/*entries=*/5, /*entry_bytes=*/200, now, now + 1000);
+  topic->publish(/*entries=*/20, /*entry_bytes=*/200, now + 1000, now + 2000, std::chrono::hours{1});
   connect(AckMode::kAll);
-  minute();
+  run_minute();
   CHECK(backlog() == 20);
   CHECK(mark_delete().entry_id == 4);
   CHECK(topic->delayed(sub(), now) == 20);
   CHECK(sub().messages_out == 5);
 
   topic->disconnect("sub", "c", now);
-  minute();
+  run_minute();
   CHECK(topic->delayed(sub(), now) == 20);
   CHECK(type() == "Shared");
 
@@ -240,37 +242,37 @@ TEST_CASE_METHOD(Fixture, "delayed messages are counted only while a dispatcher 
   CHECK(type() == "None");
 
   connect(AckMode::kAll);
-  minute();
+  run_minute();
   CHECK(topic->delayed(sub(), now) == 20);
   CHECK(sub().messages_out == 0);
-  minutes(61);
+  run_minutes(61);
   CHECK(topic->delayed(sub(), now) == 0);
   CHECK(backlog() == 0);
   CHECK(sub().messages_out == 20);
 }
 
-TEST_CASE_METHOD(Fixture, "delayed messages that expire early are never dispatched") {
+TEST_CASE_METHOD(EmptyTopic, "delayed messages that expire early are never dispatched") {
   policies.ttl_seconds = 1800;
   subscribe("sub", SubscriptionType::kShared);
   connect(AckMode::kAll);
-  topic->publish(2000, 200, now, now + 1000, std::chrono::hours{1});
-  minutes(90);
+  topic->publish(/*entries=*/2000, /*entry_bytes=*/200, now, now + 1000, std::chrono::hours{1});
+  run_minutes(90);
   CHECK(sub().expired_total == 2000);
   CHECK(sub().messages_out == 0);
 }
 
-TEST_CASE_METHOD(Fixture, "immediate messages after delayed ones form an acknowledged range") {
+TEST_CASE_METHOD(EmptyTopic, "immediate messages after delayed ones form an acknowledged range") {
   subscribe("sub", SubscriptionType::kShared);
   connect(AckMode::kAll);
-  topic->publish(5, 200, now, now + 1000, std::chrono::hours{1});
-  topic->publish(5, 200, now + 1000, now + 2000);
-  minute();
+  topic->publish(/*entries=*/5, /*entry_bytes=*/200, now, now + 1000, std::chrono::hours{1});
+  topic->publish(/*entries=*/5, /*entry_bytes=*/200, now + 1000, now + 2000);
+  run_minute();
   CHECK(backlog() == 5);
   CHECK(mark_delete().entry_id == -1);
   CHECK(sub().cursor.acked_ranges(topic->ledger()).size() == 1);
 }
 
-TEST_CASE_METHOD(Fixture, "connected consumers reconnect after an unload") {
+TEST_CASE_METHOD(EmptyTopic, "connected consumers reconnect after an unload") {
   subscribe();
   CHECK_FALSE(topic->has_clients());
   connect(AckMode::kAll);
@@ -282,21 +284,21 @@ TEST_CASE_METHOD(Fixture, "connected consumers reconnect after an unload") {
   CHECK(type() == "Exclusive");
 }
 
-TEST_CASE_METHOD(Fixture, "messages on an unloaded topic do not expire") {
+TEST_CASE_METHOD(EmptyTopic, "messages on an unloaded topic do not expire") {
   policies.ttl_seconds = 60;
   subscribe();
-  topic->publish(50, 200, now, now + 1000);
+  topic->publish(/*entries=*/50, /*entry_bytes=*/200, now, now + 1000);
   topic->unload(now + 1000);
-  minutes(30);
+  run_minutes(30);
   CHECK(backlog() == 50);
   CHECK_FALSE(topic->loaded());
 }
 
-TEST_CASE_METHOD(Fixture, "messagesConsumedCounter is the negative backlog after a load") {
+TEST_CASE_METHOD(EmptyTopic, "messagesConsumedCounter is the negative backlog after a load") {
   subscribe();
-  topic->publish(70, 200, now, now + 1000);
-  test::ack_next(*topic, "sub", 30, now + 1000);
-  minute();
+  topic->publish(/*entries=*/70, /*entry_bytes=*/200, now, now + 1000);
+  test::ack_next(*topic, "sub", /*entries=*/30, now + 1000);
+  run_minute();
   topic->unload(now);
   topic->load(now + 1000);
   const std::string text = internal_stats_response(*topic);
@@ -304,38 +306,38 @@ TEST_CASE_METHOD(Fixture, "messagesConsumedCounter is the negative backlog after
   CHECK(text.find("\"state\":\"NoLedger\"") != std::string::npos);
 }
 
-TEST_CASE_METHOD(Fixture, "an open transaction blocks the dispatch of later entries") {
+TEST_CASE_METHOD(EmptyTopic, "an open transaction blocks the dispatch of later entries") {
   subscribe();
   connect(AckMode::kAll);
-  topic->publish(30, 200, now, now + 1000);
-  minute();
+  topic->publish(/*entries=*/30, /*entry_bytes=*/200, now, now + 1000);
+  run_minute();
   CHECK(backlog() == 0);
   topic->begin_transaction();
-  topic->publish(40, 200, now, now + 1000);
-  minutes(5);
+  topic->publish(/*entries=*/40, /*entry_bytes=*/200, now, now + 1000);
+  run_minutes(5);
   CHECK(backlog() == 40);
   CHECK(stats_response(*topic, "b", now).find("\"ongoingTxnCount\":1") != std::string::npos);
   topic->end_transaction();
-  minute();
+  run_minute();
   CHECK(backlog() == 0);
 }
 
-TEST_CASE_METHOD(Fixture, "offloaded ledgers are deleted from BookKeeper once and flagged in responses") {
+TEST_CASE_METHOD(EmptyTopic, "offloaded ledgers are deleted from BookKeeper once and flagged in responses") {
   subscribe();
-  topic->publish(50, 200, now, now + 1000);
+  topic->publish(/*entries=*/50, /*entry_bytes=*/200, now, now + 1000);
   topic->offload(now + 1000);
   CHECK(topic->ledger().offloaded_bytes() == 40 * 200);
   CHECK(storage.deleted_bytes == 40 * 200);
   CHECK(internal_stats_response(*topic).find("\"offloaded\":true") != std::string::npos);
   CHECK(internal_info_response(*topic, now).find("\"isOffloaded\":true") != std::string::npos);
-  test::ack_next(*topic, "sub", 50, now + 2000);
+  test::ack_next(*topic, "sub", /*entries=*/50, now + 2000);
   topic->trim(policies, now + 3000);
   CHECK(topic->ledger().ledgers().size() == 1);
   CHECK(storage.deleted_bytes == 40 * 200);
 }
 
-TEST_CASE_METHOD(Fixture, "replication and deduplication cursors are not listed as subscriptions") {
-  topic->publish(5, 200, now, now + 1000);
+TEST_CASE_METHOD(EmptyTopic, "replication and deduplication cursors are not listed as subscriptions") {
+  topic->publish(/*entries=*/5, /*entry_bytes=*/200, now, now + 1000);
   subscribe("pulsar.repl.west");
   subscribe("pulsar.dedup");
   const auto stats = stats_response(*topic, "b", now);
@@ -348,37 +350,37 @@ TEST_CASE_METHOD(Fixture, "replication and deduplication cursors are not listed 
   CHECK(internal.find("\"pulsar.dedup\":{") != std::string::npos);
 }
 
-TEST_CASE_METHOD(Fixture, "a consumer with a full queue regains permits by acknowledging") {
+TEST_CASE_METHOD(EmptyTopic, "a consumer with a full queue regains permits by acknowledging") {
   subscribe();
   connect(AckMode::kNone);
-  topic->publish(1500, 200, now, now + 1000);
-  minute();
+  topic->publish(/*entries=*/1500, /*entry_bytes=*/200, now, now + 1000);
+  run_minute();
   CHECK(sub().consumers[0].unacked == 1000);
   CHECK(sub().consumers[0].permits() == 0);
-  test::ack_next(*topic, "sub", 300, now);
+  test::ack_next(*topic, "sub", /*entries=*/300, now);
   CHECK(sub().consumers[0].unacked == 700);
   CHECK(sub().consumers[0].permits() == 300);
 }
 
-TEST_CASE_METHOD(Fixture, "markers use storage but do not count as published messages") {
+TEST_CASE_METHOD(EmptyTopic, "markers use storage but do not count as published messages") {
   subscribe();
-  topic->publish(3, 100, now, now + kMinute);
-  topic->write_markers(10, 60, now, now + kMinute);
+  topic->publish(/*entries=*/3, /*entry_bytes=*/100, now, now + kMinute);
+  topic->write_markers(/*entries=*/10, /*entry_bytes=*/60, now, now + kMinute);
   CHECK(topic->messages_in() == 3);
   CHECK(topic->bytes_in() == 300);
   CHECK(topic->ledger().total_bytes() == 900);
   CHECK(backlog() == 13);
 }
 
-TEST_CASE_METHOD(Fixture, "a topic that the TTL check skips keeps its expired messages") {
+TEST_CASE_METHOD(EmptyTopic, "a topic that the TTL check skips keeps its expired messages") {
   subscribe();
   policies.ttl_seconds = 600;
-  topic->publish(30, 100, now, now + kMinute);
+  topic->publish(/*entries=*/30, /*entry_bytes=*/100, now, now + kMinute);
   topic->suspend_expiry(true);
-  minutes(30);
+  run_minutes(30);
   CHECK(backlog() == 30);
   topic->suspend_expiry(false);
-  minutes(6);
+  run_minutes(6);
   CHECK(backlog() == 0);
 }
 

@@ -4,6 +4,7 @@
 
 #include "sim/responses/request_handler.h"
 #include "support/catch.h"
+#include "unit/sim/test_world.h"
 
 namespace world_test {
 
@@ -12,32 +13,13 @@ using namespace tidemark::sim;
 
 namespace {
 
-constexpr TimeMs kStart = 1'700'000'040'000;
+constexpr TimeMs kStart = EmptyWorld::kStart;
 constexpr TimeMs kMinute = 60'000;
-
-struct Fixture {
-  static WorldOptions options() {
-    WorldOptions result;
-    result.start_ms = kStart;
-    return result;
-  }
-  Topic& busy(const std::string& name) {
-    auto& topic = world.create_topic(name);
-    PublishRate rate;
-    rate.per_minute = 30;
-    topic.add_publisher("p", "/10.0.0.1:1", rate, world.at(topic));
-    return topic;
-  }
-  std::string broker_stats(std::size_t broker) {
-    return broker_reply(world, broker, {"/admin/v2/broker-stats/topics"}).body;
-  }
-  World world{options()};
-};
 
 }  // namespace
 
-TEST_CASE_METHOD(Fixture, "broker stats are cached for one stats period") {
-  auto& topic = busy("persistent://acme/ns/orders");
+TEST_CASE_METHOD(EmptyWorld, "broker stats are cached for one stats period") {
+  auto& topic = add_busy_topic("persistent://acme/ns/orders");
   const auto owner = world.owner_of(topic);
   world.advance_to(kStart + 10 * kMinute);
   const auto before = broker_stats(owner);
@@ -51,11 +33,11 @@ TEST_CASE_METHOD(Fixture, "broker stats are cached for one stats period") {
   CHECK(broker_stats(owner) == "{}");
 }
 
-TEST_CASE_METHOD(Fixture, "broker stats do not depend on earlier requests") {
+TEST_CASE_METHOD(EmptyWorld, "broker stats do not depend on earlier requests") {
   World other(options());
   PublishRate rate;
   rate.per_minute = 30;
-  auto& polled_topic = busy("persistent://acme/ns/orders");
+  auto& polled_topic = add_busy_topic("persistent://acme/ns/orders");
   auto& unpolled_topic = other.create_topic("persistent://acme/ns/orders");
   unpolled_topic.add_publisher("p", "/10.0.0.1:1", rate, other.at(unpolled_topic));
   const auto owner = world.owner_of(polled_topic);
@@ -69,8 +51,8 @@ TEST_CASE_METHOD(Fixture, "broker stats do not depend on earlier requests") {
   CHECK(broker_stats(owner) == broker_reply(other, owner, {"/admin/v2/broker-stats/topics"}).body);
 }
 
-TEST_CASE_METHOD(Fixture, "broker stats are empty for a minute after a broker starts") {
-  auto& topic = busy("persistent://acme/ns/orders");
+TEST_CASE_METHOD(EmptyWorld, "broker stats are empty for a minute after a broker starts") {
+  auto& topic = add_busy_topic("persistent://acme/ns/orders");
   world.advance_to(kStart + 5 * kMinute);
   const auto owner = world.owner_of(topic);
   world.stop_broker(owner);
@@ -92,7 +74,7 @@ TEST_CASE_METHOD(Fixture, "broker stats are empty for a minute after a broker st
   CHECK(broker_stats(owner).find("persistent://acme/ns/orders") != std::string::npos);
 }
 
-TEST_CASE_METHOD(Fixture, "after a broker stops, its topics without clients get a new owner but stay unloaded") {
+TEST_CASE_METHOD(EmptyWorld, "after a broker stops, its topics without clients get a new owner but stay unloaded") {
   auto& topic = world.create_topic("persistent://acme/ns/old");
   topic.subscribe("gone", SubscriptionType::kExclusive, Start::kEarliest, world.now());
   world.advance_to(kStart + 5 * kMinute);
@@ -103,8 +85,8 @@ TEST_CASE_METHOD(Fixture, "after a broker stops, its topics without clients get 
   CHECK(world.owner_of(topic) != owner);
 }
 
-TEST_CASE_METHOD(Fixture, "publishers reach their configured rate and consumers keep up") {
-  auto& topic = busy("persistent://acme/ns/orders");
+TEST_CASE_METHOD(EmptyWorld, "publishers reach their configured rate and consumers keep up") {
+  auto& topic = add_busy_topic("persistent://acme/ns/orders");
   topic.subscribe("live", SubscriptionType::kShared, Start::kEarliest, world.now());
   SimConsumer consumer;
   consumer.name = std::string(1, 'c');
@@ -119,7 +101,7 @@ TEST_CASE_METHOD(Fixture, "publishers reach their configured rate and consumers 
   CHECK(world.now() - topic.find("live")->flow_ms < 20 * kMinute);
 }
 
-TEST_CASE_METHOD(Fixture, "disk usage grows with pinned data and falls after the subscription is deleted") {
+TEST_CASE_METHOD(EmptyWorld, "disk usage grows with pinned data and falls after the subscription is deleted") {
   auto& topic = world.create_topic("persistent://acme/ns/orders");
   PublishRate rate;
   rate.per_minute = 600;
@@ -148,14 +130,15 @@ TEST_CASE("a full bookie is read-only until its usage falls below the low water 
   BookieOptions options;
   options.capacity_bytes = 1'000'000;
   SimBookie bookie("b:8000", options, {}, kStart);
-  bookie.add(850'000, 0, 100);
+  bookie.add(/*written=*/850'000, /*deleted=*/0, /*entries=*/100);
   bookie.collect(kStart + 1000);
   CHECK(bookie.writable());
-  bookie.add(90'000, 0, 10);
+  bookie.add(/*written=*/90'000, /*deleted=*/0, /*entries=*/10);
   bookie.collect(kStart + 2000);
   CHECK_FALSE(bookie.writable());
-  CHECK(bookie.metrics(kStart + 60'000, 10, 0).find("bookie_SERVER_STATUS 0\n") != std::string::npos);
-  bookie.add(0, 200'000, 0);
+  CHECK(bookie.metrics(kStart + 60'000, /*ledgers=*/10, /*ledgers_deleted=*/0).find("bookie_SERVER_STATUS 0\n") !=
+        std::string::npos);
+  bookie.add(/*written=*/0, /*deleted=*/200'000, /*entries=*/0);
   bookie.collect(kStart + 3000);
   CHECK_FALSE(bookie.writable());  // Garbage collection has not run yet.
   bookie.collect(kStart + 40 * kMinute);
@@ -165,7 +148,7 @@ TEST_CASE("a full bookie is read-only until its usage falls below the low water 
 TEST_CASE("bookie metrics use BookKeeper's format") {
   BookieOptions options;
   SimBookie bookie("b:8000", options, {}, kStart);
-  const auto text = bookie.metrics(kStart + 60'000, 10, 3);
+  const auto text = bookie.metrics(kStart + 60'000, /*ledgers=*/10, /*ledgers_deleted=*/3);
   CHECK(text.find("# TYPE bookie_ledger_dir__pulsar_data_bookkeeper_ledgers_usage gauge\n"
                   "bookie_ledger_dir__pulsar_data_bookkeeper_ledgers_usage 4.0\n") != std::string::npos);
   CHECK(text.find("bookie_SERVER_STATUS 1\n") != std::string::npos);
@@ -174,21 +157,22 @@ TEST_CASE("bookie metrics use BookKeeper's format") {
   CHECK(text.find("-Infinity") != std::string::npos);
   CHECK(text.find("# HELP") == std::string::npos);
   // Disk usage is 0.0 until the first disk check.
-  CHECK(bookie.metrics(kStart + 1000, 10, 3).find("ledgers_usage 0.0\n") != std::string::npos);
+  CHECK(bookie.metrics(kStart + 1000, /*ledgers=*/10, /*ledgers_deleted=*/3).find("ledgers_usage 0.0\n") !=
+        std::string::npos);
 }
 
-TEST_CASE_METHOD(Fixture, "a namespace's write quorum sets the number of copies") {
+TEST_CASE_METHOD(EmptyWorld, "a namespace's write quorum sets the number of copies") {
   world.ns("acme/ns").write_quorum = 3;
-  const auto& topic = busy("persistent://acme/ns/orders");
+  const auto& topic = add_busy_topic("persistent://acme/ns/orders");
   world.advance_to(kStart + 10 * kMinute);
   for (const auto& bookie : world.bookies().list()) CHECK(bookie.live_bytes() == topic.ledger().total_bytes());
-  const auto policies = broker_reply(world, 0, {"/admin/v2/namespaces/acme/ns"}).body;
+  const auto policies = broker_reply(world, /*broker=*/0, {"/admin/v2/namespaces/acme/ns"}).body;
   CHECK(policies.find(R"("bookkeeperWriteQuorum":3)") != std::string::npos);
 }
 
-TEST_CASE_METHOD(Fixture, "a backlog quota holds producers until the backlog shrinks") {
+TEST_CASE_METHOD(EmptyWorld, "a backlog quota holds producers until the backlog shrinks") {
   world.ns("acme/ns").quota_bytes = 1'000'000;
-  auto& topic = busy("persistent://acme/ns/orders");
+  auto& topic = add_busy_topic("persistent://acme/ns/orders");
   topic.subscribe("audit", SubscriptionType::kShared, Start::kLatest, world.at(topic));
   world.advance_to(kStart + 120 * kMinute);
   CHECK(topic.backlog_bytes() > 1'000'000);
@@ -201,10 +185,10 @@ TEST_CASE_METHOD(Fixture, "a backlog quota holds producers until the backlog shr
   CHECK(topic.in_period() > 0);
 }
 
-TEST_CASE_METHOD(Fixture, "a backlog quota evicts the oldest messages") {
+TEST_CASE_METHOD(EmptyWorld, "a backlog quota evicts the oldest messages") {
   world.ns("acme/ns").quota_bytes = 1'000'000;
   world.ns("acme/ns").quota_policy = QuotaPolicy::kEvictBacklog;
-  auto& topic = busy("persistent://acme/ns/orders");
+  auto& topic = add_busy_topic("persistent://acme/ns/orders");
   topic.subscribe("audit", SubscriptionType::kShared, Start::kLatest, world.at(topic));
   world.advance_to(kStart + 120 * kMinute);
   CHECK(topic.bytes_in() > 3'000'000);
@@ -212,7 +196,7 @@ TEST_CASE_METHOD(Fixture, "a backlog quota evicts the oldest messages") {
   CHECK(topic.backlog_bytes() <= 1'000'000);
 }
 
-TEST_CASE_METHOD(Fixture, "other files use disk space, and a larger disk keeps its used bytes") {
+TEST_CASE_METHOD(EmptyWorld, "other files use disk space, and a larger disk keeps its used bytes") {
   auto& bookie = world.bookies().list().front();
   const auto before = bookie.used_bytes();
   bookie.add_other_files(1000);

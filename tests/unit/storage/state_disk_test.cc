@@ -28,14 +28,14 @@ TEST_CASE("exceeding the size limit leaves the file unchanged") {
   const Folder folder;
   const auto path = folder / "blue.state";
   history::History history;
-  testing::observe_poll(history, frozen(50, kStart));
+  testing::observe_poll(history, frozen(/*topics=*/50, kStart));
   storage::StateFile file(options(path));
   REQUIRE(testing::save_state(file, history, kStart).has_value());
   const auto good = bytes_of(path);
   history::History larger;
   storage::StateFile limited(options(path, static_cast<std::int64_t>(good.size()) + 100));
   REQUIRE(storage::restore(limited, larger).has_value());
-  Cluster cluster(1, 300);
+  Cluster cluster(/*seed=*/1, /*topics=*/300);
   testing::observe_poll(larger, cluster.poll(kStart + kMinute));
   const auto written = testing::save_state(limited, larger, kStart + kMinute);
   REQUIRE_FALSE(written.has_value());
@@ -48,7 +48,7 @@ TEST_CASE("exceeding the size limit leaves the file unchanged") {
 TEST_CASE("a temporarily full disk loses no history") {
   const Folder folder;
   const auto path = folder / "blue.state";
-  Cluster cluster(4, 200);
+  Cluster cluster(/*seed=*/4, /*topics=*/200);
   history::History history;
   storage::StateFile file(options(path));
   testing::observe_poll(history, cluster.poll(kStart));
@@ -79,7 +79,7 @@ TEST_CASE("a temporarily full disk loses no history") {
 
 TEST_CASE("errors for an unwritable directory include the path") {
   history::History history;
-  testing::observe_poll(history, frozen(1, kStart));
+  testing::observe_poll(history, frozen(/*topics=*/1, kStart));
   storage::StateFile file(options("/proc/tidemark/blue.state"));
   const auto written = testing::save_state(file, history, kStart);
   REQUIRE_FALSE(written.has_value());
@@ -92,7 +92,7 @@ TEST_CASE("errors for an unwritable directory include the path") {
 TEST_CASE("the first successful write includes the polls that failed to save") {
   const Folder folder;
   const auto path = folder / "later/blue.state";
-  Cluster cluster(5, 50);
+  Cluster cluster(/*seed=*/5, /*topics=*/50);
   history::History history;
   storage::StateFile file(options(path));
   for (int poll = 0; poll < 4; ++poll) {
@@ -116,7 +116,7 @@ TEST_CASE("a corrupt file is not replaced until it has been backed up") {
   REQUIRE(restored.has_value());
   CHECK(restored->problem.has_value());
   CHECK(restored->backup_path.empty());
-  testing::observe_poll(history, frozen(5, kStart));
+  testing::observe_poll(history, frozen(/*topics=*/5, kStart));
   storage::StateFile next(options(path));  // simulates a configuration reload
   next.follow(file);
   for (auto* writer : {&file, &next}) {
@@ -135,7 +135,7 @@ TEST_CASE("renaming a cluster backs up an existing file with the new name") {
   write_bytes(path, "green's");
   history::History history;
   storage::StateFile blue(options(folder / "blue.state"));
-  testing::observe_poll(history, frozen(5, kStart));
+  testing::observe_poll(history, frozen(/*topics=*/5, kStart));
   REQUIRE(testing::save_state(blue, history, kStart).has_value());
   CHECK(blue.release_backup_path().empty());
   storage::StateFile green(options(path));
@@ -151,7 +151,7 @@ TEST_CASE("renaming a cluster backs up an existing file with the new name") {
 }
 
 TEST_CASE("a file without write permission is read and replaced") {
-  const Recorded recorded(3);
+  const Recorded recorded(/*polls=*/3);
   REQUIRE(::chmod(recorded.path.c_str(), 0444) == 0);
   constexpr uid_t kNobody = 65534;
   const bool root = ::geteuid() == 0;  // root ignores file permissions
@@ -181,7 +181,7 @@ TEST_CASE("read-only mode never modifies or backs up the file") {
 }
 
 TEST_CASE("data appended during a read is ignored") {
-  const Recorded recorded(4);
+  const Recorded recorded(/*polls=*/4);
   const auto bytes = bytes_of(recorded.path);
   const auto third = bytes.find(storage::kFrameMark, bytes.find(storage::kFrameMark, 1) + 1);
   write_bytes(recorded.path, bytes.substr(0, third + 60));
@@ -206,7 +206,7 @@ TEST_CASE("data appended during a read is ignored") {
 }
 
 TEST_CASE("a topic filter restores only matching topics and no time series") {
-  const Recorded recorded(3);
+  const Recorded recorded(/*polls=*/3);
   const auto& whole = recorded.after.back();
   history::History history;
   storage::StateFile file(options(recorded.path));
@@ -226,10 +226,10 @@ TEST_CASE("a deleted state file is recreated") {
   const auto path = folder / "blue.state";
   history::History history;
   storage::StateFile file(options(path));
-  testing::observe_poll(history, frozen(5, kStart));
+  testing::observe_poll(history, frozen(/*topics=*/5, kStart));
   REQUIRE(testing::save_state(file, history, kStart).has_value());
   fs::remove(path);
-  testing::observe_poll(history, frozen(5, kStart + kMinute));
+  testing::observe_poll(history, frozen(/*topics=*/5, kStart + kMinute));
   REQUIRE(testing::save_state(file, history, kStart + kMinute).has_value());
   history::History again;
   storage::StateFile reader(options(path));
@@ -241,7 +241,7 @@ TEST_CASE("a deleted state file is recreated") {
 TEST_CASE("writing stops when another process has written the file") {
   const Folder folder;
   const auto path = folder / "blue.state";
-  Cluster cluster(6, 50);
+  Cluster cluster(/*seed=*/6, /*topics=*/50);
   history::History history;
   history::History other;
   storage::StateFile ours(options(path));

@@ -51,7 +51,7 @@ inline void write_bytes(const std::string& path, std::string_view bytes) {
 }
 
 inline storage::StateFile::Options options(const std::string& path, std::int64_t max_bytes = 1 << 30) {
-  return {path, "blue", "1.2.3", max_bytes};
+  return {.path = path, .cluster = "blue", .version = "1.2.3", .max_bytes = max_bytes};
 }
 
 // Unpacks every topic in the history.
@@ -103,11 +103,11 @@ class Cluster {
 inline Poll frozen(int topics, TimeMs now) {
   Poll snapshot;
   snapshot.at_ms = now;
-  OneCursor seen;
+  CursorBuilder seen;
   for (int i = 0; i < topics; ++i) {
     auto topic = std::make_shared<model::TopicView>(seen.topic);
     topic->name += "-" + std::to_string(1000 + i);
-    seen.at(kStart, {101, 19}, i % 2);
+    seen.at(kStart, {.consumers = i % 2});
     seen.cursor.consumers_at_ms = seen.cursor.backlog_at_ms = now;
     topic->cursors = {seen.cursor};
     snapshot.topics.push_back(std::move(topic));
@@ -122,7 +122,7 @@ struct Recorded {
   std::vector<history::History> after;
 
   explicit Recorded(int polls, int topics = 3) {
-    Cluster cluster(7, topics);
+    Cluster cluster(/*seed=*/7, topics);
     history::History history;
     storage::StateFile file(options(path));
     for (int poll = 0; poll < polls; ++poll) {
@@ -161,7 +161,7 @@ inline storage::Restored check_recovery(const Recorded& recorded, bool write = t
   check_is_past(recorded.after, history);
   if (!write) return *restored;
   const auto now = kStart + 1000 * kMinute;
-  Cluster cluster(8);
+  Cluster cluster(/*seed=*/8);
   observe_poll(history, cluster.poll(now));
   REQUIRE(testing::save_state(file, history, now).has_value());
   history::History again;

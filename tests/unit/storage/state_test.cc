@@ -66,7 +66,7 @@ TEST_CASE("unchanged topics are not written again") {
   history::History history;
   for (int poll = 0; poll < 20; ++poll) {
     const auto now = kStart + poll * kMinute;
-    testing::observe_poll(history, frozen(1000, now));
+    testing::observe_poll(history, frozen(/*topics=*/1000, now));
     const auto before = file.bytes();
     REQUIRE(testing::save_state(file, history, now).has_value());
     // The history still changes during the first few polls.
@@ -81,7 +81,7 @@ TEST_CASE("unchanged topics are not written again") {
 TEST_CASE("the file is compacted when it has doubled in size") {
   const Folder folder;
   storage::StateFile file(options(folder / "blue.state"));
-  Cluster cluster(3, 2000);
+  Cluster cluster(/*seed=*/3, /*topics=*/2000);
   history::History history;
   std::int64_t first = 0;
   std::int64_t max = 0;
@@ -99,7 +99,7 @@ TEST_CASE("the file is compacted when it has doubled in size") {
 }
 
 TEST_CASE("a flipped bit never restores incorrect history") {
-  const Recorded recorded(4);
+  const Recorded recorded(/*polls=*/4);
   const auto good = bytes_of(recorded.path);
   const int frames = 4;
   int meaningless = 0;
@@ -121,7 +121,7 @@ TEST_CASE("a flipped bit never restores incorrect history") {
 }
 
 TEST_CASE("a truncated file keeps all complete polls") {
-  const Recorded recorded(4);
+  const Recorded recorded(/*polls=*/4);
   const auto good = bytes_of(recorded.path);
   std::vector<std::size_t> ends{good.size()};  // end offset of each poll, newest first
   for (auto at = good.rfind(storage::kFrameMark); at != 0; at = good.rfind(storage::kFrameMark, at - 1))
@@ -143,7 +143,7 @@ TEST_CASE("a truncated file keeps all complete polls") {
 }
 
 TEST_CASE("corruption at the end of the file is distinguished from truncation") {
-  const Recorded recorded(4);
+  const Recorded recorded(/*polls=*/4);
   const auto good = bytes_of(recorded.path);
   const auto newest = good.rfind(storage::kFrameMark);
   auto flipped = good;
@@ -156,13 +156,15 @@ TEST_CASE("corruption at the end of the file is distinguished from truncation") 
     int complete_polls;  // number of complete polls
   };
   const Row rows[] = {
-      {"flipped bit in the last poll", flipped, true, 3},
-      {"trailing garbage", good + std::string(100, 'x'), true, 4},
-      {"one trailing byte", good + "x", true, 4},
-      {"zeroed data after a power loss", good.substr(0, newest + 40) + std::string(good.size() - newest - 40, '\0'),
-       true, 3},
-      {"truncated body", cut, false, 3},
-      {"truncated header", good.substr(0, newest + 10), false, 3},
+      {.name = "flipped bit in the last poll", .bytes = flipped, .damaged = true, .complete_polls = 3},
+      {.name = "trailing garbage", .bytes = good + std::string(100, 'x'), .damaged = true, .complete_polls = 4},
+      {.name = "one trailing byte", .bytes = good + "x", .damaged = true, .complete_polls = 4},
+      {.name = "zeroed data after a power loss",
+       .bytes = good.substr(0, newest + 40) + std::string(good.size() - newest - 40, '\0'),
+       .damaged = true,
+       .complete_polls = 3},
+      {.name = "truncated body", .bytes = cut, .damaged = false, .complete_polls = 3},
+      {.name = "truncated header", .bytes = good.substr(0, newest + 10), .damaged = false, .complete_polls = 3},
   };
   for (const auto& row : rows) {
     INFO(row.name);
@@ -179,9 +181,10 @@ TEST_CASE("the clock sample is saved and a backward jump rewrites the file") {
   const Folder folder;
   history::History history;
   storage::StateFile file(options(folder / "blue.state"));
-  const history::ClockSample clock{kStart + 10 * kDay, Duration{-10 * kDay}};  // the local clock is ten days ahead
+  const history::ClockSample clock{.at_ms = kStart + 10 * kDay,
+                                   .ahead = Duration{-10 * kDay}};  // the local clock is ten days ahead
   history.adjust_to_clock(clock);
-  testing::observe_poll(history, frozen(1, clock.at_ms));
+  testing::observe_poll(history, frozen(/*topics=*/1, clock.at_ms));
   REQUIRE(testing::save_state(file, history, clock.at_ms).has_value());
 
   history::History again;
@@ -190,9 +193,9 @@ TEST_CASE("the clock sample is saved and a backward jump rewrites the file") {
   CHECK(again.clock().at_ms == clock.at_ms);
   CHECK(again.clock().ahead == clock.ahead);
   const auto now = kStart + kMinute;
-  again.adjust_to_clock({now, Duration{0}});
+  again.adjust_to_clock({.at_ms = now, .ahead = Duration{0}});
   CHECK(again.release_clock_shift() == Duration{-10 * kDay});
-  testing::observe_poll(again, frozen(1, now));
+  testing::observe_poll(again, frozen(/*topics=*/1, now));
   REQUIRE(testing::save_state(reader, again, now).has_value());
 
   history::History third;
@@ -205,7 +208,7 @@ TEST_CASE("the clock sample is saved and a backward jump rewrites the file") {
 }
 
 TEST_CASE("corrupt files with the same modification time get separate backups") {
-  Recorded recorded(2);
+  Recorded recorded(/*polls=*/2);
   const auto good = bytes_of(recorded.path);
   const auto time = fs::last_write_time(recorded.path);
   std::set<std::string> kept;
@@ -240,7 +243,7 @@ TEST_CASE("last-seen times do not advance past a corrupt frame") {
   history::History history;
   storage::StateFile file(options(path));
   for (int poll = 0; poll < 3; ++poll) {
-    testing::observe_poll(history, frozen(3, kStart + poll * kMinute));
+    testing::observe_poll(history, frozen(/*topics=*/3, kStart + poll * kMinute));
     REQUIRE(testing::save_state(file, history, kStart + poll * kMinute).has_value());
   }
   auto bytes = bytes_of(path);
@@ -256,7 +259,7 @@ TEST_CASE("last-seen times do not advance past a corrupt frame") {
 TEST_CASE("a file of another format is not read, and its backup survives the next write") {
   for (const auto& [format, relation] :
        {std::pair(storage::kStateFormat - 1, "older"), std::pair(storage::kStateFormat + 1, "newer")}) {
-    Recorded recorded(2);
+    Recorded recorded(/*polls=*/2);
     auto bytes = bytes_of(recorded.path);
     for (const auto at : {16U, 26U})  // offsets of the format version and its checksum
       bytes[at] = static_cast<char>(bytes[at] ^ static_cast<char>(format ^ storage::kStateFormat));
@@ -281,7 +284,7 @@ model::ConsumerIdentity sample_consumer() {
 history::History write_sample_file(const std::string& path) {
   history::History history;
   storage::StateFile file(options(path));
-  OneCursor seen;
+  CursorBuilder seen;
   for (int day = 0; day < 4; ++day) {
     const auto now = kStart + day * kDay;
     auto topic = std::make_shared<model::TopicView>(seen.topic);
@@ -290,9 +293,9 @@ history::History write_sample_file(const std::string& path) {
     topic->broker_stats_at_ms = topic->internal_at_ms = now;
     topic->epoch = 2;
     seen.cursor.name = "gone";
-    topic->cursors.push_back(seen.at(now, {101, 19}).cursor);
+    topic->cursors.push_back(seen.at(now, {.mark_delete = {101, 19}}).cursor);
     seen.cursor.name = "worker";
-    topic->cursors.push_back(seen.at(now, {102, day}, day % 2).cursor);
+    topic->cursors.push_back(seen.at(now, {.mark_delete = {102, day}, .consumers = day % 2}).cursor);
     if (day == 1)
       topic->cursors.back().consumer_identity = std::make_shared<model::ConsumerIdentity>(sample_consumer());
     testing::Poll snapshot;
@@ -360,7 +363,8 @@ TEST_CASE("undecodable records in a valid frame are reported") {
   std::string records;
   storage::put_record({storage::Record::kTopic, "persistent://a/b/c", std::string(9, '\x7f')}, records);
   std::string bytes;
-  storage::put_frame({kStart, 0, "blue", "1", true, 1}, records, bytes);
+  storage::put_frame({.at_ms = kStart, .number = 0, .cluster = "blue", .version = "1", .last = true, .topics = 1},
+                     records, bytes);
   write_bytes(path, bytes);
   history::History history;
   storage::StateFile file(options(path));
@@ -376,7 +380,8 @@ TEST_CASE("unknown record kinds are skipped") {
   std::string records;
   storage::put_record({'?', "key", "value"}, records);
   std::string bytes;
-  storage::put_frame({kStart, 0, "blue", "1", true, 0}, records, bytes);
+  storage::put_frame({.at_ms = kStart, .number = 0, .cluster = "blue", .version = "1", .last = true, .topics = 0},
+                     records, bytes);
   write_bytes(folder / "blue.state", bytes);
   history::History history;
   storage::StateFile file(options(folder / "blue.state"));

@@ -1,4 +1,4 @@
-#include "unit/detect/rules/topic_bench.h"
+#include "unit/builders/cluster_builder.h"
 
 namespace admin_api_stall_test {
 
@@ -7,28 +7,28 @@ using namespace tidemark::testing;
 
 namespace {
 
-struct BrokerBench {
-  TopicBench bench;
-  TimeMs now = kStart;
-  std::optional<std::int64_t> median;
+// Successive polls, one minute apart, in which the broker responds alike.
+struct Period {
+  int polls = 0;
+  std::optional<std::int64_t> p90_ms;  // empty if no request was answered
+  std::int64_t timeouts = 0;           // per poll
+};
 
-  // Evaluates one poll with the given p90 latency in milliseconds and number of timeouts.
-  std::vector<model::Finding> poll(std::optional<std::int64_t> p90, std::int64_t timeouts = 0) {
+struct OneBroker : ClusterBuilder {
+  TimeMs now = kStart;
+  std::optional<std::int64_t> median_ms;
+
+  // Returns the findings of the period's last poll.
+  std::vector<model::Finding> findings_after(const Period& period) {
     model::BrokerView broker;
     broker.name = "broker-0:8080";
-    broker.reachable = timeouts == 0;
-    broker.latency_p90_ms = p90;
-    broker.poll_latency_ms = median;
-    broker.request_timeouts = timeouts;
-    bench.snapshot.brokers = {broker};
-    auto found = findings_of(bench.poll(now), "admin_api_stall");
-    now += kMinute;
-    return found;
-  }
-
-  std::vector<model::Finding> polls(int count, std::optional<std::int64_t> p90, std::int64_t timeouts = 0) {
+    broker.reachable = period.timeouts == 0;
+    broker.latency_p90_ms = period.p90_ms;
+    broker.poll_latency_ms = median_ms;
+    broker.request_timeouts = period.timeouts;
+    snapshot.brokers = {broker};
     std::vector<model::Finding> found;
-    for (int i = 0; i < count; ++i) found = poll(p90, timeouts);
+    for (int i = 0; i < period.polls; ++i, now += kMinute) found = findings_of(poll(now), "admin_api_stall");
     return found;
   }
 };
@@ -36,97 +36,97 @@ struct BrokerBench {
 }  // namespace
 
 TEST_CASE("admin_api_stall fires after three polls at triple the normal latency") {
-  BrokerBench bench;
-  CHECK(bench.polls(24 * 60, 400).empty());
-  CHECK(bench.polls(2, 1200).empty());
-  const auto found = bench.poll(1200);
+  OneBroker cluster;
+  CHECK(cluster.findings_after({.polls = 24 * 60, .p90_ms = 400}).empty());
+  CHECK(cluster.findings_after({.polls = 2, .p90_ms = 1200}).empty());
+  const auto found = cluster.findings_after({.polls = 1, .p90_ms = 1200});
   REQUIRE(found.size() == 1);
   const auto& finding = found.front();
   CHECK(finding.level == model::Level::kBroker);
   CHECK(finding.severity == model::Severity::kWarning);
   CHECK(finding.subject == "broker-0:8080");
-  CHECK(finding.since_ms == bench.now - 3 * kMinute);
+  CHECK(finding.since_ms == cluster.now - 3 * kMinute);
   CHECK(finding.summary == "Admin API p90 latency is 1s; it is normally 400ms.");
   CHECK(fact<std::int64_t>(finding, "p90_ms") == 1200);
   CHECK(fact<std::int64_t>(finding, "usual_p90_ms") == 400);
   CHECK(fact<std::int64_t>(finding, "polls") == 3);
-  CHECK(bench.poll({}).size() == 1);  // a poll without requests keeps the finding
-  CHECK(bench.poll(400).empty());
-  CHECK(bench.polls(2, 5000).empty());
-  CHECK(bench.poll(5000).size() == 1);
+  CHECK(cluster.findings_after({.polls = 1}).size() == 1);  // a poll without requests keeps the finding
+  CHECK(cluster.findings_after({.polls = 1, .p90_ms = 400}).empty());
+  CHECK(cluster.findings_after({.polls = 2, .p90_ms = 5000}).empty());
+  CHECK(cluster.findings_after({.polls = 1, .p90_ms = 5000}).size() == 1);
 }
 
 TEST_CASE("admin_api_stall ignores a p90 latency that is normal or has no baseline") {
   struct Row {
     const char* why;
     int usual_polls;
-    std::optional<std::int64_t> usual;
-    std::optional<std::int64_t> now;
+    std::optional<std::int64_t> usual_ms;
+    std::optional<std::int64_t> current_ms;
   };
   const std::vector<Row> rows{
-      {"not three times as long", 1440, 400, 1199},
-      {"ten times as long, and still fast", 1440, 50, 999},
-      {"always slow", 1440, 4000, 4500},
-      {"history too short", 700, 100, 5000},
-      {"no latency samples", 1440, {}, {}},
-      {"no baseline samples", 1440, {}, 5000},
+      {.why = "not three times as long", .usual_polls = 1440, .usual_ms = 400, .current_ms = 1199},
+      {.why = "ten times as long, and still fast", .usual_polls = 1440, .usual_ms = 50, .current_ms = 999},
+      {.why = "always slow", .usual_polls = 1440, .usual_ms = 4000, .current_ms = 4500},
+      {.why = "history too short", .usual_polls = 700, .usual_ms = 100, .current_ms = 5000},
+      {.why = "no latency samples", .usual_polls = 1440, .usual_ms = {}, .current_ms = {}},
+      {.why = "no baseline samples", .usual_polls = 1440, .usual_ms = {}, .current_ms = 5000},
   };
   for (const auto& row : rows) {
     INFO(row.why);
-    BrokerBench bench;
-    CHECK(bench.polls(row.usual_polls, row.usual).empty());
-    CHECK(bench.polls(10, row.now).empty());
+    OneBroker cluster;
+    CHECK(cluster.findings_after({.polls = row.usual_polls, .p90_ms = row.usual_ms}).empty());
+    CHECK(cluster.findings_after({.polls = 10, .p90_ms = row.current_ms}).empty());
   }
 }
 
 TEST_CASE("admin_api_stall compares the median with a fixed limit until there is a baseline") {
-  BrokerBench bench;
-  bench.median = 4999;
-  CHECK(bench.polls(5, 20'000).empty());
-  bench.median = 10'000;
-  CHECK(bench.polls(2, 10).empty());  // the first pass has left many fast samples
-  CHECK(bench.poll(10).size() == 1);
-  bench.median.reset();
-  CHECK(bench.poll(10).size() == 1);
-  bench.median = 10;
-  CHECK(bench.poll(10'000).empty());
+  OneBroker cluster;
+  cluster.median_ms = 4999;
+  CHECK(cluster.findings_after({.polls = 5, .p90_ms = 20'000}).empty());
+  cluster.median_ms = 10'000;
+  CHECK(cluster.findings_after({.polls = 2, .p90_ms = 10}).empty());  // the first pass has left many fast samples
+  CHECK(cluster.findings_after({.polls = 1, .p90_ms = 10}).size() == 1);
+  cluster.median_ms.reset();
+  CHECK(cluster.findings_after({.polls = 1, .p90_ms = 10}).size() == 1);
+  cluster.median_ms = 10;
+  CHECK(cluster.findings_after({.polls = 1, .p90_ms = 10'000}).empty());
 }
 
 TEST_CASE("admin_api_stall reports the metadata store from the second poll of an outage") {
-  BrokerBench bench;
-  auto& symptom = bench.bench.snapshot.metadata_store_symptom;
+  OneBroker cluster;
+  auto& symptom = cluster.snapshot.metadata_store_symptom;
   for (int outage = 0; outage < 2; ++outage) {
     symptom = "the brokers respond, but cannot read it";
-    CHECK(bench.poll(10).empty());
-    CHECK(bench.poll(10).at(0).cause == "metadata_store");
+    CHECK(cluster.findings_after({.polls = 1, .p90_ms = 10}).empty());
+    CHECK(cluster.findings_after({.polls = 1, .p90_ms = 10}).at(0).cause == "metadata_store");
     symptom.clear();
-    CHECK(bench.poll(10).empty());
+    CHECK(cluster.findings_after({.polls = 1, .p90_ms = 10}).empty());
   }
 }
 
 TEST_CASE("admin_api_stall reports timeouts without a baseline") {
-  BrokerBench bench;
-  CHECK(bench.polls(2, {}, 2).empty());
-  const auto found = bench.poll({}, 2);
+  OneBroker cluster;
+  CHECK(cluster.findings_after({.polls = 2, .timeouts = 2}).empty());
+  const auto found = cluster.findings_after({.polls = 1, .timeouts = 2});
   REQUIRE(found.size() == 1);
   CHECK(found.front().summary == "2 admin API requests timed out in the last poll.");
-  CHECK(bench.poll(30).empty());
-  CHECK(bench.poll(30, 1).empty());
-  CHECK(bench.poll(30).empty());
+  CHECK(cluster.findings_after({.polls = 1, .p90_ms = 30}).empty());
+  CHECK(cluster.findings_after({.polls = 1, .p90_ms = 30, .timeouts = 1}).empty());
+  CHECK(cluster.findings_after({.polls = 1, .p90_ms = 30}).empty());
 }
 
 TEST_CASE("admin_api_stall resolves when a timed-out broker responds again") {
-  BrokerBench bench;
-  CHECK(bench.polls(3, {}, 1).size() == 1);
-  CHECK(bench.poll({}).empty());
-  CHECK(bench.polls(2, {}, 1).empty());
-  CHECK(bench.poll({}, 1).size() == 1);
+  OneBroker cluster;
+  CHECK(cluster.findings_after({.polls = 3, .timeouts = 1}).size() == 1);
+  CHECK(cluster.findings_after({.polls = 1}).empty());
+  CHECK(cluster.findings_after({.polls = 2, .timeouts = 1}).empty());
+  CHECK(cluster.findings_after({.polls = 1, .timeouts = 1}).size() == 1);
 }
 
 TEST_CASE("an 11-hour stall does not become the latency baseline") {
-  BrokerBench bench;
-  CHECK(bench.polls(24 * 60, 200).empty());
-  CHECK(bench.polls(11 * 60, 3000).size() == 1);
+  OneBroker cluster;
+  CHECK(cluster.findings_after({.polls = 24 * 60, .p90_ms = 200}).empty());
+  CHECK(cluster.findings_after({.polls = 11 * 60, .p90_ms = 3000}).size() == 1);
 }
 
 TEST_CASE("the latency baseline survives monitoring gaps") {
@@ -144,22 +144,22 @@ TEST_CASE("the latency baseline survives monitoring gaps") {
   };
   for (const auto& row : rows) {
     INFO(row.why);
-    BrokerBench bench;
-    CHECK(bench.polls(24 * 60, 200).empty());
-    bench.now += row.away.count();
-    CHECK(bench.polls(row.polls_before_the_stall, 200).empty());
-    CHECK(bench.polls(2, 3000).empty());
-    CHECK(bench.polls(60, 3000).size() == 1);
+    OneBroker cluster;
+    CHECK(cluster.findings_after({.polls = 24 * 60, .p90_ms = 200}).empty());
+    cluster.now += row.away.count();
+    CHECK(cluster.findings_after({.polls = row.polls_before_the_stall, .p90_ms = 200}).empty());
+    CHECK(cluster.findings_after({.polls = 2, .p90_ms = 3000}).empty());
+    CHECK(cluster.findings_after({.polls = 60, .p90_ms = 3000}).size() == 1);
   }
 }
 
 TEST_CASE("permanently high latency becomes the new baseline") {
   for (const auto away : {Duration{0}, Duration{37 * 60LL * kMinute}}) {
-    BrokerBench bench;
-    CHECK(bench.polls(24 * 60, 200).empty());
-    bench.now += away.count();
-    CHECK(bench.polls(11 * 60, 3000).size() == 1);
-    CHECK(bench.polls(3 * 60, 3000).empty());
+    OneBroker cluster;
+    CHECK(cluster.findings_after({.polls = 24 * 60, .p90_ms = 200}).empty());
+    cluster.now += away.count();
+    CHECK(cluster.findings_after({.polls = 11 * 60, .p90_ms = 3000}).size() == 1);
+    CHECK(cluster.findings_after({.polls = 3 * 60, .p90_ms = 3000}).empty());
   }
 }
 

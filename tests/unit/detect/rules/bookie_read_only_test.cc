@@ -1,4 +1,4 @@
-#include "unit/detect/rules/bookie_bench.h"
+#include "unit/detect/rules/full_bookie.h"
 
 namespace bookie_read_only_test {
 
@@ -26,18 +26,43 @@ TEST_CASE("a read-only bookie is stuck if its disks have space again") {
     model::Fact percent;
   };
   const std::vector<Row> rows{
-      {"usage is unknown", {}, 0, {}, false, nullptr},
-      {"nothing is known", {}, {}, {}, false, nullptr},
-      {"full", {{"_a", 0.96}}, 0, {}, false, 96.0},
-      {"emptied, and none of its directories is writable", {{"_a", 0.5}}, 0, {}, false, 50.0},
-      {"emptied and writable", {{"_a", 0.5}}, 1, {}, true, 50.0},
-      {"one of two directories is full", {{"_a", 0.5}, {"_b", 0.96}}, 1, {}, false, 96.0},
-      {"above its own threshold", {{"_a", 0.875}}, 1, 0.75, false, 87.5},
-      {"below its own threshold", {{"_a", 0.625}}, 1, 0.75, true, 62.5},
+      {.why = "usage is unknown", .usage = {}, .writable = 0, .threshold = {}, .stuck = false, .percent = nullptr},
+      {.why = "nothing is known", .usage = {}, .writable = {}, .threshold = {}, .stuck = false, .percent = nullptr},
+      {.why = "full", .usage = {{"_a", 0.96}}, .writable = 0, .threshold = {}, .stuck = false, .percent = 96.0},
+      {.why = "emptied, and none of its directories is writable",
+       .usage = {{"_a", 0.5}},
+       .writable = 0,
+       .threshold = {},
+       .stuck = false,
+       .percent = 50.0},
+      {.why = "emptied and writable",
+       .usage = {{"_a", 0.5}},
+       .writable = 1,
+       .threshold = {},
+       .stuck = true,
+       .percent = 50.0},
+      {.why = "one of two directories is full",
+       .usage = {{"_a", 0.5}, {"_b", 0.96}},
+       .writable = 1,
+       .threshold = {},
+       .stuck = false,
+       .percent = 96.0},
+      {.why = "above its own threshold",
+       .usage = {{"_a", 0.875}},
+       .writable = 1,
+       .threshold = 0.75,
+       .stuck = false,
+       .percent = 87.5},
+      {.why = "below its own threshold",
+       .usage = {{"_a", 0.625}},
+       .writable = 1,
+       .threshold = 0.75,
+       .stuck = true,
+       .percent = 62.5},
   };
   for (const auto& row : rows) {
     INFO(row.why);
-    auto view = bookie(0);
+    auto view = bookie(kReadOnly);
     view.dir_usage_ratio = row.usage;
     view.writable_dirs = row.writable;
     view.usage_threshold = row.threshold;
@@ -56,7 +81,7 @@ TEST_CASE("a read-only bookie is stuck if its disks have space again") {
 }
 
 TEST_CASE("an unreachable bookie stays read-only") {
-  auto view = bookie(0);
+  auto view = bookie(kReadOnly);
   view.reachable = false;
   const auto found = findings_of(evaluate_bookie(view), "bookie_read_only");
   REQUIRE(found.size() == 1);
@@ -64,7 +89,7 @@ TEST_CASE("an unreachable bookie stays read-only") {
 }
 
 TEST_CASE("only bookie status 0 means read-only") {
-  for (const auto status : {std::optional(1), std::optional(-1), std::optional<int>()}) {
+  for (const auto status : {std::optional(kWritable), std::optional(kUnregistered), std::optional<int>()}) {
     CHECK(findings_of(evaluate_bookie(bookie(status)), "bookie_read_only").empty());
   }
 }

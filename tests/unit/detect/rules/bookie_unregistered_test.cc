@@ -1,4 +1,4 @@
-#include "unit/detect/rules/bookie_bench.h"
+#include "unit/detect/rules/full_bookie.h"
 
 namespace bookie_unregistered_test {
 
@@ -13,12 +13,18 @@ TEST_CASE("bookie_unregistered fires for status -1") {
     std::string summary;  // empty if no finding is expected
   };
   const std::vector<Row> rows{
-      {"reachable", -1, true, "Bookie is running but not registered, so clients cannot use it."},
-      {"unreachable and unregistered", -1, false, "Bookie is unreachable and no longer registered."},
-      {"writable", 1, true, ""},
-      {"read-only", 0, true, ""},
-      {"status unknown", std::nullopt, true, ""},
-      {"unreachable but registered", 1, false, ""},
+      {.why = "reachable",
+       .status = kUnregistered,
+       .reachable = true,
+       .summary = "Bookie is running but not registered, so clients cannot use it."},
+      {.why = "unreachable and unregistered",
+       .status = kUnregistered,
+       .reachable = false,
+       .summary = "Bookie is unreachable and no longer registered."},
+      {.why = "writable", .status = kWritable, .reachable = true, .summary = ""},
+      {.why = "read-only", .status = kReadOnly, .reachable = true, .summary = ""},
+      {.why = "status unknown", .status = std::nullopt, .reachable = true, .summary = ""},
+      {.why = "unreachable but registered", .status = kWritable, .reachable = false, .summary = ""},
   };
   for (const auto& row : rows) {
     INFO(row.why);
@@ -37,7 +43,7 @@ TEST_CASE("bookie_unregistered fires for status -1") {
 }
 
 TEST_CASE("a bookie finding has no start time if the status time is unknown") {
-  auto view = bookie(-1);
+  auto view = bookie(kUnregistered);
   view.status_since_ms = 0;
   const auto found = findings_of(evaluate_bookie(view), "bookie_unregistered");
   REQUIRE(found.size() == 1);

@@ -1,5 +1,5 @@
 // The dates are tested in forecast_test.cc.
-#include "unit/detect/rules/bookie_bench.h"
+#include "unit/detect/rules/full_bookie.h"
 
 namespace disk_full_forecast_test {
 
@@ -28,28 +28,28 @@ TEST_CASE("a disk near its limit is reported from one sample") {
       {[](auto& b) { b.dir_usage_ratio["_a"] = 0.3, b.index_usage_ratio["index:_i"] = 0.91; },
        "The index disk _i is 91.0% full. Its limit is 95%." + unknown},
       {[](auto& b) { b.dir_usage_ratio.clear(); }, ""},
-      {[](auto& b) { b.status = 0; }, ""},
-      {[](auto& b) { b.status = -1; }, ""},
+      {[](auto& b) { b.status = kReadOnly; }, ""},
+      {[](auto& b) { b.status = kUnregistered; }, ""},
   };
   for (const auto& row : rows) {
-    BookieBench bench;
-    bench.bookie().capacity_bytes.reset();
-    row.change(bench.bookie());
-    const auto found = bench.after(1, "disk_full_forecast");
+    FullBookie cluster;
+    cluster.bookie().capacity_bytes.reset();
+    row.change(cluster.bookie());
+    const auto found = cluster.findings_after_polls(1, "disk_full_forecast");
     CHECK((found.empty() ? "" : found[0].summary) == row.summary);
     for (const auto& finding : found) CHECK((is_near_limit(finding) && finding.severity == model::Severity::kWarning));
   }
 }
 
 TEST_CASE("usage that crosses the near-limit threshold repeatedly is one finding") {
-  BookieBench bench;
+  FullBookie cluster;
   const auto since_at = [&](double usage) {
-    bench.bookie().dir_usage_ratio["_a"] = usage;
-    const auto found = bench.after(1, "disk_full_forecast");
+    cluster.bookie().dir_usage_ratio["_a"] = usage;
+    const auto found = cluster.findings_after_polls(1, "disk_full_forecast");
     return found.empty() ? 0 : found[0].since_ms.value_or(-1);
   };
   CHECK(since_at(0.89) == 0);
-  for (const auto usage : {0.901, 0.899, 0.902, 0.881}) CHECK(since_at(usage) == kStart + kRun);
+  for (const auto usage : {0.901, 0.899, 0.902, 0.881}) CHECK(since_at(usage) == kStart + kGcInterval);
   CHECK(since_at(0.879) == 0);
   CHECK(since_at(0.89) == 0);
 }

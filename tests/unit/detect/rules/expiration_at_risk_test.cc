@@ -1,4 +1,4 @@
-#include "unit/detect/rules/topic_bench.h"
+#include "unit/builders/cluster_builder.h"
 
 namespace expiration_at_risk_test {
 
@@ -10,33 +10,32 @@ namespace {
 constexpr const char* kRule = "expiration_at_risk";
 
 // A consumer that connects for one hour every third day, until day 9.
-struct Visitor {
-  TopicBench bench;
+struct PeriodicConsumer : ClusterBuilder {
   model::CursorView* cursor;
 
-  Visitor() {
-    bench.snapshot.interval = Duration{kDay};
-    bench.ns.expiration_minutes = 4 * 1440;
-    cursor = &bench.add("sub", {102, 9});
+  PeriodicConsumer() {
+    snapshot.interval = Duration{kDay};
+    ns.expiration_minutes = 4 * 1440;
+    cursor = &add_cursor({.name = "sub", .mark_delete = {102, 9}});
     for (int day = 0; day <= 9; day += 3) {
       cursor->consumers = 1;
-      bench.poll(kStart + day * kDay);
+      poll(kStart + day * kDay);
       cursor->consumers = 0;
-      bench.poll(kStart + day * kDay + kHour);
+      poll(kStart + day * kDay + kHour);
     }
   }
 
-  std::vector<model::Finding> on(double day) {
-    return findings_of(bench.poll(kStart + static_cast<TimeMs>(day * kDay)), kRule);
+  std::vector<model::Finding> findings_on_day(double day) {
+    return findings_of(poll(kStart + static_cast<TimeMs>(day * kDay)), kRule);
   }
 };
 
 }  // namespace
 
 TEST_CASE("expiration_at_risk protects periodic consumers") {
-  Visitor visitor;
+  PeriodicConsumer cluster;
   SECTION("expiration is shorter than 1.5 times the longest pause") {
-    const auto found = visitor.on(11);
+    const auto found = cluster.findings_on_day(11);
     REQUIRE(found.size() == 1);
     CHECK(found[0].cursor == "sub");
     CHECK(fact<std::int64_t>(found[0], "longest_pause_seconds") == 3 * kDay / 1000);
@@ -46,33 +45,33 @@ TEST_CASE("expiration_at_risk protects periodic consumers") {
     CHECK(fact<std::int64_t>(found[0], "expiration_minutes") == 4 * 1440);
     CHECK(fact<std::int64_t>(found[0], "expires_ms") == kStart + 13 * kDay + kHour);
   }
-  SECTION("the consumer is no longer expected") { CHECK(visitor.on(14).empty()); }
+  SECTION("the consumer is no longer expected") { CHECK(cluster.findings_on_day(14).empty()); }
   SECTION("expiration is long enough") {
-    visitor.bench.ns.expiration_minutes = 5 * 1440;
-    CHECK(visitor.on(11).empty());
+    cluster.ns.expiration_minutes = 5 * 1440;
+    CHECK(cluster.findings_on_day(11).empty());
   }
   SECTION("the broker default applies") {
-    visitor.bench.ns.expiration_minutes.reset();
-    visitor.bench.snapshot.defaults.expiration_minutes = 1440;
-    CHECK(visitor.on(11).size() == 1);
-    visitor.bench.snapshot.defaults.expiration_minutes = 0;
-    CHECK(visitor.on(11).empty());
+    cluster.ns.expiration_minutes.reset();
+    cluster.snapshot.defaults.expiration_minutes = 1440;
+    CHECK(cluster.findings_on_day(11).size() == 1);
+    cluster.snapshot.defaults.expiration_minutes = 0;
+    CHECK(cluster.findings_on_day(11).empty());
   }
   SECTION("a consumer is connected") {
-    visitor.cursor->consumers = 1;
-    CHECK(visitor.on(11).empty());
+    cluster.cursor->consumers = 1;
+    CHECK(cluster.findings_on_day(11).empty());
   }
   SECTION("there is no backlog") {
-    visitor.cursor->mark_delete = model::Position{103, 49};
-    CHECK(visitor.on(11).empty());
+    cluster.cursor->mark_delete = kCaughtUp;
+    CHECK(cluster.findings_on_day(11).empty());
   }
   SECTION("the subscription is replicated") {
-    visitor.cursor->replicated = true;
-    CHECK(visitor.on(11).empty());
+    cluster.cursor->replicated = true;
+    CHECK(cluster.findings_on_day(11).empty());
   }
   SECTION("the topic is unloaded") {
-    visitor.bench.topic.loaded = model::Loaded::kNo;
-    CHECK(visitor.on(11).empty());
+    cluster.topic.loaded = model::Loaded::kNo;
+    CHECK(cluster.findings_on_day(11).empty());
   }
 }
 

@@ -1,4 +1,4 @@
-#include "unit/detect/rules/topic_bench.h"
+#include "unit/builders/cluster_builder.h"
 
 namespace expiration_rules_test {
 
@@ -11,21 +11,66 @@ namespace {
 struct Policies {
   const char* why;
   const char* version;
-  std::optional<std::int64_t> ns, broker;
+  std::optional<std::int64_t> namespace_minutes, broker_minutes;
   const char* unset_by;  // expected policy source; null if no finding is expected
   bool legacy;
 };
 
 const std::vector<Policies> kPolicies{
-    {"off everywhere", "4.0.7", {}, 0, "broker", false},
-    {"the broker's configuration cannot be read", "4.0.7", {}, {}, nullptr, false},
-    {"the broker expires", "4.0.7", {}, 1440, nullptr, false},
-    {"the namespace expires", "4.0.7", 1440, 0, nullptr, false},
-    {"a 0 that turns it off", "2.10.5", 0, 1440, "namespace", true},
-    {"a 0, since 2.8.1", "2.8.1", 0, 1440, "namespace", true},
-    {"0 selects the broker default", "2.8.0", 0, 1440, nullptr, false},
-    {"0 selects the broker default, which is off", "2.8.0", 0, 0, "broker", false},
-    {"an unknown version is treated as recent", "", 0, {}, "namespace", true},
+    {.why = "off everywhere",
+     .version = "4.0.7",
+     .namespace_minutes = {},
+     .broker_minutes = 0,
+     .unset_by = "broker",
+     .legacy = false},
+    {.why = "the broker's configuration cannot be read",
+     .version = "4.0.7",
+     .namespace_minutes = {},
+     .broker_minutes = {},
+     .unset_by = nullptr,
+     .legacy = false},
+    {.why = "the broker expires",
+     .version = "4.0.7",
+     .namespace_minutes = {},
+     .broker_minutes = 1440,
+     .unset_by = nullptr,
+     .legacy = false},
+    {.why = "the namespace expires",
+     .version = "4.0.7",
+     .namespace_minutes = 1440,
+     .broker_minutes = 0,
+     .unset_by = nullptr,
+     .legacy = false},
+    {.why = "a 0 that turns it off",
+     .version = "2.10.5",
+     .namespace_minutes = 0,
+     .broker_minutes = 1440,
+     .unset_by = "namespace",
+     .legacy = true},
+    {.why = "a 0, since 2.8.1",
+     .version = "2.8.1",
+     .namespace_minutes = 0,
+     .broker_minutes = 1440,
+     .unset_by = "namespace",
+     .legacy = true},
+    {.why = "0 selects the broker default",
+     .version = "2.8.0",
+     .namespace_minutes = 0,
+     .broker_minutes = 1440,
+     .unset_by = nullptr,
+     .legacy = false},
+    {.why = "0 selects the broker default, which is off",
+     .version = "2.8.0",
+     .namespace_minutes = 0,
+     .broker_minutes = 0,
+     .unset_by = "broker",
+     .legacy = false},
+    {.why = "an unknown version is treated as recent",
+     .version = "",
+     .namespace_minutes = 0,
+     .broker_minutes = {},
+     .unset_by = "namespace",
+     .legacy = true},
 };
 
 }  // namespace
@@ -33,17 +78,17 @@ const std::vector<Policies> kPolicies{
 TEST_CASE("expiration_unset and expiration_legacy_zero depend on policies and version") {
   for (const auto& row : kPolicies) {
     INFO(row.why);
-    TopicBench bench;
-    bench.snapshot.interval = Duration{kDay};
-    bench.snapshot.version = row.version;
-    bench.snapshot.defaults.expiration_minutes = row.broker;
-    bench.ns.expiration_minutes = row.ns;
-    bench.add("sub", {102, 9});
-    const auto early = bench.poll(kStart);
+    ClusterBuilder cluster;
+    cluster.snapshot.interval = Duration{kDay};
+    cluster.snapshot.version = row.version;
+    cluster.snapshot.defaults.expiration_minutes = row.broker_minutes;
+    cluster.ns.expiration_minutes = row.namespace_minutes;
+    cluster.add_cursor({.name = "sub", .mark_delete = {102, 9}});
+    const auto early = cluster.poll(kStart);
     CHECK(findings_of(early, "expiration_unset").empty());
     CHECK(findings_of(early, "expiration_legacy_zero").empty() != row.legacy);
     testing::Evaluated late;
-    for (int day = 1; day <= 9; ++day) late = bench.poll(kStart + day * kDay);
+    for (int day = 1; day <= 9; ++day) late = cluster.poll(kStart + day * kDay);
     REQUIRE(late.cursors.at(0).state == State::kAbandoned);
     const auto found = findings_of(late, "expiration_unset");
     REQUIRE(found.empty() == (row.unset_by == nullptr));
@@ -55,25 +100,25 @@ TEST_CASE("expiration_unset and expiration_legacy_zero depend on policies and ve
 }
 
 TEST_CASE("expiration_unset ignores silenced subscriptions") {
-  TopicBench bench;
-  bench.snapshot.interval = Duration{kDay};
-  bench.snapshot.defaults.expiration_minutes = 0;
-  bench.add("sub", {102, 9}).properties["tidemark.keep"] = "read once a year";
+  ClusterBuilder cluster;
+  cluster.snapshot.interval = Duration{kDay};
+  cluster.snapshot.defaults.expiration_minutes = 0;
+  cluster.add_cursor({.name = "sub", .mark_delete = {102, 9}}).properties["tidemark.keep"] = "read once a year";
   testing::Evaluated late;
-  for (int day = 0; day <= 9; ++day) late = bench.poll(kStart + day * kDay);
+  for (int day = 0; day <= 9; ++day) late = cluster.poll(kStart + day * kDay);
   REQUIRE(late.cursors.at(0).state == State::kAbandoned);
   CHECK(findings_of(late, "expiration_unset").empty());
 }
 
 TEST_CASE("expiration_unset counts a subscription on a partitioned topic once") {
-  TopicBench bench;
-  bench.snapshot.interval = Duration{kDay};
-  bench.snapshot.defaults.expiration_minutes = 0;
-  bench.add("sub", {102, 9});
+  ClusterBuilder cluster;
+  cluster.snapshot.interval = Duration{kDay};
+  cluster.snapshot.defaults.expiration_minutes = 0;
+  cluster.add_cursor({.name = "sub", .mark_delete = {102, 9}});
   SECTION("with details") {}
-  SECTION("without details") { bench.options.max_detail_bytes = 0; }
+  SECTION("without details") { cluster.options.max_detail_bytes = 0; }
   Evaluated late;
-  for (int day = 0; day <= 9; ++day) late = bench.poll_partitions(kStart + day * kDay, 3);
+  for (int day = 0; day <= 9; ++day) late = cluster.poll_partitions(kStart + day * kDay, 3);
   REQUIRE(late.totals().cursors[State::kAbandoned] == 3);
   const auto found = findings_of(late, "expiration_unset");
   REQUIRE(found.size() == 1);

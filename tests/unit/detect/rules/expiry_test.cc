@@ -1,7 +1,7 @@
 // What ttl_overdue and delayed_outlives_ttl remember about message expiry.
 #include "detect/rules/registry.h"
 #include "support/catch.h"
-#include "unit/history/topics.h"
+#include "unit/builders/cursor_builder.h"
 
 namespace expiry_test {
 
@@ -15,9 +15,9 @@ struct Sample {
   std::uint64_t epoch = 0;
 };
 
-void show(history::RuleMemory& memory, TimeMs at, const Sample& sample, const char* type = "Shared") {
-  OneCursor seen;
-  seen.at(at, {101, 9});
+void observe(history::RuleMemory& memory, TimeMs at, const Sample& sample, const char* type = "Shared") {
+  CursorBuilder seen;
+  seen.at(at, {.mark_delete = {101, 9}});
   seen.topic.epoch = sample.epoch;
   seen.cursor.type = type;
   seen.cursor.delayed_entries = sample.delayed;
@@ -41,22 +41,49 @@ TEST_CASE("delayed messages that expired before delivery are counted") {
     std::int64_t lost;
   };
   const std::vector<Row> rows{
-      {"all delayed messages expired", {40, 50, 7, 5}, {0, 10, 47, 5}, 40},
-      {"some delayed messages expired", {40, 50, 7, 5}, {25, 35, 22, 5}, 15},
-      {"delayed messages were sent", {40, 50, 7, 5}, {0, 10, 47, 45}, 0},
-      {"delayed messages became due", {40, 50, 7, 5}, {0, 50, 7, 5}, 0},
-      {"due messages expired", {40, 50, 7, 5}, {40, 40, 17, 5}, 0},
-      {"due messages expired and some became due", {40, 50, 7, 5}, {35, 40, 17, 5}, 0},
-      {"topic reloaded", {40, 50, 7, 5}, {0, 10, 47, 5, 1}, 0},
-      {"counter reset", {40, 50, 7, 5}, {0, 10, 6, 5}, 0},
-      {"only delayed messages in a growing backlog", {40, 40, 7, 5}, {60, 60, 17, 5}, 10},
+      {"all delayed messages expired",
+       {.delayed = 40, .backlog = 50, .expired = 7, .sent = 5},
+       {.delayed = 0, .backlog = 10, .expired = 47, .sent = 5},
+       40},
+      {"some delayed messages expired",
+       {.delayed = 40, .backlog = 50, .expired = 7, .sent = 5},
+       {.delayed = 25, .backlog = 35, .expired = 22, .sent = 5},
+       15},
+      {"delayed messages were sent",
+       {.delayed = 40, .backlog = 50, .expired = 7, .sent = 5},
+       {.delayed = 0, .backlog = 10, .expired = 47, .sent = 45},
+       0},
+      {"delayed messages became due",
+       {.delayed = 40, .backlog = 50, .expired = 7, .sent = 5},
+       {.delayed = 0, .backlog = 50, .expired = 7, .sent = 5},
+       0},
+      {"due messages expired",
+       {.delayed = 40, .backlog = 50, .expired = 7, .sent = 5},
+       {.delayed = 40, .backlog = 40, .expired = 17, .sent = 5},
+       0},
+      {"due messages expired and some became due",
+       {.delayed = 40, .backlog = 50, .expired = 7, .sent = 5},
+       {.delayed = 35, .backlog = 40, .expired = 17, .sent = 5},
+       0},
+      {"topic reloaded",
+       {.delayed = 40, .backlog = 50, .expired = 7, .sent = 5},
+       {.delayed = 0, .backlog = 10, .expired = 47, .sent = 5, .epoch = 1},
+       0},
+      {"counter reset",
+       {.delayed = 40, .backlog = 50, .expired = 7, .sent = 5},
+       {.delayed = 0, .backlog = 10, .expired = 6, .sent = 5},
+       0},
+      {"only delayed messages in a growing backlog",
+       {.delayed = 40, .backlog = 40, .expired = 7, .sent = 5},
+       {.delayed = 60, .backlog = 60, .expired = 17, .sent = 5},
+       10},
   };
   for (const auto& row : rows) {
     INFO(row.why);
     history::RuleMemory memory;
-    show(memory, kStart, row.before);
+    observe(memory, kStart, row.before);
     CHECK_FALSE(memory.delayed_outlives_ttl.lost_ms);
-    show(memory, kStart + kHour, row.then);
+    observe(memory, kStart + kHour, row.then);
     REQUIRE(memory.delayed_outlives_ttl.lost_ms.has_value() == (row.lost > 0));
     if (!memory.delayed_outlives_ttl.lost_ms) continue;
     CHECK(memory.delayed_outlives_ttl.lost == row.lost);
@@ -66,55 +93,56 @@ TEST_CASE("delayed messages that expired before delivery are counted") {
 
 TEST_CASE("the delayed count is ignored without a dispatcher") {
   history::RuleMemory memory;
-  show(memory, kStart, {40, 50, 7, 5});
-  show(memory, kStart + kHour, {0, 10, 47, 5}, "None");
+  observe(memory, kStart, {.delayed = 40, .backlog = 50, .expired = 7, .sent = 5});
+  observe(memory, kStart + kHour, {.delayed = 0, .backlog = 10, .expired = 47, .sent = 5}, "None");
   CHECK_FALSE(memory.delayed_outlives_ttl.lost_ms);
-  show(memory, kStart + 2 * kHour, {0, 0, 57, 5});
+  observe(memory, kStart + 2 * kHour, {.delayed = 0, .backlog = 0, .expired = 57, .sent = 5});
   CHECK_FALSE(memory.delayed_outlives_ttl.lost_ms);
 }
 
 TEST_CASE("losses less than a day apart are added up") {
   history::RuleMemory memory;
-  show(memory, kStart, {40, 40, 0, 0});
-  show(memory, kStart + kHour, {30, 30, 10, 0});
-  show(memory, kStart + 2 * kHour, {25, 25, 15, 0});
+  observe(memory, kStart, {.delayed = 40, .backlog = 40, .expired = 0, .sent = 0});
+  observe(memory, kStart + kHour, {.delayed = 30, .backlog = 30, .expired = 10, .sent = 0});
+  observe(memory, kStart + 2 * kHour, {.delayed = 25, .backlog = 25, .expired = 15, .sent = 0});
   CHECK(memory.delayed_outlives_ttl.lost == 15);
-  show(memory, kStart + 3 * kDay, {20, 20, 20, 0});
+  observe(memory, kStart + 3 * kDay, {.delayed = 20, .backlog = 20, .expired = 20, .sent = 0});
   CHECK(memory.delayed_outlives_ttl.lost == 5);
 }
 
 TEST_CASE("the last change of the expired counter is tracked") {
   history::RuleMemory memory;
-  show(memory, kStart, {0, 50, 7, 5});
+  observe(memory, kStart, {.delayed = 0, .backlog = 50, .expired = 7, .sent = 5});
   CHECK(memory.ttl_overdue.unchanged_since_ms == kStart);
-  show(memory, kStart + kHour, {0, 50, 7, 5});
+  observe(memory, kStart + kHour, {.delayed = 0, .backlog = 50, .expired = 7, .sent = 5});
   CHECK(memory.ttl_overdue.unchanged_since_ms == kStart);
   CHECK(memory.ttl_overdue.expired.read_ms == kStart + kHour);
-  show(memory, kStart + 2 * kHour, {0, 49, 8, 5});
+  observe(memory, kStart + 2 * kHour, {.delayed = 0, .backlog = 49, .expired = 8, .sent = 5});
   CHECK(memory.ttl_overdue.unchanged_since_ms == kStart + 2 * kHour);
-  show(memory, kStart + 3 * kHour, {0, 49, 8, 5, 1});
+  observe(memory, kStart + 3 * kHour, {.delayed = 0, .backlog = 49, .expired = 8, .sent = 5, .epoch = 1});
   CHECK(memory.ttl_overdue.unchanged_since_ms == kStart + 3 * kHour);
-  show(memory, kStart + kHour, {0, 49, 9, 5});  // an older response is ignored
+  observe(memory, kStart + kHour,
+          {.delayed = 0, .backlog = 49, .expired = 9, .sent = 5});  // an older response is ignored
   CHECK(memory.ttl_overdue.expired.total == 8);
 }
 
 TEST_CASE("the absence of expiry is remembered across topic reloads") {
   history::RuleMemory memory;
-  show(memory, kStart, {0, 50, 7, 5});
+  observe(memory, kStart, {.delayed = 0, .backlog = 50, .expired = 7, .sent = 5});
   CHECK_FALSE(memory.ttl_overdue.nothing_expired_ms);
-  show(memory, kStart + kHour, {0, 50, 7, 5});
+  observe(memory, kStart + kHour, {.delayed = 0, .backlog = 50, .expired = 7, .sent = 5});
   CHECK(memory.ttl_overdue.nothing_expired_ms == kStart + kHour);
-  show(memory, kStart + 2 * kHour, {0, 50, 0, 0, 1});
+  observe(memory, kStart + 2 * kHour, {.delayed = 0, .backlog = 50, .expired = 0, .sent = 0, .epoch = 1});
   CHECK(memory.ttl_overdue.nothing_expired_ms == kStart + kHour);
-  show(memory, kStart + 3 * kHour, {0, 50, 0, 0, 2});
+  observe(memory, kStart + 3 * kHour, {.delayed = 0, .backlog = 50, .expired = 0, .sent = 0, .epoch = 2});
   CHECK(memory.ttl_overdue.nothing_expired_ms == kStart + kHour);
-  show(memory, kStart + 3 * kHour + kMinute, {0, 50, 0, 0, 2});
+  observe(memory, kStart + 3 * kHour + kMinute, {.delayed = 0, .backlog = 50, .expired = 0, .sent = 0, .epoch = 2});
   CHECK(memory.ttl_overdue.nothing_expired_ms == kStart + kHour);  // less than one check interval since the reload
-  show(memory, kStart + 4 * kHour, {0, 50, 0, 0, 2});
+  observe(memory, kStart + 4 * kHour, {.delayed = 0, .backlog = 50, .expired = 0, .sent = 0, .epoch = 2});
   CHECK(memory.ttl_overdue.nothing_expired_ms == kStart + 4 * kHour);
-  show(memory, kStart + 5 * kHour, {0, 40, 10, 0, 2});
+  observe(memory, kStart + 5 * kHour, {.delayed = 0, .backlog = 40, .expired = 10, .sent = 0, .epoch = 2});
   CHECK_FALSE(memory.ttl_overdue.nothing_expired_ms);
-  show(memory, kStart + 6 * kHour, {0, 40, 1, 0, 3});
+  observe(memory, kStart + 6 * kHour, {.delayed = 0, .backlog = 40, .expired = 1, .sent = 0, .epoch = 3});
   CHECK_FALSE(memory.ttl_overdue.nothing_expired_ms);  // a message expired after the reload
 }
 

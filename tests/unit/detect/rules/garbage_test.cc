@@ -1,6 +1,6 @@
 #include "detect/rules/bookie/garbage.h"
 
-#include "unit/detect/rules/bookie_bench.h"
+#include "unit/detect/rules/full_bookie.h"
 
 namespace garbage_test {
 
@@ -34,35 +34,76 @@ TEST_CASE("one poll tells deleted data from other uses of a full disk") {
   const std::string certain = " Most of the used space is deleted data";
   const std::string possible = " Live data was only 2.0 GB";
   const std::vector<Row> rows{
-      {"deleted data", [](auto&) {}, 87, true, certain},
-      {"deleted data on 4.18", [](auto& b) { restart(b), b.logs.total_bytes = 80 * kGb; }, 78, true, certain},
-      {"compaction is not suspended",
-       [](auto& b) { b.compaction.major_suspended = b.compaction.minor_suspended = false; }, 87, false, certain},
-      {"live data", [](auto& b) { b.live_bytes = 89 * kGb; }, 0, false, ""},
-      {"other files", [](auto& b) { b.logs.count = 3, b.logs.written_bytes = 14 * kGb; }, 1, false, ""},
-      {"other files on 4.18", [](auto& b) { b.logs.total_bytes = 12 * kGb; }, 10, false, ""},
-      {"other files and many small entry logs", [](auto& b) { b.logs.written_bytes = 12 * kGb; }, 0, false, possible},
-      {"data written since the last garbage collection", [](auto& b) { b.logs.count = 2; }, 0, false, ""},
-      {"no garbage collection yet", [](auto& b) { b.live_bytes.reset(), b.logs.count = 0; }, -1, false, ""},
-      {"restarted on a full disk", restart, -1, false, possible},
-      {"restarted with space left", [](auto& b) { restart(b), b.dir_usage_ratio["_a"] = 0.5, b.logs.count = 45; }, 43,
-       false, ""},
-      {"restarted with many small entry logs", [](auto& b) { restart(b), b.dir_usage_ratio["_a"] = 0.5; }, -1, false,
-       ""},
-      {"the disk size is unknown", [](auto& b) { b.capacity_bytes.reset(); }, 87, false, ""},
+      {.why = "deleted data", .change = [](auto&) {}, .deleted_gb = 87, .stuck = true, .hint = certain},
+      {.why = "deleted data on 4.18",
+       .change = [](auto& b) { restart(b), b.logs.total_bytes = 80 * kGb; },
+       .deleted_gb = 78,
+       .stuck = true,
+       .hint = certain},
+      {.why = "compaction is not suspended",
+       .change = [](auto& b) { b.compaction.major_suspended = b.compaction.minor_suspended = false; },
+       .deleted_gb = 87,
+       .stuck = false,
+       .hint = certain},
+      {.why = "live data",
+       .change = [](auto& b) { b.live_bytes = 89 * kGb; },
+       .deleted_gb = 0,
+       .stuck = false,
+       .hint = ""},
+      {.why = "other files",
+       .change = [](auto& b) { b.logs.count = 3, b.logs.written_bytes = 14 * kGb; },
+       .deleted_gb = 1,
+       .stuck = false,
+       .hint = ""},
+      {.why = "other files on 4.18",
+       .change = [](auto& b) { b.logs.total_bytes = 12 * kGb; },
+       .deleted_gb = 10,
+       .stuck = false,
+       .hint = ""},
+      {.why = "other files and many small entry logs",
+       .change = [](auto& b) { b.logs.written_bytes = 12 * kGb; },
+       .deleted_gb = 0,
+       .stuck = false,
+       .hint = possible},
+      {.why = "data written since the last garbage collection",
+       .change = [](auto& b) { b.logs.count = 2; },
+       .deleted_gb = 0,
+       .stuck = false,
+       .hint = ""},
+      {.why = "no garbage collection yet",
+       .change = [](auto& b) { b.live_bytes.reset(), b.logs.count = 0; },
+       .deleted_gb = -1,
+       .stuck = false,
+       .hint = ""},
+      {.why = "restarted on a full disk", .change = restart, .deleted_gb = -1, .stuck = false, .hint = possible},
+      {.why = "restarted with space left",
+       .change = [](auto& b) { restart(b), b.dir_usage_ratio["_a"] = 0.5, b.logs.count = 45; },
+       .deleted_gb = 43,
+       .stuck = false,
+       .hint = ""},
+      {.why = "restarted with many small entry logs",
+       .change = [](auto& b) { restart(b), b.dir_usage_ratio["_a"] = 0.5; },
+       .deleted_gb = -1,
+       .stuck = false,
+       .hint = ""},
+      {.why = "the disk size is unknown",
+       .change = [](auto& b) { b.capacity_bytes.reset(); },
+       .deleted_gb = 87,
+       .stuck = false,
+       .hint = ""},
   };
   for (const auto& row : rows) {
     INFO(row.why);
-    BookieBench bench;
-    fill_with_deleted_data(bench.bookie());
-    row.change(bench.bookie());
-    CHECK(bench.after(1, "reclaim_stuck").empty() != row.stuck);
-    const auto& store = bench.bench.history.series();
-    const auto deleted = detect::deleted_bytes_of(bench.bookie(), store);
+    FullBookie cluster;
+    fill_with_deleted_data(cluster.bookie());
+    row.change(cluster.bookie());
+    CHECK(cluster.findings_after_polls(1, "reclaim_stuck").empty() != row.stuck);
+    const auto& store = cluster.history.series();
+    const auto deleted = detect::deleted_bytes_of(cluster.bookie(), store);
     CHECK((deleted ? deleted->bytes : -kGb) == row.deleted_gb * kGb);
-    if (deleted) CHECK(deleted->estimated != bench.bookie().logs.total_bytes.has_value());
+    if (deleted) CHECK(deleted->estimated != cluster.bookie().logs.total_bytes.has_value());
     const history::History history;
-    const auto hint = detect::compaction_hint(bench.bookie(), {{}, {}, history, store, {}});
+    const auto hint = detect::compaction_hint(cluster.bookie(), {{}, {}, history, store, {}});
     CHECK((row.hint.empty() ? hint : hint.substr(0, row.hint.size())) == row.hint);
   }
 }
@@ -70,11 +111,11 @@ TEST_CASE("one poll tells deleted data from other uses of a full disk") {
 TEST_CASE("findings about a full disk name compaction, and one gives the command") {
   const bool read_only = GENERATE(true, false);
   const bool suspended = GENERATE(true, false);
-  BookieBench bench;
-  fill_with_deleted_data(bench.bookie());
-  bench.bookie().status = read_only ? 0 : 1;
-  bench.bookie().compaction.major_suspended = bench.bookie().compaction.minor_suspended = suspended;
-  const auto evaluation = bench.run();
+  FullBookie cluster;
+  fill_with_deleted_data(cluster.bookie());
+  cluster.bookie().status = read_only ? kReadOnly : kWritable;
+  cluster.bookie().compaction.major_suspended = cluster.bookie().compaction.minor_suspended = suspended;
+  const auto evaluation = cluster.next_poll();
   CHECK(findings_of(evaluation, read_only ? "bookie_read_only" : "disk_full_forecast")
             .at(0)
             .summary.ends_with("awaits compaction."));

@@ -1,4 +1,4 @@
-#include "unit/detect/rules/topic_bench.h"
+#include "unit/builders/cluster_builder.h"
 
 namespace growth_without_publishers_test {
 
@@ -9,21 +9,21 @@ namespace {
 
 struct Sample {
   int minute;
-  std::int64_t total, published;
+  std::int64_t stored, published;
   std::uint64_t epoch = 0;
   std::int64_t messages = 0;
 };
 
-struct GrowthBench : TopicBench {
-  GrowthBench() {
+struct ReplicatedTopic : ClusterBuilder {
+  ReplicatedTopic() {
     snapshot.interval = Duration{20 * kMinute};
-    add("sub", {102, 9}).replicated = true;
+    add_cursor({.name = "sub", .mark_delete = {102, 9}}).replicated = true;
   }
 
-  std::vector<model::Finding> poll_for(const std::vector<Sample>& samples) {
+  std::vector<model::Finding> findings_after(const std::vector<Sample>& samples) {
     testing::Evaluated evaluation;
     for (const auto& sample : samples) {
-      topic.total_bytes = sample.total;
+      topic.total_bytes = sample.stored;
       topic.bytes_in = sample.published;
       topic.epoch = sample.epoch;
       topic.messages_in = sample.messages;
@@ -42,31 +42,93 @@ TEST_CASE("growth_without_publishers fires if storage grows by more than was pub
     std::optional<std::int64_t> grown;
   };
   const std::vector<Row> rows{
-      {"nothing is published", {{0, 100, 0}, {40, 900, 0}}, 800},
-      {"continuous growth accumulates", {{0, 100, 0}, {20, 300, 0}, {40, 500, 0}, {60, 900, 0}}, 800},
-      {"growth within the tolerance", {{0, 1000, 0}, {40, 2100, 1000}}, {}},
-      {"growth above the tolerance", {{0, 1000, 0}, {40, 2200, 1000}}, 1200},
-      {"small messages with the broker's metadata", {{0, 0, 0}, {40, 119'000, 100'000, 0, 1000}}, {}},
-      {"markers beside small messages", {{0, 0, 0}, {40, 190'000, 100'000, 0, 1000}}, 190'000},
-      {"one sample", {{0, 900, 0}}, {}},
-      {"not long enough", {{0, 100, 0}, {20, 900, 0}}, {}},
-      {"topic reloaded between samples", {{0, 100, 50}, {40, 900, 0, 1}}, {}},
-      {"a load that only the counter shows", {{0, 100, 50}, {40, 900, 0}}, {}},
-      {"storage shrinks", {{0, 900, 0}, {40, 100, 0}}, {}},
-      {"trimmed, then growing", {{0, 900, 0}, {20, 100, 0}, {50, 200, 0}}, 100},
-      {"it grew once and stopped", {{0, 100, 0}, {40, 900, 0}, {80, 900, 0}}, {}},
-      {"a burst, then normal growth", {{0, 100, 0}, {20, 9000, 0}, {40, 9500, 500}}, 9400},
-      {"a window after the burst", {{0, 100, 0}, {20, 9000, 0}, {40, 9500, 500}, {50, 9700, 700}}, {}},
-      {"bursts that come again", {{0, 100, 0}, {20, 900, 0}, {40, 1000, 100}, {45, 1800, 100}, {70, 1900, 200}}, 1800},
-      {"explained first, and then not", {{0, 0, 0}, {40, 1000, 1000}, {80, 1500, 1000}}, 500},
-      {"possible reload during a monitoring gap", {{0, 500, 100}, {100, 1000, 200}}, {}},
-      {"growth before a monitoring gap is discarded", {{0, 0, 0}, {20, 500, 0}, {100, 900, 0}}, {}},
-      {"growth after a monitoring gap counts", {{0, 0, 0}, {100, 900, 0}, {140, 1300, 0}}, 400},
+      {"nothing is published",
+       {{.minute = 0, .stored = 100, .published = 0}, {.minute = 40, .stored = 900, .published = 0}},
+       800},
+      {"continuous growth accumulates",
+       {{.minute = 0, .stored = 100, .published = 0},
+        {.minute = 20, .stored = 300, .published = 0},
+        {.minute = 40, .stored = 500, .published = 0},
+        {.minute = 60, .stored = 900, .published = 0}},
+       800},
+      {"growth within the tolerance",
+       {{.minute = 0, .stored = 1000, .published = 0}, {.minute = 40, .stored = 2100, .published = 1000}},
+       {}},
+      {"growth above the tolerance",
+       {{.minute = 0, .stored = 1000, .published = 0}, {.minute = 40, .stored = 2200, .published = 1000}},
+       1200},
+      {"small messages with the broker's metadata",
+       {{.minute = 0, .stored = 0, .published = 0},
+        {.minute = 40, .stored = 119'000, .published = 100'000, .epoch = 0, .messages = 1000}},
+       {}},
+      {"markers beside small messages",
+       {{.minute = 0, .stored = 0, .published = 0},
+        {.minute = 40, .stored = 190'000, .published = 100'000, .epoch = 0, .messages = 1000}},
+       190'000},
+      {"one sample", {{.minute = 0, .stored = 900, .published = 0}}, {}},
+      {"not long enough",
+       {{.minute = 0, .stored = 100, .published = 0}, {.minute = 20, .stored = 900, .published = 0}},
+       {}},
+      {"topic reloaded between samples",
+       {{.minute = 0, .stored = 100, .published = 50}, {.minute = 40, .stored = 900, .published = 0, .epoch = 1}},
+       {}},
+      {"a load that only the counter shows",
+       {{.minute = 0, .stored = 100, .published = 50}, {.minute = 40, .stored = 900, .published = 0}},
+       {}},
+      {"storage shrinks",
+       {{.minute = 0, .stored = 900, .published = 0}, {.minute = 40, .stored = 100, .published = 0}},
+       {}},
+      {"trimmed, then growing",
+       {{.minute = 0, .stored = 900, .published = 0},
+        {.minute = 20, .stored = 100, .published = 0},
+        {.minute = 50, .stored = 200, .published = 0}},
+       100},
+      {"it grew once and stopped",
+       {{.minute = 0, .stored = 100, .published = 0},
+        {.minute = 40, .stored = 900, .published = 0},
+        {.minute = 80, .stored = 900, .published = 0}},
+       {}},
+      {"a burst, then normal growth",
+       {{.minute = 0, .stored = 100, .published = 0},
+        {.minute = 20, .stored = 9000, .published = 0},
+        {.minute = 40, .stored = 9500, .published = 500}},
+       9400},
+      {"a window after the burst",
+       {{.minute = 0, .stored = 100, .published = 0},
+        {.minute = 20, .stored = 9000, .published = 0},
+        {.minute = 40, .stored = 9500, .published = 500},
+        {.minute = 50, .stored = 9700, .published = 700}},
+       {}},
+      {"bursts that come again",
+       {{.minute = 0, .stored = 100, .published = 0},
+        {.minute = 20, .stored = 900, .published = 0},
+        {.minute = 40, .stored = 1000, .published = 100},
+        {.minute = 45, .stored = 1800, .published = 100},
+        {.minute = 70, .stored = 1900, .published = 200}},
+       1800},
+      {"explained first, and then not",
+       {{.minute = 0, .stored = 0, .published = 0},
+        {.minute = 40, .stored = 1000, .published = 1000},
+        {.minute = 80, .stored = 1500, .published = 1000}},
+       500},
+      {"possible reload during a monitoring gap",
+       {{.minute = 0, .stored = 500, .published = 100}, {.minute = 100, .stored = 1000, .published = 200}},
+       {}},
+      {"growth before a monitoring gap is discarded",
+       {{.minute = 0, .stored = 0, .published = 0},
+        {.minute = 20, .stored = 500, .published = 0},
+        {.minute = 100, .stored = 900, .published = 0}},
+       {}},
+      {"growth after a monitoring gap counts",
+       {{.minute = 0, .stored = 0, .published = 0},
+        {.minute = 100, .stored = 900, .published = 0},
+        {.minute = 140, .stored = 1300, .published = 0}},
+       400},
   };
   for (const auto& row : rows) {
     INFO(row.why);
-    GrowthBench bench;
-    const auto found = bench.poll_for(row.samples);
+    ReplicatedTopic cluster;
+    const auto found = cluster.findings_after(row.samples);
     REQUIRE(found.empty() != row.grown.has_value());
     if (found.empty()) continue;
     CHECK(found[0].severity == model::Severity::kInfo);
@@ -76,24 +138,24 @@ TEST_CASE("growth_without_publishers fires if storage grows by more than was pub
 }
 
 TEST_CASE("samples across a monitoring gap are compared if the topic was not reloaded") {
-  GrowthBench bench;
+  ReplicatedTopic cluster;
   std::size_t expected = 0;
-  bench.poll_for({{0, 100, 0}});
+  cluster.findings_after({{.minute = 0, .stored = 100, .published = 0}});
   SECTION("the topic was loaded before the gap") {
-    bench.topic.epoch_started_ms = kStart - kHour;
+    cluster.topic.epoch_started_ms = kStart - kHour;
     expected = 1;
   }
   SECTION("the open ledger was created before the gap") {
-    bench.topic.last_ledger_created_ms = kStart - kHour;
+    cluster.topic.last_ledger_created_ms = kStart - kHour;
     expected = 1;
   }
-  SECTION("both are newer") { bench.topic.epoch_started_ms = bench.topic.last_ledger_created_ms = kStart + kHour; }
+  SECTION("both are newer") { cluster.topic.epoch_started_ms = cluster.topic.last_ledger_created_ms = kStart + kHour; }
   SECTION("the last ledger is closed") {
-    bench.topic.last_ledger_created_ms = kStart - kHour;
-    bench.topic.ledger_open = false;
+    cluster.topic.last_ledger_created_ms = kStart - kHour;
+    cluster.topic.ledger_open = false;
   }
   SECTION("no timestamps are available") {}
-  CHECK(bench.poll_for({{100, 900, 0}}).size() == expected);
+  CHECK(cluster.findings_after({{.minute = 100, .stored = 900, .published = 0}}).size() == expected);
 }
 
 TEST_CASE("growth_without_publishers persists across reloads and monitoring gaps") {
@@ -103,38 +165,59 @@ TEST_CASE("growth_without_publishers persists across reloads and monitoring gaps
     std::int64_t grown, published;
   };
   const std::vector<Row> rows{
-      {"growth continues", {80, 2000, 300}, 1900, 200},
-      {"a load", {80, 2000, 0, 1}, 800, 100},
-      {"a load that only the counter shows", {80, 2000, 0}, 800, 100},
-      {"a monitoring gap", {200, 2000, 300}, 800, 100},
+      {.why = "growth continues",
+       .sample = {.minute = 80, .stored = 2000, .published = 300},
+       .grown = 1900,
+       .published = 200},
+      {.why = "a load",
+       .sample = {.minute = 80, .stored = 2000, .published = 0, .epoch = 1},
+       .grown = 800,
+       .published = 100},
+      {.why = "a load that only the counter shows",
+       .sample = {.minute = 80, .stored = 2000, .published = 0},
+       .grown = 800,
+       .published = 100},
+      {.why = "a monitoring gap",
+       .sample = {.minute = 200, .stored = 2000, .published = 300},
+       .grown = 800,
+       .published = 100},
   };
   for (const auto& row : rows) {
     INFO(row.why);
-    GrowthBench bench;
-    REQUIRE(bench.poll_for({{0, 100, 100}, {40, 900, 200}}).size() == 1);
-    const auto found = bench.poll_for({row.sample});
+    ReplicatedTopic cluster;
+    REQUIRE(cluster
+                .findings_after(
+                    {{.minute = 0, .stored = 100, .published = 100}, {.minute = 40, .stored = 900, .published = 200}})
+                .size() == 1);
+    const auto found = cluster.findings_after({row.sample});
     REQUIRE(found.size() == 1);
     CHECK(found[0].since_ms == kStart);
     CHECK(fact<std::int64_t>(found[0], "grown_bytes") == row.grown);
     CHECK(fact<std::int64_t>(found[0], "published_bytes") == row.published);
     auto later = row.sample;
     later.minute += 20;
-    CHECK(bench.poll_for({later}).size() == 1);
+    CHECK(cluster.findings_after({later}).size() == 1);
     later.minute += 20;
-    CHECK(bench.poll_for({later}).empty());
+    CHECK(cluster.findings_after({later}).empty());
   }
 }
 
 TEST_CASE("growth_without_publishers resolves when ledgers are deleted") {
-  GrowthBench bench;
-  REQUIRE(bench.poll_for({{0, 100, 100}, {40, 900, 200}}).size() == 1);
-  CHECK(bench.poll_for({{50, 200, 300}}).empty());
+  ReplicatedTopic cluster;
+  REQUIRE(cluster
+              .findings_after(
+                  {{.minute = 0, .stored = 100, .published = 100}, {.minute = 40, .stored = 900, .published = 200}})
+              .size() == 1);
+  CHECK(cluster.findings_after({{.minute = 50, .stored = 200, .published = 300}}).empty());
 }
 
 TEST_CASE("growth_without_publishers ignores system topics") {
-  GrowthBench bench;
-  bench.topic.system = true;
-  CHECK(bench.poll_for({{0, 100, 0}, {60, 900, 0}}).empty());
+  ReplicatedTopic cluster;
+  cluster.topic.system = true;
+  CHECK(
+      cluster
+          .findings_after({{.minute = 0, .stored = 100, .published = 0}, {.minute = 60, .stored = 900, .published = 0}})
+          .empty());
 }
 
 }  // namespace growth_without_publishers_test

@@ -1,4 +1,4 @@
-#include "unit/detect/rules/topic_bench.h"
+#include "unit/builders/cluster_builder.h"
 
 namespace leftover_replicator_test {
 
@@ -15,24 +15,53 @@ TEST_CASE("leftover_replicator fires for a cluster missing from the replication 
     TimeMs policies_at = kStart;
   };
   const std::vector<Row> rows{
-      {"left over", "pulsar.repl.b", {"a"}, {}, true},
-      {"recently disconnected", "pulsar.repl.b", {"a", "c"}, false, false},
-      {"the cluster is in the policy", "pulsar.repl.b", {"a", "b"}, false, false},
-      {"connected: the topic has a list of its own", "pulsar.repl.b", {"a"}, true, false},
-      {"the replication clusters are unknown", "pulsar.repl.b", {}, {}, false},
-      {"the list is older than the replicator", "pulsar.repl.b", {"a"}, {}, false, kStart - kMinute},
-      {"a shadow topic replicator", "pulsar.repl-persistent://acme/shop/copy", {"a"}, {}, false},
-      {"a listed cluster is only a prefix of the name", "pulsar.repl.b2", {"a", "b"}, {}, true},
+      {.why = "left over", .cursor = "pulsar.repl.b", .clusters = {"a"}, .connected = {}, .fires = true},
+      {.why = "recently disconnected",
+       .cursor = "pulsar.repl.b",
+       .clusters = {"a", "c"},
+       .connected = false,
+       .fires = false},
+      {.why = "the cluster is in the policy",
+       .cursor = "pulsar.repl.b",
+       .clusters = {"a", "b"},
+       .connected = false,
+       .fires = false},
+      {.why = "connected: the topic has a list of its own",
+       .cursor = "pulsar.repl.b",
+       .clusters = {"a"},
+       .connected = true,
+       .fires = false},
+      {.why = "the replication clusters are unknown",
+       .cursor = "pulsar.repl.b",
+       .clusters = {},
+       .connected = {},
+       .fires = false},
+      {.why = "the list is older than the replicator",
+       .cursor = "pulsar.repl.b",
+       .clusters = {"a"},
+       .connected = {},
+       .fires = false,
+       .policies_at = kStart - kMinute},
+      {.why = "a shadow topic replicator",
+       .cursor = "pulsar.repl-persistent://acme/shop/copy",
+       .clusters = {"a"},
+       .connected = {},
+       .fires = false},
+      {.why = "a listed cluster is only a prefix of the name",
+       .cursor = "pulsar.repl.b2",
+       .clusters = {"a", "b"},
+       .connected = {},
+       .fires = true},
   };
   for (const auto& row : rows) {
     INFO(row.why);
-    TopicBench bench;
-    auto& cursor = bench.add(row.cursor, {102, 9});
+    ClusterBuilder cluster;
+    auto& cursor = cluster.add_cursor({.name = row.cursor, .mark_delete = {102, 9}});
     cursor.kind = model::CursorKind::kReplicator;
     cursor.connected = row.connected;
-    bench.ns.replication_clusters = row.clusters;
-    bench.ns.policies_at_ms = row.policies_at;
-    const auto found = findings_of(bench.poll(kStart), "leftover_replicator");
+    cluster.ns.replication_clusters = row.clusters;
+    cluster.ns.policies_at_ms = row.policies_at;
+    const auto found = findings_of(cluster.poll(kStart), "leftover_replicator");
     REQUIRE(found.empty() != row.fires);
     if (found.empty()) continue;
     CHECK(found[0].severity == model::Severity::kWarning);
@@ -42,23 +71,23 @@ TEST_CASE("leftover_replicator fires for a cluster missing from the replication 
 }
 
 TEST_CASE("leftover_replicator waits a day after a replicator disconnects") {
-  TopicBench bench;
-  auto& cursor = bench.add("pulsar.repl.b", {102, 9});
+  ClusterBuilder cluster;
+  auto& cursor = cluster.add_cursor({.name = "pulsar.repl.b", .mark_delete = {102, 9}});
   cursor.kind = model::CursorKind::kReplicator;
   cursor.backlog_entries = 10;
-  bench.ns.replication_clusters = {"a"};
-  bench.ns.policies_at_ms = kStart + 7 * kDay;
+  cluster.ns.replication_clusters = {"a"};
+  cluster.ns.policies_at_ms = kStart + 7 * kDay;
   const auto fires = [&](TimeMs after, bool connected) {
     cursor.connected = connected;
-    return !findings_of(bench.poll(kStart + after), "leftover_replicator").empty();
+    return !findings_of(cluster.poll(kStart + after), "leftover_replicator").empty();
   };
-  CHECK_FALSE(fires(0, true));
-  CHECK_FALSE(fires(kHour, false));
-  CHECK_FALSE(fires(24 * kHour, false));
-  CHECK_FALSE(fires(24 * kHour + kMinute, true));
-  CHECK_FALSE(fires(26 * kHour, false));
-  CHECK_FALSE(fires(49 * kHour, false));
-  CHECK(fires(50 * kHour, false));
+  CHECK_FALSE(fires(/*after=*/0, /*connected=*/true));
+  CHECK_FALSE(fires(kHour, /*connected=*/false));
+  CHECK_FALSE(fires(24 * kHour, /*connected=*/false));
+  CHECK_FALSE(fires(24 * kHour + kMinute, /*connected=*/true));
+  CHECK_FALSE(fires(26 * kHour, /*connected=*/false));
+  CHECK_FALSE(fires(49 * kHour, /*connected=*/false));
+  CHECK(fires(50 * kHour, /*connected=*/false));
 }
 
 }  // namespace leftover_replicator_test

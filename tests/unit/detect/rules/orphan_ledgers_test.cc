@@ -1,4 +1,4 @@
-#include "unit/detect/rules/topic_bench.h"
+#include "unit/builders/cluster_builder.h"
 
 namespace orphan_ledgers_test {
 
@@ -25,7 +25,7 @@ model::UnreferencedLedger unreferenced(std::int64_t id, TimeMs created, Unrefere
   return result;
 }
 
-std::shared_ptr<const model::LedgerScanResult> pass(TimeMs at, std::vector<model::UnreferencedLedger> ledgers) {
+std::shared_ptr<const model::LedgerScanResult> ledger_scan(TimeMs at, std::vector<model::UnreferencedLedger> ledgers) {
   auto result = std::make_shared<model::LedgerScanResult>();
   result->at_ms = at;
   result->ledgers = 500;
@@ -38,11 +38,11 @@ constexpr TimeMs kSecond = kStart + kDay;
 
 testing::Evaluated evaluated(std::shared_ptr<const model::LedgerScanResult> before,
                              std::shared_ptr<const model::LedgerScanResult> now) {
-  TopicBench bench;
-  bench.snapshot.cluster = "west";
-  bench.snapshot.ledgers_before = std::move(before);
-  bench.snapshot.ledgers = std::move(now);
-  return bench.poll(kSecond + kMinute);
+  ClusterBuilder cluster;
+  cluster.snapshot.cluster = "west";
+  cluster.snapshot.ledgers_before = std::move(before);
+  cluster.snapshot.ledgers = std::move(now);
+  return cluster.poll(kSecond + kMinute);
 }
 
 }  // namespace
@@ -56,26 +56,45 @@ TEST_CASE("a ledger is an orphan if it is unreferenced and a day old in two scan
   };
   const auto old = kFirst - 2 * kDay;
   const std::vector<Row> rows{
-      {"unreferenced in both scans", unreferenced(7, old), unreferenced(7, old), true},
-      {"a day old to the millisecond", unreferenced(7, kFirst - kDay), unreferenced(7, kFirst - kDay), true},
-      {"its topic is gone", unreferenced(7, old, Unreferenced::kTopicDeleted),
-       unreferenced(7, old, Unreferenced::kTopicDeleted), true},
-      {"its cursor was deleted between the scans", unreferenced(7, old),
-       unreferenced(7, old, Unreferenced::kCursorDeleted), true},
-      {"unknown size", unreferenced(7, old, kUnlisted, {}), unreferenced(7, old, kUnlisted, {}), true},
-      {"too young in the first scan", unreferenced(7, kFirst - kDay + 1), unreferenced(7, kFirst - kDay + 1), false},
-      {"unproven in the first scan", unreferenced(7, old, kUnproven), unreferenced(7, old), false},
-      {"unproven in the second scan", unreferenced(7, old), unreferenced(7, old, kUnproven), false},
-      {"deleted between the two", unreferenced(7, old), {}, false},
-      {"referenced in the first scan", {}, unreferenced(7, old), false},
-      {"different ledgers", unreferenced(6, old), unreferenced(7, old), false},
+      {.why = "unreferenced in both scans", .before = unreferenced(7, old), .now = unreferenced(7, old), .fires = true},
+      {.why = "a day old to the millisecond",
+       .before = unreferenced(7, kFirst - kDay),
+       .now = unreferenced(7, kFirst - kDay),
+       .fires = true},
+      {.why = "its topic is gone",
+       .before = unreferenced(7, old, Unreferenced::kTopicDeleted),
+       .now = unreferenced(7, old, Unreferenced::kTopicDeleted),
+       .fires = true},
+      {.why = "its cursor was deleted between the scans",
+       .before = unreferenced(7, old),
+       .now = unreferenced(7, old, Unreferenced::kCursorDeleted),
+       .fires = true},
+      {.why = "unknown size",
+       .before = unreferenced(7, old, kUnlisted, {}),
+       .now = unreferenced(7, old, kUnlisted, {}),
+       .fires = true},
+      {.why = "too young in the first scan",
+       .before = unreferenced(7, kFirst - kDay + 1),
+       .now = unreferenced(7, kFirst - kDay + 1),
+       .fires = false},
+      {.why = "unproven in the first scan",
+       .before = unreferenced(7, old, kUnproven),
+       .now = unreferenced(7, old),
+       .fires = false},
+      {.why = "unproven in the second scan",
+       .before = unreferenced(7, old),
+       .now = unreferenced(7, old, kUnproven),
+       .fires = false},
+      {.why = "deleted between the two", .before = unreferenced(7, old), .now = {}, .fires = false},
+      {.why = "referenced in the first scan", .before = {}, .now = unreferenced(7, old), .fires = false},
+      {.why = "different ledgers", .before = unreferenced(6, old), .now = unreferenced(7, old), .fires = false},
   };
   for (const auto& row : rows) {
     INFO(row.why);
     const auto list = [](const auto& item) {
       return item ? std::vector<model::UnreferencedLedger>{*item} : std::vector<model::UnreferencedLedger>{};
     };
-    const auto evaluation = evaluated(pass(kFirst, list(row.before)), pass(kSecond, list(row.now)));
+    const auto evaluation = evaluated(ledger_scan(kFirst, list(row.before)), ledger_scan(kSecond, list(row.now)));
     CHECK(findings_of(evaluation, "orphan_ledgers").size() == (row.fires ? 1 : 0));
   }
 }
@@ -83,22 +102,22 @@ TEST_CASE("a ledger is an orphan if it is unreferenced and a day old in two scan
 TEST_CASE("orphan ledgers are unconfirmed until two scans are an hour apart") {
   const auto item = unreferenced(7, kFirst - 2 * kDay);
   const auto cause_after = [&](const auto& before) {
-    return findings_of(evaluated(before, pass(kSecond, {item})), "orphan_ledgers").at(0).cause;
+    return findings_of(evaluated(before, ledger_scan(kSecond, {item})), "orphan_ledgers").at(0).cause;
   };
   CHECK(findings_of(evaluated(nullptr, nullptr), "orphan_ledgers").empty());
   CHECK(cause_after(nullptr) == "unconfirmed");
-  CHECK(cause_after(pass(kSecond - kHour + 1, {item})) == "unconfirmed");
-  CHECK(cause_after(pass(kSecond - kHour, {item})).empty());
+  CHECK(cause_after(ledger_scan(kSecond - kHour + 1, {item})) == "unconfirmed");
+  CHECK(cause_after(ledger_scan(kSecond - kHour, {item})).empty());
 }
 
 TEST_CASE("orphan ledgers are reported in one finding, largest first") {
   const auto old = kFirst - 2 * kDay;
-  auto schema = unreferenced(31, old - kDay, kUnlisted, 856);
+  auto schema = unreferenced(31, old - kDay, kUnlisted, /*bytes=*/856);
   schema.ledger.use = LedgerUse::kSchema;
-  const std::vector<model::UnreferencedLedger> all{schema, unreferenced(42, old, Unreferenced::kTopicDeleted, 5000),
-                                                   unreferenced(50, old, kUnlisted, {}),
-                                                   unreferenced(60, old, kUnproven, 70000)};
-  const auto evaluation = evaluated(pass(kFirst, all), pass(kSecond, all));
+  const std::vector<model::UnreferencedLedger> all{
+      schema, unreferenced(42, old, Unreferenced::kTopicDeleted, /*bytes=*/5000), unreferenced(50, old, kUnlisted, {}),
+      unreferenced(60, old, kUnproven, /*bytes=*/70000)};
+  const auto evaluation = evaluated(ledger_scan(kFirst, all), ledger_scan(kSecond, all));
   const auto found = findings_of(evaluation, "orphan_ledgers");
   REQUIRE(found.size() == 1);
   const auto& finding = found.front();
@@ -121,22 +140,24 @@ TEST_CASE("orphan schema ledgers alone are a warning only if they are large") {
   const auto severity_of = [](std::int64_t bytes) {
     auto schema = unreferenced(31, kFirst - 2 * kDay, kUnlisted, bytes);
     schema.ledger.use = LedgerUse::kSchema;
-    return findings_of(evaluated(pass(kFirst, {schema}), pass(kSecond, {schema})), "orphan_ledgers").at(0).severity;
+    return findings_of(evaluated(ledger_scan(kFirst, {schema}), ledger_scan(kSecond, {schema})), "orphan_ledgers")
+        .at(0)
+        .severity;
   };
-  CHECK(severity_of(9000) == model::Severity::kInfo);
-  CHECK(severity_of(60'000'000) == model::Severity::kWarning);
+  CHECK(severity_of(/*bytes=*/9000) == model::Severity::kInfo);
+  CHECK(severity_of(/*bytes=*/60'000'000) == model::Severity::kWarning);
 }
 
 TEST_CASE("unproven ledgers are counted as unattributed, not as orphans") {
   CHECK_FALSE(evaluated(nullptr, nullptr).unattributed_ledgers);
   const auto old = kFirst - 2 * kDay;
-  auto undated = unreferenced(9, 0, kUnproven, {});
+  auto undated = unreferenced(9, /*created=*/0, kUnproven, {});
   undated.ledger.created_ms.reset();
-  const std::vector<model::UnreferencedLedger> all{unreferenced(7, old), unreferenced(8, old, kUnproven, 300), undated,
-                                                   unreferenced(10, kSecond - kHour, kUnproven)};
-  const auto evaluation = evaluated(nullptr, pass(kSecond, all));
+  const std::vector<model::UnreferencedLedger> all{unreferenced(7, old), unreferenced(8, old, kUnproven, /*bytes=*/300),
+                                                   undated, unreferenced(10, kSecond - kHour, kUnproven)};
+  const auto evaluation = evaluated(nullptr, ledger_scan(kSecond, all));
   CHECK(fact<std::string>(findings_of(evaluation, "orphan_ledgers").at(0), "ledger_ids") == "7");
-  CHECK(evaluation.unattributed_ledgers == model::UnattributedLedgers{2, 300, old});
+  CHECK(evaluation.unattributed_ledgers == model::UnattributedLedgers{.count = 2, .bytes = 300, .oldest_ms = old});
 }
 
 }  // namespace orphan_ledgers_test

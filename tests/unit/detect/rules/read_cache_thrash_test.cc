@@ -1,6 +1,6 @@
 #include <cmath>
 
-#include "unit/detect/rules/topic_bench.h"
+#include "unit/builders/cluster_builder.h"
 
 namespace read_cache_thrash_test {
 
@@ -17,32 +17,30 @@ struct Minute {
   std::int64_t entries = 0;
 };
 
-constexpr Minute kThrash{3'000, 60'000, 60'000, 6'000'000};  // each miss prefetches 100 entries, and few are read
+constexpr Minute kThrash{.hits = 3'000,
+                         .misses = 60'000,
+                         .fills = 60'000,
+                         .entries = 6'000'000};  // each miss prefetches 100 entries, and few are read
 constexpr Minute kIdle{};
 
-struct CacheBench {
-  TopicBench bench;
+struct BookieWithReadCache : ClusterBuilder {
   TimeMs now = kStart;
 
-  CacheBench() {
-    model::BookieView view;
-    view.name = "bookie-1:8000";
-    view.reachable = true;
-    view.status = 1;
-    view.read_cache = {1'000'000, 1'000, 1'000, 100'000};
-    bench.snapshot.bookies = {view};
-    (void)poll();
+  BookieWithReadCache() {
+    add_bookie({.status = kWritable}).read_cache = {
+        .hits = 1'000'000, .misses = 1'000, .fills = 1'000, .entries = 100'000};
+    next_findings();
   }
 
-  model::BookieView& bookie() { return bench.snapshot.bookies.at(0); }
+  model::BookieView& bookie() { return snapshot.bookies.at(0); }
 
-  std::vector<model::Finding> poll() {
-    auto found = findings_of(bench.poll(now), "read_cache_thrash");
+  std::vector<model::Finding> next_findings() {
+    auto found = findings_of(poll(now), "read_cache_thrash");
     now += kMinute;
     return found;
   }
 
-  std::vector<model::Finding> pass(const Minute& minute, int minutes) {
+  std::vector<model::Finding> findings_after(const Minute& minute, int minutes) {
     std::vector<model::Finding> found;
     for (int i = 0; i < minutes; ++i) {
       auto& cache = bookie().read_cache;
@@ -50,7 +48,7 @@ struct CacheBench {
       *cache.misses += minute.misses;
       *cache.fills += minute.fills;
       *cache.entries += minute.entries;
-      found = poll();
+      found = next_findings();
     }
     return found;
   }
@@ -59,9 +57,9 @@ struct CacheBench {
 }  // namespace
 
 TEST_CASE("read_cache_thrash fires after ten minutes of wasted prefetching") {
-  CacheBench bench;
-  CHECK(bench.pass(kThrash, 9).empty());
-  const auto found = bench.pass(kThrash, 1);
+  BookieWithReadCache cluster;
+  CHECK(cluster.findings_after(kThrash, /*minutes=*/9).empty());
+  const auto found = cluster.findings_after(kThrash, /*minutes=*/1);
   REQUIRE(found.size() == 1);
   const auto& finding = found.front();
   CHECK(finding.level == model::Level::kBookie);
@@ -73,13 +71,17 @@ TEST_CASE("read_cache_thrash fires after ten minutes of wasted prefetching") {
         "An average cache miss prefetches 100 entries, of which 0.1 are read.");
   CHECK(std::abs(fact<double>(finding, "reads_per_fill").value_or(0) - 0.05) < 1e-9);
   CHECK(std::abs(fact<double>(finding, "hit_percent").value_or(0) - 100.0 / 21) < 1e-9);
-  CHECK(bench.pass(kIdle, 1).empty());
-  CHECK(bench.pass(kThrash, 9).empty());
+  CHECK(cluster.findings_after(kIdle, /*minutes=*/1).empty());
+  CHECK(cluster.findings_after(kThrash, /*minutes=*/9).empty());
 }
 
 TEST_CASE("read_cache_thrash depends on neither the miss rate nor the hit ratio") {
-  CHECK(CacheBench().pass({480, 960, 960, 960'000}, 10).size() == 1);
-  CHECK(CacheBench().pass({2'760, 780, 780, 780'000}, 10).size() == 1);
+  CHECK(BookieWithReadCache()
+            .findings_after({.hits = 480, .misses = 960, .fills = 960, .entries = 960'000}, /*minutes=*/10)
+            .size() == 1);
+  CHECK(BookieWithReadCache()
+            .findings_after({.hits = 2'760, .misses = 780, .fills = 780, .entries = 780'000}, /*minutes=*/10)
+            .size() == 1);
 }
 
 TEST_CASE("read_cache_thrash ignores effective and idle caches") {
@@ -88,37 +90,40 @@ TEST_CASE("read_cache_thrash ignores effective and idle caches") {
     Minute minute;
   };
   const std::vector<Row> rows{
-      {"consumers that catch up read nearly all of each batch", {5'940'000, 60'000, 60'000, 6'000'000}},
-      {"half of each batch is enough", {3'000'000, 60'000, 60'000, 6'000'000}},
-      {"only tailing reads", {0, 0, 0, 0}},
-      {"few unread entries", {0, 2'000, 2'000, 200'000}},
-      {"prefetching is disabled", {0, 600'000, 600'000, 600'000}},
+      {"consumers that catch up read nearly all of each batch",
+       {.hits = 5'940'000, .misses = 60'000, .fills = 60'000, .entries = 6'000'000}},
+      {"half of each batch is enough", {.hits = 3'000'000, .misses = 60'000, .fills = 60'000, .entries = 6'000'000}},
+      {"only tailing reads", {.hits = 0, .misses = 0, .fills = 0, .entries = 0}},
+      {"few unread entries", {.hits = 0, .misses = 2'000, .fills = 2'000, .entries = 200'000}},
+      {"prefetching is disabled", {.hits = 0, .misses = 600'000, .fills = 600'000, .entries = 600'000}},
   };
   for (const auto& row : rows) {
     INFO(row.why);
-    CacheBench bench;
-    CHECK(bench.pass(row.minute, 20).empty());
+    BookieWithReadCache cluster;
+    CHECK(cluster.findings_after(row.minute, /*minutes=*/20).empty());
   }
 }
 
 TEST_CASE("read_cache_thrash handles bookie restarts, outages and missing metrics") {
-  CacheBench restarted;
-  CHECK(restarted.pass(kThrash, 9).empty());
-  restarted.bookie().read_cache = {0, 0, 0, 0};
-  CHECK(restarted.pass(kIdle, 1).empty());
-  CHECK(restarted.pass(kThrash, 9).empty());
-  CHECK(restarted.pass(kThrash, 1).size() == 1);
+  BookieWithReadCache restarted;
+  CHECK(restarted.findings_after(kThrash, /*minutes=*/9).empty());
+  restarted.bookie().read_cache = {.hits = 0, .misses = 0, .fills = 0, .entries = 0};
+  CHECK(restarted.findings_after(kIdle, /*minutes=*/1).empty());
+  CHECK(restarted.findings_after(kThrash, /*minutes=*/9).empty());
+  CHECK(restarted.findings_after(kThrash, /*minutes=*/1).size() == 1);
 
-  CacheBench silent;
-  CHECK(silent.pass(kThrash, 12).size() == 1);
+  BookieWithReadCache silent;
+  CHECK(silent.findings_after(kThrash, /*minutes=*/12).size() == 1);
   silent.bookie().reachable = false;
-  CHECK(silent.pass(kIdle, 1).empty());
+  CHECK(silent.findings_after(kIdle, /*minutes=*/1).empty());
   silent.bookie().reachable = true;
-  CHECK(silent.pass({6'000, 120'000, 120'000, 12'000'000}, 1).size() == 1);
+  CHECK(
+      silent.findings_after({.hits = 6'000, .misses = 120'000, .fills = 120'000, .entries = 12'000'000}, /*minutes=*/1)
+          .size() == 1);
 
-  CacheBench other;
+  BookieWithReadCache other;
   other.bookie().read_cache = {};
-  CHECK(other.poll().empty());
+  CHECK(other.next_findings().empty());
 }
 
 }  // namespace read_cache_thrash_test

@@ -1,4 +1,4 @@
-#include "unit/detect/rules/bookie_bench.h"
+#include "unit/detect/rules/full_bookie.h"
 
 namespace reclaim_pending_test {
 
@@ -39,30 +39,30 @@ TEST_CASE("reclaim_pending reports why garbage has not been reclaimed") {
   };
   for (const auto& row : rows) {
     INFO(row.why);
-    BookieBench bench;
-    bench.free_but(row.change);
-    (void)bench.after(3, "reclaim_pending");
-    CHECK(cause(bench.after(1, "reclaim_pending")) == row.pending);
+    FullBookie cluster;
+    cluster.delete_data_and(row.change);
+    cluster.findings_after_polls(3, "reclaim_pending");
+    CHECK(cause(cluster.findings_after_polls(1, "reclaim_pending")) == row.pending);
   }
 }
 
 TEST_CASE("a drop in disk usage lowers the garbage estimate") {
-  BookieBench bench;
-  (void)bench.run();
-  bench.free();
-  bench.bookie().dir_usage_ratio["_a"] = 0.0010;
-  bench.bookie().compaction = {};
-  const auto evaluation = bench.run();
+  FullBookie cluster;
+  cluster.next_poll();
+  cluster.delete_data();
+  cluster.bookie().dir_usage_ratio["_a"] = 0.0010;
+  cluster.bookie().compaction = {};
+  const auto evaluation = cluster.next_poll();
   CHECK(findings_of(evaluation, "reclaim_pending").empty());
 }
 
 TEST_CASE("a directory that disappears does not lower the garbage estimate") {
-  BookieBench bench;
-  bench.bookie().dir_usage_ratio["_b"] = 0.1;
-  (void)bench.run();
-  bench.free();
-  bench.bookie().dir_usage_ratio.erase("_a");
-  const auto found = bench.after(1, "reclaim_pending");
+  FullBookie cluster;
+  cluster.bookie().dir_usage_ratio["_b"] = 0.1;
+  cluster.next_poll();
+  cluster.delete_data();
+  cluster.bookie().dir_usage_ratio.erase("_a");
+  const auto found = cluster.findings_after_polls(1, "reclaim_pending");
   REQUIRE(found.size() == 1);
   CHECK(fact<std::int64_t>(found[0], "stored_bytes") == 80 * kGb);
 }

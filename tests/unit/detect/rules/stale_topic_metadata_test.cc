@@ -1,4 +1,4 @@
-#include "unit/detect/rules/topic_bench.h"
+#include "unit/builders/cluster_builder.h"
 
 namespace stale_topic_metadata_test {
 
@@ -9,7 +9,7 @@ using model::ListFault;
 
 namespace {
 
-std::shared_ptr<const ListCheckResult> pass(TimeMs at, ListFault fault, std::vector<std::string> names) {
+std::shared_ptr<const ListCheckResult> comparison(TimeMs at, ListFault fault, std::vector<std::string> names) {
   auto result = std::make_shared<ListCheckResult>();
   result->at_ms = at;
   result->of(fault) = std::move(names);
@@ -18,11 +18,11 @@ std::shared_ptr<const ListCheckResult> pass(TimeMs at, ListFault fault, std::vec
 
 std::vector<model::Finding> evaluate(std::shared_ptr<const ListCheckResult> before,
                                      std::shared_ptr<const ListCheckResult> now, bool deleted = false) {
-  TopicBench bench;
-  bench.ns.lists = std::move(now);
-  bench.ns.lists_before = std::move(before);
-  bench.ns.deleted = deleted;
-  return findings_of(bench.poll(kStart), "stale_topic_metadata");
+  ClusterBuilder cluster;
+  cluster.ns.lists = std::move(now);
+  cluster.ns.lists_before = std::move(before);
+  cluster.ns.deleted = deleted;
+  return findings_of(cluster.poll(kStart), "stale_topic_metadata");
 }
 
 }  // namespace
@@ -46,8 +46,8 @@ TEST_CASE("stale_topic_metadata reports mismatches found in two comparisons") {
   };
   for (const auto& row : rows) {
     INFO(row.cause);
-    const auto found =
-        evaluate(pass(kStart - 10 * kMinute, row.fault, {"a", "b", "c"}), pass(kStart, row.fault, {"b", "c", "d"}));
+    const auto found = evaluate(comparison(kStart - 10 * kMinute, row.fault, {"a", "b", "c"}),
+                                comparison(kStart, row.fault, {"b", "c", "d"}));
     REQUIRE(found.size() == 1);
     CHECK(found[0].level == model::Level::kNamespace);
     CHECK(found[0].severity == model::Severity::kInfo);
@@ -62,24 +62,25 @@ TEST_CASE("stale_topic_metadata reports mismatches found in two comparisons") {
 
 TEST_CASE("stale_topic_metadata requires two matching comparisons") {
   const auto fault = ListFault::kMissingPartition;
-  const auto now = pass(kStart, fault, {"a"});
+  const auto now = comparison(kStart, fault, {"a"});
   CHECK(evaluate(nullptr, now).empty());
   CHECK(evaluate(now, nullptr).empty());
-  CHECK(evaluate(pass(kStart - kHour, fault, {"b"}), now).empty());
-  CHECK(evaluate(pass(kStart - kHour, ListFault::kNoPartitions, {"a"}), now).empty());
-  CHECK(evaluate(pass(kStart - kHour, fault, {"a"}), now, true).empty());  // the namespace is being deleted
-  CHECK(evaluate(pass(kStart - kHour, fault, {"a"}), now).size() == 1);
+  CHECK(evaluate(comparison(kStart - kHour, fault, {"b"}), now).empty());
+  CHECK(evaluate(comparison(kStart - kHour, ListFault::kNoPartitions, {"a"}), now).empty());
+  CHECK(evaluate(comparison(kStart - kHour, fault, {"a"}), now, /*deleted=*/true)
+            .empty());  // the namespace is being deleted
+  CHECK(evaluate(comparison(kStart - kHour, fault, {"a"}), now).size() == 1);
 }
 
 TEST_CASE("stale_topic_metadata lists at most ten topic names") {
   std::vector<std::string> names;
   for (int i = 10; i < 40; ++i) names.push_back("t" + std::to_string(i));
   const auto fault = ListFault::kNotListed;
-  const auto many = evaluate(pass(kStart - kHour, fault, names), pass(kStart, fault, names));
+  const auto many = evaluate(comparison(kStart - kHour, fault, names), comparison(kStart, fault, names));
   REQUIRE(many.size() == 1);
   CHECK(fact<std::int64_t>(many[0], "topics") == 30);
   CHECK(fact<std::string>(many[0], "names") == "t10, t11, t12, t13, t14, t15, t16, t17, t18, t19");
-  const auto item = evaluate(pass(kStart - kHour, fault, {"x"}), pass(kStart, fault, {"x"}));
+  const auto item = evaluate(comparison(kStart - kHour, fault, {"x"}), comparison(kStart, fault, {"x"}));
   REQUIRE(item.size() == 1);
   CHECK(item[0].summary == "1 loaded topic is missing from the topic list and will not be found after an unload.");
 }

@@ -1,5 +1,5 @@
 // Tests for ttl_overdue, ttl_retention and delayed_outlives_ttl.
-#include "unit/detect/rules/topic_bench.h"
+#include "unit/builders/cluster_builder.h"
 
 namespace ttl_test {
 
@@ -14,11 +14,12 @@ constexpr TimeMs kTtl = 24 * kHour;
 constexpr TimeMs kOverdue = kTtl + 6 * kMinute;  // just over the TTL plus one expiry check
 constexpr TimeMs kOverdueConnected = kTtl * 3 / 2 + 6 * kMinute;
 
-// Fixture with one subscription, a TTL of one day and hourly polls.
-struct TtlBench : TopicBench {
+// One subscription, a TTL of one day and hourly polls.
+struct SubscriptionWithTtl : ClusterBuilder {
   model::CursorView& cursor;
 
-  explicit TtlBench(Position position = {101, 9}) : cursor(add("sub", position)) {
+  explicit SubscriptionWithTtl(Position position = {101, 9})
+      : cursor(add_cursor({.name = "sub", .mark_delete = position})) {
     snapshot.interval = Duration{kHour};
     ns.ttl_seconds = kTtl / 1000;
     snapshot.defaults.ttl_seconds = 0;
@@ -27,8 +28,8 @@ struct TtlBench : TopicBench {
     cursor.expired_total = 0;
     cursor.messages_out = 0;
   }
-  TtlBench(const TtlBench&) = delete;
-  TtlBench& operator=(const TtlBench&) = delete;
+  SubscriptionWithTtl(const SubscriptionWithTtl&) = delete;
+  SubscriptionWithTtl& operator=(const SubscriptionWithTtl&) = delete;
 
   void close_ledgers(TimeMs at) {
     auto ledgers = topic.ledgers.list();
@@ -50,27 +51,31 @@ TEST_CASE("ttl_overdue fires one expiry check after the TTL") {
     bool fires;
   };
   const std::vector<Row> rows{
-      {"no consumer", kOverdue, 0, 40, true},
-      {"within a check of the TTL", kTtl + 4 * kMinute, 0, 40, false},
-      {"a consumer and a small backlog", kOverdue, 1, 999, false},
-      {"a consumer and a large backlog", kOverdue, 1, 1000, true},
-      {"a consumer and 1.5 times the TTL", kOverdueConnected, 1, 40, true},
+      {.why = "no consumer", .age = kOverdue, .consumers = 0, .backlog = 40, .fires = true},
+      {.why = "within a check of the TTL", .age = kTtl + 4 * kMinute, .consumers = 0, .backlog = 40, .fires = false},
+      {.why = "a consumer and a small backlog", .age = kOverdue, .consumers = 1, .backlog = 999, .fires = false},
+      {.why = "a consumer and a large backlog", .age = kOverdue, .consumers = 1, .backlog = 1000, .fires = true},
+      {.why = "a consumer and 1.5 times the TTL",
+       .age = kOverdueConnected,
+       .consumers = 1,
+       .backlog = 40,
+       .fires = true},
   };
   for (const auto& row : rows) {
     INFO(row.why);
     for (const bool by_ledger : {false, true}) {
       INFO(by_ledger);
-      TtlBench bench;
+      SubscriptionWithTtl cluster;
       const auto now = kStart + kHour;
       if (by_ledger) {
-        bench.close_ledgers(now - row.age);
+        cluster.close_ledgers(now - row.age);
       } else {
-        bench.cursor.earliest_publish_ms = now - row.age;
+        cluster.cursor.earliest_publish_ms = now - row.age;
       }
-      bench.cursor.backlog_entries = row.backlog;
-      bench.cursor.consumers = row.consumers;
-      CHECK_FALSE(bench.fires(kStart, "ttl_overdue"));
-      const auto found = findings_of(bench.poll(now), "ttl_overdue");
+      cluster.cursor.backlog_entries = row.backlog;
+      cluster.cursor.consumers = row.consumers;
+      CHECK_FALSE(cluster.fires(kStart, "ttl_overdue"));
+      const auto found = findings_of(cluster.poll(now), "ttl_overdue");
       REQUIRE(found.empty() != row.fires);
       if (found.empty()) continue;
       CHECK(found[0].severity == model::Severity::kWarning);
@@ -80,14 +85,15 @@ TEST_CASE("ttl_overdue fires one expiry check after the TTL") {
 }
 
 TEST_CASE("ttl_overdue uses observed ledger close times on Pulsar 2.x") {
-  TtlBench bench;
-  bench.snapshot.version = "2.8.2";
-  bench.topic.ledgers = model::Ledgers{{{101, 100, 1000, {}, false}}};
-  (void)bench.poll(kStart);
-  bench.topic.ledgers = model::Ledgers{{{101, 100, 1000, {}, false}, {102, 10, 100, {}, false}}};
-  bench.cursor.mark_delete = Position{101, 9};
-  for (int hour = 1; hour <= 25; ++hour) CHECK_FALSE(bench.fires(kStart + hour * kHour, "ttl_overdue"));
-  const auto found = findings_of(bench.poll(kStart + 26 * kHour), "ttl_overdue");
+  SubscriptionWithTtl cluster;
+  cluster.snapshot.version = "2.8.2";
+  cluster.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000}}};
+  cluster.poll(kStart);
+  cluster.topic.ledgers =
+      model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000}, {.id = 102, .entries = 10, .bytes = 100}}};
+  cluster.cursor.mark_delete = Position{101, 9};
+  for (int hour = 1; hour <= 25; ++hour) CHECK_FALSE(cluster.fires(kStart + hour * kHour, "ttl_overdue"));
+  const auto found = findings_of(cluster.poll(kStart + 26 * kHour), "ttl_overdue");
   REQUIRE(found.size() == 1);
   CHECK(fact<std::int64_t>(found[0], "oldest_ms") == kStart + kHour);
   CHECK(fact<std::string>(found[0], "oldest_source") == "observed");
@@ -96,47 +102,50 @@ TEST_CASE("ttl_overdue uses observed ledger close times on Pulsar 2.x") {
 TEST_CASE("ttl_overdue requires a known TTL and a stationary subscription") {
   struct Row {
     const char* why;
-    void (*change)(TtlBench& bench);
+    void (*change)(SubscriptionWithTtl& cluster);
     bool fires = false;
   };
   const std::vector<Row> rows{
-      {"control case", [](TtlBench&) {}, true},
-      {"something expired", [](TtlBench& b) { b.cursor.expired_total = 1; }},
-      {"topic reloaded", [](TtlBench& b) { ++b.topic.epoch; }},
-      {"not loaded", [](TtlBench& b) { b.topic.loaded = model::Loaded::kNo; }},
-      {"no TTL here", [](TtlBench& b) { b.ns.ttl_seconds = 0; }},
-      {"no TTL anywhere", [](TtlBench& b) { b.ns.ttl_seconds.reset(); }},
-      {"the broker's TTL",
-       [](TtlBench& b) {
-         b.ns.ttl_seconds.reset();
-         b.snapshot.defaults.ttl_seconds = kTtl / 1000;
-       },
-       true},
-      {"the topic's own, longer TTL",
-       [](TtlBench& b) { b.snapshot.topic_policies[b.topic.name].ttl_seconds = 2 * kTtl / 1000; }},
-      {"unknown TTL",
-       [](TtlBench& b) {
-         b.ns.ttl_seconds.reset();
-         b.snapshot.defaults.ttl_seconds.reset();
-       }},
-      {"a system topic", [](TtlBench& b) { b.topic.system = true; }},
-      {"a replicator", [](TtlBench& b) { b.cursor.kind = model::CursorKind::kReplicator; }},
-      {"the cursor advanced after the publish time was fetched",
-       [](TtlBench& b) { b.cursor.mark_delete = Position{101, 20}; }},
-      {"caught up",
-       [](TtlBench& b) {
-         b.cursor.backlog_entries = 0;
-         b.cursor.mark_delete = Position{103, 49};
-       }},
+      {.why = "control case", .change = [](SubscriptionWithTtl&) {}, .fires = true},
+      {.why = "something expired", .change = [](SubscriptionWithTtl& b) { b.cursor.expired_total = 1; }},
+      {.why = "topic reloaded", .change = [](SubscriptionWithTtl& b) { ++b.topic.epoch; }},
+      {.why = "not loaded", .change = [](SubscriptionWithTtl& b) { b.topic.loaded = model::Loaded::kNo; }},
+      {.why = "no TTL here", .change = [](SubscriptionWithTtl& b) { b.ns.ttl_seconds = 0; }},
+      {.why = "no TTL anywhere", .change = [](SubscriptionWithTtl& b) { b.ns.ttl_seconds.reset(); }},
+      {.why = "the broker's TTL",
+       .change =
+           [](SubscriptionWithTtl& b) {
+             b.ns.ttl_seconds.reset();
+             b.snapshot.defaults.ttl_seconds = kTtl / 1000;
+           },
+       .fires = true},
+      {.why = "the topic's own, longer TTL",
+       .change = [](SubscriptionWithTtl& b) { b.snapshot.topic_policies[b.topic.name].ttl_seconds = 2 * kTtl / 1000; }},
+      {.why = "unknown TTL",
+       .change =
+           [](SubscriptionWithTtl& b) {
+             b.ns.ttl_seconds.reset();
+             b.snapshot.defaults.ttl_seconds.reset();
+           }},
+      {.why = "a system topic", .change = [](SubscriptionWithTtl& b) { b.topic.system = true; }},
+      {.why = "a replicator", .change = [](SubscriptionWithTtl& b) { b.cursor.kind = model::CursorKind::kReplicator; }},
+      {.why = "the cursor advanced after the publish time was fetched",
+       .change = [](SubscriptionWithTtl& b) { b.cursor.mark_delete = Position{101, 20}; }},
+      {.why = "caught up",
+       .change =
+           [](SubscriptionWithTtl& b) {
+             b.cursor.backlog_entries = 0;
+             b.cursor.mark_delete = kCaughtUp;
+           }},
   };
   for (const auto& row : rows) {
     INFO(row.why);
-    TtlBench bench;
-    bench.cursor.earliest_publish_ms = kStart - kOverdue;
-    (void)bench.poll(kStart);
-    bench.cursor.earliest_publish_ms.reset();  // the publish time is fetched only once a day
-    row.change(bench);
-    CHECK(bench.fires(kStart + kHour, "ttl_overdue") == row.fires);
+    SubscriptionWithTtl cluster;
+    cluster.cursor.earliest_publish_ms = kStart - kOverdue;
+    cluster.poll(kStart);
+    cluster.cursor.earliest_publish_ms.reset();  // the publish time is fetched only once a day
+    row.change(cluster);
+    CHECK(cluster.fires(kStart + kHour, "ttl_overdue") == row.fires);
   }
 }
 
@@ -146,44 +155,86 @@ TEST_CASE("ttl_overdue persists across a topic reload until a message expires") 
     TimeMs age;  // message age at the last poll before the reload
     std::int64_t expired_before, expired;
     bool fires, fires_later;
-    void (*change)(TtlBench& bench);
+    void (*change)(SubscriptionWithTtl& cluster);
   };
-  const auto nothing = [](TtlBench&) {};
+  const auto nothing = [](SubscriptionWithTtl&) {};
   const std::vector<Row> rows{
-      {"nothing expires", kOverdue, 0, 0, true, true, nothing},
-      {"some expired long before the load", kOverdue, 7, 0, true, true, nothing},
-      {"something expired since the load, and then no more", kOverdue, 0, 1, false, true, nothing},
-      {"not yet overdue before the reload", kOverdue - 2 * kMinute, 0, 0, false, true, nothing},
-      {"not loaded for a while", kOverdue, 0, 0, true, true,
-       [](TtlBench& b) {
-         b.topic.loaded = model::Loaded::kNo;
-         CHECK_FALSE(b.fires(kStart + kHour + 2 * kMinute, "ttl_overdue"));
-         b.topic.loaded = model::Loaded::kYes;
-       }},
-      {"loaded twice", kOverdue, 0, 0, true, true,
-       [](TtlBench& b) {
-         ++b.topic.epoch;
-         CHECK(b.fires(kStart + kHour + 2 * kMinute, "ttl_overdue"));
-       }},
-      {"the remaining backlog is newer", kOverdue, 0, 0, false, false,
-       [](TtlBench& b) {
-         b.cursor.mark_delete = Position{101, 20};
-         b.cursor.earliest_publish_ms = kStart;
-       }},
+      {.why = "nothing expires",
+       .age = kOverdue,
+       .expired_before = 0,
+       .expired = 0,
+       .fires = true,
+       .fires_later = true,
+       .change = nothing},
+      {.why = "some expired long before the load",
+       .age = kOverdue,
+       .expired_before = 7,
+       .expired = 0,
+       .fires = true,
+       .fires_later = true,
+       .change = nothing},
+      {.why = "something expired since the load, and then no more",
+       .age = kOverdue,
+       .expired_before = 0,
+       .expired = 1,
+       .fires = false,
+       .fires_later = true,
+       .change = nothing},
+      {.why = "not yet overdue before the reload",
+       .age = kOverdue - 2 * kMinute,
+       .expired_before = 0,
+       .expired = 0,
+       .fires = false,
+       .fires_later = true,
+       .change = nothing},
+      {.why = "not loaded for a while",
+       .age = kOverdue,
+       .expired_before = 0,
+       .expired = 0,
+       .fires = true,
+       .fires_later = true,
+       .change =
+           [](SubscriptionWithTtl& b) {
+             b.topic.loaded = model::Loaded::kNo;
+             CHECK_FALSE(b.fires(kStart + kHour + 2 * kMinute, "ttl_overdue"));
+             b.topic.loaded = model::Loaded::kYes;
+           }},
+      {.why = "loaded twice",
+       .age = kOverdue,
+       .expired_before = 0,
+       .expired = 0,
+       .fires = true,
+       .fires_later = true,
+       .change =
+           [](SubscriptionWithTtl& b) {
+             ++b.topic.epoch;
+             CHECK(b.fires(kStart + kHour + 2 * kMinute, "ttl_overdue"));
+           }},
+      {.why = "the remaining backlog is newer",
+       .age = kOverdue,
+       .expired_before = 0,
+       .expired = 0,
+       .fires = false,
+       .fires_later = false,
+       .change =
+           [](SubscriptionWithTtl& b) {
+             b.cursor.mark_delete = Position{101, 20};
+             b.cursor.earliest_publish_ms = kStart;
+           }},
   };
   for (const auto& row : rows) {
     INFO(row.why);
-    TtlBench bench;
-    bench.cursor.earliest_publish_ms = kStart + kHour - row.age;
-    bench.cursor.expired_total = row.expired_before;
-    (void)bench.poll(kStart);
-    CHECK(bench.fires(kStart + kHour, "ttl_overdue") == (row.age >= kOverdue));
-    row.change(bench);
-    ++bench.topic.epoch;
-    bench.cursor.expired_total = row.expired;
+    SubscriptionWithTtl cluster;
+    cluster.cursor.earliest_publish_ms = kStart + kHour - row.age;
+    cluster.cursor.expired_total = row.expired_before;
+    cluster.poll(kStart);
+    CHECK(cluster.fires(kStart + kHour, "ttl_overdue") == (row.age >= kOverdue));
+    row.change(cluster);
+    ++cluster.topic.epoch;
+    cluster.cursor.expired_total = row.expired;
     const auto loaded = kStart + kHour + 4 * kMinute;
-    CHECK(bench.fires(loaded, "ttl_overdue") == row.fires);
-    CHECK(bench.fires(loaded + kHour, "ttl_overdue") == row.fires_later);
+    CHECK(cluster.fires(loaded, "ttl_overdue") == row.fires);
+    CHECK(cluster.fires(loaded + kHour, "ttl_overdue") == row.fires_later);
   }
 }
 
@@ -195,46 +246,50 @@ TEST_CASE("ttl_overdue uses the message age at the time of the last topic stats"
     bool fires;
   };
   const std::vector<Row> rows{
-      {"no consumer, almost overdue", 0, kOverdue - 2 * kMinute, false},
-      {"no consumer, overdue", 0, kOverdue, true},
-      {"with a consumer, almost overdue", 1, kOverdueConnected - 2 * kMinute, false},
-      {"with a consumer, overdue", 1, kOverdueConnected, true},
+      {.why = "no consumer, almost overdue", .consumers = 0, .age = kOverdue - 2 * kMinute, .fires = false},
+      {.why = "no consumer, overdue", .consumers = 0, .age = kOverdue, .fires = true},
+      {.why = "with a consumer, almost overdue",
+       .consumers = 1,
+       .age = kOverdueConnected - 2 * kMinute,
+       .fires = false},
+      {.why = "with a consumer, overdue", .consumers = 1, .age = kOverdueConnected, .fires = true},
   };
   for (const auto& row : rows) {
     INFO(row.why);
     for (const bool broker_stats : {false, true}) {
       INFO(broker_stats);
-      TtlBench bench;
-      bench.cursor.consumers = row.consumers;
-      bench.cursor.delayed_entries = 40;
-      bench.cursor.earliest_publish_ms = kStart + kHour - row.age;
-      (void)bench.poll(kStart);
-      CHECK(bench.fires(kStart + kHour, "ttl_overdue") == row.fires);
+      SubscriptionWithTtl cluster;
+      cluster.cursor.consumers = row.consumers;
+      cluster.cursor.delayed_entries = 40;
+      cluster.cursor.earliest_publish_ms = kStart + kHour - row.age;
+      cluster.poll(kStart);
+      CHECK(cluster.fires(kStart + kHour, "ttl_overdue") == row.fires);
       // The topic stats stay valid for two hours without being refreshed.
-      bench.broker_stats_only = true;
+      cluster.broker_stats_only = true;
       for (const auto later : {kHour, 2 * kHour}) {
         const auto now = kStart + kHour + later;
-        const auto found = findings_of(broker_stats ? bench.poll(now) : bench.poll_without_data(now), "ttl_overdue");
+        const auto found =
+            findings_of(broker_stats ? cluster.poll(now) : cluster.poll_without_data(now), "ttl_overdue");
         CHECK(found.empty() != row.fires);
       }
-      bench.broker_stats_only = false;
-      CHECK(bench.fires(kStart + 4 * kHour, "ttl_overdue"));
+      cluster.broker_stats_only = false;
+      CHECK(cluster.fires(kStart + 4 * kHour, "ttl_overdue"));
     }
   }
 }
 
 TEST_CASE("ttl_overdue keeps the grace period for one check after a consumer disconnects") {
-  TtlBench bench;
-  bench.cursor.consumers = 1;
-  bench.cursor.earliest_publish_ms = kStart - kTtl - 2 * kHour;
-  (void)bench.poll(kStart);
-  CHECK_FALSE(bench.fires(kStart + kHour, "ttl_overdue"));
-  bench.cursor.consumers = 0;
-  CHECK_FALSE(bench.fires(kStart + 2 * kHour, "ttl_overdue"));
-  bench.broker_stats_only = true;
-  CHECK_FALSE(bench.fires(kStart + 3 * kHour, "ttl_overdue"));
-  bench.broker_stats_only = false;
-  CHECK(bench.fires(kStart + 4 * kHour, "ttl_overdue"));
+  SubscriptionWithTtl cluster;
+  cluster.cursor.consumers = 1;
+  cluster.cursor.earliest_publish_ms = kStart - kTtl - 2 * kHour;
+  cluster.poll(kStart);
+  CHECK_FALSE(cluster.fires(kStart + kHour, "ttl_overdue"));
+  cluster.cursor.consumers = 0;
+  CHECK_FALSE(cluster.fires(kStart + 2 * kHour, "ttl_overdue"));
+  cluster.broker_stats_only = true;
+  CHECK_FALSE(cluster.fires(kStart + 3 * kHour, "ttl_overdue"));
+  cluster.broker_stats_only = false;
+  CHECK(cluster.fires(kStart + 4 * kHour, "ttl_overdue"));
 }
 
 TEST_CASE("ttl_retention reports old unacknowledged data") {
@@ -247,25 +302,61 @@ TEST_CASE("ttl_retention reports old unacknowledged data") {
   };
   constexpr std::int64_t kDaySeconds = kTtl / 1000;
   const std::vector<Row> rows{
-      {"beyond the TTL, a rollover and a check", Retention{0, 0}, kDaySeconds, 29 * kHour, true},
-      {"within the rollover allowance", Retention{0, 0}, kDaySeconds, 28 * kHour, false},
-      {"retention is the shorter one", Retention{60, -1}, kDaySeconds, 29 * kHour, true},
-      {"retention adds to a shorter TTL", Retention{48 * 60, -1}, kDaySeconds, 75 * kHour, false},
-      {"beyond TTL plus retention", Retention{48 * 60, -1}, kDaySeconds, 77 * kHour, true},
-      {"unlimited retention", Retention{-1, -1}, kDaySeconds, 500 * kHour, false},
-      {"a size of 0 keeps nothing", Retention{48 * 60, 0}, kDaySeconds, 29 * kHour, true},
-      {"no TTL", Retention{0, 0}, 0, 500 * kHour, false},
-      {"unknown TTL", Retention{0, 0}, {}, 500 * kHour, false},
-      {"unknown retention", {}, kDaySeconds, 500 * kHour, false},
+      {.why = "beyond the TTL, a rollover and a check",
+       .retention = Retention{.minutes = 0, .megabytes = 0},
+       .ttl_seconds = kDaySeconds,
+       .age = 29 * kHour,
+       .fires = true},
+      {.why = "within the rollover allowance",
+       .retention = Retention{.minutes = 0, .megabytes = 0},
+       .ttl_seconds = kDaySeconds,
+       .age = 28 * kHour,
+       .fires = false},
+      {.why = "retention is the shorter one",
+       .retention = Retention{.minutes = 60, .megabytes = -1},
+       .ttl_seconds = kDaySeconds,
+       .age = 29 * kHour,
+       .fires = true},
+      {.why = "retention adds to a shorter TTL",
+       .retention = Retention{.minutes = 48 * 60, .megabytes = -1},
+       .ttl_seconds = kDaySeconds,
+       .age = 75 * kHour,
+       .fires = false},
+      {.why = "beyond TTL plus retention",
+       .retention = Retention{.minutes = 48 * 60, .megabytes = -1},
+       .ttl_seconds = kDaySeconds,
+       .age = 77 * kHour,
+       .fires = true},
+      {.why = "unlimited retention",
+       .retention = Retention{.minutes = -1, .megabytes = -1},
+       .ttl_seconds = kDaySeconds,
+       .age = 500 * kHour,
+       .fires = false},
+      {.why = "a size of 0 keeps nothing",
+       .retention = Retention{.minutes = 48 * 60, .megabytes = 0},
+       .ttl_seconds = kDaySeconds,
+       .age = 29 * kHour,
+       .fires = true},
+      {.why = "no TTL",
+       .retention = Retention{.minutes = 0, .megabytes = 0},
+       .ttl_seconds = 0,
+       .age = 500 * kHour,
+       .fires = false},
+      {.why = "unknown TTL",
+       .retention = Retention{.minutes = 0, .megabytes = 0},
+       .ttl_seconds = {},
+       .age = 500 * kHour,
+       .fires = false},
+      {.why = "unknown retention", .retention = {}, .ttl_seconds = kDaySeconds, .age = 500 * kHour, .fires = false},
   };
   for (const auto& row : rows) {
     INFO(row.why);
-    TtlBench bench;
-    bench.snapshot.defaults.ttl_seconds.reset();
-    bench.ns.ttl_seconds = row.ttl_seconds;
-    bench.ns.retention = row.retention;
-    bench.cursor.earliest_publish_ms = kStart - row.age;
-    const auto found = findings_of(bench.poll(kStart), "ttl_retention");
+    SubscriptionWithTtl cluster;
+    cluster.snapshot.defaults.ttl_seconds.reset();
+    cluster.ns.ttl_seconds = row.ttl_seconds;
+    cluster.ns.retention = row.retention;
+    cluster.cursor.earliest_publish_ms = kStart - row.age;
+    const auto found = findings_of(cluster.poll(kStart), "ttl_retention");
     REQUIRE(found.empty() != row.fires);
     if (found.empty()) continue;
     CHECK(found[0].ns == "acme/shop");
@@ -277,30 +368,30 @@ TEST_CASE("ttl_retention reports old unacknowledged data") {
 }
 
 TEST_CASE("ttl_retention uses the observed age and a grace period for connected consumers") {
-  TtlBench bench;
-  bench.cursor.earliest_publish_ms = kStart - 28 * kHour;
-  CHECK_FALSE(bench.fires(kStart, "ttl_retention"));
+  SubscriptionWithTtl cluster;
+  cluster.cursor.earliest_publish_ms = kStart - 28 * kHour;
+  CHECK_FALSE(cluster.fires(kStart, "ttl_retention"));
   // Without new stats, the messages may have expired in the meantime.
-  CHECK(findings_of(bench.poll_without_data(kStart + kHour), "ttl_retention").empty());
-  CHECK(bench.fires(kStart + 2 * kHour, "ttl_retention"));
-  bench.cursor.consumers = 1;
-  CHECK_FALSE(bench.fires(kStart + 3 * kHour, "ttl_retention"));
-  bench.cursor.backlog_entries = 1000;
-  CHECK(bench.fires(kStart + 4 * kHour, "ttl_retention"));
+  CHECK(findings_of(cluster.poll_without_data(kStart + kHour), "ttl_retention").empty());
+  CHECK(cluster.fires(kStart + 2 * kHour, "ttl_retention"));
+  cluster.cursor.consumers = 1;
+  CHECK_FALSE(cluster.fires(kStart + 3 * kHour, "ttl_retention"));
+  cluster.cursor.backlog_entries = 1000;
+  CHECK(cluster.fires(kStart + 4 * kHour, "ttl_retention"));
 }
 
 TEST_CASE("ttl_retention requires metadata that was read after the unload") {
   for (const bool read : {false, true}) {
     INFO(read);
-    TtlBench bench;
-    bench.cursor.earliest_publish_ms = kStart - 28 * kHour;
-    CHECK_FALSE(bench.fires(kStart, "ttl_retention"));
-    auto view = std::make_shared<model::TopicView>(*bench.snapshot.topics[0]);
+    SubscriptionWithTtl cluster;
+    cluster.cursor.earliest_publish_ms = kStart - 28 * kHour;
+    CHECK_FALSE(cluster.fires(kStart, "ttl_retention"));
+    auto view = std::make_shared<model::TopicView>(*cluster.snapshot.topics[0]);
     view->loaded = model::Loaded::kNo;
     view->absent_at_ms = kStart + kHour;
     view->read_since_absent = read;
-    bench.snapshot.topics = {view};
-    CHECK(findings_of(bench.poll_without_data(kStart + kHour), "ttl_retention").empty() != read);
+    cluster.snapshot.topics = {view};
+    CHECK(findings_of(cluster.poll_without_data(kStart + kHour), "ttl_retention").empty() != read);
   }
 }
 
@@ -313,39 +404,67 @@ TEST_CASE("ttl_retention reports old acknowledged data") {
     bool fires;
   };
   const std::vector<Row> rows{
-      {"nothing is retained", Retention{0, 0}, 5 * kHour, {103, 9}, true},
-      {"within the rollover allowance", Retention{0, 0}, 4 * kHour, {103, 9}, false},
-      {"retained", Retention{120, -1}, 5 * kHour, {103, 9}, false},
-      {"retained long enough", Retention{120, -1}, 7 * kHour, {103, 9}, true},
-      {"unlimited retention", Retention{-1, -1}, 500 * kHour, {103, 9}, false},
-      {"by size alone", Retention{-1, 100}, 500 * kHour, {103, 9}, false},
-      {"unknown retention", {}, 500 * kHour, {103, 9}, false},
-      {"acknowledged a moment ago", Retention{0, 0}, 5 * kHour, {101, 9}, false},
+      {.why = "nothing is retained",
+       .retention = Retention{.minutes = 0, .megabytes = 0},
+       .closed_ago = 5 * kHour,
+       .before = {103, 9},
+       .fires = true},
+      {.why = "within the rollover allowance",
+       .retention = Retention{.minutes = 0, .megabytes = 0},
+       .closed_ago = 4 * kHour,
+       .before = {103, 9},
+       .fires = false},
+      {.why = "retained",
+       .retention = Retention{.minutes = 120, .megabytes = -1},
+       .closed_ago = 5 * kHour,
+       .before = {103, 9},
+       .fires = false},
+      {.why = "retained long enough",
+       .retention = Retention{.minutes = 120, .megabytes = -1},
+       .closed_ago = 7 * kHour,
+       .before = {103, 9},
+       .fires = true},
+      {.why = "unlimited retention",
+       .retention = Retention{.minutes = -1, .megabytes = -1},
+       .closed_ago = 500 * kHour,
+       .before = {103, 9},
+       .fires = false},
+      {.why = "by size alone",
+       .retention = Retention{.minutes = -1, .megabytes = 100},
+       .closed_ago = 500 * kHour,
+       .before = {103, 9},
+       .fires = false},
+      {.why = "unknown retention", .retention = {}, .closed_ago = 500 * kHour, .before = {103, 9}, .fires = false},
+      {.why = "acknowledged a moment ago",
+       .retention = Retention{.minutes = 0, .megabytes = 0},
+       .closed_ago = 5 * kHour,
+       .before = {101, 9},
+       .fires = false},
   };
   for (const auto& row : rows) {
     INFO(row.why);
-    TtlBench bench(row.before);
-    bench.ns.ttl_seconds = 0;
-    bench.ns.retention = row.retention;
-    bench.cursor.consumers = 1;
-    bench.close_ledgers(kStart + kHour - row.closed_ago);
-    (void)bench.poll(kStart);
-    bench.cursor.mark_delete = Position{103, 19};
-    const auto found = findings_of(bench.poll(kStart + kHour), "ttl_retention");
+    SubscriptionWithTtl cluster(row.before);
+    cluster.ns.ttl_seconds = 0;
+    cluster.ns.retention = row.retention;
+    cluster.cursor.consumers = 1;
+    cluster.close_ledgers(kStart + kHour - row.closed_ago);
+    cluster.poll(kStart);
+    cluster.cursor.mark_delete = Position{103, 19};
+    const auto found = findings_of(cluster.poll(kStart + kHour), "ttl_retention");
     REQUIRE(found.empty() != row.fires);
     if (!found.empty()) CHECK(fact<std::string>(found[0], "cause") == "acknowledged");
   }
 }
 
 TEST_CASE("ttl_retention ignores readers and requires all durable positions") {
-  TtlBench bench({103, 9});
-  bench.ns.ttl_seconds = 0;
-  bench.close_ledgers(kStart - 5 * kHour);
-  bench.add("reader", {101, 9}).kind = model::CursorKind::kReader;
-  (void)bench.poll(kStart);
-  CHECK(bench.fires(kStart + kHour, "ttl_retention"));
-  bench.add("other", {103, 9}).mark_delete.reset();
-  CHECK_FALSE(bench.fires(kStart + 2 * kHour, "ttl_retention"));
+  SubscriptionWithTtl cluster(Position{103, 9});
+  cluster.ns.ttl_seconds = 0;
+  cluster.close_ledgers(kStart - 5 * kHour);
+  cluster.add_cursor({.name = "reader", .mark_delete = {101, 9}}).kind = model::CursorKind::kReader;
+  cluster.poll(kStart);
+  CHECK(cluster.fires(kStart + kHour, "ttl_retention"));
+  cluster.add_cursor({.name = "other", .mark_delete = {103, 9}}).mark_delete.reset();
+  CHECK_FALSE(cluster.fires(kStart + 2 * kHour, "ttl_retention"));
 }
 
 TEST_CASE("delayed_outlives_ttl warns after a cursor is observed stationary for 75% of the TTL") {
@@ -357,20 +476,20 @@ TEST_CASE("delayed_outlives_ttl warns after a cursor is observed stationary for 
     bool fires;
   };
   const std::vector<Row> rows{
-      {"three quarters of the TTL", 18, 40, {101, 9}, true},
-      {"less", 17, 40, {101, 9}, false},
-      {"nothing is delayed", 18, 0, {101, 9}, false},
-      {"it moved", 18, 40, {101, 10}, false},
+      {.why = "three quarters of the TTL", .hours = 18, .delayed = 40, .then = {101, 9}, .fires = true},
+      {.why = "less", .hours = 17, .delayed = 40, .then = {101, 9}, .fires = false},
+      {.why = "nothing is delayed", .hours = 18, .delayed = 0, .then = {101, 9}, .fires = false},
+      {.why = "it moved", .hours = 18, .delayed = 40, .then = {101, 10}, .fires = false},
   };
   for (const auto& row : rows) {
     INFO(row.why);
-    TtlBench bench;
-    bench.cursor.consumers = 1;
-    bench.cursor.mark_delete_advanced_ms = kStart - 20 * kHour;
-    bench.cursor.delayed_entries = row.delayed;
-    (void)bench.poll(kStart);
-    bench.cursor.mark_delete = row.then;
-    const auto found = findings_of(bench.poll(kStart + row.hours * kHour), "delayed_outlives_ttl");
+    SubscriptionWithTtl cluster;
+    cluster.cursor.consumers = 1;
+    cluster.cursor.mark_delete_advanced_ms = kStart - 20 * kHour;
+    cluster.cursor.delayed_entries = row.delayed;
+    cluster.poll(kStart);
+    cluster.cursor.mark_delete = row.then;
+    const auto found = findings_of(cluster.poll(kStart + row.hours * kHour), "delayed_outlives_ttl");
     REQUIRE(found.empty() != row.fires);
     if (found.empty()) continue;
     CHECK(found[0].severity == model::Severity::kWarning);
@@ -379,38 +498,38 @@ TEST_CASE("delayed_outlives_ttl warns after a cursor is observed stationary for 
 }
 
 TEST_CASE("delayed_outlives_ttl does not count the time in which a quiet topic had no backlog") {
-  TtlBench bench({103, 49});
-  auto& cursor = bench.cursor;
+  SubscriptionWithTtl cluster(kCaughtUp);
+  auto& cursor = cluster.cursor;
   cursor.consumers = 1;
   cursor.backlog_entries = 0;
-  (void)bench.poll(kStart);
+  cluster.poll(kStart);
   const auto published = kStart + 2 * kTtl;
-  auto ledgers = bench.topic.ledgers.list();
+  auto ledgers = cluster.topic.ledgers.list();
   ledgers.back().entries = 90;
-  bench.topic.ledgers = model::Ledgers(std::move(ledgers));
+  cluster.topic.ledgers = model::Ledgers(std::move(ledgers));
   cursor.backlog_entries = cursor.delayed_entries = 40;
   cursor.earliest_publish_ms = published;
-  CHECK_FALSE(bench.fires(published + kHour, "delayed_outlives_ttl"));
-  CHECK(bench.fires(published + 18 * kHour, "delayed_outlives_ttl"));
+  CHECK_FALSE(cluster.fires(published + kHour, "delayed_outlives_ttl"));
+  CHECK(cluster.fires(published + 18 * kHour, "delayed_outlives_ttl"));
 }
 
 TEST_CASE("delayed_outlives_ttl is critical for a day after messages expire undelivered") {
-  TtlBench bench;
-  auto& cursor = bench.cursor;
+  SubscriptionWithTtl cluster;
+  auto& cursor = cluster.cursor;
   cursor.consumers = 1;
   cursor.delayed_entries = 40;
-  (void)bench.poll(kStart);
+  cluster.poll(kStart);
   cursor.delayed_entries = 10;
   cursor.backlog_entries = 10;
   cursor.expired_total = 30;
   cursor.mark_delete = Position{101, 39};
-  const auto found = findings_of(bench.poll(kStart + kHour), "delayed_outlives_ttl");
+  const auto found = findings_of(cluster.poll(kStart + kHour), "delayed_outlives_ttl");
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kCritical);
   CHECK(fact<std::int64_t>(found[0], "expired_undelivered") == 30);
-  CHECK(bench.fires(kStart + 20 * kHour, "delayed_outlives_ttl"));
+  CHECK(cluster.fires(kStart + 20 * kHour, "delayed_outlives_ttl"));
   cursor.delayed_entries = 0;
-  CHECK_FALSE(bench.fires(kStart + 26 * kHour, "delayed_outlives_ttl"));
+  CHECK_FALSE(cluster.fires(kStart + 26 * kHour, "delayed_outlives_ttl"));
 }
 
 }  // namespace ttl_test

@@ -8,41 +8,85 @@
 
 #include "support/catch.h"
 #include "support/evaluate.h"
-#include "unit/history/topics.h"
+#include "unit/builders/cursor_builder.h"
 
 namespace tidemark::testing {
 
-// Fixture for rule tests. Set up `topic`, `ns` and `snapshot`, then call poll().
-struct TopicBench {
+// What the builders need to evaluate successive polls: a Pulsar 4.0.7 cluster whose namespace has no retention.
+struct PolledCluster {
   history::History history;
   detect::Thresholds thresholds;
+  detect::EvaluateOptions options{.detail = detect::Detail::kAll};
   Poll snapshot;
   model::NamespaceView ns;
-  model::TopicView topic = OneCursor{}.topic;
-  detect::EvaluateOptions options{.detail = detect::Detail::kAll};
-  bool broker_stats_only = false;
 
-  TopicBench() {
-    thresholds.held_min_bytes = 0;
+  PolledCluster() {
     snapshot.version = "4.0.7";
     snapshot.interval = Duration{kMinute};
-    ns.name = topic.ns;
+    ns.name = "acme/shop";
     ns.policies_known = true;
-    ns.retention = model::Retention{0, 0};
+    ns.retention = model::Retention{.minutes = 0, .megabytes = 0};
+  }
+
+  // Evaluates `snapshot` unchanged, like a poll in which every request failed.
+  Evaluated poll_without_data(TimeMs now) {
+    snapshot.at_ms = now;
+    const auto patterns = detect::Patterns::compile(thresholds);
+    REQUIRE(patterns.has_value());
+    return testing::evaluate(snapshot, history, *patterns, thresholds, options);
+  }
+};
+
+struct CursorSpec {
+  std::string name;
+  model::Position mark_delete = CursorReading{}.mark_delete;
+  int consumers = 0;
+  std::optional<TimeMs> flow_ms;  // when a consumer last requested messages
+};
+
+// The values of the metric bookie_SERVER_STATUS.
+inline constexpr int kWritable = 1;
+inline constexpr int kReadOnly = 0;
+inline constexpr int kUnregistered = -1;
+
+struct BookieSpec {
+  std::optional<int> status;
+  std::optional<double> usage;  // of its only ledger directory, "_a", from 0 to 1
+  std::optional<std::int64_t> capacity_bytes;
+};
+
+// A cluster with orders_topic() and one producer. Add cursors and bookies, change any member, and then call poll().
+struct ClusterBuilder : PolledCluster {
+  model::TopicView topic = orders_topic();
+  bool broker_stats_only = false;  // if true, polls read neither positions nor topic stats
+
+  ClusterBuilder() {
+    thresholds.held_min_bytes = 0;
     topic.ledger_open = true;
     topic.publishers = 1;
     topic.messages_in = 250;
   }
 
-  // Adds a subscription without consumers. The reference is valid until the next add().
-  model::CursorView& add(const std::string& name, model::Position position) {
-    model::CursorView cursor;
-    cursor.name = name;
-    cursor.cursor_state = "Open";
-    cursor.mark_delete = position;
-    cursor.consumers = 0;
-    topic.cursors.push_back(cursor);
-    return topic.cursors.back();
+  // Adds a subscription. The reference is valid until the next call.
+  model::CursorView& add_cursor(const CursorSpec& spec) {
+    auto& added = topic.cursors.emplace_back();
+    added.name = spec.name;
+    added.cursor_state = "Open";
+    added.mark_delete = spec.mark_delete;
+    added.consumers = spec.consumers;
+    added.flow_ms = spec.flow_ms;
+    return added;
+  }
+
+  // Adds a reachable bookie. The first is named "bookie-1:8000". The reference is valid until the next call.
+  model::BookieView& add_bookie(const BookieSpec& spec) {
+    auto& added = snapshot.bookies.emplace_back();
+    added.name = "bookie-" + std::to_string(snapshot.bookies.size()) + ":8000";
+    added.reachable = true;
+    added.status = spec.status;
+    added.capacity_bytes = spec.capacity_bytes;
+    if (spec.usage) added.dir_usage_ratio["_a"] = *spec.usage;
+    return added;
   }
 
   // Returns `topic` with all data fetched at `now`.
@@ -84,14 +128,6 @@ struct TopicBench {
     }
     snapshot.namespaces[topic.ns] = ns;
     return poll_without_data(now);
-  }
-
-  // Evaluates a poll in which every request failed, so the data is unchanged.
-  Evaluated poll_without_data(TimeMs now) {
-    snapshot.at_ms = now;
-    const auto patterns = detect::Patterns::compile(thresholds);
-    REQUIRE(patterns.has_value());
-    return testing::evaluate(snapshot, history, *patterns, thresholds, options);
   }
 };
 

@@ -4,14 +4,14 @@
 #include <string>
 #include <vector>
 
-#include "unit/detect/rules/topic_bench.h"
+#include "unit/builders/cluster_builder.h"
 
 namespace tidemark::testing {
 
 inline Evaluated evaluate_bookie(const model::BookieView& bookie) {
-  TopicBench bench;
-  bench.snapshot.bookies = {bookie};
-  return bench.poll(kStart);
+  ClusterBuilder cluster;
+  cluster.snapshot.bookies = {bookie};
+  return cluster.poll(kStart);
 }
 
 // Returns a bookie whose bookie_SERVER_STATUS has been `status` for an hour.
@@ -25,52 +25,46 @@ inline model::BookieView bookie(std::optional<int> status) {
 }
 
 inline constexpr std::int64_t kGb = 1'000'000'000;
-inline constexpr TimeMs kRun = 15 * kMinute;  // garbage collection interval
+inline constexpr TimeMs kGcInterval = 15 * kMinute;  // garbage collection interval
 
-// Fixture with one bookie whose disk is 92% full and whose compaction is suspended.
-struct BookieBench {
-  TopicBench bench;
+// A cluster with one bookie whose disk is 92% full and whose compaction is suspended.
+struct FullBookie : ClusterBuilder {
   TimeMs now = kStart;
 
-  BookieBench() {
-    bench.snapshot.cluster = "west";
-    model::BookieView view;
-    view.name = "bookie-1:8000";
-    view.reachable = true;
-    view.status = 1;
-    view.dir_usage_ratio["_a"] = 0.92;
-    view.capacity_bytes = 100 * kGb;
+  FullBookie() {
+    snapshot.cluster = "west";
+    auto& view = add_bookie({.status = kWritable, .usage = 0.92, .capacity_bytes = 100 * kGb});
     view.live_bytes = 80 * kGb;
     view.logs.reclaimed_bytes = 0;
     view.logs.collections = 10;
     view.compaction.major_suspended = view.compaction.minor_suspended = true;
-    bench.snapshot.bookies = {view};
   }
 
-  model::BookieView& bookie() { return bench.snapshot.bookies.at(0); }
+  model::BookieView& bookie() { return snapshot.bookies.at(0); }
 
   // Evaluates a poll, then advances time by one garbage collection run.
-  Evaluated run() {
-    const auto evaluation = bench.poll(now);
-    now += kRun;
+  Evaluated next_poll() {
+    const auto evaluation = poll(now);
+    now += kGcInterval;
     if (bookie().logs.collections) ++*bookie().logs.collections;
     return evaluation;
   }
 
   // Turns almost all stored data into garbage.
-  void free() { bookie().live_bytes = kGb / 10; }
+  void delete_data() { bookie().live_bytes = kGb / 10; }
 
-  // Polls once, calls free() and applies `change` to the bookie.
+  // Polls once, calls delete_data() and applies `change` to the bookie.
   template <class Change>
-  void free_but(const Change& change) {
-    (void)run();
-    free();
+  void delete_data_and(const Change& change) {
+    next_poll();
+    delete_data();
     change(bookie());
   }
 
-  std::vector<model::Finding> after(int runs, const std::string& rule) {
-    for (int i = 1; i < runs; ++i) (void)run();
-    return findings_of(run(), rule);
+  // Polls once per garbage collection run, and returns the last poll's findings of `rule`.
+  std::vector<model::Finding> findings_after_polls(int polls, const std::string& rule) {
+    for (int i = 1; i < polls; ++i) next_poll();
+    return findings_of(next_poll(), rule);
   }
 };
 
