@@ -103,21 +103,20 @@ std::int64_t ManagedLedger::bytes_after(const Position& position) const {
 }
 
 TimeMs ManagedLedger::published_ms(std::int64_t index) const {
-  const auto& ledger = ledger_at(index);
-  if (ledger.entries <= 1) return ledger.first_ms;
-  const auto entry = std::clamp<std::int64_t>(index - ledger.first_index, 0, ledger.entries - 1);
-  return ledger.first_ms + (ledger.last_ms - ledger.first_ms) * entry / (ledger.entries - 1);
+  if (batches_.empty()) return 0;
+  const auto batch = std::ranges::lower_bound(batches_, index, {}, &Batch::last_index);
+  if (batch == batches_.end()) return batches_.back().last_ms;
+  if (index <= batch->first_index) return batch->first_ms;
+  return batch->first_ms +
+         (batch->last_ms - batch->first_ms) * (index - batch->first_index) / (batch->last_index - batch->first_index);
 }
 
 std::int64_t ManagedLedger::index_published_until(TimeMs until_ms) const {
-  const auto after = std::upper_bound(
-      ledgers_.begin(), ledgers_.end(), until_ms,
-      [](TimeMs wanted, const SimLedger& ledger) { return ledger.entries == 0 || wanted < ledger.last_ms; });
-  if (after == ledgers_.end()) return end_index();
-  if (after->entries == 0 || until_ms < after->first_ms) return after->first_index;
-  if (after->last_ms == after->first_ms) return after->end_index();
-  return after->first_index + 1 +
-         (after->entries - 1) * (until_ms - after->first_ms) / (after->last_ms - after->first_ms);
+  const auto batch = std::ranges::upper_bound(batches_, until_ms, {}, &Batch::last_ms);
+  if (batch == batches_.end()) return end_index();
+  if (until_ms < batch->first_ms) return batch->first_index;
+  return batch->first_index + 1 +
+         (batch->last_index - batch->first_index) * (until_ms - batch->first_ms) / (batch->last_ms - batch->first_ms);
 }
 
 std::int64_t ManagedLedger::remaining_capacity(std::int64_t entry_bytes, TimeMs now) const {
@@ -140,14 +139,19 @@ void ManagedLedger::publish(std::int64_t count, std::int64_t entry_bytes, TimeMs
     }
     const std::int64_t batch = std::min(capacity, count - done);
     auto& ledger = ledgers_.back();
-    if (ledger.entries == 0) ledger.first_ms = next_ms;
-    ledger.last_ms = from + (to - from) * (done + batch) / count;
+    const TimeMs last_ms = from + (to - from) * (done + batch) / count;
+    // The producers of one simulation step overlap in time, but an entry is never older than the one before it.
+    const TimeMs first_ms = batches_.empty() ? next_ms : std::max(next_ms, batches_.back().last_ms);
+    batches_.push_back({.first_index = end_index(),
+                        .last_index = end_index() + batch - 1,
+                        .first_ms = first_ms,
+                        .last_ms = std::max(first_ms, last_ms)});
     ledger.entries += batch;
     ledger.bytes += batch * entry_bytes;
     storage_.record_write(ledger.placement, batch, batch * entry_bytes);
     done += batch;
     // The broker rolls over a full ledger immediately, without waiting for the next entry.
-    if (batch == capacity) close_last(ledger.last_ms);
+    if (batch == capacity) close_last(last_ms);
   }
   lac_.reset();
   added_since_load_ += count;
@@ -205,6 +209,7 @@ bool ManagedLedger::trim(std::int64_t slowest, const RetentionPolicy& retention,
     ledgers_.pop_front();
     deleted = true;
   }
+  while (!batches_.empty() && batches_.front().last_index < begin_index()) batches_.pop_front();
   if (deleted) touch(now);
   return deleted;
 }

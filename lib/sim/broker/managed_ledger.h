@@ -1,6 +1,6 @@
 #pragma once
-// Simulates the ledgers of one topic, including rollover and trimming. A ledger stores only its entry count, size and
-// time span. The sizes and times of single entries are interpolated.
+// Simulates the ledgers of one topic, including rollover and trimming. A ledger stores only its entry count and size,
+// and a batch only its time span. The sizes and times of single entries are interpolated.
 //
 // The index of a position is the number of entries published up to and including it since the topic was created.
 // Indexes stay valid after ledgers are deleted.
@@ -79,8 +79,6 @@ struct SimLedger {
   std::int64_t entries = 0;
   std::int64_t bytes = 0;
   TimeMs opened_ms = 0;
-  TimeMs first_ms = 0;  // Publish time of the first entry.
-  TimeMs last_ms = 0;
   TimeMs closed_ms = 0;    // When the ledger was closed; 0 while it is open.
   bool offloaded = false;  // Moved from BookKeeper to tiered storage.
 
@@ -112,7 +110,8 @@ class ManagedLedger {
   // Returns the ledger that contains the entry at `index`, or the last ledger if `index` is past the end.
   const SimLedger& ledger_at(std::int64_t index) const;
   std::int64_t bytes_after(const Position& position) const;
-  // Returns the publish time of the topic's entry number `index`, counted from 0.
+  // Returns the publish time of the topic's entry number `index`, counted from 0. An index that is not stored resolves
+  // to the nearest stored entry. Returns 0 if there is none.
   TimeMs published_ms(std::int64_t index) const;
   std::int64_t index_published_until(TimeMs until_ms) const;  // Counts entries published by `until_ms`.
 
@@ -141,6 +140,14 @@ class ManagedLedger {
   TimeMs modified_ms() const { return modified_ms_; }
 
  private:
+  // Entries of one ledger that were published at even intervals. They have the indexes [first_index, last_index].
+  struct Batch {
+    std::int64_t first_index = 0;
+    std::int64_t last_index = 0;
+    TimeMs first_ms = 0;
+    TimeMs last_ms = 0;
+  };
+
   void open_ledger(TimeMs now);
   void close_last(TimeMs now);
   void touch(TimeMs now);
@@ -150,6 +157,7 @@ class ManagedLedger {
   LedgerLimits limits_;
   std::optional<int> write_quorum_;
   std::deque<SimLedger> ledgers_;  // The topic's ledgers, oldest first. There is always at least one.
+  std::deque<Batch> batches_;      // The stored entries, ordered by both index and time.
   std::int64_t added_since_load_ = 0;
   std::int64_t bytes_since_load_ = 0;
   std::optional<Position> lac_;  // The position to report as lastConfirmedEntry while the current ledger is empty.

@@ -178,7 +178,7 @@ TEST_CASE("positions and indexes convert in both directions") {
   CHECK(ledger.index_of(Position{99, 0}) == 50);
 }
 
-TEST_CASE("publish times are interpolated within a ledger") {
+TEST_CASE("publish times are spread evenly within a batch") {
   Storage storage;
   ManagedLedger ledger(storage, twenty_entries_per_ledger(), kStart);
   ledger.publish(/*count=*/40, /*entry_bytes=*/100, kStart, kStart + 40'000);
@@ -189,6 +189,18 @@ TEST_CASE("publish times are interpolated within a ledger") {
   CHECK(ledger.index_published_until(kStart + 20'000) == 20);
   CHECK(ledger.index_published_until(kStart + 26'500) == 26);
   CHECK(ledger.index_published_until(kStart + 90'000) == 40);
+}
+
+TEST_CASE("a burst does not change the publish times of earlier entries in its ledger") {
+  Storage storage;
+  ManagedLedger ledger(storage, LedgerLimits{}, kStart);
+  const auto burst_ms = kStart + 11 * kMinute;
+  ledger.publish(/*count=*/10, /*entry_bytes=*/100, kStart, kStart + 10 * kMinute);
+  ledger.publish(/*count=*/60, /*entry_bytes=*/100, burst_ms, burst_ms);
+  CHECK(ledger.published_ms(/*index=*/9) == kStart + 10 * kMinute);
+  CHECK(ledger.published_ms(/*index=*/10) == burst_ms);
+  CHECK(ledger.index_published_until(burst_ms - 1) == 10);
+  CHECK(ledger.index_published_until(burst_ms) == 70);
 }
 
 TEST_CASE("ledger writes and deletions apply to every bookie of the write quorum") {
