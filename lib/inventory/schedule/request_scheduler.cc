@@ -249,9 +249,11 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_infos() {
     const bool refresh = unloaded && (schedule.requested_ms < *entry->missing_since_ms || expired || schedule.forced);
     // A topic that looks unhealthy needs internal-info for its cursor creation times and ledger close times.
     const bool is_unreported = entry->broker_stats.at_ms == 0 && reads_unreported;
-    const bool needs_times =
-        (entry->is_candidate() || is_unreported) && (schedule.requested_ms == 0 || (schedule.forced && expired));
-    if (refresh || (needs_times && !entry->inspection_deferred && !is_paused(entry->owner))) due.push_back(entry);
+    const bool needs_times = (entry->is_candidate() || is_unreported) && !entry->inspection_deferred;
+    // The first read waits for a paused inspection. A later one does not, because it checks an age that is already
+    // reported, and internal-info loads no topic.
+    const bool is_due = schedule.requested_ms == 0 ? !is_paused(entry->owner) : schedule.forced && expired;
+    if (refresh || (needs_times && is_due)) due.push_back(entry);
   }
   std::ranges::stable_partition(due, &TopicCacheEntry::lacks_saved_size);
   std::ranges::stable_sort(due, {}, [](const auto* entry) {

@@ -213,12 +213,16 @@ void TopicCacheEntry::confirm_broker_stats(const std::string& broker, TimeMs at)
 }
 
 void TopicCacheEntry::schedule_creation_times(Duration clock_offset) {
+  // The offset is inexact, and behind a proxy it can be that of the proxy's clock. The margin costs one more request
+  // for a cursor that has just been opened, whereas a missed creation would keep the old subscription's age.
+  constexpr Duration kClockMargin = std::chrono::minutes{2};
+  const auto info_read_ms = info.at_ms + (clock_offset - kClockMargin).count();
   const TopicResponses responses(*this);
   for (const auto& item : responses.stats->subscriptions) {
     if (!item.durable || !item.consumers.empty()) continue;
     const bool stored = responses.info != nullptr && find_named(responses.info->cursors, item.name) != nullptr;
     const auto* cursor = responses.internal != nullptr ? find_named(responses.internal->cursors, item.name) : nullptr;
-    const bool reopened = stored && cursor != nullptr && cursor->ledger_switched_ms > info.at_ms + clock_offset.count();
+    const bool reopened = stored && cursor != nullptr && cursor->ledger_switched_ms > info_read_ms;
     auto& refresh = mutable_rare().info_schedule;
     refresh.forced = refresh.forced || !stored || reopened;
     if (reopened) refresh.interval = Duration{0};

@@ -24,6 +24,9 @@ foreach(leak pinned replication full)
   labeled_test(simulation year_${leak} year --days 0 --leak ${leak})
 endforeach()
 labeled_test(simulation dense_faults_more_seeds dense_faults 5 12)
+foreach(seed 13 29 32) # see ../README.md
+  labeled_test(simulation dense_faults_seed_${seed} dense_faults ${seed} ${seed})
+endforeach()
 labeled_test(simulation weeks_small weeks --size small --weeks 3)
 labeled_test(simulation weeks_restarts weeks --size ages --start-day 45 --restart-days 10 --days 20 --seeds 4)
 

@@ -192,28 +192,35 @@ TEST_CASE("internal-info is refreshed for a new subscription at most once an hou
 }
 
 TEST_CASE("internal-info is read at once for a subscription that may have been created again") {
+  auto recreated_ms = kStart + 9 * kMinute;
+  bool unloads_other_topics = false;
+  SECTION("on a stable broker") {}
+  SECTION("the broker's clock dates it just before the first read") { recreated_ms = kStart - kMinute; }
+  SECTION("inspections of the broker are paused from the next poll") { unloads_other_topics = true; }
+
   inventory::Inventory inventory(options());
   std::vector<int> minutes;
   for (int minute = 0; minute < 60; ++minute) {
     const auto at = kStart + minute * kMinute;
     const bool recreated = minute >= 10;
+    const SubscriptionSpec sub{.backlog = 40, .type = recreated ? "None" : "Shared"};
+    std::vector<std::pair<std::string, std::vector<SubscriptionSpec>>> topics{{kOrders, {sub}}};
+    const int other_topics = unloads_other_topics && minute >= 11 ? 3 : 5;
+    for (int i = 0; i < other_topics; ++i)
+      topics.push_back({kOther + std::to_string(i), {{.backlog = 1, .consumers = 1}}});
     inventory.begin_poll(at);
     disable_topic_policies(inventory, at);
-    feed_broker_stats(
-        inventory, at,
-        broker_stats_of(
-            {{kOrders, {{.name = "sub", .backlog = 40, .consumers = 0, .type = recreated ? "None" : "Shared"}}}}));
+    feed_broker_stats(inventory, at, broker_stats_of(topics));
     inventory.reconcile();
-    if (const auto requests = inventory.scheduler().next_inspection(kBroker); !requests.empty()) {
-      const auto opened = format_iso8601(kStart + (recreated ? 9 : -1) * kMinute);
-      CHECK(inventory.ingest(from_broker(at, requests[0].path, internal_of("7:19", opened))).has_value());
-      CHECK(
-          inventory.ingest(from_broker(at, requests[1].path, stats_of({.name = "sub", .backlog = 40, .consumers = 0})))
-              .has_value());
+    if (inspected_topics(inventory).contains(kOrders)) {
+      const auto opened = format_iso8601(recreated ? recreated_ms : kStart - kHour);
+      CHECK(inventory.ingest(from_broker(at, pulsar::internal_stats_path(kOrders), internal_of("7:19", opened)))
+                .has_value());
+      CHECK(inventory.ingest(from_broker(at, pulsar::stats_path(kOrders), stats_of(sub))).has_value());
     }
-    if (const auto info = testing::next_metadata_request(inventory)) {
+    while (const auto info = testing::next_metadata_request(inventory)) {
       CHECK(inventory.ingest(from_broker(at, info->path, info_of(/*cursor_ledger=*/9))).has_value());
-      minutes.push_back(minute);
+      if (info->topic == kOrders) minutes.push_back(minute);
     }
     testing::end_poll(inventory);
   }
