@@ -32,7 +32,13 @@ inline model::TopicView orders_topic() {
 // The last entry of orders_topic(). A cursor at this position has no backlog.
 inline constexpr model::Position kCaughtUp{.ledger_id = 103, .entry_id = 49};
 
-// What a broker reports about a cursor. By default, it has a backlog of 230 entries and no consumer.
+// The backlog at the default position of a CursorReading.
+inline constexpr std::int64_t kBacklogEntries = 230;
+inline constexpr std::int64_t kBacklogBytes = 2300;
+// The size of ledgers 101 and 102, which a removal frees.
+inline constexpr std::int64_t kClosedLedgerBytes = 2000;
+
+// What a broker reports about a cursor. By default, it has a backlog and no consumer.
 struct CursorReading {
   model::Position mark_delete{.ledger_id = 101, .entry_id = 19};
   int consumers = 0;

@@ -22,7 +22,7 @@ struct Restarted : ClusterBuilder {
     added.cursor_state = "NoLedger";
     added.ledger_switched_ms = kStart - kMinute;
     added.created_ms = kStart - 30 * kDay;
-    added.backlog_entries = 230;
+    added.backlog_entries = kBacklogEntries;
   }
 
   model::CursorView& cursor() { return topic.cursors.front(); }
@@ -91,7 +91,7 @@ TEST_CASE("a subscription with an old backlog is a suspect after a restart") {
   CHECK(verdict.state == State::kSuspect);
   CHECK(!is_plannable(verdict));
   CHECK(evaluation.totals().pinned.reclaimable_bytes == 0);
-  CHECK(evaluation.storage.stored[results::StorageCause::kIdle] == 2300);
+  CHECK(evaluation.storage.stored[results::StorageCause::kIdle] == kBacklogBytes);
   const auto finding = findings_of(evaluation, "suspect").at(0);
   CHECK(finding.severity == Severity::kWarning);
   CHECK(finding.summary.starts_with("Suspect: the backlog is at least 20d old"));
@@ -106,8 +106,8 @@ TEST_CASE("a dormant suspect is reclaimable without history, and stays so during
   cluster.cursor().ledger_switched_ms = kStart - 2 * kHour;
   const auto evaluation = cluster.poll(kStart);
   CHECK(evaluation.cursors.at(0).state == State::kSuspect);
-  CHECK(evaluation.totals().pinned.reclaimable_bytes == 2000);
-  CHECK(cluster.poll_without_data(kStart + 5 * kMinute).totals().pinned.reclaimable_bytes == 2000);
+  CHECK(evaluation.totals().pinned.reclaimable_bytes == kClosedLedgerBytes);
+  CHECK(cluster.poll_without_data(kStart + 5 * kMinute).totals().pinned.reclaimable_bytes == kClosedLedgerBytes);
 }
 
 TEST_CASE("a silenced suspect keeps its state, but is no warning and not reclaimable") {

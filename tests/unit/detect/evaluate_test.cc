@@ -13,7 +13,7 @@ model::CursorVerdict make_abandoned(SubscriptionBuilder& sub) {
   sub.poll(kStart);
   auto found = sub.poll(kStart + 9 * kDay).cursors.at(0);
   REQUIRE(found.state == State::kAbandoned);
-  REQUIRE(found.topic_reclaimable_bytes == 2000);
+  REQUIRE(found.topic_reclaimable_bytes == kClosedLedgerBytes);
   found.topic = found.cursor = {};  // they point into the destroyed evaluation
   return found;
 }
@@ -29,10 +29,10 @@ TEST_CASE("a cursor becomes abandoned after it is observed idle for abandoned_af
   CHECK(cursor.state == State::kAbandoned);
   CHECK(cursor.age.evidence_kind == model::EvidenceKind::kObserved);
   CHECK(cursor.age.low_ms == 8 * kDay);
-  CHECK(cursor.pinned_entries == 230);
-  CHECK(cursor.pinned_bytes == 2300);
-  CHECK(cursor.reclaimable_bytes == 2000);
-  CHECK(cursor.topic_reclaimable_bytes == 2000);
+  CHECK(cursor.pinned_entries == kBacklogEntries);
+  CHECK(cursor.pinned_bytes == kBacklogBytes);
+  CHECK(cursor.reclaimable_bytes == kClosedLedgerBytes);
+  CHECK(cursor.topic_reclaimable_bytes == kClosedLedgerBytes);
   REQUIRE(has_finding(evaluation, "abandoned"));
   CHECK(evaluation.findings.at(0).severity == model::Severity::kWarning);
 }
@@ -120,7 +120,7 @@ TEST_CASE("an outdated position retains the last state but cannot prove a new on
     const auto read_at = sub.cursor.position_at_ms;
     sub.at(now, {.mark_delete = {101, 19}});
     sub.cursor.position_at_ms = sub.cursor.stats_at_ms = read_at;
-    sub.cursor.backlog_entries = 230;
+    sub.cursor.backlog_entries = kBacklogEntries;
     return sub.poll_without_reading(now);
   };
   SubscriptionBuilder sub;
@@ -135,7 +135,7 @@ TEST_CASE("an outdated position retains the last state but cannot prove a new on
   sub.at(kStart + 9 * kDay + 2 * kHour, {.mark_delete = {101, 19}});
   sub.cursor.mark_delete.reset();
   sub.cursor.position_at_ms = sub.cursor.stats_at_ms = 0;
-  sub.cursor.backlog_entries = 230;
+  sub.cursor.backlog_entries = kBacklogEntries;
   const auto restarted = sub.poll_without_reading(kStart + 9 * kDay + 2 * kHour);
   CHECK(restarted.cursors.at(0).state == State::kUnknown);
   CHECK(restarted.cursors.at(0).last_state == State::kAbandoned);
@@ -347,8 +347,8 @@ TEST_CASE("a healthy cursor that was read long ago shows no position rather than
 TEST_CASE("a backlog of only delayed messages gives the delayed state") {
   SubscriptionBuilder sub;
   sub.cursor.type = "Shared";
-  sub.cursor.backlog_entries = 230;
-  sub.cursor.delayed_entries = 230;
+  sub.cursor.backlog_entries = kBacklogEntries;
+  sub.cursor.delayed_entries = kBacklogEntries;
   CHECK(sub.state_at(kStart, {.consumers = 1}) == State::kDelayed);
   CHECK(sub.state_at(kStart + kDay) == State::kDelayed);
   sub.cursor.delayed_entries = 100;
@@ -360,7 +360,7 @@ TEST_CASE("the delayed state persists when the backlog grows between topic stats
   SubscriptionBuilder sub;
   auto& cursor = sub.cursor;
   cursor.type = "Shared";
-  cursor.backlog_entries = cursor.delayed_entries = 230;
+  cursor.backlog_entries = cursor.delayed_entries = kBacklogEntries;
   REQUIRE(sub.state_at(kStart, {.consumers = 1}) == State::kDelayed);
   // Broker stats report the backlog but not how much of it is delayed.
   const auto poll_broker_stats = [&](TimeMs now, std::int64_t backlog) {
@@ -430,7 +430,7 @@ TEST_CASE("a deleted cursor with a finding is reported as removed") {
   CHECK(evaluation.removed.at(0).cursor == "sub");
   CHECK(evaluation.removed.at(0).state == State::kAbandoned);
   CHECK(evaluation.removed.at(0).removed_ms == gone);
-  CHECK(evaluation.removed.at(0).pinned_bytes == 2300);
+  CHECK(evaluation.removed.at(0).pinned_bytes == kBacklogBytes);
   SECTION("it is listed for one day") {
     CHECK(sub.poll(gone + kDay - kMinute).removed.size() == 1);
     CHECK(sub.poll(gone + kDay).removed.empty());
@@ -487,7 +487,7 @@ TEST_CASE("a cursor that does not fit in the history is evaluated as newly seen"
       const auto cursor = sub.poll(kStart + day * kDay).cursors.at(0);
       CHECK(cursor.state == State::kAbandoned);
       CHECK(cursor.age.evidence_kind == model::EvidenceKind::kBounded);
-      CHECK(cursor.reclaimable_bytes == 2000);
+      CHECK(cursor.reclaimable_bytes == kClosedLedgerBytes);
     }
   }
   CHECK(sub.history.topics() == 0);

@@ -21,7 +21,7 @@ TEST_CASE("a replicator is stalled if it is disconnected or stops while its back
   auto sub = internal(model::CursorKind::kReplicator);
   auto& cursor = sub.cursor;
   cursor.connected = true;
-  cursor.backlog_entries = 230;
+  cursor.backlog_entries = kBacklogEntries;
   SECTION("disconnected with backlog") {
     cursor.connected = false;
     CHECK(sub.state_at(kStart, {.mark_delete = {101, 19}}) == State::kOk);
@@ -64,7 +64,7 @@ TEST_CASE("a replicator is stalled if it is disconnected or stops while its back
   SECTION("the position is unchanged and the backlog grows") {
     sub.poll(kStart, {.mark_delete = {101, 19}});
     CHECK(sub.state_at(kStart + 15 * kMinute, {.mark_delete = {101, 19}}) == State::kOk);
-    cursor.backlog_entries = 231;
+    cursor.backlog_entries = kBacklogEntries + 1;
     CHECK(sub.state_at(kStart + 16 * kMinute, {.mark_delete = {101, 19}}) == State::kStalled);
     CHECK(sub.state_at(kStart + 17 * kMinute, {.mark_delete = {101, 20}}) == State::kOk);
   }
@@ -87,7 +87,7 @@ TEST_CASE("a disconnected replicator is critical while a disk is filling") {
     auto sub = internal(model::CursorKind::kReplicator);
     auto& cursor = sub.cursor;
     cursor.connected = false;
-    cursor.backlog_entries = 230;
+    cursor.backlog_entries = kBacklogEntries;
     model::BookieView bookie;
     bookie.name = "bookie-1:8000";
     bookie.reachable = true;
@@ -100,7 +100,7 @@ TEST_CASE("a disconnected replicator is critical while a disk is filling") {
     }
     sub.snapshot.bookies = {bookie};
     sub.poll(kStart);
-    cursor.backlog_entries = 230 + row.more;
+    cursor.backlog_entries = kBacklogEntries + row.more;
     const auto evaluation = sub.poll(kStart + 15 * kMinute);
     REQUIRE(evaluation.cursors.at(0).state == State::kStalled);
     CHECK(evaluation.cursors.at(0).severity == row.severity);
@@ -120,12 +120,12 @@ TEST_CASE("compaction is overdue at twice its threshold") {
     return sub.state_at(kStart + time);
   };
   SECTION("backlog above twice the threshold") {
-    sub.ns.compaction_threshold_bytes = 1149;
+    sub.ns.compaction_threshold_bytes = kBacklogBytes / 2 - 1;
     CHECK(after(29 * kMinute) == State::kOk);
     CHECK(after(30 * kMinute) == State::kStalled);
   }
   SECTION("backlog at exactly twice the threshold") {
-    sub.ns.compaction_threshold_bytes = 1150;
+    sub.ns.compaction_threshold_bytes = kBacklogBytes / 2;
     CHECK(after(30 * kMinute) == State::kOk);
   }
   SECTION("without a threshold only the time limit applies") {
@@ -136,10 +136,12 @@ TEST_CASE("compaction is overdue at twice its threshold") {
 
 TEST_CASE("a deduplication cursor is stalled only beyond twice its snapshot interval") {
   auto sub = internal(model::CursorKind::kDedup);
-  sub.snapshot.defaults.dedup_interval_entries = 115;
-  SECTION("backlog above twice the interval") { sub.snapshot.defaults.dedup_interval_entries = 114; }
+  sub.snapshot.defaults.dedup_interval_entries = kBacklogEntries / 2;
+  SECTION("backlog above twice the interval") {
+    sub.snapshot.defaults.dedup_interval_entries = kBacklogEntries / 2 - 1;
+  }
   sub.poll(kStart);
-  const bool above = sub.snapshot.defaults.dedup_interval_entries == 114;
+  const bool above = sub.snapshot.defaults.dedup_interval_entries == kBacklogEntries / 2 - 1;
   CHECK(sub.state_at(kStart + 100 * kDay) == (above ? State::kStalled : State::kOk));
 }
 

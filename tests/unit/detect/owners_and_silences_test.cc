@@ -70,6 +70,7 @@ TEST_CASE("healthy cursors get an owner from properties but not from patterns") 
 
 TEST_CASE("a cursor that has never been classified is not silenced") {
   ClusterBuilder cluster;
+  cluster.ns.ttl_seconds = 0;  // an unknown TTL would be a finding
   cluster.thresholds.owners = {{.pattern = ".", .owner = "platform"}};
   cluster.thresholds.silences = {{.pattern = ".", .silence = {.reason = "all is well"}}};
   cluster.add_cursor({.name = "new", .mark_delete = {101, 19}, .flow_ms = kTwentyDaysAgo});
@@ -175,6 +176,7 @@ TEST_CASE("the next matching silence applies when one expires") {
 
 TEST_CASE("owners and silences also apply to topic findings") {
   ClusterBuilder cluster;
+  cluster.ns.ttl_seconds = 0;  // an unknown TTL would be a finding
   cluster.add_cursor({.name = "alive", .mark_delete = kCaughtUp, .consumers = 1, .flow_ms = kTwentyDaysAgo});
   cluster.thresholds.owners = {{.pattern = "/orders$", .owner = "team-shop"}};
   cluster.thresholds.silences = {{.pattern = "/orders$", .silence = {.reason = "small"}}};

@@ -22,7 +22,7 @@ SubscriptionBuilder with_undispatched_backlog() {
   cursor.consumer_list = {{.name = "c-1", .available_permits = 1000, .unacked_messages = 0}};
   cursor.read_position = model::Position{101, 20};
   cursor.messages_out = 20;
-  cursor.backlog_entries = 230;
+  cursor.backlog_entries = kBacklogEntries;
   sub.topic.last_confirmed = model::Position{103, 49};
   sub.topic.messages_in = 1000;
   return sub;
@@ -169,7 +169,7 @@ TEST_CASE("a subscription is stalled if nothing is dispatched despite available 
     CHECK(after_30_minutes().state == State::kUnackedBlocked);
   }
   SECTION("the whole backlog is delayed") {
-    cursor.delayed_entries = 230;
+    cursor.delayed_entries = kBacklogEntries;
     CHECK(after_30_minutes().state == State::kDelayed);
   }
   SECTION("no consumer has permits") {
@@ -225,8 +225,8 @@ TEST_CASE("consumers get time to acknowledge the first messages after a stall") 
   REQUIRE(sub.state_at(kStart + 30 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}) == State::kStalled);
   cursor.read_position = model::Position{103, 50};
   cursor.messages_out = 250;
-  cursor.unacked_messages = 230;
-  cursor.consumer_list = {{.name = "c-1", .available_permits = 0, .unacked_messages = 230}};
+  cursor.unacked_messages = kBacklogEntries;
+  cursor.consumer_list = {{.name = "c-1", .available_permits = 0, .unacked_messages = kBacklogEntries}};
   CHECK(sub.state_at(kStart + 31 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}) != State::kUnackedBlocked);
   CHECK(sub.state_at(kStart + 41 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}) == State::kUnackedBlocked);
 }
@@ -238,7 +238,7 @@ TEST_CASE("a consumer that keeps receiving without acknowledging is not reported
     const auto now = kStart + minute * kMinute;
     cursor.connected_since_ms = now;  // the job restarts all the time
     cursor.read_position = model::Position{103, minute % 50};
-    cursor.messages_out = cursor.backlog_entries = 230 + minute;
+    cursor.messages_out = cursor.backlog_entries = kBacklogEntries + minute;
     return sub.state_at(now, {.mark_delete = position, .consumers = 1});
   };
   for (int minute = 0; minute < 30; ++minute) CHECK(state_at(minute, model::Position{101, 19}) == State::kOk);

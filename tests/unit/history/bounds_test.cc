@@ -55,13 +55,13 @@ void poll(history::History& history, TimeMs now, const std::vector<std::shared_p
   history.evict_expired(now);
 }
 
-std::vector<std::string> names(const std::string& front, std::size_t count) {
+std::vector<std::string> numbered_names(const std::string& front, std::size_t count) {
   std::vector<std::string> result;
   for (std::size_t i = 0; i < count; ++i) result.push_back(front + std::to_string(i));
   return result;
 }
 
-std::vector<std::string> with_old(std::vector<std::string> cursors) {
+std::vector<std::string> with_old_cursor(std::vector<std::string> cursors) {
   cursors.emplace_back("old");
   return cursors;
 }
@@ -73,7 +73,8 @@ TEST_CASE("cursor churn stays within the limits and preserves live cursors") {
   std::size_t early_bytes = 0;
   for (int i = 0; i < 400; ++i) {
     const auto now = kStart + i * kMinute;
-    poll(history, now, {topic_of(std::string(kTopic), with_old(names("s" + std::to_string(i) + "-", 50)), now)});
+    poll(history, now,
+         {topic_of(std::string(kTopic), with_old_cursor(numbered_names("s" + std::to_string(i) + "-", 50)), now)});
     CHECK(history.cursors() <= 500 + 3 * 50 + 1);  // the limit plus live and just-deleted cursors
     if (i == 100) early_bytes = history.bytes();
   }
@@ -94,7 +95,7 @@ TEST_CASE("topic churn stays within the limits") {
     const auto now = kStart + i * kMinute;
     poll(history, now,
          {topic_of(std::string(kTopic), {"old"}, now),
-          topic_of("persistent://acme/shop/t" + std::to_string(i), names("s", 2), now)});
+          topic_of("persistent://acme/shop/t" + std::to_string(i), numbered_names("s", 2), now)});
     CHECK(history.topics() <= 500);
     CHECK(history.cursors() <= 1000);
   }
@@ -121,13 +122,13 @@ TEST_CASE("deleted cursors that had a finding are evicted last") {
   testing::start_walk(history, snapshot).observe(*view).cursors[0]->verdict.state = model::State::kAbandoned;
   for (int i = 1; i < 200; ++i) {
     const auto now = kStart + i * kMinute;
-    poll(history, now, {topic_of(topic, names("s" + std::to_string(i) + "-", 20), now)}, model::State::kOk);
+    poll(history, now, {topic_of(topic, numbered_names("s" + std::to_string(i) + "-", 20), now)}, model::State::kOk);
   }
   CHECK(testing::find_cursor(history, kTopic, "leftover").value().lifetime.removed_ms == kStart + kMinute);
   // After a day the deleted cursor is no longer reported and loses its priority.
   for (int i = 0; i < 10; ++i) {
     const auto now = kStart + 2 * kDay + i * kMinute;
-    poll(history, now, {topic_of(topic, names("z" + std::to_string(i) + "-", 20), now)});
+    poll(history, now, {topic_of(topic, numbered_names("z" + std::to_string(i) + "-", 20), now)});
   }
   CHECK_FALSE(testing::find_cursor(history, kTopic, "leftover"));
 }
@@ -135,9 +136,9 @@ TEST_CASE("deleted cursors that had a finding are evicted last") {
 TEST_CASE("cursors deleted in the same poll are evicted down to the limit") {
   history::History history(history::HistoryOptions{.max_bytes = 1 << 20, .max_removed = 100});
   const std::string topic(kTopic);
-  poll(history, kStart, {topic_of(topic, with_old(names("s", 1000)), kStart)});
+  poll(history, kStart, {topic_of(topic, with_old_cursor(numbered_names("s", 1000)), kStart)});
   for (int i = 1; i < 4; ++i) poll(history, kStart + i * kMinute, {topic_of(topic, {"old"}, kStart + i * kMinute)});
-  CHECK(history.cursors() == 101);
+  CHECK(history.cursors() == 100 + 1);  // the limit and the live cursor
   CHECK(history.release_overflow().evicted == 900);
 }
 
@@ -150,7 +151,7 @@ TEST_CASE("new cursors are untracked while the memory limit is reached") {
   std::vector<std::string> listed{"old"};
   for (int i = 1; i < 60; ++i) {
     now = kStart + i * kMinute;
-    for (auto& name : names("s" + std::to_string(100 + i) + "-", 20)) listed.push_back(name);
+    for (auto& name : numbered_names("s" + std::to_string(100 + i) + "-", 20)) listed.push_back(name);
     poll(history, now,
          {topic_of(topic, listed, now), topic_of("persistent://acme/shop/t" + std::to_string(i), {"s"}, now)});
     CHECK(history.bytes() <= kMax + kMax / 5);  // tracked cursors may still grow
@@ -199,12 +200,12 @@ TEST_CASE("an untracked topic uses no memory") {
 TEST_CASE("deleted cursors are evicted for live ones") {
   history::History history(history::HistoryOptions{.max_bytes = 20000, .max_removed = 100000});
   const std::string topic(kTopic);
-  poll(history, kStart + kMinute, {topic_of(topic, names("first-", 400), kStart + kMinute)});
+  poll(history, kStart + kMinute, {topic_of(topic, numbered_names("first-", 400), kStart + kMinute)});
   CHECK(history.release_overflow().cursors > 0);
   TimeMs now = kStart + kMinute;
   for (int i = 0; i < 20; ++i) {
     now += kMinute;
-    poll(history, now, {topic_of(topic, names("second-", 400), now)});
+    poll(history, now, {topic_of(topic, numbered_names("second-", 400), now)});
   }
   const auto known = history.all_of(topic)->cursors;
   const auto of_second =

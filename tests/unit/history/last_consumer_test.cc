@@ -61,7 +61,7 @@ TEST_CASE("the last consumer is dated by the last poll that counted a consumer")
 
 TEST_CASE("a role is kept for the same consumer only") {
   Polls polls;
-  polls.poll(kStart, /*consumers=*/1, worker("worker-1", "etl"));
+  polls.poll(kStart, /*consumers=*/1, worker("worker-1", /*role=*/"etl"));
   polls.poll(kStart + kMinute, /*consumers=*/2, worker());
   CHECK(polls.last()->role == "etl");
   polls.poll(kStart + 2 * kMinute, /*consumers=*/1, worker("worker-2"));

@@ -15,18 +15,21 @@ history::SourcedInactivity without_history(const CursorBuilder& seen) {
   return history.inactivity(history::backlog_start(seen.topic, seen.cursor));
 }
 
+constexpr TimeMs kLastAcknowledged = kStart - 20 * kDay;
+constexpr TimeMs kBacklogBegan = kStart - 19 * kDay;
+
 // A consumer stopped 20 days ago in ledger 101, and the backlog began in the same ledger a day later.
 struct StoppedConsumer : CursorBuilder {
   history::CursorHistory history;
   bool follows_gap = false;  // applies to the next poll
 
   StoppedConsumer() {
-    topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000, .closed_ms = kStart - 19 * kDay},
+    topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000, .closed_ms = kBacklogBegan},
                                     {.id = 102, .entries = 50, .bytes = 500}}};
     topic.ledger_open = true;
     at(kStart, {.mark_delete = {101, 19}});
     cursor.read_position = {101, 20};
-    cursor.flow_ms = cursor.mark_delete_advanced_ms = kStart - 20 * kDay;
+    cursor.flow_ms = cursor.mark_delete_advanced_ms = kLastAcknowledged;
     cursor.ledger_switched_ms = cursor.created_ms = cursor.modified_ms = cursor.metadata_created_ms =
         kStart - 30 * kDay;
     cursor.cursor_ledger = 7;
@@ -75,7 +78,7 @@ TEST_CASE("stats without timestamps do not confirm the opening time from an olde
   StoppedConsumer seen;
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
   seen.cursor.cursor_state = "NoLedger";
-  CHECK(without_history(seen).confirmed_since_ms == kStart - 19 * kDay);
+  CHECK(without_history(seen).confirmed_since_ms == kBacklogBegan);
   seen.cursor.position_at_ms = kStart - kMinute;
   CHECK(without_history(seen).confirmed_since_ms == kStart - kMinute);
 }
@@ -204,7 +207,7 @@ TEST_CASE("broker timestamps older than the position give no upper bound") {
 
 TEST_CASE("timestamps give no age above that of the oldest unacknowledged message") {
   StoppedConsumer seen;
-  auto expected = kStart - 19 * kDay;
+  auto expected = kBacklogBegan;
   SECTION("the ledger's close time") {}
   SECTION("messages arrived after a quiet consumer left") { seen.close_first_ledger(expected = kStart - kMinute); }
   SECTION("the publish time is more precise than the close time") {
@@ -223,7 +226,7 @@ TEST_CASE("timestamps give no age above that of the oldest unacknowledged messag
 
 TEST_CASE("an age from timestamps is unconfirmed without the age of a backlog") {
   StoppedConsumer seen;
-  auto expected = kStart - 20 * kDay;
+  auto expected = kLastAcknowledged;
   SECTION("no backlog") {
     seen.close_first_ledger(kStart - 21 * kDay);
     seen.at(kStart, {.mark_delete = {102, 49}});
@@ -241,21 +244,21 @@ TEST_CASE("an age from timestamps is unconfirmed if something suggests a cursor 
   StoppedConsumer seen;
   seen.close_first_ledger(kStart - 21 * kDay);
   seen.cursor.read_position = {102, 50};
-  REQUIRE(without_history(seen).confirmed_since_ms == kStart - 20 * kDay);
+  REQUIRE(without_history(seen).confirmed_since_ms == kLastAcknowledged);
   SECTION("an old message is marked as never dispatched") { seen.cursor.read_position = {101, 20}; }
   SECTION("the cursor ledger was written without an acknowledgment") { seen.cursor.mark_delete_advanced_ms.reset(); }
   SECTION("the cursor advanced without a consumer") { seen.cursor.flow_ms.reset(); }
   SECTION("the cursor ledger was written after a later rollover") { seen.cursor.ledger_switched_ms = kStart - kHour; }
   SECTION("the cursor ledger was written once after a load") {
     seen.cursor.mark_delete_advanced_ms.reset();
-    seen.cursor.ledger_switched_ms = kStart - 20 * kDay;
+    seen.cursor.ledger_switched_ms = kLastAcknowledged;
     seen.cursor.cursor_ledger_last_entry = 1;
   }
   SECTION("only a write explains the last rollover") {
     seen.cursor.ledger_switched_ms = kStart - 2 * kDay;
     seen.cursor.cursor_ledger_last_entry = 0;
   }
-  CHECK(without_history(seen).since_ms == kStart - 20 * kDay);
+  CHECK(without_history(seen).since_ms == kLastAcknowledged);
   CHECK(without_history(seen).confirmed_since_ms == kStart);
 }
 
@@ -265,7 +268,7 @@ TEST_CASE("a consumer that left messages unacknowledged may have stayed until th
                                        {.id = 102, .entries = 100, .bytes = 1000, .closed_ms = kStart - kDay},
                                        {.id = 103, .entries = 50, .bytes = 500}}};
   seen.cursor.read_position = {102, 50};
-  REQUIRE(without_history(seen).confirmed_since_ms == kStart - 20 * kDay);
+  REQUIRE(without_history(seen).confirmed_since_ms == kLastAcknowledged);
   SECTION("it acknowledged later messages") {
     seen.cursor.acked_ranges = 1;
     CHECK(without_history(seen).confirmed_since_ms == kStart - kDay);
@@ -281,9 +284,9 @@ TEST_CASE("a consumer that never acknowledged may have stayed with a full queue 
   seen.cursor.mark_delete_advanced_ms.reset();
   seen.cursor.cursor_ledger_last_entry = 1;
   seen.cursor.messages_out = 0;
-  REQUIRE(without_history(seen).confirmed_since_ms == kStart - 19 * kDay);
+  REQUIRE(without_history(seen).confirmed_since_ms == kBacklogBegan);
   seen.cursor.messages_out = 2;
-  CHECK(without_history(seen).since_ms == kStart - 19 * kDay);
+  CHECK(without_history(seen).since_ms == kBacklogBegan);
   CHECK(without_history(seen).confirmed_since_ms == kStart);
 }
 
@@ -293,12 +296,12 @@ TEST_CASE("the rollover of an idle cursor ledger is not activity") {
   seen.cursor.ledger_switched_ms = seen.cursor.modified_ms = kStart - kHour;
   seen.cursor.cursor_ledger = 8;
   seen.cursor.cursor_ledger_last_entry = 0;
-  CHECK(seen.poll(kStart).confirmed_since_ms == kStart - 19 * kDay);
-  CHECK(without_history(seen).confirmed_since_ms == kStart - 19 * kDay);
+  CHECK(seen.poll(kStart).confirmed_since_ms == kBacklogBegan);
+  CHECK(without_history(seen).confirmed_since_ms == kBacklogBegan);
   // No consumer has connected since the topic was loaded.
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
   seen.topic.epoch_started_ms = kStart - 40 * kDay;
-  CHECK(without_history(seen).since_ms == kStart - 19 * kDay);
+  CHECK(without_history(seen).since_ms == kBacklogBegan);
   CHECK(without_history(seen).confirmed_since_ms == kStart);
 }
 
@@ -344,13 +347,13 @@ TEST_CASE("a crash can hide an acknowledgment, so the age before it is an estima
   seen.topic.loaded = model::Loaded::kNo;
   seen.topic.read_since_absent = true;
   const auto bounds = seen.poll(kStart + kHour);
-  CHECK(bounds.since_ms == kStart - 19 * kDay);
+  CHECK(bounds.since_ms == kBacklogBegan);
   CHECK(bounds.confirmed_since_ms == kStart + kHour);
   // The next load shows that the cursor had not moved.
   seen.topic.loaded = model::Loaded::kYes;
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
   ++seen.topic.epoch;
-  CHECK(seen.poll(kStart + 2 * kHour).confirmed_since_ms == kStart - 19 * kDay);
+  CHECK(seen.poll(kStart + 2 * kHour).confirmed_since_ms == kBacklogBegan);
 }
 
 TEST_CASE("polling sees activity that leaves the position unchanged") {
@@ -415,7 +418,7 @@ TEST_CASE("a timestamp that is first read after a monitoring gap does not overri
 
 TEST_CASE("a cursor that moved back during a topic reload may have been reset") {
   StoppedConsumer seen;
-  CHECK(seen.poll(kStart).confirmed_since_ms == kStart - 19 * kDay);
+  CHECK(seen.poll(kStart).confirmed_since_ms == kBacklogBegan);
   const auto loaded = kStart + kHour;
   ++seen.topic.epoch;
   seen.topic.epoch_started_ms = seen.cursor.ledger_switched_ms = loaded;
@@ -437,7 +440,7 @@ TEST_CASE("an unload does not change the estimate on a broker that reports no cl
   StoppedConsumer seen;
   seen.close_first_ledger(std::nullopt);
   seen.cursor.backlog_entries = 130;
-  auto expected = kStart - 20 * kDay;
+  auto expected = kLastAcknowledged;
   SECTION("the backlog has no date") {}
   SECTION("the backlog has a publish time") { seen.cursor.earliest_publish_ms = expected = kStart - kDay; }
   REQUIRE(seen.poll(kStart).since_ms == expected);
@@ -461,7 +464,7 @@ TEST_CASE("an age stays only as an estimate if a consumer could have come and go
     seen.cursor.expired_ms = seen.cursor.mark_delete_advanced_ms = end - kMinute;
   }
   const auto bounds = seen.poll(end, {.ttl_seconds = 3600});
-  CHECK(bounds.since_ms == kStart - 19 * kDay);
+  CHECK(bounds.since_ms == kBacklogBegan);
   CHECK(bounds.confirmed_since_ms.get().value() >= end - kMinute);
 }
 
@@ -472,14 +475,14 @@ TEST_CASE("an abandoned subscription of unknown size keeps its estimated age acr
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
   seen.follows_gap = true;
   const auto inactivity = seen.poll(kStart + kDay);
-  CHECK(inactivity.since_ms == kStart - 19 * kDay);
+  CHECK(inactivity.since_ms == kBacklogBegan);
   CHECK(inactivity.confirmed_since_ms == kStart + kDay);
 }
 
 TEST_CASE("a message that arrives after the first poll withdraws an age that only timestamps supported") {
   StoppedConsumer seen;
   seen.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 20, .bytes = 200}}};
-  CHECK(seen.poll(kStart).since_ms == kStart - 20 * kDay);
+  CHECK(seen.poll(kStart).since_ms == kLastAcknowledged);
   seen.close_first_ledger(kStart + kMinute);
   CHECK(seen.poll(kStart + 2 * kMinute).since_ms == kStart);
 }
@@ -502,9 +505,9 @@ TEST_CASE("the date of a copied record is no use, even after the signs of the co
   seen.poll(kStart);
   seen.cursor.copied_ms = seen.cursor.metadata_created_ms = kStart + kMinute;
   seen.cursor.created_ms = seen.cursor.modified_ms = std::nullopt;
-  CHECK(seen.poll(kStart + kHour).confirmed_since_ms == kStart - 19 * kDay);
+  CHECK(seen.poll(kStart + kHour).confirmed_since_ms == kBacklogBegan);
   std::swap(seen.cursor.created_ms, seen.cursor.copied_ms);
-  CHECK(seen.poll(kStart + 2 * kHour).confirmed_since_ms == kStart - 19 * kDay);
+  CHECK(seen.poll(kStart + 2 * kHour).confirmed_since_ms == kBacklogBegan);
 }
 
 TEST_CASE("a reset to the same position is seen while a TTL applies and the topic stats fail") {
@@ -520,7 +523,7 @@ TEST_CASE("a close time that is read late disproves the age from timestamps") {
   StoppedConsumer seen;
   seen.cursor.mark_delete = {102, 3};
   seen.close_first_ledger(std::nullopt);
-  CHECK(seen.poll(kStart).since_ms == kStart - 20 * kDay);
+  CHECK(seen.poll(kStart).since_ms == kLastAcknowledged);
   seen.close_first_ledger(kStart - 9 * kDay);
   CHECK(seen.poll(kStart + kMinute).since_ms == kStart);
 }
@@ -531,7 +534,7 @@ TEST_CASE("a response from before a backward clock step leaves no hole in the ev
   seen.cursor.flow_ms = seen.cursor.mark_delete_advanced_ms = std::nullopt;
   seen.at(kStart + kHour + kMinute);
   seen.history.observe({seen.topic, seen.cursor, kStart + kHour}, {});
-  CHECK(seen.poll(kStart + 2 * kHour).confirmed_since_ms == kStart - 19 * kDay);
+  CHECK(seen.poll(kStart + 2 * kHour).confirmed_since_ms == kBacklogBegan);
 }
 
 TEST_CASE("one response with an impossible time does not erase an age") {
@@ -540,7 +543,7 @@ TEST_CASE("one response with an impossible time does not erase an age") {
   const auto advanced_ms = std::exchange(seen.cursor.mark_delete_advanced_ms, kStart + 100 * kDay);
   seen.poll(kStart + kMinute);
   seen.cursor.mark_delete_advanced_ms = advanced_ms;
-  CHECK(seen.poll(kStart + 2 * kMinute).confirmed_since_ms == kStart - 19 * kDay);
+  CHECK(seen.poll(kStart + 2 * kMinute).confirmed_since_ms == kBacklogBegan);
 }
 
 TEST_CASE("polls measure the age of a subscription whose creation date is in the future") {

@@ -11,8 +11,10 @@ using inventory::InspectionReason;
 
 namespace {
 
-const inventory::RefreshIntervals kIntervals(std::chrono::hours{8 * 24}, std::chrono::minutes{30});
+const inventory::RefreshIntervals kIntervals(/*abandoned_after=*/std::chrono::hours{8 * 24},
+                                             /*stuck_after=*/std::chrono::minutes{30});
 
+// Returns the broker stats of a topic whose entries have 10 bytes. Each consumer receives one entry per second.
 pulsar::BrokerStatsTopic topic_with(const SubscriptionSpec& sub) {
   pulsar::BrokerStatsTopic topic;
   topic.name = kOrders;
@@ -52,12 +54,8 @@ TEST_CASE("broker stats determine the inspection reason") {
 
 TEST_CASE("a possibly stuck cursor takes priority over an unconsumed backlog") {
   auto topic = topic_with({.backlog = 5, .consumers = 1});
-  topic.subscriptions.push_back({.name = "left",
-                                 .type = pulsar::SubscriptionType::kNone,
-                                 .consumers = 0,
-                                 .backlog_entries = 5,
-                                 .unacked_messages = false,
-                                 .blocked_on_unacked = 0});
+  topic.subscriptions.push_back(
+      {.name = "left", .type = pulsar::SubscriptionType::kNone, .consumers = 0, .backlog_entries = 5});
   CHECK(inventory::inspection_reason(topic) == InspectionReason::kUnconsumedBacklog);
   SECTION("no messages are dispatched") { topic.subscriptions[0].rate_out = 0; }
   SECTION("there are acknowledgement holes") { topic.subscriptions[0].acked_ranges = 3; }
@@ -73,12 +71,8 @@ TEST_CASE("a possibly stuck cursor takes priority over an unconsumed backlog") {
 TEST_CASE("a flapping anomaly is inspected at most once per anomaly interval") {
   inventory::TopicCacheEntry entry;
   auto topic = topic_with({.backlog = 5, .consumers = 1});
-  topic.subscriptions.push_back({.name = "left",
-                                 .type = pulsar::SubscriptionType::kNone,
-                                 .consumers = 0,
-                                 .backlog_entries = 5,
-                                 .unacked_messages = false,
-                                 .blocked_on_unacked = 0});
+  topic.subscriptions.push_back(
+      {.name = "left", .type = pulsar::SubscriptionType::kNone, .consumers = 0, .backlog_entries = 5});
   int requested = 0;
   for (int minute = 0; minute < 60; ++minute) {
     const auto now = kStart + minute * kMinute;
@@ -100,9 +94,7 @@ TEST_CASE("acknowledgement holes in an unconsumed backlog are not an anomaly") {
                                  .type = pulsar::SubscriptionType::kNone,
                                  .consumers = 0,
                                  .backlog_entries = 5,
-                                 .acked_ranges = 3,
-                                 .unacked_messages = false,
-                                 .blocked_on_unacked = 0});
+                                 .acked_ranges = 3});
   CHECK(inventory::inspection_reason(topic) == InspectionReason::kUnconsumedBacklog);
 }
 
@@ -110,17 +102,9 @@ TEST_CASE("shrinking storage triggers inspections for a day after a cleanup") {
   inventory::TopicCacheEntry entry;
   entry.ingest_internal({}, kStart);
   auto topic = topic_with({.backlog = 0, .consumers = 1});
-  topic.subscriptions.push_back({.name = "gone",
-                                 .type = pulsar::SubscriptionType::kNone,
-                                 .consumers = 0,
-                                 .backlog_entries = 5,
-                                 .unacked_messages = false,
-                                 .blocked_on_unacked = 0});
-  topic.subscriptions.push_back({.name = "reader",
-                                 .type = pulsar::SubscriptionType::kExclusive,
-                                 .consumers = 1,
-                                 .unacked_messages = false,
-                                 .blocked_on_unacked = 0});
+  topic.subscriptions.push_back(
+      {.name = "gone", .type = pulsar::SubscriptionType::kNone, .consumers = 0, .backlog_entries = 5});
+  topic.subscriptions.push_back({.name = "reader", .type = pulsar::SubscriptionType::kExclusive, .consumers = 1});
   topic.storage_bytes = 1000;
   const auto broker_stats = [&](TimeMs at) { return entry.ingest_broker_stats(topic, "broker-0:8080", at); };
   broker_stats(kStart);
@@ -191,7 +175,7 @@ TEST_CASE("a backlog that does not shrink despite consumers triggers an inspecti
 }
 
 TEST_CASE("a backlog of more than ten minutes of dispatch is inspected in the first poll") {
-  auto topic = topic_with({.backlog = 600, .consumers = 1});
+  auto topic = topic_with({.backlog = 600, .consumers = 1});  // ten minutes at one entry per second
   topic.messages_in = 100'000;
   topic.bytes_in = 1'000'000;
   const auto reason_of = [](const pulsar::BrokerStatsTopic& stats) {
@@ -205,12 +189,8 @@ TEST_CASE("a backlog of more than ten minutes of dispatch is inspected in the fi
   SECTION("batches") {
     topic.backlog_bytes = 6010;
     auto with_leak = topic;
-    with_leak.subscriptions.push_back({.name = "left",
-                                       .type = pulsar::SubscriptionType::kNone,
-                                       .consumers = 0,
-                                       .backlog_entries = 601,
-                                       .unacked_messages = false,
-                                       .blocked_on_unacked = 0});
+    with_leak.subscriptions.push_back(
+        {.name = "left", .type = pulsar::SubscriptionType::kNone, .consumers = 0, .backlog_entries = 601});
     CHECK(reason_of(with_leak) == InspectionReason::kUnconsumedBacklog);
   }
   CHECK(reason_of(topic) == InspectionReason::kAnomaly);
@@ -261,12 +241,14 @@ TEST_CASE("an unchanged backlog is inspected after 1, 2, 4, 6 and 6 hours") {
 }
 
 TEST_CASE("refresh intervals shrink with the thresholds but never exceed their defaults") {
-  const inventory::RefreshIntervals short_windows(std::chrono::hours{8}, std::chrono::minutes{3});
+  const inventory::RefreshIntervals short_windows(/*abandoned_after=*/std::chrono::hours{8},
+                                                  /*stuck_after=*/std::chrono::minutes{3});
   CHECK(short_windows.no_consumer == Duration{kHour});
   CHECK(short_windows.backlog_min == Duration{150'000});
   CHECK(short_windows.backlog_max == Duration{15 * kMinute});
   CHECK(short_windows.anomaly == Duration{kMinute});
-  const inventory::RefreshIntervals long_windows(std::chrono::hours{24 * 365}, std::chrono::hours{24});
+  const inventory::RefreshIntervals long_windows(/*abandoned_after=*/std::chrono::hours{24 * 365},
+                                                 /*stuck_after=*/std::chrono::hours{24});
   CHECK(long_windows.no_consumer == kIntervals.no_consumer);
   CHECK(long_windows.backlog_min == kIntervals.backlog_min);
   CHECK(long_windows.backlog_max == kIntervals.backlog_max);

@@ -8,6 +8,7 @@ namespace reclaim_test {
 
 using namespace tidemark;
 using model::Ledgers;
+using model::Position;
 using model::Retention;
 using retention::Topic;
 using testing::reclaimable_by;
@@ -27,7 +28,7 @@ const Ledgers& ledgers() {
   return five;
 }
 
-Topic with_cursors_at(std::vector<model::Position> durable,
+Topic with_cursors_at(std::vector<Position> durable,
                       std::optional<Retention> keep = Retention{.minutes = 0, .megabytes = 0}) {
   return {.ledgers = &ledgers(), .durable = std::move(durable), .retention = keep, .now = kNow};
 }
@@ -35,151 +36,164 @@ Topic with_cursors_at(std::vector<model::Position> durable,
 }  // namespace
 
 TEST_CASE("only removing the slowest cursor frees ledgers") {
-  const auto topic = with_cursors_at({{1, 3}, {3, 5}, {5, 4}});
-  CHECK(reclaimable_by(topic, /*index=*/0).bytes == 2 * kMb);
-  CHECK(reclaimable_by(topic, /*index=*/1).bytes == 0);
-  CHECK(reclaimable_by(topic, /*index=*/2).bytes == 0);
-  CHECK(reclaimable_by(topic, /*index=*/0).shared_with.empty());
+  const auto topic = with_cursors_at({Position{1, 3}, Position{3, 5}, Position{5, 4}});
+  CHECK(reclaimable_by(topic, /*cursor=*/0).bytes == 2 * kMb);
+  CHECK(reclaimable_by(topic, /*cursor=*/1).bytes == 0);
+  CHECK(reclaimable_by(topic, /*cursor=*/2).bytes == 0);
+  CHECK(reclaimable_by(topic, /*cursor=*/0).shared_with.empty());
 }
 
 TEST_CASE("removing the only cursor frees all closed ledgers but not the open ledger") {
-  CHECK(reclaimable_by(with_cursors_at({{1, 3}}), /*index=*/0).bytes == 4 * kMb);
-  CHECK(reclaimable_by(with_cursors_at({{5, 2}}), /*index=*/0).bytes == 0);
+  CHECK(reclaimable_by(with_cursors_at({Position{1, 3}}), /*cursor=*/0).bytes == 4 * kMb);
+  CHECK(reclaimable_by(with_cursors_at({Position{5, 2}}), /*cursor=*/0).bytes == 0);
 }
 
 TEST_CASE("sequential removals free the same total as a combined removal") {
   using Expected = std::vector<std::optional<std::int64_t>>;
-  const auto topic = with_cursors_at({{1, 3}, {3, 5}, {1, 7}, {5, 4}});
-  CHECK(retention::freed_in_order(topic, {0, 2, 1}) == Expected{0, 2 * kMb, 2 * kMb});
-  CHECK(retention::freed_in_order(topic, {1, 0, 2}) == Expected{0, 0, 4 * kMb});
-  CHECK(retention::freed_in_order(topic, {0, 1, 2, 3}) == Expected{0, 0, 4 * kMb, 0});
-  CHECK(retention::reclaimable_together(topic, {0, 1, 2}) == 4 * kMb);
-  CHECK(retention::freed_in_order(with_cursors_at({{1, 3}}, std::nullopt), {0}) == Expected{std::nullopt});
-  CHECK(retention::freed_in_order(topic, {}).empty());
+  const auto topic = with_cursors_at({Position{1, 3}, Position{3, 5}, Position{1, 7}, Position{5, 4}});
+  CHECK(retention::freed_in_order(topic, /*order=*/{0, 2, 1}) == Expected{0, 2 * kMb, 2 * kMb});
+  CHECK(retention::freed_in_order(topic, /*order=*/{1, 0, 2}) == Expected{0, 0, 4 * kMb});
+  CHECK(retention::freed_in_order(topic, /*order=*/{0, 1, 2, 3}) == Expected{0, 0, 4 * kMb, 0});
+  CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1, 2}) == 4 * kMb);
+  CHECK(retention::freed_in_order(with_cursors_at({Position{1, 3}}, std::nullopt), {0}) == Expected{std::nullopt});
+  CHECK(retention::freed_in_order(topic, /*order=*/{}).empty());
 }
 
 TEST_CASE("cursors that need the same ledger share their reclaimable bytes") {
   // Position 1:9 is the last entry of ledger 1, so it is equivalent to 2:-1.
-  const auto topic = with_cursors_at({{1, 9}, {2, 4}, {5, 4}});
-  CHECK(reclaimable_by(topic, /*index=*/0).bytes == 3 * kMb);
-  CHECK(reclaimable_by(topic, /*index=*/0).shared_with == std::vector<std::size_t>{1});
-  CHECK(reclaimable_by(topic, /*index=*/1).bytes == 3 * kMb);
+  const auto topic = with_cursors_at({Position{1, 9}, Position{2, 4}, Position{5, 4}});
+  CHECK(reclaimable_by(topic, /*cursor=*/0).bytes == 3 * kMb);
+  CHECK(reclaimable_by(topic, /*cursor=*/0).shared_with == std::vector<std::size_t>{1});
+  CHECK(reclaimable_by(topic, /*cursor=*/1).bytes == 3 * kMb);
 }
 
 TEST_CASE("on 2.x a cursor on the last entry of a closed ledger still pins it") {
-  auto topic = with_cursors_at({{1, 9}, {2, 4}});
+  auto topic = with_cursors_at({Position{1, 9}, Position{2, 4}});
   topic.behavior.boundary_pins = true;
-  CHECK(reclaimable_by(topic, /*index=*/0).bytes == kMb);
+  CHECK(reclaimable_by(topic, /*cursor=*/0).bytes == kMb);
 }
 
 TEST_CASE("ledgers kept by retention are not reclaimable") {
   // The topic has 4.5 MiB. With a 2 MiB limit, a ledger is deleted only if at least 2 MiB remain.
-  CHECK(reclaimable_by(with_cursors_at({{1, 3}}, Retention{.minutes = -1, .megabytes = 2}), /*index=*/0).bytes ==
-        2 * kMb);
-  CHECK(reclaimable_by(with_cursors_at({{1, 3}}, Retention{.minutes = -1, .megabytes = -1}), /*index=*/0).bytes == 0);
+  CHECK(
+      reclaimable_by(with_cursors_at({Position{1, 3}}, Retention{.minutes = -1, .megabytes = 2}), /*cursor=*/0).bytes ==
+      2 * kMb);
+  CHECK(reclaimable_by(with_cursors_at({Position{1, 3}}, Retention{.minutes = -1, .megabytes = -1}), /*cursor=*/0)
+            .bytes == 0);
   // At 600 seconds, all four closed ledgers are between 9 and 10 minutes old.
-  CHECK(reclaimable_by(with_cursors_at({{1, 3}}, Retention{.minutes = 9, .megabytes = -1}), /*index=*/0).bytes ==
-        4 * kMb);
-  CHECK(reclaimable_by(with_cursors_at({{1, 3}}, Retention{.minutes = 10, .megabytes = -1}), /*index=*/0).bytes == 0);
+  CHECK(
+      reclaimable_by(with_cursors_at({Position{1, 3}}, Retention{.minutes = 9, .megabytes = -1}), /*cursor=*/0).bytes ==
+      4 * kMb);
+  CHECK(reclaimable_by(with_cursors_at({Position{1, 3}}, Retention{.minutes = 10, .megabytes = -1}), /*cursor=*/0)
+            .bytes == 0);
   // With unknown retention the result is unknown, unless there is no closed ledger.
-  CHECK_FALSE(reclaimable_by(with_cursors_at({{1, 3}}, std::nullopt), /*index=*/0).bytes);
+  CHECK_FALSE(reclaimable_by(with_cursors_at({Position{1, 3}}, std::nullopt), /*cursor=*/0).bytes);
   const Ledgers only_open{{{.id = 229, .entries = 51, .bytes = 5100}}};
-  const Topic topic{.ledgers = &only_open, .durable = {{229, 49}, {229, 50}}, .now = kNow};
-  CHECK(reclaimable_by(topic, /*index=*/0).bytes == 0);
+  const Topic topic{.ledgers = &only_open, .durable = {Position{229, 49}, Position{229, 50}}, .now = kNow};
+  CHECK(reclaimable_by(topic, /*cursor=*/0).bytes == 0);
 }
 
 TEST_CASE("an unknown close time makes the result unknown under time-based retention") {
   const Ledgers unknown{{{.id = 1, .entries = 10, .bytes = kMb}, {.id = 2, .entries = 1, .bytes = 10}}};
-  Topic topic{
-      .ledgers = &unknown, .durable = {{1, 3}}, .retention = Retention{.minutes = 9, .megabytes = -1}, .now = kNow};
-  CHECK_FALSE(reclaimable_by(topic, /*index=*/0).bytes);
+  Topic topic{.ledgers = &unknown,
+              .durable = {Position{1, 3}},
+              .retention = Retention{.minutes = 9, .megabytes = -1},
+              .now = kNow};
+  CHECK_FALSE(reclaimable_by(topic, /*cursor=*/0).bytes);
   topic.retention = Retention{.minutes = 0, .megabytes = 0};
-  CHECK(reclaimable_by(topic, /*index=*/0).bytes == kMb);
+  CHECK(reclaimable_by(topic, /*cursor=*/0).bytes == kMb);
 }
 
 TEST_CASE("several cursors removed together") {
-  const auto topic = with_cursors_at({{1, 3}, {3, 5}, {5, 4}});
-  CHECK(retention::reclaimable_together(topic, {0, 1}) == 4 * kMb);
-  CHECK(retention::reclaimable_together(topic, {1}) == 0);
-  CHECK(retention::reclaimable_together(topic, {}) == 0);
+  const auto topic = with_cursors_at({Position{1, 3}, Position{3, 5}, Position{5, 4}});
+  CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1}) == 4 * kMb);
+  CHECK(retention::reclaimable_together(topic, /*removed=*/{1}) == 0);
+  CHECK(retention::reclaimable_together(topic, /*removed=*/{}) == 0);
 }
 
 TEST_CASE("physical bytes count every replica, but offloaded ledgers only once") {
   const Ledgers mixed{{{.id = 1, .entries = 10, .bytes = kMb, .closed_ms = 1000, .offloaded = true},
                        {.id = 2, .entries = 10, .bytes = kMb, .closed_ms = 2000},
                        {.id = 3, .entries = 1, .bytes = 10}}};
-  const Topic topic{
-      .ledgers = &mixed, .durable = {{1, 3}}, .retention = Retention{.minutes = 0, .megabytes = 0}, .now = kNow};
-  CHECK(retention::reclaimable_together(topic, {0}) == 2 * kMb);
-  CHECK(retention::reclaimable_together(topic, {0}, /*copies=*/3) == 4 * kMb);
+  const Topic topic{.ledgers = &mixed,
+                    .durable = {Position{1, 3}},
+                    .retention = Retention{.minutes = 0, .megabytes = 0},
+                    .now = kNow};
+  CHECK(retention::reclaimable_together(topic, /*removed=*/{0}) == 2 * kMb);
+  CHECK(retention::reclaimable_together(topic, /*removed=*/{0}, /*copies=*/3) == 4 * kMb);
 }
 
 TEST_CASE("an unknown last ledger size makes the result unknown under size-based retention") {
   const Ledgers unloaded{{{.id = 1, .entries = 10, .bytes = 2 * kMb, .closed_ms = 1000},
                           {.id = 2, .entries = 10, .bytes = 2 * kMb, .closed_ms = 2000},
                           {.id = 3}}};
-  Topic topic{
-      .ledgers = &unloaded, .durable = {{1, 3}}, .retention = Retention{.minutes = -1, .megabytes = 2}, .now = kNow};
-  CHECK_FALSE(reclaimable_by(topic, /*index=*/0).bytes);  // deleting ledger 2 depends on the size of ledger 3
+  Topic topic{.ledgers = &unloaded,
+              .durable = {Position{1, 3}},
+              .retention = Retention{.minutes = -1, .megabytes = 2},
+              .now = kNow};
+  CHECK_FALSE(reclaimable_by(topic, /*cursor=*/0).bytes);  // deleting ledger 2 depends on the size of ledger 3
   topic.retention = Retention{.minutes = -1, .megabytes = -1};
-  CHECK(reclaimable_by(topic, /*index=*/0).bytes == 0);
+  CHECK(reclaimable_by(topic, /*cursor=*/0).bytes == 0);
   topic.retention = Retention{.minutes = 0, .megabytes = 0};
-  CHECK(reclaimable_by(topic, /*index=*/0).bytes == 4 * kMb);
+  CHECK(reclaimable_by(topic, /*cursor=*/0).bytes == 4 * kMb);
 }
 
 TEST_CASE("a removal loads an unloaded topic, which closes its last ledger") {
-  auto topic = with_cursors_at({{1, 3}, {5, 1}, {5, 4}});
-  CHECK(retention::reclaimable_together(topic, {0, 1}) == 4 * kMb);
+  auto topic = with_cursors_at({Position{1, 3}, Position{5, 1}, Position{5, 4}});
+  CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1}) == 4 * kMb);
   topic.unloaded = true;
-  CHECK(reclaimable_by(topic, /*index=*/0).bytes == 4 * kMb);
-  CHECK(reclaimable_by(topic, /*index=*/1).shared_with.empty());
-  CHECK(retention::reclaimable_together(topic, {0, 1}) == 4 * kMb + kMb / 2);  // the remaining cursor is caught up
-  CHECK(retention::reclaimable_together(topic, {0, 1, 2}) == 4 * kMb + kMb / 2);
+  CHECK(reclaimable_by(topic, /*cursor=*/0).bytes == 4 * kMb);
+  CHECK(reclaimable_by(topic, /*cursor=*/1).shared_with.empty());
+  CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1}) ==
+        4 * kMb + kMb / 2);  // the remaining cursor is caught up
+  CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1, 2}) == 4 * kMb + kMb / 2);
   CHECK(retention::unpinned(topic).deletable == 0);
-  CHECK(retention::unpinned(with_cursors_at({{5, 4}})).last == kMb / 2);
+  CHECK(retention::unpinned(with_cursors_at({Position{5, 4}})).last == kMb / 2);
   SECTION("the age of the last ledger is reset") {
     topic.retention = Retention{.minutes = 1, .megabytes = -1};
-    CHECK(retention::reclaimable_together(topic, {0, 1}) == 4 * kMb);
+    CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1}) == 4 * kMb);
     topic.retention = Retention{.minutes = 1, .megabytes = 0};
-    CHECK(retention::reclaimable_together(topic, {0, 1}) == 4 * kMb + kMb / 2);
+    CHECK(retention::reclaimable_together(topic, /*removed=*/{0, 1}) == 4 * kMb + kMb / 2);
   }
   SECTION("a fully acknowledged last ledger is deletable") {
-    topic.durable = {{5, 4}};
+    topic.durable = {Position{5, 4}};
     CHECK(retention::unpinned(topic).deletable == 4 * kMb + kMb / 2);
     CHECK(retention::unpinned(topic).last == 0);
-    CHECK(reclaimable_by(topic, /*index=*/0).bytes == 0);
+    CHECK(reclaimable_by(topic, /*cursor=*/0).bytes == 0);
   }
   SECTION("on Pulsar 2.x the load moves cursors past fully acknowledged ledgers") {
     topic.behavior = retention::trim_behavior_of("2.10.5");
-    topic.durable = {{1, 9}, {2, 4}};
-    CHECK(reclaimable_by(topic, /*index=*/0).shared_with == std::vector<std::size_t>{1});
+    topic.durable = {Position{1, 9}, Position{2, 4}};
+    CHECK(reclaimable_by(topic, /*cursor=*/0).shared_with == std::vector<std::size_t>{1});
     CHECK(retention::unpinned(topic).boundary == 0);
   }
   SECTION("a last ledger of unknown size is not counted") {
     const Ledgers unknown{{{.id = 1, .entries = 10, .bytes = kMb, .closed_ms = 1000}, {.id = 2}}};
     topic.ledgers = &unknown;
-    topic.durable = {{1, 3}};
-    CHECK(reclaimable_by(topic, /*index=*/0).bytes == kMb);
+    topic.durable = {Position{1, 3}};
+    CHECK(reclaimable_by(topic, /*cursor=*/0).bytes == kMb);
   }
 }
 
 TEST_CASE("unpinned bytes are split by the reason why they are still stored") {
-  const auto free = retention::unpinned(with_cursors_at({{3, 5}}));
+  const auto free = retention::unpinned(with_cursors_at({Position{3, 5}}));
   CHECK(free.deletable == 2 * kMb);
   CHECK(free.deletable_ids == std::vector<std::int64_t>{1, 2});
   CHECK(free.retained == 0);
-  CHECK(retention::unpinned(with_cursors_at({{3, 5}}, Retention{.minutes = -1, .megabytes = 4})).retained == 2 * kMb);
-  CHECK(retention::unpinned(with_cursors_at({{3, 5}}, Retention{.minutes = 9, .megabytes = -1})).deletable == 2 * kMb);
-  CHECK(retention::unpinned(with_cursors_at({{3, 5}}, std::nullopt)).deletable == 0);
-  CHECK(retention::unpinned(with_cursors_at({{5, 4}})).last == kMb / 2);
-  CHECK(retention::unpinned(with_cursors_at({{5, 3}})).last == 0);
-  CHECK(retention::unpinned(with_cursors_at({{5, 4}, {4, 2}})).last == 0);
+  CHECK(retention::unpinned(with_cursors_at({Position{3, 5}}, Retention{.minutes = -1, .megabytes = 4})).retained ==
+        2 * kMb);
+  CHECK(retention::unpinned(with_cursors_at({Position{3, 5}}, Retention{.minutes = 9, .megabytes = -1})).deletable ==
+        2 * kMb);
+  CHECK(retention::unpinned(with_cursors_at({Position{3, 5}}, std::nullopt)).deletable == 0);
+  CHECK(retention::unpinned(with_cursors_at({Position{5, 4}})).last == kMb / 2);
+  CHECK(retention::unpinned(with_cursors_at({Position{5, 3}})).last == 0);
+  CHECK(retention::unpinned(with_cursors_at({Position{5, 4}, Position{4, 2}})).last == 0);
   CHECK(retention::unpinned(with_cursors_at({})).deletable == 4 * kMb);
   CHECK(retention::unpinned(with_cursors_at({})).last == kMb / 2);
 }
 
 TEST_CASE("on Pulsar 2.x a cursor on the last entry keeps a fully acknowledged ledger") {
-  auto topic = with_cursors_at({{2, 9}, {4, 3}});
+  auto topic = with_cursors_at({Position{2, 9}, Position{4, 3}});
   CHECK(retention::unpinned(topic).boundary == 0);
   CHECK(retention::unpinned(topic).deletable == 2 * kMb);
   topic.behavior = retention::trim_behavior_of("2.10.5");
@@ -221,7 +235,7 @@ TEST_CASE("only some versions continue trimming past a retained ledger") {
 }
 
 TEST_CASE("Pulsar 2.8.0 deletes all closed ledgers once the total size exceeds the limit") {
-  auto topic = with_cursors_at({{5, 4}}, Retention{.minutes = -1, .megabytes = 4});
+  auto topic = with_cursors_at({Position{5, 4}}, Retention{.minutes = -1, .megabytes = 4});
   CHECK(retention::unpinned(topic).deletable == 0);
   topic.behavior = retention::trim_behavior_of("2.8.0");
   CHECK(retention::unpinned(topic).deletable == 4 * kMb);
@@ -231,19 +245,19 @@ TEST_CASE("Pulsar 2.8.0 deletes all closed ledgers once the total size exceeds t
 
 TEST_CASE("very large retention limits keep all ledgers without overflowing") {
   constexpr auto kHuge = std::int64_t{1} << 53;
-  CHECK(reclaimable_by(with_cursors_at({{1, 3}}, Retention{.minutes = -1, .megabytes = kHuge}), /*index=*/0).bytes ==
-        0);
-  CHECK(reclaimable_by(with_cursors_at({{1, 3}}, Retention{.minutes = kHuge, .megabytes = -1}), /*index=*/0).bytes ==
-        0);
+  CHECK(reclaimable_by(with_cursors_at({Position{1, 3}}, Retention{.minutes = -1, .megabytes = kHuge}), /*cursor=*/0)
+            .bytes == 0);
+  CHECK(reclaimable_by(with_cursors_at({Position{1, 3}}, Retention{.minutes = kHuge, .megabytes = -1}), /*cursor=*/0)
+            .bytes == 0);
 }
 
 TEST_CASE("a cursor before the first ledger pins everything and a cursor after the last pins nothing") {
-  CHECK(reclaimable_by(with_cursors_at({{-1, -2}, {5, 4}}), /*index=*/0).bytes == 4 * kMb);
-  CHECK(reclaimable_by(with_cursors_at({{9, 2}, {5, 4}}), /*index=*/0).bytes == 0);
-  CHECK(reclaimable_by(with_cursors_at({{9, 2}, {5, 4}}), /*index=*/1).bytes == 0);
-  CHECK(retention::pinned(ledgers(), model::Position{-1, -2}).bytes == 4 * kMb + kMb / 2);
-  CHECK(retention::pinned(ledgers(), model::Position{9, 2}).bytes == 0);
-  CHECK(retention::pins_entries(ledgers(), model::Position{9, 2}) == false);
+  CHECK(reclaimable_by(with_cursors_at({Position{-1, -2}, Position{5, 4}}), /*cursor=*/0).bytes == 4 * kMb);
+  CHECK(reclaimable_by(with_cursors_at({Position{9, 2}, Position{5, 4}}), /*cursor=*/0).bytes == 0);
+  CHECK(reclaimable_by(with_cursors_at({Position{9, 2}, Position{5, 4}}), /*cursor=*/1).bytes == 0);
+  CHECK(retention::pinned(ledgers(), Position{-1, -2}).bytes == 4 * kMb + kMb / 2);
+  CHECK(retention::pinned(ledgers(), Position{9, 2}).bytes == 0);
+  CHECK(retention::pins_entries(ledgers(), Position{9, 2}) == false);
 }
 
 // Code that visits every ledger per ledger or per cursor needs many minutes for this test.

@@ -14,11 +14,11 @@ struct Reclaimable {
   std::vector<std::size_t> shared_with;
 };
 
-inline Reclaimable reclaimable_by(const retention::Topic& topic, std::size_t index) {
+inline Reclaimable reclaimable_by(const retention::Topic& topic, std::size_t cursor) {
   const auto slowest = retention::slowest(topic);
-  if (!std::binary_search(slowest.cursors.begin(), slowest.cursors.end(), index)) return {};
+  if (!std::binary_search(slowest.cursors.begin(), slowest.cursors.end(), cursor)) return {};
   Reclaimable share{slowest.bytes, slowest.cursors};
-  std::erase(share.shared_with, index);
+  std::erase(share.shared_with, cursor);
   return share;
 }
 

@@ -33,8 +33,9 @@ std::string type_of(const rapidjson::Value& value) {
   return value.IsDouble() ? "double" : "integer";
 }
 
-// Adds the paths and types of `value` to `shape`. The next `maps` levels have arbitrary keys, such as topic names.
-void collect(const rapidjson::Value& value, const std::string& path, int maps, Shape& shape) {
+// Adds the paths and types of `value` to `shape`. The next `map_levels` levels have arbitrary keys, such as topic
+// names.
+void collect(const rapidjson::Value& value, const std::string& path, int map_levels, Shape& shape) {
   shape[path].insert(type_of(value));
   if (value.IsArray()) {
     for (const auto& item : value.GetArray()) collect(item, path + "[]", 0, shape);
@@ -42,30 +43,30 @@ void collect(const rapidjson::Value& value, const std::string& path, int maps, S
   if (!value.IsObject()) return;
   const auto slash = path.rfind('/');
   const std::string field = slash == std::string::npos ? path : path.substr(slash + 1);
-  const bool named = maps > 0 || kMaps.count(field) > 0;
+  const bool named = map_levels > 0 || kMaps.count(field) > 0;
   for (const auto& member : value.GetObject()) {
     const std::string key = named ? "*" : member.name.GetString();
-    collect(member.value, path + '/' + key, maps - 1, shape);
+    collect(member.value, path + '/' + key, map_levels - 1, shape);
   }
 }
 
-Shape shape_of(const std::string& text, int maps) {
+Shape shape_of(const std::string& text, int map_levels = 0) {
   rapidjson::Document json;
   json.Parse(text);
   REQUIRE_FALSE(json.HasParseError());
   Shape shape;
-  collect(json, "", maps, shape);
+  collect(json, "", map_levels, shape);
   return shape;
 }
 
-Shape recorded(std::initializer_list<const char*> files, int maps = 0) {
+Shape recorded(std::initializer_list<const char*> files, int map_levels = 0) {
   Shape all;
   for (const char* file : files) {
     std::ifstream in(std::string(TIDEMARK_TEST_DATA "/sim/") + file);
     REQUIRE(in);
     std::stringstream text;
     text << in.rdbuf();
-    for (auto& [path, types] : shape_of(text.str(), maps)) all[path].insert(types.begin(), types.end());
+    for (auto& [path, types] : shape_of(text.str(), map_levels)) all[path].insert(types.begin(), types.end());
   }
   return all;
 }
@@ -131,24 +132,23 @@ const std::string kTopic = "/admin/v2/persistent/acme/ns/orders/";
 }  // namespace
 
 TEST_CASE_METHOD(ClusterAsRecorded, "broker stats match the recorded schema") {
-  require_same(recorded({"broker-stats.json"}, /*maps=*/4), shape_of(get("/admin/v2/broker-stats/topics"), /*maps=*/4));
+  require_same(recorded({"broker-stats.json"}, /*map_levels=*/4),
+               shape_of(get("/admin/v2/broker-stats/topics"), /*map_levels=*/4));
 }
 
 TEST_CASE_METHOD(ClusterAsRecorded, "topic stats match the recorded schema") {
-  require_same(recorded({"stats-exclusive.json", "stats-shared.json"}), shape_of(get(kTopic + "stats"), /*maps=*/0));
+  require_same(recorded({"stats-exclusive.json", "stats-shared.json"}), shape_of(get(kTopic + "stats")));
 }
 
 TEST_CASE_METHOD(ClusterAsRecorded, "internalStats matches the recorded schema") {
-  require_same(recorded({"internal-stats.json", "internal-stats-hole.json"}),
-               shape_of(get(kTopic + "internalStats"), /*maps=*/0));
+  require_same(recorded({"internal-stats.json", "internal-stats-hole.json"}), shape_of(get(kTopic + "internalStats")));
 }
 
 TEST_CASE_METHOD(ClusterAsRecorded, "internal-info of loaded and unloaded topics matches the recorded schema") {
-  auto shape = shape_of(get(kTopic + "internal-info"), /*maps=*/0);
+  auto shape = shape_of(get(kTopic + "internal-info"));
   auto& topic = *cluster.world().find("persistent://acme/ns/orders");
   cluster.world().unload(topic);
-  for (auto& [path, types] : shape_of(get(kTopic + "internal-info"), /*maps=*/0))
-    shape[path].insert(types.begin(), types.end());
+  for (auto& [path, types] : shape_of(get(kTopic + "internal-info"))) shape[path].insert(types.begin(), types.end());
   require_same(recorded({"internal-info-loaded.json", "internal-info-unloaded.json"}), shape);
 }
 
@@ -160,18 +160,18 @@ TEST_CASE_METHOD(ClusterAsRecorded, "internal-info of a partitioned topic matche
     part.publish(/*entries=*/30, /*entry_bytes=*/100, cluster.world().now(), cluster.world().now() + 1);
   }
   require_same(recorded({"internal-info-partitioned.json"}),
-               shape_of(get("/admin/v2/persistent/acme/ns/parts/internal-info"), /*maps=*/0));
+               shape_of(get("/admin/v2/persistent/acme/ns/parts/internal-info")));
 }
 
 TEST_CASE_METHOD(ClusterAsRecorded, "namespace policies match the recorded schema") {
-  auto shape = shape_of(get("/admin/v2/namespaces/acme/ns"), /*maps=*/0);
+  auto shape = shape_of(get("/admin/v2/namespaces/acme/ns"));
   require_same(recorded({"policies.json"}), shape);
   auto& policies = cluster.world().ns("acme/ns");
   policies.ttl_seconds = 10;
   policies.retention = RetentionPolicy{.minutes = 60, .megabytes = 1};
   policies.expiration_minutes = 1;
   require_same(recorded({"policies-ttl.json", "policies-retention.json", "policies-expiration.json"}),
-               shape_of(get("/admin/v2/namespaces/acme/ns"), /*maps=*/0));
+               shape_of(get("/admin/v2/namespaces/acme/ns")));
 }
 
 TEST_CASE_METHOD(ClusterAsRecorded, "list, version and configuration endpoints use Pulsar's format") {
@@ -186,7 +186,7 @@ TEST_CASE_METHOD(ClusterAsRecorded, "list, version and configuration endpoints u
   CHECK(get("/admin/v2/bookies/all") ==
         R"({"bookies":[{"bookieId":"bookie-0:3181"},{"bookieId":"bookie-1:3181"},{"bookieId":"bookie-2:3181"}]})");
   // Every runtime configuration value must be a string.
-  const auto shape = shape_of(get("/admin/v2/brokers/configuration/runtime"), /*maps=*/0);
+  const auto shape = shape_of(get("/admin/v2/brokers/configuration/runtime"));
   for (const auto& [path, types] : shape) {
     if (!path.empty()) CHECK(types == std::set<std::string>{"string"});
   }

@@ -28,7 +28,7 @@ TEST_CASE("exceeding the size limit leaves the file unchanged") {
   const Folder folder;
   const auto path = folder / "blue.state";
   history::History history;
-  testing::observe_poll(history, frozen(/*topics=*/50, kStart));
+  testing::observe_poll(history, unchanged_topics(/*topics=*/50, kStart));
   storage::StateFile file(options(path));
   REQUIRE(testing::save_state(file, history, kStart).has_value());
   const auto good = bytes_of(path);
@@ -79,7 +79,7 @@ TEST_CASE("a temporarily full disk loses no history") {
 
 TEST_CASE("errors for an unwritable directory include the path") {
   history::History history;
-  testing::observe_poll(history, frozen(/*topics=*/1, kStart));
+  testing::observe_poll(history, unchanged_topics(/*topics=*/1, kStart));
   storage::StateFile file(options("/proc/tidemark/blue.state"));
   const auto written = testing::save_state(file, history, kStart);
   REQUIRE_FALSE(written.has_value());
@@ -116,7 +116,7 @@ TEST_CASE("a corrupt file is not replaced until it has been backed up") {
   REQUIRE(restored.has_value());
   CHECK(restored->problem.has_value());
   CHECK(restored->backup_path.empty());
-  testing::observe_poll(history, frozen(/*topics=*/5, kStart));
+  testing::observe_poll(history, unchanged_topics(/*topics=*/5, kStart));
   storage::StateFile next(options(path));  // simulates a configuration reload
   next.follow(file);
   for (auto* writer : {&file, &next}) {
@@ -135,7 +135,7 @@ TEST_CASE("renaming a cluster backs up an existing file with the new name") {
   write_bytes(path, "green's");
   history::History history;
   storage::StateFile blue(options(folder / "blue.state"));
-  testing::observe_poll(history, frozen(/*topics=*/5, kStart));
+  testing::observe_poll(history, unchanged_topics(/*topics=*/5, kStart));
   REQUIRE(testing::save_state(blue, history, kStart).has_value());
   CHECK(blue.release_backup_path().empty());
   storage::StateFile green(options(path));
@@ -226,10 +226,10 @@ TEST_CASE("a deleted state file is recreated") {
   const auto path = folder / "blue.state";
   history::History history;
   storage::StateFile file(options(path));
-  testing::observe_poll(history, frozen(/*topics=*/5, kStart));
+  testing::observe_poll(history, unchanged_topics(/*topics=*/5, kStart));
   REQUIRE(testing::save_state(file, history, kStart).has_value());
   fs::remove(path);
-  testing::observe_poll(history, frozen(/*topics=*/5, kStart + kMinute));
+  testing::observe_poll(history, unchanged_topics(/*topics=*/5, kStart + kMinute));
   REQUIRE(testing::save_state(file, history, kStart + kMinute).has_value());
   history::History again;
   storage::StateFile reader(options(path));

@@ -100,7 +100,7 @@ class Cluster {
   std::vector<RandomTopic> topics_;
 };
 
-inline Poll frozen(int topics, TimeMs now) {
+inline Poll unchanged_topics(int topics, TimeMs now) {
   Poll snapshot;
   snapshot.at_ms = now;
   CursorBuilder seen;

@@ -66,7 +66,7 @@ TEST_CASE("unchanged topics are not written again") {
   history::History history;
   for (int poll = 0; poll < 20; ++poll) {
     const auto now = kStart + poll * kMinute;
-    testing::observe_poll(history, frozen(/*topics=*/1000, now));
+    testing::observe_poll(history, unchanged_topics(/*topics=*/1000, now));
     const auto before = file.bytes();
     REQUIRE(testing::save_state(file, history, now).has_value());
     // The history still changes during the first few polls.
@@ -184,7 +184,7 @@ TEST_CASE("the clock sample is saved and a backward jump rewrites the file") {
   const history::ClockSample clock{.at_ms = kStart + 10 * kDay,
                                    .ahead = Duration{-10 * kDay}};  // the local clock is ten days ahead
   history.adjust_to_clock(clock);
-  testing::observe_poll(history, frozen(/*topics=*/1, clock.at_ms));
+  testing::observe_poll(history, unchanged_topics(/*topics=*/1, clock.at_ms));
   REQUIRE(testing::save_state(file, history, clock.at_ms).has_value());
 
   history::History again;
@@ -195,7 +195,7 @@ TEST_CASE("the clock sample is saved and a backward jump rewrites the file") {
   const auto now = kStart + kMinute;
   again.adjust_to_clock({.at_ms = now, .ahead = Duration{0}});
   CHECK(again.release_clock_shift() == Duration{-10 * kDay});
-  testing::observe_poll(again, frozen(/*topics=*/1, now));
+  testing::observe_poll(again, unchanged_topics(/*topics=*/1, now));
   REQUIRE(testing::save_state(reader, again, now).has_value());
 
   history::History third;
@@ -243,7 +243,7 @@ TEST_CASE("last-seen times do not advance past a corrupt frame") {
   history::History history;
   storage::StateFile file(options(path));
   for (int poll = 0; poll < 3; ++poll) {
-    testing::observe_poll(history, frozen(/*topics=*/3, kStart + poll * kMinute));
+    testing::observe_poll(history, unchanged_topics(/*topics=*/3, kStart + poll * kMinute));
     REQUIRE(testing::save_state(file, history, kStart + poll * kMinute).has_value());
   }
   auto bytes = bytes_of(path);

@@ -136,11 +136,11 @@ TEST_CASE("the latency baseline survives monitoring gaps") {
     int polls_before_the_stall;
   };
   const std::vector<Row> rows{
-      {"an hour", Duration{60LL * kMinute}, 0},
-      {"all but the first minutes of the last day", Duration{23 * 60LL * kMinute + 50 * kMinute}, 0},
-      {"more than a day", Duration{37 * 60LL * kMinute}, 0},
-      {"more than a day, and then fast for some polls", Duration{37 * 60LL * kMinute}, 30},
-      {"a week", Duration{7 * 24 * 60LL * kMinute}, 1},
+      {"an hour", Duration{kHour}, 0},
+      {"all but the first minutes of the last day", Duration{23 * kHour + 50 * kMinute}, 0},
+      {"more than a day", Duration{37 * kHour}, 0},
+      {"more than a day, and then fast for some polls", Duration{37 * kHour}, 30},
+      {"a week", Duration{7 * 24 * kHour}, 1},
   };
   for (const auto& row : rows) {
     INFO(row.why);
@@ -154,7 +154,7 @@ TEST_CASE("the latency baseline survives monitoring gaps") {
 }
 
 TEST_CASE("permanently high latency becomes the new baseline") {
-  for (const auto away : {Duration{0}, Duration{37 * 60LL * kMinute}}) {
+  for (const auto away : {Duration{0}, Duration{37 * kHour}}) {
     OneBroker cluster;
     CHECK(cluster.findings_after({.polls = 24 * 60, .p90_ms = 200}).empty());
     cluster.now += away.count();

@@ -13,7 +13,7 @@ namespace {
 
 constexpr const char* kRule = "held_without_cursor";
 
-std::map<std::string, std::int64_t> held(const results::Evaluation& evaluation) {
+std::map<std::string, std::int64_t> held_bytes(const results::Evaluation& evaluation) {
   std::map<std::string, std::int64_t> causes;
   for (const auto& finding : findings_of(evaluation, kRule)) {
     causes[fact<std::string>(finding, "cause").value()] += fact<std::int64_t>(finding, "bytes").value();
@@ -32,19 +32,19 @@ TEST_CASE("the open ledger waits for its rollover, and may be overdue") {
   cluster.add_cursor({.name = "sub", .mark_delete = kCaughtUp});
   cluster.topic.ledgers = model::Ledgers{{{.id = 103, .entries = 50, .bytes = 500}}};
   cluster.topic.last_ledger_created_ms = kStart - 4 * kHour;
-  CHECK(held(cluster.poll(kStart)) == Held{{"open_ledger", 500}});
+  CHECK(held_bytes(cluster.poll(kStart)) == Held{{"open_ledger", 500}});
   cluster.snapshot.defaults.max_rollover_minutes = 240;
-  CHECK(held(cluster.poll(kStart + 13 * kMinute)) == Held{{"open_ledger", 500}});
+  CHECK(held_bytes(cluster.poll(kStart + 13 * kMinute)) == Held{{"open_ledger", 500}});
   const auto evaluation = cluster.poll(kStart + 15 * kMinute);
-  CHECK(held(evaluation) == Held{{"rollover_overdue", 500}});
+  CHECK(held_bytes(evaluation) == Held{{"rollover_overdue", 500}});
   CHECK(severity(evaluation) == Severity::kWarning);
   SECTION("a cursor pins the open ledger") {
     cluster.topic.cursors.at(0).mark_delete = model::Position{103, 48};
-    CHECK(held(cluster.poll(kStart + 16 * kMinute)).empty());
+    CHECK(held_bytes(cluster.poll(kStart + 16 * kMinute)).empty());
   }
   SECTION("the size is below held_min_bytes") {
     cluster.thresholds.held_min_bytes = 501;
-    CHECK(held(cluster.poll(kStart + 16 * kMinute)).empty());
+    CHECK(held_bytes(cluster.poll(kStart + 16 * kMinute)).empty());
   }
 }
 
@@ -56,11 +56,11 @@ TEST_CASE("a full ledger rolls over only at the next publish") {
   cluster.snapshot.defaults.max_rollover_minutes = 240;
   cluster.snapshot.defaults.min_rollover_minutes = 10;
   cluster.snapshot.defaults.max_ledger_entries = 40;
-  CHECK(held(cluster.poll(kStart)) == Held{{"open_ledger", 500}});
+  CHECK(held_bytes(cluster.poll(kStart)) == Held{{"open_ledger", 500}});
   cluster.topic.rate_in = 0.5;
-  CHECK(held(cluster.poll(kStart + kMinute)) == Held{{"rollover_overdue", 500}});
+  CHECK(held_bytes(cluster.poll(kStart + kMinute)) == Held{{"rollover_overdue", 500}});
   cluster.snapshot.defaults.min_rollover_minutes = 120;
-  CHECK(held(cluster.poll(kStart + 2 * kMinute)) == Held{{"open_ledger", 500}});
+  CHECK(held_bytes(cluster.poll(kStart + 2 * kMinute)) == Held{{"open_ledger", 500}});
 }
 
 TEST_CASE("retained bytes are reported with the policy source") {
@@ -68,11 +68,11 @@ TEST_CASE("retained bytes are reported with the policy source") {
   cluster.add_cursor({.name = "sub", .mark_delete = {103, 10}});
   cluster.ns.retention = model::Retention{.minutes = -1, .megabytes = -1};
   const auto evaluation = cluster.poll(kStart);
-  CHECK(held(evaluation) == Held{{"retention", 2000}});
+  CHECK(held_bytes(evaluation) == Held{{"retention", kClosedLedgerBytes}});
   CHECK(severity(evaluation) == Severity::kInfo);
   CHECK(fact<std::string>(findings_of(evaluation, kRule).at(0), "retention_source") == "namespace");
   cluster.ns.retention.reset();
-  CHECK(held(cluster.poll(kStart + kMinute)).empty());
+  CHECK(held_bytes(cluster.poll(kStart + kMinute)).empty());
   cluster.snapshot.defaults.retention = model::Retention{.minutes = -1, .megabytes = -1};
   CHECK(fact<std::string>(findings_of(cluster.poll(kStart + 2 * kMinute), kRule).at(0), "retention_source") ==
         "broker");
@@ -83,29 +83,29 @@ TEST_CASE("retained bytes are reported with the policy source") {
 TEST_CASE("retention keeps the closed ledgers of a topic without cursors") {
   ClusterBuilder cluster;
   cluster.ns.retention = model::Retention{.minutes = -1, .megabytes = -1};
-  CHECK(held(cluster.poll(kStart)) == Held{{"retention", 2000}, {"open_ledger", 500}});
+  CHECK(held_bytes(cluster.poll(kStart)) == Held{{"retention", kClosedLedgerBytes}, {"open_ledger", 500}});
 }
 
 TEST_CASE("recently released ledgers are reported as pending_trim") {
   ClusterBuilder cluster;
   auto& sub = cluster.add_cursor({.name = "sub", .mark_delete = {101, 10}});
-  CHECK(held(cluster.poll(kStart)).empty());
+  CHECK(held_bytes(cluster.poll(kStart)).empty());
   sub.mark_delete = model::Position{102, 10};
   const auto evaluation = cluster.poll(kStart + kMinute);
-  CHECK(held(evaluation) == Held{{"pending_trim", 1000}});
+  CHECK(held_bytes(evaluation) == Held{{"pending_trim", 1000}});
   CHECK(severity(evaluation) == Severity::kInfo);
-  CHECK(held(cluster.poll(kStart + 3 * kMinute)) == Held{{"pending_trim", 1000}});
-  CHECK(held(cluster.poll(kStart + 8 * kMinute)).empty());
+  CHECK(held_bytes(cluster.poll(kStart + 3 * kMinute)) == Held{{"pending_trim", 1000}});
+  CHECK(held_bytes(cluster.poll(kStart + 8 * kMinute)).empty());
 }
 
 TEST_CASE("without history, pending_trim requires a broker timestamp") {
   ClusterBuilder cluster;
   auto& sub = cluster.add_cursor({.name = "sub", .mark_delete = {102, 10}});
-  CHECK(held(cluster.poll(kStart)).empty());
+  CHECK(held_bytes(cluster.poll(kStart)).empty());
   sub.mark_delete_advanced_ms = kStart - kMinute;
-  CHECK(held(cluster.poll(kStart + kMinute)) == Held{{"pending_trim", 1000}});
+  CHECK(held_bytes(cluster.poll(kStart + kMinute)) == Held{{"pending_trim", 1000}});
   cluster.snapshot.defaults.retention_check_seconds = 5;
-  CHECK(held(cluster.poll(kStart + 2 * kMinute)).empty());
+  CHECK(held_bytes(cluster.poll(kStart + 2 * kMinute)).empty());
 }
 
 TEST_CASE("ledgers released by a removed cursor are pending_trim") {
@@ -114,19 +114,19 @@ TEST_CASE("ledgers released by a removed cursor are pending_trim") {
   cluster.add_cursor({.name = "gone", .mark_delete = {101, 10}});
   cluster.poll(kStart);
   cluster.topic.cursors.pop_back();
-  CHECK(held(cluster.poll(kStart + kMinute)) == Held{{"pending_trim", 2000}});
+  CHECK(held_bytes(cluster.poll(kStart + kMinute)) == Held{{"pending_trim", kClosedLedgerBytes}});
 }
 
 TEST_CASE("before Pulsar 2.8.2 a slow reader pins ledgers") {
   ClusterBuilder cluster;
   cluster.add_cursor({.name = "sub", .mark_delete = {103, 10}});
   cluster.add_cursor({.name = "reader-1", .mark_delete = {102, 5}}).kind = model::CursorKind::kReader;
-  CHECK(held(cluster.poll(kStart)).empty());
+  CHECK(held_bytes(cluster.poll(kStart)).empty());
   cluster.snapshot.version = "2.8.2";
-  CHECK(held(cluster.poll(kStart + kMinute)).empty());
+  CHECK(held_bytes(cluster.poll(kStart + kMinute)).empty());
   cluster.snapshot.version = "2.8.1";
   const auto evaluation = cluster.poll(kStart + 2 * kMinute);
-  CHECK(held(evaluation) == Held{{"reader", 1000}});
+  CHECK(held_bytes(evaluation) == Held{{"reader", 1000}});
   CHECK(severity(evaluation) == Severity::kWarning);
   CHECK(fact<std::string>(findings_of(evaluation, kRule).at(0), "reader") == "reader-1");
 }
@@ -135,16 +135,16 @@ TEST_CASE("on Pulsar 2.x a cursor on the last entry keeps a closed ledger") {
   ClusterBuilder cluster;
   cluster.add_cursor({.name = "sub", .mark_delete = {102, 99}});
   cluster.snapshot.version = "2.10.5";
-  CHECK(held(cluster.poll(kStart)) == Held{{"boundary", 1000}});
+  CHECK(held_bytes(cluster.poll(kStart)) == Held{{"boundary", 1000}});
   SECTION("Pulsar 3.0 releases the ledger") {
     cluster.history = history::History{};
     cluster.snapshot.version = "3.0.7";
-    CHECK(held(cluster.poll(kStart + kMinute)).empty());
+    CHECK(held_bytes(cluster.poll(kStart + kMinute)).empty());
   }
   SECTION("the last ledger is closed and no new ledger exists yet") {
     cluster.topic.ledgers = model::Ledgers{{{.id = 102, .entries = 100, .bytes = 1000}}};
     cluster.topic.ledger_open = false;
-    CHECK(held(cluster.poll(kStart + kMinute)) == Held{{"boundary", 1000}});
+    CHECK(held_bytes(cluster.poll(kStart + kMinute)) == Held{{"boundary", 1000}});
   }
 }
 
@@ -153,7 +153,7 @@ TEST_CASE("held bytes count in the storage totals even without a finding") {
   cluster.thresholds.held_min_bytes = 501;
   cluster.add_cursor({.name = "sub", .mark_delete = kCaughtUp});
   const auto evaluation = cluster.poll(kStart);
-  CHECK(held(evaluation).empty());
+  CHECK(held_bytes(evaluation).empty());
   CHECK(evaluation.storage.stored[results::StorageCause::kOpenLedger] == 500);
 }
 
@@ -163,18 +163,18 @@ TEST_CASE("an unloaded topic keeps its acknowledged ledgers") {
   auto& sub = cluster.add_cursor({.name = "sub", .mark_delete = {103, 10}});
   sub.cursor_state.clear();
   const auto evaluation = cluster.poll(kStart);
-  CHECK(held(evaluation) == Held{{"unloaded", 2000}});
+  CHECK(held_bytes(evaluation) == Held{{"unloaded", kClosedLedgerBytes}});
   CHECK(severity(evaluation) == Severity::kWarning);
   SECTION("the last ledger counts if it is acknowledged and its size is known") {
     sub.mark_delete = kCaughtUp;
-    CHECK(held(cluster.poll(kStart + kMinute)) == Held{{"unloaded", 2500}});
+    CHECK(held_bytes(cluster.poll(kStart + kMinute)) == Held{{"unloaded", 2500}});
     cluster.topic.ledgers = model::Ledgers{{{.id = 101, .entries = 100, .bytes = 1000}, {.id = 103}}};
-    CHECK(held(cluster.poll(kStart + 2 * kMinute)) == Held{{"unloaded", 1000}});
+    CHECK(held_bytes(cluster.poll(kStart + 2 * kMinute)) == Held{{"unloaded", 1000}});
   }
   SECTION("retention takes precedence as the cause") {
     cluster.ns.retention = model::Retention{.minutes = -1, .megabytes = -1};
     sub.mark_delete = kCaughtUp;
-    CHECK(held(cluster.poll(kStart + kMinute)) == Held{{"retention", 2500}});
+    CHECK(held_bytes(cluster.poll(kStart + kMinute)) == Held{{"retention", 2500}});
   }
 }
 
@@ -182,7 +182,7 @@ TEST_CASE("held_without_cursor ignores outdated positions") {
   ClusterBuilder cluster;
   auto& sub = cluster.add_cursor({.name = "sub", .mark_delete = kCaughtUp});
   sub.position_outdated = true;
-  CHECK(held(cluster.poll(kStart)).empty());
+  CHECK(held_bytes(cluster.poll(kStart)).empty());
 }
 
 TEST_CASE("observed close times are used on Pulsar 2.x, which reports none") {

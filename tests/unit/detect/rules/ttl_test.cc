@@ -376,7 +376,7 @@ TEST_CASE("ttl_retention uses the observed age and a grace period for connected 
   CHECK(cluster.fires(kStart + 2 * kHour, "ttl_retention"));
   cluster.cursor.consumers = 1;
   CHECK_FALSE(cluster.fires(kStart + 3 * kHour, "ttl_retention"));
-  cluster.cursor.backlog_entries = 1000;
+  cluster.cursor.backlog_entries = 1000;  // the broker gives no grace period to a backlog of this size
   CHECK(cluster.fires(kStart + 4 * kHour, "ttl_retention"));
 }
 
