@@ -43,6 +43,17 @@ bool has_durable_consumer(const pulsar::TopicStats& stats) {
                              [](const auto& item) { return item.durable && !item.consumers.empty(); });
 }
 
+// Schedules the next internal-info request after one has failed. If an inspection of the loaded topic has shown that
+// the previous response is outdated, that remains true until a request succeeds.
+void schedule_after_failed_info(TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals, bool is_outage) {
+  const bool is_outdated = entry.info.response && entry.rare().info_schedule.forced && !entry.missing_since_ms;
+  schedule_after_info(entry, now, intervals);
+  auto& schedule = entry.mutable_rare().info_schedule;
+  schedule.forced = is_outdated;
+  // The topic must not stay unknown for long after an outage has ended.
+  if (is_outage || is_outdated) schedule.interval = std::min(intervals.info, intervals.anomaly);
+}
+
 // Reserves memory for the part of a topic's decoded `response` that exceeds the usual size.
 Result<void> reserve_excess(ClusterState& state, const TopicCacheEntry& entry, pulsar::Endpoint endpoint,
                             const auto& response) {
@@ -228,9 +239,12 @@ Result<void> TopicIngester::ingest_internal(TopicCacheEntry& entry, const model:
 
 Result<void> TopicIngester::ingest_info(TopicCacheEntry* entry, const model::Exchange& exchange,
                                         const pulsar::Route& route) {
-  if (entry != nullptr) schedule_after_info(*entry, state_.now, intervals_.of(*entry));
   auto info = pulsar::decode_internal_info(exchange.body);
-  if (!info) return info.error();
+  if (!info) {
+    if (entry != nullptr) schedule_after_failed_info(*entry, state_.now, intervals_.of(*entry), /*is_outage=*/false);
+    return info.error();
+  }
+  if (entry != nullptr) schedule_after_info(*entry, state_.now, intervals_.of(*entry));
   state_.metadata_read_ms = state_.now;
   state_.namespace_loads.on_info(route.ns, route.topic, *info);
   if (entry == nullptr || !state_.topics.reserve(*entry, info->cursors, &pulsar::InfoCursor::name)) return {};
@@ -270,13 +284,8 @@ void TopicIngester::ingest_failure(TopicCacheEntry& entry, const model::Exchange
     entry.mutable_rare().not_found_ms = state_.now;
   }
   if (state_.options.replay) return;
-  if (endpoint == Endpoint::kInternalInfo) {
-    schedule_after_info(entry, state_.now, intervals_.of(entry));
-    // The topic must not stay unknown for long after an outage has ended.
-    if (!may_be_deleted)
-      entry.mutable_rare().info_schedule.interval = std::min(intervals_.of(entry).info, intervals_.of(entry).anomaly);
-    return;
-  }
+  if (endpoint == Endpoint::kInternalInfo)
+    return schedule_after_failed_info(entry, state_.now, intervals_.of(entry), /*is_outage=*/!may_be_deleted);
   if (endpoint == Endpoint::kStats && entry.stats.at_ms == state_.now) return;  // only the backlog's age is missing
   if (endpoint == Endpoint::kStats) return schedule_after_inspection(entry, state_.now, intervals_.of(entry));
   if (exchange.status != 0 && exchange.status != 429 && exchange.status < 500) return;

@@ -194,9 +194,15 @@ TEST_CASE("internal-info is refreshed for a new subscription at most once an hou
 TEST_CASE("internal-info is read at once for a subscription that may have been created again") {
   auto recreated_ms = kStart + 9 * kMinute;
   bool unloads_other_topics = false;
+  std::optional<int> failing_minute;
+  std::vector expected_minutes{0, 11};
   SECTION("on a stable broker") {}
   SECTION("the broker's clock dates it just before the first read") { recreated_ms = kStart - kMinute; }
   SECTION("inspections of the broker are paused from the next poll") { unloads_other_topics = true; }
+  SECTION("a failed read is repeated after ten minutes") {
+    failing_minute = 11;
+    expected_minutes.push_back(21);
+  }
 
   inventory::Inventory inventory(options());
   std::vector<int> minutes;
@@ -219,12 +225,13 @@ TEST_CASE("internal-info is read at once for a subscription that may have been c
       CHECK(inventory.ingest(from_broker(at, pulsar::stats_path(kOrders), stats_of(sub))).has_value());
     }
     while (const auto info = testing::next_metadata_request(inventory)) {
-      CHECK(inventory.ingest(from_broker(at, info->path, info_of(/*cursor_ledger=*/9))).has_value());
+      const int status = minute == failing_minute ? 500 : 200;
+      CHECK(inventory.ingest(from_broker(at, info->path, info_of(/*cursor_ledger=*/9), status)).has_value());
       if (info->topic == kOrders) minutes.push_back(minute);
     }
     testing::end_poll(inventory);
   }
-  CHECK(minutes == std::vector{0, 11});
+  CHECK(minutes == expected_minutes);
 }
 
 TEST_CASE("a topic missing from both the topic list and the broker stats is evicted") {
