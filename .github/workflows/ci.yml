@@ -17,4 +17,6 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      # GCC 12's sanitizers crash with the runner's wider address randomization.
+      - run: sudo sysctl vm.mmap_rnd_bits=28
       - run: .ci/container .ci/run
