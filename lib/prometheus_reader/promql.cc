@@ -1,6 +1,7 @@
 #include "prometheus_reader/promql.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cmath>

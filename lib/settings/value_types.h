@@ -3,6 +3,7 @@
 // it and describe() to name the type in the reference page.
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <cstdint>
 #include <optional>

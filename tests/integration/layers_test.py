@@ -43,6 +43,7 @@ HEADERS = {
     "boost/pfr/": {"model", "results"},
     "boost/unordered/": {"inventory"},
     "boost/url": {"base"},
+    "boost/version.hpp": {"http"},
     "spdlog/": {"base"},
     "re2/": {"base"},
     "yaml-cpp/": {"settings", "http", "cleanup"},

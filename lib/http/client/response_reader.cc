@@ -5,6 +5,7 @@
 #include <boost/beast/http/basic_parser.hpp>
 #include <boost/beast/http/error.hpp>
 #include <boost/beast/http/field.hpp>
+#include <boost/version.hpp>
 #include <string>
 #include <utility>
 
@@ -133,6 +134,10 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
         break;
     }
   }
+
+#if BOOST_VERSION >= 109000
+  void on_trailer_field_impl(beast::http::field, beast::string_view, beast::string_view, beast::error_code&) override {}
+#endif
 
   void set_content_encoding(const std::string& name, beast::error_code& ec) {
     if (name == "gzip" || name == "x-gzip") {

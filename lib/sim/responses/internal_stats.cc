@@ -1,5 +1,6 @@
 // Renders internalStats (from broker memory) and internal-info (from the metadata store).
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <ranges>

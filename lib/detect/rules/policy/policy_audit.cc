@@ -1,5 +1,6 @@
 // Audits namespace policies and reports each kind of problem separately. Namespaces without topics are skipped.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <ranges>
 #include <set>
