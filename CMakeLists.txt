@@ -1,12 +1,10 @@
 # Each folder in lib/ is a static library. docs/development/architecture.md describes the modules and their dependencies.
 cmake_minimum_required(VERSION 3.25)
-foreach(policy CMP0144 CMP0167)
-  if(POLICY ${policy})
-    cmake_policy(SET ${policy} OLD)
-  endif()
-endforeach()
 project(tidemark VERSION 1.0.0 LANGUAGES CXX)
 
+if(NOT CMAKE_BUILD_TYPE)
+  set(CMAKE_BUILD_TYPE Release CACHE STRING "Debug, Release, RelWithDebInfo or MinSizeRel" FORCE)
+endif()
 option(BUILD_TESTING "Build the tests (needs Catch2)" OFF)
 option(CMAKE_UNITY_BUILD "Compile each module as one unit" ON)
 option(TIDEMARK_WERROR "Warnings are errors (CI)" OFF)
@@ -20,6 +18,9 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
+if(NOT TIDEMARK_ARCH)
+  include(cmake/linker.cmake)
+endif()
 include(cmake/dependencies.cmake)
 include(cmake/targets.cmake)
 

@@ -1,4 +1,4 @@
-# Everything comes from Debian's packages (12 and 13).
+# The third-party libraries. deploy/install.sh lists their Debian packages, and environment.yml those of conda-forge.
 find_package(Threads REQUIRED)
 if(TIDEMARK_ARCH)
   include(cmake/static/dependencies.cmake)
@@ -21,8 +21,4 @@ target_compile_definitions(tidemark_asio INTERFACE BOOST_ASIO_SEPARATE_COMPILATI
 add_library(tidemark_boost INTERFACE)
 target_link_libraries(tidemark_boost INTERFACE Boost::headers)
 
-# The web UI embeds Chart.js. Debian 12 and 13 both have version 3.9.
-find_file(CHART_JS chart.min.js PATHS /usr/share/javascript/chart.js NO_DEFAULT_PATH)
-if(NOT CHART_JS)
-  message(FATAL_ERROR "Chart.js was not found. Install libjs-chart.js, or pass -DCHART_JS=FILE.")
-endif()
+include(cmake/chart_js.cmake)

@@ -1,5 +1,5 @@
-# The third-party targets of every build except the static ones. This file hides the few differences between Debian 12 and 13.
-find_package(Boost 1.81 REQUIRED COMPONENTS url)
+# The third-party targets of every build except the static ones. This file hides the few differences between distributions.
+find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS url)
 find_package(OpenSSL REQUIRED)
 find_package(ZLIB REQUIRED)
 find_package(zstd REQUIRED)
