@@ -11,6 +11,7 @@ Usage: deploy/demo.sh [OPTION...]
          Start a real Pulsar broker (port 8080), leak subscriptions on it, and serve the web UI (port 10920).
          See docs/tutorial.md.
 
+Dependencies come from apt or, without apt or root, from conda-forge.
 TIDEMARK_BUILD_DIR selects an existing build and skips the build step.
 Downloads are stored in TIDEMARK_CACHE (default: ~/.cache/tidemark).
 TEXT
@@ -27,6 +28,7 @@ done
 
 echo "== 1/3 Installing packages"
 deploy/install.sh "${groups[@]}"
+source deploy/activate.sh
 if $pulsar; then python=$(tests/e2e/infra/venv.sh); fi
 
 programs=${TIDEMARK_BUILD_DIR:-build/default}/daemon

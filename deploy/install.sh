@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Installs missing dependencies with apt, as root or through sudo.
+# Where apt cannot be used, the groups build, test, pulsar and node come from conda-forge; see deploy/activate.sh.
 #
 # Usage: deploy/install.sh [GROUP...]
 #   build     compiler and libraries (the default)
@@ -17,6 +18,8 @@
 #   fuzz      Clang and libFuzzer
 set -euo pipefail
 umask 022 # sudo keeps a stricter umask, which would make the installed files readable only by root
+root=$(realpath -s "$(dirname "${BASH_SOURCE[0]}")/..")
+requested=("${@:-build}")
 
 die() {
   echo "install.sh: $*" >&2
@@ -63,7 +66,7 @@ first_available() {
   for package in ${1//|/ }; do
     [[ $(LC_ALL=C apt-cache policy "$package") =~ Candidate:\ [0-9] ]] && echo "$package" && return
   done
-  die "this system offers no package named ${1//|/ or }. Use a newer release, or build the Dockerfile."
+  return 1
 }
 
 run_apt() {
@@ -73,8 +76,38 @@ run_apt() {
   return 1
 }
 
+conda_has_requested_groups() {
+  local group
+  for group in "${requested[@]}"; do
+    case $group in
+      build | test | pulsar | node) ;;
+      *) return 1 ;;
+    esac
+  done
+}
+
+# finish_without_apt REASON: installs from conda-forge or lists the other options, and exits.
+finish_without_apt() {
+  local status=0 with_apt="Run 'deploy/install.sh ${requested[*]}' as root on Debian 12 or 13."
+  conda_has_requested_groups || die "$1. $with_apt"
+  echo "install.sh: $1. Trying conda-forge." >&2
+  "$root/deploy/conda.sh" build/conda || status=$?
+  ((status != 77)) || die "cannot install the dependencies. Choose one of these options:
+  - Install micromamba, mamba or conda, and try again. That needs no root.
+  - $with_apt
+  - Use Docker; see docs/install.md.
+  - Install the libraries in environment.yml yourself, and run:
+      cmake -B build && cmake --build build && build/daemon/tidemark demo"
+  # An earlier build has cached the paths of the system's compiler and libraries.
+  ((status != 0)) || rm -f "$root/build/default/CMakeCache.txt"
+  exit "$status"
+}
+
+# A checkout keeps using conda, so that a build never mixes libraries from both sources.
+if [[ -f $root/build/conda/.complete ]] && conda_has_requested_groups; then exec "$root/deploy/conda.sh" build/conda; fi
+
 packages=() programs=()
-for group in "${@:-build}"; do
+for group in "${requested[@]}"; do
   [[ -v groups[$group] ]] || die "unknown group '$group'. Use one of: ${!groups[*]}"
   for entry in ${groups[$group]}; do is_installed "$entry" || packages+=("$entry"); done
   [[ $group == test ]] || continue
@@ -82,13 +115,11 @@ for group in "${@:-build}"; do
 done
 ((${#packages[@]} + ${#programs[@]} > 0)) || exit 0
 
-if ! command -v apt-get >/dev/null; then
-  echo "install.sh: apt-get was not found. Assuming that equivalents of these are installed: ${packages[*]} ${programs[*]}" >&2
-  exit 0
-fi
+command -v apt-get >/dev/null || finish_without_apt "apt-get was not found"
 sudo=()
 if ((EUID != 0)); then
-  command -v sudo >/dev/null || die "sudo was not found. Run 'deploy/install.sh ${*:-build}' as root."
+  command -v sudo >/dev/null || finish_without_apt "apt needs root, and sudo was not found"
+  sudo -n true 2>/dev/null || sudo -v || finish_without_apt "apt needs root, and sudo failed"
   sudo=(sudo)
 fi
 work=$(mktemp -d)
@@ -97,11 +128,14 @@ cd "$work"
 
 echo "Updating the package lists"
 run_apt update || echo "install.sh: apt-get update failed; using the existing package lists." >&2
-for i in "${!packages[@]}"; do packages[i]=$(first_available "${packages[i]}"); done
+for i in "${!packages[@]}"; do
+  package=$(first_available "${packages[i]}") || finish_without_apt "apt offers no ${packages[i]//|/ or }"
+  packages[i]=$package
+done
 echo "Installing ${packages[*]} ${programs[*]}"
 run_apt install -y --no-install-recommends "${packages[@]}" || die "apt-get install failed; see the errors above."
 for program in "${programs[@]}"; do
-  package=$(first_available "${server_packages[$program]}")
+  package=$(first_available "${server_packages[$program]}") || die "apt offers no $program."
   if [[ ! -d $package ]]; then
     run_apt download "$package" || die "cannot download $package; see the errors above."
     dpkg-deb -x "$package"_*.deb "$package"

@@ -33,7 +33,7 @@ for check in "$@"; do
   echo "lint: $check"
   case $check in
     format) git ls-files '*.cc' '*.h' | in_batches 40 clang-format-19 --dry-run -Werror ;;
-    shell) git ls-files '*.sh' .ci 'deploy/release/deb/p*' | in_batches 40 shellcheck ;;
+    shell) git ls-files '*.sh' .ci 'deploy/release/deb/p*' | in_batches 40 shellcheck --external-sources ;;
     python) git ls-files '*.py' | in_batches 40 pyflakes3 ;;
     coroutines) git grep -lwE 'co_(await|return)' "${sources[@]}" | tidy_modules '-*,*coroutine*' ;;
     tidy) git ls-files "${sources[@]}" | tidy_modules -bugprone-suspicious-include ;; # a unity file includes .cc files
