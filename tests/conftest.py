@@ -1,4 +1,4 @@
-"""Fixtures shared by all Python tests. Run the tests with Debian's interpreter: /usr/bin/python3 -m pytest tests/integration
+"""Fixtures shared by all Python tests. Run the tests as CONTRIBUTING.md describes.
 
 Environment variables:
   TIDEMARK_BUILD_DIR  build directory that contains daemon/tidemark and bin/ (default: build/default)

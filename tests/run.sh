@@ -39,6 +39,10 @@ Added by --all:
   tidy         all clang-tidy checks, one module at a time
                + one source file at a time
 
+Added by --extended:
+  portability  a build with conda-forge's current GCC and libraries, and a syntax check with libc++ (needs micromamba)
+
+Dependencies come from apt. Without apt or root, the default stages take them from conda-forge.
 A failed stage does not stop later stages. Logs are in build/logs.
 TEXT
 }
@@ -49,14 +53,16 @@ skip_status=77 # a stage that cannot run prints the reason and exits with this s
 slow_under_asan="(cases_test and not test_replay) or demo_test or test_findings_are_unchanged" # a pytest -k expression
 export PYTHONDONTWRITEBYTECODE=1
 
+install_packages() { deploy/install.sh "$@" && source deploy/activate.sh; }
+
 # build PRESET [TARGET...]: builds, and selects that build for the run_* functions.
 build() {
   export TIDEMARK_BUILD_DIR=$PWD/build/$1
-  deploy/install.sh build test && cmake --preset "$1" -DBUILD_TESTING=ON >/dev/null &&
+  install_packages build test && cmake --preset "$1" -DBUILD_TESTING=ON >/dev/null &&
     ninja -C "build/$1" -j "$jobs" "${@:2}"
 }
 run_ctest() { ctest --test-dir "$TIDEMARK_BUILD_DIR" -j "$jobs" --timeout 900 --no-tests=error --output-on-failure "$@"; }
-run_pytest() { /usr/bin/python3 -m pytest -q -ra "$@"; }
+run_pytest() { "$TIDEMARK_PYTHON" -m pytest -q -ra "$@"; }
 run_e2e() { deploy/install.sh pulsar && build default tidemark tidemark-cleanup && tests/e2e/run.sh "$@"; }
 install_node() { command -v npm >/dev/null || deploy/install.sh node; }
 
@@ -159,7 +165,7 @@ stage_release() {
   local architectures=(amd64 arm64)
   ((EUID == 0)) || { echo "the tests of the release need root" && return "$skip_status"; }
   "$extended" || architectures=("$(dpkg --print-architecture)")
-  deploy/release.sh "${architectures[@]}" && deploy/install.sh test pulsar packages image || return
+  deploy/release.sh "${architectures[@]}" && install_packages test pulsar packages image || return
   TIDEMARK_ARCHITECTURES=${architectures[*]} check run_pytest tests/release
   check tests/e2e/run.sh release
   check tests/integration/deploy/image_test.sh --build-context roots=build/image
@@ -172,12 +178,17 @@ stage_tidy() {
   check_if_extended tests/lint.sh tidy-files
 }
 
-mapfile -t all_stages < <(usage | awk '/^  [a-z]/ { print $1 }')
+stage_portability() {
+  check tests/portability.sh libc++
+  check tests/portability.sh gcc
+}
+
+listed_stages() { sed -nE 's/^  ([a-z]+) .*/\1/p'; }
 stages=() e2e_options=()
 for argument in "${@:-default}"; do
   case $argument in
     -h | --help) usage && exit ;;
-    --all) stages=("${all_stages[@]}") ;;
+    --all) mapfile -t stages < <(usage | sed '/^Added by --extended/,$d' | listed_stages) ;;
     --extended) extended=true e2e_options=(--extended) ;;
     default) stages+=(unit integration pulsar) ;;
     *)
@@ -186,7 +197,9 @@ for argument in "${@:-default}"; do
       ;;
   esac
 done
-((${#stages[@]})) || stages=("${all_stages[@]}")
+((${#stages[@]})) || mapfile -t stages < <(usage | listed_stages)
+
+if [[ " ${stages[*]} " == *" pulsar "* ]]; then install_packages build test pulsar || exit 1; fi
 
 # Java and buildah need / to be a mount point. In a plain chroot, make it one in a private mount namespace.
 if ((EUID == 0)) && ! mountpoint -q /; then
@@ -197,7 +210,7 @@ fi
 mkdir -p build/logs
 if [[ " ${stages[*]} " == *" pulsar "* ]]; then
   # Download Pulsar during the build. If this fails, the pulsar stage tries again and reports the error.
-  deploy/install.sh build test pulsar && { tests/e2e/run.sh fetch >build/logs/fetch.log 2>&1 & }
+  tests/e2e/run.sh fetch >build/logs/fetch.log 2>&1 &
 fi
 
 passed=0 failed=0 skipped=0 summary=()

@@ -15,12 +15,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [unit, integration, pulsar, sanitizers, lint, simulation, slow, ui, versions, cluster, release, tidy]
+        stage: [unit, integration, pulsar, sanitizers, lint, simulation, slow, ui, versions, cluster, release, tidy, portability]
     steps:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      # Debian has no micromamba, and without it the tests that need Helm or Kubernetes are skipped.
+      # Debian has no micromamba, and without it the portability stage and the tests that need Helm or Kubernetes are skipped.
       - uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: ${{ github.workspace }}/build/tools/micromamba

@@ -2,6 +2,8 @@
 # Runs the end-to-end tests against real Pulsar. Exits with 77, after printing the reason, if every test is skipped.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+# shellcheck source=deploy/activate.sh
+source "$here/../../deploy/activate.sh"
 
 usage() {
   cat >&2 <<'TEXT'
@@ -45,15 +47,15 @@ for tool in "${TIDEMARK_JAVA:-java}" mvn; do
   command -v "$tool" >/dev/null || { echo "$tool is not installed; run deploy/install.sh pulsar" && exit 77; }
 done
 
-# pytest comes from the system and the Pulsar client library from a virtual environment.
+# pytest comes from deploy/install.sh and the Pulsar client library from a virtual environment.
 python=$("$here/infra/venv.sh")
 packages=$("$python" -c 'import sysconfig; print(sysconfig.get_path("platlib"))')
 export PYTHONPATH=$packages:$here/.. PYTHONDONTWRITEBYTECODE=1
 
 case $command in
   fetch) for version in "${versions[@]}"; do "$here/infra/jars.sh" "$version" && "$here/infra/java.sh" "$version" || exit; done ;;
-  bench) exec /usr/bin/python3 -m bench.scan_bench "${versions[0]}" "$@" ;;
-  defaults) exec /usr/bin/python3 -m bench.defaults_bench "${versions[0]}" "$@" ;;
-  record) exec /usr/bin/python3 -m e2e.record "${requested[@]}" ;;
-  *) exec /usr/bin/python3 -m pytest "$here" -v -ra --tb=short "${options[@]}" "${requested[@]/#/--pulsar=}" "$@" ;;
+  bench) exec "$TIDEMARK_PYTHON" -m bench.scan_bench "${versions[0]}" "$@" ;;
+  defaults) exec "$TIDEMARK_PYTHON" -m bench.defaults_bench "${versions[0]}" "$@" ;;
+  record) exec "$TIDEMARK_PYTHON" -m e2e.record "${requested[@]}" ;;
+  *) exec "$TIDEMARK_PYTHON" -m pytest "$here" -v -ra --tb=short "${options[@]}" "${requested[@]/#/--pulsar=}" "$@" ;;
 esac

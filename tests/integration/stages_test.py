@@ -11,7 +11,7 @@ STAGES = re.findall(r"^stage_(\w+)\(\)", SCRIPT.read_text(), re.M)
 
 
 def test_help_lists_every_stage():
-    """--all runs the stages that the help lists."""
+    """--all and --extended run the stages that the help lists."""
     assert re.findall(r"^  ([a-z]\w*)", subprocess.check_output([SCRIPT, "--help"], text=True), re.M) == STAGES
 
 

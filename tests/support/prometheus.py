@@ -4,6 +4,7 @@ import subprocess
 import urllib.parse
 import urllib.request
 
+from support.conda import debian_only
 from support.processes import free_ports
 from support.waiting import wait_until
 
@@ -24,7 +25,7 @@ class Prometheus:
         config.write_text(json.dumps({"scrape_configs": jobs}))
         self.log = open(self.folder / "prometheus.log", "wb")
         self.process = subprocess.Popen(
-            ["prometheus", f"--config.file={config}", f"--storage.tsdb.path={self.folder / 'tsdb'}",
+            [debian_only("prometheus"), f"--config.file={config}", f"--storage.tsdb.path={self.folder / 'tsdb'}",
              f"--web.listen-address={self.url.removeprefix('http://')}"], stdin=subprocess.DEVNULL, stdout=self.log, stderr=self.log)
         return self
 
@@ -51,5 +52,5 @@ def backfill(folder, series):
             name = metric + "{" + ",".join(f"{label}={json.dumps(value)}" for label, value in labels.items()) + "}"
             file.writelines(f"{name} {value} {at}\n" for at, value in samples)
         file.write("# EOF\n")
-    subprocess.run(["promtool", "tsdb", "create-blocks-from", "--max-block-duration=2000h", "openmetrics", folder / "samples", folder / "tsdb"],
+    subprocess.run([debian_only("promtool"), "tsdb", "create-blocks-from", "--max-block-duration=2000h", "openmetrics", folder / "samples", folder / "tsdb"],
                    check=True, stdout=subprocess.DEVNULL)

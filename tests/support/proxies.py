@@ -6,6 +6,7 @@ import threading
 
 import asyncssh
 
+from support.conda import debian_only
 from support.processes import free_ports, kill_group, start_process
 from support.waiting import wait_until
 
@@ -39,7 +40,7 @@ def tinyproxy(folder, login=None, rules=""):
     """Yields the URL of an HTTP proxy. `login` is (user, password)."""
     port, = free_ports(1)
     (folder / "tinyproxy.conf").write_text(f"Port {port}\nListen 127.0.0.1\n{'BasicAuth %s %s' % login if login else ''}\n{rules}\n")
-    with _listening(folder, port, "tinyproxy", "-d", "-c", "tinyproxy.conf"):
+    with _listening(folder, port, debian_only("tinyproxy"), "-d", "-c", "tinyproxy.conf"):
         yield f"http://127.0.0.1:{port}"
 
 
@@ -47,7 +48,7 @@ def tinyproxy(folder, login=None, rules=""):
 def microsocks(folder, login):
     """Yields the URL of a SOCKS5 proxy that requires `login`, which is (user, password)."""
     port, = free_ports(1)
-    with _listening(folder, port, "microsocks", "-i", "127.0.0.1", "-p", port, "-u", login[0], "-P", login[1]):
+    with _listening(folder, port, debian_only("microsocks"), "-i", "127.0.0.1", "-p", port, "-u", login[0], "-P", login[1]):
         yield f"socks5h://127.0.0.1:{port}"
 
 

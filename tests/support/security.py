@@ -1,6 +1,6 @@
 """Certificates, password hashes, tokens and an OAuth2 issuer for tests."""
 import base64
-import ctypes
+import ctypes.util
 import http.client
 import json
 import ssl
@@ -44,7 +44,7 @@ class Authority:
 
 
 def bcrypt(password, version="2y"):
-    crypt = ctypes.CDLL("libcrypt.so.1").crypt
+    crypt = ctypes.CDLL(ctypes.util.find_library("crypt")).crypt
     crypt.restype = ctypes.c_char_p
     return crypt(password.encode(), f"${version}$04$abcdefghijklmnopqrstuu".encode()).decode()
 

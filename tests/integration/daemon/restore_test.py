@@ -7,6 +7,7 @@ import unittest
 
 import pytest
 
+from support.conda import debian_only
 from support.fake_broker import DAY, Broker, Subscription, Topic, iso, refusing_url, topic_path
 from support.program import Daemon, Folder, parse_metrics, run, run_cleanup, scan
 from support.prometheus import Prometheus
@@ -248,7 +249,7 @@ class AWeekOfSamples(unittest.TestCase):
             self.load_again(broker, now - self.LOADED)
             with open(folder.path / "week", "w", encoding="utf-8") as file:
                 file.writelines(self.samples(now))
-            subprocess.run(["promtool", "tsdb", "create-blocks-from", "--max-block-duration=240h", "openmetrics", folder.path / "week",
+            subprocess.run([debian_only("promtool"), "tsdb", "create-blocks-from", "--max-block-duration=240h", "openmetrics", folder.path / "week",
                             folder.path / "tsdb"], check=True, stdout=subprocess.DEVNULL)
             with Prometheus(folder.path, []) as prometheus:
                 prometheus.wait_for("vector(1)")

@@ -2,12 +2,12 @@
 import gzip
 import json
 import re
-import shutil
 import socket
 import subprocess
 import unittest
 import urllib.parse
 
+from support.conda import debian_only
 from support.fake_broker import Broker
 from support.program import ROOT, Daemon, Folder, families, parse_metrics, run
 from support.waiting import wait_until
@@ -132,10 +132,9 @@ class Metrics(WithDaemon):
         self.assertEqual(self.daemon.total("tidemark_up"), 1)
         self.assertGreater(self.daemon.total("tidemark_requests_total", endpoint="broker_stats", code="200"), 0)
 
-    @unittest.skipUnless(shutil.which("promtool"), "promtool is not installed")
     def test_promtool(self):
         text = self.daemon.get("/metrics")[1]
-        done = subprocess.run(["promtool", "check", "metrics"], input=text, capture_output=True, text=True, timeout=60, check=False)
+        done = subprocess.run([debian_only("promtool"), "check", "metrics"], input=text, capture_output=True, text=True, timeout=60, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
     def test_scrape_sends_no_broker_requests(self):

@@ -5,6 +5,7 @@ import subprocess
 
 import yaml
 
+from support.conda import debian_only
 from support.program import ROOT
 
 DEPLOY = ROOT / "deploy/prometheus"
@@ -71,4 +72,4 @@ def check(folder, inputs, expectations, all_rules=RULES, delayed=False):
     test = {"interval": "1m", "input_series": inputs, "promql_expr_test": [item for item in expectations if "expr" in item],
             "alert_rule_test": [item for item in expectations if "alertname" in item]}
     (folder / "test.yml").write_text(json.dumps({"rule_files": ["rules.yml"], "tests": [test]}))
-    subprocess.run(["promtool", "test", "rules", folder / "test.yml"], check=True)
+    subprocess.run([debian_only("promtool"), "test", "rules", folder / "test.yml"], check=True)

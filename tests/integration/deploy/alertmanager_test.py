@@ -9,12 +9,13 @@ import yaml
 from alert_rules import ALERTS, DEPLOY
 from alerts_stack import UNIT_MS, Stack, request
 from dashboards import eventually
+from support.conda import debian_only
 
 EXAMPLE = DEPLOY / "alertmanager.example.yml"
 
 
 def test_example_is_valid():
-    subprocess.run(["amtool", "check-config", EXAMPLE], check=True)
+    subprocess.run([debian_only("amtool"), "check-config", EXAMPLE], check=True)
 
 
 def test_repeat_intervals_are_shorter_than_the_default_retention():
@@ -41,13 +42,13 @@ def test_repeat_intervals_are_shorter_than_the_default_retention():
     ("TidemarkNotice", "instance=a", "discard"),
 ])
 def test_routing(alert, label, receivers):
-    subprocess.run(["amtool", "config", "routes", "test", f"--config.file={EXAMPLE}", f"--verify.receivers={receivers}",
+    subprocess.run([debian_only("amtool"), "config", "routes", "test", f"--config.file={EXAMPLE}", f"--verify.receivers={receivers}",
                     f"alertname={alert}", f"severity={ALERTS[alert]['labels']['severity']}", label], check=True)
 
 
 @pytest.mark.parametrize("labels", ["severity=critical", "severity=none", "severity=warning tenant=shop"])
 def test_other_alerts_reach_none_of_the_receivers_for_tidemark(labels):
-    subprocess.run(["amtool", "config", "routes", "test", f"--config.file={EXAMPLE}", "--verify.receivers=discard",
+    subprocess.run([debian_only("amtool"), "config", "routes", "test", f"--config.file={EXAMPLE}", "--verify.receivers=discard",
                     "alertname=KubeSchedulerDown", *labels.split()], check=True)
 
 

@@ -13,6 +13,7 @@ import urllib.request
 import yaml
 
 from alert_rules import DEPLOY, RULES_FILE, with_floor
+from support.conda import debian_only
 from support.processes import free_ports, kill_group, start_process
 from support.waiting import wait_until
 
@@ -94,7 +95,7 @@ class Stack(contextlib.ExitStack):
         config = substitute("- name: discard", "- name: discard\n    webhook_configs: [{url: 'http://localhost:8060'}]", config)
         config = substitute("localhost:8060", f"127.0.0.1:{self.webhook.server_port}", config)
         (self.folder / "alertmanager.yml").write_text(speed_up("group_wait|group_interval", config))
-        self.start("alertmanager", ["prometheus-alertmanager", "--config.file=alertmanager.yml", "--storage.path=alertmanager",
+        self.start("alertmanager", [debian_only("prometheus-alertmanager"), "--config.file=alertmanager.yml", "--storage.path=alertmanager",
                                     f"--web.listen-address={self.addresses['alertmanager']}", "--cluster.listen-address="])
 
     def start_prometheus(self, floor=None, delayed=False):
@@ -106,7 +107,7 @@ class Stack(contextlib.ExitStack):
             config = substitute(pattern, replacement, config)
         (self.folder / "prometheus.yml").write_text(config)
         (self.folder / RULES_FILE.name).write_text(fast_rules(floor, delayed))
-        self.start("prometheus", ["prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=tsdb", "--rules.alert.resend-delay=10s",
+        self.start("prometheus", [debian_only("prometheus"), "--config.file=prometheus.yml", "--storage.tsdb.path=tsdb", "--rules.alert.resend-delay=10s",
                                   f"--web.listen-address={self.addresses['prometheus']}"])
 
     def start(self, name, command):

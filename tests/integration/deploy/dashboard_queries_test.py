@@ -9,6 +9,7 @@ from collections import Counter
 import pytest
 
 from dashboards import DASHBOARDS, JOB, PANELS, View, column_titles, eventually, get_json, scraped_demo
+from support.conda import debian_only
 from support.fake_broker import refusing_url
 from support.fake_cluster import Cluster
 from support.prometheus import Prometheus
@@ -173,4 +174,4 @@ def test_time_until_the_first_disk_is_full(tmp_path, state, directories, expecte
     query = {"expr": PANELS["overview/First disk full in"]["targets"][0]["expr"], "exp_samples": [{"labels": "{}", "value": expected}]}
     path = tmp_path / "test.yml"
     path.write_text(json.dumps({"tests": [{"interval": "1m", "input_series": inputs, "promql_expr_test": [query]}]}))
-    subprocess.run(["promtool", "test", "rules", path], check=True)
+    subprocess.run([debian_only("promtool"), "test", "rules", path], check=True)

@@ -1,4 +1,4 @@
-"""Checks deploy/install.sh, `cmake --install`, the systemd unit and the Compose files."""
+"""Checks `cmake --install`, the systemd unit and the Compose files."""
 import json
 import pathlib
 import re
@@ -7,6 +7,8 @@ import subprocess
 
 import pytest
 import yaml
+
+from support.conda import debian_only
 
 COMPOSE = pathlib.Path(__file__).resolve().parents[3] / "deploy/compose"
 SERVICES = yaml.safe_load((COMPOSE / "compose.yaml").read_text())["services"]
@@ -23,28 +25,6 @@ def unit(build_dir, tmp_path):
     """Installs into tmp_path and returns the path of the systemd unit."""
     run("cmake", "--install", build_dir, "--prefix", tmp_path)
     return tmp_path / "lib/systemd/system/tidemark.service"
-
-
-def install_as_user(folder, **programs):
-    """Runs deploy/install.sh as a user with umask 077, on a system without packages that has the given shell scripts on PATH."""
-    for name in ("bash", "env", "mktemp", "rm"):
-        (folder / name).symlink_to(shutil.which(name))
-    for name, script in {"apt-get": f'echo "$(umask) $SUDO_USER $*" >>{folder}/calls', "apt-cache": "echo Candidate: 1", **programs}.items():
-        (folder / name).write_text(f"#!/bin/sh\n{script}\n")
-        (folder / name).chmod(0o755)
-    # bash takes EUID from the environment.
-    return subprocess.run([COMPOSE.parent / "install.sh"], env={"PATH": str(folder), "EUID": "1000"}, umask=0o077, capture_output=True, text=True)
-
-
-def test_packages_are_installed_through_sudo_and_readable_by_all(tmp_path):
-    result = install_as_user(tmp_path, sudo='SUDO_USER=operator exec "$@"')
-    assert result.returncode == 0, result.stderr
-    assert re.fullmatch(r"0022 operator .* update\n0022 operator .* install .* cmake .*\n", (tmp_path / "calls").read_text())
-
-
-def test_missing_sudo_is_explained(tmp_path):
-    result = install_as_user(tmp_path)
-    assert result.returncode == 1 and "Run 'deploy/install.sh build' as root" in result.stderr
 
 
 def test_unit_starts_the_installed_binary(unit, tmp_path):
@@ -70,8 +50,8 @@ def test_compose_mounts_form_valid_configurations(tmp_path):
             link = tmp_path / target.lstrip("/")
             link.parent.mkdir(parents=True, exist_ok=True)
             link.symlink_to((COMPOSE / source).resolve(strict=True))
-    run("promtool", "check", "config", tmp_path / "etc/prometheus/prometheus.yml")
-    run("amtool", "check-config", tmp_path / "etc/alertmanager/alertmanager.yml")
+    subprocess.check_call([debian_only("promtool"), "check", "config", tmp_path / "etc/prometheus/prometheus.yml"])
+    subprocess.check_call([debian_only("amtool"), "check-config", tmp_path / "etc/alertmanager/alertmanager.yml"])
     [provider] = yaml.safe_load((tmp_path / "etc/grafana/provisioning/dashboards/tidemark.yml").read_text())["providers"]
     (tmp_path / "var/lib/grafana").mkdir(parents=True)
     (tmp_path / "run.sh").symlink_to("/bin/true")

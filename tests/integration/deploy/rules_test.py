@@ -6,6 +6,7 @@ import urllib.parse
 import pytest
 
 from alert_rules import ALERTS, CLUSTER, DEPLOY, METRICS, RULES, RULES_FILE, TARGET, check, ever_fired, firing, query, series
+from support.conda import debian_only
 from support.program import ROOT
 
 RUNBOOKS = ROOT / "docs/runbooks"
@@ -533,8 +534,8 @@ def test_partitions_and_moving_topics_count_once_across_sidecars(tmp_path):
 
 
 def test_rules_and_example_configuration_pass_promtool_lint():
-    subprocess.run(["promtool", "check", "rules", "--lint=all", "--lint-fatal", RULES_FILE], check=True)
-    subprocess.run(["promtool", "check", "config", DEPLOY / "prometheus.example.yml"], check=True)
+    subprocess.run([debian_only("promtool"), "check", "rules", "--lint=all", "--lint-fatal", RULES_FILE], check=True)
+    subprocess.run([debian_only("promtool"), "check", "config", DEPLOY / "prometheus.example.yml"], check=True)
 
 
 def test_every_alert_links_to_a_runbook_entry_that_covers_its_rules():

@@ -6,6 +6,8 @@ import subprocess
 
 import pytest
 
+from support.conda import debian_only
+
 INTEGER, NUMBER, TEXT, BOOLEAN, NULL = "integer", "number", "text", "boolean", "null"
 STATES = {"unknown", "rewound", "delayed", "abandoned", "suspect", "idle", "unused", "unacked_blocked", "ack_hole",
           "stalled", "lagging", "ok"}
@@ -99,7 +101,7 @@ def test_json_matches_schema(render, output, schema):
 
 
 def test_metrics_pass_promtool_lint(render):
-    subprocess.run(["promtool", "check", "metrics"], input=render("metrics").encode(), check=True)
+    subprocess.run([debian_only("promtool"), "check", "metrics"], input=render("metrics").encode(), check=True)
 
 
 def unescape(field):

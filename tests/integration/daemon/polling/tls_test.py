@@ -1,5 +1,4 @@
 """TLS certificates are verified by default, and each error names the setting that fixes it."""
-import shutil
 import ssl
 import subprocess
 import unittest
@@ -12,7 +11,6 @@ def openssl(*arguments):
     subprocess.run(["openssl", *map(str, arguments)], check=True, capture_output=True, timeout=60)
 
 
-@unittest.skipUnless(shutil.which("openssl"), "openssl is not installed")
 class Tls(unittest.TestCase):
     @classmethod
     def setUpClass(cls):

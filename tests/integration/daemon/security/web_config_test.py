@@ -11,6 +11,7 @@ import threading
 
 import pytest
 
+from support.conda import debian_only
 from support.program import Daemon, run
 from support.prometheus import Prometheus
 from support.security import Authority, bcrypt, encode, fetch
@@ -146,7 +147,7 @@ def test_rotation_needs_no_restart_and_never_opens_the_port(serve, ca, tmp_path)
 
 def test_prometheus_accepts_the_same_file_and_scrapes(serve, ca, tmp_path):
     daemon = serve(tls_server_config=MUTUAL, basic_auth_users=USERS)
-    subprocess.run(["promtool", "check", "web-config", tmp_path / "web.yml"], check=True)
+    subprocess.run([debian_only("promtool"), "check", "web-config", tmp_path / "web.yml"], check=True)
     ca.issue("client")
     access = {"scheme": "https", "basic_auth": {"username": "bob", "password": "other"},
               "tls_config": {"ca_file": "ca.crt", "cert_file": "client.crt", "key_file": "client.key"}}

@@ -9,6 +9,7 @@ import subprocess
 import pytest
 import yaml
 
+from support.conda import debian_only
 from support.fake_broker import Broker, refusing_url
 from support.helm import CHART, HELM_DIR, MODES, REQUIRED, TLS_EXAMPLE, mount_volumes, render, run_tool, sidecar_overlay, tool
 from support.program import ROOT, Daemon, run
@@ -203,7 +204,7 @@ def test_promtool_accepts_the_adjusted_rules(tmp_path):
     values = {"additionalRuleLabels": {"team": "streaming"}, "disabled": {"TidemarkDown": True}}
     path = tmp_path / "rules.yml"
     path.write_text(yaml.safe_dump(render(monitoring={"operator": "prometheus"}, rules=values)["PrometheusRule/tidemark"]["spec"]))
-    subprocess.run(["promtool", "check", "rules", path], check=True)
+    subprocess.run([debian_only("promtool"), "check", "rules", path], check=True)
 
 
 @pytest.mark.parametrize("api, scrape, rule", OPERATORS)
