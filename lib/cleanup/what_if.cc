@@ -43,7 +43,8 @@ struct ExpirationPolicy {
       return {paused_too_long ? Expiry::kInPause : Expiry::kConnected, std::nullopt};
     }
     if (cursor.replicated) return {Expiry::kReplicated, std::nullopt};
-    const auto at = cursor.expiration_start_ms ? std::max(now, *cursor.expiration_start_ms + expire.count()) : now;
+    const auto at =
+        cursor.expiration_start_ms ? std::max<TimeMs>(now, *cursor.expiration_start_ms + expire.count()) : now;
     if (cursor.connection == model::Connection::kUnknown) return {Expiry::kUnknown, at};
     if (loaded == model::Loaded::kNo) return {Expiry::kOnceLoaded, load_restarts_timer ? now + expire.count() : at};
     return {at == now ? Expiry::kNow : Expiry::kLater, at};
@@ -202,7 +203,7 @@ std::string what_if_text(const WhatIf& result) {
 
 std::string what_if_json(const WhatIf& result) {
   return formats::json_object([&](formats::JsonWriter& json) {
-    json.member("expire_seconds", result.expire.count() / 1000);
+    json.member("expire_seconds", std::int64_t{result.expire.count() / 1000});
     json.member("subscriptions", result.subscriptions);
     json.member("expiring", result.expiring);
     json.member("protected_or_silenced", result.must_keep);

@@ -12,7 +12,7 @@ struct ClockSample {
 
   template <class Archive>
   void fields(Archive& archive) {
-    auto ahead_ms = ahead.count();
+    std::int64_t ahead_ms = ahead.count();
     archive.time(at_ms);
     archive.number(ahead_ms);
     ahead = Duration{ahead_ms};

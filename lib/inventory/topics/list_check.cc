@@ -128,7 +128,7 @@ void ListCheck::compare(const std::string& ns, std::span<TopicCacheEntry* const>
       add(*pass, ListFault::kNoPartitionedTopic, topic->name);
     }
   }
-  const auto next_ms = at + kComparisonGap.count();
+  const TimeMs next_ms = at + kComparisonGap.count();
   known.repeat_ms.reset();
   for (const auto& topic : known.partitioned) {
     auto& count = known.counts[topic];

@@ -18,7 +18,7 @@ Client run_once(TimeMs at, const std::function<void(World&)>& action) {
 
 Client steady_service(const SubscriptionSpec& spec, int consumers, Duration restart_every, std::uint64_t seed,
                       bool durable) {
-  return on_topic(spec, seed, [=](const ClientContext& c) {
+  return on_topic(spec, seed, [=](const ClientContext& c) -> TimeMs {
     if (c.connected()) return c.return_at(c.now + c.random.between(60'000, 300'000));
     if (!durable) c.spec.subscription = spec.subscription + c.random.letters(10, kHexDigits);
     c.subscribe(Start::kLatest, CreatedBy::kClient, durable);
@@ -46,7 +46,7 @@ Client pod_deployment(const std::string& topic, const std::string& app, int repl
 }
 
 Client reset_committer(const SubscriptionSpec& spec, Duration every, std::optional<TimeMs> stops, std::uint64_t seed) {
-  return on_topic(spec, seed, [=](const ClientContext& c) {
+  return on_topic(spec, seed, [=](const ClientContext& c) -> TimeMs {
     if (const auto* subscription = c.subscription()) {
       // The job commits a position slightly before the end of the topic and never moves backwards.
       const std::int64_t read = c.topic.ledger().end_index() - c.random.between(0, 20);
@@ -59,7 +59,7 @@ Client reset_committer(const SubscriptionSpec& spec, Duration every, std::option
 
 Client periodic_job(const SubscriptionSpec& spec, Duration period, Duration offset, Duration duration,
                     std::optional<TimeMs> stops, std::uint64_t seed) {
-  return on_topic(spec, seed, [=, last_end = TimeMs{0}](const ClientContext& c) mutable {
+  return on_topic(spec, seed, [=, last_end = TimeMs{0}](const ClientContext& c) mutable -> TimeMs {
     auto& truth = c.truth();
     truth.period = period;
     if (c.subscription() == nullptr) {
@@ -77,7 +77,7 @@ Client periodic_job(const SubscriptionSpec& spec, Duration period, Duration offs
 }
 
 Client one_shot_consumer(const SubscriptionSpec& spec, const OneShotPlan& plan, std::uint64_t seed) {
-  return on_topic(spec, seed, [=](const ClientContext& c) {
+  return on_topic(spec, seed, [=](const ClientContext& c) -> TimeMs {
     if (c.now < plan.at) return plan.at;
     if (c.connected()) {
       c.abandon();
@@ -93,7 +93,7 @@ Client one_shot_consumer(const SubscriptionSpec& spec, const OneShotPlan& plan, 
 
 Client pausing_service(const SubscriptionSpec& spec, int consumers, Duration works_for, Duration pauses_for,
                        std::uint64_t seed) {
-  return on_topic(spec, seed, [=, working = false](const ClientContext& c) mutable {
+  return on_topic(spec, seed, [=, working = false](const ClientContext& c) mutable -> TimeMs {
     if (!c.connected()) c.connect_many(consumers, kFaultySubnet);
     working = !working;
     for (auto& consumer : c.subscription()->consumers) consumer.ack_mode = working ? AckMode::kAll : AckMode::kNone;
@@ -103,7 +103,7 @@ Client pausing_service(const SubscriptionSpec& spec, int consumers, Duration wor
 }
 
 Client slow_key_service(const SubscriptionSpec& spec, int consumers, Duration slow_for, std::uint64_t seed) {
-  return on_topic(spec, seed, [=, caught_up_ms = TimeMs{0}](const ClientContext& c) mutable {
+  return on_topic(spec, seed, [=, caught_up_ms = TimeMs{0}](const ClientContext& c) mutable -> TimeMs {
     constexpr std::int64_t kSlowEntries = 5;
     if (!c.connected()) {
       c.connect_many(consumers, kFaultySubnet, AckMode::kNone);
@@ -121,7 +121,7 @@ Client slow_key_service(const SubscriptionSpec& spec, int consumers, Duration sl
 Client geo_replicator(const std::string& topic, const std::string& remote_cluster, Duration up_for, Duration down_for,
                       std::uint64_t seed) {
   const auto cursor = std::string(SimSubscription::kReplicatorPrefix) + remote_cluster;
-  return on_topic({topic, cursor, "replicator"}, seed, [=](const ClientContext& c) {
+  return on_topic({topic, cursor, "replicator"}, seed, [=](const ClientContext& c) -> TimeMs {
     c.subscribe();
     if (c.connected()) return c.return_at(c.now + down_for.count());
     c.connect("remote", kRemoteSubnet);
@@ -130,7 +130,7 @@ Client geo_replicator(const std::string& topic, const std::string& remote_cluste
 }
 
 Client stop_publishers(const std::string& topic, TimeMs at, std::optional<Duration> unload_after) {
-  return on_topic({topic}, 0, [=](const ClientContext& c) {
+  return on_topic({topic}, 0, [=](const ClientContext& c) -> TimeMs {
     if (c.now < at) return at;
     if (c.topic.publishers().empty()) {
       c.world.unload(c.topic);
@@ -142,7 +142,7 @@ Client stop_publishers(const std::string& topic, TimeMs at, std::optional<Durati
 }
 
 Client marker_writer(const std::string& topic, const std::string& subscription, TimeMs begins, TimeMs ends) {
-  return on_topic({topic, subscription}, 0, [=, written_ms = TimeMs{0}](const ClientContext& c) mutable {
+  return on_topic({topic, subscription}, 0, [=, written_ms = TimeMs{0}](const ClientContext& c) mutable -> TimeMs {
     constexpr std::int64_t kMarkerBytes = 60;
     if (c.now < begins) return begins;
     if (c.now >= ends) return kNever;
