@@ -15,7 +15,6 @@ namespace tidemark::daemon {
 struct ServeArguments {
   ConfigArguments common;
   bool enable_reload = false;
-  std::string listen;
   std::string web_config_file;
   advice::Invocation invocation;
 };
@@ -76,11 +75,14 @@ struct ReplayArguments {
 int run(const ReplayArguments& arguments);
 
 struct DemoArguments {
+  static constexpr const char* kDefaultListen = "127.0.0.1:10920";
+
   ConfigArguments common;
   bool serve = false;
   std::string duration;
   std::optional<double> days_per_second;
   std::uint64_t seed = 1;
+  advice::Invocation invocation;
 };
 int run(const DemoArguments& arguments);
 

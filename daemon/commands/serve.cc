@@ -36,7 +36,6 @@ advice::Invocation invocation_for_ui(const ServeArguments& arguments) {
 
 int run(const ServeArguments& arguments) {
   auto common = arguments.common;
-  if (!arguments.listen.empty()) common.sets.push_back("listen=" + arguments.listen);
   if (!arguments.web_config_file.empty()) common.sets.push_back("web.config_file=" + arguments.web_config_file);
   auto settings = load_settings(common);
   if (!settings) return fail(settings.error());

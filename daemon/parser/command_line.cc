@@ -1,20 +1,96 @@
 // Defines all options and help texts. Only this file includes CLI11, because that library is slow to compile.
 #include "daemon/parser/command_line.h"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <exception>
 #include <iostream>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/units.h"
 #include "daemon/cli/output.h"
 #include "daemon/commands/commands.h"
 #include "daemon/commit.h"
+#include "report/text/table_layout.h"
 
 namespace tidemark::daemon {
 namespace {
+
+constexpr std::size_t kHelpWidth = 80;
+constexpr const char* kCredentialsGroup = "Credentials";
+
+// Formats one entry of a list in the help. A label that reaches `column` gets a line of its own.
+std::string help_entry(const std::string& label, const std::string& description, std::size_t column) {
+  const auto start = "  " + label;
+  auto text = report::wrap(description, kHelpWidth, column);
+  if (start.size() + 2 > column) return start + "\n" + text;
+  return text.replace(0, start.size(), start);
+}
+
+// Returns a label such as "-c, --config FILE", or "URL" for a positional argument.
+std::string help_label(const CLI::Option& option) {
+  if (option.get_positional()) return option.get_type_name();
+  std::string label;
+  for (const auto& letter : option.get_snames()) label += fmt::format("-{}, ", letter);
+  label += "--" + option.get_lnames().front();
+  if (option.get_expected_max() > 0) label += " " + option.get_type_name();
+  return label;
+}
+
+// Replaces CLI11's help, whose layout changes between versions. deploy/release/manual.py parses the result.
+std::string help_text(const CLI::App& command) {
+  constexpr std::size_t kCommandColumn = 12;
+  constexpr std::size_t kOptionColumn = 27;
+  std::string commands;
+  for (const auto* subcommand : command.get_subcommands({}))
+    commands += help_entry(subcommand->get_name(), subcommand->get_description(), kCommandColumn);
+
+  auto usage = command.get_name();
+  if (const auto* program = command.get_parent()) usage = program->get_name() + " " + usage;
+  if (!commands.empty()) usage += " COMMAND";
+  std::string arguments;
+  std::string options;
+  std::string credentials;
+  for (const auto* option : command.get_options()) {
+    const auto label = help_label(*option);
+    const auto entry = help_entry(label, option->get_description(), kOptionColumn);
+    if (option->get_positional()) {
+      arguments += entry;
+      usage += option->get_required() ? fmt::format(" {}", label) : fmt::format(" [{}]", label);
+    } else if (option->get_group() == kCredentialsGroup) {
+      credentials += entry;
+    } else {
+      options += entry;
+      if (option->get_required()) usage += fmt::format(" {} {}", option->get_name(), option->get_type_name());
+    }
+  }
+
+  auto text = fmt::format("{}\nUsage: {} [OPTIONS]\n", report::wrap(command.get_description(), kHelpWidth), usage);
+  const auto add_list = [&](std::string_view heading, const std::string& entries) {
+    if (!entries.empty()) text += fmt::format("\n{}:\n{}", heading, entries);
+  };
+  add_list("Commands", commands);
+  add_list("Arguments", arguments);
+  add_list("Options", options);
+  add_list(kCredentialsGroup, credentials);
+  return fmt::format("{}\n{}\n", text, command.get_footer());
+}
+
+// Call this before adding commands, which inherit the help.
+void add_help_and_version(CLI::App& program) {
+  program.formatter_fn(
+      [](const CLI::App* command, const std::string&, CLI::AppFormatMode) { return help_text(*command); });
+  program.set_help_flag("-h,--help", "Print this help");
+  program
+      .set_version_flag("--version", fmt::format("{} {} (commit {})", program.get_name(), TIDEMARK_VERSION, kCommit))
+      ->description("Print the version");
+}
 
 // Rejects an empty value. Otherwise an unset shell variable would act as an omitted option, which can widen a cleanup
 // plan, select another cluster or skip the configured silences.
@@ -28,10 +104,20 @@ CLI::Option* add_globs(CLI::App& command, const char* name, std::vector<std::str
   return command.add_option(name, globs, help)->type_name("GLOB")->allow_extra_args(false)->take_all();
 }
 
+void add_choice(CLI::App& command, const char* name, const std::vector<std::string>& choices, std::string& value,
+                const char* help) {
+  command.add_option(name, value, help)
+      ->type_name(fmt::to_string(fmt::join(choices, "|")))
+      ->check([choices](const std::string& text) -> std::string {
+        if (std::ranges::find(choices, text) != choices.end()) return "";
+        return fmt::format("'{}' is not one of {}", text, fmt::join(choices, ", "));
+      });
+}
+
 void add_credentials(CLI::App& command, CredentialArguments& credentials) {
   const auto add = [&](const char* name, const char* type, std::string& value, const char* help) {
     // The last value wins, so that the fix from an error message can be appended to the failed command.
-    add_text(command, name, type, value, help)->take_last()->group("Credentials");
+    add_text(command, name, type, value, help)->take_last()->group(kCredentialsGroup);
   };
   add("--token-file", "FILE", credentials.token_file,
       "File containing a Pulsar token (default: the token in $PULSAR_TOKEN)");
@@ -100,12 +186,21 @@ CLI::Option* add_state(CLI::App& command, ConfigArguments& common,
   return command.add_option_function<std::string>("--state", store, help)->type_name("DIR");
 }
 
+// As in Prometheus, ":PORT" listens on all interfaces.
+void add_listen(CLI::App& command, ConfigArguments& common, std::string_view default_address) {
+  const auto store = [&common](const std::string& address) {
+    common.sets.push_back(fmt::format("listen={}{}", address.starts_with(':') ? "0.0.0.0" : "", address));
+  };
+  const auto help = fmt::format("Address of the web UI, metrics and API; :PORT listens on all interfaces (default: {})",
+                                default_address);
+  command.add_option_function<std::string>("--listen", store, help)->type_name("IP:PORT");
+}
+
 void add_output(CLI::App& command, OutputArguments& output) {
-  command.add_option("--format", output.format, "Output format (default: table)")
-      ->check(CLI::IsMember({"table", "json", "csv", "prometheus"}));
-  command
-      .add_option("--fail-on", output.fail_on, "Exit with 1 if a finding has at least this severity (default: warning)")
-      ->check(CLI::IsMember({"info", "warning", "critical", "never"}));
+  add_choice(command, "--format", {"table", "json", "csv", "prometheus"}, output.format,
+             "Output format (default: table)");
+  add_choice(command, "--fail-on", {"info", "warning", "critical", "never"}, output.fail_on,
+             "Exit with 1 if a finding has at least this severity (default: warning)");
   command.add_flag("--all", output.all, "List everything in the table, instead of what fits on one screen");
   command.add_flag("--strict", output.strict, "Exit with 4 if part of the cluster could not be evaluated");
 }
@@ -119,8 +214,7 @@ void add_options(CLI::App& command, ServeArguments& serve) {
   add_url(command, serve.common);
   add_abandoned_after(command, serve.common);
   add_tenant(command, serve.common.tenant);
-  add_text(command, "--listen", "IP:PORT", serve.listen,
-           "Address of the web UI, metrics and API (default: 0.0.0.0:10920)");
+  add_listen(command, serve.common, settings::Settings{}.listen);
   add_state(command, serve.common, "Directory in which history is saved across restarts");
   command.add_flag("--enable-reload", serve.enable_reload, "Allow reloads with POST /-/reload");
   add_text(command, "--web.config.file", "FILE", serve.web_config_file,
@@ -142,7 +236,7 @@ void add_options(CLI::App& command, ExplainArguments& explain) {
       ->required();
   // Pulsar allows an empty subscription name.
   command.add_option("subscription", explain.subscription, "Name of the subscription, or a pattern from the scan")
-      ->type_name("NAME")
+      ->type_name("SUBSCRIPTION")
       ->required();
   add_cluster(command, explain.common);
   add_prometheus(command, explain.common);
@@ -165,7 +259,8 @@ void add_options(CLI::App& command, PlanArguments& plan) {
   add_prometheus(command, plan.common)->excludes("--from");
   add_state(command, plan.common)->excludes("--from");
   command
-      .add_option("--include", plan.include, "Also list these protected kinds, for approval: dead-letter, replicated")
+      .add_option("--include", plan.include,
+                  "Also list these protected kinds, for approval: dead-letter, replicated (repeatable)")
       ->type_name("KIND,...")
       ->delimiter(',')
       ->allow_extra_args(false)
@@ -178,8 +273,8 @@ void add_options(CLI::App& command, PlanArguments& plan) {
       ->excludes("--what-if");
   add_text(command, "--min-bytes", "SIZE", plan.min_bytes, "Leave out the groups that free less, e.g. 100MB")
       ->excludes("--what-if");
-  command.add_option("--format", plan.format, "Output format (default: yaml, or text with --what-if)")
-      ->check(CLI::IsMember({"yaml", "json", "markdown", "text"}));
+  add_choice(command, "--format", {"yaml", "json", "markdown", "text"}, plan.format,
+             "Output format (default: yaml, or text with --what-if)");
   command.add_flag_callback("--json", [&plan] { plan.format = "json"; }, "Same as --format json")->excludes("--format");
   add_text(command, "--out,-o", "FILE", plan.out, "Output file (default: standard output)");
 }
@@ -204,18 +299,20 @@ void add_options(CLI::App& command, ReplayArguments& replay) {
   add_abandoned_after(command, replay.common);
   add_output(command, replay.output);
   command.footer(
-      "By default, replay reports held_without_cursor of any size.\n"
-      "With --config or --set detect.held_min_bytes=SIZE it uses the same thresholds as serve.");
+      "By default, replay reports held_without_cursor of any size. With --config or\n"
+      "--set detect.held_min_bytes=SIZE, it uses the same thresholds as serve.");
 }
 
 void add_options(CLI::App& command, DemoArguments& demo) {
-  command.add_flag("--serve", demo.serve, "Keep serving after the summary (the default on a terminal)");
+  command.add_flag("--serve", demo.serve, "Keep serving after the scan (the default on a terminal)");
+  add_listen(command, demo.common, DemoArguments::kDefaultListen);
   add_text(command, "--for", "TIME", demo.duration, "Serve for this long and then exit, e.g. 60s");
   command
       .add_option("--days-per-second", demo.days_per_second,
-                  "Play the scenario at this speed instead of fast-forwarding")
-      ->check(CLI::Range(0.01, 30.0));
-  command.add_option("--seed", demo.seed, "Random seed of the simulated cluster");
+                  "Play the scenario at this speed, from 0.01 to 30, instead of fast-forwarding")
+      ->type_name("NUMBER")
+      ->check(CLI::Range(0.01, 30.0).description(""));
+  command.add_option("--seed", demo.seed, "Random seed of the simulated cluster")->type_name("NUMBER");
 }
 
 // Returns the arguments given to `command` that each other command accepts too. They are safe to print: options only
@@ -250,13 +347,13 @@ void add_footers(CLI::App& app) {
   add(&app, R"(
   tidemark demo
   tidemark scan http://localhost:8080
-  tidemark scan --help
+  tidemark help scan
 
 Exit status:
   0  Success
   1  A finding has the --fail-on severity or higher, or check found a problem
   2  Invalid arguments, configuration or input file
-  3  No broker responded or accepted the credentials, or the command did not finish
+  3  No broker responded or accepted the credentials, or the run stopped early
   4  Most topics could not be evaluated; for plan and --strict, any topic)");
   add(app.get_subcommand("scan"), R"(
   tidemark scan http://localhost:8080
@@ -277,11 +374,12 @@ The web UI is at http://localhost:10920/, and the metrics are at /metrics.)");
 With --state or the daemon's configuration, explain uses the daemon's history.)");
   add(app.get_subcommand("plan"), R"(
   tidemark plan http://localhost:8080 --out plan.yaml
-  tidemark plan http://localhost:8080 --namespace shop/orders --subscription 'cache-*' --out plan.yaml
+  tidemark plan http://localhost:8080 --subscription 'cache-*' --out plan.yaml
   tidemark plan http://localhost:8080 --what-if expire=7d
 
-In a GLOB, * matches any text. To select only one group of the scan, write {id} for each *.
-Only its exact name selects a subscription that is ok, or was used within the last hour.)");
+In a GLOB, * matches any text. To select only one group of the scan, write {id}
+for each *. A subscription that is ok, or was used within the last hour, is
+selected only by its exact name.)");
   add(app.get_subcommand("check"), R"(
   tidemark check http://localhost:8080
   tidemark check --config tidemark.yml)");
@@ -290,6 +388,11 @@ Only its exact name selects a subscription that is ok, or was used within the la
   tidemark record --from cluster.ndjson --anonymize --out public.ndjson)");
   add(app.get_subcommand("replay"), R"(
   tidemark replay cluster.ndjson --abandoned-after 30d)");
+  add(app.get_subcommand("demo"), R"(
+  tidemark demo
+  tidemark demo --serve --listen :10920
+
+While the demo serves, the commands that it prints work in a second terminal.)");
 }
 
 // Registers a subcommand. If it is selected, parsing runs it and stores its exit code in `status`.
@@ -305,18 +408,33 @@ void add_command(CLI::App& app, int& status, const char* name, const char* help)
   });
 }
 
+// Returns `argv` with "help [COMMAND]" replaced by "[COMMAND] --help", and "version" by "--version".
+std::vector<const char*> expand_help_and_version(int argc, const char* const* argv) {
+  std::vector<const char*> words(argv, argv + argc);
+  const std::string_view first = argc > 1 ? argv[1] : "";
+  if (first == "version") {
+    words[1] = "--version";
+  } else if (first == "help") {
+    // Further words are dropped, because an option among them could take "--help" as its value.
+    const bool names_command = argc > 2 && *argv[2] != '-';
+    words = {argv[0], "--help"};
+    if (names_command) words.insert(words.begin() + 1, argv[2]);
+  }
+  return words;
+}
+
 // Parses like CLI::App::parse(), but keeps secrets out of the errors that quote an argument.
-void parse_without_echoing_secrets(CLI::App& app, int argc, const char* const* argv) {
-  for (int i = 1; i < argc; ++i) {
+void parse_without_echoing_secrets(CLI::App& app, const std::vector<const char*>& words) {
+  for (std::size_t i = 1; i < words.size(); ++i) {
     // The header and the payload of a JWT both start with "eyJ", which is '{"' in base64.
-    const std::string_view argument = argv[i];
+    const std::string_view argument = words[i];
     if (argument.find(".eyJ", argument.find("eyJ")) != std::string_view::npos)
       throw CLI::ValidationError(
           "argument " + std::to_string(i) +
           " contains a token; save it to a file and pass --token-file FILE, or set PULSAR_TOKEN");
   }
   try {
-    app.parse(argc, argv);
+    app.parse(static_cast<int>(words.size()), words.data());
   } catch (const CLI::ExtrasError&) {
     // The value of an unknown option, such as --password, may be a secret.
     for (const auto& argument : app.remaining(/*recurse=*/true)) {
@@ -328,18 +446,26 @@ void parse_without_echoing_secrets(CLI::App& app, int argc, const char* const* a
   }
 }
 
-// Returns the error's message. CLI11 reports a repeated option as "--tenant: At Most 1 required but received 2".
+// Returns the error's message. CLI11 reports a repeated option as "--tenant: At Most 1 required but received 2",
+// and newer versions write "most".
 std::string message_of(const CLI::ParseError& error) {
   const std::string message = error.what();
-  const auto name_length = message.find(": At Most 1 required");
+  const auto name_length = std::min(message.find(": At Most 1 required"), message.find(": At most 1 required"));
   return name_length == std::string::npos ? message : message.substr(0, name_length) + " can be given only once";
 }
 
 }  // namespace
 
 int run_command_line(int argc, const char* const* argv) {
-  CLI::App app{"Finds abandoned Apache Pulsar subscriptions and the storage they pin. Sends only GET requests."};
-  app.set_version_flag("--version", std::string("tidemark " TIDEMARK_VERSION " (commit ") + kCommit + ")");
+  const auto words = expand_help_and_version(argc, argv);
+  if (words.size() > 1 && std::string_view(words[1]) == "cleanup") {
+    return fail(Error{Errc::kConfig,
+                      "cleanup is a separate program. Write a plan with `tidemark plan URL --out plan.yaml`, and then "
+                      "run `tidemark-cleanup plan.yaml`"});
+  }
+  CLI::App app{"Finds abandoned Apache Pulsar subscriptions and the storage they pin. Sends only GET requests.",
+               "tidemark"};
+  add_help_and_version(app);
   app.require_subcommand(1);
   int status = kClean;
   add_command<ServeArguments>(app, status, "serve", "Monitor clusters, with a web UI and Prometheus metrics");
@@ -352,7 +478,7 @@ int run_command_line(int argc, const char* const* argv) {
   add_command<DemoArguments>(app, status, "demo", "Try Tidemark on a simulated cluster");
   add_footers(app);
   try {
-    parse_without_echoing_secrets(app, argc, argv);
+    parse_without_echoing_secrets(app, words);
   } catch (const CLI::Success& help) {
     return app.exit(help);
   } catch (const CLI::ParseError& error) {
@@ -368,22 +494,24 @@ int run_command_line(int argc, const char* const* argv) {
 }
 
 std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv, CleanupArguments& arguments) {
-  CLI::App app{"Checks the subscriptions in a Tidemark plan again and, with --apply, removes them."};
-  app.set_version_flag("--version", std::string("tidemark-cleanup " TIDEMARK_VERSION " (commit ") + kCommit + ")");
+  CLI::App app{"Checks the subscriptions in a Tidemark plan again and, with --apply, removes them.",
+               "tidemark-cleanup"};
+  add_help_and_version(app);
   add_text(app, "plan", "FILE", arguments.plan, "Plan written by `tidemark plan`; optional with --compact");
   auto* apply = app.add_flag(
       "--apply", arguments.apply,
       "Remove the approved subscriptions; on a terminal, ask about each other group. This cannot be undone");
   app.add_flag("--dry-run")->description("Only show what would be removed (the default)")->excludes(apply);
-  app.add_flag("--yes", arguments.yes,
-               "Ask nothing, and remove only the groups with `approved: true`, or the matches of --approve")
+  app.add_flag(
+         "--yes", arguments.yes,
+         "With --apply, ask nothing, and remove only the groups with `approved: true`, or the matches of --approve")
       ->needs(apply);
   add_globs(app, "--approve", arguments.approve,
             "Approve only this group, or the subscriptions whose whole name matches, and ignore the plan's approvals "
             "(repeatable)")
       ->needs("plan");
   app.add_flag("--compact", arguments.compact, "After the removals, compact each bookie where that is safe");
-  app.add_option("--rate", arguments.rate, "Maximum removals per second (default: 100)");
+  app.add_option("--rate", arguments.rate, "Maximum removals per second (default: 100)")->type_name("NUMBER");
   add_text(app, "--max-age", "TIME", arguments.max_age, "Refuse an older plan (default: 7d)");
   add_text(app, "--audit-log", "FILE", arguments.audit_log,
            "Append to this audit log (default: the plan's name + .audit.jsonl)");
@@ -404,11 +532,12 @@ std::optional<int> parse_cleanup_command_line(int argc, const char* const* argv,
 
 Exit status:
   0  Every approved subscription was removed, skipped or already gone
-  1  A step failed or was refused, a bookie is left read-only, or the run stopped early
+  1  A step failed or was refused, a bookie is left read-only, or the run
+     stopped early
   2  Nothing changed: wrong arguments, plan or cluster, or no confirmation
   3  Nothing changed: the cluster did not respond or rejected the credentials)");
   try {
-    parse_without_echoing_secrets(app, argc, argv);
+    parse_without_echoing_secrets(app, expand_help_and_version(argc, argv));
   } catch (const CLI::Success& help) {
     return app.exit(help);
   } catch (const CLI::ParseError& error) {

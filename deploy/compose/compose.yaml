@@ -3,7 +3,7 @@
 services:
   tidemark:
     build: ../..
-    command: [demo, --serve, --set, "listen=0.0.0.0:10920"]
+    command: [demo, --serve, --listen, ":10920"]
     ports: ["127.0.0.1:10920:10920"]
   prometheus:
     image: prom/prometheus:v3.5.0

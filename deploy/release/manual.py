@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Generates man pages and bash and zsh completion for a program, from the help text that CLI11 prints for each command.
+"""Generates man pages and bash and zsh completion for a program, from the help text of each command.
 
 Usage: manual.py OUTPUT_DIR [EMULATOR] PROGRAM
 """
@@ -11,9 +11,7 @@ import shlex
 import subprocess
 import sys
 
-DESCRIPTION_COLUMN = 30  # where CLI11 starts the description of an option
-LABEL = re.compile(r"(?P<names>\S+)(?: (?P<value>.+?))??(?P<repeatable> \.\.\.)?(?P<required> REQUIRED)?"
-                   r"(?P<conditions>(?: (?:Needs|Excludes):.*)?)")
+LABEL = re.compile(r"(?P<names>(?:-\w, )?\S+)(?: (?P<value>\S+))?")  # such as "-c, --config FILE"
 
 
 @dataclasses.dataclass
@@ -25,7 +23,6 @@ class Entry:
     choices: list
     repeatable: bool
     required: bool
-    conditions: str  # such as "Needs: --topic"
     description: str
 
 
@@ -44,32 +41,29 @@ class Command:
 
     @property
     def positionals(self):
-        return self.sections.get("Positionals", [])
+        return self.sections.get("Arguments", [])
 
 
-def parse_entry(text):
-    label, _, description = text.partition("\n")  # a long label has a line of its own
-    if not description:
-        label, description = text[:DESCRIPTION_COLUMN], text[DESCRIPTION_COLUMN:]
-    match = LABEL.fullmatch(label.strip())
-    value, _, constraint = (match["value"] or "").partition(":")
-    choices = constraint.strip("{}").split(",") if constraint.startswith("{") else []
-    return Entry(match["names"].split(","), "|".join(choices) or value, choices, bool(match["repeatable"]), bool(match["required"]),
-                 match["conditions"].strip(), " ".join(description.split()))
+def parse_entry(text, usage):
+    label, description = re.split(r"\s{2,}", text.strip(), maxsplit=1)
+    match = LABEL.fullmatch(label)
+    value = label if label.isupper() else match["value"] or ""  # A positional argument is labeled with its value.
+    return Entry(names=match["names"].split(", "), value=value, choices=value.split("|") if "|" in value else [],
+                 repeatable="(repeatable)" in description, required=label in usage.split(), description=" ".join(description.split()))
 
 
 def read_command(launcher, words):
     text = subprocess.check_output([*launcher, *words[1:], "--help"], text=True)
-    header, *blocks = re.split(r"\n\n+", text.strip())
-    summary, usage = header.split("\nUsage: ")
+    summary, usage, *blocks = re.split(r"\n\n+", text.strip())
+    usage = usage.removeprefix(f"Usage: {' '.join(words)} ")
     sections = {}
     while blocks and (match := re.fullmatch(r"(?!Examples)(\w+):\n(.*)", blocks[0], re.S)):
-        sections[match[1]] = [parse_entry(entry) for entry in re.split(r"\n(?=  \S)", match[2])]
+        sections[match[1]] = [parse_entry(entry, usage) for entry in re.split(r"\n(?=  \S)", match[2])]
         blocks.pop(0)
     if "Options" not in sections:
-        sys.exit(f"manual.py: cannot parse the help text of {' '.join(words)}. Has CLI11 changed its format?")
-    subcommands = [read_command(launcher, words + entry.names) for entry in sections.get("Subcommands", [])]
-    return Command(words, summary, usage[usage.index("[OPTIONS]"):], sections, "\n\n".join(blocks), subcommands)
+        sys.exit(f"manual.py: cannot parse the help text of {' '.join(words)}. See help_text() in daemon/parser/command_line.cc.")
+    subcommands = [read_command(launcher, words + entry.names) for entry in sections.get("Commands", [])]
+    return Command(words, " ".join(summary.split()), usage, sections, "\n\n".join(blocks), subcommands)
 
 
 def roff(text):
@@ -83,12 +77,10 @@ def man_page(command, version, related):
              ".SH NAME", rf"{roff(name)} \- {roff(command.summary)}",
              ".SH SYNOPSIS", f".B {roff(' '.join(command.words))}", roff(command.usage)]
     for heading, entries in command.sections.items():
-        lines.append(f".SH {heading.upper().replace('POSITIONALS', 'ARGUMENTS')}")
+        lines.append(f".SH {heading.upper()}")
         for entry in entries:
             names = ", ".join(rf"\fB{roff(name)}\fR" for name in entry.names)
-            lines += [".TP", names + (rf" \fI{roff(entry.value)}\fR" if entry.value else ""), roff(entry.description)]
-            if entry.conditions:
-                lines += [".br", roff(entry.conditions)]
+            lines += [".TP", names + (rf" \fI{roff(entry.value)}\fR" if entry.value and entry in command.options else ""), roff(entry.description)]
     notes = []
     for block in filter(None, command.footer.split("\n\n")):
         if block.startswith("Examples:\n"):
@@ -96,8 +88,8 @@ def man_page(command, version, related):
             lines += [".SH EXAMPLES", ".nf", *map(roff, examples), ".fi"]
         elif block.startswith("Exit status:\n"):
             lines.append(".SH EXIT STATUS")
-            for status, meaning in (line.split(maxsplit=1) for line in block.splitlines()[1:]):
-                lines += [".TP", status, roff(meaning)]
+            for status, *meaning in map(str.split, re.split(r"\n(?=  \d)", block)[1:]):
+                lines += [".TP", status, roff(" ".join(meaning))]
         else:
             notes += [".PP", roff(block)]
     if notes:

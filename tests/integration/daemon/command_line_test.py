@@ -3,7 +3,7 @@ import json
 import unittest
 
 from support.fake_broker import BROKER_STATS, Broker, Subscription, Topic, refusing_url, topic_path
-from support.program import Daemon, Folder, options, run, scan
+from support.program import Daemon, Folder, options, run, run_cleanup, scan
 
 
 class Usage(unittest.TestCase):
@@ -123,6 +123,23 @@ class Usage(unittest.TestCase):
             result = run(*arguments)
             self.assertEqual((result.code, result.err), (0, ""), result)
             self.assertTrue(result.out)
+
+    def test_help_and_version_are_also_commands(self):
+        for program in (run, run_cleanup):
+            self.assertEqual(program("help").out, program("--help").out)
+            self.assertEqual(program("version").out, program("--version").out)
+        self.assertEqual(run("help", "plan").out, run("plan", "--help").out)
+
+    def test_help_fits_80_columns_and_has_no_parser_notation(self):
+        commands = ("serve", "scan", "explain", "plan", "check", "record", "replay", "demo")
+        for result in (run("--help"), run_cleanup("--help"), *(run(command, "--help") for command in commands)):
+            self.assertEqual([line for line in result.out.splitlines() if len(line) > 80], [])
+            self.assertNotRegex(result.out, r"Excludes:|Needs:|REQUIRED|FLOAT|UINT|TEXT:| \.\.\.|Positionals")
+            self.assertIn("\nUsage: tidemark", result.out)
+
+    def test_cleanup_points_to_the_other_program(self):
+        for arguments in (("cleanup",), ("cleanup", "plan.yaml", "--apply"), ("help", "cleanup")):
+            self.assert_rejected(run(*arguments), "tidemark-cleanup plan.yaml")
 
 
 class ScanStatus(unittest.TestCase):

@@ -25,7 +25,7 @@ def test_each_command_has_a_man_page_with_all_its_options(generated):
     assert {path.name for path in (generated / "man1").iterdir()} == {f"{name}.1.gz" for name in pages}
     for name, command in pages.items():
         page = gzip.decompress((generated / f"man1/{name}.1.gz").read_bytes()).decode().replace("\\-", "-")
-        options = re.findall(r"^  (?:-\w,)?(--[\w.-]+)", subprocess.check_output([*command, "--help"], text=True), re.M)
+        options = re.findall(r"^  (?:-\w, )?(--[\w.-]+)", subprocess.check_output([*command, "--help"], text=True), re.M)
         assert re.findall(r"\\fB(--[\w.-]+)\\fR.*\n[A-Z]", page) == options, name
 
 
