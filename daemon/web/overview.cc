@@ -6,6 +6,7 @@
 #include "daemon/web/endpoints.h"
 #include "daemon/web/finding_groups.h"
 #include "daemon/web/json_values.h"
+#include "detect/forecast/disks.h"
 #include "report/text/json.h"
 
 namespace tidemark::daemon::web {
@@ -73,6 +74,23 @@ void write_finding_counts(JsonWriter& json, const results::Evaluation& evaluatio
   });
 }
 
+// Writes the forecast of the most urgent disk after the first essential step that predicts one.
+void write_disk_after_step(JsonWriter& json, const std::vector<advice::Action>& actions) {
+  const auto step = std::ranges::find_if(actions, [](const advice::Action& action) {
+    return action.is_essential && predicts_outcome(action) && !detect::is_index(action.outcome.value().urgent_disk);
+  });
+  if (step == actions.end()) return json.member("disk_after_step", nullptr);
+  const auto& disk = step->outcome.value().urgent_disk;
+  json.object("disk_after_step", [&] {
+    json.member("step", static_cast<std::int64_t>(step - actions.begin() + 1));
+    json.member("bookie", disk.bookie);
+    json.member("directory", disk.dir);
+    json.member("usage_ratio", disk.usage);
+    json.member("ratio_per_day", disk.per_day);
+    json.member("conditional", disk.scenario != results::Scenario::kJobsReturn);
+  });
+}
+
 }  // namespace
 
 http::ServerResponse get_overview(const PollResult& poll, Query& query) {
@@ -94,6 +112,7 @@ http::ServerResponse get_overview(const PollResult& poll, Query& query) {
     report::write_storage(json, evaluation);
     write_finding_counts(json, evaluation);
     write_disk_trends(json, poll);
+    write_disk_after_step(json, result.actions);
   }));
 }
 

@@ -95,6 +95,7 @@ paths:
                   - {rule: abandoned, severity: warning, count: 41}
                 disk_usage_ratio: [[1767139200000, 0.52], [1767225600000, 0.56]]
                 published_bytes_per_second: [[1767139200000, 1210000], [1767225600000, 1190000]]
+                disk_after_step: {step: 1, bookie: "bookie-0:8000", directory: /data/ledgers, usage_ratio: 0.24, ratio_per_day: 0.001, conditional: false}
                 first_full: &bookie
                   name: "bookie-0:8000"
                   reachable: true
@@ -664,6 +665,18 @@ components:
             properties: {rule: {type: string}, severity: {$ref: "#/components/schemas/Severity"}, count: {type: integer}}
         disk_usage_ratio: {$ref: "#/components/schemas/Series", description: The usage of all ledger disks together.}
         published_bytes_per_second: {$ref: "#/components/schemas/Series"}
+        disk_after_step:
+          description: >-
+            The most urgent disk after one step and a compaction. That step is the first essential one with a predicted effect on the disks.
+            Null if there is none, if no disk is at risk, or if the most urgent disk holds only indexes.
+          type: [object, "null"]
+          properties:
+            step: {type: integer, description: "The position in `actions`, starting at 1."}
+            bookie: {type: string}
+            directory: {type: string}
+            usage_ratio: {type: number}
+            ratio_per_day: {type: number}
+            conditional: {type: boolean, description: The growth assumes that the remaining young backlogs keep growing.}
         first_full:
           description: A bookie that is read-only, or else the one whose disk is forecast to fill first. Null if no disk has a date.
           oneOf: [{$ref: "#/components/schemas/Bookie"}, {type: "null"}]

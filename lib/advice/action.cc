@@ -45,19 +45,12 @@ std::string_view verdict_text(const Outcome& outcome) {
 }
 
 std::string outcome_text(const Action& action) {
-  if (!action.outcome) return {};
-  switch (traits_of(action.step).effect) {
-    case Effect::kFrees:
-      if (!action.frees_bytes) return {};
-      return fmt::format("{}: once compacted, the disk would be {:.0f}% full and {}.", verdict_text(*action.outcome),
-                         100 * action.outcome->usage, date_text(*action.outcome));
-    case Effect::kStopsGrowth:
-      if (action.bytes_per_day < 1) return {};
-      return fmt::format("If that growth stopped, the disk would {}.", date_text(*action.outcome));
-    case Effect::kUnknown:
-      break;
-  }
-  return {};
+  if (!predicts_outcome(action)) return {};
+  const auto& outcome = action.outcome.value();
+  if (traits_of(action.step).effect == Effect::kStopsGrowth)
+    return fmt::format("If that growth stopped, the disk would {}.", date_text(outcome));
+  return fmt::format("{}: once compacted, the disk would be {:.0f}% full and {}.", verdict_text(outcome),
+                     100 * outcome.usage, date_text(outcome));
 }
 
 }  // namespace
@@ -142,6 +135,19 @@ StepTraits traits_of(Step step) {
       break;
   }
   return {"none"};
+}
+
+bool predicts_outcome(const Action& action) {
+  if (!action.outcome) return false;
+  switch (traits_of(action.step).effect) {
+    case Effect::kFrees:
+      return action.frees_bytes.has_value();
+    case Effect::kStopsGrowth:
+      return action.bytes_per_day >= 1;
+    case Effect::kUnknown:
+      break;
+  }
+  return false;
 }
 
 std::string description_of(const Action& action) {

@@ -105,6 +105,9 @@ inline bool ends_risk(const Action& action) {
   return action.outcome && action.outcome->ends_risk && traits_of(action.step).effect != Effect::kUnknown;
 }
 
+// True if `action.outcome` is a prediction to show. Otherwise it is empty, or only ranks the action.
+bool predicts_outcome(const Action& action);
+
 // Returns the summary, followed by what the action frees, how it changes the date, and what it loses.
 std::string description_of(const Action& action);
 

@@ -95,6 +95,8 @@ std::optional<Outcome> outcome_of(const results::Evaluation& evaluation, const d
   const auto before = state_of(evaluation.disks, evaluation.at_ms);
   const auto disks = detect::forecast_without(evaluation, relief);
   auto outcome = state_of(disks, evaluation.at_ms);
+  outcome.urgent_disk =
+      disks.at(static_cast<std::size_t>(detect::most_urgent_disk(evaluation) - evaluation.disks.data()));
   outcome.is_uncertain = !evaluation.growth.caveat.empty();
   const bool had_date = before.days_left > 0 && before.days_left <= detect::in_days(detect::kForecastHorizon);
   const bool has_improved =

@@ -50,6 +50,7 @@ struct Outcome {
   // True if the step at least doubles the time left, and leaves at least 14 days. A disk that is already full, or has
   // no forecast date, must also drop well below its limit. If the growth is uncertain, the free space must double too.
   bool ends_risk = false;
+  results::DiskForecast urgent_disk = {};  // what becomes of the disk that is the most urgent one before the step
 };
 
 // Returns nullopt if the size of a ledger disk is unknown.
