@@ -106,6 +106,12 @@ void World::unload(Topic& topic) {
   topic.unload(at(topic));
 }
 
+void World::unsubscribe_and_trim(Topic& topic, std::string_view subscription) {
+  topic.unsubscribe(subscription, now_);
+  topic.trim(policies_of(topic), now_);
+  bookies_.step(storage_, now_);
+}
+
 void World::move_bundle(const Topic& topic, std::size_t broker) {
   cache_current_stats();
   const std::string& bundle = topic.bundle();

@@ -69,6 +69,8 @@ class World {
   void stop_broker(std::size_t broker, bool graceful = true);
   void start_broker(std::size_t broker);
   void unload(Topic& topic);
+  // Deletes a subscription and the ledgers that only it needed, without waiting for the next simulation step.
+  void unsubscribe_and_trim(Topic& topic, std::string_view subscription);
   void move_bundle(const Topic& topic, std::size_t broker);
   std::string broker_stats(std::size_t broker);
 

@@ -74,6 +74,8 @@ class SimBookie {
   std::string metrics(TimeMs now, std::int64_t ledgers, std::int64_t ledgers_deleted) const;
   // Returns the body of /api/v1/bookie/info.
   std::string info() const;
+  // Returns the body of /api/v1/bookie/gc_details. A simulated compaction takes no time, so none is ever running.
+  std::string gc_details() const;
   // Return the bodies of /api/v1/bookie/gc/suspend_compaction and /api/v1/config/server_config.
   std::string suspension() const;
   std::string configuration() const;

@@ -130,8 +130,26 @@ std::string SimBookie::suspension() const {
   return fmt::format("{{\n  \"isMajorGcSuspended\" : \"{0}\",\n  \"isMinorGcSuspended\" : \"{0}\"\n}}", !compacts());
 }
 
+std::string SimBookie::gc_details() const {
+  return fmt::format(R"([ {{
+  "forceCompacting" : false,
+  "majorCompacting" : false,
+  "minorCompacting" : false,
+  "lastMajorCompactionTime" : {},
+  "lastMinorCompactionTime" : {},
+  "majorCompactionCounter" : {},
+  "minorCompactionCounter" : {}
+}} ])",
+                     last_major_ms_, last_minor_ms_, major_runs_, minor_runs_);
+}
+
+// The simulated disk usage is always current, so a cleanup need not wait ten seconds for the next disk check.
 std::string SimBookie::configuration() const {
-  return fmt::format("{{\n  \"diskUsageThreshold\" : \"{}\",\n  \"diskUsageLwmThreshold\" : \"{}\"\n}}",
+  return fmt::format(R"({{
+  "diskCheckInterval" : "1000",
+  "diskUsageThreshold" : "{}",
+  "diskUsageLwmThreshold" : "{}"
+}})",
                      settings_.threshold, settings_.low_water);
 }
 

@@ -184,7 +184,7 @@ class Request {
     const auto* found = topic->find(subscription);
     if (found == nullptr) return reason(404, "Subscription " + subscription + " not found");
     if (!found->consumers.empty()) return reason(412, "Subscription has active connected consumers");
-    topic->unsubscribe(subscription, world_.now());
+    world_.unsubscribe_and_trim(*topic, subscription);
     return {204, "", ""};
   }
 
@@ -257,6 +257,7 @@ Reply bookie_reply(World& world, std::size_t bookie, const Query& query) {
   }
   if (path == "/api/v1/bookie/gc/suspend_compaction") return {200, "", bookies.list()[bookie].suspension()};
   if (path == "/api/v1/config/server_config") return {200, "", bookies.list()[bookie].configuration()};
+  if (path == "/api/v1/bookie/gc_details") return {200, "", bookies.list()[bookie].gc_details()};
   if (path == "/api/v1/bookie/info") return {200, "", bookies.list()[bookie].info()};
   if (path != "/metrics") return {404, "text/plain", ""};
   // Estimate the bookie's ledger count by assuming that ledgers are spread evenly.
