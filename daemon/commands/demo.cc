@@ -1,6 +1,5 @@
 // `tidemark demo` runs the real daemon against a simulated Pulsar cluster.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -9,23 +8,20 @@
 #include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <cmath>
+#include <filesystem>
 #include <iostream>
-#include <memory>
 #include <optional>
 #include <ranges>
 #include <string>
 #include <vector>
 
-#include "advice/advice.h"
 #include "base/units.h"
 #include "base/url.h"
 #include "daemon/cli/options.h"
 #include "daemon/cli/output.h"
 #include "daemon/commands/commands.h"
 #include "daemon/server/service.h"
-#include "report/overview.h"
 #include "report/text/display_text.h"
-#include "report/text/table_layout.h"
 #include "sim/clock.h"
 #include "sim/http_front.h"
 #include "sim/scenarios/scenarios.h"
@@ -56,8 +52,8 @@ class CatchUpClock final : public Clock {
 
 Result<settings::Settings> demo_settings(const DemoArguments& arguments, const sim::HttpFront& front) {
   // Polls are hours apart in simulated time, so the detection windows must be longer than their defaults.
-  std::vector<std::string> defaults{"listen=127.0.0.1:10920", "detect.lag_window=1d", "detect.lag_floor=6h",
-                                    "log.level=error"};
+  std::vector<std::string> defaults{fmt::format("listen={}", DemoArguments::kDefaultListen), "detect.lag_window=1d",
+                                    "detect.lag_floor=6h", "log.level=error"};
   if (arguments.days_per_second) {
     defaults.insert(defaults.end(), {"poll.interval=250ms", "poll.topology_interval=2s", "poll.request_timeout=2s",
                                      "poll.broker_stats_idle_timeout=2s", "poll.topic_requests_per_second=500",
@@ -68,10 +64,33 @@ Result<settings::Settings> demo_settings(const DemoArguments& arguments, const s
                      "poll.healthy_sample_ratio=0", "poll.topic_requests_per_second=10000",
                      "poll.metadata_requests_per_second=10000"});
   }
+  const auto bookies = front.bookie_urls();
+  for (std::size_t i = 0; i < bookies.size(); ++i)
+    defaults.push_back(fmt::format("clusters.0.bookies.urls.{}={}", i, bookies[i]));
   auto common = arguments.common;
   common.url = front.url();
   common.sets.insert(common.sets.begin(), defaults.begin(), defaults.end());
   return load_settings(common);
+}
+
+// Returns the arguments with which the suggested commands reach the simulated brokers and bookies.
+advice::Invocation demo_invocation(const DemoArguments& arguments, const sim::HttpFront& front) {
+  auto invocation = arguments.invocation;
+  for (auto& given : invocation.by_command | std::views::values) {
+    given.insert(given.begin(), advice::GivenArgument{"", front.url()});
+    given.push_back({"--set", fmt::format("clusters.0.bookies.metrics_port={}", front.bookie_port())});
+  }
+  return invocation;
+}
+
+// The demo usually runs from a build folder, where a shell would not find the programs.
+void print_how_to_try_commands() {
+  std::cout << "\nTry the commands in a second terminal, and watch the disk usage in the web UI.\n";
+  std::error_code error;
+  const auto program = std::filesystem::read_symlink("/proc/self/exe", error);
+  if (error) return;
+  std::cout << fmt::format("If Tidemark is not installed, run this there first:\n  export PATH={}:\"$PATH\"\n",
+                           report::shell_word(program.parent_path().string()));
 }
 
 // Runs the daemon against a simulated cluster. By default it fast-forwards by kFastForward and then continues in real
@@ -87,24 +106,23 @@ class Demo {
     auto scenario = sim::demo(clock().now(), arguments_.seed);
     // Do not simulate a hung broker when fast-forwarding, because its request timeouts take real time.
     scenario.scenarios.hung_broker = playback_clock_.has_value();
-    if (!playback_clock_) scenario.world.step = std::chrono::minutes{10};  // Longer simulation steps use less CPU.
+    if (!playback_clock_) {
+      scenario.world.step = std::chrono::minutes{10};                  // Longer simulation steps use less CPU.
+      scenario.world.settings.stats_period = std::chrono::seconds{5};  // The next poll then sees a cleanup.
+    }
     cluster_.emplace(scenario, clock());
     sim::FrontOptions front_options;
-    front_options.keep_bookie_names = true;
     if (playback_clock_) front_options.clock_to_pause = &*playback_clock_;
     auto front = sim::HttpFront::open(io_.get_executor(), *cluster_, front_options);
     if (!front) return fail(front.error());
     if (auto started = start_service(**front); !started) return fail_input(started.error());
     const auto pace = playback_clock_ ? fmt::format("playing {} days per second", *arguments_.days_per_second)
                                       : fmt::format("fast-forwarding {} days", kFastForward.count());
-    std::cout << fmt::format("Monitoring a simulated cluster at {}, {}...", (*front)->url(), pace) << std::endl;
-    if (playback_clock_) {
-      print_bookie_urls(**front);
-      keep_serving();
-    }
+    std::cout << fmt::format("Monitoring a simulated cluster at {},\n{}...", (*front)->url(), pace) << std::endl;
+    if (playback_clock_) keep_serving();
     io_.run();
     (*front)->stop();
-    if (playback_clock_ && evaluation_) print_summary();
+    if (playback_clock_ && last_poll_.evaluation) print_scan();
     return service_->failed() ? kUnreachable : kClean;
   }
 
@@ -115,15 +133,11 @@ class Demo {
     auto settings = demo_settings(arguments_, front);
     if (!settings) return settings.error();
     ServiceOptions options;
-    const auto names = cluster_->bookie_names();
-    const auto addresses = front.bookie_urls();
-    for (std::size_t i = 0; i < names.size(); ++i)
-      options.bookies[names[i]] = urls::parse_url(addresses[i]).value().origin;
-    options.on_poll = [this](const std::string&, const PollResult& result) {
-      evaluation_ = result.evaluation;
-      snapshot_ = result.snapshot;
+    options.invocation = demo_invocation(arguments_, front);
+    options.on_poll = [this](const std::string&, const PollResult& result) { last_poll_ = result; };
+    options.on_listening = [this, host = urls::parse_host_port(settings->listen).value().host](std::uint16_t port) {
+      url_ = urls::Origin(false, host == "0.0.0.0" ? "127.0.0.1" : host, port).url() + "/";
     };
-    options.on_listening = [this](std::uint16_t port) { url_ = fmt::format("http://127.0.0.1:{}/", port); };
     if (playback_clock_) {
       options.time_scale = playback_clock_->factor();
     } else {
@@ -145,27 +159,22 @@ class Demo {
       return Duration{0};
     }
     if (serving_) return kRealTimePollInterval;
-    print_summary();
+    print_scan();
     if (arguments_.serve || duration_.count() > 0 || isatty(STDOUT_FILENO) != 0) {
+      print_how_to_try_commands();
       keep_serving();
     } else {
-      std::cout << "Run with --serve to browse all findings at " << url_ << std::endl;
+      std::cout << "\nThe simulated cluster stops now, so these commands no longer reach it.\n"
+                   "Run with --serve to try them, and to open the web UI at "
+                << url_ << std::endl;
       service_->stop();
     }
     return kRealTimePollInterval;
   }
 
-  // The names of the bookies do not resolve, so a user needs these URLs to try the commands of a runbook.
-  void print_bookie_urls(const sim::HttpFront& front) const {
-    const auto names = cluster_->bookie_names();
-    const auto addresses = front.bookie_urls();
-    for (std::size_t i = 0; i < names.size(); ++i)
-      std::cout << fmt::format("The admin API of {} is at {}\n", names[i], addresses[i]);
-  }
-
   void keep_serving() {
     serving_ = true;
-    std::cout << "Serving metrics and all findings at " << url_ << " (Ctrl-C to stop)" << std::endl;
+    std::cout << "Serving the web UI and metrics at " << url_ << " (Ctrl-C to stop)" << std::endl;
     if (duration_.count() == 0) return;
     stop_timer_.expires_after(duration_);
     stop_timer_.async_wait([this](const boost::system::error_code& cancelled) {
@@ -173,28 +182,13 @@ class Demo {
     });
   }
 
-  // Prints the totals, the worst subscriptions and the main trends, which together fit an 80x24 terminal.
-  void print_summary() const {
-    const auto width = terminal_options().width;
-    const auto print = [&](std::string_view rule, std::string_view subject, const std::string& summary) {
-      std::cout << fmt::format("{}: {}\n", rule, subject) << report::wrap(summary, width, 4);
-    };
-    const auto headline = fmt::format("{} {}", fmt::join(advice::advise({*snapshot_, *evaluation_}).headline, " "),
-                                      report::subscriptions_text(*evaluation_));
-    std::cout << "\n" << report::wrap(headline, width);
-    const auto largest = report::largest_first(*evaluation_);
-    const auto is_single = [](const results::Group& group) { return group.members.total() == 1; };
-    for (const auto& group : largest | std::views::filter(is_single) | std::views::take(1)) {
-      const auto& one = group.worst;
-      print(model::name_of(one.state), fmt::format("{} [{}]", results::topic_of(one), one.cursor),
-            report::reason_text(one, evaluation_->at_ms));
-    }
-    for (const std::string_view rule :
-         {"subscription_count_growth", "disk_growth_flat_traffic", "disk_full_forecast"}) {
-      const auto found = std::ranges::find(evaluation_->findings, rule, &model::Finding::rule);
-      if (found != evaluation_->findings.end()) print(rule, found->subject, found->summary);
-    }
-    std::cout << std::endl;
+  // Prints the last poll as `tidemark scan` does.
+  void print_scan() const {
+    const auto problems = last_poll_.problem_lines();
+    const advice::Situation situation{*last_poll_.snapshot, *last_poll_.evaluation, last_poll_.details->invocation,
+                                      !problems.empty()};
+    std::cout << "\n";
+    print_findings({.situation = situation, .problems = problems, .limits = {}}, OutputArguments{});
   }
 
   const DemoArguments& arguments_;
@@ -205,8 +199,7 @@ class Demo {
   boost::asio::steady_timer stop_timer_{io_};
   std::optional<sim::SimulatedCluster> cluster_;
   std::optional<Service> service_;
-  std::shared_ptr<const results::Evaluation> evaluation_;
-  std::shared_ptr<const model::Snapshot> snapshot_;
+  PollResult last_poll_;
   std::string url_;
   bool serving_ = false;
 };

@@ -106,7 +106,6 @@ Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(const asio::any_i
                                                                const MonitorOptions& options) {
   auto connection = connection_of(settings, cluster);
   if (!connection) return connection.error();
-  connection->bookies.insert(options.bookies.begin(), options.bookies.end());
   if (!options.serving) {  // The daemon instead tries to read the token file in each poll.
     if (auto readable = connection->credentials.check(); !readable) return readable.error();
   }

@@ -56,8 +56,6 @@ struct MonitorOptions {
   collect::Observer* observer = nullptr;  // If set, it receives the request events instead of the request metrics.
   // Simulated seconds per real second.
   double time_scale = 1;
-  // The addresses of simulated bookies, keyed by the host:port under which they are reported.
-  std::map<std::string, urls::Origin> bookies;
   advice::Invocation invocation;  // see PollDetails
 };
 

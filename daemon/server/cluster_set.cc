@@ -24,7 +24,6 @@ Result<std::unique_ptr<ClusterSet>> ClusterSet::create(ServiceContext& context, 
   std::unique_ptr<ClusterSet> set(new ClusterSet(context, std::move(settings)));
   MonitorOptions options;
   options.time_scale = context.options.time_scale;
-  options.bookies = context.options.bookies;
   options.invocation = context.options.invocation;
   options.serving = true;
   for (const auto& configured : set->settings_.clusters) {

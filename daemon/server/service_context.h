@@ -5,14 +5,12 @@
 #include <boost/asio/thread_pool.hpp>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
 
 #include "advice/command.h"
 #include "base/time.h"
-#include "base/url.h"
 #include "daemon/web/page_cache.h"
 #include "report/metrics/self_metrics.h"
 #include "settings/settings.h"
@@ -31,8 +29,6 @@ struct ServiceOptions {
   std::function<void(std::uint16_t port)> on_listening;
   // Simulated seconds per real second.
   double time_scale = 1;
-  // See MonitorOptions::bookies.
-  std::map<std::string, urls::Origin> bookies;
   // See PollDetails::invocation.
   advice::Invocation invocation;
   // Lets a simulation advance its clock between polls. Receives the time until the next poll is due, and returns how

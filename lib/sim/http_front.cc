@@ -10,7 +10,6 @@
 namespace tidemark::sim {
 namespace {
 
-const std::string kLoopback = "127.0.0.1";
 constexpr std::size_t kMaxUnchunkedBytes = 32768;  // Jetty uses chunked transfer encoding for larger bodies.
 
 // The response has no Date header, because simulated time differs from the system clock.
@@ -48,9 +47,11 @@ Result<std::unique_ptr<HttpFront>> HttpFront::open(boost::asio::any_io_executor 
     brokers[i].set_address(name_of(front->brokers_[i]));
   }
   for (std::size_t i = 0; i < bookies.size(); ++i) {
+    front->bookies_[i].host = "127.0.1." + std::to_string(i + 1);
+    front->bookies_[i].port = front->bookie_port();  // 0 for the first bookie, which picks a free port
     auto open = front->listen(front->bookies_[i], model::Target::kBookie, i);
     if (!open) return open.error();
-    if (!front->options_.keep_bookie_names) bookies[i].set_address(name_of(front->bookies_[i]));
+    bookies[i].set_address(name_of(front->bookies_[i]));
   }
   return front;
 }
@@ -58,10 +59,10 @@ Result<std::unique_ptr<HttpFront>> HttpFront::open(boost::asio::any_io_executor 
 HttpFront::HttpFront(boost::asio::any_io_executor executor, SimulatedCluster& cluster, FrontOptions options)
     : executor_(std::move(executor)), cluster_(cluster), options_(options) {}
 
-std::string HttpFront::name_of(const Node& node) { return kLoopback + ':' + std::to_string(node.port); }
+std::string HttpFront::name_of(const Node& node) { return node.host + ':' + std::to_string(node.port); }
 
 Result<void> HttpFront::listen(Node& node, model::Target target, std::size_t index) {
-  auto server = HttpServer::listen(executor_, kLoopback, node.port, [=, this](const auto& request, auto* socket) {
+  auto server = HttpServer::listen(executor_, node.host, node.port, [=, this](const auto& request, auto* socket) {
     return send_reply(handle(target, index, request), socket);
   });
   if (!server) return server.error();

@@ -1,6 +1,6 @@
 #pragma once
-// Serves a simulated cluster over HTTP, with one port per broker and bookie. Use HttpFront and the cluster only from
-// the executor's thread.
+// Serves a simulated cluster over HTTP, on loopback addresses. Use HttpFront and the cluster only from the
+// executor's thread.
 
 #include <boost/asio/any_io_executor.hpp>
 #include <cstdint>
@@ -17,7 +17,6 @@ namespace tidemark::sim {
 
 struct FrontOptions {
   ScaledClock* clock_to_pause = nullptr;  // Optional clock to pause while the simulation catches up. Not owned.
-  bool keep_bookie_names = false;         // If true, bookies keep names such as "bookie-0:8000", which do not resolve.
 };
 
 class HttpFront {
@@ -32,6 +31,8 @@ class HttpFront {
   std::string url() const { return broker_urls().front(); }  // Admin URL of the first broker.
   std::vector<std::string> broker_urls() const { return urls_of(brokers_); }
   std::vector<std::string> bookie_urls() const { return urls_of(bookies_); }
+  // As in a real cluster, the bookies have one host each and the same HTTP port, so that a client can discover them.
+  std::uint16_t bookie_port() const { return bookies_.front().port; }
 
   // Returns the number of requests that all brokers and bookies have received.
   std::uint64_t requests() const { return requests_; }
@@ -40,6 +41,7 @@ class HttpFront {
 
  private:
   struct Node {
+    std::string host = "127.0.0.1";
     std::uint16_t port = 0;
     // Null while the simulated broker is down, so that its port refuses connections.
     std::unique_ptr<HttpServer> server;

@@ -49,7 +49,7 @@ def test_overview_agrees_with_the_metrics(api):
 
 def test_disks_have_history_and_a_forecast(api):
     overview, bookies = from_one_poll(api, lambda: (api.get("overview"), api.get("bookies")["bookies"]))
-    assert [bookie["name"] for bookie in bookies] == [f"bookie-{i}:8000" for i in range(3)]
+    assert [bookie["name"].partition(":")[0] for bookie in bookies] == ["127.0.1.1", "127.0.1.2", "127.0.1.3"]
     for series in [overview["disk_usage_ratio"], overview["published_bytes_per_second"], *(bookie["disks"][0]["history"] for bookie in bookies)]:
         assert len(series) > 20 and series[-1][0] - series[0][0] > 7 * DAY_MS and series[-1][1] > 0
     [growth] = api.get("findings/search", rule="disk_growth_flat_traffic")["findings"]

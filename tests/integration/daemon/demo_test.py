@@ -3,32 +3,62 @@ import json
 import os
 import pty
 import re
+import shlex
 import signal
 import subprocess
 import time
 import urllib.request
 
 import pytest
+from support.demo import running_demo
+from support.openapi import Api
 from support.program import run
 from support.waiting import wait_until
 
 DEADLINE = 300
 
 
-def test_prints_one_screen_and_exits_without_a_terminal():
+def test_prints_the_scan_and_exits_without_a_terminal():
     result = run("demo", timeout=DEADLINE)
     assert (result.code, result.err) == (0, "")
-    assert sum(len(line) // 80 + 1 for line in result.out.splitlines()) <= 24, "the output fits an 80x24 terminal"
-    assert {"abandoned", "subscription_count_growth", "disk_growth_flat_traffic"} <= set(re.findall(r"^(\w+): ", result.out, re.M))
-    assert re.search(r"[1-9]\d* abandoned", result.out)
-    assert re.search(r"--serve .* http://127.0.0.1:\d+/", result.out)
+    for line in (r"Disk \d+% full", "CAUSE ", r"abandoned .* dashboard-trial", "Next steps", r"Run with --serve .* http://127.0.0.1:\d+/"):
+        assert re.search(f"^{line}", result.out, re.M), result.out
+
+
+def test_pasted_commands_free_the_disk_as_the_overview_predicts(tmp_path):
+    def printed_command(start, text):
+        return re.search(rf"^ +({start}.*)", text.replace("\\\n", ""), re.M)[1]
+
+    def paste(command):
+        shell = subprocess.run(["sh", "-c", f"{set_path}; {command} 2>&1"], cwd=tmp_path, capture_output=True, text=True, timeout=DEADLINE)
+        assert shell.returncode == 0, shell.stdout
+        return shell.stdout
+
+    def fullest_disk():
+        return max(bookie["disks"][0]["usage_ratio"] for bookie in api.get("bookies")["bookies"])
+
+    with running_demo(tmp_path) as url:
+        api, printed = Api(url), (tmp_path / "demo.log").read_text()
+        set_path, plan = printed_command("export PATH", printed), printed_command("tidemark plan", printed)
+        before = api.get("overview")
+        predicted = before["disk_after_step"]
+        assert shlex.split(before["actions"][predicted["step"] - 1]["command"]) == shlex.split(plan)
+        assert "BROKER_URL" not in json.dumps(before)
+        assert "% full" in paste(before["plan_command"].replace(" plan ", " scan ") + " --fail-on never")
+        assert fullest_disk() > 2 * predicted["usage_ratio"]
+
+        cleanup = paste(printed_command("tidemark-cleanup", paste(plan)) + " --approve '*' --yes")
+
+        assert "Disk usage before and after" in cleanup
+        wait_until(lambda: fullest_disk() < predicted["usage_ratio"] + 0.05, "the disk usage falls")
+        wait_until(lambda: api.get("overview")["reclaimable_bytes"] < before["reclaimable_bytes"] / 100, "the leaks are gone")
 
 
 @pytest.mark.parametrize("open_output, arguments", [(pty.openpty, []), (os.pipe, ["--serve"])], ids=["terminal", "serve"])
 def test_serves_current_findings_until_interrupted(tidemark, open_output, arguments):
     reader, writer = open_output()
     os.set_blocking(reader, False)
-    process = subprocess.Popen([tidemark, "demo", "--set", "listen=127.0.0.1:0", *arguments], stdout=writer)
+    process = subprocess.Popen([tidemark, "demo", "--listen", ":0", *arguments], stdout=writer)
     output = bytearray()
     try:
         with open(reader, "rb", buffering=0) as stream:

@@ -82,9 +82,8 @@ def demo_bookies(stack):
                                            if name == "tidemark_bookie_dir_usage_ratio")]
 
 
-def set_read_only(stack, bookie, read_only):
-    url = re.search(rf"admin API of {bookie} is at (\S+)", stack.log("demo"))[1]
-    request(f"{url}/api/v1/bookie/state/readonly", "PUT", {"readOnly": read_only})
+def set_read_only(bookie, read_only):
+    request(f"http://{bookie}/api/v1/bookie/state/readonly", "PUT", {"readOnly": read_only})
 
 
 def unsubscribe(stack, namespace, prefix=""):
@@ -102,13 +101,13 @@ def unsubscribe(stack, namespace, prefix=""):
 def test_read_only_bookies_page(stack):
     stack.wait(lambda: len(demo_bookies(stack)) == 3, "the demo exports three bookies")
     first, second, _ = demo_bookies(stack)
-    set_read_only(stack, first, True)
+    set_read_only(first, True)
     stack.wait_firing("pager", "TidemarkBookieReadOnly", bookie=first)
     stack.wait_firing("platform", "TidemarkBookieLost", pulsar_cluster="demo")
-    set_read_only(stack, second, True)
+    set_read_only(second, True)
     stack.wait_firing("pager", "TidemarkWritesFail", pulsar_cluster="demo", rule="writable_bookies_low")
     for bookie in (first, second):
-        set_read_only(stack, bookie, False)
+        set_read_only(bookie, False)
     for name in ("TidemarkBookieReadOnly", "TidemarkWritesFail", "TidemarkBookieLost"):
         stack.wait_resolved(name, pulsar_cluster="demo")
 

@@ -32,9 +32,7 @@ struct DemoOverHttp {
   }
 
   Result<http::Response> get(const std::string& base, const std::string& path, http::GetOptions get_options = {}) {
-    const auto colon = base.rfind(':');
-    const urls::Origin origin(/*tls_in=*/false, "127.0.0.1",
-                              static_cast<std::uint16_t>(std::stoi(base.substr(colon + 1))));
+    const auto origin = urls::parse_url(base).value().origin;
     return io.run(client->get(origin, path, std::move(get_options)));
   }
   std::string body(const std::string& base, const std::string& path) { return get(base, path).value().body; }
