@@ -90,9 +90,10 @@ class Browser:
         return self.wait(lambda: next((found for found in self.texts(selector) if text in found), None), f"{selector} shows {text!r}")
 
     def click(self, selector, text=""):
-        """Clicks the first element that matches `selector` and contains `text`."""
+        """Clicks the first visible element that matches `selector` and contains `text`."""
         def attempt():
-            element = self.run("return [...document.querySelectorAll(arguments[0])].find((e) => e.textContent.includes(arguments[1]))", selector, text)
+            element = self.run("return [...document.querySelectorAll(arguments[0])].find((e) => e.textContent.includes(arguments[1])"
+                               " && (e.closest('select') ?? e).checkVisibility())", selector, text)
             if element:
                 element.click()
             return element

@@ -57,6 +57,24 @@ def test_page_fits_a_phone(browser, demo, page):
     assert browser.run("return document.documentElement.scrollWidth") <= 390
 
 
+@pytest.mark.parametrize("page", ["overview", "subscriptions"])
+def test_phone_shows_the_sizes_without_scrolling_sideways(browser, demo, page):
+    browser.emulate(width=390)
+    browser.open(demo + DEMO_PAGES[page])
+    assert re.fullmatch(r"dashboard-trial shop/clicks/raw-0 abandoned .* GB .* GB", browser.texts("tbody tr")[0])
+    assert browser.run("return document.querySelector('table').getBoundingClientRect().right") <= 390
+
+
+def test_first_screen_has_the_critical_findings_both_forecasts_and_the_step(browser, demo):
+    browser.emulate(width=1280, height=800)
+    browser.open(demo)
+    step = api(demo, "overview")["disk_after_step"]["step"]
+    screen = " ".join(browser.texts(".answer, .outlook"))
+    for text in ("read-only in", "delayed messages expired", "Replicator has a backlog", f"Forecast without step {step}", f"With step {step}", "tidemark plan"):
+        assert screen.count(text) == 1, text
+    assert browser.run("return document.querySelector('.outlook').getBoundingClientRect().bottom") <= 800
+
+
 def test_subscription_page_shows_the_consumer_that_names_the_owner(browser, demo):
     browser.open(demo + fragment("subscription", topic="persistent://analytics/archive/year-2018", subscription="loader"))
     assert "team-archive" in browser.wait_text(".stat", "Owner")
@@ -67,11 +85,10 @@ def test_subscription_page_shows_the_consumer_that_names_the_owner(browser, demo
 def test_overview_leads_to_a_plan_for_the_largest_leak(browser, demo):
     browser.open(demo)
     overview = api(demo, "overview")
-    assert size_in(browser.wait_text(".stat", "Reclaimable")) == pytest.approx(overview["reclaimable_bytes"], rel=0.02)
-    assert re.search(r"in \d+d", browser.wait_text(".stat", "First disk full"))
-    assert {"Forecast", "All ledger disks", "Publish rate (right axis)"} <= set(browser.texts(".legend > span"))
+    assert size_in(browser.wait_text(".totals", "The default plan frees")) == pytest.approx(overview["reclaimable_bytes"], rel=0.02)
+    assert {"This disk", "All ledger disks", "Publish rate (right axis)"} <= set(browser.texts(".legend > span"))
     assert browser.texts(".answer h2") == overview["answer"][:1]
-    assert "Plan the removal of 'dashboard-trial'" in browser.wait_text(".answer li", "tidemark plan")
+    assert "Plan the removal of 'dashboard-trial'" in browser.wait_text(".steps li", "tidemark plan")
 
     browser.click("a", "dashboard-trial")
     assert "team-clicks" in browser.wait_text(".card", "What to do")
@@ -92,7 +109,7 @@ def test_overview_accounts_for_the_used_disk_space(browser, demo):
     browser.open(demo)
     storage = api(demo, "overview")["storage"]
     fullest = max(api(demo, "bookies")["bookies"], key=lambda bookie: max(disk["usage_ratio"] for disk in bookie["disks"]))
-    assert re.fullmatch(rf"Fullest disk [\d.]+% Limit 95%, on {fullest['name']}", browser.texts("#page .stat")[0])
+    assert f"Disk usage of {fullest['name']}" in browser.texts("h2")
     assert sizes("Topic data by cause") == close_to(sorted(filter(None, storage["by_cause"].values()), reverse=True))
     for title, key in {"Largest namespaces": "namespaces", "Largest owners": "owners", "Largest topics": "largest_topics"}.items():
         assert sizes(title) == close_to([share["topic_bytes"] for share in storage[key][:6]])
@@ -232,7 +249,7 @@ def test_keyboard_reaches_the_plan_and_returns(browser, demo):
         return browser.run("return document.activeElement.textContent")
 
     def tab_to(text):
-        for _ in range(30):
+        for _ in range(40):
             browser.press(Keys.TAB)
             if focused() == text:
                 return

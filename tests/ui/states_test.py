@@ -74,6 +74,20 @@ def test_the_first_poll_draws_the_forecast(browser, broker, show):
         assert browser.run("return Object.values(Chart.instances).at(-1).scales.x.max") / 1000 > time.time() + 2 * DAY
 
 
+def test_filling_disks_are_reported_once(browser, broker, show):
+    broker.configuration["managedLedgerDefaultEnsembleSize"] = "2"
+    broker.topics = [AgedTopic("orders", Subscription("debug", backlog=200, idle_days=20))]
+    with Bookie(92) as first, Bookie(93) as second:
+        show(broker.url, url_settings=f"    bookies: {{urls: ['{first.url}', '{second.url}']}}")
+        browser.wait_text(".legend", "With step 1")
+        assert not re.search("disk|bookie", " ".join(browser.texts(".answer li")), re.I)
+        browser.click("nav a", "Findings")
+        findings = browser.wait_text(".card", "about this problem")
+        assert findings.count("disk_full_forecast") == 1 and second.authority in findings and "writable_bookies_low" not in findings
+        browser.click("summary", "about this problem")
+        assert first.authority in browser.wait_text(".card", "writable_bookies_low")
+
+
 def test_long_names_wrap_only_at_separators(browser, broker, show):
     local = "customer-notification-preferences.reconciliation_deadline.europe-west-production-generation-seventeen"
     broker.topics = [Topic(local, Subscription("uninterrupted" * 12, backlog=120, idle_days=30))]
@@ -138,9 +152,8 @@ def test_read_only_bookie_comes_first(browser, broker, show, axe_violations):
         for bookie, status, percent in (writable, 1, 61), (full, 0, 96):
             bookie.override("/metrics", body=f"bookie_SERVER_STATUS {status}\nbookie_ledger_dir__data_usage {percent}\n", content_type="text/plain")
         show(broker.url, url_settings=f"    bookies: {{urls: ['{writable.url}', '{full.url}']}}")
-        browser.wait_text(".stat.critical", f"Read-only {full.authority}")
-        browser.wait_text(".stat.critical", f"Fullest disk 96% Limit 95%, on {full.authority}")
-        browser.click(".stat", "Read-only")
+        browser.wait_text(".answer.critical h2", f"Disk 96% full on {full.authority}; the bookie is read-only")
+        browser.click("a", "All bookies")
         browser.wait_text(".findings", "bookie_read_only")
         browser.wait_text(".page-heading", "1 of 2 are writable")
         assert "Reached" in browser.wait_text("tbody tr:first-child", f"{full.authority} read-only")
@@ -153,7 +166,7 @@ def test_dead_bookie_is_not_writable(browser, broker, show, axe_violations):
     with Bookie(50) as first, Bookie(50) as second:
         daemon = show(broker.url, url_settings=f"    bookies: {{urls: ['{first.url}', '{second.url}']}}")
         second.override(".*", raw=b"")
-        browser.wait_text(".notice.critical", "Only 1 of 2 bookies can accept writes")
+        browser.wait_text(".answer li", "Only 1 of 2 bookies can accept writes")
         browser.open(f"http://{daemon.address}/#/bookies")
         browser.wait_text(".page-heading", "1 of 2 are writable")
         assert "writable" not in browser.wait_text("tbody tr:first-child", f"{second.authority} not responding")
@@ -169,10 +182,8 @@ def test_first_day_shows_the_fullest_disk_and_the_idle_subscriptions(browser, br
         bookie.override("/metrics", body="bookie_SERVER_STATUS 1\nbookie_ledger_dir__data_usage 93.5\n", content_type="text/plain")
         daemon = show(broker.url, url_settings=f"    bookies: {{urls: ['{bookie.url}']}}")
         storage = json.loads(daemon.get("/api/v1/overview")[1])["storage"]
-        assert browser.texts(".stat")[:3] == [f"Fullest disk 93.5% Limit 95%, on {bookie.authority}",
-                                             "Disk forecast Unknown Not enough history",
-                                             "Reclaimable, one copy 0 B What the default cleanup plan frees"]
-        browser.wait_text(".stat:is(.warning, .critical)", "Fullest disk")
+        browser.wait_text(".answer:is(.warning, .critical) h2", f"Disk 94% full on {bookie.authority}")
+        assert browser.texts(".totals") == ["The default plan frees 0 B. Sizes count one copy."]
         assert storage["not_seen"] and browser.texts(".sentences li") == [text.replace("`", "") for text in storage["not_seen"]]
         rows = browser.texts("[aria-label='Largest subscription groups'] tbody tr")
         assert [row.partition(" acme/")[0] for row in rows] == ["nightly suspect", "hourly idle"]
@@ -199,7 +210,7 @@ def test_pages_show_the_groups_of_the_scan(browser, broker, show, axe_violations
     scanned = re.findall(r"^\w.*? (worker-\*|retired|debug|export|hourly) ", run("scan", broker.url, "--all", *options(FAST)).out, re.M)
     assert len(scanned) == 5
     daemon = show(broker.url)
-    browser.wait_text(".answer", "Plan the removal of 'worker-*' in acme/shop and ")
+    browser.wait_text(".steps", "Plan the removal of 'worker-*' in acme/shop and ")
     for page in "", fragment("subscriptions"):
         browser.open(f"http://{daemon.address}/{page}")
         browser.wait(lambda: [row.split()[0] for row in browser.texts("tbody tr") if not row.startswith("live")][:5] == scanned, f"the rows are {scanned}")
@@ -231,14 +242,14 @@ def test_waits_for_the_first_poll(browser, broker, show, axe_violations):
     browser.wait_text("h1", "Waiting for the first poll")
     assert axe_violations() == []
     released.set()
-    browser.wait_text(".answer", "removal of 'gone'")
+    browser.wait_text(".steps", "removal of 'gone'")
 
 
 def test_healthy_cluster_shows_empty_states(browser, broker, show, axe_violations):
     broker.topics = [Topic("payments", Subscription("billing", consumers=2))]
     show(broker.url)
     browser.wait_text(".empty", "No confirmed leaks")
-    browser.wait_text(".stat", "No bookie metrics")
+    browser.wait_text(".empty", "No bookie metrics")
     assert not browser.all(".notice") and axe_violations() == []
     browser.click("nav a", "Bookies")
     browser.wait_text(".empty", "No bookie metrics")
@@ -266,10 +277,10 @@ def test_broker_outage_marks_the_data_as_stale(browser, broker, show, axe_violat
 
 def test_stopped_daemon_keeps_the_last_data_on_screen(browser, broker, show):
     daemon = show(broker.url)
-    browser.wait_text(".answer", "Plan the removal")
+    browser.wait_text(".steps", "Plan the removal")
     daemon.end()
     browser.wait_text("#banner", "Tidemark is not responding. This page shows data from")
-    browser.wait_text(".answer", "Plan the removal")
+    browser.wait_text(".steps", "Plan the removal")
     browser.click("nav a", "Bookies")
     browser.wait_text("h1", "Cannot load this page")
     assert_only_failed_requests(browser, "net::ERR_")
@@ -290,9 +301,9 @@ def test_bad_links_are_explained(browser, broker, show):
 def test_links_stay_in_the_selected_cluster(browser, broker, show):
     with Broker([Topic("parcels", Subscription("west-leak", backlog=120, idle_days=30))], cluster="west") as west:
         show(broker.url, url_settings=f"    name: east\n  - url: {west.url}\n    name: west")
-        browser.wait_text(".answer", "removal of 'gone'")
+        browser.wait_text(".steps", "removal of 'gone'")
         browser.click("#cluster option", "west")
-        browser.wait_text(".answer", "removal of 'west-leak'")
+        browser.wait_text(".steps", "removal of 'west-leak'")
         browser.click("nav a", "Subscriptions")
         browser.wait_text("h1", "Subscriptions")
         browser.click("td a", "west-leak")

@@ -12,18 +12,20 @@ const highestUsage = (bookie) => Math.max(0, ...bookie.disks.map((disk) => disk.
 const fullTime = (disk) => disk.forecast?.full_ms ?? Number.MAX_VALUE;
 const stopTime = (bookie) => (isStopped(bookie) ? 0 : Math.min(Number.MAX_VALUE, ...bookie.disks.map(fullTime)));
 
+export const byUrgency = (a, b) => stopTime(a) - stopTime(b) || highestUsage(b) - highestUsage(a);
+
 /** Returns the disk that is forecast to fill first, or else the fullest one. Undefined if the bookie has no known disk. */
 export const diskToWatch = (bookie) =>
   bookie.disks.toSorted((a, b) => fullTime(a) - fullTime(b) || b.usage_ratio - a.usage_ratio)[0];
 
-export function fullIn(bookie, nowMs) {
+function fullIn(bookie, nowMs) {
   const forecast = diskToWatch(bookie)?.forecast;
   if (bookie.status === "read_only" || (forecast?.full_ms && forecast.full_ms <= nowMs)) return "Now";
   return forecast ? format.duration(forecast.full_ms && forecast.full_ms - nowMs) : "Unknown";
 }
 
 /** Returns the severity that the daemon has given to the bookie's dates, or "" if none is a warning. */
-export function urgencyTone(bookie) {
+function urgencyTone(bookie) {
   const severities = bookie.disks.map((disk) => disk.forecast?.severity);
   return isStopped(bookie) || severities.includes("critical") ? "critical" : severities.includes("warning") ? "warning" : "";
 }
@@ -104,7 +106,7 @@ function usageChart(bookie, nowMs) {
 }
 
 /** Returns a notice if the cluster has too few writable bookies. */
-export async function loadShortage(api) {
+async function loadShortage(api) {
   const { findings } = await api.get("findings/search", { rule: "writable_bookies_low" });
   return findings.filter(({ severity }) => severity === "critical").map(({ summary }) => notice("critical", summary));
 }
@@ -131,7 +133,7 @@ export async function bookiesPage({ api, params }) {
       ),
     ];
   }
-  bookies.sort((a, b) => stopTime(a) - stopTime(b) || highestUsage(b) - highestUsage(a));
+  bookies.sort(byUrgency);
   const shown = bookies.find((bookie) => bookie.name === params.bookie) ?? bookies[0];
   const findingsOf = (bookie) => findings.filter((finding) => finding.subject === bookie.name);
   return [

@@ -114,13 +114,35 @@ export function destroyDetachedCharts() {
   }
 }
 
-/** Returns the series that extends a disk's usage to its limit, unless that is more than a month away. */
-export function forecastSeries(disk, limitRatio, nowMs) {
+const WEEK_MS = 7 * format.DAY_MS;
+const FORECAST_HORIZON_MS = 30 * format.DAY_MS;
+
+/** Returns a straight line with enough points for tooltips. */
+const straightLine = (startMs, lengthMs, from, to) =>
+  Array.from({ length: 25 }, (_, i) => [startMs + (lengthMs * i) / 24, from + ((to - from) * i) / 24]);
+
+/** Returns the series that extends a disk's usage to its limit, or for one week if that is over a month away. */
+export function forecastSeries(disk, limitRatio, nowMs, label = "Forecast") {
   const leftMs = disk.forecast?.full_ms - nowMs;
-  if (!(leftMs > 0 && leftMs <= 30 * format.DAY_MS)) return [];
-  const usage = disk.usage_ratio;
-  const points = Array.from({ length: 25 }, (_, i) => [nowMs + (leftMs * i) / 24, usage + ((limitRatio - usage) * i) / 24]);
-  return [{ label: "Forecast", tone: "warning", dashed: true, points }];
+  if (!(leftMs > 0)) return [];
+  const lengthMs = leftMs <= FORECAST_HORIZON_MS ? leftMs : WEEK_MS;
+  const end = disk.usage_ratio + ((limitRatio - disk.usage_ratio) * lengthMs) / leftMs;
+  return [{ label, tone: "warning", dashed: true, points: straightLine(nowMs, lengthMs, disk.usage_ratio, end) }];
+}
+
+/** Returns the series for the API's `disk_after_step`. It covers twice the time that `disk` has left, from 7 to 30 days. */
+export function afterStepSeries(after, disk, limitRatio, nowMs) {
+  const leftMs = (disk.forecast?.full_ms ?? nowMs) - nowMs;
+  const perMs = Math.max(after.ratio_per_day, 0) / format.DAY_MS;
+  const untilLimitMs = perMs > 0 ? Math.max(limitRatio - after.usage_ratio, 0) / perMs : Infinity;
+  const lengthMs = Math.min(Math.max(2 * leftMs, WEEK_MS), FORECAST_HORIZON_MS, untilLimitMs);
+  const line = straightLine(nowMs, lengthMs, after.usage_ratio, after.usage_ratio + perMs * lengthMs);
+  return {
+    label: `With step ${after.step}${after.conditional ? ", if other backlogs keep growing" : ""}`,
+    tone: "good",
+    dashed: true,
+    points: [[nowMs, disk.usage_ratio], ...line],
+  };
 }
 
 /** Returns a horizontal line at a bookie's usage limit that spans the given series. */

@@ -51,6 +51,9 @@ export const stateBadges = (cursor) =>
     keptBadge(cursor),
   );
 
+/** On a phone, the topic and state go below a subscription's name, which leaves room for its sizes. */
+export const phoneDetails = (row, topic) => el("div.phone-only", el("div.muted.quiet", topic), stateBadges(row));
+
 /** Names the groups that pin the same ledgers as a group, and gives their joint size. */
 export const overlapNote = ({ overlap }) =>
   overlap &&
@@ -87,9 +90,10 @@ export const reclaimable = (row) => [
 export const sizeAge = (row) =>
   row.size_age_seconds != null && `measured ${format.duration(row.size_age_seconds * 1000)}\u00a0ago`;
 
+/** Shows what a row pins. Most sizes are a few polls old, so an age below an hour is only a tooltip. */
 export const pinned = (row) => [
-  size(row, row.pinned_bytes),
-  sizeAge(row) && el("div.muted", sizeAge(row)),
+  el("span", { title: sizeAge(row) }, size(row, row.pinned_bytes)),
+  row.size_age_seconds * 1000 >= format.HOUR_MS && el("div.muted", sizeAge(row)),
 ];
 
 export const heading = (title, subtitle, ...actions) =>

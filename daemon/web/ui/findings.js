@@ -21,8 +21,11 @@ import { el } from "./dom.js";
 import * as format from "./format.js";
 import { href, hrefWith } from "./route.js";
 
-function subjectOf({ level, subject, namespace, topic, subscription, group, count }) {
-  if (group && count > 1) return [link(href("subscriptions", { namespace, group }), name(group)), muted(" in "), namespaceLink(namespace)];
+const SEVERITIES = ["critical", "warning", "info"];
+
+export function subjectOf({ level, subject, namespace, topic, subscription, group, count }) {
+  if (group && count > 1)
+    return [link(href("subscriptions", { namespace, group }), name(group)), muted(" in "), namespaceLink(namespace)];
   if (topic && subscription) return [subscriptionLink(topic, subscription), muted(" on "), topicLink(topic)];
   if (topic) return topicLink(topic);
   if (namespace) return namespaceLink(namespace);
@@ -48,11 +51,31 @@ function evidenceOf({ evidence }) {
 const totalOf = ({ count, min_pinned_bytes: bytes }) =>
   count > 1 && bytes > 0 && el("p", `Together, ${format.count(count, "cursor")} pin at least ${format.bytes(bytes)}.`);
 
-/** Lists entries of /api/v1/findings/search. A run of findings with the same remedy shows it once. */
-export const findingList = (findings) =>
+/** True for a disk's forecast, and for the cluster's findings that only say the same about all disks. */
+export function isAboutFillingDisks({ rule, severity, evidence }) {
+  if (rule === "writable_bookies_low") return severity === "warning" && evidence.writable === evidence.bookies;
+  return rule === "disk_full_forecast" || rule === "disk_growth_flat_traffic";
+}
+
+/** Groups the findings that report one problem on several bookies or levels. Each group starts with its most urgent. */
+function groupRepeats(findings) {
+  const groups = new Map();
+  for (const finding of findings) {
+    let key = finding;
+    if (isAboutFillingDisks(finding)) key = "filling disks";
+    else if (finding.level === "bookie") key = `${finding.rule} ${finding.remedy}`;
+    groups.set(key, [...(groups.get(key) ?? []), finding]);
+  }
+  const rank = ({ severity }) => SEVERITIES.indexOf(severity);
+  const fullTime = ({ evidence }) => evidence.full_ms ?? Number.MAX_VALUE;
+  return [...groups.values()].map((group) => group.sort((a, b) => rank(a) - rank(b) || fullTime(a) - fullTime(b)));
+}
+
+/** A run of findings with the same remedy shows it once. */
+const groupList = (groups) =>
   el(
     "ul.findings",
-    findings.map((finding, i) =>
+    groups.map(([finding, ...repeats], i) =>
       el(
         "li",
         badge(finding.severity, finding.severity),
@@ -61,13 +84,22 @@ export const findingList = (findings) =>
           el("p", el("strong", finding.rule), subjectOf(finding)),
           totalOf(finding),
           el("p", finding.count > 1 && muted("Largest in this group: "), finding.summary),
-          finding.remedy !== findings[i - 1]?.remedy && el("p.muted", prose(finding.remedy)),
+          finding.remedy !== groups[i - 1]?.[0].remedy && el("p.muted", prose(finding.remedy)),
           evidenceOf(finding),
+          repeats.length > 0 &&
+            el(
+              "details",
+              el("summary", `${format.count(repeats.length, "more finding")} about this problem`),
+              findingList(repeats),
+            ),
         ),
         finding.since_ms != null && muted(`since ${format.time(finding.since_ms)}`),
       ),
     ),
   );
+
+/** Lists entries of /api/v1/findings/search one by one. */
+export const findingList = (findings) => groupList(findings.map((finding) => [finding]));
 
 export async function findingsPage({ api, params }) {
   const { severity, rule, namespace, topic, subscription, offset } = params;
@@ -88,7 +120,10 @@ export async function findingsPage({ api, params }) {
       ? empty("No matching findings", "The problem may be resolved. ", link(href("findings"), "Clear all filters"))
       : empty("No findings", "No rule reports a problem.");
   return [
-    heading("Findings", `${format.number(page.total)} found, the most severe first. Pinned and reclaimable sizes count one copy.`),
+    heading(
+      "Findings",
+      `${format.number(page.total)} found, the most severe first. Pinned and reclaimable sizes count one copy.`,
+    ),
     el(
       "div.toolbar",
       { role: "search" },
@@ -108,10 +143,13 @@ export async function findingsPage({ api, params }) {
         "div.chips",
         { role: "group", "aria-label": "Severities" },
         chip(undefined, "All"),
-        ["critical", "warning", "info"].map((value) => chip(value, value)),
+        SEVERITIES.map((value) => chip(value, value)),
       ),
       filterChips(params, ["topic", "subscription"]),
     ),
-    el("section.card", page.findings.length ? [findingList(page.findings), pager(page)] : pastLastPage(page) || none),
+    el(
+      "section.card",
+      page.findings.length ? [groupList(groupRepeats(page.findings)), pager(page)] : pastLastPage(page) || none,
+    ),
   ];
 }

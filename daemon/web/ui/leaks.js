@@ -9,6 +9,7 @@ import {
   name,
   namespaceLink,
   ownerLink,
+  phoneDetails,
   pinned,
   reclaimable,
   stateBadges,
@@ -31,30 +32,50 @@ const leakHref = ({ members, namespace, group, topic, subscription }) =>
 
 const leakLink = (leak) => link(leakHref(leak), name(leak.members > 1 ? leak.group : leak.subscription));
 
-/** Lists a response of loadLeaks(). */
-export function leakCard(api, { subscriptions: leaks }) {
+const topicCell = (leak) => (leak.members > 1 ? namespaceLink(leak.namespace) : topicLink(leak.topic));
+
+function totalsText({ storage, reclaimable_offloaded_bytes: offloaded, subscriptions }) {
+  const bytes = storage.reclaimable_bytes;
+  return el(
+    "span.totals",
+    "The default plan frees ",
+    el("strong", bytes == null ? "an unknown amount" : format.bytes(bytes)),
+    offloaded > 0 && `, of which ${format.bytes(offloaded)} is offloaded`,
+    ". Sizes count one copy.",
+    subscriptions.unknown > 0 && ` ${format.count(subscriptions.unknown, "subscription")} could not be evaluated.`,
+  );
+}
+
+/** Lists a response of loadLeaks(), with the totals of /api/v1/overview. */
+export function leakCard(api, { subscriptions: leaks }, overview) {
   const title = "Largest subscription groups";
-  if (!leaks.length) return card(title, null, empty("No confirmed leaks", "No subscription is known to be abandoned."));
+  if (!leaks.length)
+    return card(title, totalsText(overview), empty("No confirmed leaks", "No subscription is known to be abandoned."));
   return card(
     title,
-    ["Sizes count one copy. ", link(href("subscriptions"), "Show all"), planButton(api)],
+    [totalsText(overview), link(href("subscriptions"), "Show all"), planButton(api)],
     table(
       title,
       [
         {
           title: "Subscription",
-          cell: (leak) => [leakLink(leak), leak.members > 1 && muted(` ×${format.number(leak.members)}`)],
+          kind: "subscription",
+          cell: (leak) => [
+            leakLink(leak),
+            leak.members > 1 && muted(` ×${format.number(leak.members)}`),
+            phoneDetails(leak, topicCell(leak)),
+          ],
         },
-        { title: "State", cell: stateBadges },
+        { title: "State", kind: "wide-only", cell: stateBadges },
         {
           title: "Topic",
-          kind: "quiet",
-          cell: (leak) => (leak.members > 1 ? namespaceLink(leak.namespace) : topicLink(leak.topic)),
+          kind: "quiet.wide-only",
+          cell: topicCell,
         },
-        { title: "Owner", kind: "quiet", cell: (leak) => ownerLink(leak.owner) },
-        { title: "Inactive for", kind: "number", cell: inactiveFor },
-        { title: "Backlog age", kind: "number", cell: backlogAge },
-        { title: "Growth per day", kind: "number", cell: (leak) => format.bytes(leak.growth_bytes_per_day) },
+        { title: "Owner", kind: "quiet.wide-only", cell: (leak) => ownerLink(leak.owner) },
+        { title: "Inactive for", kind: "number.wide-only", cell: inactiveFor },
+        { title: "Backlog age", kind: "number.wide-only", cell: backlogAge },
+        { title: "Growth per day", kind: "number.wide-only", cell: (leak) => format.bytes(leak.growth_bytes_per_day) },
         { title: "Pinned", kind: "number", cell: pinned },
         { title: "Reclaimable", kind: "number", cell: reclaimable },
       ],

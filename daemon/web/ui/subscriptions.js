@@ -14,6 +14,7 @@ import {
   PAGE_SIZE,
   pager,
   pastLastPage,
+  phoneDetails,
   pinned,
   reclaimable,
   stateBadges,
@@ -173,14 +174,23 @@ export async function subscriptionsPage({ api, params, rerender }) {
           table(
             "Subscriptions",
             [
-              sortable(params, "subscription", "Subscription", "indented", (row) => nameCell(row, rerender)),
-              sortable(params, "topic", "Topic", "quiet", topicCell),
-              sortable(params, "state", "State", "", stateBadges),
-              { title: "Owner", kind: "quiet", cell: (row) => ownerLink(row.owner) },
-              sortable(params, "age", "Inactive for", "number", inactiveFor),
-              sortable(params, "backlog", "Backlog", "number", (row) => format.shortNumber(row.backlog_entries)),
-              sortable(params, "backlog_age", "Backlog age", "number", backlogAge),
-              { title: "Growth per day", kind: "number", cell: (row) => format.bytes(row.growth_bytes_per_day) },
+              sortable(params, "subscription", "Subscription", "subscription", (row) => [
+                nameCell(row, rerender),
+                phoneDetails(row, topicCell(row)),
+              ]),
+              sortable(params, "topic", "Topic", "quiet.wide-only", topicCell),
+              sortable(params, "state", "State", "wide-only", stateBadges),
+              { title: "Owner", kind: "quiet.wide-only", cell: (row) => ownerLink(row.owner) },
+              sortable(params, "age", "Inactive for", "number.wide-only", inactiveFor),
+              sortable(params, "backlog", "Backlog", "number.wide-only", (row) =>
+                format.shortNumber(row.backlog_entries),
+              ),
+              sortable(params, "backlog_age", "Backlog age", "number.wide-only", backlogAge),
+              {
+                title: "Growth per day",
+                kind: "number.wide-only",
+                cell: (row) => format.bytes(row.growth_bytes_per_day),
+              },
               sortable(params, "pinned", "Pinned", "number", pinned),
               sortable(params, "reclaimable", "Reclaimable", "number", reclaimable),
             ],
@@ -195,7 +205,7 @@ export async function subscriptionsPage({ api, params, rerender }) {
   return [
     heading(
       "Subscriptions",
-      `${format.number(page.total_subscriptions)} found, including internal cursors. Sizes count one copy. Subscriptions of one topic can pin the same bytes.`,
+      `${format.number(page.total_subscriptions)} found, not counting internal cursors. Sizes count one copy. Subscriptions of one topic can pin the same bytes.`,
       planButton(api, { topic, namespace }),
     ),
     el(
