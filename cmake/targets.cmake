@@ -86,7 +86,8 @@ function(tidemark_unit_test name)
   if(TIDEMARK_SANITIZE MATCHES address)
     set(filter "~[slow]")
   endif()
-  add_test(NAME ${name} COMMAND ${name}_test ${filter} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+  # Recent versions of Catch2 shuffle the cases by default, so a failure might not repeat.
+  add_test(NAME ${name} COMMAND ${name}_test --order decl ${filter} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
   set_tests_properties(${name} PROPERTIES LABELS unit)
 endfunction()
 
