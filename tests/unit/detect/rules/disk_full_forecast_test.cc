@@ -1,4 +1,4 @@
-// The dates are tested in forecast_test.cc.
+// The dates are tested in tests/unit/detect/forecast.
 #include "unit/detect/rules/full_bookie.h"
 
 namespace disk_full_forecast_test {

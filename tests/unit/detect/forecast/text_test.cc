@@ -1,0 +1,58 @@
+// The sentences and caveats of a forecast.
+#include "detect/forecast/forecast_text.h"
+#include "unit/detect/forecast/test_cluster.h"
+
+namespace forecast_test {
+
+TEST_CASE("a disk that holds mostly other files still has an outlook for its topics") {
+  TestCluster cluster;
+  cluster.topics = {{.stored_days = 1, .backlog_days = {}, .set_policies = retention({.days = 1})}};
+  const auto evaluation = cluster.scan();
+  CHECK(detect::outlook_text(cluster.snapshot, evaluation, evaluation.disks.at(0)).ends_with("within 30 days."));
+  CHECK(detect::caveats_text(evaluation, evaluation.disks.at(0)).ends_with("may fill sooner."));
+}
+
+TEST_CASE("an unknown rate gives a caveat and no reassuring date") {
+  TestCluster cluster;
+  cluster.topics = {{.gb_per_day = 0.1}, {.name = "archive", .stored_days = 60, .backlog_days = 60}};
+  cluster.topics[1].edit_ledger = [](model::Ledger& ledger) { ledger.offloaded = ledger.id < 240; };
+  const auto distant = cluster.scan();
+  CHECK(days_left(distant) == kNever);
+  CHECK(distant.growth.caveat.find("is unknown") != std::string::npos);
+
+  cluster.topics[0].gb_per_day = 1;
+  const auto near = cluster.scan(0.001);
+  CHECK(is_about(days_left(near), 9));
+  CHECK(says(near, "disk_full_forecast", "may fill sooner"));
+}
+
+TEST_CASE("flat-traffic growth names the leak on the first scan, and ends with it") {
+  TestCluster cluster;
+  const auto first = cluster.scan();
+  CHECK(severity_of(first, "disk_growth_flat_traffic") == Severity::kWarning);
+  CHECK(says(first, "disk_growth_flat_traffic", "3.0% per day because of the backlog of 'crm-sync' in acme/orders"));
+  CHECK(first.cursors.at(0).growth_bytes_per_day == 3 * kGb);
+
+  cluster.topics[0].backlog_days.reset();
+  const auto after = cluster.scan(0.001);
+  CHECK(findings_of(after, "disk_growth_flat_traffic").empty());
+  CHECK(findings_of(after, "disk_full_forecast").empty());
+}
+
+TEST_CASE("a disk above its limit has a date without a condition") {
+  TestCluster cluster;
+  cluster.usage = 0.96;
+  CHECK(says(cluster.scan(), "disk_full_forecast", "At the current traffic, read-only now."));
+}
+
+TEST_CASE("the time left is rounded to a unit that keeps it within a tenth or so") {
+  using namespace std::chrono_literals;
+  CHECK(detect::time_left_text(-1h) == "now");
+  CHECK(detect::time_left_text(45min) == "in about 45 minutes");
+  CHECK(detect::time_left_text(43h) == "in about 43 hours");
+  CHECK(detect::time_left_text(58h) == "in about 2.5 days");
+  CHECK(detect::time_left_text(95h) == "in about 4 days");
+  CHECK(detect::time_left_text(250h) == "in about 10 days");
+}
+
+}  // namespace forecast_test

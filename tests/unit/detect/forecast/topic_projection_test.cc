@@ -1,0 +1,121 @@
+// How cursors and policies determine the future size of a topic.
+#include "unit/detect/forecast/test_cluster.h"
+
+namespace forecast_test {
+
+TEST_CASE("a backlog grows until an enforced limit stops it") {
+  SECTION("an old leak") { CHECK(is_about(days_left_with({}), 3)); }
+  SECTION("a leak of two days") { CHECK(is_about(days_left_with({.stored_days = 2, .backlog_days = 2}), 3)); }
+  SECTION("a consumer at a third of the rate") { CHECK(is_about(days_left_with({.consumed_share = 1.0 / 3}), 4.5)); }
+  SECTION("a consumer that catches up") { CHECK(is_about(days_left_with({.consumed_share = 3}), kNever)); }
+  SECTION("one copy") {
+    CHECK(is_about(days_left_with({.set_policies = [](auto& ns) { ns.write_quorum = 1; }}), 6));
+  }
+  SECTION("a TTL that begins too late") { CHECK(is_about(days_left_with({.set_policies = ttl_days(24)}), 3)); }
+  SECTION("a TTL that begins in time") { CHECK(is_about(days_left_with({.set_policies = ttl_days(22)}), kNever)); }
+  SECTION("a TTL that is not enforced") { CHECK(is_about(days_left_with({.set_policies = ttl_days(7)}), 3)); }
+  SECTION("a quota that begins in time") { CHECK(is_about(days_left_with({.set_policies = quota_gb(65)}), kNever)); }
+  SECTION("a quota that leaves almost no space") {
+    CHECK(is_about(days_left_with({.gb_per_day = 3.01, .set_policies = quota_gb(69)}), 3));
+  }
+  SECTION("a quota that is not enforced") { CHECK(is_about(days_left_with({.set_policies = quota_gb(10)}), 3)); }
+  SECTION("a leak that outgrows retention in two days") {
+    CHECK(is_about(days_left_with({.backlog_days = 18, .set_policies = retention({.days = 20})}), 5));
+  }
+  SECTION("offloading that stopped long ago") {
+    CHECK(is_about(days_left_with({.edit_ledger = [](auto& one) { one.offloaded = one.id == 0; }}), 3));
+  }
+}
+
+TEST_CASE("retained data grows until an enforced limit stops it") {
+  SECTION("settled retention") {
+    CHECK(is_about(days_left_with({.backlog_days = {}, .set_policies = retention({.days = 20})}), kNever));
+  }
+  SECTION("retention that is still filling") {
+    CHECK(is_about(days_left_with({.backlog_days = {}, .set_policies = retention({.days = 30})}), 3));
+  }
+  SECTION("retention that settles in time") {
+    CHECK(is_about(days_left_with({.backlog_days = {}, .set_policies = retention({.days = 22})}), kNever));
+  }
+  SECTION("retention that is not enforced") {
+    CHECK(is_about(days_left_with({.backlog_days = {}, .set_policies = retention({.days = 7})}), 3));
+  }
+  SECTION("a backfill that has just expired") {
+    const TestTopic topic{.stored_days = 3.5,
+                          .backlog_days = {},
+                          .traffic = [](double day) { return day < -3.1 ? 60 : 1; },
+                          .set_policies = retention({.days = 3})};
+    CHECK(is_about(days_left_with(topic), kNever));
+  }
+  SECTION("unlimited retention") {
+    CHECK(is_about(days_left_with({.backlog_days = {}, .set_policies = unlimited_retention()}), 3));
+  }
+  SECTION("a size limit that is reached") {
+    CHECK(is_about(days_left_with({.backlog_days = {}, .set_policies = retention({.gb = 60})}), kNever));
+  }
+  SECTION("a size limit above the disk size") {
+    CHECK(is_about(days_left_with({.backlog_days = {}, .set_policies = retention({.gb = 500})}), 3));
+  }
+  SECTION("unlimited retention without a ledger list") {
+    const TestTopic topic{.backlog_days = {}, .set_policies = unlimited_retention(), .has_only_broker_stats = true};
+    CHECK(is_about(days_left_with(topic), 3));
+  }
+  SECTION("settled retention at the busiest hour, without a ledger list") {
+    const TestTopic topic{.gb_per_day = 5,
+                          .backlog_days = {},
+                          .traffic = [](double) { return 0.6; },
+                          .set_policies = retention({.days = 20}),
+                          .has_only_broker_stats = true};
+    CHECK(is_about(days_left_with(topic), kNever));
+  }
+}
+
+TEST_CASE("a backfill frees its space on the day when it expires") {
+  const auto age = GENERATE(2, 9);
+  TestCluster cluster;
+  cluster.topics.push_back({.name = "audit",
+                            .stored_days = 10,
+                            .backlog_days = {},
+                            .traffic = [=](double day) { return day >= -age && day < 0.5 - age ? 11 : 1; },
+                            .set_policies = retention({.days = 10})});
+  CHECK(is_about(days_left(cluster.scan()), age == 9 ? 3 + 5 : 3));
+}
+
+TEST_CASE("a backlog that a TTL keeps young is not expected to be consumed") {
+  TestCluster cluster;
+  cluster.topics.push_back(
+      {.name = "audit", .gb_per_day = 1, .stored_days = 7, .backlog_days = 7, .set_policies = ttl_days(7)});
+  cluster.usage = 0.8;
+  CHECK(is_about(days_left(cluster.scan()), 5));
+}
+
+TEST_CASE("a large topic keeps its projection between two inspections") {
+  TestCluster cluster;
+  cluster.topics = {{.backlog_days = {}, .set_policies = retention({.gb = 500})}};
+  const auto evaluation = cluster.watch(0.5, [&](double day) {
+    cluster.topics[0].bytes_in = std::llround((60 + 3 * day) * kGb);
+    cluster.topics[0].inspection_age_ms = std::llround(std::max(0.0, day - 0.25) * kDay);
+  });
+  CHECK(is_about(days_left(evaluation), 3));
+}
+
+TEST_CASE("a backlog that was consumed after the last inspection is not projected") {
+  TestCluster cluster;
+  cluster.topics = {{.inspection_age_ms = kHour, .backlog_bytes = kGb}};
+  CHECK(is_about(cluster.scan().growth.projected_bytes, 2 * kGb));
+}
+
+TEST_CASE("a weekly job that is hours late gives a conditional date") {
+  const auto days_late = GENERATE(-0.25, 0.25);
+  TestCluster cluster;
+  const auto evaluation = cluster.watch(14 + days_late, [&](double day) {
+    const auto idle_days = day < 7 ? day : day - 7;
+    cluster.topics = {{.stored_days = 1 + day, .backlog_days = idle_days}};
+    if (idle_days == 0) cluster.topics[0].consumed_share = 1;
+    cluster.usage = 0.6 + 0.03 * idle_days;
+  });
+  CHECK(is_about(days_left(evaluation), days_late > 0 ? 4.4 : kNever));
+  if (days_late > 0) CHECK(says(evaluation, "disk_full_forecast", "If 'crm-sync' does not return"));
+}
+
+}  // namespace forecast_test
