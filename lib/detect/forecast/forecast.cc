@@ -58,24 +58,24 @@ const std::vector<double>& gained_in(Scenario scenario, const results::Growth& g
   return growth.gained_bytes.at(static_cast<std::size_t>(scenario));
 }
 
-double usage_after(const DiskForecast& disk, const std::vector<double>& gained_bytes, std::size_t step) {
-  return disk.usage + gained_bytes[step] * disk.usage_per_new_byte +
-         disk.unexplained_per_day.value_or(0) * forecast_days()[step];
+double usage_after(const DiskForecast& disk, double gained_bytes, double days) {
+  return disk.usage + gained_bytes * disk.usage_per_new_byte + disk.unexplained_per_day.value_or(0) * days;
 }
 
 // Returns how far the usage peaks above the projection. Until that is measured, an estimate brings a date forward by
 // up to a tenth. It never gives a date to a disk that does not grow.
-double peak_of(const DiskForecast& disk, const results::Growth& growth, Scenario scenario, std::size_t step) {
+double peak_of(const DiskForecast& disk, const results::Growth& growth, double gained_bytes, std::size_t step) {
   if (!disk.peaks.empty()) return disk.peaks[step];
-  return std::clamp(gained_in(scenario, growth)[step] / 10, 0.0, growth.fluctuation_bytes) * disk.usage_per_new_byte;
+  return std::clamp(gained_bytes / 10, 0.0, growth.fluctuation_bytes) * disk.usage_per_new_byte;
 }
 
 // Returns the days until the disk reaches the usage `level`, or kUnlimited if that takes more than ten years.
 double days_until(double level, const DiskForecast& disk, const results::Growth& growth, Scenario scenario) {
   constexpr double kMaxDays = 3650;
   const auto days = forecast_days();
-  const auto trend = [&](std::size_t step) { return usage_after(disk, gained_in(scenario, growth), step); };
-  const auto usage = [&](std::size_t step) { return trend(step) + peak_of(disk, growth, scenario, step); };
+  const auto& gained_bytes = gained_in(scenario, growth);
+  const auto trend = [&](std::size_t step) { return usage_after(disk, gained_bytes[step], days[step]); };
+  const auto usage = [&](std::size_t step) { return trend(step) + peak_of(disk, growth, gained_bytes[step], step); };
   std::size_t step = 1;
   while (step + 1 < days.size() && usage(step) < level) ++step;
   // Beyond the last step, its trend continues.
@@ -170,8 +170,9 @@ void date_disk(DiskForecast& disk, const results::Growth& growth, TimeMs now, Se
 
   const auto outlook =
       static_cast<std::size_t>(std::ranges::lower_bound(forecast_days(), kOutlookDays) - forecast_days().begin());
+  const auto outlook_days = forecast_days()[outlook];
   disk.per_day =
-      (usage_after(disk, gained_in(shown.scenario, growth), outlook) - disk.usage) / forecast_days()[outlook];
+      (usage_after(disk, gained_in(shown.scenario, growth)[outlook], outlook_days) - disk.usage) / outlook_days;
   disk.full_ms.reset();
   const bool would_reassure = !growth.caveat.empty() && shown.days > in_days(kForecastHorizon);
   if (shown.days != results::kUnlimited && !would_reassure) set_date(disk, shown.days, now);

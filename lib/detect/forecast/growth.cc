@@ -79,6 +79,8 @@ std::span<const double> forecast_days() {
 }
 
 void add_gains(const results::TopicProjection& topic, double factor, results::Growth& growth) {
+  const auto grows = [](const auto& backlog) { return backlog.bytes_per_day > 0; };
+  if (topic.max_retained_bytes == 0 && std::ranges::none_of(topic.backlogs, grows)) return;
   const auto days = forecast_days();
   const auto now = disk_bytes(topic, Scenario::kNone, {});
   std::vector<double> retained(days.size());

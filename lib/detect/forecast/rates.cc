@@ -16,7 +16,7 @@ double interpolate(Samples points, std::size_t next, TimeMs at) {
   if (next == 0) return static_cast<double>(points.front().value);
   const auto& last = points[next - 1];
   const auto value = static_cast<double>(last.value);
-  if (next == points.size()) return value;
+  if (next == points.size() || at == last.at) return value;
   const auto share = static_cast<double>(at - last.at) / static_cast<double>(points[next].at - last.at);
   return value + share * (static_cast<double>(points[next].value) - value);
 }

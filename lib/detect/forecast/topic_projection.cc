@@ -401,9 +401,10 @@ results::TopicProjection project_namespace(const RemainingTopics& topics, const 
 double backlog_bytes(const BacklogProjection& backlog, const results::Traffic& traffic, results::Scenario scenario,
                      DayRange days) {
   if (backlog.bytes_per_day <= 0) return backlog.bytes;
+  const auto bytes = std::min(unlimited_bytes(backlog, traffic, scenario, days), backlog.max_bytes);
+  if (backlog.max_days == kUnlimited) return bytes;
   const auto overdue = std::max(0.0, backlog.bytes - unexpired_bytes(traffic, backlog.max_days, 0));
-  return std::min({unlimited_bytes(backlog, traffic, scenario, days), backlog.max_bytes,
-                   unexpired_bytes(traffic, backlog.max_days, days.until) + overdue});
+  return std::min(bytes, unexpired_bytes(traffic, backlog.max_days, days.until) + overdue);
 }
 
 bool differs_from_previous(const BacklogProjection& backlog, results::Scenario scenario) {

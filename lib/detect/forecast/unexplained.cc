@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/container/small_vector.hpp>
 #include <numeric>
 #include <vector>
 
@@ -52,11 +53,15 @@ struct MeanDisk {
   double usage_per_byte = 0;
 };
 
-MeanDisk mean_disk(std::span<const DiskForecast> disks, const history::TimeSeriesStore& store) {
+std::vector<Usage> usage_histories(std::span<const DiskForecast> disks, const history::TimeSeriesStore& store) {
   std::vector<Usage> histories;
+  for (const auto& disk : disks) histories.push_back(usage_history(disk, store));
+  return histories;
+}
+
+MeanDisk mean_disk(std::span<const DiskForecast> disks, std::span<const Usage> histories) {
   MeanDisk mean;
-  for (const auto& disk : disks) {
-    const auto& usage = histories.emplace_back(usage_history(disk, store));
+  for (const auto& usage : histories) {
     if (length_of(usage) > length_of(mean.usage)) mean.usage = usage;
   }
   for (auto& point : mean.usage) point.value = 0;
@@ -173,9 +178,16 @@ double bytes_below_high(std::span<const double> gained_bytes, std::size_t step, 
 constexpr std::size_t kHoursOfCycle = 24;
 using HourlyUsage = std::array<double, kHoursOfCycle>;  // at the end of each hour, as a fraction of the disk size
 
+// Returns the highest usage from the hour `first` until before `end`. The cycle repeats, and `first` always counts.
+double highest_between(const HourlyUsage& cycle, std::size_t first, std::size_t end) {
+  auto highest = cycle[first % kHoursOfCycle];
+  for (auto hour = first + 1; hour < end; ++hour) highest = std::max(highest, cycle[hour % kHoursOfCycle]);
+  return highest;
+}
+
 // Returns the lower median of `value` over `items`, which must not be empty.
 double median_over(const auto& items, const auto& value) {
-  std::vector<double> values(items.size());
+  boost::container::small_vector<double, 7> values(items.size());
   std::ranges::transform(items, values.begin(), value);
   std::ranges::sort(values);
   return values[(values.size() - 1) / 2];
@@ -211,15 +223,15 @@ void measure_unexplained(std::span<DiskForecast> disks, const history::TimeSerie
                          const Thresholds& thresholds) {
   const auto topics = topic_history(store);
   const auto weights = weights_of(disks);
+  const auto histories = usage_histories(disks, store);
   std::vector<Usage> unexplained;
   std::vector<double> own_rates;
   double claimed = 0;
   for (std::size_t i = 0; i < disks.size(); ++i) {
-    const auto& usage =
-        unexplained.emplace_back(without_topics(usage_history(disks[i], store), disks[i].usage_per_new_byte, topics));
+    const auto& usage = unexplained.emplace_back(without_topics(histories[i], disks[i].usage_per_new_byte, topics));
     claimed += weights[i] * own_rates.emplace_back(measured_rate(usage, steady_rate, thresholds));
   }
-  const auto mean = mean_disk(disks, store);
+  const auto mean = mean_disk(disks, histories);
   const auto all = without_topics(mean.usage, mean.usage_per_byte, topics);
   const auto total = measured_rate(all, clear_rate, thresholds);
   const auto day = traffic_day(thresholds);
@@ -232,7 +244,7 @@ void measure_unexplained(std::span<DiskForecast> disks, const history::TimeSerie
     if (!is_index(disks[i]) && claimed < total && usage.back().value > usage.front().value) rate += total - claimed;
     rate = std::max(rate, measured_rate(usage, rate_beyond_chance, thresholds));
     // The unexplained part also rises if a topic shrinks or loses its projection, but then the disk gains nothing.
-    const auto measured = usage_history(disks[i], store);
+    const auto& measured = histories[i];
     const auto recent = std::min(length_of(usage), thresholds.disk_min_history);
     rate = std::min(rate, highest_gain(measured, recent));
     // A steep rise needs only a day. A backfill can land on one disk that fast, but then the total does not show it.
@@ -249,7 +261,7 @@ double lasting_unexplained_rate(std::span<const DiskForecast> disks, const histo
   constexpr double kMaxOverhead = 0.25;  // indexes, entry headers, and deleted data that is not worth compacting
   const auto length = thresholds.disk_window / 2;
   const auto topics = topic_history(store);
-  const auto mean = mean_disk(disks, store);
+  const auto mean = mean_disk(disks, usage_histories(disks, store));
   const auto usage = without_topics(mean.usage, mean.usage_per_byte, topics);
   if (topics.empty()) return 0;
   const auto rate = steady_rate(usage, length) / kMillion;
@@ -276,7 +288,8 @@ std::vector<double> daily_peaks(const DiskForecast& disk, std::span<const double
   for (std::size_t hour = 0; hour < cycle.size(); ++hour)
     cycle[hour] = std::min(highest, median_over(past, [&](const HourlyUsage& one) { return one[hour]; }) - present);
   const auto recurring = recurring_peak(relative_to(usage.back(), usage, disk), measured, day);
-  const auto irregular = std::max(0.0, recurring - std::max(0.0, std::ranges::max(cycle)));
+  const auto daily_high = std::ranges::max(cycle);
+  const auto irregular = std::max(0.0, recurring - std::max(0.0, daily_high));
   // The backlog that a job has consumed stays on the disk until a compaction, which is a peak of `usage`. It must not
   // be added to the peak of the backlog itself, so the disk exceeds the topics' daily high only as far as it did
   // before.
@@ -291,10 +304,8 @@ std::vector<double> daily_peaks(const DiskForecast& disk, std::span<const double
   };
   std::vector<double> peaks(days.size());
   for (std::size_t step = 1; step < days.size(); ++step) {
-    const auto first = hour_of(step - 1);
-    const auto end = std::min(hour_of(step), first + kHoursOfCycle);
-    peaks[step] = cycle[first % kHoursOfCycle];
-    for (auto hour = first + 1; hour < end; ++hour) peaks[step] = std::max(peaks[step], cycle[hour % kHoursOfCycle]);
+    const bool spans_day = days[step] - days[step - 1] >= in_days(day);
+    peaks[step] = spans_day ? daily_high : highest_between(cycle, hour_of(step - 1), hour_of(step));
     peaks[step] += irregular * std::min(1.0, days[step] / in_days(3 * day));
     if (peaks[step] <= max_excess) continue;
     const auto below_high = bytes_below_high(gained_bytes, step, in_days(day)) * disk.usage_per_new_byte;
