@@ -1,8 +1,10 @@
 #include "sim/responses/java_json.h"
 
+#include <fmt/compile.h>
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 
 #include "base/lookup.h"
@@ -21,9 +23,21 @@ JavaJson& JavaJson::key(std::string_view name) {
   return *this;
 }
 
+JavaJson& JavaJson::plain_key(std::string_view name) {
+  append("\"");
+  text_.append(name).append("\":");
+  return *this;
+}
+
+void JavaJson::value(std::int64_t number) {
+  const fmt::format_int digits(number);
+  append({digits.data(), digits.size()});
+}
+
 void JavaJson::value(double number) {
   if (style_ == JavaStyle::kBulk) number = std::trunc(number * 1000) / 1000;
-  append(fmt::to_string(number));
+  std::array<char, 32> digits{};
+  append({digits.data(), fmt::format_to(digits.data(), FMT_COMPILE("{}"), number)});
   // Java prints whole doubles as "2.0", whereas fmt prints "2".
   if (number == std::trunc(number) && std::abs(number) < 1e16) text_ += ".0";
 }

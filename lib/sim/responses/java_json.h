@@ -2,6 +2,7 @@
 // Writes JSON in the format of a Pulsar broker. Doubles always have a decimal point. The kBulk style imitates
 // broker-stats/topics, which also truncates doubles to three decimals and escapes non-ASCII characters.
 
+#include <cstddef>
 #include <cstdint>
 #include <initializer_list>
 #include <string>
@@ -26,9 +27,14 @@ class JavaJson {
   void value(const char* text) { value(std::string_view{text}); }
   void value(bool flag) { append(flag ? "true" : "false"); }
   void value(int number) { value(std::int64_t{number}); }
-  void value(std::int64_t number) { append(std::to_string(number)); }
+  void value(std::int64_t number);
   void value(double number);
 
+  // A literal `name` must need no escapes.
+  template <std::size_t kSize, class T>
+  void member(const char (&name)[kSize], const T& member_value) {
+    plain_key({name, kSize - 1}).value(member_value);
+  }
   template <class T>
   void member(std::string_view name, const T& member_value) {
     key(name).value(member_value);
@@ -38,7 +44,7 @@ class JavaJson {
 
   // Writes several members that have the same value.
   void zeros(std::initializer_list<const char*> names) {
-    for (const char* name : names) member(name, 0);
+    for (const char* name : names) plain_key(name).append("0");
   }
   void empty_objects(std::initializer_list<const char*> names) {
     for (const char* name : names) empty_object(name);
@@ -71,6 +77,8 @@ class JavaJson {
  private:
   // Appends the start of a key or value, preceded by a comma if needed.
   void append(std::string_view token);
+  // Like key(), for a name that needs no escapes.
+  JavaJson& plain_key(std::string_view name);
 
   JavaStyle style_;
   std::string text_;
