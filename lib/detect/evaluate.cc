@@ -171,13 +171,16 @@ void add_forecast(const model::Snapshot& snapshot, const Thresholds& thresholds,
   forecast_disks(snapshot, thresholds, store, evaluation);
 }
 
-void run_cluster_rules(const model::Snapshot& snapshot, const Thresholds& thresholds, history::History& history,
-                       results::Evaluation& evaluation) {
-  for (const auto* rule : all_rules()) {
+void run_cluster_rules(std::string_view prefix, const model::Snapshot& snapshot, const Thresholds& thresholds,
+                       history::History& history, results::Evaluation& evaluation) {
+  std::vector<const Rule*> selected;
+  std::ranges::copy_if(all_rules(), std::back_inserter(selected),
+                       [&](const Rule* rule) { return rule->name.starts_with(prefix); });
+  for (const auto* rule : selected) {
     if (rule->update != nullptr) rule->update({snapshot, thresholds, history.series(), evaluation});
   }
   std::vector<model::Finding> findings;
-  for (const auto* rule : all_rules()) {
+  for (const auto* rule : selected) {
     RuleOutput out{*rule, findings, evaluation};
     if (rule->check_cluster != nullptr)
       rule->check_cluster({snapshot, evaluation, history, history.series(), thresholds}, out);
@@ -207,7 +210,7 @@ results::Evaluation evaluate(const model::Snapshot& snapshot, model::TopicSource
   track_first_pass(history.series(), evaluation);
   account_for_disks(snapshot, history.series(), evaluation);
   add_forecast(snapshot, thresholds, history, evaluation);
-  run_cluster_rules(snapshot, thresholds, history, evaluation);
+  run_cluster_rules(options.cluster_rule_prefix, snapshot, thresholds, history, evaluation);
   sort_by_severity(evaluation.findings);
   return evaluation;
 }

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
 
 #include "detect/naming/patterns.h"
 #include "detect/thresholds.h"
@@ -29,6 +30,8 @@ struct EvaluateOptions {
   // it while only their traffic changes; see RowReuse. If both are null, every topic is evaluated.
   const model::Snapshot* previous_snapshot = nullptr;
   const results::Evaluation* previous = nullptr;
+  // Of the cluster-wide rules, only those whose names start with this run. It speeds up simulations.
+  std::string_view cluster_rule_prefix = {};
 };
 
 // Returns the state of every cursor and the problems found in one poll. Evaluation has three steps:

@@ -22,11 +22,12 @@ struct BookieSettings {
   Duration gc_wait{std::chrono::minutes{15}};
   Duration minor_compaction{std::chrono::hours{1}};
   Duration major_compaction{std::chrono::hours{24}};
-  double base_share = 0.04;       // Fraction of the disk used by the index, journal and open entry log.
-  double dead_logs_share = 0.5;   // Fraction of deleted bytes that is freed without compaction.
-  double minor_share = 0.5;       // Fraction of the garbage that a minor compaction frees.
-  double recovery_per_day = 0.5;  // Fraction of the disk that autorecovery fills per day.
-  bool exports_summaries = true;  // Summaries are most of /metrics. Turn them off to speed up long runs.
+  double base_share = 0.04;              // Fraction of the disk used by the index, journal and open entry log.
+  double dead_logs_share = 0.5;          // Fraction of deleted bytes that is freed without compaction.
+  double minor_share = 0.5;              // Fraction of the garbage that a minor compaction frees.
+  double recovery_per_day = 0.5;         // Fraction of the disk that autorecovery fills per day.
+  bool exports_summaries = true;         // Summaries are most of /metrics. Turn them off to speed up long runs.
+  bool exports_only_disk_usage = false;  // Faster still. The status and the start time remain too.
 };
 
 class SimBookie {

@@ -78,23 +78,24 @@ std::string SimBookie::metrics(TimeMs now, std::int64_t ledgers, std::int64_t le
   const std::string current = options_.directory + "/current";
   MetricsText text(fmt::format("indexDir=\"{0}\",ledgerDir=\"{0}\"", current));
   text.jvm("process_start_time_seconds", static_cast<double>(started_ms_) / 1000);
-  text.jvm("process_open_fds", 395);
-  text.jvm("jvm_memory_direct_bytes_used", 5.0331679E7);
-  text.jvm("jvm_memory_direct_bytes_max", 2.097152E8);
   // Disk usage has seven significant digits and is 0.0 until the first disk check.
   const bool checked = now - started_ms_ >= 10'000;
   text.plain("bookie_ledger_dir_" + sanitize_metric_name(options_.directory) + "_usage", "gauge",
              checked ? java_double(static_cast<double>(std::lround(usage_percent() * 1e5)) / 1e5) : "0.0");
-  text.plain("bookkeeper_server_ADD_ENTRY_IN_PROGRESS", "gauge", 0);
   text.per_directory("bookie_ACTIVE_ENTRY_LOG_SPACE_BYTES", "gauge", active_seen_);
+  text.plain("bookie_SERVER_STATUS", "gauge", !registered_ ? -1 : writable_ ? 1 : 0);
+  text.plain("bookie_ledger_writable_dirs", "gauge", writable_ ? 1 : 0);
+  if (settings_.exports_only_disk_usage) return text.take();
+  text.jvm("process_open_fds", 395);
+  text.jvm("jvm_memory_direct_bytes_used", 5.0331679E7);
+  text.jvm("jvm_memory_direct_bytes_max", 2.097152E8);
+  text.plain("bookkeeper_server_ADD_ENTRY_IN_PROGRESS", "gauge", 0);
   text.per_directory("bookie_ledgers_count", "gauge", ledgers);
   text.per_directory("bookie_read_cache_size", "gauge", 0);
   text.plain("bookie_ledger_num_dirs", "gauge", 1);
   text.plain("bookie_JOURNAL_DIRS", "gauge", 1);
   text.per_directory("bookie_ACTIVE_ENTRY_LOG_TOTAL", "gauge", (active_seen_ + garbage_) >> 30);
-  text.plain("bookie_SERVER_STATUS", "gauge", !registered_ ? -1 : writable_ ? 1 : 0);
   text.per_directory("bookie_entries_count", "gauge", entries_total_);
-  text.plain("bookie_ledger_writable_dirs", "gauge", writable_ ? 1 : 0);
   text.per_directory("bookie_ACTIVE_LEDGER_TOTAL", "gauge", gc_runs_ > 0 ? ledgers : 0);
   text.plain("bookie_READ_BYTES", "counter", written_total_);
   text.per_directory("bookie_RECLAIMED_COMPACTION_SPACE_BYTES", "counter", reclaimed_compaction_);

@@ -161,7 +161,7 @@ struct ClusterResult {
 ClusterResult run_cluster(std::uint64_t seed, const Arguments& arguments) {
   const auto plan = generate(seed, arguments.stripes_ledgers);
   const Truth truth(plan);
-  const auto observations = observe(plan, truth, arguments.poll_interval_ms);
+  const auto observations = observe(plan, truth, arguments.poll_interval_ms, arguments.traces);
   ClusterResult result{score(truth, observations, &Observation::tidemark),
                        score(truth, observations, &Observation::line), truth.filled_ms().has_value(), ""};
   if (arguments.traces) result.text = trace_of(plan, truth, observations, arguments.trace_interval_ms);

@@ -31,7 +31,10 @@ class StraightLine {
   void add(TimeMs at, const std::vector<sim::SimBookie>& bookies) {
     auto& sample = samples_.emplace_back(Sample{at, {}});
     for (const auto& bookie : bookies) sample.used_bytes.push_back(static_cast<double>(bookie.used_bytes()));
-    while (at - samples_.front().at_ms > 14 * kDay) samples_.pop_front();
+    if (sums_.empty()) origin_ms_ = at;
+    sums_.resize(bookies.size());
+    add_to_sums(sample, 1);
+    for (; at - samples_.front().at_ms > 14 * kDay; samples_.pop_front()) add_to_sums(samples_.front(), -1);
   }
 
   Opinion opinion(const std::vector<sim::SimBookie>& bookies) const {
@@ -55,32 +58,41 @@ class StraightLine {
     std::vector<double> used_bytes;
   };
 
-  double bytes_per_ms(std::size_t bookie) const {
-    const TimeMs origin = samples_.front().at_ms;
-    double sum_x = 0;
-    double sum_y = 0;
-    double sum_xx = 0;
-    double sum_xy = 0;
-    for (const auto& sample : samples_) {
-      const auto x = static_cast<double>(sample.at_ms - origin);
-      sum_x += x;
-      sum_y += sample.used_bytes[bookie];
-      sum_xx += x * x;
-      sum_xy += x * sample.used_bytes[bookie];
+  // Sums over the samples, where x is the time since `origin_ms_` and y the used bytes.
+  struct Sums {
+    double x = 0;
+    double y = 0;
+    double xx = 0;
+    double xy = 0;
+  };
+
+  void add_to_sums(const Sample& sample, double weight) {
+    const auto x = static_cast<double>(sample.at_ms - origin_ms_);
+    for (std::size_t i = 0; i < sums_.size(); ++i) {
+      sums_[i].x += weight * x;
+      sums_[i].y += weight * sample.used_bytes[i];
+      sums_[i].xx += weight * x * x;
+      sums_[i].xy += weight * x * sample.used_bytes[i];
     }
+  }
+
+  double bytes_per_ms(std::size_t bookie) const {
+    const auto& sum = sums_[bookie];
     const auto count = static_cast<double>(samples_.size());
-    return (count * sum_xy - sum_x * sum_y) / (count * sum_xx - sum_x * sum_x);
+    return (count * sum.xy - sum.x * sum.y) / (count * sum.xx - sum.x * sum.x);
   }
 
   std::deque<Sample> samples_;
+  TimeMs origin_ms_ = 0;
+  std::vector<Sums> sums_;  // by bookie
 };
 
 // Polls and evaluates as daemon::ClusterMonitor does, with the default thresholds.
 class Monitor {
  public:
   // Without an `interval`, it has the options of a scan.
-  Monitor(test::FaultyCluster& cluster, test::VirtualClock& clock, std::optional<Duration> interval)
-      : cluster_(cluster), clock_(clock) {
+  Monitor(test::FaultyCluster& cluster, test::VirtualClock& clock, std::optional<Duration> interval, bool traces)
+      : cluster_(cluster), clock_(clock), traces_(traces) {
     options_.single_scan = !interval;
     if (interval) {
       options_.interval = *interval;
@@ -96,12 +108,15 @@ class Monitor {
     const detect::EvaluateOptions options{
         .detail = options_.single_scan ? detect::Detail::kUnhealthy : detect::Detail::kFindings,
         .previous_snapshot = snapshot_.get(),
-        .previous = evaluation_.get()};
+        .previous = evaluation_.get(),
+        .cluster_rule_prefix = traces_ ? "disk_" : "disk_full_forecast"};
     evaluation_ = std::make_unique<const results::Evaluation>(
         detect::evaluate(*snapshot, source_->inventory().topics(), *history_, patterns_, thresholds_, options));
     snapshot_ = std::move(snapshot);
     history_->evict_expired(evaluation_->at_ms);
-    return opinion_of(*evaluation_);
+    auto opinion = opinion_of(*evaluation_);
+    if (traces_) opinion.sentences = sentences_of(*evaluation_);
+    return opinion;
   }
 
   // Requires an earlier poll.
@@ -124,6 +139,7 @@ class Monitor {
  private:
   test::FaultyCluster& cluster_;
   test::VirtualClock& clock_;
+  bool traces_;
   inventory::Options options_;
   detect::Thresholds thresholds_;
   detect::Patterns patterns_ = *detect::Patterns::compile({});
@@ -146,12 +162,14 @@ void check_usage(const ClusterPlan& plan, const Truth& truth, const sim::World& 
 
 }  // namespace
 
-std::vector<Observation> observe(const ClusterPlan& plan, const Truth& truth, TimeMs interval_ms) {
+std::vector<Observation> observe(const ClusterPlan& plan, const Truth& truth, TimeMs interval_ms, bool traces) {
   test::VirtualClock clock(plan.created_ms);
-  test::FaultyCluster cluster({world_options(plan), sim::Scenarios::none()}, clock);
+  auto options = world_options(plan);
+  options.bookie_settings.exports_only_disk_usage = true;
+  test::FaultyCluster cluster({options, sim::Scenarios::none()}, clock);
   populate(cluster.world(), plan);
   const auto& bookies = cluster.world().bookies().list();
-  Monitor daemon(cluster, clock, Duration{interval_ms});
+  Monitor daemon(cluster, clock, Duration{interval_ms}, traces);
   StraightLine line;
   sim::Random random(plan.seed);
   auto restart = plan.daemon_restarts.begin();
@@ -171,7 +189,7 @@ std::vector<Observation> observe(const ClusterPlan& plan, const Truth& truth, Ti
     if (step < next_scan_ms) continue;
     next_scan_ms = step + random.between(12 * kHour, 36 * kHour);
     if (const auto full_ms = truth.full_ms(at); !full_ms || *full_ms - at > kHorizon) continue;
-    Monitor scan(cluster, clock, std::nullopt);
+    Monitor scan(cluster, clock, std::nullopt, traces);
     observations.push_back({step + kScanDelay, true, scan.poll(step + kScanDelay), line.opinion(bookies)});
   }
   return observations;

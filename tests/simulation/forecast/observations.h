@@ -22,7 +22,7 @@ struct Observation {
 
 // Polls at an interval that is a multiple of kStep, until a disk is full or the run ends. While a disk has at most
 // kHorizon left, it also makes a first scan about once a day. Throws std::runtime_error if the polled cluster departs
-// from `truth`. Thread-safe.
-std::vector<Observation> observe(const ClusterPlan& plan, const Truth& truth, TimeMs interval_ms);
+// from `truth`. Opinion::sentences is set only with `traces`. Thread-safe.
+std::vector<Observation> observe(const ClusterPlan& plan, const Truth& truth, TimeMs interval_ms, bool traces);
 
 }  // namespace tidemark::generated

@@ -28,20 +28,26 @@ inline Opinion opinion_of(const results::Evaluation& evaluation) {
   for (const auto& disk : evaluation.disks) {
     if (disk.full_ms) opinion.full_ms = std::min(*disk.full_ms, opinion.full_ms.value_or(*disk.full_ms));
   }
-  std::set<std::string> rules;
   for (const auto& finding : evaluation.findings) {
-    if (!finding.rule.starts_with("disk_")) continue;
-    const std::string severity(model::name_of(finding.severity));
-    if (rules.insert(finding.rule).second)
-      opinion.sentences.push_back(severity + " " + finding.rule + " " + finding.subject + ": " + finding.summary);
     if (finding.rule != "disk_full_forecast") continue;
-    if (opinion.severity.empty()) opinion.severity = severity;
+    if (opinion.severity.empty()) opinion.severity = model::name_of(finding.severity);
     opinion.pages = opinion.pages || finding.severity == model::Severity::kCritical;
   }
   // Without measured growth, the first line of a report says that the growth of other data is not known yet.
   const auto is_measured = [](const results::DiskForecast& disk) { return disk.unexplained_per_day.has_value(); };
   opinion.has_caveat = !evaluation.growth.caveat.empty() || std::ranges::none_of(evaluation.disks, is_measured);
-  if (!evaluation.growth.caveat.empty()) opinion.sentences.push_back("caveat: " + evaluation.growth.caveat);
+  return opinion;
+}
+
+inline std::vector<std::string> sentences_of(const results::Evaluation& evaluation) {
+  std::vector<std::string> sentences;
+  std::set<std::string> rules;
+  for (const auto& finding : evaluation.findings) {
+    if (!finding.rule.starts_with("disk_") || !rules.insert(finding.rule).second) continue;
+    sentences.push_back(
+        fmt::format("{} {} {}: {}", model::name_of(finding.severity), finding.rule, finding.subject, finding.summary));
+  }
+  if (!evaluation.growth.caveat.empty()) sentences.push_back("caveat: " + evaluation.growth.caveat);
   std::string growth = "growth per day:";
   for (const auto& source : evaluation.growth.sources) {
     growth += fmt::format(" {} {} {}/{:d} {:.1f} GB;", source.ns, source.group, name_of(source.cause),
@@ -49,8 +55,8 @@ inline Opinion opinion_of(const results::Evaluation& evaluation) {
   }
   for (const auto& disk : evaluation.disks)
     growth += fmt::format(" {:.1f}%", 100 * disk.unexplained_per_day.value_or(0));
-  opinion.sentences.push_back(growth);
-  return opinion;
+  sentences.push_back(growth);
+  return sentences;
 }
 
 }  // namespace tidemark::generated
