@@ -43,6 +43,15 @@ double weekly_mean(const Slots& slots) {
   return bytes_in(slots, 0, kWeekSlots) / static_cast<double>(std::min(slots.size(), kWeekSlots));
 }
 
+// True if the points tell when the data of the last day was published. A ledger that waited most of the day for a batch
+// makes that batch look like steady traffic.
+bool resolves_last_day(std::span<const history::Point> published, Duration day) {
+  const auto points = published.last(std::min(published.size(), last_points(published, day).size() + 1));
+  const auto start_ms = published.back().at - day.count();
+  const auto is_gap = [&](const auto& a, const auto& b) { return Duration{b.at - std::max(a.at, start_ms)} > day / 2; };
+  return std::ranges::adjacent_find(points, is_gap) == points.end();
+}
+
 // True if every part of the last day had over twice the traffic of the same time a week ago. A backfill is over sooner.
 // In a shorter history, the first three days stand in for that, because at least one of them is a working day.
 bool has_surged(const Slots& slots) {
@@ -156,8 +165,7 @@ void follow_growth(Slots& slots) {
 }
 
 // Returns the slots that the future repeats.
-Slots cycle_of(Slots slots, TimeMs end_ms, Duration slot) {
-  const bool surged = has_surged(slots);
+Slots cycle_of(Slots slots, TimeMs end_ms, Duration slot, bool surged) {
   if (const auto period = period_of(slots); period < kWeekSlots) {
     slots.resize(period);
   } else if (surged && bytes_in(slots, 0, kDaySlots) > weekly_mean(slots) * kDaySlots) {
@@ -201,7 +209,8 @@ std::optional<results::Traffic> predict_traffic(std::span<const history::Point> 
     return results::Traffic{.bytes_per_day =
                                 std::min(std::reduce(rates->begin(), rates->end()) / 3, 3 * std::ranges::min(*rates))};
   }
-  slots = cycle_of(std::move(slots), published.back().at, slot);
+  const bool surged = has_surged(slots) && resolves_last_day(published, day);
+  slots = cycle_of(std::move(slots), published.back().at, slot, surged);
   const auto count = static_cast<double>(slots.size());
   const auto mean = bytes_in(slots, 0, slots.size()) / count;
   results::Traffic traffic{.bytes_per_day = mean / in_days(slot), .cycle_days = count * in_days(slot)};

@@ -1,4 +1,6 @@
 // How the past traffic of a topic predicts its future traffic.
+#include "detect/forecast/traffic.h"
+
 #include "unit/detect/forecast/test_cluster.h"
 
 namespace forecast_test {
@@ -82,6 +84,20 @@ TEST_CASE("without ledger lists or a broker rate, retained data grows as its siz
       {.backlog_days = {}, .set_policies = unlimited_retention(), .has_only_broker_stats = true, .has_rate = false}};
   const auto evaluation = cluster.watch(1.5, [&](double day) { cluster.topics[0].stored_days = 20 + day; });
   CHECK(is_about(days_left(evaluation), 3));
+}
+
+TEST_CASE("a daily batch in a ledger that was open for most of the day is not a surge") {
+  std::vector<history::Point> published{{.at = kStart, .value = 0}};
+  const auto add_ledger = [&](TimeMs length_ms, std::int64_t bytes) {
+    published.push_back({.at = published.back().at + length_ms, .value = published.back().value + bytes});
+  };
+  // The first gigabyte of a batch fills the waiting ledger, and the rest goes into the next.
+  for (const auto batch_gb : {3, 3, 3, 8, 8, 8, 8}) {
+    add_ledger(18 * kHour, kGb);
+    add_ledger(6 * kHour, (batch_gb - 1) * kGb);
+  }
+  add_ledger(18 * kHour, 8 * kGb);  // The close time within the last batch is not known yet.
+  CHECK(detect::predict_traffic(published, std::chrono::days{1}).value().bytes_per_day < 8 * kGb);
 }
 
 }  // namespace forecast_test
