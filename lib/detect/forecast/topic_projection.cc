@@ -56,6 +56,19 @@ std::optional<TimeMs> backlog_start(const CursorVerdict& cursor, TimeMs now) {
   return used_ms;
 }
 
+// Returns how long a backlog has been growing.
+double age_days_of(const CursorVerdict& cursor, const BacklogProjection& backlog, TimeMs now) {
+  const auto by_size = backlog.bytes / backlog.bytes_per_day;
+  // The oldest message of a slow consumer is younger than its problem.
+  if (stands_still(cursor) && cursor.backlog_age_ms > 0) return in_days(Duration{*cursor.backlog_age_ms});
+  if (!is_consumerless(counted_state(cursor))) return by_size;
+  // A batch or a rate from a weekend makes a backlog look older than the last use. If it looks far older, that use did
+  // not consume it.
+  constexpr double kBusiestToQuietest = 5;
+  const auto by_use = in_days(Duration{now - cursor.inactivity.used_ms.value_or(now)});
+  return kBusiestToQuietest * by_use > by_size ? std::min(by_use, by_size) : by_size;
+}
+
 // Returns the longest recent inactivity after which a consumer returned, or 0.
 double longest_pause_days(const CursorContext& cursor) {
   const auto& pauses = cursor.history.pauses.lengths();
@@ -311,9 +324,7 @@ class TopicProjector {
       if (idle_days > pause_days + (kTolerance - 1) * day) backlog.permanence = Permanence::kYoung;
       return;
     }
-    // The oldest message of a slow consumer is younger than its problem.
-    const bool is_dated = stands_still(cursor) && cursor.backlog_age_ms > 0;
-    const auto age_days = is_dated ? in_days(Duration{*cursor.backlog_age_ms}) : backlog.bytes / backlog.bytes_per_day;
+    const auto age_days = age_days_of(cursor, backlog, now);
     backlog.days_until_old = std::max(0.0, in_days(context.abandoned_after) - age_days);
     if (backlog.days_until_old == 0 || state == model::State::kAbandoned) return;
     const bool is_same_day = age_days < kTolerance * day;

@@ -27,6 +27,7 @@ struct TestTopic {
   std::function<double(double day)> traffic = [](double) { return 1; };  // a factor for `gb_per_day`
   std::function<void(model::NamespaceView&)> set_policies = [](auto&) {};
   std::function<void(model::Ledger&)> edit_ledger = [](auto&) {};
+  std::function<void(model::CursorView&)> edit_cursor = [](auto&) {};
   bool has_only_broker_stats = false;
   bool has_rate = true;                       // false if the producers connect too briefly for the broker's rate
   std::optional<std::int64_t> bytes_in = {};  // the broker's counter, if it is not the stored size
@@ -103,6 +104,7 @@ struct TestCluster : ClusterBuilder {
       cursor.backlog_entries = topic.ledgers.sums_from(first_unread).entries;
       cursor.consumers = spec.consumed_share ? 1 : 0;
       cursor.rate_out = topic.rate_in * spec.consumed_share.value_or(0);
+      spec.edit_cursor(cursor);
     }
     broker_stats_only = spec.has_only_broker_stats;
     if (broker_stats_only) topic.ledgers = {}, topic.stats_at_ms = topic.internal_at_ms = 0;

@@ -118,4 +118,16 @@ TEST_CASE("a weekly job that is hours late gives a conditional date") {
   if (days_late > 0) CHECK(says(evaluation, "disk_full_forecast", "If 'crm-sync' does not return"));
 }
 
+TEST_CASE("a job is not overdue because a batch has made its undated backlog larger than a week of traffic") {
+  TestCluster cluster;
+  const auto evaluation = cluster.watch(6.5, [&](double day) {
+    cluster.topics = {{.stored_days = 1 + day, .backlog_days = day}};
+    if (day == 0) cluster.topics[0].consumed_share = 1;
+    if (day < 6.5) return;
+    cluster.topics[0].edit_cursor = [](auto& cursor) { cursor.mark_delete.reset(); };
+    cluster.topics[0].backlog_bytes = 22 * kGb;
+  });
+  CHECK(severity_of(evaluation) == Severity::kWarning);
+}
+
 }  // namespace forecast_test
