@@ -119,12 +119,41 @@ bool depends_on_young_backlogs(const results::Growth& growth) {
   return 10 * young > young + lasting;
 }
 
-// True if the fastest backlog of the same day may be that of a nightly job, and the disk has the space to wait for it.
-bool can_await_nightly_job(const DiskForecast& disk, const results::Growth& growth) {
+// True if the fastest backlog of the same day may be that of a nightly job.
+bool may_be_nightly_job(const results::Growth& growth) {
   const auto fastest =
       std::ranges::find(growth.sources, results::Permanence::kSameDay, &results::GrowthSource::permanence);
-  return fastest != growth.sources.end() && fastest->cause == results::GrowthCause::kIdle &&
-         disk.limit - disk.usage > 2 * kNearLimit;
+  return fastest != growth.sources.end() && fastest->cause == results::GrowthCause::kIdle;
+}
+
+// True if the fastest growth of all may be that of a job whose schedule is not known.
+bool may_be_unknown_job(const results::Growth& growth) {
+  return !growth.sources.empty() && growth.sources.front().cause == results::GrowthCause::kIdle &&
+         growth.sources.front().permanence != results::Permanence::kLasting;
+}
+
+// True if the disk fills even if the jobs return and a third of the growth does not come. The first peak of a job is
+// that uncertain: its ledgers may not show a weekend, and its last backlog may still await compaction.
+bool clearly_fills(const DiskForecast& disk, const results::Growth& growth) {
+  return days_until(std::lerp(disk.usage, disk.limit, 1.5), disk, growth, Scenario::kJobsReturn) <= kOutlookDays;
+}
+
+// Returns the days left at which a scenario pages. While the disk has space, a page waits for a possible job.
+double critical_days(const Notice& notice, const DiskForecast& disk, const results::Growth& growth, Severity before) {
+  if (disk.limit - disk.usage <= 2 * kNearLimit) return notice.critical;
+  const bool awaits_job = before != Severity::kCritical && may_be_unknown_job(growth);
+  switch (notice.scenario) {
+    case Scenario::kJobsReturn:
+      return awaits_job && !clearly_fills(disk, growth) ? 0 : notice.critical;
+    case Scenario::kYoungContinue:
+      return awaits_job ? notice.critical / 2 : notice.critical;
+    case Scenario::kAllContinue:
+      return may_be_nightly_job(growth) ? notice.critical / 2 : notice.critical;
+    case Scenario::kNone:
+    case Scenario::kYoungLevelOff:
+      break;
+  }
+  return notice.critical;
 }
 
 // The days left and their severity in one scenario.
@@ -145,7 +174,7 @@ bool is_likely(const Outcome& jobs, const Outcome& young) {
 void date_disk(DiskForecast& disk, const results::Growth& growth, TimeMs now, Severity before) {
   std::array<Outcome, kNotices.size()> outcomes{};
   std::ranges::transform(kNotices, outcomes.begin(), [&](Notice notice) {
-    if (notice.scenario == Scenario::kAllContinue && can_await_nightly_job(disk, growth)) notice.critical /= 2;
+    notice.critical = critical_days(notice, disk, growth, before);
     const auto days = days_left(disk, growth, notice.scenario);
     return Outcome{notice.scenario, days, severity_of(days, notice, before)};
   });

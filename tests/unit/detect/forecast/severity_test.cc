@@ -31,7 +31,7 @@ TEST_CASE("a date that depends on a young backlog states its condition and needs
                    .days_left = 6,
                    .severity = Severity::kWarning},  // full before the backlog is eight days old
                Row{.backlog_days = 7, .days_left = 2.5, .severity = Severity::kWarning},
-               Row{.backlog_days = 7, .days_left = 1.2, .severity = Severity::kCritical},
+               Row{.backlog_days = 7, .days_left = 0.9, .severity = Severity::kCritical},
                Row{.backlog_days = 3, .days_left = 2.5, .severity = Severity::kCritical},
                Row{.backlog_days = 0.5, .days_left = 4, .severity = Severity::kInfo},  // may be a nightly job
                Row{.backlog_days = 0.5, .days_left = 0.8, .severity = Severity::kWarning},
@@ -78,6 +78,50 @@ TEST_CASE("a fast rise to the peak of every night is not critical") {
   cluster.topics = {{.stored_days = 1, .backlog_days = {}}};
   const auto rise = [&](double day) { cluster.usage = 0.68 + std::max(0.0, std::fmod(day + 0.001, 1) - 0.75); };
   CHECK(severity_of(cluster.watch(3 + 23.0 / 24 - 0.001, rise)) != Severity::kCritical);
+}
+
+TEST_CASE("a page waits for a possible weekly job while the disk has space") {
+  TestCluster cluster;
+  cluster.topics = {{.gb_per_day = 12, .stored_days = 6.5, .backlog_days = 6.5}};
+  cluster.usage = 0.81;
+  SECTION("28 hours are left") { CHECK(severity_of(cluster.scan()) == Severity::kWarning); }
+  SECTION("14 hours are left") {
+    cluster.topics[0].gb_per_day = 24;
+    CHECK(severity_of(cluster.scan()) == Severity::kCritical);
+  }
+  SECTION("the job has not run after a week") {
+    cluster.topics[0].backlog_days = cluster.topics[0].stored_days = 7.5;
+    CHECK(severity_of(cluster.scan()) == Severity::kCritical);
+  }
+  SECTION("a page begins ten points below the limit, and does not flap there") {
+    cluster.usage = 0.86;
+    CHECK(severity_of(cluster.scan()) == Severity::kCritical);
+    cluster.usage = 0.83;
+    CHECK(severity_of(cluster.scan(0.001)) == Severity::kCritical);
+  }
+}
+
+TEST_CASE("the first peak of a possible job pages days ahead only if it is far above the limit") {
+  TestCluster cluster;
+  cluster.topics = {{.gb_per_day = 10, .stored_days = 4, .backlog_days = 4}};
+  SECTION("a weekly peak of 100%") {
+    cluster.usage = 0.7;
+    CHECK(severity_of(cluster.scan()) == Severity::kWarning);
+  }
+  SECTION("a weekly peak of 108%") {
+    cluster.usage = 0.78;
+    CHECK(severity_of(cluster.scan()) == Severity::kCritical);
+  }
+  SECTION("a nightly peak of 100%") {
+    cluster.topics = {{.gb_per_day = 60, .stored_days = 2, .backlog_days = 1.0 / 6}};
+    cluster.usage = 0.5;
+    CHECK(severity_of(cluster.scan()) == Severity::kWarning);
+  }
+  SECTION("a slower, old leak fills the disk anyway") {
+    cluster.topics.push_back({.name = "audit", .gb_per_day = 5});
+    cluster.usage = 0.65;
+    CHECK(severity_of(cluster.scan()) == Severity::kCritical);
+  }
 }
 
 }  // namespace forecast_test
