@@ -31,7 +31,7 @@
 #include "daemon/monitor/from_settings.h"
 #include "daemon/parser/command_line.h"
 #include "formats/text/escape.h"
-#include "storage/state_folder.h"
+#include "state_file/state_folder.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -74,7 +74,7 @@ void print_error(const Error& error) {
 std::string state_file_of(const CleanupSettings& settings, const AdminSession& session) {
   const auto& folder = settings.all.state.path;
   const auto& name = settings.cluster.name;
-  return folder.empty() ? "" : storage::StateFolder::file_in(folder, name.empty() ? session.authority() : name);
+  return folder.empty() ? "" : state_file::StateFolder::file_in(folder, name.empty() ? session.authority() : name);
 }
 
 // One run of the program. The arguments of the constructor must outlive it.

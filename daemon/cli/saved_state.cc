@@ -3,17 +3,17 @@
 #include <algorithm>
 
 #include "base/units.h"
-#include "storage/state_folder.h"
+#include "state_file/state_folder.h"
 
 namespace tidemark::daemon {
 
-SavedState load_saved_state(const std::string& path, history::History& history, const storage::TopicFilter& wanted) {
-  storage::StateFile::Options options;
+SavedState load_saved_state(const std::string& path, history::History& history, const state_file::TopicFilter& wanted) {
+  state_file::StateFile::Options options;
   options.path = path;
   options.version = TIDEMARK_VERSION;
   options.read_only = true;
-  storage::StateFile file(options);
-  const auto read = storage::restore(file, history, wanted);
+  state_file::StateFile file(options);
+  const auto read = state_file::restore(file, history, wanted);
   SavedState state;
   state.advice = "Run this command on the daemon's host as the daemon's user";
   if (read && read->other_format && read->written_ms == 0) {
@@ -32,7 +32,7 @@ SavedState load_saved_state(const std::string& path, history::History& history, 
   } else {
     state.outcome = path + ": " + read->problem.value_or("state file not found");
     if (read->problem) return state;
-    const auto other = storage::StateFolder::other_file(path);
+    const auto other = state_file::StateFolder::other_file(path);
     state.folder_is_unused = other.empty();
     if (!other.empty()) state.advice = "If " + other + " is for this cluster, pass the daemon's URL or configuration";
   }

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "history/history.h"
-#include "storage/state.h"
+#include "state_file/state.h"
 
 namespace tidemark::daemon {
 
@@ -18,6 +18,6 @@ struct SavedState {
 
 // Loads the `wanted` topics of the daemon's state file at `path` into an empty `history`. The file is only read, so the
 // daemon may be running.
-SavedState load_saved_state(const std::string& path, history::History& history, const storage::TopicFilter& wanted);
+SavedState load_saved_state(const std::string& path, history::History& history, const state_file::TopicFilter& wanted);
 
 }  // namespace tidemark::daemon

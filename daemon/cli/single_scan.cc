@@ -19,19 +19,19 @@
 #include "daemon/monitor/access_text.h"
 #include "report/overview.h"
 #include "report/text/display_text.h"
-#include "storage/state_folder.h"
+#include "state_file/state_folder.h"
 
 namespace tidemark::daemon {
 namespace {
 
 // Topics outside the filter are not restored, because they are not polled and totals would appear to drop.
-storage::TopicFilter topic_predicate(const inventory::Filter& filter) {
+state_file::TopicFilter topic_predicate(const inventory::Filter& filter) {
   if (!filter.is_set()) return {};
   return [&filter](std::string_view topic) { return filter.matches_topic(std::string(topic)); };
 }
 
 void restore_history(const settings::Settings& settings, ClusterMonitor& monitor) {
-  const auto state = load_saved_state(storage::StateFolder::file_in(settings.state.path, monitor.name()),
+  const auto state = load_saved_state(state_file::StateFolder::file_in(settings.state.path, monitor.name()),
                                       monitor.history(), topic_predicate(monitor.inventory().options().filter));
   if (state.loaded) return print_note(state.outcome);
   print_note(state.outcome + "; using idle times from the brokers" +

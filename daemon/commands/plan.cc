@@ -28,7 +28,7 @@
 #include "daemon/commands/commands.h"
 #include "detect/naming/name_glob.h"
 #include "report/text/display_text.h"
-#include "storage/state_folder.h"
+#include "state_file/state_folder.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -110,7 +110,7 @@ Result<void> add_lookups(const PlanArguments& command, const settings::Settings&
   // A configuration file may also be used on a host that has no state files.
   const auto& state = settings.state.path;
   const bool uses_state = command.common.sets_key("state.path") ||
-                          !storage::StateFolder::other_file(storage::StateFolder::file_in(state, "")).empty();
+                          !state_file::StateFolder::other_file(state_file::StateFolder::file_in(state, "")).empty();
   if (!state.empty() && uses_state) options.source.state = std::filesystem::absolute(state);
   auto snapshot = std::make_shared<model::Snapshot>(*input.snapshot);
   const auto errors = (*session)->run_lookups(cleanup::plan_lookups(*snapshot, *input.evaluation, options));

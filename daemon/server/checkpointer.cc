@@ -11,8 +11,8 @@
 
 #include "base/log.h"
 #include "base/units.h"
-#include "storage/state.h"
-#include "storage/state_folder.h"
+#include "state_file/state.h"
+#include "state_file/state_folder.h"
 
 namespace tidemark::daemon {
 namespace {
@@ -21,7 +21,7 @@ namespace asio = boost::asio;
 
 struct ReadResult {
   history::History history;
-  storage::Restored restored;
+  state_file::Restored restored;
   std::optional<Error> error;
   std::string backup_path;  // Where an unreadable state file was moved to.
   // Another state file in the same folder, if this cluster has none. Used to warn that the cluster's URL, and therefore
@@ -29,25 +29,25 @@ struct ReadResult {
   std::string other_file;
 };
 
-using File = std::shared_ptr<storage::StateFile>;
+using File = std::shared_ptr<state_file::StateFile>;
 
 constexpr Duration kMinIoTimeout{5000};
 
 asio::awaitable<Result<void>> pack_job(File file, history::History* history, TimeMs at) {
-  co_return storage::pack(*file, *history, at);
+  co_return state_file::pack(*file, *history, at);
 }
 
 asio::awaitable<ReadResult> read_job(File file, history::HistoryOptions options) {
   ReadResult read;
   read.history = history::History(options);
-  auto restored = storage::restore(*file, read.history);
+  auto restored = state_file::restore(*file, read.history);
   if (restored) {
     read.restored = std::move(*restored);
   } else {
     read.error = restored.error();
     read.backup_path = file->create_backup("unreadable");
   }
-  if (!read.error && read.restored.written_ms == 0) read.other_file = storage::StateFolder::other_file(file->path());
+  if (!read.error && read.restored.written_ms == 0) read.other_file = state_file::StateFolder::other_file(file->path());
   co_return read;
 }
 
@@ -97,7 +97,7 @@ void log_restore(const std::string& path, bool named, const ReadResult& read, Ti
 Checkpointer::Checkpointer(ServiceContext& context, const settings::Settings& settings, const std::string& cluster,
                            bool named)
     : context_(context),
-      file_(std::make_shared<storage::StateFile>(storage::StateFile::Options{
+      file_(std::make_shared<state_file::StateFile>(state_file::StateFile::Options{
           context.state_folder->file_of(cluster), cluster, TIDEMARK_VERSION, settings.memory.max_bytes / 2})),
       named_(named),
       io_timeout_(std::max(settings.poll.interval, kMinIoTimeout)),

@@ -10,7 +10,7 @@
 #include "base/time.h"
 #include "daemon/monitor/cluster_monitor.h"
 #include "daemon/server/service_context.h"
-#include "storage/state_file.h"
+#include "state_file/state_file.h"
 
 namespace tidemark::daemon {
 
@@ -54,9 +54,9 @@ class Checkpointer : public std::enable_shared_from_this<Checkpointer> {
   void record_write(const std::string& cluster, const Result<void>& saved);
 
   ServiceContext& context_;
-  std::shared_ptr<storage::StateFile> file_;
+  std::shared_ptr<state_file::StateFile> file_;
   // The StateFile used before a configuration reload. `file_` takes over its open file in the next save().
-  std::shared_ptr<storage::StateFile> previous_file_;
+  std::shared_ptr<state_file::StateFile> previous_file_;
   bool named_;
   Duration io_timeout_;
   async::Tasks disk_tasks_;

@@ -62,7 +62,7 @@ Result<void> Service::start() {
 Result<void> Service::open_state_folder() {
   const auto& path = initial_settings_.state.path;
   if (path.empty()) return {};
-  auto folder = storage::StateFolder::open(path);
+  auto folder = state_file::StateFolder::open(path);
   if (!folder) return folder.error();
   if (!folder->locked()) {
     log::warning(

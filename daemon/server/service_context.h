@@ -14,7 +14,7 @@
 #include "daemon/web/page_cache.h"
 #include "report/metrics/self_metrics.h"
 #include "settings/settings.h"
-#include "storage/state_folder.h"
+#include "state_file/state_folder.h"
 
 namespace tidemark::daemon {
 
@@ -52,7 +52,7 @@ struct ServiceContext {
   boost::asio::thread_pool disk{1};
   report::SelfMetrics metrics{TIDEMARK_VERSION};
   PageCache cache{worker, clock};
-  std::optional<storage::StateFolder> state_folder;  // The folder for state files. Empty if state.path is not set.
+  std::optional<state_file::StateFolder> state_folder;  // The folder for state files. Empty if state.path is not set.
 };
 
 }  // namespace tidemark::daemon

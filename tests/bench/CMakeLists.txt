@@ -8,7 +8,7 @@ bench_program(broker_stats_bench DEPS pulsar)
 bench_program(evaluate_bench DEPS detect)
 bench_program(history_bench DEPS detect)
 
-bench_program(state_bench DEPS storage)
+bench_program(state_bench DEPS state_file)
 
 set(input ${CMAKE_CURRENT_BINARY_DIR}/smoke.json)
 add_test(NAME bench_input COMMAND python3 -B -m bench.write_broker_stats 1000 ${input} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/tests)

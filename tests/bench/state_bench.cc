@@ -17,7 +17,7 @@
 #include <string_view>
 #include <utility>
 
-#include "storage/state.h"
+#include "state_file/state.h"
 #include "support/poll.h"
 #include "support/save_state.h"
 
@@ -197,17 +197,17 @@ void exit_on_error(const Result<void>& done) {
   std::exit(1);
 }
 
-Measured state_file(const Arguments& arguments, bool full_rewrite) {
-  const storage::StateFile::Options options{clean_path(arguments, "x.state"), "bench", "0", 1LL << 40};
-  storage::StateFile file(options);
+Measured measure_state_file(const Arguments& arguments, bool full_rewrite) {
+  const state_file::StateFile::Options options{clean_path(arguments, "x.state"), "bench", "0", 1LL << 40};
+  state_file::StateFile file(options);
   const Strategy strategy{"state file",
                           [&](history::History& history, TimeMs at) {
                             if (full_rewrite) fs::remove(options.path);  // A missing file forces a full rewrite.
                             exit_on_error(testing::save_state(file, history, at));
                           },
                           [&](history::History& history) {
-                            storage::StateFile reader(options);
-                            if (!storage::restore(reader, history)) std::exit(1);
+                            state_file::StateFile reader(options);
+                            if (!state_file::restore(reader, history)) std::exit(1);
                           }};
   return measure(strategy, arguments);
 }
@@ -241,9 +241,9 @@ int main(int argc, char** argv) {
               arguments.spread ? "in 50% of the topics" : "in 10% of the topics");
   std::printf("%-20s %16s %16s %16s %9s %12s   %s\n", "", "first (CPU)", "per poll (CPU)", "restore (CPU)", "on disk",
               "written", "poll, disk, written relative to incremental");
-  const auto incremental = state_file(arguments, false);
+  const auto incremental = measure_state_file(arguments, false);
   print("incremental", incremental, incremental);
-  print("full rewrite", state_file(arguments, true), incremental);
+  print("full rewrite", measure_state_file(arguments, true), incremental);
   fs::remove_all(arguments.folder);
   return 0;
 }

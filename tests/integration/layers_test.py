@@ -12,7 +12,7 @@ LAYERS = [
     {"async", "formats"},
     {"settings", "http", "model"},
     {"pulsar", "bookie", "history", "results", "retention", "sim"},
-    {"inventory", "recording", "storage", "detect"},
+    {"inventory", "recording", "state_file", "detect"},
     {"collect", "cleanup"},
     {"prometheus_reader", "advice"},
     {"report"},
@@ -34,10 +34,10 @@ HEADERS = {
     "boost/algorithm/apply_permutation.hpp": {"detect"},
     "boost/asio": NETWORK,
     "boost/beast": {"async", "http", "sim"},
-    "boost/crc.hpp": {"sim", "storage"},
+    "boost/crc.hpp": {"sim", "state_file"},
     "boost/container/": {"formats", "history"},
     "boost/container_hash/": {"report"},
-    "boost/endian/": {"storage"},
+    "boost/endian/": {"state_file"},
     "boost/flyweight.hpp": {"inventory"},
     "boost/pending/disjoint_sets.hpp": {"advice"},
     "boost/pfr/": {"model", "results"},
@@ -58,7 +58,7 @@ HEADERS = {
     "simdjson.h": {"formats"},
     "xxhash.h": {"pulsar"},
     "xxh_x86dispatch.h": {"pulsar"},
-    "zstd.h": {"model", "storage"},
+    "zstd.h": {"model", "state_file"},
 }
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*([<"])([^>"]+)', re.M)

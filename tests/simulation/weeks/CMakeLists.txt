@@ -1,6 +1,6 @@
 set(polling inventory_source.cc fault_injector.cc)
 tidemark_test_program(dense_faults SRCS dense_faults.cc erratic_clients.cc instance.cc restart.cc scraped_metrics.cc
-                      ${polling} DEPS sim inventory detect report storage prometheus_reader)
+                      ${polling} DEPS sim inventory detect report state_file prometheus_reader)
 tidemark_test_program(weeks SRCS weeks.cc oracle.cc age_scenarios.cc ${polling} DEPS sim inventory detect)
 tidemark_test_program(year SRCS year.cc disk_simulation.cc disk_scenarios.cc ${polling} DEPS sim inventory detect)
 

@@ -14,12 +14,12 @@ namespace tidemark::weeks {
 void restart_from_state_file(const testing::Poll& last_poll, std::optional<history::History>& history,
                              inventory::Inventory& inventory) {
   const auto path = std::filesystem::temp_directory_path() / fmt::format("tidemark-simulation-{}.state", gettid());
-  const storage::StateFile::Options options{.path = path, .cluster = {}, .version = {}, .max_bytes = 1 << 24};
-  storage::StateFile written(options);
+  const state_file::StateFile::Options options{.path = path, .cluster = {}, .version = {}, .max_bytes = 1 << 24};
+  state_file::StateFile written(options);
   if (const auto saved = testing::save_state(written, *history, last_poll.at_ms); !saved)
     throw std::runtime_error(saved.error().text());
-  storage::StateFile read(options);
-  if (const auto restored = storage::restore(read, history.emplace()); !restored)
+  state_file::StateFile read(options);
+  if (const auto restored = state_file::restore(read, history.emplace()); !restored)
     throw std::runtime_error(restored.error().text());
   std::filesystem::remove(path);
 

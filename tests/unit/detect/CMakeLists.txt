@@ -1,1 +1,1 @@
-tidemark_unit_test(detect DEPS detect storage)
+tidemark_unit_test(detect DEPS detect state_file)

@@ -3,7 +3,7 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "storage/state.h"
+#include "state_file/state.h"
 #include "support/catch.h"
 #include "support/save_state.h"
 #include "unit/builders/times.h"
@@ -27,19 +27,19 @@ constexpr Example kSaved{{}, -3, 0, {kStart - kHour}};
 TEST_CASE("rule state survives a restart through the state file") {
   auto folder = (std::filesystem::temp_directory_path() / "tidemark-rule-state-XXXXXX").string();
   REQUIRE(::mkdtemp(folder.data()) != nullptr);
-  const storage::StateFile::Options options{
+  const state_file::StateFile::Options options{
       .path = folder + "/state", .cluster = "west", .version = "test", .max_bytes = 1 << 20};
   {
     history::History history;
-    storage::StateFile file(options);
-    CHECK(storage::restore(file, history).has_value());
+    state_file::StateFile file(options);
+    CHECK(state_file::restore(file, history).has_value());
     kTable.save(history.series(), "a", kStart - kHour, {});
     kTable.save(history.series(), "a", kStart, kSaved);
     CHECK(testing::save_state(file, history, kStart).has_value());
   }
   history::History history;
-  storage::StateFile file(options);
-  CHECK(storage::restore(file, history).has_value());
+  state_file::StateFile file(options);
+  CHECK(state_file::restore(file, history).has_value());
   std::filesystem::remove_all(folder);
 
   const auto state = kTable.load(history.series(), "a");

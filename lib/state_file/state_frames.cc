@@ -1,4 +1,4 @@
-#include "storage/state_frames.h"
+#include "state_file/state_frames.h"
 
 #include <zstd.h>
 
@@ -10,7 +10,7 @@
 
 #include "history/encoding/packing.h"
 
-namespace tidemark::storage {
+namespace tidemark::state_file {
 namespace {
 
 constexpr int kLevel = 1;  // zstd compression level
@@ -90,4 +90,4 @@ std::optional<FrameInfo> read_frame_body(std::string_view body,
   return info;
 }
 
-}  // namespace tidemark::storage
+}  // namespace tidemark::state_file

@@ -10,9 +10,9 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "history/history.h"
-#include "storage/state_file.h"
+#include "state_file/state_file.h"
 
-namespace tidemark::storage {
+namespace tidemark::state_file {
 
 // Summary of a restore() call.
 struct Restored {
@@ -36,4 +36,4 @@ Result<Restored> restore(StateFile& file, history::History& history, const Topic
 // Encodes the unsaved changes to `history` into the write buffer of `file`. `at` is the poll time. Performs no I/O.
 Result<void> pack(StateFile& file, history::History& history, TimeMs at);
 
-}  // namespace tidemark::storage
+}  // namespace tidemark::state_file

@@ -12,9 +12,9 @@
 
 #include "base/result.h"
 #include "base/time.h"
-#include "storage/state_frames.h"
+#include "state_file/state_frames.h"
 
-namespace tidemark::storage {
+namespace tidemark::state_file {
 
 // Receives the records to write to the state file after one poll of the cluster.
 using StateSink = std::function<void(const Record&)>;
@@ -116,4 +116,4 @@ class StateFile {
   std::string backup_path_;
 };
 
-}  // namespace tidemark::storage
+}  // namespace tidemark::state_file

@@ -1,4 +1,4 @@
-#include "storage/state_folder.h"
+#include "state_file/state_folder.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -14,7 +14,7 @@
 #include "base/replace.h"
 #include "base/url.h"
 
-namespace tidemark::storage {
+namespace tidemark::state_file {
 namespace {
 
 // Leaves space for backup suffixes within the 255-byte file name limit.
@@ -80,4 +80,4 @@ std::string StateFolder::other_file(const std::string& file) {
   return {};
 }
 
-}  // namespace tidemark::storage
+}  // namespace tidemark::state_file

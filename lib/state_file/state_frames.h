@@ -11,7 +11,7 @@
 
 #include "base/time.h"
 
-namespace tidemark::storage {
+namespace tidemark::state_file {
 
 // The only state file format that is read or written. Increment it whenever the record encoding changes; see
 // docs/development/state-format.md.
@@ -66,4 +66,4 @@ void put_frame(FrameInfo info, std::string_view records, std::string& out);
 std::optional<FrameInfo> read_frame_body(std::string_view body,
                                          const std::function<void(const FrameInfo&, const Record&)>& visit);
 
-}  // namespace tidemark::storage
+}  // namespace tidemark::state_file

@@ -1,4 +1,4 @@
-#include "storage/state.h"
+#include "state_file/state.h"
 
 #include <fmt/format.h>
 
@@ -9,7 +9,7 @@
 #include "base/units.h"
 #include "history/encoding/packing.h"
 
-namespace tidemark::storage {
+namespace tidemark::state_file {
 namespace {
 
 // Header of a topic's record in the state file. The topic's serialized history follows it.
@@ -166,4 +166,4 @@ Result<void> pack(StateFile& file, history::History& history, TimeMs at) {
   return packed;
 }
 
-}  // namespace tidemark::storage
+}  // namespace tidemark::state_file

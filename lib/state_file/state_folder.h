@@ -6,7 +6,7 @@
 
 #include "base/result.h"
 
-namespace tidemark::storage {
+namespace tidemark::state_file {
 
 class StateFolder {
  public:
@@ -34,4 +34,4 @@ class StateFolder {
   bool locked_;
 };
 
-}  // namespace tidemark::storage
+}  // namespace tidemark::state_file

@@ -1,5 +1,5 @@
 // Tests for saving and restoring history, including recovery from corrupt files.
-#include "storage/state.h"
+#include "state_file/state.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -17,7 +17,7 @@
 #include "support/catch.h"
 #include "support/poll.h"
 #include "support/save_state.h"
-#include "unit/storage/state_files.h"
+#include "unit/state_file/state_files.h"
 
 namespace state_test {
 
@@ -32,7 +32,7 @@ TEST_CASE("history restored after restarts equals uninterrupted history") {
     Cluster cluster(seed);
     history::History expected;
     auto other = std::make_unique<history::History>();
-    auto file = std::make_unique<storage::StateFile>(options(path));
+    auto file = std::make_unique<state_file::StateFile>(options(path));
     for (int poll = 0; poll < 120; ++poll) {
       const auto now = kStart + poll * 10 * kMinute;
       const auto snapshot = cluster.poll(now);
@@ -48,8 +48,8 @@ TEST_CASE("history restored after restarts equals uninterrupted history") {
       REQUIRE(testing::save_state(*file, *other, now).has_value());
       if (poll % 3 != 0) continue;
       other = std::make_unique<history::History>();
-      file = std::make_unique<storage::StateFile>(options(path));
-      const auto restored = storage::restore(*file, *other);
+      file = std::make_unique<state_file::StateFile>(options(path));
+      const auto restored = state_file::restore(*file, *other);
       REQUIRE(restored.has_value());
       CHECK_FALSE(restored->problem.has_value());
       CHECK_FALSE(restored->torn);
@@ -62,7 +62,7 @@ TEST_CASE("history restored after restarts equals uninterrupted history") {
 
 TEST_CASE("unchanged topics are not written again") {
   const Folder folder;
-  storage::StateFile file(options(folder / "blue.state"));
+  state_file::StateFile file(options(folder / "blue.state"));
   history::History history;
   for (int poll = 0; poll < 20; ++poll) {
     const auto now = kStart + poll * kMinute;
@@ -73,14 +73,14 @@ TEST_CASE("unchanged topics are not written again") {
     if (poll >= 10) CHECK(file.bytes() - before < 150);
   }
   history::History again;
-  storage::StateFile reader(options(folder / "blue.state"));
-  REQUIRE(storage::restore(reader, again).has_value());
+  state_file::StateFile reader(options(folder / "blue.state"));
+  REQUIRE(state_file::restore(reader, again).has_value());
   check_same(history, again);
 }
 
 TEST_CASE("the file is compacted when it has doubled in size") {
   const Folder folder;
-  storage::StateFile file(options(folder / "blue.state"));
+  state_file::StateFile file(options(folder / "blue.state"));
   Cluster cluster(/*seed=*/3, /*topics=*/2000);
   history::History history;
   std::int64_t first = 0;
@@ -124,7 +124,7 @@ TEST_CASE("a truncated file keeps all complete polls") {
   const Recorded recorded(/*polls=*/4);
   const auto good = bytes_of(recorded.path);
   std::vector<std::size_t> ends{good.size()};  // end offset of each poll, newest first
-  for (auto at = good.rfind(storage::kFrameMark); at != 0; at = good.rfind(storage::kFrameMark, at - 1))
+  for (auto at = good.rfind(state_file::kFrameMark); at != 0; at = good.rfind(state_file::kFrameMark, at - 1))
     ends.push_back(at);
   REQUIRE(ends.size() == 4);
   for (std::size_t size = 0; size < good.size(); ++size) {
@@ -145,7 +145,7 @@ TEST_CASE("a truncated file keeps all complete polls") {
 TEST_CASE("corruption at the end of the file is distinguished from truncation") {
   const Recorded recorded(/*polls=*/4);
   const auto good = bytes_of(recorded.path);
-  const auto newest = good.rfind(storage::kFrameMark);
+  const auto newest = good.rfind(state_file::kFrameMark);
   auto flipped = good;
   flipped[good.size() - 5] = static_cast<char>(flipped[good.size() - 5] ^ 1);
   const auto cut = good.substr(0, good.size() - 5);
@@ -180,7 +180,7 @@ TEST_CASE("corruption at the end of the file is distinguished from truncation") 
 TEST_CASE("the clock sample is saved and a backward jump rewrites the file") {
   const Folder folder;
   history::History history;
-  storage::StateFile file(options(folder / "blue.state"));
+  state_file::StateFile file(options(folder / "blue.state"));
   const history::ClockSample clock{.at_ms = kStart + 10 * kDay,
                                    .ahead = Duration{-10 * kDay}};  // the local clock is ten days ahead
   history.adjust_to_clock(clock);
@@ -188,8 +188,8 @@ TEST_CASE("the clock sample is saved and a backward jump rewrites the file") {
   REQUIRE(testing::save_state(file, history, clock.at_ms).has_value());
 
   history::History again;
-  storage::StateFile reader(options(folder / "blue.state"));
-  REQUIRE(storage::restore(reader, again).has_value());
+  state_file::StateFile reader(options(folder / "blue.state"));
+  REQUIRE(state_file::restore(reader, again).has_value());
   CHECK(again.clock().at_ms == clock.at_ms);
   CHECK(again.clock().ahead == clock.ahead);
   const auto now = kStart + kMinute;
@@ -199,8 +199,8 @@ TEST_CASE("the clock sample is saved and a backward jump rewrites the file") {
   REQUIRE(testing::save_state(reader, again, now).has_value());
 
   history::History third;
-  storage::StateFile last(options(folder / "blue.state"));
-  const auto restored = storage::restore(last, third);
+  state_file::StateFile last(options(folder / "blue.state"));
+  const auto restored = state_file::restore(last, third);
   REQUIRE(restored.has_value());
   CHECK_FALSE(restored->problem.has_value());
   CHECK(restored->written_ms == now);
@@ -219,8 +219,8 @@ TEST_CASE("corrupt files with the same modification time get separate backups") 
     write_bytes(recorded.path, bytes);
     fs::last_write_time(recorded.path, time);
     history::History history;
-    storage::StateFile file(options(recorded.path));
-    const auto restored = storage::restore(file, history);
+    state_file::StateFile file(options(recorded.path));
+    const auto restored = state_file::restore(file, history);
     REQUIRE(restored.has_value());
     CHECK(bytes_of(restored->backup_path) == bytes);
     kept.insert(restored->backup_path);
@@ -233,41 +233,41 @@ TEST_CASE("reading a FIFO fails without blocking") {
   const auto path = folder / "blue.state";
   REQUIRE(::mkfifo(path.c_str(), 0600) == 0);
   history::History history;
-  storage::StateFile file(options(path));
-  CHECK_FALSE(storage::restore(file, history).has_value());
+  state_file::StateFile file(options(path));
+  CHECK_FALSE(state_file::restore(file, history).has_value());
 }
 
 TEST_CASE("last-seen times do not advance past a corrupt frame") {
   const Folder folder;
   const auto path = folder / "blue.state";
   history::History history;
-  storage::StateFile file(options(path));
+  state_file::StateFile file(options(path));
   for (int poll = 0; poll < 3; ++poll) {
     testing::observe_poll(history, unchanged_topics(/*topics=*/3, kStart + poll * kMinute));
     REQUIRE(testing::save_state(file, history, kStart + poll * kMinute).has_value());
   }
   auto bytes = bytes_of(path);
-  const auto middle = bytes.find(storage::kFrameMark, 1);
+  const auto middle = bytes.find(state_file::kFrameMark, 1);
   bytes[middle + 40] = static_cast<char>(bytes[middle + 40] ^ 4);
   write_bytes(path, bytes);
   history::History again;
-  storage::StateFile reader(options(path));
-  REQUIRE(storage::restore(reader, again)->problem.has_value());
+  state_file::StateFile reader(options(path));
+  REQUIRE(state_file::restore(reader, again)->problem.has_value());
   for (const auto& [name, topic] : all_of(again)) CHECK(topic.topic_level.seen_ms == kStart);
 }
 
 TEST_CASE("a file of another format is not read, and its backup survives the next write") {
   for (const auto& [format, relation] :
-       {std::pair(storage::kStateFormat - 1, "older"), std::pair(storage::kStateFormat + 1, "newer")}) {
+       {std::pair(state_file::kStateFormat - 1, "older"), std::pair(state_file::kStateFormat + 1, "newer")}) {
     Recorded recorded(/*polls=*/2);
     auto bytes = bytes_of(recorded.path);
     for (const auto at : {16U, 26U})  // offsets of the format version and its checksum
-      bytes[at] = static_cast<char>(bytes[at] ^ static_cast<char>(format ^ storage::kStateFormat));
+      bytes[at] = static_cast<char>(bytes[at] ^ static_cast<char>(format ^ state_file::kStateFormat));
     write_bytes(recorded.path, bytes);
     const auto restored = check_recovery(recorded);
     CHECK(restored.other_format);
     CHECK(restored.problem == fmt::format("has the {} format {}, but Tidemark 1.2.3 reads only format {}", relation,
-                                          format, storage::kStateFormat));
+                                          format, state_file::kStateFormat));
     CHECK(restored.topics == 0);
     CHECK(restored.backup_path.starts_with(fmt::format("{}.{}-20", recorded.path, relation)));
     CHECK(bytes_of(restored.backup_path) == bytes);
@@ -283,7 +283,7 @@ model::ConsumerIdentity sample_consumer() {
 // Saves and returns the history of one abandoned cursor and one that is active daily.
 history::History write_sample_file(const std::string& path) {
   history::History history;
-  storage::StateFile file(options(path));
+  state_file::StateFile file(options(path));
   CursorBuilder seen;
   for (int day = 0; day < 4; ++day) {
     const auto now = kStart + day * kDay;
@@ -320,12 +320,12 @@ history::History write_sample_file(const std::string& path) {
 // Returns the uncompressed records of a state file, which do not depend on the version of zstd.
 std::string records_of(std::string_view file) {
   std::string records;
-  const auto append = [&](const storage::FrameInfo&, const storage::Record& record) {
-    storage::put_record(record, records);
+  const auto append = [&](const state_file::FrameInfo&, const state_file::Record& record) {
+    state_file::put_record(record, records);
   };
-  while (const auto head = storage::read_frame_header(file)) {
-    REQUIRE(storage::read_frame_body(file.substr(storage::kFrameHeaderBytes, head->size), append).has_value());
-    file.remove_prefix(storage::kFrameHeaderBytes + head->size);
+  while (const auto head = state_file::read_frame_header(file)) {
+    REQUIRE(state_file::read_frame_body(file.substr(state_file::kFrameHeaderBytes, head->size), append).has_value());
+    file.remove_prefix(state_file::kFrameHeaderBytes + head->size);
   }
   return records;
 }
@@ -348,8 +348,8 @@ TEST_CASE("the format matches the sample file") {
   const bool same_records = records_of(written) == records_of(bytes_of(sample.path));
   CHECK(same_records);
   history::History history;
-  storage::StateFile file(sample);
-  const auto restored = storage::restore(file, history);
+  state_file::StateFile file(sample);
+  const auto restored = state_file::restore(file, history);
   REQUIRE(restored.has_value());
   CHECK_FALSE(restored->problem.has_value());
   CHECK(restored->written_ms == kStart + 3 * kDay);
@@ -361,14 +361,14 @@ TEST_CASE("undecodable records in a valid frame are reported") {
   const Folder folder;
   const auto path = folder / "blue.state";
   std::string records;
-  storage::put_record({storage::Record::kTopic, "persistent://a/b/c", std::string(9, '\x7f')}, records);
+  state_file::put_record({state_file::Record::kTopic, "persistent://a/b/c", std::string(9, '\x7f')}, records);
   std::string bytes;
-  storage::put_frame({.at_ms = kStart, .number = 0, .cluster = "blue", .version = "1", .last = true, .topics = 1},
-                     records, bytes);
+  state_file::put_frame({.at_ms = kStart, .number = 0, .cluster = "blue", .version = "1", .last = true, .topics = 1},
+                        records, bytes);
   write_bytes(path, bytes);
   history::History history;
-  storage::StateFile file(options(path));
-  const auto restored = storage::restore(file, history);
+  state_file::StateFile file(options(path));
+  const auto restored = state_file::restore(file, history);
   REQUIRE(restored.has_value());
   CHECK(restored->problem == "has 1 record that cannot be read");
   CHECK(bytes_of(restored->backup_path) == bytes);
@@ -378,14 +378,14 @@ TEST_CASE("undecodable records in a valid frame are reported") {
 TEST_CASE("unknown record kinds are skipped") {
   const Folder folder;
   std::string records;
-  storage::put_record({'?', "key", "value"}, records);
+  state_file::put_record({'?', "key", "value"}, records);
   std::string bytes;
-  storage::put_frame({.at_ms = kStart, .number = 0, .cluster = "blue", .version = "1", .last = true, .topics = 0},
-                     records, bytes);
+  state_file::put_frame({.at_ms = kStart, .number = 0, .cluster = "blue", .version = "1", .last = true, .topics = 0},
+                        records, bytes);
   write_bytes(folder / "blue.state", bytes);
   history::History history;
-  storage::StateFile file(options(folder / "blue.state"));
-  const auto restored = storage::restore(file, history);
+  state_file::StateFile file(options(folder / "blue.state"));
+  const auto restored = state_file::restore(file, history);
   REQUIRE(restored.has_value());
   CHECK_FALSE(restored->problem.has_value());
   CHECK(history.topics() == 0);

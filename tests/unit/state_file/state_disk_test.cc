@@ -11,12 +11,12 @@
 #include <set>
 #include <string>
 
-#include "storage/state.h"
-#include "storage/state_folder.h"
+#include "state_file/state.h"
+#include "state_file/state_folder.h"
 #include "support/catch.h"
 #include "support/poll.h"
 #include "support/save_state.h"
-#include "unit/storage/state_files.h"
+#include "unit/state_file/state_files.h"
 
 namespace state_disk_test {
 
@@ -29,12 +29,12 @@ TEST_CASE("exceeding the size limit leaves the file unchanged") {
   const auto path = folder / "blue.state";
   history::History history;
   testing::observe_poll(history, unchanged_topics(/*topics=*/50, kStart));
-  storage::StateFile file(options(path));
+  state_file::StateFile file(options(path));
   REQUIRE(testing::save_state(file, history, kStart).has_value());
   const auto good = bytes_of(path);
   history::History larger;
-  storage::StateFile limited(options(path, static_cast<std::int64_t>(good.size()) + 100));
-  REQUIRE(storage::restore(limited, larger).has_value());
+  state_file::StateFile limited(options(path, static_cast<std::int64_t>(good.size()) + 100));
+  REQUIRE(state_file::restore(limited, larger).has_value());
   Cluster cluster(/*seed=*/1, /*topics=*/300);
   testing::observe_poll(larger, cluster.poll(kStart + kMinute));
   const auto written = testing::save_state(limited, larger, kStart + kMinute);
@@ -50,7 +50,7 @@ TEST_CASE("a temporarily full disk loses no history") {
   const auto path = folder / "blue.state";
   Cluster cluster(/*seed=*/4, /*topics=*/200);
   history::History history;
-  storage::StateFile file(options(path));
+  state_file::StateFile file(options(path));
   testing::observe_poll(history, cluster.poll(kStart));
   REQUIRE(testing::save_state(file, history, kStart).has_value());
   const auto good = bytes_of(path);
@@ -72,19 +72,19 @@ TEST_CASE("a temporarily full disk loses no history") {
   testing::observe_poll(history, cluster.poll(kStart + 2 * kMinute));
   REQUIRE(testing::save_state(file, history, kStart + 2 * kMinute).has_value());
   history::History again;
-  storage::StateFile reader(options(path));
-  REQUIRE(storage::restore(reader, again).has_value());
+  state_file::StateFile reader(options(path));
+  REQUIRE(state_file::restore(reader, again).has_value());
   check_same(history, again);
 }
 
 TEST_CASE("errors for an unwritable directory include the path") {
   history::History history;
   testing::observe_poll(history, unchanged_topics(/*topics=*/1, kStart));
-  storage::StateFile file(options("/proc/tidemark/blue.state"));
+  state_file::StateFile file(options("/proc/tidemark/blue.state"));
   const auto written = testing::save_state(file, history, kStart);
   REQUIRE_FALSE(written.has_value());
   CHECK(written.error().text().find("/proc/tidemark/blue.state: cannot be written: ") == 0);
-  const auto folder = storage::StateFolder::open("/proc/tidemark");
+  const auto folder = state_file::StateFolder::open("/proc/tidemark");
   REQUIRE_FALSE(folder.has_value());
   CHECK(folder.error().text().find("/proc/tidemark: cannot be used as state.path: ") == 0);
 }
@@ -94,15 +94,15 @@ TEST_CASE("the first successful write includes the polls that failed to save") {
   const auto path = folder / "later/blue.state";
   Cluster cluster(/*seed=*/5, /*topics=*/50);
   history::History history;
-  storage::StateFile file(options(path));
+  state_file::StateFile file(options(path));
   for (int poll = 0; poll < 4; ++poll) {
     testing::observe_poll(history, cluster.poll(kStart + poll * kMinute));
     if (poll == 3) fs::create_directory(folder / "later");
     CHECK(testing::save_state(file, history, kStart + poll * kMinute).has_value() == (poll == 3));
   }
   history::History again;
-  storage::StateFile reader(options(path));
-  REQUIRE(storage::restore(reader, again).has_value());
+  state_file::StateFile reader(options(path));
+  REQUIRE(state_file::restore(reader, again).has_value());
   check_same(history, again);
 }
 
@@ -111,13 +111,13 @@ TEST_CASE("a corrupt file is not replaced until it has been backed up") {
   const auto path = folder / std::string(250, 'b');  // too long to append a backup suffix
   write_bytes(path, "something else");
   history::History history;
-  storage::StateFile file(options(path));
-  const auto restored = storage::restore(file, history);
+  state_file::StateFile file(options(path));
+  const auto restored = state_file::restore(file, history);
   REQUIRE(restored.has_value());
   CHECK(restored->problem.has_value());
   CHECK(restored->backup_path.empty());
   testing::observe_poll(history, unchanged_topics(/*topics=*/5, kStart));
-  storage::StateFile next(options(path));  // simulates a configuration reload
+  state_file::StateFile next(options(path));  // simulates a configuration reload
   next.follow(file);
   for (auto* writer : {&file, &next}) {
     const auto saved = testing::save_state(*writer, history, kStart);
@@ -134,17 +134,17 @@ TEST_CASE("renaming a cluster backs up an existing file with the new name") {
   const auto path = folder / "green.state";
   write_bytes(path, "green's");
   history::History history;
-  storage::StateFile blue(options(folder / "blue.state"));
+  state_file::StateFile blue(options(folder / "blue.state"));
   testing::observe_poll(history, unchanged_topics(/*topics=*/5, kStart));
   REQUIRE(testing::save_state(blue, history, kStart).has_value());
   CHECK(blue.release_backup_path().empty());
-  storage::StateFile green(options(path));
+  state_file::StateFile green(options(path));
   green.follow(blue);
   REQUIRE(testing::save_state(green, history, kStart + kMinute).has_value());
   const auto kept = green.release_backup_path();
   CHECK(kept.starts_with(path + ".replaced-2"));
   CHECK(bytes_of(kept) == "green's");
-  storage::StateFile next(options(path));  // simulates a reload with unchanged configuration
+  state_file::StateFile next(options(path));  // simulates a reload with unchanged configuration
   next.follow(green);
   REQUIRE(testing::save_state(next, history, kStart + 2 * kMinute).has_value());
   CHECK(folder.files().size() == 3);
@@ -169,9 +169,9 @@ TEST_CASE("read-only mode never modifies or backs up the file") {
     write_bytes(path, bytes);
     auto reading = options(path);
     reading.read_only = true;
-    storage::StateFile file(reading);
+    state_file::StateFile file(reading);
     history::History history;
-    const auto restored = storage::restore(file, history);
+    const auto restored = state_file::restore(file, history);
     REQUIRE(restored.has_value());
     CHECK(restored->problem.has_value());
     CHECK(restored->backup_path.empty());
@@ -183,13 +183,13 @@ TEST_CASE("read-only mode never modifies or backs up the file") {
 TEST_CASE("data appended during a read is ignored") {
   const Recorded recorded(/*polls=*/4);
   const auto bytes = bytes_of(recorded.path);
-  const auto third = bytes.find(storage::kFrameMark, bytes.find(storage::kFrameMark, 1) + 1);
+  const auto third = bytes.find(state_file::kFrameMark, bytes.find(state_file::kFrameMark, 1) + 1);
   write_bytes(recorded.path, bytes.substr(0, third + 60));
-  class Growing : public storage::StateVisitor {
+  class Growing : public state_file::StateVisitor {
    public:
     Growing(const std::string& path, const std::string& whole) : path_(path), whole_(whole) {}
-    void record(const storage::FrameInfo&, const storage::Record&) override {}
-    void end_of_poll(const storage::FrameInfo&) override { ++polls; }
+    void record(const state_file::FrameInfo&, const state_file::Record&) override {}
+    void end_of_poll(const state_file::FrameInfo&) override { ++polls; }
     void gap() override { write_bytes(path_, whole_); }
     int polls = 0;
 
@@ -197,7 +197,7 @@ TEST_CASE("data appended during a read is ignored") {
     const std::string& path_;
     const std::string& whole_;
   } visitor(recorded.path, bytes);
-  storage::StateFile file(options(recorded.path));
+  state_file::StateFile file(options(recorded.path));
   const auto found = file.read(visitor);
   REQUIRE(found.has_value());
   CHECK_FALSE(found->problem.has_value());
@@ -209,8 +209,9 @@ TEST_CASE("a topic filter restores only matching topics and no time series") {
   const Recorded recorded(/*polls=*/3);
   const auto& whole = recorded.after.back();
   history::History history;
-  storage::StateFile file(options(recorded.path));
-  const auto restored = storage::restore(file, history, [](std::string_view topic) { return topic.ends_with("-1"); });
+  state_file::StateFile file(options(recorded.path));
+  const auto restored =
+      state_file::restore(file, history, [](std::string_view topic) { return topic.ends_with("-1"); });
   REQUIRE(restored.has_value());
   CHECK(restored->lost == 0);
   const auto all = all_of(history);
@@ -225,15 +226,15 @@ TEST_CASE("a deleted state file is recreated") {
   const Folder folder;
   const auto path = folder / "blue.state";
   history::History history;
-  storage::StateFile file(options(path));
+  state_file::StateFile file(options(path));
   testing::observe_poll(history, unchanged_topics(/*topics=*/5, kStart));
   REQUIRE(testing::save_state(file, history, kStart).has_value());
   fs::remove(path);
   testing::observe_poll(history, unchanged_topics(/*topics=*/5, kStart + kMinute));
   REQUIRE(testing::save_state(file, history, kStart + kMinute).has_value());
   history::History again;
-  storage::StateFile reader(options(path));
-  REQUIRE(storage::restore(reader, again).has_value());
+  state_file::StateFile reader(options(path));
+  REQUIRE(state_file::restore(reader, again).has_value());
   check_same(history, again);
 }
 
@@ -244,17 +245,17 @@ TEST_CASE("writing stops when another process has written the file") {
   Cluster cluster(/*seed=*/6, /*topics=*/50);
   history::History history;
   history::History other;
-  storage::StateFile ours(options(path));
+  state_file::StateFile ours(options(path));
   testing::observe_poll(history, cluster.poll(kStart));
   REQUIRE(testing::save_state(ours, history, kStart).has_value());
-  storage::StateFile theirs(options(path));
-  REQUIRE(storage::restore(theirs, other).has_value());
+  state_file::StateFile theirs(options(path));
+  REQUIRE(state_file::restore(theirs, other).has_value());
   const bool recreate = GENERATE(false, true);
   if (recreate) fs::remove(path);
   testing::observe_poll(other, cluster.poll(kStart + kMinute));
   REQUIRE(testing::save_state(theirs, other, kStart + kMinute).has_value());
   const auto good = bytes_of(path);
-  storage::StateFile next(options(path));  // simulates a configuration reload
+  state_file::StateFile next(options(path));  // simulates a configuration reload
   testing::observe_poll(history, cluster.poll(kStart + kMinute));
   for (auto* writer : {&ours, &next}) {
     const auto saved = testing::save_state(*writer, history, kStart + kMinute);
@@ -271,22 +272,22 @@ TEST_CASE("writing stops when another process has written the file") {
 TEST_CASE("a second daemon cannot lock the state directory") {
   const Folder folder;
   const auto path = folder / "made/here";
-  auto first = std::make_unique<storage::StateFolder>(storage::StateFolder::open(path).value());
+  auto first = std::make_unique<state_file::StateFolder>(state_file::StateFolder::open(path).value());
   CHECK(first->locked());
   // The lock must be on a file, because NFS does not share directory locks between hosts.
   const int lock = ::open((path + "/lock").c_str(), O_RDWR);
   CHECK(::flock(lock, LOCK_EX | LOCK_NB) != 0);
   ::close(lock);
-  const auto second = storage::StateFolder::open(path);
+  const auto second = state_file::StateFolder::open(path);
   REQUIRE_FALSE(second.has_value());
   CHECK(second.error().text() == path + ": locked by another Tidemark process; give each instance its own state.path");
   first.reset();
-  CHECK(storage::StateFolder::open(path).has_value());
+  CHECK(state_file::StateFolder::open(path).has_value());
 }
 
 TEST_CASE("any cluster name maps to a safe file name") {
   const Folder folder;
-  const auto state = storage::StateFolder::open(folder / "s");
+  const auto state = state_file::StateFolder::open(folder / "s");
   REQUIRE(state.has_value());
   CHECK(state->file_of("blue") == (folder / "s/blue.state"));
   CHECK(state->file_of("broker-0:8080") == (folder / "s/broker-0%3A8080.state"));

@@ -15,7 +15,7 @@
 #include <string_view>
 #include <vector>
 
-#include "storage/state.h"
+#include "state_file/state.h"
 #include "support/catch.h"
 #include "support/poll.h"
 #include "support/save_state.h"
@@ -50,7 +50,7 @@ inline void write_bytes(const std::string& path, std::string_view bytes) {
   std::ofstream(path, std::ios::binary).write(bytes.data(), static_cast<std::streamsize>(bytes.size()));
 }
 
-inline storage::StateFile::Options options(const std::string& path, std::int64_t max_bytes = 1 << 30) {
+inline state_file::StateFile::Options options(const std::string& path, std::int64_t max_bytes = 1 << 30) {
   return {.path = path, .cluster = "blue", .version = "1.2.3", .max_bytes = max_bytes};
 }
 
@@ -124,7 +124,7 @@ struct Recorded {
   explicit Recorded(int polls, int topics = 3) {
     Cluster cluster(/*seed=*/7, topics);
     history::History history;
-    storage::StateFile file(options(path));
+    state_file::StateFile file(options(path));
     for (int poll = 0; poll < polls; ++poll) {
       const auto now = kStart + poll * kMinute;
       observe_poll(history, cluster.poll(now));
@@ -153,10 +153,10 @@ inline void check_is_past(const std::vector<history::History>& after, history::H
 }
 
 // Checks that a damaged file can be read and that the next write produces a valid file.
-inline storage::Restored check_recovery(const Recorded& recorded, bool write = true) {
+inline state_file::Restored check_recovery(const Recorded& recorded, bool write = true) {
   history::History history;
-  storage::StateFile file(options(recorded.path));
-  const auto restored = storage::restore(file, history);
+  state_file::StateFile file(options(recorded.path));
+  const auto restored = state_file::restore(file, history);
   REQUIRE(restored.has_value());
   check_is_past(recorded.after, history);
   if (!write) return *restored;
@@ -165,8 +165,8 @@ inline storage::Restored check_recovery(const Recorded& recorded, bool write = t
   observe_poll(history, cluster.poll(now));
   REQUIRE(testing::save_state(file, history, now).has_value());
   history::History again;
-  storage::StateFile reader(options(recorded.path));
-  const auto whole = storage::restore(reader, again);
+  state_file::StateFile reader(options(recorded.path));
+  const auto whole = state_file::restore(reader, again);
   REQUIRE(whole.has_value());
   CHECK_FALSE(whole->problem.has_value());
   CHECK_FALSE(whole->torn);

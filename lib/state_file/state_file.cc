@@ -1,4 +1,4 @@
-#include "storage/state_file.h"
+#include "state_file/state_file.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -13,7 +13,7 @@
 
 #include "base/units.h"
 
-namespace tidemark::storage {
+namespace tidemark::state_file {
 namespace {
 
 // Records are compressed in blocks (frames) of about this size, which limits the data lost if one is corrupt.
@@ -369,4 +369,4 @@ Result<void> StateFile::replace() {
   return {};
 }
 
-}  // namespace tidemark::storage
+}  // namespace tidemark::state_file

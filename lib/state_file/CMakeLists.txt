@@ -1,0 +1,1 @@
+tidemark_library(state_file DEPS base history LIBS zstd::zstd)

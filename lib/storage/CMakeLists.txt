@@ -1,1 +1,0 @@
-tidemark_library(storage DEPS base history LIBS zstd::zstd)
