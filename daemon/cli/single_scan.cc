@@ -134,7 +134,7 @@ void drop_bookie_problems(PollResult& result) {
 }
 
 Result<PollResult> scan_once(const settings::Settings& settings, const settings::Cluster& cluster,
-                             const inventory::Filter& filter, OnInterrupt on_interrupt, detect::Detail detail) {
+                             const inventory::Filter& filter, OnInterrupt on_interrupt, detect::DetailLevel detail) {
   boost::asio::io_context io(1);
   boost::asio::thread_pool pool(1);
   report::SelfMetrics metrics(TIDEMARK_VERSION);

@@ -21,7 +21,7 @@ enum class OnInterrupt { kFail, kReturnPartial };
 // kCancelled if interrupted. With kReturnPartial, an interrupted scan fails only if it has not found any topics yet.
 Result<PollResult> scan_once(const settings::Settings& settings, const settings::Cluster& cluster,
                              const inventory::Filter& filter, OnInterrupt on_interrupt = OnInterrupt::kFail,
-                             detect::Detail detail = detect::Detail::kUnhealthy);
+                             detect::DetailLevel detail = detect::DetailLevel::kUnhealthy);
 
 // Returns whether scan_once() can use history, from a state file or from Prometheus.
 inline bool has_history_source(const settings::Settings& settings) {

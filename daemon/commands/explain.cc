@@ -30,7 +30,7 @@ void print_explanation(model::State state, std::string_view scope, std::string_v
   const auto heading = fmt::format("{}: {} [{}]", model::name_of(state), scope, name);
   std::cout << report::escape_unprintable(heading) << "\n"
             << report::wrap(report::escape_unprintable(explanation.summary), width);
-  print_list("Evidence:", explanation.evidence);
+  print_list("Evidence:", explanation.details);
   print_list("Remedy:", explanation.remedy);
   for (const auto& command : explanation.commands) std::cout << "\nNext step:\n  " << command << "\n";
 }

@@ -217,7 +217,7 @@ asio::awaitable<void> ClusterMonitor::seed_inventory() {
 void ClusterMonitor::evaluate(PollResult& result) {
   assert(polling_ && pool_.get_executor().running_in_this_thread());
   const detect::EvaluateOptions options{
-      .detail = serving_ ? detect::Detail::kFindings : command_detail(inventory_.options().filter, detail_),
+      .detail = serving_ ? detect::DetailLevel::kFindings : command_detail(inventory_.options().filter, detail_),
       .max_detail_bytes = inventory_.options().memory.max_detail_bytes(inventory_.state().topics.objects()),
       .previous_snapshot = previous_.snapshot.get(),
       .previous = previous_.evaluation.get()};

@@ -52,7 +52,7 @@ struct MonitorOptions {
   // The results are served over HTTP, so memory.max_bytes applies and no step of a poll may block the I/O thread.
   bool serving = false;
   inventory::Filter filter;
-  detect::Detail detail = detect::Detail::kUnhealthy;  // see command_detail(); ignored while `serving`
+  detect::DetailLevel detail = detect::DetailLevel::kUnhealthy;  // see command_detail(); ignored while `serving`
   collect::Observer* observer = nullptr;  // If set, it receives the request events instead of the request metrics.
   // Simulated seconds per real second.
   double time_scale = 1;
@@ -61,9 +61,9 @@ struct MonitorOptions {
 
 // Selects the topics that a command keeps in full. With a topic filter, it keeps even a healthy topic, because the user
 // may ask about any of its subscriptions.
-inline detect::Detail command_detail(const inventory::Filter& filter,
-                                     detect::Detail usual = detect::Detail::kUnhealthy) {
-  return filter.topic.empty() ? usual : detect::Detail::kAll;
+inline detect::DetailLevel command_detail(const inventory::Filter& filter,
+                                          detect::DetailLevel usual = detect::DetailLevel::kUnhealthy) {
+  return filter.topic.empty() ? usual : detect::DetailLevel::kAll;
 }
 
 // Polls one cluster, updates its history and evaluates the rules. Use on the I/O thread only. Evaluation runs on a
@@ -147,7 +147,7 @@ class ClusterMonitor {
 
   boost::asio::thread_pool& pool_;
   bool serving_;
-  detect::Detail detail_;
+  detect::DetailLevel detail_;
   std::string address_;
   advice::Invocation invocation_;
   detect::Thresholds thresholds_;

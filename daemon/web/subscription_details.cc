@@ -12,7 +12,7 @@ namespace {
 void write_explanation(JsonWriter& json, const report::Explanation& explanation) {
   json.object("explanation", [&] {
     json.member("summary", explanation.summary);
-    json.values("evidence", explanation.evidence);
+    json.values("evidence", explanation.details);
     json.values("remedy", explanation.remedy);
     json.values("commands", explanation.commands);
   });

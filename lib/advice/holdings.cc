@@ -222,7 +222,7 @@ class HoldingFinder {
     std::map<std::string_view, std::int64_t> bytes;
     for (const auto& finding : evaluation_.findings) {
       if (finding.rule == "held_without_cursor" && finding.cause == "retention")
-        bytes[finding.subject] = finding.evidence.get<std::int64_t>("offloaded_bytes").value_or(0);
+        bytes[finding.subject] = finding.details.get<std::int64_t>("offloaded_bytes").value_or(0);
     }
     return bytes;
   }

@@ -27,7 +27,7 @@ struct BlockingQuota {
 BlockingQuota blocking_quota(const model::Snapshot& snapshot, const model::TopicView& topic,
                              const model::Finding& finding) {
   const auto quota = model::quota_of(snapshot, topic);
-  const auto oldest_ms = finding.evidence.get<std::int64_t>("oldest_ms");
+  const auto oldest_ms = finding.details.get<std::int64_t>("oldest_ms");
   const bool is_age = oldest_ms.has_value();
   BlockingQuota found;
   found.is_age = is_age;
@@ -106,8 +106,8 @@ std::string quota_text(const results::Evaluation& evaluation, const Backlog& bac
   const auto& quota = *backlog.quota;
   const auto name = backlog.has_several_names ? pattern_of(backlog.largest) : backlog.largest.cursor;
   if (!blocks_producers(quota)) return fmt::format("A backlog quota drops unread messages of '{}'.", name);
-  const auto max_bytes = quota.evidence.get<std::int64_t>("limit_bytes").value_or(INT64_MAX);
-  const auto max_seconds = quota.evidence.get<std::int64_t>("limit_seconds").value_or(INT64_MAX);
+  const auto max_bytes = quota.details.get<std::int64_t>("limit_bytes").value_or(INT64_MAX);
+  const auto max_seconds = quota.details.get<std::int64_t>("limit_seconds").value_or(INT64_MAX);
   const auto topic = evaluation.find_topic(quota.topic.value());
   std::vector<std::string_view> others;
   for (const auto& cursor : topic->cursors) {
@@ -129,7 +129,7 @@ std::vector<Action> ttl_steps(const Situation& situation) {
     const auto topic = model::without_partition(finding.topic.value());
     if (!topics.insert(topic).second) continue;
     const auto object = model::short_topic_name(topic);
-    const std::chrono::seconds ttl{finding.evidence.get<std::int64_t>("ttl_seconds").value_or(0)};
+    const std::chrono::seconds ttl{finding.details.get<std::int64_t>("ttl_seconds").value_or(0)};
     steps.push_back({Step::kRaiseTtl,
                      object,
                      fmt::format("Raise the message TTL of {}, now {}, above the longest delivery delay. {}", object,

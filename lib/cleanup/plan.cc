@@ -224,7 +224,7 @@ class Planner {
     planned.pinned_bytes = verdict.pinned_bytes;
     if (verdict.backlog_age_ms) planned.backlog_age_seconds = *verdict.backlog_age_ms / 1000;
     planned.moved_by_ttl = verdict.drain == model::Drain::kTtl;
-    planned.evidence =
+    planned.summary =
         is_finding(counted_state(verdict)) ? detect::finding_of(verdict).summary : "No consumer is connected.";
     // The daemon's history can know of a protection that the current responses do not show.
     if (descriptor_of(verdict.protection).mutes_finding) candidate.protections.insert(verdict.protection);

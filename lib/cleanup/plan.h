@@ -63,7 +63,7 @@ struct PlannedCursor {
 
   // The remaining members are only displayed, and parse_plan() does not restore them.
   model::State state = model::State::kAbandoned;
-  std::string evidence;  // summary of the finding, not escaped
+  std::string summary;  // summary of the finding, not escaped
   std::optional<std::int64_t> pinned_bytes;
   bool last_subscription = false;  // this removal leaves the topic without subscriptions
   // Whether the broker then deletes the topic once it is inactive. Empty if unknown.

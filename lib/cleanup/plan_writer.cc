@@ -102,7 +102,7 @@ std::string yaml_cursor(const PlannedRemoval& removal, const PlannedCursor& curs
 }
 
 // Describes the members, their ages and what they free.
-std::string evidence_of(const PlannedGroup& group, TimeMs now) {
+std::string group_summary(const PlannedGroup& group, TimeMs now) {
   auto text =
       fmt::format("{}. {} Frees {}.", members_text(group.members), ages_text(group.members, now), to_text(group.frees));
   std::set<std::string_view> policies;
@@ -117,7 +117,7 @@ std::string yaml_block(const PlannedGroup& group, TimeMs now) {
   if (const auto& pattern = group.members.front().group; pattern != group.name)
     text += yaml_line("    pattern", pattern);
   if (group.members.front().has_delayed_messages) text += "    delayed_messages: true\n";
-  text += yaml_line("    evidence", evidence_of(group, now));
+  text += yaml_line("    evidence", group_summary(group, now));
   text +=
       fmt::format("    connected: {}\n    frees_bytes: {}\n", group.connected, yaml_number(known_bytes(group.frees)));
   if (group.not_listed > 0) text += fmt::format("    idle_not_listed: {}\n", group.not_listed);
@@ -162,7 +162,7 @@ std::string markdown_block(const PlannedGroup& group, TimeMs now) {
   const auto add = [&](std::string_view label, std::string_view value) {
     if (!value.empty()) text += fmt::format("  - {}{}\n", label, markdown_text(value));
   };
-  add("", evidence_of(group, now));
+  add("", group_summary(group, now));
   add("", group.overlap);
   add("Last consumer: ", group.last_consumer);
   for (const auto& risk : group.risks) add("**Risk:** ", risk);
@@ -179,7 +179,7 @@ void write_json_group(formats::JsonWriter& json, const PlannedGroup& group, Time
   json.member("subscriptions", static_cast<std::int64_t>(group.members.size()));
   json.member("idle_not_listed", static_cast<std::int64_t>(group.not_listed));
   json.member("connected", static_cast<std::int64_t>(group.connected));
-  json.member("evidence", evidence_of(group, now));
+  json.member("evidence", group_summary(group, now));
   json.member("frees_bytes", known_bytes(group.frees));
   json.member("overlap", formats::or_null(group.overlap));
   json.member("owner", formats::or_null(group.owner));
@@ -205,7 +205,7 @@ void write_json_entry(formats::JsonWriter& json, const PlannedRemoval& removal, 
   json.member("retention", formats::or_null(removal.retention));
   json.member("last_subscription", cursor.last_subscription);
   json.member("topic_deleted", cursor.topic_deleted);
-  json.member("reason", cursor.evidence);
+  json.member("reason", cursor.summary);
   json.values("risks", removal.risks);
   json.values("warnings", removal.warnings);
   json.end_object();

@@ -35,16 +35,16 @@ void update_bookie_history(const model::Snapshot& snapshot, history::History& hi
 }
 
 // Whether a topic without a finding is one of the detailed topics.
-bool is_selected(Detail detail, const results::Topic& topic) {
+bool is_selected(DetailLevel detail, const results::Topic& topic) {
   switch (detail) {
-    case Detail::kFindings:
+    case DetailLevel::kFindings:
       return false;
-    case Detail::kUnhealthy:
-    case Detail::kReport:
+    case DetailLevel::kUnhealthy:
+    case DetailLevel::kReport:
       return std::ranges::any_of(topic.cursors, [](const auto& verdict) {
         return verdict.state == model::State::kUnknown || verdict.no_consumer_since_ms;
       });
-    case Detail::kAll:
+    case DetailLevel::kAll:
       break;
   }
   return true;
@@ -125,7 +125,7 @@ class TopicPass {
     auto& topic = evaluator_.result();
     const bool unchanged = builder_.add(topic);
     const bool is_detailed = has_finding || is_selected(options_.detail, topic);
-    if (options_.detail == Detail::kReport) {
+    if (options_.detail == DetailLevel::kReport) {
       if (is_detailed) keep_for_report(topic, std::move(findings));
       if (!topic.needed_by_rule) walk_.discard_if_new();
     } else if (is_detailed) {

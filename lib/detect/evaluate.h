@@ -14,7 +14,7 @@
 namespace tidemark::detect {
 
 // Selects the topics whose view and verdict details are kept. See results::Evaluation::detailed_topics().
-enum class Detail : std::uint8_t {
+enum class DetailLevel : std::uint8_t {
   kFindings,   // those with a finding
   kUnhealthy,  // also those with a cursor in the state `unknown`, or a subscription without a consumer
   // Like kUnhealthy, for a result that is only printed. A topic keeps its view and its new history only if a cluster
@@ -24,7 +24,7 @@ enum class Detail : std::uint8_t {
 };
 
 struct EvaluateOptions {
-  Detail detail = Detail::kFindings;
+  DetailLevel detail = DetailLevel::kFindings;
   std::size_t max_detail_bytes = SIZE_MAX;
   // The previous poll of the same cluster, with the same history and settings. Healthy topics keep their verdicts from
   // it while only their traffic changes; see RowReuse. If both are null, every topic is evaluated.

@@ -27,7 +27,7 @@ void add_retained_findings(const TopicContext& c, std::vector<model::Finding>& f
       finding.severity = last.severity;
       if (last.since_ms != 0) finding.since_ms = last.since_ms;
       finding.summary = "Reported by an earlier poll; no recent topic statistics are available to confirm it.";
-      finding.evidence.emplace_back("stale", true);
+      finding.details.emplace_back("stale", true);
     }
   };
   std::size_t unknown = 0;

@@ -52,7 +52,7 @@ void filter_by_scope(const MonitoringScope& scope, std::vector<Finding>& finding
     auto part = part_of(scope, finding);
     if (part.empty()) continue;
     finding.subject += " (" + part + ")";
-    finding.evidence.emplace_back("part", std::move(part));
+    finding.details.emplace_back("part", std::move(part));
   }
 }
 

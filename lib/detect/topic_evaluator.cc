@@ -215,7 +215,7 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
   const bool shadow = !slowest_ && protections_.is_shadow(*topic_);
   for (auto& verdict : result_.cursors) {
     verdict.on_shadow_topic = shadow;
-    if (is_finding(counted_state(verdict))) add_storage_evidence(verdict);
+    if (is_finding(counted_state(verdict))) add_storage_details(verdict);
   }
   const auto* trim = slowest_ ? &trim_ : nullptr;
   const TopicContext context{snapshot_, *topic_, thresholds_, cursors_, result_.cursors, trim, topic_history, store_};
@@ -325,7 +325,7 @@ void TopicEvaluator::annotate(const history::Topic& topic_history, model::Findin
   const auto consumer = history != nullptr ? history->consumers.last() : nullptr;
   auto owner = annotations.owner.empty() ? patterns_.owners.by_pattern(subject, consumer.get()) : annotations.owner;
   finding.owner = owner.value_or("");
-  finding.evidence.add_known("owner", owner);
+  finding.details.add_known("owner", owner);
   const auto protection = cursor != nullptr
                               ? result_.cursors[static_cast<std::size_t>(cursor - topic_->cursors.data())].protection
                               : model::Protection::kNone;
@@ -464,7 +464,7 @@ void TopicEvaluator::fill_reclaimable() {
     auto& verdict = result_.cursors[i];
     if (verdict.mark_delete) verdict.reclaimable_bytes = slowest_->bytes;
     verdict.kept_by_retention = retained && is_inactive(i);
-    if (verdict.kept_by_retention) verdict.evidence.emplace_back("kept_by_retention", true);
+    if (verdict.kept_by_retention) verdict.details.emplace_back("kept_by_retention", true);
     verdict.tie = tie;
   }
   const auto together = retention::reclaimable_together(trim_.topic, plannable);
@@ -475,7 +475,7 @@ void TopicEvaluator::fill_reclaimable() {
   const auto copies = model::write_quorum_of(snapshot_, *topic_).value;
   if (copies.value_or(0) < 1) return;
   const auto physical = retention::reclaimable_together(trim_.topic, plannable, *copies);
-  for (const auto i : plannable) verdict_at(i).evidence.add_known("topic_reclaimable_physical_bytes", physical);
+  for (const auto i : plannable) verdict_at(i).details.add_known("topic_reclaimable_physical_bytes", physical);
 }
 
 }  // namespace tidemark::detect

@@ -17,7 +17,7 @@
 #include "model/ages.h"
 #include "model/compact/optional_int64.h"
 #include "model/compact/shared_optional.h"
-#include "model/evidence.h"
+#include "model/details.h"
 #include "model/names.h"
 #include "model/position.h"
 #include "model/protection.h"
@@ -156,7 +156,7 @@ struct CursorVerdict {
   // The topic's slowest cursors, if there are several and this cursor is one of them. Otherwise null.
   std::shared_ptr<const Tie> tie;
   SharedOptional<Hole> hole;
-  Evidence evidence;  // values that justify the cursor state; empty for a healthy cursor
+  Details details;  // values that justify the cursor state; empty for a healthy cursor
 };
 
 // Returns the cursor state to report. While the state is unknown, returns the last known state. This keeps alerts
@@ -256,7 +256,7 @@ struct Finding {
 
   // Copies the details, cause, owner and pinned bytes of the cursor whose state this finding reports.
   void copy_details(const CursorVerdict& verdict) {
-    evidence = verdict.evidence;
+    details = verdict.details;
     if (verdict.symptom == Symptom::kOpenTransaction) cause = "open_transaction";
     owner = verdict.owner.value_or("");
     pinned_bytes = verdict.pinned_bytes.value_or(0);
@@ -271,7 +271,7 @@ struct Finding {
   std::string subject;  // display name of the affected object
   std::optional<TimeMs> since_ms;
   std::string summary;     // one line of text for the operator
-  Evidence evidence;       // for display only; a value that code depends on is also a member below
+  Details details;         // for display only; a value that code depends on is also a member below
   std::string group = {};  // the name pattern, if the finding is about a group of subscriptions
   std::string cause = {};  // set by rules with several causes; the `cause` label of tidemark_finding
   std::string owner = {};  // empty if unknown

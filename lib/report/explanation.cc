@@ -60,12 +60,12 @@ class Explainer {
  private:
   template <class... Values>
   void add(fmt::format_string<Values...> format, Values&&... values) {
-    out_.evidence.push_back(fmt::format(format, std::forward<Values>(values)...));
+    out_.details.push_back(fmt::format(format, std::forward<Values>(values)...));
   }
 
   template <class T>
-  std::optional<T> fact(std::string_view name) const {
-    return verdict_.evidence.get<T>(name);
+  std::optional<T> detail_of(std::string_view name) const {
+    return verdict_.details.get<T>(name);
   }
 
   const char* at_least() const { return has_partial_sums(verdict_) ? "at least " : ""; }
@@ -75,29 +75,30 @@ class Explainer {
   }
 
   void add_consumers() {
-    if (fact<bool>("topic_loaded") == false)
+    if (detail_of<bool>("topic_loaded") == false)
       add("The topic looks unloaded. The brokers' statistics can be a minute old.");
-    if (fact<bool>("connected") == false) add("The replicator is not connected to the remote cluster.");
+    if (detail_of<bool>("connected") == false) add("The replicator is not connected to the remote cluster.");
     if (verdict_.kind != model::CursorKind::kSubscription || !verdict_.consumers) return;
     if (*verdict_.consumers > 0)
       return add("{} connected.", counted(*verdict_.consumers, "consumer is", "consumers are"));
-    const auto seen = verdict_.last_consumer ? std::nullopt : fact<std::int64_t>("consumer_last_seen_ms");
+    const auto seen = verdict_.last_consumer ? std::nullopt : detail_of<std::int64_t>("consumer_last_seen_ms");
     add("No consumer is connected.{}", seen ? " Tidemark last saw one " + time_since(*seen) + " ago." : "");
   }
 
   void add_position() {
     if (verdict_.mark_delete) {
-      const auto since = fact<std::int64_t>("position_first_seen_ms");
-      const auto read = fact<std::int64_t>("position_read_ms");
+      const auto since = detail_of<std::int64_t>("position_first_seen_ms");
+      const auto read = detail_of<std::int64_t>("position_read_ms");
       const Duration unchanged{since && read ? *read - *since : 0};
       add("The mark-delete position is {}{}.", model::to_string(*verdict_.mark_delete),
           unchanged.count() > 0 ? " and has not changed for at least " + format_duration(unchanged) : "");
     }
-    if (const auto from = fact<std::string>("rewound_from")) add("A seek or reset moved it back from {}.", *from);
+    if (const auto from = detail_of<std::string>("rewound_from")) add("A seek or reset moved it back from {}.", *from);
     if (verdict_.backlog_entries)
       add("The backlog has {}{}.", at_least(), counted(*verdict_.backlog_entries, "entry", "entries"));
-    const auto before = fact<std::int64_t>("backlog_entries_before");
-    if (const auto start = fact<std::int64_t>("window_start_ms"); start && before && verdict_.partitions.count <= 1)
+    const auto before = detail_of<std::int64_t>("backlog_entries_before");
+    if (const auto start = detail_of<std::int64_t>("window_start_ms");
+        start && before && verdict_.partitions.count <= 1)
       add("It had {} {} ago.", counted(*before, "entry", "entries"), time_since(*start));
     if (verdict_.backlog_age_ms >= 1000)
       add("The oldest unacknowledged message is at least {} old.", format_duration(Duration{*verdict_.backlog_age_ms}));
@@ -112,7 +113,7 @@ class Explainer {
     if (verdict_.drain == model::Drain::kTtl) add("Only the message TTL advances the cursor.");
     if (verdict_.drain == model::Drain::kEviction) add("Only backlog quota eviction advances the cursor.");
     if (!is_consumerless(state_)) return;
-    const auto source = fact<std::string_view>("not_active_after_source");
+    const auto source = detail_of<std::string_view>("not_active_after_source");
     if (source && is_before(verdict_.age.since_ms.get(), evaluation_.at_ms)) {
       add("There has been no activity for {} {} (source: {}).", verdict_.age.confirmed_since_ms ? "about" : "at least",
           time_since(*verdict_.age.since_ms), *source == "observed" ? "Tidemark's own polls" : *source);
@@ -123,7 +124,7 @@ class Explainer {
       }
     }
     if (verdict_.created_ms) add("The subscription was created {} ago.", time_since(*verdict_.created_ms));
-    if (const auto seconds = fact<std::int64_t>("longest_pause_seconds"))
+    if (const auto seconds = detail_of<std::int64_t>("longest_pause_seconds"))
       add("Its longest recent pause before a consumer returned was {}.", format_duration(Duration{*seconds * 1000}));
     if (!verdict_.group.empty() && detect::glob_of_name(verdict_.cursor) != verdict_.group)
       add("Its name looks generated and matches {}.", verdict_.group);
@@ -136,7 +137,7 @@ class Explainer {
           bytes_text(verdict_.pinned_bytes, offloaded.pinned));
     if (has_estimated_sizes(verdict_))
       add("Its sizes are estimates, because the segments of a scalable topic report no ledgers or positions.");
-    if (fact<bool>("lacks_segments") && verdict_.state != State::kUnused)
+    if (detail_of<bool>("lacks_segments") && verdict_.state != State::kUnused)
       add("It has no cursor on the newest segments, so its backlog leaves out their unread messages.");
     if (model::is_scalable(verdict_.topic) && verdict_.consumers > 0)
       add("On a scalable topic, Tidemark cannot check whether its consumers acknowledge messages.");
@@ -193,21 +194,21 @@ Explanation explain(const advice::Situation& situation, const results::Group& gr
   Explanation out;
   out.summary = members_text(group) + ".";
   if (group.backlog_age_ms > 0) {
-    out.evidence.push_back(fmt::format("The oldest unacknowledged message is at least {} old.",
-                                       format_duration(Duration{*group.backlog_age_ms})));
+    out.details.push_back(fmt::format("The oldest unacknowledged message is at least {} old.",
+                                      format_duration(Duration{*group.backlog_age_ms})));
   }
   for (const auto& [bytes, topic] : group.largest_topics)
-    out.evidence.push_back(
+    out.details.push_back(
         fmt::format("Pins {} on {}.", bytes > 0 ? format_bytes(*bytes) : "no storage that could be measured", topic));
-  out.evidence.emplace_back("Sizes count one copy.");
-  out.evidence.push_back(fmt::format("One member is {}. {}", worst.cursor, detect::finding_of(worst).summary));
+  out.details.emplace_back("Sizes count one copy.");
+  out.details.push_back(fmt::format("One member is {}. {}", worst.cursor, detect::finding_of(worst).summary));
   if (group.frees_bytes) {
     const auto members =
         group.listed > 0 ? counted(group.listed, "member") + " in the default plan" : "members without a consumer";
-    out.evidence.push_back(fmt::format("Removing the {} frees {}{}.", members, group.frees_complete ? "" : "at least ",
-                                       format_bytes(*group.frees_bytes)));
+    out.details.push_back(fmt::format("Removing the {} frees {}{}.", members, group.frees_complete ? "" : "at least ",
+                                      format_bytes(*group.frees_bytes)));
   }
-  if (group.overlap) out.evidence.push_back(cleanup::overlap_text(*group.overlap));
+  if (group.overlap) out.details.push_back(cleanup::overlap_text(*group.overlap));
   add_remedy(situation, group, out);
   if (group.unlisted_idle > 0)
     out.remedy.emplace_back("The plan below lists every member without a consumer, however recently it was used.");

@@ -12,7 +12,7 @@ namespace tidemark::report {
 
 struct Explanation {
   std::string summary;
-  std::vector<std::string> evidence;
+  std::vector<std::string> details;
   // The action and its effect, followed by general advice. Empty if no action is needed.
   std::vector<std::string> remedy;
   std::vector<std::string> commands;  // the action's shell command, if there is an action

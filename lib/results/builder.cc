@@ -116,8 +116,8 @@ bool Builder::add(Topic& topic) {
 void Builder::set_hints(ReuseHints hints) { rows_->back().hints = hints; }
 
 // Ties are broken by name, so that every poll selects the same topics.
-bool Builder::ranks_higher(const Details& a, const Details& b) {
-  const auto rank = [](const Details& details) {
+bool Builder::ranks_higher(const DetailedTopic& a, const DetailedTopic& b) {
+  const auto rank = [](const DetailedTopic& details) {
     const auto& pinned = details.topic->totals.pinned;
     return std::tuple(details.critical, pinned.reclaimable_bytes.value_or(0),
                       pinned.pinned_bytes.value_or(details.topic->view->backlog_bytes.value_or(0)));
@@ -127,7 +127,7 @@ bool Builder::ranks_higher(const Details& a, const Details& b) {
 
 void Builder::keep_details(Topic topic, std::vector<model::Finding> findings) {
   assert(topic.view && topic.name == rows_->back().name());
-  Details details;
+  DetailedTopic details;
   details.row = rows_->size() - 1;
   details.memory_bytes = memory_of(*topic.view) + findings.size() * kBytesPerFinding;
   details.critical = std::ranges::count(findings, model::Severity::kCritical, &model::Finding::severity) > 0;
@@ -136,18 +136,18 @@ void Builder::keep_details(Topic topic, std::vector<model::Finding> findings) {
   // Reject a topic that exceeds the whole budget before it can evict other topics.
   if (details.memory_bytes > max_detail_bytes_) return omit(details);
   detail_bytes_ += details.memory_bytes;
-  details_.push_back(std::move(details));
-  std::ranges::push_heap(details_, ranks_higher);
+  detailed_topics_.push_back(std::move(details));
+  std::ranges::push_heap(detailed_topics_, ranks_higher);
   while (detail_bytes_ > max_detail_bytes_) {
-    std::ranges::pop_heap(details_, ranks_higher);
-    detail_bytes_ -= details_.back().memory_bytes;
-    omit(details_.back());
-    details_.pop_back();
+    std::ranges::pop_heap(detailed_topics_, ranks_higher);
+    detail_bytes_ -= detailed_topics_.back().memory_bytes;
+    omit(detailed_topics_.back());
+    detailed_topics_.pop_back();
   }
 }
 
 void Builder::keep_without_limit(Topic topic, std::vector<model::Finding> findings) {
-  assert(details_.empty() && topic.name == rows_->back().name());
+  assert(detailed_topics_.empty() && topic.name == rows_->back().name());
   take_names_from(rows_->back(), topic);
   store(rows_->size() - 1, std::make_shared<const Topic>(std::move(topic)), std::move(findings));
 }
@@ -159,7 +159,7 @@ void Builder::store(std::size_t row, TopicPtr topic, std::vector<model::Finding>
   std::ranges::move(findings, std::back_inserter(out_.findings));
 }
 
-void Builder::omit(const Details& details) {
+void Builder::omit(const DetailedTopic& details) {
   auto& omitted = out_.omitted;
   ++omitted.topics;
   omitted.reclaimable_bytes += details.topic->totals.pinned.reclaimable_bytes.value_or(0);
@@ -242,8 +242,8 @@ void Builder::add_up() {
 }
 
 void Builder::finish(const model::Snapshot& snapshot) && {
-  std::ranges::sort(details_, {}, &Details::row);
-  for (auto& details : details_) store(details.row, std::move(details.topic), std::move(details.findings));
+  std::ranges::sort(detailed_topics_, {}, &DetailedTopic::row);
+  for (auto& details : detailed_topics_) store(details.row, std::move(details.topic), std::move(details.findings));
   out_.rows_ = rows_;
   add_up();
   const auto add_coverage = [&](const std::string& ns, std::int64_t topics, std::int64_t evaluated) {

@@ -47,7 +47,7 @@ class Builder {
   void finish(const model::Snapshot& snapshot) &&;
 
  private:
-  struct Details {
+  struct DetailedTopic {
     std::size_t row = 0;  // index in `rows_`
     TopicPtr topic;
     std::vector<model::Finding> findings;
@@ -55,8 +55,8 @@ class Builder {
     bool critical = false;
   };
 
-  static bool ranks_higher(const Details& a, const Details& b);
-  void omit(const Details& details);
+  static bool ranks_higher(const DetailedTopic& a, const DetailedTopic& b);
+  void omit(const DetailedTopic& details);
   void store(std::size_t row, TopicPtr topic, std::vector<model::Finding> findings);
   // `partitions` are indices in `rows_`.
   void add_partitioned_topic(std::span<const std::size_t> partitions, Totals& sum);
@@ -72,7 +72,7 @@ class Builder {
   const TopicRow* previous_row_ = nullptr;  // the current topic's row in the previous poll
   std::size_t max_detail_bytes_;
   std::size_t detail_bytes_ = 0;
-  std::vector<Details> details_;  // a heap with the lowest-ranking topic on top
+  std::vector<DetailedTopic> detailed_topics_;  // a heap with the lowest-ranking topic on top
   StorageRanking storage_;
 };
 

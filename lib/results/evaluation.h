@@ -41,7 +41,7 @@ struct Topic {
   Totals totals;
   StorageOwners owners;
   std::vector<model::CursorVerdict> cursors;  // sorted by name, like `view->cursors`
-  // Only the topics in Evaluation::detailed_topics() can have a view, and only their verdicts have `evidence`.
+  // Only the topics in Evaluation::detailed_topics() can have a view, and only their verdicts have `details`.
   std::shared_ptr<const model::TopicView> view;
   // Set only for a detailed topic that has dated ledgers or a growing backlog, and a known publish rate.
   std::optional<TopicProjection> projection = {};
@@ -76,7 +76,7 @@ class Evaluation : public model::Measurements {
   std::span<const TopicPtr> detailed_topics() const { return detailed_; }
   // Returns a partition or non-partitioned topic, or nullptr if it is not monitored.
   TopicPtr find_topic(std::string_view name) const;
-  // Returns the view of one of the detailed_topics(), or nullptr. With detect::Detail::kReport, few have one.
+  // Returns the view of one of the detailed_topics(), or nullptr. With detect::DetailLevel::kReport, few have one.
   const model::TopicView* find_view(std::string_view name) const;
   // Returns the sorted names of the topic's partitions, or its own name if it is not partitioned. `topic` may name any
   // one of the partitions.

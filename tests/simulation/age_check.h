@@ -72,8 +72,8 @@ inline std::string text_of(const model::CursorVerdict& verdict) {
       return std::string(std::string_view(value));
     }
   };
-  for (const auto& [name, fact] : verdict.evidence)
-    text += " " + std::string(name) + "=" + std::visit(format_value, fact);
+  for (const auto& [name, detail] : verdict.details)
+    text += " " + std::string(name) + "=" + std::visit(format_value, detail);
   return text;
 }
 
@@ -89,7 +89,7 @@ struct AgeReport {
   const model::CursorVerdict* verdict = nullptr;  // Optional, for messages. Points into the evaluation.
 };
 
-// Returns a report for every durable subscription. The evaluation must have been made with detect::Detail::kAll.
+// Returns a report for every durable subscription. The evaluation must have been made with detect::DetailLevel::kAll.
 inline std::vector<AgeReport> age_reports(const results::Evaluation& evaluation) {
   std::vector<AgeReport> reports;
   for (const auto& result : evaluation.detailed_topics()) {

@@ -15,7 +15,7 @@ struct Evaluated : results::Evaluation {
 // Calls detect::evaluate(). The topics and cursors of `poll` may be in any order.
 inline Evaluated evaluate(const Poll& poll, history::History& history, const detect::Patterns& patterns,
                           const detect::Thresholds& thresholds,
-                          const detect::EvaluateOptions& options = {.detail = detect::Detail::kAll}) {
+                          const detect::EvaluateOptions& options = {.detail = detect::DetailLevel::kAll}) {
   const auto views = sorted(poll.topics);
   TopicList topics(views);
   Evaluated result{detect::evaluate(poll.with_marks(), topics, history, patterns, thresholds, options), {}};

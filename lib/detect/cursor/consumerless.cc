@@ -16,7 +16,7 @@ bool is_long_inactive(const CursorContext& c) {
 // True if a new `abandoned` finding must wait because the topic stats are out of date. Only they show a consumer that
 // came and left without acknowledging. An existing finding does not wait.
 bool awaits_topic_stats(const CursorContext& c) {
-  const bool stats_have_stopped = c.history.dispatch.read_ms && !c.details_fresh && !c.is_unloaded();
+  const bool stats_have_stopped = c.history.dispatch.read_ms && !c.consumer_stats_fresh && !c.is_unloaded();
   return stats_have_stopped && !is_leftover(c.history.verdict.state);
 }
 

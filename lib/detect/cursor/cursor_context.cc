@@ -137,7 +137,8 @@ CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::
   context.consumers_fresh = consumers_are_fresh(snapshot, topic, cursor);
   context.backlog_fresh = cursor.backlog_entries && fresh(cursor.backlog_at_ms, snapshot.at_ms, 2 * snapshot.interval);
   context.topic_fresh = topic_is_fresh(snapshot, topic);
-  context.details_fresh = fresh(cursor.stats_at_ms, snapshot.at_ms, topic.refresh_interval + 2 * snapshot.interval);
+  context.consumer_stats_fresh =
+      fresh(cursor.stats_at_ms, snapshot.at_ms, topic.refresh_interval + 2 * snapshot.interval);
   context.position_fresh = position_is_fresh(context);
   context.pins_fresh = context.position_fresh;
   if (!cursor.segments.empty()) pin_by_segments(context);

@@ -38,7 +38,7 @@ struct CursorContext {
   // True if any of the topic's statistics were read within the last two poll intervals.
   bool topic_fresh = false;
   // True if the per-consumer statistics are not overdue for a refresh.
-  bool details_fresh = false;
+  bool consumer_stats_fresh = false;
   // True if the mark-delete position is exact, recent and not contradicted by newer broker stats.
   bool position_fresh = false;
   // True if `pins` is recent: the position is fresh, or the topic is scalable and its backlog counts are.

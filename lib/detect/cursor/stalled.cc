@@ -76,7 +76,7 @@ OptionalTime undispatched_since(const CursorContext& c) {
 // True if the broker has dispatched nothing for `length`, although entries are waiting and a consumer has permits.
 // `since` is when polls first saw that.
 bool awaits_dispatch(const CursorContext& c, OptionalTime since, Duration length) {
-  if (!c.details_fresh || !c.position_fresh || c.cursor.rate_out > 0) return false;
+  if (!c.consumer_stats_fresh || !c.position_fresh || c.cursor.rate_out > 0) return false;
   return is_at_or_before(dispatch_stopped_ms(c, since) + length, c.history.dispatch.read_ms) &&
          has_undispatched_entries(c) && has_available_permits(c.cursor);
 }

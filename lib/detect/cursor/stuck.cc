@@ -56,12 +56,12 @@ bool is_stuck(model::State state) {
 
 bool delivery_is_blocked(const CursorContext& c) {
   const bool flagged = c.cursor.blocked_on_unacked && c.cursor.unacked_messages > 0;
-  return flagged || (c.details_fresh && consumers_are_blocked(c.cursor));
+  return flagged || (c.consumer_stats_fresh && consumers_are_blocked(c.cursor));
 }
 
 OptionalTime unacknowledged_since(const CursorContext& c) {
   const auto& cursor = c.cursor;
-  const bool is_known = c.details_fresh && c.position_fresh;
+  const bool is_known = c.consumer_stats_fresh && c.position_fresh;
   if (!is_known || !history::has_consumer(cursor) || !has_delivered_backlog(c)) return std::nullopt;
   // Three cases are excluded. A hole shows that consumers do acknowledge. An open transaction may hold their
   // acknowledgments. And a delayed message is already old when it is delivered.

@@ -15,7 +15,7 @@ bool last_state_is_unconfirmed(const CursorContext& c) {
   if (may_be_leftover(state)) return !c.position_fresh && c.cursor.consumers == 0;
   const bool needs_position = c.history.position.mark_delete && (is_stuck(state) || state == State::kDelayed);
   const bool needs_consumers = c.is_subscription() && (state == State::kUnackedBlocked || state == State::kStalled);
-  const bool is_outdated = !c.position_fresh || (needs_consumers && !c.details_fresh);
+  const bool is_outdated = !c.position_fresh || (needs_consumers && !c.consumer_stats_fresh);
   return needs_position && is_outdated && c.has_backlog() != false;
 }
 

@@ -102,30 +102,32 @@ std::shared_ptr<const model::ConsumerIdentity> holder_of(const CursorContext& c)
   return holder;
 }
 
-model::Evidence facts_of(const CursorContext& c, const model::CursorVerdict& verdict) {
+model::Details common_details(const CursorContext& c, const model::CursorVerdict& verdict) {
   constexpr std::size_t kTypicalSize = 10;
   const auto& inactivity = c.inactivity;
   const auto& setback = c.history.position.setback;
-  model::Evidence facts;
-  facts.reserve(kTypicalSize);
-  if (inactivity.since_ms) facts.emplace_back("not_active_after_source", history::source_name(inactivity.since_source));
-  if (inactivity.used_ms) facts.emplace_back("active_at_or_after_source", history::source_name(inactivity.used_source));
-  facts.add_known("confirmed_inactive_since_ms", verdict.age.confirmed_since_ms);
-  facts.add_known("consumer_last_seen_ms", c.history.consumers.connected_ms);
-  facts.add_known("position_first_seen_ms", c.history.position.unchanged_since_ms);
-  facts.add_known("position_read_ms", history::response_time(c.cursor.position_at_ms));
-  facts.add_known("last_consumed_flow_ms", c.cursor.flow_ms);
-  facts.add_known("mark_delete_advanced_ms", c.cursor.mark_delete_advanced_ms);
-  if (verdict.longest_pause_ms) facts.emplace_back("longest_pause_seconds", *verdict.longest_pause_ms / 1000);
+  model::Details details;
+  details.reserve(kTypicalSize);
+  if (inactivity.since_ms)
+    details.emplace_back("not_active_after_source", history::source_name(inactivity.since_source));
+  if (inactivity.used_ms)
+    details.emplace_back("active_at_or_after_source", history::source_name(inactivity.used_source));
+  details.add_known("confirmed_inactive_since_ms", verdict.age.confirmed_since_ms);
+  details.add_known("consumer_last_seen_ms", c.history.consumers.connected_ms);
+  details.add_known("position_first_seen_ms", c.history.position.unchanged_since_ms);
+  details.add_known("position_read_ms", history::response_time(c.cursor.position_at_ms));
+  details.add_known("last_consumed_flow_ms", c.cursor.flow_ms);
+  details.add_known("mark_delete_advanced_ms", c.cursor.mark_delete_advanced_ms);
+  if (verdict.longest_pause_ms) details.emplace_back("longest_pause_seconds", *verdict.longest_pause_ms / 1000);
   if (setback.from)
-    facts.emplace_back(setback.during_reload ? "recovered_from" : "rewound_from", to_string(*setback.from));
-  facts.add_known("delayed_entries", c.history.backlog.delayed);
-  if (c.is_unloaded()) facts.emplace_back("topic_loaded", false);
-  if (c.cursor.lacks_segments && c.consumerless()) facts.emplace_back("lacks_segments", true);
-  facts.add_known("holder", name_of(verdict.holder));
-  facts.add_known("max_pinned_bytes", verdict.max_pinned_bytes);
-  facts.add_known("min_pinned_bytes", verdict.min_pinned_bytes);
-  return facts;
+    details.emplace_back(setback.during_reload ? "recovered_from" : "rewound_from", to_string(*setback.from));
+  details.add_known("delayed_entries", c.history.backlog.delayed);
+  if (c.is_unloaded()) details.emplace_back("topic_loaded", false);
+  if (c.cursor.lacks_segments && c.consumerless()) details.emplace_back("lacks_segments", true);
+  details.add_known("holder", name_of(verdict.holder));
+  details.add_known("max_pinned_bytes", verdict.max_pinned_bytes);
+  details.add_known("min_pinned_bytes", verdict.min_pinned_bytes);
+  return details;
 }
 
 // True if the broker reports a subscription or consumer as blocked although it has no unacknowledged messages.
@@ -165,13 +167,13 @@ void describe_unverified(const CursorContext& c, model::CursorVerdict& verdict) 
   verdict.min_pinned_bytes = retention::pinned_at_least(ledgers, *c.cursor.mark_delete).bytes;
   if (const auto* oldest = ledgers.of_next_entry(*c.cursor.mark_delete))
     verdict.backlog_age_ms = elapsed_ms(oldest->closed_ms, c.now);
-  verdict.evidence.emplace_back("unverified", true);
-  verdict.evidence.add_known("stored_backlog_bytes", verdict.min_pinned_bytes);
+  verdict.details.emplace_back("unverified", true);
+  verdict.details.add_known("stored_backlog_bytes", verdict.min_pinned_bytes);
 }
 
 void describe_unjudged(const CursorContext& /*c*/, model::CursorVerdict& verdict) {
   verdict.symptom = Symptom::kUnjudged;
-  verdict.evidence.emplace_back("unjudged", true);
+  verdict.details.emplace_back("unjudged", true);
 }
 
 void describe_abandoned(const CursorContext& c, model::CursorVerdict& verdict) {
@@ -179,7 +181,7 @@ void describe_abandoned(const CursorContext& c, model::CursorVerdict& verdict) {
 }
 
 void describe_threshold(const CursorContext& c, model::CursorVerdict& verdict) {
-  verdict.evidence.emplace_back("abandoned_after_seconds", c.abandoned_after.count() / 1000);
+  verdict.details.emplace_back("abandoned_after_seconds", c.abandoned_after.count() / 1000);
 }
 
 void describe_unused(const CursorContext& c, model::CursorVerdict& verdict) {
@@ -190,7 +192,7 @@ void describe_unused(const CursorContext& c, model::CursorVerdict& verdict) {
 void describe_blocked(const CursorContext& c, model::CursorVerdict& verdict) {
   const bool is_blocked = states::delivery_is_blocked(c);
   if (!is_blocked) verdict.symptom = Symptom::kNoAcknowledgment;
-  verdict.evidence.emplace_back("delivery_blocked", is_blocked);
+  verdict.details.emplace_back("delivery_blocked", is_blocked);
 }
 
 // A broker cannot dispatch a ledger whose bookies are all down. Which bookies store the backlog is not known.
@@ -201,25 +203,26 @@ void describe_down_bookies(const CursorContext& c, model::CursorVerdict& verdict
   }
   if (names.empty()) return;
   verdict.symptom = Symptom::kBookiesDown;
-  verdict.evidence.emplace_back("bookies_down", fmt::to_string(fmt::join(names, ", ")));
+  verdict.details.emplace_back("bookies_down", fmt::to_string(fmt::join(names, ", ")));
 }
 
 void describe_stall(const CursorContext& c, model::CursorVerdict& verdict) {
-  auto& facts = verdict.evidence;
-  facts.emplace_back("backlog_entries", c.cursor.backlog_entries.value_or(c.pin.entries.value_or(0)));
-  facts.add_known("connected", c.cursor.connected);
-  facts.add_known("disconnected_since_ms", c.history.dispatch.disconnected_since_ms);
+  auto& details = verdict.details;
+  details.emplace_back("backlog_entries", c.cursor.backlog_entries.value_or(c.pin.entries.value_or(0)));
+  details.add_known("connected", c.cursor.connected);
+  details.add_known("disconnected_since_ms", c.history.dispatch.disconnected_since_ms);
   if (c.cursor.connected == false) verdict.symptom = Symptom::kDisconnected;
   if (c.cursor.kind == model::CursorKind::kCompaction && c.topic.last_compaction_failed)
     verdict.symptom = Symptom::kCompactionFails;
   if (!c.is_subscription()) return;
-  facts.emplace_back("false_block", false_block(c.cursor));
-  facts.emplace_back("read_position", model::to_string(c.cursor.read_position.value_or(model::Position{})));
-  facts.add_known("nothing_dispatched_since_ms", states::dispatch_stopped_ms(c, c.history.dispatch.unchanged_since_ms));
+  details.emplace_back("false_block", false_block(c.cursor));
+  details.emplace_back("read_position", model::to_string(c.cursor.read_position.value_or(model::Position{})));
+  details.add_known("nothing_dispatched_since_ms",
+                    states::dispatch_stopped_ms(c, c.history.dispatch.unchanged_since_ms));
   if (!states::waits_for_transaction(c, c.thresholds.stuck_after)) return describe_down_bookies(c, verdict);
   verdict.symptom = Symptom::kOpenTransaction;
-  facts.emplace_back("cause", std::string_view("open_transaction"));
-  facts.emplace_back("open_transactions", c.topic.open_transactions);
+  details.emplace_back("cause", std::string_view("open_transaction"));
+  details.emplace_back("open_transactions", c.topic.open_transactions);
 }
 
 void describe_lag(const CursorContext& c, model::CursorVerdict& verdict) {
@@ -229,13 +232,13 @@ void describe_lag(const CursorContext& c, model::CursorVerdict& verdict) {
   std::optional<bool> has_permits;
   if (!c.cursor.consumer_list.empty()) has_permits = states::has_available_permits(c.cursor);
   if (published == 0) verdict.symptom = has_permits == false ? Symptom::kNoPermits : Symptom::kNotConsuming;
-  auto& facts = verdict.evidence;
-  facts.emplace_back("backlog_entries", c.cursor.backlog_entries.value_or(0));
-  facts.emplace_back("backlog_entries_before", start->value);
-  facts.emplace_back("published_since", published);
-  facts.add_known("has_available_permits", has_permits);
-  facts.emplace_back("window_start_ms", start->at);
-  facts.emplace_back("open_transactions", c.topic.open_transactions);
+  auto& details = verdict.details;
+  details.emplace_back("backlog_entries", c.cursor.backlog_entries.value_or(0));
+  details.emplace_back("backlog_entries_before", start->value);
+  details.emplace_back("published_since", published);
+  details.add_known("has_available_permits", has_permits);
+  details.emplace_back("window_start_ms", start->at);
+  details.emplace_back("open_transactions", c.topic.open_transactions);
 }
 
 void describe_nothing(const CursorContext& /*c*/, model::CursorVerdict& /*verdict*/) {}
@@ -328,7 +331,7 @@ void fill_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
   if (verdict.backlog_entries > 0 || (verdict.mark_delete && c.pins == true))
     verdict.backlog_age_ms = backlog_age(c, rule.state).count();
   rule.show_age(c, verdict);
-  if (rule.state != State::kOk) verdict.evidence = facts_of(c, verdict);
+  if (rule.state != State::kOk) verdict.details = common_details(c, verdict);
   rule.describe(c, verdict);
 }
 
@@ -337,23 +340,23 @@ void escalate_replicator_stall(const CursorContext& c, std::optional<TimeMs> dis
   const bool is_stalled_replicator = verdict.state == State::kStalled && c.is_replicator();
   if (!is_stalled_replicator || !disk_full_ms || !states::has_growing_backlog(c)) return;
   verdict.severity = model::Severity::kCritical;
-  verdict.evidence.emplace_back("disk_full_ms", *disk_full_ms);
+  verdict.details.emplace_back("disk_full_ms", *disk_full_ms);
 }
 
-void add_storage_evidence(model::CursorVerdict& verdict) {
-  auto& facts = verdict.evidence;
+void add_storage_details(model::CursorVerdict& verdict) {
+  auto& details = verdict.details;
   const auto split = [&](model::OptionalInt64 bytes, std::int64_t offloaded, const char* on_bookies,
                          const char* in_tier) {
     if (!bytes || !verdict.offloaded) return;
-    facts.emplace_back(on_bookies, *bytes - offloaded);
-    facts.emplace_back(in_tier, offloaded);
+    details.emplace_back(on_bookies, *bytes - offloaded);
+    details.emplace_back(in_tier, offloaded);
   };
-  facts.add_known("pinned_bytes", verdict.pinned_bytes);
-  facts.add_known("topic_reclaimable_bytes", verdict.topic_reclaimable_bytes);
+  details.add_known("pinned_bytes", verdict.pinned_bytes);
+  details.add_known("topic_reclaimable_bytes", verdict.topic_reclaimable_bytes);
   split(verdict.pinned_bytes, offloaded_of(verdict).pinned, "pinned_bookie_bytes", "pinned_offloaded_bytes");
   split(verdict.topic_reclaimable_bytes, offloaded_of(verdict).topic_reclaimable, "topic_reclaimable_bookie_bytes",
         "topic_reclaimable_offloaded_bytes");
-  facts.add_known("owner", verdict.owner);
+  details.add_known("owner", verdict.owner);
 }
 
 void apply_protection(model::Finding& finding, model::Protection protection) {
@@ -362,7 +365,7 @@ void apply_protection(model::Finding& finding, model::Protection protection) {
   if (descriptor.mutes_finding) finding.severity = model::Severity::kInfo;
   finding.summary.append(" Protected: ").append(descriptor.reason).append(".");
   finding.is_protected = true;
-  finding.evidence.emplace_back("protection", descriptor.name);
+  finding.details.emplace_back("protection", descriptor.name);
 }
 
 model::Finding finding_of(const model::CursorVerdict& verdict) {

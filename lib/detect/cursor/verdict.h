@@ -14,7 +14,7 @@ void escalate_replicator_stall(const CursorContext& c, std::optional<TimeMs> dis
                                model::CursorVerdict& verdict);
 
 // Adds the cursor's pinned bytes, reclaimable bytes and owner to the details of its finding. Call before finding_of().
-void add_storage_evidence(model::CursorVerdict& verdict);
+void add_storage_details(model::CursorVerdict& verdict);
 
 // Adds the reason for a protection to a finding, and lowers its severity if the protection mutes it.
 void apply_protection(model::Finding& finding, model::Protection protection);

@@ -57,8 +57,8 @@ void apply_silence(model::Finding& finding, const model::Silence& silence) {
   finding.summary += " Silenced";
   if (silence.until_ms) finding.summary += " until " + day_text(*silence.until_ms);
   finding.summary += ": " + silence.reason;
-  finding.evidence.emplace_back("silence", silence.reason);
-  if (silence.until_ms) finding.evidence.emplace_back("silence_until_ms", *silence.until_ms);
+  finding.details.emplace_back("silence", silence.reason);
+  if (silence.until_ms) finding.details.emplace_back("silence_until_ms", *silence.until_ms);
 }
 
 }  // namespace tidemark::detect

@@ -128,8 +128,8 @@ struct RuleOutput {
 
 // Converts an optional to a value for a finding's details. An unknown value becomes null.
 template <class T>
-model::Fact fact_of(const std::optional<T>& value) {
-  return value ? model::Fact(*value) : model::Fact(nullptr);
+model::DetailValue value_or_null(const std::optional<T>& value) {
+  return value ? model::DetailValue(*value) : model::DetailValue(nullptr);
 }
 
 // Returns the interval at which brokers check for ledgers to delete (retentionCheckIntervalInSeconds).

@@ -1,5 +1,5 @@
 #pragma once
-// Lets ByteWriter and Packed store a CursorVerdict. Its `evidence` and the content of its `tie` are lost.
+// Lets ByteWriter and Packed store a CursorVerdict. Its `details` and the content of its `tie` are lost.
 
 #include <memory>
 
@@ -10,9 +10,9 @@
 namespace tidemark::model {
 
 template <>
-struct CustomCodec<Evidence> {
-  static void write(ByteWriter& /*out*/, const Evidence& /*value*/) {}
-  static void read(ByteReader& /*in*/, Evidence& value) { value = {}; }
+struct CustomCodec<Details> {
+  static void write(ByteWriter& /*out*/, const Details& /*value*/) {}
+  static void read(ByteReader& /*in*/, Details& value) { value = {}; }
 };
 
 template <>

@@ -26,9 +26,10 @@ std::optional<std::string_view> text_of(const std::optional<model::State>& state
   return model::name_of(*state);
 }
 
-void write_evidence(JsonWriter& json, std::string_view name, const model::Evidence& facts) {
+void write_details(JsonWriter& json, std::string_view name, const model::Details& details) {
   json.object(name, [&] {
-    for (const auto& fact : facts) std::visit([&](const auto& plain) { json.member(fact.first, plain); }, fact.second);
+    for (const auto& detail : details)
+      std::visit([&](const auto& plain) { json.member(detail.first, plain); }, detail.second);
   });
 }
 
@@ -107,7 +108,7 @@ void write_cursor(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.member("measured_ms", cursor.measured_ms.get());
   write_hole(json, cursor);
   json.member("stale", cursor.stale);
-  write_evidence(json, "evidence_facts", cursor.evidence);
+  write_details(json, "evidence_facts", cursor.details);
   json.end_object();
 }
 
@@ -255,7 +256,7 @@ void write_finding_members(JsonWriter& json, const model::Finding& finding, std:
   json.member("subject", finding.subject);
   json.member("since_ms", finding.since_ms);
   json.member("summary", finding.summary);
-  write_evidence(json, "evidence", finding.evidence);
+  write_details(json, "evidence", finding.details);
 }
 
 void write_actions(JsonWriter& json, const std::vector<advice::Action>& actions) {

@@ -112,7 +112,7 @@ Result<std::string> poll_in_process(RecordedCluster& cluster, PollOptions pollin
   for (const auto at : cluster.polls()) {
     const auto snapshot = poller.poll(at);
     evaluation =
-        detect::evaluate(*snapshot, poller.topics(), history, *patterns, limits, {.detail = detect::Detail::kAll});
+        detect::evaluate(*snapshot, poller.topics(), history, *patterns, limits, {.detail = detect::DetailLevel::kAll});
   }
   return report::findings_stream(evaluation, report::HealthyCursors::kInclude).rest();
 }

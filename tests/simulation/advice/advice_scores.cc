@@ -92,7 +92,7 @@ class ClusterScorer {
       history::History history;
       const auto snapshot = source.poll_with_bookies(now_, true);
       score({snapshot, detect::evaluate(*snapshot, source.inventory().topics(), history, patterns, {},
-                                        {.detail = detect::Detail::kUnhealthy})});
+                                        {.detail = detect::DetailLevel::kUnhealthy})});
     }
   }
 

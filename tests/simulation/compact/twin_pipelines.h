@@ -35,7 +35,7 @@ struct Pipeline {
     std::vector<model::CursorVerdict> cursors;
     for (results::CursorReader reader(evaluation); const auto* cursor = reader.next();) {
       cursors.push_back(*cursor);
-      if (!is_finding(counted_state(*cursor))) cursors.back().evidence = {};
+      if (!is_finding(counted_state(*cursor))) cursors.back().details = {};
     }
     auto copy = build_evaluation(std::move(cursors));
     static_cast<model::Measurements&>(copy) = evaluation;
@@ -81,7 +81,7 @@ class TwinPipelines {
   void end_poll() {
     reference.snapshot = *reference.inventory.end_poll();
     reference.evaluation = detect::evaluate(reference.snapshot, reference.inventory.topics(), reference.history,
-                                            patterns_, thresholds, {.detail = detect::Detail::kAll});
+                                            patterns_, thresholds, {.detail = detect::DetailLevel::kAll});
     auto snapshot = *compact.inventory.end_poll();
     compact.evaluation = detect::evaluate(snapshot, compact.inventory.topics(), compact.history, patterns_, thresholds,
                                           {.max_detail_bytes = max_detail_bytes,
@@ -136,9 +136,9 @@ class TwinPipelines {
     require_same("table", reference.table(), compact.table());
   }
 
-  // Scans the latest poll with and without the views that Detail::kReport drops.
+  // Scans the latest poll with and without the views that DetailLevel::kReport drops.
   void require_same_scan() {
-    const auto output = [&](detect::Detail detail) {
+    const auto output = [&](detect::DetailLevel detail) {
       Pipeline scan({});
       scan.snapshot = reference.snapshot;
       scan.evaluation = detect::evaluate(scan.snapshot, reference.inventory.topics(), scan.history, patterns_,
@@ -147,7 +147,7 @@ class TwinPipelines {
       return scan.table() + scan.metrics() +
              report::findings_stream(scan.evaluation, report::HealthyCursors::kInclude, steps).rest();
     };
-    require_same("scan", output(detect::Detail::kUnhealthy), output(detect::Detail::kReport));
+    require_same("scan", output(detect::DetailLevel::kUnhealthy), output(detect::DetailLevel::kReport));
   }
 
   Pipeline reference;

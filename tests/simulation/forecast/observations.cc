@@ -106,7 +106,7 @@ class Monitor {
     if (reads_topics) topics_read_ms_ = at;
     auto snapshot = source_->poll_with_bookies(at, reads_topics);
     const detect::EvaluateOptions options{
-        .detail = options_.single_scan ? detect::Detail::kUnhealthy : detect::Detail::kFindings,
+        .detail = options_.single_scan ? detect::DetailLevel::kUnhealthy : detect::DetailLevel::kFindings,
         .previous_snapshot = snapshot_.get(),
         .previous = evaluation_.get(),
         .cluster_rule_prefix = traces_ ? "disk_" : "disk_full_forecast"};

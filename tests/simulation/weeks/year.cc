@@ -78,8 +78,8 @@ struct Options {
 
 double day_of(TimeMs at) { return static_cast<double>(at - kYearBegins) / static_cast<double>(kDayMs); }
 
-std::string text_of(const model::Evidence& evidence, std::string_view key) {
-  for (const auto& [name, value] : evidence) {
+std::string text_of(const model::Details& details, std::string_view key) {
+  for (const auto& [name, value] : details) {
     if (name != key) continue;
     if (const auto* text = std::get_if<std::string>(&value)) return *text;
     if (const auto* text = std::get_if<std::string_view>(&value)) return std::string(*text);
@@ -88,8 +88,8 @@ std::string text_of(const model::Evidence& evidence, std::string_view key) {
 }
 
 std::string cause_of(const model::Finding& finding) {
-  const auto cause = text_of(finding.evidence, "cause");
-  return cause.empty() ? text_of(finding.evidence, "quota") : cause;
+  const auto cause = text_of(finding.details, "cause");
+  return cause.empty() ? text_of(finding.details, "quota") : cause;
 }
 
 bool is_tested(std::string_view rule) { return std::find(kRules.begin(), kRules.end(), rule) != kRules.end(); }

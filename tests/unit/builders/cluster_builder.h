@@ -16,7 +16,7 @@ namespace tidemark::testing {
 struct PolledCluster {
   history::History history;
   detect::Thresholds thresholds;
-  detect::EvaluateOptions options{.detail = detect::Detail::kAll};
+  detect::EvaluateOptions options{.detail = detect::DetailLevel::kAll};
   Poll snapshot;
   model::NamespaceView ns;
 
@@ -132,9 +132,9 @@ struct ClusterBuilder : PolledCluster {
 };
 
 // Fails if a rule displays a value but does not set the member that metrics and sorting use.
-inline void check_members_match_evidence(const model::Finding& finding) {
+inline void check_members_match_details(const model::Finding& finding) {
   INFO(finding.rule);
-  const auto& shown = finding.evidence;
+  const auto& shown = finding.details;
   const std::string literal_cause(shown.get<std::string_view>("cause").value_or(""));
   CHECK(finding.cause == shown.get<std::string>("cause").value_or(literal_cause));
   CHECK(finding.owner == shown.get<std::string>("owner").value_or(""));
@@ -150,7 +150,7 @@ inline void check_members_match_evidence(const model::Finding& finding) {
 inline std::vector<model::Finding> findings_of(const results::Evaluation& evaluation, const std::string& rule) {
   std::vector<model::Finding> found;
   for (const auto& finding : evaluation.findings) {
-    check_members_match_evidence(finding);
+    check_members_match_details(finding);
     if (finding.rule == rule) found.push_back(finding);
   }
   return found;
@@ -158,8 +158,8 @@ inline std::vector<model::Finding> findings_of(const results::Evaluation& evalua
 
 // Returns an evidence value, or nullopt if it is missing or not of type T.
 template <class T>
-std::optional<T> fact(const model::Finding& finding, const std::string& key) {
-  for (const auto& [name, value] : finding.evidence) {
+std::optional<T> detail_of(const model::Finding& finding, const std::string& key) {
+  for (const auto& [name, value] : finding.details) {
     if (name == key && std::holds_alternative<T>(value)) return std::get<T>(value);
   }
   return std::nullopt;

@@ -22,9 +22,9 @@ const model::Finding& finding_on(const results::Evaluation& evaluation, std::str
   throw std::runtime_error("no finding on " + std::string(cursor));
 }
 
-std::optional<std::string> text_in(const model::Evidence& evidence, const std::string& key) {
-  for (const auto& [name, fact] : evidence) {
-    if (name == key) return std::get<std::string>(fact);
+std::optional<std::string> text_in(const model::Details& details, const std::string& key) {
+  for (const auto& [name, detail] : details) {
+    if (name == key) return std::get<std::string>(detail);
   }
   return std::nullopt;
 }
@@ -53,7 +53,7 @@ TEST_CASE("the owner comes from the subscription, then the namespace, then a pat
   mine.properties["owner"] = "";  // an empty owner is ignored
   cluster.ns.properties["owner"] = "";
   CHECK(owners() == "team-shop team-audit team-shop ");
-  CHECK(text_in(finding_on(cluster.poll(kNow), "audit-1").evidence, "owner") == "team-audit");
+  CHECK(text_in(finding_on(cluster.poll(kNow), "audit-1").details, "owner") == "team-audit");
 }
 
 TEST_CASE("healthy cursors get an owner from properties but not from patterns") {
@@ -107,10 +107,10 @@ TEST_CASE("a silence lowers the severity but keeps the state and byte counts") {
   const auto& finding = finding_on(evaluation, "slow");
   CHECK(finding.rule == "abandoned");
   CHECK(finding.severity == Severity::kInfo);
-  CHECK(text_in(finding.evidence, "silence") == "read once a year");
+  CHECK(text_in(finding.details, "silence") == "read once a year");
   CHECK(finding.summary.find(". Silenced until ") != std::string::npos);
   CHECK(finding_on(evaluation, "gone").severity == Severity::kWarning);
-  CHECK_FALSE(text_in(finding_on(evaluation, "gone").evidence, "silence"));
+  CHECK_FALSE(text_in(finding_on(evaluation, "gone").details, "silence"));
 }
 
 TEST_CASE("a finding retained during an outage stays silenced") {
@@ -183,8 +183,8 @@ TEST_CASE("owners and silences also apply to topic findings") {
   const auto evaluation = cluster.poll(kNow);
   REQUIRE(evaluation.findings.size() == 1);
   CHECK(evaluation.findings[0].rule == "held_without_cursor");
-  CHECK(text_in(evaluation.findings[0].evidence, "owner") == "team-shop");
-  CHECK(text_in(evaluation.findings[0].evidence, "silence") == "small");
+  CHECK(text_in(evaluation.findings[0].details, "owner") == "team-shop");
+  CHECK(text_in(evaluation.findings[0].details, "silence") == "small");
 }
 
 TEST_CASE("a topic pattern also matches the topic's partitions") {

@@ -47,12 +47,12 @@ TEST_CASE("a cursor finding is retained as stale while the stats are outdated") 
     CHECK(found[0].cursor == "sub");
     CHECK(found[0].subject == cluster.topic.name + " [sub]");
     CHECK(found[0].ns == cluster.topic.ns);
-    CHECK(fact<bool>(found[0], "stale") == true);
+    CHECK(detail_of<bool>(found[0], "stale") == true);
   }
   SECTION("new stats confirm the finding") {
     const auto found = findings_of(cluster.poll(kStart + 3 * kDay), Dangling::kRule);
     REQUIRE(found.size() == 1);
-    CHECK_FALSE(fact<bool>(found[0], "stale").has_value());
+    CHECK_FALSE(detail_of<bool>(found[0], "stale").has_value());
   }
   SECTION("new stats resolve the finding") {
     cluster.topic.cursors[0].mark_delete = model::Position{102, 7};
@@ -70,7 +70,7 @@ TEST_CASE("a finding is retained after a restart until the topic is read") {
   cluster.clear_stats();
   const auto found = findings_of(cluster.poll_without_data(kStart + kHour), Dangling::kRule);
   REQUIRE(found.size() == 1);
-  CHECK(fact<bool>(found[0], "stale") == true);
+  CHECK(detail_of<bool>(found[0], "stale") == true);
 }
 
 TEST_CASE("a finding is not retained after the topic is unloaded") {
@@ -104,7 +104,7 @@ TEST_CASE("a topic finding is retained while all cursors are unknown") {
     found = of_topic(cluster.poll_without_data(kStart + kDay));
     REQUIRE(found.size() == 1);
     CHECK(found[0].severity == severity);
-    CHECK(fact<bool>(found[0], "stale") == true);
+    CHECK(detail_of<bool>(found[0], "stale") == true);
   }
   SECTION("a cursor's state is known") {
     cluster.thresholds.held_min_bytes = 501;

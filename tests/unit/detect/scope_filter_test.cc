@@ -45,7 +45,7 @@ std::map<std::string, int> reported_by(const std::vector<MonitoringScope>& scope
     auto findings = all_findings();
     detect::filter_by_scope(share, findings);
     for (const auto& finding : findings) {
-      const bool whole = finding.evidence.empty();
+      const bool whole = finding.details.empty();
       CHECK(whole == (finding.subject.find('(') == std::string::npos));
       ++reported[key_of(finding)];
     }

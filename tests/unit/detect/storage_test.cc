@@ -223,8 +223,8 @@ TEST_CASE("partitions that are large only together get one finding") {
   CHECK(findings_of(cluster.poll_partitions(kStart, 2), "held_without_cursor").empty());
   const auto findings = findings_of(cluster.poll_partitions(kStart + kMinute, 3), "held_without_cursor");
   REQUIRE(findings.size() == 1);
-  CHECK((findings[0].subject == cluster.topic.name && fact<std::int64_t>(findings[0], "bytes") == 6000));
-  CHECK(fact<std::string>(findings[0], "cause") == "retention");
+  CHECK((findings[0].subject == cluster.topic.name && detail_of<std::int64_t>(findings[0], "bytes") == 6000));
+  CHECK(detail_of<std::string>(findings[0], "cause") == "retention");
 }
 
 }  // namespace storage_test

@@ -8,10 +8,10 @@ using namespace tidemark::testing;
 
 namespace {
 
-model::Fact fact(const model::CursorVerdict& verdict, const std::string& name) {
-  const auto& all = verdict.evidence;
+model::DetailValue detail_of(const model::CursorVerdict& verdict, const std::string& name) {
+  const auto& all = verdict.details;
   const auto at = std::find_if(all.begin(), all.end(), [&](const auto& f) { return f.first == name; });
-  return at == all.end() ? model::Fact{} : at->second;
+  return at == all.end() ? model::DetailValue{} : at->second;
 }
 
 // A subscription with undispatched backlog and a consumer that has available permits.
@@ -126,10 +126,11 @@ TEST_CASE("consumers blocked by unacknowledged messages are reported") {
     sub.cursor.type = "Key_Shared";
     const auto evaluation = sub.poll(kStart + 31 * kMinute, {.consumers = 2});
     CHECK(evaluation.cursors.at(0).state == State::kUnackedBlocked);
-    CHECK(fact(evaluation.cursors.at(0), "holder") == model::Fact{std::string("a")});
+    CHECK(detail_of(evaluation.cursors.at(0), "holder") == model::DetailValue{std::string("a")});
     // A consumer need not have a name.
     sub.cursor.consumer_list.at(0).name.clear();
-    CHECK(fact(sub.poll(kStart + 32 * kMinute, {.consumers = 2}).cursors.at(0), "holder") == model::Fact{nullptr});
+    CHECK(detail_of(sub.poll(kStart + 32 * kMinute, {.consumers = 2}).cursors.at(0), "holder") ==
+          model::DetailValue{nullptr});
   }
 }
 
@@ -145,16 +146,16 @@ TEST_CASE("a subscription is stalled if nothing is dispatched despite available 
     CHECK(sub.state_at(kStart + 29 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}) == State::kOk);
     const auto verdict = after_30_minutes();
     CHECK(verdict.state == State::kStalled);
-    CHECK(fact(verdict, "false_block") == model::Fact{false});
+    CHECK(detail_of(verdict, "false_block") == model::DetailValue{false});
     CHECK(verdict.age.low_ms == 30 * kMinute);
   }
   SECTION("a spurious blocked flag on the subscription appears in the evidence") {
     cursor.blocked_on_unacked = true;
-    CHECK(fact(after_30_minutes(), "false_block") == model::Fact{true});
+    CHECK(detail_of(after_30_minutes(), "false_block") == model::DetailValue{true});
   }
   SECTION("a spurious blocked flag on a consumer appears in the evidence") {
     cursor.consumer_list = {{.name = "c-1", .available_permits = 1000, .unacked_messages = 0, .blocked = true}};
-    CHECK(fact(after_30_minutes(), "false_block") == model::Fact{true});
+    CHECK(detail_of(after_30_minutes(), "false_block") == model::DetailValue{true});
   }
   SECTION("a message was dispatched") {
     cursor.messages_out = 21;
@@ -190,7 +191,7 @@ TEST_CASE("a subscription is stalled if nothing is dispatched despite available 
     sub.topic.open_transactions = 1;
     const auto verdict = sub.poll(kStart + 31 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}).cursors.at(0);
     CHECK(verdict.state == State::kStalled);
-    CHECK(fact(verdict, "cause") == model::Fact{});
+    CHECK(detail_of(verdict, "cause") == model::DetailValue{});
   }
   SECTION("an open transaction blocks dispatch") {
     sub.topic.open_transactions = 1;
@@ -198,7 +199,7 @@ TEST_CASE("a subscription is stalled if nothing is dispatched despite available 
     CHECK(sub.state_at(kStart + 59 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}) == State::kOk);
     const auto verdict = sub.poll(kStart + 60 * kMinute, {.mark_delete = {101, 19}, .consumers = 1}).cursors.at(0);
     CHECK(verdict.state == State::kStalled);
-    CHECK(fact(verdict, "cause") == model::Fact{std::string_view("open_transaction")});
+    CHECK(detail_of(verdict, "cause") == model::DetailValue{std::string_view("open_transaction")});
   }
   SECTION("a topic reload restarts the timer") {
     ++sub.topic.epoch;

@@ -129,12 +129,12 @@ TEST_CASE("the JSON contains findings, evidence and coverage") {
   const auto evaluation = report_samples::evaluation();
   const auto document = parsed(findings_json(evaluation));
   REQUIRE(document["findings"].Size() == evaluation.findings.size());
-  const auto& evidence = document["findings"][0]["evidence"];
-  CHECK(evidence["text"] == "a \"b\"");
-  CHECK(evidence["count"].GetInt64() == 9007199254740993);
-  CHECK(evidence["ratio"].GetDouble() == 0.25);
-  CHECK(evidence["flag"].IsTrue());
-  CHECK(evidence["none"].IsNull());
+  const auto& details = document["findings"][0]["evidence"];
+  CHECK(details["text"] == "a \"b\"");
+  CHECK(details["count"].GetInt64() == 9007199254740993);
+  CHECK(details["ratio"].GetDouble() == 0.25);
+  CHECK(details["flag"].IsTrue());
+  CHECK(details["none"].IsNull());
   const auto& held = document["findings"][document["findings"].Size() - 1];
   CHECK(held["rule"] == "held_without_cursor");
   CHECK(held["level"] == "topic");

@@ -65,7 +65,7 @@ void add_groups(std::vector<CursorVerdict>& out) {
 
 void add_edge_cases(std::vector<CursorVerdict>& out) {
   auto hostile = cursor(hostile_topic(), hostile_name(), State::kIdle);
-  hostile.evidence.emplace_back("note", hostile_name());
+  hostile.details.emplace_back("note", hostile_name());
   hostile.group = hostile_name();
   hostile.hole =
       model::Hole{.first = {100, 15}, .last = {100, 19}, .entries = 5, .holes = 1, .acked_entries_behind = 90};
@@ -106,11 +106,11 @@ void add_findings(const std::vector<CursorVerdict>& verdicts, results::Evaluatio
     finding.subject = *finding.topic + " [" + *finding.cursor + "]";
     finding.since_ms = verdict.age.since_ms;
     finding.summary = "summary of " + *finding.cursor;
-    finding.evidence = {{"text", std::string("a \"b\"")},
-                        {"count", std::int64_t{9007199254740993}},
-                        {"ratio", 0.25},
-                        {"flag", true},
-                        {"none", nullptr}};
+    finding.details = {{"text", std::string("a \"b\"")},
+                       {"count", std::int64_t{9007199254740993}},
+                       {"ratio", 0.25},
+                       {"flag", true},
+                       {"none", nullptr}};
     out.findings.push_back(std::move(finding));
   }
   model::Finding held;

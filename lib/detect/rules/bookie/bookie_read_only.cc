@@ -44,15 +44,15 @@ void check(const ClusterContext& c, RuleOutput& out) {
     auto percent = usage_of(bookie);
     if (percent) *percent *= kPercent;
     finding.usage_percent = percent;
-    finding.evidence = {{"stuck", is_stuck(bookie)},
-                        {"usage_percent", fact_of(percent)},
-                        {"writable_dirs", fact_of<std::int64_t>(bookie.writable_dirs)},
-                        {"threshold_percent", usage_limit_of(bookie) * kPercent},
-                        {"reachable", bookie.reachable}};
+    finding.details = {{"stuck", is_stuck(bookie)},
+                       {"usage_percent", value_or_null(percent)},
+                       {"writable_dirs", value_or_null<std::int64_t>(bookie.writable_dirs)},
+                       {"threshold_percent", usage_limit_of(bookie) * kPercent},
+                       {"reachable", bookie.reachable}};
     if (const auto index = index_usage_of(bookie))
-      finding.evidence.emplace_back("index_usage_percent", *index * kPercent);
+      finding.details.emplace_back("index_usage_percent", *index * kPercent);
     if (bookie.writable_index_dirs)
-      finding.evidence.emplace_back("writable_index_dirs", std::int64_t{*bookie.writable_index_dirs});
+      finding.details.emplace_back("writable_index_dirs", std::int64_t{*bookie.writable_index_dirs});
   }
 }
 

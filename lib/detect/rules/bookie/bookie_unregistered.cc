@@ -10,7 +10,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     auto& finding = out.add_bookie_status(bookie);
     finding.summary = bookie.reachable ? "Bookie is running but not registered, so clients cannot use it."
                                        : "Bookie is unreachable and no longer registered.";
-    finding.evidence = {{"reachable", bookie.reachable}};
+    finding.details = {{"reachable", bookie.reachable}};
   }
 }
 

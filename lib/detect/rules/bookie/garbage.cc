@@ -313,19 +313,19 @@ void add_garbage_finding(const Garbage& garbage, RuleOutput& out) {
   finding.summary = garbage.summary;
   finding.since_ms = garbage.since_ms;
   if (const auto usage = usage_of(bookie)) finding.usage_percent = *usage * kPercent;
-  finding.evidence = {{"cause", finding.cause},
-                      {"usage_percent", fact_of(finding.usage_percent)},
-                      {"live_bytes", fact_of(bookie.live_bytes)},
-                      {"command", fact_of(garbage.command)},
-                      {"garbage_collections", fact_of(garbage.collections)},
-                      {"major_compaction_suspended", fact_of(bookie.compaction.major_suspended)},
-                      {"minor_compaction_suspended", fact_of(bookie.compaction.minor_suspended)},
-                      {"isForceGCAllowWhenNoSpace", fact_of(bookie.compaction.forced_when_full)}};
+  finding.details = {{"cause", finding.cause},
+                     {"usage_percent", value_or_null(finding.usage_percent)},
+                     {"live_bytes", value_or_null(bookie.live_bytes)},
+                     {"command", value_or_null(garbage.command)},
+                     {"garbage_collections", value_or_null(garbage.collections)},
+                     {"major_compaction_suspended", value_or_null(bookie.compaction.major_suspended)},
+                     {"minor_compaction_suspended", value_or_null(bookie.compaction.minor_suspended)},
+                     {"isForceGCAllowWhenNoSpace", value_or_null(bookie.compaction.forced_when_full)}};
   if (!garbage.deleted) return;
   finding.bytes = garbage.deleted->bytes;
-  finding.evidence.emplace_back("stored_bytes", bookie.live_bytes.value_or(0) + garbage.deleted->bytes);
-  finding.evidence.emplace_back("garbage_bytes", garbage.deleted->bytes);
-  finding.evidence.emplace_back("estimated", garbage.deleted->estimated);
+  finding.details.emplace_back("stored_bytes", bookie.live_bytes.value_or(0) + garbage.deleted->bytes);
+  finding.details.emplace_back("garbage_bytes", garbage.deleted->bytes);
+  finding.details.emplace_back("estimated", garbage.deleted->estimated);
 }
 
 }  // namespace tidemark::detect

@@ -125,27 +125,27 @@ void report_orphans(const ClusterContext& c, Orphans orphans, RuleOutput& out) {
   finding.bytes = sums.physical_bytes;
   const bool only_schemas = sums.of(LedgerUse::kSchema) == std::ssize(orphans);
   if (only_schemas && sums.physical_bytes < kHarmlessSchemaBytes) finding.severity = model::Severity::kInfo;
-  finding.evidence = {{"ledgers", static_cast<std::int64_t>(orphans.size())},
-                      {"bytes", sums.bytes},
-                      {"physical_bytes", sums.physical_bytes},
-                      {"ledgers_without_size", sums.unsized},
-                      {"data", sums.of(LedgerUse::kData)},
-                      {"cursor", sums.of(LedgerUse::kCursor)},
-                      {"schema", sums.of(LedgerUse::kSchema)},
-                      {"compacted", sums.of(LedgerUse::kCompacted)},
-                      {"delayed_index", sums.of(LedgerUse::kDelayedIndex)},
-                      {"topic_gone", sums.of(Unreferenced::kTopicDeleted)},
-                      {"cursor_gone", sums.of(Unreferenced::kCursorDeleted)},
-                      {"oldest_ms", sums.oldest_ms},
-                      {"ledger_ids", format_ids(orphans)},
-                      {"largest_ledger_topic", orphans.front()->ledger.topic},
-                      {"confirmed", confirmed},
-                      {"scanned_ms", now->at_ms}};
+  finding.details = {{"ledgers", static_cast<std::int64_t>(orphans.size())},
+                     {"bytes", sums.bytes},
+                     {"physical_bytes", sums.physical_bytes},
+                     {"ledgers_without_size", sums.unsized},
+                     {"data", sums.of(LedgerUse::kData)},
+                     {"cursor", sums.of(LedgerUse::kCursor)},
+                     {"schema", sums.of(LedgerUse::kSchema)},
+                     {"compacted", sums.of(LedgerUse::kCompacted)},
+                     {"delayed_index", sums.of(LedgerUse::kDelayedIndex)},
+                     {"topic_gone", sums.of(Unreferenced::kTopicDeleted)},
+                     {"cursor_gone", sums.of(Unreferenced::kCursorDeleted)},
+                     {"oldest_ms", sums.oldest_ms},
+                     {"ledger_ids", format_ids(orphans)},
+                     {"largest_ledger_topic", orphans.front()->ledger.topic},
+                     {"confirmed", confirmed},
+                     {"scanned_ms", now->at_ms}};
   if (confirmed) {
-    finding.evidence.emplace_back("scanned_before_ms", before->at_ms);
+    finding.details.emplace_back("scanned_before_ms", before->at_ms);
   } else {
     finding.cause = "unconfirmed";
-    finding.evidence.emplace_back("cause", finding.cause);
+    finding.details.emplace_back("cause", finding.cause);
     finding.summary += " This is unconfirmed until a second ledger list, an hour later, agrees.";
   }
 }
@@ -179,9 +179,9 @@ void report_unreferenced(const ClusterContext& c, const Cause& cause, std::int64
   finding.bytes = bytes;
   finding.summary = fmt::format("{} {} is live on the bookies, but in no topic. {}", all_measured ? "About" : "Up to",
                                 format_bytes(bytes), cause.text);
-  finding.evidence = {{"cause", finding.cause},
-                      {"physical_bytes", bytes},
-                      {"unmeasured_last_ledgers", storage.unmeasured_last_ledgers}};
+  finding.details = {{"cause", finding.cause},
+                     {"physical_bytes", bytes},
+                     {"unmeasured_last_ledgers", storage.unmeasured_last_ledgers}};
 }
 
 // Returns true if a bookie reports that it has finished no major compaction, such as a forced one, in the last hour.

@@ -82,12 +82,12 @@ void check(const ClusterContext& c, RuleOutput& out) {
         "Bookie prefetches {:.0f} entries per second that are never read. "
         "An average cache miss prefetches {:.0f} entries, of which {:.1f} are read.",
         unread_per_second(state), batch, used);
-    finding.evidence = {{"unread_per_second", unread_per_second(state)},
-                        {"hit_percent", kPercent * ratio(hits, hits + state.misses.increase)},
-                        {"misses_per_second", misses_per_second},
-                        {"entries_per_fill", batch},
-                        {"reads_per_fill", used},
-                        {"used_percent", kPercent * ratio(hits, state.entries.increase)}};
+    finding.details = {{"unread_per_second", unread_per_second(state)},
+                       {"hit_percent", kPercent * ratio(hits, hits + state.misses.increase)},
+                       {"misses_per_second", misses_per_second},
+                       {"entries_per_fill", batch},
+                       {"reads_per_fill", used},
+                       {"used_percent", kPercent * ratio(hits, state.entries.increase)}};
   }
 }
 

@@ -65,18 +65,18 @@ void check(const ClusterContext& c, RuleOutput& out) {
   if (!low) finding.severity = model::Severity::kWarning;
   finding.summary = summary_of(bookies, filling, failing);
   if (c.evaluation.outage) finding.summary += " " + c.evaluation.outage->cause;
-  finding.evidence = {{"bookies", bookies.all},
-                      {"writable", bookies.writable()},
-                      {"read_only", bookies.read_only},
-                      {"unregistered", bookies.unregistered},
-                      {"unreachable", bookies.not_responding},
-                      {"filling", filling},
-                      {"ensemble_size", fact_of(bookies.ensemble)},
-                      {"topics_without_ledger", std::ssize(failing)}};
-  if (!bookies.too_large.empty()) finding.evidence.emplace_back("ensemble_too_large", bookies.too_large);
+  finding.details = {{"bookies", bookies.all},
+                     {"writable", bookies.writable()},
+                     {"read_only", bookies.read_only},
+                     {"unregistered", bookies.unregistered},
+                     {"unreachable", bookies.not_responding},
+                     {"filling", filling},
+                     {"ensemble_size", value_or_null(bookies.ensemble)},
+                     {"topics_without_ledger", std::ssize(failing)}};
+  if (!bookies.too_large.empty()) finding.details.emplace_back("ensemble_too_large", bookies.too_large);
   if (c.snapshot.largest_by_ledgers.empty()) return;
-  finding.evidence.emplace_back("largest_topic", c.snapshot.largest_by_ledgers.front().topic);
-  finding.evidence.emplace_back("largest_topic_bytes", c.snapshot.largest_by_ledgers.front().bytes);
+  finding.details.emplace_back("largest_topic", c.snapshot.largest_by_ledgers.front().topic);
+  finding.details.emplace_back("largest_topic_bytes", c.snapshot.largest_by_ledgers.front().bytes);
 }
 
 }  // namespace

@@ -113,7 +113,7 @@ void check_metadata_store(const ClusterContext& c, RuleOutput& out) {
   finding.since_ms = since_ms;
   finding.cause = "metadata_store";
   finding.summary = fmt::format("{} First, {}.", c.evaluation.outage->cause, c.evaluation.outage->remedy);
-  finding.evidence = {{"cause", finding.cause}};
+  finding.details = {{"cause", finding.cause}};
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {
@@ -126,11 +126,11 @@ void check(const ClusterContext& c, RuleOutput& out) {
     auto& finding = out.add(broker.name);
     if (state.slow_since.ms != 0) finding.since_ms = state.slow_since.ms;
     finding.summary = summary_of(broker, state);
-    finding.evidence = {{"p90_ms", fact_of(broker.latency_p90_ms)},
-                        {"usual_p90_ms", fact_of(state.baseline_ms)},
-                        {"median_ms", fact_of(broker.poll_latency_ms)},
-                        {"timed_out", broker.request_timeouts},
-                        {"polls", state.slow_polls}};
+    finding.details = {{"p90_ms", value_or_null(broker.latency_p90_ms)},
+                       {"usual_p90_ms", value_or_null(state.baseline_ms)},
+                       {"median_ms", value_or_null(broker.poll_latency_ms)},
+                       {"timed_out", broker.request_timeouts},
+                       {"polls", state.slow_polls}};
   }
 }
 

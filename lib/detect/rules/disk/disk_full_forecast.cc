@@ -48,16 +48,16 @@ void describe(const ClusterContext& c, const model::BookieView& bookie, const re
   if (disk.full_ms && !is_index(disk) && !stops_writes(bookie, [&](auto dir) { return dir == disk.dir; }))
     finding.summary += " DbLedgerStorage keeps writing to it while other disks have space, and fails at 100%.";
   finding.usage_percent = disk.usage * kPercent;
-  finding.evidence = {{"directory", disk.dir},
-                      {"usage_percent", disk.usage * kPercent},
-                      {"limit_percent", disk.limit * kPercent},
-                      {"full_ms", fact_of(disk.full_ms)},
-                      {"reachable", bookie.reachable}};
-  if (disk.is_known()) finding.evidence.emplace_back("percent_per_day", disk.per_day * kPercent);
+  finding.details = {{"directory", disk.dir},
+                     {"usage_percent", disk.usage * kPercent},
+                     {"limit_percent", disk.limit * kPercent},
+                     {"full_ms", value_or_null(disk.full_ms)},
+                     {"reachable", bookie.reachable}};
+  if (disk.is_known()) finding.details.emplace_back("percent_per_day", disk.per_day * kPercent);
   if (disk.unexplained_per_day)
-    finding.evidence.emplace_back("unexplained_percent_per_day", *disk.unexplained_per_day * kPercent);
+    finding.details.emplace_back("unexplained_percent_per_day", *disk.unexplained_per_day * kPercent);
   if (auto condition = condition_text(c.evaluation, disk.scenario); !condition.empty())
-    finding.evidence.emplace_back("condition", std::move(condition));
+    finding.details.emplace_back("condition", std::move(condition));
 }
 
 void update(const UpdateContext& c) {
@@ -84,7 +84,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     if (is_near_limit && urgent->severity == model::Severity::kInfo) {
       describe(c, bookie, fullest, finding);
       finding.cause = "near_limit";
-      finding.evidence.emplace_back("cause", finding.cause);
+      finding.details.emplace_back("cause", finding.cause);
       if (since_ms != 0) finding.since_ms = since_ms;
     } else {
       describe(c, bookie, *urgent, finding);

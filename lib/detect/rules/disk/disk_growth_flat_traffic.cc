@@ -141,10 +141,10 @@ void check(const ClusterContext& c, RuleOutput& out) {
   finding.usage_percent = kPercent * mean_over_disks(c.evaluation, [](const auto& disk) { return disk.usage; });
   finding.summary = fmt::format("Even at constant traffic, the disks grow by {} because of {}.",
                                 growth_rate_text(rate_of(rates, *main)), sources_text(c, *main));
-  finding.evidence = {{"cause", finding.cause}, {"usage_percent", *finding.usage_percent}};
+  finding.details = {{"cause", finding.cause}, {"usage_percent", *finding.usage_percent}};
   for (const auto cause : results::kGrowthCauses) {
     const auto rate = rate_of(rates, cause);
-    if (rate != 0) finding.evidence.emplace_back(rate_name(cause), rate * kPercent);
+    if (rate != 0) finding.details.emplace_back(rate_name(cause), rate * kPercent);
   }
 }
 

@@ -40,11 +40,11 @@ void check(const TopicContext& c, RuleOutput& out) {
     finding.summary =
         fmt::format("The consumer's longest pause was {} ({} with a 50% margin). The subscription expires after {}.",
                     format_duration(*absence.longest), format_duration(latest), format_duration(limit));
-    finding.evidence = {{"longest_pause_seconds", absence.longest->count() / 1000},
-                        {"latest_return_seconds", latest.count() / 1000},
-                        {"expiration_minutes", *expiration.value},
-                        {"expiration_source", std::string(model::name_of(expiration.source))},
-                        {"expires_ms", *context.inactivity.since_ms + Duration{limit}.count()}};
+    finding.details = {{"longest_pause_seconds", absence.longest->count() / 1000},
+                       {"latest_return_seconds", latest.count() / 1000},
+                       {"expiration_minutes", *expiration.value},
+                       {"expiration_source", std::string(model::name_of(expiration.source))},
+                       {"expires_ms", *context.inactivity.since_ms + Duration{limit}.count()}};
   }
 }
 

@@ -137,13 +137,13 @@ void report(const ClusterContext& c, const std::string& ns, std::string_view cau
   finding.since_ms = group.inactive_since + *expiration.value * 60000;
   finding.summary = summary_of(cause, group, *expiration.value);
   finding.cause = cause;
-  finding.evidence = {{"cause", finding.cause},
-                      {"reloads", group.loads},
-                      {"subscriptions", std::ssize(group.subscriptions)},
-                      {"expiration_minutes", *expiration.value},
-                      {"source", std::string(model::name_of(expiration.source))},
-                      {"worst_topic", group.worst_topic},
-                      {"worst_cursor", group.worst_cursor}};
+  finding.details = {{"cause", finding.cause},
+                     {"reloads", group.loads},
+                     {"subscriptions", std::ssize(group.subscriptions)},
+                     {"expiration_minutes", *expiration.value},
+                     {"source", std::string(model::name_of(expiration.source))},
+                     {"worst_topic", group.worst_topic},
+                     {"worst_cursor", group.worst_cursor}};
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {

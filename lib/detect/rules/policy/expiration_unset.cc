@@ -22,7 +22,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     auto& finding = out.add_namespace(name);
     finding.summary = fmt::format("Namespace has {}, and subscription expiration is disabled.",
                                   counted(count, "abandoned subscription"));
-    finding.evidence = {{"abandoned", count}, {"source", std::string(model::name_of(expiration.source))}};
+    finding.details = {{"abandoned", count}, {"source", std::string(model::name_of(expiration.source))}};
   }
 }
 

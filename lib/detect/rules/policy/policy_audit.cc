@@ -26,29 +26,29 @@ struct Audit {
   RuleOutput& out;
 };
 
-void report(const Audit& audit, std::string_view cause, std::string summary, const model::Evidence& facts) {
+void report(const Audit& audit, std::string_view cause, std::string summary, const model::Details& details) {
   auto& finding = audit.out.add_namespace(audit.name);
   finding.summary = std::move(summary);
   finding.cause = cause;
-  finding.evidence = {{"cause", finding.cause}};
-  for (const auto& [name, value] : facts) finding.evidence.emplace_back(name, value);
+  finding.details = {{"cause", finding.cause}};
+  for (const auto& [name, value] : details) finding.details.emplace_back(name, value);
 }
 
 void audit_retention(const Audit& audit) {
   const auto retention = model::retention_of(audit.ns, audit.broker);
   if (!retention.value) return;
   const auto [minutes, megabytes] = *retention.value;
-  model::Evidence facts{{"retention_minutes", minutes},
-                        {"retention_megabytes", megabytes},
-                        {"source", std::string(model::name_of(retention.source))}};
+  model::Details details{{"retention_minutes", minutes},
+                         {"retention_megabytes", megabytes},
+                         {"source", std::string(model::name_of(retention.source))}};
   if (minutes < 0 && megabytes < 0) {
     report(audit, "infinite_retention", "Retention is unlimited, so even acknowledged messages are never deleted.",
-           facts);
+           details);
   } else if ((minutes == 0) != (megabytes == 0)) {
     report(audit, "invalid_retention_pair",
            fmt::format("Retention of {} and {} MB has no effect because one of the limits is zero.",
                        counted(minutes, "minute"), megabytes),
-           facts);
+           details);
   }
 }
 
@@ -61,17 +61,17 @@ void audit_bounds(const Audit& audit, bool policies_only) {
   const auto expiration = model::expiration_minutes_of(audit.snapshot, audit.ns);
   const bool no_quota =
       quota.limits.size_configured && quota.limits.age_configured && !quota.limits.bytes && !quota.limits.seconds;
-  const model::Evidence facts{{"ttl_source", std::string(model::name_of(ttl.source))},
-                              {"quota_source", std::string(model::name_of(quota.size_source))}};
+  const model::Details details{{"ttl_source", std::string(model::name_of(ttl.source))},
+                               {"quota_source", std::string(model::name_of(quota.size_source))}};
   if (ttl.value == 0 && no_quota && expiration.value.value_or(0) == 0) {
     report(audit, "unbounded_backlog",
-           "Backlogs can grow without limit: no TTL, backlog quota or subscription expiration is set.", facts);
+           "Backlogs can grow without limit: no TTL, backlog quota or subscription expiration is set.", details);
   } else if (policies_only && ttl.value == 0 && !quota.limits.size_configured && !quota.limits.seconds &&
              audit.ns.expiration_minutes.value_or(0) == 0) {
     report(audit, "unbounded_backlog",
            "Backlogs may grow without limit: no TTL applies, the namespace has no backlog quota, and the broker's "
            "default quota is unknown.",
-           facts);
+           details);
   }
 }
 

@@ -42,12 +42,12 @@ void check_cursor(const CursorContext& c, const history::TopicHistory& topic_his
   finding.summary =
       fmt::format("The oldest unacknowledged message is at least {} old and has not expired, although the TTL is {}.",
                   format_duration(Duration{oldest->seen_ms - oldest->published_ms}), format_duration(ttl));
-  finding.evidence = {{"oldest_ms", oldest->published_ms},
-                      {"oldest_source", std::string(oldest->source)},
-                      {"ttl_seconds", ttl.count()},
-                      {"expired", own.expired.total},
-                      {"expired_unchanged_since_ms", own.unchanged_since_ms.value_or(until)},
-                      {"connected", !c.consumerless()}};
+  finding.details = {{"oldest_ms", oldest->published_ms},
+                     {"oldest_source", std::string(oldest->source)},
+                     {"ttl_seconds", ttl.count()},
+                     {"expired", own.expired.total},
+                     {"expired_unchanged_since_ms", own.unchanged_since_ms.value_or(until)},
+                     {"connected", !c.consumerless()}};
 }
 
 void check(const TopicContext& c, RuleOutput& out) {

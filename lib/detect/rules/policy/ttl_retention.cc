@@ -119,13 +119,13 @@ void report(const std::string& ns, const std::string& cause, const Worst& worst,
       cause, counted(worst.topics, "topic"), format_duration(Duration{old.seen_ms - old.at}),
       format_duration(old.allowed));
   finding.cause = cause;
-  finding.evidence = {{"cause", finding.cause},
-                      {"oldest_ms", old.at},
-                      {"allowed_seconds", std::chrono::duration_cast<std::chrono::seconds>(old.allowed).count()},
-                      {"topics", worst.topics},
-                      {"worst_topic", old.topic->name},
-                      {"worst_topic_loaded", old.topic->loaded != model::Loaded::kNo}};
-  if (!old.cursor.empty()) finding.evidence.emplace_back("worst_cursor", old.cursor);
+  finding.details = {{"cause", finding.cause},
+                     {"oldest_ms", old.at},
+                     {"allowed_seconds", std::chrono::duration_cast<std::chrono::seconds>(old.allowed).count()},
+                     {"topics", worst.topics},
+                     {"worst_topic", old.topic->name},
+                     {"worst_topic_loaded", old.topic->loaded != model::Loaded::kNo}};
+  if (!old.cursor.empty()) finding.details.emplace_back("worst_cursor", old.cursor);
 }
 
 bool has_overdue_data(const TopicContext& c) {

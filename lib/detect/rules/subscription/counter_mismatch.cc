@@ -14,16 +14,16 @@ void check(const TopicContext& c, RuleOutput& out) {
         context.history.backlog.counter.at == context.cursor.position_at_ms ? context.history.backlog.counter_error : 0;
     if (reported >= 0 && off_by == 0) continue;
     auto& finding = out.add_cursor(c.topic, context.cursor);
-    finding.evidence = {{"backlog_entries", reported}};
+    finding.details = {{"backlog_entries", reported}};
     if (reported < 0) {
       finding.summary = fmt::format("Broker reports a negative backlog of {}.", counted(reported, "entry", "entries"));
     } else {
       finding.summary = fmt::format("Broker reports a backlog of {}, but the cursor position implies {}.",
                                     counted(reported, "entry", "entries"), reported - off_by);
-      finding.evidence.emplace_back("entries_by_position", reported - off_by);
+      finding.details.emplace_back("entries_by_position", reported - off_by);
     }
     if (context.cursor.mark_delete)
-      finding.evidence.emplace_back("mark_delete", model::to_string(*context.cursor.mark_delete));
+      finding.details.emplace_back("mark_delete", model::to_string(*context.cursor.mark_delete));
   }
 }
 

@@ -19,11 +19,11 @@ void check(const TopicContext& c, RuleOutput& out) {
     finding.summary =
         fmt::format("Cursor moved back to {}, before the oldest remaining ledger {}, and pins the whole topic.",
                     model::to_string(position), ledgers.list().front().id);
-    finding.evidence = {{"mark_delete", model::to_string(position)},
-                        {"first_ledger_id", ledgers.list().front().id},
-                        {"moved_back_ms", *context.history.position.setback.at}};
+    finding.details = {{"mark_delete", model::to_string(position)},
+                       {"first_ledger_id", ledgers.list().front().id},
+                       {"moved_back_ms", *context.history.position.setback.at}};
     finding.pinned_bytes = context.pin.bytes.value_or(0);
-    finding.evidence.add_known("pinned_bytes", context.pin.bytes);
+    finding.details.add_known("pinned_bytes", context.pin.bytes);
   }
 }
 

@@ -40,10 +40,10 @@ void check(const TopicContext& c, RuleOutput& out) {
     auto& finding = out.add_cursor(c.topic, cursor);
     finding.summary =
         fmt::format("Replicator cursor remains although the namespace no longer replicates to cluster {}.", cluster);
-    finding.evidence = {{"cluster", std::string(cluster)},
-                        {"replication_clusters", fmt::format("{}", fmt::join(clusters, ", "))}};
+    finding.details = {{"cluster", std::string(cluster)},
+                       {"replication_clusters", fmt::format("{}", fmt::join(clusters, ", "))}};
     finding.pinned_bytes = context.pin.bytes.value_or(0);
-    finding.evidence.add_known("pinned_bytes", context.pin.bytes);
+    finding.details.add_known("pinned_bytes", context.pin.bytes);
   }
 }
 

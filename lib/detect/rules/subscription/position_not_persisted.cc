@@ -16,15 +16,15 @@ void check(const TopicContext& c, RuleOutput& out) {
     finding.summary =
         fmt::format("Cursor position is not being persisted (state {}). A broker restart would rewind it by {} to {}.",
                     context.cursor.cursor_state, counted(entries, "entry", "entries"), model::to_string(*from));
-    finding.evidence = {{"stored_position", model::to_string(*from)},
-                        {"mark_delete", model::to_string(*context.cursor.mark_delete)},
-                        {"entries", entries},
-                        {"cursor_state", context.cursor.cursor_state},
-                        {"cursor_ledger", context.cursor.cursor_ledger}};
+    finding.details = {{"stored_position", model::to_string(*from)},
+                       {"mark_delete", model::to_string(*context.cursor.mark_delete)},
+                       {"entries", entries},
+                       {"cursor_state", context.cursor.cursor_state},
+                       {"cursor_ledger", context.cursor.cursor_ledger}};
     const auto before = retention::pinned(c.topic.ledgers, *from).bytes;
     if (before && context.pin.bytes) {
       finding.bytes = *before - *context.pin.bytes;
-      finding.evidence.emplace_back("bytes", *finding.bytes);
+      finding.details.emplace_back("bytes", *finding.bytes);
     }
   }
 }

@@ -102,11 +102,11 @@ void check_members(const ClusterContext& c, const std::string& ns, const std::st
   finding.summary =
       fmt::format("{} subscriptions {} have accumulated without a consumer over about {}.", members.size(),
                   pattern.empty() ? "with unrelated names" : "named " + pattern, format_duration(oldest));
-  finding.evidence = {{"count", std::ssize(members)}, {"generations", std::ssize(generations)}};
-  if (!finding.owner.empty()) finding.evidence.emplace_back("owner", finding.owner);
+  finding.details = {{"count", std::ssize(members)}, {"generations", std::ssize(generations)}};
+  if (!finding.owner.empty()) finding.details.emplace_back("owner", finding.owner);
   if (pattern.empty()) return;
   finding.subject += " [" + pattern + "]";
-  finding.evidence.emplace_back("group", pattern);
+  finding.details.emplace_back("group", pattern);
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {

@@ -75,9 +75,9 @@ void check(const TopicContext& c, RuleOutput& out) {
   finding.summary = fmt::format(
       "Topic has no clients and has been inactive for at least {}, but cannot be deleted because it has {}.",
       format_duration(Duration{c.snapshot.at_ms - since->at}), counted(cursors, "inactive subscription"));
-  finding.evidence = {
+  finding.details = {
       {"subscriptions", cursors}, {"no_producer_since_ms", since->at}, {"source", std::string(since->source)}};
-  if (c.topic.total_bytes) finding.evidence.emplace_back("storage_bytes", *c.topic.total_bytes);
+  if (c.topic.total_bytes) finding.details.emplace_back("storage_bytes", *c.topic.total_bytes);
 }
 
 }  // namespace

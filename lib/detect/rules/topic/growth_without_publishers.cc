@@ -25,9 +25,9 @@ void check(const TopicContext& c, RuleOutput& out) {
   finding.since_ms = growth->since_ms;
   finding.summary = fmt::format("Storage grew by {}, but producers published only {}.",
                                 format_bytes(growth->grown_bytes), format_bytes(growth->published_bytes));
-  finding.evidence = {{"grown_bytes", growth->grown_bytes}, {"published_bytes", growth->published_bytes}};
+  finding.details = {{"grown_bytes", growth->grown_bytes}, {"published_bytes", growth->published_bytes}};
   auto replicated = replicated_subscriptions(c.topic);
-  if (!replicated.empty()) finding.evidence.emplace_back("replicated_subscriptions", std::move(replicated));
+  if (!replicated.empty()) finding.details.emplace_back("replicated_subscriptions", std::move(replicated));
 }
 
 }  // namespace

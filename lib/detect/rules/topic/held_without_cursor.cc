@@ -46,9 +46,9 @@ bool is_reportable(std::int64_t bytes, const Thresholds& thresholds) {
 }
 
 // Reports `bytes` of acknowledged data that are still stored for `cause`, unless that is below detect.held_min_bytes.
-// `facts` is a callback that extends the finding. `offloaded` is the part of `bytes` that is in tiered storage.
-template <class Facts>
-void report(const TopicContext& c, const Cause& cause, std::int64_t bytes, Facts facts, RuleOutput& out,
+// `add_details` is a callback that extends the finding. `offloaded` is the part of `bytes` that is in tiered storage.
+template <class AddDetails>
+void report(const TopicContext& c, const Cause& cause, std::int64_t bytes, AddDetails add_details, RuleOutput& out,
             std::int64_t offloaded = 0) {
   if (!is_reportable(bytes, c.thresholds)) return;
   auto& finding = out.add_topic(c.topic);
@@ -56,9 +56,9 @@ void report(const TopicContext& c, const Cause& cause, std::int64_t bytes, Facts
   finding.summary = fmt::format("{} {}", format_stored_bytes(bytes, offloaded), cause.text);
   finding.cause = cause.name;
   finding.bytes = bytes;
-  finding.evidence = {{"cause", finding.cause}, {"bytes", bytes}};
-  if (offloaded > 0) finding.evidence.emplace_back("offloaded_bytes", offloaded);
-  facts(finding.evidence);
+  finding.details = {{"cause", finding.cause}, {"bytes", bytes}};
+  if (offloaded > 0) finding.details.emplace_back("offloaded_bytes", offloaded);
+  add_details(finding.details);
 }
 
 // Returns true if the cursor positions and the ledger list are recent enough to use.
@@ -96,24 +96,24 @@ bool rollover_is_overdue(const TopicContext& c) {
 }
 
 void last_ledger(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
-  const auto facts = [&](model::Evidence& evidence) {
-    evidence.emplace_back("ledger_id", c.trim->topic.ledgers->list().back().id);
-    if (c.topic.last_ledger_created_ms) evidence.emplace_back("ledger_created_ms", *c.topic.last_ledger_created_ms);
+  const auto add_details = [&](model::Details& details) {
+    details.emplace_back("ledger_id", c.trim->topic.ledgers->list().back().id);
+    if (c.topic.last_ledger_created_ms) details.emplace_back("ledger_created_ms", *c.topic.last_ledger_created_ms);
     const auto limit = c.snapshot.defaults.max_rollover_minutes;
-    if (limit) evidence.emplace_back("max_rollover_minutes", *limit);
+    if (limit) details.emplace_back("max_rollover_minutes", *limit);
   };
-  report(c, rollover_is_overdue(c) ? kRolloverOverdue : kOpenLedger, held.last, facts, out);
+  report(c, rollover_is_overdue(c) ? kRolloverOverdue : kOpenLedger, held.last, add_details, out);
 }
 
 void retained(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
   const auto retention = model::retention_of(c.snapshot, c.topic);
   if (!retention.value) return;
-  const auto facts = [&](model::Evidence& evidence) {
-    evidence.emplace_back("retention_minutes", retention.value->minutes);
-    evidence.emplace_back("retention_megabytes", retention.value->megabytes);
-    evidence.emplace_back("retention_source", std::string(model::name_of(retention.source)));
+  const auto add_details = [&](model::Details& details) {
+    details.emplace_back("retention_minutes", retention.value->minutes);
+    details.emplace_back("retention_megabytes", retention.value->megabytes);
+    details.emplace_back("retention_source", std::string(model::name_of(retention.source)));
   };
-  report(c, kRetention, held.retained, facts, out, held.retained_offloaded);
+  report(c, kRetention, held.retained, add_details, out, held.retained_offloaded);
 }
 
 // Returns a reader that has not yet passed `ledger`, or nullptr.
@@ -160,22 +160,22 @@ void released(const TopicContext& c, const retention::Unpinned& held, RuleOutput
   };
   const auto recent = std::accumulate(first_recent, first_unread, std::int64_t{0}, add_size);
   const auto reader = first_unread != ids.end() ? reader_behind(c, ids.back())->name : std::string{};
-  const auto name_reader = [&](model::Evidence& evidence) { evidence.emplace_back("reader", reader); };
+  const auto name_reader = [&](model::Details& details) { details.emplace_back("reader", reader); };
   report(c, kReader, std::accumulate(first_unread, ids.end(), std::int64_t{0}, add_size), name_reader, out);
   const auto seconds = retention_check_seconds(c.snapshot);
-  const auto when = [&](model::Evidence& evidence) { evidence.emplace_back("retention_check_seconds", seconds); };
+  const auto when = [&](model::Details& details) { details.emplace_back("retention_check_seconds", seconds); };
   report(c, kPendingTrim, recent, when, out);
 }
 
 void unloaded(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
-  const auto facts = [&](model::Evidence& evidence) {
-    if (c.topic.absent_at_ms != 0) evidence.emplace_back("not_loaded_at_ms", c.topic.absent_at_ms);
+  const auto add_details = [&](model::Details& details) {
+    if (c.topic.absent_at_ms != 0) details.emplace_back("not_loaded_at_ms", c.topic.absent_at_ms);
   };
-  report(c, kUnloaded, held.deletable, facts, out, held.deletable_offloaded);
+  report(c, kUnloaded, held.deletable, add_details, out, held.deletable_offloaded);
 }
 
 // Names the durable cursors that are on the last entry of a closed ledger that no cursor needs.
-void add_boundary_cursors(const TopicContext& c, model::Evidence& evidence) {
+void add_boundary_cursors(const TopicContext& c, model::Details& details) {
   constexpr std::int64_t kMaxNames = 20;
   const auto& topic = c.trim->topic;
   const auto& ledgers = *topic.ledgers;
@@ -191,12 +191,12 @@ void add_boundary_cursors(const TopicContext& c, model::Evidence& evidence) {
       continue;
     if (++count <= kMaxNames) names += (count > 1 ? ", " : "") + c.topic.cursors[c.trim->cursor_of[i]].name;
   }
-  evidence.emplace_back("cursors", std::move(names));
-  evidence.emplace_back("cursor_count", count);
+  details.emplace_back("cursors", std::move(names));
+  details.emplace_back("cursor_count", count);
 }
 
 void check(const TopicContext& c, RuleOutput& out) {
-  report(c, kCompacted, c.topic.compacted_bytes, [](model::Evidence&) {}, out);
+  report(c, kCompacted, c.topic.compacted_bytes, [](model::Details&) {}, out);
   if (!c.trim || !is_fresh(c)) return;
   auto held = retention::unpinned(c.trim->topic);
   retained(c, held, out);
@@ -205,7 +205,7 @@ void check(const TopicContext& c, RuleOutput& out) {
     // The last ledger is full and closed. The broker creates the next one only when a message is published.
     held.boundary += std::exchange(held.last, 0);
   }
-  report(c, kBoundary, held.boundary, [&](model::Evidence& evidence) { add_boundary_cursors(c, evidence); }, out);
+  report(c, kBoundary, held.boundary, [&](model::Details& details) { add_boundary_cursors(c, details); }, out);
   last_ledger(c, held, out);
   released(c, held, out);
 }
@@ -231,7 +231,7 @@ void check_partitioned_topics(const ClusterContext& c, RuleOutput& out) {
                                     format_bytes(bytes), cause.text);
       finding.cause = cause.name;
       finding.bytes = bytes;
-      finding.evidence = {
+      finding.details = {
           {"cause", finding.cause}, {"bytes", bytes}, {"partitions", std::ssize(partitions)}, {"estimated", estimated}};
     }
   }

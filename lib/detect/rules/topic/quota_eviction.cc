@@ -17,19 +17,19 @@ double share_of(std::int64_t used, std::optional<std::int64_t> limit) {
   return limit > 0 ? static_cast<double>(used) / static_cast<double>(*limit) : 0;
 }
 
-model::Evidence& report(const TopicContext& c, const model::CursorVerdict& cursor, double share,
-                        const std::string& quota, RuleOutput& out) {
+model::Details& report(const TopicContext& c, const model::CursorVerdict& cursor, double share,
+                       const std::string& quota, RuleOutput& out) {
   auto& finding = out.add_cursor(c.topic, *model::find_cursor(c.topic, cursor.cursor));
   finding.bytes = finding.pinned_bytes = known_pinned_bytes(cursor);
   finding.summary = fmt::format(
       "The backlog of {} is at {:.0f}% of the {} per partition. Unread messages beyond it are lost "
       "(consumer_backlog_eviction).",
       cursor.cursor, share * 100, quota);
-  finding.evidence = {{"policy", std::string_view("consumer_backlog_eviction")},
-                      {"used_percent", share * 100},
-                      {"bytes", finding.pinned_bytes},
-                      {"pinned_bytes", finding.pinned_bytes}};
-  return finding.evidence;
+  finding.details = {{"policy", std::string_view("consumer_backlog_eviction")},
+                     {"used_percent", share * 100},
+                     {"bytes", finding.pinned_bytes},
+                     {"pinned_bytes", finding.pinned_bytes}};
+  return finding.details;
 }
 
 void check(const TopicContext& c, RuleOutput& out) {
@@ -47,14 +47,14 @@ void check(const TopicContext& c, RuleOutput& out) {
     const auto by_size = share_of(bytes, limits.bytes);
     const auto by_age = share_of(cursor.backlog_age_ms.value_or(0) / 1000, limits.seconds);
     if (limits.evicts_by_size && by_size >= kHeldAtQuota) {
-      auto& facts = report(c, cursor, by_size, "quota of " + format_bytes(*limits.bytes), out);
-      facts.add_known("limit_bytes", limits.bytes);
-      facts.emplace_back("limit_source", std::string_view(name_of(quota.size_source)));
+      auto& details = report(c, cursor, by_size, "quota of " + format_bytes(*limits.bytes), out);
+      details.add_known("limit_bytes", limits.bytes);
+      details.emplace_back("limit_source", std::string_view(name_of(quota.size_source)));
     } else if (limits.evicts_by_age && by_age >= kHeldAtQuota) {
-      auto& facts =
+      auto& details =
           report(c, cursor, by_age, "age quota of " + format_duration(std::chrono::seconds{*limits.seconds}), out);
-      facts.add_known("limit_seconds", limits.seconds);
-      facts.emplace_back("limit_source", std::string_view(name_of(quota.age_source)));
+      details.add_known("limit_seconds", limits.seconds);
+      details.emplace_back("limit_source", std::string_view(name_of(quota.age_source)));
     }
   }
 }

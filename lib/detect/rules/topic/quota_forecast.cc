@@ -97,17 +97,17 @@ std::optional<Growth> growth_reaching_quota(std::span<const history::Point> poin
 
 void mark_reached(model::Finding& finding) {
   finding.cause = kBlocksProducers;
-  finding.evidence.emplace_back("cause", finding.cause);
+  finding.details.emplace_back("cause", finding.cause);
 }
 
 // Producers are already failing, so the consumer is named without waiting for detect.stuck_after.
 void add_blocker(const model::CursorVerdict& cursor, model::Finding& finding) {
   finding.cursor = cursor.cursor;
   finding.pinned_bytes = known_pinned_bytes(cursor);
-  finding.evidence.emplace_back("pinned_bytes", finding.pinned_bytes);
+  finding.details.emplace_back("pinned_bytes", finding.pinned_bytes);
   if (!cursor.holder) return;
   finding.summary += fmt::format(" Its consumer {} holds unacknowledged messages.", cursor.holder->name);
-  finding.evidence.emplace_back("holder", cursor.holder->name);
+  finding.details.emplace_back("holder", cursor.holder->name);
 }
 
 // Names the cursor with the largest backlog, which is the backlog that a size quota limits. It can be an internal
@@ -120,7 +120,7 @@ void add_largest_backlog(const TopicContext& c, model::Finding& finding) {
   finding.summary += fmt::format(" The backlog belongs to the {} {}{}.",
                                  largest->kind == model::CursorKind::kSubscription ? "subscription" : "internal cursor",
                                  largest->cursor, others > 0 ? " and " + counted(others, "other cursor") : "");
-  finding.evidence.emplace_back("subscription", std::string(largest->cursor));
+  finding.details.emplace_back("subscription", std::string(largest->cursor));
   if (finding.cause == kBlocksProducers) add_blocker(*largest, finding);
 }
 
@@ -140,14 +140,14 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   const auto growth = growth_reaching_quota(series->points(), used, c.thresholds.disk_min_history);
   if (!reached && (!growth || ttl_bounds(c, used))) return;
   auto& finding = out.add_topic(c.topic);
-  finding.evidence = {{"quota", std::string_view("size")},
-                      {"limit_bytes", limit},
-                      {"limit_source", std::string(model::name_of(quota.size_source))},
-                      {"backlog_bytes", c.topic.backlog_bytes.value_or(0)},
-                      {"used_percent", used / kMillion * 100},
-                      {"reached", reached}};
+  finding.details = {{"quota", std::string_view("size")},
+                     {"limit_bytes", limit},
+                     {"limit_source", std::string(model::name_of(quota.size_source))},
+                     {"backlog_bytes", c.topic.backlog_bytes.value_or(0)},
+                     {"used_percent", used / kMillion * 100},
+                     {"reached", reached}};
   finding.bytes = c.topic.backlog_bytes;
-  finding.evidence.add_known("bytes", finding.bytes);
+  finding.details.add_known("bytes", finding.bytes);
   if (reached) {
     mark_reached(finding);
     finding.summary =
@@ -156,9 +156,9 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   }
   const auto at = now + rounded((kMillion - used) / growth->per_day * kDayMs);
   finding.since_ms = now - growth->observed.count();
-  finding.evidence.emplace_back("bytes_per_day", rounded(growth->per_day / kMillion * static_cast<double>(limit)));
-  finding.evidence.emplace_back("reached_ms", at);
-  finding.evidence.emplace_back("observed_duration_ms", growth->observed.count());
+  finding.details.emplace_back("bytes_per_day", rounded(growth->per_day / kMillion * static_cast<double>(limit)));
+  finding.details.emplace_back("reached_ms", at);
+  finding.details.emplace_back("observed_duration_ms", growth->observed.count());
   finding.summary =
       fmt::format("Backlog is at {:.0f}% of the {} quota. Producers will be blocked or rejected in about {}.",
                   used / kMillion * 100, format_bytes(limit), format_duration(Duration{at - now}));
@@ -181,14 +181,14 @@ void check_age_quota(const TopicContext& c, RuleOutput& out) {
   if (remaining > 0 && (!stationary || (ttl && *ttl <= max_age))) return;
   auto& finding = out.add_topic(c.topic);
   finding.since_ms = since.get();
-  finding.evidence = {{"quota", std::string_view("age")},
-                      {"limit_seconds", max_age.count()},
-                      {"limit_source", std::string(model::name_of(quota.age_source))},
-                      {"oldest_ms", oldest.published_ms},
-                      {"oldest_source", std::string(oldest.source)},
-                      {"subscription", holder->cursor.name},
-                      {"reached", remaining <= 0},
-                      {"reached_ms", reached_ms}};
+  finding.details = {{"quota", std::string_view("age")},
+                     {"limit_seconds", max_age.count()},
+                     {"limit_source", std::string(model::name_of(quota.age_source))},
+                     {"oldest_ms", oldest.published_ms},
+                     {"oldest_source", std::string(oldest.source)},
+                     {"subscription", holder->cursor.name},
+                     {"reached", remaining <= 0},
+                     {"reached_ms", reached_ms}};
   const auto limit = format_duration(max_age);
   if (remaining <= 0) {
     mark_reached(finding);

@@ -75,14 +75,14 @@ void check_lists(const ClusterContext& c, const std::string& ns, const model::Na
     auto& finding = out.add_namespace(ns);
     finding.summary = summary_of(fault, names.size());
     finding.cause = cause_of(fault);
-    finding.evidence = {
+    finding.details = {
         {"cause", cause_of(fault)},
         {"topics", static_cast<std::int64_t>(names.size())},
         {"names", fmt::to_string(fmt::join(std::span(names).first(std::min(names.size(), kMaxListed)), ", "))},
         {"compared_ms", now.at_ms}};
     if (before) {
       finding.since_ms = before->at_ms;
-      finding.evidence.emplace_back("compared_before_ms", before->at_ms);
+      finding.details.emplace_back("compared_before_ms", before->at_ms);
     } else {
       finding.summary +=
           fmt::format(" Example: {}. This is unconfirmed: it is a fault only if a scan a minute later also shows it.",
@@ -112,10 +112,10 @@ void check_empty_topics(const ClusterContext& c, const std::string& ns, const mo
   if (totals.unknown_last_ledger > 0)
     finding.summary +=
         " Some may hold messages, because an unloaded topic does not report the size of its last ledger.";
-  finding.evidence = {{"cause", finding.cause},
-                      {"topics", totals.long_empty},
-                      {"namespace_topics", topics},
-                      {"names", fmt::to_string(fmt::join(names, ", "))}};
+  finding.details = {{"cause", finding.cause},
+                     {"topics", totals.long_empty},
+                     {"namespace_topics", topics},
+                     {"names", fmt::to_string(fmt::join(names, ", "))}};
 }
 
 void check(const ClusterContext& c, RuleOutput& out) {

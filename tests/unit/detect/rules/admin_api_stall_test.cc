@@ -47,9 +47,9 @@ TEST_CASE("admin_api_stall fires after three polls at triple the normal latency"
   CHECK(finding.subject == "broker-0:8080");
   CHECK(finding.since_ms == cluster.now - 3 * kMinute);
   CHECK(finding.summary == "Admin API p90 latency is 1s; it is normally 400ms.");
-  CHECK(fact<std::int64_t>(finding, "p90_ms") == 1200);
-  CHECK(fact<std::int64_t>(finding, "usual_p90_ms") == 400);
-  CHECK(fact<std::int64_t>(finding, "polls") == 3);
+  CHECK(detail_of<std::int64_t>(finding, "p90_ms") == 1200);
+  CHECK(detail_of<std::int64_t>(finding, "usual_p90_ms") == 400);
+  CHECK(detail_of<std::int64_t>(finding, "polls") == 3);
   CHECK(cluster.findings_after({.polls = 1}).size() == 1);  // a poll without requests keeps the finding
   CHECK(cluster.findings_after({.polls = 1, .p90_ms = 400}).empty());
   CHECK(cluster.findings_after({.polls = 2, .p90_ms = 5000}).empty());

@@ -7,8 +7,8 @@ using namespace tidemark::testing;
 
 namespace {
 
-const model::Fact* fact_named(const model::Finding& finding, std::string_view key) {
-  for (const auto& [name, value] : finding.evidence) {
+const model::DetailValue* detail_named(const model::Finding& finding, std::string_view key) {
+  for (const auto& [name, value] : finding.details) {
     if (name == key) return &value;
   }
   return nullptr;
@@ -23,7 +23,7 @@ TEST_CASE("a read-only bookie is stuck if its disks have space again") {
     std::optional<int> writable;
     std::optional<double> threshold;
     bool stuck;
-    model::Fact percent;
+    model::DetailValue percent;
   };
   const std::vector<Row> rows{
       {.why = "usage is unknown", .usage = {}, .writable = 0, .threshold = {}, .stuck = false, .percent = nullptr},
@@ -73,9 +73,9 @@ TEST_CASE("a read-only bookie is stuck if its disks have space again") {
     CHECK(found[0].level == model::Level::kBookie);
     CHECK(found[0].subject == "bookie-1:8000");
     CHECK(found[0].since_ms == kStart - kHour);
-    CHECK(fact<bool>(found[0], "stuck") == row.stuck);
-    REQUIRE(fact_named(found[0], "usage_percent") != nullptr);
-    CHECK(*fact_named(found[0], "usage_percent") == row.percent);
+    CHECK(detail_of<bool>(found[0], "stuck") == row.stuck);
+    REQUIRE(detail_named(found[0], "usage_percent") != nullptr);
+    CHECK(*detail_named(found[0], "usage_percent") == row.percent);
     CHECK(findings_of(evaluation, "bookie_unregistered").empty());
   }
 }
@@ -85,7 +85,7 @@ TEST_CASE("an unreachable bookie stays read-only") {
   view.reachable = false;
   const auto found = findings_of(evaluate_bookie(view), "bookie_read_only");
   REQUIRE(found.size() == 1);
-  CHECK(fact<bool>(found[0], "reachable") == false);
+  CHECK(detail_of<bool>(found[0], "reachable") == false);
 }
 
 TEST_CASE("only bookie status 0 means read-only") {

@@ -38,7 +38,7 @@ TEST_CASE("bookie_unregistered fires for status -1") {
     CHECK(found[0].subject == "bookie-1:8000");
     CHECK(found[0].since_ms == kStart - kHour);
     CHECK(found[0].summary == row.summary);
-    CHECK(fact<bool>(found[0], "reachable") == row.reachable);
+    CHECK(detail_of<bool>(found[0], "reachable") == row.reachable);
   }
 }
 

@@ -28,8 +28,8 @@ TEST_CASE("deletion_blocked fires if an inactive topic has only unused subscript
   REQUIRE(found.size() == 1);
   CHECK(found[0].level == model::Level::kTopic);
   CHECK(found[0].severity == model::Severity::kInfo);
-  CHECK(fact<std::int64_t>(found[0], "subscriptions") == 1);
-  CHECK(fact<std::string>(found[0], "source") == "observed");
+  CHECK(detail_of<std::int64_t>(found[0], "subscriptions") == 1);
+  CHECK(detail_of<std::string>(found[0], "source") == "observed");
   SECTION("a producer came and left") {
     cluster.topic.publishers = 1;
     cluster.poll(kStart + 9 * kDay);

@@ -38,12 +38,12 @@ TEST_CASE("expiration_at_risk protects periodic consumers") {
     const auto found = cluster.findings_on_day(11);
     REQUIRE(found.size() == 1);
     CHECK(found[0].cursor == "sub");
-    CHECK(fact<std::int64_t>(found[0], "longest_pause_seconds") == 3 * kDay / 1000);
-    CHECK(fact<std::int64_t>(found[0], "latest_return_seconds") == 4.5 * kDay / 1000);
+    CHECK(detail_of<std::int64_t>(found[0], "longest_pause_seconds") == 3 * kDay / 1000);
+    CHECK(detail_of<std::int64_t>(found[0], "latest_return_seconds") == 4.5 * kDay / 1000);
     CHECK(found[0].summary ==
           "The consumer's longest pause was 3d (4d 12h with a 50% margin). The subscription expires after 4d.");
-    CHECK(fact<std::int64_t>(found[0], "expiration_minutes") == 4 * 1440);
-    CHECK(fact<std::int64_t>(found[0], "expires_ms") == kStart + 13 * kDay + kHour);
+    CHECK(detail_of<std::int64_t>(found[0], "expiration_minutes") == 4 * 1440);
+    CHECK(detail_of<std::int64_t>(found[0], "expires_ms") == kStart + 13 * kDay + kHour);
   }
   SECTION("the consumer is no longer expected") { CHECK(cluster.findings_on_day(14).empty()); }
   SECTION("expiration is long enough") {

@@ -59,10 +59,10 @@ TEST_CASE("expiration_ineffective fires if topic loads keep restarting the expir
     if (found.empty()) continue;
     CHECK(found[0].severity == model::Severity::kWarning);
     CHECK(found[0].ns == "acme/shop");
-    CHECK(fact<std::string>(found[0], "cause") == "reloaded");
-    CHECK(fact<std::int64_t>(found[0], "reloads") == 5);
-    CHECK(fact<std::int64_t>(found[0], "subscriptions") == 1);
-    CHECK(fact<std::string>(found[0], "worst_cursor") == "sub");
+    CHECK(detail_of<std::string>(found[0], "cause") == "reloaded");
+    CHECK(detail_of<std::int64_t>(found[0], "reloads") == 5);
+    CHECK(detail_of<std::int64_t>(found[0], "subscriptions") == 1);
+    CHECK(detail_of<std::string>(found[0], "worst_cursor") == "sub");
   }
 }
 
@@ -96,7 +96,7 @@ TEST_CASE("topic loads are counted from the subscription's last activity") {
   }
   const auto found = findings_of(evaluation, "expiration_ineffective");
   REQUIRE(found.size() == 1);
-  CHECK(fact<std::int64_t>(found[0], "reloads") == 3);
+  CHECK(detail_of<std::int64_t>(found[0], "reloads") == 3);
 }
 
 TEST_CASE("unloaded topics and replicated subscriptions never expire, on any version") {
@@ -106,13 +106,13 @@ TEST_CASE("unloaded topics and replicated subscriptions never expire, on any ver
     unloaded.topic.loaded = model::Loaded::kNo;
     auto found = unloaded.findings_after({.hours = 25});
     REQUIRE(found.size() == 1);
-    CHECK(fact<std::string>(found[0], "cause") == "unloaded");
+    CHECK(detail_of<std::string>(found[0], "cause") == "unloaded");
     CHECK(found[0].summary.ends_with("because brokers do not check unloaded topics."));
     ExpiringSubscription replicated(version);
     replicated.cursor.replicated = true;
     found = replicated.findings_after({.hours = 25});
     REQUIRE(found.size() == 1);
-    CHECK(fact<std::string>(found[0], "cause") == "replicated");
+    CHECK(detail_of<std::string>(found[0], "cause") == "replicated");
     CHECK(found[0].summary.ends_with("because replicated subscriptions never expire."));
   }
 }
@@ -124,14 +124,14 @@ TEST_CASE("expiration_ineffective counts a subscription on a partitioned topic o
   for (int hour = 0; hour <= 25; ++hour) evaluation = cluster.poll_partitions(kStart + hour * kHour, 3);
   const auto found = findings_of(evaluation, "expiration_ineffective");
   REQUIRE(found.size() == 1);
-  CHECK(fact<std::int64_t>(found[0], "subscriptions") == 1);
+  CHECK(detail_of<std::int64_t>(found[0], "subscriptions") == 1);
   CHECK(found[0].summary.starts_with("1 subscription did not expire"));
 }
 
 TEST_CASE("expiration_ineffective reads the right verdicts if only some partitions are detailed") {
   const int inactive = GENERATE(0, 1, 2);
   ExpiringSubscription cluster("4.0.7");
-  cluster.options.detail = detect::Detail::kFindings;
+  cluster.options.detail = detect::DetailLevel::kFindings;
   cluster.thresholds = {};  // the open ledger of a healthy partition is then too small for a finding
   cluster.cursor.replicated = true;
   const auto consume_others = [&](int partition, model::TopicView& view) {
@@ -146,8 +146,9 @@ TEST_CASE("expiration_ineffective reads the right verdicts if only some partitio
   REQUIRE(evaluation.detailed_topics().size() == 1);
   const auto found = findings_of(evaluation, "expiration_ineffective");
   REQUIRE(found.size() == 1);
-  CHECK(fact<std::int64_t>(found[0], "subscriptions") == 1);
-  CHECK(fact<std::string>(found[0], "worst_topic") == cluster.topic.name + "-partition-" + std::to_string(inactive));
+  CHECK(detail_of<std::int64_t>(found[0], "subscriptions") == 1);
+  CHECK(detail_of<std::string>(found[0], "worst_topic") ==
+        cluster.topic.name + "-partition-" + std::to_string(inactive));
 
   cluster.options.max_detail_bytes = 0;
   CHECK(cluster.poll_partitions(kStart + 26 * kHour, 3, consume_others).omitted.topics == 1);

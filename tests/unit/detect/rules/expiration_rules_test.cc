@@ -94,8 +94,8 @@ TEST_CASE("expiration_unset and expiration_legacy_zero depend on policies and ve
     REQUIRE(found.empty() == (row.unset_by == nullptr));
     if (found.empty()) continue;
     CHECK(found[0].subject == "acme/shop");
-    CHECK(fact<std::int64_t>(found[0], "abandoned") == 1);
-    CHECK(fact<std::string>(found[0], "source") == row.unset_by);
+    CHECK(detail_of<std::int64_t>(found[0], "abandoned") == 1);
+    CHECK(detail_of<std::string>(found[0], "source") == row.unset_by);
   }
 }
 
@@ -122,7 +122,7 @@ TEST_CASE("expiration_unset counts a subscription on a partitioned topic once") 
   REQUIRE(late.totals().cursors[State::kAbandoned] == 3);
   const auto found = findings_of(late, "expiration_unset");
   REQUIRE(found.size() == 1);
-  CHECK(fact<std::int64_t>(found[0], "abandoned") == 1);
+  CHECK(detail_of<std::int64_t>(found[0], "abandoned") == 1);
 }
 
 }  // namespace expiration_rules_test

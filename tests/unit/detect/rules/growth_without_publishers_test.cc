@@ -133,8 +133,8 @@ TEST_CASE("growth_without_publishers fires if storage grows by more than was pub
     REQUIRE(found.empty() != row.grown.has_value());
     if (found.empty()) continue;
     CHECK(found[0].severity == model::Severity::kInfo);
-    CHECK(fact<std::int64_t>(found[0], "grown_bytes") == *row.grown);
-    CHECK(fact<std::string>(found[0], "replicated_subscriptions") == "sub");
+    CHECK(detail_of<std::int64_t>(found[0], "grown_bytes") == *row.grown);
+    CHECK(detail_of<std::string>(found[0], "replicated_subscriptions") == "sub");
   }
 }
 
@@ -193,8 +193,8 @@ TEST_CASE("growth_without_publishers persists across reloads and monitoring gaps
     const auto found = cluster.findings_after({row.sample});
     REQUIRE(found.size() == 1);
     CHECK(found[0].since_ms == kStart);
-    CHECK(fact<std::int64_t>(found[0], "grown_bytes") == row.grown);
-    CHECK(fact<std::int64_t>(found[0], "published_bytes") == row.published);
+    CHECK(detail_of<std::int64_t>(found[0], "grown_bytes") == row.grown);
+    CHECK(detail_of<std::int64_t>(found[0], "published_bytes") == row.published);
     auto later = row.sample;
     later.minute += 20;
     CHECK(cluster.findings_after({later}).size() == 1);

@@ -16,7 +16,7 @@ constexpr const char* kRule = "held_without_cursor";
 std::map<std::string, std::int64_t> held_bytes(const results::Evaluation& evaluation) {
   std::map<std::string, std::int64_t> causes;
   for (const auto& finding : findings_of(evaluation, kRule)) {
-    causes[fact<std::string>(finding, "cause").value()] += fact<std::int64_t>(finding, "bytes").value();
+    causes[detail_of<std::string>(finding, "cause").value()] += detail_of<std::int64_t>(finding, "bytes").value();
   }
   return causes;
 }
@@ -70,14 +70,15 @@ TEST_CASE("retained bytes are reported with the policy source") {
   const auto evaluation = cluster.poll(kStart);
   CHECK(held_bytes(evaluation) == Held{{"retention", kClosedLedgerBytes}});
   CHECK(severity(evaluation) == Severity::kInfo);
-  CHECK(fact<std::string>(findings_of(evaluation, kRule).at(0), "retention_source") == "namespace");
+  CHECK(detail_of<std::string>(findings_of(evaluation, kRule).at(0), "retention_source") == "namespace");
   cluster.ns.retention.reset();
   CHECK(held_bytes(cluster.poll(kStart + kMinute)).empty());
   cluster.snapshot.defaults.retention = model::Retention{.minutes = -1, .megabytes = -1};
-  CHECK(fact<std::string>(findings_of(cluster.poll(kStart + 2 * kMinute), kRule).at(0), "retention_source") ==
+  CHECK(detail_of<std::string>(findings_of(cluster.poll(kStart + 2 * kMinute), kRule).at(0), "retention_source") ==
         "broker");
   cluster.snapshot.topic_policies[cluster.topic.name].retention = model::Retention{.minutes = -1, .megabytes = -1};
-  CHECK(fact<std::string>(findings_of(cluster.poll(kStart + 3 * kMinute), kRule).at(0), "retention_source") == "topic");
+  CHECK(detail_of<std::string>(findings_of(cluster.poll(kStart + 3 * kMinute), kRule).at(0), "retention_source") ==
+        "topic");
 }
 
 TEST_CASE("retention keeps the closed ledgers of a topic without cursors") {
@@ -128,7 +129,7 @@ TEST_CASE("before Pulsar 2.8.2 a slow reader pins ledgers") {
   const auto evaluation = cluster.poll(kStart + 2 * kMinute);
   CHECK(held_bytes(evaluation) == Held{{"reader", 1000}});
   CHECK(severity(evaluation) == Severity::kWarning);
-  CHECK(fact<std::string>(findings_of(evaluation, kRule).at(0), "reader") == "reader-1");
+  CHECK(detail_of<std::string>(findings_of(evaluation, kRule).at(0), "reader") == "reader-1");
 }
 
 TEST_CASE("on Pulsar 2.x a cursor on the last entry keeps a closed ledger") {

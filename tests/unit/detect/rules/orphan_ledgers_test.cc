@@ -125,15 +125,15 @@ TEST_CASE("orphan ledgers are reported in one finding, largest first") {
   CHECK(finding.severity == model::Severity::kWarning);
   CHECK(finding.subject == "west");
   CHECK(finding.summary == "Found 3 orphan ledgers using 11.7 kB including replicas. The size of 1 ledger is unknown.");
-  CHECK(fact<std::int64_t>(finding, "ledgers") == 3);
-  CHECK(fact<std::int64_t>(finding, "bytes") == 5856);
-  CHECK(fact<std::int64_t>(finding, "physical_bytes") == 11712);
-  CHECK(fact<std::int64_t>(finding, "ledgers_without_size") == 1);
-  CHECK(fact<std::int64_t>(finding, "data") == 2);
-  CHECK(fact<std::int64_t>(finding, "schema") == 1);
-  CHECK(fact<std::int64_t>(finding, "topic_gone") == 1);
-  CHECK(fact<std::int64_t>(finding, "oldest_ms") == old - kDay);
-  CHECK(fact<std::string>(finding, "ledger_ids") == "42, 31, 50");
+  CHECK(detail_of<std::int64_t>(finding, "ledgers") == 3);
+  CHECK(detail_of<std::int64_t>(finding, "bytes") == 5856);
+  CHECK(detail_of<std::int64_t>(finding, "physical_bytes") == 11712);
+  CHECK(detail_of<std::int64_t>(finding, "ledgers_without_size") == 1);
+  CHECK(detail_of<std::int64_t>(finding, "data") == 2);
+  CHECK(detail_of<std::int64_t>(finding, "schema") == 1);
+  CHECK(detail_of<std::int64_t>(finding, "topic_gone") == 1);
+  CHECK(detail_of<std::int64_t>(finding, "oldest_ms") == old - kDay);
+  CHECK(detail_of<std::string>(finding, "ledger_ids") == "42, 31, 50");
 }
 
 TEST_CASE("orphan schema ledgers alone are a warning only if they are large") {
@@ -156,7 +156,7 @@ TEST_CASE("unproven ledgers are counted as unattributed, not as orphans") {
   const std::vector<model::UnreferencedLedger> all{unreferenced(7, old), unreferenced(8, old, kUnproven, /*bytes=*/300),
                                                    undated, unreferenced(10, kSecond - kHour, kUnproven)};
   const auto evaluation = evaluated(nullptr, ledger_scan(kSecond, all));
-  CHECK(fact<std::string>(findings_of(evaluation, "orphan_ledgers").at(0), "ledger_ids") == "7");
+  CHECK(detail_of<std::string>(findings_of(evaluation, "orphan_ledgers").at(0), "ledger_ids") == "7");
   CHECK(evaluation.unattributed_ledgers == model::UnattributedLedgers{.count = 2, .bytes = 300, .oldest_ms = old});
 }
 

@@ -24,7 +24,7 @@ TEST_CASE("dangling_position fires only after a move back to before the first le
   const auto found = findings_of(cluster.poll(kStart + 2 * kMinute), "dangling_position");
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kWarning);
-  CHECK(fact<std::string>(found[0], "mark_delete") == "99:5");
+  CHECK(detail_of<std::string>(found[0], "mark_delete") == "99:5");
   SECTION("the finding outlasts the rewound state") {
     CHECK(count(cluster.poll(kStart + 3 * kHour), "dangling_position") == 1);
   }
@@ -59,14 +59,14 @@ TEST_CASE("position_not_persisted fires if a cursor advances without writing its
   auto found = findings_of(cluster.poll(kStart + kMinute), "position_not_persisted");
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kWarning);
-  CHECK(fact<std::int64_t>(found[0], "entries") == 20);
-  CHECK(fact<std::int64_t>(found[0], "bytes") == 200);
-  CHECK(fact<std::string>(found[0], "stored_position") == "101:9");
+  CHECK(detail_of<std::int64_t>(found[0], "entries") == 20);
+  CHECK(detail_of<std::int64_t>(found[0], "bytes") == 200);
+  CHECK(detail_of<std::string>(found[0], "stored_position") == "101:9");
   SECTION("entries are counted from the stored position") {
     sub.mark_delete = model::Position{102, 9};
     found = findings_of(cluster.poll(kStart + 2 * kMinute), "position_not_persisted");
     REQUIRE(found.size() == 1);
-    CHECK(fact<std::int64_t>(found[0], "entries") == 100);
+    CHECK(detail_of<std::int64_t>(found[0], "entries") == 100);
   }
   SECTION("open again") {
     sub.cursor_state = "Open";
@@ -108,14 +108,14 @@ TEST_CASE("counter_mismatch fires for a negative backlog or a repeated differenc
     const auto found = findings_of(cluster.poll(kStart + 2 * kMinute), "counter_mismatch");
     REQUIRE(found.size() == 1);
     CHECK(found[0].severity == model::Severity::kInfo);
-    CHECK(fact<std::int64_t>(found[0], "backlog_entries") == -3);
+    CHECK(detail_of<std::int64_t>(found[0], "backlog_entries") == -3);
   }
   SECTION("contradicting") {
     sub.backlog_entries = 45;
     CHECK(count(cluster.poll(kStart + 2 * kMinute), "counter_mismatch") == 0);
     const auto found = findings_of(cluster.poll(kStart + 3 * kMinute), "counter_mismatch");
     REQUIRE(found.size() == 1);
-    CHECK(fact<std::int64_t>(found[0], "entries_by_position") == 40);
+    CHECK(detail_of<std::int64_t>(found[0], "entries_by_position") == 40);
     sub.backlog_entries = 40;
     CHECK(count(cluster.poll(kStart + 4 * kMinute), "counter_mismatch") == 0);
   }
@@ -159,8 +159,8 @@ TEST_CASE("a cursor's owner and silence apply to its rule findings") {
   sub.properties["owner"] = "anna";
   const auto found = findings_of(cluster.poll(kStart), "counter_mismatch");
   REQUIRE(found.size() == 1);
-  CHECK(fact<std::string>(found[0], "owner") == "anna");
-  CHECK(fact<std::string>(found[0], "silence"));
+  CHECK(detail_of<std::string>(found[0], "owner") == "anna");
+  CHECK(detail_of<std::string>(found[0], "silence"));
 }
 
 }  // namespace positions_test

@@ -45,7 +45,7 @@ struct TopicWithSizeQuota : ClusterBuilder {
 };
 
 double days_until(const model::Finding& finding, const char* key, TimeMs now) {
-  return static_cast<double>(fact<std::int64_t>(finding, key).value_or(0) - now) / static_cast<double>(kDay);
+  return static_cast<double>(detail_of<std::int64_t>(finding, key).value_or(0) - now) / static_cast<double>(kDay);
 }
 
 }  // namespace
@@ -148,8 +148,8 @@ TEST_CASE("quota_forecast reports a date and the policy source") {
   cluster.ns.quota.reset();
   const auto found = cluster.findings_after_days(8, [](double day) { return 20 + 7 * day + 2 * std::sin(day * 6.28); });
   REQUIRE(found.size() == 1);
-  CHECK(fact<std::string>(found[0], "limit_source") == "broker");
-  CHECK(fact<std::int64_t>(found[0], "limit_bytes") == 100 * kGiB);
+  CHECK(detail_of<std::string>(found[0], "limit_source") == "broker");
+  CHECK(detail_of<std::int64_t>(found[0], "limit_bytes") == 100 * kGiB);
   CHECK(std::abs(days_until(found[0], "reached_ms", cluster.now) - 24.0 / 7) < 0.7);
 }
 
@@ -305,8 +305,8 @@ TEST_CASE("quota_forecast fires for an age quota while a subscription is station
     REQUIRE(found.size() == (row.days_left >= 0 ? 1 : 0));
     if (row.days_left < 0) continue;
     CHECK(found[0].severity == model::Severity::kWarning);
-    CHECK(fact<std::string>(found[0], "subscription") == "orders");
-    CHECK(fact<bool>(found[0], "reached") == (row.days_left == 0));
+    CHECK(detail_of<std::string>(found[0], "subscription") == "orders");
+    CHECK(detail_of<bool>(found[0], "reached") == (row.days_left == 0));
     if (row.days_left > 0) {
       CHECK(std::lround(days_until(found[0], "reached_ms", cluster.snapshot.at_ms)) == row.days_left);
     }

@@ -64,7 +64,7 @@ TEST_CASE("a directory that disappears does not lower the garbage estimate") {
   cluster.bookie().dir_usage_ratio.erase("_a");
   const auto found = cluster.findings_after_polls(1, "reclaim_pending");
   REQUIRE(found.size() == 1);
-  CHECK(fact<std::int64_t>(found[0], "stored_bytes") == 80 * kGb);
+  CHECK(detail_of<std::int64_t>(found[0], "stored_bytes") == 80 * kGb);
 }
 
 }  // namespace reclaim_pending_test

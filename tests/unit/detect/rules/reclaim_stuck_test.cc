@@ -23,11 +23,11 @@ TEST_CASE("reclaim_stuck fires if a full disk of garbage is not reclaimed") {
         "Deleted data takes up about 79.9 GB of 80.0 GB in entry logs. Compaction is suspended. "
         "To free deleted data, run: " +
             command);
-  CHECK(fact<std::int64_t>(finding, "live_bytes") == kGb / 10);
-  CHECK(fact<std::int64_t>(finding, "stored_bytes") == 80 * kGb);
-  CHECK(fact<std::int64_t>(finding, "garbage_collections") == 2);
-  CHECK(fact<bool>(finding, "major_compaction_suspended") == true);
-  CHECK(fact<std::string>(finding, "command") == command);
+  CHECK(detail_of<std::int64_t>(finding, "live_bytes") == kGb / 10);
+  CHECK(detail_of<std::int64_t>(finding, "stored_bytes") == 80 * kGb);
+  CHECK(detail_of<std::int64_t>(finding, "garbage_collections") == 2);
+  CHECK(detail_of<bool>(finding, "major_compaction_suspended") == true);
+  CHECK(detail_of<std::string>(finding, "command") == command);
   CHECK(findings_of(full.next_poll(), "reclaim_pending").empty());
 
   full.bookie().logs.reclaimed_bytes = 79 * kGb;
@@ -104,7 +104,7 @@ TEST_CASE("reclaim_stuck waits one compaction interval if suspension is unknown"
   CHECK(cluster.findings_after_polls(6, "reclaim_stuck").empty());
   const auto found = cluster.findings_after_polls(1, "reclaim_stuck");
   REQUIRE(found.size() == 1);
-  CHECK_FALSE(fact<bool>(found.front(), "major_compaction_suspended"));
+  CHECK_FALSE(detail_of<bool>(found.front(), "major_compaction_suspended"));
   CHECK(found.front().summary.find("probably suspended") != std::string::npos);
 }
 
@@ -167,8 +167,8 @@ TEST_CASE("a reported entry log size replaces the estimate") {
   cluster.bookie().logs.total_bytes = 90 * kGb;
   const auto found = cluster.findings_after_polls(1, "reclaim_stuck");
   REQUIRE(found.size() == 1);
-  CHECK(fact<std::int64_t>(found.front(), "stored_bytes") == 90 * kGb);
-  CHECK(fact<bool>(found.front(), "estimated") == false);
+  CHECK(detail_of<std::int64_t>(found.front(), "stored_bytes") == 90 * kGb);
+  CHECK(detail_of<bool>(found.front(), "estimated") == false);
 }
 
 TEST_CASE("a reclaim_stuck finding from the first poll lasts until the bookie reclaims space") {

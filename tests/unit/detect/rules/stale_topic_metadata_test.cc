@@ -54,9 +54,9 @@ TEST_CASE("stale_topic_metadata reports mismatches found in two comparisons") {
     CHECK(found[0].subject == "acme/shop");
     CHECK(found[0].since_ms == kStart - 10 * kMinute);
     CHECK(found[0].summary == row.summary);
-    CHECK(fact<std::string_view>(found[0], "cause") == row.cause);
-    CHECK(fact<std::int64_t>(found[0], "topics") == 2);
-    CHECK(fact<std::string>(found[0], "names") == "b, c");
+    CHECK(detail_of<std::string_view>(found[0], "cause") == row.cause);
+    CHECK(detail_of<std::int64_t>(found[0], "topics") == 2);
+    CHECK(detail_of<std::string>(found[0], "names") == "b, c");
   }
 }
 
@@ -78,8 +78,8 @@ TEST_CASE("stale_topic_metadata lists at most ten topic names") {
   const auto fault = ListFault::kNotListed;
   const auto many = evaluate(comparison(kStart - kHour, fault, names), comparison(kStart, fault, names));
   REQUIRE(many.size() == 1);
-  CHECK(fact<std::int64_t>(many[0], "topics") == 30);
-  CHECK(fact<std::string>(many[0], "names") == "t10, t11, t12, t13, t14, t15, t16, t17, t18, t19");
+  CHECK(detail_of<std::int64_t>(many[0], "topics") == 30);
+  CHECK(detail_of<std::string>(many[0], "names") == "t10, t11, t12, t13, t14, t15, t16, t17, t18, t19");
   const auto item = evaluate(comparison(kStart - kHour, fault, {"x"}), comparison(kStart, fault, {"x"}));
   REQUIRE(item.size() == 1);
   CHECK(item[0].summary == "1 loaded topic is missing from the topic list and will not be found after an unload.");

@@ -105,7 +105,7 @@ TEST_CASE("subscription_count_growth names the namespace, the pattern and the ow
   CHECK(found[0].ns == cluster.topic.ns);
   CHECK(found[0].subject == cluster.topic.ns + " [worker-*]");
   CHECK(found[0].owner == "team-shop");
-  CHECK(fact<std::int64_t>(found[0], "count") == 12);
+  CHECK(detail_of<std::int64_t>(found[0], "count") == 12);
 }
 
 TEST_CASE("subscription_count_growth lasts between two rollouts, and ends with a cleanup") {

@@ -79,7 +79,7 @@ TEST_CASE("ttl_overdue fires one expiry check after the TTL") {
       REQUIRE(found.empty() != row.fires);
       if (found.empty()) continue;
       CHECK(found[0].severity == model::Severity::kWarning);
-      CHECK(fact<std::int64_t>(found[0], "oldest_ms") == now - row.age);
+      CHECK(detail_of<std::int64_t>(found[0], "oldest_ms") == now - row.age);
     }
   }
 }
@@ -95,8 +95,8 @@ TEST_CASE("ttl_overdue uses observed ledger close times on Pulsar 2.x") {
   for (int hour = 1; hour <= 25; ++hour) CHECK_FALSE(cluster.fires(kStart + hour * kHour, "ttl_overdue"));
   const auto found = findings_of(cluster.poll(kStart + 26 * kHour), "ttl_overdue");
   REQUIRE(found.size() == 1);
-  CHECK(fact<std::int64_t>(found[0], "oldest_ms") == kStart + kHour);
-  CHECK(fact<std::string>(found[0], "oldest_source") == "observed");
+  CHECK(detail_of<std::int64_t>(found[0], "oldest_ms") == kStart + kHour);
+  CHECK(detail_of<std::string>(found[0], "oldest_source") == "observed");
 }
 
 TEST_CASE("ttl_overdue requires a known TTL and a stationary subscription") {
@@ -361,9 +361,9 @@ TEST_CASE("ttl_retention reports old unacknowledged data") {
     if (found.empty()) continue;
     CHECK(found[0].ns == "acme/shop");
     CHECK(found[0].level == model::Level::kNamespace);
-    CHECK(fact<std::string>(found[0], "cause") == "unacknowledged");
-    CHECK(fact<std::string>(found[0], "worst_cursor") == "sub");
-    CHECK(fact<std::int64_t>(found[0], "topics") == 1);
+    CHECK(detail_of<std::string>(found[0], "cause") == "unacknowledged");
+    CHECK(detail_of<std::string>(found[0], "worst_cursor") == "sub");
+    CHECK(detail_of<std::int64_t>(found[0], "topics") == 1);
   }
 }
 
@@ -452,7 +452,7 @@ TEST_CASE("ttl_retention reports old acknowledged data") {
     cluster.cursor.mark_delete = Position{103, 19};
     const auto found = findings_of(cluster.poll(kStart + kHour), "ttl_retention");
     REQUIRE(found.empty() != row.fires);
-    if (!found.empty()) CHECK(fact<std::string>(found[0], "cause") == "acknowledged");
+    if (!found.empty()) CHECK(detail_of<std::string>(found[0], "cause") == "acknowledged");
   }
 }
 
@@ -493,7 +493,7 @@ TEST_CASE("delayed_outlives_ttl warns after a cursor is observed stationary for 
     REQUIRE(found.empty() != row.fires);
     if (found.empty()) continue;
     CHECK(found[0].severity == model::Severity::kWarning);
-    CHECK(fact<std::int64_t>(found[0], "expired_undelivered") == 0);
+    CHECK(detail_of<std::int64_t>(found[0], "expired_undelivered") == 0);
   }
 }
 
@@ -526,7 +526,7 @@ TEST_CASE("delayed_outlives_ttl is critical for a day after messages expire unde
   const auto found = findings_of(cluster.poll(kStart + kHour), "delayed_outlives_ttl");
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kCritical);
-  CHECK(fact<std::int64_t>(found[0], "expired_undelivered") == 30);
+  CHECK(detail_of<std::int64_t>(found[0], "expired_undelivered") == 30);
   CHECK(cluster.fires(kStart + 20 * kHour, "delayed_outlives_ttl"));
   cursor.delayed_entries = 0;
   CHECK_FALSE(cluster.fires(kStart + 26 * kHour, "delayed_outlives_ttl"));

@@ -86,8 +86,8 @@ TEST_CASE("writable_bookies_low uses the largest namespace ensemble") {
   cluster.ns.ensemble = 4;
   const auto found = findings_with(cluster, {kWritable, kWritable, kWritable, kReadOnly}, /*ensemble=*/2);
   REQUIRE(found.size() == 1);
-  CHECK(fact<std::int64_t>(found[0], "ensemble_size") == 4);
-  CHECK(fact<std::int64_t>(found[0], "writable") == 3);
+  CHECK(detail_of<std::int64_t>(found[0], "ensemble_size") == 4);
+  CHECK(detail_of<std::int64_t>(found[0], "writable") == 3);
 }
 
 TEST_CASE("an impossible ensemble size does not hide a bookie shortage") {
@@ -96,8 +96,8 @@ TEST_CASE("an impossible ensemble size does not hide a bookie shortage") {
   const auto found = findings_with(cluster, {kWritable, kReadOnly, kReadOnly}, /*ensemble=*/2);
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kCritical);
-  CHECK(fact<std::int64_t>(found[0], "ensemble_size") == 2);
-  CHECK(fact<std::string>(found[0], "ensemble_too_large") == cluster.topic.ns);
+  CHECK(detail_of<std::int64_t>(found[0], "ensemble_size") == 2);
+  CHECK(detail_of<std::string>(found[0], "ensemble_too_large") == cluster.topic.ns);
 }
 
 TEST_CASE("a ledger creation failure is critical regardless of bookie status") {
@@ -106,7 +106,7 @@ TEST_CASE("a ledger creation failure is critical regardless of bookie status") {
   const auto found = findings_with(cluster, {}, {});
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kCritical);
-  CHECK(fact<std::int64_t>(found[0], "topics_without_ledger") == 1);
+  CHECK(detail_of<std::int64_t>(found[0], "topics_without_ledger") == 1);
   cluster.topic.loaded = model::Loaded::kNo;
   CHECK(findings_with(cluster, {}, {}).empty());
 }
@@ -144,7 +144,7 @@ TEST_CASE("writable_bookies_low warns if a required bookie is forecast to fill")
   const auto found = findings_of(evaluation, "writable_bookies_low");
   REQUIRE(found.size() == 1);
   CHECK(found[0].severity == model::Severity::kWarning);
-  CHECK(fact<std::int64_t>(found[0], "filling") == 1);
+  CHECK(detail_of<std::int64_t>(found[0], "filling") == 1);
 }
 
 }  // namespace writable_bookies_low_test

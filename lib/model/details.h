@@ -15,22 +15,22 @@
 namespace tidemark::model {
 
 // One value that supports a finding, such as a backlog size. nullptr means unknown.
-using Fact = std::variant<std::nullptr_t, bool, std::int64_t, double, std::string, std::string_view>;
+using DetailValue = std::variant<std::nullptr_t, bool, std::int64_t, double, std::string, std::string_view>;
 
 // An ordered list of named values that support a verdict or finding. Copies share storage until one of them is
 // modified. Concurrent reads are safe; modification is not thread-safe.
-class Evidence {
+class Details {
  public:
   // A name and its value. The name and any string_view value must be string literals.
-  using value_type = std::pair<std::string_view, Fact>;
+  using value_type = std::pair<std::string_view, DetailValue>;
   using const_iterator = const value_type*;
 
-  Evidence() = default;
-  Evidence(std::initializer_list<value_type> facts) : facts_(std::make_shared<std::vector<value_type>>(facts)) {}
+  Details() = default;
+  Details(std::initializer_list<value_type> values) : values_(std::make_shared<std::vector<value_type>>(values)) {}
 
-  const_iterator begin() const { return facts_ ? facts_->data() : nullptr; }
+  const_iterator begin() const { return values_ ? values_->data() : nullptr; }
   const_iterator end() const { return begin() + size(); }
-  std::size_t size() const { return facts_ ? facts_->size() : 0; }
+  std::size_t size() const { return values_ ? values_->size() : 0; }
   bool empty() const { return size() == 0; }
 
   // Returns the value with this name, or nullopt if there is none of type T.
@@ -42,25 +42,25 @@ class Evidence {
   }
   bool contains(std::string_view name) const { return std::ranges::count(*this, name, &value_type::first) > 0; }
 
-  void emplace_back(std::string_view name, Fact fact) { mutable_facts().emplace_back(name, std::move(fact)); }
+  void emplace_back(std::string_view name, DetailValue value) { mutable_values().emplace_back(name, std::move(value)); }
   // Adds nothing if the value is unknown.
   template <class Optional>
   void add_known(std::string_view name, const Optional& value) {
     if (value) emplace_back(name, *value);
   }
-  void reserve(std::size_t count) { mutable_facts().reserve(count); }
+  void reserve(std::size_t count) { mutable_values().reserve(count); }
 
  private:
-  std::vector<value_type>& mutable_facts() {
-    if (!facts_) {
-      facts_ = std::make_shared<std::vector<value_type>>();
-    } else if (facts_.use_count() > 1) {
-      facts_ = std::make_shared<std::vector<value_type>>(*facts_);
+  std::vector<value_type>& mutable_values() {
+    if (!values_) {
+      values_ = std::make_shared<std::vector<value_type>>();
+    } else if (values_.use_count() > 1) {
+      values_ = std::make_shared<std::vector<value_type>>(*values_);
     }
-    return *facts_;
+    return *values_;
   }
 
-  std::shared_ptr<std::vector<value_type>> facts_;
+  std::shared_ptr<std::vector<value_type>> values_;
 };
 
 }  // namespace tidemark::model
