@@ -278,7 +278,7 @@ class Cleanup {
     cleanup::Removals removals;
     std::ranges::partition_copy(plan_.removals(), std::back_inserter(declined), std::back_inserter(removals),
                                 &cleanup::PlannedRemoval::declined);
-    for (const auto* removal : declined) namespaces_with_leftovers_.insert(model::namespace_of(removal->topic));
+    for (const auto* removal : declined) partly_cleaned_namespaces_.insert(model::namespace_of(removal->topic));
     const auto is_checked = [&](const auto* removal) { return removal->approved || !arguments_.apply; };
     const auto total = static_cast<std::size_t>(std::ranges::count_if(removals, is_checked));
     ProgressLines progress(total);
@@ -287,7 +287,7 @@ class Cleanup {
     options.report = [&](const cleanup::PlannedRemoval& removal, const Outcome& outcome) {
       if (outcome.kind == Outcome::kRemoved) removed_.insert(&removal);
       if (outcome.kind != Outcome::kRemoved && outcome.kind != Outcome::kGone)
-        namespaces_with_leftovers_.insert(model::namespace_of(removal.topic));
+        partly_cleaned_namespaces_.insert(model::namespace_of(removal.topic));
       if (!is_checked(&removal)) return;
       print(fmt::format("[{}/{}] {}", ++number, total, outcome_text(removal, outcome)));
       for (const auto& warning : outcome.warnings) print("    Warning: " + warning);
@@ -346,7 +346,7 @@ class Cleanup {
       if (std::ranges::none_of(group.members, [&](const auto& member) { return removed_.contains(&member); })) continue;
       largest_by_advice.try_emplace(group.prevention, group.name);
       // Pulsar parses "persistent://a/b/c/d" as a topic in the namespace "a/b/c", which cannot have policies.
-      const bool may_be_clean = !namespaces_with_leftovers_.contains(group.ns) && !cleanup::has_three_parts(group.ns);
+      const bool may_be_clean = !partly_cleaned_namespaces_.contains(group.ns) && !cleanup::has_three_parts(group.ns);
       if (may_be_clean && namespaces.size() < kMaxScans) namespaces.insert(group.ns);
     }
     if (!largest_by_advice.empty()) std::cout << "\nTo prevent new leaks:\n";
@@ -383,7 +383,7 @@ class Cleanup {
   std::optional<BookieSet> bookies_;  // empty if they were not read
   bool is_refused_ = false;
   std::set<const cleanup::PlannedRemoval*> removed_;
-  std::set<std::string_view> namespaces_with_leftovers_;
+  std::set<std::string_view> partly_cleaned_namespaces_;
 };
 
 // Returns the exit code, or an error that stopped the program before any change.

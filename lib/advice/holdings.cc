@@ -18,7 +18,7 @@ using results::StorageCause;
 
 constexpr double kMajorShare = 0.05;
 
-bool is_removable(const Backlog& backlog) {
+bool is_leak_or_idle(const Backlog& backlog) {
   return backlog.cause == BacklogCause::kLeak || backlog.cause == BacklogCause::kIdle;
 }
 
@@ -29,16 +29,16 @@ std::map<std::size_t, std::vector<const Backlog*>> joint_removals(const std::vec
   std::map<std::pair<std::string_view, std::string_view>, std::size_t> by_pattern;
   for (std::size_t i = 0; i < backlogs.size(); ++i) {
     const auto& backlog = backlogs[i];
-    if (!is_removable(backlog)) continue;
+    if (!is_leak_or_idle(backlog)) continue;
     const std::pair pattern(model::namespace_of(backlog.largest.topic), pattern_of(backlog.largest));
     sets.union_set(i, by_pattern.try_emplace(pattern, i).first->second);
     for (const auto& [other, bytes] : backlog.shared_bytes) {
-      if (is_removable(backlogs[other]) && 2 * bytes >= backlog.pinned_bytes) sets.union_set(i, other);
+      if (is_leak_or_idle(backlogs[other]) && 2 * bytes >= backlog.pinned_bytes) sets.union_set(i, other);
     }
   }
   std::map<std::size_t, std::vector<const Backlog*>> removals;
   for (std::size_t i = 0; i < backlogs.size(); ++i) {
-    if (is_removable(backlogs[i])) removals[sets.find_set(i)].push_back(&backlogs[i]);
+    if (is_leak_or_idle(backlogs[i])) removals[sets.find_set(i)].push_back(&backlogs[i]);
   }
   return removals;
 }

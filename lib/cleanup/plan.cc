@@ -59,8 +59,9 @@ std::string retention_text(const model::Policy<model::Retention>& policy) {
 // Returns the state that the plan shows. A subscription that is abandoned or unused on only some partitions is not
 // shown as such, because its inactivity is not proven.
 model::State shown_state(const results::Subscription& subscription) {
-  static const auto kOthers = model::StateSet::where([](model::State state) { return !is_leftover(state); });
-  const bool is_partial = is_leftover(subscription.state) && subscription.partitions.states.intersects(kOthers);
+  static const auto kOthers = model::StateSet::where([](model::State state) { return !is_abandoned_or_unused(state); });
+  const bool is_partial =
+      is_abandoned_or_unused(subscription.state) && subscription.partitions.states.intersects(kOthers);
   return is_partial ? model::State::kSuspect : subscription.state;
 }
 
@@ -141,7 +142,7 @@ class Planner {
     for (const auto& partition : partitions) {
       const auto* verdict = partition->find(subscription.cursor);
       if (verdict == nullptr) continue;
-      if (!options_.globs.empty() || verdict->dormant) {
+      if (!options_.globs.empty() || verdict->consumer_gone) {
         add_cursor(*verdict, partition->view.get(), candidate);
       } else {
         candidate.skip(fmt::format("the state on partition {} is {}", verdict->topic, model::name_of(verdict->state)));
@@ -169,9 +170,10 @@ class Planner {
       if (age < window) return fmt::format("its last activity was {} ago", format_duration(age));
     }
     const bool lacks_stats = topic->loaded == model::Loaded::kYes && !topic->scalable && cursor->stats_at_ms == 0;
-    if (lacks_stats && !verdict.dormant) return "the topic's stats, which show its last use, were not read";
+    if (lacks_stats && !verdict.consumer_gone) return "the topic's stats, which show its last use, were not read";
     const Duration inactive{snapshot_.at_ms - verdict.inactivity.since_ms.value_or(snapshot_.at_ms)};
-    if (inactive < window && !verdict.dormant) return "the time of its last use is unknown (a topic load resets it)";
+    if (inactive < window && !verdict.consumer_gone)
+      return "the time of its last use is unknown (a topic load resets it)";
     return {};
   }
 
@@ -254,7 +256,7 @@ class Planner {
     planned.acked_entries = history::individually_acked_entries(topic->ledgers, *cursor);
     if (cursor->cursor_ledger >= 0) planned.cursor_ledger = {cursor->cursor_ledger, cursor->cursor_ledger_last_entry};
     planned.position_ms = cursor->position_at_ms + snapshot_.clock_offset.count();
-    const bool is_estimate = verdict.relies_on_estimate && is_leftover(verdict.state);
+    const bool is_estimate = verdict.relies_on_estimate && is_abandoned_or_unused(verdict.state);
     if (is_estimate || may_hide_resets(verdict)) candidate.add_risk(kUnconfirmedAgeRisk);
     candidate.has_acknowledged = candidate.has_acknowledged || !may_never_have_acknowledged(snapshot_, *topic, *cursor);
     const auto delayed = options_.last_delayed.find(planned.topic);

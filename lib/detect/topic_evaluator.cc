@@ -102,8 +102,9 @@ void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) 
   // A cursor that was used within detect.abandoned_after cannot still be abandoned, unused or suspect, so it is kept as
   // idle. That activity can come from a poll, from the broker's timestamps or from another instance's metrics.
   const bool used_recently = c.is_recent(c.inactivity.used_ms);
-  verdict.dormant = (history.verdict.dormant || is_leftover(history.verdict.state)) && !used_recently;
-  if (may_be_leftover(history.verdict.state) && used_recently) {
+  verdict.consumer_gone =
+      (history.verdict.consumer_gone || is_abandoned_or_unused(history.verdict.state)) && !used_recently;
+  if (is_abandoned_unused_or_suspect(history.verdict.state) && used_recently) {
     verdict.last_state = State::kIdle;
     verdict.severity = model::descriptor_of(State::kIdle).severity;
   }
@@ -114,23 +115,23 @@ void retain_last_verdict(const CursorContext& c, model::CursorVerdict& verdict) 
   verdict.mark_delete = history.position.mark_delete;
   verdict.pinned_bytes = history.pinned.bytes;
   if (history.pinned.offloaded.pinned > 0)
-    verdict.offloaded = history.pinned.leftover ? history.pinned.offloaded
-                                                : model::OffloadedBytes{.pinned = history.pinned.offloaded.pinned};
+    verdict.offloaded = history.pinned.reclaimable ? history.pinned.offloaded
+                                                   : model::OffloadedBytes{.pinned = history.pinned.offloaded.pinned};
   verdict.stale = true;
   if (history.pinned.bytes) verdict.measured_ms = history.position.read_ms.get();
-  if (!history.pinned.leftover) return;
-  verdict.reclaimable_bytes = history.pinned.leftover->reclaimable_bytes;
-  verdict.topic_reclaimable_bytes = history.pinned.leftover->topic_reclaimable_bytes;
+  if (!history.pinned.reclaimable) return;
+  verdict.reclaimable_bytes = history.pinned.reclaimable->reclaimable_bytes;
+  verdict.topic_reclaimable_bytes = history.pinned.reclaimable->topic_reclaimable_bytes;
 }
 
 // Saves the sizes that retain_last_verdict() reports while the cursor cannot be read.
 void store_reclaimable(const CursorContext& c, const model::CursorVerdict& verdict, history::PinnedStorage& pinned) {
   if (!is_plan_candidate(verdict)) {
-    pinned.leftover.reset();
+    pinned.reclaimable.reset();
   } else if (c.position_fresh) {
     pinned.offloaded.reclaimable = offloaded_of(verdict).reclaimable;
     pinned.offloaded.topic_reclaimable = offloaded_of(verdict).topic_reclaimable;
-    pinned.leftover = {verdict.reclaimable_bytes, verdict.topic_reclaimable_bytes};
+    pinned.reclaimable = {verdict.reclaimable_bytes, verdict.topic_reclaimable_bytes};
   }
 }
 
@@ -152,7 +153,7 @@ void store_verdict(const CursorContext& c, const model::CursorVerdict& verdict, 
   history.verdict.state_since_ms = *verdict.state_since_ms;
   history.verdict.severity = severity;
   history.verdict.drain = verdict.drain;
-  history.verdict.dormant = verdict.dormant;
+  history.verdict.consumer_gone = verdict.consumer_gone;
 }
 
 }  // namespace

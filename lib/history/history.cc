@@ -214,7 +214,7 @@ void History::Walk::finish_restore(const Observation& seen, CursorHistory& histo
     const auto topic = topics.find(seen.topic.name);
     topic->second.cursors.erase(seen.cursor.name);
     if (topic->second.cursors.empty()) topics.erase(topic);
-  } else if (!history.verdict.is_known() && may_be_leftover(newest.state)) {
+  } else if (!history.verdict.is_known() && is_abandoned_unused_or_suspect(newest.state)) {
     // Until the position is read, report the state that was exported to Prometheus.
     history.verdict.state = newest.state;
     history.verdict.severity = model::descriptor_of(newest.state).severity;

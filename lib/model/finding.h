@@ -65,7 +65,7 @@ enum class Symptom : std::uint8_t {
   kNone,
   kTopicUnloaded,     // unknown or unused, because the position or the backlog cannot be read
   kUnverified,        // unknown; see is_unverified()
-  kUnjudged,          // ok; see is_unjudged()
+  kNeedsMoreHistory,  // ok; see needs_more_history()
   kLacksSegments,     // unused
   kNoAcknowledgment,  // unacked_blocked, although the broker still delivers
   kOpenTransaction,   // stalled
@@ -107,7 +107,7 @@ struct CursorVerdict {
   // True if no use within detect.abandoned_after is known, and the consumer has been gone for too long to be
   // reconnecting. Always true for an abandoned or unused cursor. An unknown cursor keeps its last known value. For a
   // merged subscription, it must hold on every partition.
-  bool dormant = false;
+  bool consumer_gone = false;
   bool may_pause_longer = false;  // detect.overrides gives it more time than detect.abandoned_after
   std::optional<int> consumers;
   std::shared_ptr<const ConsumerIdentity> last_consumer;  // null if no consumer was seen
@@ -166,7 +166,7 @@ inline State counted_state(const CursorVerdict& verdict) {
 }
 
 // True for an `ok` cursor with an old backlog that was not observed for long enough to tell whether it is catching up.
-inline bool is_unjudged(const CursorVerdict& verdict) { return verdict.symptom == Symptom::kUnjudged; }
+inline bool needs_more_history(const CursorVerdict& verdict) { return verdict.symptom == Symptom::kNeedsMoreHistory; }
 
 // True for an `unknown` subscription whose broker could not be read. Its backlog age and known_pinned_bytes() come from
 // the stored position. It may have consumers, so no plan lists it.
@@ -174,7 +174,7 @@ inline bool is_unverified(const CursorVerdict& verdict) { return verdict.symptom
 
 // True if reports list the cursor: it has a finding, or a backlog that is not known to be harmless.
 inline bool is_notable(const CursorVerdict& verdict) {
-  return is_finding(counted_state(verdict)) || is_unjudged(verdict) || is_unverified(verdict);
+  return is_finding(counted_state(verdict)) || needs_more_history(verdict) || is_unverified(verdict);
 }
 
 // True if the backlog and pinned bytes of a merged subscription leave out a partition.
@@ -191,20 +191,20 @@ inline bool is_kept(const CursorVerdict& verdict) { return verdict.silence || ve
 // True if the default cleanup plan mentions the subscription, as a removal or with a reason to skip it: it is abandoned
 // or unused on any partition, or it is a suspect whose consumer is gone.
 inline bool is_plan_candidate(const CursorVerdict& verdict) {
-  static const auto kLeftovers = StateSet::where(is_leftover);
-  return verdict.partitions.states.intersects(kLeftovers) ||
-         (may_be_leftover(counted_state(verdict)) && verdict.dormant);
+  static const auto kAbandonedOrUnused = StateSet::where(is_abandoned_or_unused);
+  return verdict.partitions.states.intersects(kAbandonedOrUnused) ||
+         (is_abandoned_unused_or_suspect(counted_state(verdict)) && verdict.consumer_gone);
 }
 
 // True if detect.overrides allows the subscription a longer pause, and it is not known to have exceeded that pause.
 inline bool is_in_allowed_pause(const CursorVerdict& verdict) {
-  return verdict.may_pause_longer && !may_be_leftover(counted_state(verdict));
+  return verdict.may_pause_longer && !is_abandoned_unused_or_suspect(counted_state(verdict));
 }
 
 // True if the default cleanup plan lists the subscription, unless one of the plan's own checks fails. Every reclaimable
 // total counts exactly these subscriptions.
 inline bool is_plannable(const CursorVerdict& verdict) {
-  return is_plan_candidate(verdict) && verdict.dormant && !is_kept(verdict);
+  return is_plan_candidate(verdict) && verdict.consumer_gone && !is_kept(verdict);
 }
 
 // Returns a lower bound on the pinned bytes that includes the closed ledgers of unloaded partitions.

@@ -75,13 +75,15 @@ std::optional<State> state_named(std::string_view name);
 
 // True for the states of a subscription that has no consumer and has shown no activity for detect.abandoned_after, and
 // so is a candidate for deletion.
-constexpr bool is_leftover(State state) { return state == State::kAbandoned || state == State::kUnused; }
+constexpr bool is_abandoned_or_unused(State state) { return state == State::kAbandoned || state == State::kUnused; }
 
 // True for the states in which no use within detect.abandoned_after is known.
-constexpr bool may_be_leftover(State state) { return is_leftover(state) || state == State::kSuspect; }
+constexpr bool is_abandoned_unused_or_suspect(State state) {
+  return is_abandoned_or_unused(state) || state == State::kSuspect;
+}
 
 // True for the states in which no consumer is connected.
-constexpr bool is_consumerless(State state) { return may_be_leftover(state) || state == State::kIdle; }
+constexpr bool is_consumerless(State state) { return is_abandoned_unused_or_suspect(state) || state == State::kIdle; }
 
 struct StateSet {
   std::uint16_t bits = 0;  // one bit for each State

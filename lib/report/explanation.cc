@@ -51,7 +51,7 @@ class Explainer {
     add_activity();
     add_storage();
     add_findings();
-    if (verdict_.state != State::kOk || is_unjudged(verdict_) || !other_remedies_.empty())
+    if (verdict_.state != State::kOk || needs_more_history(verdict_) || !other_remedies_.empty())
       add_remedy(situation, results::group_of_one(verdict_, evaluation_.at_ms), out_);
     for (const auto& remedy : other_remedies_) out_.remedy.emplace_back(remedy);
     return std::move(out_);

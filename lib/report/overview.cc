@@ -151,7 +151,7 @@ std::string bytes_text(std::optional<std::int64_t> bytes, std::int64_t offloaded
 std::string state_text(const results::Subscription& subscription) {
   std::string text{model::name_of(counted_state(subscription))};
   if (is_unverified(subscription)) return text + " (unverified)";
-  if (is_unjudged(subscription)) return "old backlog";
+  if (needs_more_history(subscription)) return "old backlog";
   if (subscription.state == model::State::kUnknown) text += " (last known)";
   if (subscription.protection != model::Protection::kNone) return text + " (protected)";
   return subscription.silence ? text + " (silenced)" : text;

@@ -28,7 +28,7 @@ std::string age_text(const results::Group& group);
 std::string bytes_text(std::optional<std::int64_t> bytes, std::int64_t offloaded = 0);
 
 // Returns the state name, followed by "(last known)", "(protected)", "(silenced)" or "(unverified)" where that applies.
-// Returns "old backlog" if is_unjudged() holds.
+// Returns "old backlog" if needs_more_history() holds.
 std::string state_text(const results::Subscription& subscription);
 
 // Describes the coverage, such as "Evaluated 98 of 100 topics and partitions; 2 unknown (public/default 2)."

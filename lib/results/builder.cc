@@ -39,9 +39,9 @@ bool all_healthy_and_connected(const SubscriptionCounts& counts) {
 
 // True if the subscription as a whole may be plannable although a partition is not, or the reverse.
 bool differs_by_partition(const Subscription& subscription) {
-  static const auto kMayBeLeftover = model::StateSet::where(model::may_be_leftover);
+  static const auto kAbandonedUnusedOrSuspect = model::StateSet::where(model::is_abandoned_unused_or_suspect);
   const auto& partitions = subscription.partitions;
-  return partitions.states.intersects(kMayBeLeftover) &&
+  return partitions.states.intersects(kAbandonedUnusedOrSuspect) &&
          (partitions.in_state < partitions.count || !is_plannable(subscription));
 }
 

@@ -49,7 +49,7 @@ void add_partition(Subscription& to, const model::CursorVerdict& other) {
   if (seen_ms(other) > seen_ms(to)) to.last_consumer = other.last_consumer;
   if (!to.silence) to.silence = other.silence;
   if (to.protection == model::Protection::kNone) to.protection = other.protection;
-  to.dormant = to.dormant && other.dormant;
+  to.consumer_gone = to.consumer_gone && other.consumer_gone;
   to.stale = to.stale || other.stale;
 }
 

@@ -99,8 +99,8 @@ export async function subscriptionPage({ api, params }) {
   const partitioned = details.partition !== row.topic;
   // If the address names one partition, the explanation covers only that partition.
   const partition = params.topic !== row.topic && format.shortTopic(details.partition);
-  const removable = row.plannable;
-  const ledgers = href("topic", { topic: details.partition, remove: removable ? row.subscription : null });
+  const plannable = row.plannable;
+  const ledgers = href("topic", { topic: details.partition, remove: plannable ? row.subscription : null });
   return [
     heading(
       [name(row.subscription), stateBadges(row)],
@@ -115,7 +115,7 @@ export async function subscriptionPage({ api, params }) {
         ". Sizes count one copy.",
       ],
       el("a.button", { href: ledgers }, "Show ledgers"),
-      removable && planButton(api, { topic: row.topic }),
+      plannable && planButton(api, { topic: row.topic }),
     ),
     notice(stateTone(row), (partition ? `On ${partition}: ` : "") + explanation.summary),
     el(
@@ -135,8 +135,8 @@ export async function subscriptionPage({ api, params }) {
       stat(
         sizeAge(row) ? `Reclaimable, ${sizeAge(row)}` : "Reclaimable",
         size(row, row.reclaimable_bytes),
-        removable ? "Show which ledgers" : row.consumers > 0 ? "It is in use" : "The default plan keeps it",
-        { target: removable && ledgers },
+        plannable ? "Show which ledgers" : row.consumers > 0 ? "It is in use" : "The default plan keeps it",
+        { target: plannable && ledgers },
       ),
       stat("Inactive for", inactiveFor(row), `Consumers: ${format.number(row.consumers)}`),
     ),

@@ -114,14 +114,14 @@ const lane = (cursor, share) =>
       );
 
 function selectionSummary(api, topic, remove, select) {
-  const leftovers = topic.cursors.filter((cursor) => cursor.plannable).map((cursor) => cursor.subscription);
+  const plannable = topic.cursors.filter((cursor) => cursor.plannable).map((cursor) => cursor.subscription);
   const button = (label, names) =>
     el("button", { id: "select-leftovers", type: "button", onclick: () => select(names) }, label);
   if (!topic.selection) {
     return el(
       "div.selection",
       el("span", { role: "status" }, muted("Select subscriptions to see what removing them together would free.")),
-      leftovers.length > 0 && button("Select cleanup candidates", leftovers),
+      plannable.length > 0 && button("Select cleanup candidates", plannable),
     );
   }
   const { partition, all_partitions: all } = topic.selection;
@@ -130,7 +130,7 @@ function selectionSummary(api, topic, remove, select) {
     freed.frees_offloaded_bytes > 0 &&
       ` (${format.bytes(freed.frees_bookie_bytes)} on the bookies, ${format.bytes(freed.frees_offloaded_bytes)} in tiered storage)`,
   ];
-  const needed = remove.filter((subscription) => !leftovers.includes(subscription)).length;
+  const needed = remove.filter((subscription) => !plannable.includes(subscription)).length;
   return el(
     "div.selection",
     el(

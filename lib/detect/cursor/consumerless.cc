@@ -17,7 +17,7 @@ bool is_long_inactive(const CursorContext& c) {
 // came and left without acknowledging. An existing finding does not wait.
 bool awaits_topic_stats(const CursorContext& c) {
   const bool stats_have_stopped = c.history.dispatch.read_ms && !c.consumer_stats_fresh && !c.is_unloaded();
-  return stats_have_stopped && !is_leftover(c.history.verdict.state);
+  return stats_have_stopped && !is_abandoned_or_unused(c.history.verdict.state);
 }
 
 bool has_no_recent_use(const CursorContext& c) {
@@ -26,12 +26,12 @@ bool has_no_recent_use(const CursorContext& c) {
 
 }  // namespace
 
-bool is_leftover_of_unknown_size(const CursorContext& c) {
+bool is_inactive_with_unknown_size(const CursorContext& c) {
   return c.is_stored() && c.cursor.mark_delete && !c.pins && c.age_is_confirmed() && is_long_inactive(c);
 }
 
 bool is_abandoned(const CursorContext& c) {
-  if (is_leftover_of_unknown_size(c)) return c.cursor.position_is_lower_bound || c.has_backlog() == true;
+  if (is_inactive_with_unknown_size(c)) return c.cursor.position_is_lower_bound || c.has_backlog() == true;
   return c.pins_now() == true && is_long_inactive(c) && !awaits_topic_stats(c);
 }
 
@@ -52,14 +52,14 @@ OptionalTime no_consumer_since(const CursorContext& c) {
   return earlier_of(since, history::clean_unload_ms(c.topic, c.cursor));
 }
 
-bool is_dormant(const CursorContext& c) {
+bool is_consumer_gone(const CursorContext& c) {
   constexpr Duration kMaxReconnectTime = std::chrono::hours{1};
   const Duration absence{c.now - no_consumer_since(c).value_or(c.now)};
   return absence >= std::min(kMaxReconnectTime, c.abandoned_after) && has_no_recent_use(c);
 }
 
 bool is_unused(const CursorContext& c) {
-  return is_leftover_of_unknown_size(c) || (c.pins_now() == false && is_long_inactive(c));
+  return is_inactive_with_unknown_size(c) || (c.pins_now() == false && is_long_inactive(c));
 }
 
 }  // namespace tidemark::detect::states

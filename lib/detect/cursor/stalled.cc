@@ -122,7 +122,7 @@ bool is_stalled(const CursorContext& c) {
   return has_work_due(c) && c.stationary_for(c.thresholds.stuck_after);
 }
 
-bool is_unjudged(const CursorContext& c) {
+bool needs_more_history(const CursorContext& c) {
   const bool was_observed =
       c.history.backlog.samples.before(c.cursor.backlog_at_ms - c.thresholds.lag_window.count()).has_value();
   if (was_observed || !c.position_fresh || runs_on_demand(c) || !has_work_due(c)) return false;

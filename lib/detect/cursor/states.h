@@ -20,7 +20,7 @@ bool is_lagging(const CursorContext& c);
 
 // For a cursor that is otherwise `ok`, true if its backlog may be older than detect.stuck_after, and polls have not
 // observed it for long enough to rule out `stalled` and `lagging`.
-bool is_unjudged(const CursorContext& c);
+bool needs_more_history(const CursorContext& c);
 
 // Returns when dispatch stopped. That is `observed_ms`, when polls first saw it stopped. If it had stopped before the
 // first poll, the broker's timestamps may give an earlier time.
@@ -31,7 +31,7 @@ OptionalTime dispatch_stopped_ms(const CursorContext& c, OptionalTime observed_m
 const model::Consumer* find_holder(const CursorContext& c);
 
 // True for a subscription on an unloaded topic whose backlog is known only as a range, but whose age is confirmed.
-bool is_leftover_of_unknown_size(const CursorContext& c);
+bool is_inactive_with_unknown_size(const CursorContext& c);
 
 // True for the states in which a cursor has a backlog that it should be consuming, but does not advance.
 bool is_stuck(model::State state);
@@ -47,7 +47,7 @@ OptionalTime no_consumer_since(const CursorContext& c);
 
 // True if the subscription has had no consumer for an hour, or for detect.abandoned_after if that is shorter, and no
 // activity within detect.abandoned_after is known.
-bool is_dormant(const CursorContext& c);
+bool is_consumer_gone(const CursorContext& c);
 
 // True if unacknowledged messages keep the broker from sending more to the subscription's consumers.
 bool delivery_is_blocked(const CursorContext& c);

@@ -112,7 +112,7 @@ std::string lagging_summary(const model::CursorVerdict& verdict) {
 }
 
 std::string ok_summary(const model::CursorVerdict& verdict) {
-  if (!is_unjudged(verdict)) return std::string(descriptor_of(State::kOk).description);
+  if (!needs_more_history(verdict)) return std::string(descriptor_of(State::kOk).description);
   return fmt::format("Pins {} of backlog. There is not enough history to tell whether the cursor is catching up.",
                      pinned_text(verdict));
 }

@@ -12,7 +12,7 @@ bool last_state_is_unconfirmed(const CursorContext& c) {
   // Only a recent backlog count can confirm that a replicator is still stalled or lagging; its position cannot.
   const bool needs_count = c.is_replicator() && (state == State::kStalled || state == State::kLagging);
   if (needs_count && !c.backlog_fresh) return true;
-  if (may_be_leftover(state)) return !c.position_fresh && c.cursor.consumers == 0;
+  if (is_abandoned_unused_or_suspect(state)) return !c.position_fresh && c.cursor.consumers == 0;
   const bool needs_position = c.history.position.mark_delete && (is_stuck(state) || state == State::kDelayed);
   const bool needs_consumers = c.is_subscription() && (state == State::kUnackedBlocked || state == State::kStalled);
   const bool is_outdated = !c.position_fresh || (needs_consumers && !c.consumer_stats_fresh);
@@ -28,7 +28,7 @@ bool is_unknown(const CursorContext& c) {
   // An unloaded topic does not report the size of its last ledger. If only that ledger follows the cursor, the backlog
   // is unknown.
   if (c.is_unloaded())
-    return !c.consumers_fresh || !(c.pins_now() || is_leftover_of_unknown_size(c) || is_system_compactor);
+    return !c.consumers_fresh || !(c.pins_now() || is_inactive_with_unknown_size(c) || is_system_compactor);
   const bool fresh = c.is_subscription() ? c.consumers_fresh : c.topic_fresh || c.position_fresh;
   return !fresh || last_state_is_unconfirmed(c);
 }

@@ -147,7 +147,7 @@ void describe_reader(const CursorContext& /*c*/, model::CursorVerdict& verdict) 
 void describe_unknown(const CursorContext& c, model::CursorVerdict& verdict) {
   if (c.is_unloaded() || verdict.max_pinned_bytes) verdict.symptom = Symptom::kTopicUnloaded;
   verdict.drain = model::Drain::kNone;
-  verdict.dormant = false;
+  verdict.consumer_gone = false;
   verdict.assumes_inactivity =
       !c.consumers_fresh && is_at_or_before(c.inactivity.confirmed_since_ms, c.history.consumers.counted_ms);
   if (states::is_stuck(c.history.verdict.state)) show_position_age(c, verdict);
@@ -171,8 +171,8 @@ void describe_unverified(const CursorContext& c, model::CursorVerdict& verdict) 
   verdict.details.add_known("stored_backlog_bytes", verdict.min_pinned_bytes);
 }
 
-void describe_unjudged(const CursorContext& /*c*/, model::CursorVerdict& verdict) {
-  verdict.symptom = Symptom::kUnjudged;
+void describe_old_backlog(const CursorContext& /*c*/, model::CursorVerdict& verdict) {
+  verdict.symptom = Symptom::kNeedsMoreHistory;
   verdict.details.emplace_back("unjudged", true);
 }
 
@@ -266,7 +266,7 @@ constexpr auto kStateRules = std::to_array<StateRule>({
     {State::kAckHole, states::is_ack_hole, show_position_age, describe_nothing},
     {State::kStalled, states::is_stalled, show_position_age, describe_stall},
     {State::kLagging, states::is_lagging, show_inactivity, describe_lag},
-    {State::kOk, states::is_unjudged, show_inactivity, describe_unjudged},
+    {State::kOk, states::needs_more_history, show_inactivity, describe_old_backlog},
     {State::kOk, [](const CursorContext&) { return true; }, show_inactivity, describe_nothing},
 });
 
@@ -277,7 +277,7 @@ void fill_consumers(const CursorContext& c, model::CursorVerdict& verdict) {
   if (verdict.consumers == 0) verdict.expiration_start_ms = expiration_start(c).get();
   if (const auto pause = c.history.pauses.longest()) verdict.longest_pause_ms = pause->count();
   verdict.no_consumer_since_ms = states::no_consumer_since(c).get();
-  verdict.dormant = is_leftover(verdict.state) || states::is_dormant(c);
+  verdict.consumer_gone = is_abandoned_or_unused(verdict.state) || states::is_consumer_gone(c);
   verdict.may_pause_longer = c.abandoned_after > c.thresholds.abandoned_after;
   // Internal cursors, such as the compactor's, have no consumer count.
   const bool has_count = c.cursor.consumers || c.is_subscription();

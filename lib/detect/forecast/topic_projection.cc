@@ -44,7 +44,7 @@ bool stands_still(const CursorVerdict& cursor) {
 }
 
 bool may_be_slow(const CursorVerdict& cursor) {
-  return counted_state(cursor) == model::State::kLagging || is_unjudged(cursor);
+  return counted_state(cursor) == model::State::kLagging || needs_more_history(cursor);
 }
 
 bool may_grow(const CursorVerdict& cursor) { return stands_still(cursor) || may_be_slow(cursor); }

@@ -167,7 +167,7 @@ TEST_CASE("freed bytes are unknown if another cursor's position is unknown") {
   CHECK(contains(plan_yaml(plan), "would free an unknown number of bytes"));
 }
 
-TEST_CASE("only abandoned, unused and dormant suspect subscriptions are removed") {
+TEST_CASE("only abandoned, unused and long-disconnected suspect subscriptions are removed") {
   Cluster cluster;
   cluster.options.include = {Protection::kMaybeReplicated};  // the topic has a replicator
   std::vector<model::CursorVerdict> cursors;
@@ -194,7 +194,7 @@ TEST_CASE("only abandoned, unused and dormant suspect subscriptions are removed"
   auto garbage = leftover(kTopic, "bad\xFF", /*entry=*/1);
   auto reconnecting = leftover(kTopic, "reconnecting", /*entry=*/1);
   reconnecting.state = State::kSuspect;
-  reconnecting.dormant = false;
+  reconnecting.consumer_gone = false;
   for (const auto& candidate : {kept, stale, no_position, was_abandoned, garbage, reconnecting})
     cursors.push_back(candidate);
   cluster.topic(kTopic, cursors);
@@ -220,7 +220,7 @@ TEST_CASE("a glob selects an idle subscription, and the others keep their ledger
   auto& topic = cluster.topic(kTopic, {fast, leftover(kTopic, "slow", /*entry=*/1)});
   auto& slow = cluster.verdicts[1];
   slow.state = State::kIdle;
-  slow.dormant = false;
+  slow.consumer_gone = false;
   cluster.options.globs = {"s*"};
   cluster.snapshot.at_ms = report_samples::kNow;
   REQUIRE(names_of(cluster.plan()) == Names{"slow"});

@@ -101,7 +101,7 @@ TEST_CASE("a subscription with an old backlog is a suspect after a restart") {
   CHECK(during_outage.last_state == State::kSuspect);
 }
 
-TEST_CASE("a dormant suspect is reclaimable without history, and stays so during an outage") {
+TEST_CASE("a suspect whose consumer is gone is reclaimable without history, and stays so during an outage") {
   Restarted cluster;
   cluster.cursor().ledger_switched_ms = kStart - 2 * kHour;
   const auto evaluation = cluster.poll(kStart);

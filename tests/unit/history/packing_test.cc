@@ -95,7 +95,7 @@ TEST_CASE("extreme integers survive a round trip") {
     history.position.mark_delete = model::Position{number, -number - 1};
     history.coverage.use_end_ms = number / 2;
     history.pinned.bytes = number;
-    history.pinned.leftover = history::Leftover{number, {}};
+    history.pinned.reclaimable = history::ReclaimableBytes{number, {}};
     history.verdict.annotations = history::SubscriptionAnnotations{std::string(200, 'k'), "team-ä"};
     history.rules.ttl_overdue.expired.epoch = static_cast<std::uint64_t>(number);
     std::string bytes;

@@ -253,7 +253,7 @@ TEST_CASE("the sample cluster has exactly the expected series") {
 TEST_CASE("the last activity is not exported while inactivity is only assumed") {
   auto cursor = report_samples::cursor("persistent://acme/orders/a", "left", model::State::kUnknown);
   cursor.last_state = model::State::kAbandoned;
-  cursor.dormant = true;
+  cursor.consumer_gone = true;
   cursor.inactivity.confirmed_since_ms = kNow - 20 * kDay;
   cursor.assumes_inactivity = GENERATE(false, true);
   const MetricsText metrics(rendered(report_samples::snapshot(), report_samples::evaluation_of({cursor})));

@@ -74,7 +74,7 @@ void add_edge_cases(std::vector<CursorVerdict>& out) {
   const std::string kept_topic = "persistent://beta/jobs/kept";
   auto kept = cursor(kept_topic, "nightly", State::kUnknown);
   kept.last_state = State::kAbandoned;
-  kept.dormant = true;
+  kept.consumer_gone = true;
   kept.stale = true;
   out.push_back(std::move(kept));
   CursorVerdict blank;
@@ -153,7 +153,7 @@ model::CursorVerdict cursor(const std::string& topic, const std::string& name, S
   verdict.cursor = testing::intern(name);
   verdict.state = state;
   verdict.severity = model::descriptor_of(state).severity;
-  verdict.dormant = is_leftover(state);
+  verdict.consumer_gone = is_abandoned_or_unused(state);
   verdict.group = name;
   verdict.age.evidence_kind = model::EvidenceKind::kObserved;
   verdict.age.since_ms = kNow - 9 * kDay;

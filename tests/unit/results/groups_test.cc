@@ -131,9 +131,9 @@ TEST_CASE("the reclaimable total counts a subscription on all partitions or on n
   old.topic_reclaimable_bytes = 1000;
   auto other = leftover("s", "s", /*passed_bytes=*/0, "p-partition-1");
   other.state = GENERATE(State::kSuspect, State::kIdle);
-  other.dormant = GENERATE(true, false);
+  other.consumer_gone = GENERATE(true, false);
   other.topic_reclaimable_bytes = is_plannable(other) ? 1000 : 0;
-  CHECK(build({old, other}, every_storage()).totals().pinned.reclaimable_bytes == (other.dormant ? 2000 : 0));
+  CHECK(build({old, other}, every_storage()).totals().pinned.reclaimable_bytes == (other.consumer_gone ? 2000 : 0));
 }
 
 TEST_CASE("a group names only its largest topics") {

@@ -28,7 +28,7 @@ inline CursorVerdict verdict(const std::string& topic, const std::string& name, 
   result.cursor = intern(name);
   result.state = state;
   result.severity = descriptor_of(state).severity;
-  result.dormant = is_leftover(state);
+  result.consumer_gone = is_abandoned_or_unused(state);
   result.age.evidence_kind = model::EvidenceKind::kObserved;
   result.connection = state == State::kOk ? model::Connection::kConnected : model::Connection::kIdle;
   if (state != State::kOk) result.group = name;

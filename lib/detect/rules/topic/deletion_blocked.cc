@@ -25,7 +25,7 @@ bool has_no_producer(const TopicContext& c) {
 }
 
 // Returns true if only abandoned or unused subscriptions that the default plan lists prevent the topic's deletion.
-bool has_only_leftovers(const TopicContext& c) {
+bool is_kept_only_by_inactive_subscriptions(const TopicContext& c) {
   bool kept = false;
   for (std::size_t i = 0; i < c.cursors.size(); ++i) {
     const auto& cursor = c.cursors[i].cursor;
@@ -33,7 +33,7 @@ bool has_only_leftovers(const TopicContext& c) {
     if (cursor.kind == CursorKind::kReplicator || cursor.kind == CursorKind::kSystem) return false;
     if (cursor.kind != CursorKind::kSubscription) continue;
     const auto& verdict = c.verdicts[i];
-    if (!is_plannable(verdict) || !is_leftover(verdict.state)) return false;
+    if (!is_plannable(verdict) || !is_abandoned_or_unused(verdict.state)) return false;
     kept = true;
   }
   return kept;
@@ -63,7 +63,7 @@ std::optional<InactivityBound> inactive_since(const TopicContext& c) {
 }
 
 void check(const TopicContext& c, RuleOutput& out) {
-  if (c.topic.system || !has_no_producer(c) || !has_only_leftovers(c)) return;
+  if (c.topic.system || !has_no_producer(c) || !is_kept_only_by_inactive_subscriptions(c)) return;
   const auto since = inactive_since(c);
   const auto is_too_recent = [&](const auto& cursor) {
     return cursor.is_subscription() && cursor.is_recent(since->at);

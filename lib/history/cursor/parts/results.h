@@ -16,12 +16,12 @@
 namespace tidemark::history {
 
 // Bytes that deleting an abandoned, unused or suspect subscription is expected to free, as of its last evaluation.
-struct Leftover {
+struct ReclaimableBytes {
   std::optional<std::int64_t> reclaimable_bytes;  // bytes freed by deleting only this subscription
   // See model::CursorVerdict.
   std::optional<std::int64_t> topic_reclaimable_bytes;
 
-  bool operator==(const Leftover&) const = default;
+  bool operator==(const ReclaimableBytes&) const = default;
 
   template <class Archive>
   void fields(Archive& archive) {
@@ -49,7 +49,7 @@ struct LastVerdict {
   OptionalTime state_since_ms;
   model::Severity severity = model::Severity::kInfo;
   model::Drain drain = model::Drain::kNone;
-  bool dormant = false;  // see model::CursorVerdict
+  bool consumer_gone = false;  // see model::CursorVerdict
   // After Tidemark restarts, the next two members are used until the topic stats are read.
   std::optional<SubscriptionAnnotations> annotations;
   model::Protection protection = model::Protection::kNone;
@@ -65,7 +65,7 @@ struct LastVerdict {
     archive.time(state_since_ms);
     archive.enumeration(severity, model::Severity::kCritical);
     archive.enumeration(drain, model::Drain::kEviction);
-    archive.flag(dormant);
+    archive.flag(consumer_gone);
     archive.part(annotations);
     archive.enumeration(protection, model::Protection::kMaybeReplicated);
     archive.list(findings, [](Archive& nested, LastFinding& item, const auto& /*before*/) { item.fields(nested); });
@@ -76,8 +76,8 @@ struct LastVerdict {
 struct PinnedStorage {
   std::optional<std::int64_t> bytes;  // the last known value
   SampleWindow samples;               // the pinned bytes over the last detect.abandoned_after
-  std::optional<Leftover> leftover;
-  model::OffloadedBytes offloaded;  // the parts of `bytes` and `leftover` that are in tiered storage
+  std::optional<ReclaimableBytes> reclaimable;
+  model::OffloadedBytes offloaded;  // the parts of `bytes` and `reclaimable` that are in tiered storage
 
   bool operator==(const PinnedStorage&) const = default;
 
@@ -85,7 +85,7 @@ struct PinnedStorage {
   void fields(Archive& archive) {
     samples.fields(archive);
     archive.near(bytes, samples.newest().value_or(Sample{}).value);
-    archive.part(leftover);
+    archive.part(reclaimable);
     archive.number(offloaded.pinned);
     archive.number(offloaded.reclaimable);
     archive.number(offloaded.topic_reclaimable);
