@@ -346,7 +346,8 @@ class Cleanup {
       if (std::ranges::none_of(group.members, [&](const auto& member) { return removed_.contains(&member); })) continue;
       largest_by_advice.try_emplace(group.prevention, group.name);
       // Pulsar parses "persistent://a/b/c/d" as a topic in the namespace "a/b/c", which cannot have policies.
-      const bool may_be_clean = !partly_cleaned_namespaces_.contains(group.ns) && !cleanup::has_three_parts(group.ns);
+      const bool may_be_clean =
+          !partly_cleaned_namespaces_.contains(group.ns) && !cleanup::is_three_part_namespace(group.ns);
       if (may_be_clean && namespaces.size() < kMaxScans) namespaces.insert(group.ns);
     }
     if (!largest_by_advice.empty()) std::cout << "\nTo prevent new leaks:\n";

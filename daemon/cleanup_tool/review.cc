@@ -64,7 +64,9 @@ std::string ask(const std::string& question) {
 }
 
 // True if `answer` is `word` or its first letter.
-bool means(std::string_view answer, std::string_view word) { return answer == word || answer == word.substr(0, 1); }
+bool matches_answer(std::string_view answer, std::string_view word) {
+  return answer == word || answer == word.substr(0, 1);
+}
 
 std::string first_names(const std::set<std::string_view>& names) {
   constexpr std::size_t kShown = 3;
@@ -119,7 +121,7 @@ void print_warnings(const Preview::Effects& effects) {
 }
 
 // Marks the group's members as approved, except the kept ones. The user must still confirm the whole run.
-void propose(PlannedGroup& group) {
+void approve_members(PlannedGroup& group) {
   for (auto& member : group.members) member.approved = !member.kept;
 }
 
@@ -157,7 +159,7 @@ class Review {
     if (count > 0) {
       for (auto& group : plan_.groups) {
         if (group.answer != Answer::kUnconfirmed) continue;
-        propose(group);
+        approve_members(group);
         answered_earlier_.insert(&group);
       }
       say("Nothing is removed until you confirm at the end. Your answers are saved in the plan.");
@@ -266,17 +268,17 @@ class Review {
     if (const auto shown = show(index); !shown) return shown.error();
     while (true) {
       const auto answer = ask("Remove? [y]es, [n]o, [l]ist, [b]ack, [q]uit: ");
-      if (means(answer, "yes")) return decide(group, Answer::kUnconfirmed);
-      if (means(answer, "no")) return decide(group, Answer::kDeclined);
-      if (means(answer, "back")) return Step::kBack;
-      if (means(answer, "quit")) return Step::kQuit;
+      if (matches_answer(answer, "yes")) return decide(group, Answer::kUnconfirmed);
+      if (matches_answer(answer, "no")) return decide(group, Answer::kDeclined);
+      if (matches_answer(answer, "back")) return Step::kBack;
+      if (matches_answer(answer, "quit")) return Step::kQuit;
       const auto words = words_of(answer);
       if (words.empty()) continue;
-      if (means(answer, "list")) {
+      if (matches_answer(answer, "list")) {
         list_members(group, group.members.size());
         continue;
       }
-      if (!means(words.front(), "keep")) {
+      if (!matches_answer(words.front(), "keep")) {
         say("Type one of the letters in brackets, or 'keep' and member numbers.");
         continue;
       }
@@ -297,7 +299,7 @@ class Review {
 
   Step decide(PlannedGroup& group, Answer answer) {
     group.set_answer(answer);
-    if (answer == Answer::kUnconfirmed) propose(group);
+    if (answer == Answer::kUnconfirmed) approve_members(group);
     answered_earlier_.erase(&group);
     save();
     return Step::kNext;
@@ -362,7 +364,7 @@ class Review {
       save_confirmation();
       return withdraw_skipped(*effects);
     }
-    if (can_go_back && means(answer, "back")) return Step::kBack;
+    if (can_go_back && matches_answer(answer, "back")) return Step::kBack;
     return Error{Errc::kConfig, "not confirmed, so nothing was changed in the cluster."};
   }
 

@@ -261,7 +261,7 @@ void print_omitted(const results::Evaluation& evaluation) {
     if (evaluation.find_topic(one.topic)->totals.topics.unread_positions > 0) {
       ++unknown;
     } else {
-      ++omitted[counted_state(one)];
+      ++omitted[last_known_state(one)];
     }
   });
   std::vector<std::string> counts;

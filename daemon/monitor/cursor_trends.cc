@@ -15,7 +15,7 @@ constexpr Duration kTrendWindow = std::chrono::days{30};
 using CursorKey = std::pair<std::string_view, std::string_view>;
 CursorKey key_of(const model::CursorVerdict& verdict) { return {verdict.topic, verdict.cursor}; }
 
-bool has_finding(const model::CursorVerdict& verdict) { return is_finding(counted_state(verdict)); }
+bool has_finding(const model::CursorVerdict& verdict) { return is_finding(last_known_state(verdict)); }
 
 using Samples = CursorTrends::Samples;
 

@@ -18,7 +18,7 @@ using report::position_text;
 inline void write_identity(JsonWriter& json, const model::CursorVerdict& cursor) {
   json.member("subscription", cursor.cursor);
   json.member("kind", model::name_of(cursor.kind));
-  json.member("state", model::name_of(counted_state(cursor)));
+  json.member("state", model::name_of(last_known_state(cursor)));
   json.member("severity", model::name_of(cursor.severity));
   json.member("silenced", cursor.silence ? std::optional(cursor.silence->reason) : std::nullopt);
   json.member("protected", or_null(descriptor_of(cursor.protection).reason));
@@ -38,7 +38,7 @@ inline void write_subscription(JsonWriter& json, const results::Subscription& su
   json.member("origin", model::name_of(subscription.origin));
   json.member("group", or_null(results::group_of(subscription)));
   json.member("members", members != nullptr ? members->total() : 1);
-  json.member("members_in_state", members != nullptr ? (*members)[counted_state(subscription)] : 1);
+  json.member("members_in_state", members != nullptr ? (*members)[last_known_state(subscription)] : 1);
   json.member("partitions", subscription.partitions.count);
   json.member("consumers", subscription.consumers);
   json.member("age_seconds", age ? std::optional<std::int64_t>(age->count() / 1000) : std::nullopt);

@@ -48,7 +48,7 @@ void write_owners(JsonWriter& json, const results::Evaluation& evaluation) {
   evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& subscription) {
     const auto& owner = subscription.owner;
     if (owner && (owners.size() < kMaxFilterValues || owners.contains(*owner)))
-      ++owners[*owner][counted_state(subscription)];
+      ++owners[*owner][last_known_state(subscription)];
   });
   json.objects("owners", owners, [&](const auto& owner) {
     json.member("name", owner.first);

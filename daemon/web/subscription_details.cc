@@ -57,7 +57,7 @@ http::ServerResponse get_subscription(const PollResult& poll, Query& query) {
     json.member("partition", found->topic);
     json.objects("partitions", partitions, [&](const model::CursorVerdict& partition) {
       json.member("topic", partition.topic);
-      json.member("state", model::name_of(counted_state(partition)));
+      json.member("state", model::name_of(last_known_state(partition)));
       json.member("mark_delete", position_text(partition.mark_delete));
       json.member("backlog_entries", partition.backlog_entries.get());
       json.member("pinned_bytes", partition.pinned_bytes.get());

@@ -108,7 +108,7 @@ class Advisor {
   void add_step(const Holding& holding) {
     const auto object = model::short_topic_name(holding.name);
     // A filtered scan sees only some topics, so a holding that is major in it may be a small part of the disks.
-    const bool is_needed = holding.is_major && is_short(space_) && !situation_.snapshot.filtered;
+    const bool is_needed = holding.is_major && is_short_of_space(space_) && !situation_.snapshot.filtered;
     const bool may_be_needed = holding.is_major && space_ != Space::kAmple;
     const auto is_reported = [&](std::string_view cause) {
       return holding.is_major && has_finding(evaluation_, holding.name, cause);
@@ -122,25 +122,25 @@ class Advisor {
           add(retention_step(situation_, holding), holding, {.stopped_retention = holding.retained.growth});
         break;
       case Cause::kActiveBacklog:
-        if (is_needed) add_whole(active_backlog_step(situation_, holding.name), holding);
+        if (is_needed) add_for_whole_holding(active_backlog_step(situation_, holding.name), holding);
         break;
       case Cause::kUnknownUse:
         if (is_needed)
-          add_whole({Step::kCheckAccess, object,
-                     fmt::format("Find out why the cursors or policies of {} could not be read.", object),
-                     invocation_.check()},
-                    holding);
+          add_for_whole_holding({Step::kCheckAccess, object,
+                                 fmt::format("Find out why the cursors or policies of {} could not be read.", object),
+                                 invocation_.check()},
+                                holding);
         break;
       case Cause::kOpenLedger:
         if (is_needed || is_reported("open_ledger") || is_reported("rollover_overdue"))
-          add_whole(open_ledger_step(situation_, holding.name), holding);
+          add_for_whole_holding(open_ledger_step(situation_, holding.name), holding);
         break;
       case Cause::kAwaitingTrim:
-        if (is_needed || is_reported("unloaded")) add_whole(trim_step(situation_, holding.name), holding);
+        if (is_needed || is_reported("unloaded")) add_for_whole_holding(trim_step(situation_, holding.name), holding);
         break;
       case Cause::kCompacted:
         if (may_be_needed)
-          add_whole(
+          add_for_whole_holding(
               {Step::kReviewKeys, object,
                fmt::format(
                    "Ask the owner of {} whether it has unused keys. Compaction keeps the newest message of every key.",
@@ -156,10 +156,10 @@ class Advisor {
               holding, {});
         break;
       case Cause::kDeleted:
-        add_sized(deleted_data_steps(situation_, holding, is_needed));
+        add_with_own_sizes(deleted_data_steps(situation_, holding, is_needed));
         break;
       case Cause::kUnreferenced:
-        add_sized(unreferenced_data_steps(situation_, holding, may_be_needed));
+        add_with_own_sizes(unreferenced_data_steps(situation_, holding, may_be_needed));
         break;
       case Cause::kOtherFiles:
         if (may_be_needed) add(other_files_step(), holding, {.stops_unexplained = true});
@@ -244,18 +244,18 @@ class Advisor {
     action.format = format_for(situation_, cursors);
     const auto freed = freed_without(evaluation_, cursors);
     if (traits_of(action.step).effect == Effect::kFrees) action.frees_bytes = freed;
-    return measured(std::move(action), holding,
-                    {[&](const model::CursorVerdict& cursor) { return contains(cursors, cursor); }, freed});
+    return with_outcome(std::move(action), holding,
+                        {[&](const model::CursorVerdict& cursor) { return contains(cursors, cursor); }, freed});
   }
 
   // Adds an action that applies to all of the holding's bytes.
-  void add_whole(Action action, const Holding& holding) {
+  void add_for_whole_holding(Action action, const Holding& holding) {
     if (traits_of(action.step).effect == Effect::kFrees) action.frees_bytes = holding.bytes;
     add(std::move(action), holding, {.freed_bytes = holding.bytes});
   }
 
   // Adds steps whose sizes come from findings.
-  void add_sized(std::vector<Action> steps) {
+  void add_with_own_sizes(std::vector<Action> steps) {
     const auto used_bytes = total_of(disk_shares(evaluation_));
     for (auto& action : steps) {
       const auto bytes = action.frees_bytes.value_or(action.held_bytes);
@@ -264,11 +264,11 @@ class Advisor {
   }
 
   void add(Action action, const Holding& holding, const detect::Relief& relief) {
-    actions_.push_back(measured(std::move(action), holding, relief));
+    actions_.push_back(with_outcome(std::move(action), holding, relief));
   }
 
   // Returns `action` with the holding's size and growth, and with the disk forecast after `relief`.
-  Action measured(Action action, const Holding& holding, const detect::Relief& relief) const {
+  Action with_outcome(Action action, const Holding& holding, const detect::Relief& relief) const {
     action.held_bytes = std::max(action.held_bytes, holding.bytes);
     action.bytes_per_day = holding.bytes_per_day;
     action.is_major = holding.is_major;
@@ -286,11 +286,11 @@ class Advisor {
     // Suggest more disk space also if the only other solution is to delete retained data.
     const bool is_solved = is_solved_with_less_than(Loss::kRetainedData);
     const bool is_full = space_ == Space::kAtRisk || has_read_only_bookie_;
-    if (situation_.snapshot.selection.has_patterns() && is_short(space_)) {
+    if (situation_.snapshot.selection.has_patterns() && is_short_of_space(space_)) {
       actions_.push_back(
           {Step::kAddSpace, "the bookies",
            "Scan the whole cluster without clusters[].namespaces to see what fills the disks, or add disk space."});
-    } else if (situation_.snapshot.filtered && is_short(space_)) {
+    } else if (situation_.snapshot.filtered && is_short_of_space(space_)) {
       actions_.push_back({Step::kAddSpace, "the bookies", "Scan the whole cluster to see what fills the disks.",
                           invocation_.scan_cluster()});
     } else if ((is_full && !is_solved) || std::ranges::any_of(evaluation_.disks, is_full_index)) {

@@ -77,7 +77,7 @@ void add_compaction(const Situation& situation, const Holding& holding, bool is_
   action.frees_bytes = action.held_bytes;
   // Deleted data that no garbage collection has measured is part of the remainder.
   const auto remainder = situation.evaluation.storage.known_disk_use().remainder_bytes.value_or(0);
-  if (is_short(space_of(situation)) && !garbage.empty() && remainder > action.held_bytes) {
+  if (is_short_of_space(space_of(situation)) && !garbage.empty() && remainder > action.held_bytes) {
     action.held_bytes += remainder;
     action.frees_bytes.reset();
   }
@@ -118,7 +118,7 @@ std::vector<Action> deleted_data_steps(const Situation& situation, const Holding
   for (const auto* finding : findings_of(situation, "reclaim_", {"collector_stopped"}))
     steps.push_back(restart_step(situation, *finding));
   // A bookie would suspend its compaction again while the disk is nearly full.
-  if (is_short(space_of(situation))) return steps;
+  if (is_short_of_space(space_of(situation))) return steps;
   for (const auto* finding : findings_of(situation, "reclaim_pending", {"compaction_suspended"})) {
     if (cleanup::check_compaction(bookie_named(situation, finding->subject)).is_safe())
       steps.push_back(resume_step(situation, *finding));

@@ -28,17 +28,17 @@ std::string disk_line(const model::Snapshot& snapshot, const results::Evaluation
     const auto bookie = std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name);
     return bookie->state() == model::BookieState::kReadOnly;
   };
-  const auto& fullest = *std::ranges::max_element(evaluation.disks, {}, &results::Disk::usage);
+  const auto& fullest_disk = *std::ranges::max_element(evaluation.disks, {}, &results::Disk::usage);
   const auto& first = *detect::most_urgent_disk(evaluation);
   const bool has_date = detect::has_near_date(first, evaluation.at_ms);
   std::vector<std::string> sentences;
-  if (is_read_only(fullest)) sentences.push_back(usage_text(fullest) + "; the bookie is read-only.");
-  if (!is_read_only(fullest) || (has_date && !is_read_only(first))) {
+  if (is_read_only(fullest_disk)) sentences.push_back(usage_text(fullest_disk) + "; the bookie is read-only.");
+  if (!is_read_only(fullest_disk) || (has_date && !is_read_only(first))) {
     sentences.push_back(fmt::format("{}. {}{}", usage_text(first), detect::outlook_text(snapshot, evaluation, first),
                                     detect::caveats_text(evaluation, first)));
   }
-  if (!is_read_only(fullest) && is_near_limit(fullest) && fullest.usage >= first.usage + 0.01)
-    sentences.push_back(usage_text(fullest) + ".");
+  if (!is_read_only(fullest_disk) && is_near_limit(fullest_disk) && fullest_disk.usage >= first.usage + 0.01)
+    sentences.push_back(usage_text(fullest_disk) + ".");
   return fmt::to_string(fmt::join(sentences, " "));
 }
 
@@ -70,7 +70,7 @@ std::string missing_disks_line(const model::Snapshot& snapshot) {
 }
 
 // The totals of the subscriptions without a consumer that a plan could remove.
-struct Consumerless {
+struct ConsumerlessTotals {
   std::int64_t freed_bytes = 0;
   // The size to report. It equals `freed_bytes`, unless retention or other cursors would keep much of the backlog.
   std::int64_t held_bytes = 0;
@@ -78,8 +78,8 @@ struct Consumerless {
   SizeFormat format;
 };
 
-Consumerless consumerless_of(const Situation& situation, const Backlogs& backlogs) {
-  Consumerless sum;
+ConsumerlessTotals consumerless_of(const Situation& situation, const Backlogs& backlogs) {
+  ConsumerlessTotals sum;
   CursorSet cursors;
   for (const auto& backlog : backlogs.list) {
     const bool stays = backlog.cause == BacklogCause::kScheduledJob || backlog.cause == BacklogCause::kKept;
@@ -95,7 +95,7 @@ Consumerless consumerless_of(const Situation& situation, const Backlogs& backlog
 }
 
 // Describes the fullest ledger disk after the removal.
-std::string outcome_of_removal(const results::Evaluation& evaluation, const Consumerless& removed) {
+std::string outcome_of_removal(const results::Evaluation& evaluation, const ConsumerlessTotals& removed) {
   const auto outcome = outcome_of(evaluation, {.freed_bytes = removed.freed_bytes});
   if (!outcome || std::ranges::any_of(evaluation.disks, &results::Disk::size_estimated))
     return "free about " + removed.format.size_and_growth(removed.freed_bytes, 0);

@@ -70,7 +70,7 @@ class HoldingFinder {
          std::max<std::int64_t>(0, used_bytes_ - assigned_bytes_),
          {},
          unexplained_bytes_per_day(evaluation_)});
-    mark_largest_of_many();
+    mark_largest_of_major_causes();
     return std::move(holdings_);
   }
 
@@ -87,7 +87,7 @@ class HoldingFinder {
   }
 
   // If the holdings of one cause are major only in sum, marks the largest as major, so that the cause gets an action.
-  void mark_largest_of_many() {
+  void mark_largest_of_major_causes() {
     std::map<std::pair<Cause, BacklogCause>, std::vector<Holding*>> by_cause;
     for (auto& one : holdings_)
       by_cause[{one.cause, one.backlogs.empty() ? BacklogCause{} : one.backlogs.front()->cause}].push_back(&one);

@@ -88,17 +88,17 @@ std::string policy_text(const model::Policy<model::Retention>& policy) {
 }  // namespace
 
 std::vector<Action> quota_steps(const Situation& situation) {
-  std::map<std::pair<std::string_view, bool>, BlockingQuota> fullest;  // by topic or namespace, and `is_age`
+  std::map<std::pair<std::string_view, bool>, BlockingQuota> worst_quotas;  // by topic or namespace, and `is_age`
   for (const auto& finding : situation.evaluation.findings | std::views::filter(blocks_producers)) {
     const auto* topic = situation.evaluation.find_view(finding.topic.value());
     if (topic == nullptr) continue;
     const auto quota = blocking_quota(situation.snapshot, *topic, finding);
-    auto& known = fullest[{quota.is_on_topic ? quota.topic : std::string_view(topic->ns), quota.is_age}];
+    auto& known = worst_quotas[{quota.is_on_topic ? quota.topic : std::string_view(topic->ns), quota.is_age}];
     if (quota.used > known.used) known = quota;
   }
   std::vector<Action> steps;
-  steps.reserve(fullest.size());
-  for (const auto& [key, quota] : fullest) steps.push_back(raise_quota(key.first, quota));
+  steps.reserve(worst_quotas.size());
+  for (const auto& [key, quota] : worst_quotas) steps.push_back(raise_quota(key.first, quota));
   return steps;
 }
 

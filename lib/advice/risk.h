@@ -19,7 +19,7 @@ enum class Space : std::uint8_t {
 
 Space space_of(const Situation& situation);
 
-inline bool is_short(Space space) { return space == Space::kTight || space == Space::kAtRisk; }
+inline bool is_short_of_space(Space space) { return space == Space::kTight || space == Space::kAtRisk; }
 
 bool is_near_limit(const results::Disk& disk);
 

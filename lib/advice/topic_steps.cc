@@ -46,7 +46,7 @@ Action open_ledger_step(const Situation& situation, const std::string& topic) {
   view.ns = model::namespace_of(topic);
   const auto retention = model::retention_of(situation.snapshot, view).value;
   const bool frees_space = retention && !detect::keeps_data(*retention);
-  const bool is_needed = is_short(space_of(situation)) || has_finding(evaluation, topic, "rollover_overdue");
+  const bool is_needed = is_short_of_space(space_of(situation)) || has_finding(evaluation, topic, "rollover_overdue");
   // Without enough writable bookies, an unloaded topic cannot be loaded again.
   const bool can_reload = std::ranges::all_of(
       situation.snapshot.bookies, [](const auto& bookie) { return bookie.state() == model::BookieState::kWritable; });

@@ -120,7 +120,7 @@ boost::asio::awaitable<Result<void>> read_protecting_policies(Get get, std::stri
     if (!shadows->empty()) marks->all.emplace(topic, model::Protection::kShadowSource, "");
   }
   // Pulsar 3.0 takes 15 seconds to reject a request for the policies of a topic with a slash.
-  if (has_three_parts(model::namespace_of(topic))) co_return kDone;
+  if (is_three_part_namespace(model::namespace_of(topic))) co_return kDone;
   co_return co_await read_topic_policy(get, topic, pulsar::Endpoint::kTopicInactivity, policies);
 }
 
@@ -150,7 +150,7 @@ boost::asio::awaitable<Result<void>> FunctionRegistry::mark(std::string topic, s
   constexpr std::chrono::seconds kMaxAge{10};
   const std::array namespaces{model::function_namespace(subscription), model::namespace_of(topic)};
   for (const auto name : namespaces) {
-    if (name.empty() || has_three_parts(name)) continue;
+    if (name.empty() || is_three_part_namespace(name)) continue;
     const std::string ns(name);
     auto cached = by_namespace_.find(ns);
     if (cached == by_namespace_.end() || std::chrono::steady_clock::now() - cached->second.read > kMaxAge) {

@@ -76,7 +76,7 @@ class AdminApi {
 };
 
 // True for the namespace of a topic that has a slash in its name, such as "acme/iot/devices".
-inline bool has_three_parts(std::string_view ns) { return ns.find('/') != ns.rfind('/'); }
+inline bool is_three_part_namespace(std::string_view ns) { return ns.find('/') != ns.rfind('/'); }
 
 // Reads the topic-level policies that decide about protections: marks the source of a shadow topic, and sets
 // `policies.inactive_topics`. `topic` must not be a partition. The requests do not load it.

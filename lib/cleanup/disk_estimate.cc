@@ -10,13 +10,13 @@ namespace tidemark::cleanup {
 
 std::optional<results::Disk> fullest_disk(std::span<const model::BookieView> bookies,
                                           std::optional<std::int64_t> topic_bytes) {
-  std::optional<results::Disk> fullest;
+  std::optional<results::Disk> fullest_so_far;
   for (auto& disk : detect::disks_of(bookies, /*now=*/0, topic_bytes)) {
     if (detect::is_index(disk) || !std::ranges::find(bookies, disk.bookie, &model::BookieView::name)->reachable)
       continue;
-    if (!fullest || disk.usage > fullest->usage) fullest = std::move(disk);
+    if (!fullest_so_far || disk.usage > fullest_so_far->usage) fullest_so_far = std::move(disk);
   }
-  return fullest;
+  return fullest_so_far;
 }
 
 std::string disk_estimate_text(const std::optional<results::Disk>& disk, const Freed& freed) {

@@ -161,7 +161,7 @@ class Planner {
   std::string sign_of_use(const model::CursorVerdict& verdict, const model::TopicView* topic,
                           Duration abandoned_after) const {
     const auto window = std::min(kMaxReconnectTime, abandoned_after);
-    if (counted_state(verdict) == model::State::kOk) return "its state is ok";
+    if (last_known_state(verdict) == model::State::kOk) return "its state is ok";
     const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
     if (cursor == nullptr) return {};  // add_cursor() has skipped it
     // A topic load resets the broker's timestamp, but the history can still know of a use.
@@ -227,7 +227,7 @@ class Planner {
     if (verdict.backlog_age_ms) planned.backlog_age_seconds = *verdict.backlog_age_ms / 1000;
     planned.moved_by_ttl = verdict.drain == model::Drain::kTtl;
     planned.summary =
-        is_finding(counted_state(verdict)) ? detect::finding_of(verdict).summary : "No consumer is connected.";
+        is_finding(last_known_state(verdict)) ? detect::finding_of(verdict).summary : "No consumer is connected.";
     // The daemon's history can know of a protection that the current responses do not show.
     if (descriptor_of(verdict.protection).mutes_finding) candidate.protections.insert(verdict.protection);
     if (verdict.consumers > 0) candidate.skip("a consumer is connected");

@@ -264,9 +264,9 @@ asio::awaitable<Attempt> AdminClient::send_to_owner(const Call* call, http::Body
     if (attempt.connect_failed) eject(attempt);
     auto& owner = servers_[*attempt.server];
     const auto brokers = transport_.brokers_behind_url();
-    if (!brokers || !owner.refuses_connections || now() < owner.unselected_until) co_return attempt;
+    if (!brokers || !owner.refuses_connections || now() < owner.missed_by_balancer_until) co_return attempt;
     if (attempts >= kAttemptsPerBroker * std::max(*brokers, servers_.size())) {
-      owner.unselected_until = now() + std::chrono::seconds{1} + 30 * (now() - started);
+      owner.missed_by_balancer_until = now() + std::chrono::seconds{1} + 30 * (now() - started);
       co_return attempt;
     }
     // Sometimes reuse the connection. Otherwise a round-robin load balancer can send every attempt to the same broker.

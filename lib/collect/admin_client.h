@@ -133,7 +133,7 @@ class AdminClient {
     std::string ejection_reason;
     bool refuses_connections = false;
     // Set if many attempts through a load balancer all missed this server. Until then, a request gets only one.
-    Instant unselected_until;
+    Instant missed_by_balancer_until;
   };
   struct Probe {
     inventory::Request request;

@@ -28,7 +28,7 @@ struct JobList final : JobSource {
 
 // Shuffles the jobs and alternates between namespaces. Failing topics are often adjacent, and would otherwise open a
 // breaker before the healthy topics are tried.
-std::deque<Job> mixed(std::vector<Job> jobs, std::minstd_rand& random) {
+std::deque<Job> interleave_namespaces(std::vector<Job> jobs, std::minstd_rand& random) {
   std::ranges::shuffle(jobs, random);
   std::map<std::string, std::size_t> turns;  // by namespace
   std::multimap<std::size_t, Job*> by_turn;
@@ -83,15 +83,15 @@ class Dispatcher::Run {
 
  private:
   // The combined load of all metadata queues on the metadata store.
-  struct Store {
+  struct MetadataStoreLoad {
     int running = 0;
     int busy_queues = 0;
     int limit = 1;  // the highest concurrency limit among the queues that have work
     std::size_t length = 0;
   };
 
-  Store metadata_store() const {
-    Store store;
+  MetadataStoreLoad metadata_store() const {
+    MetadataStoreLoad store;
     for (const auto& queue : queues_) {
       if (queue.id.kind != QueueKind::kMetadata) continue;
       const auto length = source_.length(queue.id);
@@ -103,7 +103,7 @@ class Dispatcher::Run {
     return store;
   }
 
-  bool has_room(const Queue& queue, const Store& store) const {
+  bool has_room(const Queue& queue, const MetadataStoreLoad& store) const {
     // If one broker holds all metadata requests in flight, it may be hung. Another may then exceed the limit by one.
     const bool is_exempt = queue.running == 0 && store.busy_queues == 1 && store.running < kMaxMetadataInFlight;
     if (queue.id.kind == QueueKind::kMetadata && store.running >= store.limit && !is_exempt) return false;
@@ -140,7 +140,8 @@ class Dispatcher::Run {
   void begin_pass(Queue& queue, Pass pass) {
     queue.pass = pass;
     client_.begin_pass(queue.id, pass);
-    std::ranges::move(mixed(std::exchange(queue.postponed, {}), random_), std::back_inserter(queue.resumed));
+    std::ranges::move(interleave_namespaces(std::exchange(queue.postponed, {}), random_),
+                      std::back_inserter(queue.resumed));
   }
 
   asio::awaitable<void> run_job(Queue* queue, Job job, std::size_t items) {

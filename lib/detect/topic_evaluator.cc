@@ -216,7 +216,7 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
   const bool shadow = !slowest_ && protections_.is_shadow(*topic_);
   for (auto& verdict : result_.cursors) {
     verdict.on_shadow_topic = shadow;
-    if (is_finding(counted_state(verdict))) add_storage_details(verdict);
+    if (is_finding(last_known_state(verdict))) add_storage_details(verdict);
   }
   const auto* trim = slowest_ ? &trim_ : nullptr;
   const TopicContext context{snapshot_, *topic_, thresholds_, cursors_, result_.cursors, trim, topic_history, store_};
@@ -241,7 +241,7 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
   const auto needs_topic = [&](const Rule* rule) { return rule->needs_topic != nullptr && rule->needs_topic(context); };
   result_.needed_by_rule = std::ranges::any_of(all_rules(), needs_topic);
   return !findings_.empty() || std::ranges::any_of(result_.cursors, model::is_notable) || result_.needed_by_rule ||
-         std::ranges::any_of(result_.cursors, &model::CursorVerdict::handed_over);
+         std::ranges::any_of(result_.cursors, &model::CursorVerdict::restored_from_prometheus);
 }
 
 std::vector<model::Finding> TopicEvaluator::commit(const history::History::OpenTopic& unpacked) {
@@ -260,7 +260,7 @@ std::vector<model::Finding> TopicEvaluator::commit(const history::History::OpenT
   store_findings(*topic_, findings_, unpacked);
   std::vector<model::Finding> findings;
   for (const auto& verdict : result_.cursors) {
-    if (is_finding(counted_state(verdict))) findings.push_back(finding_of(verdict));
+    if (is_finding(last_known_state(verdict))) findings.push_back(finding_of(verdict));
   }
   for (auto& finding : findings_) {
     annotate(unpacked.topic, finding);
@@ -291,7 +291,7 @@ void TopicEvaluator::classify(const CursorContext& c, model::CursorVerdict& verd
     verdict.state_since_ms = c.was(state) ? c.history.verdict.state_since_ms.value_or(c.now) : snapshot_.at_ms;
   }
   // Most subscriptions are healthy and connected. A copy of their consumers in the results would cost too much memory.
-  if (counted_state(verdict) != State::kOk || verdict.consumers == 0)
+  if (last_known_state(verdict) != State::kOk || verdict.consumers == 0)
     verdict.last_consumer = c.history.consumers.last();
   unmuted_severities_.push_back(verdict.severity);
   annotate(c.cursor, annotations_of(c.cursor, &c.history), verdict);
@@ -339,7 +339,9 @@ void TopicEvaluator::annotate(const history::Topic& topic_history, model::Findin
 void TopicEvaluator::fill_protections() {
   const auto against_expiration = protections_.against_expiration(*topic_);
   for (std::size_t i = 0; i < cursors_.size(); ++i) result_.cursors[i].expiration_protection = against_expiration[i];
-  const auto is_inactive = [](const model::CursorVerdict& verdict) { return is_consumerless(counted_state(verdict)); };
+  const auto is_inactive = [](const model::CursorVerdict& verdict) {
+    return is_consumerless(last_known_state(verdict));
+  };
   if (std::ranges::none_of(result_.cursors, is_inactive)) return;
   for (std::size_t i = 0; i < cursors_.size(); ++i) {
     if (is_inactive(result_.cursors[i]) && cursors_[i].cursor.stats_at_ms == 0)

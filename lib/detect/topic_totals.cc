@@ -64,7 +64,7 @@ results::TopicTotals totals_of(const EvaluatedTopic& c) {
   totals.loaded = topic.loaded == model::Loaded::kYes ? 1 : 0;
   totals.empty = is_known_empty(topic) ? 1 : 0;
   const auto unknown = std::ranges::count(verdicts, model::State::kUnknown, &model::CursorVerdict::state);
-  if (history::newest_list(topic) != 0 && unknown == 0 && !topic.has_unseen_segments)
+  if (history::cursors_listed_ms(topic) != 0 && unknown == 0 && !topic.has_unseen_segments)
     ++(has_unread_position(c) ? totals.unread_positions : totals.evaluated);
   totals.unsafe_expiration = std::ranges::any_of(verdicts, model::must_not_expire) ? 1 : 0;
   add_storage(c, totals);

@@ -188,7 +188,7 @@ void History::Walk::enforce_memory_limit(const model::TopicView& topic) {
 
 // Marks cursors that are missing from `topic` as deleted, unless no response has listed the topic's cursors yet.
 void History::Walk::mark_removed(const model::TopicView& topic) {
-  if (topic.cursors.empty() && newest_list(topic) == 0) return;
+  if (topic.cursors.empty() && cursors_listed_ms(topic) == 0) return;
   for (auto& [name, history] : open_.cursors) {
     if (history.lifetime.seen_ms != snapshot_.at_ms && !history.lifetime.removed_ms)
       history.lifetime.removed_ms = snapshot_.at_ms;
@@ -207,7 +207,7 @@ void History::Walk::add_prometheus_results(Observation& seen) const {
 // Drops a cursor's values from Prometheus once they have been compared with its current position.
 void History::Walk::finish_restore(const Observation& seen, CursorHistory& history) {
   const auto& newest = seen.exports.front();
-  history.lifetime.handed_over = is_finding(newest.state);
+  history.lifetime.restored_from_prometheus = is_finding(newest.state);
   const bool was_compared = history.position.read_ms && (seen.cursor.mark_delete || seen.topic.scalable);
   if (was_compared && seen.taken_over_ms) {
     auto& topics = history_.exported_.topics;

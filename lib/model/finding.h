@@ -56,7 +56,7 @@ struct Tie {
 struct MergedPartitions {
   std::int32_t count = 0;
   std::int32_t in_state = 0;  // how many are in the subscription's state
-  StateSet states;            // the counted_state() of each partition
+  StateSet states;            // the last_known_state() of each partition
   bool unsized = false;       // the backlog or pinned bytes of an unhealthy partition are unknown
 };
 
@@ -99,7 +99,7 @@ struct CursorVerdict {
   bool kept_by_retention = false;  // the retention policy would keep its backlog after a removal
   bool stale = false;              // true if the cursor's values come from an earlier poll
   // True if this poll restored the cursor's finding from metrics stored in Prometheus.
-  bool handed_over = false;
+  bool restored_from_prometheus = false;
   // True if the inactivity is an estimate, and its confirmed part is shorter than detect.abandoned_after.
   bool relies_on_estimate = false;
   // True if the consumers cannot be counted now, so the earlier inactivity is only assumed to continue.
@@ -161,7 +161,7 @@ struct CursorVerdict {
 
 // Returns the cursor state to report. While the state is unknown, returns the last known state. This keeps alerts
 // firing during a broker outage.
-inline State counted_state(const CursorVerdict& verdict) {
+inline State last_known_state(const CursorVerdict& verdict) {
   return verdict.state == State::kUnknown ? verdict.last_state.value_or(State::kUnknown) : verdict.state;
 }
 
@@ -174,7 +174,7 @@ inline bool is_unverified(const CursorVerdict& verdict) { return verdict.symptom
 
 // True if reports list the cursor: it has a finding, or a backlog that is not known to be harmless.
 inline bool is_notable(const CursorVerdict& verdict) {
-  return is_finding(counted_state(verdict)) || needs_more_history(verdict) || is_unverified(verdict);
+  return is_finding(last_known_state(verdict)) || needs_more_history(verdict) || is_unverified(verdict);
 }
 
 // True if the backlog and pinned bytes of a merged subscription leave out a partition.
@@ -193,12 +193,12 @@ inline bool is_kept(const CursorVerdict& verdict) { return verdict.silence || ve
 inline bool is_plan_candidate(const CursorVerdict& verdict) {
   static const auto kAbandonedOrUnused = StateSet::where(is_abandoned_or_unused);
   return verdict.partitions.states.intersects(kAbandonedOrUnused) ||
-         (is_abandoned_unused_or_suspect(counted_state(verdict)) && verdict.consumer_gone);
+         (is_abandoned_unused_or_suspect(last_known_state(verdict)) && verdict.consumer_gone);
 }
 
 // True if detect.overrides allows the subscription a longer pause, and it is not known to have exceeded that pause.
 inline bool is_in_allowed_pause(const CursorVerdict& verdict) {
-  return verdict.may_pause_longer && !is_abandoned_unused_or_suspect(counted_state(verdict));
+  return verdict.may_pause_longer && !is_abandoned_unused_or_suspect(last_known_state(verdict));
 }
 
 // True if the default cleanup plan lists the subscription, unless one of the plan's own checks fails. Every reclaimable

@@ -38,7 +38,7 @@ enum class Unreferenced : std::uint8_t {
 };
 
 // True if the ledger is at least a day old. Newer ledgers may not appear in the cached topic metadata yet.
-inline bool is_settled(const StoredLedger& ledger, TimeMs at_ms) {
+inline bool is_at_least_a_day_old(const StoredLedger& ledger, TimeMs at_ms) {
   constexpr TimeMs kDay = 86400000;
   return ledger.created_ms && at_ms - *ledger.created_ms >= kDay;
 }

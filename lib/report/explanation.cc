@@ -31,7 +31,7 @@ void add_remedy(const advice::Situation& situation, const results::Group& group,
 class Explainer {
  public:
   Explainer(const results::Evaluation& evaluation, const model::CursorVerdict& verdict)
-      : evaluation_(evaluation), verdict_(verdict), state_(counted_state(verdict)) {}
+      : evaluation_(evaluation), verdict_(verdict), state_(last_known_state(verdict)) {}
 
   Explanation explain(const advice::Situation& situation) && {
     out_.summary = is_notable(verdict_) ? detect::finding_of(verdict_).summary

@@ -26,7 +26,7 @@ constexpr std::size_t kNamesShown = 3;
 constexpr Duration kMinAge = std::chrono::seconds{1};
 
 // Formats a duration with its largest unit only, such as "8d".
-std::string coarse(Duration length) {
+std::string coarse_duration(Duration length) {
   using namespace std::chrono_literals;
   for (const Duration unit : {Duration{24h}, Duration{1h}, Duration{1min}, Duration{1s}}) {
     if (length >= unit) return format_duration(length - length % unit);
@@ -72,12 +72,12 @@ std::vector<std::string> details_of(const results::Subscription& subscription, T
                       names_text(tied_with(subscription), subscription.tie->count - 1));
   }
   if (const auto& partitions = subscription.partitions; partitions.count > 1) {
-    details.push_back(fmt::format("{} on {} of {} partitions", model::name_of(counted_state(subscription)),
+    details.push_back(fmt::format("{} on {} of {} partitions", model::name_of(last_known_state(subscription)),
                                   partitions.in_state, partitions.count));
   }
   if (const Duration age{now - subscription.measured_ms.value_or(now)}; age >= kOldSize)
-    details.push_back(fmt::format("sizes measured {} ago", coarse(age)));
-  if (is_held(subscription)) details.push_back("held by " + advice::holder_text(*subscription.holder));
+    details.push_back(fmt::format("sizes measured {} ago", coarse_duration(age)));
+  if (is_held_by_consumer(subscription)) details.push_back("held by " + advice::holder_text(*subscription.holder));
   if (subscription.owner) {
     details.push_back("owner " + *subscription.owner);
   } else if (const auto& consumer = subscription.last_consumer; consumer && subscription.consumers <= 0) {
@@ -87,10 +87,10 @@ std::vector<std::string> details_of(const results::Subscription& subscription, T
 }
 
 // Counts the subscriptions whose state is `ok`, although their backlog is old or has reached a quota.
-std::int32_t count_doubtful(const results::Evaluation& evaluation) {
+std::int32_t count_ok_with_backlog_problem(const results::Evaluation& evaluation) {
   std::set<std::pair<std::string, std::string>> doubtful;
   const auto add = [&](const results::Subscription& one) {
-    if (one.kind == model::CursorKind::kSubscription && counted_state(one) == model::State::kOk)
+    if (one.kind == model::CursorKind::kSubscription && last_known_state(one) == model::State::kOk)
       doubtful.emplace(results::topic_of(one), one.cursor);
   };
   evaluation.for_each_subscription({.notable = true}, add);
@@ -115,10 +115,10 @@ std::vector<results::Group> largest_first(const results::Evaluation& evaluation)
 std::string subscriptions_text(const results::Evaluation& evaluation) {
   results::StateCounts internal;
   evaluation.for_each_subscription(results::with_findings(), [&](const results::Subscription& one) {
-    if (one.kind != model::CursorKind::kSubscription) ++internal[counted_state(one)];
+    if (one.kind != model::CursorKind::kSubscription) ++internal[last_known_state(one)];
   });
   auto counts = evaluation.totals().subscriptions.by_state;
-  const auto doubtful = count_doubtful(evaluation);
+  const auto doubtful = count_ok_with_backlog_problem(evaluation);
   counts[model::State::kOk] -= doubtful;
   std::vector<std::string> parts;
   if (counts.total() > 0) parts.push_back(counts_text(counts));
@@ -140,8 +140,8 @@ std::string age_text(const model::CursorVerdict& verdict, TimeMs now) {
 
 std::string age_text(const results::Group& group) {
   if (group.min_age < kMinAge) return "-";
-  if (group.estimated) return "~ " + coarse(*group.min_age);
-  return ">= " + coarse(*group.min_age);
+  if (group.estimated) return "~ " + coarse_duration(*group.min_age);
+  return ">= " + coarse_duration(*group.min_age);
 }
 
 std::string bytes_text(std::optional<std::int64_t> bytes, std::int64_t offloaded) {
@@ -149,7 +149,7 @@ std::string bytes_text(std::optional<std::int64_t> bytes, std::int64_t offloaded
 }
 
 std::string state_text(const results::Subscription& subscription) {
-  std::string text{model::name_of(counted_state(subscription))};
+  std::string text{model::name_of(last_known_state(subscription))};
   if (is_unverified(subscription)) return text + " (unverified)";
   if (needs_more_history(subscription)) return "old backlog";
   if (subscription.state == model::State::kUnknown) text += " (last known)";

@@ -43,7 +43,7 @@ inline bool is_about(const model::Finding& finding, const results::Subscription&
 }
 
 // True if the cursor is stuck because of its `holder`. A healthy consumer also holds messages, for a moment.
-inline bool is_held(const model::CursorVerdict& cursor) {
+inline bool is_held_by_consumer(const model::CursorVerdict& cursor) {
   return cursor.holder && (cursor.state == model::State::kAckHole || cursor.state == model::State::kUnackedBlocked);
 }
 

@@ -126,7 +126,7 @@ void Evaluation::merge_partitions(std::span<const TopicRow> candidates, const Fi
       for (const auto& cursor : read(candidates[partition], buffer).cursors) {
         if (cursor.kind == model::CursorKind::kReader && filter.name.empty()) continue;
         // Without other partitions, the cursor's state is that of the subscription.
-        if (partitions.size() == 1 && !filter.states.empty() && !filter.states.contains(counted_state(cursor)))
+        if (partitions.size() == 1 && !filter.states.empty() && !filter.states.contains(last_known_state(cursor)))
           continue;
         if (filter.matches_names(cursor.topic, cursor.cursor)) mergers[cursor.cursor].add(cursor);
       }

@@ -15,7 +15,7 @@ void add_member(Group& group, const Subscription& member, bool is_listed, TimeMs
   const bool is_first = group.members.total() == 0;
   if (!is_first && member.owner != group.worst.owner) group.has_one_owner = false;
   if (is_first || std::is_gt(compare_urgency(member, group.worst))) group.worst = member;
-  ++group.members[counted_state(member)];
+  ++group.members[last_known_state(member)];
   if (is_listed) {
     ++group.listed;
   } else if ((member.state == model::State::kIdle || member.state == model::State::kSuspect) &&
@@ -83,12 +83,12 @@ void add_topic(const Evaluation& evaluation, std::string_view topic, const std::
 }
 
 // The subscriptions of one topic that are assumed to be removed, each with its group.
-using Leaving = std::map<std::string_view, Group*>;
+using RemovedSubscriptions = std::map<std::string_view, Group*>;
 
 // Adds up what several groups free when all of them are removed, and finds the groups that pin the same ledgers.
 class JointRemoval {
  public:
-  void add(const Topic& partition, const TrimOrder& order, const Leaving& leaving) {
+  void add(const Topic& partition, const TrimOrder& order, const RemovedSubscriptions& leaving) {
     const auto joint = order.freed_by([&](const auto& cursor) { return leaving.contains(cursor.cursor); });
     std::map<Group*, std::int64_t> stakes;
     for (const auto& cursor : partition.cursors) {
@@ -98,14 +98,14 @@ class JointRemoval {
     }
     std::shared_ptr<Overlapping> merged;
     for (const auto& [group, stake] : stakes) {
-      stakes_[group] += stake;
+      dependent_bytes_[group] += stake;
       if (joint && stake > 0) merged = merge(merged, set_of(group));
     }
     if (merged) merged->joint_bytes += *joint;
   }
 
   // Returns the bytes that the joint removal frees only if this group is part of it.
-  std::int64_t stake_of(const Group& group) { return stakes_[&group]; }
+  std::int64_t bytes_depending_on(const Group& group) { return dependent_bytes_[&group]; }
 
   std::optional<Overlap> overlap_of(const Group& group) {
     const auto set = set_of(&group);
@@ -140,12 +140,12 @@ class JointRemoval {
     return into;
   }
 
-  std::map<const Group*, std::int64_t> stakes_;
+  std::map<const Group*, std::int64_t> dependent_bytes_;
   std::map<const Group*, std::shared_ptr<Overlapping>> sets_;
 };
 
 // Adds to each group what removing only its own members frees on one partition.
-void add_own_sizes(const TrimOrder& order, const Leaving& leaving) {
+void add_own_sizes(const TrimOrder& order, const RemovedSubscriptions& leaving) {
   std::map<Group*, std::set<std::string_view>> members;
   for (const auto& [name, group] : leaving) members[group].insert(name);
   for (const auto& entry : members) {
@@ -193,8 +193,8 @@ std::vector<Group> ranked_groups(const Evaluation& evaluation, const GroupQuery&
   JointRemoval of_listed;
   JointRemoval with_idle;  // also removes the groups that have only idle members
   evaluation.subscriptions_by_topic(query.filter, [&](std::span<const Subscription> subscriptions) {
-    Leaving listed;
-    Leaving leaving;
+    RemovedSubscriptions listed;
+    RemovedSubscriptions leaving;
     for (const auto& one : subscriptions) {
       const auto found = groups.find({model::namespace_of(one.topic), query.key_of(one)});
       if (found == groups.end()) continue;
@@ -214,9 +214,10 @@ std::vector<Group> ranked_groups(const Evaluation& evaluation, const GroupQuery&
   for (auto& [key, group] : groups) {
     // Almost every leak shares its newest ledgers with an idle nightly job. Report an overlap with idle groups only if
     // they pin more than half of what this group could free.
-    auto& removal = 2 * of_listed.stake_of(group) >= with_idle.stake_of(group) ? of_listed : with_idle;
+    auto& removal =
+        2 * of_listed.bytes_depending_on(group) >= with_idle.bytes_depending_on(group) ? of_listed : with_idle;
     group.overlap = removal.overlap_of(group);
-    group.rank_bytes = group.frees_bytes ? removal.stake_of(group) : group.pinned.pinned_bytes.value_or(0);
+    group.rank_bytes = group.frees_bytes ? removal.bytes_depending_on(group) : group.pinned.pinned_bytes.value_or(0);
   }
   std::vector<Group> ranked;
   ranked.reserve(groups.size());
@@ -238,8 +239,8 @@ Group group_of_one(const Subscription& subscription, TimeMs now) {
 
 bool ranks_before(const Group& a, const Group& b) {
   const auto size = [](const Group& group) {
-    return std::tuple(group.rank_bytes, is_finding(counted_state(group.worst)), group.pinned.pinned_bytes.value_or(0),
-                      group.severity, group.members.total());
+    return std::tuple(group.rank_bytes, is_finding(last_known_state(group.worst)),
+                      group.pinned.pinned_bytes.value_or(0), group.severity, group.members.total());
   };
   return std::tuple(size(b), a.worst.topic, a.worst.cursor) < std::tuple(size(a), b.worst.topic, b.worst.cursor);
 }

@@ -57,22 +57,22 @@ void add_partition(Subscription& to, const model::CursorVerdict& other) {
 
 std::string_view group_of(const Subscription& subscription) {
   const bool grouped =
-      subscription.kind == model::CursorKind::kSubscription && is_consumerless(counted_state(subscription));
+      subscription.kind == model::CursorKind::kSubscription && is_consumerless(last_known_state(subscription));
   return grouped || is_unverified(subscription) ? subscription.group : std::string_view();
 }
 
 std::weak_ordering compare_urgency(const Subscription& a, const Subscription& b) {
-  const auto needs_action = [](const Subscription& one) { return is_finding(counted_state(one)) && !is_muted(one); };
+  const auto needs_action = [](const Subscription& one) { return is_finding(last_known_state(one)) && !is_muted(one); };
   if (needs_action(a) != needs_action(b)) return needs_action(a) <=> needs_action(b);
-  if (counted_state(a) != counted_state(b))
-    return is_worse(counted_state(a), counted_state(b)) ? std::weak_ordering::greater : std::weak_ordering::less;
+  if (last_known_state(a) != last_known_state(b))
+    return is_worse(last_known_state(a), last_known_state(b)) ? std::weak_ordering::greater : std::weak_ordering::less;
   return std::tuple(a.reclaimable_bytes, known_pinned_bytes(a)) <=>
          std::tuple(b.reclaimable_bytes, known_pinned_bytes(b));
 }
 
 void PartitionMerger::add(const model::CursorVerdict& partition) {
-  const auto state = counted_state(partition);
-  const auto merged_state = counted_state(merged);
+  const auto state = last_known_state(partition);
+  const auto merged_state = last_known_state(merged);
   auto partitions = merged.partitions;
   const bool is_worst = state != merged_state
                             ? is_worse(state, merged_state)
@@ -90,7 +90,7 @@ void PartitionMerger::add(const model::CursorVerdict& partition) {
     add_partition(merged, partition);
   }
   ++partitions.count;
-  partitions.in_state += state == counted_state(merged) ? 1 : 0;
+  partitions.in_state += state == last_known_state(merged) ? 1 : 0;
   partitions.states.add(state);
   if (state != model::State::kOk && (!partition.pinned_bytes || !partition.backlog_entries)) partitions.unsized = true;
   merged.partitions = partitions;
@@ -109,7 +109,7 @@ bool Filter::matches_names(std::string_view topic_name, std::string_view cursor)
 }
 
 bool Filter::matches(const model::CursorVerdict& verdict) const {
-  return (!notable || is_notable(verdict)) && (states.empty() || states.contains(counted_state(verdict))) &&
+  return (!notable || is_notable(verdict)) && (states.empty() || states.contains(last_known_state(verdict))) &&
          (partition_states.empty() || partition_states.intersects(verdict.partitions.states)) &&
          accepts(owner, verdict.owner.value_or("")) && accepts(group, group_of(verdict)) &&
          matches_names(verdict.topic, verdict.cursor) && matches_topic(verdict.topic);

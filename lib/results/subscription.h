@@ -52,7 +52,7 @@ struct Filter {
   std::string name = {};   // the name of the cursor
   // Text in the topic or cursor name, in any case. An asterisk matches any text, so a group name finds its members.
   std::string search = {};
-  model::StateSet states = {};            // compared with counted_state()
+  model::StateSet states = {};            // compared with last_known_state()
   model::StateSet partition_states = {};  // selects subscriptions that are in one of these states on any partition
   std::string owner = {};
   std::string group = {};  // see group_of()

@@ -25,7 +25,7 @@ T& add_members(T& sum, const T& other) {
 }  // namespace
 
 bool lacks_consumer(const CursorVerdict& subscription) {
-  return is_consumerless(counted_state(subscription)) && subscription.connection != Connection::kConnected;
+  return is_consumerless(last_known_state(subscription)) && subscription.connection != Connection::kConnected;
 }
 
 bool could_be_removed(const CursorVerdict& subscription) {
@@ -68,7 +68,7 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
     }
     has_plannable = true;
     if (!is_plannable(cursor) && cursor.freed_if_kept_bytes) uncounted = &cursor;
-    if (counted_state(cursor) == State::kAbandoned)
+    if (last_known_state(cursor) == State::kAbandoned)
       sum.oldest_abandoned_ms = earlier_of(sum.oldest_abandoned_ms, cursor.inactivity.since_ms).get();
   }
   if (uncounted != nullptr) {
@@ -102,8 +102,8 @@ StateCounts& StateCounts::operator+=(const StateCounts& other) {
 
 void SubscriptionCounts::add(const CursorVerdict& subscription) {
   if (subscription.kind != CursorKind::kSubscription) return;
-  ++by_state[counted_state(subscription)];
-  muted[counted_state(subscription)] += is_muted(subscription) ? 1 : 0;
+  ++by_state[last_known_state(subscription)];
+  muted[last_known_state(subscription)] += is_muted(subscription) ? 1 : 0;
   connected += subscription.connection == Connection::kConnected ? 1 : 0;
 }
 

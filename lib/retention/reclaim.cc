@@ -30,7 +30,8 @@ std::int64_t total_bytes(const Topic& topic) {
 }
 
 // Returns whether the retention size limit allows a deletion, or nothing if that depends on an unknown ledger size.
-std::optional<bool> over_size(const Topic& topic, std::int64_t total, bool sizes_known, std::int64_t passed) {
+std::optional<bool> exceeds_retention_size(const Topic& topic, std::int64_t total, bool sizes_known,
+                                           std::int64_t passed) {
   const auto limit = topic.retention->megabytes;
   if (limit < 0) return false;
   const bool whole = topic.behavior.compares_whole_size;
@@ -48,7 +49,7 @@ std::int64_t first_undeletable(const Topic& topic) {
   return last.id + (topic.unloaded && last.entries && last.bytes ? 1 : 0);
 }
 
-std::optional<bool> too_old(const Topic& topic, const model::Ledger& ledger) {
+std::optional<bool> exceeds_retention_time(const Topic& topic, const model::Ledger& ledger) {
   const auto minutes = topic.retention->minutes;
   if (minutes <= 0) return minutes == 0;
   // Loading a topic closes its last ledger with a new timestamp, so that ledger is never past the retention time.
@@ -60,7 +61,7 @@ std::optional<bool> too_old(const Topic& topic, const model::Ledger& ledger) {
 // Returns whether the retention size or time limit allows deleting `ledger`, or nothing if that is unknown.
 std::optional<bool> retention_allows_deletion(const Topic& topic, const model::Ledger& ledger,
                                               std::optional<bool> by_size) {
-  const auto by_age = too_old(topic, ledger);
+  const auto by_age = exceeds_retention_time(topic, ledger);
   if (by_size == true || by_age == true) return true;
   if (!by_size || !by_age) return std::nullopt;
   return false;
@@ -69,7 +70,7 @@ std::optional<bool> retention_allows_deletion(const Topic& topic, const model::L
 // Calls `visit` for each closed ledger with an ID below `bound`, oldest first, and tells it whether retention allows
 // deleting the ledger. Stops after the first ledger for which that is unknown.
 template <class Visitor>
-void walk(const Topic& topic, std::int64_t bound, Visitor visit) {
+void for_each_closed_ledger(const Topic& topic, std::int64_t bound, Visitor visit) {
   const auto total = total_bytes(topic);
   const bool sizes_known =
       std::ranges::all_of(topic.ledgers->list(), [](const auto& ledger) { return ledger.bytes.has_value(); });
@@ -79,7 +80,7 @@ void walk(const Topic& topic, std::int64_t bound, Visitor visit) {
   for (const auto& ledger : topic.ledgers->list()) {
     if (ledger.id >= end) break;
     passed += ledger.bytes.value_or(0);
-    const auto by_size = over_size(topic, total, sizes_known, passed);
+    const auto by_size = exceeds_retention_size(topic, total, sizes_known, passed);
     auto deletable = ended ? std::optional(false) : retention_allows_deletion(topic, ledger, by_size);
     if (deletable == true && !ledger.bytes) deletable.reset();
     visit(ledger, deletable);
@@ -111,7 +112,7 @@ class TrimForecast {
     deleted_.reserve(topic_.ledgers->list().size() + 1);
     deleted_.push_back(0);
     if (!topic_.retention || total_bytes(topic_) > kNoCursor / copies_) return;
-    walk(topic_, kNoCursor, [this](const model::Ledger& ledger, std::optional<bool> deletable) {
+    for_each_closed_ledger(topic_, kNoCursor, [this](const model::Ledger& ledger, std::optional<bool> deletable) {
       if (!deletable) return;
       const bool counts = *deletable && (ledger.offloaded || !topic_.offloaded_only);
       deleted_.push_back(deleted_.back() + (counts ? *ledger.bytes * (ledger.offloaded ? 1 : copies_) : 0));
@@ -234,7 +235,7 @@ Unpinned unpinned(const Topic& topic) {
   }
   if (!topic.unloaded && all_caught_up(topic)) held.last = topic.ledgers->list().back().bytes.value_or(0);
   if (!topic.retention) return held;
-  walk(topic, needed, [&](const model::Ledger& ledger, std::optional<bool> deletable) {
+  for_each_closed_ledger(topic, needed, [&](const model::Ledger& ledger, std::optional<bool> deletable) {
     const auto bytes = ledger.bytes.value_or(0);
     if (deletable == false) {
       held.retained += bytes;

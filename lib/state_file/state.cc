@@ -43,7 +43,7 @@ class Restorer final : public StateVisitor {
   // Marks all topics restored so far as possibly outdated, because the unreadable part of the file may have updated
   // them.
   void gap() override {
-    settle();
+    finish_restore();
     history_.for_each_packed([](history::PackedTopic& topic) { topic.mark(history::PackedTopic::Saved::kDirty); });
   }
 
@@ -51,7 +51,7 @@ class Restorer final : public StateVisitor {
 
   // Advances the last-seen time of unchanged topics to the last completely saved poll. The state file has an older time
   // for them, because a topic is written only when it changes.
-  void settle() {
+  void finish_restore() {
     std::vector<history::PackedTopic> later;
     for (auto& [name, topic] : std::exchange(later_, {})) later.push_back(std::move(topic));
     history_.add_packed(std::move(later));
@@ -93,7 +93,7 @@ class Restorer final : public StateVisitor {
 
   history::History& history_;
   const TopicFilter& wanted_;
-  // Topics that first appear after the state file's first poll. settle() adds them to `history_` in one batch.
+  // Topics that first appear after the state file's first poll. finish_restore() adds them to `history_` in one batch.
   std::map<std::string, history::PackedTopic> later_;
   history::Topic open_;
   TimeMs last_ms_ = 0;
@@ -131,7 +131,7 @@ Result<Restored> restore(StateFile& file, history::History& history, const Topic
   Restorer restorer(history, wanted);
   auto found = file.read(restorer);
   if (!found) return found.error();
-  restorer.settle();
+  restorer.finish_restore();
   Restored restored;
   restored.topics = history.topics();
   restored.cursors = history.cursors();

@@ -332,7 +332,7 @@ class TopicCleanup {
   Run& run_;
   LiveTopic topic_;
   const Removals& removals_;
-  Removing removing_;
+  RemovalTracker removing_;
   std::vector<std::pair<const PlannedRemoval*, Outcome>> batch_;  // outcomes that are not reported yet
   // Subscriptions that passed the checks in an earlier batch, but were not deleted.
   std::vector<std::string_view> simulated_;

@@ -133,7 +133,7 @@ Result<void> LiveTopic::read_policies() {
   const bool exists = reply.status != 404 && reply.status != 412;
   // The namespace of a topic with a slash in its name usually does not exist. The topic then cannot have policies, and
   // Pulsar 3.0 responds to a request for them with HTTP 500 after 15 seconds.
-  if (!exists && has_three_parts(ns)) {
+  if (!exists && is_three_part_namespace(ns)) {
     policies_.namespaces[ns].policies_known = true;  // so that the broker's defaults apply
     return {};
   }

@@ -122,18 +122,18 @@ std::string activity_since(TimeMs inactive_ms, const history::History& history, 
 
 }  // namespace
 
-void Removing::expect(std::string_view subscription) {
+void RemovalTracker::expect(std::string_view subscription) {
   expected_.insert(subscription);
   classified_.clear();
 }
 
-void Removing::keep(std::string_view subscription) {
+void RemovalTracker::keep(std::string_view subscription) {
   expected_.erase(subscription);
   removed.erase(subscription);
   classified_.clear();
 }
 
-const std::vector<model::ProtectionSet>& Removing::protections(
+const std::vector<model::ProtectionSet>& RemovalTracker::protections(
     const Plan& plan, const model::Snapshot& snapshot, const std::shared_ptr<const model::TopicView>& partition) {
   auto& known = classified_[partition->name];
   if (known.view != partition || known.marks.all != snapshot.protection_marks.all) {
@@ -144,7 +144,7 @@ const std::vector<model::ProtectionSet>& Removing::protections(
   return known.protections;
 }
 
-Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, Removing& removing,
+Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, RemovalTracker& removing,
                 const detect::Silences& silences, const settings::Overrides& overrides,
                 const history::History& history) {
   const auto allowed = find_override(overrides, model::namespace_of(removal.topic), removal.subscription);

@@ -20,7 +20,7 @@ struct Recheck {
 };
 
 // Tracks which subscriptions of one topic a cleanup removes. Their names must outlive it. Not thread-safe.
-class Removing {
+class RemovalTracker {
  public:
   // Adds a subscription that is expected to be removed.
   void expect(std::string_view subscription);
@@ -49,7 +49,7 @@ class Removing {
 // Checks on every partition that a planned removal is still safe. It does not measure the inactivity again, because
 // loading a topic resets the broker's timestamps. If detect.overrides now requires a longer inactivity, the age in the
 // plan must satisfy it. `history` is the daemon's, and may be empty. Sends no requests.
-Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, Removing& removing,
+Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic& topic, RemovalTracker& removing,
                 const detect::Silences& silences, const settings::Overrides& overrides,
                 const history::History& history);
 

@@ -7,10 +7,10 @@
 namespace tidemark::detect::states {
 namespace {
 
-bool candidate(const CursorContext& c) { return c.is_subscription() && c.consumerless(); }
+bool is_subscription_without_consumer(const CursorContext& c) { return c.is_subscription() && c.consumerless(); }
 
 bool is_long_inactive(const CursorContext& c) {
-  return candidate(c) && c.inactive_for(c.abandoned_after) && !c.within_usual_gap();
+  return is_subscription_without_consumer(c) && c.inactive_for(c.abandoned_after) && !c.within_usual_pause();
 }
 
 // True if a new `abandoned` finding must wait because the topic stats are out of date. Only they show a consumer that
@@ -21,13 +21,13 @@ bool awaits_topic_stats(const CursorContext& c) {
 }
 
 bool has_no_recent_use(const CursorContext& c) {
-  return !c.is_recent(c.inactivity.possible_use_ms) && !c.within_usual_gap();
+  return !c.is_recent(c.inactivity.possible_use_ms) && !c.within_usual_pause();
 }
 
 }  // namespace
 
 bool is_inactive_with_unknown_size(const CursorContext& c) {
-  return c.is_stored() && c.cursor.mark_delete && !c.pins && c.age_is_confirmed() && is_long_inactive(c);
+  return c.was_read_after_unload() && c.cursor.mark_delete && !c.pins && c.age_is_confirmed() && is_long_inactive(c);
 }
 
 bool is_abandoned(const CursorContext& c) {
@@ -35,14 +35,14 @@ bool is_abandoned(const CursorContext& c) {
   return c.pins_now() == true && is_long_inactive(c) && !awaits_topic_stats(c);
 }
 
-bool is_idle(const CursorContext& c) { return candidate(c) && c.has_backlog() == true; }
+bool is_idle(const CursorContext& c) { return is_subscription_without_consumer(c) && c.has_backlog() == true; }
 
 bool is_suspect(const CursorContext& c) {
   return is_idle(c) && backlog_age(c, model::State::kSuspect) >= c.abandoned_after && has_no_recent_use(c);
 }
 
 OptionalTime no_consumer_since(const CursorContext& c) {
-  if (!candidate(c)) return std::nullopt;
+  if (!is_subscription_without_consumer(c)) return std::nullopt;
   OptionalTime since = c.inactivity.confirmed_since_ms.value_or(c.now);
   // The broker does not record when a consumer leaves. One that acknowledges nothing may have stayed until polling
   // began.

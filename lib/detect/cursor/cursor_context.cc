@@ -8,13 +8,13 @@
 namespace tidemark::detect {
 namespace {
 
-bool fresh(TimeMs response_ms, TimeMs now, Duration allowed) {
+bool is_fresh_response(TimeMs response_ms, TimeMs now, Duration allowed) {
   return is_at_or_before(now, history::response_time(response_ms) + allowed);
 }
 
 bool topic_is_fresh(const model::Snapshot& snapshot, const model::TopicView& topic) {
   const auto newest = std::max({topic.broker_stats_at_ms, topic.stats_at_ms, topic.internal_at_ms});
-  return fresh(newest, snapshot.at_ms, 2 * snapshot.interval);
+  return is_fresh_response(newest, snapshot.at_ms, 2 * snapshot.interval);
 }
 
 // True if the backlog consists of entries published after the ledger list was last fetched.
@@ -28,8 +28,8 @@ bool backlog_is_newer_than_ledgers(const model::Snapshot& snapshot, const model:
 
 bool position_is_fresh(const CursorContext& c) {
   if (!history::has_exact_position(c.cursor) || c.cursor.position_outdated) return false;
-  if (c.is_stored()) return fresh(c.topic.absent_at_ms, c.now, 2 * c.snapshot.interval);
-  return fresh(c.cursor.position_at_ms, c.now, c.topic.refresh_interval + 2 * c.snapshot.interval);
+  if (c.was_read_after_unload()) return is_fresh_response(c.topic.absent_at_ms, c.now, 2 * c.snapshot.interval);
+  return is_fresh_response(c.cursor.position_at_ms, c.now, c.topic.refresh_interval + 2 * c.snapshot.interval);
 }
 
 // Returns the latest time at which a consumer may have moved the cursor with a seek, or nullopt if nothing suggests
@@ -87,8 +87,9 @@ void pin_by_segments(CursorContext& c) {
 bool consumers_are_fresh(const model::Snapshot& snapshot, const model::TopicView& topic,
                          const model::CursorView& cursor) {
   // An unloaded topic has no consumers.
-  if (topic.loaded == model::Loaded::kNo) return fresh(topic.absent_at_ms, snapshot.at_ms, 2 * snapshot.interval);
-  return cursor.consumers && fresh(cursor.consumers_at_ms, snapshot.at_ms, 2 * snapshot.interval);
+  if (topic.loaded == model::Loaded::kNo)
+    return is_fresh_response(topic.absent_at_ms, snapshot.at_ms, 2 * snapshot.interval);
+  return cursor.consumers && is_fresh_response(cursor.consumers_at_ms, snapshot.at_ms, 2 * snapshot.interval);
 }
 
 bool has_only_broker_stats(const model::Snapshot& snapshot, const model::TopicView& topic) {
@@ -96,7 +97,8 @@ bool has_only_broker_stats(const model::Snapshot& snapshot, const model::TopicVi
   const std::chrono::seconds stats_period{snapshot.defaults.stats_period_seconds.value_or(60)};
   const auto inspected_ms = std::max({topic.stats_at_ms, topic.internal_at_ms, topic.info_at_ms});
   return topic.loaded == model::Loaded::kYes &&
-         !fresh(inspected_ms, snapshot.at_ms, topic.refresh_interval + 2 * snapshot.interval + stats_period);
+         !is_fresh_response(inspected_ms, snapshot.at_ms,
+                            topic.refresh_interval + 2 * snapshot.interval + stats_period);
 }
 
 bool CursorContext::age_is_confirmed() const {
@@ -108,7 +110,7 @@ bool CursorContext::stationary_for(Duration length) const {
   return position_fresh && is_at_or_before(position_age.unchanged_since_ms + length, read_ms);
 }
 
-bool CursorContext::within_usual_gap() const {
+bool CursorContext::within_usual_pause() const {
   const auto pause = history.pauses.longest();
   return pause && is_at_or_before(now, inactivity.since_ms + *pause * 3 / 2);
 }
@@ -135,10 +137,11 @@ CursorContext make_cursor_context(const model::Snapshot& snapshot, const model::
     }
   }
   context.consumers_fresh = consumers_are_fresh(snapshot, topic, cursor);
-  context.backlog_fresh = cursor.backlog_entries && fresh(cursor.backlog_at_ms, snapshot.at_ms, 2 * snapshot.interval);
+  context.backlog_fresh =
+      cursor.backlog_entries && is_fresh_response(cursor.backlog_at_ms, snapshot.at_ms, 2 * snapshot.interval);
   context.topic_fresh = topic_is_fresh(snapshot, topic);
   context.consumer_stats_fresh =
-      fresh(cursor.stats_at_ms, snapshot.at_ms, topic.refresh_interval + 2 * snapshot.interval);
+      is_fresh_response(cursor.stats_at_ms, snapshot.at_ms, topic.refresh_interval + 2 * snapshot.interval);
   context.position_fresh = position_is_fresh(context);
   context.pins_fresh = context.position_fresh;
   if (!cursor.segments.empty()) pin_by_segments(context);

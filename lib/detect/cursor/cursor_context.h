@@ -50,7 +50,7 @@ struct CursorContext {
   bool is_replicator() const { return cursor.kind == model::CursorKind::kReplicator; }
   bool is_unloaded() const { return topic.loaded == model::Loaded::kNo; }
   // True if the topic is unloaded and its metadata was read after the unload, so that the position is still current.
-  bool is_stored() const { return is_unloaded() && topic.read_since_absent; }
+  bool was_read_after_unload() const { return is_unloaded() && topic.read_since_absent; }
   bool consumerless() const { return consumers_fresh && !history::has_consumer(cursor); }
   // True if `state` is the cursor's last known state.
   bool was(model::State state) const { return history.verdict.state == state; }
@@ -68,7 +68,7 @@ struct CursorContext {
   // True if the cursor is known to have had no activity for detect.abandoned_after.
   bool age_is_confirmed() const;
   // True if the current inactivity is at most 1.5 times the cursor's longest recent pause.
-  bool within_usual_gap() const;
+  bool within_usual_pause() const;
   // True if the mark-delete position had been unchanged for `length` when it was last read. The time since that read
   // counts only if the topic is unloaded. False if the position is outdated.
   bool stationary_for(Duration length) const;

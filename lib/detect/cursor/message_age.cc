@@ -11,23 +11,24 @@ namespace {
 // still valid now.
 TimeMs position_valid_ms(const CursorContext& c) {
   if (c.topic.scalable) return c.cursor.backlog_at_ms;
-  return c.is_stored() ? c.now : c.cursor.position_at_ms;
+  return c.was_read_after_unload() ? c.now : c.cursor.position_at_ms;
 }
 
-std::optional<model::MessageAge> dated(OptionalTime published_ms, std::string_view source, TimeMs seen_ms = 0) {
+std::optional<model::MessageAge> make_message_age(OptionalTime published_ms, std::string_view source,
+                                                  TimeMs seen_ms = 0) {
   if (!published_ms) return std::nullopt;
   return model::MessageAge{*published_ms, source, seen_ms};
 }
 
 // Returns the publish time of the oldest backlog message as reported by the broker. Returns nullopt if there is no
 // report or the cursor may have moved since.
-std::optional<model::MessageAge> by_broker(const CursorContext& c) {
+std::optional<model::MessageAge> reported_message_age(const CursorContext& c) {
   const auto& backlog = c.history.backlog;
   const auto reported_ms = backlog.oldest_reported_ms;
   const bool is_same_position = c.position_fresh && is_at_or_before(c.history.position.unchanged_since_ms, reported_ms);
   const auto seen_ms = is_same_position ? position_valid_ms(c) : c.now;
   if (!is_same_position && reported_ms != c.now) return std::nullopt;
-  return dated(backlog.oldest_publish_ms, "earliestMsgPublishTimeInBacklog", seen_ms);
+  return make_message_age(backlog.oldest_publish_ms, "earliestMsgPublishTimeInBacklog", seen_ms);
 }
 
 // Returns the time of the earliest sample that shows a backlog above `error` at the cursor's current position.
@@ -45,14 +46,14 @@ OptionalTime first_seen_ms(const CursorContext& c, const history::SampleWindow& 
 std::optional<model::MessageAge> closed_by(const model::TopicView& topic, const history::TopicHistory& topic_history,
                                            const model::Ledger& ledger) {
   if (ledger.id == topic.ledgers.list().back().id) return std::nullopt;
-  if (ledger.closed_ms) return dated(ledger.closed_ms, "ledger close time");
-  return dated(topic_history.closed_ms(ledger.id), history::kObserved);
+  if (ledger.closed_ms) return make_message_age(ledger.closed_ms, "ledger close time");
+  return make_message_age(topic_history.closed_ms(ledger.id), history::kObserved);
 }
 
 std::optional<model::MessageAge> oldest_unacknowledged(const CursorContext& c,
                                                        const history::TopicHistory& topic_history) {
   if (c.has_backlog() != true) return std::nullopt;
-  if (const auto reported = by_broker(c)) return reported;
+  if (const auto reported = reported_message_age(c)) return reported;
   if (!c.position_fresh) return std::nullopt;
   // The oldest backlog entry was published before its ledger was closed.
   const auto* ledger = c.topic.ledgers.find(c.topic.ledgers.normalise(*c.cursor.mark_delete).ledger_id);
@@ -78,7 +79,7 @@ std::optional<model::MessageAge> earliest_sign_of_backlog(const CursorContext& c
     existed_at(first_seen_ms(c, c.history.backlog.samples, std::max<std::int64_t>(0, c.history.backlog.counter_error)));
   }
   if (oldest) existed_at(oldest->published_ms);
-  return dated(existed_ms, "earliest sign of the backlog", position_valid_ms(c));
+  return make_message_age(existed_ms, "earliest sign of the backlog", position_valid_ms(c));
 }
 
 Duration backlog_age(const CursorContext& c, model::State state) {

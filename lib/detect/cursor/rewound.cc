@@ -5,8 +5,8 @@
 namespace tidemark::detect::states {
 
 bool is_rewound(const CursorContext& c) {
-  const auto& setback = c.history.position.setback;
-  return !setback.during_reload && is_after(setback.at + c.thresholds.stuck_after, c.now);
+  const auto& backward_move = c.history.position.backward_move;
+  return !backward_move.during_reload && is_after(backward_move.at + c.thresholds.stuck_after, c.now);
 }
 
 }  // namespace tidemark::detect::states

@@ -36,7 +36,7 @@ bool replicator_stalled(const CursorContext& c) {
 }
 
 bool stuck_for_long(const CursorContext& c) {
-  return c.pins == true && c.stationary_for(c.thresholds.internal_stuck_after) && !c.within_usual_gap();
+  return c.pins == true && c.stationary_for(c.thresholds.internal_stuck_after) && !c.within_usual_pause();
 }
 
 std::int64_t compaction_threshold(const CursorContext& c) {
@@ -96,7 +96,7 @@ OptionalTime dispatch_stopped_ms(const CursorContext& c, OptionalTime observed_m
 }
 
 bool has_growing_backlog(const CursorContext& c) {
-  const auto& before = c.history.backlog.at_stop;
+  const auto& before = c.history.backlog.entries_at_last_move;
   return before && c.cursor.backlog_entries.value_or(0) > *before;
 }
 

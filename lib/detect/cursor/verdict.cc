@@ -84,7 +84,7 @@ OptionalTime expiration_start(const CursorContext& c) {
 
 // Returns when the cursor's sizes were measured, if they may be out of date. Returns nullopt if they are from the last
 // poll interval, or if the topic has not changed since.
-std::optional<TimeMs> outdated_measurement_ms(const CursorContext& c) {
+std::optional<TimeMs> size_read_ms_if_stale(const CursorContext& c) {
   const auto at = history::response_time(c.topic.internal_at_ms);
   if (c.is_unloaded() || !is_before(at + c.snapshot.interval, c.now)) return std::nullopt;
   const bool unchanged = c.consumerless() && c.position_fresh && c.topic.total_bytes == c.topic.ledgers.sums().bytes;
@@ -105,7 +105,7 @@ std::shared_ptr<const model::ConsumerIdentity> holder_of(const CursorContext& c)
 model::Details common_details(const CursorContext& c, const model::CursorVerdict& verdict) {
   constexpr std::size_t kTypicalSize = 10;
   const auto& inactivity = c.inactivity;
-  const auto& setback = c.history.position.setback;
+  const auto& backward_move = c.history.position.backward_move;
   model::Details details;
   details.reserve(kTypicalSize);
   if (inactivity.since_ms)
@@ -119,8 +119,9 @@ model::Details common_details(const CursorContext& c, const model::CursorVerdict
   details.add_known("last_consumed_flow_ms", c.cursor.flow_ms);
   details.add_known("mark_delete_advanced_ms", c.cursor.mark_delete_advanced_ms);
   if (verdict.longest_pause_ms) details.emplace_back("longest_pause_seconds", *verdict.longest_pause_ms / 1000);
-  if (setback.from)
-    details.emplace_back(setback.during_reload ? "recovered_from" : "rewound_from", to_string(*setback.from));
+  if (backward_move.from)
+    details.emplace_back(backward_move.during_reload ? "recovered_from" : "rewound_from",
+                         to_string(*backward_move.from));
   details.add_known("delayed_entries", c.history.backlog.delayed);
   if (c.is_unloaded()) details.emplace_back("topic_loaded", false);
   if (c.cursor.lacks_segments && c.consumerless()) details.emplace_back("lacks_segments", true);
@@ -131,7 +132,7 @@ model::Details common_details(const CursorContext& c, const model::CursorVerdict
 }
 
 // True if the broker reports a subscription or consumer as blocked although it has no unacknowledged messages.
-bool false_block(const model::CursorView& cursor) {
+bool is_blocked_without_unacked(const model::CursorView& cursor) {
   const bool flagged = cursor.blocked_on_unacked && cursor.unacked_messages == 0;
   return flagged || std::any_of(cursor.consumer_list.begin(), cursor.consumer_list.end(), [](const auto& consumer) {
            return consumer.blocked && consumer.unacked_messages == 0;
@@ -215,7 +216,7 @@ void describe_stall(const CursorContext& c, model::CursorVerdict& verdict) {
   if (c.cursor.kind == model::CursorKind::kCompaction && c.topic.last_compaction_failed)
     verdict.symptom = Symptom::kCompactionFails;
   if (!c.is_subscription()) return;
-  details.emplace_back("false_block", false_block(c.cursor));
+  details.emplace_back("false_block", is_blocked_without_unacked(c.cursor));
   details.emplace_back("read_position", model::to_string(c.cursor.read_position.value_or(model::Position{})));
   details.add_known("nothing_dispatched_since_ms",
                     states::dispatch_stopped_ms(c, c.history.dispatch.unchanged_since_ms));
@@ -287,7 +288,7 @@ void fill_consumers(const CursorContext& c, model::CursorVerdict& verdict) {
 void fill_sizes(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.pinned_entries = c.pin.entries;
   verdict.pinned_bytes = c.pin.bytes;
-  if (c.pin.bytes) verdict.measured_ms = outdated_measurement_ms(c);
+  if (c.pin.bytes) verdict.measured_ms = size_read_ms_if_stale(c);
   if (c.pin.offloaded_bytes > 0) verdict.offloaded = model::OffloadedBytes{.pinned = c.pin.offloaded_bytes};
 }
 
@@ -318,7 +319,7 @@ void fill_verdict(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.kind = c.cursor.kind;
   verdict.state = rule.state;
   verdict.severity = model::descriptor_of(rule.state).severity;
-  verdict.handed_over = c.history.lifetime.handed_over;
+  verdict.restored_from_prometheus = c.history.lifetime.restored_from_prometheus;
   verdict.created_ms = c.cursor.created_ms;
   verdict.last_confirmed = c.topic.last_confirmed;
   verdict.has_delayed_messages = c.delayed_entries() != 0;
@@ -370,7 +371,7 @@ void apply_protection(model::Finding& finding, model::Protection protection) {
 
 model::Finding finding_of(const model::CursorVerdict& verdict) {
   model::Finding finding;
-  finding.rule = model::name_of(counted_state(verdict));
+  finding.rule = model::name_of(last_known_state(verdict));
   finding.level = model::Level::kCursor;
   finding.severity = verdict.severity;
   finding.topic = verdict.topic;

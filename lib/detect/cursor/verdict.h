@@ -19,7 +19,7 @@ void add_storage_details(model::CursorVerdict& verdict);
 // Adds the reason for a protection to a finding, and lowers its severity if the protection mutes it.
 void apply_protection(model::Finding& finding, model::Protection protection);
 
-// Builds the finding of a cursor or a results::Subscription. Its counted_state() is the rule name, and must be a
+// Builds the finding of a cursor or a results::Subscription. Its last_known_state() is the rule name, and must be a
 // finding.
 model::Finding finding_of(const model::CursorVerdict& verdict);
 

@@ -40,11 +40,11 @@ double unexpired_bytes(const results::Traffic& traffic, double max_days, double 
 bool stands_still(const CursorVerdict& cursor) {
   using enum model::State;
   constexpr std::array kStanding{kAbandoned, kSuspect, kIdle, kAckHole, kUnackedBlocked, kStalled};
-  return std::ranges::count(kStanding, counted_state(cursor)) > 0;
+  return std::ranges::count(kStanding, last_known_state(cursor)) > 0;
 }
 
 bool may_be_slow(const CursorVerdict& cursor) {
-  return counted_state(cursor) == model::State::kLagging || needs_more_history(cursor);
+  return last_known_state(cursor) == model::State::kLagging || needs_more_history(cursor);
 }
 
 bool may_grow(const CursorVerdict& cursor) { return stands_still(cursor) || may_be_slow(cursor); }
@@ -61,7 +61,7 @@ double age_days_of(const CursorVerdict& cursor, const BacklogProjection& backlog
   const auto by_size = backlog.bytes / backlog.bytes_per_day;
   // The oldest message of a slow consumer is younger than its problem.
   if (stands_still(cursor) && cursor.backlog_age_ms > 0) return in_days(Duration{*cursor.backlog_age_ms});
-  if (!is_consumerless(counted_state(cursor))) return by_size;
+  if (!is_consumerless(last_known_state(cursor))) return by_size;
   // A batch or a rate from a weekend makes a backlog look older than the last use. If it looks far older, that use did
   // not consume it.
   constexpr double kBusiestToQuietest = 5;
@@ -126,7 +126,7 @@ const model::Ledgers& ledgers_of(const EvaluatedTopic& c) {
 }
 
 bool is_within_period(const CursorVerdict& cursor, double period_days, TimeMs now) {
-  const auto state = counted_state(cursor);
+  const auto state = last_known_state(cursor);
   const Duration idle{std::max<TimeMs>(0, now - cursor.inactivity.since_ms.value_or(now))};
   return (state == model::State::kIdle || state == model::State::kSuspect) && in_days(idle) < kTolerance * period_days;
 }
@@ -315,7 +315,7 @@ class TopicProjector {
     const auto day = in_days(traffic_day(thresholds_));
     const auto pause_days = learned_period_days(context, 7 * day);
     const auto idle_days = in_days(Duration{now - cursor.inactivity.since_ms.value_or(now)});
-    const auto state = counted_state(cursor);
+    const auto state = last_known_state(cursor);
     const bool may_return = state == model::State::kIdle || state == model::State::kSuspect;
     if (is_within_period(cursor, pause_days, now)) {
       backlog.period_days = pause_days;
@@ -343,7 +343,7 @@ class TopicProjector {
     if (cursor.kind == model::CursorKind::kReplicator) return GrowthCause::kReplication;
     if (stands_still(cursor) && backlog.permanence == Permanence::kLasting && backlog.period_days == 0)
       return GrowthCause::kPinned;
-    return is_consumerless(counted_state(cursor)) ? GrowthCause::kIdle : GrowthCause::kLagging;
+    return is_consumerless(last_known_state(cursor)) ? GrowthCause::kIdle : GrowthCause::kLagging;
   }
 
   const EvaluatedTopic& c_;

@@ -59,7 +59,7 @@ std::size_t leading_letters(std::string_view token) {
 }
 
 // Counts the transitions between letters and digits.
-std::size_t changes_in(std::string_view token) {
+std::size_t letter_digit_changes(std::string_view token) {
   std::size_t changes = 0;
   for (std::size_t i = 1; i < token.size(); ++i) {
     if (is_digit(token[i]) != is_digit(token[i - 1])) ++changes;
@@ -68,7 +68,7 @@ std::size_t changes_in(std::string_view token) {
 }
 
 // Matches a word directly followed by an instance number, such as worker12 or web00012.
-Part counted_token(std::string_view token) {
+Part numbered_word(std::string_view token) {
   const auto letters = leading_letters(token);
   const auto stem = token.substr(0, letters);
   const auto digits = token.substr(letters);
@@ -136,7 +136,7 @@ Part any_number_at(const NameScanner& scanner) {
 
 Part number_at(const NameScanner& scanner) {
   const auto digits = scanner.token();
-  if (!all<is_digit>(digits)) return counted_token(digits);
+  if (!all<is_digit>(digits)) return numbered_word(digits);
   const auto length = digits.size();
   // A long number may be a Unix timestamp with fractional seconds.
   if (length >= 9) {
@@ -169,8 +169,8 @@ Part hash_at(const NameScanner& scanner) {
   const auto digits = count<is_digit>(token);
   // Eight or more hex digits are a hash. Seven count as a short commit ID if letters and digits alternate.
   const bool hex = all<is_hex>(token) && digits >= 2 && digits < length;
-  if (hex && (length >= 8 || (length == 7 && changes_in(token) >= 2))) return {length, PartKind::kRunId, 0};
-  if (length >= 8 && changes_in(token) >= 4) return {length, PartKind::kRunId, 0};
+  if (hex && (length >= 8 || (length == 7 && letter_digit_changes(token) >= 2))) return {length, PartKind::kRunId, 0};
+  if (length >= 8 && letter_digit_changes(token) >= 4) return {length, PartKind::kRunId, 0};
   return {};
 }
 

@@ -43,13 +43,13 @@ StorageCause cause_by_policy(const EvaluatedTopic& c) {
 }
 
 // The bytes on the bookies that follow a position, and those that precede it in the same ledger.
-struct AroundPosition {
+struct BytesAroundPosition {
   std::int64_t backlog = 0;
   std::int64_t acknowledged = 0;
   bool in_last_ledger = true;
 };
 
-AroundPosition around(const model::Ledgers& ledgers, const model::Position& mark_delete) {
+BytesAroundPosition bytes_around(const model::Ledgers& ledgers, const model::Position& mark_delete) {
   const auto ledger = ledgers.normalise(mark_delete).ledger_id;
   const auto pin = retention::pinned_at_least(ledgers, mark_delete);
   const auto backlog = *pin.bytes - pin.offloaded_bytes;
@@ -57,7 +57,7 @@ AroundPosition around(const model::Ledgers& ledgers, const model::Position& mark
 }
 
 // Hands out a topic's bytes to causes until none are left, so that the causes always add up to the topic's size.
-struct Divider {
+struct UnassignedBytes {
   void take(StorageCause cause, std::int64_t bytes, bool estimated = false) {
     bytes = std::clamp<std::int64_t>(bytes, 0, left);
     left -= bytes;
@@ -70,7 +70,7 @@ struct Divider {
 };
 
 // `slowest` describes the position of the slowest cursor, or the end of the topic if it has no cursor.
-void divide_by_ledgers(const EvaluatedTopic& c, const AroundPosition& slowest, Divider& bytes) {
+void divide_by_ledgers(const EvaluatedTopic& c, const BytesAroundPosition& slowest, UnassignedBytes& bytes) {
   const auto held = retention::unpinned(*c.trim);
   const auto retained = held.retained - held.retained_offloaded;
   const auto deletable = held.deletable - held.deletable_offloaded + held.boundary;
@@ -123,14 +123,14 @@ results::StoredBytes divide(const EvaluatedTopic& c, std::int64_t total, std::op
   const auto& ledgers = c.topic.ledgers;
   const auto* holder = slowest_cursor(c.verdicts);
   const bool inspected = !ledgers.empty() && !has_only_broker_stats(c.snapshot, c.topic);
-  std::optional<AroundPosition> slowest;
-  if (inspected && holder == nullptr) slowest = around(ledgers, {ledgers.list().back().id, INT64_MAX - 1});
-  if (inspected && holder != nullptr && holder->mark_delete) slowest = around(ledgers, *holder->mark_delete);
+  std::optional<BytesAroundPosition> slowest;
+  if (inspected && holder == nullptr) slowest = bytes_around(ledgers, {ledgers.list().back().id, INT64_MAX - 1});
+  if (inspected && holder != nullptr && holder->mark_delete) slowest = bytes_around(ledgers, *holder->mark_delete);
   const bool exact = slowest && c.trim != nullptr && has_current_ledgers(c.topic) && !needs_last_size(c);
   auto backlog = reported_backlog;
   if (slowest && (exact || !backlog)) backlog = slowest->backlog;
 
-  Divider bytes{total, {}};
+  UnassignedBytes bytes{total, {}};
   // The oldest ledgers are offloaded first, so a backlog that is larger than `total` covers all of it.
   bytes.take(holder != nullptr ? backlog_cause(*holder) : StorageCause::kLagging, backlog.value_or(0),
              c.topic.scalable);
@@ -149,7 +149,7 @@ results::StoredBytes divide(const EvaluatedTopic& c, std::int64_t total, std::op
 StorageCause backlog_cause(const CursorVerdict& verdict) {
   if (verdict.kind == model::CursorKind::kReplicator) return StorageCause::kReplication;
   if (is_unverified(verdict)) return StorageCause::kUnknown;  // It may have consumers.
-  switch (counted_state(verdict)) {
+  switch (last_known_state(verdict)) {
     case State::kSuspect:
     case State::kIdle:
     case State::kRewound:
@@ -171,7 +171,7 @@ const CursorVerdict* slowest_cursor(std::span<const CursorVerdict> cursors) {
   const auto* positioned = slowest_by(cursors, true, [](const auto& cursor) { return *cursor.mark_delete; });
   const auto* other = slowest_by(cursors, false, [](const auto& cursor) { return -backlog_of(cursor); });
   if (positioned == nullptr || other == nullptr) return positioned != nullptr ? positioned : other;
-  const bool healthy = counted_state(*other) == State::kOk && counted_state(*positioned) != State::kOk;
+  const bool healthy = last_known_state(*other) == State::kOk && last_known_state(*positioned) != State::kOk;
   return !healthy && backlog_of(*other) > backlog_of(*positioned) ? other : positioned;
 }
 

@@ -37,7 +37,7 @@ void ExportedCursors::shift(Duration by) {
   }
 }
 
-TimeMs newest_list(const model::TopicView& topic) {
+TimeMs cursors_listed_ms(const model::TopicView& topic) {
   return std::max({topic.broker_stats_at_ms, topic.stats_at_ms, topic.internal_at_ms, topic.info_at_ms});
 }
 
@@ -50,7 +50,7 @@ void ExportedCursors::retain_monitored(model::TopicSource& monitored, TimeMs now
     const auto topic = monitored.view(i);
     auto& [queried_ms, cursors, taken_over_ms] = known->second;
     if (topic->loaded != model::Loaded::kUnknown) taken_over_ms = taken_over_ms.or_else(now);
-    const auto listed_ms = newest_list(*topic);
+    const auto listed_ms = cursors_listed_ms(*topic);
     const auto monitored_ms = std::max({queried_ms, listed_ms, topic->absent_at_ms});
     if (now - monitored_ms > kMaxMonitoringGap.count()) continue;
     // Drop samples of deleted cursors: a later cursor with the same name is a different subscription.

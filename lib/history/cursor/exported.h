@@ -51,7 +51,7 @@ struct ExportedCursors {
 };
 
 // Returns the time of the latest response that listed the topic's cursors, or 0.
-TimeMs newest_list(const model::TopicView& topic);
+TimeMs cursors_listed_ms(const model::TopicView& topic);
 
 // Longest monitoring gap, such as a restart or topic handover, that still counts as continuous observation.
 inline constexpr Duration kMaxMonitoringGap{15LL * 60000};

@@ -36,10 +36,10 @@ struct Observation {
 
   bool is_unloaded() const { return topic.loaded == model::Loaded::kNo; }
   // True if the topic is unloaded and its metadata was read after the unload.
-  bool is_stored() const { return is_unloaded() && topic.read_since_absent; }
+  bool was_read_after_unload() const { return is_unloaded() && topic.read_since_absent; }
   // True if the topic was not closed cleanly. The exact position is then only in the cursor ledger, which no response
   // shows.
-  bool has_crashed() const { return is_stored() && cursor.cursor_ledger != -1; }
+  bool has_crashed() const { return was_read_after_unload() && cursor.cursor_ledger != -1; }
 };
 
 // Converts the time of a response, which the views set to 0 if there was none.

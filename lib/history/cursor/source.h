@@ -13,7 +13,7 @@ namespace tidemark::history {
 struct Changes {
   Use use;  // the last use that any of the comparisons shows
   PositionChange position;
-  Check check;
+  PositionCheck check;
   bool has_new_creation_date = false;
 };
 

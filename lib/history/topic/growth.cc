@@ -8,7 +8,7 @@ namespace tidemark::history {
 namespace {
 
 // Storage may grow 10% more than the published bytes, to allow for writes in flight.
-constexpr double kExplained = 1.1;
+constexpr double kMaxGrowthPerPublishedByte = 1.1;
 
 // Maximum bytes that brokerEntryMetadataInterceptors add per entry: 6 for framing, 7 for the time and 7 for the index.
 constexpr std::int64_t kEntryMetadata = 20;
@@ -19,7 +19,7 @@ std::int64_t stored_bytes(const model::TopicView& topic) {
 }
 
 bool exceed(std::int64_t grown, std::int64_t published) {
-  return grown > 0 && static_cast<double>(grown) > kExplained * static_cast<double>(published);
+  return grown > 0 && static_cast<double>(grown) > kMaxGrowthPerPublishedByte * static_cast<double>(published);
 }
 
 // True if the topic has stayed loaded since `at`. A reload would have reopened its cursors and created a new ledger.

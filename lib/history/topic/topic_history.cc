@@ -8,7 +8,7 @@ namespace tidemark::history {
 namespace {
 
 // True if the cursor may still need `ledger`. A cursor with an unknown position is assumed to need every ledger.
-bool needs(const model::TopicView& topic, const model::CursorView& cursor, std::int64_t ledger) {
+bool may_need_ledger(const model::TopicView& topic, const model::CursorView& cursor, std::int64_t ledger) {
   if (cursor.kind == model::CursorKind::kReader) return false;
   if (!cursor.mark_delete || cursor.position_is_lower_bound) return true;
   return topic.ledgers.normalise(*cursor.mark_delete).ledger_id <= ledger;
@@ -83,7 +83,7 @@ void TopicHistory::observe_first_ledger(const model::TopicView& topic) {
   const auto before = std::exchange(first_ledger_, topic.ledgers.list().front().id);
   const bool needed = first_ledger_ == last_ledger_ ||
                       std::any_of(topic.cursors.begin(), topic.cursors.end(),
-                                  [&](const auto& cursor) { return needs(topic, cursor, first_ledger_); });
+                                  [&](const auto& cursor) { return may_need_ledger(topic, cursor, first_ledger_); });
   if (needed) {
     first_unneeded_since_ms_ = 0;
   } else if (first_unneeded_since_ms_ == 0 || before != first_ledger_) {

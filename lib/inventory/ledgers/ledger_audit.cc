@@ -118,7 +118,7 @@ void begin_ledger_audit(ClusterState& state) {
     const auto entries = state.topics.with_partitions(topic);
     const auto responses = responses_of(entries);
     for (const auto& ledger : ledgers) {
-      if (!model::is_settled(ledger, state.ledger_scan.began_ms())) continue;
+      if (!model::is_at_least_a_day_old(ledger, state.ledger_scan.began_ms())) continue;
       if (why_unreferenced(state, ledger, entries, responses) != Unreferenced::kUnproven) continue;
       const bool schema = ledger.use == LedgerUse::kSchema;
       if (schema && has_schema_api) pending.schemas.insert(topic);

@@ -110,7 +110,7 @@ void PolicyRequests::forget(const std::string& topic) {
     requested_ms_.erase(key_of(topic, purpose));
 }
 
-bool PolicyRequests::are_needless_in(const std::string& ns) const {
+bool PolicyRequests::can_skip_namespace(const std::string& ns) const {
   // A topic's applied policy is the only other source of the namespace's policies and of the brokers' defaults, which a
   // tenant admin cannot read.
   const auto& namespaces = state_.topology.namespaces();
@@ -130,7 +130,7 @@ bool PolicyRequests::should_request(const model::TopicName& name, bool loaded) {
   if (std::ranges::count(name.parent, '/') > 4) return false;
   // The request is redirected to the owner of the partitioned topic's name, and a sidecar contacts only its own broker.
   if (name.partition && !state_.options.scope.discovers()) return false;
-  if (are_needless_in(std::string(name.ns))) {
+  if (can_skip_namespace(std::string(name.ns))) {
     forget(std::string(name.parent));
     return false;
   }

@@ -33,7 +33,7 @@ class PolicyRequests {
   std::size_t queued_for_any_broker() const { return any_broker_.size(); }
 
   // Whether this poll's responses show that a request for a topic policy in `ns` would return nothing new.
-  bool are_needless_in(const std::string& ns) const;
+  bool can_skip_namespace(const std::string& ns) const;
 
  private:
   enum class Purpose : std::uint8_t { kRetention, kTtl, kInactivity, kPersistence, kQuota, kRetry };

@@ -83,7 +83,7 @@ using pulsar::Endpoint;
 std::vector<Request> RequestScheduler::topology_requests() {
   auto requests = state_.topology.due();
   if (!requests.empty()) return requests;
-  for (const auto& ns : state_.list_check.take_repeats(state_.now)) {
+  for (const auto& ns : state_.list_check.take_due_rechecks(state_.now)) {
     const auto add = [&](Endpoint endpoint, std::string path) {
       requests.push_back({{endpoint, {}, ns}, model::Target::kBroker, state_.options.seed, std::move(path)});
     };
@@ -134,7 +134,7 @@ void RequestScheduler::rebuild_queues() {
   if (!state_.options.single_scan) {
     queue_healthy_samples();
     queue_metadata_store_probe();
-    for (auto& topic : state_.list_check.uncounted(state_.now)) partitions_.push_back(std::move(topic));
+    for (auto& topic : state_.list_check.due_partition_counts(state_.now)) partitions_.push_back(std::move(topic));
   } else {
     // Only the partitioned topic's metadata shows that an unloaded partition belongs to a shadow topic.
     std::set<std::string_view> parents;
@@ -146,7 +146,7 @@ void RequestScheduler::rebuild_queues() {
     // The loop above covers most partitions that exceed their topic's partition count, because they have no clients.
     // Limit the remaining count requests, so that they do not slow down the scan.
     constexpr std::size_t kMaxCounts = 200;
-    for (auto& topic : state_.list_check.uncounted(state_.now)) {
+    for (auto& topic : state_.list_check.due_partition_counts(state_.now)) {
       if (partitions_.size() < kMaxCounts && !parents.contains(topic)) partitions_.push_back(std::move(topic));
     }
   }
@@ -465,7 +465,7 @@ void RequestScheduler::describe(model::Snapshot& snapshot) const {
   if (pending < pending_before_)
     snapshot.pending_time_left_ms = state_.options.interval.count() * pending / (pending_before_ - pending);
   for (const auto& [name, ns] : snapshot.namespaces) {
-    if (policies_.are_needless_in(name)) snapshot.without_topic_policies.insert(name);
+    if (policies_.can_skip_namespace(name)) snapshot.without_topic_policies.insert(name);
   }
 }
 

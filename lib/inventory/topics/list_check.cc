@@ -59,7 +59,7 @@ void ListCheck::ingest_partitioned(const std::string& ns, const std::vector<std:
   known.partitioned_ms = at;
 }
 
-std::vector<std::string> ListCheck::uncounted(TimeMs now) const {
+std::vector<std::string> ListCheck::due_partition_counts(TimeMs now) const {
   std::vector<std::string> topics;
   for (const auto& [ns, known] : namespaces_) {
     for (const auto& topic : known.partitioned) {
@@ -93,7 +93,7 @@ std::vector<std::string> ListCheck::due() const {
   return names;
 }
 
-std::vector<std::string> ListCheck::take_repeats(TimeMs now) {
+std::vector<std::string> ListCheck::take_due_rechecks(TimeMs now) {
   if (std::exchange(repeats_taken_ms_, now) == now) return {};
   std::vector<std::string> names;
   for (const auto& [ns, known] : namespaces_) {

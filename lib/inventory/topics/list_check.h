@@ -27,7 +27,7 @@ class ListCheck {
 
   // Returns the partitioned topics whose partition count must be requested: once a day, and again if it disagrees with
   // the topic list.
-  std::vector<std::string> uncounted(TimeMs now) const;
+  std::vector<std::string> due_partition_counts(TimeMs now) const;
   // Records a partition count response. If `partitions` is empty, the previous count is kept.
   void ingest_count(const std::string& ns, const std::string& topic, std::optional<int> partitions, TimeMs at);
 
@@ -40,7 +40,7 @@ class ListCheck {
 
   // Returns the namespaces whose two lists must be requested again, because their last compare() found a mismatch a
   // minute ago. Only the first call in a poll returns any.
-  std::vector<std::string> take_repeats(TimeMs now);
+  std::vector<std::string> take_due_rechecks(TimeMs now);
 
   void retain(const std::function<bool(const std::string& ns)>& keep);
   // Copies each namespace's last two compare() results into `namespaces`.

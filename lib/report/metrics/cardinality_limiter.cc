@@ -13,7 +13,7 @@ using Verdict = model::CursorVerdict;
 
 // Returns true if a cursor may get its own Prometheus series: it is durable and has a current or last known finding.
 bool is_candidate(const Verdict& verdict) {
-  return verdict.kind != model::CursorKind::kReader && is_finding(counted_state(verdict));
+  return verdict.kind != model::CursorKind::kReader && is_finding(last_known_state(verdict));
 }
 
 bool by_name(const Verdict* a, const Verdict* b) {
@@ -43,7 +43,7 @@ CardinalityLimiter::Selection CardinalityLimiter::select(const results::Evaluati
   for (const auto& topic : evaluation.detailed_topics()) {
     for (const auto& verdict : topic->cursors) {
       if (is_candidate(verdict)) worst.push_back(&verdict);
-      if (verdict.handed_over) of_topic(verdict).emplace(verdict.cursor, now - 1);
+      if (verdict.restored_from_prometheus) of_topic(verdict).emplace(verdict.cursor, now - 1);
     }
   }
   Selection selection;

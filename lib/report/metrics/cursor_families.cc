@@ -82,7 +82,7 @@ void acked_entries(Samples& out, const MetricSource& source) {
 
 void state_since(Samples& out, const MetricSource& source) {
   for (const auto& [cursor, labels] : source.cursors) {
-    out.add(labels.with("state", model::name_of(counted_state(*cursor))), seconds(cursor->state_since_ms.get()));
+    out.add(labels.with("state", model::name_of(last_known_state(*cursor))), seconds(cursor->state_since_ms.get()));
   }
 }
 
@@ -108,7 +108,7 @@ void group_subscriptions(Samples& out, const MetricSource& source) {
     if (!source.groups.contains(group)) group.second = {};
     const auto owner = subscription.owner.value_or("");
     if (owners.size() < kMaxOwners) owners.insert(owner);
-    ++counts[{group, owners.contains(owner) ? owner : "", model::name_of(counted_state(subscription))}];
+    ++counts[{group, owners.contains(owner) ? owner : "", model::name_of(last_known_state(subscription))}];
   });
   for (const auto& [key, count] : counts) {
     const auto& [group, owner, state] = key;

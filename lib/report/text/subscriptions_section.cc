@@ -88,7 +88,7 @@ TableRow short_row(const results::Group& group, TimeMs now) {
   if (group.topics > 1) row.names[0] = fmt::format("{} ({} topics)", model::namespace_of(worst.topic), group.topics);
   if (std::cmp_greater(group.members.total(), std::max<std::size_t>(1, group.topics)))
     row.names[1] += fmt::format(" ({})", group.members.total());
-  if (is_held(worst)) row.notes.push_back("held by " + advice::holder_text(*worst.holder));
+  if (is_held_by_consumer(worst)) row.notes.push_back("held by " + advice::holder_text(*worst.holder));
   if (worst.kept_by_retention) row.notes.emplace_back(kKeptByRetention);
   if (const auto offloaded = std::max(group.pinned.offloaded.pinned, offloaded_of(worst).pinned))
     row.notes.push_back("pins " + bytes_text(group.pinned.pinned_bytes, offloaded));
@@ -104,8 +104,8 @@ std::vector<Priority> priorities_of(const std::vector<results::Group>& groups, s
   std::set<std::pair<model::State, model::CursorKind>> kinds;
   std::vector<Priority> priorities;
   for (const auto& group : groups) {
-    const bool is_new_warning =
-        group.severity > model::Severity::kInfo && kinds.emplace(counted_state(group.worst), group.worst.kind).second;
+    const bool is_new_warning = group.severity > model::Severity::kInfo &&
+                                kinds.emplace(last_known_state(group.worst), group.worst.kind).second;
     const bool may_be_leak =
         group.listed > 0 || group.members[model::State::kSuspect] > 0 || is_unverified(group.worst);
     const bool is_among_largest = priorities.size() < (may_be_leak ? kLargest : 3);

@@ -109,13 +109,13 @@ Section caveats_section(const advice::Situation& situation, const TableOptions& 
 
 // Findings with the same rule, severity and cause. The one about the most bytes or the fullest disk stands for all of
 // them.
-struct Repeats {
+struct SimilarFindings {
   const model::Finding* largest = nullptr;
   std::size_t others = 0;
 };
 
-std::vector<Repeats> other_findings(const results::Evaluation& evaluation, bool merge) {
-  std::vector<Repeats> list;
+std::vector<SimilarFindings> other_findings(const results::Evaluation& evaluation, bool merge) {
+  std::vector<SimilarFindings> list;
   std::map<std::tuple<std::string_view, model::Severity, std::string>, std::size_t> index;
   const auto size_of = [](const model::Finding& finding) { return std::pair(finding.bytes, finding.usage_percent); };
   for (const auto& finding : evaluation.findings) {
@@ -131,7 +131,7 @@ std::vector<Repeats> other_findings(const results::Evaluation& evaluation, bool 
   }
   // Among findings of equal severity, those about a bookie matter most when a disk is filling. Advice on policies
   // matters least.
-  std::ranges::stable_sort(list, std::greater{}, [&](const Repeats& repeats) {
+  std::ranges::stable_sort(list, std::greater{}, [&](const SimilarFindings& repeats) {
     const auto& finding = *repeats.largest;
     return std::tuple(finding.severity, finding.level == model::Level::kBookie, finding.rule != "policy_audit",
                       size_of(finding));

@@ -112,7 +112,7 @@ TopicRow::TopicRow(const Topic& topic, TimeMs now, const TopicRow* previous)
   out.write(topic.cursors.size());
   for (const auto& cursor : topic.cursors) {
     out.write(cursor.cursor);
-    states.add(counted_state(cursor));
+    states.add(last_known_state(cursor));
   }
   write_verdicts(topic.cursors, now, out);
   const bool same = previous != nullptr && previous->bytes_.view() == out.bytes();

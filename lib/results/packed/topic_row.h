@@ -36,7 +36,7 @@ class TopicRow {
   TopicTraffic traffic;
   ReuseHints hints;
   // Copies of packed values, so that a search can skip the row without unpacking it.
-  model::StateSet states;            // the counted_state() of each cursor
+  model::StateSet states;            // the last_known_state() of each cursor
   bool notable = false;              // model::is_notable() holds for a cursor
   bool detailed = false;             // the topic is in Evaluation::detailed_topics()
   std::uint32_t detailed_index = 0;  // its position there

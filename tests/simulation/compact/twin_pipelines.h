@@ -35,7 +35,7 @@ struct Pipeline {
     std::vector<model::CursorVerdict> cursors;
     for (results::CursorReader reader(evaluation); const auto* cursor = reader.next();) {
       cursors.push_back(*cursor);
-      if (!is_finding(counted_state(*cursor))) cursors.back().details = {};
+      if (!is_finding(last_known_state(*cursor))) cursors.back().details = {};
     }
     auto copy = build_evaluation(std::move(cursors));
     static_cast<model::Measurements&>(copy) = evaluation;

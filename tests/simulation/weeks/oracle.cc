@@ -183,7 +183,7 @@ void Oracle::check_unloaded_after_crash(CursorCheck& c) {
     return;
   if (watched_since_ms == 0) watched_since_ms = now_;
   if (Duration{now_ - watched_since_ms} < idle_threshold(c.truth) + kClockTolerance + interval_) return;
-  const auto state = c.verdict != nullptr ? model::counted_state(*c.verdict) : State::kUnknown;
+  const auto state = c.verdict != nullptr ? model::last_known_state(*c.verdict) : State::kUnknown;
   if (state != State::kAbandoned && state != State::kUnused)
     add_violation(c, "subscription was not reported although its topic stayed unloaded after a crash");
 }
@@ -200,7 +200,7 @@ void Oracle::check_never_used(CursorCheck& c) {
   // Ledger timestamps date a topic load to within one ledger rollover, which Pulsar delays by up to 5%.
   const auto precision = world_.settings().ledgers.max_rollover * 21 / 20 + kClockTolerance;
   if (Duration{c.record.last_inspection_ms - since_ms} < abandoned_after_ + precision) return;
-  if (c.verdict != nullptr && model::counted_state(*c.verdict) == State::kAbandoned) return;
+  if (c.verdict != nullptr && model::last_known_state(*c.verdict) == State::kAbandoned) return;
   if (c.fresh && ++c.record.polls_never_used > kDiscoveryPolls)
     add_violation(c, "subscription was not reported although it was never used and its backlog is old");
 }

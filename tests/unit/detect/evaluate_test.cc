@@ -223,7 +223,7 @@ TEST_CASE("acknowledgments in the broker stats end the abandoned state before th
   cursor.backlog_entries = 100;
   cursor.acked_ranges = 1;
   const auto verdict = sub.poll_without_reading(now).cursors.at(0);
-  CHECK(counted_state(verdict) == State::kIdle);
+  CHECK(last_known_state(verdict) == State::kIdle);
   CHECK(verdict.age.low_ms == 0);
 }
 

@@ -18,7 +18,7 @@ void observe(CursorHistory& history, const CursorBuilder& seen, const DrainPolic
 }
 
 bool was_rewound(const CursorHistory& history) {
-  return history.position.setback.at && !history.position.setback.during_reload;
+  return history.position.backward_move.at && !history.position.backward_move.during_reload;
 }
 
 }  // namespace
@@ -214,10 +214,10 @@ TEST_CASE("moving back is a rewind unless the topic was reloaded") {
   observe(history, seen.at(kStart, {.mark_delete = {102, 19}}));
   SECTION("rewind") {
     observe(history, seen.at(kStart + kHour, {.mark_delete = {101, 19}}));
-    CHECK(history.position.setback.at == kStart + kHour);
-    CHECK(history.position.setback.from == model::Position{102, 19});
+    CHECK(history.position.backward_move.at == kStart + kHour);
+    CHECK(history.position.backward_move.from == model::Position{102, 19});
     CHECK(history.coverage.use_end_ms);
-    CHECK_FALSE(history.position.setback.during_reload);
+    CHECK_FALSE(history.position.backward_move.during_reload);
     observe(history, seen.at(kStart + 2 * kHour, {.mark_delete = {101, 20}}));
     CHECK_FALSE(was_rewound(history));
   }
@@ -234,9 +234,9 @@ TEST_CASE("moving back is a rewind unless the topic was reloaded") {
     observe(history, seen.at(kStart + kHour, {.mark_delete = {101, 19}}));
     CHECK_FALSE(was_rewound(history));
     CHECK_FALSE(history.coverage.use_end_ms);
-    CHECK(history.position.setback.from == model::Position{102, 19});
+    CHECK(history.position.backward_move.from == model::Position{102, 19});
     observe(history, seen.at(kStart + 2 * kHour, {.mark_delete = {101, 20}}));
-    CHECK_FALSE(history.position.setback.during_reload);
+    CHECK_FALSE(history.position.backward_move.during_reload);
   }
 }
 

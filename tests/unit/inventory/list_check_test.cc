@@ -72,7 +72,7 @@ TEST_CASE("a partition count that arrives after the comparison repeats it only i
   }
   check.compare(kNs, listed, kStart, kStart);
   check.ingest_count(kNs, full("p"), count, kStart + kMinute);
-  CHECK(check.take_repeats(kStart + 2 * kMinute).empty() == (count == 2));
+  CHECK(check.take_due_rechecks(kStart + 2 * kMinute).empty() == (count == 2));
 }
 
 TEST_CASE("inconsistencies between a namespace's topic lists are detected") {
@@ -182,7 +182,7 @@ TEST_CASE("a mismatch is compared again after a minute, with a new partition cou
     first.listed_ms = second.listed_ms = at;
     check.ingest_topics(kNs, at);
     check.ingest_partitioned(kNs, {full("p")}, at);
-    REQUIRE(check.uncounted(at) == std::vector{full("p")});
+    REQUIRE(check.due_partition_counts(at) == std::vector{full("p")});
     check.ingest_count(kNs, full("p"), count, at);
     check.compare(kNs, std::vector{&first, &second}, at, at);
     std::map<std::string, model::NamespaceView> views{{kNs, {}}};
@@ -190,31 +190,31 @@ TEST_CASE("a mismatch is compared again after a minute, with a new partition cou
     return !views.at(kNs).lists->of(ListFault::kExcessPartition).empty();
   };
   CHECK(has_excess(kStart, /*count=*/1));
-  CHECK(check.take_repeats(kStart + kMinute - 1).empty());
-  CHECK(check.uncounted(kStart + kMinute - 1).empty());
-  CHECK(check.take_repeats(kStart + kMinute) == std::vector{kNs});
-  CHECK(check.take_repeats(kStart + kMinute).empty());
+  CHECK(check.take_due_rechecks(kStart + kMinute - 1).empty());
+  CHECK(check.due_partition_counts(kStart + kMinute - 1).empty());
+  CHECK(check.take_due_rechecks(kStart + kMinute) == std::vector{kNs});
+  CHECK(check.take_due_rechecks(kStart + kMinute).empty());
   CHECK_FALSE(has_excess(kStart + kMinute, std::nullopt));  // the old count confirms nothing
-  CHECK(check.take_repeats(kStart + 2 * kMinute) == std::vector{kNs});
+  CHECK(check.take_due_rechecks(kStart + 2 * kMinute) == std::vector{kNs});
   CHECK(has_excess(kStart + 2 * kMinute, /*count=*/1));
   CHECK_FALSE(has_excess(kStart + 3 * kMinute, /*count=*/2));
-  CHECK(check.take_repeats(kStart + kHour).empty());
-  CHECK(check.uncounted(kStart + kHour).empty());
+  CHECK(check.take_due_rechecks(kStart + kHour).empty());
+  CHECK(check.due_partition_counts(kStart + kHour).empty());
 }
 
 TEST_CASE("the partition count of a listed topic is requested once a day") {
   inventory::ListCheck check;
   const auto topic = full("p");
   check.ingest_partitioned(kNs, {topic}, kStart);
-  CHECK(check.uncounted(kStart) == std::vector{topic});
+  CHECK(check.due_partition_counts(kStart) == std::vector{topic});
   check.ingest_count(kNs, topic, /*partitions=*/3, kStart);
-  CHECK(check.uncounted(kStart + 23 * kHour).empty());
+  CHECK(check.due_partition_counts(kStart + 23 * kHour).empty());
   check.ingest_partitioned(kNs, {topic}, kStart + 23 * kHour);
-  CHECK(check.uncounted(kStart + 23 * kHour).empty());
-  CHECK(check.uncounted(kStart + 24 * kHour) == std::vector{topic});
+  CHECK(check.due_partition_counts(kStart + 23 * kHour).empty());
+  CHECK(check.due_partition_counts(kStart + 24 * kHour) == std::vector{topic});
   check.ingest_partitioned(kNs, {}, kStart + 24 * kHour);
   check.ingest_count(kNs, topic, /*partitions=*/3, kStart + 24 * kHour);
-  CHECK(check.uncounted(kStart + 24 * kHour).empty());
+  CHECK(check.due_partition_counts(kStart + 24 * kHour).empty());
 }
 
 }  // namespace list_check_test

@@ -71,9 +71,9 @@ TEST_CASE("a cursor taken over from another instance keeps its series for a day"
   CardinalityLimiter limiter;
   std::vector<model::CursorVerdict> cursors;
   cursors = {cursor("a", /*reclaimable=*/0, State::kOk), cursor("b", /*reclaimable=*/0, State::kOk)};
-  cursors[0].handed_over = true;
+  cursors[0].restored_from_prometheus = true;
   CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/5, kHour)) == "a");
-  cursors[0].handed_over = false;
+  cursors[0].restored_from_prometheus = false;
   CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/5, 24 * kHour)) == "a");
   CHECK(names(limiter.select(evaluation_of(cursors), /*max=*/5, 25 * kHour)).empty());
 }

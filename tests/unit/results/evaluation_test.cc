@@ -183,7 +183,7 @@ TEST_CASE("a verdict is read as it was added") {
   full.last_state = State::kAckHole;
   full.drain = model::Drain::kTtl;
   full.protection = full.expiration_protection = model::Protection::kDeadLetter;
-  full.replicated = full.stale = full.handed_over = full.relies_on_estimate = true;
+  full.replicated = full.stale = full.restored_from_prometheus = full.relies_on_estimate = true;
   full.consumers = 3;
   full.group = "f*";
   full.owner = std::string("payments");

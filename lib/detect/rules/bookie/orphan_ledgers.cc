@@ -29,7 +29,7 @@ constexpr std::size_t kMaxListed = 100;  // maximum number of ledger IDs in a fi
 constexpr std::int64_t kHarmlessSchemaBytes = 100'000'000;
 
 bool is_proven(const UnreferencedLedger& unreferenced, TimeMs at_ms) {
-  return unreferenced.why != Unreferenced::kUnproven && model::is_settled(unreferenced.ledger, at_ms);
+  return unreferenced.why != Unreferenced::kUnproven && model::is_at_least_a_day_old(unreferenced.ledger, at_ms);
 }
 
 using Orphans = std::vector<const UnreferencedLedger*>;
@@ -90,16 +90,16 @@ std::string summary_of(std::size_t count, const Sums& sums) {
 }
 
 // The ledgers without a known reference that are not proven to be orphans.
-struct Doubtful {
+struct PossibleOrphans {
   model::UnattributedLedgers unattributed;
   std::int64_t physical_bytes = 0;  // all copies; includes unreferenced ledgers that are too new to count as orphans
 };
 
-Doubtful doubtful_ledgers(const model::LedgerScanResult& scan) {
-  Doubtful doubtful;
+PossibleOrphans possible_orphans(const model::LedgerScanResult& scan) {
+  PossibleOrphans doubtful;
   auto& sums = doubtful.unattributed;
   for (const auto& [ledger, why] : scan.unreferenced) {
-    const bool young = ledger.created_ms && !model::is_settled(ledger, scan.at_ms);
+    const bool young = ledger.created_ms && !model::is_at_least_a_day_old(ledger, scan.at_ms);
     const bool checked = why != Unreferenced::kUnproven;
     if (checked && !young) continue;  // a proven orphan
     if (!checked && young) continue;  // normal, because the scan does not read the topics of new ledgers
@@ -201,7 +201,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     return report_unreferenced(c, lacks_recent_compaction(c.snapshot) ? kNotCompacted : kNotListed, unreferenced, out);
 
   const auto orphans = orphans_of(*scan);
-  const auto doubtful = doubtful_ledgers(*scan);
+  const auto doubtful = possible_orphans(*scan);
   const auto rest = unreferenced - sum(orphans).physical_bytes;
   out.measurements.unattributed_ledgers = doubtful.unattributed;
   report_orphans(c, orphans, out);

@@ -15,7 +15,7 @@ namespace tidemark::detect::rules::disk_full_forecast {
 namespace {
 
 // Hysteresis: a disk stops counting as near its limit once its usage is this far below the limit.
-constexpr double kRecovered = 0.07;
+constexpr double kRecoveryMargin = 0.07;
 
 struct State : RuleState {
   Timestamp near_limit_since;
@@ -63,7 +63,7 @@ void describe(const ClusterContext& c, const model::BookieView& bookie, const re
 void update(const UpdateContext& c) {
   for (const auto& bookie : c.snapshot.bookies) {
     auto state = kState.load(c.store, bookie.name);
-    const auto margin = state.near_limit_since.ms != 0 ? kRecovered : kNearLimit;
+    const auto margin = state.near_limit_since.ms != 0 ? kRecoveryMargin : kNearLimit;
     if (const auto usage = std::max(usage_of(bookie), index_usage_of(bookie)))
       state.near_limit_since.track(*usage >= usage_limit_of(bookie) - margin, c.snapshot.at_ms);
     kState.save(c.store, bookie.name, c.snapshot.at_ms, state);

@@ -49,7 +49,7 @@ void update_cursor(const CursorContext& c, history::RuleMemory& memory) {
 OptionalTime waiting_since(const CursorContext& c) {
   const auto stopped_ms = c.history.position.unchanged_since_ms;
   if (!c.position_fresh) return std::nullopt;
-  if (c.history.backlog.at_stop != 0) return stopped_ms;
+  if (c.history.backlog.entries_at_last_move != 0) return stopped_ms;
   return not_before(stopped_ms, c.backlog_since_ms().or_else(c.now));
 }
 

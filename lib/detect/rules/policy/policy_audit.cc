@@ -55,7 +55,7 @@ void audit_retention(const Audit& audit) {
 // Reports a namespace whose backlog can grow without limit, because it has no TTL, backlog quota or subscription
 // expiration. An unknown expiration time counts as disabled. `policies_only` means that the cluster has no topics; in
 // that case, an unknown default quota is reported too.
-void audit_bounds(const Audit& audit, bool policies_only) {
+void audit_unlimited_backlog(const Audit& audit, bool policies_only) {
   const auto ttl = model::ttl_seconds_of(audit.ns, audit.broker);
   const auto quota = model::quota_of(audit.ns, audit.broker);
   const auto expiration = model::expiration_minutes_of(audit.snapshot, audit.ns);
@@ -107,7 +107,7 @@ void check(const ClusterContext& c, RuleOutput& out) {
     if (!ns.policies_known || ns.deleted || !(audit_all || used.contains(name))) continue;
     const Audit audit{name, ns, c.snapshot, c.snapshot.defaults, out};
     audit_retention(audit);
-    audit_bounds(audit, audit_all);
+    audit_unlimited_backlog(audit, audit_all);
     audit_age_quota(audit);
     audit_defaults(audit);
   }

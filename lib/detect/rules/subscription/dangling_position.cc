@@ -11,17 +11,17 @@ void check(const TopicContext& c, RuleOutput& out) {
   const auto& ledgers = c.topic.ledgers;
   if (ledgers.empty()) return;
   for (const auto& context : c.cursors) {
-    if (!context.history.position.setback.at || context.pins_now() != true) continue;
+    if (!context.history.position.backward_move.at || context.pins_now() != true) continue;
     const auto& position = *context.cursor.mark_delete;
     if (position.ledger_id >= ledgers.list().front().id) continue;
     auto& finding = out.add_cursor(c.topic, context.cursor);
-    finding.since_ms = context.history.position.setback.at.get();
+    finding.since_ms = context.history.position.backward_move.at.get();
     finding.summary =
         fmt::format("Cursor moved back to {}, before the oldest remaining ledger {}, and pins the whole topic.",
                     model::to_string(position), ledgers.list().front().id);
     finding.details = {{"mark_delete", model::to_string(position)},
                        {"first_ledger_id", ledgers.list().front().id},
-                       {"moved_back_ms", *context.history.position.setback.at}};
+                       {"moved_back_ms", *context.history.position.backward_move.at}};
     finding.pinned_bytes = context.pin.bytes.value_or(0);
     finding.details.add_known("pinned_bytes", context.pin.bytes);
   }

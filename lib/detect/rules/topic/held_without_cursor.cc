@@ -95,7 +95,7 @@ bool rollover_is_overdue(const TopicContext& c) {
   return may_roll && c.topic.rate_in > 0 && is_full(c, c.trim->topic.ledgers->list().back());
 }
 
-void last_ledger(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
+void report_last_ledger(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
   const auto add_details = [&](model::Details& details) {
     details.emplace_back("ledger_id", c.trim->topic.ledgers->list().back().id);
     if (c.topic.last_ledger_created_ms) details.emplace_back("ledger_created_ms", *c.topic.last_ledger_created_ms);
@@ -105,7 +105,7 @@ void last_ledger(const TopicContext& c, const retention::Unpinned& held, RuleOut
   report(c, rollover_is_overdue(c) ? kRolloverOverdue : kOpenLedger, held.last, add_details, out);
 }
 
-void retained(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
+void report_retained(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
   const auto retention = model::retention_of(c.snapshot, c.topic);
   if (!retention.value) return;
   const auto add_details = [&](model::Details& details) {
@@ -146,7 +146,7 @@ bool released_recently(const TopicContext& c, std::int64_t ledger) {
   });
 }
 
-void released(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
+void report_released(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
   // If a condition holds for a ledger, it holds for all newer ones. A binary search avoids visiting every cursor per
   // ledger.
   const auto& ids = held.deletable_ids;
@@ -167,7 +167,7 @@ void released(const TopicContext& c, const retention::Unpinned& held, RuleOutput
   report(c, kPendingTrim, recent, when, out);
 }
 
-void unloaded(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
+void report_unloaded(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
   const auto add_details = [&](model::Details& details) {
     if (c.topic.absent_at_ms != 0) details.emplace_back("not_loaded_at_ms", c.topic.absent_at_ms);
   };
@@ -199,15 +199,15 @@ void check(const TopicContext& c, RuleOutput& out) {
   report(c, kCompacted, c.topic.compacted_bytes, [](model::Details&) {}, out);
   if (!c.trim || !is_fresh(c)) return;
   auto held = retention::unpinned(c.trim->topic);
-  retained(c, held, out);
-  if (c.topic.loaded == model::Loaded::kNo) return unloaded(c, held, out);
+  report_retained(c, held, out);
+  if (c.topic.loaded == model::Loaded::kNo) return report_unloaded(c, held, out);
   if (c.trim->topic.behavior.boundary_pins && !c.topic.ledger_open) {
     // The last ledger is full and closed. The broker creates the next one only when a message is published.
     held.boundary += std::exchange(held.last, 0);
   }
   report(c, kBoundary, held.boundary, [&](model::Details& details) { add_boundary_cursors(c, details); }, out);
-  last_ledger(c, held, out);
-  released(c, held, out);
+  report_last_ledger(c, held, out);
+  report_released(c, held, out);
 }
 
 // Reports a large partitioned topic that reaches detect.held_min_bytes only as a whole.

@@ -60,7 +60,7 @@ std::optional<Duration> enforced_ttl(const TopicContext& c, const model::Message
 }
 
 // Returns true if the TTL keeps the backlog below the quota at the current publish rate.
-bool ttl_bounds(const TopicContext& c, double used) {
+bool ttl_keeps_below_quota(const TopicContext& c, double used) {
   const auto [holder, oldest] = oldest_of(c);
   if (holder == nullptr) return false;
   const auto ttl = enforced_ttl(c, oldest);
@@ -138,7 +138,7 @@ void check_size_quota(const TopicContext& c, RuleOutput& out) {
   const auto used = static_cast<double>(series->last_value());
   const bool reached = used >= kMillion;
   const auto growth = growth_reaching_quota(series->points(), used, c.thresholds.disk_min_history);
-  if (!reached && (!growth || ttl_bounds(c, used))) return;
+  if (!reached && (!growth || ttl_keeps_below_quota(c, used))) return;
   auto& finding = out.add_topic(c.topic);
   finding.details = {{"quota", std::string_view("size")},
                      {"limit_bytes", limit},
@@ -176,7 +176,8 @@ void check_age_quota(const TopicContext& c, RuleOutput& out) {
   const auto reached_ms = oldest.published_ms + Duration{max_age}.count();
   const auto remaining = reached_ms - c.snapshot.at_ms;
   const auto since = holder->history.position.unchanged_since_ms;
-  const bool stationary = is_at_or_before(since + Duration{remaining}, c.snapshot.at_ms) && !holder->within_usual_gap();
+  const bool stationary =
+      is_at_or_before(since + Duration{remaining}, c.snapshot.at_ms) && !holder->within_usual_pause();
   const auto ttl = enforced_ttl(c, oldest);
   if (remaining > 0 && (!stationary || (ttl && *ttl <= max_age))) return;
   auto& finding = out.add_topic(c.topic);

@@ -21,7 +21,7 @@ void BacklogHistory::observe(const Observation& seen, bool has_moved, Duration l
   const auto& cursor = seen.cursor;
   has_ttl = seen.drains.ttl_seconds > 0;
   if (has_moved) {
-    delayed = at_stop = std::nullopt;
+    delayed = entries_at_last_move = std::nullopt;
     began_ms = {};
   }
   if (!seen.is_unloaded()) began_ms = start_of_unconsumed_backlog(seen);
@@ -42,7 +42,7 @@ void BacklogHistory::observe_stats(const model::CursorView& cursor) {
 void BacklogHistory::sample(const Observation& seen, Duration lag_window) {
   const auto& cursor = seen.cursor;
   counted_ms_ = cursor.backlog_at_ms;
-  at_stop = at_stop.value_or(*cursor.backlog_entries);
+  entries_at_last_move = entries_at_last_move.value_or(*cursor.backlog_entries);
   const bool is_consumed = cursor.kind == model::CursorKind::kReplicator || has_consumer(cursor);
   const auto due = is_consumed ? due_entries(cursor) : 0;
   if (!due) return;

@@ -23,8 +23,8 @@ struct BacklogHistory {
   // The backlog without its delayed entries, while a consumer or replicator works on it. Each sample also holds the
   // topic's published-message counter.
   SampleWindow samples;
-  std::optional<std::int64_t> at_stop;  // the backlog when the current position was first read
-  std::optional<std::int64_t> delayed;  // the last reliable number of delayed entries
+  std::optional<std::int64_t> entries_at_last_move;  // the backlog when the current position was first read
+  std::optional<std::int64_t> delayed;               // the last reliable number of delayed entries
   // When the backlog began, as estimated while the topic was loaded. Stored metadata often dates it less precisely.
   OptionalTime began_ms;
   bool has_ttl = false;
@@ -50,7 +50,7 @@ struct BacklogHistory {
   template <class Archive>
   void fields(Archive& archive) {
     archive.time(counted_ms_);
-    archive.number(at_stop);
+    archive.number(entries_at_last_move);
     archive.flag(has_ttl);
     samples.fields(archive);
     archive.time(stats_ms_);

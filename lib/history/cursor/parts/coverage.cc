@@ -4,7 +4,7 @@
 
 namespace tidemark::history {
 
-Check Coverage::observe(const Observation& seen, OptionalTime position_ms, const Use& use) {
+PositionCheck Coverage::observe(const Observation& seen, OptionalTime position_ms, const Use& use) {
   assert(!is_after(use.earliest, use.latest));
   use_end_ms = later_of(use_end_ms, not_after(use.latest, seen.now));
   if (seen.follows_gap) gap_end_ms = seen.now;
@@ -13,11 +13,11 @@ Check Coverage::observe(const Observation& seen, OptionalTime position_ms, const
   if (!at || is_at_or_before(at, check_ms)) return {};
 
   // A load adds a ledger, which changes the topic's modification date.
-  const bool was_loaded_since = !seen.is_stored() || is_after(seen.topic.modified_ms, check_ms);
-  const Check check{at, check_ms, was_unloaded && !was_loaded_since};
+  const bool was_loaded_since = !seen.was_read_after_unload() || is_after(seen.topic.modified_ms, check_ms);
+  const PositionCheck check{at, check_ms, was_unloaded && !was_loaded_since};
   first_check_ms = first_check_ms.or_else(at);
   check_ms = at;
-  was_unloaded = seen.is_stored();
+  was_unloaded = seen.was_read_after_unload();
   return check;
 }
 

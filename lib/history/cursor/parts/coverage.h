@@ -9,7 +9,7 @@
 
 namespace tidemark::history {
 
-struct Check {
+struct PositionCheck {
   OptionalTime at;  // empty if the poll made no check
   OptionalTime previous_ms;
   bool stayed_unloaded = false;  // no broker has loaded the topic between the two checks
@@ -23,7 +23,7 @@ struct Coverage {
   bool was_unloaded = false;
 
   // Updates the times from one poll. `position_ms` is set if it has read a new position. `use` is any use that it saw.
-  Check observe(const Observation& seen, OptionalTime position_ms, const Use& use);
+  PositionCheck observe(const Observation& seen, OptionalTime position_ms, const Use& use);
 
   bool operator==(const Coverage&) const = default;
 

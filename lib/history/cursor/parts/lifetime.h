@@ -17,8 +17,8 @@ struct Lifetime {
   OptionalTime removed_ms;  // first poll that found the cursor deleted
 
   // These two describe the current poll, and are not saved.
-  bool untracked = false;    // the memory limit is reached, so the history will be discarded after the poll
-  bool handed_over = false;  // Prometheus has an earlier finding for the cursor
+  bool untracked = false;  // the memory limit is reached, so the history will be discarded after the poll
+  bool restored_from_prometheus = false;  // Prometheus has an earlier finding for the cursor
 
   // True if the subscription was deleted and created again. A copy in another metadata store is the same subscription.
   bool was_replaced_by(const model::CursorView& cursor) const {

@@ -77,7 +77,7 @@ bool PositionHistory::was_expired(const Observation& seen, std::int64_t entries,
 }
 
 void PositionHistory::record_advance(const Observation& seen, const ClientSigns& clients, PositionChange& change) {
-  setback = {};
+  backward_move = {};
   if (!clients.is_present && was_expired(seen, change.entries, clients.last_use_ms)) {
     expiry_moved_ms = change.read_ms;
     change.may_hide_use =
@@ -109,8 +109,8 @@ PositionChange PositionHistory::observe_mark_delete(const Observation& seen, con
   } else if (change.entries < 0) {
     // In a crash, the broker can lose a position that it had not persisted. After the next load, that looks like a
     // reset. A topic that was closed cleanly has stored its position.
-    setback = {change.read_ms, mark_delete, seen.topic.epoch != epoch_};
-    change.may_hide_use = setback.during_reload && !seen.is_stored();
+    backward_move = {change.read_ms, mark_delete, seen.topic.epoch != epoch_};
+    change.may_hide_use = backward_move.during_reload && !seen.was_read_after_unload();
     if (!change.may_hide_use) change.use = between_reads;
   } else if (mark_delete && acked > acked_entries) {
     change.use = between_reads;

@@ -39,13 +39,13 @@ struct PositionHistory {
   OptionalTime eviction_moved_ms;
 
   // The last move backwards. An advance clears it.
-  struct Setback {
+  struct BackwardMove {
     OptionalTime at = {};
     std::optional<model::Position> from = {};
     bool during_reload = false;  // if false, it was a seek or reset
 
-    bool operator==(const Setback&) const = default;
-  } setback;
+    bool operator==(const BackwardMove&) const = default;
+  } backward_move;
 
   PositionChange observe(const Observation& seen, const ClientSigns& clients);
   bool was_seen_to_move() const { return unchanged_since_ms != first_read_ms; }
@@ -64,9 +64,9 @@ struct PositionHistory {
     archive.number(acked_entries);
     archive.time(expiry_moved_ms);
     archive.time(eviction_moved_ms);
-    archive.time(setback.at);
-    archive.position(setback.from);
-    archive.flag(setback.during_reload);
+    archive.time(backward_move.at);
+    archive.position(backward_move.from);
+    archive.flag(backward_move.during_reload);
     archive.flag(at_end_);
     archive.number(backlog_ledger_);
     archive.count(epoch_);
