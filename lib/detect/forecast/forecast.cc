@@ -141,7 +141,9 @@ bool clearly_fills(const DiskForecast& disk, const results::Growth& growth) {
 // Returns the days left at which a scenario pages. While the disk has space, a page waits for a possible job.
 double critical_days(const Notice& notice, const DiskForecast& disk, const results::Growth& growth, Severity before) {
   if (disk.limit - disk.usage <= 2 * kNearLimit) return notice.critical;
-  const bool awaits_job = before != Severity::kCritical && may_be_unknown_job(growth);
+  // Waiting is pointless if the other growth alone is critical.
+  const bool awaits_job = before != Severity::kCritical && may_be_unknown_job(growth) &&
+                          days_left(disk, growth, Scenario::kNone) > notice.critical;
   switch (notice.scenario) {
     case Scenario::kJobsReturn:
       return awaits_job && !clearly_fills(disk, growth) ? 0 : notice.critical;

@@ -165,10 +165,11 @@ void follow_growth(Slots& slots) {
 }
 
 // Returns the slots that the future repeats.
-Slots cycle_of(Slots slots, TimeMs end_ms, Duration slot, bool surged) {
+Slots cycle_of(Slots slots, TimeMs end_ms, Duration slot, bool is_last_day_dated) {
+  const bool surged = has_surged(slots);
   if (const auto period = period_of(slots); period < kWeekSlots) {
     slots.resize(period);
-  } else if (surged && bytes_in(slots, 0, kDaySlots) > weekly_mean(slots) * kDaySlots) {
+  } else if (surged && is_last_day_dated && bytes_in(slots, 0, kDaySlots) > weekly_mean(slots) * kDaySlots) {
     slots.resize(kDaySlots);
   } else if (!surged && has_stopped(slots)) {
     slots.resize(kLullSlots);
@@ -209,8 +210,7 @@ std::optional<results::Traffic> predict_traffic(std::span<const history::Point> 
     return results::Traffic{.bytes_per_day =
                                 std::min(std::reduce(rates->begin(), rates->end()) / 3, 3 * std::ranges::min(*rates))};
   }
-  const bool surged = has_surged(slots) && resolves_last_day(published, day);
-  slots = cycle_of(std::move(slots), published.back().at, slot, surged);
+  slots = cycle_of(std::move(slots), published.back().at, slot, resolves_last_day(published, day));
   const auto count = static_cast<double>(slots.size());
   const auto mean = bytes_in(slots, 0, slots.size()) / count;
   results::Traffic traffic{.bytes_per_day = mean / in_days(slot), .cycle_days = count * in_days(slot)};

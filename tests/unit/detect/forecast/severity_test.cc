@@ -101,6 +101,20 @@ TEST_CASE("a page waits for a possible weekly job while the disk has space") {
   }
 }
 
+TEST_CASE("a page does not wait for a possible job if retained data alone fills the disk") {
+  TestCluster cluster;
+  cluster.usage = 0.5;
+  const TestTopic job{.name = "clicks", .gb_per_day = 6, .stored_days = 2, .backlog_days = 0.5};
+  // It grows by another 50 GB in 2.5 days, so over ten days it grows more slowly than the job's backlog.
+  const TestTopic archive{.name = "orders",
+                          .gb_per_day = 20,
+                          .stored_days = 1.5,
+                          .backlog_days = {},
+                          .set_policies = retention({.days = 4})};
+  cluster.topics = {job, archive};
+  CHECK(severity_of(cluster.scan()) == Severity::kCritical);
+}
+
 TEST_CASE("the first peak of a possible job pages days ahead only if it is far above the limit") {
   TestCluster cluster;
   cluster.topics = {{.gb_per_day = 10, .stored_days = 4, .backlog_days = 4}};

@@ -86,6 +86,14 @@ TEST_CASE("without ledger lists or a broker rate, retained data grows as its siz
   CHECK(is_about(days_left(evaluation), 3));
 }
 
+TEST_CASE("a surge in ledgers that stay open for a day is not discarded as a backfill") {
+  std::vector<history::Point> published{{.at = kStart, .value = 0}};
+  for (const auto gb : {1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 5, 5})
+    published.push_back({.at = published.back().at + kDay, .value = published.back().value + gb * kGb});
+  // The mean of the last week is 15 GB in 7 days.
+  CHECK(detect::predict_traffic(published, std::chrono::days{1}).value().bytes_per_day > 2 * kGb);
+}
+
 TEST_CASE("a daily batch in a ledger that was open for most of the day is not a surge") {
   std::vector<history::Point> published{{.at = kStart, .value = 0}};
   const auto add_ledger = [&](TimeMs length_ms, std::int64_t bytes) {
