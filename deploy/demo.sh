@@ -27,7 +27,7 @@ for argument in "$@"; do
 done
 
 echo "== 1/3 Installing packages"
-deploy/install.sh "${groups[@]}"
+if $pulsar || [[ -z ${TIDEMARK_BUILD_DIR:-} ]]; then deploy/install.sh "${groups[@]}"; fi
 source deploy/activate.sh
 if $pulsar; then python=$(tests/e2e/infra/venv.sh); fi
 
