@@ -42,6 +42,9 @@ def fast_rules(floor, delayed):
     text = substitute(r"\[\d+m\]", "[3s]", text)
     text = substitute(r"offset \d+m", "offset 3s", text)
     text = substitute(r"(clamp_min\(.*, )(\d+)\)", lambda match: f"{match[1]}{max(5, int(match[2]) // SPEEDUP)})", text)
+    if delayed:
+        # Each recording rule then lags by one evaluation. Five minutes really span ten evaluations, but sped up only one.
+        text = substitute(r"\bfor: 5m\b", f"for: {MAX_DURATION_MS}ms", text)
     groups = yaml.safe_load(speed_up("for|keep_firing_for", text))["groups"]
     if delayed:
         groups = [{"name": "reversed", "rules": [rule for group in groups for rule in group["rules"]][::-1]}]
