@@ -15,8 +15,8 @@ namespace {
 using model::CursorKind;
 using model::Protection;
 
-// Recognizes the names that Pulsar's clients generate and common custom ones, also with a version or delay such as
-// "-v2" or ".5m".
+// True if the name is that of a dead-letter or retry topic. Recognizes the names that Pulsar's clients generate and
+// common custom names, also with a version or delay suffix such as "-v2" or ".5m".
 bool has_dead_letter_name(std::string_view topic) {
   static const auto pattern = Pattern::compile(
       R"((?i)dead[-_.]?letter|^dl[qt][-_.]|(^|[-_./])(dlq|dlt|retry)([-_.]?v?\d+[a-z]*)?(-partition-\d+)?$)");
@@ -42,7 +42,8 @@ std::optional<bool> has_backlog(const model::TopicView& topic, const model::Curs
   return pins_entries(topic.ledgers, *cursor.mark_delete);
 }
 
-// Readers do not keep ledgers from being deleted, and skip deleted ones without an error.
+// Protects the subscriptions marked in `leaving` if their removal would delete messages that a connected reader has not
+// read yet. A reader does not keep ledgers from being deleted, and skips deleted ledgers without an error.
 void protect_readers(const model::Snapshot& snapshot, const model::TopicView& view, const std::vector<bool>& leaving,
                      std::vector<model::ProtectionSet>& protections) {
   std::optional<model::Position> slowest_reader;
@@ -71,7 +72,8 @@ void protect_readers(const model::Snapshot& snapshot, const model::TopicView& vi
   }
 }
 
-// Without positions, any subscription with a backlog may be keeping the messages that a reader has not read yet.
+// Like protect_readers(), for a scalable topic. Its cursor positions are unknown, so any subscription with a backlog
+// may be keeping the messages that a reader has not read yet.
 void protect_segment_readers(const model::TopicView& topic, const std::vector<bool>& leaving,
                              std::vector<model::ProtectionSet>& protections) {
   const auto is_reading = [](const auto& one) { return one.kind == CursorKind::kReader && one.backlog_entries > 0; };
@@ -81,8 +83,9 @@ void protect_segment_readers(const model::TopicView& topic, const std::vector<bo
   }
 }
 
-// In the mode delete_when_subscriptions_caught_up, only a backlog or a producer keeps a topic
-// (PersistentTopic.isActive).
+// Protects the subscriptions marked in `leaving` if their removal would let the broker delete the whole topic along
+// with its other subscriptions. In the mode delete_when_subscriptions_caught_up, only a backlog or a producer keeps a
+// topic (PersistentTopic.isActive).
 void protect_topic(const model::Snapshot& snapshot, const model::TopicView& topic, const std::vector<bool>& leaving,
                    std::vector<model::ProtectionSet>& protections) {
   if (topic.loaded != model::Loaded::kNo && topic.publishers > 0) return;
@@ -117,8 +120,8 @@ model::ProtectionSet Protections::of_topic(const model::TopicView& topic) const 
     if (snapshot_.protection_marks.contains(topic.classic_name(), protection)) found.insert(protection);
   }
   if (has_dead_letter_name(topic.name)) found.insert(Protection::kDeadLetter);
-  // Pulsar 5 terminates a topic when it migrates it. This covers a migrated topic whose scalable topic is not known
-  // yet.
+  // Pulsar 5 terminates a topic when migrating it to a scalable topic. Treat every terminated topic as migrated,
+  // because the new scalable topic may not have been discovered yet.
   if (topic.terminated && model::parse_version(snapshot_.version).value_or(model::Version{5, 0, 0}).major >= 5)
     found.insert(Protection::kMigrated);
   return found;

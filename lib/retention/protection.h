@@ -1,5 +1,5 @@
 #pragma once
-// The one classifier of subscriptions that have no consumer but are still needed. See docs/cleanup.md.
+// Finds reasons to keep a subscription that has no consumer ("protections"). See docs/cleanup.md.
 
 #include <cstddef>
 #include <functional>

@@ -121,7 +121,8 @@ class TrimForecast {
 
   const Topic& topic_;
   std::int64_t copies_;
-  std::vector<std::int64_t> deleted_;  // deleted_[i] covers the oldest i ledgers; ends where the result is unknown
+  // deleted_[i] is the deletable size of the oldest i ledgers. Stops at the first ledger for which that is unknown.
+  std::vector<std::int64_t> deleted_;
 };
 
 bool all_caught_up(const Topic& topic) {

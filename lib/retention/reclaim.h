@@ -31,6 +31,7 @@ struct TrimBehavior {
 
 TrimBehavior trim_behavior_of(std::string_view version);
 
+// The inputs for predicting which of a topic's ledgers the broker deletes.
 struct Topic {
   const model::Ledgers* ledgers = nullptr;
   std::vector<model::Position> durable;       // mark-delete positions of all durable cursors
@@ -41,7 +42,7 @@ struct Topic {
   // last ledger is closed with a new timestamp, and cursors skip fully acknowledged ledgers. Predictions omit the last
   // ledger if its size is unknown.
   bool unloaded = false;
-  bool offloaded_only = false;  // see offloaded_part()
+  bool offloaded_only = false;  // if true, predictions count only ledgers in tiered storage
 };
 
 // Returns a copy of `topic` for which the predictions of freed bytes count only ledgers in tiered storage.
