@@ -37,7 +37,8 @@ bool all_healthy_and_connected(const SubscriptionCounts& counts) {
          counts.muted.total() == 0;
 }
 
-// True if the subscription as a whole may be plannable although a partition is not, or the reverse.
+// True if merging the partitions may change whether the cleanup plan lists the subscription, for example because it is
+// abandoned on only some partitions.
 bool differs_by_partition(const Subscription& subscription) {
   static const auto kAbandonedUnusedOrSuspect = model::StateSet::where(model::is_abandoned_unused_or_suspect);
   const auto& partitions = subscription.partitions;
@@ -45,14 +46,14 @@ bool differs_by_partition(const Subscription& subscription) {
          (partitions.in_state < partitions.count || !is_plannable(subscription));
 }
 
-// Makes all names in `topic` point into its row.
+// Repoints the string_views in `topic` to the names stored in `row`, so that they stay valid without the TopicView.
 void take_names_from(const TopicRow& row, Topic& topic) {
   Totals totals;
   StorageOwners owners;
   std::vector<std::string_view> names;
   row.read_totals(totals, owners, &names);
   topic.name = row.name();
-  std::shared_ptr<model::Tie> tie;  // all verdicts of a topic share one
+  std::shared_ptr<model::Tie> tie;  // all tied cursors of a topic share one Tie object
   for (std::size_t i = 0; i < names.size(); ++i) {
     auto& verdict = topic.cursors[i];
     verdict.topic = topic.name;
@@ -65,7 +66,8 @@ void take_names_from(const TopicRow& row, Topic& topic) {
   for (auto& name : tie->cursors) name = topic.find(name)->cursor;
 }
 
-// Releasing a row is an atomic operation, so without the prefetch the CPU would wait for each one in turn.
+// Deletes the rows, prefetching ahead. Each row decrements an atomic reference count, so the CPU would otherwise stall
+// on one cache miss per row.
 void delete_rows(std::vector<TopicRow>* rows) {
   for (; rows->size() > kPrefetchDistance; rows->pop_back()) (*rows)[rows->size() - kPrefetchDistance].prefetch();
   delete rows;

@@ -22,8 +22,8 @@ struct ReuseHints {
 // thread-safe.
 class Builder {
  public:
-  // `previous` is the result of the previous poll, or null. It and `out` must outlive the builder, and `out.at_ms` must
-  // be set. `max_detail_bytes` limits the memory of the detailed topics and their findings.
+  // `previous` is the result of the previous poll, or null. `previous` and `out` must outlive the builder, and
+  // `out.at_ms` must be set. `max_detail_bytes` limits the memory used by keep_details().
   Builder(Evaluation& out, const Evaluation* previous, std::size_t topics, std::size_t max_detail_bytes);
 
   // Makes `name` the current topic. Returns its hints from the previous poll, or nullptr if it is new.
@@ -39,7 +39,7 @@ class Builder {
   // critical finding are kept first, followed by those with the most reclaimable bytes. The others are counted in
   // Evaluation::omitted.
   void keep_details(Topic topic, std::vector<model::Finding> findings);
-  // Replaces keep_details() for all topics of an evaluation without a memory limit. `topic.view` may be null, and then
+  // Like keep_details(), but ignores the memory limit. Do not mix the two in one evaluation. If `topic.view` is null,
   // the names in `topic` need to be valid only during the call.
   void keep_without_limit(Topic topic, std::vector<model::Finding> findings);
 
@@ -58,7 +58,7 @@ class Builder {
   static bool ranks_higher(const DetailedTopic& a, const DetailedTopic& b);
   void omit(const DetailedTopic& details);
   void store(std::size_t row, TopicPtr topic, std::vector<model::Finding> findings);
-  // `partitions` are indices in `rows_`.
+  // Adds the totals of one partitioned topic to `sum`. `partitions` are indices in `rows_`.
   void add_partitioned_topic(std::span<const std::size_t> partitions, Totals& sum);
   // Adds row `first` and the following rows of its folder (see model::is_in_folder) to their namespace's totals.
   // `added` marks the partitions that are already counted. Returns the index of the next row.

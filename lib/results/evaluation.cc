@@ -11,8 +11,8 @@
 namespace tidemark::results {
 namespace {
 
-// Checks the conditions that need no verdicts. Every row with a matching cursor passes. A matching subscription has at
-// least one partition that passes.
+// A cheap pre-filter that does not unpack the row's verdicts. Returns true for every row with a matching cursor, and
+// for at least one partition of every matching subscription.
 bool may_match(const Filter& filter, const TopicRow& row) {
   const auto has_any = [&](model::StateSet states) { return states.empty() || states.intersects(row.states); };
   const bool needs_notable = filter.notable || !filter.group.empty();
@@ -164,7 +164,7 @@ Error Evaluation::not_found(std::string_view topic, std::string_view object, std
 }
 
 bool Evaluation::is_mostly_unknown() const {
-  // System topics stay readable during an outage, and are half of the topics in a small cluster.
+  // Leave out system topics. They stay readable during an outage, and can be half of a small cluster's topics.
   const auto application_topics = coverage.listed - totals_.topics.system;
   const auto unread = totals_.topics.unread_positions;
   return 2 * coverage.unknown > coverage.listed ||

@@ -1,6 +1,6 @@
 #pragma once
-// The only way to read the outcome of a poll. Most topics are stored packed and are unpacked one at a time, so the
-// memory of a read does not depend on the size of the cluster.
+// Read access to the results of a poll. Most topics are stored packed and are unpacked one at a time, so reading them
+// needs the same amount of memory for any cluster size.
 
 #include <array>
 #include <cstddef>
@@ -43,9 +43,10 @@ struct Topic {
   std::vector<model::CursorVerdict> cursors;  // sorted by name, like `view->cursors`
   // Only the topics in Evaluation::detailed_topics() can have a view, and only their verdicts have `details`.
   std::shared_ptr<const model::TopicView> view;
-  // Set only for a detailed topic that has dated ledgers or a growing backlog, and a known publish rate.
+  // The inputs for forecasting the topic's size. Set only for a topic in Evaluation::detailed_topics() that has a known
+  // publish rate, and ledger close times or a growing backlog.
   std::optional<TopicProjection> projection = {};
-  bool needed_by_rule = false;  // detect::Rule::needs_topic has selected the topic, so it has a view
+  bool needed_by_rule = false;  // a cluster-wide rule reads `view`; see detect::Rule::needs_topic
 };
 using TopicPtr = std::shared_ptr<const Topic>;
 
@@ -59,8 +60,8 @@ struct OmittedFindings {
 
 // A failure of the cluster that must be repaired before a cleanup can work.
 struct Outage {
-  std::string cause;   // whole sentences
-  std::string remedy;  // an instruction without a capital letter or a period
+  std::string cause;   // what has failed, in whole sentences
+  std::string remedy;  // how to repair the failure; lowercase and without a final period
 };
 
 // The complete result of one poll. It is immutable once detect::evaluate() has returned it, so threads can share it.
@@ -111,7 +112,7 @@ class Evaluation : public model::Measurements {
   model::Coverage coverage;
   std::map<std::string, model::Coverage> coverage_by_namespace;
   Growth growth;
-  std::vector<DiskForecast> disks;  // those whose usage is known, sorted by bookie and then by directory
+  std::vector<DiskForecast> disks;  // the disks whose usage is known, sorted by bookie and directory
   std::size_t reused_topics = 0;    // unchanged topics that were not evaluated again
   std::size_t traffic_topics = 0;   // topics for which only the traffic was updated
 

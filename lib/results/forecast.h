@@ -50,21 +50,22 @@ inline std::string_view name_of(GrowthCause cause) {
   return "unexplained";
 }
 
-// How sure it is that a backlog keeps growing. One scan cannot tell a periodic job from a new leak.
+// How likely a backlog is to keep growing. A single scan cannot tell a periodic job between two runs from a newly
+// abandoned subscription.
 enum class Permanence : std::uint8_t {
   kLasting,  // older than detect.abandoned_after, or belongs to a job with a known schedule
   kYoung,    // younger than detect.abandoned_after, so it may belong to a weekly job
   kSameDay,  // at most about a day old, so it may belong to a nightly job
 };
 
-// What a forecast assumes about the backlogs that are not Permanence::kLasting. They are in the order of how fast
-// they fill the disks.
+// What a forecast assumes about recent backlogs (Permanence::kYoung and kSameDay), whose consumers may still return.
+// Ordered from the slowest to the fastest disk growth.
 enum class Scenario : std::uint8_t {
-  kNone,           // they keep their size, and so do the jobs whose schedule is known
-  kJobsReturn,     // they belong to weekly and nightly jobs
-  kYoungLevelOff,  // the young ones grow until they are as old as detect.abandoned_after
-  kYoungContinue,  // the young ones keep growing
-  kAllContinue,    // those of the same day also keep growing
+  kNone,           // recent backlogs, and those of jobs with a known schedule, keep their size
+  kJobsReturn,     // weekly and nightly jobs return and consume the recent backlogs
+  kYoungLevelOff,  // kYoung backlogs grow until they are as old as detect.abandoned_after
+  kYoungContinue,  // kYoung backlogs keep growing
+  kAllContinue,    // kYoung and kSameDay backlogs keep growing
 };
 inline constexpr std::array kScenarios{Scenario::kNone, Scenario::kJobsReturn, Scenario::kYoungLevelOff,
                                        Scenario::kYoungContinue, Scenario::kAllContinue};
@@ -76,30 +77,31 @@ struct BacklogProjection {
   Permanence permanence = Permanence::kLasting;
   double bytes = 0;
   double bytes_per_day = 0;
-  double max_bytes = kUnlimited;  // where a backlog quota stops it
+  double max_bytes = kUnlimited;  // the size at which a backlog quota stops the growth
   double max_days = kUnlimited;   // the age at which a TTL or backlog quota drops its messages
-  double days_until_old = 0;      // until it is as old as detect.abandoned_after
-  // The time between two runs of a job, and until the next one. For Permanence::kLasting, this is the learned schedule.
-  // Otherwise it is the nightly or weekly one that fits the age. It is 0 if the backlog cannot be that of a job.
+  double days_until_old = 0;      // days until the backlog is as old as detect.abandoned_after
+  // If a periodic job may consume the backlog: the days between its runs, and until its next run. Otherwise 0. For
+  // Permanence::kLasting, the schedule is learned from history. For a recent backlog, a nightly or weekly schedule is
+  // assumed, depending on the backlog's age.
   double period_days = 0;
   double days_until_run = 0;
 };
 
 // What a topic has published and is expected to publish; see detect::published_by(). Sizes are logical.
 struct Traffic {
-  // Both values count from the time when the ledgers were read, so neither is positive.
+  // A past time and the bytes published by then. Both are relative to when the ledgers were read, so both are <= 0.
   struct Point {
     double day = 0;
     double bytes = 0;
   };
 
   double bytes_per_day = 0;  // the expected mean publish rate
-  double age_days = 0;       // since the ledgers were read, which is also when the first cycle starts
+  double age_days = 0;       // days since the ledgers were read; `cycle` starts at that time
   double cycle_days = 0;
-  // The bytes by which the traffic is ahead of its mean, in equal steps from the start of a cycle to its end. Empty if
-  // the rate is constant.
+  // The repeating traffic pattern, sampled at equal steps over `cycle_days`. Each value is the bytes published so far
+  // in the cycle, minus what the mean rate would have published. Empty if the rate is constant.
   std::vector<float> cycle = {};
-  std::vector<Point> past = {};  // oldest first; empty unless data expires by age
+  std::vector<Point> past = {};  // publish history, oldest first; empty unless data expires by age
 };
 
 // What determines the future size of one topic or partition. Sizes are logical and include tiered storage.
@@ -112,10 +114,10 @@ struct TopicProjection {
   double max_retained_bytes = 0;
   double retention_days = kUnlimited;
   std::vector<BacklogProjection> backlogs;
-  bool has_own_retention = false;  // the policy is set on the topic
+  bool has_own_retention = false;  // the retention policy is set at the topic level
 };
 
-// The subscriptions of one name pattern, or the retained data, in one namespace.
+// One contributor to disk growth in a namespace: the backlogs of similarly named subscriptions, or retained data.
 struct GrowthSource {
   GrowthCause cause = GrowthCause::kRetention;
   Permanence permanence = Permanence::kLasting;
@@ -123,18 +125,18 @@ struct GrowthSource {
   std::string group;           // the name or name pattern of the cursors; empty for retained data
   double bytes_per_day = 0;    // the mean of the next ten days, with all copies; negative if data expires
   std::string topic = {};      // set for the retained data of a topic that has its own policy
-  double bytes_in_a_year = 0;  // the whole growth of retained data, which its policy may end sooner
+  double bytes_in_a_year = 0;  // growth of retained data in the next year, capped by its retention policy
 };
 
 // The expected growth of all monitored topics at their current publish rates. Sizes count all copies.
 struct Growth {
-  // For each Scenario, the bytes gained by each of detect::forecast_days().
+  // gained_bytes[scenario][i] is the expected growth from now until day detect::forecast_days()[i].
   std::array<std::vector<double>, kScenarios.size()> gained_bytes;
   std::vector<GrowthSource> sources;  // fastest first
   double projected_bytes = 0;         // the present size of the data whose growth is projected above
   double unknown_bytes = 0;           // topic data whose growth is unknown, and therefore missing above
-  double fluctuation_bytes = 0;       // about how far the topics that do not grow can rise for a moment
-  // Sentences on growth that the dates omit. Empty if little is missing.
+  double fluctuation_bytes = 0;       // estimated temporary rise of the topics that have no lasting growth
+  // A warning for the user that the forecast omits some growth. Empty if it omits little.
   std::string caveat;
 };
 
@@ -155,21 +157,22 @@ struct Disk {
 struct DiskForecast : Disk {
   // The measured growth per day that no topic explains. Empty while the history is too short.
   std::optional<double> unexplained_per_day;
-  // For each of detect::forecast_days(), how far the measured daily cycle is above the projection. May be empty.
+  // For each of detect::forecast_days(), the usage that recurring daily peaks add to the trend. May be empty.
   std::vector<double> peaks = {};
   // When the disk reaches its limit. Empty if it does not, or if that is far off and much of the growth is unknown.
   std::optional<TimeMs> full_ms = {};
-  Scenario scenario = Scenario::kJobsReturn;  // what `full_ms` assumes; other scenarios make it conditional
-  // Set if a further condition gives a noticeably earlier date than `full_ms`.
+  Scenario scenario = Scenario::kJobsReturn;  // the assumption about recent backlogs behind `full_ms`
+  // When the disk fills in the more pessimistic `earlier_scenario`. Set only if noticeably earlier than `full_ms`.
   std::optional<TimeMs> earlier_ms = {};
   Scenario earlier_scenario = Scenario::kYoungContinue;
-  // Set if `full_ms` is conditional, but the disk fills within 30 days even if those backlogs stop growing.
+  // When the disk fills even if recent backlogs stop growing. Set only if that is within 30 days and `full_ms` assumes
+  // that they keep growing.
   std::optional<TimeMs> later_ms = {};
   bool rises_fast = false;  // `full_ms` extrapolates the last hours, not the topics' projections
-  double per_day = 0;       // the mean growth until `full_ms`, or else in the next ten days
+  double per_day = 0;       // mean daily usage growth until `full_ms`, or over ten days if that is empty
   model::Severity severity = model::Severity::kInfo;  // how urgent `full_ms` is; all outputs and alerts use it
 
-  // False if neither the topics nor the history say anything about this disk.
+  // True if the disk's growth can be forecast, from either the topics' growth or the disk's usage history.
   bool is_known() const { return usage_per_new_byte > 0 || unexplained_per_day || rises_fast; }
 };
 

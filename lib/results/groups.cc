@@ -130,7 +130,7 @@ class JointRemoval {
     return set;
   }
 
-  // `into` may be null.
+  // Merges two sets of overlapping groups and returns the combined set. `into` may be null.
   std::shared_ptr<Overlapping> merge(std::shared_ptr<Overlapping> into, std::shared_ptr<Overlapping> from) {
     if (!into || into == from) return from;
     if (into->groups.size() < from->groups.size()) into.swap(from);
@@ -212,8 +212,8 @@ std::vector<Group> ranked_groups(const Evaluation& evaluation, const GroupQuery&
     }
   });
   for (auto& [key, group] : groups) {
-    // Almost every leak shares its newest ledgers with an idle nightly job. Report an overlap with idle groups only if
-    // they pin more than half of what this group could free.
+    // Almost every abandoned subscription shares its newest ledgers with some idle nightly job. To avoid noise, report
+    // an overlap with idle groups only if they pin more than half of what this group could free.
     auto& removal =
         2 * of_listed.bytes_depending_on(group) >= with_idle.bytes_depending_on(group) ? of_listed : with_idle;
     group.overlap = removal.overlap_of(group);

@@ -20,9 +20,9 @@ namespace tidemark::results {
 struct Overlap {
   static constexpr std::size_t kMaxNames = 3;
 
-  std::vector<std::string> names;  // up to kMaxNames of them
+  std::vector<std::string> names;  // the names of up to kMaxNames overlapping groups
   std::size_t count = 0;
-  std::int64_t joint_bytes = 0;  // what removing the group and all of them frees
+  std::int64_t joint_bytes = 0;  // bytes freed by removing this group and all overlapping groups
 };
 
 // The subscriptions of a namespace that have no consumer and whose names differ only in a generated part.
@@ -34,7 +34,7 @@ struct Group {
 
   Subscription worst;  // the most urgent member; see compare_urgency()
   StateCounts members;
-  std::size_t listed = 0;         // members for which GroupQuery::is_listed holds
+  std::size_t listed = 0;         // members that the cleanup plan lists; see GroupQuery::is_listed
   std::size_t unlisted_idle = 0;  // other members that are idle or suspect, and neither silenced nor protected
   std::size_t silenced = 0;
   std::size_t protected_members = 0;
@@ -50,19 +50,20 @@ struct Group {
   std::optional<std::int64_t> backlog_age_ms;  // the age of the oldest backlog of any member
   // Members on the same topic pin the same messages, so each topic counts once.
   PinnedTotals pinned;
-  std::optional<std::int64_t> growth_bytes_per_day;  // of the topics where it is known; see model::CursorVerdict
+  std::optional<std::int64_t> growth_bytes_per_day;  // backlog growth, summed over the topics where it is known
   std::size_t topics = 0;
   // The pinned bytes and names of up to kMaxTopics topics, largest first.
   std::vector<std::pair<std::optional<std::int64_t>, std::string_view>> largest_topics;
 
-  // Only ranked_groups() sets the remaining members.
+  // The fields below are set by ranked_groups(), but not by find_groups().
 
-  // The group's size: what removing its listed members frees. If none is listed, its idle and suspect members
-  // count instead. Empty for a subscription that is in no group, unless lacks_consumer() holds.
+  // Bytes freed by removing the members that the cleanup plan lists, or the idle and suspect members if it lists none.
+  // Empty for an ungrouped subscription, unless lacks_consumer() is true for it.
   std::optional<std::int64_t> frees_bytes;
   bool frees_complete = true;  // false if `frees_bytes` leaves out a partition
   std::optional<Overlap> overlap;
-  // `frees_bytes` plus the ledgers that the group shares with others. Pinned bytes replace a size that is unknown.
+  // The sort key: `frees_bytes` plus the ledgers shared with overlapping groups. Where the freed bytes are unknown, the
+  // pinned bytes are used.
   std::int64_t rank_bytes = 0;
 };
 
@@ -88,7 +89,7 @@ std::vector<Group> ranked_groups(const Evaluation& evaluation, const GroupQuery&
 // Describes a subscription that is in no group, such as a stalled one, so that it can be ranked among the groups.
 Group group_of_one(const Subscription& subscription, TimeMs now);
 
-// The order of ranked_groups(). It is a total order.
+// True if ranked_groups() lists `a` before `b`: larger groups first, with ties finally broken by name.
 bool ranks_before(const Group& a, const Group& b);
 
 }  // namespace tidemark::results

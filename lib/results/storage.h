@@ -1,5 +1,5 @@
 #pragma once
-// Where the space on the bookies' disks went. All types are plain values that may be read from several threads.
+// A breakdown of the bookies' used disk space by cause. All types are plain values that several threads may read.
 
 #include <array>
 #include <cstddef>
@@ -99,9 +99,9 @@ struct DiskUse {
   // Deleted ledgers in entry logs that await compaction. Empty if the bookies report too little to tell.
   std::optional<std::int64_t> deleted_bytes;
   bool deleted_is_estimate = false;
-  // Live on the bookies at their last garbage collection, but in no topic: orphan ledgers, and ledgers that were
-  // deleted since. Empty if a topic could not be read, other instances monitor some, or the bookies report too little
-  // to tell.
+  // Ledgers that the bookies kept at their last garbage collection, but that belong to no topic: orphan ledgers, and
+  // ledgers deleted since. Empty if a topic could not be read, other Tidemark instances monitor some of the topics, or
+  // the bookies report too little to tell.
   std::optional<std::int64_t> unreferenced_bytes;
   // Everything else, such as indexes, journals and other files on the same disks. It is negative if
   // the bookies have not yet written all topic data to their ledger disks. Empty if a topic could not be read.
@@ -111,7 +111,7 @@ struct DiskUse {
 struct Storage {
   // Whether whole topics may be missing from `stored`.
   bool lacks_topics() const { return unmeasured_topics > 0 || has_unread_lists; }
-  // Returns `disks`, or else `unsized_disks`, or else empty values.
+  // Returns the best available breakdown of the disk space: `disks`, else `unsized_disks`, else an empty DiskUse.
   DiskUse known_disk_use() const { return disks.value_or(unsized_disks.value_or(DiskUse{})); }
   // Wraps a sum over the topics, marking it as a lower bound if topics may be missing.
   MeasuredBytes measured(std::int64_t bytes) const { return {bytes, !lacks_topics() && unmeasured_last_ledgers == 0}; }
@@ -121,23 +121,25 @@ struct Storage {
   // is unknown. `stored` lacks these bytes, or has those of an earlier poll.
   std::int64_t unmeasured_topics = 0;
   std::int64_t unmeasured_last_ledgers = 0;
-  bool has_unread_lists = false;  // see model::Snapshot
+  bool has_unread_lists = false;  // a list of tenants, namespaces or topics could not be read
   // True while topic sizes are being read for the first time. The metrics omit the totals meanwhile, because partial
   // totals after a restart would look like freed space.
   bool is_first_pass = false;
-  // Largest first, and only those that store data. The owner with an empty name has all data without a known owner.
+  // Stored bytes per namespace, owner and topic, largest first and without empty entries. Data without a known owner is
+  // listed under an empty owner name.
   std::vector<StorageShare> namespaces;
   std::vector<StorageShare> owners;
   std::vector<StorageShare> largest_topics;
-  std::optional<DiskUse> disks;  // empty if they cannot be compared with the topics; `not_seen` then says why
-  // Set instead of `disks` by the shard or companion that reads the bookies. Its remainder includes the topics of the
-  // other instances, so it is only exported to Prometheus, whose recording rules subtract them.
+  std::optional<DiskUse> disks;  // empty if disk usage cannot be compared with topic sizes; see `why_no_disks`
+  // Set instead of `disks` if several Tidemark instances share the cluster and this one reads the bookies. Its
+  // `remainder_bytes` includes the other instances' topics, so it is only exported to Prometheus, where recording rules
+  // subtract those topics.
   std::optional<DiskUse> shared_disks;
   // Set instead of `disks` if a disk size is unknown. Its capacity, used space and remainder are too rough to be shown.
   std::optional<DiskUse> unsized_disks;
   // One sentence for each part of the storage that could not be measured, with the reason.
   std::vector<std::string> not_seen;
-  // The sentences of `not_seen` about data that is part of the remainder. They matter only if that is large.
+  // The sentences of `not_seen` that explain DiskUse::remainder_bytes. They matter only if the remainder is large.
   std::vector<std::string> remainder_notes;
   std::string why_no_disks;  // the sentence of `not_seen` that says why `disks` is empty
 };

@@ -38,7 +38,8 @@ Storage StorageRanking::finish(const Evaluation& evaluation) && {
   Storage storage;
   const auto& all = evaluation.totals().topics;
   storage.stored = all.stored;
-  storage.unmeasured_topics = all.unknown_size + evaluation.coverage.listed - all.topics;  // adds the untracked ones
+  // Topics that are listed but not tracked have no known size either.
+  storage.unmeasured_topics = all.unknown_size + evaluation.coverage.listed - all.topics;
   storage.unmeasured_last_ledgers = all.unknown_last_ledger;
   for (const auto& [name, ns] : evaluation.namespaces()) storage.namespaces.push_back({name, ns.topics.stored});
   for (const auto& [name, stored] : owners_) storage.owners.push_back({name, stored});

@@ -16,9 +16,9 @@ class StorageRanking {
  public:
   static constexpr std::size_t kLargestTopics = 20;
 
-  // Call once for each partition or non-partitioned topic.
+  // Attributes the stored bytes to their owners. Call once for each partition or non-partitioned topic.
   void add_owners(const StorageOwners& owners, const StoredBytes& stored);
-  // Call once for each topic, with the sum of its partitions.
+  // Adds the topic to the ranking if it is among the largest. Call once per topic, with the sum of its partitions.
   void add_topic(std::string_view name, const StoredBytes& stored);
   // True if add_topic() would ignore a topic of this size.
   bool is_too_small(std::int64_t stored_bytes) const { return stored_bytes <= min_topic_bytes_; }

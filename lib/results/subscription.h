@@ -1,5 +1,5 @@
 #pragma once
-// The one definition of a subscription on a partitioned topic, and the one way to select subscriptions and cursors.
+// Merges a subscription's cursors across partitions, and filters subscriptions and cursors.
 
 #include <compare>
 #include <string>
@@ -40,9 +40,9 @@ struct PartitionMerger {
 
 // Selects cursors or subscriptions. An unset member does not filter.
 struct Filter {
-  // Checks the members that depend only on the name of a topic or partition.
+  // True if the topic or partition passes the `tenant`, `ns` and `topic` filters.
   bool matches_topic(std::string_view topic_name) const;
-  // Checks `name` and `search`.
+  // True if the topic and cursor names pass the `name` and `search` filters.
   bool matches_names(std::string_view topic_name, std::string_view cursor) const;
   bool matches(const model::CursorVerdict& verdict) const;
 
@@ -55,14 +55,14 @@ struct Filter {
   model::StateSet states = {};            // compared with last_known_state()
   model::StateSet partition_states = {};  // selects subscriptions that are in one of these states on any partition
   std::string owner = {};
-  std::string group = {};  // see group_of()
+  std::string group = {};  // a group name such as "web-*"; see group_of()
   // Skips the topics that have no finding, or whose findings were omitted because of memory.max_bytes. This bounds the
   // memory of what a caller collects. See Evaluation::detailed_topics().
   bool detailed = false;
   bool notable = false;  // selects the cursors for which model::is_notable() holds
 };
 
-// Selects the states that are findings.
+// Returns a filter for the cursors whose state is reported as a finding, such as `abandoned` or `stalled`.
 inline Filter with_findings() { return {.states = model::StateSet::where(model::is_finding)}; }
 
 }  // namespace tidemark::results

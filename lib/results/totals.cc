@@ -59,8 +59,8 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
     const auto* merged = find_sorted(subscriptions, cursor.cursor, &CursorVerdict::cursor);
     const auto& subscription = merged != nullptr ? *merged : cursor;
     if (!is_plannable(subscription)) {
-      // This cursor stays, which limits what the plan frees. Without merged partitions, the topic's sizes already
-      // reflect that.
+      // The plan keeps this cursor, which caps the reclaimable bytes. If no partitions were merged,
+      // `topic_reclaimable_bytes` already includes that cap.
       if (&subscription == &cursor) continue;
       const auto limit = cursor.freed_if_kept_bytes.value_or(is_plannable(cursor) ? 0 : INT64_MAX);
       max_reclaimable = std::min(max_reclaimable, limit);
@@ -78,7 +78,8 @@ PinnedTotals PinnedTotals::of_topic(std::span<const CursorVerdict> cursors,
   }
   if (has_plannable && !sum.reclaimable_bytes) sum.unsized_topics = 1;
   if (sum.reclaimable_bytes > max_reclaimable) sum.reclaimable_bytes = max_reclaimable;
-  sum.offloaded.reclaimable = std::min(sum.offloaded.reclaimable, max_reclaimable);  // the oldest ledgers are offloaded
+  // The same cap applies to the offloaded part, because brokers both offload and delete the oldest ledgers first.
+  sum.offloaded.reclaimable = std::min(sum.offloaded.reclaimable, max_reclaimable);
   return sum;
 }
 

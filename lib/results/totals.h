@@ -45,7 +45,7 @@ struct TopicTotals {
   std::int64_t unread_positions = 0;     // topics that lack only the position of an idle subscription
   std::int64_t unknown_size = 0;         // topics that are missing from `stored`, or have an outdated size there
   std::int64_t unknown_last_ledger = 0;  // topics whose last ledger is missing from `stored`
-  std::int64_t unsafe_expiration = 0;    // topics with a subscription for which must_not_expire() holds
+  std::int64_t unsafe_expiration = 0;    // topics with a subscription that expiration must not delete
   StoredBytes stored;
   std::int64_t extra_copies_bytes = 0;  // the size of `stored` times (write quorum - 1)
 
@@ -95,8 +95,8 @@ struct PinnedTotals {
   // reclaimable, because a cleanup plan removes a subscription from all partitions or from none.
   static PinnedTotals of_topic(std::span<const model::CursorVerdict> cursors,
                                std::span<const model::CursorVerdict> subscriptions = {});
-  // Adds a cursor of the same topic, which matters only if it pins the most. A shadow topic stores nothing, so it
-  // counts as 0.
+  // Raises the pinned bytes to those of `cursor`, which must be on the same topic, if it pins more. Sets them to 0 for
+  // a shadow topic, which stores no data of its own.
   void include_pinned(const model::CursorVerdict& cursor);
   PinnedTotals& operator+=(const PinnedTotals& other);
 };
@@ -118,7 +118,7 @@ struct SubscriptionCounts {
   StateCounts muted;           // the part of `by_state` for which is_muted() holds
   std::int32_t connected = 0;  // the subscriptions that are known to have a consumer
 
-  // Ignores a cursor that is not a durable subscription.
+  // Counts one subscription. Ignores readers and internal cursors.
   void add(const model::CursorVerdict& subscription);
   SubscriptionCounts& operator+=(const SubscriptionCounts& other);
 };

@@ -29,7 +29,8 @@ void swap_relative_times(CursorVerdict& verdict, TimeMs now) {
   }
 }
 
-// An empty group is stored as the cursor name and the reverse, because an unhealthy cursor is usually its own group.
+// Saves space: an unhealthy cursor's group name usually equals its own name, so that case is stored as an empty string,
+// and an empty group as the cursor name. Applying the function twice restores the verdict.
 void swap_own_group(CursorVerdict& verdict, std::string_view cursor) {
   if (verdict.state == model::State::kOk) return;
   if (verdict.group.empty() || verdict.group == cursor)
@@ -83,7 +84,7 @@ void read_summary(std::string_view summary, Totals& totals, StorageOwners& owner
   in.read(owners);
 }
 
-// Totals can only be added, so this multiplies by doubling.
+// Returns `totals` times `count`. Uses repeated doubling, because Totals supports only addition.
 Totals multiplied(const Totals& totals, std::size_t count) {
   if (count == 1) return totals;
   const auto half = multiplied(totals, count / 2);
@@ -95,7 +96,7 @@ Totals multiplied(const Totals& totals, std::size_t count) {
 
 }  // namespace
 
-// The bytes are the name, the summary, the load state, the cursor names and the verdicts.
+// Packs these fields in order: topic name, summary(), load state, cursor names, verdicts.
 TopicRow::TopicRow(const Topic& topic, TimeMs now, const TopicRow* previous)
     : notable(std::ranges::any_of(topic.cursors, model::is_notable)) {
   auto totals = topic.totals;
@@ -146,7 +147,7 @@ void TopicRow::unpack(TimeMs now, Topic& topic) const {
   topic.cursors.resize(in.read<std::size_t>());
   for (auto& verdict : topic.cursors) in.read(verdict.cursor);
   std::string_view encoded;
-  std::shared_ptr<model::Tie> tie;  // all verdicts of a topic share one
+  std::shared_ptr<model::Tie> tie;  // all tied cursors of a topic share one Tie object
   for (auto& verdict : topic.cursors) {
     if (const auto own = in.read<std::string_view>(); !own.empty()) encoded = own;
     const auto name = verdict.cursor;
@@ -174,7 +175,7 @@ void AlikeRows::read_totals(Totals& sum, StorageOwners& owners) const {
   Totals each;
   read_summary(summary_, each, owners);
   sum = multiplied(each, count_);
-  // These two are packed per stored byte, not per topic.
+  // These two fields are packed as values per stored byte, so scale them by the stored bytes instead of the row count.
   sum.topics.stored = each.topics.stored;
   sum.topics.extra_copies_bytes = each.topics.extra_copies_bytes;
   restore_traffic(traffic_, sum.topics);

@@ -1,5 +1,5 @@
 #pragma once
-// Private to lib/results.
+// The compact in-memory form of a topic's results. Private to lib/results.
 
 #include <cstddef>
 #include <cstdint>
@@ -23,12 +23,12 @@ class TopicRow {
   std::string_view name() const;
   // The packed totals and owners, without `traffic`.
   std::string_view summary() const;
-  // Overwrites `totals` and `owners`, and `cursor_names` unless it is null.
+  // Unpacks the topic's totals and owners, and its cursor names unless `cursor_names` is null.
   void read_totals(Totals& totals, StorageOwners& owners, std::vector<std::string_view>* cursor_names = nullptr) const;
-  // Overwrites `topic`. `now` is Evaluation::at_ms.
+  // Unpacks the whole row into `topic`. `now` is the poll time, Evaluation::at_ms.
   void unpack(TimeMs now, Topic& topic) const;
 
-  // Ignores `traffic`.
+  // True if both rows hold the same packed result. Does not compare `traffic`.
   bool has_same_result(const TopicRow& other) const { return bytes_.view() == other.bytes_.view(); }
   // Prefetches the name and the totals.
   void prefetch() const { bytes_.prefetch(kTypicalHeadBytes); }
@@ -39,7 +39,7 @@ class TopicRow {
   model::StateSet states;            // the last_known_state() of each cursor
   bool notable = false;              // model::is_notable() holds for a cursor
   bool detailed = false;             // the topic is in Evaluation::detailed_topics()
-  std::uint32_t detailed_index = 0;  // its position there
+  std::uint32_t detailed_index = 0;  // the topic's index in Evaluation::detailed_topics()
 
  private:
   static constexpr std::size_t kTypicalHeadBytes = 128;
@@ -51,9 +51,9 @@ class TopicRow {
 // summaries. The rows must outlive this object.
 class AlikeRows {
  public:
-  // `row.traffic.stored_bytes` must be positive.
+  // Adds a row to the sum. `row.traffic.stored_bytes` must be positive.
   void add(const TopicRow& row);
-  // Overwrites `sum` and `owners`. At least one row must have been added.
+  // Writes the rows' summed totals to `sum` and their common owners to `owners`. Requires at least one row.
   void read_totals(Totals& sum, StorageOwners& owners) const;
 
  private:
