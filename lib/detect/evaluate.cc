@@ -34,7 +34,7 @@ void update_bookie_history(const model::Snapshot& snapshot, history::History& hi
   observe_garbage(snapshot, history.series());
 }
 
-// Whether a topic without a finding is one of the detailed topics.
+// True if `detail` asks to keep the topic's details even when the topic has no finding.
 bool is_selected(DetailLevel detail, const results::Topic& topic) {
   switch (detail) {
     case DetailLevel::kFindings:
@@ -50,7 +50,8 @@ bool is_selected(DetailLevel detail, const results::Topic& topic) {
   return true;
 }
 
-// The advice reads the policies behind a rule's finding, and the consumers of a slow or stuck subscription.
+// True if lib/advice will need the topic's TopicView: to read the policies behind a rule's finding, or the consumers of
+// a slow or stuck subscription.
 bool advice_reads_view(const results::Topic& topic, std::span<const model::Finding> findings) {
   const auto may_have_consumers = [](const auto& verdict) {
     return is_notable(verdict) && !is_consumerless(verdict.state);
@@ -100,7 +101,8 @@ class TopicPass {
     }
     if (!hints.steady) return false;
     const auto& view = topics_.traffic_view(index);
-    if (view.total_bytes <= 0) return false;  // an empty topic changes TopicTotals::empty
+    // Evaluate an empty topic in full, so that it is counted in TopicTotals::empty.
+    if (view.total_bytes <= 0) return false;
     const auto update = walk_.observe_traffic(name, view, previous_ms);
     if (!update || reuse_.has_unexplained_growth(update->history)) return false;
     const auto traffic = traffic_of(view);
@@ -113,7 +115,8 @@ class TopicPass {
   void evaluate(std::size_t index, bool comparable) {
     auto view = topics_.view(index);
     const auto unpacked = walk_.observe(*view);
-    if (!view->segment_of.empty()) return;  // it is evaluated as a part of the scalable topic, which needs its history
+    // For a segment, only the history is updated. The segment is evaluated as part of its scalable topic.
+    if (!view->segment_of.empty()) return;
     const auto writes = context_.store.writes();
     for (const auto* rule : all_rules()) {
       if (rule->update_topic != nullptr && !view->scalable) rule->update_topic(context_, *view);
@@ -136,7 +139,7 @@ class TopicPass {
       builder_.set_hints({change == Change::kNone ? reuse_.valid_until(unpacked.topic.topic_level) : 0,
                           change != Change::kCursors && reuse_.has_plain_traffic(topic)});
     }
-    topic.view.reset();  // lets the source reuse its memory
+    topic.view.reset();  // lets the TopicSource reuse the view's memory for the next topic
   }
 
   void keep_for_report(results::Topic topic, std::vector<model::Finding> findings) {

@@ -15,8 +15,8 @@ namespace tidemark::detect {
 
 // Selects the topics whose view and verdict details are kept. See results::Evaluation::detailed_topics().
 enum class DetailLevel : std::uint8_t {
-  kFindings,   // those with a finding
-  kUnhealthy,  // also those with a cursor in the state `unknown`, or a subscription without a consumer
+  kFindings,   // topics with a finding
+  kUnhealthy,  // also topics with a cursor in the state `unknown`, or a subscription without a consumer
   // Like kUnhealthy, for a result that is only printed. A topic keeps its view and its new history only if a cluster
   // rule or the advice reads them, so neither a plan nor another poll can follow. Ignores `max_detail_bytes`.
   kReport,
@@ -30,7 +30,7 @@ struct EvaluateOptions {
   // it while only their traffic changes; see RowReuse. If both are null, every topic is evaluated.
   const model::Snapshot* previous_snapshot = nullptr;
   const results::Evaluation* previous = nullptr;
-  // Of the cluster-wide rules, only those whose names start with this run. It speeds up simulations.
+  // Runs only the cluster-wide rules whose names start with this prefix. Used to speed up simulations.
   std::string_view cluster_rule_prefix = {};
 };
 

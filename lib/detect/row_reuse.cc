@@ -63,7 +63,8 @@ bool RowReuse::has_same_context(std::string_view topic) const {
 
 bool RowReuse::has_steady_cursors(const results::Topic& topic, const history::Topic& history) const {
   const auto is_ok = [](const auto& verdict) { return verdict.state == model::State::kOk; };
-  // Deleted and untracked cursors are counted against the history limits in every poll.
+  // A topic with deleted or untracked cursors cannot be skipped, because every poll must count those cursors against
+  // the history limits.
   const auto is_live = [](const auto& cursor) {
     return !cursor.second.lifetime.removed_ms && !cursor.second.lifetime.untracked;
   };

@@ -33,7 +33,7 @@ class RowReuse {
   // True if neither time nor traffic can change the verdicts of a topic without findings.
   bool has_steady_cursors(const results::Topic& topic, const history::Topic& history) const;
 
-  // True if the topic's broker stats alone determine the traffic totals. See traffic_of().
+  // True if traffic_of() can compute the topic's size and rates from broker stats alone, without a full evaluation.
   bool has_plain_traffic(const results::Topic& result) const;
 
   // True if the topic's storage grows in a way that the rules must check. This is the only finding that traffic alone

@@ -60,7 +60,7 @@ void record_backlog_counter(const CursorContext& c, history::CursorHistory& hist
                                   history.position.unchanged_since_ms, in_flight);
 }
 
-// `tied` holds indices into `verdicts`.
+// Returns the Tie that lists equally slow cursors, or null for fewer than two. `tied` holds indices into `verdicts`.
 std::shared_ptr<const model::Tie> tie_of(const std::vector<std::size_t>& tied,
                                          std::span<const model::CursorVerdict> verdicts) {
   if (tied.size() < 2) return nullptr;
@@ -220,7 +220,7 @@ bool TopicEvaluator::run_rules(const history::Topic& topic_history) {
   }
   const auto* trim = slowest_ ? &trim_ : nullptr;
   const TopicContext context{snapshot_, *topic_, thresholds_, cursors_, result_.cursors, trim, topic_history, store_};
-  // A topic rule is about one managed ledger and its limits, such as a quota. A scalable topic consists of several.
+  // Skip the topic rules for a scalable topic. They assume a single managed ledger, but a scalable topic has several.
   for (const auto* rule : topic_->scalable ? std::span<const Rule* const>() : all_rules()) {
     RuleOutput output{*rule, findings_, out_};
     if (rule->check_topic != nullptr) rule->check_topic(context, output);
@@ -406,7 +406,7 @@ void TopicEvaluator::fill_growth(const EvaluatedTopic& evaluated) {
   }
 }
 
-// Does for a scalable topic what fill_reclaimable() does from ledgers and positions.
+// Like fill_reclaimable(), for a scalable topic: estimates the reclaimable bytes from each segment's backlog sizes.
 void TopicEvaluator::estimate_reclaimable() {
   auto& verdicts = result_.cursors;
   const auto select = [&](const auto& predicate) {

@@ -55,7 +55,7 @@ class TopicEvaluator {
 
   // Data of the current topic. The buffers are reused to avoid allocations.
   results::Topic result_;
-  const model::TopicView* topic_ = nullptr;  // `result_.view`
+  const model::TopicView* topic_ = nullptr;  // the current topic's view, owned by `result_.view`
   const Properties* ns_properties_ = nullptr;
   std::vector<CursorContext> cursors_;
   // The cursors' severities before silences and protections are applied.

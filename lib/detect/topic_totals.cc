@@ -27,7 +27,8 @@ bool is_known_empty(const model::TopicView& topic) {
          std::ranges::all_of(topic.ledgers.list(), [](const auto& ledger) { return ledger.bytes == 0; });
 }
 
-// Broker stats show that a subscription is idle, but not the age, size or growth of its backlog.
+// True if an idle or suspect subscription's position has not been read. Without the position, the age, size and growth
+// of its backlog are unknown.
 bool has_unread_position(const EvaluatedTopic& c) {
   const auto is_unread = [](const auto& cursor) {
     return (cursor.state == model::State::kIdle || cursor.state == model::State::kSuspect) && !cursor.mark_delete;
@@ -35,8 +36,8 @@ bool has_unread_position(const EvaluatedTopic& c) {
   return !c.topic.scalable && std::ranges::any_of(c.verdicts, is_unread);
 }
 
-// Whether all stored positions were read and are exact. The state of a subscription can still be unknown, because the
-// metadata does not say where the last ledger ends.
+// True if the topic is unloaded and the exact positions of all its cursors were read from the metadata. A
+// subscription's state can still be unknown, because the metadata does not say where the last ledger ends.
 bool has_exact_stored_positions(const model::TopicView& topic, const model::Snapshot& snapshot) {
   const bool is_still_unloaded = topic.loaded == model::Loaded::kNo && consumers_are_fresh(snapshot, topic, {});
   return is_still_unloaded && topic.read_since_absent && !topic.scalable &&
@@ -80,7 +81,7 @@ results::TopicTotals totals_of(const EvaluatedTopic& c) {
 
 bool is_long_empty(const EvaluatedTopic& c, const results::TopicTotals& totals, Duration min_age) {
   const auto& topic = c.topic;
-  // A load creates a ledger, so a topic without one is unloaded even if no broker stats confirm that.
+  // Loading a topic creates a ledger, so a topic without ledgers is unloaded even if no broker stats confirm that.
   const bool is_unloaded =
       topic.loaded == model::Loaded::kNo || (topic.loaded == model::Loaded::kUnknown && topic.ledgers.empty());
   if (topic.system || !is_unloaded || totals.stored.total() > 0 || topic.ledgers.sums().bytes > 0) return false;

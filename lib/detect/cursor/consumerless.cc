@@ -13,8 +13,8 @@ bool is_long_inactive(const CursorContext& c) {
   return is_subscription_without_consumer(c) && c.inactive_for(c.abandoned_after) && !c.within_usual_pause();
 }
 
-// True if a new `abandoned` finding must wait because the topic stats are out of date. Only they show a consumer that
-// came and left without acknowledging. An existing finding does not wait.
+// True if a new `abandoned` finding must wait for fresh topic stats, the only response that reveals a consumer that
+// connected and left without acknowledging. An existing finding does not wait.
 bool awaits_topic_stats(const CursorContext& c) {
   const bool stats_have_stopped = c.history.dispatch.read_ms && !c.consumer_stats_fresh && !c.is_unloaded();
   return stats_have_stopped && !is_abandoned_or_unused(c.history.verdict.state);
@@ -44,10 +44,10 @@ bool is_suspect(const CursorContext& c) {
 OptionalTime no_consumer_since(const CursorContext& c) {
   if (!is_subscription_without_consumer(c)) return std::nullopt;
   OptionalTime since = c.inactivity.confirmed_since_ms.value_or(c.now);
-  // The broker does not record when a consumer leaves. One that acknowledges nothing may have stayed until polling
-  // began.
+  // The broker does not record when a consumer disconnects. A past consumer that acknowledged nothing may therefore
+  // have stayed connected until Tidemark's first poll.
   if (c.cursor.flow_ms) since = later_of(since, c.history.coverage.first_check_ms);
-  // A subscription has no type until its first consumer after the load connects.
+  // The type "None" means that no consumer has connected since the topic was loaded.
   if (c.cursor.type == "None") since = earlier_of(since, not_before(c.topic.epoch_started_ms, c.cursor.created_ms));
   return earlier_of(since, history::clean_unload_ms(c.topic, c.cursor));
 }

@@ -68,13 +68,13 @@ OptionalTime waiting_since(const CursorContext& c) {
   const auto waiting_ms = not_before(c.backlog_since_ms(), unmoved_ms);
   if (cursor.kind == model::CursorKind::kCompaction)
     return not_before(c.topic.last_compaction_failed ? unmoved_ms : waiting_ms, c.topic.compacted_ms.value_or(c.now));
-  // The result holds for consumers and for deduplication, whose snapshots clear the backlog. It does not hold for a
-  // replicator, whose advances have no timestamp.
+  // `waiting_ms` is valid for a cursor with consumers, and for the deduplication cursor, whose snapshots clear its
+  // backlog. It is not valid for a replicator, because the broker does not timestamp a replicator's advances.
   return history::has_consumer(cursor) || cursor.kind == model::CursorKind::kDedup ? waiting_ms : std::nullopt;
 }
 
 void pin_by_segments(CursorContext& c) {
-  // A segment that was not seen may hold a backlog.
+  // Leave the pinned size unknown, because an unread segment of the scalable topic may hold a backlog.
   if (c.cursor.backlog_entries == 0 && c.topic.has_unseen_segments) return;
   c.pin = {c.cursor.backlog_entries, 0};
   for (const auto& own : c.cursor.segments) *c.pin.bytes += std::min(own.backlog_bytes, INT64_MAX / 2 - *c.pin.bytes);
@@ -93,7 +93,8 @@ bool consumers_are_fresh(const model::Snapshot& snapshot, const model::TopicView
 }
 
 bool has_only_broker_stats(const model::Snapshot& snapshot, const model::TopicView& topic) {
-  // For one stats period, a per-topic response can also list cursors that the broker stats lack.
+  // Brokers refresh their bulk stats only once per period, and may omit new cursors until then. So keep using a
+  // per-topic response for one extra period.
   const std::chrono::seconds stats_period{snapshot.defaults.stats_period_seconds.value_or(60)};
   const auto inspected_ms = std::max({topic.stats_at_ms, topic.internal_at_ms, topic.info_at_ms});
   return topic.loaded == model::Loaded::kYes &&

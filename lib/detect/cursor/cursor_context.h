@@ -14,7 +14,7 @@
 
 namespace tidemark::detect {
 
-// Holds references: must not outlive the snapshot, history and thresholds it was built from.
+// Everything that the state checks read about one cursor. Must not outlive the objects that it references.
 struct CursorContext {
   const model::Snapshot& snapshot;
   const model::TopicView& topic;
@@ -43,7 +43,8 @@ struct CursorContext {
   bool position_fresh = false;
   // True if `pins` is recent: the position is fresh, or the topic is scalable and its backlog counts are.
   bool pins_fresh = false;
-  // The oldest unacknowledged message. Empty if there is no backlog, the position is outdated, or nothing dates it.
+  // When the oldest unacknowledged message was published. Empty if there is no backlog, the position is outdated, or no
+  // timestamp is available.
   std::optional<model::MessageAge> oldest = {};
 
   bool is_subscription() const { return cursor.kind == model::CursorKind::kSubscription; }

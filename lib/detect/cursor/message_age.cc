@@ -84,7 +84,7 @@ std::optional<model::MessageAge> earliest_sign_of_backlog(const CursorContext& c
 
 Duration backlog_age(const CursorContext& c, model::State state) {
   if (!c.oldest) return Duration{0};
-  // A healthy cursor is rarely inspected, and has probably consumed the message since.
+  // A healthy cursor's position is rarely read. If the last read is old, the message has probably been consumed since.
   if (state == model::State::kOk && c.now - c.oldest->seen_ms > 2 * c.snapshot.interval.count()) return Duration{0};
   const bool drained = c.history.backlog.has_ttl || c.history.position.eviction_moved_ms;
   const auto until = is_consumerless(state) && !drained ? c.now : c.oldest->seen_ms;

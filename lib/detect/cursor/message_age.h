@@ -8,17 +8,18 @@
 
 namespace tidemark::detect {
 
-// Dates the message by the times that the broker's TTL and quota checks use. Returns nullopt if there is no backlog,
-// the position is outdated, or no timestamp is available.
+// Returns when the oldest unacknowledged message was published, using the same timestamps as the broker's TTL and quota
+// checks. Returns nullopt if there is no backlog, the position is outdated, or no timestamp is available.
 std::optional<model::MessageAge> oldest_unacknowledged(const CursorContext& c,
                                                        const history::TopicHistory& topic_history);
 
-// Like oldest_unacknowledged(), but also uses every other sign that the message existed earlier.
+// Like oldest_unacknowledged(), but returns an earlier time if other evidence, such as a past poll, shows that the
+// backlog already existed then.
 std::optional<model::MessageAge> earliest_sign_of_backlog(const CursorContext& c,
                                                           const history::TopicHistory& topic_history);
 
-// Returns a lower bound on the age of the oldest unacknowledged message, which is 0 if nothing dates it. For a cursor
-// that can advance unnoticed, this is the age when its position was read.
+// Returns a lower bound on the age of the oldest unacknowledged message, or 0 if no timestamp is available. If the
+// cursor may have advanced since its position was read, returns the age at the time of that read.
 Duration backlog_age(const CursorContext& c, model::State state);
 
 // Returns an upper bound on the ledger's close time, from its metadata or from history. Empty for the last ledger.

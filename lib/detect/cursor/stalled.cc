@@ -18,9 +18,9 @@ bool had_backlog_for(const CursorContext& c, Duration length) {
   return start && c.cursor.position_at_ms >= start->at;
 }
 
-// The broker does not report when a replicator disconnected. If it already was disconnected when Tidemark first read
-// its position, use the time for which it has replicated nothing. A topic load disconnects it briefly, so count only
-// the time since the load.
+// True if a replicator was already disconnected at Tidemark's first poll and has replicated nothing for `length`. The
+// broker does not report when a replicator disconnected. A topic load disconnects replicators briefly, so only the time
+// since the load counts.
 bool was_stopped_before_first_poll(const CursorContext& c, Duration length) {
   const auto waiting_ms = not_before(c.topic.epoch_started_ms, c.backlog_since_ms().or_else(c.now));
   const bool has_waited = is_at_or_before(waiting_ms + length, c.cursor.position_at_ms);
@@ -43,7 +43,8 @@ std::int64_t compaction_threshold(const CursorContext& c) {
   return model::compaction_threshold_of(c.snapshot, c.topic).value.value_or(0);
 }
 
-// True if the broker's task has no size threshold, as with manual compaction. Only a time limit then applies.
+// True for an internal cursor that no backlog size triggers, as with manual compaction. Such a cursor counts as stalled
+// only after detect.internal_stuck_after.
 bool runs_on_demand(const CursorContext& c) {
   if (c.cursor.kind == model::CursorKind::kCompaction) return compaction_threshold(c) <= 0;
   return c.cursor.kind == model::CursorKind::kSystem;

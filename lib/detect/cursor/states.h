@@ -26,8 +26,8 @@ bool needs_more_history(const CursorContext& c);
 // first poll, the broker's timestamps may give an earlier time.
 OptionalTime dispatch_stopped_ms(const CursorContext& c, OptionalTime observed_ms);
 
-// Returns the consumer that holds the subscription's oldest messages, or null if the statistics single none out. The
-// result points into `c.cursor`.
+// Returns the consumer whose unacknowledged messages keep the cursor from advancing, or null if the statistics do not
+// identify one. The result points into `c.cursor`.
 const model::Consumer* find_holder(const CursorContext& c);
 
 // True for a subscription on an unloaded topic whose backlog is known only as a range, but whose age is confirmed.

@@ -21,15 +21,15 @@ bool can_be_stuck(const CursorContext& c) {
   return c.pins == true && c.stationary_for(c.thresholds.stuck_after) && (c.is_subscription() || c.is_replicator());
 }
 
-// A long transaction may hold the missing acknowledgments. Short ones cannot explain a lasting hole, even if they
-// overlap so that one is always open.
+// True if a long-running transaction may contain the missing acknowledgments. Short transactions cannot explain a
+// lasting acknowledgment hole, even if they overlap so that one is always open.
 bool has_long_transaction(const CursorContext& c) {
   return c.topic.open_transactions > 0 &&
          (c.topic.ended_transactions == 0 || waits_for_transaction(c, c.thresholds.stuck_after));
 }
 
-// The broker counts unacknowledged messages only for Shared and Key_Shared subscriptions. Other types read only the
-// entries that they dispatch, so their read position shows the same.
+// True if consumers have received messages that they have not acknowledged. The broker counts such messages only for
+// Shared and Key_Shared subscriptions. For other types, compare the read position with the mark-delete position.
 bool has_delivered_backlog(const CursorContext& c) {
   const auto& cursor = c.cursor;
   if (is_shared(cursor)) return cursor.unacked_messages > 0;
@@ -40,7 +40,7 @@ bool has_delivered_backlog(const CursorContext& c) {
 
 bool acknowledges_nothing(const CursorContext& c) {
   const auto since = unacknowledged_since(c);
-  // A restart of the consumer does not end the state. An acknowledgment does.
+  // Once a cursor is `unacked_blocked`, it stays so until it advances, even if its consumer restarts.
   const bool continues = c.was(model::State::kUnackedBlocked) &&
                          !is_after(c.history.position.unchanged_since_ms, c.history.verdict.state_since_ms);
   const bool has_lasted =
@@ -66,7 +66,8 @@ OptionalTime unacknowledged_since(const CursorContext& c) {
   // Three cases are excluded. A hole shows that consumers do acknowledge. An open transaction may hold their
   // acknowledgments. And a delayed message is already old when it is delivered.
   if (c.hole || has_long_transaction(c) || c.delayed_entries() > 0) return std::nullopt;
-  // The backlog is sampled only while a consumer is connected, which also covers one that keeps reconnecting.
+  // The backlog is sampled only while a consumer is connected. If a consumer keeps reconnecting, the oldest sample
+  // therefore gives an earlier connection time than the broker reports.
   auto connected = cursor.connected_since_ms.value_or(c.now);
   if (const auto sample = c.history.backlog.samples.oldest()) connected = std::min(connected, sample->at);
   const auto& position = c.history.position;

@@ -68,15 +68,16 @@ void show_inactivity(const CursorContext& c, model::CursorVerdict& verdict) {
   if (c.has_backlog() == false) verdict.age.low_ms = verdict.age.high_ms = 0;
 }
 
-// Returns a lower bound on the broker's `lastActive` of the cursor, which no response shows. The last known use can be
-// later, because it may come from a position that a TTL has moved.
+// Returns a lower bound on the cursor's `lastActive`, from which the broker counts subscription expiration, and which
+// the admin API does not report. `c.inactivity.used_ms` can be too late for this, because a TTL also moves the cursor.
 OptionalTime expiration_start(const CursorContext& c) {
   const auto& cursor = c.cursor;
   auto start = later_of(later_of(cursor.created_ms, cursor.flow_ms), history::last_acknowledgment_ms(cursor));
   // Ignore a consumer that was seen before the topic's last load. After a crash, the broker does not remember it.
   const auto connected_ms = c.history.consumers.connected_ms;
   if (is_at_or_before(c.topic.epoch_started_ms, connected_ms)) start = later_of(start, connected_ms);
-  // Only a cursor without a cursor ledger shows the exact time of the load.
+  // On some Pulsar versions, a topic load restarts the expiration timer. The exact load time is known only for a cursor
+  // in the state NoLedger.
   if (cursor.cursor_state == "NoLedger" && model::load_restarts_expiration(c.snapshot.version))
     start = later_of(start, c.topic.epoch_started_ms);
   return start;
@@ -196,7 +197,8 @@ void describe_blocked(const CursorContext& c, model::CursorVerdict& verdict) {
   verdict.details.emplace_back("delivery_blocked", is_blocked);
 }
 
-// A broker cannot dispatch a ledger whose bookies are all down. Which bookies store the backlog is not known.
+// Lists the bookies that are down as a possible cause of a stall. A broker cannot dispatch a ledger whose bookies are
+// all down, but Tidemark does not know which bookies store the backlog.
 void describe_down_bookies(const CursorContext& c, model::CursorVerdict& verdict) {
   std::vector<std::string_view> names;
   for (const auto& bookie : c.snapshot.bookies) {
@@ -248,10 +250,10 @@ struct StateRule {
   State state;
   bool (*holds)(const CursorContext&);
   void (*show_age)(const CursorContext&, model::CursorVerdict&);
-  void (*describe)(const CursorContext&, model::CursorVerdict&);  // adds what is particular to the state
+  void (*describe)(const CursorContext&, model::CursorVerdict&);  // adds the state's symptom and details
 };
 
-// The first state that holds applies.
+// A cursor gets the state of the first entry whose `holds` function returns true.
 constexpr auto kStateRules = std::to_array<StateRule>({
     {State::kOk, [](const CursorContext& c) { return c.cursor.kind == model::CursorKind::kReader; }, show_inactivity,
      describe_reader},

@@ -14,16 +14,16 @@
 namespace tidemark::detect {
 namespace {
 
-// The keys are a disk_series(). These hold the used bytes, if the bookie reports its size, and the usage of the last
-// hours with one point per poll.
+// Time series per disk, keyed by disk_series(). kUsedBytes is recorded only if the bookie reports its disk size.
+// kLatestUsage holds the usage of the last hours, with one point per poll.
 constexpr SeriesTable kUsedBytes{"used"};
 constexpr SeriesTable kLatestUsage{"latest"};
-// Holds Growth::projected_bytes. All other topic data that grows, such as ledgers that a broker fails to trim, thereby
-// counts as unexplained.
+// The time series of Growth::projected_bytes. Growth of any other topic data, such as ledgers that a broker fails to
+// trim, is not in this series and therefore counts as unexplained.
 constexpr const char* kProjectedBytes = "projected topics";
 
 constexpr Duration kFastRiseWindow = std::chrono::hours{6};
-constexpr double kMinRise = 0.02;  // a smaller one can be a single entry log
+constexpr double kMinRise = 0.02;  // fraction of the disk size; a smaller rise can be a single entry log
 
 std::vector<history::Point> with_latest(const history::TimeSeriesStore& store, std::string_view name) {
   const auto* series = store.find(name);
@@ -35,7 +35,7 @@ std::vector<history::Point> scaled(std::vector<history::Point> points, double fa
   return points;
 }
 
-// True if the disk was as full on each of the last two days, before the rise of the last hours.
+// True if the disk was about as full around this time on each of the last two days, so that the rise is routine.
 bool is_daily_peak(const results::Disk& disk, const history::TimeSeriesStore& store) {
   constexpr Duration kDay = std::chrono::days{1};
   const auto usage = usage_history(disk, store);
@@ -78,8 +78,8 @@ void backfill_cluster_usage(const model::Snapshot& snapshot, const history::Tren
   store.prepend(kAllDisks, to_points(usage), window);
 }
 
-// Broker metrics lack unloaded topics, so the older samples are moved to the level of the first recorded one. The
-// difference would otherwise look like growth.
+// Prepends the topic sizes from Prometheus to the recorded series. Broker metrics omit unloaded topics, so the imported
+// samples are shifted to meet the first recorded sample. The gap would otherwise look like growth.
 void backfill_topics(const model::Snapshot& snapshot, const history::TrendBackfill& trends, Duration window,
                      history::TimeSeriesStore& store) {
   const auto* recorded = store.find(kProjectedBytes);
@@ -160,7 +160,7 @@ std::optional<double> fast_rise(const results::Disk& disk, const history::TimeSe
   const auto start_value = rounded((disk.usage - std::max(room, kMinRise)) * kMillion);
   const auto start =
       std::find_if(usage.rbegin(), usage.rend(), [&](const auto& point) { return point.value <= start_value; });
-  // A step between two polls is not a rise, so each third needs a sample.
+  // Require at least three samples after the start, so that a single jump between two polls does not count as a rise.
   if (start == usage.rend() || start - usage.rbegin() < 3) return std::nullopt;
   const auto rates = rates_by_third(usage, Duration{usage.back().at - start->at});
   if (!rates || std::ranges::min(*rates) <= 0) return std::nullopt;

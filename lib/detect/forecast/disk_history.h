@@ -1,6 +1,6 @@
 #pragma once
-// Records the usage of the disks, and finds its fast rises. Functions that take a mutable store need
-// exclusive access to it; the others are thread-safe.
+// Records disk usage over time, and detects sudden rises. Functions that take a mutable store need exclusive access to
+// the store; the others are thread-safe.
 
 #include <optional>
 #include <span>
@@ -33,7 +33,7 @@ void backfill_disks(const model::Snapshot& snapshot, const history::TrendBackfil
 // Returns the usage over time in millionths of the present size, so that an enlarged disk does not seem to shrink.
 std::vector<history::Point> usage_history(const results::Disk& disk, const history::TimeSeriesStore& store);
 
-// Returns Growth::projected_bytes over time.
+// Returns the recorded total size of the topic data that the forecast covers (Growth::projected_bytes).
 std::vector<history::Point> topic_history(const history::TimeSeriesStore& store);
 
 // Returns the growth per day of a disk that is within ten percentage points of its limit, has lost more space in the

@@ -17,7 +17,8 @@ std::optional<double> highest_usage(const std::map<std::string, double>& dirs) {
   return max;
 }
 
-// A bookie that restarts is back within minutes, and must not change the dates of the others.
+// True if the bookie gets a share of new ledgers. An unregistered bookie still counts for an hour, so that a restart
+// does not change the forecasts of the other bookies.
 bool receives_writes(const model::BookieView& bookie, TimeMs now) {
   constexpr Duration kRestartTime = std::chrono::hours{1};
   if (bookie.status == kUnregistered) return Duration{now - bookie.status_since_ms} < kRestartTime;
@@ -39,8 +40,8 @@ double share_of_old_data(const model::BookieView& bookie, std::span<const model:
   return 1 / static_cast<double>(bookies.size());
 }
 
-// Returns the smallest size that each of the bookie's ledger disks can have if it stores `bytes` of topic data, or 0
-// if that says nothing.
+// Returns a lower bound on the size of each of the bookie's ledger disks, given that the bookie stores `bytes` of topic
+// data. Returns 0 if `bytes` is too small for an estimate.
 double smallest_size(const model::BookieView& bookie, double bytes) {
   constexpr double kMinBytes = 200e6;  // An empty bookie already uses 140 MB for its indexes.
   constexpr double kMinUsage = 0.01;
@@ -99,7 +100,8 @@ std::optional<double> cluster_usage(const model::Snapshot& snapshot) {
   return all > 0 ? std::optional(used / all) : std::nullopt;
 }
 
-// The setting is on by default since BookKeeper 4.18, which is also the first release to export the entry log size.
+// If the bookie does not report this setting, infer its default from the version. The setting is on by default since
+// BookKeeper 4.18, which is also the first release to export the entry log size.
 bool stops_on_any_disk(const model::BookieView& bookie) {
   return bookie.when_full.any_disk.value_or(bookie.logs.total_bytes.has_value());
 }

@@ -13,7 +13,8 @@
 
 namespace tidemark::detect {
 
-// A disk is near its limit from this far below it, which by default is also where BookKeeper suspends major compaction.
+// A disk is near its usage limit when it is within this fraction of the disk size. With default settings, BookKeeper
+// suspends major compaction at the same point.
 inline constexpr double kNearLimit = 0.05;
 
 // Returns the name and usage of each ledger directory, followed by the index directories. The names refer to `bookie`.

@@ -26,23 +26,23 @@ using model::Severity;
 using results::DiskForecast;
 using results::Scenario;
 
-// The days left at which the date of a scenario becomes a warning, and critical.
+// The severity thresholds of one scenario, in days until the disk is full.
 struct Notice {
   Scenario scenario;
   double warning;
   double critical;
 };
-// The less likely a scenario is, the nearer its date must be.
+// The less likely a scenario is, the sooner the disk must fill in it to raise the severity.
 constexpr auto kNotices = std::to_array<Notice>({{Scenario::kJobsReturn, kOutlookDays, 3},
                                                  {Scenario::kYoungLevelOff, kOutlookDays, 0},
                                                  {Scenario::kYoungContinue, 5, 1.25},
                                                  {Scenario::kAllContinue, 2, 0.5}});
-// A severity ends only when the date is this many times as far off as its notice.
+// To avoid flapping, a severity is lowered only when the days left exceed its threshold by this factor.
 constexpr double kHysteresis = 1.5;
 
-// A date counts as different from another if it is less than this fraction as far off.
+// One forecast is noticeably earlier than another if it leaves less than this fraction of the other's time.
 constexpr double kNoticeablyEarlier = 0.8;
-// Of two plausible dates, the later one is not shown if it is this many times as far off.
+// If one plausible forecast leaves over this many times as many days as another, the earlier forecast is shown.
 constexpr double kFarLater = 3;
 
 struct LastForecast : RuleState {
@@ -51,7 +51,7 @@ struct LastForecast : RuleState {
 
   auto fields() { return std::tie(severity, full); }
 };
-// The key is a disk_series().
+// Each disk's forecast from the previous poll, keyed by disk_series().
 constexpr StateTable<LastForecast> kLastForecast{"forecast"};
 
 const std::vector<double>& gained_in(Scenario scenario, const results::Growth& growth) {
@@ -62,8 +62,8 @@ double usage_after(const DiskForecast& disk, double gained_bytes, double days) {
   return disk.usage + gained_bytes * disk.usage_per_new_byte + disk.unexplained_per_day.value_or(0) * days;
 }
 
-// Returns how far the usage peaks above the projection. Until that is measured, an estimate brings a date forward by
-// up to a tenth. It never gives a date to a disk that does not grow.
+// Returns the usage that temporary peaks add to the trend at forecast_days()[step]. Until peaks have been measured,
+// estimates them as at most a tenth of the growth, so that a disk without growth is never forecast to fill.
 double peak_of(const DiskForecast& disk, const results::Growth& growth, double gained_bytes, std::size_t step) {
   if (!disk.peaks.empty()) return disk.peaks[step];
   return std::clamp(gained_bytes / 10, 0.0, growth.fluctuation_bytes) * disk.usage_per_new_byte;
@@ -78,7 +78,7 @@ double days_until(double level, const DiskForecast& disk, const results::Growth&
   const auto usage = [&](std::size_t step) { return trend(step) + peak_of(disk, growth, gained_bytes[step], step); };
   std::size_t step = 1;
   while (step + 1 < days.size() && usage(step) < level) ++step;
-  // Beyond the last step, its trend continues.
+  // Interpolate within the step that reaches `level`. If no step does, extrapolate the trend of the last step.
   const auto rise = usage(step) >= level ? usage(step) - usage(step - 1) : trend(step) - trend(step - 1);
   if (rise <= 0) return results::kUnlimited;
   if (disk.usage >= level) return 0;
@@ -108,7 +108,7 @@ void set_date(DiskForecast& disk, double days, TimeMs now) {
   if (days > 0) disk.per_day = (disk.limit - disk.usage) / days;
 }
 
-// True if young backlogs cause more than a tenth of the growth.
+// True if backlogs of Permanence::kYoung, whose consumers may still return, cause more than a tenth of the growth.
 bool depends_on_young_backlogs(const results::Growth& growth) {
   double young = 0;
   double lasting = 0;
@@ -119,26 +119,29 @@ bool depends_on_young_backlogs(const results::Growth& growth) {
   return 10 * young > young + lasting;
 }
 
-// True if the fastest backlog of the same day may be that of a nightly job.
+// True if, among the backlogs up to a day old, the fastest-growing one has no consumer, as with a nightly job.
 bool may_be_nightly_job(const results::Growth& growth) {
   const auto fastest =
       std::ranges::find(growth.sources, results::Permanence::kSameDay, &results::GrowthSource::permanence);
   return fastest != growth.sources.end() && fastest->cause == results::GrowthCause::kIdle;
 }
 
-// True if the fastest growth of all may be that of a job whose schedule is not known.
+// True if the largest source of growth is a recent backlog without a consumer, which may belong to a periodic job whose
+// schedule is not known yet.
 bool may_be_unknown_job(const results::Growth& growth) {
   return !growth.sources.empty() && growth.sources.front().cause == results::GrowthCause::kIdle &&
          growth.sources.front().permanence != results::Permanence::kLasting;
 }
 
-// True if the disk fills even if the jobs return and a third of the growth does not come. The first peak of a job is
-// that uncertain: its ledgers may not show a weekend, and its last backlog may still await compaction.
+// True if the disk fills within kOutlookDays even if periodic jobs return and the growth is a third lower than
+// predicted. A job's first predicted peak needs this margin: the topic's ledgers may not cover a weekend, and the job's
+// previous backlog may still await compaction.
 bool clearly_fills(const DiskForecast& disk, const results::Growth& growth) {
   return days_until(std::lerp(disk.usage, disk.limit, 1.5), disk, growth, Scenario::kJobsReturn) <= kOutlookDays;
 }
 
-// Returns the days left at which a scenario pages. While the disk has space, a page waits for a possible job.
+// Returns the number of days left below which a scenario is critical. While the disk is not near its limit, the
+// threshold is lowered if a periodic job may still return and consume the backlog.
 double critical_days(const Notice& notice, const DiskForecast& disk, const results::Growth& growth, Severity before) {
   if (disk.limit - disk.usage <= 2 * kNearLimit) return notice.critical;
   // Waiting is pointless if the other growth alone is critical.
@@ -165,14 +168,15 @@ struct Outcome {
   Severity severity;
 };
 
-// Most young backlogs belong to jobs. If a disk fills soon even though they return, that is the likely date. It gives
-// way only to a date that pages or is far earlier.
+// True if the `jobs` outcome should be shown although `young` fills the disk sooner. Most recent backlogs belong to
+// periodic jobs, so `jobs` is preferred if it also fills the disk soon, unless `young` is critical or far earlier.
 bool is_likely(const Outcome& jobs, const Outcome& young) {
   const bool fills_anyway = jobs.days <= std::min(kHysteresis * kOutlookDays, kFarLater * young.days);
   return fills_anyway && young.days < kNoticeablyEarlier * jobs.days && young.severity != Severity::kCritical;
 }
 
-// Sets the date and what follows from it. `before` is the disk's severity in the previous poll.
+// Chooses the scenario to show, and sets the disk's fill dates, growth rate and severity. `before` is the disk's
+// severity in the previous poll.
 void date_disk(DiskForecast& disk, const results::Growth& growth, TimeMs now, Severity before) {
   std::array<Outcome, kNotices.size()> outcomes{};
   std::ranges::transform(kNotices, outcomes.begin(), [&](Notice notice) {
@@ -185,7 +189,8 @@ void date_disk(DiskForecast& disk, const results::Growth& growth, TimeMs now, Se
 
   auto shown = is_likely(jobs, young) ? jobs : young;
   if (!depends_on_young_backlogs(growth) && shown.days >= kNoticeablyEarlier * jobs.days) shown = jobs;
-  // Nearly all backlogs of the same day belong to nightly jobs. They set the date only if it would hide a risk.
+  // Backlogs up to a day old nearly always belong to nightly jobs. Show the scenario in which they keep growing only if
+  // it alone is critical, or if it fills the disk soon while the chosen scenario looks safe.
   const bool pages_alone =
       all.severity == Severity::kCritical && std::max(jobs.severity, young.severity) < all.severity;
   if (pages_alone || (all.days <= kOutlookDays && shown.days > in_days(kForecastHorizon))) shown = all;
@@ -223,7 +228,8 @@ void add_fast_rise(DiskForecast& disk, const history::TimeSeriesStore& store, Ti
   disk.severity = Severity::kCritical;
 }
 
-// Measured growth covers whatever the projections lack, so there is a caveat only while the history is too short.
+// Returns a warning if the forecast omits much of the data, or else an empty string. No warning is needed once the
+// disks have enough history, because their measured growth includes all data.
 std::string caveat_of(const model::Snapshot& snapshot, const results::Evaluation& evaluation) {
   constexpr double kMuchTopicData = 0.2;
   constexpr double kMuchUsedSpace = 1.0 / 3;
@@ -237,7 +243,7 @@ std::string caveat_of(const model::Snapshot& snapshot, const results::Evaluation
   const auto topic_bytes = static_cast<double>(topics.disk_bytes());
   const auto unknown_topics = evaluation.growth.unknown_bytes;
   const auto other = std::max(0.0, used - evaluation.growth.projected_bytes - unknown_topics);
-  // The size of an unread topic is unknown too, so the other data may be topic data.
+  // If some topics could not be read, all used space beyond the known topics may belong to them.
   const auto unread = evaluation.storage.lacks_topics() ? std::max(0.0, used - topic_bytes) : 0;
   if (unknown_topics + unread <= kMuchTopicData * used && unknown_topics + other <= kMuchUsedSpace * used) return {};
   return fmt::format("{:.0f}% of the stored data has no known growth rate, so a disk may fill sooner.",
@@ -303,11 +309,11 @@ std::vector<DiskForecast> forecast_without(const results::Evaluation& evaluation
   auto disks = evaluation.disks;
   for (auto& disk : disks) {
     disk.usage = usage_without(disk, freed).value_or(disk.usage);
-    // A read-only bookie receives its share of the writes again.
+    // Assume that a read-only bookie becomes writable once the space is freed.
     if (disk.usage_per_new_byte == 0) disk.usage_per_new_byte = disk.usage_per_old_byte;
     if (relief.stops_unexplained && disk.unexplained_per_day) disk.unexplained_per_day = 0;
     if (disk.rises_fast) {
-      // The projections do not explain this rise, so nothing is known to end it.
+      // The topics' projections do not explain the fast rise, so assume that it continues after the cleanup.
       set_date(disk, std::max(0.0, disk.limit - disk.usage) / disk.per_day, evaluation.at_ms);
     } else {
       date_disk(disk, growth, evaluation.at_ms, Severity::kInfo);

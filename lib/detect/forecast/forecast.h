@@ -1,6 +1,6 @@
 #pragma once
-// Dates the time at which each disk is full, and decides how urgent that is. See "The disk forecast" in
-// docs/detection.md. Functions that take a mutable store need exclusive access to it; the others are thread-safe.
+// Forecasts when each disk will be full, and assigns a severity. See "The disk forecast" in docs/detection.md.
+// Functions that take a mutable store need exclusive access to the store; the others are thread-safe.
 
 #include <functional>
 #include <optional>
@@ -12,7 +12,7 @@
 
 namespace tidemark::detect {
 
-// A later date is too far off for a finding. If much of the growth is unknown, it is not shown at all.
+// A fill date beyond this horizon causes no finding. If much of the growth is unknown, such a date is not even shown.
 inline constexpr Duration kForecastHorizon = std::chrono::days{30};
 
 // Sets `evaluation.disks` and the caveat of `evaluation.growth`, whose other members must be set. Saves the severities
@@ -20,23 +20,23 @@ inline constexpr Duration kForecastHorizon = std::chrono::days{30};
 void forecast_disks(const model::Snapshot& snapshot, const Thresholds& thresholds, history::TimeSeriesStore& store,
                     results::Evaluation& evaluation);
 
-// Returns the earliest date that was a warning in the last poll, or nullopt if there was none.
+// Returns the earliest fill date among the disks whose last forecast was a warning or critical, or nullopt if none was.
 std::optional<TimeMs> last_warning_ms(const history::TimeSeriesStore& store, const model::Snapshot& snapshot);
 
-// Data and growth that a forecast assumes to be gone.
+// A hypothetical cleanup for forecast_without(): the data that it frees and the growth that it stops.
 struct Relief {
   // Selects the cursors that are deleted or catch up. Only those of Evaluation::detailed_topics() can be selected.
   std::function<bool(const model::CursorVerdict&)> is_removed = {};
-  // The space that is freed at once, with all copies. If empty, it is what the projections of those cursors hold.
+  // The bytes freed immediately, with all copies. If empty, they are computed from the selected cursors' backlogs.
   std::optional<std::int64_t> freed_bytes = {};
   const results::GrowthSource* stopped_retention = nullptr;  // retained data that keeps its present size
   bool stops_unexplained = false;                            // the growth that no topic explains ends
 };
 
-// Returns `evaluation.disks` as they would be after the relief and a compaction.
+// Returns the disk forecasts as they would be after the given cleanup and a bookie compaction.
 std::vector<results::DiskForecast> forecast_without(const results::Evaluation& evaluation, const Relief& relief);
 
-// Returns true if the disk has a date within kForecastHorizon.
+// Returns true if the disk is forecast to fill within kForecastHorizon.
 bool has_near_date(const results::DiskForecast& disk, TimeMs now);
 
 // Orders disks by urgency: by severity, then by a date within kForecastHorizon, and then by the space that is left.

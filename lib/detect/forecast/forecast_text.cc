@@ -20,14 +20,14 @@ namespace {
 using results::GrowthCause;
 using results::Permanence;
 
-// Returns the growth of the topics in which the date of `disk` has no condition, in bytes per day with all copies.
+// Returns the topics' growth without the recent backlogs that may still be consumed, in bytes per day with all copies.
 double lasting_bytes_per_day(const results::Growth& growth) {
   double sum = 0;
   for (const auto& source : growth.sources) sum += source.permanence == Permanence::kLasting ? source.bytes_per_day : 0;
   return sum;
 }
 
-// Such as "read-only in about 7 days". The disk must have a date.
+// Returns text such as "read-only in about 7 days". `disk.full_ms` must be set.
 std::string date_text(const model::Snapshot& snapshot, const results::DiskForecast& disk) {
   const auto& bookie = *std::ranges::find(snapshot.bookies, disk.bookie, &model::BookieView::name);
   const auto* effect = bookie.when_full.read_only.value_or(true) ? "read-only" : "shutdown";

@@ -8,19 +8,19 @@
 
 namespace tidemark::detect {
 
-// Such as "in about 12 days", "in about 3.5 days", "in about 30 hours" or "now".
+// Formats the time left as, for example, "in about 3.5 days", "in about 30 hours" or "now".
 std::string time_left_text(Duration left);
 
-// Such as "2.5% per day" or "40% per hour". `per_day` is a fraction of the disk size.
+// Formats a rate as, for example, "2.5% per day" or "40% per hour". `per_day` is a fraction of the disk size.
 std::string growth_rate_text(double per_day);
 
-// Such as "the backlog of 'crm-sync' in analytics/events" or "retained data in shop/events".
+// Names a source of growth, as in "the backlog of 'crm-sync' in analytics/events" or "retained data in shop/events".
 std::string source_text(const results::GrowthSource& source);
 
 // Returns a clause such as "If 'weekly-report' does not return", or an empty string for Scenario::kJobsReturn.
 std::string condition_text(const results::Evaluation& evaluation, results::Scenario scenario);
 
-// Returns whole sentences with the condition and the date of `disk`, or with the reason why it has none.
+// Returns sentences that say when `disk` fills and under which assumption, or why it has no fill date.
 std::string outlook_text(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                          const results::DiskForecast& disk);
 

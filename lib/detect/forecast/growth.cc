@@ -18,12 +18,12 @@ namespace {
 
 using results::Scenario;
 
-// The keys are the namespaces that have a retention policy. These hold the brokers' publish rate in bytes per day, and
-// the logical size.
+// Time series for each namespace that has a retention policy: the publish rate that brokers report, in bytes per day,
+// and the stored bytes (one copy).
 constexpr SeriesTable kNamespaceRate{"published to"};
 constexpr SeriesTable kNamespaceSize{"stored in"};
 
-// Returns the bytes that were published over time at the given rates.
+// Converts samples of a rate in bytes per day into cumulative bytes.
 std::vector<history::Point> integrate(std::vector<history::Point> per_day) {
   double bytes = 0;
   auto previous_ms = per_day.front().at;
@@ -112,7 +112,8 @@ void GrowthSum::add(const results::Topic& topic) {
   }
 }
 
-// Each scenario's growth beyond that of the one before belongs to the backlog that is then the largest.
+// Adds the topic's growth and attributes it to sources. Goes through increasingly pessimistic scenarios, and attributes
+// the extra growth of each to the largest backlog in that scenario, or to retention.
 void GrowthSum::add_projection(results::TopicProjection topic, const std::string& ns, std::string_view name,
                                std::span<const model::CursorVerdict> cursors) {
   if (has_bookies_) add_gains(topic, 1, growth_);
@@ -151,15 +152,16 @@ void GrowthSum::add_remaining(const std::string& ns, const results::TopicTotals&
   const auto per_day = mean_rate.value_or(current_rate(all, thresholds));
   const RemainingTopics rest{static_cast<double>(all.topics) - added.count, stored - added.bytes,
                              std::max(0.0, per_day - added.bytes_per_day), stored / per_day};
-  // Data that is far older than its retention is not being trimmed, so only its measured growth counts. The age is
-  // unknown if the producers connect too briefly to show in the brokers' rates.
+  // If the topics hold far more than their retention time explains, the broker is not trimming them. Skip the
+  // projection, so that their growth is measured as unexplained. This check needs a nonzero publish rate, because the
+  // brokers' rates miss producers that connect only briefly.
   if (is_mean && all.published_bytes_per_second > 0 && retention.minutes > 0 &&
       rest.bytes > 2 * rest.bytes_per_day * in_days(std::chrono::minutes{retention.minutes} + day))
     return;
   auto projection = project_namespace(rest, retention);
   projection.copies = static_cast<double>(all.disk_bytes()) / stored;
-  // The rate of one moment can easily be twice the mean, so it cannot show whether a retention time has been reached.
-  // If it is 0, a producer may still publish now and then.
+  // Projecting a time-limited retention needs the mean publish rate. A momentary rate can easily be twice the mean, or
+  // be 0 although a producer publishes now and then.
   if (is_mean || (retention.minutes < 0 && rest.bytes_per_day > 0)) {
     add_projection(projection, ns, {}, {});
   } else if (projection.max_retained_bytes > 2 * rest.bytes) {
@@ -179,8 +181,8 @@ results::Growth GrowthSum::finish(const model::Snapshot& snapshot, const results
     observe_namespace(name, totals->topics, snapshot.at_ms, thresholds.disk_window, store);
     add_remaining(name, totals->topics, retention, store, thresholds);
   }
-  // The other topics hold little more than their open ledgers. Those are half full on average, and stay on the disks
-  // for a while after their deletion.
+  // Topics with neither projected nor unknown growth hold little more than their open ledgers. Allow for twice their
+  // size, because open ledgers are half full on average and stay on the disks for a while after deletion.
   const auto all_bytes = static_cast<double>(evaluation.totals().topics.disk_bytes());
   growth_.fluctuation_bytes = 2 * std::max(0.0, all_bytes - growth_.projected_bytes - growth_.unknown_bytes);
   for (auto& [key, source] : sources_) growth_.sources.push_back(std::move(source));

@@ -13,7 +13,7 @@
 
 namespace tidemark::detect {
 
-// The period over which growth rates are averaged. It is also the notice that a warning gives.
+// The number of days over which growth rates are averaged. A disk that is likely to fill within them gets a warning.
 inline constexpr double kOutlookDays = 10;
 
 // Returns the days from now for which results::Growth has a value. They start at 0 and reach a year in growing steps.
@@ -22,22 +22,22 @@ std::span<const double> forecast_days();
 // Adds `factor` times the topic's growth to `growth.gained_bytes`.
 void add_gains(const results::TopicProjection& topic, double factor, results::Growth& growth);
 
-// Sums up one poll. It keeps nothing per topic. Not thread-safe.
+// Accumulates the expected growth of all topics in one poll, without storing each topic. Not thread-safe.
 class GrowthSum {
  public:
-  // Only disks need Growth::gained_bytes, which is costly. Without bookies, as in a sidecar, it stays 0.
+  // Growth::gained_bytes is costly and only used for disk forecasts, so it stays 0 if the snapshot has no bookies.
   explicit GrowthSum(const model::Snapshot& snapshot) : has_bookies_(!snapshot.bookies.empty()) {}
 
   // Adds a topic for which needs_own_projection() holds. Without a projection, its growth counts as unknown.
   void add(const results::Topic& topic);
 
-  // Adds all other topics by their namespace's publish rate, which it records in `store`. `evaluation` must have the
-  // totals of all topics.
+  // Returns the total growth. Estimates the topics that were not passed to add() from their namespace's publish rate,
+  // and records that rate in `store`. `evaluation` must have the totals of all topics.
   results::Growth finish(const model::Snapshot& snapshot, const results::Evaluation& evaluation,
                          const Thresholds& thresholds, history::TimeSeriesStore& store) &&;
 
  private:
-  // The topics of one namespace that were added. Sizes are logical.
+  // Sums over the topics of one namespace that were passed to add(). Sizes count one copy.
   struct AddedTopics {
     double count = 0;
     double bytes = 0;
@@ -45,7 +45,7 @@ class GrowthSum {
   };
   using SourceKey = std::tuple<results::GrowthCause, results::Permanence, std::string, std::string, std::string>;
 
-  // Adds the namespace's other topics.
+  // Adds the estimated growth of the namespace's topics that were not passed to add().
   void add_remaining(const std::string& ns, const results::TopicTotals& all, const model::Retention& retention,
                      const history::TimeSeriesStore& store, const Thresholds& thresholds);
   void add_projection(results::TopicProjection topic, const std::string& ns, std::string_view name,

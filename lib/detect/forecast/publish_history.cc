@@ -11,7 +11,8 @@
 namespace tidemark::detect {
 namespace {
 
-// The keys are topic names. These hold the broker's last counter, which a topic load resets, and its summed increases.
+// Time series per topic. kBytesIn is the broker's latest counter of published bytes, which a topic load resets.
+// kSummedBytesIn accumulates that counter across resets.
 constexpr SeriesTable kBytesIn{"bytes in"};
 constexpr SeriesTable kSummedBytesIn{"summed bytes in"};
 
@@ -24,7 +25,8 @@ void observe_published(const model::Snapshot& snapshot, const model::TopicView& 
   if (min_bytes == 0 || topic.bytes_in < 0 || topic.broker_stats_at_ms < snapshot.at_ms) return;
   const auto* sum = store.find(kSummedBytesIn.name(topic.name));
   const bool is_busy = sum != nullptr && sum->last_value() - sum->first().value >= min_bytes;
-  // RowReuse may skip a topic that has only broker stats, which must give the same history.
+  // Do not start recording a topic that has only broker stats. RowReuse may skip such a topic, and the history must not
+  // depend on whether it was skipped.
   if (!is_busy && (topic.total_bytes < min_bytes || has_only_broker_stats(snapshot, topic))) return;
   const auto* counter = store.find(kBytesIn.name(topic.name));
   const auto bytes_in = std::min(*topic.bytes_in, kMaxTopicBytes);

@@ -1,5 +1,6 @@
 #pragma once
-// Remembers what the largest topics have published. A job or a short retention leaves too few ledgers to show a week.
+// Records the bytes published to the largest topics. The forecast needs a week of traffic, but a topic with a short
+// retention or a periodic consumer keeps too few ledgers to show that.
 
 #include <cstdint>
 #include <string_view>
@@ -10,17 +11,17 @@
 
 namespace tidemark::detect {
 
-// Records the topic's byte counter for `window`. That starts when an inspected topic holds a thousandth of
-// `capacity_bytes`, the size of all disks, and ends when it neither holds nor publishes that much. Does nothing if the
-// capacity is 0. Needs exclusive access to `store`.
+// Records the topic's published bytes, and keeps the samples for `window`. Recording starts when an inspected topic
+// holds 0.1% of `capacity_bytes`, the size of all disks. It ends when the topic neither holds nor publishes that much.
+// Does nothing if the capacity is 0. Needs exclusive access to `store`.
 void observe_published(const model::Snapshot& snapshot, const model::TopicView& topic, std::int64_t capacity_bytes,
                        Duration window, history::TimeSeriesStore& store);
 
 // True if observe_published() recorded the topic in the poll at `now`. Thread-safe.
 bool is_recorded(const history::TimeSeriesStore& store, std::string_view topic, TimeMs now);
 
-// Returns the bytes that the topic had published over time, counted from any level. The last point is at `until_ms`.
-// The result is empty if the record does not cover that time. Thread-safe.
+// Returns the topic's cumulative published bytes up to `until_ms`. Only differences between points are meaningful. The
+// result is empty if the recorded samples do not cover `until_ms`. Thread-safe.
 std::vector<history::Point> publish_history(const history::TimeSeriesStore& store, std::string_view topic,
                                             TimeMs until_ms);
 

@@ -11,7 +11,7 @@ double rise_before(Samples points, TimeMs end, Duration length) {
   return value_at(points, end) - value_at(points, end - length.count());
 }
 
-// `next` is the index of the first point after `at`.
+// Returns the linearly interpolated value at time `at`. `next` is the index of the first point after `at`.
 double interpolate(Samples points, std::size_t next, TimeMs at) {
   if (next == 0) return static_cast<double>(points.front().value);
   const auto& last = points[next - 1];

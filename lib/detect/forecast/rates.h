@@ -25,21 +25,21 @@ class Interpolator {
 
  private:
   std::span<const history::Point> points_;
-  std::size_t next_ = 0;  // the first point after the previous time
+  std::size_t next_ = 0;  // index of the first point after the time last passed to at()
 };
 
-// Returns the change per day in each third of the last `length` before the last point, or nullopt if the points cover
-// less than `length`.
+// Splits the most recent `length` of the series into three equal periods, and returns the change per day in each,
+// oldest first. Returns nullopt if the points cover less than `length`.
 std::optional<std::array<double, 3>> rates_by_third(std::span<const history::Point> points, Duration length);
 
 // Returns the median of rates_by_third(), so that a single step is not taken for growth.
 std::optional<double> median_rate(std::span<const history::Point> points, Duration length);
 
-// Returns median_rate() as far as it stands out from the fluctuation, or 0. It is at most the rate that takes the mean
-// of the first third to the lowest point of the last third in one third of the time.
+// Returns the growth per day that stands out from noise, or 0. This is median_rate(), capped at (minimum of the last
+// third of `length` - mean of the first third) / days in one third.
 double clear_rate(std::span<const history::Point> points, Duration length);
 
-// Returns the points of the last `length` before the last point, which must exist.
+// Returns the points that are at most `length` older than the last point. `points` must not be empty.
 std::span<const history::Point> last_points(std::span<const history::Point> points, Duration length);
 
 }  // namespace tidemark::detect

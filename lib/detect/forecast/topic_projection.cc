@@ -20,8 +20,8 @@ using results::GrowthCause;
 using results::kUnlimited;
 using results::Permanence;
 
-// Jobs start late, ledgers are deleted whole, and brokers check their limits only now and then. A schedule or a limit
-// therefore counts as kept until it is exceeded by this factor.
+// A job's schedule or a broker's limit counts as violated only when exceeded by this factor. Jobs start late, ledgers
+// are deleted whole, and brokers check their limits only periodically.
 constexpr double kTolerance = 1.1;
 
 double retention_days(const model::Retention& retention) {
@@ -49,7 +49,8 @@ bool may_be_slow(const CursorVerdict& cursor) {
 
 bool may_grow(const CursorVerdict& cursor) { return stands_still(cursor) || may_be_slow(cursor); }
 
-// Returns when a backlog began, if both the last use and the oldest message tell about the same time.
+// Returns the last use of a stopped cursor as the start of its backlog. Returns nullopt if that use is unknown, or more
+// than twice as old as the oldest backlog message.
 std::optional<TimeMs> backlog_start(const CursorVerdict& cursor, TimeMs now) {
   const auto used_ms = cursor.inactivity.used_ms.get();
   if (!stands_still(cursor) || !used_ms || now - *used_ms > 2 * cursor.backlog_age_ms.value_or(0)) return std::nullopt;
@@ -59,11 +60,11 @@ std::optional<TimeMs> backlog_start(const CursorVerdict& cursor, TimeMs now) {
 // Returns how long a backlog has been growing.
 double age_days_of(const CursorVerdict& cursor, const BacklogProjection& backlog, TimeMs now) {
   const auto by_size = backlog.bytes / backlog.bytes_per_day;
-  // The oldest message of a slow consumer is younger than its problem.
+  // Use the oldest message's age only for a stopped cursor. A slow consumer has been falling behind for longer.
   if (stands_still(cursor) && cursor.backlog_age_ms > 0) return in_days(Duration{*cursor.backlog_age_ms});
   if (!is_consumerless(last_known_state(cursor))) return by_size;
-  // A batch or a rate from a weekend makes a backlog look older than the last use. If it looks far older, that use did
-  // not consume it.
+  // `by_size` is too high after a burst, or if the rate was measured on a weekend, so cap it at the time since the last
+  // use. But if `by_size` is far higher, the last consumer did not clear the backlog, and the cap does not apply.
   constexpr double kBusiestToQuietest = 5;
   const auto by_use = in_days(Duration{now - cursor.inactivity.used_ms.value_or(now)});
   return kBusiestToQuietest * by_use > by_size ? std::min(by_use, by_size) : by_size;
@@ -75,7 +76,8 @@ double longest_pause_days(const CursorContext& cursor) {
   return pauses.empty() ? 0 : in_days(std::ranges::max(pauses));
 }
 
-// Returns the period of a job, or 0 if none is known. That takes two pauses, or one that lasted a week.
+// Returns the days between the runs of a periodic consumer, or 0 if unknown. The history must show two pauses in
+// consumption, or one pause of about a week.
 double learned_period_days(const CursorContext& cursor, double week_days) {
   const auto days = longest_pause_days(cursor);
   return cursor.history.pauses.longest() || std::abs(days / week_days - 1) < kTolerance - 1 ? days : 0;
@@ -95,7 +97,7 @@ double grown_bytes(const BacklogProjection& backlog, const results::Traffic& tra
   return std::max(0.0, backlog.bytes + published_by(traffic, days) - published_by(traffic, 0) - consumed);
 }
 
-// Returns the size of a job's backlog before its last run within `days`, or else at their end.
+// Returns a periodic job's backlog size just before its last run within `days`, or at `days.until` if it does not run.
 double job_bytes(const BacklogProjection& job, const results::Traffic& traffic, DayRange days) {
   const auto run = [&](double index) { return job.days_until_run + index * job.period_days; };
   auto last = std::ceil((days.until - job.days_until_run) / job.period_days) - 1;
@@ -120,7 +122,7 @@ double unlimited_bytes(const BacklogProjection& backlog, const results::Traffic&
   return after(scenario == kYoungLevelOff ? std::min(days.until, backlog.days_until_old) : days.until);
 }
 
-// The trim view adds the close times that Tidemark has observed.
+// Returns the topic's ledgers. Prefers those in `c.trim`, which also have the close times that Tidemark has observed.
 const model::Ledgers& ledgers_of(const EvaluatedTopic& c) {
   return c.trim != nullptr ? *c.trim->ledgers : c.topic.ledgers;
 }
@@ -160,7 +162,8 @@ class TopicProjector {
   }
 
  private:
-  // Each closed ledger gives a point. Without close times, as on Pulsar 2.x, the start of the backlog gives one.
+  // Returns the cumulative published bytes, with one point per ledger close time. Without close times, as on Pulsar
+  // 2.x, the start of the backlog serves as the first point.
   std::vector<history::Point> published_over_time() const {
     const bool is_loaded = c_.topic.loaded != model::Loaded::kNo;
     // Only internalStats has the size of the open ledger.
@@ -189,7 +192,8 @@ class TopicProjector {
     return points;
   }
 
-  // Returns the publish history if it shows more than the ledgers, and they show less than a week and a day.
+  // Returns the recorded publish history if the ledgers cover less than eight days, and the history covers more time
+  // and more bytes. Otherwise returns no points.
   std::vector<history::Point> longer_history() const {
     const auto first = published_.empty() ? history::Point{c_.snapshot.at_ms, 0} : published_.front();
     const auto last = published_.empty() ? first : published_.back();
@@ -201,7 +205,8 @@ class TopicProjector {
     return points;
   }
 
-  // The broker's rate stands in for missing ledgers. If it is 0, a producer may still publish now and then.
+  // Predicts the traffic from the publish history, else from the ledgers, else from the broker's current rate. A
+  // current rate of 0 counts as unknown, because a producer may still publish now and then.
   std::optional<results::Traffic> estimate_traffic() const {
     if (c_.topic.terminated) return results::Traffic{};
     if (auto traffic = predict_traffic(longer_history(), traffic_day(thresholds_))) return traffic;
@@ -211,7 +216,7 @@ class TopicProjector {
     return results::Traffic{.bytes_per_day = current};
   }
 
-  // The ledgers tell what will expire on each of the next days.
+  // Stores the past traffic in the projection if data expires by age, to predict how much expires on each day.
   void add_past(results::TopicProjection& topic) const {
     if (published_.empty()) return;
     const auto [read_ms, total] = published_.back();
@@ -223,14 +228,15 @@ class TopicProjector {
       topic.traffic.past.push_back({in_days(Duration{at - read_ms}), static_cast<double>(bytes - total)});
   }
 
-  // Tidemark does not read offload policies. Offloading counts as working if it has moved most of the topic.
+  // True if most of the topic is in tiered storage. This stands in for the offload policy, which
+  // Tidemark does not read.
   bool is_offloading() const { return 2 * ledgers_.sums().offloaded_bytes > ledgers_.sums().bytes; }
 
   bool has_unknown_cursor() const {
     return 2 * totals_.stored[results::StorageCause::kUnknown] > totals_.stored.total();
   }
 
-  // True if data of this age does not contradict a time limit.
+  // True if data that is `age_days` old is within the time limit, allowing for late enforcement by the broker.
   bool is_kept(double limit_days, double age_days) const {
     return age_days <= kTolerance * limit_days + in_days(traffic_day(thresholds_));
   }
@@ -238,7 +244,8 @@ class TopicProjector {
   void add_retention(const model::Retention& retention, double size, results::TopicProjection& topic) const {
     if (!keeps_data(retention)) return;
     const auto overdue = static_cast<double>(totals_.stored[results::StorageCause::kAwaitingTrim]);
-    // When a burst expires, much of the topic is overdue for a moment, but its ledgers are hardly older than the limit.
+    // Overdue bytes alone do not prove that retention is not enforced. When a burst expires, much of the topic briefly
+    // awaits deletion, although its ledgers are barely older than the limit.
     const bool is_within_limits =
         !published_.empty() && size <= kTolerance * retention_bytes(retention) &&
         is_kept(retention_days(retention), in_days(Duration{published_.back().at - published_.front().at}));
@@ -248,7 +255,8 @@ class TopicProjector {
     topic.retention_days = is_enforced ? retention_days(retention) : kUnlimited;
   }
 
-  // Brokers delete only whole ledgers, so a cursor that stands still also holds the start of its ledger.
+  // Returns the bytes that the cursor keeps stored. For a stopped cursor, this includes the acknowledged start of its
+  // current ledger, because brokers delete only whole ledgers.
   double held_bytes(const CursorVerdict& cursor) const {
     auto bytes = known_pinned_bytes(cursor);
     if (cursor.mark_delete && stands_still(cursor))
@@ -258,7 +266,8 @@ class TopicProjector {
     return static_cast<double>(bytes);
   }
 
-  // True if the cursor has moved since its position was read. The broker reports the largest backlog in every poll.
+  // True if the cursor has moved since its position was read. One sign is that the topic's backlog size, which every
+  // poll reads, has fallen below the cursor's pinned bytes.
   bool has_advanced(std::size_t index) const {
     const auto& view = c_.topic.cursors[index];
     const auto largest = static_cast<double>(c_.topic.backlog_bytes.value_or(INT64_MAX));
@@ -281,8 +290,9 @@ class TopicProjector {
     return backlog;
   }
 
-  // Returns the share of new messages by which a connected consumer falls behind. Its dispatch rate shows the present,
-  // but only for a moment. The counters show the whole time since the topic was loaded, which may include better days.
+  // Returns the fraction of new messages that a slow consumer leaves unread. Takes the higher of two estimates:
+  // from the dispatch rate, which is current but noisy, and from the message counters, which average the time
+  // since the topic load.
   double unread_share(const model::CursorView& cursor) const {
     const auto messages_in = static_cast<double>(c_.topic.messages_in.value_or(0));
     if (messages_in <= 0 || rate_ <= 0) return 0;
@@ -294,7 +304,8 @@ class TopicProjector {
     return std::clamp(std::max(by_rate, by_counters), 0.0, 1.0);
   }
 
-  // Sets where a TTL or backlog quota stops a backlog. A limit that it has outgrown stops nothing.
+  // Sets the size and age at which a TTL or backlog quota stops the backlog's growth. Ignores a limit that the backlog
+  // already clearly exceeds, because the broker is not enforcing it.
   void add_limits(const CursorVerdict& cursor, BacklogProjection& backlog) const {
     const auto age_days = in_days(Duration{cursor.backlog_age_ms.value_or(0)});
     const auto by_age = [&](std::optional<std::int64_t> seconds) {
@@ -320,7 +331,7 @@ class TopicProjector {
     if (is_within_period(cursor, pause_days, now)) {
       backlog.period_days = pause_days;
       backlog.days_until_run = std::max(0.0, pause_days - idle_days);
-      // A job that is hours late may still run, but the date now depends on that.
+      // A job that is hours late may or may not return, so treat its backlog like one without a known schedule.
       if (idle_days > pause_days + (kTolerance - 1) * day) backlog.permanence = Permanence::kYoung;
       return;
     }
@@ -332,7 +343,7 @@ class TopicProjector {
     if (!may_return) return;
     const auto period_days = is_same_day ? day : 7 * day;
     if (age_days >= period_days + (kTolerance - 1) * day) return;  // A weekly job would have run by now.
-    // Such a job would lose messages to its TTL or quota in every period.
+    // Do not assume a periodic job if the TTL or quota would be reached between every two runs.
     if (backlog.max_days <= period_days || backlog.max_bytes < period_days * rate_) return;
     if (!is_same_day && was_used_more_often(context, period_days)) return;
     backlog.period_days = period_days;
@@ -371,7 +382,7 @@ bool is_within_schedule(const results::Topic& topic, const CursorVerdict& cursor
            backlog.period_days > 0;
   };
   if (topic.projection && std::ranges::any_of(topic.projection->backlogs, is_its_schedule)) return true;
-  // Only a growing backlog has its schedule in the projection.
+  // The projection has schedules only for growing backlogs, so fall back to the cursor's longest pause.
   return is_within_period(cursor, in_days(Duration{cursor.longest_pause_ms.value_or(0)}), now);
 }
 
@@ -382,7 +393,8 @@ bool needs_own_projection(const EvaluatedTopic& c, const history::TimeSeriesStor
   if (has_only_broker_stats(c.snapshot, c.topic)) {
     const bool is_recent = Duration{c.snapshot.at_ms - c.topic.internal_at_ms} < traffic_day(thresholds);
     if (!is_recent || totals.stored[results::StorageCause::kRetention] == 0) return false;
-    // RowReuse may skip a topic that is not recorded in the next poll, which must give the same forecast.
+    // Unless the topic's publish history is being recorded, RowReuse may skip the topic in the next poll. The forecast
+    // must not depend on whether it is skipped.
     if (!is_recorded(store, c.topic.name, c.snapshot.at_ms)) return false;
   }
   const auto is_dated = [](const model::Ledger& ledger) { return ledger.closed_ms > 0; };
@@ -397,7 +409,8 @@ std::optional<results::TopicProjection> project_topic(const EvaluatedTopic& c, s
 }
 
 results::TopicProjection project_namespace(const RemainingTopics& topics, const model::Retention& retention) {
-  // The size limit applies to each topic. Unless it is far above their mean size, the busiest have probably reached it.
+  // The retention size limit applies per topic, but only the topics' total size is known. Assume that the busiest
+  // topics have reached the limit unless it is over ten times the mean topic size.
   constexpr double kBusiestToMean = 10;
   const auto max_bytes = retention_bytes(retention) * topics.count / kBusiestToMean;
   const auto days = retention_days(retention);

@@ -21,20 +21,21 @@ inline Duration traffic_day(const Thresholds& thresholds) {
 
 inline bool keeps_data(const model::Retention& retention) { return retention.minutes != 0 && retention.megabytes != 0; }
 
-// Returns the bytes per day that the brokers report. That moment may be a batch, so the result is at most the stored
-// data per day.
+// Returns the publish rate that the brokers currently report, in bytes per day. The sample may fall within a burst, so
+// a day's traffic is capped at the stored size.
 double current_rate(const results::TopicTotals& totals, const Thresholds& thresholds);
 
 // True for a periodic job whose next run, according to its learned schedule, is not overdue.
 bool is_within_schedule(const results::Topic& topic, const model::CursorVerdict& cursor, TimeMs now);
 
-// True if the topic has a growing backlog, current ledger close times or data that could not be read. All other topics
-// are left to project_namespace(). The close times of a busy topic with retained data stay current for a day.
+// True if the topic must be forecast individually, because it has a growing backlog, recently read ledger close times,
+// or data that could not be read. project_namespace() covers all other topics. For a busy topic with retained data,
+// close times count as recent for a day.
 bool needs_own_projection(const EvaluatedTopic& c, const history::TimeSeriesStore& store,
                           const results::TopicTotals& totals, const Thresholds& thresholds);
 
-// Returns nullopt if the topic's growth is unknown: it has no publish rate, was not read, or is being offloaded.
-// `cursors` is in the order of `c.verdicts`.
+// Builds the model of one topic's future size. Returns nullopt if the topic has no publish rate, was not read, or is
+// being offloaded. `cursors` is in the order of `c.verdicts`.
 std::optional<results::TopicProjection> project_topic(const EvaluatedTopic& c, std::span<const CursorContext> cursors,
                                                       const history::TimeSeriesStore& store,
                                                       const results::TopicTotals& totals, const Thresholds& thresholds);
@@ -50,7 +51,7 @@ struct RemainingTopics {
 // Projects the retained data of `topics` as if they were one topic with one copy.
 results::TopicProjection project_namespace(const RemainingTopics& topics, const model::Retention& retention);
 
-// The time between two days, counted from now.
+// A future time interval. Both ends are in days from now.
 struct DayRange {
   double after = 0;
   double until = 0;
@@ -59,13 +60,15 @@ struct DayRange {
 // Returns the size of a backlog at the end of `days`, or its peak if a periodic job consumes it within them.
 double backlog_bytes(const results::BacklogProjection& backlog, const results::Traffic& traffic,
                      results::Scenario scenario, DayRange days);
-// False if backlog_bytes() is the same as in the preceding scenario of results::kScenarios.
+// True if backlog_bytes() may differ between `scenario` and its predecessor in results::kScenarios. Lets callers skip
+// recomputing it.
 bool differs_from_previous(const results::BacklogProjection& backlog, results::Scenario scenario);
 // Returns the size of the data that retention alone keeps after `days`.
 double retained_bytes(const results::TopicProjection& topic, double days);
-// Returns the topic's size on the bookies, with all copies, as for backlog_bytes().
+// Returns the topic's size on the bookies, with all copies: the larger of its retained data and its largest
+// backlog_bytes(), minus the offloaded data.
 double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days);
-// The same, for a caller that already has the retained_bytes() at the end of `days`.
+// An overload for a caller that has already computed `retained` as retained_bytes(topic, days.until).
 double disk_bytes(const results::TopicProjection& topic, results::Scenario scenario, DayRange days, double retained);
 
 }  // namespace tidemark::detect

@@ -14,11 +14,11 @@
 namespace tidemark::detect {
 namespace {
 
-// The bytes published in each two hours, newest first. Ages and lengths in this file count such slots.
+// The bytes published per two-hour slot, newest first. In this file, `age` is a slot index and `length` a slot count.
 using Slots = std::vector<double>;
 constexpr std::size_t kDaySlots = 12;
 constexpr std::size_t kWeekSlots = 7 * kDaySlots;
-constexpr std::size_t kLullSlots = 3 * kDaySlots;  // longer than a weekend
+constexpr std::size_t kLullSlots = 3 * kDaySlots;  // a "lull" is three quiet days, which is longer than a weekend
 
 Slots slots_of(std::span<const history::Point> published, Duration slot) {
   auto [end_ms, last_bytes] = published.back();
@@ -43,8 +43,8 @@ double weekly_mean(const Slots& slots) {
   return bytes_in(slots, 0, kWeekSlots) / static_cast<double>(std::min(slots.size(), kWeekSlots));
 }
 
-// True if the points tell when the data of the last day was published. A ledger that waited most of the day for a batch
-// makes that batch look like steady traffic.
+// True if the points of the last day are at most half a day apart. Interpolating across a longer gap would make a
+// single batch look like steady traffic.
 bool resolves_last_day(std::span<const history::Point> published, Duration day) {
   const auto points = published.last(std::min(published.size(), last_points(published, day).size() + 1));
   const auto start_ms = published.back().at - day.count();
@@ -52,13 +52,15 @@ bool resolves_last_day(std::span<const history::Point> published, Duration day) 
   return std::ranges::adjacent_find(points, is_gap) == points.end();
 }
 
-// True if every part of the last day had over twice the traffic of the same time a week ago. A backfill is over sooner.
-// In a shorter history, the first three days stand in for that, because at least one of them is a working day.
+// True if every four-hour part of the last day had over twice the traffic of the same time a week ago. Requiring a
+// whole day excludes one-time bursts. A shorter history is compared with its first three days instead, at least one of
+// which is a working day.
 bool has_surged(const Slots& slots) {
   constexpr std::size_t kPart = 2;  // By default, a broker closes a ledger after at most four hours.
   const auto earlier_days = slots.size() / kDaySlots - 1;
   if (earlier_days < 3) return false;
-  // Without this floor, any trickle after a backfill would exceed the traffic of a quiet topic.
+  // Each part must also have a fifth of the day's mean traffic. Otherwise, on a quiet topic, one burst followed by a
+  // trickle would count as a surge.
   const auto trickle = bytes_in(slots, 0, kDaySlots) * kPart / kDaySlots / 5;
   const auto exceeds = [&](std::size_t days_ago) {
     for (std::size_t age = 0; age < kDaySlots; age += kPart) {
@@ -71,22 +73,23 @@ bool has_surged(const Slots& slots) {
   return exceeds(earlier_days) && exceeds(earlier_days - 1) && exceeds(earlier_days - 2);
 }
 
-// True after a lull, unless the traffic has resumed after such a lull before.
+// True if the last three days had almost no traffic, unless the topic has resumed after such a pause before.
 bool has_stopped(const Slots& slots) {
   const auto trickle = weekly_mean(slots) * kLullSlots / 10;
   const auto is_lull = [&](std::size_t age) { return bytes_in(slots, age, kLullSlots) < trickle; };
   if (!is_lull(0)) return false;
-  int changes = 0;  // going back in time: to traffic, to a lull, and to traffic again
+  int changes = 0;  // switches between lull and traffic; three or more mean that an earlier pause ended
   for (std::size_t age = 1; age < slots.size(); ++age) changes += is_lull(age) != is_lull(age - 1) ? 1 : 0;
   return changes < 3;
 }
 
-// Cuts the busiest `length` of the last week down to the usual traffic, if it has over twice the bytes of any other
-// such time of the last two. A weekly batch has an equal in the week before, and a backfill has none.
+// Removes a one-time burst, so that the forecast does not repeat it. Reduces the busiest `length` slots of the last
+// week if they have over twice the bytes of any equally long period in the last two weeks. A weekly batch is kept,
+// because it also appears in the week before.
 void remove_burst(Slots& all, std::size_t length) {
   const auto slots = std::span(all).first(std::min(all.size(), 2 * kWeekSlots));
   if (slots.size() < 2 * length) return;
-  std::array<double, 2 * kWeekSlots + 1> newer_bytes{};  // by age
+  std::array<double, 2 * kWeekSlots + 1> newer_bytes{};  // prefix sums: element i is the sum of the newest i slots
   std::partial_sum(slots.begin(), slots.end(), newer_bytes.begin() + 1);
   const auto bytes_at = [&](std::size_t age) {
     return newer_bytes[std::min(age + length, slots.size())] - newer_bytes[age];
@@ -109,14 +112,16 @@ void remove_burst(Slots& all, std::size_t length) {
     if (is_earlier || age + length <= busiest) other = std::max(other, bytes_at(age));
   }
   if (most <= 2 * other) return;
-  if (slots.size() - length < kLullSlots) highest *= 2;  // The other days may be a weekend.
+  // With under three days of other traffic to compare, allow more, because those days may be a quiet weekend.
+  if (slots.size() - length < kLullSlots) highest *= 2;
   for (auto& bytes : slots.subspan(busiest, length)) bytes = std::min(bytes, highest);
   const auto left = bytes_in(slots, busiest, length);
   if (left <= 2 * other) return;
   for (auto& bytes : slots.subspan(busiest, length)) bytes *= 2 * other / left;
 }
 
-// Returns a week, unless the last two weeks differ by half their traffic and a shorter period fits far better.
+// Returns the length of the traffic cycle in slots. This is a week, unless the last two weeks differ by half a week's
+// traffic and a shorter period fits far better.
 std::size_t period_of(const Slots& slots) {
   if (slots.size() < 2 * kWeekSlots) return kWeekSlots;
   const auto misfit = [&](std::size_t period) {
@@ -127,7 +132,7 @@ std::size_t period_of(const Slots& slots) {
   };
   const auto weekly = misfit(kWeekSlots);
   if (2 * weekly < bytes_in(slots, 0, kWeekSlots)) return kWeekSlots;
-  // Multiples of the periods of two and three days are among these.
+  // Periods of two and three days need no test of their own, because they also repeat after four and six days.
   const auto best = std::ranges::min({4 * kDaySlots, 5 * kDaySlots, 6 * kDaySlots}, {}, misfit);
   return 3 * misfit(best) < weekly ? best : kWeekSlots;
 }
@@ -164,7 +169,7 @@ void follow_growth(Slots& slots) {
     slots[age] *= std::lerp(1, factor, static_cast<double>(age) / kWeekSlots);
 }
 
-// Returns the slots that the future repeats.
+// Returns one cycle of traffic, which the forecast assumes to repeat.
 Slots cycle_of(Slots slots, TimeMs end_ms, Duration slot, bool is_last_day_dated) {
   const bool surged = has_surged(slots);
   if (const auto period = period_of(slots); period < kWeekSlots) {
@@ -185,7 +190,7 @@ Slots cycle_of(Slots slots, TimeMs end_ms, Duration slot, bool is_last_day_dated
   return slots;
 }
 
-// Returns the bytes that the cycle publishes in `days` from its start. Far ahead, only the mean rate matters.
+// Returns the bytes published in the first `days` of the repeating cycle. Beyond kMaxCycles, uses only the mean rate.
 double repeated_bytes(const results::Traffic& traffic, double days) {
   constexpr double kMaxCycles = 5;
   if (traffic.cycle.empty() || std::abs(days) >= kMaxCycles * traffic.cycle_days) return traffic.bytes_per_day * days;
@@ -238,7 +243,7 @@ double published_by(const results::Traffic& traffic, double days) {
 double closed_by(const results::Traffic& traffic, double days) {
   const auto& past = traffic.past;
   if (past.empty()) return published_by(traffic, days);
-  // A longer time between two points means that close times are missing.
+  // The longest time that a ledger is assumed to stay open. A longer gap between points means missing close times.
   constexpr double kMaxLedgerDays = 0.25;
   const auto next = std::ranges::upper_bound(past, days + traffic.age_days, {}, &results::Traffic::Point::day);
   if (next != past.begin() && next != past.end())

@@ -10,20 +10,20 @@
 
 namespace tidemark::detect {
 
-// Returns the rate and the cycle of the traffic after the last point. It repeats the last week without a one-time
-// burst, which is the seasonal naive method. After a surge it repeats the last day, and after a stop the last three.
-// `published` holds the bytes published over time, counted from any level. `day` is the length of a day, which only
-// shortened test settings change.
+// Predicts the traffic after the last point of `published`, a series of cumulative bytes. Assumes that the last week
+// repeats (the seasonal naive method), without one-time bursts. If traffic has surged, the last day repeats instead,
+// and if it has stopped, the last three days. `day` is 24 hours except in tests.
 //
-// A shorter history than a day may be a single batch. The result is then its mean rate, but at most three times that of
-// its quietest third. It is nullopt if the history has less than an hour or three points.
+// A history shorter than a day may show just one batch. The result is then the mean rate, capped at three times the
+// rate in the quietest third of the history. Returns nullopt with less than an hour of history, or under three points
+// in such a short history.
 std::optional<results::Traffic> predict_traffic(std::span<const history::Point> published, Duration day);
 
 // Returns the bytes published by `days` from now, which must be finite and may be negative. The count starts at an
 // arbitrary level, so only differences have a meaning.
 double published_by(const results::Traffic& traffic, double days);
 
-// The same, but counts only the ledgers that are closed by then, because brokers delete only those.
+// Like published_by(), but counts only the ledgers that are closed by then, because brokers delete only closed ledgers.
 double closed_by(const results::Traffic& traffic, double days);
 
 }  // namespace tidemark::detect

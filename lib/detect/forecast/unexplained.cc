@@ -18,16 +18,17 @@ namespace tidemark::detect {
 namespace {
 
 using results::DiskForecast;
-using Usage = std::vector<history::Point>;  // in millionths of the disk size
+using Usage = std::vector<history::Point>;  // disk usage over time, in millionths of the disk size
 using Estimator = double (*)(std::span<const history::Point>, Duration);
 
 Duration length_of(const Usage& usage) { return Duration{usage.empty() ? 0 : usage.back().at - usage.front().at}; }
 
-// With shorter thirds, deleted data that builds up between two daily compactions would look like lasting growth.
+// Returns how much usage history is needed to measure growth (two days by default). In a shorter history, the deleted
+// data that builds up between two daily bookie compactions would look like lasting growth.
 Duration shortest_history(const Thresholds& thresholds) { return thresholds.disk_min_history * 2 / 3; }
 
-// Returns `usage` without the topics' data, from the time when both are known. It is never negative, so that a new
-// bookie that catches up with the others does not seem to grow without a reason.
+// Subtracts the topics' data from a disk's `usage`, and drops the points that predate `topics`. Clamps the result at 0,
+// so that a new bookie that is still catching up with the others shows no unexplained growth.
 Usage without_topics(Usage usage, double usage_per_byte, const std::vector<history::Point>& topics) {
   if (usage_per_byte == 0) return usage;
   std::erase_if(usage, [&](const auto& point) { return topics.empty() || point.at < topics.front().at; });
@@ -47,7 +48,7 @@ std::vector<double> weights_of(std::span<const DiskForecast> disks) {
   return weights;
 }
 
-// The mean of the ledger disks. A disk counts with its first usage before its history begins.
+// The weighted mean usage of all ledger disks over time. Before a disk's history begins, its first sample is used.
 struct MeanDisk {
   Usage usage;
   double usage_per_byte = 0;
@@ -75,14 +76,14 @@ MeanDisk mean_disk(std::span<const DiskForecast> disks, std::span<const Usage> h
   return mean;
 }
 
-// Returns the part of clear_rate() that every third shows.
+// Like clear_rate(), but capped at the slowest growth in any third of `length`, so that only continuous growth counts.
 double steady_rate(std::span<const history::Point> usage, Duration length) {
   const auto rates = rates_by_third(usage, length);
   return rates ? std::clamp(std::ranges::min(*rates), 0.0, clear_rate(usage, length)) : 0;
 }
 
-// Returns the lowest rate of the thirds if each of them has gained more than the placement of ledgers does by chance,
-// and the usage is that much higher than at any earlier peak.
+// Returns the growth rate if it is too high to come from random ledger placement, or else 0. The usage must have risen
+// by 5% of the disk in each third of `length`, and be 5% above any earlier peak. The rate is that of the slowest third.
 double rate_beyond_chance(std::span<const history::Point> usage, Duration length) {
   constexpr double kChance = 0.05 * kMillion;
   const auto rates = rates_by_third(usage, length);
@@ -94,8 +95,8 @@ double rate_beyond_chance(std::span<const history::Point> usage, Duration length
   return std::ranges::any_of(earlier, is_as_high) ? 0 : std::ranges::min(*rates);
 }
 
-// Returns the rate of the last days, or that of the whole history if it is higher. Only the latter shows a slow rise,
-// and it counts as far as the last days leave room for it.
+// Returns the higher of the growth rates over the last days and over the whole history, which reveals slow growth. The
+// long-term rate is capped by the usage range of the last days, so that growth that has ended does not count.
 double measured_rate(const Usage& usage, Estimator estimate, const Thresholds& thresholds) {
   if (length_of(usage) < shortest_history(thresholds)) return 0;
   const auto recent = std::min(length_of(usage), thresholds.disk_min_history);
@@ -115,13 +116,13 @@ double largest_rise(std::span<const history::Point> usage) {
   return static_cast<double>(gain) / kMillion;
 }
 
-// Returns the largest gain within the last `length`, spread over that time.
+// Returns the largest rise in usage within the last `length`, divided by `length` in days.
 double highest_gain(const Usage& usage, Duration length) {
   return largest_rise(last_points(usage, length)) / in_days(length);
 }
 
-// Returns the highest `value` that the points of two days of the last week reach, or 0. The days must not be adjacent,
-// because one backfill can span both.
+// Applies `value` to each day of the last week, and returns the highest result that two non-adjacent days both reach,
+// or 0. Adjacent days do not count, because a single burst can span both.
 double reached_twice(std::span<const history::Point> usage, Duration day, const auto& value) {
   std::vector<double> values;
   double highest = 0;
@@ -134,7 +135,7 @@ double reached_twice(std::span<const history::Point> usage, Duration day, const 
   return highest;
 }
 
-// Returns how far each point would be above `present` if it had followed the disk's unexplained growth since.
+// Returns `usage` relative to the `present` point, after removing the trend of the disk's unexplained growth.
 Usage relative_to(history::Point present, Usage usage, const DiskForecast& disk) {
   const auto per_day = disk.unexplained_per_day.value_or(0) * kMillion;
   for (auto& [at, value] : usage) value += rounded(per_day * in_days(Duration{present.at - at})) - present.value;
@@ -145,14 +146,14 @@ double highest_level(std::span<const history::Point> usage) {
   return static_cast<double>(std::ranges::max(usage, {}, &history::Point::value).value) / kMillion;
 }
 
-// Returns the height of the peaks that recur in the `unexplained` usage. The usage was also higher before a cleanup,
-// so a peak counts only as far as the disk has repeatedly risen within a day.
+// Returns the height of the recurring peaks in the `unexplained` usage. Caps it at the rise that the disk has
+// repeatedly shown within one day, so that the higher usage before a cleanup is not mistaken for a peak.
 double recurring_peak(const Usage& unexplained, const Usage& measured, Duration day) {
   return std::min({reached_twice(unexplained, day, highest_level), reached_twice(unexplained, day, largest_rise),
                    reached_twice(measured, day, largest_rise)});
 }
 
-// Returns the highest value of the `day` up to each point. It omits the first day, and covers at most a week.
+// Returns the rolling one-day maximum of `points`. Omits the first day, and covers at most the last week.
 std::vector<history::Point> daily_highs(std::span<const history::Point> points, Duration day) {
   std::vector<history::Point> highs;
   if (points.empty()) return highs;
@@ -166,7 +167,8 @@ std::vector<history::Point> daily_highs(std::span<const history::Point> points, 
   return highs;
 }
 
-// Returns how far the topics are below their high of the `day` up to `step`. On the first day, it looks ahead too.
+// Returns how far the projected topic size at forecast_days()[step] is below its maximum over the preceding day. For a
+// step within the first day, uses the maximum of that whole day.
 double bytes_below_high(std::span<const double> gained_bytes, std::size_t step, double day) {
   const auto days = forecast_days();
   auto high = gained_bytes[step];
@@ -176,9 +178,9 @@ double bytes_below_high(std::span<const double> gained_bytes, std::size_t step, 
 }
 
 constexpr std::size_t kHoursOfCycle = 24;
-using HourlyUsage = std::array<double, kHoursOfCycle>;  // at the end of each hour, as a fraction of the disk size
+using HourlyUsage = std::array<double, kHoursOfCycle>;  // usage at the end of each hour, as a fraction of the disk
 
-// Returns the highest usage from the hour `first` until before `end`. The cycle repeats, and `first` always counts.
+// Returns the highest usage in the hours [first, end) of the repeating cycle, or at `first` if that range is empty.
 double highest_between(const HourlyUsage& cycle, std::size_t first, std::size_t end) {
   auto highest = cycle[first % kHoursOfCycle];
   for (auto hour = first + 1; hour < end; ++hour) highest = std::max(highest, cycle[hour % kHoursOfCycle]);
@@ -193,7 +195,8 @@ double median_over(const auto& items, const auto& value) {
   return values[(values.size() - 1) / 2];
 }
 
-// Returns up to seven days, newest first, each without its mean and their common trend. Needs two days of `usage`.
+// Returns the hourly usage of up to seven days, newest first, after subtracting each day's mean and the overall trend.
+// `usage` must cover at least two days.
 std::vector<HourlyUsage> detrended_days(const Usage& usage, Duration day) {
   std::vector<HourlyUsage> days(static_cast<std::size_t>(std::min<std::int64_t>(7, length_of(usage) / day)));
   Interpolator level(usage);
@@ -238,19 +241,23 @@ void measure_unexplained(std::span<DiskForecast> disks, const history::TimeSerie
   for (std::size_t i = 0; i < disks.size(); ++i) {
     const auto& usage = unexplained[i];
     if (length_of(usage) < shortest_history(thresholds)) continue;
-    // The total goes to the disks that grow steadily, and any rest evenly to those that have grown at all.
+    // Distribute the cluster's unexplained growth (`total`). Steadily growing disks get their own rates, scaled down if
+    // those exceed the total. Any remainder is added to every disk that has grown at all.
     auto rate = own_rates[i];
     if (!is_index(disks[i]) && claimed > total) rate *= total / claimed;
     if (!is_index(disks[i]) && claimed < total && usage.back().value > usage.front().value) rate += total - claimed;
     rate = std::max(rate, measured_rate(usage, rate_beyond_chance, thresholds));
-    // The unexplained part also rises if a topic shrinks or loses its projection, but then the disk gains nothing.
+    // Cap the rate at the disk's actual growth. The unexplained usage also rises when a topic shrinks or can no longer
+    // be projected, although the disk gains nothing.
     const auto& measured = histories[i];
     const auto recent = std::min(length_of(usage), thresholds.disk_min_history);
     rate = std::min(rate, highest_gain(measured, recent));
-    // A steep rise needs only a day. A backfill can land on one disk that fast, but then the total does not show it.
+    // Accept a steep rise after only one day, if the mean of all disks shows it too. That excludes a burst of topic
+    // data that happened to land on this disk.
     if (const auto steep = rate_beyond_chance(usage, day); steady_rate(all, day) >= weights[i] * steep / 2)
       rate = std::max(rate, std::min(steep / kMillion, highest_gain(measured, day)));
-    // A fall is mostly a compaction, which ends. But if the size is only estimated, it corrects that estimate.
+    // Negative rates are normally ignored, because they mostly come from a one-time compaction. If the disk size is
+    // only estimated, a negative rate is kept to compensate for the error of that estimate.
     if (disks[i].size_estimated && rate == 0) rate = std::min(0.0, median_rate(usage, recent).value_or(0) / kMillion);
     disks[i].unexplained_per_day = rate;
   }
@@ -279,10 +286,12 @@ std::vector<double> daily_peaks(const DiskForecast& disk, std::span<const double
   const auto usage = without_topics(measured, disk.usage_per_new_byte, topics);
   if (length_of(usage) < 2 * day) return {};
   const auto past = detrended_days(usage, day);
-  // A level outside of the usual range is a step, which the cycle does not take back.
+  // Clamp the present usage to the usual daily range. Anything beyond that range is a lasting change, which the daily
+  // cycle will not undo.
   const auto present =
       std::clamp(past.front().back(), median_over(past, std::ranges::min), median_over(past, std::ranges::max));
-  // `usage` also jumps when a topic gains or loses its projection, but then the disk does not.
+  // Cap the peaks at the disk's actual recent rise, because `usage` also jumps when a topic enters or leaves
+  // the projection.
   const auto highest = largest_rise(last_points(measured, 2 * day));
   HourlyUsage cycle{};
   for (std::size_t hour = 0; hour < cycle.size(); ++hour)
@@ -290,9 +299,9 @@ std::vector<double> daily_peaks(const DiskForecast& disk, std::span<const double
   const auto recurring = recurring_peak(relative_to(usage.back(), usage, disk), measured, day);
   const auto daily_high = std::ranges::max(cycle);
   const auto irregular = std::max(0.0, recurring - std::max(0.0, daily_high));
-  // The backlog that a job has consumed stays on the disk until a compaction, which is a peak of `usage`. It must not
-  // be added to the peak of the backlog itself, so the disk exceeds the topics' daily high only as far as it did
-  // before.
+  // Avoid counting a periodic job's backlog twice. After the job has consumed it, the backlog stays on the disk until a
+  // compaction, and shows up as a peak in `usage`. So let the forecast exceed the topics' daily maximum only by as much
+  // as the disk did in the past.
   const auto excess =
       relative_to(usage.back(), without_topics(measured, disk.usage_per_new_byte, daily_highs(topics, day)), disk);
   const auto max_excess =

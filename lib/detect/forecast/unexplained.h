@@ -24,10 +24,10 @@ void measure_unexplained(std::span<results::DiskForecast> disks, const history::
 double lasting_unexplained_rate(std::span<const results::DiskForecast> disks, const history::TimeSeriesStore& store,
                                 const Thresholds& thresholds);
 
-// Returns how far the daily cycle of the unexplained usage is above its present level in each step of forecast_days().
-// Open ledgers and compactions cause that cycle. It is the median of the last week, after removing each day's mean and
-// the trend. Higher peaks that came on only some days are expected again within three days. The result is empty with
-// less than two days of history. Call measure_unexplained() first. `gained_bytes` is the growth if all jobs return.
+// Returns, for each of forecast_days(), how much the daily fluctuation from open ledgers and compactions adds to the
+// disk's usage. Uses the median daily pattern of the last week. Higher peaks that occurred on only some days are
+// expected again within three days. The result is empty with less than two days of history. Call measure_unexplained()
+// first. `gained_bytes` is the topics' growth in Scenario::kJobsReturn.
 std::vector<double> daily_peaks(const results::DiskForecast& disk, std::span<const double> gained_bytes,
                                 const history::TimeSeriesStore& store, Duration day);
 

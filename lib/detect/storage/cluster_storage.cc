@@ -17,8 +17,8 @@
 namespace tidemark::detect {
 namespace {
 
-// The bookies' ledger list gives the sizes that the brokers cannot. It is not read by default, because that can exhaust
-// a small bookie's memory.
+// For use when brokers cannot report topic sizes: adds a note with the largest topics according to the bookies' ledger
+// list, or on how to enable that list. It is off by default, because listing can exhaust a small bookie's memory.
 void add_ledger_ranking(const model::Snapshot& snapshot, results::Evaluation& evaluation) {
   auto& not_seen = evaluation.storage.not_seen;
   std::vector<std::string> topics;
@@ -84,7 +84,8 @@ std::int64_t live_payload_bytes(const model::BookieView& bookie) {
   return rounded(static_cast<double>(bookie.live_bytes.value_or(0)) * (1 - headers / written));
 }
 
-// Returns only the size and the used space. Without the disk sizes, the live data stands in for the used space.
+// Returns a DiskUse with only `capacity_bytes` and `used_bytes` set. If a disk size is unknown, both are estimated from
+// the bookies' live data.
 results::DiskUse disk_space(const model::Snapshot& snapshot) {
   constexpr double kMinUsage = 1e-6;
   const auto usage = cluster_usage(snapshot).value_or(0);

@@ -19,8 +19,8 @@ std::int64_t backlog_of(const CursorVerdict& verdict) {
   return std::max(verdict.pinned_entries.value_or(0), verdict.backlog_entries.value_or(0));
 }
 
-// Returns the cursor with the lowest `rank`, among those with or without a position. On a tie, it prefers an abandoned
-// or stuck cursor to one that may still advance.
+// Returns the durable cursor with the lowest `rank`. Considers the cursors with a known position if `positioned` is
+// true, and the others if not. On a tie, prefers an abandoned or stuck cursor to one that may still advance.
 template <class Rank>
 const CursorVerdict* slowest_by(std::span<const CursorVerdict> cursors, bool positioned, Rank rank) {
   const auto key = [&](const CursorVerdict& cursor) { return std::pair(rank(cursor), backlog_cause(cursor)); };
@@ -69,7 +69,8 @@ struct UnassignedBytes {
   results::StoredBytes stored;
 };
 
-// `slowest` describes the position of the slowest cursor, or the end of the topic if it has no cursor.
+// Assigns the topic's acknowledged bytes to storage causes, using its ledger list. `slowest` describes the position of
+// the slowest cursor, or the end of the topic if it has no cursor.
 void divide_by_ledgers(const EvaluatedTopic& c, const BytesAroundPosition& slowest, UnassignedBytes& bytes) {
   const auto held = retention::unpinned(*c.trim);
   const auto retained = held.retained - held.retained_offloaded;
@@ -93,7 +94,8 @@ bool has_current_ledgers(const model::TopicView& topic) {
 
 bool has_compactor(const model::TopicView& topic) { return model::find_cursor(topic, "__compaction") != nullptr; }
 
-// Only internalStats has the size of the compacted ledger. That ledger is deleted together with its cursor.
+// Returns the size of the compacted ledger, which only internalStats reports. Without that response, uses the last
+// known size, unless the compaction cursor is gone: the ledger is deleted with that cursor.
 std::int64_t compacted_size(const EvaluatedTopic& c) {
   if (c.topic.internal_at_ms != 0) return c.topic.compacted_bytes;
   return c.topic.info_at_ms == 0 || has_compactor(c.topic) ? c.last_size.compacted_bytes : 0;
@@ -136,7 +138,8 @@ results::StoredBytes divide(const EvaluatedTopic& c, std::int64_t total, std::op
              c.topic.scalable);
   if (slowest && c.trim != nullptr) divide_by_ledgers(c, *slowest, bytes);
   if (exact) {
-    bytes.take(StorageCause::kOpenLedger, bytes.left);  // data that was written between the two requests
+    // Any remaining bytes were written between reading the ledger list and reading the topic's size.
+    bytes.take(StorageCause::kOpenLedger, bytes.left);
   } else {
     // Without the broker's backlog size, a cursor whose position is unknown may need any of the remaining bytes.
     bytes.take(reported_backlog ? cause_by_policy(c) : StorageCause::kUnknown, bytes.left, true);
@@ -148,7 +151,8 @@ results::StoredBytes divide(const EvaluatedTopic& c, std::int64_t total, std::op
 
 StorageCause backlog_cause(const CursorVerdict& verdict) {
   if (verdict.kind == model::CursorKind::kReplicator) return StorageCause::kReplication;
-  if (is_unverified(verdict)) return StorageCause::kUnknown;  // It may have consumers.
+  // The cursor's broker could not be read, so the cursor may have consumers.
+  if (is_unverified(verdict)) return StorageCause::kUnknown;
   switch (last_known_state(verdict)) {
     case State::kSuspect:
     case State::kIdle:

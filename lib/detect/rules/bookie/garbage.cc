@@ -52,8 +52,8 @@ std::optional<std::int64_t> estimate_logs_bytes(const model::BookieView& bookie,
   if (!logs.count || !logs.written_bytes || !logs.reclaimed_bytes) return std::nullopt;
   const auto used = used_bytes_of(bookie);
   const auto max = max_logs_bytes(bookie);
-  // The counters start at zero after a restart, so use them only if they account for the live data. The margin allows
-  // for entry headers, which they leave out.
+  // The written and reclaimed byte counters reset when the bookie restarts, so use them only if their difference covers
+  // the live data. The 10% margin allows for entry headers, which the counters omit.
   const auto kept = static_cast<double>(*logs.written_bytes - *logs.reclaimed_bytes);
   if (kept >= 0.9 * static_cast<double>(live_bytes)) {
     const auto closed = static_cast<double>(*logs.count);
@@ -65,8 +65,8 @@ std::optional<std::int64_t> estimate_logs_bytes(const model::BookieView& bookie,
   return std::nullopt;
 }
 
-// Unlike a plain request to the bookie, this checks the free space first. On BookKeeper 4.17.2, a compaction that ran
-// out of space damaged an entry log.
+// The suggested way to force a compaction. Unlike a direct request to the bookie, it checks the free space first. On
+// BookKeeper 4.17.2, a compaction that ran out of space damaged an entry log.
 constexpr const char* kCompactionCommand = "tidemark-cleanup --url BROKER_URL --apply --compact";
 
 struct GarbageState : RuleState {
@@ -206,7 +206,7 @@ void add_remedy(const model::Snapshot& snapshot, Garbage& garbage) {
   if (is_nearly_full(garbage.bookie)) {
     garbage.summary += " To free deleted data, run: " + *garbage.command;
   } else if (garbage.cause == kSuspended) {
-    // BookKeeper resumes by itself only after the disk was full (apache/bookkeeper#4018).
+    // BookKeeper resumes compaction automatically only after the disk was full (apache/bookkeeper#4018).
     garbage.command = resume_command(snapshot, garbage.bookie.name);
     garbage.summary += " Resume it: " + *garbage.command;
   }
@@ -267,7 +267,7 @@ std::string compaction_hint(const model::BookieView& bookie, const ClusterContex
   const auto deleted = deleted_bytes_of(bookie, c.store, uncounted);
   if (deleted && is_most_of_used_space(bookie, static_cast<double>(deleted->bytes)))
     return " Most of the used space is deleted data that awaits compaction.";
-  // The estimate misses data that was written before the bookie's last restart.
+  // `deleted` misses data that was written before the bookie's last restart, so also check an upper bound.
   const auto max_deleted =
       std::min(max_logs_bytes(bookie), *used) - static_cast<double>(*bookie.live_bytes + uncounted.value_or(0));
   if (bookie.logs.total_bytes || !is_most_of_used_space(bookie, max_deleted)) return {};
@@ -278,7 +278,8 @@ std::string compaction_hint(const model::BookieView& bookie, const ClusterContex
 
 std::string resume_command(const model::Snapshot& snapshot, std::string_view bookie) {
   auto url = fmt::format("http://{}/api/v1/bookie/gc/resume_compaction", bookie);
-  std::erase(url, '\'');  // the name comes from the cluster, and must not end the quotes
+  // The bookie name is untrusted, and must not be able to close the shell quotes.
+  std::erase(url, '\'');
   return snapshot.curl_command + R"( --fail -X PUT -d '{"resumeMajor":true,"resumeMinor":true}' ')" + url + "'";
 }
 

@@ -28,8 +28,8 @@ std::optional<std::int64_t> uncounted_live_bytes(const model::Snapshot& snapshot
 std::optional<DeletedBytes> deleted_bytes_of(const model::BookieView& bookie, const history::TimeSeriesStore& store,
                                              std::optional<std::int64_t> uncounted = 0);
 
-// Returns sentences, each preceded by a space, for a finding about a full disk if deleted data fills it or may fill it.
-// Otherwise returns an empty string.
+// Returns text to append to a finding about a full disk, if most of the used space is or may be deleted data. The text
+// starts with a space. Otherwise returns an empty string.
 std::string compaction_hint(const model::BookieView& bookie, const ClusterContext& c);
 
 // Returns the disk usage above which the bookie suspends major compaction, or forces it with isForceGCAllowWhenNoSpace.
@@ -40,7 +40,8 @@ std::int64_t log_bytes_of(const model::BookieView& bookie);
 // Updates the garbage estimate of every reachable bookie.
 void observe_garbage(const model::Snapshot& snapshot, history::TimeSeriesStore& store);
 
-// Returns the shell command that lifts a suspension on the bookie "host:port". A nearly full bookie suspends again.
+// Returns the shell command that resumes compaction on `bookie` ("host:port"). If its disk is still nearly full, the
+// bookie will suspend compaction again.
 std::string resume_command(const model::Snapshot& snapshot, std::string_view bookie);
 
 // Why a bookie has not freed the space of deleted ledgers.

@@ -1,5 +1,5 @@
-// A ledger is orphaned when its reference is removed but its deletion fails. Only two scans confirm it, because
-// every ledger is briefly unreferenced while it is created or deleted.
+// A ledger is orphaned when its reference is removed but its deletion fails. Confirming an orphan takes two scans,
+// because every ledger is briefly unreferenced while it is being created or deleted.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -25,7 +25,8 @@ using model::UnreferencedLedger;
 // Minimum time between the two scans that confirm an orphaned ledger. It lets a deletion in progress finish.
 constexpr Duration kMinScanGap{3600000};
 constexpr std::size_t kMaxListed = 100;  // maximum number of ledger IDs in a finding
-// A healthy cluster leaves duplicate schema ledgers of a few kilobytes. They are not worth the risk of a deletion.
+// Orphaned schema ledgers below this total size are reported only as `info`. Even a healthy cluster leaves small
+// duplicate schema ledgers behind, and deleting them is not worth the risk.
 constexpr std::int64_t kHarmlessSchemaBytes = 100'000'000;
 
 bool is_proven(const UnreferencedLedger& unreferenced, TimeMs at_ms) {
@@ -184,8 +185,8 @@ void report_unreferenced(const ClusterContext& c, const Cause& cause, std::int64
                      {"unmeasured_last_ledgers", storage.unmeasured_last_ledgers}};
 }
 
-// Returns true if a bookie reports that it has finished no major compaction, such as a forced one, in the last hour.
-// Without its admin API, none can have been forced.
+// Returns true if any bookie has finished no major compaction in the last hour. A bookie without an admin API (and thus
+// without `capacity_bytes`) counts too, because no compaction can have been forced on it.
 bool lacks_recent_compaction(const model::Snapshot& snapshot) {
   constexpr Duration kRecent = std::chrono::hours{1};
   return std::ranges::any_of(snapshot.bookies, [&](const auto& bookie) {

@@ -20,9 +20,9 @@ struct CollectorReading {
   double capacity_bytes = 0;  // 0 if unknown
 };
 
-// A bookie does not report when it last collected. But GarbageCollectorThread pauses for gcWaitTime between two runs,
-// and for twice that before the first, so the number and the duration of the runs give the time. Forced runs only make
-// the estimate later.
+// Estimates when the bookie's last garbage collection ended, which the bookie does not report. GarbageCollectorThread
+// waits gcWaitTime between runs, and twice that before the first run, so the time follows from the bookie's start time
+// and the count and duration of the runs. Forced runs can only make the estimate later.
 std::optional<CollectorReading> read_collector(const model::BookieView& bookie, TimeMs now) {
   using namespace std::chrono_literals;
   const auto& collector = bookie.collector;
@@ -35,7 +35,7 @@ std::optional<CollectorReading> read_collector(const model::BookieView& bookie, 
                           static_cast<double>(bookie.dir_usage_ratio.size());
   const auto by_count = rounded(static_cast<double>(*bookie.started_ms + pause.count()) + per_dir_ms);
   const auto last_run_ms = std::min(now, std::max(by_count, collector.compacted_ms.value_or(0)));
-  // A run is counted when it ends, and a throttled compaction can take many hours.
+  // Wait longer during a compaction: a run is counted only when it ends, and a throttled compaction can take hours.
   const Duration patience = collector.compacting ? 24h : minor_interval + 3 * pause;
   return CollectorReading{&bookie, last_run_ms, last_run_ms + patience.count(), *usage,
                           static_cast<double>(bookie.capacity_bytes.value_or(0))};

@@ -12,9 +12,9 @@
 namespace tidemark::detect {
 
 struct StoppedCollector {
-  TimeMs since_ms = 0;          // estimated end of its last run
-  double peer_usage = 0;        // mean disk usage (0 to 1) of the bookies that still collect
-  std::int64_t live_bytes = 0;  // estimated from the topics and the other bookies
+  TimeMs since_ms = 0;          // estimated end of the last garbage collection
+  double peer_usage = 0;        // mean disk usage (0 to 1) of the bookies with a working collector
+  std::int64_t live_bytes = 0;  // the bookie's live data, estimated from the topics and the other bookies
   // Estimated disk space that a working collector would free. Empty if the disk size is unknown.
   std::optional<std::int64_t> deleted_bytes;
 };

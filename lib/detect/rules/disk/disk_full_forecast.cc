@@ -74,7 +74,8 @@ void update(const UpdateContext& c) {
 void check(const ClusterContext& c, RuleOutput& out) {
   for (const auto& bookie : c.snapshot.bookies) {
     const auto* urgent = most_urgent_disk(c.evaluation, bookie.name);
-    if (urgent == nullptr || bookie.status == kReadOnly) continue;  // bookie_read_only reports that
+    // A read-only bookie is reported by the bookie_read_only rule instead.
+    if (urgent == nullptr || bookie.status == kReadOnly) continue;
     const auto& fullest = *fullest_disk(c.evaluation, bookie);
     const auto since_ms = kState.load(c.store, bookie.name).near_limit_since.ms;
     // Check the usage directly too, because the rule's state is not saved while the history is at its memory limit.

@@ -1,4 +1,5 @@
-// The forecast assumes constant traffic, so any lasting growth in it is growth under flat traffic.
+// Reports disks that keep filling although traffic is flat. The disk forecast already assumes constant traffic, so this
+// rule reports the forecast's lasting growth, by cause.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -19,8 +20,8 @@ namespace {
 
 using results::GrowthCause;
 
-// A cause is reported once it fills this share of the disks per detect.disk_window. The finding ends below half of
-// that.
+// A GrowthCause is reported once it fills this fraction of the disks per detect.disk_window. The finding resolves when
+// the growth falls below half of this value.
 constexpr double kMinRise = 0.02;
 
 struct State : RuleState {
@@ -28,7 +29,7 @@ struct State : RuleState {
 
   auto fields() { return std::tie(since); }
 };
-// The key is the name of a cause.
+// Since when each GrowthCause has been reported, keyed by the cause's name.
 constexpr StateTable<State> kState{"disk_growth"};
 
 // The growth per day of each GrowthCause, as a fraction of the mean ledger disk.
@@ -68,8 +69,8 @@ double mean_over_disks(const results::Evaluation& evaluation, const auto& value)
   return sum / std::max(1.0, count);
 }
 
-// Returns the rate of the growth that no topic explains. To start a finding, it must have lasted for a week. A shard
-// cannot explain all growth anyway, so it returns the latest rate and leaves the decision to the alerting rule.
+// Returns the daily disk growth that no topic explains. For a new finding, the growth must have lasted a week. An
+// instance that monitors only some topics returns the latest rate, and leaves the decision to the Prometheus alert.
 double unexplained_rate(const auto& c) {
   const auto rate =
       mean_over_disks(c.evaluation, [](const auto& disk) { return disk.unexplained_per_day.value_or(0); });
@@ -104,7 +105,7 @@ void update(const UpdateContext& c) {
   }
 }
 
-// Names the fastest source of `cause`.
+// Returns text that names the fastest-growing backlog or retained data with this `cause`, for the finding's summary.
 std::string sources_text(const ClusterContext& c, GrowthCause cause) {
   if (cause == GrowthCause::kUnexplained) {
     if (c.snapshot.filtered)

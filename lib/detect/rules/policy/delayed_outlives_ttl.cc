@@ -75,7 +75,7 @@ void check_cursor(const CursorContext& c, std::chrono::seconds ttl, RuleOutput& 
 }
 
 void check(const TopicContext& c, RuleOutput& out) {
-  // This test is faster than resolving the policy.
+  // Skip topics without a TTL by checking the cached flag, which is faster than looking up the effective policy.
   if (std::ranges::none_of(c.cursors, [](const auto& cursor) { return cursor.history.backlog.has_ttl; })) return;
   const auto ttl = model::ttl_seconds_of(c.snapshot, c.topic).value.value_or(0);
   if (c.topic.system || ttl == 0) return;

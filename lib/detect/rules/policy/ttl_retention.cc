@@ -18,7 +18,7 @@ namespace {
 
 // The maximum age that a topic's policies allow for its data. An empty value means unlimited or unknown.
 struct Lifetime {
-  std::optional<Duration> unacknowledged;  // set only if `acknowledged` is
+  std::optional<Duration> unacknowledged;  // empty whenever `acknowledged` is empty
   std::optional<Duration> acknowledged;
   std::chrono::seconds ttl{0};
 };

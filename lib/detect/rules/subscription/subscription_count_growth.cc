@@ -1,6 +1,6 @@
-// Finds clients that keep leaving subscriptions behind. A leaked subscription is last used at about the time when its
-// successor is created, whereas the lifetimes of jobs that come back overlap. The rule needs only those two dates, so
-// it keeps no state and works in a first scan.
+// Finds clients that keep leaving subscriptions behind. Such a subscription is last used at about the time when the
+// client creates the next one, whereas the subscriptions of periodic jobs stay in use side by side. The rule needs only
+// each subscription's creation and last-use times, so it keeps no state and works in a first scan.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -23,7 +23,8 @@ namespace {
 
 constexpr std::size_t kMinSubscriptions = 5;
 constexpr std::size_t kMinGenerations = 3;
-// This many leaked subscriptions are reported even if they span less than half of the window, as in a crash loop.
+// This many leaked subscriptions are reported even if they appeared within half of
+// detect.growth_window, as in a crash loop.
 constexpr std::size_t kManySubscriptions = 50;
 
 // A subscription without a consumer.
@@ -54,7 +55,8 @@ std::map<std::string, MembersByPattern> members_by_namespace(const ClusterContex
   return namespaces;
 }
 
-// Returns a sequence of members, oldest first, in which each was created after the last use of the one before it.
+// Returns a chain of subscriptions that replaced one another, oldest first. Each was created at about or after the last
+// use of its predecessor.
 Members generations_of(Members members, Duration window) {
   // The time that one rollout may take, during which old and new pods overlap. Six hours by default.
   const auto rollout_ms = window.count() / 28;
@@ -68,8 +70,8 @@ Members generations_of(Members members, Duration window) {
   return generations;
 }
 
-// Under subscription expiration, the count stops growing when the oldest members expire. Members expire in batches, so
-// the oldest survivor can be much younger than the expiration time.
+// True if subscription expiration probably keeps the count from growing further. An `oldest` age of half the expiration
+// time is enough, because subscriptions expire in batches.
 bool is_limited_by_expiration(const model::Snapshot& snapshot, const std::string& ns, Duration oldest) {
   const auto view = snapshot.namespaces.find(ns);
   if (view == snapshot.namespaces.end()) return false;
@@ -77,7 +79,7 @@ bool is_limited_by_expiration(const model::Snapshot& snapshot, const std::string
   return expiration.count() > 0 && 2 * oldest >= expiration;
 }
 
-// Returns "" if no owner is known, or if the known owners differ.
+// Returns the owner that the subscriptions share, or "" if no owner is known or the known owners differ.
 std::string common_owner(const Members& members) {
   std::set<std::string_view> owners;
   for (const auto& member : members) owners.insert(member.owner);
@@ -85,7 +87,8 @@ std::string common_owner(const Members& members) {
   return owners.size() == 1 ? std::string(*owners.begin()) : "";
 }
 
-// `pattern` is empty for members whose names share none.
+// Adds a finding if the subscriptions in `members` keep accumulating. `pattern` is their common name pattern, or empty
+// if their names are unrelated.
 void check_members(const ClusterContext& c, const std::string& ns, const std::string& pattern, const Members& members,
                    RuleOutput& out) {
   const auto window = c.thresholds.growth_window;

@@ -147,8 +147,8 @@ bool released_recently(const TopicContext& c, std::int64_t ledger) {
 }
 
 void report_released(const TopicContext& c, const retention::Unpinned& held, RuleOutput& out) {
-  // If a condition holds for a ledger, it holds for all newer ones. A binary search avoids visiting every cursor per
-  // ledger.
+  // A binary search works here: if a ledger is unread by a reader or was released recently, so are all newer ledgers.
+  // It avoids checking every cursor for every ledger.
   const auto& ids = held.deletable_ids;
   const auto first_unread = std::ranges::partition_point(
       ids, [&](auto id) { return !c.trim->topic.behavior.readers_pin || reader_behind(c, id) == nullptr; });

@@ -1,4 +1,5 @@
-// No admin response counts evictions, so this rule reports the backlogs that stay at an evicting quota.
+// Reports backlogs that are at or near a quota with the consumer_backlog_eviction policy. The admin API does not count
+// evicted messages, so this is how Tidemark detects the loss.
 #include <fmt/format.h>
 
 #include <algorithm>

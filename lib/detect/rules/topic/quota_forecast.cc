@@ -1,4 +1,5 @@
-// Quotas with the eviction policy do not affect producers; see quota_eviction.cc.
+// Reports backlogs that have reached, or will reach, a quota that blocks producers. For quotas that evict messages
+// instead, see quota_eviction.cc.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -100,7 +101,8 @@ void mark_reached(model::Finding& finding) {
   finding.details.emplace_back("cause", finding.cause);
 }
 
-// Producers are already failing, so the consumer is named without waiting for detect.stuck_after.
+// Adds the cursor that fills the quota to the finding, with any consumer that holds its unacknowledged messages. Does
+// not wait for detect.stuck_after, because producers are already failing.
 void add_blocker(const model::CursorVerdict& cursor, model::Finding& finding) {
   finding.cursor = cursor.cursor;
   finding.pinned_bytes = known_pinned_bytes(cursor);

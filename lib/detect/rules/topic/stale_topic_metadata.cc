@@ -1,4 +1,5 @@
-// Creating or deleting a topic causes a brief mismatch, so the daemon reports only those that two comparisons find.
+// Reports mismatches between a namespace's topic list, partition metadata and loaded topics. Creating or deleting a
+// topic causes a brief mismatch, so the daemon reports a mismatch only if two consecutive comparisons find it.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -16,8 +17,9 @@ namespace {
 
 using model::ListFault;
 
-constexpr std::int64_t kMinTopics = 100;  // a smaller namespace puts no load on the metadata store
-constexpr std::size_t kMaxListed = 10;    // maximum number of topic names in a finding
+// Empty topics are not reported in smaller namespaces, which put little load on the metadata store.
+constexpr std::int64_t kMinTopics = 100;
+constexpr std::size_t kMaxListed = 10;  // maximum number of topic names in a finding
 
 std::vector<std::string> in_both(const std::vector<std::string>& current, const std::vector<std::string>& previous) {
   std::vector<std::string> names;
