@@ -1,6 +1,7 @@
 #pragma once
-// One thing that an operator can do. All types are plain values, and the functions are thread-safe.
-// Operators paste the commands, so none may delete messages. Only tidemark-cleanup does that, after an approval.
+// An Action is one recommended step for the operator. All types are plain values, and the functions are thread-safe.
+// Operators paste the suggested commands, so no command may delete messages. Only tidemark-cleanup deletes messages,
+// after an approval.
 
 #include <cstdint>
 #include <optional>
@@ -68,10 +69,10 @@ enum class Effect : std::uint8_t {
 };
 
 struct StepTraits {
-  std::string_view cause;  // the name in JSON
+  std::string_view cause;  // the problem that the step addresses, as named in JSON output
   Effect effect = Effect::kUnknown;
   Loss loss = Loss::kNothing;
-  std::string_view loses = {};  // a sentence; empty if following the step loses nothing
+  std::string_view loses = {};  // a sentence that warns about data loss; empty if the step loses nothing
 };
 
 StepTraits traits_of(Step step);
@@ -79,7 +80,7 @@ StepTraits traits_of(Step step);
 // True if the step leads to a cleanup plan.
 inline bool is_removal(Step step) { return step == Step::kRemoveLeaks || step == Step::kStartOrRemove; }
 
-// From the least to the most urgent.
+// How urgent an action is, in ascending order.
 enum class Urgency : std::uint8_t { kNone, kLosesMessages, kBlocksWrites, kOutage };
 
 // One step for one object, with its expected effect. `object` and `summary` contain untrusted names, so escape them for
@@ -92,12 +93,12 @@ struct Action {
   Urgency urgency = Urgency::kNone;
   std::int64_t held_bytes = 0;
   double bytes_per_day = 0;
-  std::optional<std::int64_t> frees_bytes = {};  // after a compaction; empty if that is unknown
+  std::optional<std::int64_t> frees_bytes = {};  // bytes freed once the bookies have compacted; empty if unknown
   // The predicted state of the disks after this action. Set only while a disk is at risk. For Effect::kUnknown, it
   // assumes that all the data is freed, and is used only for ranking.
   std::optional<Outcome> outcome = {};
   SizeFormat format = {};
-  bool is_major = false;      // see Holding
+  bool is_major = false;      // concerns a large share of the used space or growth; see Holding::is_major
   bool is_essential = false;  // shown even when the list of actions is shortened
 };
 
@@ -105,10 +106,11 @@ inline bool ends_risk(const Action& action) {
   return action.outcome && action.outcome->ends_risk && traits_of(action.step).effect != Effect::kUnknown;
 }
 
-// True if `action.outcome` is a prediction to show. Otherwise it is empty, or only ranks the action.
+// True if `action.outcome` should be shown to the user. False if it is empty or is only used for ranking.
 bool predicts_outcome(const Action& action);
 
-// Returns the summary, followed by what the action frees, how it changes the date, and what it loses.
+// Returns the action's summary, followed by the space that it frees, its effect on the disk forecast,
+// and any data loss.
 std::string description_of(const Action& action);
 
 }  // namespace tidemark::advice

@@ -19,7 +19,8 @@
 namespace tidemark::advice {
 namespace {
 
-// Enough for all major holdings: at most 19 can exceed 5% of the used space, and 19 can exceed 5% of the growth.
+// The maximum number of actions of one kind. It leaves room for every Holding with `is_major`: at most 19 can each
+// exceed 5% of the used space, and at most 19 can each exceed 5% of the growth.
 constexpr std::size_t kMaxPerKind = 40;
 
 enum class Tier : std::uint8_t { kEndsRisk, kHelps, kFallback, kMinor };
@@ -37,7 +38,7 @@ double importance_of(const Action& action, Space space) {
   return weight_of(action.frees_bytes.value_or(action.held_bytes), action.bytes_per_day);
 }
 
-// Lower ranks come first.
+// Returns the action's sort key. Actions with lower keys are listed first.
 auto rank_of(const Action& action, Space space) {
   // Among equally urgent actions, raising a quota comes first, because it unblocks the producers at once.
   return std::tuple(-static_cast<int>(action.urgency), action.step != Step::kRaiseQuota, tier_of(action, space),
@@ -107,7 +108,7 @@ class Advisor {
 
   void add_step(const Holding& holding) {
     const auto object = model::short_topic_name(holding.name);
-    // A filtered scan sees only some topics, so a holding that is major in it may be a small part of the disks.
+    // A filtered scan sees only some topics, so a large share of the scanned data may be a small share of the disks.
     const bool is_needed = holding.is_major && is_short_of_space(space_) && !situation_.snapshot.filtered;
     const bool may_be_needed = holding.is_major && space_ != Space::kAmple;
     const auto is_reported = [&](std::string_view cause) {
@@ -148,7 +149,7 @@ class Advisor {
               holding);
         break;
       case Cause::kSmallTopics:
-        // No single change frees this data, so the action does not move the forecast.
+        // No single change frees this data, so predict no effect on the disk forecast.
         if (is_needed)
           add({Step::kListTopics, "the smaller topics",
                "Compare the namespaces and owners of the data that is spread over many smaller topics.",
@@ -254,7 +255,7 @@ class Advisor {
     add(std::move(action), holding, {.freed_bytes = holding.bytes});
   }
 
-  // Adds steps whose sizes come from findings.
+  // Adds steps that already carry their sizes, which come from findings instead of from a Holding.
   void add_with_own_sizes(std::vector<Action> steps) {
     const auto used_bytes = total_of(disk_shares(evaluation_));
     for (auto& action : steps) {
@@ -324,7 +325,7 @@ class Advisor {
     };
     keep(Step::kRemoveLeaks, &Action::step);
     keep(Step::kCheckBookies, &Action::step);
-    // These two steps already say how to make room.
+    // These two steps already say how to make room, so no further action needs to be marked as essential.
     if (first.step == Step::kEndOutage || first.step == Step::kPrepareCompaction) return;
     keep(Step::kAddSpace, &Action::step);
     keep(Step::kCheckAccess, &Action::step);
@@ -352,7 +353,7 @@ Action action_for(const Situation& situation, const results::Group& group) {
   const auto backlog = backlog_of(situation.evaluation, group);
   if (backlog.cause == BacklogCause::kLeak) return single_removal_step(situation, backlog);
   auto action = cursor_step(situation, std::array{&backlog}, is_consumerless(group.worst.state));
-  // Its command is `explain`, whose output this already is.
+  // Drop the suggested `tidemark explain` command, because the user is already reading its output.
   if (action.step == Step::kAskAboutConsumer) action.command = {};
   if (backlog.cause == BacklogCause::kJustUsed)
     action.summary += " It was used recently, so its consumer may only be reconnecting.";

@@ -11,7 +11,7 @@
 
 namespace tidemark::advice {
 
-// The text contains untrusted names, so escape it for display.
+// The summary and recommended actions for one poll. The text contains untrusted names, so escape it for display.
 struct Advice {
   bool is_healthy = false;            // there is no warning, and the default plan is empty
   std::vector<std::string> headline;  // the opening lines; at least one

@@ -70,13 +70,14 @@ BacklogCause cause_of(const results::Evaluation& evaluation, const Subscription&
   return holds_quota && one.holder ? BacklogCause::kUnacknowledged : BacklogCause::kLagging;
 }
 
-// After a broker crash, the cursors of an unloaded topic have only an upper bound on their size.
+// Returns the bytes that the cursor pins on the bookies (one copy). Falls back to an upper bound, which is all that is
+// known for an unloaded topic after a broker crash.
 std::int64_t size_of(const model::CursorVerdict& cursor) {
   const auto known = known_pinned_bytes(cursor);
   return (known > 0 ? known : cursor.max_pinned_bytes.value_or(0)) - offloaded_of(cursor).pinned;
 }
 
-// The reached quotas, by the topic and the name of the cursor that holds each.
+// The findings about reached backlog quotas, keyed by the topic and name of the cursor whose backlog fills the quota.
 using Quotas = std::map<std::pair<std::string_view, std::string_view>, const model::Finding*>;
 
 Quotas reached_quotas(const results::Evaluation& evaluation) {
@@ -95,7 +96,8 @@ class BacklogFinder {
 
   Backlogs find() && {
     evaluation_.subscriptions_by_topic({.notable = true}, [&](auto subscriptions) { add_topic(subscriptions); });
-    // The remaining cursors have no finding of their own.
+    // Also add two kinds of cursors that have no finding: those in state `unknown` that may pin data, and those
+    // that fill a quota.
     const auto unknown = model::StateSet::where([](State state) { return state == State::kUnknown; });
     evaluation_.for_each_subscription({.states = unknown}, [&](const Subscription& one) {
       if (!is_notable(one) && one.max_pinned_bytes > 0 && !must_not_expire(one)) add_topic({&one, 1});

@@ -16,12 +16,12 @@
 namespace tidemark::advice {
 
 enum class BacklogCause : std::uint8_t {
-  kLeak,            // the default plan lists it
-  kIdle,            // no consumer, but not for long enough to be a leak
+  kLeak,            // an inactive subscription that the default cleanup plan lists
+  kIdle,            // no consumer, but not for long enough to be in the default cleanup plan
   kJustUsed,        // no consumer now, but one was active within the last hour
   kScheduledJob,    // a periodic job whose next run is not overdue
   kKept,            // silenced, protected, or in a pause that detect.overrides allows
-  kPartlyConsumed,  // it has consumers only on some partitions
+  kPartlyConsumed,  // the subscription has consumers on only some partitions
   kUnread,          // the broker of a partition could not be read
   kUnloaded,        // the position on an unloaded partition is unknown
   kUnacknowledged,
@@ -47,10 +47,10 @@ struct Backlog {
   model::Severity severity = model::Severity::kInfo;
   const model::Finding* quota = nullptr;  // a quota that a member has reached; preferably one that blocks producers
 
-  std::int64_t pinned_bytes = 0;    // other backlogs may pin the same data
+  std::int64_t pinned_bytes = 0;    // bytes that the members pin; other backlogs may pin the same data
   std::int64_t own_bytes = 0;       // the backlog on the partitions where a member is the slowest cursor
   std::int64_t retained_bytes = 0;  // like `own_bytes`, for partitions whose retention would keep the backlog anyway
-  double bytes_per_day = 0;         // its part of the disks' growth
+  double bytes_per_day = 0;         // this backlog's contribution to the disks' growth
   // The bytes that other backlogs also pin on the partitions of `own_bytes`. The key is an index in Backlogs::list.
   std::map<std::size_t, std::int64_t> shared_bytes;
 };
@@ -64,7 +64,7 @@ struct Backlogs {
 
 Backlogs find_backlogs(const results::Evaluation& evaluation);
 
-// Describes one group or subscription, without its members and sizes.
+// Returns a Backlog for one group or subscription, leaving `members` and the sizes unset.
 Backlog backlog_of(const results::Evaluation& evaluation, const results::Group& group);
 
 // Returns the logical bytes that a topic keeps for its slowest cursor.

@@ -75,7 +75,8 @@ void add_compaction(const Situation& situation, const Holding& holding, bool is_
                                        : "Compact the bookies to free deleted data."));
   action.held_bytes = deleted + uncollected;
   action.frees_bytes = action.held_bytes;
-  // Deleted data that no garbage collection has measured is part of the remainder.
+  // Deleted data that no garbage collection has measured yet counts toward DiskUse::remainder_bytes. If that remainder
+  // is large, the space that a compaction frees is unknown.
   const auto remainder = situation.evaluation.storage.known_disk_use().remainder_bytes.value_or(0);
   if (is_short_of_space(space_of(situation)) && !garbage.empty() && remainder > action.held_bytes) {
     action.held_bytes += remainder;
@@ -102,7 +103,7 @@ Action restart_step(const Situation& situation, const Finding& finding) {
 
 Action resume_step(const Situation& situation, const Finding& finding) {
   auto command = formats::escape_unprintable(detect::resume_command(situation.snapshot, finding.subject));
-  command.at(command.rfind(" 'http")) = '\n';  // see Command
+  command.at(command.rfind(" 'http")) = '\n';  // a newline marks where Command may wrap the line
   return {.step = Step::kResumeCompaction,
           .object = finding.subject,
           .summary = fmt::format("Resume the suspended compaction on bookie {}.", finding.subject),

@@ -23,7 +23,8 @@ std::string arguments(const Invocation& invocation, const std::string& command,
   const auto& given = invocation.by_command;
   std::string text;
   for (const auto& [name, value] : given.contains(command) ? given.at(command) : invocation.placeholder) {
-    // An empty plan prints steps too. They select their own subscriptions, and name their own file.
+    // The running command may be `tidemark plan`. Do not repeat its output file and subscription filters, because each
+    // suggested command sets its own.
     if (name == "--out" || name == "--subscription" || name == "--min-bytes") continue;
     auto words = name.empty() ? std::string(url_option) : name;
     if (!value.empty()) words += " " + formats::shell_word(value);

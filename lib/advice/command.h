@@ -13,7 +13,7 @@ namespace tidemark::advice {
 class Command {
  public:
   Command() = default;
-  // In `marked_text`, a newline stands for a space at which the command may be broken.
+  // In `marked_text`, each newline stands for a space at which wrapped() may break the line.
   explicit Command(std::string marked_text) : marked_text_(std::move(marked_text)) {}
 
   bool empty() const { return marked_text_.empty(); }
@@ -40,10 +40,11 @@ struct GivenArgument {
 // and contain no secrets.
 struct Invocation {
   Command scan() const;
-  Command scan_all() const;      // with --all
-  Command scan_cluster() const;  // without any filter
+  Command scan_all() const;      // `tidemark scan --all`
+  Command scan_cluster() const;  // `tidemark scan` without the topic, namespace and tenant filters
   Command scan_and_load(std::string_view topic) const;
-  // `suffix` and each of the `selections` are further options. They start with a newline; see Command.
+  // `suffix` and each of the `selections` are appended to the command. They start with a newline, which marks
+  // where the line may wrap.
   Command scan_with_ledger_list(std::string_view suffix = {}) const;
   Command plans(const std::vector<std::string>& selections) const;  // writes one plan file per selection
   Command default_plan() const;
@@ -55,7 +56,7 @@ struct Invocation {
 
   // Maps each command's name to those arguments of the running command that it also accepts.
   std::map<std::string, std::vector<GivenArgument>> by_command;
-  // Used for a command that is not in `by_command`.
+  // The arguments for a command that is not in `by_command`.
   std::vector<GivenArgument> placeholder = {{"", "BROKER_URL"}};
 };
 

@@ -51,7 +51,7 @@ std::string object_of(std::span<const Backlog* const> backlogs) {
   return backlogs.front()->object() + (groups.size() > 1 ? " and " + counted(groups.size() - 1, "more group") : "");
 }
 
-// Writes the step for the backlogs of one holding. The text describes the largest subscription.
+// Builds the recommended Action for backlogs that one step can address. Its text describes the largest subscription.
 class CursorSteps {
  public:
   CursorSteps(const Situation& situation, std::span<const Backlog* const> backlogs)
@@ -125,7 +125,8 @@ class CursorSteps {
             situation_.invocation.default_plan()};
   }
 
-  // Each namespace gets its own plan, because the same name can be in use in another one.
+  // Suggests starting the consumers or removing the subscriptions. Uses one plan per namespace, because a subscription
+  // of the same name may be in use in another namespace.
   Action start_or_remove() const {
     constexpr std::size_t kMaxPlans = 4;
     constexpr std::size_t kMaxGlobs = 12;

@@ -1,5 +1,5 @@
 #pragma once
-// The steps for backlogs. The caller adds their sizes. The functions are thread-safe.
+// Builds the recommended actions for backlogs. The caller fills in the sizes. The functions are thread-safe.
 
 #include <span>
 #include <string>

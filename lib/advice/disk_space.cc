@@ -80,7 +80,7 @@ SizeFormat format_for(const Situation& situation, const CursorSet& cursors) {
     return static_cast<double>(freed_without(situation.evaluation, cursors, copies).value_or(0));
   };
   auto format = format_for(situation, cursors.begin()->first);
-  // The topics can have different write quorums.
+  // The topics can have different write quorums, so use the mean number of copies of the freed data.
   if (const auto one_copy = freed(Copies::kOne); one_copy > 0) format.divisor = freed(Copies::kAll) / one_copy;
   return format;
 }
@@ -93,11 +93,12 @@ std::optional<std::int64_t> freed_without(const results::Evaluation& evaluation,
   for (const auto topic : std::set<std::string_view>(topics.begin(), topics.end())) {
     for (const auto name : evaluation.partitions_of(topic)) {
       const auto partition = evaluation.find_topic(name);
-      if (std::ranges::none_of(partition->cursors, model::is_notable)) continue;  // Its ledgers may not have been read.
+      // Skip a partition with only healthy cursors, because its ledgers may not have been read.
+      if (std::ranges::none_of(partition->cursors, model::is_notable)) continue;
       const auto& totals = partition->totals;
       const auto freed = results::TrimOrder(*partition).freed_by(is_gone);
       if (!freed) continue;
-      // Brokers both offload and delete the oldest ledgers first.
+      // Subtract all offloaded bytes. Brokers offload the oldest ledgers, which are also the first to be deleted.
       const auto on_bookies = std::max<std::int64_t>(0, *freed - totals.pinned.offloaded.pinned);
       bytes = results::plus(bytes, copies == Copies::kOne ? on_bookies : disk_bytes(totals.topics, on_bookies));
     }

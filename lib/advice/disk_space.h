@@ -32,7 +32,8 @@ struct DiskShare {
   bool is_backlog = false;
 };
 
-// Returns the causes that take up space, largest first. They include the remainder only if the disk sizes are known.
+// Returns the used disk space by cause, largest first. The space that no cause explains is included only if the disk
+// sizes are known.
 std::vector<DiskShare> disk_shares(const results::Evaluation& evaluation);
 // Returns the sum of the disk_shares().
 std::int64_t total_of(std::span<const DiskShare> shares);
@@ -60,7 +61,7 @@ std::optional<std::int64_t> freed_without(const results::Evaluation& evaluation,
 // Formats sizes with one copy or with all copies, according to Situation::copies.
 struct SizeFormat {
   std::string size(std::int64_t bytes) const;
-  // Such as "2.0 GB (all copies, growing by 30.0 MB per day)".
+  // Returns text such as "2.0 GB (all copies, growing by 30.0 MB per day)".
   std::string size_and_growth(std::int64_t bytes, double bytes_per_day) const;
 
   std::string_view unit = "all copies";

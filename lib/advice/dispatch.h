@@ -9,12 +9,12 @@
 
 namespace tidemark::advice {
 
-// Describes the subscription's worst partition. Rates are messages per second, over the broker's last minute.
+// Dispatch statistics of a subscription's worst partition. Rates are messages per second over the last minute.
 struct Dispatch {
   // True if a dispatch rate limit, and not the consumers, keeps the subscription from catching up.
   bool is_throttled() const;
-  // Such as " Current message rates: in 1.9/s, out 1.0/s, dispatch limit 1/s; 1 consumer." Empty if the statistics are
-  // missing.
+  // Returns text such as " Current message rates: in 1.9/s, out 1.0/s, dispatch limit 1/s; 1 consumer.", or an empty
+  // string if the statistics are missing.
   std::string text() const;
 
   std::optional<int> consumers;
@@ -24,7 +24,7 @@ struct Dispatch {
   double rate_out = 0;
   std::int64_t unacked_messages = 0;
   bool has_permits = false;    // every consumer is waiting for messages
-  bool was_throttled = false;  // see model::CursorView
+  bool was_throttled = false;  // a dispatch rate limit has applied since the topic was loaded
   std::string reached_limit;   // the namespace's dispatch rate limit if it is reached, such as "1/s" or "2.0 MB/s"
 };
 

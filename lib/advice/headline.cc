@@ -109,8 +109,8 @@ void add_cause_lines(const Situation& situation, const Backlogs& backlogs, bool 
   if (shares.empty()) return;
   const auto consumerless = consumerless_of(situation, backlogs);
   const auto& largest = shares.front();
-  // Lead with these subscriptions if they free as much as the largest storage cause. If that cause is a backlog, 80% is
-  // enough, because it may consist mostly of the same subscriptions.
+  // Name the subscriptions without a consumer as the main cause if removing them frees as much as the largest storage
+  // cause holds. If that cause is a backlog, 80% is enough, because it may consist mostly of the same subscriptions.
   const bool leaks_lead = consumerless.freed_bytes >= largest.bytes - (largest.is_backlog ? largest.bytes / 5 : 0);
   const auto share_line = [&](std::int64_t bytes, std::string_view description) {
     return fmt::format("{} of the {} is {}.", share_text(bytes, total_of(shares)),

@@ -119,8 +119,8 @@ class HoldingFinder {
     return holding;
   }
 
-  // Adds a holding for each backlog that is not idle. All leaks share one holding, because one plan removes them. So do
-  // all backlogs on unreadable brokers.
+  // Adds a Holding for each backlog that is not idle. All kLeak backlogs share one Holding, because one cleanup plan
+  // removes them. All backlogs on unreadable brokers share another.
   void add_backlogs() {
     std::map<BacklogCause, std::vector<const Backlog*>> joined;
     for (const auto& backlog : backlogs_.list) {
@@ -150,7 +150,7 @@ class HoldingFinder {
     if (!small.empty()) add(holding_of(BacklogCause::kIdle, std::move(small)));
   }
 
-  // Returns the namespaces that may retain enough data for a major holding.
+  // Returns the namespaces whose retained data is over 1% of the used space, or over 5% of the growth.
   std::set<std::string> retaining_namespaces() const {
     std::map<std::string_view, std::int64_t> bytes;
     for (const auto& [name, ns] : evaluation_.namespaces())
@@ -167,9 +167,9 @@ class HoldingFinder {
     return names;
   }
 
-  // Adds a holding for each topic with its own policy, and one for the rest of the namespace.
+  // Adds the namespace's retained data: one Holding per topic with its own retention policy, and one for the others.
   void add_retention(const std::string& ns) {
-    std::map<std::string_view, Holding> scopes;  // by topic, or "" for the rest
+    std::map<std::string_view, Holding> scopes;  // by topic name; "" for the topics without their own policy
     model::TopicView view;
     view.ns = ns;
     evaluation_.for_each_topic(ns, [&](std::string_view name, const results::TopicTotals& totals) {

@@ -1,6 +1,7 @@
 #pragma once
-// Divides the used disk space into holdings. A holding is data that one step can address, such as all leaks. Sizes
-// count all copies. The functions are thread-safe, and their results point into the Situation.
+// Divides the used disk space into holdings. A holding is data that one action can address, such as the backlog
+// of all abandoned subscriptions. Sizes count all copies. The functions are thread-safe, and their results
+// point into the Situation.
 
 #include <cstdint>
 #include <string>
@@ -14,11 +15,11 @@
 namespace tidemark::advice {
 
 enum class Cause : std::uint8_t {
-  kBacklog,    // see BacklogCause
+  kBacklog,    // the backlog of cursors that need attention; see BacklogCause
   kRetention,  // the data that one retention policy keeps
   // Each of the following causes applies to a single large topic.
   kActiveBacklog,  // the backlog of cursors that have no finding
-  kUnknownUse,     // its cursors or policies could not be read
+  kUnknownUse,     // the topic's cursors or policies could not be read
   kOpenLedger,
   kAwaitingTrim,
   kCompacted,
@@ -38,10 +39,12 @@ struct RetainedData {
   const results::GrowthSource* growth = nullptr;
 };
 
+// A part of the used disk space that one action can address.
 struct Holding {
   Cause cause = Cause::kOtherFiles;
-  std::int64_t bytes = 0;  // The holdings add up to the used space, or to the known data.
-  std::string name = {};   // the name of the topic or namespace
+  // Summed over all holdings, this is the used disk space or, if that is unknown, the size of all known data.
+  std::int64_t bytes = 0;
+  std::string name = {};  // the name of the topic or namespace
   double bytes_per_day = 0;
   // True if the holding has over 5% of the used space or of the growth. If the holdings of one cause reach that only in
   // sum, the largest of them is major.

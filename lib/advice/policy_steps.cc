@@ -36,7 +36,8 @@ BlockingQuota blocking_quota(const model::Snapshot& snapshot, const model::Topic
   found.limit = (is_age ? quota.limits.seconds : quota.limits.bytes).value_or(1);
   found.used = std::max(found.limit, is_age ? (snapshot.at_ms - *oldest_ms) / 1000 : finding.bytes.value_or(0));
 
-  // A topic's statistics show its own limit, but not the policy that goes with it.
+  // Topic stats show a topic-level quota's limit, but not whether it holds or rejects producers. Leave `policy` empty
+  // unless the topic's policies were read.
   const auto own = value_or_default(snapshot.topic_policies, found.topic).quota.value_or(model::BacklogQuota{});
   if (!found.is_on_topic || (is_age ? own.age_configured : own.size_configured)) {
     const bool rejects = is_age ? quota.limits.rejects_by_age : quota.limits.rejects_by_size;

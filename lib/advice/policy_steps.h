@@ -12,7 +12,7 @@ namespace tidemark::advice {
 // Returns a step that raises each quota that blocks producers. The quota keeps its policy.
 std::vector<Action> quota_steps(const Situation& situation);
 
-// Returns the sentences that open the step for a backlog that has reached a quota.
+// Returns sentences that say whether the backlog's quota blocks producers or drops messages. Requires `backlog.quota`.
 std::string quota_text(const results::Evaluation& evaluation, const Backlog& backlog);
 
 // Returns a step for each topic whose TTL has expired delayed messages before their delivery.

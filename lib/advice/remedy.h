@@ -8,7 +8,7 @@
 
 namespace tidemark::advice {
 
-// Returns the description of `action`, which is the group's action_for(), and then the general advice for it.
+// Returns the description of `action`, followed by general advice for the group. `action` comes from action_for().
 std::vector<std::string> remedy_of(const Action& action, const results::Group& group);
 
 // Returns what an operator should do about a finding.

@@ -18,7 +18,7 @@ auto ledger_disks(std::span<const DiskForecast> disks) {
 
 double days_left_on(const DiskForecast& disk, TimeMs now) {
   if (disk.usage >= disk.limit) return 0;
-  // Ignore a date that assumes that even nightly jobs never return, unless it is near enough for a warning.
+  // Ignore a forecast that assumes that even nightly jobs never return, unless it is urgent enough for a warning.
   const bool is_far_fetched =
       disk.scenario == results::Scenario::kAllContinue && disk.severity == model::Severity::kInfo;
   return disk.full_ms && !is_far_fetched ? detect::in_days(Duration{*disk.full_ms - now}) : results::kUnlimited;

@@ -9,7 +9,7 @@
 
 namespace tidemark::advice {
 
-// The state of the worst ledger disk.
+// How much room the worst ledger disk has left.
 enum class Space : std::uint8_t {
   kAmple,
   kUnknown,  // no bookie reports its usage, or the disk is half full and much of its growth is unknown
@@ -27,7 +27,7 @@ bool is_near_limit(const results::Disk& disk);
 // returning counts only if it raises a warning.
 bool is_at_risk(const results::DiskForecast& disk, TimeMs now);
 
-// True if a ledger disk is near its limit, or its date is a warning.
+// True if a ledger disk is near its limit, or is forecast to fill soon enough for a warning.
 bool has_disk_warning(const results::Evaluation& evaluation);
 
 // True if the forecast for the most urgent disk assumes that the consumers of idle subscriptions return.
@@ -39,21 +39,21 @@ bool may_be_standalone(const model::Snapshot& snapshot);
 // True if every bookie refuses the connection, and may_be_standalone() does not explain that.
 bool bookies_may_be_down(const model::Snapshot& snapshot);
 
-// The ledger disks after a step and a compaction.
+// The predicted state of the ledger disks after an action and a bookie compaction.
 struct Outcome {
-  double usage = 0;                        // of the fullest disk, from 0 to 1
+  double usage = 0;                        // usage of the fullest disk, from 0 to 1
   double room = 1;                         // the smallest distance of a disk from its limit
-  double days_left = results::kUnlimited;  // until the first disk is full
+  double days_left = results::kUnlimited;  // days until the first disk is full
   bool is_conditional = false;             // `days_left` assumes that the remaining recent backlogs keep growing
   bool is_uncertain = false;               // much of the growth is unknown
-  double days_gained = 0;                  // 0 if the change is too small to matter
+  double days_gained = 0;                  // how much later the first disk fills; 0 if negligible
   // True if the step at least doubles the time left, and leaves at least 14 days. A disk that is already full, or has
   // no forecast date, must also drop well below its limit. If the growth is uncertain, the free space must double too.
   bool ends_risk = false;
-  results::DiskForecast urgent_disk = {};  // what becomes of the disk that is the most urgent one before the step
+  results::DiskForecast urgent_disk = {};  // the new forecast for the disk that is currently the most urgent
 };
 
-// Returns nullopt if the size of a ledger disk is unknown.
+// Predicts the state of the disks after the given cleanup. Returns nullopt if the size of a ledger disk is unknown.
 std::optional<Outcome> outcome_of(const results::Evaluation& evaluation, const detect::Relief& relief);
 
 }  // namespace tidemark::advice

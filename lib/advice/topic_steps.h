@@ -1,5 +1,6 @@
 #pragma once
-// The steps for the data of one topic that is part of normal operation. The functions are thread-safe.
+// Builds the recommended actions for a topic's open ledger, its untrimmed ledgers, and backlogs without a finding. The
+// functions are thread-safe.
 
 #include <string>
 #include <string_view>
