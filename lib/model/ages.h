@@ -1,6 +1,7 @@
 #pragma once
-// The three ages of a cursor. They answer different questions, so none converts to another: a connected consumer that
-// acknowledges nothing has an old position and an old backlog, but no inactivity. Times are on the local clock.
+// The three ages of a cursor: its inactivity, the age of its position and the age of its backlog. None can be derived
+// from another: a connected consumer that acknowledges nothing has an old position and an old backlog, but no
+// inactivity. Times are on the local clock.
 
 #include <string_view>
 
@@ -14,7 +15,7 @@ namespace tidemark::model {
 // known are in the order `used_ms` <= `since_ms` <= `confirmed_since_ms`.
 struct Inactivity {
   OptionalTime used_ms;             // a client used the cursor at or after this time
-  OptionalTime since_ms;            // the estimate: no source shows a use after this time
+  OptionalTime since_ms;            // estimated start of the inactivity: no later use is known
   OptionalTime confirmed_since_ms;  // it is proven that no client has used the cursor after this time
 
   bool operator==(const Inactivity&) const = default;
@@ -22,13 +23,13 @@ struct Inactivity {
 
 // How long a cursor's mark-delete position has not moved.
 struct PositionAge {
-  OptionalTime moved_ms;            // it moved, or was created, at or after this time
-  OptionalTime unchanged_since_ms;  // it has not moved after this time
+  OptionalTime moved_ms;            // the cursor moved, or was created, at or after this time
+  OptionalTime unchanged_since_ms;  // the cursor has not moved after this time
 };
 
 // How old a message is, such as the oldest one of a backlog.
 struct MessageAge {
-  TimeMs published_ms = 0;  // it was published at or before this time
+  TimeMs published_ms = 0;  // the message was published at or before this time
   std::string_view source;  // a string literal that says where the time comes from
   TimeMs seen_ms = 0;       // when the message was last known to exist
 };

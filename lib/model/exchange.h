@@ -22,7 +22,7 @@ struct Exchange {
   std::optional<Duration> took = {};  // request duration; empty if not measured
   bool timed_out = false;
   bool per_topic = false;  // topics were being read one by one, because broker stats were unavailable
-  // A recording does not have the remaining members.
+  // The remaining members are not saved in recordings.
   std::string reason = {};  // the explanation in an error response; empty if it has none
   std::string error = {};   // why no response was received, with the URL
 };

@@ -55,25 +55,26 @@ struct Tie {
 // The partitions that a results::Subscription was merged from.
 struct MergedPartitions {
   std::int32_t count = 0;
-  std::int32_t in_state = 0;  // how many are in the subscription's state
+  std::int32_t in_state = 0;  // partitions whose state equals the merged subscription's state
   StateSet states;            // the last_known_state() of each partition
   bool unsized = false;       // the backlog or pinned bytes of an unhealthy partition are unknown
 };
 
-// Refines a cursor state, to select the summary and the remedy. Each comment names the state that the symptom refines.
+// A detail of a cursor's state that selects the summary text and the suggested remedy. Each comment below starts with
+// the state in which the symptom occurs.
 enum class Symptom : std::uint8_t {
   kNone,
-  kTopicUnloaded,     // unknown or unused, because the position or the backlog cannot be read
-  kUnverified,        // unknown; see is_unverified()
-  kNeedsMoreHistory,  // ok; see needs_more_history()
-  kLacksSegments,     // unused
-  kNoAcknowledgment,  // unacked_blocked, although the broker still delivers
-  kOpenTransaction,   // stalled
-  kCompactionFails,   // stalled
-  kBookiesDown,       // stalled subscription, while bookies do not respond
-  kDisconnected,      // stalled replicator
-  kNotConsuming,      // lagging, although nothing is published
-  kNoPermits,         // like kNotConsuming, and the consumers have no permits
+  kTopicUnloaded,     // `unknown` or `unused`: the position or the backlog cannot be read
+  kUnverified,        // `unknown`: the topic's broker could not be read
+  kNeedsMoreHistory,  // `ok`: it is too early to tell whether an old backlog is shrinking
+  kLacksSegments,     // `unused`: there is no cursor on the newest segment of a scalable topic
+  kNoAcknowledgment,  // `unacked_blocked`: the broker still delivers, but nothing is acknowledged
+  kOpenTransaction,   // `stalled`: an open transaction blocks the dispatch
+  kCompactionFails,   // `stalled`: topic compaction fails
+  kBookiesDown,       // `stalled`: a subscription makes no progress while bookies do not respond
+  kDisconnected,      // `stalled`: the replicator is disconnected
+  kNotConsuming,      // `lagging`: the backlog remains although nothing is published
+  kNoPermits,         // `lagging`: like kNotConsuming, and the consumers have no permits
 };
 
 // The state of one cursor and the measurements that support it. An empty optional means the value is unknown. All
@@ -88,8 +89,10 @@ struct CursorVerdict {
   Severity severity = Severity::kInfo;
   Drain drain = Drain::kNone;
   Origin origin = Origin::kNamed;
-  Protection protection = Protection::kNone;  // set only in the states for which is_consumerless() holds
-  // The protection that subscription expiration would violate. Unlike `protection`, it is set in every state.
+  // Why cleanup must keep the subscription. Set only in the states without a consumer; see is_consumerless().
+  Protection protection = Protection::kNone;
+  // Why the broker's subscription expiration must not delete this subscription. Unlike `protection`, it is set in every
+  // state.
   Protection expiration_protection = Protection::kNone;
   Connection connection = Connection::kUnknown;
   bool replicated = false;            // the broker reports the subscription as replicated
@@ -105,14 +108,14 @@ struct CursorVerdict {
   // True if the consumers cannot be counted now, so the earlier inactivity is only assumed to continue.
   bool assumes_inactivity = false;
   // True if no use within detect.abandoned_after is known, and the consumer has been gone for too long to be
-  // reconnecting. Always true for an abandoned or unused cursor. An unknown cursor keeps its last known value. For a
-  // merged subscription, it must hold on every partition.
+  // reconnecting. Always true for an abandoned or unused cursor. A cursor in the state `unknown` keeps the last known
+  // value. For a partitioned subscription, true only if it is true on every partition.
   bool consumer_gone = false;
-  bool may_pause_longer = false;  // detect.overrides gives it more time than detect.abandoned_after
+  bool may_pause_longer = false;  // detect.overrides allows more inactivity than detect.abandoned_after
   std::optional<int> consumers;
   std::shared_ptr<const ConsumerIdentity> last_consumer;  // null if no consumer was seen
-  // The connected consumer that holds the unacknowledged messages. Null unless the statistics single one out. Only its
-  // name and, with poll.remember_consumers, its address are set.
+  // The connected consumer that holds the unacknowledged messages. Null if the topic stats do not identify a single
+  // such consumer. Only its name and, with poll.remember_consumers, its address are set.
   std::shared_ptr<const ConsumerIdentity> holder;
   // Group name shared by subscriptions with similar generated names. Empty for a healthy cursor with a consumer.
   std::string group;
@@ -128,28 +131,31 @@ struct CursorVerdict {
   OptionalInt64 backlog_age_ms;  // a lower bound on the age of the oldest unacknowledged message
   // When the byte counts below were measured. Set only if they come from an earlier poll and may have changed since.
   OptionalInt64 measured_ms;
-  // The longest recent inactivity after which a consumer returned. Set once that has happened twice.
+  // The longest recent inactivity after which a consumer returned. Empty until two such pauses have been seen.
   OptionalInt64 longest_pause_ms;
   std::optional<Position> mark_delete;
   std::optional<Position> last_confirmed;
   OptionalInt64 backlog_entries;
   OptionalInt64 pinned_entries;
   OptionalInt64 pinned_bytes;
-  // Replaces `pinned_bytes` on an unloaded topic, and leaves out the last ledger, whose size is unknown. For an
-  // unverified subscription, it is the backlog at the stored position, which may have been consumed since.
+  // A lower bound that is set instead of `pinned_bytes` on an unloaded topic. It omits the last ledger, whose size is
+  // unknown. If is_unverified(), it is the backlog at the position in the metadata store, which may have been consumed
+  // since.
   OptionalInt64 min_pinned_bytes;
   // An upper bound on the pinned bytes, without the last ledger. Set if the exact position is unknown, as after a
   // crash.
   OptionalInt64 max_pinned_bytes;
   // Bytes that would be freed by removing this cursor together with any equally slow cursors.
   OptionalInt64 reclaimable_bytes;
-  // Bytes freed by removing the cursors of this topic or partition for which is_plannable() holds.
+  // Bytes freed on this topic or partition by removing all subscriptions that the default cleanup plan lists.
   OptionalInt64 topic_reclaimable_bytes;
-  // The first is what removing all slower cursors frees while this one stays. The second is what removing all of the
-  // topic's cursors frees. Set only if is_notable() holds for a cursor of the topic. See results::TrimOrder.
+  // `freed_if_kept_bytes` are freed by removing all slower cursors and keeping this cursor. `freed_by_all_bytes` are
+  // freed by removing all of the topic's cursors. Both are set only if reports list a cursor of the topic; see
+  // is_notable() and results::TrimOrder.
   OptionalInt64 freed_if_kept_bytes;
   OptionalInt64 freed_by_all_bytes;
-  // The mean growth in the next ten days of a backlog that is older than a day and has no known schedule.
+  // The backlog's forecast growth, averaged over the next ten days. Set only if the backlog is older than a day and its
+  // consumer is not known to run on a schedule.
   OptionalInt64 growth_bytes_per_day;
   // Set if the topic has ledgers in tiered storage. The byte counts above include them.
   SharedOptional<OffloadedBytes> offloaded;
@@ -196,7 +202,8 @@ inline bool is_plan_candidate(const CursorVerdict& verdict) {
          (is_abandoned_unused_or_suspect(last_known_state(verdict)) && verdict.consumer_gone);
 }
 
-// True if detect.overrides allows the subscription a longer pause, and it is not known to have exceeded that pause.
+// True if detect.overrides gives the subscription a longer inactivity threshold, and the subscription is not known to
+// have exceeded that threshold.
 inline bool is_in_allowed_pause(const CursorVerdict& verdict) {
   return verdict.may_pause_longer && !is_abandoned_unused_or_suspect(last_known_state(verdict));
 }
@@ -250,8 +257,9 @@ struct Finding {
   // True if `rule` is a cursor state, such as "abandoned".
   bool is_state() const { return state_named(rule).has_value(); }
 
-  // Returns the cursor whose silence, protection and history apply, or "". A finding about a topic can name a cursor as
-  // its cause, but the decision to keep that cursor must not mute it.
+  // Returns the name of the cursor whose silence, protection and history apply to this finding, or "". A topic-level
+  // finding gives "" even if it names a cursor as its cause, because silencing that cursor must not silence the topic's
+  // finding.
   std::string affected_cursor() const { return level == Level::kTopic ? "" : cursor.value_or(""); }
 
   // Copies the details, cause, owner and pinned bytes of the cursor whose state this finding reports.
@@ -271,14 +279,14 @@ struct Finding {
   std::string subject;  // display name of the affected object
   std::optional<TimeMs> since_ms;
   std::string summary;     // one line of text for the operator
-  Details details;         // for display only; a value that code depends on is also a member below
+  Details details;         // for display only; code must read the members below instead
   std::string group = {};  // the name pattern, if the finding is about a group of subscriptions
   std::string cause = {};  // set by rules with several causes; the `cause` label of tidemark_finding
   std::string owner = {};  // empty if unknown
-  // The size of the problem, which orders the findings in a scan: the affected bytes, or the usage of the disk.
+  // The size of the problem: the affected bytes, or the disk usage. The scan report sorts findings by these values.
   std::optional<std::int64_t> bytes = {};
   std::optional<double> usage_percent = {};
-  std::int64_t pinned_bytes = 0;  // bytes that the cursor is known to pin, which order the findings in the web UI
+  std::int64_t pinned_bytes = 0;  // bytes that the cursor is known to pin; the web UI sorts findings by this value
   bool is_silenced = false;
   bool is_protected = false;  // a Protection applies, so the remedy is to keep the subscription
 };

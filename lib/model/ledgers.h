@@ -30,7 +30,8 @@ struct OffloadedBytes {
   bool operator==(const OffloadedBytes&) const = default;
 };
 
-// The totals of consecutive ledgers. Unknown counts add nothing, and neither does the size of a ledger without entries.
+// The totals of consecutive ledgers. An unknown entry count or size counts as 0. A ledger without entries counts as 0
+// bytes.
 struct LedgerSums {
   std::int64_t entries = 0;
   std::int64_t bytes = 0;
@@ -49,7 +50,7 @@ class Ledgers {
   const std::vector<Ledger>& list() const { return list_; }
   bool empty() const { return list_.empty(); }
   const Ledger* find(std::int64_t id) const;
-  // Return the ledgers whose ID is at least `id`, and their totals.
+  // from() returns the ledgers whose ID is at least `id`. sums_from() returns the totals of those ledgers.
   std::span<const Ledger> from(std::int64_t id) const;
   LedgerSums sums_from(std::int64_t id) const;
   LedgerSums sums() const { return sums_.empty() ? LedgerSums{} : sums_.back(); }

@@ -33,6 +33,7 @@ struct MonitoringScope {
   bool is_whole_cluster() const { return *this == MonitoringScope{}; }
   bool owns_namespace(std::string_view ns) const { return shard.owns(ns); }
   bool sees_loaded_topics() const { return mode != DeploymentMode::kSidecarCompanion; }
+  // True if this process lists the cluster's brokers, namespaces and topics. A sidecar knows only its own broker.
   bool discovers() const { return mode != DeploymentMode::kSidecar; }
   // True if this process reports on bookies and other cluster-wide objects.
   bool reports_cluster() const { return discovers() && shard.index == 0; }

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::string_view kPersistent = "persistent://";
 constexpr std::string_view kSegment = "segment://";
-// In the order of Domain.
+// The topic name prefixes, indexed by the Domain enum.
 constexpr std::array<std::string_view, 4> kDomains{kPersistent, "non-persistent://", kScalablePrefix, kSegment};
 constexpr std::string_view kPartition = "-partition-";
 

@@ -43,7 +43,8 @@ inline bool is_scalable(std::string_view topic) { return topic.starts_with(kScal
 
 // Returns "tenant/namespace/topic" for a name in any domain, even an unknown one.
 std::string_view without_domain(std::string_view topic);
-// Returns the name that a classic topic or its partitions have after a migration to a scalable topic.
+// Returns the "topic://" name that a "persistent://" topic or partition gets when it is migrated to a Pulsar 5 scalable
+// topic.
 std::string scalable_name_of(std::string_view topic);
 
 struct SegmentName {

@@ -27,7 +27,8 @@ Policy<std::int64_t> ttl_seconds_of(const Snapshot& snapshot, const TopicView& t
 Duration expiry_check(const BrokerDefaults& broker);
 Policy<std::int64_t> compaction_threshold_of(const Snapshot& snapshot, const TopicView& topic);
 Policy<std::int64_t> write_quorum_of(const Snapshot& snapshot, const TopicView& topic);
-// Follows PersistentTopic.checkGC, in which unlimited retention time keeps a topic whatever its inactive-topic policy.
+// Returns whether and when the broker deletes the topic once it is inactive. As in Pulsar's PersistentTopic.checkGC, a
+// topic that has data and an unlimited retention time is never deleted.
 Policy<InactiveTopicPolicy> inactive_topic_policy_of(const Snapshot& snapshot, const TopicView& topic);
 
 // The effective backlog quota. The size limit and the age limit are inherited independently.

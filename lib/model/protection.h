@@ -9,7 +9,8 @@
 
 namespace tidemark::model {
 
-// If several apply, the first is reported. The state file stores the values, so add new ones at the end.
+// If several reasons apply, the first in this list is reported. The state file stores the numeric values, so add new
+// enumerators at the end.
 enum class Protection : std::uint8_t {
   kNone,
   kShadow,
@@ -29,10 +30,10 @@ struct ProtectionDescriptor {
   // True if such a subscription normally has no consumer. Its finding then has severity `info` and raises no alert.
   bool mutes_finding;
   std::string_view include;  // the value of `plan --include` that waives the protection; empty if there is none
-  std::string_view reason;   // a lowercase clause
+  std::string_view reason;   // the explanation for the operator, as a lowercase clause
 };
 
-// In the order of Protection.
+// One descriptor for each Protection, indexed by the enum value.
 inline constexpr std::array<ProtectionDescriptor, 10> kProtections{{
     {"", false, "", ""},
     {"shadow_topic", true, "", "on a shadow topic, a removal can delete the ledgers of the source topic"},

@@ -11,15 +11,16 @@ namespace tidemark::model {
 
 struct TopicView;
 
-// Reasons to protect subscriptions that a topic's own view does not show. They are collected before the topics are
-// evaluated, because one partition can protect the other partitions, and a source topic its shadow topics.
+// Reasons to keep a subscription out of a cleanup that come from outside its own topic or partition. For example, a
+// subscription that is replicated on one partition is protected on all partitions. The marks are therefore collected
+// from all topics before any topic is evaluated.
 struct ProtectionMarks {
   // Each mark is (topic without "-partition-N", protection, subscription). A mark for a whole topic has an empty
   // subscription name, and a mark for a subscription on every topic has an empty topic name.
   std::set<std::tuple<std::string, Protection, std::string>, std::less<>> all;
 
   void add(const TopicView& topic);
-  // `topic` may be a partition.
+  // Returns whether the given mark exists. A "-partition-N" suffix of `topic` is ignored.
   bool contains(std::string_view topic, Protection protection, std::string_view subscription = {}) const;
 };
 

@@ -12,7 +12,8 @@ SegmentProgress progress_between(std::span<const SegmentCursor> before, std::spa
     if (now.had_consumer && !(known && old->had_consumer)) return SegmentProgress::kClient;
     if (!known) continue;
     if (old->created != 0 && now.created != 0 && old->created != now.created) return SegmentProgress::kClient;
-    // A reload resets the read position, and also `had_consumer`.
+    // Compare read positions only if `had_consumer` is set. A segment reload also moves the read position, but clears
+    // that flag.
     const bool read =
         now.had_consumer && old->read_ahead != 0 && now.read_ahead != 0 && old->read_ahead != now.read_ahead;
     // A batch of messages is one entry, so new messages prove only that the backlog should have grown by one.
@@ -31,7 +32,8 @@ bool may_hide_consumer(std::span<const SegmentCursor> before, std::span<const Se
     const auto* old = find_sorted(before, now.segment, &SegmentCursor::segment);
     if (old == nullptr || !now.had_consumer) continue;
     const auto published = now.messages_in - old->messages_in;
-    // Segment stats, unlike broker stats, have no count of published messages.
+    // The backlog must have grown by exactly the published messages. Per-segment stats, unlike broker stats, do not
+    // count published messages, so with them any backlog change returns true.
     if (now.backlog_entries - old->backlog_entries != published) return true;
   }
   return !has_backlog;

@@ -1,6 +1,7 @@
 #pragma once
-// A subscription on the segments of a scalable topic. The admin API reports neither positions nor activity times for a
-// segment, so only the changes of its statistics show that a subscription was used. Thread-safe.
+// Detects the use of a subscription on a scalable topic (Pulsar 5), which consists of segments. The admin API reports
+// neither positions nor activity times for a segment, so use is inferred from changes in the segment's statistics.
+// Thread-safe.
 
 #include <cstdint>
 #include <span>
@@ -15,10 +16,11 @@ struct SegmentCursor {
   std::int64_t backlog_entries = 0;
   std::int64_t messages_in = 0;  // published to the segment since it was loaded; 0 if unknown
   bool had_consumer = false;     // a consumer has connected since the segment was loaded
-  // The entries from the mark-delete position to the read position. Only consumers and the TTL change it. 0 if unknown.
+  // The number of entries between the mark-delete position and the read position, or 0 if unknown. Only consumers and
+  // TTL expiry change this number.
   std::int64_t read_ahead = 0;
   std::int64_t created = 0;  // when the segment was created, by the broker's clock; 0 if unknown
-  // progress_between() reads the following members only from the later statistics.
+  // progress_between() reads none of the following members from its `before` argument, so they need not be saved.
   bool has_expired = false;        // the TTL has expired some of its messages since the segment was loaded
   std::int64_t backlog_bytes = 0;  // an estimate
   TimeMs published_by_ms = 0;      // the oldest backlog message is no newer than this; 0 if unknown
@@ -30,9 +32,9 @@ struct SegmentCursor {
 
 enum class SegmentProgress : std::uint8_t { kNone, kExpiry, kClient };
 
-// Returns what has moved a subscription between two reads of its cursors, which must be sorted by segment. A split or
-// merge is no progress, and neither is a segment that the broker has deleted. See may_hide_consumer() for what it can
-// miss.
+// Returns whether a client, TTL expiry or nothing advanced a subscription between two reads of its cursors. Both lists
+// must be sorted by segment. Splitting, merging or deleting segments does not count as progress. A brief consumer can
+// go unnoticed; see may_hide_consumer().
 SegmentProgress progress_between(std::span<const SegmentCursor> before, std::span<const SegmentCursor> after);
 
 // Returns true if a consumer could have come and gone unnoticed between the two reads. This is possible on a segment

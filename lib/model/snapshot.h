@@ -46,7 +46,7 @@ struct Consumer {
   std::int64_t unacked_messages = 0;
   bool blocked = false;  // the consumer has reached its limit of unacknowledged messages
   std::optional<TimeMs> connected_ms = {};
-  std::optional<TimeMs> acked_ms = {};  // its last acknowledgment
+  std::optional<TimeMs> acked_ms = {};  // time of the consumer's last acknowledgment
   std::string address = {};
 };
 
@@ -63,8 +63,8 @@ struct CursorView {
   bool position_outdated = false;  // true if the backlog has shrunk since the cursor position was read
   std::vector<AckRange> acked;     // individually acknowledged ranges; the list may be truncated
   std::int64_t acked_ranges = 0;
-  std::int64_t read_ahead = 0;  // see SegmentCursor::read_ahead
-  bool lacks_segments = false;  // it has no cursor on the newest segment of its scalable topic
+  std::int64_t read_ahead = 0;  // entries between the mark-delete and read positions; 0 if unknown
+  bool lacks_segments = false;  // the subscription has no cursor on the newest segment of its scalable topic
   std::int64_t cursor_ledger = -1;
   std::int64_t cursor_ledger_last_entry = -1;
   std::string cursor_state;                  // managed cursor state, such as "Open" or "NoLedger"
@@ -105,9 +105,10 @@ struct CursorView {
   // Creation and modification time of the cursor metadata, from internal-info.
   std::optional<TimeMs> created_ms;
   std::optional<TimeMs> modified_ms;
-  // `created_ms` on the metadata store's clock. It tells subscriptions of the same name apart.
+  // `created_ms` without the conversion to the local clock. It changes if the subscription is deleted and created
+  // again.
   std::optional<TimeMs> metadata_created_ms;
-  std::optional<TimeMs> copied_ms;  // see pulsar::InfoCursor::copied_ms
+  std::optional<TimeMs> copied_ms;  // when the metadata was copied from another metadata store
 
   // For replicators: whether the connection to the remote cluster is up.
   std::optional<bool> connected;
@@ -132,7 +133,8 @@ struct BacklogQuota {
   // Whether this quota sets a size limit and an age limit. An unset one is inherited from the namespace or broker.
   bool size_configured = false;
   bool age_configured = false;
-  // Whether the policy is producer_exception. A quota that neither evicts nor rejects has producer_request_hold.
+  // Whether each limit's policy is producer_exception. If neither `evicts_*` nor `rejects_*` is set, the policy is
+  // producer_request_hold.
   bool rejects_by_size = false;
   bool rejects_by_age = false;
 
@@ -180,7 +182,7 @@ struct TopicView {
   Loaded loaded = Loaded::kUnknown;
   bool listed = false;  // the topic appears in its namespace's topic list
   bool system = false;
-  bool pending = false;  // the first request for its positions or metadata is still queued
+  bool pending = false;  // the first request for the topic's positions or metadata is still queued
 
   // When broker stats, topic stats, internalStats and internal-info were last read for this topic.
   TimeMs broker_stats_at_ms = 0;
@@ -225,7 +227,7 @@ struct TopicView {
   std::uint64_t epoch = 0;                 // incremented each time a reload of the topic is detected
   std::optional<TimeMs> epoch_started_ms;  // the topic was last loaded at or before this time
   std::optional<TimeMs> modified_ms;       // when a ledger was last added to or removed from the topic's metadata
-  // When the topic was created, on the metadata store's clock. It tells topics of the same name apart.
+  // When the topic was created, on the metadata store's clock. It changes if the topic is deleted and created again.
   std::optional<TimeMs> metadata_created_ms;
 
   std::string shadow_source;               // source topic if this is a shadow topic, otherwise empty
@@ -233,18 +235,25 @@ struct TopicView {
   bool dead_letter_producer = false;       // a client's dead-letter producer is connected
   bool terminated = false;                 // the topic accepts no more messages
 
-  // A scalable topic is one view for all its segments. It has no ledgers, and its cursors have no positions.
+  // True for a scalable topic (Pulsar 5). This view then merges all of the topic's segments, and has no ledgers and no
+  // cursor positions.
   bool scalable = false;
-  bool has_unseen_segments = false;  // its sizes and backlogs are lower bounds, and it may have more subscriptions
-  std::string migrated_from;         // the classic topic that still holds its oldest segments; empty if there is none
+  // True if some segments could not be read. Sizes and backlogs are then lower bounds, and subscriptions may be
+  // missing.
+  bool has_unseen_segments = false;
+  // The "persistent://" topic that this scalable topic was migrated from, and that still holds the oldest segments.
+  // Empty if there is none.
+  std::string migrated_from;
   // If this classic topic or partition was migrated: the name of the scalable topic that now contains it.
   std::string segment_of;
 
   std::vector<CursorView> cursors;
 
-  // The name under which the topic's policies and protection marks are stored. It may be that of a partition.
+  // Returns the name for looking up the topic's policies and ProtectionMarks: its name before a migration to a scalable
+  // topic, or else `name`. The result may end in "-partition-N".
   const std::string& classic_name() const { return migrated_from.empty() ? name : migrated_from; }
-  // Whether its statistics or its metadata were read. The metadata of a topic that was never loaded has no ledgers.
+  // Whether the topic's size is known from its stats or its metadata. `modified_ms` covers a topic that was never
+  // loaded, whose metadata lists no ledgers.
   bool has_size() const { return total_bytes || !ledgers.empty() || modified_ms; }
 };
 
@@ -369,7 +378,7 @@ struct GarbageCollector {
   std::optional<TimeMs> compacted_ms;        // end of the last compaction of either kind, or the bookie's start
   std::optional<TimeMs> major_compacted_ms;  // end of the last major compaction; 0 if there was none since the start
   bool compacting = false;
-  std::size_t directories = 0;  // each has its own collector; 0 if unknown
+  std::size_t directories = 0;  // number of ledger directories, each with its own garbage collector; 0 if unknown
 };
 
 // Bookie settings that decide the effect of a full disk. A field is empty unless the bookie reports it as set.
@@ -379,21 +388,22 @@ struct FullDiskPolicy {
   std::optional<double> low_water_mark;  // diskUsageLwmThreshold: the usage ratio below which writes resume
 };
 
-// Starts the name of every index directory, because the same path can also be a ledger directory.
+// The prefix of index directory names. It keeps them distinct from a ledger directory with the same path.
 inline constexpr std::string_view kIndexDirPrefix = "index:";
 
 // Whether a bookie accepts writes, and why not.
 enum class BookieState { kUnknown, kWritable, kReadOnly, kUnregistered, kNotResponding };
 
 struct BookieView {
-  // A bookie stays read-only or unregistered until it reports otherwise, but is writable only while it reports that.
+  // The last reported read-only or unregistered status applies even while the bookie does not respond. kWritable
+  // requires a response in this poll.
   BookieState state() const {
     if (status == 0) return BookieState::kReadOnly;
     if (status == -1) return BookieState::kUnregistered;
     if (down) return BookieState::kNotResponding;
     return reachable && status ? BookieState::kWritable : BookieState::kUnknown;
   }
-  // Only the admin API reports the disk size.
+  // Whether the bookie's admin API is enabled. This is inferred from the disk size, which only that API reports.
   bool has_admin_api() const { return reachable && capacity_bytes; }
 
   std::string name;
@@ -403,7 +413,8 @@ struct BookieView {
   TimeMs status_since_ms = 0;                     // when the bookie first reported its current `status`
   std::map<std::string, double> dir_usage_ratio;  // usage ratio (0 to 1) by ledger directory
   std::optional<int> writable_dirs;
-  // The same for index directories, whose names start with kIndexDirPrefix. Empty unless indexDirectories is set.
+  // Usage ratio (0 to 1) by index directory. The names start with kIndexDirPrefix. Empty unless indexDirectories is
+  // set.
   std::map<std::string, double> index_usage_ratio;
   std::optional<int> writable_index_dirs;
   FullDiskPolicy when_full;
@@ -412,7 +423,7 @@ struct BookieView {
   std::optional<std::int64_t> free_bytes;      // free space on the ledger disks; empty unless it was read in this poll
   // Entry log bytes that belong to existing ledgers, as of the last garbage collection.
   std::optional<std::int64_t> live_bytes;
-  std::map<std::string, std::int64_t> dir_live_bytes;  // the same by ledger directory (BookKeeper 4.15 and later)
+  std::map<std::string, std::int64_t> dir_live_bytes;  // `live_bytes` by ledger directory (BookKeeper 4.15 and later)
   std::optional<std::int64_t>
       dir_write_cache_bytes;  // the write cache size of one directory (BookKeeper 4.15 and later)
   EntryLogs logs;
@@ -453,18 +464,19 @@ struct Snapshot {
   Duration interval{60000};
   std::string cluster;
   MonitoringScope scope;
-  // The start of a printed curl command, with the options that reach the cluster through its proxy.
+  // The prefix of the curl commands that Tidemark suggests to the operator, including any proxy options.
   std::string curl_command = "curl";
   bool filtered = false;  // the snapshot covers only some tenants, namespaces or topics
   bool is_scan = false;   // a one-time scan, or the first poll of a recording; rules cannot wait for a later poll
   NamespaceSelection selection;
-  std::string selection_note;  // a sentence on what `selection` leaves out; empty if that is nothing
+  std::string selection_note;  // tells the operator which namespaces `selection` excludes; empty if none
   std::string version;         // Pulsar version, such as "4.0.7"; empty if unknown
   ProtectionMarks protection_marks;
   std::map<std::string, NamespaceView> namespaces;
   // Topic-level policies, keyed by topic name without "-partition-N".
   std::map<std::string, TopicPolicies, std::less<>> topic_policies;
-  std::set<std::string, std::less<>> without_topic_policies;  // namespaces whose __change_events is proven empty
+  // Namespaces that have no topic-level policies, because their __change_events topic is empty.
+  std::set<std::string, std::less<>> without_topic_policies;
   // Topics in the broker stats that Tidemark cannot analyze, such as those of an unknown domain, counted by namespace.
   std::map<std::string, std::int64_t> unanalyzed_topics;
   std::vector<std::string> not_seen;  // one sentence for each kind of topic that could not be read, with the reason
@@ -473,8 +485,9 @@ struct Snapshot {
   std::vector<BookieView> bookies;
   bool has_all_bookies = false;        // `bookies` has one entry for each bookie in the brokers' list
   bool has_unread_lists = false;       // a list of tenants, namespaces or topics could not be read
-  std::string metadata_store_symptom;  // a clause that says why the store appears to be down; empty if it does not
-  std::vector<TopicLedgers> largest_by_ledgers;  // from the latest ledger list, largest first; empty if there is none
+  std::string metadata_store_symptom;  // why the metadata store appears to be down, as a clause; otherwise empty
+  // The largest topics according to BookKeeper's ledger list, largest first. Empty if no list has been read.
+  std::vector<TopicLedgers> largest_by_ledgers;
   std::shared_ptr<const LedgerScanResult> ledgers;         // latest scan of all BookKeeper ledgers; may be null
   std::shared_ptr<const LedgerScanResult> ledgers_before;  // previous ledger scan; may be null
 
@@ -484,7 +497,8 @@ struct Snapshot {
   // Values for Tidemark's self-monitoring metrics.
   std::int64_t triggered_topic_loads = 0;  // topic loads caused by Tidemark's requests since it started
   std::int64_t inspection_queue_length = 0;
-  // The time until no topic is pending, at the pace of this poll. Empty if the poll read no pending topic.
+  // The estimated time until every queued topic has had its first read, at the rate of this poll. Empty if this poll
+  // made no first read.
   std::optional<std::int64_t> pending_time_left_ms;
   std::int64_t deferred_inspections = 0;  // unhealthy topics that are not inspected because of memory.max_bytes
 };

@@ -24,11 +24,13 @@ class TopicSource {
 
   virtual std::size_t size() const = 0;
   virtual std::string_view name(std::size_t index) const = 0;
-  // Release a view before requesting the next one, if possible, so that the source can reuse its memory.
+  // Returns the topic at `index`. If possible, release the previous view first, so that the source can reuse its
+  // memory.
   virtual std::shared_ptr<const TopicView> view(std::size_t index) = 0;
   virtual TopicChange change(std::size_t index) const = 0;
-  // Returns a partial view that is much cheaper to build. It has the topic's counters and rates from the broker stats,
-  // and cursors with only `rate_out` set. Requires a change other than kOther. Valid until the next call.
+  // Returns a partial view that is much cheaper to build than view(). It has the topic's counters and rates from the
+  // broker stats, and cursors with only `rate_out` set. change(index) must be kNone or kTraffic. Valid until the next
+  // call.
   virtual const TopicView& traffic_view(std::size_t index) = 0;
   // Tells the source that topics are being read in order and that `index` is next.
   virtual void prefetch_after(std::size_t /*index*/) const {}

@@ -11,8 +11,9 @@ namespace tidemark::model {
 class DeltaBytes {
  public:
   DeltaBytes() = default;
-  // Compresses `bytes` against `base`. If that does not halve them, or if `base` has been used many times, stores them
-  // as they are and makes them the new `base`. Pass the same variable for a series of similar strings.
+  // Stores `bytes` compressed against `base`. If compression does not halve the size, or if `base` has been used many
+  // times, stores `bytes` uncompressed and assigns them to `base`. Pass the same `base` for a series of similar
+  // strings.
   DeltaBytes(std::string_view bytes, SharedBytes& base);
 
   explicit operator bool() const { return static_cast<bool>(base_); }

@@ -12,8 +12,8 @@ namespace tidemark::model {
 // An optional T that is stored in encoded form, typically in a quarter of the memory. It takes 8 bytes when empty. An
 // empty container is stored as no value.
 //
-// With DeltaBytes as `Bytes`, it takes 16 bytes when empty, and a value is compressed against a T that this thread
-// stored earlier. That suits values that are rarely unpacked.
+// With DeltaBytes as `Bytes`, each value is also compressed against a T that this thread stored earlier, and an empty
+// Packed takes 16 bytes. Use DeltaBytes for values that are rarely unpacked.
 template <class T, class Bytes = SharedBytes>
 class Packed {
  public:

@@ -32,7 +32,8 @@ class SharedBytes {
   }
   ~SharedBytes();
 
-  // Replaces this handle's string, in place if possible. Invalidates its views, so `bytes` must not be one of them.
+  // Replaces the string, in place if possible. Invalidates the results of view(), so `bytes` must not point into the
+  // current string.
   void assign(std::string_view bytes) {
     if (header_ != nullptr && header_->size == bytes.size() && header_->references == 1) {
       std::ranges::copy(bytes, data());

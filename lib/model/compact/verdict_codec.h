@@ -26,7 +26,7 @@ struct CustomCodec<std::shared_ptr<const ConsumerIdentity>> {
   }
 };
 
-// A verdict that had a tie gets an empty one.
+// Stores only whether the verdict has a Tie (a list of equally slow cursors). A decoded Tie is empty.
 template <>
 struct CustomCodec<std::shared_ptr<const Tie>> {
   static void write(ByteWriter& out, const std::shared_ptr<const Tie>& tie) { out.write(tie != nullptr); }
