@@ -21,7 +21,7 @@ struct TrendBackfill {
 };
 
 struct Backfill {
-  // What the broker metrics alone show, by topic and then by subscription.
+  // Inactivity according to the brokers' metrics in Prometheus, by topic and then by subscription.
   std::map<std::string, std::map<std::string, model::Inactivity>, std::less<>> inactivity;
   std::optional<TrendBackfill> trends;
 };

@@ -22,7 +22,8 @@ Duration measured_jump(const ClockSample& then, const ClockSample& now) {
 Duration clock_shift(const ClockSample& then, const ClockSample& now) {
   if (then.at_ms == 0) return Duration{0};
   const auto jump = measured_jump(then, now);
-  // History ignores a response that is not newer than the last one, so the previous poll must stay in the past.
+  // If the clock went back, shift far enough to put the previous poll before this one. Otherwise History would ignore
+  // this poll's responses as outdated.
   return now.at_ms < then.at_ms ? std::min(jump, Duration{now.at_ms - then.at_ms - 1}) : jump;
 }
 

@@ -222,8 +222,8 @@ void History::Walk::finish_restore(const Observation& seen, CursorHistory& histo
   }
 }
 
-// True if the topic was not monitored for too long before this poll, because Tidemark or the topic's broker was down. A
-// consumer count covers the two poll intervals after it.
+// True if monitoring of the topic had a long gap before this poll, because Tidemark or the topic's broker was down. The
+// topic counts as monitored for two poll intervals after its stats were read.
 bool History::Walk::follows_gap() const {
   const auto& topic = open_.topic_level;
   const auto max_gap = std::max(kMaxMonitoringGap, 2 * snapshot_.interval);
@@ -262,7 +262,8 @@ History::OpenTopic History::Walk::observe(const model::TopicView& topic) {
     }
     if (topic.segment_of.empty()) continue;
     legacy_.add(seen, history);
-    // Clear the state, so that the cursor's deletion is reported only for the scalable topic.
+    // This partition was migrated to a scalable topic. Clear the cursor's state, so that a deletion of the subscription
+    // is reported only once, for the scalable topic.
     history.verdict.state = model::State::kUnknown;
   }
   mark_removed(topic);

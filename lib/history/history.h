@@ -64,13 +64,15 @@ class History {
     // Updates and returns the history of `topic`. Call once per topic; ascending name order is fastest.
     OpenTopic observe(const model::TopicView& topic);
 
-    // Packs the history that observe() returned, and returns which part of it changed. Calling it is optional.
+    // Encodes and stores the history that observe() returned, and returns which part changed. The next observe() and
+    // the destructor do this automatically.
     PackedTopic::Change store_current();
     // Discards the history that observe() returned, unless the topic had a history before this poll.
     void discard_if_new();
 
-    // Advances the timestamps of the poll at `previous_ms` to this poll, without unpacking the topic's history. Returns
-    // false, and changes nothing, if the topic needs observe().
+    // A fast alternative to observe() for a topic that is unchanged since the poll at `previous_ms`. Advances that
+    // poll's timestamps to this poll without decoding the history. Returns false, and changes nothing, if the topic
+    // needs observe().
     bool repeat(std::string_view topic, TimeMs previous_ms);
 
     // Like repeat(), but also updates the topic-level history from a TopicSource::traffic_view(). Returns nullopt if
@@ -110,14 +112,15 @@ class History {
   // Queues cursor activity times read back from Prometheus. They are applied once the cursor's position is known.
   // Timestamps must use the local clock. Topics that are already queued are ignored.
   void expect(ExportedCursors exported) { exported_.topics.merge(exported.topics); }
-  // Sets the history from broker metrics for the next snapshot. A Walk applies its idle times. The evaluator then takes
-  // it back with release_backfill() and applies its trends.
+  // Sets the history that was read from the brokers' metrics in Prometheus. The next Walk applies its inactivity to the
+  // cursors. The evaluator then calls release_backfill() to get the samples for the disk forecast.
   void set_backfill(Backfill backfill) { backfill_ = std::move(backfill); }
   Backfill release_backfill() { return std::exchange(backfill_, {}); }
   // Returns and resets the number of new cursors that have no consumer and no values restored from Prometheus.
   std::size_t release_unrestored_count() { return std::exchange(unrestored_, 0); }
 
-  // Returns true, once, after last consumers were erased because of HistoryOptions::remember_consumers.
+  // Returns whether saved consumer identities were erased since the last call, because
+  // HistoryOptions::remember_consumers is off.
   bool release_erased_consumers() { return std::exchange(erased_consumers_, false); }
 
   // Counts of objects dropped because of history limits since the last release_overflow() call.

@@ -9,8 +9,9 @@ namespace {
 
 Use last_of(const Use& a, const Use& b) { return {later_of(a.earliest, b.earliest), later_of(a.latest, b.latest)}; }
 
-// Returns a new history for a subscription that was deleted and created again. That is noticed only once it has no
-// consumer, so keep the last consumer if it was seen after the new creation time.
+// Returns a new history for a subscription that was deleted and created again. Tidemark notices the new creation time
+// only after the consumers have left. A consumer that was seen after that time belongs to the new subscription, and is
+// kept.
 CursorHistory history_of_successor(const CursorHistory& old, const model::CursorView& cursor) {
   CursorHistory fresh;
   const auto consumer = old.consumers.last();
@@ -37,15 +38,16 @@ void CursorHistory::observe(const Observation& seen, const HistoryOptions& optio
     const auto connected_ms = has_consumer(cursor) ? cursor.connected_since_ms : std::nullopt;
     const auto dated_ms = move.is_dated ? use.earliest : use.latest;
     pauses.add(*earlier_of(connected_ms, dated_ms), *dated_ms, options.rhythm_merge);
-    // A disconnect sets no timestamp, so a consumer may have stayed until the next count.
+    // The broker does not record when a consumer disconnects, so assume that the use may have lasted until the
+    // consumers were next counted.
     if (!is_before(use.latest, visit.previous_count_ms)) use.latest = later_of(use.latest, consumers.counted_ms);
   }
   const Changes changes{use, move, coverage.observe(seen, move.read_ms, use), has_new_creation_date};
   for (const auto& source : all_sources()) evidence.add(source.facts({seen, changes, *this}), source.id, seen.now);
 }
 
-// Since the last check, polls have only counted the consumers. That time counts as quiet, but is not stored as a fact,
-// because the next check may show otherwise.
+// Since the position was last read, polls have only counted the consumers. That period counts as inactive, but only in
+// a temporary copy of the evidence, because the next position read may reveal a use.
 SourcedInactivity CursorHistory::inactivity(const BacklogStart& backlog_start) const {
   if (!lifetime.seen_ms) return {};
   const auto now = *lifetime.seen_ms;

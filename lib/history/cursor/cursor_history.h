@@ -31,7 +31,7 @@ struct HistoryOptions {
   std::size_t max_series = 20000;    // capacity of the TimeSeriesStore
 };
 
-// The members are independent of each other. observe() passes values between them as arguments.
+// The history of one cursor. No member refers to another member; observe() passes values between them as arguments.
 struct CursorHistory {
   Lifetime lifetime;
   ActivityEvidence evidence;
@@ -50,8 +50,8 @@ struct CursorHistory {
   PinnedStorage pinned;
   RuleMemory rules;
 
-  // Compares the poll's responses with the previous ones, and adds the facts of every source to `evidence`. Ignores a
-  // response that is not newer than the previous one.
+  // Compares the poll's responses with the previous ones, and adds what they show about the cursor's use to `evidence`.
+  // Ignores a response that is not newer than the previous one.
   void observe(const Observation& seen, const HistoryOptions& options);
 
   // Returns the inactivity as of the last poll. Detection, the export and the cleanup all use this function.

@@ -8,7 +8,8 @@
 
 namespace tidemark::history {
 
-// Equal times are ordered by their source, so that the result does not depend on the order of the facts.
+// Keeps the later of the two times. On a tie, the lower source ID wins, so that the result does not depend on the order
+// of the calls.
 void ActivityEvidence::SourcedTime::raise_to(SourcedTime other) {
   if (!other.at) return;
   if (!at || std::pair(*other.at, source) > std::pair(*at, other.source)) *this = other;

@@ -1,6 +1,6 @@
 #pragma once
-// Facts about the use of one cursor, and the function that derives its inactivity from them. Nothing here knows about
-// Pulsar. See docs/development/evidence.md.
+// Records when clients did and did not use a cursor, and derives from that how long the cursor has been inactive. This
+// code does not depend on Pulsar. See docs/development/evidence.md.
 
 #include <array>
 #include <boost/container/small_vector.hpp>
@@ -13,51 +13,54 @@
 
 namespace tidemark::history {
 
-// A client used the cursor at some time from `earliest` to `latest`. Without `latest`, it means "at or after".
+// Bounds on the time at which a client used the cursor, for example by connecting or acknowledging. The use happened
+// between `earliest` and `latest`. If `latest` is empty, only the lower bound is known.
 struct Use {
   OptionalTime earliest = {};
   OptionalTime latest = {};
 };
 
-// How well a Quiet period rules out a use, from strongest to weakest.
+// How certain it is that no client used the cursor during a period, from most to least certain.
 enum class Certainty : std::uint8_t {
   kProven,
   kLikely,     // a use was possible, but would probably have left a trace
-  kNoTraffic,  // no messages moved, which rules out a waiting consumer only while there was a backlog
+  kNoTraffic,  // no messages moved; an idle consumer may have been connected while the backlog was empty
 };
 
-// No client used the cursor between `from` and `to`.
+// A quiet period: no client used the cursor between `from` and `to`.
 struct Quiet {
   OptionalTime from;
   OptionalTime to;
   Certainty certainty;
 };
 
-// What one source knows about a cursor. A fact with an unknown time is ignored, so a source need not check for that.
+// The uses and quiet periods of a cursor that one source of evidence, such as the broker's timestamps, reports. A fact
+// whose time is empty is ignored, so a source can add facts without checking their times.
 struct Facts {
   boost::container::small_vector<Use, 2> uses = {};
   boost::container::small_vector<Quiet, 3> quiet = {};
-  // A sign of use that may have another cause. It changes no age, but keeps the cursor out of the state `suspect`.
+  // The time of an event that may or may not have been a client's use. It does not shorten the inactivity, but keeps
+  // the cursor out of the state `suspect`.
   OptionalTime possible_use_ms = {};
   // When a response last contradicted the broker's activity timestamps. Timestamps up to then are not trusted.
   OptionalTime timestamps_doubted_ms = {};
 };
 
-// Identifies a Source in the state file.
+// The number under which the state file stores a source of evidence; see source.h.
 using SourceId = std::uint8_t;
 
-// An Inactivity with the sources of its `used_ms` and `since_ms`.
+// An Inactivity, plus the IDs of the sources of evidence that supplied its `used_ms` and `since_ms`.
 struct SourcedInactivity : model::Inactivity {
   SourceId used_source = 0;
   SourceId since_source = 0;
-  OptionalTime possible_use_ms = {};  // the end of the last use, or the last sign of one
+  OptionalTime possible_use_ms = {};  // the latest time of any known or possible use
 
   bool operator==(const SourcedInactivity&) const = default;
 };
 
-// The merged facts about one cursor, in constant space. The order of the facts does not matter while they form at most
-// kMaxPeriods separate quiet periods. Beyond that, the oldest period is forgotten, which can only lower an age. Not
-// thread-safe.
+// The known uses and quiet periods (periods without a use) of one cursor, in constant space. Facts can be added in any
+// order while they form at most kMaxPeriods separate quiet periods. Beyond that, the oldest period is dropped, which
+// can only shorten the reported inactivity. Not thread-safe.
 class ActivityEvidence {
  public:
   static constexpr std::size_t kMaxPeriods = 3;
@@ -65,12 +68,13 @@ class ActivityEvidence {
   // Merges `facts`. A time after `now` counts as `now`.
   void add(const Facts& facts, SourceId source, TimeMs now);
 
-  // An age is the unbroken quiet period that reaches `now`, cut at the last use. The confirmed age counts only proven
-  // periods. `backlog_since_ms` is when the oldest unacknowledged message arrived; see Certainty::kNoTraffic.
+  // Returns how long the cursor has been inactive: the unbroken quiet period that ends at `now` and starts no earlier
+  // than the last use. The confirmed part counts only kProven periods. kNoTraffic periods count only after
+  // `backlog_since_ms`, when the oldest unacknowledged message arrived.
   SourcedInactivity inactivity(TimeMs now, OptionalTime backlog_since_ms = {}) const;
 
-  // True if a use clearly after `at` is known. A source that has missed such a use must not report a quiet period from
-  // `at`, because it may have missed later uses too.
+  // True if a client is known to have used the cursor more than kClockError after `at`. A source of evidence that shows
+  // no use since `at` is then unreliable, and must not report a quiet period.
   bool has_use_after(OptionalTime at) const;
   OptionalTime timestamps_doubted_ms() const { return timestamps_doubted_ms_; }
 
@@ -119,7 +123,7 @@ class ActivityEvidence {
 
   SourcedTime used_from_;   // the highest Use::earliest
   SourcedTime used_until_;  // the highest time of any Use
-  // Indexed by Certainty. Each list also covers the periods of the stronger certainties.
+  // The periods without a use, indexed by Certainty. Each list also includes the periods that are more certain.
   std::array<Periods, 3> quiet_;
   OptionalTime possible_use_ms_;
   OptionalTime timestamps_doubted_ms_;
@@ -128,7 +132,8 @@ class ActivityEvidence {
 // Two times that are this close can describe the same event, because the offset of a broker's clock is known only to
 // about a second.
 inline constexpr Duration kClockError{2000};
-// A larger difference between two clocks is measured and corrected.
+// The largest uncorrected difference to expect between a broker's clock and the local clock. Larger differences are
+// measured and corrected.
 inline constexpr Duration kMaxClockSkew = std::chrono::minutes{5};
 
 }  // namespace tidemark::history

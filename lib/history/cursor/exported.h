@@ -31,7 +31,9 @@ struct Exported {
 struct ExportedTopic {
   TimeMs queried_ms = 0;
   std::map<std::string, std::vector<Exported>, std::less<>> cursors;
-  OptionalTime taken_over_ms = {};  // the first poll after the Prometheus query that knew whether the topic is loaded
+  // When this instance began to monitor the topic: the first poll after the Prometheus query that knew whether the
+  // topic is loaded.
+  OptionalTime taken_over_ms = {};
 
   bool operator==(const ExportedTopic&) const = default;
 };
@@ -45,7 +47,7 @@ struct ExportedCursors {
   void add(ExportedCursors others);
   // Adds `by` to all timestamps.
   void shift(Duration by);
-  // Discards the Prometheus results of topics that are missing from `snapshot` or were last observed over 15 minutes
+  // Discards the Prometheus results of topics that are missing from `monitored` or were last observed over 15 minutes
   // ago. Their cursors may have been active since the query.
   void retain_monitored(model::TopicSource& monitored, TimeMs now);
 };

@@ -10,13 +10,16 @@
 
 namespace tidemark::history {
 
-// Passes the history of a migrated topic's subscriptions on to the scalable topic, so that a subscription that was
-// abandoned before the migration keeps its age and its last consumer. Use one instance per poll. Not thread-safe.
+// When a topic is migrated to a scalable topic (Pulsar 5), its partitions become "legacy segments". This class copies
+// their cursor history to the scalable topic, so that a subscription that was abandoned before the migration keeps its
+// age and its last consumer. Use one instance per poll. Not thread-safe.
 class LegacyCursors {
  public:
-  // Call for each cursor of a view with TopicView::segment_of, after its history has been updated.
+  // Records a cursor of a migrated partition (see TopicView::segment_of). Call after the cursor's history has been
+  // updated.
   void add(const Observation& segment, const CursorHistory& history);
-  // Call for each cursor of a scalable topic, after add() for its legacy segments and before its history is updated.
+  // Gives a scalable topic's cursor the inactivity and last consumer that add() recorded. Call before the cursor's
+  // history is updated.
   void pass_on(Observation& scalable, ConsumerHistory& consumers) const;
 
  private:

@@ -5,7 +5,9 @@
 namespace tidemark::history {
 namespace {
 
-constexpr Duration kSameAdvance{1000};  // the broker's times of an expiry and its advance differ by about 100 ms
+// Tolerance for matching the timestamp of an expiry with that of the cursor advance it caused. They usually differ by
+// about 100 ms.
+constexpr Duration kSameAdvance{1000};
 
 }  // namespace
 
@@ -32,7 +34,8 @@ bool is_left_to_ttl(const Observation& seen) {
   if (was_delivered || cursor.acked_ranges > 0) return false;
   // If the oldest backlog message was published after the expiry, a later reset may have moved the cursor.
   if (last_advance_was_expiry(cursor)) return is_at_or_before(backlog_ms, cursor.mark_delete_advanced_ms);
-  // An expiry stops at a message that is almost as old as the TTL. An acknowledgment leaves a younger one.
+  // Expiry leaves the cursor at a message that is almost as old as the TTL. If the oldest backlog message was much
+  // younger when the cursor advanced, a client acknowledged instead.
   const Duration ttl = std::chrono::seconds{seen.drains.ttl_seconds};
   return ttl.count() > 0 &&
          is_at_or_before(backlog_ms + std::max(ttl / 2, ttl - kMaxPublishPause), cursor.mark_delete_advanced_ms);
@@ -65,8 +68,8 @@ std::int64_t individually_acked_entries(const model::Ledgers& ledgers, const mod
 }
 
 bool wrote_to_cursor_ledger(const model::CursorView& cursor, const model::Position& before, OptionalTime before_ms) {
-  // The broker limits the rate of these writes, and repeats the last one within
-  // managedLedgerCursorPositionFlushSeconds.
+  // The broker rate-limits writes to the cursor ledger, and flushes the latest position within
+  // managedLedgerCursorPositionFlushSeconds. Such a delayed write is not a new use.
   constexpr Duration kMaxFlushDelay = std::chrono::minutes{2};
   if (cursor.cursor_state != "Open" || cursor.cursor_ledger < 0) return false;
   // Entry 0 of a cursor ledger repeats the position that the cursor had when the ledger was opened.

@@ -1,6 +1,6 @@
 #pragma once
-// What one poll knows about one cursor, and what its responses show without any history. Times are on the local clock.
-// The functions are thread-safe.
+// The data that one poll has for one cursor, and functions that interpret this data without the cursor's history. Times
+// are on the local clock. The functions are thread-safe.
 
 #include <cstdint>
 #include <optional>
@@ -30,9 +30,9 @@ struct Observation {
 
   // What Tidemark instances exported to Prometheus, newest first.
   std::span<const Exported> exports = {};
-  OptionalTime taken_over_ms = {};            // see ExportedTopic
-  model::Inactivity by_broker_metrics = {};   // what the brokers' metrics in Prometheus show
-  model::Inactivity on_legacy_segments = {};  // see LegacyCursors
+  OptionalTime taken_over_ms = {};            // when this instance began to monitor the topic; see ExportedTopic
+  model::Inactivity by_broker_metrics = {};   // according to the brokers' metrics in Prometheus
+  model::Inactivity on_legacy_segments = {};  // on the partitions that were migrated to this scalable topic
 
   bool is_unloaded() const { return topic.loaded == model::Loaded::kNo; }
   // True if the topic is unloaded and its metadata was read after the unload.
@@ -42,9 +42,10 @@ struct Observation {
   bool has_crashed() const { return was_read_after_unload() && cursor.cursor_ledger != -1; }
 };
 
-// Converts the time of a response, which the views set to 0 if there was none.
+// Converts a response time from a TopicView or CursorView, where 0 means "no response", to an optional.
 inline OptionalTime response_time(TimeMs at_ms) { return at_ms != 0 ? OptionalTime(at_ms) : std::nullopt; }
-// True if there is a response, and it is newer than the `known` one. Views repeat a response until it is refreshed.
+// True if the response read at `at_ms` is newer than the one read at `known`. Responses are cached, so several polls
+// can see the same one.
 inline bool is_new_response(TimeMs at_ms, OptionalTime known) { return at_ms > known.value_or(0); }
 
 inline bool has_consumer(const model::CursorView& cursor) { return cursor.consumers.value_or(0) > 0; }
@@ -56,10 +57,12 @@ inline bool has_matching_stats(const model::CursorView& cursor) { return cursor.
 
 // True if the cursor's last advance happened within a second of its last message expiry.
 bool last_advance_was_expiry(const model::CursorView& cursor);
-// True if messages have expired, and the broker has checked for expiry at or after the cursor's last advance. Some
-// versions also record the checks that expire nothing, so that last_advance_was_expiry() no longer holds.
+// True if TTL expiry may have caused the cursor's last advance: messages have expired, and the expiry timestamp is not
+// older than the advance. Some Pulsar versions update that timestamp even if nothing expires, so
+// last_advance_was_expiry() can miss an expiry.
 bool last_advance_may_be_expiry(const model::CursorView& cursor);
-// True if the TTL has put the cursor where it is, and no consumer has asked for or received any of its backlog.
+// True if TTL expiry moved the cursor to its current position, and no consumer has requested or received any of its
+// backlog.
 bool is_left_to_ttl(const Observation& seen);
 // Returns the broker's time of the cursor's last advance, unless message expiry caused it.
 OptionalTime last_acknowledgment_ms(const model::CursorView& cursor);
@@ -67,16 +70,17 @@ OptionalTime last_acknowledgment_ms(const model::CursorView& cursor);
 // Returns the close time of the last listed ledger before the one that contains `position`. The entry at `position`
 // was written after that time.
 OptionalTime previous_ledger_close(const model::Ledgers& ledgers, const model::Position& position);
-// Like previous_ledger_close(), but empty if `position` is the start of a ledger, which holds no entry.
+// Returns a time after which the entry at `position` was written. Empty if unknown, or if `position` is before the
+// first entry of a ledger.
 OptionalTime written_after(const model::Ledgers& ledgers, const model::Position& position);
 
 // Counts the individually acknowledged entries after the mark-delete position. Each range beyond model::kMaxAckRanges
 // counts as one entry.
 std::int64_t individually_acked_entries(const model::Ledgers& ledgers, const model::CursorView& cursor);
 
-// True if a client has written to the cursor ledger since `before_ms`, when its last entry was `before`. If the
-// mark-delete position is unchanged, that write was a reset to the same position. `before` has a negative ledger ID if
-// there was no cursor ledger.
+// True if a client has caused a write to the cursor ledger since `before_ms`. `before` was the cursor ledger's last
+// entry at that time, and has a negative ledger ID if there was no cursor ledger. A write that leaves the mark-delete
+// position unchanged is a reset to the same position.
 bool wrote_to_cursor_ledger(const model::CursorView& cursor, const model::Position& before, OptionalTime before_ms);
 
 // Returns when the topic was closed cleanly. Empty if it is loaded, or if its broker may have crashed.

@@ -43,8 +43,8 @@ Facts use_before_polls(const CursorHistory& history, OptionalTime used_ms) {
   return {.uses = {reported_use(history, not_after(used_ms, first_check_ms), first_check_ms, kMaxClockSkew)}};
 }
 
-// A write suggests a reset only if neither the TTL nor the backlog quota has moved the cursor. Entry 0 does not count,
-// because every rollover writes it.
+// A write to the cursor ledger suggests a reset only if neither the TTL nor the backlog quota has moved the cursor. The
+// ledger's entry 0 does not count, because every rollover writes it.
 OptionalTime possible_reset_ms(const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   const auto& position = in.history.position;

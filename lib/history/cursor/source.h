@@ -1,6 +1,7 @@
 #pragma once
-// A source of evidence is a pure function from one poll to facts. Each file in sources/ defines one as
-// `sources::FILE_NAME::kSource`, and the build registers it. See docs/development/evidence.md.
+// A source of evidence is a pure function that derives from one poll when a cursor was and was not used. Each file in
+// sources/ defines one source as `sources::FILE_NAME::kSource`, and the build registers it. See
+// docs/development/evidence.md.
 
 #include <span>
 #include <string_view>
@@ -9,9 +10,9 @@
 
 namespace tidemark::history {
 
-// How a poll differs from the previous ones.
+// What has changed about a cursor since the previous poll.
 struct Changes {
-  Use use;  // the last use that any of the comparisons shows
+  Use use;  // the latest client activity shown by the consumers, the position or the cursor ledger
   PositionChange position;
   PositionCheck check;
   bool has_new_creation_date = false;
@@ -30,7 +31,7 @@ struct Source {
   Facts (*facts)(const SourceInput&);
 };
 
-// The sources that other code refers to.
+// IDs and names of the sources of evidence that are needed outside their own files.
 inline constexpr SourceId kPollsId = 0;
 inline constexpr std::string_view kObserved = "observed";
 inline constexpr SourceId kStoredMetadataId = 10;
@@ -40,16 +41,19 @@ std::span<const Source> all_sources();
 // Returns an empty name if no source has this ID. Thread-safe.
 std::string_view source_name(SourceId id);
 
-// Returns a use at or after `earliest`. If a stored quiet period covers that time, the period is wrong, so the use is
-// extended to `latest` to cancel it. `tolerance` is the possible error of `earliest`.
+// Builds a Use for a report that a client used the cursor at or after `earliest`. If the history considers the cursor
+// inactive at that time, the history is wrong. The Use then extends to `latest`, which cancels the inactivity up to
+// there. `tolerance` is the possible error of `earliest`.
 Use reported_use(const CursorHistory& history, OptionalTime earliest, OptionalTime latest,
                  Duration tolerance = kClockError);
 
-// Converts a broker's timestamp of a use to facts. A time before Tidemark's first position check becomes a Use. A later
-// one is only a possible use, because polls detect those without relying on the broker's clock.
+// Converts a broker's activity timestamp to Facts. A time before Tidemark first read the position counts as a use. A
+// later time counts only as a possible use, because from then on polls detect uses without relying on the broker's
+// clock.
 Facts use_before_polls(const CursorHistory& history, OptionalTime used_ms);
 
-// Returns a time after which a client probably wrote to the cursor ledger. That write is the only trace of a reset.
+// Returns a time after which a client may have reset the cursor, judging by a write to the cursor ledger. A reset
+// leaves no other trace.
 OptionalTime possible_reset_ms(const SourceInput& in);
 
 }  // namespace tidemark::history

@@ -110,8 +110,8 @@ class Packer {
   void position(const std::optional<model::Position>& value) {
     if (presence(value.has_value())) next_position(*value);
   }
-  // Writes `value` unless it is empty. The prefix that it shares with the previous such text is not repeated, so that
-  // text must still exist.
+  // Writes `value` unless it is empty, omitting the prefix that it shares with the string of the previous call. That
+  // string must still be alive.
   void similar_text(const std::string& value);
   // Makes the encoding of all later timestamps independent of the earlier ones.
   void restart_times() {

@@ -52,8 +52,8 @@ class PackedTopic {
   // Marks the topic as present and unchanged in the poll at `now`.
   void seen_again(TimeMs now);
 
-  // Which part of the encoded history a call changed. Timestamps that equal the poll time always have the same
-  // encoding.
+  // Which part of the encoded history was changed by packing. A timestamp that only advances with the poll time is not
+  // a change.
   enum class Change : std::uint8_t { kNone, kTopicLevel, kCursors };
 
   Change pack(Topic& topic, Packer& packer, std::string& scratch);
@@ -61,8 +61,9 @@ class PackedTopic {
   // corrupt.
   bool unpack(Topic& topic, Duration shift = Duration{0}) const;
 
-  // Update the topic-level history without decoding the cursors, whose timestamps advance as in seen_again().
-  // unpack_topic_level() returns the encoded cursors, which must be passed to pack_topic_level().
+  // These two functions update the topic-level history without decoding the cursors. Cursor timestamps that equal the
+  // previous poll time advance to the new one. unpack_topic_level() returns the encoded cursors, which must be passed
+  // to pack_topic_level().
   std::string_view unpack_topic_level(TopicHistory& topic_level) const;
   Change pack_topic_level(TopicHistory& topic_level, std::string_view encoded_cursors, Packer& packer,
                           std::string& scratch);
@@ -70,7 +71,7 @@ class PackedTopic {
   void prefetch() const { tidemark::prefetch(buffer_.get(), kTypicalBytes); }
 
  private:
-  static constexpr std::size_t kTypicalBytes = 256;  // including the head and the name
+  static constexpr std::size_t kTypicalBytes = 256;  // bytes to prefetch, including the Head and the topic name
 
   struct Head {
     TimeMs seen_ms = 0;

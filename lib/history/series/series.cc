@@ -102,7 +102,7 @@ std::vector<Point> Series::points() const {
   // Limits the number of points in case the series was loaded from a corrupt state file.
   constexpr auto kMaxPoints = static_cast<std::size_t>(2 * kSlots);
   std::vector<Point> points;
-  points.reserve(runs_.size() + 2);  // with the open point and the latest sample
+  points.reserve(runs_.size() + 2);  // plus the current slot's point and the latest sample
   for (const auto& run : runs_) {
     for (auto at = run.first; at + slot_ms_ / 2 < run.last && points.size() < kMaxPoints; at += slot_ms_) {
       points.push_back({at, run.value});

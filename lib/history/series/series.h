@@ -36,14 +36,15 @@ class Series {
   // Inserts the samples of `older`, sorted by time, that precede the first point. The series must not be empty.
   void prepend(std::span<const Point> older, Duration window);
 
-  // Returns the oldest point, or the only sample.
+  // Returns the oldest downsampled point. A series with a single sample returns that sample.
   Point first() const;
 
   // Returns the downsampled series, oldest first. Each time slot with data yields one point, including the current
   // slot.
   std::vector<Point> points() const;
 
-  // points() weights each sample by the time until the next one, so it omits the latest sample. This appends it.
+  // Returns points() followed by the latest sample. points() omits that sample, because it weights each sample by the
+  // time until the next one.
   std::vector<Point> points_with_latest() const;
 
   // Adds `by` to all timestamps.

@@ -25,7 +25,8 @@ class Growth {
   // Returns nullopt until that has lasted for `window`.
   std::optional<Unexplained> unexplained(Duration window) const;
 
-  // Returns the time until which unchanged stats cannot change the result, or 0 if the next poll can change it.
+  // Returns the time until which unexplained() keeps its result if the topic's stats stay the same. Returns 0 if the
+  // next poll can change the result.
   TimeMs steady_until(Duration window) const { return risen_ms_ == newest_.at ? 0 : first_.at + window.count(); }
 
   // When a broker last reported the topic's size; 0 if never.

@@ -14,7 +14,7 @@
 
 namespace tidemark::history {
 
-// A topic's logical bytes on the bookies.
+// A topic's size on the bookies, counting one replica.
 struct StoredSize {
   std::optional<std::int64_t> total_bytes;  // without the compacted ledger
   std::int64_t backlog_bytes = 0;
@@ -89,7 +89,8 @@ class TopicHistory {
     archive.number(last_size.total_bytes);
     archive.number(last_size.backlog_bytes);
     archive.number(last_size.compacted_bytes);
-    // The cursor records follow. This lets PackedTopic replace this record without encoding them again.
+    // Make the timestamps of the following cursor records independent of this record. PackedTopic can then replace this
+    // record without encoding the cursors again.
     archive.restart_times();
   }
 

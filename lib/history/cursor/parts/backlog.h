@@ -1,5 +1,5 @@
 #pragma once
-// Follows a cursor's backlog. All counts are entries.
+// Tracks a cursor's backlog across polls. All counts are entries, not messages.
 
 #include <cstdint>
 #include <optional>
@@ -14,18 +14,19 @@ struct CounterCheck {
   OptionalTime at;
   std::int64_t excess = 0;  // the broker's counter minus the computed backlog
   std::int64_t behind = 0;  // entries after the mark-delete position
-  std::int64_t acked = 0;   // individually acknowledged entries among them
+  std::int64_t acked = 0;   // the part of `behind` that is individually acknowledged
 
   bool operator==(const CounterCheck&) const = default;
 };
 
 struct BacklogHistory {
-  // The backlog without its delayed entries, while a consumer or replicator works on it. Each sample also holds the
-  // topic's published-message counter.
+  // Samples of the backlog without its delayed entries, taken while a consumer is connected or the cursor is a
+  // replicator. Each sample also holds the topic's published-message counter.
   SampleWindow samples;
   std::optional<std::int64_t> entries_at_last_move;  // the backlog when the current position was first read
   std::optional<std::int64_t> delayed;               // the last reliable number of delayed entries
-  // When the backlog began, as estimated while the topic was loaded. Stored metadata often dates it less precisely.
+  // When the backlog began, as estimated while the topic was loaded. It is kept because the metadata of an unloaded
+  // topic often gives a less precise time.
   OptionalTime began_ms;
   bool has_ttl = false;
   // With a TTL: the publish time of the oldest message, and when the broker reported it.

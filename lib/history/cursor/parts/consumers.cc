@@ -40,12 +40,13 @@ std::shared_ptr<const model::ConsumerIdentity> ConsumerHistory::last() const {
 }
 
 void ConsumerHistory::remember(model::ConsumerIdentity consumer, TimeMs seen_ms) {
-  // Broker stats have no role, so keep the one from earlier topic stats.
+  // Broker stats omit the consumer's authentication role, so keep the role from earlier topic stats.
   const auto known = model::decode_consumer(last_);
   const bool is_same = consumer.name == known.name && consumer.address == known.address;
   if (is_same && consumer.role.empty()) consumer.role = known.role;
   last_ = model::encode_consumer(consumer);
-  // Broker stats lag, so they can name a consumer that the topic stats show as gone.
+  // Broker stats lag, so they can name a consumer that no poll has counted as connected. Store its time separately,
+  // because `connected_ms` does not cover it.
   last_seen_ms_ = is_connected() ? OptionalTime{} : seen_ms;
 }
 

@@ -12,9 +12,9 @@
 
 namespace tidemark::history {
 
-// What a poll shows about consumers that the previous one did not.
+// The consumer activity that a poll has found since the previous poll.
 struct ConsumerChange {
-  OptionalTime present_ms;         // the latest time at which a consumer was connected, if one came, stayed or left
+  OptionalTime present_ms;         // the latest time at which a consumer was connected; empty without new activity
   OptionalTime previous_count_ms;  // when the consumers were counted before this poll
   bool has_new_request = false;    // lastConsumedFlowTimestamp has changed
 };
@@ -23,8 +23,8 @@ struct ConsumerHistory {
   OptionalTime counted_ms;
   OptionalTime connected_ms;  // the last poll that found a connected consumer
 
-  // Updates the history from one poll. A consumer's flow request counts as new if it is later than the previous topic
-  // stats, or than `checked_ms` if there are none.
+  // Updates the history from one poll. A consumer's flow request counts as new activity if it was made after the
+  // previous topic stats were read. Without previous stats, it must be later than `checked_ms`.
   ConsumerChange observe(const Observation& seen, OptionalTime checked_ms);
   bool is_connected() const { return is_at_or_before(counted_ms, connected_ms); }
 
@@ -48,7 +48,7 @@ struct ConsumerHistory {
 
  private:
   std::string last_;           // in the form of model::encode_consumer(); empty if unknown
-  OptionalTime last_seen_ms_;  // when the last consumer was seen, unless that is `connected_ms`
+  OptionalTime last_seen_ms_;  // when the last consumer was seen; empty if `connected_ms` has that time
   OptionalTime stats_ms_;
   OptionalTime flow_ms_;  // lastConsumedFlowTimestamp as of `stats_ms_`
 };
@@ -56,7 +56,8 @@ struct ConsumerHistory {
 // The most recent pauses between the uses of a cursor.
 class Pauses {
  public:
-  // Records a use that lasted from `from` to `until`. A pause of at most `merge` before it is ignored.
+  // Records a use that lasted from `from` to `until`. The time since the previous use is stored as a pause if it
+  // exceeds `merge`.
   void add(TimeMs from, TimeMs until, Duration merge);
   // Returns the longest of the last eight pauses, or nullopt if there were fewer than two.
   std::optional<Duration> longest() const;

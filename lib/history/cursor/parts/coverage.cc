@@ -12,7 +12,7 @@ PositionCheck Coverage::observe(const Observation& seen, OptionalTime position_m
   const auto at = not_after(seen.has_crashed() ? response_time(seen.cursor.position_at_ms) : position_ms, seen.now);
   if (!at || is_at_or_before(at, check_ms)) return {};
 
-  // A load adds a ledger, which changes the topic's modification date.
+  // Loading a topic adds a ledger, so a newer modification date shows that the topic was loaded since the last check.
   const bool was_loaded_since = !seen.was_read_after_unload() || is_after(seen.topic.modified_ms, check_ms);
   const PositionCheck check{at, check_ms, was_unloaded && !was_loaded_since};
   first_check_ms = first_check_ms.or_else(at);

@@ -1,8 +1,8 @@
 #pragma once
-// Records which times Tidemark's own polls have covered for a cursor.
+// Records during which periods Tidemark's own polls have monitored a cursor.
 //
-// Every poll counts the consumers. A check is less frequent: it reads the position or, for an unloaded topic, the
-// stored metadata. Only a check shows whether a client came and left between two polls.
+// Every poll counts the consumers. Only some polls make a "check": a read of the cursor's position or, for an unloaded
+// topic, of the stored metadata. Only a check shows whether a client came and left between two polls.
 
 #include "history/cursor/evidence.h"
 #include "history/cursor/observation.h"
@@ -10,7 +10,7 @@
 namespace tidemark::history {
 
 struct PositionCheck {
-  OptionalTime at;  // empty if the poll made no check
+  OptionalTime at;  // when the position was read; empty if this poll did not read it
   OptionalTime previous_ms;
   bool stayed_unloaded = false;  // no broker has loaded the topic between the two checks
 };
@@ -19,10 +19,11 @@ struct Coverage {
   OptionalTime first_check_ms;
   OptionalTime check_ms;
   OptionalTime gap_end_ms;  // end of the last monitoring gap
-  OptionalTime use_end_ms;  // upper bound on the end of the last use that polls saw
+  OptionalTime use_end_ms;  // the last use that polls detected ended at or before this time
   bool was_unloaded = false;
 
-  // Updates the times from one poll. `position_ms` is set if it has read a new position. `use` is any use that it saw.
+  // Updates the times from one poll. `position_ms` is set if the poll read a new position. `use` is the client activity
+  // that the poll detected, if any.
   PositionCheck observe(const Observation& seen, OptionalTime position_ms, const Use& use);
 
   bool operator==(const Coverage&) const = default;

@@ -1,6 +1,7 @@
 #pragma once
-// Follows the ledger in which the broker persists a cursor's position. A write without a move is a reset to the same
-// position, and a move without a write is a position that a restart would lose.
+// Tracks the cursor ledger, in which the broker persists a cursor's position. If the ledger grows while the cursor
+// stays in place, a client has reset the cursor to the same position. If the cursor advances while the ledger does not
+// grow, a broker restart would lose the new position.
 
 #include <cstdint>
 #include <optional>
@@ -11,7 +12,8 @@ namespace tidemark::history {
 
 class CursorLedgerHistory {
  public:
-  // Returns when a client reset the cursor to its own position, if one did.
+  // Updates the history from one poll. If a client has reset the cursor to its current position, returns when that
+  // happened.
   Use observe(const Observation& seen, const PositionChange& change);
 
   // Returns the last persisted position, if later advances were not persisted.
@@ -34,8 +36,9 @@ class CursorLedgerHistory {
   OptionalTime read_ms_;
   std::uint64_t epoch_ = 0;
   model::Position last_entry_{-1, -1};
-  bool is_open_ = false;           // in the state Open, the broker persists every advance
-  bool may_be_switching_ = false;  // the previous read showed the state Open, so this may be only a ledger rollover
+  bool is_open_ = false;  // in the state Open, the broker persists every advance
+  // True if the cursor was Open at the previous read. Missing writes may then be due to a ledger rollover in progress.
+  bool may_be_switching_ = false;
   std::optional<model::Position> unsaved_from_;
 };
 

@@ -10,8 +10,8 @@ namespace tidemark::history {
 
 struct DispatchHistory {
   OptionalTime read_ms;
-  OptionalTime unchanged_since_ms;  // a topic reload resets the broker's counters and restarts this time
-  // Since when every inspection found an open transaction, undispatched entries and no progress.
+  OptionalTime unchanged_since_ms;  // since when nothing has been dispatched; a topic reload restarts this time
+  // Since when every read of the topic's stats has shown an open transaction, undispatched entries and no progress.
   OptionalTime transaction_wait_since_ms;
   OptionalTime disconnected_since_ms;  // set while a replicator is disconnected
 

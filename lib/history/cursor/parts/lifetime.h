@@ -16,16 +16,17 @@ struct Lifetime {
   OptionalTime seen_ms;     // last poll that listed the cursor
   OptionalTime removed_ms;  // first poll that found the cursor deleted
 
-  // These two describe the current poll, and are not saved.
+  // The next two members describe the current poll, and are not saved.
   bool untracked = false;  // the memory limit is reached, so the history will be discarded after the poll
   bool restored_from_prometheus = false;  // Prometheus has an earlier finding for the cursor
 
-  // True if the subscription was deleted and created again. A copy in another metadata store is the same subscription.
+  // True if the subscription was deleted and created again. A new creation time that comes from a metadata store
+  // migration does not count.
   bool was_replaced_by(const model::CursorView& cursor) const {
     return identity && cursor.metadata_created_ms.value_or(*identity) != *identity && !cursor.copied_ms;
   }
 
-  // Returns true unless an earlier poll has read the same creation date.
+  // Records that this poll listed the cursor. Returns false if an earlier poll has read the same creation time.
   bool observe(const Observation& seen) {
     assert(!removed_ms);
     seen_ms = seen.now;

@@ -10,7 +10,8 @@ namespace {
 
 bool evicts_by_size(const model::BacklogQuota& quota) { return quota.evicts_by_size && quota.bytes; }
 
-// The broker evicts only from the slowest cursor: down to 90% of a size quota, or by whole ledgers for a time quota.
+// True if backlog quota eviction explains the cursor's position. The broker evicts only from the slowest cursor: down
+// to 90% of a size quota, or by whole ledgers for a time quota.
 bool was_evicted(const Observation& seen) {
   constexpr double kEvictedDownTo = 0.8;  // leaves a margin for uneven entry sizes
   const auto& quota = seen.drains.quota;
@@ -23,15 +24,16 @@ bool was_evicted(const Observation& seen) {
          is_at_or_before(closed_ms + std::chrono::seconds{*quota.seconds}, seen.cursor.position_at_ms);
 }
 
-// Only topic stats from the same poll can tell a client's advance from one by the TTL or the quota.
+// True if the position must be ignored until equally recent topic stats arrive. Only those stats show whether a client,
+// the TTL or the backlog quota advanced the cursor.
 bool must_wait_for_stats(const Observation& seen) {
   const bool is_drained = seen.drains.ttl_seconds > 0 || evicts_by_size(seen.drains.quota);
   const bool has_older_stats = is_before(response_time(seen.cursor.stats_at_ms), seen.cursor.position_at_ms);
   return is_drained && has_older_stats && !seen.is_unloaded();
 }
 
-// Sets the interval in which a client advanced the cursor. The broker's acknowledgment time is only its start, because
-// a reset, which sets no timestamp, may have followed.
+// Sets `change.use` to the interval in which a client advanced the cursor. The interval extends past the broker's
+// acknowledgment timestamp, because a cursor reset, which sets no timestamp, may have followed.
 void date_advance(const model::CursorView& cursor, PositionChange& change) {
   const auto acknowledged_ms = last_acknowledgment_ms(cursor);
   change.is_dated = is_after(acknowledged_ms, change.previous_ms) && is_at_or_before(acknowledged_ms, change.read_ms);
@@ -63,8 +65,9 @@ std::int64_t PositionHistory::newly_expired(const Observation& seen) const {
   return seen.cursor.expired_total.value_or(0) - (expired_counter_continues(seen) ? expired_total_ : 0);
 }
 
-// Expiry explains an advance if at least `entries` messages expired. The counter can be too low, and a topic reload
-// resets it. Expiry is then assumed unless the skipped entries are younger than the TTL.
+// True if TTL expiry explains an advance by `entries`, as when at least that many messages expired. The broker's expiry
+// counter can be too low, and a topic reload resets it. In those cases, expiry is assumed unless the skipped entries
+// are younger than the TTL.
 bool PositionHistory::was_expired(const Observation& seen, std::int64_t entries, OptionalTime last_use_ms) const {
   const auto& cursor = seen.cursor;
   const auto expired = newly_expired(seen);
@@ -87,7 +90,8 @@ void PositionHistory::record_advance(const Observation& seen, const ClientSigns&
   } else {
     return date_advance(seen.cursor, change);
   }
-  // A consumer may have acknowledged messages too. If the topic was reloaded, no timestamp would show that.
+  // The broker advanced the cursor, but a consumer may also have acknowledged messages. After a topic reload, no
+  // timestamp would show that consumer.
   if (!expired_counter_continues(seen)) change.may_hide_use = true;
 }
 
@@ -101,14 +105,15 @@ PositionChange PositionHistory::observe_mark_delete(const Observation& seen, con
   const Use between_reads{change.previous_ms, change.read_ms};
   const auto acked = individually_acked_entries(ledgers, cursor);
   if (mark_delete) change.entries = model::entries_between(ledgers, *mark_delete, at_end_, *cursor.mark_delete);
-  // The entries that the cursor has passed cannot be counted once their ledgers are deleted.
+  // Entries in deleted ledgers cannot be counted. If the cursor has left the ledger where its backlog began, it has
+  // advanced by at least one entry.
   if (backlog_ledger_ && cursor.mark_delete->ledger_id > *backlog_ledger_)
     change.entries = std::max<std::int64_t>(1, change.entries);
   if (change.entries > 0) {
     record_advance(seen, clients, change);
   } else if (change.entries < 0) {
-    // In a crash, the broker can lose a position that it had not persisted. After the next load, that looks like a
-    // reset. A topic that was closed cleanly has stored its position.
+    // A backward move is a client's reset, unless a broker crash may have lost a position that was not yet persisted.
+    // That is possible if the topic was reloaded and is not known to have closed cleanly.
     backward_move = {change.read_ms, mark_delete, seen.topic.epoch != epoch_};
     change.may_hide_use = backward_move.during_reload && !seen.was_read_after_unload();
     if (!change.may_hide_use) change.use = between_reads;

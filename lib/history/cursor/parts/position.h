@@ -13,15 +13,15 @@ namespace tidemark::history {
 // The comparison of a newly read position with the previous one.
 struct PositionChange {
   OptionalTime read_ms = {};      // empty if the poll has no new position
-  OptionalTime previous_ms = {};  // empty if there is nothing to compare it with
+  OptionalTime previous_ms = {};  // when the previous position was read; empty if there is none
   std::optional<model::Position> previous = {};
   std::int64_t entries = 0;   // how far the cursor moved; negative if it moved back
-  Use use = {};               // when a client moved it
+  Use use = {};               // when a client moved the cursor; empty if no client did
   bool is_dated = false;      // `use.earliest` is the time of an acknowledgment
-  bool may_hide_use = false;  // a client could have moved it too
+  bool may_hide_use = false;  // the comparison cannot rule out that a client used the cursor
 };
 
-// What else is known about clients when a position is compared.
+// Client activity known from other data. It helps to decide whether a client or the broker moved the cursor.
 struct ClientSigns {
   bool is_present = false;  // a consumer is connected, or has requested messages since the previous stats
   OptionalTime last_use_ms;
@@ -38,18 +38,19 @@ struct PositionHistory {
   OptionalTime expiry_moved_ms;
   OptionalTime eviction_moved_ms;
 
-  // The last move backwards. An advance clears it.
+  // The cursor's last backward move. Cleared when the cursor advances.
   struct BackwardMove {
     OptionalTime at = {};
     std::optional<model::Position> from = {};
-    bool during_reload = false;  // if false, it was a seek or reset
+    bool during_reload = false;  // the topic was reloaded in the meantime; if false, the move was a seek or reset
 
     bool operator==(const BackwardMove&) const = default;
   } backward_move;
 
   PositionChange observe(const Observation& seen, const ClientSigns& clients);
   bool was_seen_to_move() const { return unchanged_since_ms != first_read_ms; }
-  // True if the cursor reached its position before polls could tell whether a client or the broker moved it.
+  // True if no poll has seen the cursor move. Polls then cannot tell whether a client or the broker moved it to its
+  // position.
   bool predates_polls(const model::CursorView& cursor) const;
 
   bool operator==(const PositionHistory&) const = default;
@@ -96,7 +97,8 @@ struct PositionHistory {
   std::optional<std::int64_t> backlog_ledger_;  // the ledger of the oldest unacknowledged entry
   std::uint64_t epoch_ = 0;                     // the topic's reload count
   std::int64_t expired_total_ = 0;              // the expired-message counter
-  // On a scalable topic, these take the place of `mark_delete`. Only what progress_between() needs is kept.
+  // On a scalable topic, which has no `mark_delete`: the cursor's counters on each segment. Only the fields that
+  // progress_between() compares are kept.
   std::vector<model::SegmentCursor> segments_;
 };
 

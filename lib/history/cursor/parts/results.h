@@ -18,7 +18,7 @@ namespace tidemark::history {
 // Bytes that deleting an abandoned, unused or suspect subscription is expected to free, as of its last evaluation.
 struct ReclaimableBytes {
   std::optional<std::int64_t> reclaimable_bytes;  // bytes freed by deleting only this subscription
-  // See model::CursorVerdict.
+  // Bytes freed on the topic by removing all subscriptions that the default cleanup plan lists.
   std::optional<std::int64_t> topic_reclaimable_bytes;
 
   bool operator==(const ReclaimableBytes&) const = default;

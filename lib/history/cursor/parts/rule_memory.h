@@ -1,6 +1,7 @@
 #pragma once
-// Storage for what single rules remember about a cursor. Only the rule that a member is named after reads or writes
-// it, through Rule::update_cursor. The types are declared here because they are part of the state file.
+// Per-cursor state that individual detection rules keep between polls. Each member of RuleMemory is named after the
+// only rule that uses it, through Rule::update_cursor. The types are declared here because they are part of the state
+// file.
 
 #include <algorithm>
 #include <cstdint>
@@ -17,7 +18,8 @@ struct ExpiredCounter {
   std::uint64_t epoch = 0;
   std::int64_t total = 0;
 
-  // Reads the counter from new topic stats. Returns its increase, or nullopt if it is new or a reload has reset it.
+  // Reads the counter from new topic stats and returns its increase. Returns nullopt on the first read, and after a
+  // topic reload has reset the counter.
   std::optional<std::int64_t> advance(const model::TopicView& topic, const model::CursorView& cursor) {
     const auto reported = std::max<std::int64_t>(0, cursor.expired_total.value_or(0));
     const auto before = std::exchange(*this, {cursor.stats_at_ms, topic.epoch, reported});
@@ -39,7 +41,8 @@ struct RuleMemory {
   struct TtlOverdue {
     ExpiredCounter expired;
     OptionalTime unchanged_since_ms;
-    // The last poll that found no expiry during a whole check interval. A reload keeps it, and an expiry clears it.
+    // The last poll that found that no message had expired for a whole expiry check interval. Cleared when a message
+    // expires, but not by a topic reload.
     OptionalTime nothing_expired_ms;
 
     bool operator==(const TtlOverdue&) const = default;
@@ -47,7 +50,7 @@ struct RuleMemory {
 
   struct DelayedOutlivesTtl {
     ExpiredCounter expired;
-    // Messages in the previous stats. `sent` is empty if the counts were unreliable.
+    // Message counts from the previous topic stats. `sent` is empty if the counts were unreliable.
     std::int64_t delayed = 0;
     std::int64_t due = 0;
     std::optional<std::int64_t> sent;
@@ -59,7 +62,7 @@ struct RuleMemory {
   } delayed_outlives_ttl;
 
   struct ExpirationIneffective {
-    std::uint64_t active_epoch = 0;  // the topic's reload count at the last use or, without one, the first poll
+    std::uint64_t active_epoch = 0;  // the topic's reload count at the cursor's last use, or else at the first poll
     OptionalTime active_ms;
 
     bool operator==(const ExpirationIneffective&) const = default;

@@ -1,12 +1,13 @@
-// The number of individually acknowledged ranges in the broker stats. Every poll reads it, also while per-topic
-// requests are paused because brokers are restarting.
+// Detects a cursor's use from its number of individually acknowledged ranges. The broker stats have that number in
+// every poll, even while per-topic requests are paused because brokers are restarting.
 
 #include "history/cursor/source.h"
 
 namespace tidemark::history::sources::acknowledged_ranges {
 namespace {
 
-// A TTL, a quota or a corrected counter can also shrink a backlog, but only a client acknowledges out of order.
+// Reports a use if the backlog shrank and the first acknowledged range appeared. A TTL, a quota or a corrected counter
+// can also shrink a backlog, but only a client acknowledges out of order.
 Facts facts(const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   const auto& position = in.history.position;

@@ -1,5 +1,6 @@
-// The brokers' subscription metrics in Prometheus, as traced by prometheus_reader::InactivityTracer. They show a
-// waiting consumer, which sets no timestamp, but miss one that ran between two scrapes or after the last one.
+// Derives a cursor's inactivity from the brokers' metrics in Prometheus; see prometheus_reader::InactivityTracer. The
+// metrics show an idle connected consumer, which sets no broker timestamp. They miss a consumer that ran between two
+// scrapes or after the last scrape.
 
 #include "history/cursor/source.h"
 
@@ -13,8 +14,8 @@ Facts facts(const SourceInput& in) {
   if (in.history.evidence.has_use_after(since_ms)) return facts;
   // After a crash, a client may have moved the cursor since the last scrape.
   facts.quiet.push_back({confirmed_ms, in.seen.now, in.seen.has_crashed() ? Certainty::kLikely : Certainty::kProven});
-  // Add the estimate only if it is clearly longer than the proven age. Otherwise it would make that age look
-  // unconfirmed.
+  // Add the estimated inactivity only if it is clearly longer than the proven inactivity. A negligible difference would
+  // make a proven age appear as an estimate.
   const auto proven_ms = earlier_of(confirmed_ms, in.history.inactivity().confirmed_since_ms);
   if (is_before(since_ms + kClockError, proven_ms)) facts.quiet.push_back({since_ms, in.seen.now, Certainty::kLikely});
   return facts;

@@ -1,17 +1,19 @@
-// The timestamps that a broker keeps for a loaded topic. They show when messages last moved. A topic load erases them,
-// and neither an admin reset nor a consumer that waits on a quiet topic sets one.
+// Derives a cursor's inactivity from the activity timestamps that a broker keeps for a loaded topic. Reloading the
+// topic erases the timestamps. Neither an admin's cursor reset nor a consumer that waits on a topic without traffic
+// updates them.
 
 #include "history/cursor/source.h"
 
 namespace tidemark::history::sources::broker_timestamps {
 namespace {
 
-constexpr Duration kMaxWriteDelay{10000};  // from an event to the ledger write that it causes
+constexpr Duration kMaxWriteDelay{10000};  // longest delay between an event and the ledger write that it causes
 
 bool has_open_ledger(const model::CursorView& cursor) { return cursor.cursor_state == "Open"; }
 
-// Pulsar 4.0.7 rolls a cursor ledger over every managedLedgerCursorRolloverTimeInSeconds (4 hours) even without a
-// write. An older rollover must have been caused by a write.
+// True if the last rollover of the cursor ledger may have been periodic, not caused by a client. Pulsar 4.0.7 rolls
+// over even an idle cursor ledger every managedLedgerCursorRolloverTimeInSeconds (4 hours). An older ledger shows that
+// this broker rolls over only on a write.
 bool may_be_idle_rollover(const model::CursorView& cursor) {
   constexpr Duration kMaxLedgerAge = std::chrono::hours{5};
   return has_open_ledger(cursor) && cursor.cursor_ledger_last_entry == 0 &&
@@ -22,9 +24,11 @@ bool may_be_idle_rollover(const model::CursorView& cursor) {
 OptionalTime last_traffic_ms(const Observation& seen, OptionalTime acknowledged_ms) {
   const auto& cursor = seen.cursor;
   if (const auto stamped = later_of(cursor.flow_ms, cursor.mark_delete_advanced_ms)) return stamped;
-  // No consumer has been active since the cursor was opened. An admin reset shows as an extra cursor ledger entry.
+  // Without timestamps, no consumer has been active since the cursor was opened. An admin may still have reset the
+  // cursor, which adds an entry to the cursor ledger.
   const bool was_written = cursor.cursor_state != "NoLedger" && cursor.cursor_ledger_last_entry > 1;
-  // A load between the two responses would have erased the timestamps without changing the cursor's opening time.
+  // If the stats are newer than internalStats, a topic reload in between may have erased the timestamps. The opening
+  // time from internalStats would then be outdated.
   const bool may_be_reloaded = cursor.stats_at_ms > cursor.position_at_ms;
   if (was_written || may_be_reloaded || !cursor.mark_delete) return {};
   const auto loaded_ms = not_before(seen.topic.epoch_started_ms, cursor.created_ms);
@@ -49,18 +53,19 @@ bool read_position_suggests_use(const Observation& seen, OptionalTime traffic_ms
   return has_open_ledger(cursor) && is_before(backlog_ms, traffic_ms);
 }
 
-// True if the cursor ledger or the dispatch counter shows something that no acknowledgment explains.
+// True if cursor ledger writes or dispatched messages suggest client activity that the broker's timestamps do not show.
 bool counters_suggest_use(const model::CursorView& cursor, OptionalTime traffic_ms) {
   // An advance counts as an acknowledgment only if there was a consumer. Otherwise it was a skip or an expiry.
   const bool has_acknowledged = (cursor.flow_ms && cursor.mark_delete_advanced_ms) || cursor.acked_ranges > 0;
   // A consumer that fills its receiver queue and never acknowledges can stay connected without changing any timestamp.
   if (!has_acknowledged && cursor.messages_out.value_or(0) > 0) return true;
   if (!has_open_ledger(cursor)) return false;
-  // Creating a subscription writes entries 0 and 1.
+  // Creating a subscription writes entries 0 and 1 of its cursor ledger, and reopening the ledger writes entry 0. Any
+  // further entry suggests a reset.
   const bool was_reopened = is_after(cursor.ledger_switched_ms, cursor.created_ms + kMaxWriteDelay);
   if (!has_acknowledged && cursor.cursor_ledger_last_entry > (was_reopened ? 0 : 1)) return true;
-  // A rollover of the cursor ledger can hide a reset. Ignore a periodic rollover if the subscription has had a
-  // consumer, because jobs that commit with resets connect none.
+  // A rollover of the cursor ledger can hide the write of a reset. Ignore a periodic rollover if the subscription has
+  // had a consumer, because jobs that save their progress by resetting the cursor connect no consumer to it.
   if (cursor.flow_ms && may_be_idle_rollover(cursor)) return false;
   return is_after(later_of(cursor.ledger_switched_ms, cursor.modified_ms), traffic_ms + kMaxWriteDelay);
 }
@@ -79,11 +84,12 @@ Facts signs_of_use(const SourceInput& in) {
   const auto& position = in.history.position;
   const bool may_be_client = position.predates_polls(cursor) && !is_left_to_ttl(in.seen);
   const auto acknowledged_ms = may_be_client ? last_acknowledgment_ms(cursor) : std::nullopt;
-  // If the TTL may have caused the advance, report only a possible use. A Use could not be withdrawn later.
+  // If TTL expiry may have caused the advance, report only a possible use, because a definite use cannot be removed
+  // from the history later.
   const auto certain_ms = last_advance_may_be_expiry(cursor) ? std::nullopt : acknowledged_ms;
   auto facts = use_before_polls(in.history, later_of(cursor.flow_ms, certain_ms));
-  // Also report a flow request made during the first poll. It looks later than that poll's check, because responses are
-  // dated at the start of their poll.
+  // Also count a flow request that a consumer made during Tidemark's first poll. The call above misses it, because the
+  // position read is dated at the start of that poll, before the request.
   facts.uses.push_back({not_after(cursor.flow_ms, in.history.coverage.first_check_ms)});
   facts.possible_use_ms = later_of(facts.possible_use_ms, later_of(acknowledged_ms, possible_reset_ms(in)));
   return facts;

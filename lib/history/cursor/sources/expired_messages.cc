@@ -1,5 +1,6 @@
-// The messages that a TTL has expired. Each expiry overwrites the time of the last acknowledgment and deletes the
-// backlog that would date it, so the broker's counters are the only record of how long no consumer has taken a message.
+// Estimates a cursor's inactivity from the number of messages that its TTL has expired. Each expiry overwrites the
+// timestamp of the last acknowledgment and removes the oldest backlog. Only the broker's counters then show how long no
+// consumer has received a message.
 
 #include <algorithm>
 
@@ -9,7 +10,7 @@
 namespace tidemark::history::sources::expired_messages {
 namespace {
 
-// A consumer receives at most its queue without a new request. This is the default receiverQueueSize.
+// The most messages that a consumer receives without sending a new flow request: the default receiverQueueSize.
 constexpr std::int64_t kMaxMessagesPerRequest = 1000;
 
 // Returns the share of the topic's lifetime in which the subscription existed, or 1 if that is unknown.

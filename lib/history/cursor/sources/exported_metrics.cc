@@ -1,5 +1,5 @@
-// The confirmed inactivity that an earlier run or another Tidemark instance exported to Prometheus. It still applies if
-// the cursor is unchanged.
+// Restores the confirmed inactivity that an earlier run or another Tidemark instance exported to Prometheus, if the
+// cursor has not changed since.
 #include <algorithm>
 
 #include "history/cursor/source.h"
@@ -7,27 +7,30 @@
 namespace tidemark::history::sources::exported_metrics {
 namespace {
 
-// True if the cursor has moved, or has acknowledged entries behind a hole, since the export.
+// True if the cursor has moved, or has individually acknowledged more entries, since the export to Prometheus.
 bool has_changed_since(const Exported& exported, const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   const auto& ledgers = in.seen.topic.ledgers;
   const auto& position = in.history.position;
   if (!exported.mark_delete) return false;
-  // The history counts one entry for each range beyond model::kMaxAckRanges, and the export counts none.
+  // `position.acked_entries` includes one entry for each range beyond model::kMaxAckRanges, but the exported count does
+  // not. Subtract these ranges before comparing.
   const auto unlisted_ranges = std::max<std::int64_t>(0, cursor.acked_ranges - std::ssize(cursor.acked));
-  // If the ledger of the exported position is deleted, only the exported state tells whether a backlog followed it.
+  // The ledger of the exported position may have been deleted. Only the exported state then tells whether the cursor
+  // was at the end of that ledger.
   const bool was_caught_up = exported.state == model::State::kUnused || exported.state == model::State::kOk;
   return position.acked_entries - unlisted_ranges > exported.acked_entries ||
          model::entries_between(ledgers, model::with_bounded_entry(*exported.mark_delete), was_caught_up,
                                 *position.mark_delete) != 0;
 }
 
-// A consumer that was connected at the last scrape may have stayed until any later time.
+// True if a consumer may have been connected at the last scrape. It is then unknown when that consumer left.
 bool may_have_had_consumer(const Exported& exported) {
   return !is_consumerless(exported.state) && is_after(exported.latest + kMaxMonitoringGap, exported.at);
 }
 
-// A short restart or handover counts as continuous monitoring.
+// Returns until when the cursor was monitored without interruption. A gap of up to kMaxMonitoringGap between the
+// exporting instance and this one is ignored.
 OptionalTime monitored_until(const Exported& exported, const SourceInput& in) {
   const auto until = exported.at + kMaxMonitoringGap;
   const auto compared_ms = in.history.position.read_ms;
@@ -52,7 +55,7 @@ Facts facts(const SourceInput& in) {
   // The exporting instance may have missed a reset after its last position read, so check the cursor ledger for one.
   const auto used_ms = later_of(last_used->earliest, possible_reset_ms(in));
 
-  // A scalable topic has no position that could confirm an export.
+  // A scalable topic has no position to compare with the exported one, so its inactivity is only likely, not proven.
   const bool is_scalable = in.seen.topic.scalable;
   for (const auto& exported : exports) {
     const bool is_unchanged = (exported.mark_delete || is_scalable) && !is_at_or_before(exported.at, changed_ms);

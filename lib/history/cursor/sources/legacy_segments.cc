@@ -1,4 +1,5 @@
-// The partitions of a classic topic that was migrated to a scalable one. They still report positions and timestamps.
+// Derives the inactivity of a scalable topic's subscription from the partitions that the topic was migrated from.
+// Unlike new segments, those partitions report positions and timestamps.
 
 #include "history/cursor/source.h"
 

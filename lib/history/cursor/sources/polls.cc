@@ -1,4 +1,5 @@
-// Tidemark's own polls: a cursor was quiet between two checks that show no client.
+// Derives a cursor's inactivity from Tidemark's own polls. The cursor was inactive between two reads of its position if
+// they show no client activity.
 
 #include "history/cursor/source.h"
 
@@ -17,7 +18,8 @@ Facts facts(const SourceInput& in) {
   const auto& position = in.changes.position;
   const auto& check = in.changes.check;
   const auto& coverage = in.history.coverage;
-  // If the two polls around a use are far apart, report only its start. Another source may know when it ended.
+  // If the polls before and after a use are far apart, report only the earliest possible time. Another source of
+  // evidence may know when the use ended.
   const bool is_rough = is_after(use.latest, use.earliest + kMaxMonitoringGap);
   Facts facts{.uses = {is_rough ? Use{use.earliest} : use}, .possible_use_ms = use.latest};
   if (!check.at) return facts;
@@ -30,7 +32,7 @@ Facts facts(const SourceInput& in) {
     const auto compared_ms = earlier_of(position.previous_ms, check.previous_ms);
     facts.quiet.push_back({watched_from(compared_ms), position.read_ms, Certainty::kProven});
   }
-  // An unloaded topic has no clients, whether or not polls were watching.
+  // A topic that stayed unloaded had no clients, even during a gap in Tidemark's monitoring.
   if (check.stayed_unloaded) facts.quiet.push_back({unused_from(check.previous_ms), check.at, Certainty::kProven});
   return facts;
 }

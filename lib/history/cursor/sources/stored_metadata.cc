@@ -1,4 +1,5 @@
-// The metadata store: the dates of a cursor's record, and the close times of the topic's ledgers.
+// Derives a cursor's inactivity from the metadata store: the cursor's creation and modification times, and the close
+// times of the topic's ledgers.
 
 #include "history/cursor/source.h"
 
@@ -10,8 +11,9 @@ Facts facts(const SourceInput& in) {
   const auto& cursor = in.seen.cursor;
   if (!cursor.mark_delete) return {};
 
-  // The entry at the mark-delete position was acknowledged after it was written, which dates the last use. A move by a
-  // quota or TTL before the last topic load can be mistaken for a use, which only lowers the age.
+  // The entry at the mark-delete position was acknowledged after it was written, so its write time is a lower bound on
+  // the last use. A move by a quota or TTL before the last topic load can be mistaken for a use, which only shortens
+  // the reported inactivity.
   const auto acknowledged_ms = written_after(topic.ledgers, *cursor.mark_delete);
   const bool may_be_client = in.history.position.predates_polls(cursor) && !is_left_to_ttl(in.seen);
   const auto used_ms = may_be_client ? acknowledged_ms : std::nullopt;
@@ -23,8 +25,8 @@ Facts facts(const SourceInput& in) {
   if (in.changes.has_new_creation_date) facts.uses.push_back({cursor.created_ms});
   if (!in.seen.is_unloaded()) return facts;
 
-  // A record copied from another metadata store does not show a clean unload. If it has no cursor ledger, though,
-  // nothing was acknowledged since the copy.
+  // Cursor metadata that was copied from another metadata store has lost the time of the topic's unload. Use the time
+  // of the copy instead: if there is no cursor ledger, nothing was acknowledged since then.
   const bool is_untouched_copy = !cursor.modified_ms && cursor.cursor_ledger == -1;
   const auto unchanged_ms = is_untouched_copy ? cursor.copied_ms : clean_unload_ms(topic, cursor);
   if (is_after(acknowledged_ms, unchanged_ms) || in.history.evidence.has_use_after(unchanged_ms)) return facts;
