@@ -16,7 +16,7 @@ enum class Fault {
   kNone,          // the server works; includes HTTP 401, 403 and 404
   kPermanent,     // a retry cannot help: a rejected redirect, an invalid certificate or response, a shutdown
   kBusy,          // HTTP 429 or 503
-  kMaybeMissing,  // the HTTP 500 with which a broker reports a deleted topic, and also some outages
+  kMaybeMissing,  // HTTP 500 for internal-info, which means either a deleted topic or an outage
   kError,         // another server error
   kNoResponse,    // a timeout, or a refused or broken connection
 };
@@ -49,7 +49,8 @@ std::string error_text(const inventory::Request& request, const Attempt& attempt
                      reason.empty() ? "" : ", ", reason);
 }
 
-// These requests read the metadata store. While it is down, each blocks the bookie's whole HTTP server.
+// True for the bookie requests that read the metadata store. While the store is down, such a request blocks the
+// bookie's whole HTTP server.
 bool can_block_bookie(const inventory::Request& request) {
   return request.endpoint == Endpoint::kLedgerList || request.endpoint == Endpoint::kBookiesRegistered;
 }
@@ -138,7 +139,8 @@ void AdminClient::eject(const Attempt& attempt) {
   server.refuses_connections = attempt.connect_failed;
 }
 
-// Returns the timeout for a request that will get another try in the last pass.
+// Returns a short timeout based on the server's mean latency, for a request that can be retried after the rest of its
+// queue.
 Duration AdminClient::short_timeout(const urls::Origin& origin) {
   return std::chrono::seconds{1} + std::chrono::ceil<Duration>(4 * servers_[origin].mean_latency);
 }
@@ -191,7 +193,7 @@ asio::awaitable<Response> AdminClient::send_with_retries(const Call* call, Failu
   auto& queue = queue_of(call->queue);
   bool may_repeat = !request.is_optional && !can_block_bookie(request);
   const http::BodySink sink = [&](std::string_view chunk) {
-    // The caller has already consumed part of the response.
+    // A streamed response cannot be retried once the caller has consumed part of it.
     if (inventory::is_streamed(request.endpoint)) may_repeat = false;
     return call->sink(chunk);
   };
@@ -241,7 +243,8 @@ asio::awaitable<void> AdminClient::wait_for_slot(const Call* call) {
   co_await sleep_until(servers_[transport_.origin_of(call->request)].throttle.reserve(now()));
 }
 
-// The pauses before five retries add up to more than the one-second window of a broker's rate limit.
+// Waits before a retry, with exponential backoff and jitter. Five retries wait for over a second in total, which
+// outlasts the window of a broker's rate limit.
 asio::awaitable<void> AdminClient::back_off(int failures) {
   const auto pause = Duration{20} * (1 << failures);
   const auto jitter = pause * static_cast<int>(random_() % 50) / 100;
@@ -249,11 +252,13 @@ asio::awaitable<void> AdminClient::back_off(int failures) {
   co_await sleep_until(retries_.reserve(now()));
 }
 
-// If a topic's owner is reachable only through a load balancer, repeats the request until that selects the owner.
+// Sends a request. If the topic's broker is reachable only through a load balancer, repeats the request until the load
+// balancer selects that broker.
 asio::awaitable<Attempt> AdminClient::send_to_owner(const Call* call, http::BodySink sink) {
   // A load balancer that picks brokers at random misses the owner in this many attempts with a probability below 1e-5.
   constexpr std::size_t kAttemptsPerBroker = 16;
-  // The HTTP client repeats a GET request that fails on a pooled connection.
+  // Use a new connection for a request that can block a bookie. On a pooled connection, the HTTP client would repeat
+  // the request after a failure.
   AttemptOptions options{transport_.origin_of(call->request), call->method, timeout_of(*call),
                          /*new_connection=*/can_block_bookie(call->request), call->follows_redirects};
   const auto started = now();
@@ -354,7 +359,8 @@ asio::awaitable<AdminClient::Next> AdminClient::on_failure(const Call* call, Fai
   // poll.
   const bool retries_help = !call->request.topic.empty() || !servers_[*attempt.server].failed_last_poll;
   const bool is_first = failures->count == 1 && !failures->was_postponed;
-  // A timeout or HTTP 500 is usually about one topic. The health check below finds out.
+  // Do not lower the concurrency yet for a timeout or HTTP 500, which usually affects only one topic. wait_out_outage()
+  // below checks whether the whole server fails.
   const bool suggests_overload = !attempt.timed_out() && attempt.status() != 500;
   if (is_first && suggests_overload) queue.limit.on_error(attempt.sent, now());
   if (fault == Fault::kBusy) {
@@ -385,7 +391,8 @@ asio::awaitable<AdminClient::Next> AdminClient::on_failure(const Call* call, Fai
   co_return Next::kPostpone;
 }
 
-// Returns requests about other topics that have succeeded on the same endpoint.
+// Returns the requests for a health check: earlier successful requests to the same endpoint as `call`, but about other
+// topics.
 std::vector<AdminClient::Probe> AdminClient::canaries_for(const Call& call) {
   const auto& canaries = queue_of(call.queue).endpoints[call.request.endpoint].canaries;
   std::vector<Probe> probes;
@@ -398,7 +405,8 @@ std::vector<AdminClient::Probe> AdminClient::canaries_for(const Call& call) {
   return probes;
 }
 
-// Returns true if the request failed because of an outage that has now ended. Ejects a server that stays silent.
+// Checks the server's health after a failed request, and waits while the server is down. Returns true if there was an
+// outage and it has ended. Ejects a server that still does not respond.
 asio::awaitable<bool> AdminClient::wait_out_outage(const Call* call, const Attempt* failed) {
   auto& queue = queue_of(call->queue);
   auto& server = servers_[*failed->server];
@@ -425,7 +433,7 @@ asio::awaitable<bool> AdminClient::wait_out_outage(const Call* call, const Attem
   const bool is_being_checked = queue.health.is_running;
   co_await wait_while(&queue.health.is_running);
   auto canaries = canaries_for(*call);
-  // If no request has succeeded yet, there is no canary. Probe the busy server with the failed request itself.
+  // If no request has succeeded yet, there is none to repeat as a health check. Use the failed request itself.
   if (fault_of(call->request, *failed) == Fault::kBusy && call->method == http::Method::kGet &&
       !queue.health.has_given_up && queue.breakers.has_only_failures({call->request, call->method}))
     canaries.push_back({call->request, transport_.origin_of(call->request), timeout_ / 3});
@@ -433,7 +441,8 @@ asio::awaitable<bool> AdminClient::wait_out_outage(const Call* call, const Attem
     const bool is_healthy = co_await check_health(&queue.health, canaries, give_up);
     // The server is healthy and only the topic has failed, so let the concurrency limit rise again.
     if (is_healthy) queue.limit.on_success(Duration{0});
-    // Discard the canaries, because their own topics may be broken. The circuit breakers handle further failures.
+    // Stop using these requests as health checks, because their own topics may be broken. The circuit breakers handle
+    // further failures.
     if (!is_healthy) queue.endpoints[call->request.endpoint].canaries = {};
   }
   co_return has_recovered();
@@ -447,7 +456,7 @@ asio::awaitable<bool> AdminClient::check_health(HealthCheck* check, std::vector<
   for (Duration pause{100};; pause = std::min(2 * pause, kMaxPause)) {
     for (auto& probe : probes) {
       const auto attempt = co_await send_probe(probe);
-      // Any response about the version shows that the server is alive.
+      // For the version endpoint, any HTTP status shows that the server is alive.
       is_healthy = probe.request.endpoint == Endpoint::kVersion ? attempt.status() != 0
                                                                 : fault_of(probe.request, attempt) == Fault::kNone;
       if (is_healthy || (check->is_failing && now() >= give_up)) break;

@@ -22,10 +22,11 @@ namespace tidemark::collect {
 enum class QueueKind : std::uint8_t {
   kStats,     // the broker answers from its memory
   kMetadata,  // the broker reads the metadata store, which all brokers share
-  kOther,     // lists and the cleanup's requests, which have a rate limit only after HTTP 429
+  kOther,     // list and cleanup requests, which are rate-limited only after HTTP 429
 };
 
-// Each server has its own queues, so that one that hangs delays only its own requests.
+// Identifies a request queue. Each server has its own queues, so that a hung server does not delay requests to other
+// servers.
 struct QueueId {
   std::string server;  // "host:port"
   QueueKind kind = QueueKind::kOther;
@@ -34,7 +35,7 @@ struct QueueId {
 };
 
 struct PaceLimits {
-  int stats_in_flight = 1;         // per broker; a broker's metadata requests also start at this number
+  int stats_in_flight = 1;         // per broker; also the initial concurrency of its metadata requests
   double stats_per_second = 1;     // per broker
   double metadata_per_second = 1;  // for the cluster
 };
@@ -53,8 +54,8 @@ struct Call {
 
 enum class Delivery : std::uint8_t {
   kFinal,       // a response, or a failure that gets no further attempt
-  kSkipped,     // never sent, because a breaker is open; the error is kCancelled if the whole server is to blame
-  kPostponed,   // the job must end now, and send the request again in its next pass
+  kSkipped,     // not sent because a circuit breaker is open; Errc::kCancelled if the whole server fails
+  kPostponed,   // the caller must return now, and send the request again in the queue's next Pass
   kRepeatable,  // a DELETE failed; the caller may send it again after checking the subscription
 };
 
@@ -63,14 +64,15 @@ struct Response {
   Attempt attempt = {};
 };
 
-// Sends every request of both programs to Pulsar, with rate limits, retries and circuit breakers. See "The request
-// path" in docs/development/architecture.md. I/O thread only.
+// Sends all requests of tidemark and tidemark-cleanup to Pulsar, with rate limits, retries and circuit breakers. See
+// "The request path" in docs/development/architecture.md. I/O thread only.
 class AdminClient {
  public:
   // The references must outlive the client. `timeout` is poll.request_timeout.
   AdminClient(Transport& transport, Observer& observer, Duration timeout, PaceLimits limits);
 
-  // Sends a request, with retries. It can be postponed only while a Dispatcher runs its queue.
+  // Sends a request, with retries. The result can be Delivery::kPostponed only while a Dispatcher runs the request's
+  // queue.
   boost::asio::awaitable<Response> send(Call call);
 
   // Forgets which topics have failed. Call before each poll.
@@ -78,11 +80,12 @@ class AdminClient {
   // After this time, requests get no retry and do not wait for the end of an outage.
   void set_deadline(Instant deadline) { deadline_ = deadline; }
   void set_limits(PaceLimits limits) { limits_ = limits; }
-  // Drop the canaries whose repetition could now load a topic, and the servers that have left the cluster. Call them
-  // only while no request is in flight.
+  // retain_canaries() drops the saved health check requests that `keep` rejects, such as those that could now load a
+  // topic. retain_servers() drops the servers that have left the cluster. Call both only while no request is in flight.
   void retain_canaries(const std::function<bool(const inventory::Request&)>& keep);
   void retain_servers(const std::function<bool(const std::string& name)>& keep);
-  // Whether the request's server is known not to respond. It then gets no request about a topic.
+  // Whether the request's server is temporarily excluded (ejected) because it does not respond. An ejected server gets
+  // no per-topic requests.
   bool is_ejected(const inventory::Request& request) const;
 
   // Only the Dispatcher calls the following functions.
@@ -95,11 +98,11 @@ class AdminClient {
   // The failed attempts of a request.
   struct Failures {
     std::optional<Attempt> last;
-    int count = 0;  // since the request was last postponed, or an outage ended
+    int count = 0;  // failures since the request was last postponed or an outage ended
     int outages = 0;
     bool was_postponed = false;
   };
-  // Requests that fail together share one health check.
+  // The state of a health check, which all requests that fail at the same time share.
   struct HealthCheck {
     bool is_running = false;
     bool is_failing = false;  // new requests wait while this is set
@@ -126,13 +129,14 @@ class AdminClient {
     Throttle throttle;
     HealthCheck health;
     Spacing mean_latency{0};
-    bool has_responded = false;     // in this poll
-    bool has_succeeded = false;     // in this poll
-    bool failed_last_poll = false;  // no request has succeeded since that poll began
+    bool has_responded = false;     // the server has sent any response in this poll
+    bool has_succeeded = false;     // a request to the server has succeeded in this poll
+    bool failed_last_poll = false;  // no request has succeeded since the previous poll began
     Instant ejected_until;
     std::string ejection_reason;
     bool refuses_connections = false;
-    // Set if many attempts through a load balancer all missed this server. Until then, a request gets only one.
+    // Set if many attempts through a load balancer all failed to reach this server. Until this time, requests are not
+    // repeated to reach it.
     Instant missed_by_balancer_until;
   };
   struct Probe {
@@ -151,7 +155,8 @@ class AdminClient {
   std::optional<Response> refusal_of(const Call& call, const Failures& failures);
   std::vector<Probe> canaries_for(const Call& call);
 
-  // The pointers of these coroutines point into the frame of send(), or to members.
+  // The pointer arguments of these coroutines stay valid across suspensions, because they point to members or into the
+  // coroutine frame of send().
   boost::asio::awaitable<Response> send_with_retries(const Call* call, Failures* failures);
   boost::asio::awaitable<Attempt> send_to_owner(const Call* call, http::BodySink sink);
   boost::asio::awaitable<Attempt> send_once(inventory::Request request, AttemptOptions options, http::BodySink sink);

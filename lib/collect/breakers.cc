@@ -7,10 +7,12 @@
 namespace tidemark::collect {
 namespace {
 
-// Numbers of consecutive failures. The first postpones the rest of a namespace, and the second opens a breaker.
+// After kSuspiciousFailures consecutive failures, the remaining requests of a namespace are postponed. After
+// kMaxFailures, a circuit breaker can open.
 constexpr std::size_t kSuspiciousFailures = 3;
 constexpr std::size_t kMaxFailures = 8;
-// The higher limit for a namespace in which requests have succeeded. Its remaining topics may only be slow.
+// Replaces kMaxFailures for a namespace in which some requests have succeeded, because its failing topics may only be
+// slow.
 constexpr std::size_t kMaxFailuresInReadable = 32;
 
 template <class Map>
@@ -47,7 +49,8 @@ void Breakers::begin(Pass pass) {
 
 void Breakers::on_success(const Scope& scope) {
   topics_.erase(scope.topic);
-  // Reading a system topic's metadata proves nothing, because it can succeed while all other topics fail.
+  // A successful read of a system topic's metadata does not reset the namespace and server failures, because it can
+  // succeed while all other topics fail.
   if (scope.is_system_topic && scope.operation.second == pulsar::Endpoint::kInternalInfo) return;
   auto& operation = operations_[scope.operation];
   operation.namespaces.erase(scope.ns);
@@ -75,7 +78,8 @@ void Breakers::on_failure(const Scope& scope, Instant sent, Instant now, bool ti
   }
 }
 
-// True if the failures are numerous and have lasted long enough to open a breaker. Fast failures delay nothing.
+// True if the failures are numerous and have lasted long enough to open a circuit breaker. Requests that fail quickly
+// need no breaker, because they do not delay the poll.
 bool Breakers::is_lasting(const Streak& streak, std::size_t min_failures) const {
   return (streak.was_lasting || streak.members.size() >= min_failures) && streak.last - streak.first >= timeout_ / 3;
 }
@@ -101,7 +105,7 @@ Blame Breakers::blame(const Scope& scope, Instant now) const {
   const auto min_failures = is_readable ? kMaxFailuresInReadable : kMaxFailures;
   if (is_open(topic, kMaxFailures)) return Blame::kTopic;
   if (is_open(ns, min_failures)) return Blame::kNamespace;
-  // The limits for the server are so high that one broken namespace cannot reach them.
+  // The server's breaker needs more failures than one broken namespace can cause.
   const bool is_server_open = is_readable ? is_open(operation.in_readable, 2 * kMaxFailuresInReadable)
                                           : is_open(operation.in_others, kMaxFailures);
   return is_server_open ? Blame::kServer : Blame::kNothing;

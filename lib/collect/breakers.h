@@ -13,9 +13,9 @@
 
 namespace tidemark::collect {
 
-// A queue is read in up to three passes, so that failing requests do not delay the others.
+// A request queue is processed in up to three passes, so that failing requests do not delay the others.
 enum class Pass : std::uint8_t {
-  kFirst,    // postpones a request that fails, and those that are likely to fail with it
+  kFirst,    // postpones each failed request, and the related requests that would probably fail too
   kUntried,  // sends the postponed requests that have not been sent yet
   kLast,     // repeats the failed requests, and postpones nothing
   kEnded,    // sends nothing, because the poll's time is up
@@ -35,21 +35,24 @@ struct Scope {
   bool is_system_topic = false;
 };
 
-// The circuit breakers of one queue. Like Envoy's outlier detection, they count consecutive failures. A namespace
-// counts distinct topics, so the partitions of one broken topic never open its breaker. Not thread-safe.
+// The circuit breakers of one request queue, for topics, namespaces and the server. Like Envoy's outlier detection,
+// they count consecutive failures. A namespace's breaker counts distinct topics, so the partitions of one broken topic
+// cannot open it. Not thread-safe.
 class Breakers {
  public:
   // `timeout` is poll.request_timeout.
   explicit Breakers(Duration timeout) : timeout_(timeout) {}
 
-  // Starts a pass and closes all breakers. A breaker that was open reopens at the first slow failure.
+  // Starts a pass over the queue and closes all circuit breakers. In the last pass, one slow failure can reopen a
+  // breaker that was open before.
   void begin(Pass pass);
   Pass pass() const { return pass_; }
 
   void on_success(const Scope& scope);
   void on_failure(const Scope& scope, Instant sent, Instant now, bool timed_out);
 
-  // Returns the narrowest scope whose breaker is open.
+  // Returns which open circuit breaker blocks a request. The topic is checked first, then the namespace, then the
+  // server.
   Blame blame(const Scope& scope, Instant now) const;
   // True if requests have timed out, so that the next ones get a shorter timeout. The last pass counts only the
   // timeouts since the operation last succeeded.
@@ -58,23 +61,25 @@ class Breakers {
   bool has_only_failures(const Scope& scope) const;
 
  private:
-  // The failures of a scope since its last success.
+  // The consecutive failures of a topic, namespace or server since its last successful request.
   struct Streak {
     std::set<std::string> members = {};
     Instant first = {};
     Instant last = {};
-    bool was_lasting = false;  // is_lasting() held in an earlier pass
+    bool was_lasting = false;  // the failures were enough to open the breaker in an earlier pass
   };
-  // One operation can fail while others work, as when topics can be listed but not loaded.
+  // The failures of one HTTP method and endpoint. They are counted separately because one endpoint can fail while
+  // others work, as when topics can be listed but not loaded.
   struct Operation {
-    std::set<std::string> readable;            // the namespaces in which it has succeeded
+    std::set<std::string> readable;            // the namespaces in which the operation has succeeded
     std::map<std::string, Streak> namespaces;  // the failed topics of each namespace
-    // The server's failures are counted separately for readable and other namespaces. While the bookies are full, all
-    // unloaded namespaces hang, and that must not stop the requests to the loaded ones.
+    // The server's failures are counted separately for `readable` and other namespaces. While the bookies are full,
+    // requests hang for every namespace without loaded topics. Those failures must not block the requests for other
+    // namespaces.
     Streak in_readable;                // failed topics in the `readable` namespaces
     Streak in_others;                  // failed namespaces that are not `readable`
-    std::size_t timeouts = 0;          // in this pass, since its last success
-    std::size_t earlier_timeouts = 0;  // the same, summed over the earlier passes
+    std::size_t timeouts = 0;          // timeouts in this pass since the operation last succeeded
+    std::size_t earlier_timeouts = 0;  // `timeouts` summed over the earlier passes
   };
 
   bool is_lasting(const Streak& streak, std::size_t min_failures) const;

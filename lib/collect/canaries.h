@@ -8,8 +8,8 @@
 
 namespace tidemark::collect {
 
-// Remembers successful requests to one endpoint of a server. When other requests are slow or fail, repeating one of
-// these shows whether the cause is their topic or the server. Not thread-safe.
+// Remembers successful requests (canaries) to one endpoint of a server. When another request is slow or fails,
+// repeating a canary shows whether the whole server is affected or only that request's topic. Not thread-safe.
 class Canaries {
  public:
   struct Canary {
@@ -22,8 +22,9 @@ class Canaries {
   // Records a successful request. After every nine requests, compares their median latency with tolerated_latency().
   Latency add(const inventory::Request& request, Duration took, Instant now);
 
-  // Twice the lowest median, plus 20 ms. The median includes the network, so a distant broker does not count as slow.
-  // After six hours without a normal median, the higher latency becomes the normal one.
+  // Returns the highest latency that counts as normal: twice the lowest median latency, plus 20 ms. The median includes
+  // the network delay, so a distant broker does not count as slow. After six hours above this limit, the current median
+  // becomes the new baseline.
   Duration tolerated_latency() const;
   const std::optional<Canary>& fastest() const { return fastest_; }
   const std::optional<Canary>& latest() const { return latest_; }

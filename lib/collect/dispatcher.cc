@@ -30,7 +30,7 @@ struct JobList final : JobSource {
 // breaker before the healthy topics are tried.
 std::deque<Job> interleave_namespaces(std::vector<Job> jobs, std::minstd_rand& random) {
   std::ranges::shuffle(jobs, random);
-  std::map<std::string, std::size_t> turns;  // by namespace
+  std::map<std::string, std::size_t> turns;  // the number of jobs seen so far, by namespace
   std::multimap<std::size_t, Job*> by_turn;
   for (auto& job : jobs) by_turn.emplace(turns[job.ns]++, &job);
   std::deque<Job> ordered;
@@ -47,8 +47,8 @@ struct Dispatcher::Queue {
   Pass pass = Pass::kFirst;
   int running = 0;
   std::int64_t last_job = 0;        // the sequence number of the queue's latest job, among all queues
-  std::deque<Job> resumed = {};     // postponed in the previous pass
-  std::vector<Job> postponed = {};  // in this pass
+  std::deque<Job> resumed = {};     // jobs that the previous pass postponed, to be run in this pass
+  std::vector<Job> postponed = {};  // jobs that this pass has postponed
 };
 
 // The state of one call of run().
@@ -76,7 +76,8 @@ class Dispatcher::Run {
       if (tasks_.running() == 0) break;
       co_await tasks_.next_end(std::chrono::hours{1});
     }
-    // Requests outside of a job must not be postponed.
+    // Leave the queues in the last pass, which postpones nothing. A request that is later sent without a Dispatcher
+    // could not be resumed.
     for (auto& queue : queues_) begin_pass(queue, Pass::kLast);
     co_await tasks_.join();
   }
@@ -104,7 +105,8 @@ class Dispatcher::Run {
   }
 
   bool has_room(const Queue& queue, const MetadataStoreLoad& store) const {
-    // If one broker holds all metadata requests in flight, it may be hung. Another may then exceed the limit by one.
+    // If one broker has all the metadata requests in flight, it may be hung. Let another broker exceed the shared limit
+    // by one request.
     const bool is_exempt = queue.running == 0 && store.busy_queues == 1 && store.running < kMaxMetadataInFlight;
     if (queue.id.kind == QueueKind::kMetadata && store.running >= store.limit && !is_exempt) return false;
     return queue.running < client_.allowed_in_flight(queue.id);
@@ -122,8 +124,8 @@ class Dispatcher::Run {
   }
 
   std::optional<Job> next_job(Queue& queue) {
-    // In the daemon, a queue may never become empty. End the first pass at half time, so that postponed jobs get a
-    // turn.
+    // In the daemon, a queue may never become empty. End the first pass halfway to the deadline, so that postponed jobs
+    // still run.
     if (queue.pass == Pass::kFirst && client_.now() >= halfway_) begin_pass(queue, Pass::kUntried);
     const bool is_late = client_.now() >= client_.deadline();
     if (queue.resumed.empty() || is_late) {
@@ -145,7 +147,7 @@ class Dispatcher::Run {
   }
 
   asio::awaitable<void> run_job(Queue* queue, Job job, std::size_t items) {
-    // Without this, a long series of jobs that send nothing would block the I/O thread.
+    // Yield to other handlers first. Otherwise a long series of jobs that send no request would block the I/O thread.
     co_await asio::post(executor_, asio::use_awaitable);
     const auto status = co_await job.run();
     if (status == JobStatus::kPostponed) queue->postponed.push_back(std::move(job));
@@ -172,7 +174,8 @@ class Dispatcher::Run {
   Instant halfway_ = client_.now() + (client_.deadline() - client_.now()) / 2;
   std::vector<Queue> queues_;
   std::int64_t jobs_started_ = 0;
-  // The order differs between polls, so that the same topics are not left out each time.
+  // Shuffles postponed jobs. It is seeded with the time, so that polls that run out of time do not always skip the same
+  // topics.
   std::minstd_rand random_{static_cast<std::uint32_t>(client_.now().time_since_epoch().count())};
 };
 

@@ -19,12 +19,13 @@ enum class JobStatus { kDone, kPostponed };
 // Work that sends its requests one at a time, through the AdminClient.
 struct Job {
   QueueId queue;
-  std::string ns;  // Postponed jobs take turns by namespace.
-  // Returns kPostponed as soon as a request is postponed. It is then called again in the queue's next pass.
+  std::string ns;  // the namespace of the requests; postponed jobs are resumed round robin by namespace
+  // Runs the job. Must return kPostponed as soon as a request is postponed; the Dispatcher then calls it again in the
+  // queue's next Pass.
   std::function<boost::asio::awaitable<JobStatus>()> run;
 };
 
-// Creates jobs on demand, because a cluster can need a million.
+// Creates jobs on demand to save memory, because a large cluster can need a million jobs.
 class JobSource {
  public:
   virtual ~JobSource() = default;
@@ -34,13 +35,14 @@ class JobSource {
   virtual std::size_t length(const QueueId& queue) const = 0;
 };
 
-// Runs as many jobs at once as the client allows, and takes each queue through its passes. I/O thread only.
+// Runs queued jobs concurrently, within the AdminClient's limits, and runs postponed jobs again later; see Pass. I/O
+// thread only.
 class Dispatcher {
  public:
   // The references must outlive the dispatcher. `observer` receives the progress.
   Dispatcher(boost::asio::any_io_executor executor, AdminClient& client, Observer& observer);
 
-  // These return when every job is done, and rethrow the first exception of a job. Calls must not overlap.
+  // Both overloads return when every job is done, and rethrow the first exception of a job. Calls must not overlap.
   boost::asio::awaitable<void> run(std::set<QueueId> queues, JobSource* source);
   boost::asio::awaitable<void> run(std::vector<Job> jobs);
 

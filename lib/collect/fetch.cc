@@ -17,8 +17,8 @@ constexpr std::size_t kMaxStreamedBytes = std::size_t{1} << 40;
 
 bool is_redirect(int status) { return status == 301 || status == 302 || status == 307 || status == 308; }
 
-// Pulsar's redirect to the owner of a topic keeps the path, unlike one to a login page. It may change the query and
-// the encoding of names.
+// True if a redirect has the same path as the request, ignoring the query and the encoding of names. Pulsar's redirect
+// to a topic's owner keeps the path, whereas a redirect to a login page does not.
 bool keeps_path(const inventory::Request& request, const urls::Url& target) {
   const auto to = pulsar::parse_path(target.path);
   const auto decoded = [](std::string_view path) { return urls::form_decode(path.substr(0, path.find('?'))); };
@@ -44,8 +44,8 @@ Error with_size_advice(const inventory::Request& request, const Error& error) {
 
 namespace asio = boost::asio;
 
-// The body is {"reason":"TEXT"}. For an exception, TEXT is a banner, "Message: ..." and a stack trace, which makes the
-// body longer than Head::reason. It therefore cannot be parsed as JSON.
+// An error body is {"reason":"TEXT"}. For a Java exception, TEXT has a banner, "Message: ..." and a stack trace.
+// Head::reason holds only the start of such a long body, so it is searched as text instead of parsed as JSON.
 std::string reason_of(const http::Head& head) {
   constexpr std::size_t kMaxBytes = 300;
   for (const std::string_view marker : {"Message: ", R"("reason":")", R"("reason": ")"}) {
@@ -121,7 +121,8 @@ Error Fetcher::status_error(const inventory::Request& request, const http::Head&
 
 asio::awaitable<Result<http::GetOptions>> Fetcher::options_for(inventory::Request request) {
   http::GetOptions options;
-  // The broker's configuration includes its own client token, which may be the same token that Tidemark uses.
+  // Mask Tidemark's credentials in the broker's configuration. That response includes the broker's client token, which
+  // may be the token that Tidemark uses.
   options.mask_credentials = request.endpoint == pulsar::Endpoint::kRuntimeConfiguration;
   options.total = options.idle = options_.request_timeout;
   options.connect = std::min(options.connect, options_.request_timeout);

@@ -23,8 +23,9 @@ std::string reason_of(const http::Head& head);
 
 // The HTTP transport to brokers and bookies. Only brokers receive credentials. I/O thread only.
 //
-// This is the redirect policy of both programs; see SECURITY.md. A redirect is never followed from HTTPS to HTTP. If
-// the broker list is readable, it is followed only to a listed broker. Otherwise it must keep the path.
+// This class enforces the redirect policy of tidemark and tidemark-cleanup; see SECURITY.md. A redirect from HTTPS to
+// HTTP is never followed. If the broker list is readable, the target must be a listed broker. Otherwise the target must
+// have the same path as the request.
 class Fetcher final : public Transport {
  public:
   // `client` must outlive the fetcher. `seed` is the configured URL. `bookies` maps "host:port" to configured URLs.
@@ -57,7 +58,8 @@ class Fetcher final : public Transport {
     timers_.close();
   }
 
-  // Any HTTP status is a success. Fails on transport errors, unreadable credentials and rejected redirects.
+  // Sends the request once. A response with any HTTP status counts as a success. Fails on transport errors, unreadable
+  // credentials and rejected redirects.
   boost::asio::awaitable<Attempt> send(inventory::Request request, AttemptOptions options,
                                        http::BodySink sink) override;
   std::optional<std::size_t> brokers_behind_url() const override {

@@ -15,7 +15,7 @@ void Throttle::on_response(int status) {
   constexpr double kRecovery = 0.998;
   const bool is_rejected = status == 429;
   if (!is_rejected) spacing_ *= kRecovery;
-  // Once the limit is reached, the server rejects everything for a while. Such a series counts once.
+  // A server at its rate limit rejects all requests for a while. Slow down only once for each series of rejections.
   if (is_rejected && !was_rejected_) spacing_ = std::clamp(1.5 * spacing_, Spacing{20}, Spacing{250});
   was_rejected_ = is_rejected;
 }
@@ -43,13 +43,14 @@ void ConcurrencyLimit::on_success(Duration took) {
 
 void ConcurrencyLimit::on_error(Instant sent, Instant now) {
   if (!is_current(sent)) return;
-  // At the lowest limit, six requests per second remain.
+  // The lowest limit (1/16) and the assumed latency (10 ms) still allow about six requests per second.
   limit_ = std::max(limit_ / 2, 1.0 / 16);
   latency_ = Duration{10};
   decreased_ = now;
 }
 
-// If the delay comes from these requests waiting for each other, it is proportional to their number (Little's law).
+// If Tidemark's own requests queue up in the server, latency is proportional to their number (Little's law). Dividing
+// the limit by `excess` then restores the tolerated latency.
 void ConcurrencyLimit::on_high_latency(double excess, Instant now) {
   constexpr double kHeadroom = 0.75;
   limit_ = std::max(limit_ * kHeadroom / excess, 0.5);

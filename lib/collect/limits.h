@@ -22,7 +22,8 @@ class RateLimiter {
   std::chrono::time_point<std::chrono::steady_clock, Spacing> next_;
 };
 
-// Finds a rate below a server's httpRequestsMaxPerSecond. Pulsar's HTTP 429 has no Retry-After header.
+// Slows requests down after HTTP 429, until their rate is below the server's httpRequestsMaxPerSecond. The rate is
+// found by trial, because Pulsar sends no Retry-After header.
 class Throttle {
  public:
   void on_response(int status);
@@ -35,7 +36,7 @@ class Throttle {
 };
 
 // The number of requests that may be in flight, with additive increase and multiplicative decrease (AIMD) as in
-// Netflix's concurrency-limits. Below 1, there are pauses between the requests.
+// Netflix's concurrency-limits. A limit below 1 means one request at a time, with pauses in between.
 class ConcurrencyLimit {
  public:
   explicit ConcurrencyLimit(int initial) : limit_(initial) {}
@@ -47,10 +48,10 @@ class ConcurrencyLimit {
   bool is_current(Instant sent) const { return sent >= decreased_; }
 
   void on_success(Duration took);
-  // Halves the limit. Requests that fail together count once.
+  // Halves the limit after a failed request, unless the request was sent before the previous decrease.
   void on_error(Instant sent, Instant now);
-  // Call if the server needs `excess` times the tolerated latency. The limit then does not rise until
-  // on_normal_latency(), or for 100 responses.
+  // Lowers the limit because the server's latency is `excess` times the tolerated latency. The limit does not rise
+  // again until on_normal_latency() is called or 100 requests have succeeded.
   void on_high_latency(double excess, Instant now);
   void on_normal_latency() { held_responses_ = 0; }
 
@@ -62,7 +63,8 @@ class ConcurrencyLimit {
   Instant decreased_;
 };
 
-// Keeps retries from multiplying the load on a failing cluster. The share is the default of Envoy's retry budget.
+// Limits retries to a share of all requests, so that they do not multiply the load on a failing cluster. The share,
+// 20%, is the default of Envoy's retry budget.
 class RetryBudget {
  public:
   static constexpr double kShareOfRequests = 0.2;

@@ -39,7 +39,8 @@ class Observer {
   // and reads broker stats from one broker at a time.
   virtual bool is_recording() const { return false; }
 
-  // A one-time scan waits at most `limit` for the first stats of a broker that has just started.
+  // Called when a one-time scan begins to wait, for at most `limit`, for the first stats of a broker that has just
+  // started.
   virtual void on_waiting_for_stats(const std::string& /*broker*/, Duration /*limit*/) {}
 
   // Reports that a queue of per-topic requests completed `completed` more items and has `remaining` items left. The

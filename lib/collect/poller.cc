@@ -95,7 +95,8 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> Poller::poll(TimeMs at) 
   co_return snapshot;
 }
 
-// Drops the errors that led to a per-topic access mode, because they are normal in that mode.
+// If broker stats are unavailable (as behind a proxy or for a tenant admin), routes requests through the configured URL
+// and drops the errors that are expected in that case.
 void Poller::apply_access_mode() {
   const auto& state = inventory_.state();
   fetcher_.route_through_seed(state.access.is_per_topic(), state.topology.has_broker_list());
@@ -111,8 +112,9 @@ void Poller::apply_access_mode() {
   std::erase_if(new_problems_, is_normal);
 }
 
-// Sends the requests that must precede `next`; see inventory::NamespaceLoads. Other jobs of the namespace wait, so that
-// they neither repeat these requests nor load __change_events before its metadata is read.
+// Before the internal-info request `next`, loads the namespace's __change_events topic in a way that loads no other
+// topic; see inventory::NamespaceLoads. Other jobs of the namespace wait, so that they neither repeat these requests
+// nor load __change_events before its metadata is read.
 asio::awaitable<JobStatus> Poller::send_preloads(Request next, QueueId queue) {
   constexpr Duration kRecheckDelay{2};
   auto& scheduler = inventory_.scheduler();
@@ -127,14 +129,14 @@ asio::awaitable<JobStatus> Poller::send_preloads(Request next, QueueId queue) {
       co_return status;
     }
   }
-  // These requests are sent only for their side effect, so they are not recorded.
+  // These requests only load __change_events and find its broker, so they are left out of recordings.
   const auto requests = scheduler.preloads_before(next);
   for (const auto& request : requests) {
     const auto outcome = co_await fetch_buffered(request, queue);
     if (outcome.delivery == Delivery::kPostponed) co_return JobStatus::kPostponed;
     inventory_.ingest_preload(outcome.exchange, request);
-    // Report a failed preload, because its error explains why the namespace cannot be read. Later requests only time
-    // out.
+    // Report a failure to load __change_events, because this error explains why the namespace cannot be read. Later
+    // requests just time out.
     if (outcome.exchange.status >= 500 || outcome.exchange.timed_out || !scheduler.should_send(next))
       report(request, outcome.error);
   }
@@ -163,14 +165,15 @@ asio::awaitable<void> Poller::poll_broker_stats() {
   }
   co_await tasks.join();
   const auto& state = inventory_.state();
-  // Only a one-time scan waits for empty broker stats to fill. It need not wait if it can use AccessMode::kRestarted.
+  // A broker that has just started returns empty stats. Only a one-time scan waits for real stats, and only if it
+  // cannot read the topics one by one instead (AccessMode::kRestarted).
   if (!state.options.single_scan || (state.options.has_prometheus && state.brokers.all_stats_empty())) co_return;
   const auto deadline = client_.now() + state.topology.stats_period() + kStatsUpdateTime;
   for (const auto& request : requests) co_await wait_for_broker_stats(request, deadline);
 }
 
-// A broker's stats are empty if it has no topics, but also for one stats period after it starts. Its list of loaded
-// topics is always current, and tells the two cases apart.
+// Repeats a broker stats request until the stats have topics or `deadline` passes. Stats are empty for one stats period
+// after a broker starts. Does not wait if the broker's list of loaded topics, which is always current, is empty too.
 asio::awaitable<void> Poller::wait_for_broker_stats(Request request, Instant deadline) {
   constexpr Duration kRetryDelay = std::chrono::seconds{2};
   const auto& brokers = inventory_.state().brokers;
@@ -231,7 +234,8 @@ PaceLimits Poller::pace_limits() const {
   const auto& options = inventory_.options();
   const auto backlog = options.single_scan ? SIZE_MAX : inventory_.scheduler().scheduled_reads();
   const auto topic_rate = options.topic_rate(backlog);
-  // In the per-topic access modes, one metadata queue holds all requests, so both limits apply to it.
+  // When broker stats are unavailable, the metadata queue also holds the stats requests, so it gets the lower of the
+  // two rate limits.
   const auto shared_rate = std::min(topic_rate, options.metadata_rate(SIZE_MAX));
   const bool per_topic = inventory_.state().access.is_per_topic();
   return {options.requests_in_flight, topic_rate, per_topic ? shared_rate : options.metadata_rate(backlog)};
@@ -305,7 +309,8 @@ asio::awaitable<Poller::Outcome> Poller::fetch(Call call) {
   co_return outcome;
 }
 
-// Concurrent responses share MemoryBudget::max_buffer_bytes(). Small ones never fail because of the others.
+// Reads a whole response into memory. A large response fails if the responses in flight together exceed
+// MemoryBudget::max_buffer_bytes(). Small responses are exempt from that limit.
 asio::awaitable<Poller::Outcome> Poller::fetch_buffered(Request request, QueueId queue) {
   constexpr std::size_t kSmallBytes = std::size_t{256} << 10;
   constexpr std::size_t kDecodedBytesPerObject = 128;

@@ -25,7 +25,8 @@ namespace tidemark::collect {
 struct PollOptions {
   Duration time_budget{0};  // topic requests still queued after this time wait for the next poll
   double time_scale = 1;    // simulated seconds per real second, for the demo
-  // If set, the steps that visit every topic run here. Other code must then not use the inventory during a poll.
+  // An optional executor for the steps that loop over all topics, to keep them off the I/O thread. If it is set, other
+  // code must not use the inventory during a poll.
   boost::asio::any_io_executor worker = {};
 };
 
@@ -42,8 +43,8 @@ struct ProblemKey {
 };
 using Problems = std::map<ProblemKey, std::string>;  // The values are error messages.
 
-// The key of the error that lists the topics whose requests failed or were skipped. It is omitted if another error
-// already covers them.
+// The key of the entry in Problems that lists the topics whose requests failed or were skipped. A single failed topic
+// gets no such entry, because its own error names it.
 inline const ProblemKey kMissedTopicsProblem{"topics", pulsar::Endpoint::kOther};
 
 // Polls one Pulsar cluster: sends the requests that inventory::Inventory schedules, within limits on rate, concurrency
@@ -88,7 +89,7 @@ class Poller : private JobSource {
   boost::asio::awaitable<void> poll_bookies();
   boost::asio::awaitable<void> poll_topics();
   void apply_access_mode();
-  // Removes from `requests` those that are done.
+  // Sends `requests` in order and removes each finished one, so that a postponed job resumes with the rest.
   boost::asio::awaitable<JobStatus> send_job(std::vector<Request>* requests, QueueId queue);
   boost::asio::awaitable<JobStatus> send_preloads(Request next, QueueId queue);
   boost::asio::awaitable<void> send_all(std::vector<Request> requests);
@@ -109,8 +110,8 @@ class Poller : private JobSource {
   PollOptions options_;
   AdminClient client_;
   Dispatcher dispatcher_;
-  // Marks each queue and namespace whose preloads are running. send_preloads() owns the pointer, so the mark expires
-  // even after an exception.
+  // The queues and namespaces for which send_preloads() is running. That coroutine owns the pointer, so the entry
+  // expires even after an exception.
   std::map<std::pair<QueueId, std::string>, std::weak_ptr<void>> preloading_;
   std::set<std::string> missed_topics_;  // topics whose requests failed or were skipped in this poll
   std::string skip_reason_;              // why the first skipped topic got no request

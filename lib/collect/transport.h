@@ -18,7 +18,7 @@ struct AttemptOptions {
   urls::Origin server;
   http::Method method = http::Method::kGet;
   std::optional<Duration> timeout = {};  // shortens the configured time to wait for a response
-  bool new_connection = false;           // lets a load balancer select a server again
+  bool new_connection = false;           // do not reuse a connection, so that a load balancer can pick another server
   bool follows_redirects = true;
   // Returns why a redirect to a server must not be followed, or an empty string.
   std::function<std::string(const urls::Origin&)> ejection_reason = {};
@@ -28,7 +28,8 @@ struct AttemptOptions {
 struct Attempt {
   int status() const { return head ? head->status : 0; }
   bool timed_out() const { return !head && head.error().code() == Errc::kTimeout; }
-  // True if the redirect's target is unreachable or ejected. Head::reason has the cause.
+  // True if a redirect was not completed, because its target is unreachable or known to be down. Head::reason has the
+  // cause.
   bool ended_at_redirect() const { return status() / 100 == 3; }
 
   Result<http::Head> head = Error{};
@@ -52,7 +53,7 @@ class Transport {
   virtual std::optional<std::size_t> brokers_behind_url() const = 0;
 
   virtual Instant now() const = 0;
-  // Returns false, at once, when the program is stopping.
+  // Waits for `length`. Returns false immediately if the program is stopping.
   virtual boost::asio::awaitable<bool> sleep_for(Duration length) = 0;
 };
 
