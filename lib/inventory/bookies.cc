@@ -122,10 +122,12 @@ bool Bookies::is_due(const Bookie& bookie, Endpoint endpoint) const {
   if (requested->second == now_) return false;
   // A bookie that just started has no disk usage metrics yet, but its admin API already reports free space.
   if (endpoint == Endpoint::kBookieInfo && bookie.info && !bookie.blank_dirs.empty()) return true;
-  // Read it again after the bookie's status changes: the operator may have raised the limit or enlarged the disk.
+  // Repeat the request after the bookie's status changes: the operator may have raised the usage threshold or enlarged
+  // the disk.
   if (requested->second < bookie.view.status_since_ms) return true;
   if (endpoint == Endpoint::kBookieSuspension && may_be_suspended(bookie.view)) return true;
-  // An outdated response would make a long compaction look like a stopped garbage collector.
+  // Read gc_details in every poll, because an outdated response would make a long compaction look like a stopped
+  // garbage collector.
   if (endpoint == Endpoint::kBookieCollectors && bookie.view.collector.compacted_ms) return true;
   return endpoint == Endpoint::kBookieMetrics || now_ - requested->second >= kAdminApiInterval.count();
 }
@@ -196,7 +198,8 @@ Result<void> Bookies::ingest_metrics(Bookie& bookie, const model::Exchange& exch
   auto& before = bookie.view;
   // A service mesh responds with HTTP 502 to 504 in place of a bookie that is down.
   bookie.silent = exchange.status == 0 || exchange.status >= 502;
-  // A refused connection shows that the blocked process has ended.
+  // Any result but a timeout shows that the bookie's HTTP server is no longer blocked. A refused connection means that
+  // the process has ended.
   if (!exchange.timed_out) bookie.blocked = false;
   before.refuses_connection = exchange.error.find(std::generic_category().message(ECONNREFUSED)) != std::string::npos;
   if (exchange.status != 200) {

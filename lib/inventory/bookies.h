@@ -36,7 +36,8 @@ class Bookies {
 
   // Call after begin_poll() if the brokers cannot read the metadata store.
   void suspect_metadata_store() { store_suspected_ms_ = now_; }
-  // Whether a bookie may get a request that waits for the metadata store. Call after this poll's metrics.
+  // Whether it is safe to send a bookie a request that reads the metadata store. False if the store may be down. Call
+  // after this poll's bookie metrics are ingested.
   bool may_query_metadata_store() const;
   // Returns a clause that says why the bookies appear to have lost the metadata store, or an empty string.
   std::string metadata_store_symptom() const;
@@ -61,8 +62,8 @@ class Bookies {
     bool silent = false;   // the last request for its metrics got no response from the bookie itself
     bool blocked = false;  // a query of the metadata store timed out, and the bookie has not responded since
     std::map<pulsar::Endpoint, TimeMs> requested_ms;
-    // A restarted bookie reports itself as writable before it has checked its disks. This is when that state was first
-    // seen, or 0 if the bookie is not in it.
+    // When the restarted bookie was first seen to report "writable" without having checked its disks. 0 if it is not in
+    // that state.
     TimeMs unchecked_since_ms = 0;
     // The ledger directories of a bookie that has not measured its disk usage yet.
     std::vector<std::string> blank_dirs;
@@ -90,7 +91,7 @@ class Bookies {
   std::multiset<std::string, std::less<>> listed_hosts_;
   bool any_responded_ = false;  // some bookie has responded, in this run or according to the state file
   TimeMs store_suspected_ms_ = 0;
-  TimeMs queries_resume_ms_ = 0;  // end of the pause after a query of the metadata store has timed out
+  TimeMs queries_resume_ms_ = 0;  // after a timeout, no request that reads the metadata store is sent until this time
 };
 
 }  // namespace tidemark::inventory

@@ -10,7 +10,8 @@ namespace tidemark::inventory {
 namespace {
 
 constexpr int kBackoffPolls = 2;
-// A restart takes a few minutes, so an older poll says nothing about whether a broker is unstable now.
+// Signs of a broker restart are ignored if the previous poll is older than this, because a restart takes only a few
+// minutes.
 constexpr Duration kUnstableTime = std::chrono::minutes{10};
 
 // Returns true if `count` exceeds both 1 and `percent` percent of `topics`.

@@ -34,7 +34,7 @@ class BrokerHealth {
 
   // Records a request's timeout or latency. The latency of a response that `may_be_large` is ignored.
   void record_timing(const model::Exchange& exchange, bool may_be_large);
-  // Whether the broker's stats in this poll had so many topics that their size determines their latency.
+  // Whether the broker stats of this poll had so many topics that their latency says nothing about the broker's health.
   bool has_large_stats(const std::string& broker) const;
 
   // Discards the health data of brokers that are not in `names`.
@@ -50,8 +50,8 @@ class BrokerHealth {
   bool has_empty_stats(const std::string& broker) const;
   // Trusts the broker's empty stats at once. Call if another request shows that it has no topic loaded.
   void confirm_empty_stats(const std::string& broker);
-  // Whether the stats are incomplete only because of brokers whose stats have always been empty. Such a broker either
-  // has no topics or has just started.
+  // Whether all brokers have complete stats, except for one or more whose stats have always been empty. Such a broker
+  // either has no topics or has just started.
   bool lacks_only_empty_stats() const;
   // Whether any broker stats request has finished. It may stay false when replaying recorded responses.
   bool has_stats() const { return has_stats_; }

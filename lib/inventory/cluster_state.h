@@ -35,8 +35,9 @@ struct ClusterState {
     return (options.single_scan || options.replay) && !access.is_per_topic() && brokers.lacks_only_empty_stats();
   }
 
-  // Reserves `bytes` for storing the response of `endpoint` about `subject`, in place of its previous response.
-  // `subject` is a topic, namespace or tenant, or empty for the cluster. Fails with kTooLarge if they do not fit.
+  // Reserves `bytes` of memory for the response of `endpoint` about `subject`, replacing the previous reservation.
+  // `subject` is a topic, namespace or tenant, or empty for the cluster. Fails with kTooLarge if the memory budget is
+  // exhausted.
   Result<void> reserve_response(pulsar::Endpoint endpoint, const std::string& subject, std::size_t bytes) {
     if (bytes == 0 && !reserved_bytes.contains({subject, endpoint})) return {};
     auto& reserved = reserved_bytes[{subject, endpoint}];
@@ -63,14 +64,15 @@ struct ClusterState {
   std::size_t unreserved_bytes = options.memory.max_large_response_bytes();
   // The default subscription names of registered functions and sinks, by the request path that listed them.
   std::map<std::string, std::vector<std::string>> function_subscriptions;
-  // The topics in this poll's broker stats that have an unknown kind of name, counted by namespace, and one of them.
+  // The number of topics, by namespace, in this poll's broker stats whose kind of name Tidemark does not support.
+  // `unanalyzed_example` is the name of one such topic.
   std::map<std::string, std::int64_t> unanalyzed_topics;
   std::string unanalyzed_example;
 
   TimeMs now = 0;  // start of the current poll
   TimeMs previous_poll_ms = 0;
   TimeMs metadata_read_ms = 0;             // last poll in which the metadata store was readable
-  TimeMs metadata_failed_ms = 0;           // last poll in which a broker failed to read it
+  TimeMs metadata_failed_ms = 0;           // last poll in which a broker failed to read the metadata store
   TimeMs timed_out_ms = 0;                 // last poll in which a request other than for broker stats timed out
   std::int64_t triggered_topic_loads = 0;  // topic loads caused by Tidemark's requests
   // The number of newly seen topics whose cursor history may be restorable from Prometheus.

@@ -61,12 +61,13 @@ std::size_t bytes_of_topology(Endpoint endpoint, std::string_view body) {
   const auto strings = static_cast<std::size_t>(std::ranges::count(body, '"')) / 2;
   if (endpoint == Endpoint::kBrokers || endpoint == Endpoint::kBookies) return 8 * body.size() + 16384 * strings;
   if (endpoint == Endpoint::kTenants || endpoint == Endpoint::kNamespaces) return 8 * body.size() + 1024 * strings;
-  // Policies of the usual size consist mostly of members that are not stored.
+  // Most of an ordinary namespace policies response is not stored, so count only the size above this allowance.
   const std::size_t unused = endpoint == Endpoint::kPolicies ? 32768 : 0;
   return std::max(3 * body.size() + 128 * strings, unused) - unused;
 }
 
-// Cluster, broker and bookie names appear in every kind of output. Pulsar allows only short, printable ones.
+// True if `name` is short and printable, as Pulsar requires of cluster, broker and bookie names. These names are
+// validated because they appear in all of Tidemark's outputs.
 bool is_server_name(const std::string& name) { return name.size() <= 300 && formats::escape_unprintable(name) == name; }
 
 Result<std::vector<std::string>> checked(Result<std::vector<std::string>> names) {
@@ -121,7 +122,8 @@ Result<void> ingest_topology(ClusterState& state, const model::Exchange& exchang
       return if_decoded(pulsar::decode_runtime_configuration(exchange.body), [&](auto defaults) {
         if (!is_server_name(defaults.cluster)) defaults.cluster.clear();
         if (defaults.cursor_names != topology.defaults().cursor_names) {
-          // A different replicator prefix can reveal shadow replicators in the stored internalStats.
+          // With a new replicator prefix, cached cursors may turn out to be shadow topic replicators. Check again
+          // whether cleanup must skip their topics.
           for (auto* entry : state.topics.entries())
             if (entry->internal.response) entry->may_need_protection = true;
         }
@@ -148,8 +150,8 @@ Result<void> ingest_partition_count(ClusterState& state, const model::Exchange& 
   return exchange.status == 200 ? if_decoded(pulsar::decode_partitions(exchange.body), record) : Result<void>{};
 }
 
-// Whether the metadata store is the likely cause if a broker's request for `route` times out. A broker caches its
-// lists, so the first sign of an outage is usually the internal-info of a loaded topic, which needs no bookie.
+// Whether a timeout of the request for `route` suggests a metadata store outage. Brokers cache the lists below, so the
+// first request to time out is usually the internal-info of a loaded topic, which reads the store but no bookie.
 bool waits_for_metadata_store(ClusterState& state, const pulsar::Route& route) {
   constexpr std::array kLists{Endpoint::kClusters, Endpoint::kBrokers, Endpoint::kBookies, Endpoint::kTenants,
                               Endpoint::kNamespaces};
@@ -188,7 +190,8 @@ void drop_unlisted(ClusterState& state) {
   });
 }
 
-// Call at the end of a poll, when its partition counts have been read.
+// Checks the namespaces' topic lists for inconsistencies. Call at the end of a poll, after the partition counts have
+// been read.
 void compare_topic_lists(ClusterState& state) {
   for (const auto& ns : state.list_check.due()) {
     // Skip the topic list check if topics were filtered out or did not fit in the cache. It would wrongly report them

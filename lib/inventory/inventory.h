@@ -34,7 +34,7 @@ class Inventory {
   void reconcile();
   // Returns the snapshot of this poll. Calls reconcile() if the caller has not.
   std::shared_ptr<const model::Snapshot> end_poll();
-  // Returns a snapshot in the middle of a one-time scan, which can then continue. Until the next response, topics() has
+  // Returns partial results while a one-time scan is still running. Until the next response is ingested, topics() holds
   // up to `max_topics` topics that have been read and were in no earlier preview.
   std::shared_ptr<const model::Snapshot> preview(std::size_t max_topics);
   // The topics of the last snapshot. Valid from end_poll() until the next begin_poll().
@@ -57,15 +57,15 @@ class Inventory {
   }
   void end_broker_stats(const model::Exchange& exchange, const std::optional<Error>& error,
                         const pulsar::SkippedTopics& skipped);
-  // See BrokerHealth::confirm_empty_stats().
+  // Records that the broker's stats are empty because it has no topics loaded, not because it has just started.
   void confirm_empty_stats(const std::string& broker) { state_.brokers.confirm_empty_stats(broker); }
   // Records the outcome of a live broker stats request. reconcile() selects the access mode from these outcomes.
   void on_broker_stats_result(int status, bool connect_failed) {
     state_.access.on_broker_stats(status, connect_failed);
   }
 
-  // Call the first method for each name in a topic list, and the second at its end. `valid` is false if the body could
-  // not be decoded completely.
+  // Call ingest_listed_topic() for each name in a topic list, and then end_topic_list(). `valid` is false if the body
+  // could not be decoded completely.
   void ingest_listed_topic(const std::string& topic);
   void end_topic_list(const model::Exchange& exchange, const pulsar::Route& route, bool valid);
 

@@ -19,36 +19,40 @@ class MemoryBudget {
   MemoryBudget(std::size_t process_bytes, std::size_t clusters)
       : bytes_((process_bytes - std::min(process_bytes, kBaseBytes)) / std::max<std::size_t>(1, clusters)) {}
 
-  // How many objects a topic or subscription counts as. A long name uses about four times its length.
+  // Returns how many objects a topic or subscription with this name counts as. A long name counts as several, because
+  // it uses about four times its length in memory.
   static std::size_t objects_of(const std::string& name) { return std::max<std::size_t>(1, name.size() / 64); }
 
   // Returns how many objects can be monitored. It leaves at least a fifth of the memory for inspections and findings.
   std::size_t max_objects() const { return bytes_ == SIZE_MAX ? 5'000'000 : bytes_ / 5 * 4 / kBytesPerObject; }
-  // The limits for inspected objects and for the memory of findings, given the number of monitored `objects`.
+  // Given the number of monitored `objects`, these return how many of them can have per-topic responses cached, and how
+  // many bytes the findings can use.
   std::size_t max_inspected_objects(std::size_t objects) const { return spare(objects) / 2 / kBytesPerInspectedObject; }
   std::size_t max_detail_bytes(std::size_t objects) const {
     const auto room = spare(objects) - std::min(objects, max_inspected_objects(objects)) * kBytesPerInspectedObject;
-    // The findings of two polls exist at the same time. Heap fragmentation gets another 10%.
+    // Subtract the memory for /metrics, then divide by 2.2: the findings of two polls exist at the same time, and heap
+    // fragmentation adds 10%.
     return (room - std::min(room / 8 * 3, kMaxMetricsBytes)) / 11 * 5;
   }
 
-  // The limit for lists of names, and for responses that are much larger than usual.
+  // The memory for storing lists of names and responses that are much larger than usual.
   std::size_t max_large_response_bytes() const { return kBaseBytes / 8 + bytes_ / 4; }
   // The limit for responses that are being received, and for decoding one of them.
   std::size_t max_buffer_bytes() const { return kBaseBytes / 2 + bytes_ / 8; }
 
-  // The history is part of the fixed cost of an object, so only long names reach this limit before max_objects().
+  // The memory limit of the history. kBytesPerObject already includes the history, so this limit is reached before
+  // max_objects() only if names are long.
   std::size_t max_history_bytes() const { return bytes_ / 4; }
   // The limit for deleted topics and cursors that stay in the history.
   std::size_t max_removed() const { return bytes_ / (32 << 10); }
-  // The limit for time series. The first 20,000 are part of kBaseBytes.
+  // The maximum number of time series in the history. kBaseBytes covers the memory of the first 20,000.
   std::size_t max_series() const { return 20'000 + bytes_ / (200 << 10); }
 
  private:
   static constexpr std::size_t kBaseBytes = std::size_t{40} << 20;  // code, buffers and time series
   static constexpr std::size_t kBytesPerObject = 450;
   static constexpr std::size_t kBytesPerInspectedObject = 350;
-  // The text of /metrics grows with the findings only until it reaches the limits on series.
+  // The most memory to set aside for the /metrics text, which stops growing at the limits on exported series.
   static constexpr std::size_t kMaxMetricsBytes = std::size_t{128} << 20;
 
   std::size_t spare(std::size_t objects) const { return bytes_ - std::min(objects, max_objects()) * kBytesPerObject; }

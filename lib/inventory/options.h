@@ -18,8 +18,8 @@ struct Filter {
   std::string tenant;
   std::string ns;     // in the form "tenant/namespace"
   std::string topic;  // full topic name; also matches the topic's partitions
-  // For a one-time scan that must know the current consumers, which broker stats show up to a minute late. It inspects
-  // every loaded topic, and no bookie.
+  // If true, a one-time scan requests the stats of every loaded topic, and skips the bookies. This gives the current
+  // consumers, which broker stats show up to a minute late.
   bool current_consumers = false;
   NamespaceSelection namespaces = {};  // applies in addition to the other fields
 
@@ -29,14 +29,16 @@ struct Filter {
   std::string tenant_name() const;
   bool matches_tenant(const std::string& name) const;
   bool matches_namespace(const std::string& name) const;
-  // Also true for the names under which `topic` can have data before or after a migration to a scalable topic.
+  // Whether the filter selects the topic `name`. A `topic` filter also matches that topic's names before and after a
+  // migration to a scalable topic.
   bool matches_topic(const std::string& name) const;
 };
 
 // The settings for one cluster: the poll.* keys, and what the inventory needs from the other keys.
 struct Options : settings::Poll {
-  // The request rates per second of this shard, per broker for topics and per cluster for metadata. "auto" is a low
-  // rate plus one for each read in `backlog` (see RequestScheduler::scheduled_reads()), up to the rate of a scan.
+  // Return this shard's limits in requests per second: topic_rate() per broker, and metadata_rate() for the cluster.
+  // With the setting "auto", the limit is a low base rate plus `backlog`, the number of queued reads (see
+  // RequestScheduler::scheduled_reads()), and at most 500.
   double topic_rate(std::size_t backlog = 0) const { return rate_of(topic_requests_per_second, 5, backlog); }
   double metadata_rate(std::size_t backlog = 0) const { return rate_of(metadata_requests_per_second, 20, backlog); }
 
@@ -52,11 +54,11 @@ struct Options : settings::Poll {
   bool single_scan = false;          // one-time scan: all requests go into one poll, without a time limit
   bool has_prometheus = false;       // restore.prometheus_url is set
   bool replay = false;               // responses come from a recording, so no requests are scheduled
-  bool filtered_recording = false;   // that recording has only some of the cluster's topics
+  bool filtered_recording = false;   // the replayed recording has only some of the cluster's topics
   std::vector<std::string> bookies;  // "host:port" of each bookie; if empty, bookies are discovered
   int bookie_metrics_port = settings::Bookies{}.metrics_port;
   Filter filter;
-  std::string curl_command = "curl";  // see model::Snapshot
+  std::string curl_command = "curl";  // prefix of the curl commands that are suggested to the operator
 
  private:
   double rate_of(std::optional<double> configured, double lowest, std::size_t backlog) const {

@@ -31,7 +31,7 @@ void describe_unseen_topics(const ClusterState& state, const std::vector<std::st
 
 void apply_selection(const ClusterState& state, model::Snapshot& snapshot) {
   snapshot.selection = state.options.filter.namespaces;
-  // A recording can have the policies of any namespace.
+  // Drop the namespaces that are not selected. A recording may have been made with another selection.
   std::erase_if(snapshot.namespaces, [&](const auto& item) { return !snapshot.selection.contains(item.first); });
   const auto names = state.topology.unselected_namespaces();
   if (!names.empty()) {
@@ -104,15 +104,17 @@ void apply_per_topic_access(const ClusterState& state, model::Snapshot& snapshot
 void add_bookies(const ClusterState& state, model::Snapshot& snapshot) {
   snapshot.bookies = state.bookies.views();
   snapshot.has_all_bookies = state.bookies.has_all();
-  // If no server at all responds, the fault is more likely in Tidemark's own network. A scan may also use the state
-  // file of a daemon that runs in another network.
+  // Do not report the bookies as down if no broker or bookie responds, because Tidemark's own network is the likelier
+  // cause. A scan also needs a response from some bookie, because its state file may come from a daemon in another
+  // network.
   const bool network_works = snapshot.reached_ms == state.now && !state.options.single_scan;
   if (network_works || std::ranges::any_of(snapshot.bookies, &model::BookieView::reachable)) return;
   for (auto& bookie : snapshot.bookies) bookie.down = false;
 }
 
 std::string metadata_store_symptom(const ClusterState& state, const model::Snapshot& snapshot) {
-  // Broker stats come from memory. If they fail too, the broker itself is at fault.
+  // Blame the metadata store only if all brokers returned their broker stats, which they serve from memory. Otherwise a
+  // broker itself is at fault.
   if (state.metadata_failed_ms == state.now && std::ranges::all_of(snapshot.brokers, &model::BrokerView::reachable))
     return "the brokers respond, but cannot read it";
   return state.bookies.metadata_store_symptom();

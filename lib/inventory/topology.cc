@@ -64,7 +64,8 @@ void Topology::begin_poll(TimeMs now) {
   if (now >= next_round_ms_) {
     in_round_ = true;
     next_round_ms_ = now + options_.topology_interval.count();
-    // The partitioned topic lists serve only to find the stale metadata of a whole namespace.
+    // Partitioned topics are listed only to check a whole namespace for stale metadata (see ListCheck), so narrower
+    // scans skip them.
     const bool compares_lists = options_.filter.topic.empty() && !options_.filter.current_consumers;
     with_partitioned_ = compares_lists && options_.scope.discovers() && now >= next_partitioned_ms_;
     if (with_partitioned_) next_partitioned_ms_ = now + kPartitionedListInterval.count();
@@ -86,7 +87,7 @@ void Topology::begin_poll(TimeMs now) {
 void Topology::on_result(const model::Exchange& exchange, const pulsar::Route& route, bool valid) {
   const auto status = exchange.status;
   if (route.endpoint == Endpoint::kTenants) tenants_denied_ = status == 401 || status == 403;
-  // A tenant admin needs no tenant list.
+  // A denied tenant list does not count as unread, because a tenant admin works without that list.
   const bool is_list = route.endpoint == Endpoint::kNamespaces || route.endpoint == Endpoint::kTopics ||
                        (route.endpoint == Endpoint::kTenants && !tenants_denied_);
   const bool answered = status == 200 ? valid : status == 404;

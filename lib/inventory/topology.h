@@ -50,8 +50,8 @@ class Topology {
   // Records that a namespace has topics. A sidecar requests policies only for these namespaces.
   // Returns false for an unlisted namespace with a very long name, or if there are too many for Options::memory.
   bool add_active_namespace(const std::string& ns);
-  // A topic with a slash in its name belongs to a three-part namespace that usually does not exist. Gives each such
-  // namespace empty policies, because the broker applies its defaults there.
+  // Pulsar puts a topic with a slash in its name, such as "a/b/c/d", in the namespace "a/b/c", which usually does not
+  // exist. This adds such namespaces with empty policies, because the broker defaults apply to them.
   void add_implicit_namespaces();
   // Drops namespaces that are no longer listed and have no topics.
   void prune_namespaces(const std::function<bool(const std::string&)>& has_topics);
@@ -71,7 +71,8 @@ class Topology {
   const std::map<std::string, model::NamespaceView>& namespaces() const { return namespaces_; }
   // Whether the tenant's latest namespace list contains `ns`.
   bool lists(const std::string& ns) const;
-  // The listed namespaces that only Filter::namespaces leaves out. Valid until the next list is ingested.
+  // Returns the namespaces that Filter::namespaces excludes but the rest of the filter accepts. Valid until the next
+  // namespace list is ingested.
   std::vector<std::string_view> unselected_namespaces() const;
   // Whether `name` is a known tenant or namespace.
   bool knows(const std::string& name) const {
@@ -105,7 +106,7 @@ class Topology {
   bool in_round_ = false;
   TimeMs next_partitioned_ms_ = 0;  // when to list partitioned topics again
   bool with_partitioned_ = false;   // whether this topology refresh lists partitioned topics
-  // Extra requests per second until all topics have been listed once. This gives about the rate of a scan.
+  // Requests per second that are added to the automatic rate limit until all topics have been listed once.
   std::size_t first_round_backlog_ = 80;
   std::size_t budget_ = 0;           // topology requests that may still be sent in this poll
   std::set<std::string> requested_;  // admin API paths already requested in this topology refresh

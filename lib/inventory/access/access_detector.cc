@@ -52,7 +52,7 @@ bool AccessDetector::lacks(pulsar::Endpoint endpoint) const {
   if (endpoint == Endpoint::kBrokerStats) return is_per_topic();
   if (mode_ != AccessMode::kTenantAdmin) return false;
   if (endpoint == Endpoint::kTenants) return !options_.filter.tenant_name().empty();
-  // Pulsar 5 also denies the cluster list.
+  // A tenant admin may not read these endpoints. The cluster list is denied from Pulsar 5 on.
   return endpoint == Endpoint::kClusters || endpoint == Endpoint::kBrokers ||
          endpoint == Endpoint::kRuntimeConfiguration || endpoint == Endpoint::kBookies;
 }

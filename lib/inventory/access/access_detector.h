@@ -29,10 +29,11 @@ class AccessDetector {
   bool wants_broker_stats(TimeMs now) const { return !is_per_topic() || now >= retry_ms_; }
   // Records the result of one broker stats request. `status` is 0 if there was no response.
   void on_broker_stats(int status, bool connect_failed);
-  // Call after the last broker stats response of a poll. `succeeded` is whether any broker returned its stats, and
-  // `all_empty` whether all brokers returned stats without a topic.
+  // Selects the access mode. Call after the last broker stats response of a poll. `succeeded` is whether any broker
+  // returned its stats, and `all_empty` whether all brokers returned stats without a topic.
   void decide(TimeMs now, bool succeeded, bool all_empty);
-  // Adopts the mode of a recorded response. A recording does not distinguish the per-topic modes.
+  // Sets the access mode while replaying a recording. A recording stores only whether topics were read one by one, so
+  // kProxy stands for all such modes.
   void replay(bool per_topic) { mode_ = per_topic ? AccessMode::kProxy : AccessMode::kDirect; }
 
   AccessMode mode() const { return mode_; }

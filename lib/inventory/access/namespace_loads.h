@@ -20,9 +20,9 @@ namespace tidemark::inventory {
 // acquires a bundle without that effect. Tidemark therefore first "preloads" __change_events by requesting its
 // internalStats. The internal-info of __change_events itself loads nothing.
 //
-// The broker keeps that reader. When the owner of __change_events stops, the reader reconnects and so loads the bundle.
-// Tidemark therefore sends internal-info requests to a broker that owns a part of the namespace, and has a reader
-// anyway.
+// The broker that served internal-info keeps its reader open. If the owner of __change_events later stops, that reader
+// reconnects and loads the whole bundle. To add no readers, Tidemark sends internal-info requests to a broker that owns
+// a bundle of the namespace, and so already has a reader.
 class NamespaceLoads {
  public:
   void begin_poll(TimeMs now);
@@ -52,8 +52,8 @@ class NamespaceLoads {
   // Records the internalStats or stats response of __change_events. Returns true if the request loaded that topic.
   // `sent_ms` is when the request was sent, on the broker's clock.
   bool on_preload(const model::Exchange& exchange, const pulsar::Route& route, TimeMs sent_ms);
-  // Whether this poll's preloads showed that the namespace has no topic policies. A request for a topic's policies can
-  // assign its bundle to another broker, which then keeps a reader too.
+  // Whether this poll found __change_events empty, which means that the namespace has no topic policies. Policy
+  // requests should then be skipped, because they can make another broker acquire a bundle and open a reader.
   bool preloaded_no_policies(const std::string& ns) const;
   // Whether an internalStats request for __change_events failed in this poll, so that its bundle may still have no
   // owner.

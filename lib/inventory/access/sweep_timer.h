@@ -7,8 +7,9 @@
 
 namespace tidemark::inventory {
 
-// Measures how long per-topic requests take to read every topic once. This replaces the poll interval when deciding
-// whether data is fresh. Polls without a response do not count, so that data still becomes stale during an outage.
+// Measures how long a sweep takes, that is, reading every topic once when broker stats are unavailable. This duration
+// replaces the poll interval when deciding whether data is fresh. Polls without a response do not count, so that data
+// still becomes stale during an outage.
 class SweepTimer {
  public:
   // Records that the poll at `now` read a topic that was last read at `last_read_ms`. Times are 0 for "never".

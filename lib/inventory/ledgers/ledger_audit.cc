@@ -60,7 +60,8 @@ Reference find_reference(const StoredLedger& ledger, const pulsar::InternalStats
 
 // A topic counts as deleted only if it is absent from the metadata store, the topic list and all broker stats.
 bool is_deleted(const ClusterState& state, const std::string& topic, const std::vector<TopicCacheEntry*>& entries) {
-  // A scalable topic's schema ledgers carry its name without a domain, so they look like those of a classic topic.
+  // Schema ledgers name their topic without a domain. A missing "persistent://" topic may therefore be an existing
+  // scalable topic ("topic://").
   if (!state.ledger_scan.was_not_found(topic) || state.scalable.may_exist(model::scalable_name_of(topic))) return false;
   const auto name = model::parse_topic(topic);
   if (!name) return false;

@@ -160,7 +160,8 @@ const std::vector<std::int64_t>* LedgerScan::schema_ledgers(const std::string& t
   return at == schema_ledgers_.end() ? nullptr : &at->second.ledgers;
 }
 
-// If a recording has the ledger list and topic responses in the same poll, no further responses are expected.
+// A replay does not wait for the pending topics if the recording has the ledger list and topic responses in the same
+// poll.
 bool LedgerScan::is_complete() const {
   if (!has_list()) return false;
   if (pass_.pending.infos.empty() && pass_.pending.schemas.empty() && pass_.pending.stats.empty()) return true;

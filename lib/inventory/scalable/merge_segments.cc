@@ -34,7 +34,8 @@ bool is_merged(const TopicView& segment, const CursorView& cursor) {
   return cursor.kind == CursorKind::kSubscription || cursor.consumers.has_value();
 }
 
-// A segment reports the size of only its largest backlog. The other backlogs are assumed to have the same entry size.
+// Estimates a segment's mean entry size from its largest backlog, the only backlog whose size in bytes the broker
+// reports.
 double bytes_per_entry(const TopicView& segment) {
   std::int64_t largest = 1;
   for (const auto& cursor : segment.cursors) {
@@ -44,7 +45,8 @@ double bytes_per_entry(const TopicView& segment) {
          static_cast<double>(largest);
 }
 
-// Only a legacy segment can lack a backlog count, if it is unloaded. Its stored position then gives a lower bound.
+// Builds a subscription's cursor on one segment. An unloaded partition from before the topic's migration has no backlog
+// count, so a lower bound is computed from its stored position.
 model::SegmentCursor segment_cursor(const SegmentView& part, const CursorView& cursor, double entry_bytes) {
   const auto& segment = *part.view;
   model::SegmentCursor own{.segment = part.segment.id,
@@ -83,7 +85,7 @@ void add_cursor(const CursorView& cursor, const model::SegmentCursor& own, Curso
       merged.connected_since_ms = cursor.connected_since_ms;
   }
   if (cursor.consumer_identity) merged.consumer_identity = cursor.consumer_identity;
-  // Only legacy segments have the following.
+  // Only segments that are partitions from before the topic's migration report the following fields.
   merged.stats_at_ms = std::max(merged.stats_at_ms, cursor.stats_at_ms);
   merged.flow_ms = std::max(merged.flow_ms, cursor.flow_ms);
   merged.properties.insert(cursor.properties.begin(), cursor.properties.end());

@@ -13,13 +13,13 @@ namespace tidemark::inventory {
 struct SegmentView {
   pulsar::Segment segment;
   std::shared_ptr<const model::TopicView> view = {};  // null if no response has described the segment
-  // Without a view: when all brokers last confirmed that they have not loaded the segment, or 0.
+  // If `view` is null: when the stats of all brokers last showed that the segment is not loaded, or 0.
   TimeMs absent_at_ms = 0;
 };
 
 // Merges the segments, which must be sorted by ID, into the view of the scalable topic `name`. Each subscription
-// becomes one cursor. It has a consumer if it has one on any segment. A count of zero consumers
-// gets the time of the least recently read segment. Thread-safe.
+// becomes one cursor, which counts as connected if any segment has a consumer. A count of zero consumers is only as
+// recent as the least recently read segment. Thread-safe.
 model::TopicView merge_segments(const std::string& name, std::span<const SegmentView> segments);
 
 }  // namespace tidemark::inventory

@@ -43,7 +43,8 @@ bool ScalableTopics::is_reported(const TopicCacheEntry* entry) const {
   return entry != nullptr && std::max(entry->broker_stats.at_ms, entry->rare().seen_loaded_ms) == now_;
 }
 
-// Returns nullptr if nothing is known about the segment. A legacy segment is normally read as a classic topic.
+// Returns the segment's cache entry, or nullptr if nothing is known about the segment. A migrated partition is normally
+// cached under its "persistent://" name.
 TopicCacheEntry* ScalableTopics::entry_of(const Topic& topic, const pulsar::Segment& segment) const {
   const auto name = topic.entries.find(segment.id);
   auto* own = name != topic.entries.end() ? cache_.find(name->second) : nullptr;
@@ -83,15 +84,17 @@ void ScalableTopics::update(bool per_topic) {
     std::erase_if(topic.entries, [&](const auto& item) { return cache_.find(item.second) == nullptr; });
     for (const auto& [id, entry_name] : topic.entries) {
       auto& entry = *cache_.find(entry_name);
-      entry.listed_ms = now_;  // keeps it in the cache
-      // A split or merge adds a segment. A segment that leaves the broker stats may have been deleted.
+      entry.listed_ms = now_;  // prevents the segment's eviction from the cache
+      // Read the layout again if a split or merge has added a segment, or if a segment has left the broker stats and
+      // may have been deleted.
       if (!has_segment(layout, id) || entry.missing_since_ms > topic.layout_ms) topic.layout_due = true;
     }
     for (const auto& segment : layout) {
       const auto* classic = segment.legacy_topic.empty() ? nullptr : cache_.find(segment.legacy_topic);
       if (classic != nullptr && classic->missing_since_ms > topic.layout_ms) topic.layout_due = true;
     }
-    // Without broker stats, nothing else would show a split.
+    // When segments are read without broker stats, request the layout in every poll, because nothing else would show a
+    // segment split.
     if (topic.layout_due || is_expired(topic) || (per_topic && options_.load_topics && !topic.absent)) {
       requests_.push_back(topic_request(Endpoint::kSegmentLayout, options_.seed, name));
     } else {
@@ -169,7 +172,7 @@ Result<void> ScalableTopics::ingest_layout(const model::Exchange& exchange, cons
 Result<void> ScalableTopics::ingest_stats(const model::Exchange& exchange, const pulsar::Route& route, Topic& topic) {
   auto stats = pulsar::decode_broker_stats_topic("segment", exchange.body);
   if (!stats) return stats.error();
-  // Broker stats may never name this segment, so the hash range in its name is left out.
+  // If broker stats have not supplied the segment's full name, cache the segment under a name without the hash range.
   const auto [name, is_new] = topic.entries.try_emplace(
       route.segment, fmt::format("segment://{}/{}/-{}", route.ns,
                                  urls::percent_encode(model::parse_topic(route.topic)->local), route.segment));

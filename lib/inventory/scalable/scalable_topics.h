@@ -18,17 +18,19 @@ namespace tidemark::inventory {
 
 // Presents each scalable topic (Pulsar 5) as one topic, so that its subscriptions keep their history when segments are
 // split or merged. The statistics of the segments arrive in the broker stats and are stored in the TopicCache. This
-// class adds each topic's layout, which tells whether all segments were seen and which classic topics are among them.
+// class adds each topic's layout (its list of segments). The layout shows whether all segments were seen, and which are
+// "legacy segments": "persistent://" topics from before a migration.
 //
-// A sidecar sees only some segments of a topic, so it leaves scalable topics to the companion. The companion has no
-// broker stats, and requests the statistics of each loaded segment instead.
+// A broker sidecar sees only some segments of a topic, so it leaves scalable topics to the instance in
+// sidecar_companion mode. That instance has no broker stats, and requests the statistics of each loaded segment
+// instead.
 class ScalableTopics {
  public:
   // The arguments must outlive this object.
   ScalableTopics(const Options& options, TopicCache& cache) : options_(options), cache_(cache) {}
 
   void begin_poll(TimeMs now) { now_ = now; }
-  // Adds a topic that may exist. Its layout then shows whether it does.
+  // Adds a scalable topic that may exist. A later request for its segment layout shows whether it exists.
   void expect(const std::string& name) { admit(name); }
   bool may_exist(const std::string& name) const { return topics_.contains(name) && !topics_.at(name).absent; }
   void restore(RestoredTopic saved);
@@ -38,7 +40,8 @@ class ScalableTopics {
   // queues the requests of this poll. `per_topic` is AccessDetector::is_per_topic().
   void update(bool per_topic);
 
-  // Any broker can serve these requests. Only Options::load_topics makes them load a segment.
+  // Removes and returns the next queued request for a layout or segment stats, which any broker can serve. A request
+  // loads a segment only if Options::load_topics is set.
   std::optional<Request> next_request();
   std::size_t queue_length() const { return requests_.size(); }
 
@@ -47,9 +50,11 @@ class ScalableTopics {
   std::vector<std::string_view> finish_poll();
   // Returns the scalable topic that a classic topic or partition is a segment of, or an empty string.
   std::string_view topic_of_legacy(std::string_view classic) const;
-  // These functions take a name from finish_poll().
+  // Whether the topic's layout, or the stats of any segment, are unknown. Here and in view(), `name` must come from
+  // finish_poll().
   bool has_unseen_segments(std::string_view name) const;
-  // Hands over the consumers that were read since the last call; see TopicViews::view().
+  // Returns the merged view of the topic's segments. Newly read consumer identities appear in only one view; see
+  // TopicViews::view().
   std::shared_ptr<const model::TopicView> view(std::string_view name, const AssembleContext& context);
 
  private:
@@ -59,7 +64,7 @@ class ScalableTopics {
     TimeMs layout_ms = 0;  // when a broker last returned the layout, or said that the topic does not exist
     bool layout_due = true;
     bool absent = false;
-    bool listed = false;  // the latest list of its namespace had it, and it has not been deleted since
+    bool listed = false;  // the topic was in its namespace's latest list, and has not been deleted since
     // Cursor names from the state file, kept until all segments have been seen.
     std::vector<std::string> restored_cursors;
   };
@@ -79,7 +84,7 @@ class ScalableTopics {
   TimeMs now_ = 0;
   bool per_topic_ = false;
   std::map<std::string, Topic, std::less<>> topics_;
-  std::map<std::string, std::string, std::less<>> legacy_;  // see topic_of_legacy()
+  std::map<std::string, std::string, std::less<>> legacy_;  // scalable topic names, by migrated topic or partition
   std::deque<Request> requests_;
 };
 

@@ -11,7 +11,8 @@
 namespace tidemark::inventory {
 namespace {
 
-// Retention applies only to closed ledgers. The last ledger of an unloaded topic is closed by the next load.
+// Whether the topic has closed ledgers, the only ones to which retention applies. The last ledger of an unloaded topic
+// counts too, because the next load closes it.
 bool has_closed_data(const TopicCacheEntry& entry, bool loaded) {
   if (loaded) return entry.internal.response.unpack().ledgers.size() > 1;
   const auto ledgers = known_ledgers(entry, TopicResponses(entry), model::Loaded::kNo);
@@ -52,8 +53,8 @@ std::vector<std::string> consumerless_cursors(const TopicCacheEntry& entry, bool
   return names;
 }
 
-// Whether a subscription's state depends on when its oldest unacknowledged message was published, because the close
-// time of that message's ledger is unknown or too recent. `now` is on the broker's clock.
+// Whether the publish time of the oldest backlog message is needed to determine a subscription's state. It is needed if
+// the close time of that message's ledger is unknown or too recent. `now` is on the broker's clock.
 bool lacks_backlog_age(const TopicCacheEntry& entry, TimeMs now, const Options& options) {
   const TopicResponses responses(entry);
   const auto ledgers = known_ledgers(entry, responses, model::Loaded::kYes);
@@ -67,7 +68,8 @@ bool lacks_backlog_age(const TopicCacheEntry& entry, TimeMs now, const Options& 
         find_override(options.overrides, entry.ns.get(), item.name).value_or(options.abandoned_after);
     const auto cutoff_ms = now - (item.consumers.empty() ? abandoned_after : options.stuck_after).count();
     if (!item.consumers.empty()) {
-      // The consumers may be receiving nothing, or acknowledging nothing.
+      // With consumers, the age matters only if the cursor looks stuck: it has not advanced although a consumer has
+      // long been connected.
       const auto connected_long = [&](const auto& consumer) { return consumer.connected_ms <= cutoff_ms; };
       return item.mark_delete_advanced_ms <= cutoff_ms && ledger->closed_ms.value_or(now) > cutoff_ms &&
              std::ranges::any_of(item.consumers, connected_long);
@@ -83,7 +85,7 @@ bool lacks_backlog_age(const TopicCacheEntry& entry, TimeMs now, const Options& 
 void PolicyRequests::begin_poll() {
   for (auto& [broker, requests] : std::exchange(by_broker_, {}))
     any_broker_.insert(any_broker_.end(), requests.begin(), requests.end());
-  // A stats request would load a topic that has been unloaded since the last poll.
+  // Drop the stats requests left from the last poll, because they would load a topic that has been unloaded since.
   std::erase_if(any_broker_, [](const auto& request) { return request.endpoint == pulsar::Endpoint::kStats; });
   // Retry once. After a second failure, wait for the topic's next inspection.
   for (const auto& [path, route] : state_.topic_policies.take_failed()) {
@@ -111,13 +113,14 @@ void PolicyRequests::forget(const std::string& topic) {
 }
 
 bool PolicyRequests::can_skip_namespace(const std::string& ns) const {
-  // A topic's applied policy is the only other source of the namespace's policies and of the brokers' defaults, which a
-  // tenant admin cannot read.
+  // Never skip the requests while the namespace policies or broker defaults are unknown, as the defaults are for a
+  // tenant admin. Only a topic's applied policy then shows the effective values.
   const auto& namespaces = state_.topology.namespaces();
   const auto found = namespaces.find(ns);
   const bool has_defaults = !state_.topology.defaults().cluster.empty();
   if (!has_defaults || found == namespaces.end() || !found->second.policies_known) return false;
-  // Pulsar stores all topic policies of a namespace in this topic. In most namespaces it is empty.
+  // Pulsar stores all topic policies of a namespace in __change_events. If that topic is empty, there are no policies
+  // to request.
   const auto log_name = "persistent://" + ns + "/__change_events";
   const auto logs = state_.topics.with_partitions(log_name);
   return state_.namespace_loads.preloaded_no_policies(ns) ||
@@ -128,21 +131,22 @@ bool PolicyRequests::should_request(const model::TopicName& name, bool loaded) {
   if (model::is_system_topic(name) || is_recent(state_.topic_policies.disabled_ms())) return false;
   // The V1 admin API, which serves names with an extra slash, has no topic policies.
   if (std::ranges::count(name.parent, '/') > 4) return false;
-  // The request is redirected to the owner of the partitioned topic's name, and a sidecar contacts only its own broker.
+  // A sidecar skips partitions. It contacts only its own broker, but the policy request is redirected to the broker
+  // that owns the partitioned topic's name.
   if (name.partition && !state_.options.scope.discovers()) return false;
   if (can_skip_namespace(std::string(name.ns))) {
     forget(std::string(name.parent));
     return false;
   }
   if (loaded || !state_.namespace_loads.is_unloaded(std::string(name.ns), state_.access.is_per_topic())) return true;
-  // The request makes a broker load __change_events, and possibly the other topics in its bundle. From Pulsar 4.0 on,
-  // internal-info needs __change_events too, so it has already been loaded safely.
+  // In a namespace without loaded topics, a policy request loads __change_events and possibly its whole bundle. The
+  // request is safe only from Pulsar 4.0 on, where Tidemark has already loaded __change_events to read internal-info.
   const auto version = model::parse_version(state_.topology.version());
   return version && version->major >= 4;
 }
 
-// The backlog's age is a separate request. It reads from the bookies, and its failure must not lose the other
-// statistics.
+// The backlog's age gets its own stats request, because the broker must read from the bookies to answer it. If that
+// read fails, the topic's other stats are still available.
 void PolicyRequests::queue_backlog_age(TopicCacheEntry& entry, pulsar::Endpoint after, const std::string& broker) {
   const auto now = state_.now;
   const bool inspected = entry.stats.at_ms == now && entry.internal.at_ms == now && entry.info.response;
@@ -201,19 +205,20 @@ void PolicyRequests::queue_after(const pulsar::Route& route, const std::string& 
     if (is_recent(requested_ms)) return;
     requested_ms = state_.now;
     add(topic_request(endpoint, broker, topic, query), loaded);
-    // The applied value ignores global topic policies, which exist for geo-replication.
+    // Also request the global topic policy of a geo-replicated topic, because the applied policy ignores it.
     if (replicated) add(topic_request(endpoint, broker, topic, PolicyQuery::kGlobal), loaded);
   };
   if (!consumerless.empty() && (!loaded || entry.stats.response.unpack().publishers == 0))
     queue(Endpoint::kTopicInactivity, Purpose::kInactivity);
-  // The write quorum affects only the share of the disks that topic data accounts for, so small topics do not matter.
+  // Request the write quorum only for large topics. It is used only to compute how much disk space the topics occupy.
   constexpr std::int64_t kLargeTopicBytes = 100'000'000;
   if (entry.storage_bytes >= kLargeTopicBytes) queue(Endpoint::kTopicPersistence, Purpose::kPersistence);
   if (has_closed_data(entry, loaded)) {
     state_.topic_policies.expect_retention(topic);
     queue(Endpoint::kTopicRetention, Purpose::kRetention);
   }
-  // The statistics have a quota's limit, but not its policy. Retention limits how far the quota can be raised.
+  // Topic stats have the backlog quota's limit, but not what the broker does at that limit. Also request the retention,
+  // which limits how far the quota can be raised.
   if (loaded && may_reach_quota(entry)) {
     queue(Endpoint::kTopicQuotas, Purpose::kQuota, PolicyQuery::kLocal);
     queue(Endpoint::kTopicRetention, Purpose::kRetention);

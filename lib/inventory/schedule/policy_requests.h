@@ -13,9 +13,10 @@
 
 namespace tidemark::inventory {
 
-// Decides which requests follow a topic's inspection: its policies, the age of its backlogs, and the functions that may
-// own its subscriptions. Pulsar has no bulk request for them, so each is sent only if it can change a result. Policies
-// and functions are requested at most once per Options::topology_interval. Not thread-safe.
+// Decides what else to request after a topic's stats or metadata have been read: its policies, the age of its backlogs,
+// and the Pulsar Functions that may own its subscriptions. Pulsar has no bulk API for this data, so a request is sent
+// only if it can change a result. Policies and functions are requested at most once per Options::topology_interval. Not
+// thread-safe.
 class PolicyRequests {
  public:
   // `state` must outlive this object.
@@ -43,7 +44,8 @@ class PolicyRequests {
   static std::size_t key_of(std::string_view topic, Purpose purpose) {
     return std::hash<std::string_view>{}(topic) + static_cast<std::size_t>(purpose);
   }
-  // Discards a topic's cached policies and request times. The time of a retry stays, so that it is not repeated.
+  // Discards a topic's cached policies and request times. Keeps the time of the last retry, so that a failed request is
+  // not retried again.
   void forget(const std::string& topic);
   bool is_recent(TimeMs at) const { return at != 0 && state_.now - at < state_.options.topology_interval.count(); }
   // Whether the topic may have topic-level policies, and requesting them will not load other topics. Discards the
@@ -53,7 +55,8 @@ class PolicyRequests {
   void queue_backlog_age(TopicCacheEntry& entry, pulsar::Endpoint after, const std::string& broker);
   // Requests the functions and sinks that `subscriptions` are named after.
   void queue_functions(const std::vector<std::string>& subscriptions, bool loaded, const std::string& broker);
-  // Queues `request` for its broker if that broker's queue is being processed, otherwise for any broker.
+  // Queues `request` for its own broker if the topic is `loaded` and brokers are contacted directly, and otherwise for
+  // any broker.
   void add(Request request, bool loaded);
 
   ClusterState& state_;

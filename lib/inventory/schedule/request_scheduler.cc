@@ -29,8 +29,9 @@ bool lacks_some_stats(const ClusterState& state) {
          !std::ranges::all_of(state.brokers.views(state.clocks), &model::BrokerView::reachable);
 }
 
-// Whether a scan has no route to some brokers, as through a port-forward. Unlike a hung broker, they still serve their
-// __change_events topics to the others, which need them to answer internal-info requests.
+// Whether a one-time scan cannot connect to some brokers, as through a port-forward. Timeouts do not count: a broker
+// that is merely unreachable still serves __change_events to the other brokers, which need it for internal-info, but a
+// hung broker does not.
 bool reaches_only_some_brokers(const ClusterState& state) {
   const auto refuses = [](const model::BrokerView& broker) {
     return !broker.reachable && broker.request_timeouts == 0;
@@ -66,7 +67,8 @@ std::size_t total_length(const auto& queues) {
                                [](const auto& queue) { return queue.second.size(); });
 }
 
-// Lets loaded and unloaded topics take turns, each in their given order, so that neither waits for all of the others.
+// Alternates loaded and unloaded topics, keeping the order within each group, so that neither group has to wait until
+// the other is finished.
 std::vector<TopicCacheEntry*> interleaved(const std::vector<TopicCacheEntry*>& entries) {
   std::vector<TopicCacheEntry*> turns(2 * entries.size());
   std::size_t loaded = 0;
@@ -143,8 +145,8 @@ void RequestScheduler::rebuild_queues() {
       if (name && name->partition && parents.insert(name->parent).second) partitions_.emplace_back(name->parent);
     };
     std::ranges::for_each(infos, queue_parent, &TopicCacheEntry::name);
-    // The loop above covers most partitions that exceed their topic's partition count, because they have no clients.
-    // Limit the remaining count requests, so that they do not slow down the scan.
+    // Partition counts also reveal partitions beyond their topic's count. Such partitions have no clients, so most of
+    // their topics were queued above. Limit the remaining requests, so that they do not slow down the scan.
     constexpr std::size_t kMaxCounts = 200;
     for (auto& topic : state_.list_check.due_partition_counts(state_.now)) {
       if (partitions_.size() < kMaxCounts && !parents.contains(topic)) partitions_.push_back(std::move(topic));
@@ -186,8 +188,8 @@ void RequestScheduler::queue_healthy_samples() {
   const auto seconds = static_cast<double>(options.interval.count()) / 1000;
   auto budget = std::max(1L, std::lround(options.healthy_sample_ratio * options.topic_rate() * seconds));
   const auto entries = state_.topics.entries();
-  // On a quiet cluster, brokers answer all other requests from memory, even while the metadata store is down. One
-  // sample then reads the topic's metadata instead of its statistics.
+  // If the metadata store has not been read recently, request internal-info instead of stats for one sampled topic.
+  // Otherwise a store outage could go unnoticed, because brokers answer the other requests from memory.
   const Duration without_metadata{state_.now - state_.metadata_read_ms};
   bool tests_store = total_length(infos_) == 0 && state_.metadata_read_ms != 0 &&
                      without_metadata > std::max<Duration>(options.interval, std::chrono::minutes{1}) * 3 / 2;
@@ -236,10 +238,12 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_infos() {
     const bool is_loaded_and_healthy =
         entry->broker_stats.at_ms != 0 && !entry->missing_since_ms && !entry->is_candidate();
     if (is_loaded_and_healthy) continue;
-    // A sidecar can ask only its own broker, which would keep a reader on the namespace; see NamespaceLoads.
+    // A sidecar skips unloaded topics. It can ask only its own broker, which would then keep a reader on the
+    // namespace's __change_events topic; see NamespaceLoads.
     if (entry->missing_since_ms && !state_.options.scope.discovers()) continue;
     const auto& schedule = entry->rare().info_schedule;
-    // Without a topic list, only internal-info shows that an unloaded topic was deleted.
+    // Use the long interval only after the topic list has confirmed that the unloaded topic still exists. Until then,
+    // only internal-info can show a deletion.
     const bool is_settled = entry->missing_since_ms && state_.topics.has_current_list(*entry);
     const auto interval =
         std::min(schedule.interval, is_settled ? intervals.of(*entry).unloaded : intervals.of(*entry).info);
@@ -250,8 +254,8 @@ std::vector<TopicCacheEntry*> RequestScheduler::queue_infos() {
     // A topic that looks unhealthy needs internal-info for its cursor creation times and ledger close times.
     const bool is_unreported = entry->broker_stats.at_ms == 0 && reads_unreported;
     const bool needs_times = (entry->is_candidate() || is_unreported) && !entry->inspection_deferred;
-    // The first read waits for a paused inspection. A later one does not, because it checks an age that is already
-    // reported, and internal-info loads no topic.
+    // Delay a topic's first internal-info request while requests to its broker are paused. Do not delay later requests:
+    // they verify an age that is already reported, and load no topic.
     const bool is_due = schedule.requested_ms == 0 ? !is_paused(entry->owner) : schedule.forced && expired;
     if (refresh || (needs_times && is_due)) due.push_back(entry);
   }
@@ -294,9 +298,9 @@ void RequestScheduler::queue_ledger_references() {
   });
 }
 
-// The TTL rules need the age of every backlog. The broker must read entries from the bookies to report it, so it is
-// requested once a day, and for each new backlog of delayed messages. PolicyRequests::queue_backlog_age() requests it
-// to decide whether a subscription is abandoned or does not acknowledge.
+// Whether the next stats request should also ask for the age of the backlog, which the TTL rules need. The broker must
+// read from the bookies to answer, so the age is requested only once a day, and for each new backlog of delayed
+// messages. PolicyRequests::queue_backlog_age() requests the age for other rules.
 bool RequestScheduler::ttl_needs_backlog_age(const TopicCacheEntry& entry) const {
   const auto read_ms = entry.rare().backlog_age_read_ms;
   const bool new_backlog = entry.has_delayed_messages && entry.backlog_since_ms.value_or(0) > read_ms;
@@ -334,7 +338,8 @@ bool RequestScheduler::should_send(const Request& request) const {
   const bool per_topic = state_.access.is_per_topic();
   const auto& loads = state_.namespace_loads;
   const bool skips = state_.options.skip_unloaded_namespaces || loads.preload_failed(request.ns);
-  // events_request_before() may already have returned this request.
+  // Request the internal-info of __change_events only once per poll. events_request_before() may already have returned
+  // that request.
   if (request.endpoint == Endpoint::kInternalInfo && request.topic == loads.events_topic(request.ns))
     return !loads.has_requested_events(request.ns);
   if (skips && loads.is_unloaded(request.ns, per_topic || reaches_only_some_brokers(state_))) return false;
@@ -349,12 +354,14 @@ bool RequestScheduler::is_safe_to_repeat(const Request& request) const {
   return entry != nullptr && entry->broker_stats.at_ms == state_.now && entry->owner == request.name;
 }
 
-// Without broker stats, the topics of a crashed broker look loaded, so every namespace may be unloaded.
+// Whether the namespace may have no loaded topic. Always true without broker stats, because stored metadata makes the
+// topics of a crashed broker look loaded.
 bool RequestScheduler::may_be_unloaded(const std::string& ns) const {
   return state_.access.is_per_topic() || state_.namespace_loads.is_unloaded(ns, /*per_topic=*/false);
 }
 
-// The preloads load __change_events. Its metadata must be read first, while it still shows that the topic is unloaded.
+// The metadata of __change_events must be read before the requests from preloads_before() load that topic. Afterward,
+// the metadata no longer shows that the topic was unloaded.
 std::optional<Request> RequestScheduler::events_request_before(const Request& request) {
   auto& loads = state_.namespace_loads;
   const auto events = loads.events_topic(request.ns);
@@ -371,7 +378,8 @@ std::vector<Request> RequestScheduler::preloads_before(const Request& request) c
   std::vector<Request> requests;
   for (const auto& topic : loads.pending_preloads(request.ns))
     requests.push_back(topic_request(Endpoint::kInternalStats, request.name, topic));
-  // If __change_events looks loaded, the preloads are only a precaution, so give them one attempt with a short timeout.
+  // If __change_events already looks loaded, the requests that load it are only a precaution. Give them one attempt
+  // with a short timeout.
   const bool is_precaution = state_.access.is_per_topic() && !loads.is_unloaded(request.ns, /*per_topic=*/true);
   for (auto& preload : requests) preload.is_optional = is_precaution;
   const auto events = loads.events_topic(request.ns);
@@ -384,7 +392,8 @@ bool RequestScheduler::can_choose_broker() const {
   return !state_.access.is_per_topic() && state_.topology.brokers().size() > 1;
 }
 
-// Spreads the topics of a namespace over the brokers that own a part of it.
+// Returns the server for a topic's internal-info request. Requests are spread over the brokers that own a bundle of the
+// namespace.
 const std::string& RequestScheduler::info_server(const std::string& ns, const std::string& topic) const {
   const auto& owners = state_.namespace_loads.owners(ns);
   if (owners.empty() || !can_choose_broker()) return state_.options.seed;
@@ -412,7 +421,8 @@ std::vector<Request> RequestScheduler::inspection_of(const TopicCacheEntry& entr
 }
 
 std::vector<Request> RequestScheduler::next_metadata_requests(const std::string& server) {
-  // The queue of the configured URL sends the policy requests. If more than this many wait, every queue sends them.
+  // Normally only the queue of the configured URL sends these policy requests. If more than this many are waiting, the
+  // brokers' queues send them too.
   constexpr std::size_t kMaxQueuedPolicies = 1000;
   const bool is_seed = server == state_.options.seed;
   if (policies_.queued_for_any_broker() > (is_seed ? 0 : kMaxQueuedPolicies)) return {policies_.take_for_any_broker()};
@@ -430,8 +440,8 @@ std::vector<Request> RequestScheduler::next_for_any_broker() {
     queue.pop_front();
     return requests;
   };
-  // In a large cluster, the sweep queue outlasts every poll. It gets every second turn, so that it starves no other
-  // queue.
+  // In a large cluster, no poll finishes the sweep through all topics. Give the sweep only every second turn, so that
+  // the other queues are served too.
   is_sweep_turn_ = !is_sweep_turn_;
   if (is_sweep_turn_ && !sweep_.queue().empty()) return next_in_sweep();
   if (!ledger_scan_infos_.empty()) return pop(ledger_scan_infos_, Endpoint::kInternalInfo);

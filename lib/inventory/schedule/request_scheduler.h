@@ -45,15 +45,17 @@ class RequestScheduler {
   // The internalStats and stats requests for the broker's next topic, to be sent in that order. Empty if no topic is
   // queued or requests to the broker are paused.
   std::vector<Request> next_inspection(const std::string& broker);
-  // The next requests that make `server` read the metadata store, to be sent in that order. The configured URL has the
-  // ones that need no particular broker, and in the per-topic access modes, all requests.
+  // Returns the next requests in the metadata queue of `server`, to be sent in that order. The queue of the configured
+  // URL also holds the requests that any broker can serve. When broker stats are unavailable, it holds all requests.
   std::vector<Request> next_metadata_requests(const std::string& server);
-  // The brokers that have queues: all of them, or none in the per-topic access modes.
+  // Returns the brokers that are contacted directly and have their own request queues. Empty if all requests go through
+  // the configured URL.
   std::vector<std::string> direct_brokers() const;
   // Call just before sending a request from these queues. Returns false if earlier responses show that the request is
   // unnecessary or would load a topic.
   bool should_send(const Request& request) const;
-  // Whether a request of an earlier poll still goes to the right broker, and loads no topic.
+  // Whether a request from an earlier poll can be repeated as a health check: it still goes to the right broker, and
+  // would load no topic.
   bool is_safe_to_repeat(const Request& request) const;
   // Call these in this order before an internal-info request, and complete the __change_events requests that each
   // returns. Without them, Pulsar 4 would load a whole bundle of topics; see NamespaceLoads.
@@ -61,20 +63,24 @@ class RequestScheduler {
   std::vector<Request> preloads_before(const Request& request) const;
   // Makes events_request_before() return its request again.
   void on_events_request_postponed(const Request& request) { state_.namespace_loads.on_events_postponed(request.ns); }
-  // Call after the preloads. Returns the server to send `request` to; see NamespaceLoads.
+  // Returns the server to send `request` to. Call after the requests from preloads_before(), which can reveal the
+  // namespace's broker; see NamespaceLoads.
   std::string server_for(const Request& request) const;
-  // Call if the request's server hangs. Returns another server that can answer it, or the same one if there is none.
+  // Call if the request's server hangs. Returns another server that can answer the request, or the same server if there
+  // is no other.
   std::string other_server_for(const Request& request);
 
-  // The number of queued reads of topics, and the lengths of each server's two queues.
+  // Queue lengths: all queued topic reads, one broker's stats queue, and one server's metadata queue.
   std::size_t inspection_queue_length() const;
   std::size_t inspection_queue_length(const std::string& broker) const;
   std::size_t metadata_queue_length(const std::string& server) const;
-  // How many reads of this poll are a topic's first one, or its hourly to daily refresh. Their number is bounded, so
-  // they may run at a scan's rate. Reads that follow a change or an anomaly can recur in every poll, and do not count.
+  // The number of queued topic reads that are first reads or periodic refreshes. They raise the automatic request rate;
+  // see Options::topic_rate(). Reads caused by a change or an anomaly do not count, because they could keep the rate
+  // high in every poll.
   std::size_t scheduled_reads() const { return scheduled_reads_; }
 
-  // Sets the members of `snapshot` that describe the queues and the needless requests.
+  // Sets the snapshot's queue length, the estimated time left for unread topics, and the namespaces without topic
+  // policies.
   void describe(model::Snapshot& snapshot) const;
 
  private:
@@ -89,7 +95,7 @@ class RequestScheduler {
   void queue_healthy_samples();
   void queue_metadata_store_probe();
   bool can_choose_broker() const;
-  // Returns the queued topics.
+  // Queues the internal-info requests that are due, and returns their topics.
   std::vector<TopicCacheEntry*> queue_infos();
   std::vector<Request> next_in_sweep();
   std::vector<Request> inspection_of(const TopicCacheEntry& entry, const std::string& server) const;
@@ -102,13 +108,13 @@ class RequestScheduler {
   PolicyRequests policies_{state_};
   Queues inspections_;  // for stats and internalStats
   Queues infos_;
-  std::deque<std::string> ledger_scan_infos_;  // these topics need not be in the cache
+  std::deque<std::string> ledger_scan_infos_;  // topics whose internal-info the ledger scan needs; may be uncached
   std::deque<std::string> schemas_;
   std::deque<std::string> partitions_;
   std::string last_sampled_topic_;
   std::minstd_rand random_;
   std::size_t scheduled_reads_ = 0;
-  std::int64_t pending_before_ = 0;  // pending topics at the start of this poll
+  std::int64_t pending_before_ = 0;  // topics that were waiting for their first read at the start of this poll
   TopicSweep sweep_{state_};
   bool is_sweep_turn_ = false;
 };

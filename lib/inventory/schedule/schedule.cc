@@ -81,7 +81,8 @@ bool exceeds_dispatch(const TopicCacheEntry& entry, const RefreshIntervals& inte
   const auto topic = entry.broker_stats.response.unpack();
   const auto largest =
       std::ranges::max(topic.subscriptions | std::views::transform(&pulsar::BrokerStatsSubscription::backlog_entries));
-  // An entry can be a batch of messages. Only the largest backlog has a size in bytes, which gives a better count.
+  // Backlogs count entries, which can be batches, but the dispatch rate counts messages. For the largest backlog, the
+  // only one with a size in bytes, estimate the number of messages from that size.
   const auto bytes_per_message =
       static_cast<double>(topic.bytes_in) / static_cast<double>(std::max<std::int64_t>(1, topic.messages_in));
   const auto largest_messages =

@@ -11,7 +11,7 @@
 
 namespace tidemark::inventory {
 
-// Classifies a topic by its current broker stats alone.
+// Returns why the topic's stats and internalStats should be requested, judging only by its current broker stats.
 InspectionReason inspection_reason(const pulsar::BrokerStatsTopic& topic);
 
 // How often a topic's statistics are requested, depending on its condition. Lowering the `abandoned_after` or
@@ -25,12 +25,13 @@ struct RefreshIntervals {
   Duration backlog_max;
   Duration anomaly;
   Duration info;  // the shortest interval between internal-info requests for a topic
-  // The interval for an unloaded topic. It can be long, because only a load changes the topic, and broker stats show
-  // that.
+  // The interval between internal-info requests for an unloaded topic. It can be long, because the topic changes only
+  // while it is loaded, and broker stats show every loaded topic.
   Duration unloaded;
 };
 
-// Gives each topic the intervals for the shortest `abandoned_after` that can apply in its namespace. Immutable.
+// Selects a topic's RefreshIntervals. A namespace for which detect.overrides lowers `abandoned_after` gets the
+// intervals of its lowest threshold. Immutable.
 class IntervalsByNamespace {
  public:
   explicit IntervalsByNamespace(const Options& options);
@@ -44,7 +45,7 @@ class IntervalsByNamespace {
 
  private:
   RefreshIntervals usual_;
-  std::vector<std::pair<NamePattern, RefreshIntervals>> shorter_;  // shortest first
+  std::vector<std::pair<NamePattern, RefreshIntervals>> shorter_;  // for lowered thresholds, shortest first
 };
 
 // Schedules the topic's stats and internalStats requests if `force` is set. For a topic that looks unhealthy, also

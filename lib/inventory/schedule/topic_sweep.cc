@@ -18,7 +18,8 @@ void TopicSweep::rebuild() {
   std::rotate(queue_.begin(), std::ranges::upper_bound(queue_, last_topic_, {}, &TopicCacheEntry::name), queue_.end());
   const auto rotation = std::ranges::stable_partition(queue_, &FirstReads::is_pending, &TopicCacheEntry::first_reads);
   std::ranges::stable_partition(queue_.begin(), rotation.begin(), &TopicCacheEntry::lacks_saved_size);
-  // Without topics, only topology requests show that the cluster still responds.
+  // If there is no topic to read, refresh the topology, because no other request would show that the cluster still
+  // responds.
   if (queue_.empty()) state_.topology.refresh_soon();
 }
 

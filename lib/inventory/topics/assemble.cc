@@ -13,8 +13,8 @@ namespace {
 using model::Loaded;
 using model::TopicView;
 
-// A clean unload writes every cursor position to the metadata store and leaves no cursor ledgers. A loaded topic looks
-// the same until its first acknowledgement.
+// True if no cursor has a cursor ledger, as after a clean unload, which writes all positions to the metadata store. A
+// loaded topic looks the same until its first acknowledgement.
 bool closed_gracefully(const pulsar::InternalInfo& info) {
   return std::all_of(info.cursors.begin(), info.cursors.end(),
                      [](const auto& cursor) { return cursor.cursor_ledger == -1; });
@@ -70,8 +70,8 @@ void fill_internal(const pulsar::InternalStats& internal, TopicView& view) {
   view.last_ledger_failed = internal.state == "ClosedLedger" && internal.last_ledger_failed_ms.has_value();
 }
 
-// Returns a time at or after the topic's last load. A load opens a new ledger and resets entriesAddedCounter, so it
-// happened when the ledger that holds the first counted entry was opened.
+// Returns a time at or after the topic's last load. Loading a topic opens a new ledger and resets entriesAddedCounter.
+// Counting `entries_added` entries back from the end therefore finds a ledger that was opened at or after the load.
 std::optional<TimeMs> load_ms_by_ledgers(const TopicView& view, std::int64_t entries_added) {
   const auto& ledgers = view.ledgers.list();
   auto loaded_ms = view.last_ledger_created_ms;
@@ -83,8 +83,8 @@ std::optional<TimeMs> load_ms_by_ledgers(const TopicView& view, std::int64_t ent
   return loaded_ms;
 }
 
-// A load opens every cursor. Only a cursor without a cursor ledger is certain to keep that time, because a rollover
-// overwrites it.
+// Sets the time of the topic's last load from the times at which its cursors were opened. A rollover of a cursor ledger
+// overwrites the opening time, so the topic's ledgers serve as a fallback.
 void fill_load_time(const pulsar::InternalStats& internal, TopicView& view) {
   constexpr TimeMs kMaxCreationMs = 2000;  // from opening a new cursor to storing its metadata
   OptionalTime loaded_ms;
@@ -101,8 +101,9 @@ void fill_load_time(const pulsar::InternalStats& internal, TopicView& view) {
   view.epoch_started_ms = loaded_ms.get();
 }
 
-// Brokers cache their stats, which therefore lack a topic that was loaded up to a stats period before they were read.
-// `missing_ms` is the time of that read, which is older than this poll if a broker has failed since.
+// True if the topic may be missing from the broker stats only because it was loaded just before they were read. Brokers
+// cache their stats for one stats period. `missing_ms` is the time of that read, which is older than this poll if a
+// broker has failed since.
 bool was_just_loaded(const pulsar::InternalInfo& info, TimeMs missing_ms, const AssembleContext& context) {
   const auto modified_ms = info.modified_ms.value_or(0);
   const bool is_recent = Duration{missing_ms - modified_ms} < context.stats_period;
@@ -138,7 +139,8 @@ void disconnect_consumers(TopicView& view) {
   }
 }
 
-// Resets all members except those whose allocations are worth reusing. assemble_into() overwrites them.
+// Resets `view`, but keeps the names and the cursor list to reuse their memory. assemble_into() overwrites those
+// members.
 void reset(TopicView& view) {
   TopicView empty;
   empty.name = std::move(view.name);

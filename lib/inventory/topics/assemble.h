@@ -22,7 +22,7 @@ struct AssembleContext {
   model::CursorNames cursor_names = {};
   // How long a topic counts as loaded after a successful stats request. Set only in the per-topic access modes.
   std::optional<Duration> per_topic_max_age = {};
-  bool infers_unloaded = false;  // see ClusterState::infers_unloaded_topics()
+  bool infers_unloaded = false;  // stored metadata must show whether a topic is unloaded; see ClusterState
 };
 
 // Merges a topic's cached responses into an immutable TopicView, with all timestamps on the local clock.

@@ -18,8 +18,8 @@ using model::CursorKind;
 using model::CursorView;
 using model::Loaded;
 
-// An open durable cursor always has a cursor ledger (observed on Pulsar 2.10.5 to 5.0.1). Pulsar 2.8.2 reports
-// non-durable cursors as "Uninitialized".
+// True if the cursor appears to be non-durable, like a reader's. An open durable cursor always has a cursor ledger
+// (observed on Pulsar 2.10.5 to 5.0.1). Pulsar 2.8.2 reports non-durable cursors as "Uninitialized".
 bool looks_non_durable(const pulsar::InternalCursor& cursor) {
   return cursor.cursor_ledger == -1 && (cursor.state == "Open" || cursor.state == "Uninitialized");
 }
@@ -30,8 +30,8 @@ std::optional<TimeMs> connected_since(const pulsar::StatsSubscription& subscript
   return earliest.get();
 }
 
-// Consumer details come from the per-topic stats, which are read rarely. They stay valid while the broker stats show
-// the same consumers; otherwise findings that depend on them would flap.
+// Whether the cached topic stats, which are read rarely, still list the consumers that `view` has now. Their consumer
+// details are then kept, so that findings that depend on those details do not flap.
 bool has_same_consumers(const pulsar::StatsSubscription& subscription, const CursorView& view) {
   return view.consumers == static_cast<int>(subscription.consumers.size()) &&
          view.connected_since_ms == connected_since(subscription);

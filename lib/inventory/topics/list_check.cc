@@ -16,7 +16,8 @@ using model::ListCheckResult;
 using model::ListFault;
 
 constexpr Duration kPartitionCountInterval{24LL * 3600000};
-// The minimum time between two comparisons. A mismatch from creating or deleting a topic ends sooner.
+// The minimum time between two checks of a namespace. It outlasts the brief mismatch of the lists while a topic is
+// created or deleted.
 constexpr Duration kComparisonGap = std::chrono::minutes{1};
 constexpr std::size_t kMaxRepeatsPerPoll = 100;
 

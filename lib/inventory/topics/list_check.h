@@ -49,7 +49,7 @@ class ListCheck {
  private:
   struct Count {
     int partitions = 0;       // 0 if the partition count is unknown
-    std::int64_t listed = 0;  // the count that the topic list suggested at the last comparison, or 0
+    std::int64_t listed = 0;  // the highest listed partition index plus 1, as of the last compare(), or 0
     TimeMs requested_ms = 0;
     TimeMs due_ms = 0;
     bool disputed = false;  // the topic list has disagreed with the count since it was read

@@ -9,8 +9,9 @@
 
 namespace tidemark::inventory {
 
-// The order of the topics in one broker's stats. It is nearly the same in every poll, so the next cache entries can be
-// predicted and prefetched. A hash lookup instead waits for three cache misses per topic. Does not own the entries.
+// Remembers the order of the topics in one broker's stats, to speed up their lookup. The order is nearly the same in
+// every poll, so the next TopicCacheEntry can be predicted and prefetched. A hash lookup would cost three CPU cache
+// misses per topic. Does not own the entries.
 class ReportOrder {
  public:
   // Returns the entry that came next in the previous poll if its name is `topic`, and nullptr otherwise.

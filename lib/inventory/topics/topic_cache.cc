@@ -46,7 +46,8 @@ TopicCacheEntry* TopicCache::admit(const std::string& topic, Source source) {
 bool TopicCache::reserve_objects(TopicCacheEntry& entry, std::size_t needed) {
   const auto others = tracked_objects_ - entry.tracked_objects;
   entry.oversized = needed > entry.tracked_objects && others + needed > capacity();
-  // An oversized topic uses memory itself. Counting it limits how many such topics are admitted.
+  // A topic whose subscriptions do not fit still uses memory for its own entry. Count that entry, to limit the number
+  // of such topics.
   if (entry.oversized) needed = std::max<std::size_t>(entry.tracked_objects, MemoryBudget::objects_of(entry.name));
   tracked_objects_ = others + needed;
   entry.tracked_objects = static_cast<std::uint32_t>(needed);
@@ -78,7 +79,8 @@ void TopicCache::mark_missing() {
     if (entry->broker_stats.at_ms == now_ || entry->rare().seen_loaded_ms == now_) continue;
     if (!entry->missing_since_ms) entry->missing_since_ms = now_;
     auto& rare = entry->mutable_rare();
-    // While broker stats were incomplete, the topic may have been loaded, consumed and unloaded again.
+    // Read the metadata again after a long time without complete broker stats. The topic may have been loaded, consumed
+    // and unloaded in that time.
     if (Duration{now_ - std::max(rare.missing_ms, *entry->missing_since_ms)} > max_gap)
       rare.info_schedule.forced = true;
     rare.missing_ms = now_;
@@ -86,8 +88,9 @@ void TopicCache::mark_missing() {
   }
 }
 
-// When a topic passes to another Tidemark instance, that instance needs one stats period and one poll to see it. One
-// more poll allows Prometheus to scrape the new series before the old ones end.
+// Whether another Tidemark instance has had enough time since `since_ms` to take over a topic. That instance needs one
+// stats period and one poll to see the topic. One more poll lets Prometheus scrape the new series before the old ones
+// end.
 bool TopicCache::hand_over_elapsed(TimeMs since_ms) const {
   return Duration{now_ - since_ms} >= 2 * options_.interval + topology_.stats_period();
 }
@@ -95,7 +98,8 @@ bool TopicCache::hand_over_elapsed(TimeMs since_ms) const {
 bool TopicCache::should_evict(const TopicCacheEntry& entry, TimeMs metadata_read_ms) const {
   constexpr Duration kMaxUnconfirmed = std::chrono::days{30};
   if (entry.broker_stats.at_ms == now_) return false;
-  // No topic list contains a segment. ScalableTopics marks the ones that it still needs as listed.
+  // Segments appear in no topic list. Instead, ScalableTopics::update() sets `listed_ms` on the segments that it still
+  // needs.
   if (entry.name.starts_with("segment://")) return entry.listed_ms != now_;
   const auto& missing_since = entry.missing_since_ms;
   if (!options_.scope.discovers()) return missing_since && hand_over_elapsed(*missing_since);

@@ -69,8 +69,9 @@ class TopicCache {
   TopicCacheEntry* find_reported(const std::string& broker, std::string_view topic) {
     return entries_.find_reported(broker, topic);
   }  // see TopicTable
-  // The classic topics, and the segments of scalable topics, in name order. A span is valid until a topic is added or
-  // evicted. No request of a classic topic works for a segment.
+  // entries() returns the "persistent://" topics and segments() the segments of scalable topics, in name order. They
+  // are separate because the ordinary topic endpoints do not work for segments. A span is valid until a topic is added
+  // or evicted.
   std::span<TopicCacheEntry* const> entries() { return with_prefix("persistent://"); }
   std::span<TopicCacheEntry* const> segments() { return with_prefix("segment://"); }
   std::span<TopicCacheEntry* const> in_namespace(const std::string& ns) {

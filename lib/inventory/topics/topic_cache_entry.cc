@@ -51,7 +51,8 @@ bool idle_subscription_deleted(const pulsar::BrokerStatsTopic& before, const pul
   });
 }
 
-// Whether the two responses differ only as TopicChange::kTraffic allows. Overwrites the traffic values in `before`.
+// Whether the two responses differ only in storage size, publish counters and message rates. Overwrites those values in
+// `before`.
 bool differs_only_in_traffic(pulsar::BrokerStatsTopic& before, const pulsar::BrokerStatsTopic& now) {
   if (before.subscriptions.size() != now.subscriptions.size()) return false;
   before.storage_bytes = now.storage_bytes;
@@ -64,7 +65,8 @@ bool differs_only_in_traffic(pulsar::BrokerStatsTopic& before, const pulsar::Bro
   return before == now;
 }
 
-// A consumer that replaces the longest-connected one has a later connection time.
+// Whether each subscription appears to have the same consumers in both responses. Comparing the connection time detects
+// that the longest-connected consumer was replaced.
 bool lists_same_consumers(const pulsar::BrokerStatsTopic& before, const pulsar::BrokerStatsTopic& now) {
   return std::ranges::equal(before.subscriptions, now.subscriptions, [](const auto& a, const auto& b) {
     return a.consumers == b.consumers && a.connected_ms == b.connected_ms && a.name == b.name;
@@ -193,7 +195,8 @@ bool TopicCacheEntry::ingest_broker_stats(pulsar::BrokerStatsTopic response, con
   broker_stats_reason = inspection_reason(response);
   backlog_bytes = std::max<std::int64_t>(0, response.backlog_bytes);
   storage_bytes = std::max<std::int64_t>(0, response.storage_bytes);
-  // The fingerprint also covers fields that are not decoded, so it must not be part of the comparison.
+  // Move the hash of the JSON out of the response before comparing responses. The hash also changes with fields that
+  // Tidemark does not use.
   fingerprint = std::exchange(response.fingerprint, {});
   response.name.clear();
   if (broker_stats.response.assign(response)) traffic_changed = true;
@@ -213,8 +216,8 @@ void TopicCacheEntry::confirm_broker_stats(const std::string& broker, TimeMs at)
 }
 
 void TopicCacheEntry::schedule_creation_times(Duration clock_offset) {
-  // The offset is inexact, and behind a proxy it can be that of the proxy's clock. The margin costs one more request
-  // for a cursor that has just been opened, whereas a missed creation would keep the old subscription's age.
+  // Allow for an error in `clock_offset`, which may even describe a proxy's clock. The margin costs one extra request
+  // for a newly opened cursor. Without it, a re-created subscription could keep the age of the deleted one.
   constexpr Duration kClockMargin = std::chrono::minutes{2};
   const auto info_read_ms = info.at_ms + (clock_offset - kClockMargin).count();
   const TopicResponses responses(*this);

@@ -27,7 +27,7 @@ namespace tidemark::inventory {
 // once per process. Reading takes no lock.
 using InternedName = boost::flyweight<std::string>;
 
-// A packed response and the start of the poll that read it.
+// A response in compact encoding, and the start time of the poll that read it.
 template <class T, class Bytes = model::SharedBytes>
 struct Cached {
   model::Packed<T, Bytes> response;
@@ -61,7 +61,7 @@ class FirstReads {
   void on_queues_cleared() { queued_ = 0; }
   void on_queued(Kind kind) { queued_ |= kind; }
   void on_dequeued(Kind kind) { attempted_ |= kind; }
-  // Whether a request is queued, and none of its kind has been attempted.
+  // Whether the topic's first stats request or first internal-info request is still queued.
   bool is_pending() const { return (queued_ & ~attempted_) != 0; }
 
  private:
@@ -86,10 +86,11 @@ struct RestoredTopic {
   // The topic's last ledger, with its size. It is saved because the metadata store has no size for an open ledger.
   std::optional<model::Ledger> last_ledger = {};
   bool has_delayed_messages = false;
-  bool has_size = false;  // see history::TopicHistory::last_size
+  bool has_size = false;  // the state file has the topic's last known size
 };
 
-// The part of a cache entry that a healthy topic needs only after it is unloaded, reloaded or moved.
+// The fields of a cache entry that are allocated on demand to save memory. A healthy topic needs them only after it is
+// unloaded, reloaded or moved.
 struct RareTopicState {
   Schedule info_schedule;
   InternedName previous_owner;
@@ -128,9 +129,9 @@ struct TopicCacheEntry {
   bool changed = true;                // something other than the traffic has changed
   bool inspection_deferred = false;   // the topic is not inspected, because larger backlogs use up memory.max_bytes
   bool has_delayed_messages = false;  // some subscription had delayed messages in the latest stats
-  bool among_largest = false;         // see TopicIngester::schedule_largest_topics()
+  bool among_largest = false;         // the topic holds a large share of the cluster's acknowledged data
   bool may_need_protection = false;   // a response suggests that cleanup must skip the topic
-  bool previewed = false;             // see TopicViews::keep_newly_read()
+  bool previewed = false;             // the topic was already part of a scan's partial results
   FirstReads first_reads;
 
   // Values derived from the latest broker stats, so that scheduling need not unpack them.
@@ -148,7 +149,8 @@ struct TopicCacheEntry {
   model::OptionalInt64 missing_since_ms;
 
   Cached<pulsar::BrokerStatsTopic> broker_stats;
-  // Topics are inspected in name order, and neighbors such as partitions have similar responses.
+  // These two responses are stored as differences from another topic's response. That saves memory, because topics are
+  // read in name order and neighbors, such as partitions, are similar.
   Cached<pulsar::TopicStats, model::DeltaBytes> stats;
   Cached<pulsar::InternalStats, model::DeltaBytes> internal;
   Cached<pulsar::InternalInfo> info;
@@ -158,7 +160,7 @@ struct TopicCacheEntry {
   // The low point of each subscription's backlog, to detect backlogs that do not shrink. Either empty or in the same
   // order as the subscriptions in `broker_stats`.
   model::Packed<std::vector<BacklogFloor>> backlog_floors;
-  // Consumers that were read since the topic was last evaluated. Only the history keeps them after that.
+  // Consumer identities that were read since the topic was last evaluated. The evaluation moves them to the history.
   model::Packed<pulsar::EncodedConsumers> new_consumers;
 
   // The first call of mutable_rare() allocates. Until then, rare() returns default values.
@@ -178,6 +180,7 @@ struct TopicCacheEntry {
   // Whether the state file has no size for this topic. Such topics are read first, because the storage totals lack
   // them.
   bool lacks_saved_size() const { return !restored.unpack().has_size; }
+  // Whether the topic looks unhealthy, so that its stats and internalStats are requested periodically.
   bool is_candidate() const { return schedule.reason != InspectionReason::kNone; }
   // Whether the topic's metadata has been deleted, that is, internal-info returned "not found" in two polls. A metadata
   // store outage causes the same response, so the store must also have been readable since the first of them.
@@ -194,7 +197,7 @@ struct TopicCacheEntry {
   // should be requested immediately. If the consumers have changed, they are read from `json` unless it is empty.
   bool ingest_broker_stats(pulsar::BrokerStatsTopic response, const std::string& broker, TimeMs at,
                            Duration age = Duration{60000}, std::string_view json = {});
-  // Records that `broker` reported the stored broker stats again.
+  // Records that `broker` has reported the topic again with unchanged stats.
   void confirm_broker_stats(const std::string& broker, TimeMs at);
   // Records that `broker` has the topic loaded, without storing statistics.
   void mark_loaded(const std::string& broker, TimeMs at);

@@ -43,14 +43,14 @@ bool has_durable_consumer(const pulsar::TopicStats& stats) {
                              [](const auto& item) { return item.durable && !item.consumers.empty(); });
 }
 
-// Schedules the next internal-info request after one has failed. If an inspection of the loaded topic has shown that
-// the previous response is outdated, that remains true until a request succeeds.
+// Schedules the next internal-info request after a failure. If the loaded topic's stats have shown that the cached
+// internal-info is outdated, the request stays `forced` until it succeeds.
 void schedule_after_failed_info(TopicCacheEntry& entry, TimeMs now, const RefreshIntervals& intervals, bool is_outage) {
   const bool is_outdated = entry.info.response && entry.rare().info_schedule.forced && !entry.missing_since_ms;
   schedule_after_info(entry, now, intervals);
   auto& schedule = entry.mutable_rare().info_schedule;
   schedule.forced = is_outdated;
-  // The topic must not stay unknown for long after an outage has ended.
+  // Retry soon, so that the topic's state does not stay unknown for long after an outage has ended.
   if (is_outage || is_outdated) schedule.interval = std::min(intervals.info, intervals.anomaly);
 }
 
@@ -84,7 +84,8 @@ void TopicIngester::count_if_unanalyzed(const std::string& topic) {
     return;
   const std::string ns(model::namespace_of(model::scalable_name_of(topic)));
   if (!options.scope.owns_namespace(ns)) return;
-  // Forged names must not fill the memory, so they are counted without their namespace.
+  // Count the topic under "" if its namespace name is very long or there are too many namespaces, so that a malicious
+  // response cannot exhaust the memory.
   ++state_.unanalyzed_topics[ns.size() < 256 && state_.unanalyzed_topics.size() < 1000 ? ns : ""];
   state_.unanalyzed_example = topic;
 }
@@ -100,7 +101,7 @@ std::size_t TopicIngester::ingest_unchanged(const std::string& broker, std::stri
   auto* entry = state_.topics.find_reported(broker, topic);
   if (entry == nullptr) return 0;
   if (!entry->fingerprint.matches_start_of(text) || entry->owner != broker) {
-    // The caller now decodes the topic, which takes long enough to load its previous stats into the CPU cache.
+    // The topic has changed. Prefetch its previous stats into the CPU cache while the caller decodes the new JSON.
     entry->broker_stats.response.prefetch();
     return 0;
   }
@@ -161,7 +162,8 @@ void TopicIngester::apply_summary(TopicCacheEntry& entry, const std::string& bro
   const auto epoch = entry.epoch;
   const bool is_new = !entry.broker_stats.response && entry.restored.unpack().seen_ms == 0;
   const bool after_gap = is_after_gap(entry);
-  // A one-time scan saves nothing, and does not show the consumers of subscriptions that have caught up.
+  // Skip decoding the consumer identities if they are not needed. A one-time scan shows them only for subscriptions
+  // with a backlog.
   if (!state_.options.remember_consumers || (state_.options.single_scan && topic.backlog_bytes <= 0)) json = {};
   const bool changed = entry.ingest_broker_stats(std::move(topic), broker, now, state_.topology.stats_period(), json);
   if (state_.options.replay) return;
@@ -195,8 +197,8 @@ Result<void> TopicIngester::ingest(const model::Exchange& exchange, const pulsar
 Result<void> TopicIngester::ingest_stats(TopicCacheEntry& entry, const model::Exchange& exchange) {
   auto stats = pulsar::decode_topic_stats(exchange.body);
   if (!stats) ++entry.schedule.failures;
-  // Replay needs the refresh interval too, because it determines how long a response counts as fresh. A second response
-  // in one poll only adds the age of the backlog.
+  // Update the schedule even in a replay, because the refresh interval determines how long a response counts as fresh.
+  // Skip a second stats response in the same poll, which only adds the age of the backlog.
   if (entry.stats.at_ms != state_.now) schedule_after_inspection(entry, state_.now, intervals_.of(entry));
   if (!stats) return stats.error();
   if (auto fits = reserve_excess(state_, entry, pulsar::Endpoint::kStats, *stats); !fits) return fits;
@@ -221,7 +223,8 @@ Result<void> TopicIngester::ingest_internal(TopicCacheEntry& entry, const model:
   const bool per_topic = state_.access.is_per_topic();
   entry.may_need_protection |=
       !pulsar::shadow_topics(*internal, state_.topology.defaults().cursor_names.replicator_prefix).empty();
-  // A migration to a scalable topic terminates the topic. A sidecar lists no topics, so it has no other sign of that.
+  // A terminated topic may have been migrated to a scalable topic. A sidecar reads no topic lists, so this is its only
+  // sign of a migration.
   if (internal->state == "Terminated" && !state_.options.scope.discovers() && state_.topology.has_scalable_topics())
     state_.scalable.expect(model::scalable_name_of(entry.name));
   entry.ingest_internal(std::move(*internal), state_.now);
@@ -257,16 +260,18 @@ Result<void> TopicIngester::ingest_info(TopicCacheEntry* entry, const model::Exc
 
 void TopicIngester::update_load_hint(TopicCacheEntry& entry, const pulsar::InternalInfo& info) {
   using pulsar::LoadHint;
-  // __change_events is read ahead of the rotation, so it does not count toward the time to read all topics.
+  // System topics do not count toward the time to read all topics, because __change_events is read out of turn.
   if (!entry.system) state_.sweep_timer.on_topic_read(state_.now, state_.previous_poll_ms, entry.info.at_ms);
   entry.load_hint = pulsar::infer_load_state(info);
-  // A property update can make a loaded topic look unloaded. Keep reading the stats of a topic that had consumers, at
-  // the risk of one load, so that a live subscription is not reported.
+  // An update of its properties can make a loaded topic's metadata look unloaded. Keep reading the stats of a topic
+  // that had consumers, so that an active subscription is not reported as inactive. At worst, this loads the topic
+  // once.
   if (entry.load_hint == LoadHint::kUnloaded && entry.stats.response &&
       has_durable_consumer(entry.stats.response.unpack()))
     entry.load_hint = LoadHint::kLoaded;
   if (entry.load_hint != LoadHint::kUnknown || state_.options.load_topics) return;
-  // These responses will not be refreshed, so their readers and counters would be reported forever.
+  // The topic may be unloaded, so its stats will not be requested again. Drop the cached stats, or their readers and
+  // counters would be reported forever.
   entry.has_delayed_messages = false;
   entry.stats = {};
   entry.internal = {};

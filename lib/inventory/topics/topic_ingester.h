@@ -21,9 +21,9 @@ class TopicIngester {
   // Call after all broker stats of a poll are ingested. Decides which broker owns each topic that moved but is still
   // reported by its previous broker.
   void resolve_owners();
-  // Call after resolve_owners(). Schedules the inspection of the topics whose acknowledged data is at least 2% of all
-  // loaded data, because only the ledger list and the topic's own policy tell why that data is kept. Of such a topic's
-  // partitions, those with at least 0.5% are inspected, and always the largest. That makes at most 250 inspections.
+  // Schedules stats requests for each topic whose acknowledged data is at least 2% of the size of all loaded topics.
+  // Only the topic's ledger list and policies show why that data is kept. Of a partitioned topic, the largest partition
+  // and those with at least 0.5% are read, so at most 250 reads result. Call after resolve_owners().
   void schedule_largest_topics();
 
   // Ingests a stats, internalStats or internal-info response with any status. Fails if the body is invalid.

@@ -32,8 +32,9 @@ class TopicPolicyCache {
   // Returns the names of the topics for which anything is stored.
   std::set<std::string> topics() const;
 
-  // Returns the policies of the topics that override their namespace or whose retention is unknown. Discards applied
-  // values that equal the inherited ones, so that those topics follow later changes of their namespace.
+  // Returns the policies of the topics that override their namespace or whose retention is unknown. A value read with
+  // applied=true is discarded if it equals the inherited value, so that the topic follows later changes of the
+  // namespace policy.
   Policies resolve(const Topology& topology);
   std::optional<std::int64_t> ttl_seconds(std::string_view topic) const;
 
@@ -43,7 +44,9 @@ class TopicPolicyCache {
   TimeMs disabled_ms() const { return disabled_ms_; }
 
  private:
-  std::map<pulsar::PolicyQuery, Policies> by_query_;  // if several set a policy, the first in this order applies
+  // The policies by the kind of query that returned them. If several kinds set the same policy, the lowest PolicyQuery
+  // wins.
+  std::map<pulsar::PolicyQuery, Policies> by_query_;
   std::map<std::string, bool> retention_read_;
   std::map<std::string, pulsar::Route> failed_;
   TimeMs disabled_ms_ = 0;

@@ -42,7 +42,7 @@ TopicCacheEntry* TopicTable::find_reported(const std::string& broker, std::strin
   auto& order = report_orders_[broker];
   auto* entry = order.predicted(topic);
   if (entry == nullptr) entry = find(topic);
-  // The limit matters only for a malformed response that repeats topics.
+  // Record no more topics than the table has. Only a malformed response that repeats topics reaches that limit.
   if (entry != nullptr && order.recorded() < size()) order.add(*entry);
   return last_reported_ = entry;
 }

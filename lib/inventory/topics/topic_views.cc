@@ -13,7 +13,7 @@ void TopicViews::reset(AssembleContext context, std::vector<std::string_view> sc
   entries_.clear();
   changes_.clear();
   is_preview_ = false;
-  last_view_.reset();  // another thread may be reading it by now
+  last_view_.reset();  // do not reuse the last view, which another thread may be reading
 }
 
 std::size_t TopicViews::add(TopicCacheEntry& entry) {
@@ -66,7 +66,8 @@ std::shared_ptr<const model::TopicView> TopicViews::peek(std::size_t index) {
   responses_.unpack(*entries_[index]);
   assemble_into(*last_view_, *entries_[index], responses_, context_);
   last_view_->segment_of = scalable_.topic_of_legacy(last_view_->name);
-  // The caller may keep the view, so it must not inherit the capacity of a much larger topic.
+  // The reused cursor list may have the capacity of a much larger topic. Shrink it, because the caller may keep the
+  // view.
   auto& cursors = last_view_->cursors;
   if (cursors.capacity() > 2 * cursors.size() + 2) cursors.shrink_to_fit();
   return last_view_;

@@ -20,17 +20,18 @@ class TopicViews final : public model::TopicSource {
   void reset(AssembleContext context, std::vector<std::string_view> scalable_names);
   // Appends a classic topic and clears its change flags. Topics must be added in name order. Returns its index.
   std::size_t add(TopicCacheEntry& entry);
-  // Keeps up to `count` classic topics that have been read and that no earlier call kept. Until reset(), view() changes
-  // nothing.
+  // Reduces the list for a scan's partial results: keeps up to `count` non-scalable topics that have been read and that
+  // no earlier call kept. Until reset(), view() behaves like peek().
   void keep_newly_read(std::size_t count);
 
   std::size_t size() const override { return entries_.size() + scalable_names_.size(); }
   std::string_view name(std::size_t index) const override {
     return index < entries_.size() ? entries_[index]->name : scalable_names_[index - entries_.size()];
   }
-  // Hands over the consumers that were read since the last call. Later views have no CursorView::consumer_identity.
+  // Builds the view of a topic, and moves the newly read consumer identities into it. A second view of the same topic
+  // therefore has no CursorView::consumer_identity.
   std::shared_ptr<const model::TopicView> view(std::size_t index) override;
-  // Like view(), but changes nothing. Only for a classic topic.
+  // Like view(), but leaves the consumer identities in the cache. The topic must not be scalable.
   std::shared_ptr<const model::TopicView> peek(std::size_t index);
   model::TopicChange change(std::size_t index) const override {
     return index < changes_.size() ? changes_[index] : model::TopicChange::kOther;
