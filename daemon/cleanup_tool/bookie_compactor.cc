@@ -26,7 +26,7 @@ Result<std::vector<bookie::Collector>> read_collectors(AdminSession& session, co
 
 std::string explain_skipped_compaction(const BookieReading& before, const BookieReading& now) {
   if (now.started_ms() != before.started_ms()) return "The bookie restarted during the compaction. Compact it again.";
-  // Each directory counts its own garbage collections.
+  // The bookie counts one garbage collection per ledger directory, so a finished run adds one for each directory.
   const auto collections = now.view.logs.collections.value_or(0) - before.view.logs.collections.value_or(0);
   if (collections < std::ssize(now.collectors)) {
     return "Garbage collection did not finish, probably because of a damaged entry log. Check the bookie's log. "
@@ -49,7 +49,8 @@ BookieCompactor::BookieCompactor(const CompactionContext& context, std::string n
 Result<void> BookieCompactor::read() {
   latest_ = read_bookie(context_->session, name_);
   if (first_.view.dir_usage_ratio.empty()) first_ = latest_;
-  // The live data serves as a lower bound for a directory's size. A removal lowers it, so keep the first reading.
+  // The safety check uses a directory's live bytes as a lower bound for its disk size. Removing subscriptions lowers
+  // the live bytes but not the disk size, so keep the first reading if it is larger.
   for (const auto& [directory, bytes] : first_.view.dir_live_bytes)
     latest_.view.dir_live_bytes[directory] = std::max(latest_.view.dir_live_bytes[directory], bytes);
   if (auto recorded = record_full_disk(); !recorded) return recorded;
@@ -104,18 +105,19 @@ Result<void> BookieCompactor::advance(Goal goal) {
   if (is_compacted_ || !failure_.empty()) return {};
   if (auto started = is_running() ? Result<void>{} : start(goal); !started || !is_running()) return started;
   if (auto finished = finish(Pass::kMajor, goal); !finished || is_running() || !failure_.empty()) return finished;
-  // A forced compaction runs even while compaction is suspended. Resume only after it has freed space, because the
-  // bookie suspends compaction again as long as its disk is nearly full.
+  // Resume the bookie's suspended compaction only now that the forced run has freed space. A nearly full bookie would
+  // suspend it again, and the forced run ignores the suspension.
   if (auto resumed = check().is_safe() ? resume() : Result<void>{}; !resumed) return resumed;
   is_compacted_ = failure_.empty();
   return {};
 }
 
-// Forces a major compaction if it is safe now, or once the unused entry logs are gone.
+// Forces a major compaction if that is safe. If the disk has too little room, first lets the bookie delete the entry
+// logs that have no live data, and checks again.
 Result<void> BookieCompactor::start(Goal goal) {
   if (auto done = read(); !done) return done;
   if (!check().is_safe() && !check().may_delete_unused_logs()) return {};
-  // A bookie ignores the request while a garbage collection is running, so wait until it is idle.
+  // A bookie ignores a compaction request while a garbage collection is running, so wait until the bookie is idle.
   const auto is_idle = wait(BookieReading(latest_), {}, goal);
   if (!is_idle) return is_idle.error();
   if (!*is_idle) return {};
@@ -125,8 +127,8 @@ Result<void> BookieCompactor::start(Goal goal) {
     if (auto finished = finish(Pass::kDeleteOnly, Goal::kEnd); !finished) return finished;
   }
   if (auto measured = measure_writes(); !measured || !check().is_safe()) return measured;
-  // With isForceGCAllowWhenNoSpace, the bookie may run its own garbage collection in place of the requested one. That
-  // one does not compact while compaction is suspended, so resume first.
+  // With isForceGCAllowWhenNoSpace, the bookie may run its own garbage collection in place of the forced one. Its own
+  // run does not compact while compaction is suspended, so resume compaction first.
   if (latest_.view.compaction.forced_when_full == true) {
     if (auto resumed = resume(); !resumed || !failure_.empty()) return resumed;
   }
@@ -149,7 +151,8 @@ Result<void> BookieCompactor::measure_writes() {
 Result<void> BookieCompactor::force(Pass pass) {
   print(pass == Pass::kMajor ? "major compaction" : "deleting unused entry logs to make room");
   const auto json = fmt::format(R"({{"forceMajor":{0},"forceMinor":{0}}})", pass == Pass::kMajor);
-  forced_at_ = latest_;  // set even if the response is lost, because the run may have started
+  // Mark the run as started before sending the request, because the bookie may start it even if the response is lost.
+  forced_at_ = latest_;
   auto sent = put("compact", "/api/v1/bookie/gc", json);
   if (!failure_.empty()) forced_at_.reset();
   return sent;
@@ -167,7 +170,7 @@ Result<void> BookieCompactor::finish(Pass pass, Goal goal) {
   const bool skipped =
       pass == Pass::kMajor && !std::ranges::equal(before.collectors, latest_.collectors, has_compacted);
 
-  // The next disk check updates the usage metrics and the read-only state.
+  // Wait for the bookie's next disk check, which updates its usage metrics and its read-only state.
   const auto disk_check = std::min(cleanup::disk_check_interval_of(before.view), kMaxDiskCheck);
   if (auto paused = context_->pause(disk_check + disk_check / 10); !paused) return paused;
   forced_at_.reset();

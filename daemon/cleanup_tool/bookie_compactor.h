@@ -16,13 +16,13 @@
 
 namespace tidemark::daemon {
 
-// What the compactors of one run share.
+// The connection, audit log and output that all BookieCompactors of one tidemark-cleanup run share.
 struct CompactionContext {
   AdminSession& session;
   cleanup::AuditLog* audit;             // null in a dry run
   std::function<bool(Duration)> sleep;  // returns false after Ctrl-C
   std::ostream& out;                    // receives progress
-  std::string curl_command;             // see curl_command_of()
+  std::string curl_command;             // "curl" and its proxy options, for printed commands
 
   // Sleeps, and returns kCancelled after Ctrl-C.
   Result<void> pause(Duration length) const;
@@ -36,12 +36,13 @@ class BookieCompactor {
   // `context` must outlive the compactor.
   BookieCompactor(const CompactionContext& context, std::string name, cleanup::BookieRecord record);
 
-  // Reads the bookie's state. Records a full disk and the size of its other files in the audit log, for later runs.
+  // Reads the bookie's state. For later runs, records in the audit log whether the disk is full, and how much space is
+  // used outside the closed entry logs.
   Result<void> read();
   // Takes into account that a removal is about to free `bytes` on this bookie.
   void expect_removal(std::int64_t bytes);
 
-  // Waits until the bookie's current run has ended.
+  // Waits until the bookie's current garbage collection has ended.
   Result<void> wait_until_idle();
   // Like compact(), but returns as soon as the bookie is writable.
   Result<void> make_writable();
@@ -49,11 +50,11 @@ class BookieCompactor {
   Result<void> compact();
 
   const std::string& name() const { return name_; }
-  // The first reading that has a disk usage, and the latest reading.
+  // first() is the earliest reading of the bookie that has a disk usage, and latest() is the most recent reading.
   const BookieReading& first() const { return first_; }
   const BookieReading& latest() const { return latest_; }
   cleanup::CompactionCheck check() const;
-  // Why the bookie is not compacted and what to do, or empty. Not escaped.
+  // Returns why the bookie is not compacted and how to fix that, or an empty string. Escape it before printing.
   std::string refusal() const;
 
   // Whether a major compaction was requested.
@@ -65,7 +66,9 @@ class BookieCompactor {
   }
 
  private:
+  // When to stop waiting: when the garbage collection ends, or as soon as the bookie is writable.
   enum class Goal : std::uint8_t { kEnd, kWritable };
+  // What a forced garbage collection does: only delete the entry logs without live data, or also compact.
   enum class Pass : std::uint8_t { kDeleteOnly, kMajor };
 
   Result<void> advance(Goal goal);
@@ -78,6 +81,7 @@ class BookieCompactor {
   Result<void> put(std::string_view event, const std::string& path, const std::string& json);
   Result<void> record_full_disk();
   Result<void> record_other_bytes();
+  // True if the bookie's disk has been recorded as full since the bookie last started.
   bool was_full() const;
   void print(const std::string& text) const;
 
@@ -87,9 +91,10 @@ class BookieCompactor {
   std::optional<double> expected_usage_;
   BookieReading first_;
   BookieReading latest_;
-  std::optional<BookieReading> forced_at_;  // the reading before the forced run, until that run has ended
-  std::string failure_;                     // why a request or a forced run failed, and the fix
-  double written_bytes_per_second_ = 0;     // the bookie's write rate just before the compaction
+  // The bookie's state just before the forced garbage collection. Set only until that collection has ended.
+  std::optional<BookieReading> forced_at_;
+  std::string failure_;                  // why a request or a forced run failed, and the fix
+  double written_bytes_per_second_ = 0;  // the bookie's write rate just before the compaction
   bool has_deleted_logs_ = false;
   bool was_forced_ = false;
   bool is_compacted_ = false;

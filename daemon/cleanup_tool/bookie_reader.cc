@@ -12,7 +12,8 @@ bool BookieReading::is_suspended() const {
   return view.compaction.major_suspended == true || view.compaction.minor_suspended == true;
 }
 
-// Without JVM metrics, use the time of the last major compaction. A bookie initializes it with its start time.
+// If the JVM metrics give no start time, use the time of the last major compaction: until its first major compaction, a
+// bookie reports its start time there.
 TimeMs BookieReading::started_ms() const {
   if (view.started_ms) return *view.started_ms;
   return !collectors.empty() && collectors.front().major_runs == 0 ? collectors.front().major_ms : 0;
@@ -42,7 +43,8 @@ BookieReading read_bookie(AdminSession& session, const std::string& name) {
   }
   auto& view = reading.view = known.views().front();
   if (!reading.error.empty()) view.capacity_bytes.reset();
-  // The metrics are as old as the last disk check. The admin API is current, but sums up all directories.
+  // With one ledger directory, prefer the admin API's disk usage, which is current but sums up all directories. The
+  // metrics are only updated at each disk check.
   if (view.has_admin_api() && view.free_bytes && view.dir_usage_ratio.size() == 1)
     view.dir_usage_ratio.begin()->second = bookie::Info{*view.free_bytes, *view.capacity_bytes}.usage_ratio();
   return reading;

@@ -18,7 +18,7 @@
 namespace tidemark::daemon {
 namespace {
 
-// Prints each distinct note once, with the names of its bookies.
+// Formats the note that `note_of` returns for each bookie. Bookies with the same note share one line.
 std::string format_notes(const std::vector<BookieCompactor>& bookies,
                          const std::function<std::string(const BookieCompactor&)>& note_of) {
   std::vector<cleanup::BookieNote> notes;
@@ -61,7 +61,8 @@ std::string note_after_compaction(const BookieCompactor& bookie) {
   if (bookie.check().needs_restart() || !latest.error.empty()) return bookie.refusal();
   std::vector<std::string> steps;
   if (!bookie.is_compacted()) steps.emplace_back("Not compacted yet.");
-  // If the bookie was read-only from the start, give this advice only after a compaction has failed to help.
+  // Explain how to make the bookie writable if it became read-only during this run, or if it is still read-only after
+  // its compaction.
   if (latest.is_read_only() && (bookie.is_compacted() || bookie.became_read_only()))
     steps.push_back(cleanup::read_only_advice(latest.view));
   if (latest.is_suspended() && !bookie.check().is_safe())
@@ -172,7 +173,7 @@ std::string BookieSet::removal_warning() const {
   std::string commands;
   for (const auto& bookie : bookies_) {
     if (note_of(bookie).empty()) continue;
-    if (!bookie.latest().view.compaction.major_suspended)  // before BookKeeper 4.16
+    if (!bookie.latest().view.compaction.major_suspended)  // bookies before 4.16 cannot suspend compaction
       return text + "To prevent that, first set isForceGCAllowWhenNoSpace=false, and restart one bookie at a time.\n";
     commands += fmt::format(
         "  {} --fail -X PUT -d '{{\"suspendMajor\":true,\"suspendMinor\":true}}' {}\n", context_->curl_command,
@@ -266,7 +267,7 @@ Result<void> BookieSet::compact_all() {
     if (auto done = bookie.make_writable(); !done) return done;
     if (auto harmless = check_outcome(bookie); !harmless) return harmless;
   }
-  // Let the running compactions end before the next one starts. An interrupted cleanup may also have left one.
+  // Wait for running compactions before starting another. An earlier, interrupted cleanup may also have started one.
   for (auto& bookie : bookies_) {
     if (bookie.is_running()) {
       if (auto done = bookie.compact(); !done) return done;

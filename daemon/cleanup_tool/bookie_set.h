@@ -27,21 +27,22 @@ class BookieSet {
 
   // Refreshes the readings of the bookies that responded before.
   Result<void> read_again();
-  // True if the size of a removal can change what the other methods return.
+  // True if the safety verdict or the warning for any bookie depends on the size passed to expect_removal().
   bool depends_on_removal() const;
   // Takes into account that a removal is about to free `freed_bytes`, counting all copies.
   void expect_removal(std::int64_t freed_bytes);
 
-  // Warns about the bookies that a removal makes compact on their own, and says how to prevent that.
+  // Returns a warning about the bookies that would start compacting on their own once subscriptions are removed, and
+  // how to prevent that.
   std::string removal_warning() const;
-  // True if one of those compactions could destroy messages.
+  // True if removing subscriptions would make a bookie start a compaction that could destroy messages.
   bool removal_risks_data() const;
   // Describes what compact() would do, and how to fix each bookie that it would refuse.
   std::string preview() const;
   // Returns how to fix each bookie that must not be compacted now.
   std::string refusals() const;
-  // Returns the advice to restart each bookie whose open entry log may be damaged. After a removal, such a bookie would
-  // accept writes again.
+  // Returns the advice to restart each bookie whose open entry log may be damaged. Once a removal frees space, such a
+  // bookie would append new messages to the damaged log.
   std::string restart_advice() const;
   // Returns the next step for each bookie that was writable when it was first read, and is read-only now.
   std::string newly_read_only() const;

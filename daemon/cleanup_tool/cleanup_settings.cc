@@ -57,7 +57,7 @@ Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, cons
   if (has_credentials && !arguments.url.empty() && !is_same_server(recorded->url, arguments.url)) return other_server;
   if (!source.proxy_url.empty() && arguments.url == source.url && !given.sets_key("clusters.0.proxy_url") &&
       given.config.empty()) {
-    // An edited plan must not divert the configuration's credentials.
+    // Do not send configured credentials through a proxy that only the plan names, because a plan can be edited.
     if (has_credentials) {
       return Error{Errc::kConfig,
                    fmt::format("{}: the plan's configuration has credentials, but the proxy is only in the plan. To "
@@ -73,7 +73,7 @@ Result<CleanupSettings> CleanupSettings::load(const ConfigArguments& given, cons
   const bool needs_history = given.sets_key("state.path") || !source.state.empty();
   auto cluster = chosen_cluster(*all, arguments);
   if (!cluster) return cluster.error();
-  // --set may have changed the URL.
+  // Check again that the credentials go to their configured server, because --set may have changed the URL.
   if (has_credentials && !is_same_server(recorded->url, cluster->url)) return other_server;
   const bool has_own_bookies =
       given.sets_key(".bookies.") || (!given.config.empty() && cluster->bookies != settings::Bookies{});

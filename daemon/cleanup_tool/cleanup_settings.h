@@ -11,8 +11,9 @@ namespace tidemark::daemon {
 
 // The settings of one run of tidemark-cleanup.
 struct CleanupSettings {
-  // Uses the URL, proxy, configuration, state directory and bookies of `source`, unless `given` overrides them. Returns
-  // kConfig if the recorded configuration is missing, or if its credentials would go to another URL than its own.
+  // Combines the settings recorded in the plan (`source`) with the command line (`given`), which takes precedence.
+  // Returns kConfig if the plan's configuration file is missing, or if that file's credentials would go to another
+  // server than the one it names.
   static Result<CleanupSettings> load(const ConfigArguments& given, const cleanup::PlanSource& source);
 
   // Returns the shell command that compacts this cluster's bookies without a plan. An empty `audit_log` is omitted.

@@ -43,7 +43,7 @@ Result<const history::History*> DaemonHistory::current() {
 
 DaemonHistory::Version DaemonHistory::version() const {
   namespace fs = std::filesystem;
-  // For a missing file, the calls below return fixed error values, which also work as a version.
+  // Errors are ignored: for a missing file these calls return constants, so the version changes when the file appears.
   std::error_code ignored;
   return {fs::last_write_time(path_, ignored), fs::file_size(path_, ignored), fs::status(path_, ignored).permissions()};
 }

@@ -13,15 +13,16 @@
 
 namespace tidemark::daemon {
 
-// The daemon's history of a plan's topics. It follows the state file, because a review or a cleanup can take hours.
-// Not thread-safe.
+// The cursor history that `tidemark serve` has saved for a plan's topics. It is reloaded when the state file changes,
+// because a review or a cleanup can take hours. Not thread-safe.
 class DaemonHistory {
  public:
-  // An empty `path` means that there is no state file. Unless `is_required`, the file may also be missing from a
-  // directory without state files, as when a configuration is used on another host. `plan` must outlive this object.
+  // `path` is the state file, or empty if there is none. Unless `is_required` is set, a missing file is accepted if its
+  // directory has no state files at all, as on a host without the daemon. `plan` must outlive this object.
   DaemonHistory(std::string path, bool is_required, const cleanup::Plan& plan);
 
-  // Reads the file, and returns a sentence on which history is checked. Returns kConfig if it is unreadable or damaged.
+  // Reads the state file, and returns a message that tells the user whether its history is used. Returns kConfig if the
+  // file is unreadable or damaged.
   Result<std::string> load();
 
   // Calls load() if the file has changed. The result is valid until the next call.

@@ -39,8 +39,8 @@ namespace {
 using cleanup::Outcome;
 using SteadyClock = std::chrono::steady_clock;
 
-constexpr int kIncomplete =
-    1;  // exit code: a check, removal or compaction failed or was refused, or the run stopped early
+// The exit code if a check, removal or compaction failed or was refused, or if the run stopped early.
+constexpr int kIncomplete = 1;
 
 std::atomic<bool> interrupted{false};
 
@@ -52,7 +52,8 @@ void on_signal(int number) {
 
 void handle_signals() {
   for (const int number : {SIGINT, SIGTERM, SIGHUP, SIGPIPE}) {
-    if (std::signal(number, on_signal) == SIG_IGN) static_cast<void>(std::signal(number, SIG_IGN));  // as under nohup
+    // Keep ignoring a signal that was ignored at startup, such as SIGHUP under nohup.
+    if (std::signal(number, on_signal) == SIG_IGN) static_cast<void>(std::signal(number, SIG_IGN));
   }
 }
 
@@ -91,7 +92,8 @@ class Cleanup {
         options_{{}, std::bind_front(&DaemonHistory::current, &history_), sleep_for},
         context_{session, nullptr, sleep_for, std::cout, curl_command_of(settings.cluster)} {}
 
-  // Does everything that precedes the first change to the cluster.
+  // Verifies the cluster and reads the bookies. With --apply, also opens the audit log and gets the user's
+  // confirmation. Changes nothing in the cluster.
   Result<void> prepare() {
     if (auto connected = has_plan() ? connect() : Result<void>{}; !connected) return connected;
     if (auto opened = arguments_.apply ? open_audit_log() : Result<void>{}; !opened) return opened;
@@ -149,8 +151,8 @@ class Cleanup {
     return (has_plan() ? arguments_.plan : "tidemark-cleanup") + ".audit.jsonl";
   }
 
-  // Also reads the bookies without --compact, because a removal can make them compact on their own. It skips that if
-  // `tidemark plan` could not reach them, because each would cost a timeout.
+  // Finds and reads the bookies, even without --compact, because a removal can make them compact on their own. Without
+  // a compaction, does nothing if `tidemark plan` got no disk usage, because each unreachable bookie costs a timeout.
   Result<void> find_bookies() {
     if (!compacts() && !plan_.disk) return {};
     auto records = cleanup::read_bookie_records(audit_log_path());
@@ -185,8 +187,8 @@ class Cleanup {
     return Error{Errc::kConfig, "nothing was removed. " + std::string(kRemovalRefused)};
   }
 
-  // With --yes, prints the effects on the bookies instead of asking for confirmation. A dry run doubles the requests,
-  // so it is made only if those effects depend on the freed bytes.
+  // With --yes, prints how the cleanup affects the bookies instead of asking for confirmation. Computing the freed
+  // bytes takes a dry run, which doubles the requests, so that is done only if the effects depend on the size.
   Result<void> announce(Preview& preview) {
     cleanup::Tally removal{
         static_cast<std::size_t>(std::ranges::count_if(plan_.removals(), &cleanup::PlannedRemoval::approved)), {}};
@@ -355,7 +357,8 @@ class Cleanup {
     for (const auto& ns : namespaces) std::cout << expiration_advice(ns) << std::flush;
   }
 
-  // Scans the namespace, because the plan does not list every subscription without a consumer.
+  // Returns advice to set a subscription expiration time for `ns`, or an empty string if that may be unsafe. This needs
+  // a new scan, because the plan does not list every subscription without a consumer.
   std::string expiration_advice(const std::string& ns) const {
     auto settings = settings_.all;
     settings.poll.load_topics = false;
@@ -381,7 +384,7 @@ class Cleanup {
   cleanup::ExecuteOptions options_;
   std::optional<cleanup::WriteAccess> access_;  // empty in a dry run
   CompactionContext context_;
-  std::optional<BookieSet> bookies_;  // empty if they were not read
+  std::optional<BookieSet> bookies_;  // empty if the bookies were not read
   bool is_refused_ = false;
   std::set<const cleanup::PlannedRemoval*> removed_;
   std::set<std::string_view> partly_cleaned_namespaces_;
@@ -392,7 +395,8 @@ Result<int> run_cleanup(const CleanupArguments& arguments) {
   if (arguments.plan.empty() && !arguments.compact)
     return Error{Errc::kConfig, "a plan or --compact is required; see tidemark-cleanup --help"};
   if (!(arguments.rate >= 0.001)) return Error{Errc::kConfig, "--rate: must be at least 0.001"};  // also rejects NaN
-  // A broker that does not delete the ledgers at once does so at its next retention check, within two minutes.
+  // By default, --compact waits longer for ledger deletion: a broker that does not delete the ledgers at once does so
+  // at its next retention check, within two minutes.
   const auto* default_wait = arguments.compact ? "3m" : "30s";
   const auto wait = parse_duration(arguments.wait.empty() ? default_wait : arguments.wait);
   if (!wait) return wait.error().at("--wait");

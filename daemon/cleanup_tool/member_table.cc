@@ -19,7 +19,8 @@ namespace {
 using cleanup::PlannedCursor;
 using cleanup::PlannedRemoval;
 
-// Adds up a value of all partitions. Returns nullopt if one is unknown, or if an edited plan makes the sum overflow.
+// Sums the field `value` over the subscription's partitions. Returns nullopt if any partition's value is unknown, or if
+// the sum overflows, which an edited plan can cause.
 std::optional<std::int64_t> total_of(const PlannedRemoval& member, std::optional<std::int64_t> PlannedCursor::* value) {
   std::int64_t total = 0;
   for (const auto& cursor : member.cursors) {
@@ -46,7 +47,7 @@ std::vector<std::string> values_of(const PlannedRemoval& member, TimeMs now) {
 std::vector<std::size_t> largest_first(const cleanup::PlannedGroup& group) {
   std::vector<std::size_t> order(group.members.size());
   std::iota(order.begin(), order.end(), std::size_t{0});
-  // A member of unknown size may be the largest.
+  // A subscription whose backlog size is unknown comes first, because it may be the largest.
   std::ranges::stable_sort(order, std::greater<>(), [&](std::size_t index) {
     return total_of(group.members[index], &PlannedCursor::backlog_bytes).value_or(INT64_MAX);
   });

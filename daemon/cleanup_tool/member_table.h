@@ -1,5 +1,5 @@
 #pragma once
-// The table of a group's members that the prompt shows. The functions are thread-safe.
+// The table of a group's subscriptions that tidemark-cleanup shows when it asks for approval. Thread-safe.
 
 #include <cstddef>
 #include <string>

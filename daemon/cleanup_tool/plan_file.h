@@ -18,7 +18,8 @@ class PlanFile {
   // the file is unchanged.
   Result<void> save();
 
-  // Returns kConfig if the file was edited after it was loaded. Such an edit may keep a subscription.
+  // Returns kConfig if the file was edited after it was loaded, because the user may have marked a subscription to
+  // keep.
   Result<void> check_unchanged() const;
 
   cleanup::Plan plan;

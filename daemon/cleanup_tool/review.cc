@@ -125,8 +125,8 @@ void approve_members(PlannedGroup& group) {
   for (auto& member : group.members) member.approved = !member.kept;
 }
 
-// Applies the words after `keep`: numbers from member_table(), or "none". Returns false and changes nothing if one is
-// invalid.
+// Handles the answer "keep 2 5", which excludes those rows of member_table() from the removal, and "keep none", which
+// includes all again. `words` follow "keep". Returns false and changes nothing if a word is invalid.
 bool keep_members(PlannedGroup& group, const std::vector<std::string>& words) {
   if (words == std::vector<std::string>{"none"}) {
     for (auto& member : group.members) member.kept = false;
@@ -183,7 +183,8 @@ class Review {
  private:
   enum class Step { kNext, kBack, kQuit };
 
-  // Returns the index of the next group to ask about, starting at `index`, and prints the answers that it skips.
+  // Returns the index of the next group to ask about, starting at `index`. Prints the saved answer of each skipped
+  // group.
   std::size_t next_unanswered(std::size_t index) const {
     for (; index < plan_.groups.size() && !asks_again_; ++index) {
       const auto& group = plan_.groups[index];
@@ -204,7 +205,8 @@ class Review {
     return index;
   }
 
-  // Returns the effects on the group's topics if its answer is `approved`. Leaves the approvals unchanged.
+  // Predicts the cleanup's effects on the group's topics, assuming that the group is approved or not, as `approved`
+  // says. Leaves the actual approvals unchanged.
   Result<Preview::Effects> effects_if(PlannedGroup& group, bool approved) {
     std::set<std::string_view> topics;
     std::vector<bool> before;
@@ -382,7 +384,8 @@ bool is_named_by(const std::string& glob, const PlannedGroup& group) {
   return glob == group.name || glob == group.members.front().group;
 }
 
-// Returns the members that an --approve glob matches. As a glob, the group name "web-*" would also match "web-admin".
+// Returns the subscriptions that an --approve glob selects. A glob that equals a group's name, such as "web-*", selects
+// only that group, and not an unrelated subscription such as "web-admin".
 std::vector<PlannedRemoval*> matches_of(const std::string& glob, cleanup::Plan& plan) {
   const bool is_group_name =
       std::ranges::any_of(plan.groups, [&](const auto& group) { return is_named_by(glob, group); }) ||

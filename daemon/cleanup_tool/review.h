@@ -1,5 +1,5 @@
 #pragma once
-// The ways in which a person approves removals, apart from editing the plan.
+// Lets the user approve removals with --approve or at an interactive prompt.
 
 #include <cstdint>
 #include <functional>
@@ -23,17 +23,16 @@ Result<std::string> approve_matching(const std::vector<std::string>& globs, Plan
 // Returns escaped lines that name the groups which this run leaves alone because their answer was never confirmed.
 std::string unconfirmed_text(const cleanup::Plan& plan);
 
-// Whether review_and_confirm() may add approvals.
+// Whether review_and_confirm() asks about each group, or only for the final confirmation.
 enum class Questions : std::uint8_t { kEachGroup, kOnlyConfirmation };
 
-// Returns escaped lines on what the approved removals and a compaction do to the bookies. An error refuses the
-// removals.
+// A callback that describes how the approved removals and a compaction affect the bookies, in lines ready to print. If
+// it returns an error, nothing is removed.
 using BookieCheck = std::function<Result<std::string>(const cleanup::Tally& removal)>;
 
-// With kEachGroup and a terminal as standard input, asks about each group that has no answer yet, and saves the answers
-// in `file`. Only such a review approves the unconfirmed answers of an earlier run. Then asks to confirm the approved
-// removals and what `check_bookies` describes. Returns kConfig if they are not confirmed. Writes to
-// standard error.
+// Asks the user, on standard error, to confirm the approved removals and their effects on the bookies. Returns kConfig
+// if the user does not confirm. With kEachGroup and a terminal as standard input, first asks about each unanswered
+// group and saves the answers in `file`. Only in that mode do "yes" answers from an earlier, unconfirmed run count.
 Result<void> review_and_confirm(PlanFile& file, Preview& preview, Questions questions,
                                 const BookieCheck& check_bookies);
 

@@ -46,12 +46,14 @@ Result<std::unique_ptr<AdminSession>> AdminSession::create(const settings::Setti
   session->fetcher_.emplace(session->io_.get_executor(), *session->client_, connection->credentials, connection->seed,
                             connection->bookies, settings.poll);
   session->admin_client_.emplace(*session->fetcher_, session->no_observer_, settings.poll.request_timeout, limits);
-  // Follow no redirect to another host before read_broker_list() has run.
+  // Send requests to the configured URL, and follow redirects only to listed brokers. The broker list is empty until
+  // read_broker_list() runs, so until then a redirect cannot take the credentials to another host.
   session->fetcher_->route_through_seed(true, /*has_broker_list=*/true);
   return session;
 }
 
-// run_blocking() would replace the caller's signal handlers, which let a removal finish after Ctrl-C.
+// This does not use run_blocking(), which installs its own signal handlers. The handlers of tidemark-cleanup must stay,
+// so that a removal can finish after Ctrl-C.
 void AdminSession::wait_for_completion(boost::asio::awaitable<void> work) {
   auto result = boost::asio::co_spawn(io_, std::move(work), boost::asio::use_future);
   io_.restart();
@@ -87,7 +89,8 @@ std::string AdminSession::broker_metric(const std::string& broker, std::string_v
   if (without_metrics_.contains(broker)) return {};
   if (!has_broker_list_) wait_for_completion(read_broker_list());
   std::string found;
-  // The response can have hundreds of megabytes, so it is filtered as it arrives, with the limits of broker stats.
+  // A broker's /metrics can have hundreds of megabytes, so filter the lines as they arrive. Endpoint::kBrokerStats
+  // selects the request limits for such large responses.
   const auto read = [&](model::Target target) {
     constexpr std::size_t kMaxLineBytes = 4096;
     std::string line;
@@ -125,7 +128,7 @@ boost::asio::awaitable<cleanup::Reply> AdminSession::fetch_from_any_broker(http:
   const collect::QueueId queue{seed_.authority()};
   auto status = collect::JobStatus::kDone;
   auto reply = co_await fetch(method, path, queue, &status);
-  // The redirect may lead to a broker that is not known yet.
+  // A rejected redirect may lead to a broker that is not in the broker list yet, so refresh the list and retry.
   const bool redirect_rejected = reply.status == 0 && reply.error.code() == Errc::kHttpStatus;
   if (!redirect_rejected) co_return reply;
   co_await read_broker_list();
@@ -148,7 +151,7 @@ std::map<std::string, Error> AdminSession::run_lookups(const std::vector<cleanup
   collect::Dispatcher dispatcher(io_.get_executor(), *admin_client_, progress);
   progress.show();
   wait_for_completion(dispatcher.run(std::move(jobs)));
-  io_.poll();  // A redraw that is already due cannot be cancelled.
+  io_.poll();  // Run a progress bar redraw that is already queued, because hide() cannot cancel it.
   progress.hide();
   return errors;
 }
@@ -173,7 +176,8 @@ boost::asio::awaitable<cleanup::Reply> AdminSession::fetch(http::Method method, 
   const collect::Call call{request, queue, http::append_to(reply.body), [&reply] { reply.body.clear(); }, method};
   const auto started = admin_client_->now();
   const auto response = co_await admin_client_->send(call);
-  // A long delay makes the cleanup repeat its checks. Ignore short ones, which are frequent under a rate limit.
+  // Count a request that was sent late, so that the cleanup repeats its now outdated safety checks. Ignore short
+  // delays, which are frequent under a rate limit.
   if (response.attempt.sent - started > std::chrono::seconds{2}) ++delays_;
   if (response.delivery == collect::Delivery::kPostponed) *status = collect::JobStatus::kPostponed;
   reply.may_repeat = response.delivery == collect::Delivery::kRepeatable;

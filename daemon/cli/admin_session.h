@@ -30,16 +30,16 @@ class AdminSession final : public cleanup::AdminApi {
   void wait_for_completion(boost::asio::awaitable<void> work) override;
   std::string broker_metric(const std::string& broker, std::string_view name) override;
   cleanup::Reply send(http::Method method, const std::string& path);
-  // Runs the lookups concurrently, and shows their progress if stderr is a terminal. Returns the errors by
-  // subject.
+  // Runs a plan's safety lookups concurrently, and shows their progress if stderr is a terminal. Returns the errors,
+  // keyed by topic or namespace.
   std::map<std::string, Error> run_lookups(const std::vector<cleanup::Lookup>& lookups);
 
   // Returns the "host:port" of each URL in clusters[].bookies.urls.
   std::vector<std::string> configured_bookies() const;
   // Returns the URL, without a path, of the bookie `name` ("host:port").
   std::string bookie_url(const std::string& name) const;
-  // Send a request to the bookie `name` ("host:port"), without credentials or a TLS client certificate. They follow no
-  // redirect.
+  // These two functions send a request to the bookie `name` ("host:port"). They use no credentials or TLS client
+  // certificate, and follow no redirects.
   cleanup::Reply get_from_bookie(const std::string& name, const std::string& path);
   cleanup::Reply put_to_bookie(const std::string& name, const std::string& path, const std::string& json);
 
@@ -49,7 +49,8 @@ class AdminSession final : public cleanup::AdminApi {
  private:
   boost::asio::awaitable<void> read_broker_list();
   boost::asio::awaitable<std::string> read_body(std::string path);
-  // Sends one request of a job. If it is postponed, sets `*status`, and the job's later requests are not sent.
+  // Sends one request of the job that owns `*status`. If the client postpones the request, `*status` becomes
+  // kPostponed, and later calls with that status send nothing.
   boost::asio::awaitable<cleanup::Reply> fetch(http::Method method, std::string path, collect::QueueId queue,
                                                collect::JobStatus* status);
   boost::asio::awaitable<cleanup::Reply> fetch_from_any_broker(http::Method method, std::string path);
@@ -62,6 +63,7 @@ class AdminSession final : public cleanup::AdminApi {
   std::int64_t delays_ = 0;
   std::set<std::string> without_metrics_;  // brokers whose /metrics request failed; it is not repeated
   std::string redirected_removal_;         // the path of the last DELETE whose redirect was rejected
+  // The cluster's configured URL.
   urls::Origin seed_;
   std::unique_ptr<http::Client> client_;
   std::optional<collect::Fetcher> fetcher_;

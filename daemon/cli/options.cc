@@ -44,7 +44,7 @@ Result<void> apply_credentials(const CredentialArguments& arguments, settings::C
     auth = {};
     auth.token_file = arguments.token_file;
   }
-  // A new key replaces other credentials, but keeps the configured issuer, audience and scope.
+  // --oauth2-key-file replaces any other credentials, but keeps the configured OAuth2 issuer, audience and scope.
   if (!oauth2.key_file.empty()) auth.oauth2 = std::exchange(auth, {}).oauth2;
   using settings::OAuth2;
   for (const auto field :
@@ -103,7 +103,7 @@ Result<void> apply_client_conf(settings::Settings& settings, const ConfigArgumen
   if (!conf) return conf.error();
   if (settings.clusters.empty()) settings.clusters.resize(1);
   auto* cluster = credentials_target(settings, common);
-  if (cluster == nullptr) return {};  // Reported together with the other credential flags.
+  if (cluster == nullptr) return {};  // apply_credential_flags() reports that no cluster is selected.
   // A URL on the command line overrides webServiceUrl, like --admin-url in pulsar-admin.
   if (common.url.empty() && !conf->url.empty() && !override_url(*cluster, conf->url)) {
     return Error{Errc::kConfig, path + " is for " + conf->url + ", but " + common.config + " is for " +

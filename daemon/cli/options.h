@@ -70,8 +70,8 @@ Result<settings::Cluster> chosen_cluster(const settings::Settings& settings, con
 // Returns kConfig if a name is malformed or if --tenant, --namespace and --topic contradict each other.
 Result<inventory::Filter> parse_filter(const FilterArguments& text);
 
-// Returns the credential options, and each --set for a cluster except those for its bookies, which a plan records.
-// Each is quoted for a shell and follows a space. They name files, and hold no secrets.
+// Returns the shell-quoted options that a suggested command needs to reach the same cluster, each after a space: the
+// credential options and each `--set clusters.*`. Omits bookie settings, which the plan records. Contains no secrets.
 std::string connection_options(const ConfigArguments& common);
 
 // Returns kUsage for an error in the arguments or a local file, and kUnreachable for any other.

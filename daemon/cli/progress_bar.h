@@ -13,7 +13,7 @@
 
 namespace tidemark::daemon {
 
-// The text of a progress bar before, while and after its queues run.
+// The labels that the progress bar shows before, while and after the queued requests are sent.
 struct ProgressLabels {
   std::string before = "Listing topics";
   std::string during = "Inspecting topics";
@@ -27,8 +27,8 @@ class ProgressBar : public collect::Observer {
   explicit ProgressBar(boost::asio::io_context& io, ProgressLabels labels = {})
       : timer_(io), labels_(std::move(labels)) {}
 
-  // Prints the lines that `preview` returns above the bar, at growing intervals and if they have changed. It is called
-  // every ten seconds, while a request from the queues is in flight. Its argument is the maximum width of a line.
+  // Sets a function that returns interim results in lines of at most `width` columns. It is called every ten seconds
+  // while queued requests are in flight. Changed results are printed above the bar, at growing intervals.
   void set_preview(std::function<std::string(std::size_t width)> preview) { preview_ = std::move(preview); }
 
   // Redraws the line periodically while `io` runs. Does nothing unless stderr is a terminal.

@@ -14,7 +14,7 @@ void ProgressEstimate::update(const std::string& queue, std::size_t completed, s
   auto& state = queues_[queue];
   auto& samples = state.samples;
   const auto total = completed + (samples.empty() ? 0 : samples.back().completed);
-  // The time in which a queue was empty says nothing about its rate.
+  // If the queue was empty, restart its rate measurement, so that the idle time does not lower the rate.
   if (state.remaining == 0) samples.clear();
   state.remaining = remaining;
   samples.push_back({now, total});

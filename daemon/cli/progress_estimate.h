@@ -20,8 +20,8 @@ class ProgressEstimate {
   // The completed share of the queue that is furthest behind, from 0 to 1. Empty until there are items.
   std::optional<double> fraction() const;
 
-  // The queues run in parallel, so this is the time that the slowest one needs at its rate of the last ten seconds.
-  // Empty while the rate of an unfinished queue is unknown.
+  // Returns how long the slowest queue still needs at its rate of the last ten seconds. The queues run in parallel.
+  // Returns nullopt while the rate of an unfinished queue is unknown.
   std::optional<Duration> time_left(Duration now) const;
 
  private:

@@ -24,7 +24,8 @@
 namespace tidemark::daemon {
 namespace {
 
-// Topics outside the filter are not restored, because they are not polled and totals would appear to drop.
+// Selects the topics whose history is read from the state file. Topics outside `filter` are left out, because the scan
+// does not poll them, so totals would appear to have dropped.
 state_file::TopicFilter topic_predicate(const inventory::Filter& filter) {
   if (!filter.is_set()) return {};
   return [&filter](std::string_view topic) { return filter.matches_topic(std::string(topic)); };
@@ -50,7 +51,8 @@ std::optional<std::string> discovery_error(const PollResult& result) {
   return std::nullopt;
 }
 
-// A scan that finds no topics must not report success if topic discovery failed or if the filter has a typo.
+// Returns an error if the scan found no topics because listing them failed, or because the filter names something that
+// does not exist. A cluster that is really empty is not an error.
 std::optional<Error> empty_scan_error(const inventory::Filter& filter, const PollResult& result) {
   const auto& snapshot = *result.snapshot;
   // A topic that is known only from the state file does not count as existing.
@@ -60,7 +62,7 @@ std::optional<Error> empty_scan_error(const inventory::Filter& filter, const Pol
   const auto unknown = [](const std::string& flag, const std::string& name) {
     return Error{Errc::kConfig, flag + ": '" + name + "' was not found in this cluster"};
   };
-  // The topics exist, but their kind is unsupported.
+  // It is not an error if the only topics found are of a kind that Tidemark cannot analyze.
   if (result.evaluation->coverage.listed > topics.topics) return std::nullopt;
   if (snapshot.namespaces.empty() && !snapshot.selection_note.empty())
     return Error{Errc::kConfig, "no namespace is selected. " + snapshot.selection_note};
@@ -76,7 +78,7 @@ std::optional<Error> empty_scan_error(const inventory::Filter& filter, const Pol
   return std::nullopt;
 }
 
-// Adds up the previews of a scan, each of which has different topics.
+// Ranks the subscription groups that a running scan has found so far. Each add() brings the results of further topics.
 class LargestGroups {
  public:
   void add(const results::Evaluation& preview) {
@@ -86,7 +88,7 @@ class LargestGroups {
     }
   }
 
-  // The text does not say "abandoned", because a preview has no history.
+  // Formats the largest groups. It does not call them abandoned, because interim results are evaluated without history.
   std::string text(std::size_t width) const {
     constexpr std::size_t kMaxGroups = 5;
     if (bytes_.empty()) return {};
@@ -113,7 +115,8 @@ boost::asio::awaitable<PollResult> resume_and_poll(ClusterMonitor* monitor) {
 }  // namespace
 
 std::string first_problem(const PollResult& result) {
-  // For a tenant admin, report a wrong tenant name in preference to the denied broker stats.
+  // Prefer an error from listing namespaces, which reveals a wrong tenant name. A tenant admin is always denied the
+  // broker stats, so that error would not help.
   for (const auto& [key, text] : result.problems) {
     if (key.endpoint == pulsar::Endpoint::kNamespaces) return text;
   }

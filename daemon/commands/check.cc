@@ -102,7 +102,7 @@ class EndpointObserver final : public collect::Observer {
   std::map<Endpoint, Responses> responses_;
 };
 
-// `problem` is the error of a failed request, with the broker's reason, or empty.
+// Returns why an endpoint failed the check. `problem` is the poll's error message for that endpoint, or empty.
 std::string describe_failure(const EndpointObserver::Responses& responses, const std::string& problem) {
   if (!responses.error.empty()) return report::escape_unprintable(responses.error);
   if (responses.denials > 0 && responses.status == 200) {
@@ -178,7 +178,7 @@ void print_bookies(const settings::Cluster& cluster, const PollResult& result, i
     std::cout << fmt::format("  -     {}\n", problem->second);
 }
 
-// Fails if the cluster cannot create ledgers.
+// Prints and counts a failure if the cluster has an outage, or too few writable bookies to create ledgers.
 void print_outage(const PollResult& result, int& failures) {
   const auto& evaluation = *result.evaluation;
   const auto shortage = std::ranges::find(evaluation.findings, "writable_bookies_low", &model::Finding::rule);
@@ -230,7 +230,8 @@ int check_cluster(const settings::Cluster& cluster, ClusterCheck& check) {
     if (const auto warning = version_warning(result.snapshot->version)) std::cout << "  " << *warning << "\n";
   }
   int failures = 0;
-  // If no request succeeded, all failures have one cause, such as a wrong CA. The broker's line below reports it.
+  // List the endpoints only if a request succeeded. Otherwise all failures share one cause, such as a wrong CA, which
+  // is printed with the broker below.
   const bool lists_endpoints = check.observer.any_succeeded();
   const bool uses_broker_stats = running->inventory().options().scope.sees_loaded_topics();
   const auto unused_endpoint = uses_broker_stats ? Endpoint::kLoadedTopics : Endpoint::kBrokerStats;

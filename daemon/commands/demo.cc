@@ -83,7 +83,8 @@ advice::Invocation demo_invocation(const DemoArguments& arguments, const sim::Ht
   return invocation;
 }
 
-// The demo usually runs from a build folder, where a shell would not find the programs.
+// Invites the user to try the suggested commands, and prints how to set PATH, because the demo usually runs from a
+// build directory.
 void print_how_to_try_commands() {
   std::cout << "\nTry the commands in a second terminal, and watch the disk usage in the web UI.\n";
   std::error_code error;
@@ -107,8 +108,9 @@ class Demo {
     // Do not simulate a hung broker when fast-forwarding, because its request timeouts take real time.
     scenario.scenarios.hung_broker = playback_clock_.has_value();
     if (!playback_clock_) {
-      scenario.world.step = std::chrono::minutes{10};                  // Longer simulation steps use less CPU.
-      scenario.world.settings.stats_period = std::chrono::seconds{5};  // The next poll then sees a cleanup.
+      scenario.world.step = std::chrono::minutes{10};  // Longer simulation steps use less CPU.
+      // Refresh the simulated broker stats often, so that the next poll shows the effect of a cleanup.
+      scenario.world.settings.stats_period = std::chrono::seconds{5};
     }
     cluster_.emplace(scenario, clock());
     sim::FrontOptions front_options;

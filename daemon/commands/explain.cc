@@ -49,7 +49,8 @@ std::vector<results::Group> matching_groups(const results::Evaluation& evaluatio
   return groups;
 }
 
-// A group spans its namespace, so a pattern needs a scan of the whole namespace.
+// Returns the topic or namespace to scan. A subscription pattern such as "web-*" needs the whole namespace, because its
+// group can have members on any topic there.
 Result<inventory::Filter> scope_of(const ExplainArguments& arguments) {
   if (std::ranges::count(arguments.topic, '/') == 1) return parse_filter({"", arguments.topic, ""});
   const auto topic = model::full_topic_name(arguments.topic);
@@ -63,7 +64,8 @@ Result<inventory::Filter> scope_of(const ExplainArguments& arguments) {
 
 int run(const ExplainArguments& arguments) {
   const auto is_url = [](std::string_view text) { return text.starts_with("http://") || text.starts_with("https://"); };
-  // A subscription can have a URL as its name, so reject that only if no cluster is given.
+  // Detect a cluster URL in the wrong position. A subscription can be named like a URL, so such a name is accepted if a
+  // cluster is also given.
   const bool has_cluster = !arguments.common.url.empty() || !arguments.common.config.empty();
   if (is_url(arguments.topic) || (is_url(arguments.subscription) && !has_cluster))
     return fail(Error{Errc::kConfig,
@@ -81,14 +83,14 @@ int run(const ExplainArguments& arguments) {
                           "' is not a persistent topic; use TENANT/NAMESPACE/TOPIC, or topic://... if it is scalable"});
   auto result = scan_once(*settings, *cluster, *filter);
   if (!result) {
-    // The scan reports a missing name as an error in --topic or --namespace, which this command does not have.
+    // Strip a leading "--topic:" or "--namespace:" from the scan's error, because `explain` has no such options.
     const auto text = result.error().text();
     return fail(Error{result.error().code(), text.substr(text.starts_with("--") ? text.find(' ') + 1 : 0)});
   }
   drop_bookie_problems(*result);
   for (const auto& line : result->problem_lines()) print_note(line);
   auto found = result->evaluation->find_subscription(topic, arguments.subscription);
-  // The scan includes the scalable topic only if the given topic has been migrated to it.
+  // If the topic has been migrated to a scalable topic, look for the subscription there.
   if (const auto migrated = model::scalable_name_of(topic); !found && result->evaluation->find_topic(migrated))
     found = result->evaluation->find_subscription(migrated, arguments.subscription);
   for (const auto& line : result->snapshot->not_seen) print_note(line);
@@ -101,7 +103,8 @@ int run(const ExplainArguments& arguments) {
     const auto error = filter->ns.empty() ? found.error()
                                           : result->evaluation->not_found(
                                                 {}, fmt::format("a match for '{}'", arguments.subscription), no_match);
-    // Broker stats lack the newest subscriptions, so any failed broker request can hide one.
+    // If a broker request failed, exit with a network error instead of "not found": the subscription may be too new to
+    // appear in the broker stats. A failed Prometheus query does not count.
     result->problems.erase(kRestoreProblem);
     return fail(Error{result->problem_lines().empty() ? error.code() : Errc::kNetwork, error.text()});
   }

@@ -44,7 +44,8 @@ bool has_unread_topics(const results::Evaluation& evaluation) {
   return evaluation.coverage.unknown > evaluation.totals().topics.inconclusive || evaluation.storage.lacks_topics();
 }
 
-// A topic can also be unknown without any failure, for example because it was loaded during the scan.
+// True if a failed request may have hidden subscriptions from the plan. An unevaluated topic alone does not prove a
+// failure, because it may have been loaded during the scan.
 bool has_failed_reads(const PollResult& result) {
   const auto hides_topics = [&](const auto& problem) {
     const auto& key = problem.first;
@@ -52,8 +53,8 @@ bool has_failed_reads(const PollResult& result) {
       return true;
     return key != kRestoreProblem && has_unread_topics(*result.evaluation);
   };
-  // HTTP 500 without a reason is not reported as a problem, because brokers also return it for a deleted topic. Detect
-  // it by a topic size that is missing without an explanation.
+  // `result.problems` omits an HTTP 500 without a reason, because brokers also return that for a deleted topic. Such a
+  // failure shows only as a missing topic size that `not_seen` does not explain.
   const bool has_unexplained_gap = result.evaluation->storage.lacks_topics() && result.snapshot->not_seen.empty();
   return has_unexplained_gap || std::ranges::any_of(result.problems, hides_topics);
 }
@@ -97,7 +98,8 @@ Result<cleanup::PlanOptions> plan_options(const PlanArguments& command) {
   return options;
 }
 
-// Adds the cluster's addresses and the state directory, and reads the data for protections that a scan omits.
+// Records the cluster's addresses and the state directory in `options`. Then sends the safety requests that a scan
+// omits, such as those that find functions, dead-letter topics and shadow topics.
 Result<void> add_lookups(const PlanArguments& command, const settings::Settings& settings, PlanInput& input,
                          cleanup::PlanOptions& options) {
   const auto cluster = chosen_cluster(settings, command.common).value();
@@ -107,7 +109,8 @@ Result<void> add_lookups(const PlanArguments& command, const settings::Settings&
   options.source.bookies = cluster.bookies;
   if (std::ranges::count(command.common.sets, "clusters.0.proxy_url=" + cluster.proxy_url) > 0)
     options.source.proxy_url = cluster.proxy_url;
-  // A configuration file may also be used on a host that has no state files.
+  // Record the state directory only if the command line names it or it has state files. The daemon's configuration may
+  // be in use on another host, where tidemark-cleanup would fail to find the history.
   const auto& state = settings.state.path;
   const bool uses_state = command.common.sets_key("state.path") ||
                           !state_file::StateFolder::other_file(state_file::StateFolder::file_in(state, "")).empty();
@@ -183,7 +186,8 @@ void carry_over_declines(const std::string& file, cleanup::Plan& plan) {
   }
 }
 
-// Copies a file that holds a person's answers to the first unused name of FILE.1, FILE.2 and so on.
+// If `file` is an earlier plan with the user's answers or edits, copies it to the first unused name of FILE.1, FILE.2
+// and so on.
 Result<void> back_up_answers(const std::string& file) {
   if (!cleanup::holds_answers(replaced_text(file))) return {};
   std::error_code error;

@@ -20,9 +20,11 @@ extern "C" [[gnu::weak]] void __lsan_do_leak_check();
 namespace tidemark::daemon {
 namespace {
 
-// Returns the arguments for the commands that the web UI suggests. They may run in another directory.
+// Returns the arguments for the commands that the web UI suggests. Paths are made absolute, because the user may run
+// the commands in another directory.
 advice::Invocation invocation_for_ui(const ServeArguments& arguments) {
-  // A configuration file can have several clusters, and its path may exist only in the daemon's container.
+  // Show a placeholder for the configuration file, whose path may exist only in the daemon's container. A URL cannot
+  // replace the file, which may list several clusters.
   if (!arguments.common.config.empty()) return {{}, {{"--config", "CONFIG_FILE"}}};
   static const Syntax kTakesPath("--(state|client-conf|.*-file)");
   auto invocation = arguments.invocation;
@@ -40,7 +42,8 @@ int run(const ServeArguments& arguments) {
   auto settings = load_settings(common);
   if (!settings) return fail(settings.error());
 #ifdef __GLIBC__
-  // By default, glibc raises this threshold over time. The large buffers of each poll then fragment the heap.
+  // Keep the mmap threshold at 1 MiB. By default glibc raises it over time, and the large buffers of each poll then
+  // fragment the heap.
   mallopt(M_MMAP_THRESHOLD, 1 << 20);  // NOLINT(concurrency-mt-unsafe)
   // With one heap for all threads, the inventory can reuse the memory that the evaluation thread has freed. This must
   // be set before the other threads start.

@@ -1,5 +1,6 @@
 #pragma once
-// Explains the access mode and the side effects of polling to the operator.
+// Messages for the operator on how Tidemark reaches the cluster (directly, through a proxy or as a tenant admin), and
+// on the side effects of polling.
 
 #include <optional>
 #include <string>
@@ -16,7 +17,8 @@ std::string describe_access(const inventory::ClusterState& state);
 // Lists what cannot be seen in the current access mode with the current settings, as noun phrases.
 std::vector<std::string> access_limits(const inventory::ClusterState& state);
 
-// The lines that a one-time command prints about per-topic access and about the topics that it loaded.
+// Returns the notices to print after a one-time scan: that the Pulsar version is untested, that topics were read one by
+// one, or that the scan made brokers load topics.
 std::vector<std::string> access_notices(const inventory::ClusterState& state);
 
 // Returns a warning if the major and minor Pulsar version are newer than those that the tests run on.

@@ -21,8 +21,8 @@ namespace {
 
 namespace asio = boost::asio;
 
-// Restores the topics in `history` that were last seen at most `max_age` before its most recently seen topic. `max_age`
-// allows for a state file that holds only part of the last poll. Runs on the worker thread.
+// Adds the topics in `history` to `inventory`, except those last seen more than `max_age` before the newest topic. The
+// tolerance is needed because a state file may hold only part of the last poll. Runs on the worker thread.
 void restore_recent_topics(history::History& history, Duration max_age, inventory::Inventory& inventory) {
   TimeMs newest_ms = 0;
   history.for_each_packed([&](const history::PackedTopic& topic) { newest_ms = std::max(newest_ms, topic.seen_ms()); });
@@ -56,7 +56,7 @@ report::HistoryUsage history_usage(history::History& history) {
   return use;
 }
 
-// A query that stop() cancelled is not a problem of Prometheus.
+// True if a Prometheus query failed for any reason other than being cancelled by stop().
 bool is_reportable(const std::optional<Error>& problem) { return problem && problem->code() != Errc::kCancelled; }
 
 inventory::Options with_overrides(inventory::Options options, const MonitorOptions& overrides) {
@@ -106,7 +106,7 @@ Result<std::unique_ptr<ClusterMonitor>> ClusterMonitor::create(const asio::any_i
                                                                const MonitorOptions& options) {
   auto connection = connection_of(settings, cluster);
   if (!connection) return connection.error();
-  if (!options.serving) {  // The daemon instead tries to read the token file in each poll.
+  if (!options.serving) {  // Only one-time commands fail here. The daemon retries the token file in each poll.
     if (auto readable = connection->credentials.check(); !readable) return readable.error();
   }
   auto client = http::Client::create(io, connection->tls, connection->proxy);
@@ -181,7 +181,7 @@ asio::awaitable<void> ClusterMonitor::restore(std::shared_ptr<const model::Snaps
 asio::awaitable<std::shared_ptr<const model::Snapshot>> ClusterMonitor::backfill(
     std::shared_ptr<const model::Snapshot> snapshot, prometheus_reader::Deadline deadline) {
   const bool due = !last_backfill_ms_ || snapshot->at_ms - *last_backfill_ms_ >= restore_interval_.count();
-  // Older samples are joined to those of the current poll, so wait for a poll that has data.
+  // Wait for a poll with broker data, because the samples from Prometheus are joined to those of the current poll.
   const auto has_data = [](const auto& broker) { return broker.reachable && (!broker.partial || broker.topics > 0); };
   if (!due || std::ranges::none_of(snapshot->brokers, has_data)) co_return snapshot;
   last_backfill_ms_ = snapshot->at_ms;
@@ -193,7 +193,7 @@ asio::awaitable<std::shared_ptr<const model::Snapshot>> ClusterMonitor::backfill
   co_await async::offload(pool_.get_executor(), job);
   auto response =
       co_await backfill_->read(snapshot, std::move(idle_topics), inventory_.state().topology.pulsar_name(), deadline);
-  // A Prometheus that scrapes only Tidemark is a valid setup.
+  // Missing broker metrics are not an error if Prometheus has Tidemark's own series: it may scrape only Tidemark.
   const bool expected = response.no_metrics && exported_cursors_.value_or(0) > 0;
   backfill_error_ = is_reportable(response.problem) && !expected ? response.problem->text() : "";
   if (response.backfill.trends && inventory_.options().single_scan) {
@@ -239,7 +239,8 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
   PollResult result;
   result.snapshot = co_await poller_.poll(at);
   observer_.set_cluster(result.snapshot->cluster);
-  // The first poll of a large cluster queues 100,000 updates, which must not block the I/O thread.
+  // Apply the queued updates of the request metrics in batches, so that they do not block the I/O thread. The first
+  // poll of a large cluster queues about 100,000.
   const auto io = co_await asio::this_coro::executor;
   while (observer_.apply_queued_updates()) co_await asio::post(io, asio::use_awaitable);
   result.problems = poller_.problems();
@@ -264,7 +265,8 @@ asio::awaitable<PollResult> ClusterMonitor::poll(TimeMs at) {
 }
 
 results::Evaluation ClusterMonitor::preview() {
-  constexpr std::size_t kMaxTopics = 10'000;  // This blocks the I/O thread. Any others wait for the next call.
+  // Limit the topics per call, because this evaluation blocks the I/O thread. The next call takes the remaining topics.
+  constexpr std::size_t kMaxTopics = 10'000;
   const auto snapshot = inventory_.preview(kMaxTopics);
   history::History scratch(history_options_);
   return detect::evaluate(*snapshot, inventory_.topics(), scratch, patterns_, thresholds_, {});

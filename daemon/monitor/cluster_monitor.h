@@ -49,18 +49,20 @@ struct PollResult {
 // ClusterMonitor options that are set by the subcommand, such as `scan` or `serve`, and not by the configuration.
 struct MonitorOptions {
   bool single_scan = false;
-  // The results are served over HTTP, so memory.max_bytes applies and no step of a poll may block the I/O thread.
+  // True in the daemon. memory.max_bytes then applies, and no step of a poll may block the I/O thread, which serves
+  // HTTP.
   bool serving = false;
   inventory::Filter filter;
-  detect::DetailLevel detail = detect::DetailLevel::kUnhealthy;  // see command_detail(); ignored while `serving`
+  // Which topics keep their full details in the results; see command_detail(). Ignored if `serving` is set.
+  detect::DetailLevel detail = detect::DetailLevel::kUnhealthy;
   collect::Observer* observer = nullptr;  // If set, it receives the request events instead of the request metrics.
   // Simulated seconds per real second.
   double time_scale = 1;
-  advice::Invocation invocation;  // see PollDetails
+  advice::Invocation invocation;  // The arguments for the commands that the web UI suggests.
 };
 
-// Selects the topics that a command keeps in full. With a topic filter, it keeps even a healthy topic, because the user
-// may ask about any of its subscriptions.
+// Returns which topics keep their full details in a one-time command's results. With a topic filter, even a healthy
+// topic keeps them, because the user may ask about any of its subscriptions.
 inline detect::DetailLevel command_detail(const inventory::Filter& filter,
                                           detect::DetailLevel usual = detect::DetailLevel::kUnhealthy) {
   return filter.topic.empty() ? usual : detect::DetailLevel::kAll;
@@ -155,7 +157,7 @@ class ClusterMonitor {
   detect::Patterns patterns_;
   history::History history_;
   bool polling_ = false;  // While true, the worker thread may be using the history and the inventory.
-  PollResult previous_;   // The last result, whose rows the next poll can reuse.
+  PollResult previous_;   // The previous poll's result, parts of which the next evaluation can reuse.
   std::shared_ptr<const PollDetails> details_ = std::make_shared<const PollDetails>();
   report::HistoryUsage history_use_;
   std::unique_ptr<http::Client> client_;
@@ -165,7 +167,8 @@ class ClusterMonitor {
   std::optional<TimeMs> last_restore_ms_;
   std::optional<std::size_t> exported_cursors_;
   std::string restore_error_;
-  std::optional<prometheus_reader::BackfillReader> backfill_;  // Set if `prometheus_` is.
+  // Reads past broker and bookie metrics from Prometheus. Empty if `prometheus_` is null.
+  std::optional<prometheus_reader::BackfillReader> backfill_;
   std::optional<TimeMs> last_backfill_ms_;
   std::string backfill_error_;
   collect::Fetcher fetcher_;

@@ -52,7 +52,7 @@ std::vector<model::CursorVerdict> tracked_cursors(const results::Evaluation& eva
   std::vector<model::CursorVerdict> tracked;
   tracked.reserve(ranked.size());
   for (const auto* verdict : ranked) tracked.push_back(*verdict);
-  // A small cluster has room for the healthy topics too, so that a chart can show when a cursor stopped.
+  // On a small cluster, also track the cursors of healthy topics, so that a chart can later show when a cursor stopped.
   results::CursorReader all(evaluation);
   const bool is_small = evaluation.totals().topics.topics <= std::int64_t{kMax};
   while (const auto* verdict = is_small && tracked.size() < kMax ? all.next() : nullptr) {
@@ -74,7 +74,7 @@ Samples saved_samples(const history::CursorHistory& history) {
   return samples;
 }
 
-// Appends a sample. If there are too many, drops the one that leaves the smallest gap.
+// Appends a sample. Above kMaxSamples, drops the sample whose neighbors are closest in time, to keep the spacing even.
 void append(Samples& samples, const Samples::value_type& latest) {
   std::erase_if(samples, [&](const auto& sample) {
     return sample.first >= latest.first || latest.first - sample.first > kTrendWindow.count();

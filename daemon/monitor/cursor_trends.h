@@ -20,15 +20,17 @@ class CursorTrends {
   static constexpr std::size_t kMaxCursors = 1000;
   static constexpr std::size_t kMaxSamples = 64;
 
-  // Poll times, oldest first, with verdicts that have only positions, backlog, pinned bytes and consumers.
+  // Pairs of a poll time and the cursor's values in that poll, oldest first. Only the charted fields are set:
+  // positions, backlog, pinned bytes and consumers.
   using Samples = std::vector<std::pair<TimeMs, model::Packed<model::CursorVerdict>>>;
 
   CursorTrends() = default;
-  // Adds the poll in `evaluation` to `previous`. Cursors with a finding and the most pinned bytes are preferred. A
-  // cursor that `previous` lacks starts with the few samples that `history` has.
+  // Copies the samples of `previous` and appends those of the new `evaluation`. Above kMaxCursors, prefers cursors with
+  // a finding, and then those that pin the most. A newly tracked cursor with a finding starts with samples from
+  // `history`.
   CursorTrends(const CursorTrends& previous, const results::Evaluation& evaluation, const history::History& history);
 
-  // A cursor that is not tracked has only the sample from `verdict`.
+  // Returns the samples of the cursor that `verdict` describes. An untracked cursor has at most its current sample.
   Samples samples(const model::CursorVerdict& verdict, TimeMs now) const;
 
  private:

@@ -18,7 +18,7 @@
 namespace tidemark::daemon {
 namespace {
 
-// `url` has passed settings::validate().
+// Parses a proxy URL that settings::validate() has accepted. Returns nullopt if `url` is empty.
 std::optional<urls::Proxy> proxy_of(const std::string& url) {
   if (url.empty()) return std::nullopt;
   return urls::parse_proxy_url(url).value();

@@ -20,6 +20,7 @@ report::MetricLimits metric_limits_of(const settings::Settings& settings);
 
 // The addresses and credentials for one cluster.
 struct Connection {
+  // The configured URL, through which the other brokers are discovered.
   urls::Origin seed;
   model::MonitoringScope scope;                 // The part of the cluster that this process monitors.
   std::map<std::string, urls::Origin> bookies;  // Bookie HTTP addresses, keyed by host:port.

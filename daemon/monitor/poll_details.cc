@@ -39,7 +39,7 @@ PollDetails::PollDetails(const PollDetails& previous, const PollResult& result, 
       access_description(describe_access(state)),
       not_visible(access_limits(state)) {
   series[detect::kPublished] = detect::points_in(history.series(), detect::kPublished);
-  // A chart of disk usage must end at the current usage, where the forecast starts.
+  // Include the latest measurement, so that a disk usage chart ends where the forecast starts.
   const auto copy = [&](const std::string& name) {
     if (const auto* measured = history.series().find(name)) series[name] = measured->points_with_latest();
   };

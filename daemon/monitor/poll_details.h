@@ -22,8 +22,9 @@ struct RecentError {
   TimeMs last_ms = 0;
 };
 
-// Copies of the values that the API needs from the history, the inventory and the configuration, because the API thread
-// must not read those. Its size does not depend on the number of healthy topics. Immutable once it is published.
+// Chart data, recent errors and access details for the HTTP API. They are copied after each poll, because the API
+// thread must not read the monitor's own state. The size does not depend on the number of healthy topics. Immutable
+// once published.
 struct PollDetails {
   PollDetails() = default;
   // Call on the evaluation thread, after `result` has been evaluated.
@@ -37,7 +38,7 @@ struct PollDetails {
   CursorTrends cursors;
   std::vector<RecentError> errors;  // the most recent first
   std::string access_description;
-  std::vector<std::string> not_visible;  // see access_limits()
+  std::vector<std::string> not_visible;  // what the access mode and the settings hide from Tidemark
   advice::Invocation invocation;         // how the commands in the web UI reach the cluster
 };
 

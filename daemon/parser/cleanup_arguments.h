@@ -10,14 +10,14 @@ namespace tidemark::daemon {
 // The arguments of tidemark-cleanup. The help texts in daemon/parser/command_line.cc describe them.
 struct CleanupArguments {
   ConfigArguments common;
-  std::string plan;  // empty to compact only
+  std::string plan;  // path of the plan file; empty to only compact the bookies
   std::vector<std::string> approve;
   bool compact = false;
   bool apply = false;
   bool yes = false;
   double rate = 100;
   std::string max_age = "7d";
-  std::string wait;  // empty for the default, which depends on `compact`
+  std::string wait;  // how long to wait for ledger deletion; if empty, the default depends on `compact`
   std::string audit_log;
 };
 

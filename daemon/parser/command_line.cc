@@ -82,7 +82,7 @@ std::string help_text(const CLI::App& command) {
   return fmt::format("{}\n{}\n", text, command.get_footer());
 }
 
-// Call this before adding commands, which inherit the help.
+// Adds --help and --version. Call it before adding subcommands, because they inherit the help flag and its formatter.
 void add_help_and_version(CLI::App& program) {
   program.formatter_fn(
       [](const CLI::App* command, const std::string&, CLI::AppFormatMode) { return help_text(*command); });
@@ -92,8 +92,8 @@ void add_help_and_version(CLI::App& program) {
       ->description("Print the version");
 }
 
-// Rejects an empty value. Otherwise an unset shell variable would act as an omitted option, which can widen a cleanup
-// plan, select another cluster or skip the configured silences.
+// Adds a string option that rejects an empty value. Otherwise an unset shell variable would act as an omitted option,
+// which can widen a cleanup plan, select another cluster or skip the configured silences.
 CLI::Option* add_text(CLI::App& command, const char* name, const char* type, std::string& value, const char* help) {
   return command.add_option(name, value, help)->type_name(type)->check([](const std::string& text) -> std::string {
     return text.empty() ? "the value must not be empty" : "";
@@ -168,7 +168,8 @@ void add_filter(CLI::App& command, FilterArguments& filter) {
            "Include only this topic; write a scalable one as topic://TENANT/NS/NAME");
 }
 
-// Must be added after --set, because CLI11 stores options in the order of their definition.
+// Adds --abandoned-after. Call it after add_config(): CLI11 stores options in the order of their definition, so a later
+// --set would overwrite `common.sets`.
 void add_abandoned_after(CLI::App& command, ConfigArguments& common) {
   const auto store = [&common](const std::string& text) {
     if (const auto length = parse_duration(text); !length)
@@ -186,7 +187,7 @@ CLI::Option* add_state(CLI::App& command, ConfigArguments& common,
   return command.add_option_function<std::string>("--state", store, help)->type_name("DIR");
 }
 
-// As in Prometheus, ":PORT" listens on all interfaces.
+// Adds --listen. As in Prometheus, ":PORT" listens on all interfaces.
 void add_listen(CLI::App& command, ConfigArguments& common, std::string_view default_address) {
   const auto store = [&common](const std::string& address) {
     common.sets.push_back(fmt::format("listen={}{}", address.starts_with(':') ? "0.0.0.0" : "", address));
@@ -234,7 +235,7 @@ void add_options(CLI::App& command, ScanArguments& scan) {
 void add_options(CLI::App& command, ExplainArguments& explain) {
   add_text(command, "topic-name", "TOPIC", explain.topic, "Topic, partition or namespace, e.g. shop/orders/created")
       ->required();
-  // Pulsar allows an empty subscription name.
+  // Do not use add_text(), which rejects empty values: Pulsar allows an empty subscription name.
   command.add_option("subscription", explain.subscription, "Name of the subscription, or a pattern from the scan")
       ->type_name("SUBSCRIPTION")
       ->required();
@@ -315,8 +316,8 @@ void add_options(CLI::App& command, DemoArguments& demo) {
   command.add_option("--seed", demo.seed, "Random seed of the simulated cluster")->type_name("NUMBER");
 }
 
-// Returns the arguments given to `command` that each other command accepts too. They are safe to print: options only
-// name the files that hold secrets, and a secret in --set or in a URL is rejected.
+// For each subcommand, collects the user's arguments that it also accepts, so that suggested commands can repeat them.
+// They are safe to print: options only name the files that hold secrets, and a secret in --set or a URL is rejected.
 advice::Invocation invocation_of(const CLI::App& command) {
   advice::Invocation invocation;
   for (const auto* other : command.get_parent()->get_subcommands({})) {
@@ -446,8 +447,8 @@ void parse_without_echoing_secrets(CLI::App& app, const std::vector<const char*>
   }
 }
 
-// Returns the error's message. CLI11 reports a repeated option as "--tenant: At Most 1 required but received 2",
-// and newer versions write "most".
+// Returns the error's message, and rewords CLI11's text for a repeated option ("--tenant: At Most 1 required but
+// received 2"). The capitalization of that text depends on the CLI11 version.
 std::string message_of(const CLI::ParseError& error) {
   const std::string message = error.what();
   const auto name_length = std::min(message.find(": At Most 1 required"), message.find(": At most 1 required"));

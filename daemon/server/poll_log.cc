@@ -75,7 +75,8 @@ void PollLog::log_access(const PollResult& result) {
                                   name_of(access_)));
   }
   const auto& not_seen = result.snapshot->not_seen;
-  // Log these sentences only when there are more of them. Their text contains counts, which change in every poll.
+  // Log why topics could not be read only when the number of reasons grows. Comparing the text would log in every poll,
+  // because the text contains changing counts.
   if (std::exchange(gaps_, not_seen.size()) < not_seen.size()) {
     for (const auto& gap : not_seen) log::warning("poll", formats::one_line(gap) + " cluster=" + cluster_);
   }

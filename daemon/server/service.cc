@@ -93,7 +93,8 @@ Result<void> Service::listen() {
   if (web_config_) server_->set_policy(web_config_->policy());
   if (!web.probe_listen.empty()) {
     const auto address = urls::parse_host_port(web.probe_listen).value();
-    // Both servers together must leave file descriptors for polling. A common limit is 1,024.
+    // Allow only a few probe connections, so that the two HTTP servers leave file descriptors for polling. A process is
+    // often limited to 1,024.
     auto probes = http::Server::listen(context_.io, address.host, address.port.value(),
                                        std::bind_front(respond_to_probe, routes), {.connections = 64});
     if (!probes) return probes.error().at("web.probe_listen");
@@ -107,7 +108,8 @@ Result<void> Service::listen() {
   return {};
 }
 
-// An exception may leave the history half updated. Exiting lets the process manager restart from the state file.
+// Runs `task`, and stops the daemon if it throws, because the history may be half updated. After a restart, the daemon
+// reads a consistent history from the state file.
 asio::awaitable<void> Service::supervise(asio::awaitable<void> task) {
   try {
     co_await std::move(task);

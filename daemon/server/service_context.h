@@ -29,7 +29,7 @@ struct ServiceOptions {
   std::function<void(std::uint16_t port)> on_listening;
   // Simulated seconds per real second.
   double time_scale = 1;
-  // See PollDetails::invocation.
+  // The arguments for the commands that the web UI suggests.
   advice::Invocation invocation;
   // Lets a simulation advance its clock between polls. Receives the time until the next poll is due, and returns how
   // long to actually wait.

@@ -22,7 +22,8 @@ Result<void> WebConfigWatcher::load() {
   if (policy_) {
     const auto& current = policy_->config();
     if (*config == current) return {};
-    // An empty or half-written file is often valid, and must not open the port to everyone.
+    // Refuse a reload that weakens security. An empty or half-written file is often valid, and would open the port to
+    // everyone.
     if (weakens_security(current, *config)) {
       return Error{Errc::kConfig, path_ + ": turning off TLS or authentication requires a restart"};
     }

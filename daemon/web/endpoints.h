@@ -19,7 +19,7 @@ struct PublishedCluster;
 
 namespace tidemark::daemon::web {
 
-// Page sizes.
+// The default and the maximum of the `limit` parameter, which is the number of items per page.
 inline constexpr std::size_t kDefaultLimit = 50;
 inline constexpr std::size_t kMaxLimit = 1000;
 

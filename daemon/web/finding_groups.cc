@@ -9,7 +9,8 @@
 namespace tidemark::daemon::web {
 namespace {
 
-// A topic with a finding is one of the detailed_topics(), so the evaluation owns the pattern.
+// Returns the name pattern, such as "web-*", of the subscription whose state the finding reports, or an empty view. The
+// view stays valid, because `evaluation` owns the cursors of every topic with a finding.
 std::string_view pattern_of(const results::Evaluation& evaluation, const model::Finding& finding) {
   if (!finding.is_state()) return {};
   const auto* cursor = evaluation.find_topic(finding.topic.value())->find(finding.cursor.value());
@@ -25,7 +26,8 @@ auto key_of(const FindingGroup& group) {
   return std::tuple(object, std::tie(finding.rule, finding.severity, finding.cause));
 }
 
-// Merges groups of one finding each, which must be sorted by partition, and then largest first. Overwrites them.
+// Merges single findings into one group, counting only the largest pinned size on each partition. `members` must be
+// sorted by partition and then by descending size, and is overwritten.
 FindingGroup merged(std::span<FindingGroup> members) {
   auto group = std::ranges::max(members, {}, &FindingGroup::pinned_bytes);
   group.count = std::ssize(members);
@@ -41,7 +43,7 @@ FindingGroup merged(std::span<FindingGroup> members) {
 std::vector<FindingGroup> finding_groups(const results::Evaluation& evaluation,
                                          const std::function<bool(const model::Finding&)>& matches) {
   std::vector<FindingGroup> groups;
-  groups.reserve(evaluation.findings.size());  // growing would double the peak memory
+  groups.reserve(evaluation.findings.size());  // reallocating the vector would double the peak memory
   for (const auto& finding : evaluation.findings | std::views::filter(matches))
     groups.push_back({&finding, pattern_of(evaluation, finding), 1, finding.pinned_bytes});
   std::ranges::sort(groups, {}, [](const FindingGroup& one) {

@@ -9,12 +9,14 @@
 
 namespace tidemark::daemon::web {
 
-// The findings of one rule, severity and cause on the partitions of a topic, or on the members of a name group.
+// Findings that the API lists as one. They share a rule, severity and cause, and concern either the partitions of one
+// topic or subscriptions with one name pattern.
 struct FindingGroup {
-  const model::Finding* largest = nullptr;  // by pinned bytes
-  std::string_view pattern;                 // the name group; empty if there is none
+  const model::Finding* largest = nullptr;  // the finding with the most pinned bytes
+  std::string_view pattern;                 // the subscriptions' name pattern, such as "web-*", or empty
   std::int64_t count = 1;
-  // A lower bound on what the cursors pin together, for one copy. Cursors on the same partition pin the same messages.
+  // A lower bound on the bytes that the cursors pin together, without replicas. Only the largest cursor of each
+  // partition counts, because the others pin the same messages.
   std::int64_t pinned_bytes = 0;
 };
 

@@ -51,7 +51,8 @@ struct FindingFilter {
   bool cursor_states;
 };
 
-// Findings without a namespace, such as those of bookies and brokers, rank first within a severity.
+// Returns the size by which findings of equal severity are sorted. Findings without a namespace, such as those of
+// bookies and brokers, get the maximum, so that they come first.
 std::int64_t pinned_bytes_of(const FindingGroup& group) {
   if (!group.largest->ns) return std::numeric_limits<std::int64_t>::max();
   return group.pinned_bytes;

@@ -25,8 +25,8 @@ inline void write_identity(JsonWriter& json, const model::CursorVerdict& cursor)
   json.member("owner", cursor.owner.get());
 }
 
-// Writes the fields of the `Subscription` object of docs/reference/openapi.yaml. If it stands for a name group,
-// `members` counts the group's subscriptions.
+// Writes the fields of the `Subscription` object of docs/reference/openapi.yaml. If `subscription` represents a group
+// such as "web-*", pass the group's number of subscriptions per state as `members`.
 inline void write_subscription(JsonWriter& json, const results::Subscription& subscription, TimeMs now,
                                const results::StateCounts* members = nullptr) {
   const auto age = age_of(subscription, now);

@@ -74,7 +74,8 @@ void write_finding_counts(JsonWriter& json, const results::Evaluation& evaluatio
   });
 }
 
-// Writes the forecast of the most urgent disk after the first essential step that predicts one.
+// Writes the predicted usage of the most urgent ledger disk after the operator takes a recommended action. Uses the
+// first action that is marked essential and has such a prediction, or writes null.
 void write_disk_after_step(JsonWriter& json, const std::vector<advice::Action>& actions) {
   const auto step = std::ranges::find_if(actions, [](const advice::Action& action) {
     return action.is_essential && predicts_outcome(action) && !detect::is_index(action.outcome.value().urgent_disk);

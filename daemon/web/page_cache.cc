@@ -49,7 +49,8 @@ asio::awaitable<void> PageCache::publish(std::vector<PublishedCluster> clusters,
   auto rendered = co_await asio::co_spawn(worker_, std::move(job), asio::use_awaitable);
   assert(io_thread_.is_owner());
   pending_ = std::move(pending);
-  // Freeing the results of a large cluster takes too long for the I/O thread.
+  // Destroy the previous pages on the worker thread, because freeing a large cluster's results would stall the I/O
+  // thread.
   asio::post(worker_, [previous = std::exchange(pages_, std::move(rendered))] {});
 }
 

@@ -24,7 +24,7 @@ struct PublishedCluster {
   bool expired = false;
   std::shared_ptr<report::CardinalityLimiter> limiter = std::make_shared<report::CardinalityLimiter>();
   std::string state_problem = {};  // Why the state file cannot be written. Empty if it can.
-  TimeMs state_problem_ms = 0;     // Start of the poll after which that problem appeared.
+  TimeMs state_problem_ms = 0;     // Start of the poll after which `state_problem` appeared.
 };
 
 // The immutable data from which HTTP responses are built.

@@ -38,9 +38,10 @@ class Query {
 
   // Records an error if parameter `name` is present with an empty value.
   void reject_empty(std::string_view name);
-  // Records the error "NAME PROBLEM".
+  // Marks the parameter `name` as invalid. `problem` completes the message, as in reject("topic", "is required").
   void reject(std::string_view name, std::string_view problem);
-  // Returns the first error, or names a parameter that no accessor has read.
+  // Returns an error message for an unknown parameter (one that no accessor has read), or else for the first invalid
+  // value. Returns nullopt if the query is valid.
   std::optional<std::string> error() const;
 
  private:

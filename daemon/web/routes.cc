@@ -59,7 +59,7 @@ std::optional<http::ServerResponse> ui_file(std::string_view name) {
   return found == responses.end() ? std::nullopt : std::optional(with_security_headers(found->second));
 }
 
-// What a request may read after it has left the I/O thread.
+// The poll results and the names of the clusters not yet polled, captured so that the API thread can read them safely.
 struct Clusters {
   std::shared_ptr<const Pages> pages;  // null before the first poll
   std::vector<std::string> pending;
@@ -78,7 +78,7 @@ http::ServerResponse respond_for_cluster(const Endpoint& endpoint, const Cluster
     if (implied || cluster.result.snapshot->cluster == wanted) return endpoint.respond(cluster.result, query);
     names.push_back(cluster.result.snapshot->cluster);
   }
-  // A cluster may get its name only from its first poll, so an unknown name is not an error until then.
+  // Respond with 503 instead of 404 before the first poll, because a cluster may get its name only from that poll.
   if (clusters.polled().empty() || is_pending) return error_response(503, "the first poll has not completed yet");
   return error_response(wanted.empty() ? 400 : 404, fmt::format("cluster must be one of: {}", fmt::join(names, ", ")));
 }
@@ -92,7 +92,7 @@ std::optional<http::ServerResponse> route(const PageCache& cache, const http::Se
   if (path.starts_with(kUiFolder)) return ui_file(path.substr(kUiFolder.size()));
   const auto* endpoint = std::ranges::find(kEndpoints, path, &Endpoint::path);
   const Clusters clusters{cache.pages(), cache.pending_clusters()};
-  // The status is cheap, and must not wait in the API thread's queue.
+  // Answer status requests on the I/O thread: they are cheap, and must not wait behind slow requests on the API thread.
   if (path == "/api/v1/status") {
     const auto error = Query(request.query).error();
     return with_security_headers(error ? error_response(400, *error)
@@ -159,7 +159,8 @@ bool is_public_name(const std::string& host) {
          !name.ends_with(".localhost");
 }
 
-// Browsers send these headers with every POST and PUT. Other clients, such as curl, send neither.
+// True if another web site may have made a browser send the request. Browsers send Origin and Sec-Fetch-Site with POST
+// and PUT requests, while clients such as curl send neither.
 bool may_be_cross_site(const http::ServerRequest& request) {
   if (request.fetch_site == "cross-site" || request.fetch_site == "same-site") return true;
   if (request.origin.empty()) return false;

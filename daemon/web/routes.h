@@ -12,7 +12,9 @@ struct RouteContext {
   const PageCache& cache;
   const report::SelfMetrics& metrics;
   std::function<void()> reload;  // Triggers a configuration reload. If unset, /-/reload responds with 403.
-  bool local_only = false;       // True if only its loopback address protects the port. Public host names then get 403.
+  // True if the server listens on a loopback address without a web configuration. A request with a public name in its
+  // Host header then gets 403, to prevent DNS rebinding.
+  bool local_only = false;
 };
 
 // Handles one HTTP request from the latest published results, without contacting a broker. Call on the I/O thread.

@@ -22,10 +22,11 @@ enum class SortKey { kState, kReclaimable, kPinned, kBacklog, kBacklogAge, kAge,
 constexpr std::array<std::string_view, 8> kSortKeys{"state",       "reclaimable", "pinned", "backlog",
                                                     "backlog_age", "age",         "topic",  "subscription"};
 
-// A name group, or a single subscription. `worst` has the sizes of the whole group; see row_of().
+// One row of the list: a single subscription, or a group of similarly named subscriptions such as "web-*". A row is
+// displayed from its field `worst`, one representative subscription whose sizes are replaced with the group's totals.
 using Row = results::Group;
 
-// A total order of rows, so that pages neither overlap nor leave gaps.
+// Compares rows by the requested sort key. Ties are broken by name, so that pages neither overlap nor skip rows.
 struct RowOrder {
   SortKey key = SortKey::kState;
   bool descending = true;
@@ -63,7 +64,7 @@ struct RowOrder {
   }
 };
 
-// Keeps the first `capacity` rows of an order, and counts all rows.
+// Keeps only the `capacity` rows that sort first, to bound memory, and counts all rows offered.
 class FirstRows {
  public:
   FirstRows(RowOrder order, std::size_t capacity) : order_(order), capacity_(capacity) { heap_.reserve(capacity); }
@@ -88,7 +89,7 @@ class FirstRows {
  private:
   RowOrder order_;
   std::size_t capacity_;
-  std::vector<Row> heap_;  // the last row is on top
+  std::vector<Row> heap_;  // the row that sorts last is on top, and is evicted first
   std::int64_t total_ = 0;
 };
 

@@ -44,7 +44,8 @@ class LedgerFates {
     return freed;
   }
 
-  // Classifies a ledger that is not reclaimable.
+  // Returns why the broker keeps a ledger that the default plan does not free: "pinned" if a cursor needs it,
+  // "retained" if none does, or "unknown".
   const char* part_of(const model::Ledger& ledger) const {
     if (!known_) return "unknown";
     const bool acknowledged = unpinned_.last > 0 && ledger.id == view_.ledgers.list().back().id;
@@ -114,7 +115,7 @@ void write_cursors(JsonWriter& json, const model::TopicView* view, Cursors curso
 struct Partition {
   std::string_view name;
   results::PinnedTotals pinned;
-  cleanup::Freed freed;  // by removing the selected subscriptions
+  cleanup::Freed freed;  // what removing the subscriptions in the `remove` parameter frees
 };
 
 // Returns the subscriptions of a topic or partition, each merged across all partitions.
@@ -122,14 +123,15 @@ std::vector<results::Subscription> subscriptions_of(const results::Evaluation& e
   const auto parent = model::without_partition(topic);
   std::vector<results::Subscription> merged;
   evaluation.subscriptions_by_topic({.topic = std::string(parent)}, [&](Cursors subscriptions) {
-    // A non-partitioned topic can have the name of a partitioned one.
+    // A non-partitioned and a partitioned topic can share a name, so take only the kind that `topic` refers to.
     if ((subscriptions.front().topic == parent) == (topic == parent))
       merged.assign(subscriptions.begin(), subscriptions.end());
   });
   return merged;
 }
 
-// Returns the topic or its partitions. Removes the names that occur in them from `missing`.
+// Returns the sizes of each partition of `topic`, or of the topic itself if it has none. Erases from `missing` each
+// `selected` subscription that exists there.
 std::vector<Partition> partitions_of(const PollResult& poll, std::string_view topic, const Names& selected,
                                      Names& missing) {
   std::vector<Partition> partitions;
