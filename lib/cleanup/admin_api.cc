@@ -17,15 +17,15 @@
 namespace tidemark::cleanup {
 namespace {
 
-// With ASan, g++ 12 wrongly reports a temporary in co_return as uninitialized.
+// A successful result for co_return. With ASan, g++ 12 wrongly reports a temporary there as uninitialized.
 const Result<void> kDone;
 
-// Brokers respond with 404 or 405 if they predate a policy or have topic-level policies disabled, and with 404 or 412
-// for a topic with a slash in its name.
+// True if the response means that the topic cannot have the requested policy. Brokers respond with 404 or 405 if they
+// predate the policy or have topic-level policies disabled, and with 404 or 412 if the topic's name has a slash.
 bool has_no_policies(const Reply& reply) { return reply.status == 404 || reply.status == 405 || reply.status == 412; }
 
-// Pulsar 2.8 responds with 500 if it runs no function worker. A worker that has failed can do the same, so only the
-// broker's configuration tells the two apart.
+// True if the HTTP `status` of a request for functions means that no function worker runs. Pulsar 2.8 responds with 500
+// both without a worker and for a failed worker, so in that case the broker's configuration decides.
 boost::asio::awaitable<bool> has_no_function_worker(Get get, int status) {
   if (status != 500) co_return pulsar::means_no_function_worker(status);
   const auto version = co_await get(pulsar::fixed_path(pulsar::Endpoint::kVersion));
@@ -52,7 +52,8 @@ std::optional<TimeMs> delivery_time(const std::string& headers) {
   return parse_iso8601(std::string(found.end(), std::find(found.end(), headers.end(), '\n')));
 }
 
-// Returns up to five positions, in order. Omits offloaded ledgers, which are slow to read, unless they hold the newest.
+// Chooses the entries to sample: up to five spread over the backlog after `from`, and the topic's newest entry. Except
+// for that entry, skips offloaded ledgers, which are slow to read. The result is sorted.
 std::vector<model::Position> sample_positions(const model::Ledgers& ledgers, model::Position from) {
   constexpr std::size_t kSamples = 5;
   from = ledgers.normalise(from);
@@ -78,7 +79,7 @@ boost::asio::awaitable<Result<std::optional<model::Position>>> sample_messages(G
                                                                                model::ProtectionMarks* marks) {
   std::optional<model::Position> delayed;
   Reply reply;
-  reply.status = 404;  // if the topic is empty
+  reply.status = 404;  // treat a topic without entries to sample like a missing message
   for (const auto& position : sample_positions(topic->ledgers, from)) {
     const auto entry = fmt::format("ledger/{}/entry/{}", position.ledger_id, position.entry_id);
     reply = co_await get(pulsar::topic_resource_path(topic->name, entry));
@@ -86,8 +87,8 @@ boost::asio::awaitable<Result<std::optional<model::Position>>> sample_messages(G
     if (delivery_time(reply.message_headers) > SystemClock{}.now()) delayed = position;
   }
   if (!reply.ok() && reply.status != 404) co_return reply.error;
-  // Pulsar's clients add this property to every message that they send to a dead-letter or retry topic. The properties
-  // of a batched message are in the body.
+  // Pulsar's clients add the property REAL_TOPIC to every message that they send to a dead-letter or retry topic. The
+  // properties of a batched message are in the body.
   if (reply.message_headers.find("REAL_TOPIC") != std::string::npos ||
       reply.body.find("REAL_TOPIC") != std::string::npos)
     marks->all.emplace(model::without_partition(topic->name), model::Protection::kDeadLetter, "");
@@ -111,7 +112,7 @@ boost::asio::awaitable<Result<void>> read_topic_policy(Get get, std::string topi
 
 boost::asio::awaitable<Result<void>> read_protecting_policies(Get get, std::string topic, model::ProtectionMarks* marks,
                                                               model::TopicPolicies* policies) {
-  // This policy is the only sign that an unloaded topic is the source of a shadow topic.
+  // The shadowTopics policy is the only sign that an unloaded topic is the source of a shadow topic.
   const auto reply = co_await get(pulsar::topic_resource_path(topic, "shadowTopics"));
   if (!reply.ok() && !has_no_policies(reply)) co_return reply.error.at("the topic may be the source of a shadow topic");
   if (reply.ok() && !reply.body.empty()) {
@@ -179,7 +180,8 @@ boost::asio::awaitable<Result<void>> look_up_policies(std::string topic, model::
 
 using Subscriptions = std::vector<std::pair<std::string, std::string>>;  // topics and subscription names
 
-// A failure of the next two lookups does not skip the subscription, because tidemark-cleanup repeats them.
+// If look_up_functions() or look_up_messages() fails, the subscription stays in the plan, because tidemark-cleanup
+// repeats both checks before the removal.
 boost::asio::awaitable<Result<void>> look_up_functions(Subscriptions subscriptions, model::ProtectionMarks* marks,
                                                        Get get) {
   FunctionRegistry functions(get);
@@ -204,7 +206,8 @@ boost::asio::awaitable<Result<void>> look_up_messages(const model::TopicView* to
 std::vector<Lookup> plan_lookups(model::Snapshot& snapshot, const results::Evaluation& evaluation,
                                  PlanOptions& options) {
   auto draft_options = options;
-  draft_options.require_metadata = false;  // The draft must include the topics that lack a lookup.
+  // Draft a plan to learn which topics need lookups. The draft must not skip topics for lacking those lookups.
+  draft_options.require_metadata = false;
   const auto draft = make_plan(snapshot, evaluation, draft_options);
   std::vector<Lookup> lookups;
   std::map<std::string_view, Subscriptions> by_namespace;

@@ -1,6 +1,7 @@
 #pragma once
-// Read-only access to Pulsar's admin API, for the checks that a snapshot cannot answer. They are coroutines, because a
-// plan runs many at once. tidemark-cleanup waits for each. Pointer arguments must outlive the coroutine.
+// Read-only admin API requests for the safety checks that need more data than a scan collects. The checks are
+// coroutines, because `tidemark plan` runs many at once; tidemark-cleanup runs them one by one. Pointer arguments must
+// outlive the coroutine.
 
 #include <boost/asio/awaitable.hpp>
 #include <chrono>
@@ -25,8 +26,10 @@ struct Reply {
   int status = 0;  // 0 if there was no response
   std::string body;
   std::string message_headers;  // the X-Pulsar-* headers, which hold a message's metadata
-  Error error;                  // describes the failure unless ok(); kCancelled if the server gets no further requests
-  bool may_repeat = false;      // a DELETE failed, and may be sent again after a new check
+  // Describes the failure unless ok(). The code is kCancelled if the client has stopped sending requests to this
+  // server.
+  Error error;
+  bool may_repeat = false;  // a DELETE failed, and may be sent again after a new check
 
   bool ok() const { return status == 200 || status == 204; }
 };
@@ -34,7 +37,7 @@ struct Reply {
 // Sends a GET request and follows redirects to the topic's broker.
 using Get = std::function<boost::asio::awaitable<Reply>(std::string path)>;
 
-// Blocking access, for tidemark-cleanup.
+// A blocking interface to Pulsar's admin API, used by tidemark-cleanup.
 class AdminApi {
  public:
   virtual ~AdminApi() = default;
@@ -78,8 +81,8 @@ class AdminApi {
 // True for the namespace of a topic that has a slash in its name, such as "acme/iot/devices".
 inline bool is_three_part_namespace(std::string_view ns) { return ns.find('/') != ns.rfind('/'); }
 
-// Reads the topic-level policies that decide about protections: marks the source of a shadow topic, and sets
-// `policies.inactive_topics`. `topic` must not be a partition. The requests do not load it.
+// Reads the topic-level policies that can forbid a removal. Adds `topic` to `marks` if it is the source of a shadow
+// topic, and sets `policies->inactive_topics`. `topic` must not be a partition. The requests do not load the topic.
 boost::asio::awaitable<Result<void>> read_protecting_policies(Get get, std::string topic, model::ProtectionMarks* marks,
                                                               model::TopicPolicies* policies);
 
@@ -87,9 +90,9 @@ boost::asio::awaitable<Result<void>> read_protecting_policies(Get get, std::stri
 boost::asio::awaitable<Result<void>> read_topic_policy(Get get, std::string topic, pulsar::Endpoint endpoint,
                                                        model::TopicPolicies* policies);
 
-// Reads a few messages between `from` and the end of the topic, which loads the topic. They reveal two things that
-// statistics can miss. A dead-letter topic with a custom name is added to `marks`. The position of the newest delayed
-// message that is not yet due is returned. Fails if the topic's newest message cannot be read.
+// Reads a few messages after `from` to find dead letters and delayed messages, which statistics can miss. Adds a
+// dead-letter topic to `marks`, and returns the position of the newest sampled message that is not yet due. Loads the
+// topic. Fails if its newest message cannot be read.
 boost::asio::awaitable<Result<std::optional<model::Position>>> sample_messages(Get get, const model::TopicView* topic,
                                                                                model::Position from,
                                                                                model::ProtectionMarks* marks);
@@ -99,8 +102,8 @@ class FunctionRegistry {
  public:
   explicit FunctionRegistry(Get get) : get_(std::move(get)) {}
 
-  // Marks `subscription` if it has the default name of a function, or if a function in the namespace of `topic` is
-  // configured to use it. Returns an error if the functions cannot be read, but not if no function worker runs.
+  // Records in `marks` that a function or sink uses `subscription`: it has a function's default subscription name, or a
+  // function in the topic's namespace is configured to use it. Fails if a function worker runs but cannot be read.
   boost::asio::awaitable<Result<void>> mark(std::string topic, std::string subscription, model::ProtectionMarks* marks);
 
  private:

@@ -23,14 +23,16 @@ constexpr double kAmpleLogs = 3;
 
 std::string size_text(double bytes) { return format_bytes(rounded(bytes)); }
 
-// Pulsar's default write cache has 512 MB, which is half an entry log.
+// Returns the bytes of write cache per ledger directory. If the bookie does not report the cache size, assumes half an
+// entry log in total, which matches Pulsar's default of 512 MB.
 double write_cache_of_directory(const model::BookieView& bookie) {
   const auto directories = std::max<std::int64_t>(1, std::ssize(bookie.dir_usage_ratio));
   const auto total = bookie.compaction.write_cache_bytes.value_or(detect::log_bytes_of(bookie) / 2);
   return static_cast<double>(bookie.dir_write_cache_bytes.value_or(total / directories));
 }
 
-// At its first write after a start, RocksDB allocates 1.1 write buffers for each of a directory's two indexes.
+// Returns the disk space that RocksDB preallocates at its first write after a bookie starts: 1.1 times the write buffer
+// size for each of a directory's two indexes.
 double index_allocation_of(const model::BookieView& bookie) {
   constexpr std::int64_t kDefaultBuffer = 64 << 20;
   return 1.1 * static_cast<double>(kDefaultBuffer + bookie.compaction.index_buffer_bytes.value_or(kDefaultBuffer));
@@ -48,7 +50,7 @@ struct DiskLimits {
         index_allocation_bytes(index_allocation_of(bookie)),
         disk_check(std::max(kDefaultDiskCheck, disk_check_interval_of(bookie))) {}
 
-  // A compaction copies the live data of one entry log before it deletes that log.
+  // Returns the extra space that a compaction needs: it copies an entry log's live data before it deletes that log.
   double copy_bytes() const { return max_live_share * log_bytes; }
 
   // Returns the space to reserve for writes that arrive after the disk has passed its limit: the write cache, plus a
@@ -123,8 +125,8 @@ class BookieRules {
                           "pause them.",
                           size_text(history_.written_bytes_per_second), size_text(*max_rate))};
     }
-    // Without a low-water mark, a bookie is read-only only briefly, until the compaction deletes the entry log it
-    // copied.
+    // Becoming read-only matters only with a lower diskUsageLwmThreshold. Otherwise the bookie is writable again as
+    // soon as the compaction deletes the entry log that it has copied.
     if (!has_low_water_mark(bookie_) || !may_become_read_only()) return {.max_bytes_per_second = max_rate};
     if (final_usage() >= limits_.writable_below) return {kStaysReadOnly, low_water_advice()};
     return {.caution = fmt::format("The bookie may reject writes until the compaction has brought its disk below "
@@ -139,8 +141,9 @@ class BookieRules {
            bytes * (1 - directory.usage) >= kAmpleLogs * limits_.log_bytes;
   }
 
-  // While a bookie is read-only, producers buffer their messages until the send timeout. Once the compaction makes it
-  // writable, they send all of them at once, and keep writing until the next disk check.
+  // Returns the highest write rate, in bytes per second, that cannot fill a disk during a compaction, or nullopt if all
+  // disks have ample room. It allows for a burst: producers buffer messages while the bookie is read-only, up to their
+  // send timeout. They send them all once it is writable, and keep writing until its next disk check.
   std::optional<double> max_write_rate() const {
     constexpr Duration kSendTimeout = std::chrono::seconds{30};  // the default of Pulsar's clients
     const std::chrono::duration<double> burst = kSendTimeout + disk_check_interval_of(bookie_);
@@ -154,8 +157,8 @@ class BookieRules {
     return lowest;
   }
 
-  // True if a compaction fits in a directory of `bytes`. Unless the room is ample, only the space above the read-only
-  // limit counts, because producers can fill the rest meanwhile.
+  // True if a compaction fits in `directory`, assuming that its size is `bytes`. Unless has_ample_room(), only the
+  // space above the read-only limit counts, because producers can fill the rest during the compaction.
   bool has_room(const LedgerDirectory& directory, double bytes) const {
     const auto free = bytes * (1 - directory.usage);
     const auto reserved = bytes * (1 - limits_.read_only_above);
@@ -164,7 +167,8 @@ class BookieRules {
     return free >= min_free_bytes() && std::min(free - unallocated, reserved) >= limits_.peak_bytes();
   }
 
-  // A ledger's ID selects its directory, so a full disk keeps receiving writes while another disk is below the limit.
+  // Returns the free space that every directory needs. Several disks can need more: the ledger ID selects the
+  // directory, so a full disk keeps receiving writes while another disk keeps the bookie writable.
   double min_free_bytes() const {
     const bool has_one_disk = std::ranges::count(directories_, directories_.front().usage, &LedgerDirectory::usage) ==
                               std::ssize(directories_);
@@ -177,7 +181,8 @@ class BookieRules {
     return std::max(min_free_bytes(), limits_.peak_bytes()) + limits_.index_allocation_bytes + limits_.log_bytes / 2;
   }
 
-  // The operator may grow the disk or delete files, so the advised free space must be enough in both cases.
+  // Returns advice on how much free space a safe compaction needs. The amount is enough whether the operator enlarges
+  // the disk or deletes files.
   std::string room_advice(const LedgerDirectory& directory) const {
     auto bytes = enough_free_bytes();
     if (directory.min_bytes * (1 - limits_.read_only_above) < limits_.peak_bytes()) {
@@ -190,9 +195,11 @@ class BookieRules {
                        directories_.size() > 1 ? " for each directory on it" : "");
   }
 
-  // True if the compaction could take any directory over the limit. One is enough, because the others may be full too.
+  // True if the compaction could take a writable bookie's directory over the read-only limit. One directory counts,
+  // because the others may be full already.
   bool may_become_read_only() const {
-    // A bookie reports a full disk only after its next disk check.
+    // If all directories are over the limit, treat the bookie as read-only already. It reports that at its next disk
+    // check.
     const auto is_below_limit = [&](const auto& one) { return one.usage <= limits_.read_only_above; };
     if (bookie_.state() == model::BookieState::kReadOnly || std::ranges::none_of(directories_, is_below_limit))
       return false;
@@ -210,7 +217,8 @@ class BookieRules {
   double total_bytes() const { return static_cast<double>(bookie_.capacity_bytes.value()); }
 
   std::string low_water_advice() const {
-    // Each deleted byte lowers the bound by 1 / max_live_share; see usage_after_compaction().
+    // Compute how much more topic data must be deleted to get below the low-water mark. Each deleted byte lowers the
+    // estimate of usage_after_compaction() by 1 / max_live_share bytes.
     const auto missing = (usage_bound() - limits_.writable_below) * total_bytes() * limits_.max_live_share;
     return fmt::format(
         "A compaction can take the disk past {0:.0f}%, and the bookie then stays read-only until it is below {1:.0f}%. "
@@ -306,8 +314,8 @@ std::int64_t freed_on(const model::BookieView& bookie, std::span<const model::Bo
   return cluster_used > 0 ? rounded(static_cast<double>(freed_bytes) * used / cluster_used) : 0;
 }
 
-// Every entry log that remains has at least `max_live_share` of live data, so the logs shrink to at most
-// live / max_live_share.
+// A major compaction leaves only entry logs whose share of live data is at least `max_live_share`, so the logs then
+// take at most (live bytes / max_live_share).
 std::optional<double> usage_after_compaction(const model::BookieView& bookie, std::int64_t freed_bytes,
                                              std::optional<std::int64_t> other_bytes) {
   if (!bookie.capacity_bytes) return std::nullopt;

@@ -17,8 +17,8 @@ enum class CompactionVerdict : std::uint8_t {
   kSafe,
   kUnreadable,     // the admin API did not respond, or a disk's usage is unknown
   kDiskFull,       // less than one entry log is free, so the open entry log may be damaged
-  kNeedsRestart,   // the disk was that full earlier, and the bookie has not restarted since
-  kIndexFull,      // compaction also writes to the index
+  kNeedsRestart,   // an earlier check found kDiskFull, and the bookie has not restarted since
+  kIndexFull,      // an index disk is above its limit, and a compaction also writes to the index
   kTooLittleRoom,  // the compaction could fill a disk
   kUnknownRoom,    // the compaction could fill a directory whose exact size is unknown
   kTooBusy,        // producers write so fast that they could fill a disk together with the compaction
@@ -29,9 +29,10 @@ enum class CompactionVerdict : std::uint8_t {
 struct CompactionHistory {
   // The bookie has not restarted since it got the verdict kDiskFull.
   bool was_full = false;
-  // An earlier result of other_bytes_of(). After a removal, deleted data can no longer be told from other files.
+  // The used space outside the closed entry logs, from an earlier other_bytes_of(). A measurement after a removal can
+  // be too high, because deleted data then looks like other files.
   std::optional<std::int64_t> other_bytes = {};
-  // The result of usage_after_compaction() before a removal.
+  // The disk usage ratio that usage_after_compaction() predicted before the subscriptions were removed.
   std::optional<double> expected_usage = {};
   // How fast the bookie has been accepting writes, or 0 if that was not measured.
   double written_bytes_per_second = 0;
@@ -41,7 +42,8 @@ struct CompactionCheck {
   CompactionVerdict verdict = CompactionVerdict::kSafe;
   std::string advice = {};   // why the bookie is refused and what to do, in sentences; empty if it is safe
   std::string caution = {};  // a side effect of a safe compaction, or empty
-  // A safe compaction is safe only up to this write rate. Empty for a bookie that compacts on its own schedule anyway.
+  // The highest write rate at which the compaction stays safe. Empty if the compaction is refused, or if the disks have
+  // so much room that the bookie also compacts on its own schedule.
   std::optional<double> max_bytes_per_second = {};
   // The bookie compacts as soon as ledgers are deleted, whatever the verdict, because of isForceGCAllowWhenNoSpace.
   bool starts_by_itself = false;
@@ -63,8 +65,8 @@ CompactionCheck check_compaction(const model::BookieView& bookie, const Compacti
 // its live data.
 std::optional<std::int64_t> other_bytes_of(const model::BookieView& bookie);
 
-// Returns the part of a removal of `freed_bytes`, counting all copies, that is on `bookie`. Assumes that every bookie
-// of the `cluster` loses the same share of its data.
+// Estimates how many of the cluster's `freed_bytes`, which include all replicas, are freed on `bookie`. Assumes that
+// every bookie in `cluster` loses the same share of its data.
 std::int64_t freed_on(const model::BookieView& bookie, std::span<const model::BookieView> cluster,
                       std::int64_t freed_bytes);
 
@@ -74,7 +76,8 @@ std::int64_t freed_on(const model::BookieView& bookie, std::span<const model::Bo
 std::optional<double> usage_after_compaction(const model::BookieView& bookie, std::int64_t freed_bytes,
                                              std::optional<std::int64_t> other_bytes = {});
 
-// True if the bookie, once it is read-only, stays so until its usage is well below the limit.
+// True if diskUsageLwmThreshold is below the read-only limit. A read-only bookie then stays read-only until its usage
+// falls below that lower threshold.
 bool has_low_water_mark(const model::BookieView& bookie);
 
 // Returns how often the bookie compares its disk usage with its limit.
@@ -83,7 +86,7 @@ Duration disk_check_interval_of(const model::BookieView& bookie);
 // Returns how to make a read-only bookie writable when a compaction has not done so.
 std::string read_only_advice(const model::BookieView& bookie);
 
-// A text about one bookie.
+// A message for the operator about one bookie, such as why it cannot be compacted.
 struct BookieNote {
   std::string bookie;
   std::string text;
@@ -92,15 +95,15 @@ struct BookieNote {
 // Returns one line for each distinct text, with the names of its bookies in front. Omits empty texts.
 std::vector<std::string> lines_of(std::span<const BookieNote> notes);
 
-// The checks of all bookies, for outputs that suggest a compaction.
+// Summarizes check_compaction() for all bookies, for plans and reports that suggest a compaction.
 struct ClusterCompaction {
   ClusterCompaction() = default;
-  // `freed_bytes` is as for freed_on().
+  // `freed_bytes` is the data that will be deleted from the whole cluster first, including all replicas.
   explicit ClusterCompaction(std::span<const model::BookieView> bookies, std::int64_t freed_bytes = 0);
 
-  bool has_admin_api = false;  // true if any bookie has it; `--compact` needs it
+  bool has_admin_api = false;  // true if any bookie's admin API responded, which `--compact` needs
   bool has_safe_bookie = false;
-  std::vector<std::string> refusals;  // see lines_of()
+  std::vector<std::string> refusals;  // one line for each reason not to compact, with the names of its bookies
 };
 
 }  // namespace tidemark::cleanup

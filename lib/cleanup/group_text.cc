@@ -9,7 +9,8 @@
 namespace tidemark::cleanup {
 
 std::string overlap_text(const results::Overlap& overlap) {
-  constexpr std::size_t kMaxNameColumns = 200;  // Every group of an overlap repeats these names.
+  // Shorten long names, because they are repeated for every group that shares the ledgers.
+  constexpr std::size_t kMaxNameColumns = 200;
   auto names = overlap.names;
   for (auto& name : names) name = formats::shorten(name, kMaxNameColumns);
   const auto others = overlap.count > names.size() ? fmt::format(" and {} more", overlap.count - names.size()) : "";

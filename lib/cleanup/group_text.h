@@ -8,10 +8,11 @@
 
 namespace tidemark::cleanup {
 
-// Such as "Shares ledgers with debug. Removing them together frees 20.0 GB."
+// Names the other groups that pin the same ledgers, as in "Shares ledgers with debug. Removing them together frees 20.0
+// GB."
 std::string overlap_text(const results::Overlap& overlap);
 
-// Returns how to keep the kind of client that the subscription's name suggests from leaking subscriptions.
+// Returns advice on preventing new abandoned subscriptions. `origin` is the kind of client, guessed from the name.
 std::string_view prevention_of(model::Origin origin);
 
 }  // namespace tidemark::cleanup

@@ -21,7 +21,7 @@ double min_bytes_by_mean(const model::BookieView& bookie, double usage) {
   if (others.empty()) return total;
   if (!bookie.free_bytes) return 0;
   const auto overall = 1 - static_cast<double>(*bookie.free_bytes) / total;
-  // The directories' usage is a few seconds older, so each may have gained or lost an entry log since.
+  // The usage of each directory was measured a few seconds before the total, so allow an error of one entry log each.
   const auto tolerance =
       static_cast<double>(detect::log_bytes_of(bookie)) * static_cast<double>(bookie.dir_usage_ratio.size()) / total;
   const auto [lowest, highest] = std::ranges::minmax(others);
@@ -31,8 +31,8 @@ double min_bytes_by_mean(const model::BookieView& bookie, double usage) {
   return share > 0 && share < 1 ? share * total : 0;
 }
 
-// A disk is at least as large as its live data. Directories with a similar usage may share a disk, because they are
-// measured one after the other, so the one with the least data counts.
+// Returns a lower bound for the size of a directory with this `usage`: its live data. Directories with nearly equal
+// usage may be one disk measured at different moments, so the smallest live size among them is used.
 double min_bytes_by_live_data(const model::BookieView& bookie, double usage) {
   constexpr double kSimilarUsage = 0.001;
   auto bytes = bookie.capacity_bytes.value();

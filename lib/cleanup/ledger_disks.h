@@ -8,7 +8,8 @@
 
 namespace tidemark::cleanup {
 
-// Directories on one disk compact at the same time, so each one's size is an equal share of that disk.
+// A bookie's ledger directory, with bounds on its size. Directories on one disk each get an equal share of the disk,
+// because they compact at the same time.
 struct LedgerDirectory {
   std::string name;
   double usage = 0;  // the usage of the directory's disk, from 0 to 1

@@ -28,7 +28,8 @@ struct Candidate {
   std::string skip_reason;  // empty if the subscription is planned
   model::ProtectionSet protections;
   bool has_acknowledged = false;
-  std::string_view missing_lookup;  // used only if no other skip reason applies
+  // A skip reason for a topic whose shadow topic check has not run. Any other skip reason takes precedence.
+  std::string_view missing_lookup;
 
   void skip(std::string_view reason) {
     if (skip_reason.empty()) skip_reason = reason;
@@ -56,8 +57,8 @@ std::string retention_text(const model::Policy<model::Retention>& policy) {
                      model::name_of(policy.source));
 }
 
-// Returns the state that the plan shows. A subscription that is abandoned or unused on only some partitions is not
-// shown as such, because its inactivity is not proven.
+// Returns the state that the plan shows. A subscription that is abandoned or unused on only some partitions is shown as
+// suspect, because its inactivity is not proven.
 model::State shown_state(const results::Subscription& subscription) {
   static const auto kOthers = model::StateSet::where([](model::State state) { return !is_abandoned_or_unused(state); });
   const bool is_partial =
@@ -65,7 +66,8 @@ model::State shown_state(const results::Subscription& subscription) {
   return is_partial ? model::State::kSuspect : subscription.state;
 }
 
-// True if a suspect's cursor may have moved while it had no consumer, as when a job commits with cursor resets.
+// True if a suspect subscription's cursor may have moved after its last consumer left. That can mean it is still in
+// use, because some jobs commit their progress by resetting the cursor.
 bool may_hide_resets(const model::CursorVerdict& verdict) {
   constexpr TimeMs kMaxLoadTimeMs = 10000;  // from the start of a topic's load to the opening of its cursors
   if (verdict.state != model::State::kSuspect || !verdict.no_consumer_since_ms) return false;
@@ -163,8 +165,8 @@ class Planner {
     const auto window = std::min(kMaxReconnectTime, abandoned_after);
     if (last_known_state(verdict) == model::State::kOk) return "its state is ok";
     const auto* cursor = topic != nullptr ? model::find_cursor(*topic, verdict.cursor) : nullptr;
-    if (cursor == nullptr) return {};  // add_cursor() has skipped it
-    // A topic load resets the broker's timestamp, but the history can still know of a use.
+    if (cursor == nullptr) return {};  // add_cursor() has already excluded the subscription from the plan
+    // Take the later of the broker's last consumer request, which a topic load resets, and the last use in the history.
     if (const auto used_ms = later_of(cursor->flow_ms, verdict.inactivity.used_ms)) {
       const Duration age{std::max<TimeMs>(0, snapshot_.at_ms - *used_ms)};
       if (age < window) return fmt::format("its last activity was {} ago", format_duration(age));
@@ -177,7 +179,8 @@ class Planner {
     return {};
   }
 
-  // Skips a subscription that may be in use, unless a glob is its exact name.
+  // Keeps a wildcard in --subscription from selecting a subscription whose application may still be running. Such a
+  // subscription is skipped, unless the user passed its exact name; then it is planned with a warning.
   void check_use(const results::Subscription& subscription, const std::vector<results::TopicPtr>& partitions,
                  Candidate& candidate) const {
     auto& removal = candidate.removal;
@@ -228,7 +231,8 @@ class Planner {
     planned.moved_by_ttl = verdict.drain == model::Drain::kTtl;
     planned.summary =
         is_finding(last_known_state(verdict)) ? detect::finding_of(verdict).summary : "No consumer is connected.";
-    // The daemon's history can know of a protection that the current responses do not show.
+    // Include a reason to keep the subscription that the daemon saw earlier, even if the current responses do not show
+    // it.
     if (descriptor_of(verdict.protection).mutes_finding) candidate.protections.insert(verdict.protection);
     if (verdict.consumers > 0) candidate.skip("a consumer is connected");
     if (verdict.silence) candidate.skip("silenced: " + verdict.silence->reason);
@@ -284,7 +288,8 @@ class Planner {
   }
 
   void apply_protections() {
-    // Each of these topics has a view, because add_cursor() has rejected the others.
+    // The candidates by partition and subscription name. find_view() cannot return null for these partitions, because
+    // add_cursor() has skipped every candidate without topic data.
     std::map<std::string_view, std::map<std::string_view, Candidate*>> topics;
     for (auto& candidate : candidates_) {
       if (!candidate.skip_reason.empty()) continue;
@@ -301,7 +306,8 @@ class Planner {
             found[static_cast<std::size_t>(model::find_cursor(topic, name) - topic.cursors.data())]);
     }
     for (auto& candidate : candidates_) {
-      // A protection replaces any other skip reason, because it would also apply to a new plan.
+      // For a protected subscription, report the protection instead of any other skip reason, because writing a new
+      // plan would not help.
       if (auto reason = protection_objection(candidate.protections, options_.include); !reason.empty())
         candidate.skip_reason = std::move(reason);
       for (const auto protection : candidate.protections)
@@ -344,7 +350,8 @@ Freed PlannedRemoval::frees() const {
 Duration PlannedRemoval::backlog_age() const {
   std::int64_t seconds = 0;
   for (const auto& cursor : cursors) seconds = std::max(seconds, cursor.backlog_age_seconds.value_or(0));
-  return std::chrono::seconds{std::min<std::int64_t>(seconds, INT32_MAX)};  // The value can come from an edited file.
+  // Cap the age, because a value from an edited plan could overflow when it is converted to milliseconds.
+  return std::chrono::seconds{std::min<std::int64_t>(seconds, INT32_MAX)};
 }
 
 void PlannedGroup::set_answer(Answer given) {
@@ -374,7 +381,7 @@ std::string approval_text(const Tally& approved, const Tally& waiting, std::size
       fmt::format("Approved: {}, freeing {}. Waiting for approval: {}", counted(approved.subscriptions, "subscription"),
                   to_text(approved.frees), counted(waiting.subscriptions, "subscription"));
   if (declined == 0) return fmt::format("{}, freeing {} more.", text, to_text(waiting.frees));
-  // Omit what the waiting removals free: that size can include data that a declined subscription still pins.
+  // Omit the size of the unapproved removals, because it can include data that a declined subscription still pins.
   return fmt::format("{}. Declined or kept at the prompt: {}.", text, counted(declined, "subscription"));
 }
 

@@ -23,7 +23,7 @@
 
 namespace tidemark::cleanup {
 
-// A consumer that was active more recently may only be reconnecting.
+// A subscription that was used within this time may still be in use, because its consumer may only be reconnecting.
 inline constexpr Duration kMaxReconnectTime = std::chrono::hours{1};
 
 // The decision about a group, which a plan file stores as the value of `approved`.
@@ -46,27 +46,28 @@ struct FilePosition {
 struct PlannedCursor {
   std::string topic;
   model::Position mark_delete;
-  // On a scalable topic, these replace the position, and `topic_created_ms` is that of the newest segment.
+  // The cursor's state on each segment of a scalable topic, which has no `mark_delete`. For such a topic,
+  // `topic_created_ms` is the creation time of the newest segment.
   std::vector<model::SegmentCursor> segments;
-  std::optional<TimeMs> topic_created_ms;  // distinguishes the topic from a namesake in another cluster
+  std::optional<TimeMs> topic_created_ms;  // tells the topic apart from a same-named one in another cluster
   bool unloaded = false;
   bool moved_by_ttl = false;                     // message expiry keeps advancing the position
-  std::int64_t acked_entries = 0;                // see history::individually_acked_entries()
+  std::int64_t acked_entries = 0;                // entries acknowledged individually after `mark_delete`
   std::optional<model::Position> cursor_ledger;  // the last entry of the cursor's own ledger, if it has one
   TimeMs position_ms = 0;  // when the position was read; saved only with `moved_by_ttl` or `cursor_ledger`
   Freed frees;             // bytes freed by this removal after the earlier ones in the plan
-  std::optional<std::int64_t> backlog_age_seconds;  // a lower bound
+  std::optional<std::int64_t> backlog_age_seconds;  // a lower bound on the age of the oldest unread message
   // The backlog that the removal discards. It is an estimate on an unloaded topic, whose last ledger has no known size.
   std::optional<std::int64_t> backlog_bytes;
   std::optional<std::int64_t> backlog_entries;
-  std::optional<FilePosition> keep_position;  // set by parse_plan() if the cursor has the key `keep`
+  std::optional<FilePosition> keep_position;  // where the value of `keep` is in the plan file, if present
 
   // The remaining members are only displayed, and parse_plan() does not restore them.
   model::State state = model::State::kAbandoned;
   std::string summary;  // summary of the finding, not escaped
   std::optional<std::int64_t> pinned_bytes;
   bool last_subscription = false;  // this removal leaves the topic without subscriptions
-  // Whether the broker then deletes the topic once it is inactive. Empty if unknown.
+  // Whether the removal lets the broker delete the topic once the topic is inactive. Empty if unknown.
   std::optional<bool> topic_deleted = false;
 
   // Returns "ledger:entry", or nullopt on a scalable topic.
@@ -79,17 +80,19 @@ struct PlannedCursor {
 struct PlannedRemoval {
   std::string topic;  // without "-partition-N"
   std::string subscription;
-  std::string group;                   // the name pattern
-  bool kept = false;                   // the user has excluded it from its group's approval; `keep` in the plan file
-  bool approved = false;               // this run removes it
-  bool declined = false;               // it stays by a person's decision; never set together with `approved`
-  bool has_delayed_messages = false;   // an approval covers delayed messages only if this is set
-  bool may_be_in_use = false;          // it is `ok` or was just used, so only its exact name selects or approves it
+  std::string group;      // the subscription's name pattern, such as "web-*"
+  bool kept = false;      // the user has excluded it from its group's approval; `keep` in the plan file
+  bool approved = false;  // this run removes the subscription if it passes the checks
+  bool declined = false;  // the user chose not to remove it; never set together with `approved`
+  // The plan warned of delayed messages. If this is false and the cleanup finds some, it skips the subscription.
+  bool has_delayed_messages = false;
+  // The application may still be running, so --subscription and --approve need the exact name, not a wildcard.
+  bool may_be_in_use = false;
   std::string state;                   // the name of a model::State
   TimeMs inactive_since_ms = 0;        // the latest possible time of the last activity
   TimeMs no_consumer_since_ms = 0;     // it is proven that no consumer has been connected after this time
   std::vector<PlannedCursor> cursors;  // never empty
-  // The value from detect.overrides with which the plan was written, if one matched.
+  // The inactivity threshold that detect.overrides set for this subscription when the plan was written, if any.
   std::optional<Duration> abandoned_after;
 
   // The remaining members are only displayed, and parse_plan() does not restore them.
@@ -107,17 +110,17 @@ using Removals = std::vector<const PlannedRemoval*>;
 // The subscriptions that a person approves with one decision. Its texts are not escaped, and empty if unknown.
 struct PlannedGroup {
   std::string ns;
-  std::string name;                     // see results::Group::name()
+  std::string name;                     // a pattern such as "web-*", or the name of the only subscription
   std::vector<PlannedRemoval> members;  // never empty
   std::size_t not_listed = 0;           // idle subscriptions of the group that are not in the plan
   std::size_t connected = 0;            // subscriptions of the namespace with the same name pattern and a consumer
   std::string owner;
   std::string last_consumer;
-  std::string overlap;  // see overlap_text()
+  std::string overlap;  // a sentence that names the other groups that pin the same ledgers
   std::vector<std::string> risks;
   std::string prevention;
   Answer answer = Answer::kNone;
-  FilePosition answer_position;  // set by parse_plan()
+  FilePosition answer_position;  // where the value of `approved` is in the plan file; set by parse_plan()
 
   // parse_plan() does not restore these, because tidemark-cleanup reads them from the cluster.
   Freed frees;  // what removing only this group frees
@@ -158,7 +161,8 @@ struct Plan {
   std::string cluster;  // the brokers' clusterName; empty if unknown
   PlanSource source;
   std::optional<results::Disk> disk;
-  ClusterCompaction compaction;      // after all removals; parse_plan() does not restore it
+  // Whether the bookies can be compacted safely after all removals. parse_plan() does not restore it.
+  ClusterCompaction compaction;
   model::ProtectionSet include;      // the protections that the user has waived
   std::vector<PlannedGroup> groups;  // largest first
   std::vector<SkippedSubscription> skipped;
@@ -176,13 +180,13 @@ using TopicLookups = std::map<std::string, std::string, std::less<>>;
 struct PlanOptions {
   PlanSource source;
   model::ProtectionSet include;
-  // If not empty, the plan lists the subscriptions whose names match; see detect::glob_matches(). A subscription that
-  // may be in use needs its exact name. That applies if it is `ok` on any partition, is in an allowed pause, or was
-  // used within the last hour (or `abandoned_after`, if shorter).
+  // The values of --subscription. If any are given, the plan lists only subscriptions whose names match. The exact name
+  // is required for a subscription that is `ok` on any partition, is within an idle time that detect.overrides allows,
+  // or was used within the last hour (or `abandoned_after`, if shorter).
   std::vector<std::string> globs;
   Duration abandoned_after = settings::Detect{}.abandoned_after;
   settings::Overrides overrides;
-  std::int64_t min_bytes = 0;  // see group_removals()
+  std::int64_t min_bytes = 0;  // groups that free fewer bytes are left out of the plan
   TopicLookups lookups;
   // For each partition or topic, the newest sampled message that is delayed and not yet due.
   std::map<std::string, model::Position, std::less<>> last_delayed;
@@ -191,8 +195,8 @@ struct PlanOptions {
   bool require_metadata = true;
 };
 
-// By default, lists the subscriptions for which model::is_plannable() holds and that pass the plan's own checks.
-// Approves none of them.
+// Builds a plan in which nothing is approved yet. Without `options.globs`, it lists the inactive subscriptions (see
+// model::is_plannable()) that pass the safety checks.
 Plan make_plan(const model::Snapshot& snapshot, const results::Evaluation& evaluation, const PlanOptions& options);
 
 }  // namespace tidemark::cleanup

@@ -26,10 +26,11 @@ std::string plan_json(const Plan& plan);
 // Renders one checklist per owner, for asking application teams to confirm.
 std::string plan_markdown(const Plan& plan);
 
-// True if `text` has a declined group or a kept member. It need not be a valid plan.
+// True if the plan file's `text` contains "approved: declined" or "keep: true". It need not be a valid plan.
 bool holds_declines(const std::string& text);
 
-// True if `text` is a plan with a decline or any edit, or a checklist with a tick. It need not be valid.
+// True if overwriting `text` would lose the user's work: it is a YAML plan with edits or declined subscriptions, or a
+// Markdown checklist with a ticked box. It need not be a valid plan.
 bool holds_answers(const std::string& text);
 
 // Parses a plan file. Returns kMalformed, naming `file` and the line, if the text is

@@ -16,12 +16,14 @@
 namespace tidemark::cleanup {
 namespace {
 
-// The key's parts can be separated by NUL, because is_addressable() rejects names that contain it.
+// Returns the key by which removals are grouped: the name pattern, or a unique key for a subscription with delayed
+// messages. NUL is a safe separator, because is_addressable() rejects names that contain it.
 std::string group_key(const PlannedRemoval& removal) {
   return removal.has_delayed_messages ? removal.topic + '\0' + removal.subscription : removal.group;
 }
 
-// Ranks the groups of `removals` together with the other groups, which may pin the same ledgers.
+// Groups `removals` and sorts the groups by size. The sizes take into account that subscriptions outside the plan may
+// pin the same ledgers.
 std::vector<std::pair<results::Group, std::vector<PlannedRemoval>>> rank(std::vector<PlannedRemoval> removals,
                                                                          const results::Evaluation& evaluation) {
   std::map<std::pair<std::string, std::string>, std::string> keys;                     // by topic and subscription
@@ -105,7 +107,8 @@ std::vector<PlannedGroup> group_removals(std::vector<PlannedRemoval> removals, c
   }
   ConnectedSubscriptions connected(evaluation);
   std::vector<PlannedGroup> groups;
-  // Measure the large groups again. The small ones were dropped from the plan, so the ledgers that they pin stay.
+  // Compute the sizes again, because the groups below `min_bytes` are no longer in the plan and keep pinning their
+  // ledgers.
   for (auto& [found, members] : rank(std::move(large), evaluation)) {
     auto& group = groups.emplace_back(describe(found, std::move(members)));
     group.connected = connected.count(group.ns, found.worst.group);

@@ -22,7 +22,7 @@ void collect_risks(PlannedGroup& group);
 // Returns the name pattern of a subscription by the built-in rules, such as "web-*".
 std::string pattern_of(std::string_view subscription);
 
-// Counts members by state and names their topics, such as "2 abandoned, 1 suspect on shop/orders/paid".
+// Counts the subscriptions by state and names a topic, as in "2 abandoned subscriptions on shop/orders/paid".
 std::string members_text(std::span<const PlannedRemoval> members);
 
 // Describes for how long the members have had no consumer at `now`, and how old their backlogs are.

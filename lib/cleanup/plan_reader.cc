@@ -24,12 +24,12 @@ namespace {
 
 using enum YamlValue::Kind;
 
-// yaml-cpp reports syntax errors as exceptions with a location. Invalid values use the same path to parse_plan().
+// Throws a YAML::Exception at `node`, so that parse_plan() reports an invalid value like a syntax error, with its line.
 [[noreturn]] void reject(const YamlValue& node, const std::string& message) {
   throw YAML::Exception(node.mark, message);
 }
 
-// A YAML map whose keys must each appear once and must all be read. A half-deleted entry breaks one of these rules.
+// Reads a YAML map, and rejects repeated and unknown keys. That catches an entry that the user has only partly deleted.
 class Fields {
  public:
   explicit Fields(const YamlValue& node) : node_(node) {
@@ -181,7 +181,8 @@ PlannedRemoval read_removal(const YamlValue& node) {
 
 using SubscriptionKey = std::pair<std::string, std::string>;  // a topic without "-partition-N", and a subscription
 
-// Adds the group's subscriptions to `seen`. The result has no members if all their lines were deleted.
+// Reads one entry of `remove`, and adds its subscriptions to `seen` to detect duplicates. The group has no members if
+// the user has deleted all its cursor lines.
 PlannedGroup read_group(const YamlValue& node, std::set<SubscriptionKey>& seen) {
   Fields fields(node);
   PlannedGroup group;

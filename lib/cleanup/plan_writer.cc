@@ -38,7 +38,8 @@ std::string yaml_string(std::string_view text) {
 
 std::string markdown_text(std::string_view text) {
   auto out = with_backslashes(formats::escape_name(text), "\\`*_[]<>&~|#$");
-  // Issue trackers turn URLs into links, and notify @names even after a backslash. They leave code spans alone.
+  // Put "@" and URL prefixes in code spans, so that issue trackers neither create links nor notify users. A backslash
+  // does not prevent that.
   for (const std::string start : {"@", "http://", "https://", "ftp://", "www."}) {
     for (auto at = out.find(start); at != std::string::npos; at = out.find(start, at + start.size() + 2))
       out.replace(at, start.size(), '`' + start + '`');
@@ -139,8 +140,8 @@ std::string yaml_settings(const Plan& plan) {
                           source.bookies.metrics_port, fmt::join(urls, ", "));
   text += yaml_line("proxy_url", source.proxy_url);
   if (const auto& disk = plan.disk) {
-    // How much topic data, with all copies, the cluster must delete to lower this disk's usage by 100 percentage
-    // points.
+    // The bytes of topic data, with all replicas, that correspond to this whole disk: deleting 1% of that amount from
+    // the cluster lowers the disk's usage by one percentage point.
     const auto frees_all =
         disk->usage_per_old_byte > 0 ? std::optional(rounded(1 / disk->usage_per_old_byte)) : std::nullopt;
     text += fmt::format("fullest_disk: {{bookie: {}, usage: {:.4f}, {}: {}}}\n", yaml_string(disk->bookie), disk->usage,

@@ -48,7 +48,7 @@ bool is_addressable(std::string_view topic, std::string_view subscription) {
   }
   const auto name = model::parse_topic(topic);
   const auto path = std::string(topic) + "/";
-  // The broker passes a scalable subscription's name on to its segments in URLs of its own.
+  // On a scalable topic, reject "." and "..", because the broker puts the subscription name into URLs for the segments.
   const bool supported = model::is_scalable(topic) ? subscription != "." && subscription != ".."
                                                    : name && name->domain == model::Domain::kPersistent;
   return name && supported && path.find("/./") == std::string::npos && path.find("/../") == std::string::npos;

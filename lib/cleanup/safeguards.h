@@ -13,8 +13,8 @@
 
 namespace tidemark::cleanup {
 
-// Adds the protections that the `plan --include` value `name` waives. Returns kConfig, listing the valid values, if it
-// is unknown.
+// Parses a value of `plan --include`, such as "dead-letter", and adds the protections that it waives to `included`.
+// Returns kConfig, listing the valid values, if `name` is unknown.
 Result<void> add_included(std::string_view name, model::ProtectionSet& included);
 
 // Returns why a subscription with these protections must be skipped, or an empty string if all are `included`.
@@ -33,11 +33,12 @@ struct EmptiedTopic {
   std::optional<bool> deleted;  // whether the broker deletes the topic once it has no producer; empty if unknown
   std::string warning;
 };
-// Returns nullopt if other subscriptions keep the topic after those in `removed` are gone.
+// Predicts whether the broker deletes `topic` as inactive once the subscriptions in `removed` are gone. Returns nullopt
+// if there is nothing to warn about, as when other subscriptions keep the topic alive.
 std::optional<EmptiedTopic> emptied_topic(const model::Snapshot& snapshot, const model::TopicView& topic,
                                           const std::set<std::string_view>& removed);
 
-// Returns a clause that says why an override with this `abandoned_after` keeps a subscription.
+// Returns the skip reason for a subscription that detect.overrides allows to be idle for `abandoned_after`.
 std::string allowed_pause_text(Duration abandoned_after);
 
 // Returns the warning for a subscription with PlannedRemoval::may_be_in_use. It is not escaped.

@@ -36,7 +36,8 @@ struct ExpirationPolicy {
   Duration expire;
   bool load_restarts_timer;
 
-  // Returns the outcome on one partition and its earliest time. Follows PersistentTopic.checkInactiveSubscriptions().
+  // Predicts whether the broker expires the subscription on one partition, and the earliest time at which it can.
+  // Follows PersistentTopic.checkInactiveSubscriptions().
   std::pair<Expiry, std::optional<TimeMs>> apply(const model::CursorVerdict& cursor, model::Loaded loaded) const {
     if (cursor.connection == model::Connection::kConnected) {
       const bool paused_too_long = !cursor.replicated && cursor.longest_pause_ms.value_or(0) > expire.count();
@@ -82,7 +83,8 @@ void preview_partition(const model::Snapshot& snapshot, const ExpirationPolicy& 
     ++entry.affected_partitions;
     entry.expiry = std::min(entry.expiry, expiry);
     if (at) entry.expires_ms = std::min(*at, entry.expires_ms.value_or(*at));
-    // Only a topic with a finding has the ledger list that the sizes need.
+    // Compute freed bytes only for unprotected subscriptions that expire at once. The cursor must also have a finding,
+    // because the ledger lists of healthy topics are not kept.
     if (expiry != Expiry::kNow || !is_finding(cursor->state) || entry.protection != model::Protection::kNone) continue;
     names.push_back(cursor->cursor);
     freeing.push_back(&entry);

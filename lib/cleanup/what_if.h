@@ -18,9 +18,9 @@ namespace tidemark::cleanup {
 
 // What the policy does to a subscription, most urgent first. Brokers apply it to each partition separately.
 enum class Expiry {
-  kNow,         // no consumer, and nothing shows that the broker's timer is still running
-  kLater,       // no consumer, and the broker's timer is still running
-  kOnceLoaded,  // brokers do not check unloaded topics
+  kNow,         // no consumer, and the expiration time may already have passed
+  kLater,       // no consumer, but the expiration time has not passed yet
+  kOnceLoaded,  // no consumer, but it can expire only after a broker loads the topic
   kUnknown,     // it is not known whether a consumer is connected
   kInPause,     // connected, but an earlier pause was longer than the expiration time
   kReplicated,  // no consumer, but brokers never expire replicated subscriptions
@@ -32,17 +32,18 @@ struct ExpiringSubscription {
   std::string subscription;
   model::State state = model::State::kUnknown;
   Expiry expiry = Expiry::kConnected;  // the outcome on the partition that expires first
-  // The earliest time at which a broker could delete it from a partition. Never in the past.
+  // The earliest time at which a broker could delete the subscription from a partition. Never in the past.
   std::optional<TimeMs> expires_ms;
   std::int64_t partitions = 0;
   std::int64_t affected_partitions = 0;
   std::optional<std::int64_t> longest_pause_seconds;  // the longest pause after which a consumer returned
   std::optional<std::int64_t> pinned_bytes;
-  Freed frees;                             // on the partitions with Expiry::kNow; 0 if it is protected
-  std::optional<std::string> keep_reason;  // set if it is silenced
+  Freed frees;                             // bytes freed on the partitions where it expires at once; 0 if protected
+  std::optional<std::string> keep_reason;  // the reason of the silence, if the subscription is silenced
   model::Protection protection = model::Protection::kNone;
 };
 
+// The subscriptions that a subscription expiration time of `expire` would affect.
 struct WhatIf {
   Duration expire{0};
   // Each list starts with the protected and silenced subscriptions, and is then sorted by date and by size.
@@ -58,7 +59,8 @@ struct WhatIf {
 // Parses an expiration time such as "7d". Fails with kConfig if it is invalid or shorter than one minute.
 Result<Duration> parse_expiration(std::string_view text);
 
-// Each list of the result keeps only its first `max_entries` entries, which bounds memory use. The totals count all.
+// Predicts which subscriptions the brokers would delete with the expiration time `expire`. To bound memory, each list
+// keeps only its first `max_entries` entries; the totals still count all subscriptions.
 WhatIf what_if(const model::Snapshot& snapshot, const results::Evaluation& evaluation, Duration expire,
                std::size_t max_entries = SIZE_MAX);
 

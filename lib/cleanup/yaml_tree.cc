@@ -19,7 +19,8 @@ class TreeBuilder final : public YAML::EventHandler {
   void OnDocumentStart(const YAML::Mark&) override { open_.emplace_back(); }
   void OnDocumentEnd() override { document_ = std::move(open_.back().value.items.at(0)); }
   void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override { add({Kind::kNull, mark}, anchor); }
-  // YAML libraries write an alias for a repeated time or list. Nested aliases could expand exponentially.
+  // Accepts aliases, because YAML libraries that rewrite a plan use them for repeated values. Rejects aliases of nested
+  // collections, which could expand exponentially.
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
     constexpr std::size_t kMaxAliasBytes = std::size_t{64} << 20;
     const auto found = anchored_.find(anchor);

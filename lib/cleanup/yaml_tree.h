@@ -8,7 +8,7 @@
 
 namespace tidemark::cleanup {
 
-// A YAML value. A YAML::Node takes about 700 bytes, which is too much for the million values of a large plan.
+// A compact replacement for YAML::Node, whose 700 bytes or so are too much for the million values of a large plan.
 struct YamlValue {
   enum class Kind : std::uint8_t { kNull, kScalar, kList, kMap };
 

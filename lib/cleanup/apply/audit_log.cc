@@ -35,7 +35,7 @@ struct BookieEntry {
 };
 
 void add_entry(const BookieEntry& entry, BookieRecords& records) {
-  // An older size of the disk's other files is ignored, because they may have grown.
+  // Ignore an `other_bytes` value that is more than a day old, because the files outside the entry logs may have grown.
   constexpr Duration kMaxAge = std::chrono::days{1};
   if (entry.event == kFullDiskEvent) records[entry.bookie].full_starts.insert(entry.started_ms);
   const bool is_recent = parse_iso8601(entry.time) > SystemClock{}.now() - kMaxAge.count();
@@ -141,7 +141,8 @@ Result<void> AuditLog::end_entry(formats::JsonWriter& json) {
   json.end_object();
   if (std::fputs((json.take() + "\n").c_str(), file_.get()) == EOF || std::fflush(file_.get()) != 0)
     return last_error();
-  if (fdatasync(fileno(file_.get())) != 0 && errno != EINVAL) return last_error();  // EINVAL: a pipe or terminal
+  // EINVAL is harmless: the audit log is a pipe or a terminal, which cannot be synced.
+  if (fdatasync(fileno(file_.get())) != 0 && errno != EINVAL) return last_error();
   return {};
 }
 

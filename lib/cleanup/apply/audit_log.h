@@ -18,7 +18,7 @@ namespace tidemark::cleanup {
 struct BookieRecord {
   // The start time of each bookie process whose disk was full, in Unix milliseconds on its clock, or 0 if unknown.
   std::set<TimeMs> full_starts;
-  // The smallest result of other_bytes_of() within the last day.
+  // The used disk space outside the closed entry logs: the smallest value recorded within the last day.
   std::optional<std::int64_t> other_bytes;
 };
 using BookieRecords = std::map<std::string, BookieRecord>;  // by "host:port"
@@ -39,7 +39,7 @@ class AuditLog {
                      std::string_view reason);
   // Appends an entry for a request to `bookie` ("host:port") with the body `request`.
   Result<void> write(std::string_view event, std::string_view bookie, std::string_view request);
-  // Append the entries that read_bookie_records() reads back.
+  // These record, for read_bookie_records(), that a bookie's disk is full, and the space used outside its entry logs.
   Result<void> write_full_disk(std::string_view bookie, TimeMs started_ms);
   Result<void> write_other_bytes(std::string_view bookie, std::int64_t bytes);
 

@@ -12,8 +12,8 @@
 namespace tidemark::cleanup {
 
 Result<void> ClusterReader::connect(const Plan& plan, const NamespaceSelection& namespaces) {
-  // These requests test the URL and the credentials. Pulsar 5 denies the cluster list to a tenant admin. The list
-  // includes replication peers, and therefore does not identify the cluster.
+  // Test the URL and the credentials. One successful request is enough, because Pulsar 5 denies the cluster list to a
+  // tenant admin. The list cannot identify the cluster, because it includes replication peers.
   const auto clusters = api_.read(pulsar::fixed_path(pulsar::Endpoint::kClusters), pulsar::decode_string_list);
   if (const auto version = api_.get(pulsar::fixed_path(pulsar::Endpoint::kVersion)); version.ok())
     settings_.version = pulsar::decode_version(version.body);
@@ -33,8 +33,8 @@ Result<void> ClusterReader::connect(const Plan& plan, const NamespaceSelection& 
   return compare_topics(plan, namespaces, names_known);
 }
 
-// A tenant admin cannot read the cluster name, and unrelated clusters often share a default name. One topic with the
-// same creation time, to the millisecond, identifies the cluster in both cases.
+// Verifies that this is the plan's cluster by finding one planned topic with the same creation time, to the
+// millisecond. The cluster name is not enough: a tenant admin cannot read it, and clusters often share a default name.
 Result<void> ClusterReader::compare_topics(const Plan& plan, const NamespaceSelection& namespaces, bool name_matches) {
   std::set<std::string_view> seen;
   std::optional<Error> doubt;

@@ -26,7 +26,8 @@ constexpr const char* kStillExists = "the broker accepted the removal, but the s
 using SteadyClock = std::chrono::steady_clock;
 using Cursors = std::span<const PlannedCursor>;
 
-// The broker decodes the subscription name twice. Dots are encoded too, because ".." would address the topic itself.
+// Returns the admin API path that deletes a subscription. The name is percent-encoded twice, because the broker decodes
+// it twice. Dots are encoded too, because ".." would address the topic itself.
 std::string subscription_path(const std::string& topic, const std::string& subscription) {
   std::string once;
   for (const char c : urls::percent_encode(subscription)) once += c == '.' ? "%2E" : std::string(1, c);
@@ -35,7 +36,7 @@ std::string subscription_path(const std::string& topic, const std::string& subsc
       topic, (model::is_scalable(topic) ? "subscriptions/" : "subscription/") + urls::percent_encode(once));
 }
 
-// The state that the topics of one run share.
+// The state of one execute() call, shared by the cleanups of all its topics.
 struct Run {
   bool is_dry() const { return options.write == nullptr; }
 
@@ -105,7 +106,8 @@ struct Run {
   ExecuteSummary summary = {};
 };
 
-// Removes subscriptions from one topic in batches. Each read of the topic confirms one batch and checks the next.
+// Removes subscriptions from one topic in batches. Reading the topic between batches both confirms the previous
+// deletions and provides fresh data for the next safety checks.
 class TopicCleanup {
  public:
   TopicCleanup(Run& run, LiveTopic topic, const Removals& removals)
@@ -169,7 +171,8 @@ class TopicCleanup {
            pulsar::infer_load_state(partition.stored) == pulsar::LoadHint::kLoaded;
   }
 
-  // A failure applies to the topic's remaining subscriptions, because the client has already retried the request.
+  // Refreshes the positions and consumers of the partitions. An error is kept in `read_error_` and fails the topic's
+  // remaining removals, because the client has already retried the request.
   void read_topic() {
     read_error_.reset();
     checked_delays_ = run_.api.delays();
@@ -206,7 +209,8 @@ class TopicCleanup {
 
   void confirm_deletions() {
     read_topic();
-    if (read_error_) return;  // The broker may have deleted the topic with its last subscription.
+    // Trust the successful DELETEs if the read fails: the broker may have deleted the topic with its last subscription.
+    if (read_error_) return;
     for (auto& [removal, outcome] : batch_) {
       if (outcome.kind != Outcome::kRemoved || !exists(*removal)) continue;
       outcome = run_.reject(*removal, {Outcome::kFailed, kStillExists});
@@ -214,8 +218,8 @@ class TopicCleanup {
     }
   }
 
-  // Adds what the batch frees on one partition to its outcomes. The plan's own sizes are out of date once a
-  // subscription stays or the topic has grown.
+  // Computes the bytes that each removal of the batch frees on the partition `view`, and adds them to its outcome. The
+  // sizes in the plan are out of date if a subscription was kept or the topic has grown.
   void predict(const model::Snapshot& snapshot, const model::TopicView& view) {
     std::vector<std::string_view> order;
     for (const auto name : simulated_) {
@@ -241,7 +245,8 @@ class TopicCleanup {
     if (!removed.empty()) run_.summary.storage.add(snapshot, view, removed, by_removed);
   }
 
-  // Does not pause between partitions, because a consumer that returns meanwhile would lose part of its backlog.
+  // Deletes the subscription from every partition. The rate limit does not apply between partitions, because a consumer
+  // that reconnected halfway through would lose part of its backlog.
   Outcome remove_from_partitions(const PlannedRemoval& removal) {
     const std::chrono::duration<double> interval(1 / run_.options.write->deletions_per_second);
     run_.next_deletion = SteadyClock::now() + std::chrono::ceil<SteadyClock::duration>(interval);
@@ -261,7 +266,8 @@ class TopicCleanup {
     return {removed > 0 ? Outcome::kRemoved : Outcome::kGone};
   }
 
-  // Reads the partitions of `cursors` again. Returns an outcome only if the first cursor is no longer safe to remove.
+  // Reads the partitions of `cursors` again and repeats the safety checks. Returns nullopt if the first cursor can
+  // still be removed, and otherwise the outcome to report.
   std::optional<Outcome> check_again(const PlannedRemoval& removal, Cursors cursors) {
     for (const auto& cursor : cursors) {
       if (topic_.find(cursor.topic, removal.subscription) == nullptr) continue;
@@ -280,7 +286,8 @@ class TopicCleanup {
     if (SteadyClock::now() - topic_.partitions().at(cursor.topic).read_at > kMaxBatchTime) {
       if (auto outcome = check_again(removal, remaining.first(1))) return *outcome;
     }
-    // While a request was being retried, the application may have returned to any partition.
+    // If retries have delayed a request since the last check, check all remaining partitions again, because a consumer
+    // may have reconnected meanwhile.
     for (int checks = 0; checked_delays_ != run_.api.delays(); ++checks) {
       checked_until_ = SteadyClock::now();
       if (checks == kMaxDelayedChecks)
@@ -312,7 +319,8 @@ class TopicCleanup {
       has_unconfirmed_deletions_ = true;
       return {Outcome::kRemoved};
     }
-    // A request that timed out may have succeeded, and a scalable topic also returns 204 if it has removed nothing.
+    // Read the topic to see whether the subscription is gone. A DELETE that timed out may have succeeded, and a
+    // scalable topic returns 204 even if it has removed nothing.
     const auto read = topic_.refresh(cursor.topic);
     if (!read) return run_.fail(reply.ok() ? read.error().at("cannot confirm the removal") : reply.error);
     if (topic_.find(cursor.topic, removal.subscription) == nullptr) return {Outcome::kRemoved};
@@ -322,7 +330,7 @@ class TopicCleanup {
         return {Outcome::kFailed, outcome.detail + ", after " + reply.error.text()};
       return outcome;
     }
-    // With ZooKeeper, Pulsar 5.0 fails like this until the registration of a stream consumer that has left is gone.
+    // With ZooKeeper, Pulsar 5.0 responds with HTTP 500 while a disconnected stream consumer is still registered.
     if (reply.status == 500 && is_scalable)
       return {Outcome::kFailed,
               reply.error.text() + "; if a consumer left in the last few minutes, apply the plan again later"};
@@ -334,17 +342,19 @@ class TopicCleanup {
   const Removals& removals_;
   RemovalTracker removing_;
   std::vector<std::pair<const PlannedRemoval*, Outcome>> batch_;  // outcomes that are not reported yet
-  // Subscriptions that passed the checks in an earlier batch, but were not deleted.
+  // Subscriptions of earlier batches that passed the checks but were not deleted, as in a dry run. The size predictions
+  // treat them as removed.
   std::vector<std::string_view> simulated_;
-  std::map<std::string, std::shared_ptr<const model::TopicView>> checked_views_;  // as of the last read_topic()
-  SteadyClock::time_point checked_until_;  // a later removal needs a new read_topic()
+  // The state of each partition at the last read_topic(), by partition name.
+  std::map<std::string, std::shared_ptr<const model::TopicView>> checked_views_;
+  SteadyClock::time_point checked_until_;  // after this time, a removal must call read_topic() again
   std::int64_t checked_delays_ = 0;        // AdminApi::delays() when the latest read of the partitions began
   std::optional<Error> read_error_;
   bool has_unconfirmed_deletions_ = false;
 };
 
 void process_topic(Run& run, ClusterReader& cluster, const Removals& removals) {
-  if (!removals.front()->approved && !run.is_dry()) {  // Reading the topic could not change the result.
+  if (!removals.front()->approved && !run.is_dry()) {  // Approved removals come first, so this topic has none.
     for (const auto* removal : removals)
       run.report(*removal, {.kind = Outcome::kUnapproved, .frees = removal->frees()});
     return;

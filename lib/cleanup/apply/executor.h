@@ -64,9 +64,10 @@ struct ExecuteSummary {
 // Splits the removals by topic, in the order in which the topics first appear. A topic's approved removals come first.
 std::vector<Removals> removals_by_topic(const Removals& removals);
 
-// Checks each of the plan's `removals` again, removes it if it is approved, and reports its outcome. A classic topic
-// is read once for up to 50 removals or one second. `cluster` must be connected. Stops early on an interrupt, if the
-// history cannot be read or the audit log cannot be written, if the cluster keeps failing, or if it denies a removal.
+// Repeats the safety checks for each of `removals`, deletes the subscription if it is approved, and reports the
+// outcome. A non-scalable topic is read again after 50 removals or one second. Call `cluster.connect()` first. Stops
+// early on an interrupt, if the history or the audit log is unusable, or if the cluster keeps failing or denies a
+// removal.
 ExecuteSummary execute(const Plan& plan, const Removals& removals, ClusterReader& cluster,
                        const ExecuteOptions& options);
 

@@ -42,14 +42,14 @@ std::shared_ptr<const model::TopicView> merged_view(const std::string& name, con
   entry.ns = std::string(parts.ns);
   entry.system = model::is_system_topic(parts);
   entry.mutable_rare().parent_shadow_source = shadow_source;
-  entry.ingest_info(stored, context.now - 1);  // older, so that the statistics take precedence
+  entry.ingest_info(stored, context.now - 1);  // backdate the metadata, so that the statistics override it
   if (internal != nullptr) entry.ingest_internal(*internal, context.now);
   if (stats != nullptr) entry.ingest_stats(*stats, context.now);
   return inventory::assemble(entry, context);
 }
 
-// A legacy segment is read as a classic topic, whose statistics also have activity times and properties.
-// Adds the segment's broker to `owners`.
+// Reads one segment of a scalable topic, and adds its broker to `owners`. If the segment is a migrated persistent
+// topic, also reads that topic's stats, which add activity times and subscription properties.
 Result<std::shared_ptr<const model::TopicView>> read_segment(AdminApi& api, const std::string& topic,
                                                              const pulsar::Segment& segment,
                                                              std::set<std::string>& owners) {
@@ -71,7 +71,8 @@ Result<std::shared_ptr<const model::TopicView>> read_segment(AdminApi& api, cons
   return inventory::assemble(entry, context);
 }
 
-// Only a broker's metrics tell when a consumer last requested messages from a segment.
+// Adds to the cursors of a scalable topic when a consumer last requested messages from each segment. Only the broker's
+// /metrics reports that time.
 void add_flow_times(AdminApi& api, const std::string& broker, model::TopicView& topic) {
   const auto text = api.broker_metric(broker, "pulsar_subscription_last_consumed_flow_timestamp{");
   formats::MetricsReader reader(text);
@@ -102,7 +103,8 @@ Result<LiveTopic> LiveTopic::read(ClusterReader& cluster, const Removals& remova
     if (const auto done = live.refresh_segments(); !done) return done.error();
     names.clear();
   } else if (names != std::set{topic}) {
-    // The plan may have been edited, and partitions may have been added since it was written.
+    // Ask the broker for the partitions, because the plan may have been edited, or partitions added since it was
+    // written.
     const auto reply = cluster.api().get(pulsar::partitions_path(topic));
     if (reply.status != 404) {
       if (!reply.ok()) return reply.error;

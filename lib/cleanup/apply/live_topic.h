@@ -16,7 +16,8 @@
 
 namespace tidemark::cleanup {
 
-// The current state of a topic and all its partitions, merged by the code that the detector uses. Not thread-safe.
+// The current state of a topic and all its partitions, read from the brokers just before a removal. The responses are
+// merged by the same code as in a scan. Not thread-safe.
 class LiveTopic {
  public:
   struct Partition {
@@ -44,7 +45,7 @@ class LiveTopic {
   const std::map<std::string, Partition>& partitions() const { return partitions_; }
   // Returns the subscription's cursor on a partition, or nullptr. refresh() invalidates it.
   const model::CursorView* find(const std::string& partition, std::string_view subscription) const;
-  // Returns the policies and protection marks that apply to the partitions.
+  // Returns a snapshot with the topic's policies and the known reasons to protect its subscriptions.
   model::Snapshot snapshot() const;
 
  private:
@@ -57,7 +58,8 @@ class LiveTopic {
   std::set<std::string> subscriptions_;  // the subscriptions that the plan lists
   bool needs_messages_ = true;
   model::Snapshot policies_;
-  model::ProtectionMarks marks_;  // reasons for a protection that the partitions' views do not show
+  // Reasons to keep subscriptions that extra requests have found: functions, dead letters and shadow topics.
+  model::ProtectionMarks marks_;
   std::string shadow_source_;
   std::map<std::string, Partition> partitions_;
 };

@@ -18,7 +18,8 @@ constexpr TimeMs kClockToleranceMs = 60000;
 bool has_moved(const PlannedCursor& planned, const LiveTopic::Partition& partition, const model::CursorView& cursor) {
   const auto now = *cursor.mark_delete;
   if (now == planned.mark_delete) return false;
-  if (cursor.position_is_lower_bound && now < planned.mark_delete) return false;  // only in a dry run
+  // A dry run may see only the stored position, which can lag behind the planned position.
+  if (cursor.position_is_lower_bound && now < planned.mark_delete) return false;
   // A topic load or ledger rollover moves a cursor from the end of a ledger to the start of the next, which is not
   // progress. If the old ledger is deleted, that looks the same as a consumer that has read the rest of it. Assume a
   // consumer, unless the position stored before the load matches the plan.
@@ -30,10 +31,11 @@ bool has_moved(const PlannedCursor& planned, const LiveTopic::Partition& partiti
   return ledgers.normalise(now) != ledgers.normalise(planned.mark_delete);
 }
 
-// True if the TTL explains why the cursor has moved, given that no consumer has connected since the plan. A reset sets
-// no timestamp. It shows as a move without a new advance, or as one past messages that were too young to expire.
+// True if message expiry (TTL) alone explains why the cursor has moved since the plan. The caller has ruled out a
+// consumer. A cursor reset sets no timestamp, so it is recognized by a move without a newer mark-delete advance time,
+// or by a move past messages that were too young to expire.
 bool has_only_expired(const PlannedCursor& planned, const model::TopicView& topic, const model::CursorView& cursor) {
-  constexpr Duration kMaxExpiryDelay = std::chrono::minutes{10};  // two default check intervals
+  constexpr Duration kMaxExpiryDelay = std::chrono::minutes{10};  // twice the broker's default expiry check interval
   const auto position = *cursor.mark_delete;
   const OptionalTime advanced_ms = cursor.mark_delete_advanced_ms;
   if (!planned.moved_by_ttl || position <= planned.mark_delete) return false;
@@ -42,8 +44,8 @@ bool has_only_expired(const PlannedCursor& planned, const model::TopicView& topi
   const auto& ledgers = topic.ledgers.list();
   if (position.entry_id >= 0 && !ledgers.empty() && position.ledger_id == ledgers.back().id)
     written_ms = written_ms.or_else(topic.last_ledger_created_ms);
-  // The plan does not record the TTL, so estimate it from the backlog's age. Passing a much younger message was a
-  // reset.
+  // The plan does not record the TTL, so estimate it from the backlog's age. If the cursor has passed a message of less
+  // than half that age, it was reset.
   const std::chrono::seconds age{std::min<std::int64_t>(planned.backlog_age_seconds.value_or(0), INT32_MAX)};
   return !is_after(written_ms + std::max(Duration{0}, (age - kMaxExpiryDelay) / 2), advanced_ms);
 }
@@ -56,8 +58,8 @@ std::string change_of_segments(Duration plan_age, const PlannedCursor& planned, 
   for (auto& own : segments) {
     const auto before = std::ranges::find(planned.segments, own.segment, &model::SegmentCursor::segment);
     if (before == planned.segments.end()) continue;
-    // The caller has checked the time of the last consumer request. If that time is unknown and the segment has had a
-    // consumer before, a new consumer cannot be detected.
+    // `verified` means that a consumer since the plan would have been noticed: either the time of the last consumer
+    // request is known (the caller has checked it), or the segment had never had a consumer.
     const bool verified = own.flow_ms != 0 || !before->had_consumer;
     unverified = unverified || (!verified && own.backlog_entries != before->backlog_entries);
     own.has_expired = verified && planned.moved_by_ttl;  // segment stats do not report expiry
@@ -111,7 +113,8 @@ std::string activity_since(TimeMs inactive_ms, const history::History& history, 
   const auto* cursor = topic ? topic->find(subscription) : nullptr;
   if (cursor == nullptr) return {};
   const auto inactivity = cursor->inactivity();
-  // change_since() has read the metadata itself, and knows from the plan whether a TTL moves the cursor.
+  // If the daemon inferred activity only from stored metadata, use the time when it last saw a consumer instead. The
+  // comparison with the plan has already checked that metadata, and can tell TTL expiry from real use.
   const bool is_from_metadata = inactivity.used_source == history::kStoredMetadataId;
   const auto active_ms =
       (is_from_metadata ? cursor->consumers.connected_ms : inactivity.used_ms) + history.clock().ahead;
@@ -151,7 +154,8 @@ Recheck recheck(const Plan& plan, const PlannedRemoval& removal, const LiveTopic
   if (allowed && allowed > removal.abandoned_after && Duration{plan.created_ms - removal.inactive_since_ms} < *allowed)
     return {allowed_pause_text(*allowed) + "; write a new plan with this configuration", {}};
   const auto snapshot = topic.snapshot();
-  // The plan can be based on statistics that were read some time before it was written.
+  // Any activity after this time prevents the removal. The plan's creation time alone would be too late, because its
+  // statistics may have been read well before.
   const auto inactive_ms = std::min(plan.created_ms, removal.inactive_since_ms + kClockToleranceMs);
   Recheck result;
   model::ProtectionSet protections;

@@ -14,9 +14,10 @@
 
 namespace tidemark::cleanup {
 
+// The result of repeating the safety checks just before a removal.
 struct Recheck {
   std::string skip_reason;         // empty if the subscription can be removed
-  std::set<std::string> warnings;  // the effects of the removal, as they are now
+  std::set<std::string> warnings;  // side effects of the removal, given the topic's current state
 };
 
 // Tracks which subscriptions of one topic a cleanup removes. Their names must outlive it. Not thread-safe.

@@ -8,7 +8,7 @@
 namespace tidemark::cleanup {
 namespace {
 
-// Returns the closed ledgers that no cursor needs once `subscriptions` are removed, and that they needed before.
+// Returns the closed ledgers that only `subscriptions` need, so that no cursor pins them after the removal.
 std::vector<model::Ledger> released_ledgers(const model::Snapshot& snapshot, const model::TopicView& view,
                                             const std::set<std::string_view>& subscriptions) {
   retention::Topic topic;

@@ -18,7 +18,8 @@ class StorageMeter {
   void add(const model::Snapshot& before, const model::TopicView& topic,
            const std::set<std::string_view>& subscriptions, const Freed& frees);
 
-  // Checks which of the released ledgers the brokers have deleted. Returns true once that covers the prediction.
+  // Measures how much the brokers have deleted so far. Returns true once no measurable topic is short of its
+  // prediction.
   bool measure(ClusterReader& cluster);
 
   Freed predicted() const;
@@ -27,7 +28,8 @@ class StorageMeter {
  private:
   struct Topic {
     std::map<std::int64_t, model::Ledger> released;  // closed ledgers that only the removed subscriptions needed, by ID
-    // A scalable topic lists no ledgers. Its size before the removals is kept instead, until the prediction is met.
+    // The size of a scalable topic before the removals. Such a topic lists no ledgers, so the drop in size is measured
+    // instead. Cleared once the predicted bytes are freed.
     std::optional<std::int64_t> size_before;
     Freed predicted;
     Freed freed;
