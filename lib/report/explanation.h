@@ -18,10 +18,10 @@ struct Explanation {
   std::vector<std::string> commands;  // the action's shell command, if there is an action
 };
 
-// `subscription` must come from the situation's evaluation.
+// Explains a subscription's state and what to do about it. `subscription` must come from `situation.evaluation`.
 Explanation explain(const advice::Situation& situation, const results::Subscription& subscription);
 
-// Explains one of the results::ranked_groups().
+// Explains a group of similarly named subscriptions. `group` must come from results::ranked_groups().
 Explanation explain(const advice::Situation& situation, const results::Group& group);
 
 }  // namespace tidemark::report

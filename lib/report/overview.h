@@ -1,6 +1,6 @@
 #pragma once
-// The sorted summary of a poll that the terminal shows, and the text of its values. The text may contain untrusted
-// names, so callers must escape it (see text/display_text.h). The functions are thread-safe.
+// Sorts a poll's subscriptions and formats their values for the terminal report. The text may contain untrusted names,
+// so callers must escape it (see text/display_text.h). The functions are thread-safe.
 
 #include <cstdint>
 #include <optional>
@@ -11,11 +11,11 @@
 
 namespace tidemark::report {
 
-// Returns the name groups and the other subscriptions that are notable, in the order of results::ranks_before(). A
-// subscription that is in no group is a group with one member. The result points into `evaluation`.
+// Returns the subscriptions worth reporting (see model::is_notable()), grouped by name pattern and sorted by
+// results::ranks_before(). A subscription without a pattern forms its own group. The result points into `evaluation`.
 std::vector<results::Group> largest_first(const results::Evaluation& evaluation);
 
-// Such as "Subscriptions: 3 abandoned, 2 suspect, 3 idle, 97 ok."
+// Counts the subscriptions by state, as in "Subscriptions: 3 abandoned, 2 suspect, 3 idle, 97 ok."
 std::string subscriptions_text(const results::Evaluation& evaluation);
 
 // Formats a cursor's age as "8d 2h", as ">= 8d 2h" for a lower bound, or as "-" if it is unknown or the cursor is in
@@ -24,7 +24,7 @@ std::string age_text(const model::CursorVerdict& verdict, TimeMs now);
 // Formats the time for which all of a group's subscriptions have been inactive, such as ">= 8d".
 std::string age_text(const results::Group& group);
 
-// Returns "-" for an unknown size.
+// Formats a size, and the `offloaded` part of it that is in tiered storage. Returns "-" for an unknown size.
 std::string bytes_text(std::optional<std::int64_t> bytes, std::int64_t offloaded = 0);
 
 // Returns the state name, followed by "(last known)", "(protected)", "(silenced)" or "(unverified)" where that applies.
@@ -42,7 +42,8 @@ inline bool is_about(const model::Finding& finding, const results::Subscription&
          model::without_partition(finding.topic.value()) == results::topic_of(subscription);
 }
 
-// True if the cursor is stuck because of its `holder`. A healthy consumer also holds messages, for a moment.
+// True if the cursor is stuck on messages that the consumer `cursor.holder` has not acknowledged. The state is checked
+// too, because a healthy consumer also has unacknowledged messages for a moment.
 inline bool is_held_by_consumer(const model::CursorVerdict& cursor) {
   return cursor.holder && (cursor.state == model::State::kAckHole || cursor.state == model::State::kUnackedBlocked);
 }

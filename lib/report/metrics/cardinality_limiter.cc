@@ -61,7 +61,8 @@ CardinalityLimiter::Selection CardinalityLimiter::select(const results::Evaluati
     const auto topic = evaluation.find_topic(name);
     std::erase_if(cursors, [&](const auto& entry) {
       const auto* verdict = topic ? topic->find(entry.first) : nullptr;
-      // Also drop a cursor whose finding was omitted because of memory.max_bytes. Its topic then has no view.
+      // Forget cursors that are gone or were last selected 24 hours ago. Also forget those whose finding was omitted
+      // because of memory.max_bytes, which a null `topic->view` indicates.
       return verdict == nullptr || now - entry.second >= kRetentionMs || (is_candidate(*verdict) && !topic->view);
     });
     for (const auto& [cursor, chosen_ms] : cursors) {

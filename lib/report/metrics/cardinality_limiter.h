@@ -21,7 +21,7 @@ class CardinalityLimiter {
     std::vector<const model::CursorVerdict*> cursors;
     // Number of cursors that have a finding but get no series of their own.
     std::size_t suppressed = 0;
-    // The topics of `cursors` by name. They own the verdicts.
+    // The topics of `cursors` by name. They keep the objects alive that `cursors` points to.
     std::map<std::string_view, results::TopicPtr> topics;
   };
 

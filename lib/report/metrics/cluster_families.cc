@@ -65,10 +65,12 @@ void disk_used(Samples& out, const MetricSource& source) {
   out.add(source.cluster.with("part", "remainder"), disks->remainder_bytes);
 }
 
-// A backlog of less than a day is not expected to keep growing, because it usually belongs to a nightly job.
+// True if this source of disk growth is expected to continue. A backlog less than a day old is not, because a nightly
+// job usually consumes it.
 bool is_expected(const results::GrowthSource& source) { return source.permanence != results::Permanence::kSameDay; }
 
-// No shard or sidecar sees all topics, so the alerting rules add up these rates to forecast the disks.
+// Exports the expected disk growth by cause. With shards or sidecars, no instance sees all topics, so the alerting
+// rules add up these rates to forecast when the disks fill.
 void growth_by_cause(Samples& out, const MetricSource& source) {
   using results::GrowthCause;
   const auto& evaluation = *source.evaluation;
@@ -80,7 +82,9 @@ void growth_by_cause(Samples& out, const MetricSource& source) {
   for (const auto& disk : evaluation.disks) {
     const auto bytes = disk.unexplained_per_day.value_or(0) * disk.size_bytes;
     if (!source.snapshot->covers_all_topics()) {
-      per_day["unattributed"] += bytes;  // The alerting rules recognize shards by this series.
+      // Topics that another Tidemark instance monitors may cause this growth. The alerting rules also use the series to
+      // recognize a sharded deployment.
+      per_day["unattributed"] += bytes;
     } else if (disk.unexplained_per_day && disk.size_bytes > 0) {
       per_day[name_of(GrowthCause::kUnexplained)] += bytes;
     }

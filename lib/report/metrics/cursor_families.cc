@@ -27,7 +27,7 @@ void topic_reclaimable(Samples& out, const MetricSource& source) {
   for (const auto& [topic, labels] : source.topics) out.add(labels, topic->totals.pinned.reclaimable_bytes);
 }
 
-// Zero is not exported, so that clusters without tiered storage do not pay for these series.
+// Adds a sample of bytes in tiered storage, unless it is 0. Clusters without tiered storage then have no such series.
 void add_offloaded(Samples& out, const LabelSet& labels, std::int64_t bytes) {
   if (bytes > 0) out.add(labels, bytes);
 }
@@ -65,8 +65,8 @@ void backlog_age(Samples& out, const MetricSource& source) {
 void last_activity(Samples& out, const MetricSource& source) {
   const auto clock_offset = source.snapshot->clock_offset;
   for (const auto& [cursor, labels] : source.cursors) {
-    // Another instance restores these values as facts, so they must not be estimates. It also takes the time of the
-    // last sample as the end of this instance's monitoring.
+    // Export only proven times, because an instance that restores its history from Prometheus trusts them. That
+    // instance also assumes that the cursor was monitored until the last sample.
     const auto& inactivity = cursor->inactivity;
     if (!inactivity.confirmed_since_ms || cursor->assumes_inactivity) continue;
     out.add(labels.with("bound", "earliest"), seconds((inactivity.used_ms + clock_offset).get()));

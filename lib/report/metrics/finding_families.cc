@@ -30,7 +30,7 @@ LabelSet object_labels(const model::Finding& finding, const MetricSource& source
       .with("subscription_owner", owner);
 }
 
-// Findings are sorted by severity, so the per-rule limit drops the least severe ones.
+// Exports tidemark_finding. Findings are sorted by severity, so the series limit per rule drops the least severe ones.
 void single_findings(Samples& out, const MetricSource& source) {
   std::map<std::string_view, std::size_t> per_rule;
   // Findings with identical labels share one series, because Prometheus rejects duplicate series.

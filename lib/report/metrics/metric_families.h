@@ -57,8 +57,8 @@ struct MetricSource {
   MetricLimits limits;
   LabelSet cluster;
 
-  // The cursors, topics and subscription groups that get their own Prometheus series, with their labels.
-  // The verdicts belong to `topics`.
+  // The cursors, topics and subscription groups that get their own Prometheus series, with their labels. `topics` owns
+  // the objects that `cursors` points to.
   std::vector<std::pair<const model::CursorVerdict*, LabelSet>> cursors;
   std::vector<std::pair<results::TopicPtr, LabelSet>> topics;
   std::map<results::GroupKey, std::pair<results::PinnedTotals, LabelSet>> groups;

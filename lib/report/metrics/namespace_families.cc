@@ -9,7 +9,7 @@
 namespace tidemark::report {
 namespace {
 
-// Exports `counts` for the states that occur in `present`.
+// Exports one sample of `counts`, even if it is 0, for each state that has a nonzero count in `present`.
 void add_states(Samples& out, const LabelSet& labels, const results::StateCounts& counts,
                 const results::StateCounts& present) {
   for (const auto& state : model::kStates) {
@@ -91,7 +91,7 @@ void storage_by_namespace(Samples& out, const MetricSource& source) {
 
 void storage_by_owner(Samples& out, const MetricSource& source) {
   if (source.evaluation->storage.is_first_pass) return;
-  constexpr std::size_t kMaxOwners = 100;  // clients can choose their owner, so the number of series needs a limit
+  constexpr std::size_t kMaxOwners = 100;  // limits the number of series, because clients can set any owner name
   results::StoredBytes others;
   std::size_t exported = 0;
   for (const auto& owner : source.evaluation->storage.owners) {

@@ -1,5 +1,5 @@
 #pragma once
-// The functions with which reports display names.
+// Imports the functions that escape, pad and shorten names into the report namespace.
 
 #include "formats/text/display_text.h"
 #include "formats/text/escape.h"

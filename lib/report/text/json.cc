@@ -179,7 +179,7 @@ void add_array(JsonStream& stream, const char* name, const std::vector<Item>& it
   stream.add(&JsonWriter::end_array);
 }
 
-// Adds the array `cursors` with the verdicts of `reader`. `select` is called once for each, and can skip it.
+// Adds the JSON array `cursors` from `reader`. `select` is called once per cursor, and returns false to leave it out.
 void add_cursors(JsonStream& stream, results::CursorReader reader, std::function<bool()> select) {
   begin_array(stream, "cursors");
   stream.add_loop([verdicts = std::move(reader), wanted = std::move(select)](JsonWriter& json) mutable {

@@ -24,7 +24,7 @@ std::string fit(const std::vector<Section>& sections, std::size_t max_lines, con
   std::ranges::sort(items, [](const Item& a, const Item& b) {
     return std::tie(b.priority, a.index, a.section) < std::tie(a.priority, b.index, b.section);
   });
-  // Each item takes at least a line.
+  // Each item takes at least one line, so start with at most `max_lines` items, but keep all with Priority::kAlways.
   const auto essential = static_cast<std::size_t>(std::ranges::count(items, Priority::kAlways, &Item::priority));
   items.resize(std::clamp(max_lines, essential, items.size()));
   for (;; items.pop_back()) {

@@ -17,7 +17,8 @@
 namespace tidemark::report {
 namespace {
 
-// Converts the sizes that a row shows to the unit of the rest of the screen. Offloaded data has only one copy.
+// Converts a group's sizes from one copy to all replicas on the bookies, as in the rest of the report. Data in tiered
+// storage still counts once.
 results::Group with_all_copies(results::Group group, const results::Evaluation& evaluation) {
   const auto convert = [&](auto& bytes, std::int64_t offloaded) {
     if (bytes > offloaded) bytes = offloaded + advice::disk_bytes(evaluation, group.worst.topic, *bytes - offloaded);
@@ -46,7 +47,8 @@ std::string size_cell(const results::Group& group, std::optional<std::int64_t> b
 }
 
 std::vector<std::string> value_cells(const results::Group& group, TimeMs now) {
-  const std::string at_least = is_unverified(group.worst) ? "~ " : ">= ";  // A stored position can be hours old.
+  // If the broker could not be read, the backlog age is only an estimate, because the stored position can be hours old.
+  const std::string at_least = is_unverified(group.worst) ? "~ " : ">= ";
   const std::string bound = has_partial_sums(group.worst) ? ">= " : "";
   return {group.has_one_owner ? group.worst.owner.value_or("") : "",
           group.members.total() > 1 ? age_text(group) : age_text(group.worst, now),
@@ -60,7 +62,8 @@ std::vector<std::string> value_cells(const results::Group& group, TimeMs now) {
 // Returns the row with all topic names and notes.
 TableRow full_row(const results::Group& group, TimeMs now) {
   auto worst = group.worst;
-  if (group.overlap) worst.tie = nullptr;  // The note on the overlap names the same subscriptions.
+  // Do not list the subscriptions that share the oldest ledger twice: overlap_text() below names them too.
+  if (group.overlap) worst.tie = nullptr;
   TableRow row{state_text(worst), group.severity, {}, value_cells(group, now), {}};
   if (group.members.total() == 1) {
     row.names.emplace_back(worst.partitions.count == 1 ? worst.topic : results::topic_of(worst));
@@ -79,7 +82,8 @@ TableRow full_row(const results::Group& group, TimeMs now) {
 // True if removing the group frees at least half of what it pins.
 bool frees_most(const results::Group& group) { return group.frees_bytes >= group.pinned.pinned_bytes.value_or(0) / 2; }
 
-// Returns one line. A note follows only where the sizes would mislead, or to name the consumer at fault.
+// Returns the compact row that is shown without --all. It has notes only if the sizes alone would mislead, or to name
+// the consumer that blocks the cursor.
 TableRow short_row(const results::Group& group, TimeMs now) {
   const auto& worst = group.worst;
   TableRow row{state_text(worst), group.severity, {}, value_cells(group, now), {}};

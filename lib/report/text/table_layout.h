@@ -28,7 +28,7 @@ struct TableHeader {
   std::vector<std::string> optional = {};  // The `values` that may be omitted, least important first.
 };
 
-// Each row needs as many cells as the header. Renders them in at most `width` columns. A width of 0 means unlimited.
+// Renders a table at most `width` characters wide, where 0 means unlimited. Each row needs as many cells as the header.
 std::string lay_out(const TableHeader& header, std::vector<TableRow> rows, std::size_t width, bool color);
 
 // Word-wraps escaped text at `width` columns and indents every line by `indent` spaces.

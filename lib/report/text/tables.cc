@@ -81,9 +81,10 @@ Section caveats_section(const advice::Situation& situation, const TableOptions& 
   const auto& evaluation = situation.evaluation;
   const auto& storage = evaluation.storage;
   auto sentences = storage.not_seen;
-  std::erase(sentences, evaluation.outage.value_or(results::Outage{}).cause);  // The headline has it.
-  std::erase(sentences, situation.snapshot.selection_note);                    // likewise
-  if (evaluation.disks.empty()) std::erase(sentences, storage.why_no_disks);   // likewise
+  // Leave out the sentences that the report's headline already shows.
+  std::erase(sentences, evaluation.outage.value_or(results::Outage{}).cause);
+  std::erase(sentences, situation.snapshot.selection_note);
+  if (evaluation.disks.empty()) std::erase(sentences, storage.why_no_disks);
   const auto matters = [&](std::int64_t bytes) {
     return !advice::is_minor(bytes, options.all ? 0 : storage.stored.total());
   };
@@ -93,7 +94,7 @@ Section caveats_section(const advice::Situation& situation, const TableOptions& 
   const auto disks = storage.disks.value_or(results::DiskUse{});
   if (const auto excess = -disks.remainder_bytes.value_or(0); matters(excess))
     sentences.push_back(fmt::format("These figures exceed the used space by {}.", format_bytes(excess)));
-  // A small remainder needs no explanation, because indexes and entry headers alone take a few percent.
+  // Hide the notes on unexplained disk space if it is below 5%, because indexes and entry headers take a few percent.
   const auto unexplained = disks.remainder_bytes.value_or(disks.used_bytes) + disks.unreferenced_bytes.value_or(0);
   const auto of_remainder = unexplained < disks.used_bytes / 20 ? Priority::kHidden : Priority::kLow;
   const auto of_others = storage.lacks_topics() ? Priority::kAlways : Priority::kNormal;
@@ -107,8 +108,8 @@ Section caveats_section(const advice::Situation& situation, const TableOptions& 
   return section;
 }
 
-// Findings with the same rule, severity and cause. The one about the most bytes or the fullest disk stands for all of
-// them.
+// Findings with the same rule, severity and cause, shown as one row. The row describes `largest`, the finding with the
+// most bytes or the fullest disk, and counts the `others`.
 struct SimilarFindings {
   const model::Finding* largest = nullptr;
   std::size_t others = 0;
@@ -232,7 +233,7 @@ std::string gaps_text(const model::Snapshot& snapshot, const results::Evaluation
   if (const auto brokers = std::ranges::count_if(snapshot.brokers, &model::BrokerView::partial))
     gaps.push_back(fmt::format("no complete statistics from {}", counted(brokers, "broker")));
   const auto lacks_usage = [](const auto& bookie) { return !bookie.reachable || bookie.dir_usage_ratio.empty(); };
-  // The headline explains it if no bookie reports its usage.
+  // Count the bookies without a disk usage, unless no bookie has one: the report's headline already says that.
   if (const auto bookies = std::ranges::count_if(snapshot.bookies, lacks_usage);
       bookies > 0 && !evaluation.disks.empty())
     gaps.push_back(fmt::format("no disk usage from {}", counted(bookies, "bookie")));
@@ -242,7 +243,8 @@ std::string gaps_text(const model::Snapshot& snapshot, const results::Evaluation
 
 std::string footer(const results::Evaluation& evaluation, const TableOptions& options) {
   constexpr std::size_t kMaxProblems = 2;
-  // The coverage counts a topic as evaluated before it is inspected, which would overstate an interrupted scan.
+  // For an interrupted scan, omit the number of evaluated topics, which includes topics whose cursors were not read
+  // yet.
   const auto coverage = options.interrupted ? "The scan was interrupted, so these results are partial. Abandoned "
                                               "subscriptions that it did not reach are missing or shown as idle."
                                             : coverage_text(evaluation);

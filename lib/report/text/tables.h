@@ -21,7 +21,7 @@ struct TableOptions {
 
 std::string findings_table(const advice::Situation& situation, const TableOptions& options);
 
-// Returns the lines of a numbered list. A `width` of 0 means unlimited.
+// Formats the recommended actions and their commands as a numbered list. A `width` of 0 means unlimited.
 std::string actions_text(std::span<const advice::Action> actions, std::size_t width);
 
 }  // namespace tidemark::report
