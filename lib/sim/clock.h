@@ -17,8 +17,8 @@ class ScaledClock final : public Clock {
   TimeMs now() const override;
   double factor() const { return factor_; }
 
-  // Pause the clock while the simulation catches up with it. Otherwise a slow machine would fall further behind with
-  // every step.
+  // Stop and restart simulated time. Pause the clock while the simulation computes the steps up to now(), or a slow
+  // machine would never catch up with the clock.
   void pause();
   void resume();
 

@@ -12,7 +12,8 @@ namespace {
 
 constexpr std::size_t kMaxUnchunkedBytes = 32768;  // Jetty uses chunked transfer encoding for larger bodies.
 
-// The response has no Date header, because simulated time differs from the system clock.
+// Writes `reply` to the socket, and returns false if the connection must be closed. Sends no Date header, because
+// simulated time differs from the system clock.
 boost::asio::awaitable<bool> send_reply(Reply reply, HttpServer::Socket* socket) {
   namespace beast = boost::beast;
   if (reply.status == 0) co_return false;  // The broker stopped during this request.

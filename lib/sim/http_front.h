@@ -31,7 +31,8 @@ class HttpFront {
   std::string url() const { return broker_urls().front(); }  // Admin URL of the first broker.
   std::vector<std::string> broker_urls() const { return urls_of(brokers_); }
   std::vector<std::string> bookie_urls() const { return urls_of(bookies_); }
-  // As in a real cluster, the bookies have one host each and the same HTTP port, so that a client can discover them.
+  // Returns the HTTP port that all simulated bookies share. Each bookie has its own loopback address, because
+  // Tidemark's bookie discovery assumes the same port on every host.
   std::uint16_t bookie_port() const { return bookies_.front().port; }
 
   // Returns the number of requests that all brokers and bookies have received.

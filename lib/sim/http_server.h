@@ -19,7 +19,8 @@ class HttpServer {
  public:
   using Socket = boost::asio::ip::tcp::socket;
   using Request = boost::beast::http::request<boost::beast::http::string_body>;
-  // Returns a coroutine that writes the response and yields false to close the connection. It may outlive the server.
+  // Handles one request. The returned coroutine writes the response, and returns false to close the connection. That
+  // coroutine may outlive the server.
   using Handler = std::function<boost::asio::awaitable<bool>(const Request&, Socket*)>;
 
   // Listens on the IP address `address`. Port 0 selects a free port. Returns kNetwork if the socket cannot be bound.

@@ -193,7 +193,8 @@ void World::cache_stats(std::size_t broker, TimeMs refreshed_ms) {
 void World::cache_stats_before_step(TimeMs target, TimeMs before) {
   for (std::size_t i = 0; i < brokers_.size(); ++i) {
     const TimeMs refreshed_ms = brokers_[i].last_stats_refresh(options_.settings, target);
-    // A refresh before the last simulation step was already handled before that step.
+    // Cache only for a stats refresh between the previous and the next simulation step. Earlier calls handled older
+    // ones.
     if (refreshed_ms >= last_step_ms_ && refreshed_ms < before) cache_stats(i, refreshed_ms);
   }
 }

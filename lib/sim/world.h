@@ -29,7 +29,7 @@ struct WorldOptions {
   int brokers = 2;
   std::vector<BookieOptions> bookies{3};
   BookieSettings bookie_settings;
-  bool stripes_ledgers = false;  // See Storage::stripes_ledgers.
+  bool stripes_ledgers = false;  // If true, each ledger is spread over all writable bookies.
   // Caches broker stats for one stats period, like a real broker. Turn it off to speed up runs that send no requests.
   bool cache_broker_stats = true;
 };
@@ -77,8 +77,8 @@ class World {
   // Loads a topic as the side effect of a GET request and counts the load.
   void load_for_get(Topic& topic, TimeMs now);
   std::int64_t loads_by_get() const { return loads_by_get_; }
-  // Returns how many GET requests loaded a topic that was missing from the broker stats. The caller of the admin API
-  // could have known that such a topic was unloaded.
+  // Returns how many GET requests loaded a topic that had been unloaded for more than one stats period. These loads
+  // were avoidable, because the broker stats no longer listed the topic.
   std::int64_t loads_of_unlisted() const { return loads_of_unlisted_; }
 
   Bookies& bookies() { return bookies_; }
@@ -89,10 +89,11 @@ class World {
 
   // Returns the record of a subscription's true state, creating it if needed. Simulated clients keep it up to date.
   GroundTruth& truth_of(const std::string& topic, const std::string& name) { return truth_[{topic, name}]; }
-  // The records by topic and subscription, including those of deleted subscriptions.
+  // Returns the true state of every subscription, including deleted ones, keyed by topic and subscription name.
   const std::map<std::pair<std::string, std::string>, GroundTruth>& truths() const { return truth_; }
 
  private:
+  // A topic and the data that is needed to run its next simulation step.
   struct Slot {
     std::unique_ptr<Topic> topic;
     const NamespacePolicies* policies = nullptr;

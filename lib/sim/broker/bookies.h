@@ -22,12 +22,15 @@ struct BookieSettings {
   Duration gc_wait{std::chrono::minutes{15}};
   Duration minor_compaction{std::chrono::hours{1}};
   Duration major_compaction{std::chrono::hours{24}};
-  double base_share = 0.04;              // Fraction of the disk used by the index, journal and open entry log.
-  double dead_logs_share = 0.5;          // Fraction of deleted bytes that is freed without compaction.
-  double minor_share = 0.5;              // Fraction of the garbage that a minor compaction frees.
-  double recovery_per_day = 0.5;         // Fraction of the disk that autorecovery fills per day.
-  bool exports_summaries = true;         // Summaries are most of /metrics. Turn them off to speed up long runs.
-  bool exports_only_disk_usage = false;  // Faster still. The status and the start time remain too.
+  double base_share = 0.04;       // Fraction of the disk used by the index, journal and open entry log.
+  double dead_logs_share = 0.5;   // Fraction of deleted bytes that is freed without compaction.
+  double minor_share = 0.5;       // Fraction of the deleted data left in entry logs that a minor compaction frees.
+  double recovery_per_day = 0.5;  // Fraction of the disk that autorecovery fills per day.
+  // Whether /metrics includes the Prometheus summaries. They are most of its text, so long simulations run faster
+  // without them.
+  bool exports_summaries = true;
+  // If true, /metrics has only the disk usage, status and start time, which speeds up long simulations further.
+  bool exports_only_disk_usage = false;
 };
 
 class SimBookie {
@@ -46,7 +49,8 @@ class SimBookie {
   void force_compaction();
   // An unregistered bookie keeps running but receives no writes.
   void set_registered(bool registered) { registered_ = registered; }
-  // Simulates backlog reads: the rate of read-ahead batches from disk, and the cache hits that each batch produces.
+  // Simulates consumers that read old backlog. The bookie loads `fills_per_second` read-ahead batches from disk into
+  // its read cache, and each batch causes `hits_per_fill` cache hits.
   void serve_catch_up(double fills_per_second, double hits_per_fill);
   void restart(TimeMs now);
   // Replaces this bookie with an empty one at `address`. Autorecovery then gradually restores its ledgers.
@@ -60,6 +64,8 @@ class SimBookie {
 
   // Records the bytes written, bytes deleted and entries added on this bookie during one simulation step.
   void add(std::int64_t written, std::int64_t deleted, std::int64_t entries);
+  // Runs the bookie's background work up to `now`: autorecovery, backlog reads, garbage collection, compaction and the
+  // disk check.
   void collect(TimeMs now);
 
   std::int64_t live_bytes() const { return live_; }
@@ -83,6 +89,7 @@ class SimBookie {
 
  private:
   bool interval_elapsed(Duration interval, TimeMs& last, TimeMs now) const;
+  // Restores the ledger bytes that autorecovery has copied to this bookie since the last call.
   void copy(TimeMs now);
   void read_ahead(TimeMs now);
   // By default, BookKeeper suspends compaction while the disk is full.
@@ -91,7 +98,8 @@ class SimBookie {
   std::string address_;
   BookieOptions options_;
   BookieSettings settings_;
-  std::int64_t other_bytes_;  // BookieSettings::base_share and other files.
+  // Disk space that is not ledger data: the index, the journal and the bytes from add_other_files().
+  std::int64_t other_bytes_;
   TimeMs started_ms_;
   TimeMs last_gc_ms_;
   TimeMs last_minor_ms_;
@@ -133,6 +141,7 @@ class Bookies {
 
  private:
   std::vector<SimBookie> list_;
+  // Each bookie's write and delete totals at the previous step().
   std::vector<Storage::OnBookie> seen_;
 };
 

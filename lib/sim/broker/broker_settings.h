@@ -46,7 +46,8 @@ struct NamespacePolicies {
   std::optional<std::int64_t> expiration_minutes;
   std::optional<std::int64_t> quota_bytes;  // Backlog quota per topic.
   QuotaPolicy quota_policy = QuotaPolicy::kHoldProducers;
-  std::optional<int> write_quorum;           // Also the ensemble size. Set it before creating the topics.
+  // Also used as the ensemble size. Affects only topics that are created after it is set.
+  std::optional<int> write_quorum;
   std::vector<std::string> remote_clusters;  // Replication clusters other than the local one.
   std::map<std::string, std::string> properties;
 };

@@ -95,7 +95,7 @@ void Cursor::move(Position mark_delete, std::int64_t index) {
 void Cursor::persist(Storage& storage, const CursorLimits& limits, std::int64_t writes, TimeMs now) {
   if (!durable_ || writes <= 0) return;
   if (!open_) {
-    // The first entry of a new cursor ledger repeats the previous position.
+    // Open a new cursor ledger. As in Pulsar, its first entry holds the position from before this update.
     cursor_ledger_ = storage.allocate_id();
     last_entry_ = 0;
     open_ = true;

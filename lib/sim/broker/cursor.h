@@ -80,7 +80,9 @@ class Cursor {
   const StoredCursor& stored() const { return stored_; }
 
  private:
+  // Adds the entries [from, to) to the acknowledged ranges, merging ranges that touch.
   void join(std::int64_t from, std::int64_t to);
+  // Writes the mark-delete position to the cursor's record in the metadata store.
   void store(std::int64_t cursors_ledger_id, TimeMs now);
 
   std::string name_;

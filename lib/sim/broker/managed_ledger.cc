@@ -140,7 +140,7 @@ void ManagedLedger::publish(std::int64_t count, std::int64_t entry_bytes, TimeMs
     const std::int64_t batch = std::min(capacity, count - done);
     auto& ledger = ledgers_.back();
     const TimeMs last_ms = from + (to - from) * (done + batch) / count;
-    // The producers of one simulation step overlap in time, but an entry is never older than the one before it.
+    // Keep publish times in ascending order, even if another producer has already published for the same time span.
     const TimeMs first_ms = batches_.empty() ? next_ms : std::max(next_ms, batches_.back().last_ms);
     batches_.push_back({.first_index = end_index(),
                         .last_index = end_index() + batch - 1,

@@ -33,10 +33,11 @@ class Storage {
     ++ledgers_created;
     return next_id_++;
   }
-  // Without `write_quorum`, the default of the cluster applies.
+  // Selects the bookies that store a new ledger. If `write_quorum` is empty, the cluster's default is used.
   Placement placement(std::int64_t ledger_id, std::optional<int> write_quorum = {}) const;
   void set_writable(std::size_t bookie, bool writable) { writable_.at(bookie) = writable; }
   void record_write(Placement placement, std::int64_t entries, std::int64_t bytes);
+  // Records that a ledger of `bytes` was deleted from the bookies in `placement`.
   void deleted(Placement placement, std::int64_t bytes);
 
   bool stripes_ledgers = false;    // If true, the ensemble of each ledger is all writable bookies.
@@ -121,8 +122,8 @@ class ManagedLedger {
   // Closes the current ledger if it has entries and is older than max_rollover. Returns true if it did.
   bool roll_if_old(TimeMs now);
 
-  // Deletes the ledgers that end at or before the index `slowest` of the slowest durable cursor and exceed the
-  // retention policy. Returns true if any ledger was deleted.
+  // Deletes the ledgers that all durable cursors have consumed and that the retention policy no longer keeps. `slowest`
+  // is the entry index of the slowest durable cursor. Returns true if any ledger was deleted.
   bool trim(std::int64_t slowest, const RetentionPolicy& retention, TimeMs now);
   Position last_deleted() const { return last_deleted_; }
 
@@ -157,7 +158,7 @@ class ManagedLedger {
   LedgerLimits limits_;
   std::optional<int> write_quorum_;
   std::deque<SimLedger> ledgers_;  // The topic's ledgers, oldest first. There is always at least one.
-  std::deque<Batch> batches_;      // The stored entries, ordered by both index and time.
+  std::deque<Batch> batches_;      // The publish times of the stored entries, oldest first.
   std::int64_t added_since_load_ = 0;
   std::int64_t bytes_since_load_ = 0;
   std::optional<Position> lac_;  // The position to report as lastConfirmedEntry while the current ledger is empty.

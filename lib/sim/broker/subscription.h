@@ -27,7 +27,7 @@ struct SimConsumer {
   std::string name;
   std::string address;
   std::string client_version = "Pulsar-Java-v4.0.7";
-  std::string team = {};  // the consumer's only metadata; empty if it has none
+  std::string team = {};  // Value of the "team" key in the consumer's metadata. If empty, the consumer has no metadata.
   AckMode ack_mode = AckMode::kAll;
   std::int64_t entries_per_minute = 0;
   std::int64_t receiver_queue = 1000;
@@ -48,12 +48,13 @@ struct SimConsumer {
   }
 };
 
-// When clients last used a subscription, or 0 if they never did. No response contains these times.
+// When clients really last used a subscription, or 0 if they never did. The simulated admin API does not expose these
+// times; they let tests check Tidemark's conclusions.
 struct TrueActivity {
   TimeMs disconnected_ms = 0;
   TimeMs acked_ms = 0;
-  TimeMs reset_ms = 0;  // Last reset.
-  TimeMs moved_ms = 0;  // Last reset that changed the cursor's position.
+  TimeMs reset_ms = 0;  // When the cursor was last reset.
+  TimeMs moved_ms = 0;  // When a reset last changed the cursor's position.
 };
 
 struct SimSubscription {
@@ -89,7 +90,8 @@ struct SimSubscription {
   bool shared() const {
     return requested_type == SubscriptionType::kShared || requested_type == SubscriptionType::kKeyShared;
   }
-  // Returns among how many consumers the messages are divided, which is at least 1.
+  // Returns the number of consumers that share the messages: all of them on a Shared or Key_Shared subscription,
+  // otherwise 1. Never returns 0, so it is safe as a divisor.
   std::int64_t receivers() const { return shared() && !consumers.empty() ? std::ssize(consumers) : 1; }
   // Returns true for replication and deduplication cursors, which the stats do not list as subscriptions. A
   // replicator's connection to the remote cluster is modeled as a consumer.

@@ -70,7 +70,8 @@ void Topic::load(TimeMs now) {
   if (loaded_) return;
   loaded_ = true;
   loaded_ms_ = now;
-  // A real load takes time, so the topic's metadata is newer than the records that the unload wrote for its cursors.
+  // Date the load at least 1 ms after the unload. As on a real broker, the topic's metadata is then newer than the
+  // cursor metadata that the unload wrote.
   ledger_.load(std::max(now, unloaded_ms_ + 1));
   messages_out_ = 0;
   bytes_out_ = 0;

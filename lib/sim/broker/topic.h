@@ -37,6 +37,7 @@ struct Publisher {
   std::int64_t in_period = 0;
 };
 
+// The initial position of a new subscription.
 enum class Start { kEarliest, kLatest };
 enum class CreatedBy { kClient, kAdmin };
 
@@ -55,7 +56,7 @@ class Topic {
   bool has_clients() const;
   const ManagedLedger& ledger() const { return ledger_; }
   const std::vector<std::unique_ptr<SimSubscription>>& subscriptions() const { return subscriptions_; }
-  // Returns the connected publishers. There are none while the backlog quota holds them.
+  // Returns the connected publishers. The list is empty while an exceeded backlog quota blocks producers.
   std::span<const Publisher> publishers() const {
     return std::span(publishers_).first(holds_producers_ ? 0 : publishers_.size());
   }
@@ -105,6 +106,7 @@ class Topic {
   std::int64_t backlog_bytes() const;  // Backlog of the slowest durable cursor.
   // Returns the subscription with the slowest durable cursor, or null if the topic has no durable cursor.
   const SimSubscription* slowest() const;
+  // Returns how many entries the subscription has read whose delivery time is still in the future (msgDelayed).
   std::int64_t delayed(const SimSubscription& subscription, TimeMs now) const;
   double seconds_in_period() const { return period_seconds_; }
   std::int64_t in_period() const { return in_period_; }
@@ -123,6 +125,8 @@ class Topic {
 
   SimSubscription& must_find(std::string_view subscription);
   void count_out(SimSubscription& subscription, std::int64_t entries, TimeMs now);
+  // Updates counters and timestamps after `entries` were acknowledged, and persists the cursor `writes` times. `moved`
+  // is true if the mark-delete position advanced.
   void acked(SimSubscription& subscription, std::int64_t entries, std::int64_t writes, bool moved, TimeMs now);
   void consume(SimSubscription& subscription, std::int64_t fresh, TimeMs from, TimeMs now);
   void run_publishers(TimeMs from, TimeMs now, double day_shape);

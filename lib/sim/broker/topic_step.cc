@@ -94,7 +94,7 @@ void Topic::consume(SimSubscription& subscription, std::int64_t fresh, TimeMs fr
     }
     if (target > at) moved |= cursor.ack(ledger_, at, target);
   }
-  // A slow consumer receives only what it has processed and what fits into its queue.
+  // The broker dispatches to a rate-limited consumer at most one receiver queue beyond its mark-delete position.
   const bool is_slow = first.ack_mode == AckMode::kRateLimited;
   const std::int64_t until = is_slow ? std::min(end, cursor.index() + first.receiver_queue) : end;
   const std::int64_t sent = std::max<std::int64_t>(until - read_before, 0);
@@ -128,7 +128,8 @@ void Topic::run_expiry(const EffectivePolicies& policies, TimeMs from, TimeMs no
   }
 }
 
-// Follows Pulsar's BacklogQuotaManager, which disconnects the producers or skips entries until 90% of the quota remain.
+// Enforces the backlog quota like Pulsar's BacklogQuotaManager. Depending on the policy, it blocks the producers, or
+// skips entries until the backlog is down to 90% of the quota.
 void Topic::enforce_quota(const EffectivePolicies& policies, TimeMs now) {
   const bool exceeded = policies.quota_bytes >= 0 && backlog_bytes() > policies.quota_bytes;
   holds_producers_ = exceeded && policies.quota_policy == QuotaPolicy::kHoldProducers;

@@ -18,13 +18,13 @@ inline constexpr TimeMs kNever = INT64_MAX;
 // is rounded up to a simulation step.
 using Client = std::function<TimeMs(World&)>;
 
-// The true state of a subscription according to its client. Simulations compare Tidemark's results with it.
+// What a simulated client really did with its subscription. Tests compare Tidemark's results with this record.
 struct GroundTruth {
   std::string topic;
   std::string subscription;
   std::string scenario;    // Label of the simulated workload that created the subscription.
   bool connected = false;  // Whether a consumer is connected now.
-  // When the client last used the subscription. Set only if it will never return.
+  // When the client last used the subscription. Empty unless the client has left for good.
   std::optional<TimeMs> abandoned_since;
   Duration period{0};                 // Interval of a periodic job; 0 for other clients.
   int runs = 0;                       // Completed runs of a periodic job.

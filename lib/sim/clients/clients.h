@@ -12,7 +12,7 @@ struct SubscriptionSpec {
   std::string subscription = {};
   std::string scenario = {};  // Label of the simulated workload that uses the subscription.
   SubscriptionType type = SubscriptionType::kExclusive;
-  std::string team = {};  // See SimConsumer::team.
+  std::string team = {};  // The "team" metadata of the subscription's consumers; empty for none.
 };
 
 struct OneShotPlan {

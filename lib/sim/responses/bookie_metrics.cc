@@ -144,7 +144,8 @@ std::string SimBookie::gc_details() const {
                      last_major_ms_, last_minor_ms_, major_runs_, minor_runs_);
 }
 
-// The simulated disk usage is always current, so a cleanup need not wait ten seconds for the next disk check.
+// Reports a diskCheckInterval of 1 s instead of BookKeeper's 10 s, so that tidemark-cleanup waits less for updated disk
+// usage. The simulated usage is always up to date.
 std::string SimBookie::configuration() const {
   return fmt::format(R"({{
   "diskCheckInterval" : "1000",

@@ -9,7 +9,7 @@
 namespace tidemark::sim {
 namespace {
 
-// Formats `at` plus less than a millisecond of `nanos`, without trailing zeros.
+// Formats the time `at` in ISO 8601, without trailing zeros. `nanos` supplies the six digits after the milliseconds.
 std::string time_with_nanos(TimeMs at, std::uint64_t nanos) {
   auto fraction = fmt::format(".{:03d}{:06d}", at % 1000, nanos);
   fraction.erase(fraction.find_last_not_of(".0") + 1);

@@ -30,7 +30,7 @@ class JavaJson {
   void value(std::int64_t number);
   void value(double number);
 
-  // A literal `name` must need no escapes.
+  // Writes a key and its value. For speed, the overload for string literals does not escape `name`.
   template <std::size_t kSize, class T>
   void member(const char (&name)[kSize], const T& member_value) {
     plain_key({name, kSize - 1}).value(member_value);
@@ -42,7 +42,7 @@ class JavaJson {
   void empty_object(std::string_view name) { key(name).append("{}"); }
   void empty_array(std::string_view name) { key(name).append("[]"); }
 
-  // Writes several members that have the same value.
+  // These functions write one JSON member for each of `names`, with the value 0 or {} respectively.
   void zeros(std::initializer_list<const char*> names) {
     for (const char* name : names) plain_key(name).append("0");
   }
@@ -61,7 +61,7 @@ class JavaJson {
     array(items, [this](const auto& item) { this->value(item); });
   }
 
-  // Writes an object. `write` is called with each item and writes its member, if it has one.
+  // Writes a JSON object. `write` is called with each item, and writes a key and a value or skips the item.
   void object(auto&& items, const auto& write) {
     begin_object();
     for (const auto& item : items) write(item);

@@ -1,4 +1,5 @@
-// Routing checks the namespace before the topic, like a real broker, so that the error names the one that is missing.
+// Like a real broker, the router checks that the namespace exists before it looks for the topic, so the 404 response
+// says which of the two is missing.
 #include "sim/responses/request_handler.h"
 
 #include <fmt/format.h>

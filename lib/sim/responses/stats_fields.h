@@ -9,7 +9,7 @@
 
 namespace tidemark::sim {
 
-// These return 0 if nothing was published in the last stats period.
+// Both overloads return the average message size in the last simulation step, or 0 if nothing was published.
 inline double average_message_size(const Publisher& publisher) {
   return publisher.in_period > 0 ? static_cast<double>(publisher.rate.bytes) : 0.0;
 }
@@ -18,7 +18,7 @@ inline double average_message_size(const Topic& topic) {
   return static_cast<double>(topic.bytes_in_period()) / static_cast<double>(topic.in_period());
 }
 
-// A subscription has no type until its first consumer connects.
+// Returns the subscription's `type` field, which is "None" until a consumer connects after the topic was loaded.
 inline const char* type_name(const SimSubscription& subscription) {
   return subscription.dispatcher ? name_of(subscription.requested_type) : "None";
 }
@@ -28,7 +28,7 @@ struct Dispatched {
   double bytes = 0;
 };
 
-// Sums up all subscriptions over the last stats period.
+// Returns the messages and bytes dispatched to all of the topic's subscriptions in the last simulation step.
 inline Dispatched dispatched_in_period(const Topic& topic) {
   Dispatched total;
   for (const auto& sub : topic.subscriptions()) {

@@ -87,6 +87,7 @@ class IncidentScenarios : private ScenarioBuilder {
     at(8.5, [](World& world) { world.brokers()[kSecond].hang(false); });
   }
 
+  // An abandoned subscription's backlog grows toward a 5 GiB backlog quota until it is deleted on simulated day 26.
   void quota() {
     world_.ns("shop/limited").quota_bytes = std::int64_t{5} << 30;
     for (const bool clean : {false, true}) {

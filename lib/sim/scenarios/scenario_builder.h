@@ -27,10 +27,12 @@ class ScenarioBuilder {
     return "persistent://" + ns + '/' + local;
   }
 
-  // These name the topic and the scenario of a fault, or with `clean`, of its healthy counterpart.
+  // These functions build a topic name and a scenario label from `base`. Pass clean=true for the healthy variant of a
+  // fault scenario, which gets "clean" in its names.
   static std::string local_name(const std::string& base, bool clean) { return base + (clean ? "-clean-0" : "-0"); }
   static std::string scenario_name(const std::string& base, bool clean) { return clean ? base + "_clean" : base; }
 
+  // Returns a random time in the 12 hours that start `number` days from now.
   TimeMs day(std::int64_t number) { return world_.now() + number * kDay + random_.between(0, kDay / 2); }
 
   // Creates a topic with one publisher and, if `live` is true, a healthy subscription. Returns the full topic name.
@@ -57,6 +59,7 @@ class ScenarioBuilder {
     return rate;
   }
 
+  // Adds a healthy service that stays connected to the subscription, except for rare restarts.
   void steady(const SubscriptionSpec& spec, int consumers, bool durable = true) {
     add(steady_service(spec, consumers, std::chrono::hours{24 * 11}, random_.next(), durable));
   }

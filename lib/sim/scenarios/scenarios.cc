@@ -225,7 +225,7 @@ ClusterOptions demo(TimeMs start, std::uint64_t seed) {
   options.world.settings.cluster = "demo";
   options.scenarios.subscription_leaks = true;
   options.scenarios.incidents = true;
-  // The demo includes a broker whose admin API hangs. Unload no bundle until that broker has recovered.
+  // Delay the first bundle unload until day 12, when the demo's broker with the hanging admin API has recovered.
   options.scenarios.unload_every = hours{24 * 12};
   const BookieOptions large{.capacity_bytes = std::int64_t{200} << 30};
   const BookieOptions small{.capacity_bytes = std::int64_t{36} << 30, .mixed_logs = true};
