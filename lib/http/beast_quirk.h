@@ -8,7 +8,7 @@ namespace tidemark::http {
 
 // Returns true if more bytes must be read before calling the parser. Beast fails an assertion when an empty chunked
 // body ("0\r\n\r\n") arrives in parts. Every chunked body has at least five bytes, so waiting for five is safe.
-// Later versions of Beast consume that body line by line, so only its start may wait.
+// Later Beast versions consume that body line by line, so wait only while the leading '0' is still unparsed.
 template <class Parser>
 bool waits_for_first_chunk(const Parser& parser, std::size_t body_bytes_so_far, std::string_view unparsed) {
   constexpr std::size_t kShortestChunkedBody = 5;

@@ -64,7 +64,8 @@ Stream::Operation Stream::read() {
   error_code ec;
   std::size_t got = 0;
   auto& buffer = layers_->buffer;
-  // Offer all free space. Beast's own reads start with 512 bytes, which is three times slower for large responses.
+  // Read into all free space of the buffer. Beast's own read functions start with 512 bytes per read, which is three
+  // times slower for large responses.
   const auto space = buffer.prepare(buffer.max_size() - buffer.size());
   if (layers_->tls) {
     got = co_await layers_->tls->async_read_some(space, asio::redirect_error(asio::use_awaitable, ec));

@@ -49,6 +49,7 @@ bool is_request_path(std::string_view text) {
   return path.matches(text);
 }
 
+// One HTTP request with its options and deadlines.
 struct Call {
   urls::Origin origin;
   std::string path;
@@ -142,8 +143,9 @@ Error interrupted(const Error& error, const Call& call, const ResponseReader& re
   return error;
 }
 
-// Lets coroutines continue one at a time, each in a separate round of the event loop. Decoding one buffer of broker
-// stats takes up to a millisecond. Without this, every other handler would wait for one buffer from each broker.
+// Makes concurrent downloads take turns, so that only one decodes a buffer per round of the event loop. Decoding a
+// buffer of broker stats takes up to a millisecond. Without turns, other I/O handlers would wait that long once for
+// every broker.
 class TurnQueue {
  public:
   explicit TurnQueue(const asio::any_io_executor& executor) : slot_(executor, 1) {}
@@ -160,7 +162,8 @@ class TurnQueue {
 asio::awaitable<Result<void>> read_response(std::shared_ptr<Connection> connection, CallPointer call,
                                             std::shared_ptr<ResponseReader> reader, std::shared_ptr<TurnQueue> turns) {
   constexpr std::size_t kLargeReadBytes = std::size_t{16} << 10;
-  Result<void> complete;  // With ASan, g++ 12 wrongly reports a temporary in co_return as uninitialized.
+  // A named result, because g++ 12 with ASan wrongly reports a temporary in co_return as uninitialized.
+  Result<void> complete;
   auto& stream = connection->stream();
   while (!reader->done()) {
     const auto got = co_await connection->read(call->next_deadline());
@@ -267,7 +270,8 @@ asio::awaitable<Result<Head>> Client::State::run(std::shared_ptr<State> self, Ca
   bool needs_connection = true;
   if (auto pooled = call->options.new_connection ? nullptr : self->pool->take(call->origin)) {
     outcome = co_await self->exchange(std::move(pooled), call);
-    // The server may have closed the pooled connection. Only a request that changes nothing can be sent again.
+    // The server may have closed the pooled connection while it was idle. Retry on a new connection, unless the request
+    // is a PUT or DELETE, which may already have taken effect.
     needs_connection = outcome.no_response && call->options.method == Method::kGet;
   }
   if (needs_connection) {

@@ -29,8 +29,8 @@ struct TlsOptions {
   std::string key_file;
   bool verify_hostname = true;                // If false, any certificate from a trusted CA is accepted.
   bool add_system_cas = false;                // Trusts the system trust store in addition to ca_file.
-  std::string ca_advice = "set tls.ca_file";  // Tells the user in an error message how to set ca_file.
-  std::string hostname_advice = {};           // Appended to the error for a certificate of another host.
+  std::string ca_advice = "set tls.ca_file";  // Advice in the error message for an untrusted certificate.
+  std::string hostname_advice = {};           // Advice in the error message for a host name mismatch.
 };
 
 // Only tidemark-cleanup uses kDelete and kPut.
@@ -50,7 +50,9 @@ inline std::string name_of(Method method) {
 using Headers = std::vector<std::pair<std::string, std::string>>;  // names and values
 
 struct GetOptions {
-  GetOptions() = default;  // Avoids a g++ 12 bug with aggregates; see docs/coroutines.md.
+  // Makes this struct a non-aggregate, because g++ 12 destroys a temporary aggregate twice in a co_await expression.
+  // See docs/coroutines.md.
+  GetOptions() = default;
 
   Duration connect{10'000};                      // Timeout for DNS lookup, TCP connect and TLS handshake.
   Duration idle{30'000};                         // Timeout between two reads.
@@ -102,8 +104,8 @@ BodySink append_to(std::string& body);
 //   kCancelled  close() was called.
 class Client {
  public:
-  // Returns kConfig, naming the configuration key, if a TLS file cannot be loaded. With a `proxy`, every connection is
-  // a tunnel through it, and a failure to open the tunnel counts as a failure to connect.
+  // Creates a client. Returns kConfig, naming the configuration key, if a TLS file cannot be loaded. If `proxy` is set,
+  // all connections are tunneled through it, and a failure to open the tunnel counts as a failure to connect.
   static Result<std::unique_ptr<Client>> create(boost::asio::any_io_executor executor, const TlsOptions& tls,
                                                 std::optional<urls::Proxy> proxy = std::nullopt);
   ~Client();  // Calls close(). Requests in progress fail with kCancelled.

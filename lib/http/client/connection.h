@@ -25,8 +25,8 @@ class Connection {
   Connection(boost::asio::any_io_executor executor, urls::Origin origin)
       : executor_(std::move(executor)), origin_(std::move(origin)) {}
 
-  // Tries the addresses in order, dividing the remaining time equally among the untried ones. With a `proxy`, they are
-  // the proxy's addresses, and TLS starts inside a tunnel to the origin.
+  // Connects to the first of `addresses` that responds, dividing the remaining time equally among the untried ones. If
+  // `proxy` is set, `addresses` belong to the proxy, and any TLS handshake with the server runs inside the tunnel.
   boost::asio::awaitable<Result<void>> connect(Addresses addresses, std::optional<urls::Proxy> proxy, TlsContext tls,
                                                Deadline deadline);
   boost::asio::awaitable<Result<void>> write(std::string_view bytes, Deadline deadline);

@@ -83,7 +83,7 @@ Result<void> Credentials::check() {
   state.secret.erase(state.secret.find_last_not_of(" \r\n") + 1);
   if (state.user.empty()) {
     state.secret.erase(0, state.secret.find_first_not_of(" \r\n"));
-    // Tokens are often copied together with their prefix from authParams or from an Authorization header.
+    // Remove a prefix that users often copy along with the token, from authParams or from an Authorization header.
     for (const std::string_view prefix : {"token:", "Bearer "}) {
       if (state.secret.starts_with(prefix)) state.secret.erase(0, prefix.size());
     }

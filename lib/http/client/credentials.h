@@ -21,18 +21,20 @@ struct Identity {
 
   Kind kind = Kind::kNone;
   std::string source;  // The file or environment variable that holds the secret.
-  JwtClaims claims;    // From the last token that was used. For basic authentication, the subject is the user.
+  JwtClaims claims;    // Claims of the last token used. For basic authentication, `subject` is the user name.
 };
 
 class Credentials {
  public:
   Credentials();  // Creates empty credentials, which send no Authorization header.
 
-  // A file is reloaded when its modification time or size changes, and a pipe is read once. Surrounding whitespace is
-  // removed from a token, and trailing whitespace from a password.
+  // These functions read the token or password from a file. The file is reloaded when its modification time or size
+  // changes; a pipe is read once. Surrounding whitespace is removed from a token, and trailing whitespace from a
+  // password.
   static Credentials token_file(const std::filesystem::path& path);
   static Credentials basic(std::string user, const std::filesystem::path& password_file);
-  // A fixed password, or a fixed token if `user` is empty. `source` names its origin in error messages.
+  // Creates credentials that are never reloaded. `secret` is the password of `user`, or a token if `user` is empty.
+  // `source` is the file or environment variable to name in error messages.
   static Credentials fixed(std::string user, std::string secret, std::string source);
   static Credentials oauth2(OAuth2Options options);
 

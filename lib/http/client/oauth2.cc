@@ -24,7 +24,8 @@ constexpr TimeMs kDefaultLifetimeMs = 300'000;  // Assumed if neither the respon
 
 std::string without_query(const urls::Url& url) { return url.origin.url() + url.path.substr(0, url.path.find('?')); }
 
-// Reports only standard error codes, because the issuer's free text could repeat the client secret.
+// Returns advice for a token request that the issuer refused. Quotes only standard OAuth2 error codes, because the
+// issuer's free text could repeat the client secret.
 std::string explain_refusal(const Head& head, const std::string& key_file) {
   auto body = formats::read_flat_object(head.reason).value_or(formats::FlatObject{});
   const auto& code = body["error"];
@@ -111,7 +112,8 @@ Result<void> OAuth2Client::store(const std::string& response, TimeMs requested_m
 boost::asio::awaitable<Result<void>> OAuth2Client::renew() {
   const auto grant = read_grant();
   if (!grant) co_return grant.error();
-  // The issuer gets its own client, so that it sees no client certificate and is verified even if brokers are not.
+  // Use a separate HTTP client for the issuer. It must not send Pulsar's client certificate, and must verify the
+  // issuer's certificate even if tls.verify is false.
   TlsOptions tls;
   tls.ca_file = options_.ca_file;
   tls.add_system_cas = true;
@@ -141,7 +143,8 @@ boost::asio::awaitable<Result<void>> OAuth2Client::renew() {
 
 boost::asio::awaitable<Result<std::string>> OAuth2Client::token() {
   while (!waiters_.expired() && clock_.steady() >= expires_ms_) {
-    // Do not hold the timers while waiting: their destruction at the end of the renewal ends the wait.
+    // Wait for the renewal that another coroutine is running. Destroying its Timers wakes this coroutine, so do not
+    // hold a shared_ptr to them across the co_await.
     auto wait = waiters_.lock()->sleep_for(kIssuerTimeout);
     co_await std::move(wait);
   }
@@ -153,10 +156,11 @@ boost::asio::awaitable<Result<std::string>> OAuth2Client::token() {
     attempted_ms_ = clock_.steady();
     const bool failed_before = std::exchange(last_error_, {}).code() != Errc::kNone;
     if (renewed) co_return token_;
-    // Each attempt delays one request to Pulsar, so retry rarely while the token has a long time left.
+    // Retry the failed renewal after a quarter of the token's remaining lifetime. Each attempt delays a request to
+    // Pulsar, so retries should be rare while the token is far from expiring.
     renew_ms_ = attempted_ms_ + std::max(kRetryDelayMs, (expires_ms_ - attempted_ms_) / 4);
     last_error_ = Error(Errc::kNetwork, "cannot get an OAuth2 token: " + renewed.error().text());
-    // Callers see no error while the current token is valid, so warn before it expires.
+    // Log the first failed renewal, because callers see no error until the current token expires.
     if (!failed_before && !closed_ && attempted_ms_ < expires_ms_)
       log::warning("oauth2", "Token renewal failed; using the current token. error=\"" + renewed.error().text() + "\"");
   }

@@ -17,8 +17,9 @@ namespace tidemark::http {
 class Client;
 
 struct OAuth2Options {
-  std::string key_file;    // JSON with client_id, client_secret and issuer_url. Read before each token request.
-  std::string key;         // If not empty, the content of the key. `key_file` then only names its source in errors.
+  std::string key_file;  // JSON with client_id, client_secret and issuer_url. Read before each token request.
+  // The key's JSON, if it was given inline. `key_file` is then not read, and only appears in error messages.
+  std::string key;
   std::string issuer_url;  // Overrides the key's issuer_url.
   std::string audience;
   std::string scope;
@@ -39,7 +40,8 @@ class OAuth2Client {
   // issuer is down. Concurrent calls share one request. Failures of the issuer are returned as kNetwork.
   boost::asio::awaitable<Result<std::string>> token();
 
-  // Renews the token early, for example after the issuer replaced its signing key. Limited to twice per minute.
+  // Makes token() renew the access token early, at most twice per minute. Call it when a server rejects the token, as
+  // happens after the issuer replaces its signing key.
   void invalidate();
 
   // Makes current and later token requests fail with kCancelled.
@@ -56,11 +58,12 @@ class OAuth2Client {
   const tidemark::Clock& clock_;
   std::string token_;
   Error last_error_;
-  // These times are on the steady clock.
+  // Steady-clock times of the last renewal attempt, the next renewal and the token's expiry.
   TimeMs attempted_ms_ = 0;
   TimeMs renew_ms_ = 0;
   TimeMs expires_ms_ = 0;
-  // The coroutine that renews the token owns both objects.
+  // The HTTP client of the token renewal in progress, and the timers on which other callers wait for it. The renewing
+  // coroutine owns both, so these pointers expire when the renewal ends.
   std::weak_ptr<Client> client_;
   std::weak_ptr<async::Timers> waiters_;
   bool closed_ = false;

@@ -40,6 +40,7 @@ struct Resolver::State : std::enable_shared_from_this<Resolver::State> {
   std::map<std::string, Addresses> cache;
   std::map<std::string, std::shared_ptr<Lookup>> running;
 
+  // Returns the DNS lookup in progress for `host`, starting one if there is none.
   std::shared_ptr<Lookup> join(const std::string& host) {
     auto& lookup = running[host];
     if (lookup) return lookup;

@@ -171,6 +171,7 @@ class ResponseReader::Parser final : public beast::http::basic_parser<false> {
   Head head_;
   std::unique_ptr<formats::Inflater> inflater_;
   std::size_t raw_bytes_ = 0;
+  // True if reading stopped early because the body of an error response exceeds kMaxErrorPage.
   bool abandoned_ = false;
   Error failure_;
 };

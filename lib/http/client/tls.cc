@@ -1,5 +1,5 @@
-// OpenSSL verifies host names instead of Asio's callback, so that errors can distinguish a wrong name from an unknown
-// CA.
+// Host names are verified by OpenSSL instead of by Asio's verification callback, so that error messages can distinguish
+// a host name mismatch from an unknown CA.
 
 #include "http/client/tls.h"
 
@@ -54,7 +54,7 @@ Result<void> load_client_certificate(ssl::context& context, const TlsOptions& op
   boost::system::error_code ec;
   context.use_certificate_chain_file(options.cert_file, ec);
   if (ec) return load_error("tls.cert_file", options.cert_file, ec);
-  // By default, OpenSSL would wait for the passphrase of an encrypted key on the terminal.
+  // Fail on an encrypted key. By default, OpenSSL would prompt for its passphrase on the terminal.
   SSL_CTX_set_default_passwd_cb(context.native_handle(), [](char*, int, int, void*) { return -1; });
   context.use_private_key_file(options.key_file, ssl::context::pem, ec);
   if (ec)
@@ -71,7 +71,7 @@ std::string signer_of(ssl_st* session) {
   auto* chain = SSL_get_peer_cert_chain(session);
   const int length = sk_X509_num(chain);
   if (length <= 0) return "the CA that signed it";
-  std::array<char, 200> name{};  // OpenSSL escapes unprintable characters.
+  std::array<char, 200> name{};  // Safe to print: X509_NAME_oneline() escapes unprintable characters.
   X509_NAME_oneline(X509_get_issuer_name(sk_X509_value(chain, length - 1)), name.data(), static_cast<int>(name.size()));
   return std::string("the CA '") + name.data() + "'";
 }

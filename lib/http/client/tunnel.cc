@@ -67,7 +67,7 @@ Error login_error() { return {Errc::kNetwork, "authentication failed; check the 
 
 Error protocol_error() { return {Errc::kNetwork, "unexpected response; check the scheme and port in proxy_url"}; }
 
-// One handshake. It must outlive its coroutines.
+// Performs the HTTP CONNECT or SOCKS5 handshake with a proxy. The object must outlive the coroutine that run() returns.
 class TunnelHandshake {
  public:
   TunnelHandshake(Connection& connection, urls::Proxy proxy, Deadline deadline)
@@ -90,7 +90,8 @@ class TunnelHandshake {
                         connection_.origin().authority(), reason)};
   }
 
-  // Reads until at least `bytes` are buffered. OpenSSH reports an unreachable server only by closing the connection.
+  // Reads from the proxy until at least `bytes` are buffered. A closed connection counts as a refused tunnel, because
+  // that is how `ssh -D` reports an unreachable server.
   asio::awaitable<Result<void>> fill(std::size_t bytes) {
     while (connection_.stream().buffered().size() < bytes) {
       const auto got = co_await connection_.read(deadline_);
@@ -184,7 +185,8 @@ class TunnelHandshake {
 asio::awaitable<Result<void>> open_tunnel(Connection* connection, urls::Proxy proxy, Deadline deadline) {
   TunnelHandshake handshake(*connection, std::move(proxy), deadline);
   auto opened = co_await handshake.run();
-  // In HTTP and TLS the client speaks first. Further bytes would bypass TLS, and be read as the server's response.
+  // Reject extra bytes after the proxy's reply. An HTTP or TLS server never sends first, so they did not come from the
+  // server, but they would later be read as its response without passing through TLS.
   if (opened && !connection->stream().buffered().empty()) co_return protocol_error();
   co_return opened;
 }

@@ -10,8 +10,9 @@
 
 namespace tidemark::http {
 
-// Asks `proxy` to forward `connection` to its origin. Fails with kNetwork, kTimeout or kCancelled. Errors never quote
-// the proxy's response, which could echo the credentials. `connection` must outlive the call. I/O thread only.
+// Asks `proxy`, to which `connection` is connected, for a tunnel to the server connection->origin(). Fails with
+// kNetwork, kTimeout or kCancelled. Errors never quote the proxy's response, which could echo the credentials.
+// `connection` must outlive the call. I/O thread only.
 boost::asio::awaitable<Result<void>> open_tunnel(Connection* connection, urls::Proxy proxy, Deadline deadline);
 
 }  // namespace tidemark::http

@@ -9,8 +9,9 @@
 namespace tidemark::http {
 namespace {
 
-// Keeps clients that guess passwords from filling all connections while they wait for bcrypt. An address without
-// a pending check has twice the limit, so that the guesses of one host cannot lock out the others.
+// Maximum number of queued bcrypt password checks, so that password guessing cannot occupy all connections. A client
+// whose IP address has no queued check is admitted up to twice this number, so that one host cannot lock out the
+// others.
 constexpr std::size_t kMaxPendingChecks = 64;
 
 }  // namespace

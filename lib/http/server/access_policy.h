@@ -15,7 +15,8 @@
 
 namespace tidemark::http {
 
-// Applies one version of the web configuration to connections and requests. I/O thread only.
+// Enforces the TLS, basic authentication and rate limit settings of the web configuration file. Each change of that
+// file needs a new AccessPolicy. I/O thread only.
 class AccessPolicy {
  public:
   AccessPolicy() = default;  // Allows all requests, without TLS.
@@ -38,7 +39,8 @@ class AccessPolicy {
   std::shared_ptr<boost::asio::ssl::context> tls_;
   std::shared_ptr<PasswordChecker> passwords_;  // Null if no password is required.
   boost::asio::any_io_executor password_worker_;
-  std::multiset<boost::asio::ip::address> pending_checks_;  // The client of each pending password check.
+  // The client IP address of each password check that is queued or running.
+  std::multiset<boost::asio::ip::address> pending_checks_;
   TimeMs bucket_full_ms_ = 0;  // The steady time at which the rate limit's token bucket is full again.
 };
 

@@ -21,7 +21,7 @@ std::string sha256(std::string_view text) {
   return done != nullptr ? digest : std::string();
 }
 
-// Compares in constant time. Empty values, which indicate a failure, never match.
+// Compares two hashes in constant time. An empty hash means that hashing failed, and never matches.
 bool same_hash(std::string_view a, std::string_view b) {
   return !a.empty() && a.size() == b.size() && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
 }
@@ -46,7 +46,7 @@ bool PasswordChecker::verify(std::string_view authorization) {
   if (strcasecmp(std::string(authorization.substr(0, kScheme.size())).c_str(), "Basic ") != 0) return false;
   const auto login = formats::decode_base64(authorization.substr(kScheme.size())).value_or("");
   const auto colon = login.find(':');
-  // crypt_r() would ignore everything after a null byte.
+  // Reject credentials with a null byte, because crypt_r() would ignore the rest of the password.
   if (colon == std::string::npos || login.find('\0') != std::string::npos) return false;
   const auto user = hashes_.find(login.substr(0, colon));
   // Also hash the password of an unknown user, so that the response time does not reveal which users exist.

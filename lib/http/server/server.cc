@@ -52,7 +52,8 @@ constexpr Duration kCloseGrace{1'000};
 constexpr std::size_t kMaxDropped = std::size_t{1} << 20;
 constexpr std::size_t kMaxWrite = std::size_t{64} * 1024;
 constexpr std::size_t kStreamBytes = 8 * kMaxWrite;  // Estimated memory of a response that uses next_piece.
-// The kernel would buffer megabytes for a client that does not read, and they count toward a container's memory limit.
+// Limits the unsent bytes in each socket's kernel buffer (TCP_NOTSENT_LOWAT). The kernel would otherwise buffer
+// megabytes for a client that does not read, which count toward the container's memory limit.
 constexpr int kMaxKernelBytes = 64 * 1024;
 
 // One client connection.
@@ -77,7 +78,7 @@ struct Session {
   bool close_on_stop = false;  // True if the server can close this connection without waiting for a response.
   // When the connection last began to wait for the client. It is time_point::max() while the server builds a response.
   steady_clock::time_point waiting_since = steady_clock::now();
-  std::size_t unsent_bytes = 0;   // What the current response counts toward ServerLimits::unsent_bytes.
+  std::size_t unsent_bytes = 0;   // Bytes of the current response that count toward ServerLimits::unsent_bytes.
   std::int64_t data_version = 0;  // ServerResponse::data_version of the current response.
   bool keep_alive = false;
   bool accepts_chunks = false;  // False for HTTP/1.0, where closing the connection ends a body of unknown length.
@@ -253,7 +254,8 @@ asio::awaitable<bool> Session::send_pieces(std::function<std::string()> next_pie
     log::error("http", "Response aborted error=\"" + async::exception_message(std::current_exception()) + "\"");
     sent = false;
   }
-  // The callback may be the last owner of a large result, which takes too long to free on the I/O thread.
+  // Destroy the callback on a worker thread. It may be the last owner of a large poll result, and freeing that would
+  // stall the I/O thread.
   asio::post(limits.workers, [finished = std::move(next_piece)] {});
   co_return sent;
 }
@@ -365,7 +367,8 @@ void Server::State::close_longest_waiting() {
   sessions.erase(oldest);
 }
 
-// Aborts the downloads of old poll results. Slow clients could otherwise keep any number of them in memory.
+// If responses for more than two poll results are being sent, closes the connections that use the oldest result. Slow
+// clients could otherwise keep any number of poll results in memory.
 void Server::State::close_outdated() {
   std::set<std::int64_t> versions;
   for (const auto& session : sessions) versions.insert(session->data_version);
@@ -433,7 +436,7 @@ asio::awaitable<void> Server::State::serve(std::shared_ptr<State> self, std::sha
 
 asio::awaitable<ServerResponse> Server::State::respond(Session* session, ServerRequest request) {
   const auto current = policy;  // Keeps the policy alive if it is replaced during the password check.
-  // If the client has disconnected, its address is unspecified. The response cannot be sent anyway.
+  // Ignore the error if the client has already disconnected, because no response can reach it anyway.
   error_code disconnected;
   const auto client = session->stream.socket().remote_endpoint(disconnected).address();
   const int admission = co_await current->admit(request.authorization, client);

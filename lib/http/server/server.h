@@ -35,15 +35,16 @@ struct ServerResponse {
   std::string content_type = "text/plain; charset=utf-8";
   std::shared_ptr<const std::string> body;  // Null means an empty body.
   std::string body_suffix;  // Sent after `body`, so that a large shared body need not be copied to extend it.
-  // An optional callback whose result replaces the whole response. It runs on the executor in ServerLimits::workers.
+  // An optional callback that builds an expensive response on ServerLimits::workers. Its result replaces this response.
   // The client gets HTTP 503 instead if ServerLimits::queued_requests or unsent_bytes would be exceeded.
   std::function<ServerResponse()> make_response;
-  // An optional callback that returns the next piece of a body of unknown length, or an empty string at its end. It
-  // runs on the same executor, once the previous piece has been sent. It is not called for HEAD requests. An exception
-  // is logged and closes the connection.
+  // An optional callback that streams a body of unknown length. It returns the next piece, or an empty string at the
+  // end. It runs on ServerLimits::workers once the previous piece has been sent, and never for HEAD requests. An
+  // exception is logged and closes the connection.
   std::function<std::string()> next_piece;
-  // Identifies the shared data that `body` or `next_piece` keeps in memory. Newer data has a higher number, and 0 means
-  // none. When responses use three versions at once, the server aborts those with the oldest one.
+  // Version of the shared data, such as a poll result, that this response keeps in memory while it is sent. Newer data
+  // has a higher number, and 0 means none. To bound memory, the server allows two versions in use at once, and aborts
+  // the responses with the oldest version when a third appears.
   std::int64_t data_version = 0;
   bool gzip_body = false;  // True if the body is already gzip-compressed.
   std::vector<std::pair<std::string, std::string>> headers;
@@ -59,10 +60,12 @@ ServerResponse text_response(int status, const std::string& line);
 std::string serialize_header(const ServerResponse& response, bool chunked);
 
 struct ServerLimits {
-  // At this limit, a new connection replaces the one that has waited longest for its client.
+  // Maximum number of open connections. At the limit, accepting a connection closes the one that has waited longest for
+  // its client to send or receive data.
   std::size_t connections = 256;
-  std::size_t queued_requests = 32;  // Requests that wait for make_response.
-  // The total size of the large results of make_response that are being sent. A single result may exceed it.
+  std::size_t queued_requests = 32;  // Maximum number of queued or running make_response callbacks.
+  // Memory limit for results of make_response that are still being sent. Bodies of up to 64 KiB do not count, and a
+  // response may exceed the limit if it is the only one.
   std::size_t unsent_bytes = std::size_t{16} << 20;
   std::size_t head_bytes = std::size_t{16} << 10;
   std::size_t body_bytes = std::size_t{8} << 10;

@@ -20,7 +20,8 @@ Result<void> select_algorithms(SSL_CTX* context, const ServerTlsConfig& config) 
   for (const auto& name : config.cipher_suites) {
     const std::string known = OPENSSL_cipher_name(name.c_str());
     if (known == "(NONE)") return invalid_tls("cipher_suites: unknown cipher suite " + name);
-    // As in Go, the TLS 1.3 suites cannot be configured. Only they have the same name in OpenSSL.
+    // Skip TLS 1.3 cipher suites, which Prometheus does not let users configure either. They are the only suites whose
+    // OpenSSL name equals their IANA name.
     if (known != name) ciphers += known + ":";
   }
   if (ciphers.empty() && !config.cipher_suites.empty()) SSL_CTX_set_min_proto_version(context, TLS1_3_VERSION);
@@ -55,11 +56,11 @@ Result<std::shared_ptr<boost::asio::ssl::context>> make_server_context(const Ser
   auto* native = context->native_handle();
   SSL_CTX_set_min_proto_version(native, config.min_version);
   SSL_CTX_set_max_proto_version(native, config.max_version);
-  // Without session resumption, every connection must present a certificate that is valid now.
+  // Disable TLS session resumption, so that the client certificate is verified again on every connection.
   SSL_CTX_set_options(native, SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION);
   SSL_CTX_set_session_cache_mode(native, SSL_SESS_CACHE_OFF);
   SSL_CTX_set_num_tickets(native, 0);
-  // By default, OpenSSL would prompt on the terminal for the password of an encrypted key.
+  // Fail on an encrypted key. By default, OpenSSL would prompt for its passphrase on the terminal.
   SSL_CTX_set_default_passwd_cb(native, [](char*, int, int, void*) { return -1; });
   boost::system::error_code ec;
   context->use_certificate_chain(buffer(config.cert), ec);
@@ -69,7 +70,7 @@ Result<std::shared_ptr<boost::asio::ssl::context>> make_server_context(const Ser
     return invalid_tls("key_file must be the unencrypted PEM key of the certificate in cert_file");
   if (!config.client_ca.empty()) context->add_certificate_authority(buffer(config.client_ca), ec);
   if (ec) return invalid_tls("client_ca_file is not a PEM certificate: " + ec.message());
-  // As in Go, the client CA may be an intermediate certificate.
+  // Accept an intermediate certificate in client_ca_file as a trust anchor, as Prometheus does.
   X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(native), X509_V_FLAG_PARTIAL_CHAIN);
   if (config.request_client_cert) {
     const SSL_verify_cb accept_any = [](int, X509_STORE_CTX*) { return 1; };

@@ -18,7 +18,7 @@
 namespace tidemark::http {
 namespace {
 
-// Converts the YAML document. After an error it continues with default values, and reports only the first error.
+// Converts the YAML of a web configuration file to a WebConfig. Reports only the first error.
 class WebConfigReader {
  public:
   explicit WebConfigReader(std::string path) : path_(std::move(path)) {}
@@ -32,7 +32,7 @@ class WebConfigReader {
       if (!is_bcrypt_hash(config.users[user]))
         reject(hash, "the password must be a bcrypt hash; create one with `htpasswd -nBC 10 USER`");
     }
-    // The server supports only HTTP/1.1, to which all clients fall back, so http2 has no effect.
+    // The http2 key is accepted for compatibility but ignored, because this server supports only HTTP/1.1.
     auto server = section(root["http_server_config"], {"http2", "headers"});
     for (const auto& [name, value] :
          section(server["headers"], {"Content-Security-Policy", "Strict-Transport-Security", "X-Content-Type-Options",
@@ -85,7 +85,7 @@ class WebConfigReader {
     return items;
   }
 
-  // Returns one of `names`. The first is the default.
+  // Returns the node's value, which must be one of `names`. Returns the first name if the value is missing or invalid.
   std::string_view choice(const YAML::Node& node, const Names& names) {
     const auto value = text(node);
     if (const auto found = std::ranges::find(names, value); found != names.end()) return *found;

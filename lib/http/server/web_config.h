@@ -18,15 +18,15 @@ struct ServerTlsConfig {
 
   std::string cert;       // PEM certificate chain.
   std::string key;        // PEM private key. Never log it.
-  std::string client_ca;  // PEM certificates.
+  std::string client_ca;  // PEM certificates of the CAs that sign client certificates.
   bool request_client_cert = false;
   bool require_client_cert = false;
   bool verify_client_cert = false;
   std::vector<std::string> client_allowed_sans;
-  int min_version = 0;  // OpenSSL constants such as TLS1_2_VERSION.
+  int min_version = 0;  // Lowest TLS version, as an OpenSSL constant such as TLS1_2_VERSION.
   int max_version = 0;
-  std::vector<std::string> cipher_suites;      // IANA names.
-  std::vector<std::string> curve_preferences;  // Go names such as CurveP256.
+  std::vector<std::string> cipher_suites;      // IANA names of the allowed cipher suites.
+  std::vector<std::string> curve_preferences;  // Elliptic curves, named as in Prometheus, e.g. CurveP256.
   bool prefer_server_cipher_suites = true;
 };
 
@@ -35,7 +35,7 @@ struct WebConfig {
 
   std::optional<ServerTlsConfig> tls;
   std::map<std::string, std::string> users;    // bcrypt hashes by user name. Never log a hash.
-  std::map<std::string, std::string> headers;  // Added to every response.
+  std::map<std::string, std::string> headers;  // HTTP headers added to every response.
   Duration rate_interval{0};                   // Minimum average time between requests; 0 means no limit.
   int rate_burst = 1;
 };
