@@ -11,7 +11,7 @@ enum class Level { kDebug, kInfo, kWarning, kError, kOff };
 
 // Sets the minimum level that is logged. Thread-safe.
 void set_level(Level level);
-// Check this before formatting a debug message. Thread-safe.
+// True if debug messages are logged. Use it to avoid formatting a message that would be discarded. Thread-safe.
 bool debug_enabled();
 
 // Each function writes one log line tagged with the module name. Thread-safe.

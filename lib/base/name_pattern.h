@@ -18,7 +18,8 @@ class NamePattern {
   static Result<NamePattern> compile(std::string_view text);
 
   bool matches(std::string_view name) const { return !anchored_ || anchored_->found_in(name); }
-  // Also tries "a/b" for "a/b/c", which Pulsar reports as the namespace of the topic "c/d" in "a/b".
+  // Like matches(), but a three-part namespace "a/b/c" also matches if "a/b" does. Pulsar reports such a namespace for
+  // a topic in "a/b" whose name contains a slash, such as "c/d".
   bool matches_namespace(std::string_view ns) const;
 
   const std::string& text() const { return text_; }

@@ -35,16 +35,16 @@ class OptionalTime {
   TimeMs at_ = kUnknown;
 };
 
-// Moves a time. An unknown time stays unknown.
+// These operators add a duration to a time or subtract it. An unknown time stays unknown.
 constexpr OptionalTime operator+(OptionalTime at, Duration length) { return at ? *at + length.count() : at; }
 constexpr OptionalTime operator-(OptionalTime at, Duration length) { return at + -length; }
 
-// These are false unless both times are known.
+// These comparisons return false if either time is unknown.
 constexpr bool is_before(OptionalTime a, OptionalTime b) { return a && b && *a < *b; }
 constexpr bool is_after(OptionalTime a, OptionalTime b) { return is_before(b, a); }
 constexpr bool is_at_or_before(OptionalTime a, OptionalTime b) { return a && b && *a <= *b; }
 
-// Return the earlier or the later time. If only one is known, they return that one.
+// These functions return the earlier or the later of two times. If one time is unknown, they return the other.
 constexpr OptionalTime earlier_of(OptionalTime a, OptionalTime b) { return is_before(b, a) ? b : a.or_else(b); }
 constexpr OptionalTime later_of(OptionalTime a, OptionalTime b) { return is_after(b, a) ? b : a.or_else(b); }
 

@@ -16,7 +16,7 @@ inline void prefetch(const void* start, std::size_t bytes) {
   const auto* first = static_cast<const char*>(start);
   for (std::size_t offset = 0; offset < bytes; offset += kCacheLineBytes) __builtin_prefetch(first + offset);
   __builtin_prefetch(first + bytes);
-  // GCC considers a function that only prefetches to be free of side effects, and removes the calls to it.
+  // The empty asm statement stops GCC from removing calls to this function as free of side effects.
   asm volatile("");
 }
 

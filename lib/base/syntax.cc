@@ -8,7 +8,7 @@
 namespace tidemark {
 
 Syntax::Syntax(const std::string& expression) : regex_(std::make_shared<const RE2>("(?s)" + expression, RE2::Latin1)) {
-  if (!regex_->ok()) std::abort();  // RE2 has printed the reason.
+  if (!regex_->ok()) std::abort();  // RE2 has already printed the syntax error to stderr.
 }
 
 bool Syntax::matches(std::string_view text) const { return RE2::FullMatch({text.data(), text.size()}, *regex_); }

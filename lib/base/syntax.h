@@ -1,5 +1,5 @@
 #pragma once
-// A text format, described by an RE2 expression in Tidemark's own source. For user-supplied expressions, see Pattern.
+// A regular expression that is hard-coded in Tidemark's source. For user-supplied expressions, see Pattern.
 
 #include <cstddef>
 #include <memory>
@@ -12,7 +12,8 @@ class RE2;
 
 namespace tidemark {
 
-// Matches bytes, so the text need not be valid UTF-8, and '.' also matches a line break. Thread-safe.
+// A compiled RE2 expression. It matches bytes, so the text need not be valid UTF-8. '.' also matches a line break.
+// Thread-safe.
 class Syntax {
  public:
   // Aborts if `expression` is invalid. Compiling it is slow, so keep the object in a static variable.

@@ -68,7 +68,7 @@ TimeMs SystemClock::steady() const {
   return TimeMs{at.tv_sec} * 1000 + at.tv_nsec / 1000000;
 }
 
-// Broker stats have a timestamp for every consumer. Inlining the helpers keeps `text` in registers.
+// This function runs for every consumer in the broker stats, so gnu::flatten inlines its helpers for speed.
 [[gnu::flatten]] std::optional<TimeMs> parse_iso8601(std::string_view text) {
   int year = 0;
   int month = 0;

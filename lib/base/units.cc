@@ -93,7 +93,7 @@ std::string format_duration(Duration length) {
   auto rest = length.count();
   if (rest < 0) return "-" + format_duration(-length);
   if (rest < 1000) return fmt::format("{}ms", rest);
-  const auto shown = std::span(kTimeUnits).subspan(1, 4);  // days to seconds
+  const auto shown = std::span(kTimeUnits).subspan(1, 4);  // the units d, h, m and s
   auto unit = std::ranges::find_if(shown, [&](const Unit& candidate) { return candidate.factor <= rest; });
   auto text = fmt::format("{}{}", rest / unit->factor, unit->name);
   rest %= unit->factor;

@@ -18,7 +18,8 @@ Result<Duration> parse_duration(std::string_view text);
 // powers of 1024.
 Result<std::int64_t> parse_size(std::string_view text);
 
-// Like parse_size(), but reads kB, MB, GB and TB as format_bytes() prints them: as powers of 1000, with a fraction.
+// Parses a size such as "3.4MB". As in the output of format_bytes(), kB, MB, GB and TB are powers of 1000. Any other
+// unit is read by parse_size().
 Result<std::int64_t> parse_displayed_size(std::string_view text);
 
 // Formats a duration with its two largest units, e.g. "8d 1h" or "450ms".

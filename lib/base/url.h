@@ -45,7 +45,8 @@ struct Proxy {
   enum class Protocol { kHttp, kSocks5 };
 
   bool has_credentials() const { return !user.empty() || !password.empty(); }
-  // Returns the URL without the credentials. SOCKS5 is "socks5h://", with which curl also leaves DNS to the proxy.
+  // Returns the proxy's URL without the credentials. A SOCKS5 proxy gets the scheme "socks5h://", which makes curl
+  // resolve host names on the proxy, as Tidemark does.
   std::string url() const;
 
   Protocol protocol = Protocol::kHttp;

@@ -22,14 +22,15 @@ void set_ratio(Configuration& self, const Scalar& value) {
   self.*Member = ratio && *ratio > 0 && *ratio < 1 ? ratio : std::nullopt;
 }
 
-// Unlike a disk usage ratio, this can be 1. Other invalid values, and those that disable compaction, count as unset.
+// Sets majorCompactionThreshold if the value is in (0, 1]. Any other value is invalid or disables compaction, and
+// leaves the field unset.
 void set_major_threshold(Configuration& self, const Scalar& value) {
   const auto text = value.as_text();
   const auto share = text ? parse_number<double>(*text) : value.as_real();
   if (share > 0.0 && share <= 1.0) self.major_compaction_threshold = share;
 }
 
-// Bookies encode booleans as strings.
+// Sets a flag from a JSON boolean, or from a string such as "true", which is how bookies encode booleans.
 template <auto Member, class T>
 void set_flag(T& self, const Scalar& value) {
   const auto text = value.as_text();
@@ -58,7 +59,7 @@ void set_mebibytes(Configuration& self, const Scalar& value) {
 
 template <auto Member, class Unit>
 void set_interval(Configuration& self, const Scalar& value) {
-  constexpr Unit kMax = std::chrono::days{365};  // keeps sums of times from overflowing
+  constexpr Unit kMax = std::chrono::days{365};  // caps the interval, so that adding it to a timestamp cannot overflow
   if (const auto count = positive_integer(value)) self.*Member = std::min(Unit{*count}, kMax);
 }
 

@@ -15,19 +15,21 @@ namespace tidemark::bookie {
 
 struct Configuration {
   // Thresholds are disk usage ratios between 0 and 1. An empty field means that BookKeeper's default applies.
-  std::optional<double> disk_usage_threshold;        // a directory above this usage counts as full
-  std::optional<double> disk_usage_warn_threshold;   // major compaction is suspended above this usage
-  std::optional<double> disk_usage_lwm_threshold;    // a read-only bookie accepts writes again below this usage
-  std::optional<double> major_compaction_threshold;  // a share of live data in an entry log, not a disk usage
-  std::optional<bool> forced_when_full;              // isForceGCAllowWhenNoSpace: compact even on a full disk
-  std::optional<bool> read_only_on_any_disk;         // readOnlyModeOnAnyDiskFullEnabled
-  std::optional<bool> read_only_mode;                // readOnlyModeEnabled
-  std::optional<std::int64_t> max_log_bytes;         // logSizeLimit: the size at which an entry log is closed
-  std::optional<Duration> gc_pause;                  // gcWaitTime: the time between two garbage collections
-  std::optional<Duration> minor_interval;            // minorCompactionInterval
-  std::optional<Duration> disk_check_interval;       // diskCheckInterval
-  std::optional<std::int64_t> write_cache_bytes;     // dbStorage_writeCacheMaxSizeMb
-  std::optional<std::int64_t> index_buffer_bytes;    // dbStorage_rocksDB_writeBufferSizeMB
+  std::optional<double> disk_usage_threshold;       // a directory above this usage counts as full
+  std::optional<double> disk_usage_warn_threshold;  // major compaction is suspended above this usage
+  std::optional<double> disk_usage_lwm_threshold;   // a read-only bookie accepts writes again below this usage
+  // Major compaction rewrites entry logs with a lower share of live data.
+  std::optional<double> major_compaction_threshold;
+  std::optional<bool> forced_when_full;  // isForceGCAllowWhenNoSpace: compact even on a full disk
+  // readOnlyModeOnAnyDiskFullEnabled: one full disk makes the bookie read-only.
+  std::optional<bool> read_only_on_any_disk;
+  std::optional<bool> read_only_mode;  // readOnlyModeEnabled: a full bookie becomes read-only instead of shutting down
+  std::optional<std::int64_t> max_log_bytes;       // logSizeLimit: the size at which an entry log is closed
+  std::optional<Duration> gc_pause;                // gcWaitTime: the time between two garbage collections
+  std::optional<Duration> minor_interval;          // minorCompactionInterval: the time between minor compactions
+  std::optional<Duration> disk_check_interval;     // diskCheckInterval: how often the bookie measures disk usage
+  std::optional<std::int64_t> write_cache_bytes;   // dbStorage_writeCacheMaxSizeMb
+  std::optional<std::int64_t> index_buffer_bytes;  // dbStorage_rocksDB_writeBufferSizeMB
 };
 
 // Decodes GET /api/v1/config/server_config. The response lists only explicitly set keys. It is the only source of the
@@ -49,7 +51,8 @@ struct Info {
 // Decodes GET /api/v1/bookie/info. Fails with kMalformed if a value is missing or out of range.
 Result<Info> decode_info(std::string_view body);
 
-// A bookie reports compaction as suspended only if it is suspended in all ledger directories.
+// Whether a bookie has suspended major and minor compaction. A flag is true only if that holds for all of the bookie's
+// ledger directories.
 struct Suspension {
   std::optional<bool> major;
   std::optional<bool> minor;

@@ -22,7 +22,8 @@ Result<std::vector<Collector>> decode_collectors(std::string_view body) {
                                .value<&Collector::minor_ms>("lastMinorCompactionTime")
                                .value<&Collector::major_runs>("majorCompactionCounter");
   static const auto shape = formats::Shape<CollectorList>().list<&CollectorList::items>("items", item);
-  const auto object = R"({"items":)" + std::string(body) + "}";  // read_shape() accepts no top-level array
+  // Wrap the JSON array in an object, because read_shape() cannot decode a top-level array.
+  const auto object = R"({"items":)" + std::string(body) + "}";
   CollectorList read;
   if (auto done = read_shape("gc_details", object, shape, read); !done) return done.error();
   if (read.items.empty()) return Error{Errc::kMalformed, "gc_details: no ledger directory is listed"};

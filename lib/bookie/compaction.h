@@ -12,7 +12,7 @@ namespace tidemark::bookie {
 
 // The garbage collector of one ledger directory.
 struct Collector {
-  bool forced = false;  // a forced run is queued or running
+  bool forced = false;  // a garbage collection requested through the admin API is queued or running
   bool in_major = false;
   bool in_minor = false;
   // Major compactions that have ended since the bookie started, even if they failed. BookKeeper 4.14 and older report

@@ -28,11 +28,13 @@ struct Metadata {
   Tags tags;  // customMetadata of the ledger, with base64-encoded values
 };
 
+// Returns the decoded value of a ledger's customMetadata entry, or an empty string if it is absent or invalid.
 std::string tag(const Tags& tags, const char* name) {
   const auto at = tags.find(name);
   return at == tags.end() ? std::string{} : formats::decode_base64(at->second).value_or("");
 }
 
+// Returns `topic` if it is a valid topic name, and otherwise an empty string.
 std::string checked(std::string topic) { return model::parse_topic(topic) ? std::move(topic) : std::string{}; }
 
 // Converts a managed ledger name, "<namespace>/persistent/<encoded topic>", to a topic name.

@@ -29,6 +29,7 @@ struct Sum {
   std::optional<std::int64_t> known() const { return bad ? std::nullopt : value; }
 };
 
+// The totals of the bookie metrics. kSummed lists the metrics that each field adds up.
 struct Sums {
   Sum live;
   bool collected = true;  // garbage collection has run at least once in every directory

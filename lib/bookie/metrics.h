@@ -13,7 +13,7 @@
 
 namespace tidemark::bookie {
 
-// The only decoded metric that comes from the JVM instead of BookKeeper.
+// Name of the metric with the bookie's start time. Unlike the other decoded metrics, it has no "bookie_" prefix.
 inline constexpr std::string_view kStartTimeMetric = "process_start_time_seconds";
 
 // Maximum number of ledger directories, and of index directories, per bookie. Further ones are counted and ignored.

@@ -77,7 +77,8 @@ boost::asio::awaitable<BackfillReader::Response> BackfillReader::read(std::share
 
 boost::asio::awaitable<Result<void>> BackfillReader::find_labels(std::string cluster, TimeMs now, Deadline deadline) {
   const auto candidates = candidate_labels(cluster, selector_);
-  // The short window is much cheaper, but has no subscription metrics if all topics were unloaded.
+  // Search the last 15 minutes first, which is cheap. Search the whole lookback period only if that finds no
+  // subscription metrics, as happens when all topics are unloaded.
   const std::array<Duration, 2> windows{std::chrono::minutes{15}, lookback_for(thresholds_.abandoned_after)};
   for (const auto window : windows) {
     for (const auto& candidate : candidates) {
@@ -106,8 +107,8 @@ boost::asio::awaitable<Result<void>> BackfillReader::read_trends(const model::Sn
   co_return Result<void>{};
 }
 
-// On a large cluster, each call gets only some of the idle topics, so a subscription that is missing from one
-// call stays in `searched_`. It expires after a day, which bounds the size of that map.
+// Returns the idle subscriptions in `topics` whose history has not been fetched yet. `searched_` forgets a subscription
+// only after a day without seeing it idle, because on a large cluster each call gets only some topics.
 std::vector<IdleSubscription> BackfillReader::unsearched(const model::Snapshot& snapshot,
                                                          const model::TopicViewList& topics) {
   auto idle = idle_subscriptions(snapshot, topics, thresholds_);
@@ -128,7 +129,8 @@ boost::asio::awaitable<Result<void>> BackfillReader::read_inactivity(const model
   std::span<const IdleSubscription> remaining = idle;
   if (auto usable = require_subscription_metrics(*labels_); !usable && !idle.empty()) co_return usable;
   while (!remaining.empty()) {
-    // One search covers one threshold, so that a long override does not make every query more expensive.
+    // Query subscriptions with the same `abandoned_after` together, so that a long threshold for a few subscriptions
+    // does not lengthen the queried time range for all others.
     const auto threshold = remaining.front().abandoned_after;
     const std::span<const IdleSubscription> alike =
         std::ranges::equal_range(remaining, threshold, {}, &IdleSubscription::abandoned_after);

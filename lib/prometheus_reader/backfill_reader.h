@@ -1,6 +1,7 @@
 #pragma once
-// Reads the history of one cluster from the broker and bookie metrics in Prometheus. Each part is read once. Work that
-// fails or times out continues in the next call. Use only on the I/O thread.
+// Reads a cluster's past from the broker and bookie metrics in Prometheus: disk and storage trends, and how long
+// subscriptions have been inactive. read() skips what it has already fetched, and retries queries that failed or timed
+// out. Use only on the I/O thread.
 
 #include <boost/asio/awaitable.hpp>
 #include <memory>
@@ -30,8 +31,8 @@ class BackfillReader {
     bool no_metrics = false;       // true if the problem is that Prometheus has no metrics of this cluster
   };
 
-  // Reads the history that is still missing for `snapshot` and for `idle_topics`, which may have subscriptions without
-  // a consumer. `cluster` is the broker setting clusterName.
+  // Fetches the history that earlier calls have not: the cluster's trends, and the inactivity of the subscriptions in
+  // `idle_topics` that have no consumer. `cluster` is the broker setting clusterName.
   boost::asio::awaitable<Response> read(std::shared_ptr<const model::Snapshot> snapshot,
                                         model::TopicViewList idle_topics, std::string cluster, Deadline deadline);
 
@@ -53,9 +54,10 @@ class BackfillReader {
   inventory::Filter filter_;
   detect::Thresholds thresholds_;
   std::optional<ClusterLabels> labels_;
-  // Trend queries read the series of all topics, so they are not repeated indefinitely if they fail.
+  // Limits the retries of failed trend queries, which are expensive because they read the series of all topics.
   int trend_attempts_left_ = 3;
-  // The subscriptions whose history was read, by the hash of their key, with the time when they were last seen idle.
+  // The subscriptions whose history has already been fetched. Maps a hash of the topic and subscription name to the
+  // time when the subscription was last seen idle.
   std::unordered_map<std::size_t, TimeMs> searched_;
 };
 

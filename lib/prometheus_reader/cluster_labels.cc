@@ -20,7 +20,7 @@ std::vector<ClusterLabels> candidate_labels(const std::string& name, const std::
   const auto suffix = selector.empty() ? "" : "," + selector;
   candidates[0].matchers = fmt::format(R"(cluster={},exported_cluster=""{})", promql_string(name), suffix);
   candidates[1].matchers = fmt::format("exported_cluster={}{}", promql_string(name), suffix);
-  // Relabeling may have dropped or overwritten Pulsar's label.
+  // As a last resort, match without the cluster name, because relabeling may have removed Pulsar's `cluster` label.
   candidates[2].matchers = fmt::format(R"({},exported_cluster="")", selector.empty() ? R"(cluster="")" : selector);
   for (auto& candidate : candidates) {
     candidate.name = name;

@@ -28,7 +28,7 @@ struct ClusterLabels {
   // The `cluster` label and Kubernetes namespace of the brokers' scrape targets. Either may be empty.
   std::string target_cluster;
   std::string target_namespace;
-  std::set<std::string> metrics;  // the metrics declared above for which Prometheus has samples
+  std::set<std::string> metrics;  // which of kBacklogMetric, kFlowMetric etc. have samples in Prometheus
 
   // Returns the name of a metric that is positive while a subscription has a consumer.
   const char* consumer_metric() const {
@@ -42,7 +42,8 @@ std::vector<ClusterLabels> candidate_labels(const std::string& name, const std::
 // Returns a query whose result is empty unless `candidate` matches samples within `window` before `now`.
 Query labels_query(const ClusterLabels& candidate, Duration window, TimeMs now);
 
-// Completes `candidate` from the result of labels_query(). Returns kConfig if it matches several Pulsar installations.
+// Fills in the namespace label, scrape target and available metrics of `candidate` from the result of labels_query().
+// Returns kConfig if the result contains several Pulsar installations.
 Result<ClusterLabels> complete_labels(ClusterLabels candidate, const QueryResult& result);
 
 // Returns the Kubernetes namespace of the pod that exported the series, or an empty string if no label has it.

@@ -31,6 +31,7 @@ std::string exporters_query(std::string_view cluster, Duration lookback);
 // the last samples of stopped Tidemark instances. Returns kMalformed, naming `source`, for an invalid response.
 Result<std::vector<TimeMs>> parse_exporter_end_times(std::string_view source, std::string_view json, TimeMs now);
 
+// Collects the responses to export_queries() and combines them into the last exported state of each cursor.
 class ExportResponses {
  public:
   // Adds one query response. Returns kMalformed, naming `source`, unless it is a successful vector result.
@@ -40,6 +41,7 @@ class ExportResponses {
   history::ExportedCursors cursors(TimeMs now) const;
 
  private:
+  // The metric values that one Tidemark instance exported for one cursor.
   struct Part {
     std::string topic;
     std::string cursor;

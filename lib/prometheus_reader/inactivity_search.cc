@@ -20,7 +20,8 @@ constexpr std::size_t kMaxSubscriptionsPerQuery = 50;
 void set_stored_backlog(const model::Snapshot& snapshot, const model::TopicView& topic, const model::CursorView& cursor,
                         CurrentState& current) {
   constexpr std::int64_t kUnlimited = std::int64_t{1} << 53;
-  // A ledger exceeds managedLedgerMaxEntriesPerLedger if it fills up before the minimum rollover time.
+  // managedLedgerMaxEntriesPerLedger bounds a ledger's size only if the minimum rollover time is 0. Otherwise the
+  // ledger keeps growing until that time has passed.
   const auto& defaults = snapshot.defaults;
   const auto max_entries =
       defaults.min_rollover_minutes == 0 ? defaults.max_ledger_entries.value_or(kUnlimited) : kUnlimited;
@@ -46,14 +47,15 @@ std::optional<CurrentState> current_state(const model::Snapshot& snapshot, const
     set_stored_backlog(snapshot, topic, cursor, current);
   } else {
     if (cursor.consumers != 0 || !cursor.backlog_entries || cursor.stats_at_ms == 0) return std::nullopt;
-    // The broker caches its broker stats, but computes topic stats on request.
+    // A backlog from the cached broker stats can be one stats period old, so backdate it. Topic stats are always
+    // current.
     const bool cached = cursor.backlog_at_ms != cursor.stats_at_ms;
     current.at = cursor.backlog_at_ms - (cached ? 1000 * snapshot.defaults.stats_period_seconds.value_or(60) : 0);
     current.backlog = *cursor.backlog_entries;
     if (!cursor.flow_ms && !cursor.mark_delete_advanced_ms)
       current.reload_ms = cursor.ledger_switched_ms ? cursor.ledger_switched_ms : topic.epoch_started_ms;
   }
-  // The topic may have been loaded during the poll.
+  // If the topic was loaded during this poll, do not date the backlog before that load. Convert to the brokers' clock.
   current.at = std::max(current.at, current.reload_ms.value_or(0)) + snapshot.clock_offset.count();
   if (current.reload_ms) *current.reload_ms += snapshot.clock_offset.count();
   return current;
@@ -78,7 +80,8 @@ std::vector<IdleSubscription> idle_subscriptions(const model::Snapshot& snapshot
   return idle;
 }
 
-// Windows end at multiples of the step, because caching query frontends round other times.
+// Aligns the time windows to multiples of `step_`, because a caching proxy in front of Prometheus would round the
+// query's times that way.
 InactivitySearch::InactivitySearch(ClusterLabels labels, std::span<const IdleSubscription> subscriptions,
                                    Duration lookback, TimeMs now)
     : labels_(std::move(labels)),
@@ -92,7 +95,8 @@ InactivitySearch::InactivitySearch(ClusterLabels labels, std::span<const IdleSub
       requested_.pop_back();
       break;
     }
-    // The newest window is incomplete, so its samples are always fetched.
+    // The summary query does not cover the newest, unfinished time window. A count of 0 forces its samples to be
+    // fetched.
     traces_.emplace(key, Trace{InactivityTracer(current), {{end_, 0}}});
   }
 }
@@ -147,7 +151,8 @@ void InactivitySearch::ingest(const QueryResult& result) {
       trace.tracer.add_samples(by_subscription[key]);
       continue;
     }
-    // There are two series if splitTopicAndPartitionLabelInPrometheus was changed.
+    // A subscription has two series if splitTopicAndPartitionLabelInPrometheus was changed. Where they overlap, a count
+    // of 0 forces the window's samples to be fetched.
     for (const auto* series : by_subscription[key]) {
       for (const auto& [at, count] : series->samples) trace.windows[at] = trace.windows.contains(at) ? 0 : count;
     }

@@ -29,19 +29,18 @@ struct IdleSubscription {
 };
 
 // Returns the subscriptions that may be abandoned: they have a known position and no consumer, and the broker reports
-// no consumer activity within their `abandoned_after`. They are sorted by that threshold, and then the largest backlog
-// comes first.
+// no consumer activity within their `abandoned_after`. Sorted by `abandoned_after`, then by descending backlog.
 std::vector<IdleSubscription> idle_subscriptions(const model::Snapshot& snapshot, const model::TopicViewList& topics,
                                                  const detect::Thresholds& thresholds);
 
 class InactivitySearch {
  public:
-  // Searches the period `lookback` before `now`. Takes subscriptions from the start of `subscriptions` until the query
-  // is full; size() returns how many it took.
+  // Prepares a search of the period `lookback` before `now`. The search covers only as many of the first
+  // `subscriptions` as fit in one PromQL query; size() returns that number.
   InactivitySearch(ClusterLabels labels, std::span<const IdleSubscription> subscriptions, Duration lookback,
                    TimeMs now);
 
-  // Returns the number of subscriptions that the constructor accepted. It accepts at least one.
+  // Returns how many subscriptions this search covers: at least one, unless the constructor was given none.
   std::size_t size() const { return traces_.size(); }
 
   // Returns the next query, or nullopt if the search is complete. Pass its result to ingest() before the next call.
@@ -52,9 +51,11 @@ class InactivitySearch {
   void add_results(history::Backfill& backfill, Duration clock_offset) const;
 
  private:
+  // The progress of the search for one subscription.
   struct Trace {
     InactivityTracer tracer;
-    // Maps each window's end time to its number of samples, or to 0 if it had activity. Omits windows without samples.
+    // Maps the end of each time window to the subscription's number of samples in it, or to 0 if the subscription was
+    // active then. Windows without samples have no entry.
     std::map<TimeMs, double> windows;
   };
 
@@ -63,7 +64,7 @@ class InactivitySearch {
 
   ClusterLabels labels_;
   TimeMs now_;
-  Duration step_;     // distance between windows
+  Duration step_;     // time between the ends of two consecutive query windows
   TimeMs first_end_;  // end of the oldest window
   TimeMs end_;        // end of the window to examine next
   bool summarized_ = false;

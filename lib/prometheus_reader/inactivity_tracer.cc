@@ -25,7 +25,8 @@ InactivityTracer::InactivityTracer(const CurrentState& current)
 
 bool InactivityTracer::skip_quiet_window(TimeMs from, TimeMs to, double count) {
   if (scrape_ms_ == 0 || has_reload(from, to)) return false;
-  // One sample may be missing, so the window is only known to be covered up to two scrape intervals from its ends.
+  // The check below tolerates one missing sample, which could be the window's first or last. So do not count two scrape
+  // intervals at each end of the window as observed.
   const auto margin = 2 * scrape_ms_;
   const auto expected = static_cast<double>(to - from) / static_cast<double>(scrape_ms_);
   if (std::abs(count - expected) > 1 || since_ms_ > to - margin) return false;
@@ -59,8 +60,8 @@ void InactivityTracer::add_samples(std::span<const TimeSeries* const> window) {
   std::ranges::sort(runs, std::greater<>(), [](const Run& run) { return run.last.at; });
   for (const auto& [first, last] : runs) {
     if (finished() || first.at > since_ms_) continue;
-    // Detect a decrease between two overlapping series. Replicas scrape at slightly different times, so samples within
-    // one interval are not compared.
+    // Stop the search if the backlog shrank from this series to a newer, overlapping series. Samples less than one
+    // scrape interval apart are not compared, because Prometheus replicas scrape at slightly different times.
     const bool fell = first.at + scrape_ms_ < since_ms_ && first.value > backlog_ && last_change_ms_ <= first.at;
     blocked_ = last.at < since_ms_ ? !cross_gap(last) : fell;
     if (blocked_) return;
@@ -87,8 +88,8 @@ void InactivityTracer::measure_scrape_interval(const TimeSeries& series) {
   scrape_ms_ = std::min(kMaxScrapeMs, intervals[(intervals.size() - 1) / 2]);
 }
 
-// A timestamp's value is the exact time of the activity, even if it happened between two scrapes. A topic reload resets
-// the value to 0.
+// Reads a metric whose values are timestamps, such as the last flow request. Such a value gives the exact time of an
+// activity, even between two scrapes. A decrease reveals a topic reload, which resets the metric to 0.
 void InactivityTracer::add_timestamps(const TimeSeries& series) {
   auto previous = series.samples.front();
   TimeMs latest = 0;
@@ -127,7 +128,8 @@ bool InactivityTracer::has_reload(TimeMs from, TimeMs to) const {
   return next != reloads_.end() && *next <= to;
 }
 
-// One failed scrape is not a gap, because the next sample of the timestamps shows any activity in between.
+// True if neither a gap nor a topic reload lies between two sample times. One missed scrape is tolerated, because the
+// next sample of the last-activity timestamps would reveal any activity during it.
 bool InactivityTracer::is_continuous(TimeMs from, TimeMs to) const {
   return to - from <= scrape_ms_ * 5 / 2 && !has_reload(from, to);
 }
@@ -135,8 +137,8 @@ bool InactivityTracer::is_continuous(TimeMs from, TimeMs to) const {
 // Returns true if the subscription counts as inactive from the backlog sample `before` to `since_ms_`.
 bool InactivityTracer::cross_gap(const Sample& before) {
   const bool is_newest = since_ms_ == current_.at;
-  // An unloaded topic's backlog cannot change. If the topic was scraped until it was unloaded, it is therefore enough
-  // that the stored position is consistent with the last sample.
+  // The exact backlog of an unloaded topic may be unknown, but it cannot have changed since the unload. If Prometheus
+  // scraped the topic until then, compare the last sample with the upper bound of the backlog instead of the lower.
   const bool scraped_until_unload = is_newest && current_.max_backlog && current_.reload_ms &&
                                     *current_.reload_ms - before.at <= scrape_ms_ + kShutdownMs;
   const auto after = scraped_until_unload ? static_cast<double>(*current_.max_backlog) : backlog_;

@@ -18,7 +18,7 @@ namespace tidemark::prometheus_reader {
 struct CurrentState {
   TimeMs at = 0;             // when the backlog was measured
   std::int64_t backlog = 0;  // in entries; a lower bound if `max_backlog` is set
-  // An upper bound for an unloaded topic, which does not report the size of its last ledger.
+  // Upper bound of the backlog in entries. Set for an unloaded topic whose metadata lacks the size of its last ledger.
   std::optional<std::int64_t> max_backlog;
   std::optional<TimeMs> reload_ms;  // when the topic was last loaded or unloaded
 };
@@ -27,7 +27,7 @@ class InactivityTracer {
  public:
   explicit InactivityTracer(const CurrentState& current);
 
-  // The next two functions take overlapping time windows, newest first.
+  // Call skip_quiet_window() or add_samples() for each time window, newest first. The windows must overlap.
 
   // Extends the inactive period over a window that had no activity, without reading its samples. `count` is the number
   // of samples in the window. Returns false, and changes nothing, if the window may contain a gap or a topic reload.
@@ -58,7 +58,7 @@ class InactivityTracer {
   bool cross_gap(const Sample& before);
 
   CurrentState current_;
-  TimeMs since_ms_;  // the samples cover the time from here to the present
+  TimeMs since_ms_;  // how far back in time the search has reached
   double backlog_;   // backlog at `since_ms_`; an upper bound after skip_quiet_window()
   // End of the newest gap in the samples during which the subscription is assumed to have been inactive.
   std::optional<TimeMs> bridged_gap_ms_;

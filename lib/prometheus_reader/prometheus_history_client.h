@@ -80,7 +80,7 @@ class PrometheusHistoryClient {
   boost::asio::awaitable<Result<std::string>> send_query(Query request, Deadline deadline);
 
   ExportOptions options_;
-  http::Headers headers_;  // the headers of the last request
+  http::Headers headers_;  // the configured headers as last sent, kept to remove their values from error messages
   std::string path_;       // path of the base URL, without a trailing slash
   std::unique_ptr<http::Client> client_;
   TimeMs failed_ms_ = 0;  // time of the first failed fetch() since the last success; 0 if none

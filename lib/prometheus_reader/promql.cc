@@ -71,7 +71,7 @@ class QueryResultDecoder final : public formats::SaxHandler {
   }
 
   std::vector<std::string> keys_;  // the current member name of each open object
-  double seconds_ = 0;             // the last number, which is the time of the next sample
+  double seconds_ = 0;             // the last JSON number read, which is TIME in a [TIME, "VALUE"] pair
   bool succeeded_ = false;
   bool has_series_ = false;
   std::string error_ = "not a Prometheus query response; check restore.prometheus_url";

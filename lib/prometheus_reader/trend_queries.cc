@@ -19,7 +19,7 @@ namespace {
 
 using history::TrendBackfill;
 
-// Returns a range query over `window` at about the resolution of a history::Series.
+// Returns a range query over the last `window`. Its step yields about as many samples as a history::Series stores.
 Query trend_range(std::string promql, const model::Snapshot& snapshot, Duration window) {
   using namespace std::chrono_literals;
   const auto slot = window / history::Series::kSlots;
@@ -51,7 +51,8 @@ bool is_same_host(const std::string& a, const std::string& b) {
   return !a.empty() && !b.empty() && (a == b || a.starts_with(b + ".") || b.starts_with(a + "."));
 }
 
-// Returns the disk usage series that a bookie exported. Returns nothing if that is ambiguous.
+// Returns the disk usage series in `result` that belong to `bookie`, matched by address, pod name or host name. The
+// list is empty if the exact address is absent and several scrape targets match.
 std::vector<const TimeSeries*> series_of_bookie(const std::string& bookie, const ClusterLabels& labels,
                                                 const QueryResult& result) {
   std::vector<const TimeSeries*> exact;
@@ -62,7 +63,8 @@ std::vector<const TimeSeries*> series_of_bookie(const std::string& bookie, const
     if (!ns.empty() && !labels.target_namespace.empty() && ns != labels.target_namespace) continue;
     const auto instance = series.label("instance");
     if (is_same_host(host, pod_of(series))) {
-      by_target[ns].push_back(&series);  // a pod's `instance` label changes when it restarts
+      // Group by Kubernetes namespace, because a pod's `instance` label changes when it restarts.
+      by_target[ns].push_back(&series);
     } else if (instance == bookie) {
       exact.push_back(&series);
     } else if (is_same_host(host, host_in(instance))) {
@@ -82,7 +84,8 @@ void add_disk(const TimeSeries& series, Duration clock_offset, history::PointsBy
 }
 
 TrendQuery disk_query(const ClusterLabels& labels, const model::Snapshot& snapshot, Duration window) {
-  // Bookies export no cluster label, but their scrape targets may have one. A starting bookie reports a usage of 0.
+  // Also match an empty `cluster` label, because bookies have that label only if the scrape configuration adds it. ">
+  // 0" drops the usage of 0 that a bookie reports while it starts.
   auto promql = fmt::format(R"({{__name__=~"bookie_(ledger|index)_dir_.+_usage",cluster=~{}{}{}}} > 0)",
                             promql_any_of({"", labels.name, labels.target_cluster}), labels.selector.empty() ? "" : ",",
                             labels.selector);
@@ -102,8 +105,9 @@ TrendQuery disk_query(const ClusterLabels& labels, const model::Snapshot& snapsh
   return {trend_range(std::move(promql), snapshot, window), ingest};
 }
 
-// Selects a topic metric once per topic, even if several replicas scraped it or the topic has just moved. With
-// exposeTopicLevelMetricsInPrometheus=false, each broker exports a namespace total instead.
+// Returns PromQL that yields one series of `metric` per topic, even if several Prometheus replicas scraped the topic or
+// it has just changed brokers. With exposeTopicLevelMetricsInPrometheus=false, it yields each broker's namespace totals
+// instead.
 std::string per_topic(const ClusterLabels& labels, std::string_view metric) {
   return fmt::format(R"((max by ({0},topic,partition) ({1}{{{2},topic=~"(persistent|segment)://.+"}}) or )"
                      R"(max by ({0},instance) ({1}{{{2},topic=""}})))",
@@ -113,7 +117,7 @@ std::string per_topic(const ClusterLabels& labels, std::string_view metric) {
 void add_storage_queries(const ClusterLabels& labels, const model::Snapshot& snapshot, Duration window,
                          std::vector<TrendQuery>& queries) {
   const auto offset = snapshot.clock_offset;
-  // As in results::StoredBytes, sizes exclude tiered storage.
+  // Subtract the bytes in tiered storage, so that these sizes match those from Tidemark's polls (results::StoredBytes).
   const auto stored =
       fmt::format("sum by ({0}) (({1} - {2} or {1}))", labels.namespace_label,
                   per_topic(labels, "pulsar_storage_logical_size"), per_topic(labels, "pulsar_storage_offloaded_size"));

@@ -24,7 +24,7 @@ std::vector<TrendQuery> trend_queries(const ClusterLabels& labels, const model::
                                       const inventory::Filter& filter, const detect::Thresholds& thresholds);
 
 // Returns a copy of `snapshot` in which bookies that Tidemark cannot reach have their latest disk usage from `trends`.
-// This gives a scan through a proxy or port forward a disk forecast.
+// A scan can then forecast disk usage even if it reaches only the brokers, as through a proxy or port forward.
 model::Snapshot with_scraped_disks(model::Snapshot snapshot, const history::TrendBackfill& trends);
 
 }  // namespace tidemark::prometheus_reader

@@ -16,7 +16,7 @@
 
 namespace tidemark::pulsar {
 
-// kNone means that no consumer has connected since the topic was loaded.
+// The `type` field of a subscription. kNone means that no consumer has connected since the topic was loaded.
 enum class SubscriptionType : std::uint8_t { kUnknown, kNone, kExclusive, kShared, kFailover, kKeyShared };
 
 // Returns Pulsar's name for the type, such as "Key_Shared". The name of kUnknown is empty.
@@ -29,10 +29,12 @@ struct BrokerStatsSubscription {
   std::optional<TimeMs> connected_ms;  // earliest connectedSince of all consumers
   std::int64_t backlog_entries = 0;
   std::int64_t acked_ranges = 0;  // totalNonContiguousDeletedMessagesRange in the response
-  std::int64_t read_ahead = 0;    // numberOfEntriesSinceFirstNotAckedMessage
+  // Entries from the mark-delete position to the read position (numberOfEntriesSinceFirstNotAckedMessage).
+  std::int64_t read_ahead = 0;
   std::int64_t unacked_messages = 0;
   bool blocked_on_unacked = false;  // true if the subscription or any of its consumers is blocked
-  bool has_expired = false;  // msgRateExpired, which keeps its value from the last expiry until the topic is unloaded
+  // True if msgRateExpired is positive. The broker keeps that rate from the last expiry until the topic is unloaded.
+  bool has_expired = false;
   double rate_out = 0;
 
   bool operator==(const BrokerStatsSubscription&) const = default;
@@ -56,7 +58,8 @@ struct BrokerStatsTopic {
   double rate_in = 0;
   std::vector<BrokerStatsSubscription> subscriptions;
   std::vector<Replicator> replicators;
-  Fingerprint fingerprint = {};  // set by BrokerStatsReader
+  // Hash and length of the topic's JSON. BrokerStatsReader sets it, so that the next poll can skip an unchanged topic.
+  Fingerprint fingerprint = {};
 
   bool operator==(const BrokerStatsTopic&) const = default;
 };
@@ -69,8 +72,8 @@ struct SkippedTopics {
   bool all_named() const { return count == static_cast<std::int64_t>(names.size()); }
 };
 
-// Decodes one topic. `raw_name` is its JSON-escaped key and `object` its JSON object. Errors name the topic.
-// The response of Endpoint::kSegmentStats has the same form, but no publish counters.
+// Decodes one topic of the broker stats. `raw_name` is its JSON-escaped key and `object` its JSON object. Errors name
+// the topic. Also decodes the stats of a scalable topic's segment, which lack only the publish counters.
 Result<BrokerStatsTopic> decode_broker_stats_topic(std::string_view raw_name, std::string_view object);
 
 // Decodes one topic with simdjson. Returns nullopt if the topic is malformed or unusual, for example if a rate is NaN.

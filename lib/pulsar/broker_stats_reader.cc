@@ -27,7 +27,8 @@ std::string_view until_next_topic(std::string_view text) {
   constexpr std::string_view kKeyStart = R"("persistent:)";
   const auto slashes = text.find(kSlashes);
   if (slashes == std::string_view::npos || !text.substr(0, slashes).ends_with(kKeyStart)) return {};
-  // All topics are at the same depth, so as many braces close between two of them as open.
+  // Scan backward from the next topic's key to this topic's closing brace. All topics have the same nesting depth, so
+  // the braces of the bundles and namespaces between two topics cancel out.
   std::ptrdiff_t opened = 0;
   for (auto end = slashes - kKeyStart.size(); end > 0; --end) {
     if (text[end - 1] == '{') ++opened;
@@ -36,7 +37,8 @@ std::string_view until_next_topic(std::string_view text) {
   return {};
 }
 
-// Returns the offset after the last "//", which must exist. rfind() with a string would call memcmp() for every byte.
+// Returns the offset after the last "//" in `text`, which must contain one. Searches for single slashes, because
+// rfind("//") would call memcmp() for every byte.
 std::size_t after_last_slashes(std::string_view text) {
   auto slash = text.rfind('/');
   while (text[slash - 1] != '/') slash = text.rfind('/', slash - 1);
@@ -63,8 +65,9 @@ BrokerStatsReader::BrokerStatsReader(std::size_t max_topic_bytes, Sink sink, Raw
   });
 }
 
-// Holds back the text after the last "//", so that a topic that spans two chunks reaches the splitter whole and
-// until_next_topic() can find its end. With Jetty's 32 KiB chunks, every twelfth topic spans two chunks.
+// Passes `chunk` to the splitter, but keeps the text after the last topic name's "//" for the next call. A topic that
+// spans two chunks thus arrives in one piece and can use the fast decoder. With Jetty's 32 KiB chunks, this affects
+// every twelfth topic.
 Result<void> BrokerStatsReader::feed_whole_topics(std::string_view chunk) {
   const auto first = chunk.find(kSlashes);
   const auto head = first == std::string_view::npos ? 0 : first + kSlashes.size();

@@ -35,9 +35,10 @@ class BrokerStatsReader {
   BrokerStatsReader(const BrokerStatsReader&) = delete;
   BrokerStatsReader& operator=(const BrokerStatsReader&) = delete;
 
-  // Sets a callback that avoids decoding idle topics again. `text` starts with the JSON object of the topic `name`. If
-  // that matches the topic's last Fingerprint, the callback returns its length, and the topic is counted and passed to
-  // RawSink, but not to Sink. Otherwise it returns 0, and may be called again for the same topic.
+  // Sets a callback that lets the reader skip topics whose JSON has not changed since the last poll. `text` starts with
+  // the JSON object of the topic `name`. The callback returns the object's length if it is unchanged, and otherwise 0.
+  // An unchanged topic is counted and passed to RawSink, but not to Sink. For a changed topic, the callback may run
+  // twice.
   using UnchangedFilter = std::function<std::size_t(std::string_view name, std::string_view text)>;
   void skip_unchanged(UnchangedFilter filter) { unchanged_ = std::move(filter); }
 
@@ -52,7 +53,7 @@ class BrokerStatsReader {
   // Returns the topics skipped as malformed or too large. Empty until finish() has seen a complete response.
   SkippedTopics skipped() const { return complete_ ? SkippedTopics{rejected(), skipped_names_} : SkippedTopics{}; }
 
-  // The JSON object of the topic that Sink has received. Valid only during that call.
+  // Returns the JSON object of the current topic. Valid only inside the Sink callback.
   std::string_view topic_json() const { return topic_json_; }
 
   std::int64_t topics() const { return topics_; }

@@ -13,7 +13,7 @@ Fingerprint Fingerprint::of(std::string_view object) {
 
 bool Fingerprint::matches_start_of(std::string_view text) const {
   const auto start = text.substr(0, bytes);
-  // Most changes alter the length, so the check of the last byte usually saves the hash.
+  // Check for the closing brace first. A changed object usually has a different length, so this avoids most hashing.
   return start.ends_with('}') && of(start) == *this;
 }
 

@@ -10,10 +10,10 @@ namespace tidemark::pulsar {
 
 struct FunctionConfig {
   struct Input {
-    std::string topic;  // may be a short name
+    std::string topic;  // may lack the domain, tenant and namespace
     bool is_pattern = false;
   };
-  std::string subscription;  // empty if the function uses the default name
+  std::string subscription;  // empty if the function uses its default subscription name
   std::vector<Input> inputs;
 };
 

@@ -42,17 +42,20 @@ struct PartialInfo : InternalInfo {
   std::optional<PositionParts> terminated_at;
 };
 
-// A migration from ZooKeeper to Oxia (PIP-454) keeps each record's version, but sets both of its dates to the time of
-// the copy. Observed on 5.0.1.
+// True if a metadata store migration copied the record and nothing has written it since. A migration from ZooKeeper to
+// Oxia (PIP-454) keeps the version, but sets the creation and modification dates to the time of the copy. Observed on
+// Pulsar 5.0.1.
 template <class Record>
 bool is_unmodified_copy(const Record& record) {
   return record.version > 0 && record.created_ms && record.created_ms == record.modified_ms;
 }
 
-// Replaces the dates of the cursors that were copied together with their topic.
+// Finds the cursors that a metadata store migration copied together with their topic. Their creation date is only the
+// time of the copy, so it is moved to `copied_ms`.
 void mark_copies(PartialInfo& info) {
   constexpr Duration kSameMoment{5000};
-  constexpr Duration kMaxMigrationTime = std::chrono::minutes{5};  // a later copy counts as a new subscription
+  // A cursor created more than this long after its topic was copied counts as a new subscription.
+  constexpr Duration kMaxMigrationTime = std::chrono::minutes{5};
   const bool has_older_ledger =
       !info.ledgers.empty() && is_before(info.ledgers.front().closed_ms + kSameMoment, info.created_ms);
   if (!has_older_ledger && !is_unmodified_copy(info)) return;
@@ -102,6 +105,7 @@ const Shape<PartialInfo>& info_shape() {
   return shape;
 }
 
+// Completes a decoded cursor by converting its raw ledger and entry IDs to positions and acknowledged ranges.
 InfoCursor finished(PartialCursor read) {
   read.mark_delete = read.stored.position();
   for (const auto& range : read.ranges) {
@@ -132,7 +136,8 @@ Result<InternalInfo> decode_internal_info(std::string_view body) {
 }
 
 LoadHint infer_load_state(const InternalInfo& info) {
-  // An unload closes all cursors at once. Writes that are further apart are separate property updates.
+  // An unload rewrites the metadata of all cursors within this time. Modification times that are further apart come
+  // from separate updates of subscription properties, so they do not indicate an unload.
   constexpr TimeMs kMaxUnloadMs = 60000;
   const auto& cursors = info.cursors;
   if (std::ranges::any_of(cursors, [](const auto& cursor) { return cursor.cursor_ledger != -1; }))

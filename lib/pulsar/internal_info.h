@@ -27,8 +27,8 @@ struct InfoCursor {
   std::int64_t acked_ranges = 0;       // total number of acknowledged ranges
   std::optional<TimeMs> created_ms;
   std::optional<TimeMs> modified_ms;
-  // When the record was copied from another metadata store. That overwrites both dates, so `created_ms` is then empty,
-  // and so is `modified_ms` until the next write.
+  // When a metadata store migration copied the cursor's record. The copy overwrites the original dates, so `created_ms`
+  // is then empty, and `modified_ms` is empty until the broker writes the record again.
   std::optional<TimeMs> copied_ms;
   std::optional<std::int64_t> compacted_ledger;  // ledger ID stored by the __compaction cursor; Pulsar 3.0+
   bool replicated = false;

@@ -35,7 +35,7 @@ const Shape<InternalCursor>& internal_cursor_shape() {
 // Range separators: two dots, or U+2025 or U+2026 in UTF-8 from older Guava versions.
 constexpr std::string_view kDots[] = {"..", "\xE2\x80\xA5", "\xE2\x80\xA6"};
 
-// Each function reads from the front of `text` and removes what it has read.
+// The consume functions parse a token at the start of `text` and remove it. They return false if it is not there.
 bool consume(std::string_view& text, std::string_view prefix) {
   if (!text.starts_with(prefix)) return false;
   text.remove_prefix(prefix.size());

@@ -29,8 +29,8 @@ struct InternalCursor {
   bool replicated = false;
 };
 
-// Returns when the broker opened the cursor, for a topic load or a new subscription. Returns nullopt if the cursor
-// ledger holds only its first entry, as after a rollover, which overwrites the timestamp.
+// Returns when the broker opened the cursor, which it does when it loads the topic or creates the subscription. Returns
+// nullopt if the cursor ledger may have just rolled over, because a rollover overwrites that timestamp.
 inline std::optional<TimeMs> opened_ms(const InternalCursor& cursor) {
   return cursor.state == "Open" && cursor.cursor_ledger_last_entry == 0 ? std::nullopt : cursor.ledger_switched_ms;
 }
@@ -58,8 +58,8 @@ inline bool is_empty(const InternalStats& stats) {
 // A response that reports entries but no ledgers is incomplete.
 Result<InternalStats> decode_internal_stats(std::string_view body);
 
-// Pulsar 2.x fills in the ledger list after an asynchronous read of the bookie list, and can respond before that read
-// ends. A later response is complete, so commands that poll once, such as `scan` and `tidemark-cleanup`, retry.
+// How commands that poll only once, such as `scan` and `tidemark-cleanup`, retry an incomplete internalStats response.
+// Pulsar 2.x fills in the ledger list asynchronously, and sometimes responds before it has done so.
 inline constexpr int kIncompleteStatsRetries = 3;
 inline constexpr Duration kIncompleteStatsRetryDelay{200};
 
@@ -67,7 +67,7 @@ inline constexpr Duration kIncompleteStatsRetryDelay{200};
 // "[(100:19..100:60],(101:-1..101:4]]". Each bound can be open or closed. Malformed ranges are skipped.
 std::vector<model::AckRange> parse_ack_ranges(std::string_view text, std::size_t limit);
 
-// Returns the shadow topics of a source topic, which has one cursor "<replicator_prefix>-<shadow topic>" for each.
+// Returns the names of a topic's shadow topics, taken from its cursors named "<replicator_prefix>-<shadow topic>".
 std::vector<std::string> shadow_topics(const InternalStats& stats, const std::string& replicator_prefix);
 
 }  // namespace tidemark::pulsar

@@ -31,7 +31,8 @@ std::string encode(std::string_view text) {
   return text == ".." ? "%2E%2E" : urls::percent_encode(text);
 }
 
-// Pulsar 5.0 looks up a scalable topic without decoding its name, so this leaves every character that a path allows.
+// Encodes the local name of a scalable topic for a URL path. Characters that are legal in a path stay unencoded,
+// because Pulsar 5.0 looks up the topic without decoding its name.
 std::string encode_scalable(std::string_view local) {
   if (local == "." || local == "..") return encode(local);
   std::string text;
@@ -129,7 +130,8 @@ Route of_schema(Endpoint endpoint, std::string_view topic) {
   return route;
 }
 
-// `names` is "<domain>/<topic>/<resource>". The resource determines the endpoint.
+// Builds a route from `names` of the form "<domain>/<topic>/<resource>". The resource, such as "stats", determines the
+// endpoint.
 Route of_topic_resource(Endpoint /*endpoint*/, std::string_view names) {
   const std::string domain(take_until(names, '/'));
   const auto slash = names.rfind('/');
@@ -144,7 +146,7 @@ Route of_scalable_topic(Endpoint endpoint, std::string_view topic) {
                                    urls::percent_decode(topic.substr(local)));
 }
 
-// `names` is "<topic>/segments/<ID>".
+// Builds the route of a scalable topic's segment from `names` of the form "<topic>/segments/<ID>".
 Route of_segment(Endpoint endpoint, std::string_view names) {
   auto route = of_scalable_topic(endpoint, names.substr(0, names.rfind("/segments/")));
   const auto segment = parse_number<std::int64_t>(names.substr(names.rfind('/') + 1));
@@ -157,12 +159,12 @@ Route of_segment(Endpoint endpoint, std::string_view names) {
 Syntax path_like(const std::string& expression) { return Syntax(replace_all(expression, "NAME", "[^/]*")); }
 
 struct PathPattern {
-  Syntax syntax;  // its group captures the names
+  Syntax syntax;  // matches the path; its first group captures the tenant, namespace or topic for `route`
   Endpoint endpoint;
   Route (*route)(Endpoint endpoint, std::string_view names) = without_names;
 };
 
-// The paths that kEndpoints does not list. The first match applies.
+// Returns the patterns for request paths that have no fixed_path in kEndpoints. parse_path() uses the first match.
 const std::vector<PathPattern>& path_patterns() {
   static const std::vector<PathPattern> patterns{
       {path_like("/admin/v2/((?:non-)?persistent/NAME/NAME/.*/[^/]+)"), Endpoint::kOther, of_topic_resource},
@@ -179,12 +181,12 @@ const std::vector<PathPattern>& path_patterns() {
       {path_like("/admin/v2/brokers/(configuration|internal-configuration)"), Endpoint::kOther},
       {path_like("/admin/v2/brokers(/NAME)?"), Endpoint::kBrokers},
       {path_like("/admin/v3/(?:functions|sinks)/(NAME/NAME)"), Endpoint::kFunctions, of_namespace},
-      // The V1 API.
+      // Paths of the V1 admin API, whose namespaces have the form tenant/cluster/namespace.
       {path_like("/admin/((?:non-)?persistent/NAME/NAME/NAME/.*/[^/]+)"), Endpoint::kOther, of_topic_resource},
       {path_like("/admin/persistent/(NAME/NAME/NAME)"), Endpoint::kTopics, of_namespace},
       {path_like("/admin/persistent/(NAME/NAME/NAME)/partitioned"), Endpoint::kPartitionedTopics, of_namespace},
       {path_like("/admin/namespaces/(NAME/NAME/NAME)"), Endpoint::kPolicies, of_namespace},
-      // Bookies.
+      // Paths of the bookie HTTP API.
       {path_like("/metrics/"), Endpoint::kBookieMetrics},
       {path_like(std::string(kLedgerList)), Endpoint::kLedgerList},
       {path_like(std::string(kRegistered)), Endpoint::kBookiesRegistered},

@@ -21,7 +21,7 @@ enum class Endpoint {
   kPartitionedTopics,  // partitioned topics of a namespace
   kScalableTopics,     // scalable topics of a namespace (Pulsar 5)
   kSegmentLayout,      // segments of a scalable topic
-  kSegmentStats,       // statistics of one segment; the request loads it
+  kSegmentStats,       // statistics of a scalable topic's segment; the request loads the segment
   kBrokerStats,
   kLoadedTopics,  // pending BookKeeper operations per topic; a cheap list of the topics that a broker has loaded
   kStats,
@@ -30,7 +30,7 @@ enum class Endpoint {
   kPartitions,      // partition count of a topic
   kSchemaMetadata,  // schema ledgers of a topic; Pulsar 4.0+
   kFunctions,       // functions or sinks of a namespace
-  // The next six are topic-level policies. Quotas and compaction thresholds are only read from recordings.
+  // Topic-level policies, from here to kTopicCompaction. is_topic_policy() relies on this order.
   kTopicRetention,
   kTopicTtl,
   kTopicInactivity,
@@ -51,13 +51,14 @@ enum class Endpoint {
 // Returns the endpoint's name for metric labels and messages, such as "internal_stats".
 const char* name_of(Endpoint endpoint);
 
-// What a request is about. `ns` is "tenant/namespace" and `topic` is the full topic name. Unused fields are empty.
+// The endpoint of a request and the tenant, namespace or topic that it refers to. `ns` is "tenant/namespace" and
+// `topic` is the full topic name. Unused fields are empty.
 struct Route {
   Endpoint endpoint = Endpoint::kOther;
   std::string tenant = {};
   std::string ns = {};
   std::string topic = {};
-  std::int64_t segment = 0;  // for kSegmentStats
+  std::int64_t segment = 0;  // segment ID; set only for Endpoint::kSegmentStats
 };
 
 // True for the endpoints of topic-level policies.
@@ -94,7 +95,7 @@ std::string partitions_path(std::string_view topic);
 // Which value a topic policy request returns.
 enum class PolicyQuery {
   kLocal,    // the topic's own policy in this cluster, if any
-  kApplied,  // the same, or else the policy of the namespace or broker
+  kApplied,  // the effective policy: the topic's own, or else that of its namespace or broker
   kGlobal,   // the topic's policy for all replicated clusters, if any
 };
 PolicyQuery policy_query_of(std::string_view path);
@@ -103,10 +104,11 @@ std::string topic_path(std::string_view topic, Endpoint endpoint, PolicyQuery qu
 // Path that lists a namespace's sinks if `sinks` is true, otherwise its functions.
 std::string functions_path(std::string_view ns, bool sinks);
 bool requests_sinks(std::string_view functions_path);
-// True for the HTTP statuses with which a broker that runs no function worker rejects these requests.
+// True if `status`, in response to listing functions or sinks, means that the broker runs no function worker.
 inline bool means_no_function_worker(int status) { return status == 404 || status == 409; }
 std::string schema_metadata_path(std::string_view topic);
-// Path of any other resource of a topic. `resource` must be percent-encoded.
+// Path of a per-topic admin resource that has no Endpoint value. `resource` follows the topic name in the path, and
+// must be percent-encoded.
 std::string topic_resource_path(std::string_view topic, std::string_view resource);
 // Paths of the bookie endpoint that lists all ledgers. Pages start at 1. The unpaged path can overload a bookie, so it
 // appears only in recordings.

@@ -16,8 +16,9 @@ namespace tidemark::pulsar {
 struct Segment {
   std::int64_t id = 0;
   std::optional<TimeMs> created_ms = {};
-  std::optional<TimeMs> sealed_ms = {};  // when a split, merge or migration ended its writes
-  std::string legacy_topic = {};         // the classic topic or partition that this segment is, after a migration
+  std::optional<TimeMs> sealed_ms = {};  // when a split, merge or migration closed the segment for writes
+  // If the topic was migrated to a scalable topic: the original topic or partition that became this segment.
+  std::string legacy_topic = {};
 };
 
 // Returns the segments sorted by ID. Fails with kMalformed or kTruncated, also if there is no segment. Thread-safe.

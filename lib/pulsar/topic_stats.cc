@@ -53,7 +53,8 @@ const Shape<StatsSubscription>& subscription_shape() {
   return shape;
 }
 
-// The Java client ends the name of a dead-letter producer with "-DLQ", even if the topic has a custom name.
+// Recognizes shadow replicators and dead-letter producers by their producer name. The Java client ends the name of a
+// dead-letter producer with "-DLQ", even if the topic has a custom name.
 void classify_producer(TopicStats& self, const Scalar& value) {
   const auto name = value.as_text().value_or("");
   if (const auto source = model::shadow_source_of_producer(name); !source.empty()) self.shadow_source = source;

@@ -31,12 +31,13 @@ struct StatsSubscription {
   std::int64_t messages_out = 0;
   std::string active_consumer;
   std::optional<TimeMs> flow_ms;        // when a consumer last requested messages
-  std::optional<TimeMs> dispatched_ms;  // see model::CursorView
+  std::optional<TimeMs> dispatched_ms;  // last dispatch to a consumer that is still connected; 0 if none
   std::optional<TimeMs> mark_delete_advanced_ms;
   std::optional<TimeMs> expired_ms;           // when the TTL last expired messages
   std::optional<TimeMs> earliest_publish_ms;  // publish time of the oldest backlog message, if requested
   std::int64_t expired_total = 0;
-  bool was_throttled = false;  // see model::CursorView
+  // True if a dispatch rate limit has throttled the subscription since the topic was loaded.
+  bool was_throttled = false;
   std::map<std::string, std::string> properties;
 };
 
@@ -48,12 +49,12 @@ struct TopicStats {
   std::int64_t publishers = 0;
   double rate_in = 0;
   std::int64_t open_transactions = 0;       // number of open transactions (Pulsar 3.0 and later)
-  std::int64_t committed_transactions = 0;  // since the topic was loaded
-  std::int64_t aborted_transactions = 0;    // since the topic was loaded
+  std::int64_t committed_transactions = 0;  // transactions committed since the topic was loaded
+  std::int64_t aborted_transactions = 0;    // transactions aborted since the topic was loaded
   // Effective backlog quotas, reported by Pulsar 3.0 and later. -1 means unlimited.
   std::optional<std::int64_t> quota_bytes;
   std::optional<std::int64_t> quota_seconds;
-  std::optional<TimeMs> compacted_ms;  // see model::TopicView
+  std::optional<TimeMs> compacted_ms;  // when topic compaction last succeeded; 0 if the broker reports no run
   std::optional<TimeMs> compaction_failed_ms;
   std::vector<StatsSubscription> subscriptions;
   std::vector<Replicator> replicators;

@@ -164,7 +164,9 @@ std::string Anonymizer::path(std::string_view path) {
       return pulsar::scalable_topics_path(ns());
     case Endpoint::kSegmentStats:
       return pulsar::segment_stats_path(topic(), route.segment);
-    case Endpoint::kFunctions:  // the namespace must still match the names of the functions' subscriptions
+    // Anonymize the namespace as a cursor name, because it is part of a function's default subscription name and both
+    // must still match on replay.
+    case Endpoint::kFunctions:
       return pulsar::functions_path(names_.replace(NameKind::kCursor, route.ns), pulsar::requests_sinks(path));
     case Endpoint::kLedgerList: {
       const auto page = pulsar::page_of(path);
@@ -204,7 +206,7 @@ std::string Anonymizer::broker_stats_key(std::size_t depth, std::string_view raw
 }
 
 std::string Anonymizer::broker_stats_topic(std::string_view object) {
-  // Broker stats and topic stats use the same field names for a topic.
+  // Reuse the anonymization rules for topic stats, because they also cover the fields of a topic in broker stats.
   return anonymous_json(Endpoint::kStats, object, names_).text;
 }
 

@@ -44,7 +44,7 @@ FieldRule rule_for_response(Endpoint endpoint) {
     case Endpoint::kBookiesRegistered:
       return map_of(NameKind::kHost);
     case Endpoint::kLoadedTopics:
-      return kDropped;  // never written to recordings
+      return kDropped;  // this endpoint's responses are never recorded
     default:
       return map_of(Shape::kMembers);
   }
@@ -166,7 +166,7 @@ AnonymousJson anonymous_json(Endpoint endpoint, std::string_view json, Anonymous
   Renamer renamer(rule_for_response(endpoint), names);
   const auto done = formats::read_json(pulsar::name_of(endpoint), json, renamer);
   AnonymousJson result{renamer.release(), done.has_value()};
-  // scrub() cannot filter a malformed configuration, so it may still contain secrets.
+  // Discard a malformed configuration response. scrub() cannot filter it, so it may still contain secrets.
   if (!result.valid && is_configuration(endpoint)) result.text.clear();
   // A malformed response must also fail to parse on replay. Append invalid text, because anonymization may have dropped
   // the part with the syntax error.

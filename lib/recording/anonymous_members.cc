@@ -106,7 +106,7 @@ FieldRule rule_for_property(std::string_view name) {
                                                                                     : kDropped;
 }
 
-// scrub() has already removed the settings that Tidemark does not read.
+// Returns how to anonymize a broker or bookie setting. scrub() has already removed those that Tidemark does not read.
 FieldRule rule_for_setting(std::string_view name) {
   if (name == "clusterName") return named(NameKind::kCluster);
   if (name == "backlogQuotaDefaultRetentionPolicy" || name == "isForceGCAllowWhenNoSpace") return kUnchanged;

@@ -21,8 +21,8 @@ enum class Shape {
 
 enum class StringAction { kOmit, kCopy, kCopyNumbers, kFlag, kReplace };
 
-// How to anonymize a JSON value. `shape` applies to objects; `strings` applies to strings. `kind` is for the
-// names among those strings or keys.
+// How to anonymize a JSON value. It is omitted unless `kept` is true. For an object, `shape` says what its keys are.
+// For a string, `strings` says what to do. If the keys or the string are names, `kind` says what they name.
 struct FieldRule {
   bool kept = false;
   Shape shape = Shape::kMembers;
@@ -37,6 +37,7 @@ constexpr FieldRule map_of(Shape shape) { return {true, shape, StringAction::kOm
 constexpr FieldRule map_of(NameKind keys, Shape shape = Shape::kNames) {
   return {true, shape, StringAction::kOmit, keys};
 }
+// Returns the rule for a string value that is a name of this kind and must be replaced.
 constexpr FieldRule named(NameKind kind) { return {true, Shape::kMembers, StringAction::kReplace, kind}; }
 
 FieldRule rule_for_field(std::string_view name);

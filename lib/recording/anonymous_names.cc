@@ -50,7 +50,8 @@ std::string AnonymousNames::segments(std::string_view first_prefix, std::string_
   while (true) {
     const auto slash = name.find('/');
     const auto part = name.substr(0, slash);
-    // The name of a heartbeat namespace contains a broker address.
+    // Anonymize a segment with a colon as "host:port". The name of a heartbeat namespace contains such a broker
+    // address.
     out += part.find(':') == std::string_view::npos ? numbered(current_prefix, part) : host(part);
     if (slash == std::string_view::npos) return out;
     out += '/';
@@ -99,7 +100,8 @@ std::string AnonymousNames::topic(std::string_view name) {
            std::to_string(segment->id);
   }
   const auto parsed = model::parse_topic(name);
-  // A replay must still see that the domain is unknown.
+  // Keep an unrecognized topic domain, such as "queue://", unrecognized, so that a replay treats the topic the same
+  // way.
   if (!parsed && name.find("://") != std::string_view::npos) return "unknown://" + numbered("topic", name);
   if (!parsed) return numbered("topic", name);
   const auto domain = name.substr(0, name.find("://") + 3);

@@ -34,6 +34,7 @@ class AnonymousNames {
   std::string replace(NameKind kind, std::string_view name);
 
  private:
+  // Returns the replacement for `name`, assigning the next "<prefix>-N" if the name is new.
   std::string numbered(std::string_view prefix, std::string_view name);
   std::string segments(std::string_view first_prefix, std::string_view prefix, std::string_view name);
   std::string host(std::string_view name);
@@ -46,6 +47,7 @@ class AnonymousNames {
   std::string replicator_prefix_ = "pulsar.repl";
   // Maps the random digits of each reader name to the sequence number that replaces them.
   std::map<std::string, std::size_t> readers_;
+  // Maps each original name to its replacement.
   std::map<std::string, std::string, std::less<>> known_;
   // Last number used in a replacement name, by prefix. For example, "topic" maps to 3 once "topic-3" is assigned.
   std::map<std::string, std::int64_t, std::less<>> counts_;

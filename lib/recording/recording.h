@@ -22,6 +22,7 @@ class RecordingWriter {
   // errors.
   explicit RecordingWriter(std::ostream& out, Anonymizer* anonymizer = nullptr) : out_(out), anonymizer_(anonymizer) {}
 
+  // Writes the recording's header line. Call it before any other function.
   void head(const std::string& cluster, const std::string& version, bool filtered = false);
   void write(const model::Exchange& exchange);
 
@@ -49,7 +50,7 @@ class RecordingWriter {
 struct RecordingHead {
   std::string cluster;
   std::string version;
-  bool filtered = false;  // it was made with --tenant, --namespace or --topic
+  bool filtered = false;  // true if the recording was limited with --tenant, --namespace or --topic
 };
 
 class RecordingReader {

@@ -33,7 +33,7 @@ std::string unescape_property(std::string_view text) {
   while (!text.empty()) {
     const auto part = text.substr(0, text.starts_with("\\u") ? 6 : text.starts_with('\\') ? 2 : 1);
     text.remove_prefix(part.size());
-    // Java shares these escapes with JSON. Before any other character, it drops the backslash.
+    // Decode \t, \n, \r, \f and \uXXXX as in JSON. For any other escape, Java keeps the character after the backslash.
     if (part.size() > 1 && std::string_view("tnrfu").find(part[1]) != std::string_view::npos) {
       if (const auto decoded = formats::unescape_json(part)) value += *decoded;
     } else {
@@ -161,7 +161,8 @@ Result<Cluster> parse_client_conf(std::string_view text, const std::string& path
   Cluster cluster;
   const auto* url_key = properties["webServiceUrl"].value.empty() ? "serviceUrl" : "webServiceUrl";
   cluster.url = properties[url_key].value;
-  // Use the first host of a list. A URL with a password stays complete, so that it is rejected without being quoted.
+  // Use only the first of several comma-separated hosts. Do not cut a URL with '@': the comma could be in a password,
+  // and validation needs the '@' to keep that password out of its error message.
   if (cluster.url.find('@') == std::string::npos) cluster.url = cluster.url.substr(0, cluster.url.find(','));
   if (const auto valid = is_broker_url(cluster.url); !valid && !cluster.url.empty())
     return invalid(url_key, valid.error().text());
@@ -175,7 +176,8 @@ Result<Cluster> parse_client_conf(std::string_view text, const std::string& path
   cluster.tls.cert_file = properties["tlsCertificateFilePath"].value;
   cluster.tls.key_file = properties["tlsKeyFilePath"].value;
   cluster.tls.verify = !properties["tlsAllowInsecureConnection"].is("true");
-  // Pulsar's default file turns this check off. With public CAs, any website's certificate would then be accepted.
+  // Pulsar's default client.conf disables host name verification. Honor that only with a custom CA file, because with
+  // the system's CAs any public website's certificate would be accepted.
   cluster.tls.verify_hostname = cluster.tls.ca_file.empty() || !properties["tlsEnableHostnameVerification"].is("false");
 
   const auto& class_name = properties["authPlugin"].value;

@@ -32,7 +32,8 @@ Key with_secret_login(Key url) {
   return url;
 }
 
-// Returns the definition of a list that each entry of restore.http_headers has.
+// Returns the definition of the key restore.http_headers.<header>.NAME, where `name` is "values", "secrets" or "files".
+// `list` is the member of HttpHeader that stores the key's values.
 Key header_row(const char* name, std::vector<std::string> HttpHeader::* list, Text kind, std::string help) {
   Key key;
   key.path = fmt::format("restore.http_headers.{}.{}[]", kAnyHeader, name);

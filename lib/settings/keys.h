@@ -14,13 +14,13 @@
 
 namespace tidemark::settings {
 
-// The part of a table path that stands for the name of an HTTP header.
+// Placeholder for the user-chosen header name in a key path such as "restore.http_headers.<header>.values[]".
 inline constexpr std::string_view kAnyHeader = "<header>";
 
-// What the placeholders in a key path stand for.
+// The values of the placeholders in a key path, such as the list index that "[]" stands for in "clusters[].url".
 struct Index {
   std::array<std::size_t, 2> entries{};  // The list index for each "[]", from left to right.
-  std::string header;                    // The name for kAnyHeader.
+  std::string header;                    // The HTTP header name that "<header>" stands for.
 };
 
 struct Key {

@@ -92,8 +92,9 @@ class Reader {
     }
   }
 
-  // As in Prometheus, a path is relative to the configuration file. tidemark-cleanup reads that file again, possibly
-  // from another directory. A pipe has no directory, and an invalid path must reach its check unchanged.
+  // If `key` holds a file path, resolves `value` against the configuration file's directory, as Prometheus does.
+  // tidemark-cleanup then finds the same file from any working directory. Returns `value` unchanged if the
+  // configuration comes from a pipe, or if the path is invalid, so that validation reports it.
   std::string resolved(const Key& key, const std::string& value) const {
     const bool is_path =
         (key.path.ends_with("_file") || key.path.ends_with(".files[]")) && !value.empty() && is_file_name(value);
@@ -180,7 +181,8 @@ class DocumentStarts : public YAML::EventHandler {
   void OnMapEnd() override {}
 };
 
-// Returns the start of the first two YAML documents. LoadAll in yaml-cpp 0.7 loops forever on input starting with ','.
+// Returns where the first two YAML documents in `text` start. Avoids YAML::LoadAll(), which loops forever in yaml-cpp
+// 0.7 if the input starts with ','.
 std::vector<YAML::Mark> find_documents(const std::string& text) {
   std::istringstream stream(text);
   YAML::Parser parser(stream);

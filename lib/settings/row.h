@@ -56,7 +56,8 @@ void visit(const Object& object, Index& index, std::size_t depth, const Visitor&
   }
 }
 
-// Parses `text` into `target`, which is a result of follow().
+// Parses `text` as the value type `kind` and stores it in the setting `target`. A null `target` means that follow() was
+// given a list index that is too large, which is reported as an error.
 template <class Value, class Kind>
 Result<void> assign(Value* target, const Kind& kind, std::string_view text) {
   if (target == nullptr) return Error{Errc::kConfig, "list indexes must start at 0 and have no gaps"};
@@ -66,11 +67,13 @@ Result<void> assign(Value* target, const Kind& kind, std::string_view text) {
   return {};
 }
 
+// Bundles the member pointers that lead from Settings to one setting, such as at(&Settings::log, &Log::level).
 template <class... Members>
 std::tuple<Members...> at(Members... members) {
   return {members...};
 }
 
+// Defines the configuration key `path`, which has the value type `kind` and is stored in the setting at `members`.
 template <class... Members, class Kind>
 Key row(std::string path, std::tuple<Members...> members, Kind kind, std::string help) {
   const auto get = [=](Settings settings, const Index& index) {

@@ -15,6 +15,7 @@ namespace {
 
 constexpr std::size_t kMaxEntries = 10000;
 
+// The configuration key that a --set argument refers to.
 struct Target {
   std::string path;  // Key path with "[]" in place of list indexes.
   Index index{};

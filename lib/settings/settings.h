@@ -47,7 +47,7 @@ struct OAuth2 {
 struct InlineSecrets {
   bool operator==(const InlineSecrets&) const = default;
 
-  std::string source;  // The variable or file name, for error messages.
+  std::string source;  // The environment variable or file that held the secrets, for error messages.
   std::string token;
   std::string password;
   std::string oauth2_key;
@@ -121,7 +121,7 @@ struct Poll {
 struct Override {
   NamePattern ns;
   NamePattern subscription;
-  std::optional<Duration> abandoned_after;  // validate() requires it
+  std::optional<Duration> abandoned_after;  // Mandatory: validate() rejects an override without it.
 };
 using Overrides = std::vector<Override>;
 
@@ -172,13 +172,14 @@ struct Metrics {
   int max_finding_series = 500;
 };
 
-// The values of one request header, as in Prometheus. All of them are secrets.
+// The values of one HTTP header sent to Prometheus, in the format of Prometheus' own `http_headers` setting. All three
+// lists are treated as secrets.
 struct HttpHeader {
   std::vector<std::string> values;
   std::vector<std::string> secrets;
-  std::vector<std::string> files;  // Each contains one value.
+  std::vector<std::string> files;  // Paths of files that each contain one header value.
 };
-using HttpHeaders = std::map<std::string, HttpHeader>;  // by name
+using HttpHeaders = std::map<std::string, HttpHeader>;  // Keyed by header name.
 
 // Restores idle times from metrics previously exported to Prometheus. Disabled if the URL is empty.
 struct Restore {
@@ -200,7 +201,7 @@ struct State {
   std::string path;
 };
 
-// Protection of Tidemark's own port.
+// TLS, authentication and health probe settings of Tidemark's own HTTP server.
 struct Web {
   bool operator==(const Web&) const = default;
 

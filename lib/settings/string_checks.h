@@ -10,17 +10,18 @@ namespace tidemark::settings {
 // Accepts any text without control characters.
 Result<void> is_any_text(std::string_view text);
 
-// These accept http[s]://host[:port] with an optional trailing slash. They differ in the URL that an error suggests.
+// These validators accept http[s]://host[:port] with an optional trailing slash. Their errors suggest a broker URL or a
+// bookie URL, respectively.
 Result<void> is_broker_url(std::string_view text);
 Result<void> is_bookie_url(std::string_view text);
-// These also allow a path.
+// These validators accept http[s]://host[:port] with an optional path.
 Result<void> is_prometheus_url(std::string_view text);
 Result<void> is_issuer_url(std::string_view text);
 
-// Accepts what urls::parse_proxy_url() does.
+// Accepts SCHEME://[USER[:PASSWORD]@]HOST[:PORT], where SCHEME is http, socks5 or socks5h.
 Result<void> is_proxy_url(std::string_view text);
 
-// Accepts the name of an HTTP header, except one that the HTTP client manages.
+// Accepts an HTTP header name. Rejects headers that the HTTP client manages itself, such as Host and Authorization.
 Result<void> is_header_name(std::string_view text);
 
 // Accepts host:port or [IPv6]:port with a port from 0 to 65535.

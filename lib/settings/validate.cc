@@ -121,7 +121,8 @@ Result<void> validate(const Settings& settings, const ValidationErrors& before) 
   for (const auto& error : values) validator.reject(error);
   check_credentials(settings.restore.auth, settings.restore.tls, "restore", validator);
   check_clusters(settings, validator);
-  // A pattern that matches nothing would silently fail to protect subscriptions.
+  // Reject a namespace pattern that cannot match a slash, such as "shop". It would never match "tenant/namespace", so
+  // an exclusion or override would silently have no effect.
   const auto check_namespace = [&](const NamePattern& pattern, const std::string& key) {
     static const Syntax single_names(R"([\w|()^$-]+)");
     if (single_names.matches(pattern.text()))
@@ -146,7 +147,8 @@ Result<void> validate(const Settings& settings, const ValidationErrors& before) 
     validator.reject({"detect.disk_min_history", "detect.disk_window"},
                      "detect.disk_min_history: must not exceed 'detect.disk_window'");
   }
-  // Measuring a disk's growth needs a few stored samples in each third of the period. This gives about ten in all.
+  // A fixed number of disk usage samples covers disk_window. 1/20 of the window holds about ten of them, which is just
+  // enough to measure disk growth over disk_min_history.
   const auto minimum = settings.detect.disk_window / 20;
   if (settings.detect.disk_min_history < minimum) {
     validator.reject({"detect.disk_min_history", "detect.disk_window"},

@@ -42,7 +42,7 @@ struct Text {
   static std::string describe() { return "string"; }
 };
 
-// A NamePattern. An empty one is accepted unless the key is required.
+// A regular expression that must match a whole name. An empty pattern is accepted unless the key is required.
 struct WholeName {
   bool required = false;
 
@@ -93,7 +93,7 @@ inline std::string print_value(std::int64_t bytes) {
 inline std::string print_value(int number) { return fmt::to_string(number); }
 inline std::string print_value(double number) { return fmt::format("{}", number); }
 
-// A value in an inclusive range. A std::int64_t is a size in bytes.
+// A setting whose value must be in [low, high]. If Value is std::int64_t, the setting is a size, such as "8MiB".
 template <class Value>
 struct Ranged {
   static constexpr bool kIsDuration = std::is_same_v<Value, Duration>;
@@ -106,7 +106,7 @@ struct Ranged {
 
   Result<Value> parse(std::string_view text) const {
     Result<Value> value = Error{Errc::kConfig, fmt::format("{} is not a valid {}", in_quotes(text), kTypeName)};
-    // parse_duration() and parse_size() quote their input in errors, so they get no long or multi-line text.
+    // Do not pass long or multi-line text to parse_duration() or parse_size(), because their errors quote all of it.
     [[maybe_unused]] const bool quotable = in_quotes(text) == fmt::format("'{}'", text);
     if constexpr (kIsDuration) {
       if (quotable) value = parse_duration(text);

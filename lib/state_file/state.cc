@@ -24,6 +24,7 @@ struct TopicHead {
   }
 };
 
+// Returns whether the poll at time `at` saw the topic (kSeen) or not (kMissed).
 history::PackedTopic::Saved as_of(const history::PackedTopic& topic, TimeMs at) {
   return topic.seen_ms() == at ? history::PackedTopic::Saved::kSeen : history::PackedTopic::Saved::kMissed;
 }
@@ -95,6 +96,7 @@ class Restorer final : public StateVisitor {
   const TopicFilter& wanted_;
   // Topics that first appear after the state file's first poll. finish_restore() adds them to `history_` in one batch.
   std::map<std::string, history::PackedTopic> later_;
+  // Scratch space for checking that a topic's record can be decoded.
   history::Topic open_;
   TimeMs last_ms_ = 0;
   std::size_t unreadable_ = 0;

@@ -22,7 +22,7 @@ struct Restored {
   TimeMs written_ms = 0;               // time of the last saved poll; 0 if nothing was restored
   bool torn = false;                   // the last write to the state file was incomplete, as after a crash
   std::optional<std::string> problem;  // why the state file could not be restored completely
-  bool other_format = false;           // the problem is a format other than kStateFormat
+  bool other_format = false;           // true if `problem` is that the file has an older or newer format
   std::string backup_path;
 };
 

@@ -113,9 +113,10 @@ struct StateFile::Reader {
   std::int64_t first = 0;  // file offset at which the data of the first poll ends
   std::uint64_t next = 0;  // expected sequence number of the next frame
   std::uint64_t next_good = 0;
-  std::uint32_t format = kStateFormat;  // of the last frame; reading stops at any other format
-  int damaged = 0;                      // number of corrupt regions
-  bool torn = false;                    // the last corrupt region is a frame truncated by the end of the file
+  // Format version of the last frame read; reading stops unless it is kStateFormat.
+  std::uint32_t format = kStateFormat;
+  int damaged = 0;    // number of corrupt regions
+  bool torn = false;  // the last corrupt region is a frame truncated by the end of the file
   ReadResult found;
 
  private:

@@ -46,7 +46,7 @@ class StateFile {
     TimeMs written_ms = 0;               // time of the last poll with a readable frame
     std::uint64_t topics = 0;            // topic count recorded by the last complete poll
     std::optional<std::string> problem;  // set if the file is corrupt or has another format
-    bool other_format = false;           // the problem is a format other than kStateFormat
+    bool other_format = false;           // true if `problem` is that the file has an older or newer format
     bool torn = false;                   // the last write was incomplete, as after a crash
     std::string backup_path;             // where a file with a problem was backed up
   };
@@ -60,8 +60,8 @@ class StateFile {
   // replaced by the next write. Returns kIo if the file exists but cannot be read.
   Result<ReadResult> read(StateVisitor& visitor);
 
-  // Takes over the open file of `before`, the instance used until a configuration reload. Call instead of read(). If
-  // the two instances have different paths, any existing file at the new path is backed up before the first write.
+  // After a configuration reload, takes over the open file from the previous StateFile, `before`. Call it instead of
+  // read(). If the path has changed, any existing file at the new path is backed up before the first write.
   void follow(StateFile& before);
 
   // Backs up the file as `PATH.REASON-TIME` and returns that path, or an empty string on failure. The file is never

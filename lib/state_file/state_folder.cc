@@ -63,7 +63,7 @@ StateFolder::StateFolder(StateFolder&& other) noexcept
 // Percent-encodes a cluster name for use as a file name, so that the path cannot escape the state directory.
 std::string StateFolder::file_in(const std::string& folder, std::string_view cluster) {
   auto name = urls::percent_encode(cluster);
-  // '~' is reserved for the checksum.
+  // Encode '~' too, because it introduces the checksum suffix of a truncated name.
   name = replace_all(name, "~", "%7E");
   if (name.starts_with('.')) name.replace(0, 1, "%2E");
   if (name.size() > kMaxNameLength) name = name.substr(0, kMaxNameLength) + checksum_of(cluster);

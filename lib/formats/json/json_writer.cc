@@ -26,8 +26,8 @@ struct JsonWriter::Impl {
   StringSink sink;
   rapidjson::Writer<StringSink> writer{sink};
 
-  // Writes a key or a string value. RapidJSON escapes only the control characters below U+0020, and keeps invalid
-  // UTF-8.
+  // Writes a JSON key or string value. Text with bytes above '~' also passes through escape_json(), because RapidJSON
+  // leaves invisible Unicode characters and invalid UTF-8 as they are.
   void write_string(std::string_view text) {
     const auto start = sink.text.size();
     // An empty string_view may hold a null pointer, which RapidJSON rejects.

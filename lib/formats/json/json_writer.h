@@ -93,7 +93,7 @@ class JsonWriter {
 
   // Returns and removes the text written so far. Later calls continue the same document.
   std::string take_piece();
-  std::size_t size() const;  // bytes that have not been taken
+  std::size_t size() const;  // Returns the bytes written since the last take() or take_piece().
 
  private:
   struct Impl;
@@ -107,7 +107,7 @@ inline std::string quote_json(std::string_view text) {
   return writer.take();
 }
 
-// Returns a document that is one object. `write_members` receives the writer.
+// Returns a JSON object as text. `write_members` is called with a JsonWriter and writes the object's members.
 template <class Write>
 std::string json_object(Write write_members) {
   JsonWriter json;
@@ -117,7 +117,7 @@ std::string json_object(Write write_members) {
   return json.take();
 }
 
-// Makes JsonWriter write an empty text as null. The result points into `text`.
+// Returns a view of `text`, or nullopt if it is empty, so that JsonWriter writes null instead of "".
 inline std::optional<std::string_view> or_null(std::string_view text) {
   return text.empty() ? std::nullopt : std::optional(text);
 }

@@ -42,7 +42,7 @@ Result<std::string> unescape_json(std::string_view raw);
 using FlatObject = std::map<std::string, std::string>;
 
 // Returns the top-level strings and integers of a small JSON object as text, or nullopt if `json` is not an object.
-// There is no error message, so the input may contain secrets. Thread-safe.
+// Safe for input with secrets, because no error message is produced that could quote it. Thread-safe.
 std::optional<FlatObject> read_flat_object(std::string_view json);
 
 }  // namespace tidemark::formats

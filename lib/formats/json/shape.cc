@@ -204,11 +204,11 @@ class ShapeReader {
   std::string error_message_;
 };
 
-// The following functions decode a simdjson document by the same rules as ShapeReader. They return false for input that
-// it rejects. The nesting of the shapes bounds the recursion.
+// The following functions decode a simdjson document by the same rules as ShapeReader, and return false for input that
+// ShapeReader rejects. They recurse only as deep as the ShapeTables are nested, whatever the input.
 bool read_members(simdjson::dom::object members, const ShapeTable& shape, void* self);
 
-// Returns nullopt for an object or array.
+// Converts a simdjson value to a Scalar. Returns nullopt for an object or array.
 std::optional<Scalar> scalar_of(simdjson::dom::element value) {
   using Type = simdjson::dom::element_type;
   switch (value.type()) {

@@ -58,6 +58,7 @@ class ShapeTable {
     void (*clear)(void* self) = nullptr;
     // Returns the struct into which the next nested JSON object is decoded.
     void* (*element)(void* self, std::string_view key) = nullptr;
+    // Called after the last element of a JSON list or map.
     void (*done)(void* self) = nullptr;
     // Describes how to decode nested JSON objects. Must outlive the ShapeTable that holds this field.
     const ShapeTable* inner = nullptr;
@@ -100,7 +101,8 @@ class ShapeTable {
 
   bool reads_in_place_ = false;
   std::uint32_t required_ = 0;
-  std::uint64_t key_lengths_ = 0;  // Rejects most unknown keys without reading them.
+  // Bit N is set if a field's key has length N, so that find() rejects most unknown keys by their length alone.
+  std::uint64_t key_lengths_ = 0;
   std::vector<Field> fields_;
   // A hash table for finding a field by its JSON key. A slot holds the field's index plus 1, or 0 if it is free.
   std::array<std::uint8_t, kSlots> slots_{};
@@ -122,10 +124,10 @@ bool assign(std::optional<V>& to, const Scalar& value) {
   return true;
 }
 
-// Keeps the last of the elements that have the same name.
+// Removes the elements of `list` whose member `name` occurs again later, so the last duplicate wins.
 template <class C, class Name>
 void remove_duplicates(std::vector<C>& list, Name name) {
-  // Most lists are short and unique. Comparing all pairs shows that without allocating.
+  // Fast path for a short list without duplicates: compare all pairs, which needs no allocation.
   bool unique = list.size() <= 8;
   for (std::size_t i = 1; unique && i < list.size(); ++i) {
     for (std::size_t j = 0; unique && j < i; ++j) unique = list[i].*name != list[j].*name;

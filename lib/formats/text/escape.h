@@ -14,7 +14,8 @@ std::string escape_unprintable(std::string_view text);
 std::string one_line(std::string_view text);
 // Like escape_unprintable(), but keeps line feeds and tabs.
 std::string escape_lines(std::string_view text);
-// Like escape_lines() for JSON text. It uses JSON's escapes, so valid JSON keeps its value.
+// Replaces control and invisible characters in a JSON document with \uXXXX escapes, so that it is safe to display and
+// still parses to the same value. Keeps line breaks and tabs.
 std::string escape_json(std::string_view json);
 
 // Like escape_unprintable(), but reversible: backslashes and invalid UTF-8 bytes are escaped too.

@@ -35,8 +35,8 @@ class GzipPrefix {
  public:
   explicit GzipPrefix(std::string_view prefix = {});
 
-  // start() + finish(suffix) is the prefix and the suffix as a single gzip member. Some clients, including curl, reject
-  // concatenated members.
+  // start() returns the compressed prefix, and finish() the compressed suffix with the gzip trailer. Together they form
+  // a single gzip stream, because some clients, including curl, reject concatenated streams.
   const std::string& start() const { return compressed_; }
   std::string finish(std::string_view suffix) const;
 
