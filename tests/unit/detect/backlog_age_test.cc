@@ -31,7 +31,7 @@ struct Restarted : ClusterBuilder {
 
 }  // namespace
 
-TEST_CASE("the backlog age uses the best available bound") {
+TEST_CASE("the backlog age comes from the publish time, a ledger timestamp or the first poll") {
   Restarted cluster;
   SECTION("the close time of the ledger") { CHECK(cluster.verdict().backlog_age_ms == 20 * kDay); }
   SECTION("an unloaded topic") {
@@ -57,7 +57,7 @@ TEST_CASE("the backlog age uses the best available bound") {
     cluster.topic.last_ledger_created_ms = kStart - kHour;
     CHECK(cluster.verdict().backlog_age_ms == kHour);
   }
-  SECTION("an old position of a healthy cursor dates nothing") {
+  SECTION("an outdated position is not used while a consumer is connected") {
     cluster.cursor().consumers = 1;
     CHECK(cluster.verdict().backlog_age_ms == 20 * kDay);
     cluster.broker_stats_only = true;
@@ -84,7 +84,7 @@ TEST_CASE("a partitioned subscription has the age of its oldest backlog") {
   CHECK(merged->backlog_age_ms == 20 * kDay);
 }
 
-TEST_CASE("a subscription with an old backlog is a suspect after a restart") {
+TEST_CASE("a subscription with an old backlog is suspect, but not yet reclaimable, just after a topic load") {
   Restarted cluster;
   const auto evaluation = cluster.poll(kStart);
   const auto& verdict = evaluation.cursors.at(0);
@@ -101,8 +101,9 @@ TEST_CASE("a subscription with an old backlog is a suspect after a restart") {
   CHECK(during_outage.last_state == State::kSuspect);
 }
 
-TEST_CASE("a suspect whose consumer is gone is reclaimable without history, and stays so during an outage") {
+TEST_CASE("a suspect with no consumer for two hours is reclaimable in the first poll and during an outage") {
   Restarted cluster;
+  // The topic was loaded two hours ago, and no consumer has connected since.
   cluster.cursor().ledger_switched_ms = kStart - 2 * kHour;
   const auto evaluation = cluster.poll(kStart);
   CHECK(evaluation.cursors.at(0).state == State::kSuspect);
@@ -110,7 +111,7 @@ TEST_CASE("a suspect whose consumer is gone is reclaimable without history, and 
   CHECK(cluster.poll_without_data(kStart + 5 * kMinute).totals().pinned.reclaimable_bytes == kClosedLedgerBytes);
 }
 
-TEST_CASE("a silenced suspect keeps its state, but is no warning and not reclaimable") {
+TEST_CASE("a silenced suspect has info severity and adds no reclaimable bytes") {
   Restarted cluster;
   cluster.cursor().ledger_switched_ms = kStart - 2 * kHour;
   cluster.cursor().properties["tidemark.keep"] = "audit";
@@ -119,7 +120,7 @@ TEST_CASE("a silenced suspect keeps its state, but is no warning and not reclaim
   CHECK(evaluation.totals().pinned.reclaimable_bytes == 0);
 }
 
-TEST_CASE("recent use or a young backlog rules out a suspect") {
+TEST_CASE("a subscription is idle instead of suspect if it was used recently or its backlog is young") {
   Restarted cluster;
   auto& cursor = cluster.cursor();
   SECTION("the backlog is young") { cursor.mark_delete = model::Position{102, 0}; }
@@ -140,7 +141,7 @@ TEST_CASE("recent use or a young backlog rules out a suspect") {
   CHECK(verdict.severity == Severity::kInfo);
 }
 
-TEST_CASE("a size from an earlier inspection has its time once the topic has changed") {
+TEST_CASE("measured_ms gives the time of the last inspection only if the topic's size has changed since") {
   Restarted cluster;
   CHECK(!cluster.verdict().measured_ms);
   cluster.broker_stats_only = true;

@@ -14,7 +14,7 @@ model::CursorVerdict make_abandoned(SubscriptionBuilder& sub) {
   auto found = sub.poll(kStart + 9 * kDay).cursors.at(0);
   REQUIRE(found.state == State::kAbandoned);
   REQUIRE(found.topic_reclaimable_bytes == kClosedLedgerBytes);
-  found.topic = found.cursor = {};  // they point into the destroyed evaluation
+  found.topic = found.cursor = {};  // these string views point into the destroyed evaluation
   return found;
 }
 
@@ -60,6 +60,7 @@ TEST_CASE("activity ends the abandoned state") {
   }
 }
 
+// A cursor is `rewound` after its position moves back. stuck_after is 30 minutes by default.
 TEST_CASE("a cursor stays rewound until it advances or stuck_after passes") {
   SubscriptionBuilder sub;
   sub.poll(kStart, {.mark_delete = {102, 19}, .consumers = 1});
@@ -71,7 +72,7 @@ TEST_CASE("a cursor stays rewound until it advances or stuck_after passes") {
   }
 }
 
-TEST_CASE("an inactive cursor without backlog is ok, then unused") {
+TEST_CASE("a cursor without backlog or consumer is ok at first, and unused after eight days") {
   SubscriptionBuilder sub;
   sub.snapshot.interval = Duration{4 * kDay};  // a long interval avoids a monitoring gap between the polls
   CHECK(sub.state_at(kStart, {.mark_delete = kCaughtUp}) == State::kOk);
@@ -91,6 +92,7 @@ TEST_CASE("a weekly job is idle, not abandoned, during its usual pause") {
   const auto last = kStart + 21 * kDay;
   sub.poll(last + kMinute, {.mark_delete = {101, 30}});
   CHECK(sub.state_at(last + 6 * kDay, {.mark_delete = {101, 30}}) == State::kIdle);
+  // The job is expected back for 1.5 times its longest pause, which is 10.5 days.
   CHECK(sub.state_at(last + 10 * kDay, {.mark_delete = {101, 30}}) == State::kIdle);
   CHECK(sub.state_at(last + 11 * kDay, {.mark_delete = {101, 30}}) == State::kAbandoned);
 }
@@ -114,7 +116,7 @@ TEST_CASE("stale data neither creates nor resolves a finding") {
   CHECK_FALSE(has_finding(later, "abandoned"));
 }
 
-TEST_CASE("an outdated position retains the last state but cannot prove a new one") {
+TEST_CASE("while its position is not read again, a cursor keeps its last state and cannot become abandoned") {
   const auto later = [](SubscriptionBuilder& sub, TimeMs now) {
     // Broker stats still show no consumer, but the topic stats are not refreshed.
     const auto read_at = sub.cursor.position_at_ms;
@@ -293,7 +295,7 @@ TEST_CASE("a stored position stays valid while the topic is known to be unloaded
   CHECK(has_finding(later, "abandoned"));
 }
 
-TEST_CASE("an unload changes neither verdict nor age") {
+TEST_CASE("reloading a topic changes neither the state nor the age of an abandoned subscription") {
   SubscriptionBuilder sub;
   sub.poll(kStart);
   REQUIRE(sub.state_at(kStart + 9 * kDay) == State::kAbandoned);
@@ -323,7 +325,7 @@ TEST_CASE("messages published after the ledger list was read count as backlog") 
   auto& cursor = sub.cursor;
   cursor.consumers_at_ms = cursor.backlog_at_ms = kStart + kMinute;
   cursor.backlog_entries = 10;
-  // The backlog count may predate the position.
+  // Cached broker stats can be older than the position, so this first backlog count is ignored.
   CHECK(sub.poll_without_reading(kStart + kMinute).cursors.at(0).state == State::kOk);
   cursor.consumers_at_ms = cursor.backlog_at_ms = kStart + 2 * kMinute;
   const auto idle = sub.poll_without_reading(kStart + 2 * kMinute).cursors.at(0);
@@ -409,7 +411,7 @@ TEST_CASE("reclaimable bytes are unknown if retention is unknown") {
   CHECK_FALSE(sub.poll(kStart).cursors.at(0).reclaimable_bytes);
 }
 
-TEST_CASE("an unpinned open ledger is a finding from detect.held_min_bytes") {
+TEST_CASE("an acknowledged open ledger is reported as held_without_cursor only if it reaches held_min_bytes") {
   SubscriptionBuilder sub;
   CHECK_FALSE(has_finding(sub.poll(kStart, {.mark_delete = kCaughtUp, .consumers = 1}), "held_without_cursor"));
   sub.thresholds.held_min_bytes = 0;
@@ -461,7 +463,7 @@ TEST_CASE("the cursors of a deleted topic are reported as removed") {
   CHECK(testing::evaluate(empty, sub.history, detect::Patterns{}, sub.thresholds).removed.empty());
 }
 
-TEST_CASE("an unknown cursor retains its severity and drain") {
+TEST_CASE("a cursor that cannot be read keeps its severity and the note that the TTL drains its backlog") {
   SubscriptionBuilder sub;
   sub.poll(kStart, {.mark_delete = {101, 19}});
   sub.cursor.expired_total = 30;

@@ -12,12 +12,14 @@ constexpr Duration kDay{86'400'000};
 
 }  // namespace
 
-TEST_CASE("may_expire_before_return allows 1.5 times the longest pause") {
+// `present` is the consumer's current pause, and the second argument is the subscription expiration time.
+TEST_CASE("may_expire_before_return is true if 1.5 times the longest pause exceeds the expiration time") {
   CHECK(detect::may_expire_before_return({.present = 2 * kDay, .longest = 8 * kDay}, 7 * kDay));
   CHECK(detect::may_expire_before_return({.present = 2 * kDay, .longest = 5 * kDay}, 7 * kDay));
   CHECK_FALSE(detect::may_expire_before_return({.present = 2 * kDay, .longest = 4 * kDay}, 7 * kDay));
   CHECK_FALSE(
-      detect::may_expire_before_return({.present = 9 * kDay, .longest = 5 * kDay}, 7 * kDay));  // already overdue
+      // No longer expected back.
+      detect::may_expire_before_return({.present = 9 * kDay, .longest = 5 * kDay}, 7 * kDay));
   CHECK_FALSE(detect::may_expire_before_return({.present = std::nullopt, .longest = 8 * kDay}, 7 * kDay));
   CHECK_FALSE(detect::may_expire_before_return({.present = 2 * kDay, .longest = std::nullopt}, 7 * kDay));
 }

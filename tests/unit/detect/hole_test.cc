@@ -19,6 +19,7 @@ Ledgers three_ledgers() {
 
 }  // namespace
 
+// A hole is a run of unacknowledged entries that is followed by individually acknowledged entries.
 TEST_CASE("a hole is found regardless of how the acknowledged ranges are split") {
   const std::vector<std::vector<AckRange>> spellings{
       {{.after = {100, 19}, .through = {102, 9}}},

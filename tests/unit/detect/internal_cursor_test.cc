@@ -113,7 +113,7 @@ TEST_CASE("a disconnected replicator is critical while a disk is filling") {
   }
 }
 
-TEST_CASE("compaction is overdue at twice its threshold") {
+TEST_CASE("a compaction cursor is stalled after 30 minutes with a backlog above twice the compaction threshold") {
   auto sub = internal(model::CursorKind::kCompaction);
   const auto after = [&](TimeMs time) {
     sub.poll(kStart);
@@ -145,7 +145,8 @@ TEST_CASE("a deduplication cursor is stalled only beyond twice its snapshot inte
   CHECK(sub.state_at(kStart + 100 * kDay) == (above ? State::kStalled : State::kOk));
 }
 
-TEST_CASE("a deduplication cursor in state NoLedger has not moved since the topic was loaded") {
+// NoLedger shows that the cursor has not moved since the topic was loaded, which was an hour ago.
+TEST_CASE("a deduplication cursor in state NoLedger can be reported as stalled in the first poll") {
   auto sub = internal(model::CursorKind::kDedup);
   sub.snapshot.defaults.dedup_interval_entries = 10;
   sub.cursor.cursor_state = "NoLedger";
@@ -153,7 +154,7 @@ TEST_CASE("a deduplication cursor in state NoLedger has not moved since the topi
   CHECK(sub.state_at(kStart, {.mark_delete = {101, -1}}) == State::kStalled);
 }
 
-TEST_CASE("other internal cursors are stalled after internal_stuck_after") {
+TEST_CASE("a system cursor with a backlog is stalled after internal_stuck_after, which is 24 hours") {
   auto sub = internal(model::CursorKind::kSystem);
   sub.poll(kStart);
   CHECK(sub.state_at(kStart + 23 * kHour) == State::kOk);

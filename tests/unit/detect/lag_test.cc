@@ -18,7 +18,7 @@ SubscriptionBuilder long_topic() {
 
 }  // namespace
 
-TEST_CASE("evaluating the same response twice does not complete the lag window") {
+TEST_CASE("a subscription becomes lagging only after a new response, not because time has passed") {
   ClusterBuilder cluster;
   cluster.snapshot.interval = Duration{kHour};
   auto& cursor = cluster.add_cursor({.name = "sub", .mark_delete = {101, 9}});
@@ -29,7 +29,7 @@ TEST_CASE("evaluating the same response twice does not complete the lag window")
   CHECK(cluster.poll(kStart + 2 * kHour).cursors.at(0).state == State::kLagging);
 }
 
-TEST_CASE("lag detection requires a current delayed count") {
+TEST_CASE("a subscription does not become lagging while its count of delayed messages is outdated") {
   ClusterBuilder cluster;
   cluster.snapshot.interval = Duration{kHour};
   auto& cursor = cluster.add_cursor({.name = "sub", .mark_delete = {101, 9}});
@@ -46,6 +46,7 @@ TEST_CASE("lag detection requires a current delayed count") {
   CHECK(cluster.poll(kStart + 4 * kHour).cursors.at(0).state == State::kLagging);
 }
 
+// By default, lag is measured over 30 minutes. lag_floor is ten minutes of traffic, which is 600 entries here.
 TEST_CASE("consumers that do not keep up are reported as lagging") {
   auto sub = long_topic();
   auto& cursor = sub.cursor;

@@ -7,7 +7,7 @@ namespace name_glob_test {
 
 using namespace tidemark::detect;
 
-TEST_CASE("every printed pattern selects its own subscriptions, and the exact forms select no others") {
+TEST_CASE("glob_of_group and glob_of_name match only their own subscriptions, even with special characters") {
   const std::vector<std::string> names{"web-6tqg7r5tvm-blgsd",
                                        "web-7",
                                        "web-admin",

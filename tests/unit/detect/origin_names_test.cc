@@ -34,7 +34,8 @@ void check(const std::vector<Row>& rows, Origin origin) {
 
 }  // namespace
 
-TEST_CASE("names with pods, hosts, addresses or ordinals are per-instance") {
+// Each row has a subscription name and its expected group.
+TEST_CASE("subscription names with a pod, host, address or ordinal are classified as per-instance") {
   check(
       {
           // Deployment pods: a template hash and a five-character suffix.
@@ -110,7 +111,7 @@ TEST_CASE("names with pods, hosts, addresses or ordinals are per-instance") {
       Origin::kPerInstance);
 }
 
-TEST_CASE("batch engines, dated names, jobs and CI runs are batch jobs") {
+TEST_CASE("subscription names with a batch engine, date, job or CI run are classified as batch jobs") {
   check(
       {
           {"spark-pulsar-123e4567-e89b-12d3-a456-426614174000--1284759", "spark-pulsar-*"},

@@ -30,7 +30,7 @@ TEST_CASE("very long and binary names are classified safely") {
   CHECK(patterns.of(addresses).group.size() <= addresses.size());
 }
 
-TEST_CASE("names with node, channel and collection numbers form one group per role") {
+TEST_CASE("names that differ only in node, channel and collection numbers share a group") {
   struct Row {
     const char* name;
     const char* group;

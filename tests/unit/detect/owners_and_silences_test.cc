@@ -68,7 +68,7 @@ TEST_CASE("healthy cursors get an owner from properties but not from patterns") 
   CHECK(cluster.poll(kNow).cursors.at(0).owner == "anna");
 }
 
-TEST_CASE("a cursor that has never been classified is not silenced") {
+TEST_CASE("a silence does not apply to a cursor whose state has never been known") {
   ClusterBuilder cluster;
   cluster.ns.ttl_seconds = 0;  // an unknown TTL would be a finding
   cluster.thresholds.owners = {{.pattern = ".", .owner = "platform"}};

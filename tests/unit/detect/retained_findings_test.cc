@@ -90,7 +90,7 @@ TEST_CASE("silences apply to retained findings") {
   CHECK(found[0].severity == model::Severity::kInfo);
 }
 
-TEST_CASE("a topic finding is retained while all cursors are unknown") {
+TEST_CASE("a topic finding is retained as stale while the state of all its cursors is unknown") {
   ClusterBuilder cluster;
   cluster.add_cursor({.name = "sub", .mark_delete = kCaughtUp});
   cluster.topic.ledgers = model::Ledgers{{{.id = 103, .entries = 50, .bytes = 500}}};
@@ -112,7 +112,7 @@ TEST_CASE("a topic finding is retained while all cursors are unknown") {
   }
 }
 
-TEST_CASE("findings based only on broker stats are not retained") {
+TEST_CASE("a finding whose rule needs only broker stats is not retained in a poll without data") {
   ClusterBuilder cluster;
   cluster.add_cursor({.name = "sub", .mark_delete = {102, 9}});
   const auto topic = cluster.poll(kStart);

@@ -88,7 +88,7 @@ TEST_CASE("disk growth is reported once in each deployment") {
   CHECK(sidecars.at("disk_growth_flat_traffic blue") == 1);
 }
 
-TEST_CASE("the companion reports cluster findings and each sidecar reports its own part") {
+TEST_CASE("the sidecar companion reports cluster-wide findings, and each sidecar those of its own broker") {
   const auto reported = reported_by({{.mode = DeploymentMode::kSidecar, .broker = "b0:8080"},
                                      {.mode = DeploymentMode::kSidecar, .broker = "b1:8080"},
                                      {.mode = DeploymentMode::kSidecarCompanion}});

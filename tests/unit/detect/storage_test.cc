@@ -35,7 +35,7 @@ bool mentions(const results::Storage& storage, std::string_view words) {
 
 }  // namespace
 
-TEST_CASE("the ledger list divides an inspected topic exactly") {
+TEST_CASE("the storage of an inspected topic is attributed to causes exactly, from its ledger list") {
   auto cluster = storing_2500_bytes();
   Causes expected;
   SECTION("a cursor in a closed ledger") {
@@ -75,7 +75,7 @@ TEST_CASE("the ledger list divides an inspected topic exactly") {
   CHECK(evaluation.storage.stored.estimated == 0);
 }
 
-TEST_CASE("a topic that is not inspected is divided by its backlog size and retention policy") {
+TEST_CASE("the storage causes of an uninspected topic are estimated from its backlog size and retention policy") {
   auto cluster = storing_2500_bytes();
   cluster.broker_stats_only = true;
   cluster.topic.ledgers = {};
@@ -92,7 +92,7 @@ TEST_CASE("a topic that is not inspected is divided by its backlog size and rete
   CHECK(causes_of(cluster.poll(kStart + 2 * kMinute)) == Causes{{"lagging", 100}, {"unknown", 2400}});
 }
 
-TEST_CASE("an unloaded topic counts without its last ledger") {
+TEST_CASE("the storage of an unloaded topic excludes its last ledger, whose size is unknown") {
   auto cluster = storing_2500_bytes();
   cluster.topic.loaded = model::Loaded::kNo;
   cluster.topic.total_bytes.reset();
@@ -135,7 +135,7 @@ TEST_CASE("the backlog belongs to the owner of the slowest cursor, and the rest 
   CHECK((storage.largest_topics[0].name == cluster.topic.name && storage.largest_topics[0].stored.total() == 5000));
 }
 
-TEST_CASE("only the largest topics are ranked") {
+TEST_CASE("largest_topics lists the 20 largest topics, largest first") {
   auto cluster = storing_2500_bytes();
   const auto evaluation = cluster.poll_partitions(kStart, 30, [](int i, model::TopicView& view) {
     view.name = "persistent://acme/shop/t" + std::to_string(100 + i);
@@ -183,7 +183,7 @@ TEST_CASE("data written since the last garbage collection is not taken for delet
   for (const auto& finding : evaluation.findings) CHECK(finding.summary.find("compaction") == std::string::npos);
 }
 
-TEST_CASE("disks are not compared with topics if either is incomplete") {
+TEST_CASE("disk usage is not broken down if topics or bookie data are missing, and the reason is given") {
   auto cluster = storing_2500_bytes();
   cluster.ns.write_quorum = 2;
   auto& bookie = cluster.add_bookie({.usage = 0.1, .capacity_bytes = 100'000});
@@ -215,7 +215,8 @@ TEST_CASE("disks are not compared with topics if either is incomplete") {
   CHECK(mentions(storage, reason));
 }
 
-TEST_CASE("partitions that are large only together get one finding") {
+// Retention keeps 2000 bytes in each partition.
+TEST_CASE("a partitioned topic gets one held_without_cursor finding once its partitions add up to the threshold") {
   auto cluster = storing_2500_bytes();
   cluster.ns.retention = model::Retention{.minutes = -1, .megabytes = -1};
   cluster.add_cursor({.name = "sub", .mark_delete = kCaughtUp, .consumers = 1});

@@ -117,6 +117,7 @@ TEST_CASE("offloaded ledgers do not count as stored on bookies") {
   }
 }
 
+// Ledger 7 has entries of 3 bytes. The cursor has acknowledged four of them, which is 12 bytes.
 TEST_CASE("the size of an unloaded topic without stats comes from its ledger metadata") {
   TopicStorage storage;
   storage.add_restored_cursor(State::kAbandoned, /*backlog=*/50, kFirst);

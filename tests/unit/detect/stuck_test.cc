@@ -30,7 +30,7 @@ SubscriptionBuilder with_undispatched_backlog() {
 
 }  // namespace
 
-TEST_CASE("the number of unacknowledged messages does not single out one of two working consumers") {
+TEST_CASE("a consumer is blamed for an ack hole if it stops acknowledging, not for having more unacked messages") {
   SubscriptionBuilder sub;
   sub.cursor.acked = {{.after = {101, 29}, .through = {101, 99}}};
   auto& consumers = sub.cursor.consumer_list = {{.name = "c-1", .available_permits = 100, .unacked_messages = 1},
@@ -43,7 +43,7 @@ TEST_CASE("the number of unacknowledged messages does not single out one of two 
         "c-1");
 }
 
-TEST_CASE("a hole that persists for stuck_after is reported as ack_hole") {
+TEST_CASE("an unacknowledged gap that persists for stuck_after (30 minutes) is reported as ack_hole") {
   SubscriptionBuilder sub;
   sub.cursor.acked = {{.after = {101, 29}, .through = {101, 99}}};
   sub.cursor.consumer_list = {{.name = "c-1", .available_permits = 100, .unacked_messages = 3},
@@ -83,7 +83,7 @@ TEST_CASE("a hole that persists for stuck_after is reported as ack_hole") {
   }
 }
 
-TEST_CASE("stuck time is measured up to the last position read") {
+TEST_CASE("ack_hole is reported only once a position read after stuck_after confirms the hole") {
   SubscriptionBuilder sub;
   sub.topic.refresh_interval = Duration{kHour};
   sub.cursor.acked = {{.after = {101, 29}, .through = {101, 99}}};
@@ -218,7 +218,7 @@ TEST_CASE("a subscription is stalled if nothing is dispatched despite available 
   }
 }
 
-TEST_CASE("consumers get time to acknowledge the first messages after a stall") {
+TEST_CASE("after a stall ends, a consumer is reported as blocked only once it has had time to acknowledge") {
   auto sub = with_undispatched_backlog();
   auto& cursor = sub.cursor;
   cursor.type = "Shared";
@@ -248,7 +248,7 @@ TEST_CASE("a consumer that keeps receiving without acknowledging is not reported
   CHECK(state_at(90, model::Position{101, 20}) == State::kLagging);
 }
 
-TEST_CASE("consumer details stay valid until their refresh is overdue") {
+TEST_CASE("a stalled or blocked state becomes unknown when the next topic stats are two polls overdue") {
   auto sub = with_undispatched_backlog();
   auto& cursor = sub.cursor;
   sub.topic.refresh_interval = Duration{10 * kMinute};

@@ -1,9 +1,10 @@
-// When a date is a warning, and when it pages.
+// Tests the severity of disk_full_forecast. The bookies become read-only at 95% disk usage.
 #include "unit/detect/forecast/test_cluster.h"
 
 namespace forecast_test {
 
-TEST_CASE("a possible nightly job pages later than a stalled consumer while the disk has space") {
+// The backlog is 20 hours old and adds 2.5% of the disk per hour.
+TEST_CASE("a forecast turns critical later if a nightly job may consume the backlog than if a consumer is stuck") {
   TestCluster cluster;
   cluster.topics = {{.gb_per_day = 60, .stored_days = 5.0 / 6, .backlog_days = 5.0 / 6}};
   cluster.usage = 0.7;
@@ -18,7 +19,8 @@ TEST_CASE("a possible nightly job pages later than a stalled consumer while the 
   }
 }
 
-TEST_CASE("a date that depends on a young backlog states its condition and needs less notice") {
+// A backlog of less than eight days may belong to a periodic job, so the summary also says "If ... does not return".
+TEST_CASE("the severity of a forecast caused by a young backlog depends on its age and the days left") {
   struct Row {
     double backlog_days;
     double days_left;
@@ -47,10 +49,11 @@ TEST_CASE("a date that depends on a young backlog states its condition and needs
   CHECK(findings_of(evaluation, "disk_growth_flat_traffic").empty());
 }
 
-TEST_CASE("a severity rises at three and ten days, and falls only well beyond them") {
+TEST_CASE("a forecast is a warning at ten days left and critical at three, with hysteresis on the way back") {
   TestCluster cluster;
   double day = 0;
   const auto severity_with = [&](double days) {
+    // The disk grows by 3% per day, so this usage leaves `days` until the limit of 95%.
     cluster.usage = 0.95 - 0.03 * days;
     return severity_of(cluster.scan(day += 0.001));
   };
@@ -64,7 +67,8 @@ TEST_CASE("a severity rises at three and ten days, and falls only well beyond th
   CHECK(severity_with(16) == Severity::kInfo);
 }
 
-TEST_CASE("a rise of hours is critical only if little space is free") {
+// Usage grows by 3% per hour, to 70% or 87%. At 87%, the limit of 95% is 8/3 hours away.
+TEST_CASE("five hours of fast disk growth are critical only if the disk is then nearly full") {
   TestCluster cluster;
   cluster.topics = {{.stored_days = 1, .backlog_days = {}}};
   const auto start = GENERATE(0.55, 0.72);
@@ -73,14 +77,16 @@ TEST_CASE("a rise of hours is critical only if little space is free") {
   CHECK(is_about(days_left(evaluation), start > 0.7 ? 8.0 / 3 / 24 : kNever));
 }
 
-TEST_CASE("a fast rise to the peak of every night is not critical") {
+// Usage rises from 68% to about 90% in the last six hours of each day, and then drops again.
+TEST_CASE("fast disk growth is not critical if usage reaches the same peak every night") {
   TestCluster cluster;
   cluster.topics = {{.stored_days = 1, .backlog_days = {}}};
   const auto rise = [&](double day) { cluster.usage = 0.68 + std::max(0.0, std::fmod(day + 0.001, 1) - 0.75); };
   CHECK(severity_of(cluster.watch(3 + 23.0 / 24 - 0.001, rise)) != Severity::kCritical);
 }
 
-TEST_CASE("a page waits for a possible weekly job while the disk has space") {
+// The backlog is 6.5 days old, so a weekly job would consume it within 12 hours.
+TEST_CASE("a forecast stays a warning while a weekly job may still consume the backlog in time") {
   TestCluster cluster;
   cluster.topics = {{.gb_per_day = 12, .stored_days = 6.5, .backlog_days = 6.5}};
   cluster.usage = 0.81;
@@ -93,7 +99,7 @@ TEST_CASE("a page waits for a possible weekly job while the disk has space") {
     cluster.topics[0].backlog_days = cluster.topics[0].stored_days = 7.5;
     CHECK(severity_of(cluster.scan()) == Severity::kCritical);
   }
-  SECTION("a page begins ten points below the limit, and does not flap there") {
+  SECTION("the forecast is critical above 85% usage, and stays critical just below it") {
     cluster.usage = 0.86;
     CHECK(severity_of(cluster.scan()) == Severity::kCritical);
     cluster.usage = 0.83;
@@ -115,7 +121,8 @@ TEST_CASE("a page does not wait for a possible job if retained data alone fills 
   CHECK(severity_of(cluster.scan()) == Severity::kCritical);
 }
 
-TEST_CASE("the first peak of a possible job pages days ahead only if it is far above the limit") {
+// A young backlog may belong to a nightly or weekly job. The peak is the disk usage just before that job would run.
+TEST_CASE("a forecast is critical days ahead only if usage would far exceed the limit before a job runs") {
   TestCluster cluster;
   cluster.topics = {{.gb_per_day = 10, .stored_days = 4, .backlog_days = 4}};
   SECTION("a weekly peak of 100%") {

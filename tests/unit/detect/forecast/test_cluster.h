@@ -22,20 +22,21 @@ struct TestTopic {
   std::string name = "orders";
   double gb_per_day = 3;
   double stored_days = 20;
-  std::optional<double> backlog_days = 20;    // of the subscription 'crm-sync'
-  std::optional<double> consumed_share = {};  // if set, its consumer is connected and handles this share
+  std::optional<double> backlog_days = 20;    // backlog age of the subscription 'crm-sync'; empty for no subscription
+  std::optional<double> consumed_share = {};  // share of the traffic that is consumed; empty for no consumer
   std::function<double(double day)> traffic = [](double) { return 1; };  // a factor for `gb_per_day`
   std::function<void(model::NamespaceView&)> set_policies = [](auto&) {};
   std::function<void(model::Ledger&)> edit_ledger = [](auto&) {};
   std::function<void(model::CursorView&)> edit_cursor = [](auto&) {};
   bool has_only_broker_stats = false;
   bool has_rate = true;                       // false if the producers connect too briefly for the broker's rate
-  std::optional<std::int64_t> bytes_in = {};  // the broker's counter, if it is not the stored size
+  std::optional<std::int64_t> bytes_in = {};  // the broker's counter of published bytes; defaults to the stored size
   TimeMs inspection_age_ms = 0;
   std::optional<std::int64_t> backlog_bytes = {};  // in the broker stats, if it has changed since the inspection
 };
 
-// By default, two bookies of 100 GB are 86% full. An old leak adds 3 GB per day to each, so three days are left.
+// By default, two bookies of 100 GB are 86% full. The unconsumed backlog of the subscription 'crm-sync' adds 3 GB per
+// day to each, so they reach their limit of 95% in three days.
 struct TestCluster : ClusterBuilder {
   std::vector<TestTopic> topics{{}};
   double usage = 0.86;

@@ -4,7 +4,7 @@
 
 namespace forecast_test {
 
-TEST_CASE("a disk that holds mostly other files still has an outlook for its topics") {
+TEST_CASE("if other files use most of a disk, the forecast covers only the topics and warns that it may fill sooner") {
   TestCluster cluster;
   cluster.topics = {{.stored_days = 1, .backlog_days = {}, .set_policies = retention({.days = 1})}};
   const auto evaluation = cluster.scan();
@@ -12,7 +12,7 @@ TEST_CASE("a disk that holds mostly other files still has an outlook for its top
   CHECK(detect::caveats_text(evaluation, evaluation.disks.at(0)).ends_with("may fill sooner."));
 }
 
-TEST_CASE("an unknown rate gives a caveat and no reassuring date") {
+TEST_CASE("if a topic's growth is unknown, a distant disk-full date is omitted and a near one gets a caveat") {
   TestCluster cluster;
   cluster.topics = {{.gb_per_day = 0.1}, {.name = "archive", .stored_days = 60, .backlog_days = 60}};
   cluster.topics[1].edit_ledger = [](model::Ledger& ledger) { ledger.offloaded = ledger.id < 240; };
@@ -26,26 +26,28 @@ TEST_CASE("an unknown rate gives a caveat and no reassuring date") {
   CHECK(says(near, "disk_full_forecast", "may fill sooner"));
 }
 
-TEST_CASE("flat-traffic growth names the leak on the first scan, and ends with it") {
+// In the default TestCluster, the unconsumed backlog of 'crm-sync' adds 3 GB per day to each 100 GB disk.
+TEST_CASE("disk_growth_flat_traffic names the responsible subscription at once, and resolves after its removal") {
   TestCluster cluster;
   const auto first = cluster.scan();
   CHECK(severity_of(first, "disk_growth_flat_traffic") == Severity::kWarning);
   CHECK(says(first, "disk_growth_flat_traffic", "3.0% per day because of the backlog of 'crm-sync' in acme/orders"));
   CHECK(first.cursors.at(0).growth_bytes_per_day == 3 * kGb);
 
+  // Remove the subscription, and scan again 0.001 days later.
   cluster.topics[0].backlog_days.reset();
   const auto after = cluster.scan(0.001);
   CHECK(findings_of(after, "disk_growth_flat_traffic").empty());
   CHECK(findings_of(after, "disk_full_forecast").empty());
 }
 
-TEST_CASE("a disk above its limit has a date without a condition") {
+TEST_CASE("the forecast for a disk above its 95% limit says that the bookie is read-only now") {
   TestCluster cluster;
   cluster.usage = 0.96;
   CHECK(says(cluster.scan(), "disk_full_forecast", "At the current traffic, read-only now."));
 }
 
-TEST_CASE("the time left is rounded to a unit that keeps it within a tenth or so") {
+TEST_CASE("time_left_text rounds to minutes, hours, half days or days") {
   using namespace std::chrono_literals;
   CHECK(detect::time_left_text(-1h) == "now");
   CHECK(detect::time_left_text(45min) == "in about 45 minutes");

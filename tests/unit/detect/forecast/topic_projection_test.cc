@@ -3,7 +3,8 @@
 
 namespace forecast_test {
 
-TEST_CASE("a backlog grows until an enforced limit stops it") {
+// By default, the backlog is 20 days old, has 60 GB and grows by 3 GB per day, which fills the disks in three days.
+TEST_CASE("the forecast lets a backlog grow until an enforced TTL or backlog quota stops it") {
   SECTION("an old leak") { CHECK(is_about(days_left_with({}), 3)); }
   SECTION("a leak of two days") { CHECK(is_about(days_left_with({.stored_days = 2, .backlog_days = 2}), 3)); }
   SECTION("a consumer at a third of the rate") { CHECK(is_about(days_left_with({.consumed_share = 1.0 / 3}), 4.5)); }
@@ -27,14 +28,15 @@ TEST_CASE("a backlog grows until an enforced limit stops it") {
   }
 }
 
-TEST_CASE("retained data grows until an enforced limit stops it") {
-  SECTION("settled retention") {
+// By default, the topic stores 20 days of data (60 GB) and grows by 3 GB per day, which fills the disks in three days.
+TEST_CASE("the forecast lets acknowledged data grow until an enforced retention limit stops it") {
+  SECTION("the retention time is already reached") {
     CHECK(is_about(days_left_with({.backlog_days = {}, .set_policies = retention({.days = 20})}), kNever));
   }
   SECTION("retention that is still filling") {
     CHECK(is_about(days_left_with({.backlog_days = {}, .set_policies = retention({.days = 30})}), 3));
   }
-  SECTION("retention that settles in time") {
+  SECTION("the retention time is reached before the disk is full") {
     CHECK(is_about(days_left_with({.backlog_days = {}, .set_policies = retention({.days = 22})}), kNever));
   }
   SECTION("retention that is not enforced") {
@@ -70,7 +72,8 @@ TEST_CASE("retained data grows until an enforced limit stops it") {
   }
 }
 
-TEST_CASE("a backfill frees its space on the day when it expires") {
+// The burst was `age` days ago and added 15 GB, which equals five days of growth. Retention is ten days.
+TEST_CASE("a past traffic burst delays the disk-full date if retention deletes it before that date") {
   const auto age = GENERATE(2, 9);
   TestCluster cluster;
   cluster.topics.push_back({.name = "audit",
@@ -81,7 +84,8 @@ TEST_CASE("a backfill frees its space on the day when it expires") {
   CHECK(is_about(days_left(cluster.scan()), age == 9 ? 3 + 5 : 3));
 }
 
-TEST_CASE("a backlog that a TTL keeps young is not expected to be consumed") {
+// "audit" keeps its size, so the default topic fills the remaining 15 GB in five days.
+TEST_CASE("a backlog that a TTL keeps at seven days is not expected to be consumed by a weekly job") {
   TestCluster cluster;
   cluster.topics.push_back(
       {.name = "audit", .gb_per_day = 1, .stored_days = 7, .backlog_days = 7, .set_policies = ttl_days(7)});
@@ -89,7 +93,7 @@ TEST_CASE("a backlog that a TTL keeps young is not expected to be consumed") {
   CHECK(is_about(days_left(cluster.scan()), 5));
 }
 
-TEST_CASE("a large topic keeps its projection between two inspections") {
+TEST_CASE("a large topic's growth is still forecast six hours after its last inspection") {
   TestCluster cluster;
   cluster.topics = {{.backlog_days = {}, .set_policies = retention({.gb = 500})}};
   const auto evaluation = cluster.watch(0.5, [&](double day) {
@@ -99,13 +103,15 @@ TEST_CASE("a large topic keeps its projection between two inspections") {
   CHECK(is_about(days_left(evaluation), 3));
 }
 
-TEST_CASE("a backlog that was consumed after the last inspection is not projected") {
+// The inspection an hour ago saw 60 GB. Now 1 GB is left, which the bookies store in two copies.
+TEST_CASE("the forecast uses the smaller backlog in the broker stats if the last inspection is older") {
   TestCluster cluster;
   cluster.topics = {{.inspection_age_ms = kHour, .backlog_bytes = kGb}};
   CHECK(is_about(cluster.scan().growth.projected_bytes, 2 * kGb));
 }
 
-TEST_CASE("a weekly job that is hours late gives a conditional date") {
+// The job runs on days 0 and 7. The last poll is six hours before or after its next run is due.
+TEST_CASE("a weekly job's backlog causes a disk-full forecast only once the job is late") {
   const auto days_late = GENERATE(-0.25, 0.25);
   TestCluster cluster;
   const auto evaluation = cluster.watch(14 + days_late, [&](double day) {
@@ -118,7 +124,9 @@ TEST_CASE("a weekly job that is hours late gives a conditional date") {
   if (days_late > 0) CHECK(says(evaluation, "disk_full_forecast", "If 'crm-sync' does not return"));
 }
 
-TEST_CASE("a job is not overdue because a batch has made its undated backlog larger than a week of traffic") {
+// The job last ran 6.5 days ago. A week of traffic is 21 GB, so the backlog's size alone would make the job look
+// overdue.
+TEST_CASE("a forecast stays a warning if a backlog of unknown age only just exceeds a week of traffic") {
   TestCluster cluster;
   const auto evaluation = cluster.watch(6.5, [&](double day) {
     cluster.topics = {{.stored_days = 1 + day, .backlog_days = day}};

@@ -5,7 +5,8 @@
 
 namespace forecast_test {
 
-TEST_CASE("the first scan takes the traffic from a topic's ledgers") {
+// `traffic` returns a factor for each day, and past days are negative. At a factor of 1, the disks fill in three days.
+TEST_CASE("the first scan predicts a topic's traffic from the sizes and close times of its ledgers") {
   const auto on_weekdays = [](double day) { return std::fmod(-day, 7) <= 2 ? 0 : 1.4; };
   const auto with_backfill = [](double day) { return day >= -1.5 && day < -1.25 ? 60 : 1; };
   SECTION("working days ahead") { CHECK(is_about(days_left_with({.traffic = on_weekdays}), 3 / 1.4)); }
@@ -57,18 +58,19 @@ TEST_CASE("the first scan takes the traffic from a topic's ledgers") {
   }
 }
 
-TEST_CASE("working days after a weekend are not a surge, and stand in for the rest of the week") {
+TEST_CASE("with only four days of ledgers, the traffic of Monday and Tuesday predicts the other working days") {
   const auto wednesday = 6 - static_cast<double>(kStart % (7 * kDay)) / kDay;  // The epoch began on a Thursday.
   TestCluster cluster;
   cluster.topics = {{.stored_days = 4,
                      .backlog_days = {},
                      .traffic = [=](double day) { return day < wednesday - 2 ? 0.5 : 2; },
                      .set_policies = unlimited_retention()}};
+  // Leave space for exactly one week: five days at twice the default traffic and two days at half of it.
   cluster.usage = 0.95 - 0.03 * (5 * 2 + 2 * 0.5);
   CHECK(is_about(days_left(cluster.scan(wednesday)), 7));
 }
 
-TEST_CASE("the daemon remembers the traffic of a large topic whose ledgers are deleted") {
+TEST_CASE("the forecast uses the history of the published-bytes counter if a topic has few ledgers left") {
   TestCluster cluster;
   cluster.topics = {
       {.stored_days = 1.0 / 6, .backlog_days = {}, .set_policies = unlimited_retention(), .has_rate = false}};
@@ -78,7 +80,7 @@ TEST_CASE("the daemon remembers the traffic of a large topic whose ledgers are d
   CHECK(is_about(days_left(evaluation), 3));
 }
 
-TEST_CASE("without ledger lists or a broker rate, retained data grows as its size has") {
+TEST_CASE("without a ledger list or a publish rate, the forecast extrapolates the topic's observed size") {
   TestCluster cluster;
   cluster.topics = {
       {.backlog_days = {}, .set_policies = unlimited_retention(), .has_only_broker_stats = true, .has_rate = false}};
@@ -94,12 +96,12 @@ TEST_CASE("a surge in ledgers that stay open for a day is not discarded as a bac
   CHECK(detect::predict_traffic(published, std::chrono::days{1}).value().bytes_per_day > 2 * kGb);
 }
 
-TEST_CASE("a daily batch in a ledger that was open for most of the day is not a surge") {
+TEST_CASE("a daily batch in a ledger that was open for 18 hours is not mistaken for a higher publish rate") {
   std::vector<history::Point> published{{.at = kStart, .value = 0}};
   const auto add_ledger = [&](TimeMs length_ms, std::int64_t bytes) {
     published.push_back({.at = published.back().at + length_ms, .value = published.back().value + bytes});
   };
-  // The first gigabyte of a batch fills the waiting ledger, and the rest goes into the next.
+  // The first gigabyte of each daily batch fills the open ledger, and the rest goes into the next ledger.
   for (const auto batch_gb : {3, 3, 3, 8, 8, 8, 8}) {
     add_ledger(18 * kHour, kGb);
     add_ledger(6 * kHour, (batch_gb - 1) * kGb);

@@ -1,9 +1,10 @@
-// Measured growth and peaks that no topic explains.
+// Tests the forecast for measured disk growth and usage peaks that the sizes of the topics do not explain.
 #include "unit/detect/forecast/test_cluster.h"
 
 namespace forecast_test {
 
-TEST_CASE("a peak brings the date forward only if it recurs") {
+// Usage ends at 75% and grows by 1% per day. It reaches the limit of 95% in 20 days, or in 5 days with a peak of 15%.
+TEST_CASE("a temporary peak in disk usage moves the disk-full date earlier only if the peak recurs") {
   TestCluster cluster;
   cluster.topics[0].gb_per_day = 1;
   const auto days_left_if = [&](const auto& is_high) {
@@ -23,6 +24,7 @@ TEST_CASE("a peak brings the date forward only if it recurs") {
   }
 }
 
+// A nightly job consumes 40 GB, which compaction then frees over several hours. Usage never exceeds 80%.
 TEST_CASE("a job's consumed backlog is not counted twice while it awaits compaction") {
   TestCluster cluster;
   const auto evaluation = cluster.watch(5.5, [&](double day) {
@@ -34,10 +36,11 @@ TEST_CASE("a job's consumed backlog is not counted twice while it awaits compact
   CHECK(days_left(evaluation) == kNever);
 }
 
-TEST_CASE("measured growth that no topic explains is one more inflow") {
+// Unless a section changes it, the only topic has a constant size. The disks are full at 95%.
+TEST_CASE("the forecast includes lasting disk growth that no topic explains") {
   TestCluster cluster;
   cluster.topics = {{.stored_days = 1, .backlog_days = {}, .set_policies = retention({.days = 1})}};
-  SECTION("it is dated after two days, and reported as lasting after a week") {
+  SECTION("steady growth gives a forecast after two days, and disk_growth_flat_traffic after a week") {
     const auto grow = [&](double day) { cluster.usage = 0.5 + 0.03 * day; };
     const auto days = GENERATE(2.25, 7.25);
     const auto evaluation = cluster.watch(days, grow);
@@ -74,7 +77,7 @@ TEST_CASE("measured growth that no topic explains is one more inflow") {
     });
     CHECK(is_about(days_left(evaluation), 11));
   }
-  SECTION("a steep rise is dated after one day") {
+  SECTION("steep growth gives a forecast after one day") {
     const auto grow = [&](double day) { cluster.usage = 0.4 + 0.3 * std::max(0.0, day - 3); };
     CHECK(is_about(days_left(cluster.watch(4.1, grow)), 0.22 / 0.3));
   }
@@ -88,7 +91,7 @@ TEST_CASE("measured growth that no topic explains is one more inflow") {
   SECTION("growth that has ended is not continued") {
     CHECK(days_left(cluster.watch(12, [&](double day) { cluster.usage = 0.3 + 0.06 * std::min(day, 8.5); })) == kNever);
   }
-  SECTION("what one disk gains from the others counts only if it is too much for chance") {
+  SECTION("a growing imbalance between two disks counts as growth only if it is large") {
     cluster.usage = 0.5;
     const auto per_day = GENERATE(0.03, 0.06);
     const auto evaluation = cluster.watch(4, [&](double day) { cluster.imbalance = per_day * day; });
@@ -102,7 +105,7 @@ TEST_CASE("measured growth that no topic explains is one more inflow") {
     });
     CHECK(cause(findings_of(evaluation, "disk_growth_flat_traffic")) == "retention");
   }
-  SECTION("a new bookie that catches up with the others does not grow without a reason") {
+  SECTION("a new bookie that fills with its share of the topic data has no unexplained growth") {
     cluster.topics[0] = {.backlog_days = {}, .set_policies = retention({.days = 20})};
     CHECK(days_left(cluster.watch(3, [&](double day) { cluster.usage = 0.15 * day; })) == kNever);
   }

@@ -79,12 +79,12 @@ TEST_CASE("admin_api_stall ignores a p90 latency that is normal or has no baseli
   }
 }
 
-TEST_CASE("admin_api_stall compares the median with a fixed limit until there is a baseline") {
+TEST_CASE("without a latency baseline, admin_api_stall fires after three polls with a median of ten seconds") {
   OneBroker cluster;
   cluster.median_ms = 4999;
   CHECK(cluster.findings_after({.polls = 5, .p90_ms = 20'000}).empty());
   cluster.median_ms = 10'000;
-  CHECK(cluster.findings_after({.polls = 2, .p90_ms = 10}).empty());  // the first pass has left many fast samples
+  CHECK(cluster.findings_after({.polls = 2, .p90_ms = 10}).empty());  // fast requests of earlier polls keep the p90 low
   CHECK(cluster.findings_after({.polls = 1, .p90_ms = 10}).size() == 1);
   cluster.median_ms.reset();
   CHECK(cluster.findings_after({.polls = 1, .p90_ms = 10}).size() == 1);

@@ -16,7 +16,7 @@ const model::DetailValue* detail_named(const model::Finding& finding, std::strin
 
 }  // namespace
 
-TEST_CASE("a read-only bookie is stuck if its disks have space again") {
+TEST_CASE("bookie_read_only marks a bookie as stuck if it stays read-only although its disks have space") {
   struct Row {
     const char* why;
     std::map<std::string, double> usage;
@@ -80,7 +80,7 @@ TEST_CASE("a read-only bookie is stuck if its disks have space again") {
   }
 }
 
-TEST_CASE("an unreachable bookie stays read-only") {
+TEST_CASE("bookie_read_only keeps firing while the bookie is unreachable") {
   auto view = bookie(kReadOnly);
   view.reachable = false;
   const auto found = findings_of(evaluate_bookie(view), "bookie_read_only");

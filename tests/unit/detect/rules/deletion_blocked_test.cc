@@ -66,7 +66,8 @@ TEST_CASE("deletion_blocked fires if an inactive topic has only unused subscript
   }
 }
 
-TEST_CASE("an old caught-up cursor proves that nothing was published") {
+// The cursor has no backlog, so nothing can have been published since it last advanced.
+TEST_CASE("deletion_blocked fires in the first poll if a caught-up cursor last advanced nine days ago") {
   auto cluster = inactive_topic();
   auto& sub = cluster.topic.cursors.at(0);
   sub.flow_ms = sub.mark_delete_advanced_ms = kStart - 9 * kDay;
@@ -77,7 +78,7 @@ TEST_CASE("an old caught-up cursor proves that nothing was published") {
   }
 }
 
-TEST_CASE("a zero message counter proves that nothing was published since the topic load") {
+TEST_CASE("deletion_blocked fires if the topic was loaded nine days ago and its message counter is still zero") {
   auto cluster = inactive_topic();
   auto& sub = cluster.topic.cursors.at(0);
   sub.mark_delete = model::Position{103, 10};
@@ -89,7 +90,7 @@ TEST_CASE("a zero message counter proves that nothing was published since the to
   CHECK(blocked(cluster.poll(kStart + 2 * kMinute)));
 }
 
-TEST_CASE("an unloaded topic has no producers for as long as it is known to be unloaded") {
+TEST_CASE("deletion_blocked fires for a topic that has stayed unloaded for eight days") {
   auto cluster = inactive_topic();
   cluster.topic.loaded = model::Loaded::kNo;
   cluster.topic.publishers.reset();

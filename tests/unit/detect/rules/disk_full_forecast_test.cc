@@ -1,4 +1,4 @@
-// The dates are tested in tests/unit/detect/forecast.
+// Tests the near_limit cause of disk_full_forecast. The forecast dates are tested in tests/unit/detect/forecast.
 #include "unit/detect/rules/full_bookie.h"
 
 namespace disk_full_forecast_test {
@@ -41,7 +41,7 @@ TEST_CASE("a disk near its limit is reported from one sample") {
   }
 }
 
-TEST_CASE("usage that crosses the near-limit threshold repeatedly is one finding") {
+TEST_CASE("a near-limit finding starts at 90% usage and keeps its start time until usage falls below 88%") {
   FullBookie cluster;
   const auto since_at = [&](double usage) {
     cluster.bookie().dir_usage_ratio["_a"] = usage;

@@ -32,7 +32,7 @@ struct PeriodicConsumer : ClusterBuilder {
 
 }  // namespace
 
-TEST_CASE("expiration_at_risk protects periodic consumers") {
+TEST_CASE("expiration_at_risk fires if a subscription could expire before its periodic consumer returns") {
   PeriodicConsumer cluster;
   SECTION("expiration is shorter than 1.5 times the longest pause") {
     const auto found = cluster.findings_on_day(11);

@@ -84,7 +84,7 @@ TEST_CASE("expiration_ineffective requires an overdue subscription and a known c
   CHECK(settled.findings_after({.hours = 30}).empty());
 }
 
-TEST_CASE("topic loads are counted from the subscription's last activity") {
+TEST_CASE("expiration_ineffective counts only the topic loads since the subscription's last activity") {
   ExpiringSubscription cluster("4.0.7");
   cluster.cursor.consumers = 1;
   CHECK(cluster.findings_after({.hours = 10, .hours_between_loads = 2}).empty());
@@ -128,7 +128,7 @@ TEST_CASE("expiration_ineffective counts a subscription on a partitioned topic o
   CHECK(found[0].summary.starts_with("1 subscription did not expire"));
 }
 
-TEST_CASE("expiration_ineffective reads the right verdicts if only some partitions are detailed") {
+TEST_CASE("expiration_ineffective names the inactive partition when healthy partitions are stored without details") {
   const int inactive = GENERATE(0, 1, 2);
   ExpiringSubscription cluster("4.0.7");
   cluster.options.detail = detect::DetailLevel::kFindings;

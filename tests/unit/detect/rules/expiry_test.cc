@@ -1,4 +1,4 @@
-// What ttl_overdue and delayed_outlives_ttl remember about message expiry.
+// Tests the state that ttl_overdue and delayed_outlives_ttl keep between polls about expired messages.
 #include "detect/rules/registry.h"
 #include "support/catch.h"
 #include "unit/builders/cursor_builder.h"
@@ -91,7 +91,8 @@ TEST_CASE("delayed messages that expired before delivery are counted") {
   }
 }
 
-TEST_CASE("the delayed count is ignored without a dispatcher") {
+// A subscription without a dispatcher has the type "None" and reports no delayed messages.
+TEST_CASE("delayed messages do not count as lost while the subscription has no dispatcher") {
   history::RuleMemory memory;
   observe(memory, kStart, {.delayed = 40, .backlog = 50, .expired = 7, .sent = 5});
   observe(memory, kStart + kHour, {.delayed = 0, .backlog = 10, .expired = 47, .sent = 5}, "None");
@@ -100,7 +101,7 @@ TEST_CASE("the delayed count is ignored without a dispatcher") {
   CHECK_FALSE(memory.delayed_outlives_ttl.lost_ms);
 }
 
-TEST_CASE("losses less than a day apart are added up") {
+TEST_CASE("delayed messages that expire undelivered less than a day apart are added up") {
   history::RuleMemory memory;
   observe(memory, kStart, {.delayed = 40, .backlog = 40, .expired = 0, .sent = 0});
   observe(memory, kStart + kHour, {.delayed = 30, .backlog = 30, .expired = 10, .sent = 0});
@@ -110,7 +111,7 @@ TEST_CASE("losses less than a day apart are added up") {
   CHECK(memory.delayed_outlives_ttl.lost == 5);
 }
 
-TEST_CASE("the last change of the expired counter is tracked") {
+TEST_CASE("ttl_overdue records when the counter of expired messages last changed or the topic was reloaded") {
   history::RuleMemory memory;
   observe(memory, kStart, {.delayed = 0, .backlog = 50, .expired = 7, .sent = 5});
   CHECK(memory.ttl_overdue.unchanged_since_ms == kStart);
@@ -126,7 +127,7 @@ TEST_CASE("the last change of the expired counter is tracked") {
   CHECK(memory.ttl_overdue.expired.total == 8);
 }
 
-TEST_CASE("the absence of expiry is remembered across topic reloads") {
+TEST_CASE("ttl_overdue remembers across topic reloads when it last saw that no message had expired") {
   history::RuleMemory memory;
   observe(memory, kStart, {.delayed = 0, .backlog = 50, .expired = 7, .sent = 5});
   CHECK_FALSE(memory.ttl_overdue.nothing_expired_ms);

@@ -50,7 +50,7 @@ struct FullBookie : ClusterBuilder {
     return evaluation;
   }
 
-  // Turns almost all stored data into garbage.
+  // Simulates deleting almost all ledgers. Their data stays on the disk until the bookie compacts.
   void delete_data() { bookie().live_bytes = kGb / 10; }
 
   // Polls once, calls delete_data() and applies `change` to the bookie.

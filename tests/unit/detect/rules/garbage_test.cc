@@ -23,7 +23,7 @@ void restart(model::BookieView& bookie) { bookie.logs.written_bytes = bookie.log
 
 }  // namespace
 
-TEST_CASE("one poll tells deleted data from other uses of a full disk") {
+TEST_CASE("a single poll distinguishes deleted data from live data and other files on a full disk") {
   struct Row {
     const char* why;
     void (*change)(model::BookieView&);
@@ -108,7 +108,7 @@ TEST_CASE("one poll tells deleted data from other uses of a full disk") {
   }
 }
 
-TEST_CASE("findings about a full disk name compaction, and one gives the command") {
+TEST_CASE("on a disk full of deleted data, the disk finding mentions compaction and reclaim_* gives the command") {
   const bool read_only = GENERATE(true, false);
   const bool suspended = GENERATE(true, false);
   FullBookie cluster;

@@ -27,7 +27,7 @@ Severity severity(const results::Evaluation& evaluation) { return findings_of(ev
 
 }  // namespace
 
-TEST_CASE("the open ledger waits for its rollover, and may be overdue") {
+TEST_CASE("an acknowledged open ledger is reported as open_ledger, and as rollover_overdue once it is too old") {
   ClusterBuilder cluster;
   cluster.add_cursor({.name = "sub", .mark_delete = kCaughtUp});
   cluster.topic.ledgers = model::Ledgers{{{.id = 103, .entries = 50, .bytes = 500}}};
@@ -48,7 +48,7 @@ TEST_CASE("the open ledger waits for its rollover, and may be overdue") {
   }
 }
 
-TEST_CASE("a full ledger rolls over only at the next publish") {
+TEST_CASE("a full open ledger is rollover_overdue only with publish traffic and after the minimum rollover time") {
   ClusterBuilder cluster;
   cluster.add_cursor({.name = "sub", .mark_delete = kCaughtUp});
   cluster.topic.ledgers = model::Ledgers{{{.id = 103, .entries = 50, .bytes = 500}}};
@@ -99,7 +99,8 @@ TEST_CASE("recently released ledgers are reported as pending_trim") {
   CHECK(held_bytes(cluster.poll(kStart + 8 * kMinute)).empty());
 }
 
-TEST_CASE("without history, pending_trim requires a broker timestamp") {
+// pending_trim means that the broker will delete acknowledged ledgers at its next retention check.
+TEST_CASE("in the first polls, pending_trim requires a recent broker timestamp of the cursor's advance") {
   ClusterBuilder cluster;
   auto& sub = cluster.add_cursor({.name = "sub", .mark_delete = {102, 10}});
   CHECK(held_bytes(cluster.poll(kStart)).empty());
@@ -186,7 +187,8 @@ TEST_CASE("held_without_cursor ignores outdated positions") {
   CHECK(held_bytes(cluster.poll(kStart)).empty());
 }
 
-TEST_CASE("observed close times are used on Pulsar 2.x, which reports none") {
+// Pulsar 2.x does not report when a ledger was closed.
+TEST_CASE("on Pulsar 2.x, retention counts from the poll that first saw a ledger closed") {
   ClusterBuilder cluster;
   cluster.snapshot.version = "2.10.5";
   cluster.ns.retention = model::Retention{.minutes = 30, .megabytes = -1};

@@ -148,7 +148,7 @@ TEST_CASE("orphan schema ledgers alone are a warning only if they are large") {
   CHECK(severity_of(/*bytes=*/60'000'000) == model::Severity::kWarning);
 }
 
-TEST_CASE("unproven ledgers are counted as unattributed, not as orphans") {
+TEST_CASE("ledgers that may still be referenced are counted as unattributed, not as orphans") {
   CHECK_FALSE(evaluated(nullptr, nullptr).unattributed_ledgers);
   const auto old = kFirst - 2 * kDay;
   auto undated = unreferenced(9, /*created=*/0, kUnproven, {});

@@ -53,7 +53,7 @@ TEST_CASE("policy_audit accepts valid policies") {
   CHECK(causes(cluster).empty());
 }
 
-TEST_CASE("policy_audit reports unlimited retention and a single zero limit") {
+TEST_CASE("policy_audit reports unlimited retention, and retention in which only one limit is zero") {
   auto cluster = valid_policies();
   cluster.ns.retention = Retention{.minutes = -1, .megabytes = -1};
   CHECK(causes(cluster) == Causes{"infinite_retention"});

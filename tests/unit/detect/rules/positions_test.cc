@@ -97,20 +97,21 @@ TEST_CASE("position_not_persisted ignores open cursors and ledger boundaries") {
   CHECK(count(cluster.poll(kStart + 3 * kMinute), "position_not_persisted") == 0);
 }
 
-TEST_CASE("counter_mismatch fires for a negative backlog or a repeated difference") {
+// Forty entries follow position 103:9.
+TEST_CASE("counter_mismatch fires if the backlog count is negative or twice contradicts the cursor position") {
   ClusterBuilder cluster;
   auto& sub = cluster.add_cursor({.name = "sub", .mark_delete = {103, 9}});
   sub.backlog_entries = 40;
   CHECK(count(cluster.poll(kStart), "counter_mismatch") == 0);
   CHECK(count(cluster.poll(kStart + kMinute), "counter_mismatch") == 0);
-  SECTION("negative") {
+  SECTION("the backlog count is negative") {
     sub.backlog_entries = -3;
     const auto found = findings_of(cluster.poll(kStart + 2 * kMinute), "counter_mismatch");
     REQUIRE(found.size() == 1);
     CHECK(found[0].severity == model::Severity::kInfo);
     CHECK(detail_of<std::int64_t>(found[0], "backlog_entries") == -3);
   }
-  SECTION("contradicting") {
+  SECTION("the backlog count is too high in two polls") {
     sub.backlog_entries = 45;
     CHECK(count(cluster.poll(kStart + 2 * kMinute), "counter_mismatch") == 0);
     const auto found = findings_of(cluster.poll(kStart + 3 * kMinute), "counter_mismatch");

@@ -150,6 +150,7 @@ TEST_CASE("quota_forecast reports a date and the policy source") {
   REQUIRE(found.size() == 1);
   CHECK(detail_of<std::string>(found[0], "limit_source") == "broker");
   CHECK(detail_of<std::int64_t>(found[0], "limit_bytes") == 100 * kGiB);
+  // After eight days, the backlog is about 24 GiB below the quota and grows by 7 GiB per day.
   CHECK(std::abs(days_until(found[0], "reached_ms", cluster.now) - 24.0 / 7) < 0.7);
 }
 
@@ -177,7 +178,7 @@ TEST_CASE("a week-long broker outage does not hide backlog growth") {
   CHECK(findings_of(quota.poll(quota.now + 1), "quota_forecast").size() == 1);
 }
 
-TEST_CASE("quota_forecast accounts for the TTL") {
+TEST_CASE("quota_forecast does not fire if an enforced TTL keeps the backlog below the quota") {
   struct Row {
     const char* name;
     std::int64_t ttl_days;

@@ -75,7 +75,7 @@ TEST_CASE("read_cache_thrash fires after ten minutes of wasted prefetching") {
   CHECK(cluster.findings_after(kThrash, /*minutes=*/9).empty());
 }
 
-TEST_CASE("read_cache_thrash depends on neither the miss rate nor the hit ratio") {
+TEST_CASE("read_cache_thrash fires for unread prefetched entries even with few misses or a high hit ratio") {
   CHECK(BookieWithReadCache()
             .findings_after({.hits = 480, .misses = 960, .fills = 960, .entries = 960'000}, /*minutes=*/10)
             .size() == 1);

@@ -5,7 +5,7 @@ namespace reclaim_pending_test {
 using namespace tidemark;
 using namespace tidemark::testing;
 
-TEST_CASE("reclaim_pending reports why garbage has not been reclaimed") {
+TEST_CASE("reclaim_pending reports why a bookie has not yet freed its deleted data") {
   struct Row {
     const char* why;
     void (*change)(model::BookieView&);
@@ -46,7 +46,7 @@ TEST_CASE("reclaim_pending reports why garbage has not been reclaimed") {
   }
 }
 
-TEST_CASE("a drop in disk usage lowers the garbage estimate") {
+TEST_CASE("reclaim_pending does not fire if disk usage drops together with the live data") {
   FullBookie cluster;
   cluster.next_poll();
   cluster.delete_data();
@@ -56,7 +56,7 @@ TEST_CASE("a drop in disk usage lowers the garbage estimate") {
   CHECK(findings_of(evaluation, "reclaim_pending").empty());
 }
 
-TEST_CASE("a directory that disappears does not lower the garbage estimate") {
+TEST_CASE("a ledger directory that disappears from the metrics does not lower the estimate of deleted data") {
   FullBookie cluster;
   cluster.bookie().dir_usage_ratio["_b"] = 0.1;
   cluster.next_poll();

@@ -5,7 +5,7 @@ namespace reclaim_stuck_test {
 using namespace tidemark;
 using namespace tidemark::testing;
 
-TEST_CASE("reclaim_stuck fires if a full disk of garbage is not reclaimed") {
+TEST_CASE("reclaim_stuck fires if deleted data still fills a disk after two garbage collections") {
   FullBookie full;
   CHECK(full.findings_after_polls(3, "reclaim_stuck").empty());
   full.delete_data();
@@ -93,6 +93,7 @@ TEST_CASE("reclaiming small amounts does not resolve reclaim_stuck") {
     stuck += findings_of(cluster.next_poll(), "reclaim_stuck").empty() ? 0 : 1;
     *cluster.bookie().logs.reclaimed_bytes += kGb / 100;
   }
+  // The finding starts after two garbage collections, and lasts for the remaining 18 polls.
   CHECK(stuck == 18);
 }
 
@@ -161,7 +162,7 @@ TEST_CASE("the reclaim_stuck timer pauses while a bookie is unreachable") {
   }
 }
 
-TEST_CASE("a reported entry log size replaces the estimate") {
+TEST_CASE("reclaim_stuck uses the bookie's reported entry log size instead of an estimate") {
   FullBookie cluster;
   cluster.delete_data();
   cluster.bookie().logs.total_bytes = 90 * kGb;

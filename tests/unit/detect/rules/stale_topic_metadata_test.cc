@@ -27,7 +27,7 @@ std::vector<model::Finding> evaluate(std::shared_ptr<const ListCheckResult> befo
 
 }  // namespace
 
-TEST_CASE("stale_topic_metadata reports mismatches found in two comparisons") {
+TEST_CASE("stale_topic_metadata reports the topics that are inconsistent in two successive list checks") {
   struct Row {
     ListFault fault;
     const char* cause;
@@ -60,7 +60,7 @@ TEST_CASE("stale_topic_metadata reports mismatches found in two comparisons") {
   }
 }
 
-TEST_CASE("stale_topic_metadata requires two matching comparisons") {
+TEST_CASE("stale_topic_metadata fires only if two list checks find the same fault for the same topic") {
   const auto fault = ListFault::kMissingPartition;
   const auto now = comparison(kStart, fault, {"a"});
   CHECK(evaluate(nullptr, now).empty());

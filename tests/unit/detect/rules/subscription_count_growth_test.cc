@@ -108,7 +108,7 @@ TEST_CASE("subscription_count_growth names the namespace, the pattern and the ow
   CHECK(detail_of<std::int64_t>(found[0], "count") == 12);
 }
 
-TEST_CASE("subscription_count_growth lasts between two rollouts, and ends with a cleanup") {
+TEST_CASE("subscription_count_growth keeps firing between rollouts, and resolves when the subscriptions are removed") {
   LeakingClients cluster;
   cluster.roll_out_days_ago({14, 5, 3, 0.1});
   for (int day = 0; day <= 14; ++day) CHECK(cluster.findings(kStart + day * kDay).size() == 1);
@@ -116,6 +116,7 @@ TEST_CASE("subscription_count_growth lasts between two rollouts, and ends with a
   CHECK(cluster.findings(kStart + 14 * kDay + kMinute).empty());
 }
 
+// Four subscriptions are too few for a finding, so the result depends on whether worker-99 counts as the fifth.
 TEST_CASE("subscription_count_growth does not count a job within its usual pause") {
   const bool comes_back = GENERATE(false, true);
   LeakingClients cluster;

@@ -278,7 +278,8 @@ TEST_CASE("ttl_overdue uses the message age at the time of the last topic stats"
   }
 }
 
-TEST_CASE("ttl_overdue keeps the grace period for one check after a consumer disconnects") {
+// While a consumer is connected, the broker lets a small backlog reach 1.5 times the TTL.
+TEST_CASE("ttl_overdue allows one more expiry check after a consumer disconnects") {
   SubscriptionWithTtl cluster;
   cluster.cursor.consumers = 1;
   cluster.cursor.earliest_publish_ms = kStart - kTtl - 2 * kHour;
@@ -367,7 +368,7 @@ TEST_CASE("ttl_retention reports old unacknowledged data") {
   }
 }
 
-TEST_CASE("ttl_retention uses the observed age and a grace period for connected consumers") {
+TEST_CASE("ttl_retention uses the message age at the last read, and allows more time while a consumer is connected") {
   SubscriptionWithTtl cluster;
   cluster.cursor.earliest_publish_ms = kStart - 28 * kHour;
   CHECK_FALSE(cluster.fires(kStart, "ttl_retention"));
@@ -456,7 +457,7 @@ TEST_CASE("ttl_retention reports old acknowledged data") {
   }
 }
 
-TEST_CASE("ttl_retention ignores readers and requires all durable positions") {
+TEST_CASE("ttl_retention ignores readers, and does not fire while a durable cursor's position is unknown") {
   SubscriptionWithTtl cluster(Position{103, 9});
   cluster.ns.ttl_seconds = 0;
   cluster.close_ledgers(kStart - 5 * kHour);

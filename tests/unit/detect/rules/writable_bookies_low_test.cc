@@ -90,7 +90,7 @@ TEST_CASE("writable_bookies_low uses the largest namespace ensemble") {
   CHECK(detail_of<std::int64_t>(found[0], "writable") == 3);
 }
 
-TEST_CASE("an impossible ensemble size does not hide a bookie shortage") {
+TEST_CASE("writable_bookies_low uses the default ensemble if a namespace needs more bookies than exist") {
   ClusterBuilder cluster;
   cluster.ns.ensemble = 5;
   const auto found = findings_with(cluster, {kWritable, kReadOnly, kReadOnly}, /*ensemble=*/2);
